@@ -16,6 +16,9 @@ import (
 // beforeFault is the time before a fault whose traffic counts as usual.
 const beforeFault = 10 * time.Second
 
+// slowRate is the rate below which a quick reading finds too few records for a level chart.
+const slowRate = 10
+
 // standstills returns the times since begin in which at least some partitions failed together.
 func standstills(steps []outage.Step, partitions int, begin time.Time) (all []period) {
 	for i, step := range steps {
@@ -80,11 +83,16 @@ func trafficLanes(all []traffic.Sample, stills []period, begin, shown time.Time)
 	if was > 0 { // the backlog of the clients arrives in a burst, which would flatten the dip
 		l.full = was * 3 / 2
 	}
+	if was > 0 && was < slowRate {
+		l.columns = joinShortColumns(l.columns, stills)
+	}
 	read, _ := slices.BinarySearchFunc(all, shown.Add(1), byEnd)
 	switch is := rateAt(all[:read], stills, begin, shown); {
 	case is < 0:
 		l.mean = traffic.Unknown
 		l.result = plain(themes.Dim, "unknown")
+	case is > 0 && isUnreadStill(stills, all[read-1].At.Sub(begin), shown.Sub(begin)):
+		l.result = plain(themes.Dim, "was "+human.Rate(is))
 	case is < was/2:
 		l.hasDip = true
 		l.result = []ui.Line{ui.Plain(human.Rate(is)).Dim(", was " + human.Rate(was)), ui.Plain(human.Rate(is))}
@@ -92,6 +100,29 @@ func trafficLanes(all []traffic.Sample, stills []period, begin, shown time.Time)
 		l.result = plain(themes.Text, human.Rate(is))
 	}
 	return []lane{l}
+}
+
+// joinShortColumns averages adjacent columns over a second. It keeps the edges of standstills.
+func joinShortColumns(columns []column, stills []period) (all []column) {
+	touchesStill := func(c column) bool {
+		return slices.ContainsFunc(stills, func(p period) bool { return p.from < c.to && c.from < p.to })
+	}
+	for _, c := range columns {
+		n := len(all) - 1
+		if n < 0 || all[n].to != c.from || all[n].to-all[n].from >= time.Second || touchesStill(all[n]) || touchesStill(c) {
+			all = append(all, c)
+			continue
+		}
+		records := all[n].value*(all[n].to-all[n].from).Seconds() + c.value*(c.to-c.from).Seconds()
+		all[n].to = c.to
+		all[n].value = records / (c.to - all[n].from).Seconds()
+	}
+	return all
+}
+
+// isUnreadStill reports whether the shown time is in a standstill that began after the last reading.
+func isUnreadStill(stills []period, readAt, shown time.Duration) bool {
+	return slices.ContainsFunc(stills, func(p period) bool { return readAt <= p.from && p.from <= shown && shown < p.to })
 }
 
 // usualRate returns the median rate of the seconds before a fault. A mean would include the backlog of an earlier fault.
@@ -115,7 +146,6 @@ func usualRate(all []traffic.Sample, begin time.Time) float64 {
 func rateAt(read []traffic.Sample, stills []period, begin, shown time.Time) float64 {
 	const (
 		minAge     = 5 * time.Second
-		slowRate   = 10
 		slowWindow = 5 * time.Second
 	)
 	if len(read) == 0 {

@@ -96,3 +96,59 @@ func TestALeaderThatDoesNotAnswerHasNoRate(t *testing.T) {
 		}
 	}
 }
+
+func TestAHiddenEndDoesNotRaiseTheRateOfASlowWriter(t *testing.T) {
+	const reading = 250 * time.Millisecond
+	begin := time.Unix(1000, 0)
+	var meter traffic.Meter
+	var samples []traffic.Sample
+	for since := time.Duration(0); since <= 10*time.Second; since += reading {
+		s := killedLeader{begin, 0}.snapshotAt(since)
+		s.Topics[0].Partitions[0].End = int64(since / time.Second)
+		hidden := admin.Partition{Leader: 1, Replicas: []int32{1, 2}, ISR: []int32{1}, End: -1, PerSecond: -1}
+		s.Topics = append(s.Topics, &admin.Topic{Name: "strict", MinISR: 2, Partitions: []admin.Partition{hidden}})
+		if i, ok := meter.Next(s, traffic.Fine); ok && since > 0 {
+			samples = append(samples, i.Sample(i.Total()))
+		}
+	}
+
+	if got := traffic.Mean(samples, begin, begin.Add(10*time.Second)); got != 1 {
+		t.Errorf("got %.1f records a second, want 1", got)
+	}
+}
+
+func TestARateFromBeforeAStandstillIsInThePastTense(t *testing.T) {
+	begin := time.Unix(1000, 0)
+	samples := []traffic.Sample{{From: begin.Add(-beforeFault), At: begin.Add(-time.Millisecond), PerSecond: 100}}
+	lanes := trafficLanes(samples, []period{{0, forever}}, begin, begin)
+	if got := lanes[0].result[0].String(); got != "was 100/s" {
+		t.Errorf("got %q", got)
+	}
+}
+
+func TestASlowWriterHasALevelLaneAroundAStandstill(t *testing.T) {
+	const reading, spacing = 220 * time.Millisecond, time.Second / 3
+	begin := time.Unix(1000, 0)
+	still := period{0, 10 * reading}
+	var samples []traffic.Sample
+	for from := -50 * reading; from < 50*reading; from += reading {
+		records := (time.Hour+from+reading)/spacing - (time.Hour+from)/spacing
+		if from >= still.from && from < still.to {
+			records = 0
+		}
+		rate := float64(records) / reading.Seconds()
+		samples = append(samples, traffic.Sample{From: begin.Add(from), At: begin.Add(from + reading), PerSecond: rate})
+	}
+
+	columns := trafficLanes(samples, []period{still}, begin, begin.Add(50*reading))[0].columns
+	for _, c := range columns {
+		isStill := c.from < still.to && still.from < c.to
+		isWhole := c.to-c.from >= time.Second
+		if isStill && c.value != 0 || !isStill && isWhole && (c.value < 2.5 || c.value > 4) {
+			t.Errorf("%+v", c)
+		}
+	}
+	if len(columns) > 30 {
+		t.Errorf("%d columns for 20 s", len(columns))
+	}
+}
