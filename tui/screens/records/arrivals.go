@@ -21,7 +21,7 @@ type arrivals struct {
 	reached records.Place
 	since   time.Time // when the tail began to read new records
 	latest  time.Time // of the last batch
-	leftAt  time.Time // when a search has interrupted a tail that followed
+	leftAt  time.Time // when the tail last stopped reading new records
 
 	countedAt time.Time   // of the last batch with new records
 	gaps      []admin.Gap // in which the tail read existing records instead
@@ -32,22 +32,26 @@ type arrivalCell struct {
 	counts map[int32]int64
 }
 
-// add counts a batch. Existing records leave a gap, because no arrival was observed while they were read. A short search leaves none.
+// add counts a batch. Existing records leave a gap, because no arrival was observed while they were read. A short interruption leaves
+// none: the offsets beyond the former end have arrived during it.
 func (a *arrivals) add(b *records.Batch, areNew bool) {
+	const shortInterruption = 3 * time.Second
 	before := a.reached
 	a.reached = maps.Clone(b.To)
 	a.latest = b.At
-	const shortSearch = 3 * time.Second
 	switch {
 	case areNew:
 		a.countedAt = b.At
+	case b.At.Sub(a.leftAt) <= shortInterruption:
+		for p, offset := range b.To {
+			a.reached[p] = max(offset, before[p])
+		}
 	case a.countedAt.IsZero():
 		a.since = b.At
-	case b.At.Sub(a.leftAt) > shortSearch:
+		return
+	default:
 		isOutdated := func(g admin.Gap) bool { return g.From.Equal(a.countedAt) || b.At.Sub(g.To) > maxCells*cellTime }
 		a.gaps = append(slices.DeleteFunc(a.gaps, isOutdated), admin.Gap{From: a.countedAt, To: b.At})
-	}
-	if !areNew {
 		return
 	}
 

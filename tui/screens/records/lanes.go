@@ -140,14 +140,17 @@ func (s *Screen) drawLanes(f contract.Frame) string {
 	}
 
 	pane := ui.Pane{Title: s.headline(&f), Note: ui.Styled(themes.Dim, "last "+human.Age(length)), Footer: legend}
-	if mean := s.meanRate(lanes, from, cells); mean > 0 && s.story() == nil { // an answer needs the room
+	if mean, since := s.meanRate(lanes, from, cells); mean > 0 && s.story() == nil { // an answer needs the room
 		pane.Note = pane.Note.Dim(", average ").Text(human.Rate(mean))
+		if since.After(from) {
+			pane.Note = pane.Note.Dim(" since " + f.Local(since).Format(time.TimeOnly))
+		}
 	}
 	return pane.Lines(f.Area(), lines...)
 }
 
-// meanRate returns the records per second in the observed cells of all lanes, or 0 if those are too few for an average.
-func (s *Screen) meanRate(lanes []lane, from time.Time, cells int) float64 {
+// meanRate returns the records per second in all lanes since their last gap, or 0 if that is too recent for an average.
+func (s *Screen) meanRate(lanes []lane, from time.Time, cells int) (mean float64, since time.Time) {
 	const minObserved = 5 * time.Second
 	var partitions []int32
 	for _, l := range lanes {
@@ -155,16 +158,17 @@ func (s *Screen) meanRate(lanes []lane, from time.Time, cells int) float64 {
 	}
 
 	sum, observed := 0.0, time.Duration(0)
-	for _, records := range s.arrivals.sums(partitions, from, cells) {
-		if records >= 0 {
-			sum += records
-			observed += cellTime
+	for _, records := range slices.Backward(s.arrivals.sums(partitions, from, cells)) {
+		if records < 0 {
+			break
 		}
+		sum += records
+		observed += cellTime
 	}
 	if observed < minObserved {
-		return 0
+		return 0, time.Time{}
 	}
-	return sum / observed.Seconds()
+	return sum / observed.Seconds(), from.Add(time.Duration(cells)*cellTime - observed)
 }
 
 // drawArrivals draws all lanes on one scale. A cell without arrivals shows the outage of its partitions, if there was one.

@@ -3,6 +3,7 @@ package records
 import (
 	"cmp"
 	"fmt"
+	"math"
 	"slices"
 	"strings"
 	"testing"
@@ -149,9 +150,39 @@ func TestBurstsBesideASteadyWriterHaveASteadyAverage(t *testing.T) {
 		now := noon.Add(time.Duration(n+1) * cellTime)
 		reach(now.Add(-time.Millisecond), end)
 
-		got := c.meanRate(c.lanes(3), now.Add(-cells*cellTime), cells)
+		got, _ := c.meanRate(c.lanes(3), now.Add(-cells*cellTime), cells)
 		if n < 5 && got != 0 || n >= cells && (got < 100 || got > 120) {
 			t.Fatalf("after %v: %.1f, want 0 at first, and about 110 later", now.Sub(noon), got)
+		}
+	}
+}
+
+func TestAnInterruptedTailCountsEachArrivalOrLeavesAGap(t *testing.T) {
+	for pause, want := range map[time.Duration]struct {
+		sum   float64
+		since time.Duration
+	}{
+		time.Second:      {510 + 6, 0},
+		10 * time.Second: {6, 15*time.Second - cellTime},
+	} {
+		c := newTailScene("orders/0")
+		c.arrivals = arrivals{}
+		reach := func(after time.Duration, end int64, areNew bool) {
+			b := records.Batch{At: noon.Add(after)}
+			b.To = records.Place{0: end}
+			c.arrivals.add(&b, areNew)
+		}
+		reach(0, 100, false)
+		reach(5*time.Second, 110, true)
+		c.arrivals.leftAt = noon.Add(5 * time.Second)
+		reach(5*time.Second+pause, 20, false) // older records
+		reach(5*time.Second+pause, 610, false)
+		reach(25*time.Second, 616, true)
+
+		const length = 30 * time.Second
+		mean, since := c.meanRate(c.lanes(3), noon, int(length/cellTime))
+		if got := mean * (length - want.since).Seconds(); math.Abs(got-want.sum) > 0.01 || since.Sub(noon) != want.since {
+			t.Errorf("a pause of %v: %.1f records since %v, want %+v", pause, got, since.Sub(noon), want)
 		}
 	}
 }

@@ -46,9 +46,6 @@ func (s *Screen) Leave() []ui.Request {
 
 // restart reads from another position.
 func (s *Screen) restart(start records.Start) []ui.Request {
-	if s.follow && s.readsNew && s.text != s.searchedFilter {
-		s.arrivals.leftAt = s.data.Now
-	}
 	s.start, s.window, s.rows, s.waiting, s.found, s.searchedBefore, s.problem = start, window{}, nil, 0, 0, 0, ""
 	s.counted, s.columnsProblem, s.startNote = nil, "", ""
 	s.lost.isOnly = false
@@ -79,7 +76,7 @@ func (s *Screen) readNewer() []ui.Request {
 
 func (s *Screen) read(what stream, start records.Start) []ui.Request {
 	s.stream = what
-	s.readsNew = false
+	s.leaveEnd()
 	s.continues = start.Kind == records.StartPlace && s.window.from != nil
 	spec := records.Spec{Topic: s.topic, Partitions: s.partitions, Start: start, Follow: what == newer, Filters: s.filter, Partial: true}
 	if s.schemaChosen {
@@ -108,7 +105,16 @@ func (s *Screen) more() []ui.Request {
 
 func (s *Screen) stop() []ui.Request {
 	s.stream = still
+	s.leaveEnd()
 	return []ui.Request{contract.Untail{Name: s.name}}
+}
+
+// leaveEnd notes that new records are no longer read as they arrive.
+func (s *Screen) leaveEnd() {
+	if s.readsNew {
+		s.arrivals.leftAt = s.data.Now
+	}
+	s.readsNew = false
 }
 
 // newest selects the latest record and follows new ones.
@@ -185,6 +191,7 @@ func (s *Screen) selectFirst() {
 
 // onEnded starts the next stream, if one is needed.
 func (s *Screen) onEnded(err error) []ui.Request {
+	s.leaveEnd()
 	was := s.stream
 	if s.stream = still; was == newer {
 		s.searchedBefore += s.progress.Searched
