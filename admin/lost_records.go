@@ -52,9 +52,9 @@ func (l LostRecords) String() string {
 	case l.Records == 0 && l.IsCommitted:
 		return "committed records were truncated"
 	case l.Records == 0:
-		return "records were truncated (data loss for acks=1 producers)"
+		return "records were truncated (lost unless written with acks=all)"
 	case l.IsCommitted:
 		return count + verb + " lost"
 	}
-	return count + " truncated (data loss for acks=1 producers)"
+	return count + " truncated (lost unless written with acks=all)"
 }

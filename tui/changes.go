@@ -144,7 +144,11 @@ func (c *changes) onDone(done contract.Done) ui.Request {
 		here := c.router.here().Screen
 		listsTopics := here == contract.TopicsScreen || here == contract.OverviewScreen || here == contract.TopicScreen
 		if listsTopics && c.dialogs.Top() == nil { // the user may have begun to type something else
-			then = c.router.open(screens.Place{Screen: contract.TopicScreen, Arg: a.Topic})
+			open := c.router.open
+			if here == contract.TopicScreen { // esc leaves a topic, and does not open another
+				open = c.router.redirect
+			}
+			then = open(screens.Place{Screen: contract.TopicScreen, Arg: a.Topic})
 			toast.Text += ui.Keyed(" {t} tails it, {p} writes a record.")
 		}
 	case contract.Measure:

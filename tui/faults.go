@@ -186,7 +186,7 @@ func (c *changes) repeatKey() ui.Key {
 
 // factLabels replace some names of facts on the screen. The names themselves are in JSON, and must stay.
 var factLabels = map[string]string{
-	"the cluster": "impact", "also moves": "roles that move", "then": "after the wait", "while idle": "idle partitions",
+	"the cluster": "impact", "also moves": "also fails over", "then": "after the wait", "while idle": "idle partitions",
 }
 
 // factLines draws facts with their names on the left.

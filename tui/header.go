@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"kdrill/admin"
+	"kdrill/admin/outage"
 	"kdrill/admin/reassign"
 	"kdrill/cluster/fault/recovery"
 	"kdrill/internal/human"
@@ -229,14 +230,30 @@ func countFailing(d *contract.Data, width int) string {
 	if slices.Equal(failing, []admin.Condition{admin.TooFewInSync}) && ui.Width(cause+text+acks+internal) <= width {
 		text += acks
 	}
+	if topic := onlyTopic(outages); topic != "" && ui.Width(cause+text+" in topic "+topic+internal) <= width {
+		text += " in topic " + topic
+	}
 	return cause + text + internal
+}
+
+// onlyTopic returns the topic that has all failing partitions, or "".
+func onlyTopic(outages outage.History) (topic string) {
+	for _, span := range outages.Where(func(s *outage.Span) bool { return s.Condition.Fails() }).Spans {
+		for _, at := range span.Partitions {
+			if topic != "" && at.Topic != topic {
+				return ""
+			}
+			topic = at.Topic
+		}
+	}
+	return ui.Clean(topic)
 }
 
 // freshness returns the age of the data, unless it is current, or that the screen shows a prediction.
 func (h header) freshness() ui.Line {
 	switch s := h.feed.Shown().Snapshot; {
 	case h.predicted != nil:
-		return ui.Styled(themes.Warn, "preview")
+		return ui.Styled(themes.Warn, "preview").Dim("; now:")
 	case h.feed.IsEarlier():
 		return ui.Styled(themes.Warn, "past state:")
 	case h.feed.IsHeld():

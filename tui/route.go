@@ -71,10 +71,19 @@ func (r *router) open(p screens.Place) ui.Request {
 		leave = r.leave()
 		r.history = r.history[:r.at+1]
 	}
+	r.clearFilter(p)
 	r.load(p)
 	r.history = append(r.history, p)
 	r.at = len(r.history) - 1
 	return ui.InOrder(leave, r.Enter())
+}
+
+// clearFilter shows a topic or group whole when it is opened again. Only going back keeps its filter.
+func (r *router) clearFilter(p screens.Place) {
+	kept, isFilterable := r.kept[p].(contract.Filterable)
+	if isFilterable && (p.Screen == contract.TopicScreen || p.Screen == contract.GroupScreen) {
+		kept.SetFilter("")
+	}
 }
 
 // withSelectedTopic gives the tab Records the topic that the user has looked at last, if it still exists.

@@ -72,7 +72,7 @@ var isShortWord = regexp.MustCompile(`^\w{1,16}$`)
 // Line uses flags for the key and the headers if they allow it, because JSON is much longer.
 func (o Outline) Line() shell.Line {
 	r := &o.Record
-	value := "…"
+	value := "VALUE"
 	if isShortWord.Match(r.Value) && r.ValueAs.JSON == nil {
 		value = string(r.Value)
 	}

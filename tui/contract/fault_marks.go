@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"kdrill/admin"
+	"kdrill/internal/human"
 	"kdrill/themes"
 	"kdrill/tui/widgets/ui"
 )
@@ -50,19 +51,24 @@ func (d *Data) MarkFaults(axis *ui.Axis) {
 	}
 }
 
-// labels returns the name to the right of a mark, and for the first mark of a run also to its left.
-func (m faultMark) labels(isFirst bool) []string {
-	if isFirst {
-		return []string{themes.Pointer + m.name(), m.name() + themes.Pointer}
+// labelsOf returns the names of a mark, the best first: to its right or left, and then with only the id of a broker.
+func labelsOf(run []faultMark, i int) (all []string) {
+	brief := run[i]
+	brief.nodes = strings.ReplaceAll(brief.nodes, "broker-", "")
+	for _, m := range []faultMark{run[i], brief} {
+		all = append(all, themes.Pointer+m.name())
+		if i == 0 || !m.hides(run[i-1]) {
+			all = append(all, m.name()+themes.Pointer)
+		}
 	}
-	return []string{themes.Pointer + m.name()}
+	return all
 }
 
 // markEach gives each mark its own name, if all have room.
 func markEach(axis *ui.Axis, run []faultMark) bool {
 	trial := *axis
 	for i, m := range slices.Backward(run) {
-		if !trial.Mark(m.at, themes.Bad, m.labels(i == 0)...) {
+		if !trial.Mark(m.at, themes.Bad, labelsOf(run, i)...) {
 			return false
 		}
 	}
@@ -70,7 +76,7 @@ func markEach(axis *ui.Axis, run []faultMark) bool {
 	return true
 }
 
-// markTogether lists the names beside all marks, as in "kill broker-1, broker-2".
+// markTogether lists the names beside all marks, as in "2 faults: kill broker-1, broker-2".
 func markTogether(axis *ui.Axis, run []faultMark) bool {
 	pointers, names := themes.Pointer, run[0].name()
 	for i, m := range run[1:] {
@@ -85,15 +91,15 @@ func markTogether(axis *ui.Axis, run []faultMark) bool {
 			names += ", " + m.nodes
 		}
 	}
+	if len(run) > 1 {
+		names = human.Plural(len(run), "fault") + ": " + names
+	}
 	return axis.Mark(run[0].at, themes.Bad, pointers+names) || axis.Mark(run[len(run)-1].at, themes.Bad, names+pointers)
 }
 
-// markBriefly names a broker by its id, or leaves out what has no room.
+// markBriefly leaves out the names that have no room.
 func markBriefly(axis *ui.Axis, run []faultMark) {
 	for i, m := range slices.Backward(run) {
-		brief := m
-		brief.nodes = strings.ReplaceAll(m.nodes, "broker-", "")
-		bare := []string{themes.Pointer + m.verb, themes.Pointer}
-		axis.Mark(m.at, themes.Bad, slices.Concat(m.labels(i == 0), brief.labels(i == 0), bare)...)
+		axis.Mark(m.at, themes.Bad, append(labelsOf(run, i), themes.Pointer+m.verb, themes.Pointer)...)
 	}
 }

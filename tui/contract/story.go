@@ -51,15 +51,25 @@ func (d *Data) Progress(g *admin.Group, byCommits ui.Cell) ui.Cell {
 	case d.IsOutdated(g):
 		return ui.Cell{Text: human.Old(d.Now.Sub(g.At)), Role: themes.Faint}
 	case d.Health.Level == admin.Broken && slices.ContainsFunc(g.Partitions, lacksLeader):
-		return ui.Cell{Text: "cannot fetch", Role: themes.Bad}
+		return ui.Cell{Text: "cannot read", Role: themes.Bad}
 	case g.LagsOnlyByMarkers():
 		return ui.Cell{Text: "only markers", Role: themes.Dim}
 	case g.State == "Empty" && g.Lag > 0 && byCommits.Role == themes.Dim: // its trend may be from the time in which it had some
 		return ui.Cell{Text: "no members", Role: themes.Dim}
+	case g.State == "Empty" && g.Lag > 0 && d.isOnlyUnread(g):
+		return ui.Cell{Text: "no members", Role: byCommits.Role, Order: byCommits.Order}
 	case d.Health.Level == admin.Broken && byCommits.Role == themes.Dim && slices.ContainsFunc(g.Partitions, mayHideEnd):
 		return ui.Cell{Text: "lag uncertain", Role: themes.Warn}
 	}
 	return byCommits
+}
+
+// isOnlyUnread reports whether the lack of members explains all that is wrong with a group. Some consumers commit without joining.
+func (d *Data) isOnlyUnread(g *admin.Group) bool {
+	isOther := func(f *admin.Finding) bool { return f.Kind != admin.Unconsumed }
+	findings := d.Findings().ByGroup[g.ID]
+	hasStopped := len(findings) > 0 || g.Trend.Still >= admin.TrendOver
+	return hasStopped && g.Trend.Missed == 0 && !slices.ContainsFunc(findings, isOther)
 }
 
 func (d *Data) conditionOf(l admin.GroupLag) admin.Condition {
@@ -113,10 +123,15 @@ func (d *Data) HasFailed(g *admin.Group, m admin.Member) bool {
 func (d *Data) FaultLine() ui.Line {
 	c := &d.Story.Clock
 	now := d.Now
-	line := ui.Styled(themes.Bad, c.What()).Dim(" " + human.Ago(max(now.Sub(c.Fault.At), 0)))
+	age := max(now.Sub(c.Fault.At), 0)
+	ago := human.Ago(age)
+	if c.Answer.IsOpen() { // as exact as the outage, which would otherwise seem older than its cause
+		ago = human.Seconds(age) + " ago"
+	}
+	line := ui.Styled(themes.Bad, c.What()).Dim(" " + ago)
 	switch loss := c.Loss(); {
 	case !loss.IsZero():
-		return ui.Styled(themes.Bad, loss.String()).Dim(" (" + c.WhatBriefly() + " " + human.Ago(max(now.Sub(c.Fault.At), 0)) + ")")
+		return ui.Styled(themes.Bad, loss.String()).Dim(" (" + c.WhatBriefly() + " " + human.Ago(age) + ")")
 	case c.Open():
 	case c.HasRebalanced():
 		line = ui.Styled(themes.Warn, c.What()+", group rebalanced after "+human.Seconds(c.Took()))
@@ -137,7 +152,7 @@ func (d *Data) FaultLine() ui.Line {
 	case c.Returned > 0 && c.Broker >= 0:
 		return line.Gap(3).Add(themes.Warn, c.DescribeReturn())
 	case c.Resumed > 0:
-		return line.Gap(3).Add(themes.Warn, "resumed, recovering")
+		return line.Gap(3).Add(themes.Warn, "resumed")
 	}
 	if c.Late && !c.Answer.HasOutage() || !c.IsOfCluster() {
 		return line

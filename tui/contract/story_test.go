@@ -2,9 +2,12 @@ package contract
 
 import (
 	"testing"
+	"time"
 
 	"kdrill/admin"
 	"kdrill/cluster"
+	"kdrill/themes"
+	"kdrill/tui/widgets/ui"
 )
 
 func TestOnlyThePartitionsOfADeadConsumerWait(t *testing.T) {
@@ -16,6 +19,21 @@ func TestOnlyThePartitionsOfADeadConsumerWait(t *testing.T) {
 		g.Partitions = partitions
 		if got := d.describeUnread(&g).Text; got != want {
 			t.Errorf("%q, want %q", got, want)
+		}
+	}
+}
+
+func TestAnEmptyGroupKeepsOneLabelUnlessItCommitsOrLosesRecords(t *testing.T) {
+	d := Data{Snapshot: &admin.Snapshot{}}
+	for want, trend := range map[string]admin.Trend{
+		"no members": {Over: time.Minute, Still: time.Minute},
+		"rising":     {Over: time.Minute, Least: 500, Change: 10},
+		"7 missed":   {Over: time.Minute, Still: time.Minute, Missed: 7},
+	} {
+		g := admin.Group{ID: "g", State: "Empty", Lag: 600, Trend: trend}
+		word, _ := trend.Word(g.Lag, 0)
+		if got := d.Progress(&g, ui.Cell{Text: word, Role: themes.Warn}); got.Text != want || got.Role != themes.Warn {
+			t.Errorf("got %+v, want a warning %q", got, want)
 		}
 	}
 }

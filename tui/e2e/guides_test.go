@@ -20,7 +20,7 @@ func TestEachScreenTeachesItsJobAt80x24(t *testing.T) {
 		{Screen: "nodes"}:                  "K kill broker-1  P pause  R restart  l log  v show replicas",
 		{Screen: "topics"}:                 "enter open  t tail  p produce  n new topic  / filter",
 		{Screen: "topic", Arg: "orders"}:   "K kill broker-1  P pause  R restart  t tail  p produce",
-		{Screen: "groups"}:                 "enter open  e reset offsets  K kill coordinator  / filter",
+		{Screen: "groups"}:                 "enter open  e reset offsets  K kill its coordinator  / filter",
 		{Screen: "records", Arg: "orders"}: "f freeze  / search  enter open  p produce  K kill broker-1",
 		{Screen: "coordinators"}:           "K kill coordinator-1  P pause  R restart  l log  v znodes",
 	}

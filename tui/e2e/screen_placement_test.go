@@ -21,7 +21,8 @@ func large(topics int) contract.Data {
 	d := uitest.Empty()
 	s := &admin.Snapshot{At: d.Now, TopicsAt: d.Now}
 	for id := range int32(30) {
-		s.Brokers = append(s.Brokers, admin.Broker{ID: id + 1, Rack: "eu-central-1" + string('a'+id%3), Registered: true, LogBytes: int64(id+1) << 33})
+		rack := "eu-central-1" + string('a'+id%3)
+		s.Brokers = append(s.Brokers, admin.Broker{ID: id + 1, Rack: rack, Registered: true, LogBytes: int64(id+1) << 33})
 	}
 	for i := range int32(topics) {
 		t := &admin.Topic{Name: fmt.Sprintf("events.of.service-%04d", i), MinISR: 2}
@@ -75,11 +76,11 @@ func TestThePreviewOfALossCountsTheTroublesThatItDoesNotTouch(t *testing.T) {
 	refusing := admin.Partition{Leader: 1, Replicas: []int32{1, 2}, ISR: []int32{1}}
 	silent := admin.Partition{Leader: 2, Replicas: []int32{2}, ISR: []int32{2}}
 	for want, c := range map[string]struct{ own, internal admin.Partition }{
-		"all partitions are writable":                   {sound, sound},
-		"1 partition takes no writes now. ":             {refusing, sound},
-		"1 partition takes no writes now (+1 internal)": {refusing, refusing},
-		"1 internal partition takes no writes now":      {sound, refusing},
-		"The state of 1 partition is unknown":           {silent, sound},
+		"all partitions are writable":                            {sound, sound},
+		"1 partition takes no acks=all writes now. ":             {refusing, sound},
+		"1 partition takes no acks=all writes now (+1 internal)": {refusing, refusing},
+		"1 internal partition takes no acks=all writes now":      {sound, refusing},
+		"The state of 1 partition is unknown":                    {silent, sound},
 	} {
 		d := uitest.Empty()
 		d.Snapshot = &admin.Snapshot{At: d.Now, TopicsAt: d.Now, Controller: 1}

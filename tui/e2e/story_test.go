@@ -26,7 +26,7 @@ func TestAFaultOfAnotherClusterIsFollowedByItsEvents(t *testing.T) {
 		d := uitest.Failed()
 		c.send(tui.SnapshotMsg{Snapshot: d.Snapshot})
 		c.send(tui.EventsMsg(uitest.Fault()[2:]))
-		c.sees("broker-2: left the cluster  its effect", "no data", "leader 2 → 3")
+		c.sees("broker-2: left the cluster  its effect", "outage unknown", "leader 2 → 3")
 		c.send(tui.EventsMsg{{At: uitest.Now, Kind: admin.KindJoined, Subject: "broker-2"}})
 		c.sees("catching up: 0 of 26 in sync")
 		c.send(tui.SnapshotMsg{Snapshot: uitest.Snapshot()})

@@ -30,7 +30,7 @@ func (f *Feed) FaultStatus(width int, offersUndo, hasAxis bool) ui.Line {
 		line = append(line.Gap(1), f.data.FaultLine()...)
 	}
 	if offersUndo && f.UndoKey().Not == "" {
-		undo = ui.Styled(themes.Flash, ui.Keyed(" {U} ")).Text(" restores " + f.nextRepair().name + " ")
+		undo = ui.Styled(themes.Flash, ui.Keyed(" {U} ")).Text(" " + f.nextRepair().describe() + " ")
 	}
 	for i := len(line) - 1; i > 0 && line.Width()+undo.Width()+2 > width; i-- {
 		if isGap := strings.TrimSpace(line[i].Text) == ""; isGap { // a fact is left out whole

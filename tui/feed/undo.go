@@ -20,6 +20,15 @@ type repair struct {
 	ids   []string // of its faults, if healing the nodes might end others, too
 }
 
+const pausedFollower = "the follower"
+
+func (r repair) describe() string {
+	if r.name == pausedFollower {
+		return "resumes " + r.name
+	}
+	return "restores " + r.name
+}
+
 // ToPresent is the request to leave an earlier moment.
 type ToPresent struct{}
 
@@ -108,7 +117,7 @@ func (f *Feed) repairOf(command *recovery.Joined, clocks []recovery.Clock) (r re
 
 	switch {
 	case len(r.nodes) == len(command.Nodes) && command.PausesFollower():
-		r.name = "the follower"
+		r.name = pausedFollower
 	case len(r.nodes) == len(command.Nodes):
 		r.name = command.Fault.Subject
 	case len(r.nodes) > 0:

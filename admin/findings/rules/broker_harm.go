@@ -98,7 +98,7 @@ func (h *brokerHarm) describeOthers() string {
 	for i, id := range h.alsoDown {
 		names[i] = admin.NodeName(id)
 	}
-	return " without " + human.And(append([]string{"it"}, names...))
+	return " (" + human.And(names) + " down too)"
 }
 
 func (h *brokerHarm) describeFailing(c admin.Condition, partitions int) string {
@@ -116,10 +116,10 @@ func (h *brokerHarm) describe(s *admin.Snapshot, f *admin.Finding) {
 	switch worst := slices.IndexFunc(admin.Conditions, func(c admin.Condition) bool { return h.failing[c] > 0 }); {
 	case h.failing[admin.Leaderless] > 0:
 		n, internal := h.apart(admin.Leaderless)
-		f.Summary += "; " + partitionsThat(n, "is offline", "are offline") + h.describeOthers() + internal
+		f.Summary += h.describeOthers() + "; " + partitionsThat(n, "is offline", "are offline") + internal
 	case worst >= 0:
 		n, internal := h.apart(admin.Conditions[worst])
-		f.Summary += "; " + h.describeFailing(admin.Conditions[worst], n) + h.describeOthers() + internal
+		f.Summary += h.describeOthers() + "; " + h.describeFailing(admin.Conditions[worst], n) + internal
 	case h.doubtful > 0:
 		f.Summary += "; " + human.Plural(h.doubtful, "partition") + " may refuse writes"
 		f.Evidence = append(f.Evidence, describeUnreadMinISR(s))
@@ -128,7 +128,8 @@ func (h *brokerHarm) describe(s *admin.Snapshot, f *admin.Finding) {
 	default:
 		return
 	}
-	f.Evidence = append(f.Evidence, fmt.Sprintf("It affects %s, such as %s.", human.Plural(len(h.Partitions), "partition"), h.example))
+	partitions := human.Plural(len(h.Partitions), "partition")
+	f.Evidence = append(f.Evidence, fmt.Sprintf("It stops or endangers %s, such as %s.", partitions, h.example))
 	f.Evidence = append(f.Evidence, describeWaiting(s, &h.Reach)...)
 }
 

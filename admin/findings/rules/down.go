@@ -35,6 +35,9 @@ func findDown(out *Report, s *admin.Snapshot, b *admin.Broker) {
 		f.Since = b.DownSince()
 		f.Summary = "it has left the cluster"
 		replicas := human.Plural(s.Loads()[b.ID].Replicas, "replica")
+		if len(s.InternalTopics()) > 0 {
+			replicas += ", counting internal topics"
+		}
 		f.Evidence = []string{"The cluster no longer counts it as a member. It has " + replicas + "."}
 		if b.IsStopped() { // without a quorum, the cluster may still count on it
 			f.Summary = "not running"

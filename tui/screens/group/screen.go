@@ -258,7 +258,7 @@ func (s *Screen) detail(d *panes.Detail) {
 		d.Text(ui.Titled("Next record"), panes.WidePane, func(p *panes.Sheet) { p.Indented(line) })
 	}
 	s.addPast(d)
-	pane := panes.Named("Peak of the total lag", "records")
+	pane := panes.Named("Total lag (peaks)", "records")
 	d.Chart(pane, panes.WidePane, d.Height/3, func(p *panes.Sheet) { s.drawChart(p, max(p.Height-1, 1)) })
 	if d.Height >= eventsFromHeight {
 		d.Latest(func(e admin.Event) bool { return e.Subject == s.id })
@@ -340,7 +340,10 @@ func (s *Screen) Title(f contract.Frame) (left, right ui.Line) {
 	if d := g.Delay(); d >= time.Second {
 		facts = append(facts, fact{6, ui.Plain(human.Age(d)).Dim(" behind")})
 	}
-	facts = append(facts, fact{4, ui.Plain(members(g))}, fact{7, ui.Plain(human.Rate(g.PerSecond))})
+	facts = append(facts, fact{4, ui.Plain(members(g))})
+	if g.PerSecond >= 0 && g.HasReaders() {
+		facts = append(facts, fact{7, ui.Plain(human.Rate(g.PerSecond))})
+	}
 	if g.Type != admin.Classic {
 		facts = append(facts, fact{1, ui.Line{}.Dim(g.Type + " group")})
 	}

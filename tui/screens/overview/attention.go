@@ -195,6 +195,9 @@ func (s *Screen) drawFindings(f contract.Frame) string {
 	}
 	if a.fillsScreen() {
 		pane.Title = a.table.Heading("All findings")
+		if found := f.Findings(); len(found.Shown) > len(found.Folded) && a.table.Filter() == "" {
+			pane.Title = pane.Title.Dim(" grouped into " + human.Count(int64(len(found.Folded))) + " on the Overview")
+		}
 	}
 	return s.drawPane(f, pane, findingsPane, func(p *panes.Sheet) {
 		switch _, all := a.table.Counts(); {

@@ -209,9 +209,19 @@ func (s *Screen) summary(f contract.Frame, n contract.Node) ui.Line {
 		if cells := min(width-leadsWidth-rateWidth-1, 60); cells >= leastTrend {
 			trend = ui.Styled(themes.Accent, ui.Trend(rates, 2*rate, cells))
 		}
-		return ui.Justify(line, trend.Text(ui.Fit(human.Rate(rate), rateWidth, true)), width)
+		figure := human.Rate(rate)
+		if len(s.states.Open()) > 0 && precedesFault(&f.Data) {
+			figure = ""
+		}
+		return ui.Justify(line, trend.Text(ui.Fit(figure, rateWidth, true)), width)
 	}
 	return line
+}
+
+// precedesFault reports whether the interval of the latest rates began before the shown fault.
+func precedesFault(d *contract.Data) bool {
+	n := len(d.RateTimes)
+	return d.Story != nil && n > 1 && d.RateTimes[n-2].Before(d.Story.Fault.At)
 }
 
 // chooseCardTopics returns the topics that are not internal. Those of tools come last, and a small card leaves them out.

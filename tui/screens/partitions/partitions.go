@@ -23,6 +23,8 @@ type Screen struct {
 	data  contract.Data
 	only  string // conditions with commas between them, or "" for all partitions
 	table ui.Table
+
+	internal int // rows; the Overview counts without them
 }
 
 var _ interface {
@@ -69,11 +71,18 @@ func (s *Screen) fill() {
 	var whole []ui.Row // they work, and lack no replica
 	topics := slices.Clone(s.data.Snapshot.Topics)
 	topics = append(slices.DeleteFunc(topics, func(t *admin.Topic) bool { return t.Internal }), s.data.Snapshot.InternalTopics()...)
+	s.internal = 0
 	for _, t := range topics {
 		for i := range t.Partitions {
 			p := &t.Partitions[i]
-			switch state := states.Of(t, p); {
-			case s.only != "" && !slices.Contains(wanted, sumOf(p, state)):
+			state := states.Of(t, p)
+			if s.only != "" && !slices.Contains(wanted, sumOf(p, state)) {
+				continue
+			}
+			if t.Internal {
+				s.internal++
+			}
+			switch {
 			case state.Condition == admin.Works && !p.UnderReplicated():
 				whole = append(whole, s.row(t, p, state))
 			default:
@@ -158,7 +167,11 @@ func (s *Screen) Keys() []ui.Key {
 
 // Title implements contract.Screen.
 func (s *Screen) Title(contract.Frame) (left, right ui.Line) {
-	return s.table.Heading("Partitions"), ui.Styled(themes.Dim, cmp.Or(admin.Condition(s.only).Words(0), s.only, "worst first"))
+	left = s.table.Heading("Partitions")
+	if s.internal > 0 && s.Filter() == "" {
+		left = left.Dim(" incl. " + human.Count(int64(s.internal)) + " internal")
+	}
+	return left, ui.Styled(themes.Dim, cmp.Or(admin.Condition(s.only).Words(0), s.only, "worst first"))
 }
 
 // DrawsPanes implements contract.Paned.

@@ -1,8 +1,8 @@
 package placement
 
 import (
+	"fmt"
 	"slices"
-	"strconv"
 	"strings"
 
 	"kdrill/admin"
@@ -41,7 +41,7 @@ func (s *Screen) detail(f contract.Frame) *panes.Detail {
 	if snapshot := s.data.Snapshot; snapshot.Problem == "" && len(snapshot.WhyUnread(admin.UnreadTopics)) == 0 {
 		s.addSelected(d)
 		rows := s.lossRows()
-		d.Table("Partitions hit by one failure", len(rows), rows, lossColumns...)
+		d.Table("Partitions hit by the next failure", len(rows), rows, lossColumns...)
 	}
 	selected := s.Selection()
 	d.Latest(func(e admin.Event) bool { return e.Subject == selected || strings.HasPrefix(e.Subject, selected+"/") })
@@ -70,7 +70,7 @@ func (s *Screen) addSelected(d *panes.Detail) {
 		sheet.Fact("leader", admin.NodeName(p.Leader), themes.Text)
 		sheet.Fact("replicas", admin.IDs(p.Replicas), themes.Text)
 		if needs := t.Needs(p); needs > 0 && !p.Opaque() {
-			sheet.Fact("in sync", human.Plural(len(p.ISR), "replica")+" ("+admin.IDs(p.ISR)+"), min ISR "+strconv.Itoa(needs), themes.Text)
+			sheet.Fact("in sync", fmt.Sprintf("%d of %d, min ISR %d", len(p.ISR), len(p.Replicas), needs), themes.Text)
 		}
 		without := func(name string, role themes.Role, lost []string) {
 			if len(lost) > 0 {
@@ -100,7 +100,7 @@ func (s *Screen) lossRows() (rows []ui.Row) {
 			name.Role = themes.Accent
 		}
 		if r.Host != "" && len(r.Brokers) == 1 {
-			name.Text = "host of " + admin.NodeName(r.Brokers[0])
+			name.Text = strings.Join(r.Names(), " + ")
 		}
 		var unknown ui.Cell
 		if r.Unknown > 0 {

@@ -20,13 +20,13 @@ func (s *Screen) totals(g grid) []ui.Line {
 	case s.astray > 0:
 		preferred = ui.Line{}.Add(themes.Warn, human.Count(int64(s.astray))+" moved").Dim(ui.Keyed(": {E} moves back"))
 	case slices.ContainsFunc(s.brokers, func(c column) bool { return loads[c.id].Leads != c.preferred }):
-		preferred = ui.Line{}.Dim("some are out of sync")
+		preferred = ui.Line{}.Dim("some preferred leaders are out of sync")
 	}
 	internal := ui.Plain("").Dim(failover.WithInternal(snapshot)) // a narrow map leaves out the second span
 	stopping := ui.Line{}.Dim("partitions").Dim(" that stop if the broker fails")
 	if s.supposes() { // the totals do not follow the preview
 		internal = ui.Line{}.Dim("now").Dim(" (" + cmp.Or(failover.WithInternal(snapshot), "all topics") + ")")
-		stopping = ui.Line{}.Dim("partitions").Dim(" that stop if this broker fails next")
+		stopping = ui.Line{}.Dim("partitions").Dim(" that stop if that column's broker fails")
 	}
 	return []ui.Line{
 		s.total(g, "leaders", human.Count, themes.Text, internal, func(c column) int64 { return int64(loads[c.id].Leads) }),

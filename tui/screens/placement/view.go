@@ -24,7 +24,7 @@ func (s *Screen) Title(f contract.Frame) (left, right ui.Line) {
 	if s.filter.Active() {
 		left = left.Add(themes.Accent, "(/"+s.filter.String()+")")
 	}
-	if s.supposes() {
+	if s.supposes() && !s.isLostAlready() {
 		left = left.Gap(3).Dim("preview: ").Add(themes.Accent, "without "+s.chosen.String())
 	}
 	if f.Snapshot != nil {
@@ -200,9 +200,9 @@ func (s *Screen) describeVoters() ui.Line {
 func (n troubles) describe() (text string) {
 	takeNoWrites := func(count int, noun string) string {
 		if count == 1 {
-			return "1 " + noun + " takes no writes now"
+			return "1 " + noun + " takes no acks=all writes now"
 		}
-		return human.Counted(count, noun) + " take no writes now"
+		return human.Counted(count, noun) + " take no acks=all writes now"
 	}
 	switch {
 	case n.failing > 0 && n.failingInternal > 0:

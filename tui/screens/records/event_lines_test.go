@@ -201,3 +201,21 @@ func TestTheMomentOfALossNamesItsOffsets(t *testing.T) {
 		}
 	}
 }
+
+func TestAnEventThatHasScrolledOutIsCalledPinned(t *testing.T) {
+	for later, want := range map[int]bool{1: false, 9: true} {
+		c := newTailScene("orders")
+		c.receive(0, "before")
+		c.crash(1)
+		for range later {
+			c.receive(0, "after")
+		}
+
+		f := frame(100, 24)
+		lines := c.visibleLines(8)
+		event := lines[slices.IndexFunc(lines, func(l listLine) bool { return l.moment != nil })]
+		if got := drawEvent(&f, event, f.Width).String(); strings.Contains(got, "(pinned)") != want {
+			t.Errorf("%d records later: %s", later, got)
+		}
+	}
+}

@@ -77,6 +77,8 @@ type listLine struct {
 	row     int // -1 for events
 	moment  *moments.Moment
 	omitted int
+
+	isPinned bool // rows between it and the next line may be left out
 }
 
 // visibleLines returns the rows around the cursor, with the events between them.
@@ -128,7 +130,7 @@ func (s *Screen) pinEvents(lines []listLine) {
 			continue
 		}
 		for i := range n {
-			lines[i] = listLine{row: -1, moment: &above[len(above)-n+i]}
+			lines[i] = listLine{row: -1, moment: &above[len(above)-n+i], isPinned: true}
 		}
 		return
 	}
@@ -175,6 +177,10 @@ func drawEvent(f *contract.Frame, l listLine, width int) ui.Line {
 		role = m.Role()
 		text = ui.Line{}.Strong(f.Local(m.At).Format("15:04:05.0")).Gap(columnGap)
 		text = append(text, m.Describe(width-text.Width()-lead-2)...)
+	}
+
+	if label := "  (pinned)"; l.isPinned && text.Width()+len(label) <= width-lead-2 {
+		text = text.Dim(label)
 	}
 
 	line := append(ui.Line{}.Gap(1).Add(role, strings.Repeat(themes.Rule, lead)).Gap(1), text...)

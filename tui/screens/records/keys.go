@@ -71,7 +71,7 @@ func (s *Screen) Keys() []ui.Key {
 			Not: cmp.Or(s.notMarked(), s.data.Access.NoWrites),
 			Act: func() []ui.Request { return ask.CopyRecords(s.data, s.topic, s.text) },
 		},
-		ui.Key{Keys: "J", Does: "jump: start reading at another place", Hint: "jump", Act: s.askStart},
+		ui.Key{Keys: "J", Does: "jump to a time, an offset or one partition", Hint: "jump", Act: s.askStart},
 		ui.Key{Keys: "t", Does: "tail another topic", Hint: "change topic", Act: chooseTopic},
 		ui.Key{
 			Keys: "p", Does: "produce one record", Task: ui.Changing, Hint: "produce",

@@ -212,6 +212,8 @@ func (s *Screen) empty() string {
 	switch {
 	case s.problem != "":
 		return ui.Keyed("Reading has stopped. Press {J} to start at another place.")
+	case strings.HasPrefix(s.text, "partition:"):
+		return ui.Keyed("A search looks for this text in records. To read one partition, leave it with esc, and press {J} and p.")
 	case s.searching() && s.restored != "":
 		return "No match yet."
 	case s.searching():

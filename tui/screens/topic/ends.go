@@ -82,6 +82,8 @@ func (r replica) remark(watermark int64) ui.Line {
 		return ui.Styled(themes.Faint, "seen "+human.Ago(r.age))
 	case r.end < watermark:
 		return ui.Styled(themes.Warn, human.Count(watermark-r.end)+" behind")
+	case r.state == contract.PausedInISR && watermark >= 0 && r.end > watermark: // only its next fetch would confirm them
+		return ui.Styled(themes.Warn, human.Count(r.end-watermark)+" not acked")
 	}
 	return nil
 }

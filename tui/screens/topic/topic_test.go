@@ -130,3 +130,11 @@ func TestAMissingTopicHasNoHints(t *testing.T) {
 		t.Errorf("the footer offers %s", hints)
 	}
 }
+
+func TestAPausedFollowerHasNotAcknowledgedItsLastFetch(t *testing.T) {
+	for state, want := range map[contract.ReplicaState]string{contract.PausedInISR: "1 not acked", contract.InSync: ""} {
+		if got := (replica{state: state, end: 14}).remark(13).String(); got != want {
+			t.Errorf("%s: got %q, want %q", state, got, want)
+		}
+	}
+}

@@ -192,7 +192,8 @@ func (p *placement) grid(width int) []ui.Line {
 	if len(p.brokers) > maxDrawnBrokers {
 		return nil
 	}
-	rows, label := []ui.Line{ui.Styled(themes.Faint, "example")}, 0
+	const heading = "e.g. partition"
+	rows, label := []ui.Line{ui.Styled(themes.Faint, heading)}, len(heading)+1
 	for _, b := range p.brokers {
 		name := ui.Plain(admin.NodeName(b.ID))
 		if b.Rack != "" {

@@ -33,6 +33,9 @@ func (s *Story) clientLane(w waits.Wait, now time.Duration) lane {
 			l.add(other.From.Sub(s.Begin), other.End().Sub(s.Begin), waiting)
 		}
 	}
+	if len(l.parts) > 1 && !w.Open && !w.Unfinished && len(s.Together) > 1 { // it need not be that of the shown fault
+		l.result = append(timed(themes.Text, "longest wait", w.Took()), timed(themes.Text, "longest", w.Took())...)
+	}
 	if exit, hasExited := s.Exits[w.Client]; hasExited {
 		l.add(exit.Sub(s.Begin), forever, nothing)
 	}

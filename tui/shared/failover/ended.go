@@ -43,7 +43,7 @@ func ChartOf(events []admin.Event, outages outage.History, published recovery.An
 			c.Answers[i].Outlook = nil
 		}
 		if isUnseen := a.Fault.At.Before(outages.From) && a.Answer.IsPartial && !a.Answer.HasOutage(); isUnseen && a.Loss().IsZero() {
-			c.Answers[i].Words = outage.Words{Main: "before this console opened: see the Timeline"}
+			c.Answers[i].Words = outage.Words{Main: "impact: see the Timeline"}
 		}
 		if a.Broker >= 0 && !a.Open() && !a.IsReplaced { // the timeline has only the end of the recovery
 			c.Answers[i].Outlook = timed(themes.Dim, "in sync again after", a.OverAt.Sub(a.Fault.At))

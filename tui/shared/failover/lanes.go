@@ -144,9 +144,9 @@ func (s *Story) writeMarks(cells ui.Lane, a axis) {
 
 // legendsOf explains the strokes of [Story.nodesLane], the longest variant first.
 func (s *Story) legendsOf(rows []ui.Lane) []ui.Line {
-	away := ui.Line{down}.Dim(" downtime")
+	away := ui.Line{down, down, down}.Dim(" down")
 	if slices.ContainsFunc(s.Together, func(a recovery.Account) bool { return !isDownAfter(&a) }) {
-		away = ui.Line{down}.Dim(" fault duration")
+		away = ui.Line{down, down, down}.Dim(" fault active")
 	}
 	return []ui.Line{ui.Legend(rows, away, ui.Line{catching}.Dim(" catch-up")), ui.Legend(rows, away)}
 }
@@ -166,7 +166,7 @@ func (s *Story) unseenLanes(observedFrom time.Time) []lane {
 	if !s.Late && (unseen < moment || !slices.ContainsFunc(s.Together, mayHideOutage)) { // the supervisor has seen a calm fault whole
 		return nil
 	}
-	l := lane{name: "no data", usual: nothing, isScenery: true}
+	l := lane{name: "outage unknown", usual: nothing, isScenery: true}
 	l.add(longAgo, max(unseen, 0), unknown)
 	return []lane{l}
 }

@@ -52,6 +52,9 @@ func (s *Story) Meaning(snap *admin.Snapshot, h admin.Health, troubles admin.Tro
 	if s.Group != "" {
 		return fault.Fact{Name: "Reads work now.", Value: "Group " + s.Group + " is stable again."}
 	}
+	if s.PausesFollower() && !s.Open() {
+		return fault.Fact{Name: "Writes work now.", Value: "All replicas are in sync."}
+	}
 	return fault.Fact{Name: "Writes work now.", Value: "Every partition has a leader."}
 }
 
@@ -148,6 +151,9 @@ func margin(snap *admin.Snapshot) (verdict, reason string) {
 	reason = fmt.Sprintf("%s in sync, min ISR %d", human.Plural(inSync, "replica"), required)
 	if slices.ContainsFunc(snap.Topics, func(t *admin.Topic) bool { return !t.Internal && t.MinISR != required }) {
 		reason += " in topic " + weakest
+	}
+	if inSync == required { // a narrow pane leaves out the next sentence
+		return "Writes work, with no replica to spare:", reason + ". " + NextFailure(inSync, required)
 	}
 	return "Writes work now:", reason + ". " + NextFailure(inSync, required)
 }

@@ -157,7 +157,7 @@ func CoordinatorKeys(d contract.Data, group, none string) []ui.Key {
 	keys := FaultKeysFor(d, "the broker that coordinates the group", coordinator, "group-coordinator:"+group, none)
 	for i := range keys {
 		if keys[i].Hint != "" { // a name would not show why it is this broker, and a verb alone would seem to act on the group
-			keys[i].Hint = strings.TrimSuffix(keys[i].Hint, " "+coordinator) + " coordinator"
+			keys[i].Hint = strings.TrimSuffix(keys[i].Hint, " "+coordinator) + " its coordinator"
 		}
 	}
 	return keys

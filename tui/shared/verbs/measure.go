@@ -45,7 +45,7 @@ func AskMeasure(d contract.Data, topic string) []ui.Request {
 	question := &ui.Confirm{
 		Title: "Stop the test clients", Same: d.Line(stop), Choices: []ui.Choice{{Name: "Stop", Act: stop}},
 		Body: []ui.Line{
-			ui.Plain("Reads all test records back, and reports waits and losses."),
+			ui.Plain("Then reports their waits, and any lost test records."),
 			ui.Plain(describeCleanup(d)),
 		},
 	}
