@@ -42,9 +42,8 @@ The consumers of a topic share its partitions, as group TOPIC.readers. If such a
 		},
 	}
 	c.Flags().BoolVar(&addition.IsWriter, "writer", false, "start a writer instead of a consumer; its records stay in the topic")
-	c.Flags().Func("rate", "`RATE` of the writer, such as 3/s; it then writes no probes", func(text string) error {
-		return addition.Rate.UnmarshalText([]byte(text))
-	})
+	c.Flags().TextVar(&addition.Rate, "rate", measure.Rate(0), "`RATE` of the writer, such as 3/s; it then writes no probes")
+	c.Flags().Lookup("rate").DefValue = "" // the help shows no default
 	c.Flags().StringVar(&addition.Group, "group", "", "join this group of kdrill's own consumers, such as one of the demo")
 	c.Flags().BoolVar(&yes, "yes", false, "do not ask for confirmation")
 	return c

@@ -1,6 +1,7 @@
 package e2e
 
 import (
+	"errors"
 	"fmt"
 	"io/fs"
 	"os"
@@ -24,6 +25,7 @@ import (
 	"kdrill/admin/security/access"
 	"kdrill/cluster"
 	"kdrill/cmd"
+	"kdrill/cmd/cli"
 	"kdrill/internal/shell"
 	"kdrill/tui/contract"
 	"kdrill/tui/dialogs/clusters"
@@ -67,6 +69,7 @@ func TestShownCommandLinesWorkInShell(t *testing.T) {
 			map[string]string{"cancel": "true"},
 		},
 		{contract.AddClient{Topic: dashed, IsWriter: true}, []string{dashed}, map[string]string{"writer": "true"}},
+		{contract.AddClient{Topic: dashed, IsWriter: true, Rate: 3}, []string{dashed}, map[string]string{"rate": "3/s"}},
 		{operate.Mover{Work: reassign.Request{Balance: true, MovesPerBroker: 3}}, nil, map[string]string{"moves-per-broker": "3"}},
 		{
 			operate.Amend{Amendment: reassign.Steering{Resume: true, MovesPerBroker: 3}},
@@ -164,7 +167,7 @@ func TestShownCommandLinesWorkInShell(t *testing.T) {
 			err = command.ParseFlags(rest)
 		}
 		if err == nil {
-			err = command.ValidateArgs(command.Flags().Args())
+			err = errors.Join(command.ValidateArgs(command.Flags().Args()), cli.RefuseEmpty(command, command.Flags().Args()))
 		}
 		if got := command.Flags().Args(); err != nil || !slices.Equal(got, c.names) {
 			t.Errorf("%s\nrefers to %q, want %q: %v", line, got, c.names, err)
