@@ -145,8 +145,12 @@ func (s *Screen) replicaLines(f contract.Frame, broker int32, width, height int)
 	}
 	for _, t := range topics {
 		line := ui.Plain(ui.Fit(ui.CutMiddle(t.Name, nameWidth-1), nameWidth, false))
-		for i := range min(len(t.Partitions), width-nameWidth+1) {
+		shown := min(len(t.Partitions), width-nameWidth)
+		for i := range shown {
 			glyph := f.Replica(t, &t.Partitions[i], broker).Glyph()
+			if i == shown-1 && shown < len(t.Partitions) {
+				glyph = ui.Span{Role: themes.Faint, Text: "…"}
+			}
 			line = line.Add(glyph.Role, ui.Spaces(step-1)+glyph.Text)
 		}
 		if width-nameWidth-step*partitions >= shareWidth {
