@@ -52,9 +52,9 @@ func (l LostRecords) String() string {
 	case l.Records == 0 && l.IsCommitted:
 		return "committed records were truncated"
 	case l.Records == 0:
-		return "records were truncated (lost unless written with acks=all)"
+		return "records were truncated (lost if written with acks=1)"
 	case l.IsCommitted:
 		return count + verb + " lost"
 	}
-	return count + " truncated (lost unless written with acks=all)"
+	return count + " truncated (lost if written with acks=1)"
 }

@@ -94,7 +94,11 @@ func (h header) badge(width int) ui.Line {
 		loss, isCertain = recovery.NameLosses(story.Together)
 	}
 
-	level, reasons, role := h.verdict(width, isCertain)
+	room := width
+	if loss != "" {
+		room -= ui.Width(loss + "; ")
+	}
+	level, reasons, role := h.verdict(room, isCertain)
 	switch {
 	case loss == "":
 	case role == themes.GoodBadge:

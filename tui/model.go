@@ -327,7 +327,9 @@ func (m *Model) dispatch(r ui.Request) ui.Request {
 		return m.changes.ask(r.Overlay)
 	case ui.Toast:
 		m.notice.show(m.rehearse.offer(r), m.feed.Now())
-		m.notice.isOfPresent = !m.feed.IsEarlier()
+		if r.Text != "" {
+			m.notice.isOfPresent = !m.feed.IsEarlier()
+		}
 		return nil
 	case ui.Copy:
 		return terminal.Copy(r.Text)

@@ -80,9 +80,12 @@ func (r *router) open(p screens.Place) ui.Request {
 
 // clearFilter shows a topic or group whole when it is opened again. Only going back keeps its filter.
 func (r *router) clearFilter(p screens.Place) {
-	kept, isFilterable := r.kept[p].(contract.Filterable)
-	if isFilterable && (p.Screen == contract.TopicScreen || p.Screen == contract.GroupScreen) {
-		kept.SetFilter("")
+	kept, hasTables := r.kept[p].(contract.Tabular)
+	if !hasTables || p.Screen != contract.TopicScreen && p.Screen != contract.GroupScreen {
+		return
+	}
+	for _, table := range kept.Tables() {
+		table.SetFilter("")
 	}
 }
 

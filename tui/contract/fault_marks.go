@@ -30,6 +30,7 @@ func (m faultMark) hides(earlier faultMark) bool {
 // MarkFaults adds the faults to the axis of a chart, the latest first.
 func (d *Data) MarkFaults(axis *ui.Axis) {
 	var runs [][]faultMark // of marks that are close together
+	var last faultMark
 	for i := range d.Events {
 		e := &d.Events[i]
 		if e.Kind != admin.KindFault || e.At.Before(axis.From) || e.At.After(axis.To) {
@@ -37,11 +38,15 @@ func (d *Data) MarkFaults(axis *ui.Axis) {
 		}
 		cell := min(ui.CellOf(e.At, axis.From, axis.To, axis.Cells), axis.Cells-1)
 		m := faultMark{e.At, cell, strings.TrimSuffix(e.New, "-replication"), cmp.Or(e.AllNodes, e.Subject)}
-		if n := len(runs); n > 0 && m.hides(runs[n-1][len(runs[n-1])-1]) {
-			runs[n-1] = append(runs[n-1], m)
-		} else {
+		switch n := len(runs) - 1; {
+		case n < 0 || !m.hides(last):
 			runs = append(runs, []faultMark{m})
+		case e.AllNodes != "" && m.name() == last.name() && m.cell-last.cell <= 1: // another node of the same command
+			continue
+		default:
+			runs[n] = append(runs[n], m)
 		}
+		last = m
 	}
 
 	for _, run := range slices.Backward(runs) {

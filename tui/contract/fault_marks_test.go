@@ -33,3 +33,16 @@ func TestMarksNameTheirNodesAsFarAsThereIsRoom(t *testing.T) {
 		}
 	}
 }
+
+func TestOneCommandOnSeveralNodesHasOneMark(t *testing.T) {
+	from := time.Unix(6000, 0)
+	var d Data
+	for _, node := range []string{"broker-1", "broker-2"} {
+		d.Events = append(d.Events, admin.Event{At: from, Kind: admin.KindFault, Subject: node, New: "kill", AllNodes: "rack c"})
+	}
+	axis := ui.Axis{From: from, To: from.Add(time.Minute), Cells: 60}
+	d.MarkFaults(&axis)
+	if got := strings.TrimSpace(axis.Line().String()); got != "▲kill rack c" {
+		t.Errorf("got %q", got)
+	}
+}

@@ -151,7 +151,7 @@ func (d *Data) FaultLine() ui.Line {
 		return line.Gap(3).Dim("session timeout in ").Strong(human.Seconds(left.Round(100 * time.Millisecond)))
 	case c.Returned > 0 && c.Broker >= 0:
 		return line.Gap(3).Add(themes.Warn, c.DescribeReturn())
-	case c.Resumed > 0:
+	case c.Resumed > 0 && isPause(cluster.Verb(c.Fault.New)) && !c.Answer.IsOpen():
 		return line.Gap(3).Add(themes.Warn, "resumed")
 	}
 	if c.Late && !c.Answer.HasOutage() || !c.IsOfCluster() {
@@ -159,6 +159,8 @@ func (d *Data) FaultLine() ui.Line {
 	}
 	return line.Gap(3).Text(c.Words(now).Main)
 }
+
+func isPause(v cluster.Verb) bool { return v == cluster.Pause || v == cluster.PauseReplication }
 
 // ShownOutages returns the history until the shown step of a fault, or else all of it.
 func (d *Data) ShownOutages() outage.History {

@@ -17,7 +17,7 @@ type brokerHarm struct {
 	doubtful       int // see [admin.Snapshot.MayRefuseWrites]
 	unconfirmed    int // not known to work, for any reason
 	example        admin.TopicPartition
-	alsoDown       []int32 // the other brokers that all failing partitions lack
+	alsoOut        []int32 // the other brokers that all failing partitions lack
 }
 
 func newBrokerHarm() brokerHarm {
@@ -81,9 +81,9 @@ func (h *brokerHarm) count(s *admin.Snapshot, t *admin.Topic, p *admin.Partition
 
 func (h *brokerHarm) noteOthers(s *admin.Snapshot, p *admin.Partition, broker int32) {
 	if len(h.failing) == 0 {
-		h.alsoDown = slices.Sorted(slices.Values(p.Replicas))
+		h.alsoOut = slices.Sorted(slices.Values(p.Replicas))
 	}
-	h.alsoDown = slices.DeleteFunc(h.alsoDown, func(id int32) bool {
+	h.alsoOut = slices.DeleteFunc(h.alsoOut, func(id int32) bool {
 		b, isListed := s.Broker(id)
 		return id == broker || isListed && b.Registered || !slices.Contains(p.Replicas, id)
 	})
@@ -91,21 +91,24 @@ func (h *brokerHarm) noteOthers(s *admin.Snapshot, p *admin.Partition, broker in
 
 // describeOthers shows that the findings of several brokers count the same partitions.
 func (h *brokerHarm) describeOthers() string {
-	if len(h.alsoDown) == 0 {
+	if len(h.alsoOut) == 0 {
 		return ""
 	}
-	names := make([]string, len(h.alsoDown))
-	for i, id := range h.alsoDown {
+	names := make([]string, len(h.alsoOut))
+	for i, id := range h.alsoOut {
 		names[i] = admin.NodeName(id)
 	}
-	return " (" + human.And(names) + " down too)"
+	if len(names) == 1 {
+		return " (" + names[0] + " is out too)"
+	}
+	return " (" + human.And(names) + " are out too)"
 }
 
 func (h *brokerHarm) describeFailing(c admin.Condition, partitions int) string {
 	switch {
 	case c != admin.TooFewInSync:
 		return c.Count(partitions)
-	case len(h.alsoDown) > 0: // their names need the room
+	case len(h.alsoOut) > 0: // their names need the room
 		return partitionsThat(partitions, "refuses acks=all", "refuse acks=all")
 	}
 	return c.Count(partitions) + " with acks=all"

@@ -41,7 +41,7 @@ func TestTwoDeadBrokersNameEachOtherForTheSamePartitions(t *testing.T) {
 
 	for i, want := range []string{
 		"; 2 partitions refuse writes with acks=all",
-		" (broker-1 down too); 1 partition refuses acks=all",
+		" (broker-1 is out too); 1 partition refuses acks=all",
 	} {
 		var out Report
 		findDown(&out, s, &s.Brokers[i])

@@ -20,14 +20,14 @@ func TestOnlyTheAnswerHasAnExactCount(t *testing.T) {
 	if got := s.recovery("broker-1"); !strings.HasPrefix(got, "5.6 s: at least 122 records truncated") {
 		t.Errorf("the timeline has %q, want a lower limit", got)
 	}
-	s.expectAnswer(t, "broker-1", "122 records truncated (lost unless written with acks=all)")
+	s.expectAnswer(t, "broker-1", "122 records truncated (lost if written with acks=1)")
 }
 
 func TestTheCountOfAFormerFollowerIsALowerLimit(t *testing.T) {
 	s := newStage()
 	s.fault(0, "broker-1", cluster.Kill)
 	s.truncate(5, "orders/1", "7 records", "broker-1")
-	s.expectAnswer(t, "broker-1", "at least 7 records truncated (lost unless written with acks=all)")
+	s.expectAnswer(t, "broker-1", "at least 7 records truncated (lost if written with acks=1)")
 }
 
 func TestTheStepsOfOneTruncationAddUp(t *testing.T) {

@@ -341,7 +341,7 @@ func (s *Screen) Title(f contract.Frame) (left, right ui.Line) {
 		facts = append(facts, fact{6, ui.Plain(human.Age(d)).Dim(" behind")})
 	}
 	facts = append(facts, fact{4, ui.Plain(members(g))})
-	if g.PerSecond >= 0 && g.HasReaders() {
+	if g.PerSecond > 0 || g.PerSecond == 0 && g.HasReaders() {
 		facts = append(facts, fact{7, ui.Plain(human.Rate(g.PerSecond))})
 	}
 	if g.Type != admin.Classic {

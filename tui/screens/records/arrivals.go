@@ -43,9 +43,7 @@ func (a *arrivals) add(b *records.Batch, areNew bool) {
 	case areNew:
 		a.countedAt = b.At
 	case b.At.Sub(a.leftAt) <= shortInterruption:
-		for p, offset := range b.To {
-			a.reached[p] = max(offset, before[p])
-		}
+		a.reached = furthest(before, b.To)
 	case a.countedAt.IsZero():
 		a.since = b.At
 		return
@@ -61,6 +59,15 @@ func (a *arrivals) add(b *records.Batch, areNew bool) {
 			a.cell(from).counts[p] += offset - was
 		}
 	}
+}
+
+func furthest(a, b records.Place) records.Place {
+	all := records.Place{}
+	maps.Copy(all, a)
+	for p, offset := range b {
+		all[p] = max(all[p], offset)
+	}
+	return all
 }
 
 func (a *arrivals) cell(from time.Time) arrivalCell {

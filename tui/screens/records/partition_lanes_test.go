@@ -186,3 +186,18 @@ func TestAnInterruptedTailCountsEachArrivalOrLeavesAGap(t *testing.T) {
 		}
 	}
 }
+
+func TestTheAverageBeginsAgainWithOtherPartitions(t *testing.T) {
+	c := newTailScene("orders/0")
+	from := c.d.Now
+	for range 10 {
+		c.receive(0, "paid")
+	}
+	c.setPartitions(nil)
+	c.restart(lastOnes(100))
+	c.receive(1, "paid")
+
+	if mean, since := c.meanRate(c.lanes(3), from, int(c.d.Now.Sub(from)/cellTime)); mean != 0 {
+		t.Errorf("%.1f records a second since %v, although most partitions were not read", mean, since)
+	}
+}

@@ -44,14 +44,21 @@ func (s *Screen) ask(title string, field form.Field, read func(text string) (rec
 			if err != nil {
 				return nil, err
 			}
-			if !slices.Equal(s.partitions, spec.Partitions) {
-				s.strip = strip{allowed: s.strip.allowed}
-			}
 			s.wanted = nil
-			s.partitions = spec.Partitions
+			s.setPartitions(spec.Partitions)
 			return s.restart(spec.Start), nil
 		},
 	})}}
+}
+
+// setPartitions forgets the counts of other partitions.
+func (s *Screen) setPartitions(partitions []int32) {
+	if !slices.Equal(s.partitions, partitions) {
+		s.strip = strip{allowed: s.strip.allowed}
+		s.arrivals = arrivals{}
+		s.readsNew = false
+	}
+	s.partitions = partitions
 }
 
 func (s *Screen) askTime() []ui.Request {
