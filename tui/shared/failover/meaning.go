@@ -153,7 +153,7 @@ func margin(snap *admin.Snapshot) (verdict, reason string) {
 		reason += " in topic " + weakest
 	}
 	if inSync == required { // a narrow pane leaves out the next sentence
-		return "Writes work, with no replica to spare:", reason + ". " + NextFailure(inSync, required)
+		return "Writes work, with no margin:", reason + ". " + NextFailure(inSync, required)
 	}
 	return "Writes work now:", reason + ". " + NextFailure(inSync, required)
 }
