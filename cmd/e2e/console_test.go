@@ -252,8 +252,8 @@ func TestConsoleKeepsFlagsOfFirstCluster(t *testing.T) {
 	s.press("3")
 	s.waitFor("Topics[1]")
 	s.press("p")
-	s.waitFor("--bootstrap-server " + here + " --registry")
-	s.waitFor("http://[::1]:9")
+	s.waitFor("--bootstrap-server " + here)
+	s.waitFor("--registry 'http://[::1]:9'")
 }
 
 // An open console connects to its cluster again after it was deleted and created anew.
