@@ -149,7 +149,7 @@ func (s *Screen) drawLanes(f contract.Frame) string {
 	return pane.Lines(f.Area(), lines...)
 }
 
-// meanRate returns the records per second in all lanes since their last gap, or 0 if that is too recent for an average.
+// meanRate returns the records per second in all lanes since their last gap, or 0 if that is too recent, or a partition cannot be read.
 func (s *Screen) meanRate(lanes []lane, from time.Time, cells int) (mean float64, since time.Time) {
 	const minObserved = 5 * time.Second
 	var partitions []int32
@@ -165,7 +165,7 @@ func (s *Screen) meanRate(lanes []lane, from time.Time, cells int) (mean float64
 		sum += records
 		observed += cellTime
 	}
-	if observed < minObserved {
+	if isBlind := s.problem != "" || s.progress.Problem != ""; isBlind || observed < minObserved {
 		return 0, time.Time{}
 	}
 	return sum / observed.Seconds(), from.Add(time.Duration(cells)*cellTime - observed)

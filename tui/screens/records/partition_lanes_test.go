@@ -201,3 +201,17 @@ func TestTheAverageBeginsAgainWithOtherPartitions(t *testing.T) {
 		t.Errorf("%.1f records a second since %v, although most partitions were not read", mean, since)
 	}
 }
+
+func TestATailThatCannotReadHasNoAverage(t *testing.T) {
+	for problem, want := range map[string]bool{"": true, "partition 0 has no leader": false} {
+		c := newTailScene("orders/0")
+		from := c.d.Now
+		for range 10 {
+			c.receive(0, "paid")
+		}
+		c.progress.Problem = problem
+		if mean, _ := c.meanRate(c.lanes(3), from, int(c.d.Now.Sub(from)/cellTime)); (mean > 0) != want {
+			t.Errorf("%q: %.1f records a second", problem, mean)
+		}
+	}
+}
