@@ -47,7 +47,7 @@ func TestWhoTakesOver(t *testing.T) {
 		"a kill":                {calm + silent + "a~,A012", "kill", tookOver + "after 6.0 s", "waited for the session"},
 		"before the timeout":    {calm + "A0 b12", "kill", "2 partitions not read for 8.0 s", "waits for the session"},
 		"a stop":                {calm + "A012", "stop", tookOver + "after 1.0 s", "Clean stop:"},
-		"the last member":       {"B0,B0,B0,b0,", "kill", "no member is left: no partition is read", "waited"},
+		"the last member":       {"B0,B0,B0,b0,", "kill", "the group has no members left", "waited"},
 		"a foreign crash":       {calm + silent + "a~,A012", "", tookOver + "6.0 s after its last commit", "a crash"},
 		"a foreign stop":        {calm + "A012", "", tookOver + "within 1.0 s", "Probably a clean stop"},
 		"a commit at the close": {calm + silent + "A0 B12," + silent + "A012", "", tookOver + "within 1.0 s", "Probably a clean stop"},

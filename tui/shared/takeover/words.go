@@ -25,7 +25,7 @@ func (d *Departure) Answer(now time.Time) string {
 	case had == 0:
 		return "it had no partitions"
 	case d.IsLast:
-		return "no member is left: no partition is read"
+		return "the group has no members left"
 	case d.TakenAt.IsZero() && d.LeftAt.IsZero():
 		return partitions + " not read for " + human.Seconds(max(now.Sub(d.At()), 0))
 	case d.TakenAt.IsZero():
