@@ -250,8 +250,7 @@ func (l *layout) setLoads() {
 // findOpenPartitions shuffles the partitions, so that a new broker gets a sample of all topics and sizes.
 func (l *layout) findOpenPartitions() {
 	for _, p := range l.partitions {
-		mayChange := p.selected && l.movesFreely() && l.isSettled(p) && !slices.ContainsFunc(p.replicas, (*broker).isCordoned)
-		if mayChange || !slices.Equal(p.from, p.replicas) {
+		if l.mayChange(p) || !slices.Equal(p.from, p.replicas) {
 			l.open = append(l.open, p)
 		}
 	}
@@ -260,6 +259,11 @@ func (l *layout) findOpenPartitions() {
 		bySize := func(a, b *partition) int { return cmp.Or(cmp.Compare(a.size, b.size), cmp.Compare(a.order, b.order)) }
 		l.smallFirst = slices.SortedFunc(slices.Values(l.open), bySize)
 	}
+}
+
+// mayChange reports whether the aims may change a partition that the request leaves as it is.
+func (l *layout) mayChange(p *partition) bool {
+	return p.selected && l.movesFreely() && l.isSettled(p) && !slices.ContainsFunc(p.replicas, (*broker).isCordoned)
 }
 
 // movesFreely reports whether the request allows copies and new leaders that it does not demand.

@@ -1,6 +1,7 @@
 package planner
 
 import (
+	"errors"
 	"fmt"
 	"math/rand/v2"
 	"reflect"
@@ -191,33 +192,59 @@ func (tr trial) dropsLaggingReplica(m Move) bool {
 	return slices.ContainsFunc(p.Out(), func(id int32) bool { return tr.s.Serves(id) && !slices.Contains(m.To, id) })
 }
 
-// The test excludes the two choices that only a second plan has: the space that the first one has freed, and a broker whose lagging
-// replica it has dropped. One move cannot delete a replica and copy it to the same broker again.
-// A plan onto new brokers may also announce a second one, which must then be the last.
+func (tr trial) countFreshBrokers() int {
+	l := newLayout(tr.s, tr.r)
+	l.findFreshBrokers()
+	return len(slices.DeleteFunc(l.receivers, func(b *broker) bool { return !b.isFresh }))
+}
+
+// checkBalanceIsFinal excludes the two choices that only a second plan has: the space that the first one has freed, and a broker whose
+// lagging replica it has dropped. One move cannot delete a replica and copy it to the same broker again.
+// A plan onto new brokers may also announce a second one. That is the last, unless the first has filled only some of the new brokers.
+func (tr trial) checkBalanceIsFinal() error {
+	tr.r.Balance = true
+	for _, b := range tr.s.Brokers {
+		b.Dirs[0].Total *= 100
+		b.Dirs[0].Usable = b.Dirs[0].Total - b.LogBytes
+	}
+	plan, err := New(tr.s, tr.r)
+	if slices.ContainsFunc(plan.Moves, tr.dropsLaggingReplica) {
+		tr.catchUp()
+		plan, err = New(tr.s, tr.r)
+	}
+	for hasProgress := true; hasProgress && slices.Contains(plan.Notes, secondBalanceNote); {
+		fresh := tr.countFreshBrokers()
+		carryOut(tr.s, plan.Moves)
+		hasProgress = tr.countFreshBrokers() < fresh
+		plan, err = New(tr.s, tr.r)
+	}
+	if err != nil {
+		return nil //nolint:nilerr // a refused request has no result
+	}
+
+	carryOut(tr.s, plan.Moves)
+	if again, err := New(tr.s, tr.r); err != nil || len(again.Moves) > 0 {
+		return errors.Join(fmt.Errorf("a further plan moves %v", again.Moves), err)
+	}
+	return nil
+}
+
 func TestTheResultOfABalanceNeedsNoFurtherPlan(t *testing.T) {
 	first := seed.New(t)
 	for round := range need.Rounds(500, 10000) {
-		tr := newTrial(rand.New(rand.NewPCG(first, uint64(round))))
-		tr.r.Balance = true
-		for _, b := range tr.s.Brokers {
-			b.Dirs[0].Total *= 100
-			b.Dirs[0].Usable = b.Dirs[0].Total - b.LogBytes
+		if err := newTrial(rand.New(rand.NewPCG(first, uint64(round)))).checkBalanceIsFinal(); err != nil {
+			t.Fatalf("round %d: %v", round, err)
 		}
-		plan, err := New(tr.s, tr.r)
-		if slices.ContainsFunc(plan.Moves, tr.dropsLaggingReplica) {
-			tr.catchUp()
-			plan, err = New(tr.s, tr.r)
-		}
-		if slices.Contains(plan.Notes, secondBalanceNote) {
-			carryOut(tr.s, plan.Moves)
-			plan, err = New(tr.s, tr.r)
-		}
-		if err != nil {
-			continue
-		}
-		carryOut(tr.s, plan.Moves)
-		if again, err := New(tr.s, tr.r); err != nil || len(again.Moves) > 0 {
-			t.Fatalf("round %d: %v, %v", round, again.Moves, err)
+	}
+}
+
+func TestRareBalancesNeedNoFurtherPlan(t *testing.T) {
+	for name, source := range map[string]*rand.PCG{
+		"a partition with a dead replica must move": rand.NewPCG(1798866937356426721, 148),
+		"a cordon leaves a new broker nearly empty": rand.NewPCG(7, 15724),
+	} {
+		if err := newTrial(rand.New(source)).checkBalanceIsFinal(); err != nil {
+			t.Errorf("%s: %v", name, err)
 		}
 	}
 }

@@ -85,6 +85,9 @@ func (l *layout) pursueAims() {
 	before := l.overload()
 	l.improve()
 	l.improveOnFreshBrokers()
+	if l.request.Balance {
+		l.improveAsNextPlan()
+	}
 	if isOptional && l.followsNoise(before) {
 		l.undoSteps()
 	}
@@ -97,6 +100,21 @@ func (l *layout) improve() {
 			return
 		}
 	}
+}
+
+// improveAsNextPlan leaves out the partitions that are only open because the request has changed them. A trade tries the smallest open
+// replicas, so it may succeed with fewer of them.
+func (l *layout) improveAsNextPlan() {
+	open, smallFirst := l.open, l.smallFirst
+	isClosed := func(p *partition) bool { return !l.mayChange(p) }
+	if !slices.ContainsFunc(open, isClosed) {
+		return
+	}
+
+	l.open = slices.DeleteFunc(slices.Clone(open), isClosed)
+	l.smallFirst = slices.DeleteFunc(slices.Clone(smallFirst), isClosed)
+	l.improve()
+	l.open, l.smallFirst = open, smallFirst
 }
 
 // improveOnce works on each aim, and reports whether it has found a step.
