@@ -271,6 +271,8 @@ type Partition struct {
 
 	// IsStalled reports that End has stood still for seconds, although the leader has later records.
 	IsStalled bool `json:"-"`
+	// IsEndHidden reports that the leader has confirmed no record since its election, and therefore withholds End (KIP-207).
+	IsEndHidden bool `json:"-"`
 
 	hasFailedLeader bool    // it is the first of lingering
 	lingering       []int32 // [Missing] brokers that the cluster still counts in the ISR
@@ -294,7 +296,8 @@ func (p *Partition) Same(q *Partition) bool {
 		p.ChangedAt.Equal(q.ChangedAt) && p.EndEpoch == q.EndEpoch && p.HasEndEpoch == q.HasEndEpoch && p.Storage == q.Storage &&
 		slices.Equal(p.Replicas, q.Replicas) && slices.Equal(p.ISR, q.ISR) && p.Eligible.same(q.Eligible) &&
 		slices.Equal(p.OfflineReplicas, q.OfflineReplicas) && p.StartEpoch == q.StartEpoch &&
-		p.DisownedUntil == q.DisownedUntil && p.IsStalled == q.IsStalled && slices.Equal(p.lingering, q.lingering)
+		p.DisownedUntil == q.DisownedUntil && p.IsStalled == q.IsStalled && p.IsEndHidden == q.IsEndHidden &&
+		slices.Equal(p.lingering, q.lingering)
 }
 
 // Offline reports whether the partition has no leader.

@@ -202,6 +202,9 @@ func (r round) askOffsets(ctx context.Context, c *kclient.Client, wanted history
 
 // applyListed processes the offset of one partition in a response.
 func (w *world) applyListed(r listoffsets.Result, which int64, at time.Time) {
+	if which == latest {
+		w.noteHiddenEnd(r)
+	}
 	switch {
 	case r.ErrorCode != 0 && which == latest: // below min ISR, a new leader reports no end until a follower returns
 		w.forgetRate(r.TopicPartition)
@@ -217,6 +220,13 @@ func (w *world) applyListed(r listoffsets.Result, which int64, at time.Time) {
 	default:
 		w.noteStartEpoch(r.TopicPartition, max(r.LeaderEpoch, 0))
 		w.applyOffset(r.Topic, r.Partition, which, r.Offset, at)
+	}
+}
+
+func (w *world) noteHiddenEnd(r listoffsets.Result) {
+	isHidden := r.ErrorCode == kerr.OffsetNotAvailable.Code
+	if p := w.Partition(r.TopicPartition); p != nil && p.IsEndHidden != isHidden {
+		w.change(r.Topic, r.Partition, func(p *admin.Partition) { p.IsEndHidden = isHidden })
 	}
 }
 

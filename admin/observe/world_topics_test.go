@@ -7,8 +7,11 @@ import (
 	"testing"
 	"time"
 
+	"github.com/twmb/franz-go/pkg/kerr"
+
 	"kdrill/admin"
 	"kdrill/admin/kclient"
+	"kdrill/admin/kclient/listoffsets"
 )
 
 func TestSnapshotsShareTopicsThatDidNotChange(t *testing.T) {
@@ -77,6 +80,19 @@ func TestWhatIsCountedChangeByChangeIsWhatCountingAnewFinds(t *testing.T) {
 				p.Leader, p.LeaderEpoch, p.Replicas = random.Int32N(4)-1, 1, []int32{0, 1, 2}
 				p.ISR = p.Replicas[:random.IntN(4)]
 			})
+		}
+	}
+}
+
+func TestOnlyTheLeadersRefusalMarksAnEndAsHidden(t *testing.T) {
+	w := newWorld(kclient.Config{})
+	at := admin.TopicPartition{Topic: "orders"}
+	w.change(at.Topic, at.Partition, func(p *admin.Partition) { p.Leader = 1 })
+	hidden := kerr.OffsetNotAvailable.Code
+	for _, code := range []int16{hidden, kerr.NotLeaderForPartition.Code, hidden, 0} {
+		w.applyListed(listoffsets.Result{TopicPartition: at, ErrorCode: code}, latest, time.Now())
+		if got := w.snapshot(time.Now()).Topics[0].Partitions[0].IsEndHidden; got != (code == hidden) {
+			t.Errorf("after the error code %d, hidden is %v", code, got)
 		}
 	}
 }

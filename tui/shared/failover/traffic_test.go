@@ -105,7 +105,7 @@ func TestAHiddenEndDoesNotRaiseTheRateOfASlowWriter(t *testing.T) {
 	for since := time.Duration(0); since <= 10*time.Second; since += reading {
 		s := killedLeader{begin, 0}.snapshotAt(since)
 		s.Topics[0].Partitions[0].End = int64(since / time.Second)
-		hidden := admin.Partition{Leader: 1, Replicas: []int32{1, 2}, ISR: []int32{1}, End: -1, PerSecond: -1}
+		hidden := admin.Partition{Leader: 1, Replicas: []int32{1, 2}, ISR: []int32{1}, End: -1, PerSecond: -1, IsEndHidden: true}
 		s.Topics = append(s.Topics, &admin.Topic{Name: "strict", MinISR: 2, Partitions: []admin.Partition{hidden}})
 		if i, ok := meter.Next(s, traffic.Fine); ok && since > 0 {
 			samples = append(samples, i.Sample(i.Total()))
@@ -150,5 +150,17 @@ func TestASlowWriterHasALevelLaneAroundAStandstill(t *testing.T) {
 	}
 	if len(columns) > 30 {
 		t.Errorf("%d columns for 20 s", len(columns))
+	}
+}
+
+func TestAnUnreadEndBelowMinISRHasAnUnknownRate(t *testing.T) {
+	var meter traffic.Meter
+	for since := range 2 {
+		s := killedLeader{time.Unix(1000, 0), 0}.snapshotAt(time.Duration(since) * time.Second)
+		s.Topics[0].MinISR = 2
+		s.Topics[0].Partitions[0] = admin.Partition{Leader: 1, Replicas: []int32{1, 2}, ISR: []int32{1}, End: -1, PerSecond: -1}
+		if i, ok := meter.Next(s, traffic.Fine); !ok || i.Total() > 0 || since > 0 && i.Total() != traffic.Unknown {
+			t.Errorf("reading %d: got %v, %v", since, i.Total(), ok)
+		}
 	}
 }

@@ -134,8 +134,7 @@ func (i Interval) count(earlier *admin.Topic, p *admin.Partition) float64 {
 	switch {
 	case p.Offline() && (grown == 0 || wasUnread):
 		return 0
-	case p.End < 0 && was.End < 0 && !p.Opaque() && len(p.ISR) < earlier.Needs(p) && i.after.Serves(p.Leader):
-		// A new leader hides its high watermark until that moves (KIP-207). As unknown, it would drop all idle intervals from a mean.
+	case p.IsEndHidden && was.IsEndHidden && p.Leader == was.Leader && i.after.Serves(p.Leader):
 		return 0
 	case wasUnread, isUnread && !p.Offline():
 		return Unknown
