@@ -133,6 +133,20 @@ func leadersOf(o cluster.Order, s *admin.Snapshot) []string {
 	return []string{cluster.AllBrokers}
 }
 
+// findElected returns a partition whose follower an order pauses, although that broker now leads it.
+func findElected(o cluster.Order, s *admin.Snapshot) (admin.TopicPartition, bool) {
+	if o.Verb != cluster.PauseReplication || s == nil {
+		return admin.TopicPartition{}, false
+	}
+	for _, name := range o.Extent.Partitions {
+		at, _ := admin.ParsePartition(name)
+		if p, exists := s.Partition(at); exists && slices.Contains(o.Nodes, admin.NodeName(p.Leader)) {
+			return at, true
+		}
+	}
+	return admin.TopicPartition{}, false
+}
+
 // predict returns the result of an order, or nil if it does not take running nodes away at once.
 func predict(o cluster.Order, d *contract.Data) *contract.Prediction {
 	if d.Snapshot == nil || !slices.Contains([]cluster.Verb{cluster.Kill, cluster.Stop, cluster.Pause}, o.Verb) {

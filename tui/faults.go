@@ -120,6 +120,9 @@ func (c *changes) describeFault(o cluster.Order, plan fault.ChangePlan) (cluster
 
 // confirmFault causes a fault if all versions of the confirmed question still cover it. Otherwise it asks.
 func (c *changes) confirmFault(o cluster.Order, plan fault.ChangePlan, confirmed ...fault.Question) ui.Request {
+	if at, isElected := findElected(o, c.feed.Newest().Snapshot); isElected && confirmed != nil {
+		return ui.Warning("Nothing was paused: the follower has just become the leader of " + at.String() + ".")
+	}
 	o, question, err := c.describeFault(o, plan)
 	if err != nil {
 		return ui.Refusal(err.Error())

@@ -9,6 +9,8 @@ import (
 	"testing/synctest"
 	"time"
 
+	tea "charm.land/bubbletea/v2"
+
 	"kdrill/admin"
 	"kdrill/cluster"
 	"kdrill/tui"
@@ -141,4 +143,22 @@ func TestHealingAFaultByItsIDLeavesTheOthers(t *testing.T) {
 			t.Errorf("got the orders %q and %q, want only %q", nodes.undone, nodes.actions, want)
 		}
 	})
+}
+
+func TestTheHeaderNamesTheOnlyTopicThatFails(t *testing.T) {
+	for failing, want := range map[string]string{"orders": " in topic orders", "orders payments": ""} {
+		synctest.Test(t, func(t *testing.T) {
+			c, d := open(t, nil), uitest.Failed()
+			for _, topic := range d.Snapshot.Topics {
+				topic.MinISR = 1
+				if strings.Contains(failing, topic.Name) {
+					topic.MinISR = 3
+				}
+			}
+			d.SetSnapshot(d.Snapshot)
+			c.send(tea.WindowSizeMsg{Width: 120, Height: 30})
+			c.data(d)
+			c.seesLines(`refuse writes with acks=all` + want + `  `)
+		})
+	}
 }

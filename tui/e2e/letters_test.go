@@ -134,7 +134,7 @@ func TestTheConsoleFollowsTheUsersKeys(t *testing.T) {
 			t.Fatal("a replaced key still acts")
 		}
 		c.keys("Z")
-		c.sees("[ Cancel ]", "y then enter confirms") // a question keeps its keys
+		c.sees("[ Cancel ]", "y and then enter to confirm") // a question keeps its keys
 		c.keys("esc", "&", "Q")
 		c.sees("No topic has problems. Press Q to see all.")
 		c.keys("Q", "y")

@@ -7,15 +7,17 @@ import (
 	"time"
 
 	tea "charm.land/bubbletea/v2"
+
+	"kdrill/tui/testkit/uitest"
 )
 
 func TestOnlyHarmfulActsPreselectCancel(t *testing.T) {
 	for _, tt := range []struct{ data, keys, chosen, shownKeys string }{
-		{"healthy", "K", "[ Cancel ]", "y then enter confirms   esc cancel"},
-		{"healthy", "R", "[ Cancel ]", "y then enter confirms"},
-		{"healthy", "2 x enter f", "[ Cancel ]", "y then enter confirms"},
+		{"healthy", "K", "[ Cancel ]", "y and then enter to confirm   esc cancel"},
+		{"healthy", "R", "[ Cancel ]", "y and then enter to confirm"},
+		{"healthy", "2 x enter f", "[ Cancel ]", "y and then enter to confirm"},
 		{"healthy", "3 D", "[ Cancel ]", "enter continue   esc cancel"},
-		{"healthy", "8 R", "[ Cancel ]", "y then enter confirms"},
+		{"healthy", "8 R", "[ Cancel ]", "y and then enter to confirm"},
 		{"healthy", "B", "[ Play it ]", "tab choose   enter confirm   esc cancel"},
 		{"healthy", "W", "[ Start ]", "enter confirm"},
 		{"failed", "2 j R", "[ Start ]", "enter confirm"},
@@ -54,5 +56,17 @@ func TestAnOpenQuestionFollowsTheClusterAndAsksAgainAboutNewHarm(t *testing.T) {
 
 		c.keys("y", "enter")
 		c.sees("The cluster changed while the question was open")
+	})
+}
+
+func TestAFollowerThatIsElectedDuringTheQuestionIsNotPaused(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := openTail(t, uitest.Healthy())
+		c.keys("P")
+		c.sees("Pause broker-2 as a follower of orders/0")
+
+		c.data(withLeader(2))
+		c.keys("y", "enter")
+		c.sees("Nothing was paused: the follower has just become the leader of orders/0.")
 	})
 }

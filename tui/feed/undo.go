@@ -15,15 +15,14 @@ import (
 
 // repair is the part of a fault that lasts. The zero value stands for none.
 type repair struct {
-	name  string
-	nodes []string
-	ids   []string // of its faults, if healing the nodes might end others, too
+	name         string
+	isOfFollower bool
+	nodes        []string
+	ids          []string // of its faults, if healing the nodes might end others, too
 }
 
-const pausedFollower = "the follower"
-
 func (r repair) describe() string {
-	if r.name == pausedFollower {
+	if r.isOfFollower {
 		return "resumes " + r.name
 	}
 	return "restores " + r.name
@@ -117,7 +116,8 @@ func (f *Feed) repairOf(command *recovery.Joined, clocks []recovery.Clock) (r re
 
 	switch {
 	case len(r.nodes) == len(command.Nodes) && command.PausesFollower():
-		r.name = pausedFollower
+		r.name = "the follower"
+		r.isOfFollower = true
 	case len(r.nodes) == len(command.Nodes):
 		r.name = command.Fault.Subject
 	case len(r.nodes) > 0:

@@ -3,6 +3,7 @@ package feed
 import (
 	"fmt"
 	"reflect"
+	"strings"
 	"testing"
 	"time"
 
@@ -202,5 +203,14 @@ func TestARoleIsResolvedInThePresentWhileTheDisplayIsFrozen(t *testing.T) {
 	got, err := f.CurrentNodes(cluster.Order{Verb: cluster.Kill, Nodes: []string{"broker-1"}, Words: []string{"leader:orders/0"}})
 	if err != nil || !reflect.DeepEqual(got, []string{"broker-3"}) {
 		t.Errorf("got %v, %v, want broker-3", got, err)
+	}
+}
+
+func TestTheUndoHintNamesItsEffect(t *testing.T) {
+	for verb, want := range map[cluster.Verb]string{cluster.Kill: "restores broker-2", cluster.PauseReplication: "resumes the follower"} {
+		f := newFeedWith(func(s *faultScene) { s.cause(verb, "broker-2", "") })
+		if got := f.FaultStatus(80, true, true).String(); !strings.Contains(got, want) {
+			t.Errorf("after %s: got %q, want %q", verb, got, want)
+		}
 	}
 }

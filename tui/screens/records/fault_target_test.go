@@ -84,6 +84,9 @@ func TestTheFaultKeysOfATailChooseTheirBroker(t *testing.T) {
 		"a paused broker":       {func(c *tailScene) { node(c, 3).State = cluster.Paused }, "P", "resume broker-3"},
 		"no follower in sync":   {func(c *tailScene) { c.orders.Partitions[0].ISR = []int32{1} }, "P", ofFollower + "broker-2 orders/0"},
 		"no follower that runs": {func(c *tailScene) { kill(c, 2); kill(c, 3) }, "P", "pause broker-1 leader:orders/0"},
+		"a preferred leader that may return": {
+			func(c *tailScene) { c.orders.Partitions[0].Leader = 2 }, "P", ofFollower + "broker-3 orders/0",
+		},
 		"a foreign replica": {
 			func(c *tailScene) { c.orders.Partitions[0].Replicas = []int32{1, 9, 3}; kill(c, 3) }, "R", "restart broker-3",
 		},

@@ -99,15 +99,18 @@ func keyFor(keys []ui.Key, name string) ui.Key {
 	return key
 }
 
-// followerToPause returns a paused replica, so that the same key resumes it, or else a running follower. It prefers one in the ISR.
+// followerToPause returns a paused replica, so that the same key resumes it, or else a running follower. It prefers one in the ISR,
+// and avoids the preferred leader, which Kafka may elect at any moment.
 func (s *Screen) followerToPause(p *admin.Partition) string {
 	follows := func(n cluster.NodeStatus) bool { return n.PID > 0 && int32(n.ID) != p.LastLeader() }
+	isInSync := func(n cluster.NodeStatus) bool { return follows(n) && slices.Contains(p.ISR, int32(n.ID)) }
 	for _, matches := range []func(cluster.NodeStatus) bool{
 		func(n cluster.NodeStatus) bool {
 			return n.State == cluster.Paused || n.PausesFollower(s.at(p.ID).String())
 		},
 		func(n cluster.NodeStatus) bool { return follows(n) && n.Name == s.chosenNode },
-		func(n cluster.NodeStatus) bool { return follows(n) && slices.Contains(p.ISR, int32(n.ID)) },
+		func(n cluster.NodeStatus) bool { return isInSync(n) && int32(n.ID) != p.Replicas[0] },
+		isInSync,
 		follows,
 	} {
 		if name := s.findReplica(p, matches); name != "" {

@@ -94,7 +94,7 @@ func (s *Screen) drawMembers(f contract.Frame) string {
 	pane := ui.Titled("Consumers")
 	width := f.Width - ui.Margin
 	if verbs.NoClients(&s.data) == "" {
-		pane.Footer = ui.Hint("+", "start a consumer")
+		pane.Footer = ui.Hint("+", "start a client")
 	}
 	if len(s.readers) == 0 {
 		return pane.Lines(f.Area(), ui.Wrap(themes.Faint, wording.NoReaders(f.Snapshot), width)...)

@@ -22,6 +22,8 @@ type Answer struct {
 	Words   outage.Words
 	IsOpen  bool      // partitions still fail
 	Outlook []ui.Line // of the recovery, the longest variant first
+
+	HasColon bool // after the name: the name of a partition would otherwise read as the object of "killed"
 }
 
 // Answers returns the answer to each fault of the story.
@@ -171,6 +173,9 @@ func arrangeAnswers(all []Answer, rows, width int, selected string) (lines answe
 		}
 		first, rest, isSplit := fitAnswer(all[i], width-nameWidth-resultGap)
 		lines.isSplit = append(lines.isSplit, isSplit)
+		if all[i].HasColon {
+			names[i] += ":"
+		}
 		lines.first = append(lines.first, append(ui.Styled(role, names[i]).To(nameWidth+resultGap), first...))
 		if len(rest) > 0 {
 			indent := nameWidth + resultGap
@@ -253,7 +258,7 @@ func fitAnswer(a Answer, width int) (first, rest ui.Line, isSplit bool) {
 		first = ui.FirstFitting(width, forms...)
 		switch {
 		case a.Words.Reason != "" && len(left) > 0: // it must not seem to explain the notes
-			left = append([]string{"cause: " + a.Words.Reason}, left...)
+			left = []string{"cause: " + a.Words.Reason + "; also " + strings.Join(left, "; ")}
 		case a.Words.Reason != "":
 			left = []string{a.Words.Reason}
 		}

@@ -71,9 +71,9 @@ func (p *PartitionStory) Answer(now time.Time, width int) []ui.Line {
 	}
 	names := namesOf(a)[1:]
 	if !a.Open() && p.story.Cursor == nil { // nothing else in these panes shows that the fault is over
-		names = slices.Insert(names, 0, "Earlier, "+names[len(names)-1]+":")
+		names = slices.Insert(names, 0, "Earlier, "+names[len(names)-1])
 	}
-	rows := arrangeAnswers([]Answer{{Names: names, Words: words, IsOpen: own.IsOpen()}}, 1, width, "")
+	rows := arrangeAnswers([]Answer{{Names: names, Words: words, HasColon: true, IsOpen: own.IsOpen()}}, 1, width, "")
 	return slices.DeleteFunc([]ui.Line{rows.first[0], rows.rest[0]}, func(l ui.Line) bool { return l.Width() == 0 })
 }
 

@@ -197,7 +197,7 @@ func (c *Confirm) Keys() []Key {
 	}
 	choose := Key{Keys: "tab", Hint: "choose", Own: true}
 	if len(c.Choices) == 1 && c.at <= 0 && c.Cancel == "" {
-		return []Key{{Keys: "y", Hint: "then enter confirms", Own: true}, cancel}
+		return []Key{{Keys: "y", Hint: "and then enter to confirm", Own: true}, cancel}
 	}
 	return []Key{choose, confirm, cancel}
 }
