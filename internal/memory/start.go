@@ -22,8 +22,15 @@ func init() {
 
 	debug.SetGCPercent(initPercent)
 	runtime.SetFinalizer(&mark{}, func(*mark) {
-		leftInit.Do(func() { debug.SetGCPercent(defaultPercent) })
+		leftInit.Do(undoInit)
 	})
+}
+
+// undoInit restores the default, unless the program has chosen its own percentage meanwhile.
+func undoInit() {
+	if previous := debug.SetGCPercent(defaultPercent); previous != initPercent {
+		debug.SetGCPercent(previous)
+	}
 }
 
 // setFirstPercent replaces initPercent.
