@@ -122,7 +122,9 @@ func (m *Model) drawBody(f contract.Frame) string {
 
 func (m *Model) frame() contract.Frame {
 	f := contract.Frame{Data: *m.feed.Shown(), Theme: m.terminal.Theme(), Width: m.terminal.Width(), Height: m.terminal.BodyHeight()}
-	if question, isOpen := m.dialogs.Top().(*faultQuestion); isOpen {
+	here := m.router.here().Screen
+	drawsPrediction := here == contract.OverviewScreen || here == contract.TopicScreen
+	if question, isOpen := m.dialogs.Top().(*faultQuestion); isOpen && drawsPrediction {
 		f.Predicted = question.current().predicted
 	}
 	return f

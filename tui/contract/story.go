@@ -26,7 +26,7 @@ func (d *Data) Leaders(t *admin.Topic, p *admin.Partition) (former, present int3
 	if d.Predicted != nil {
 		return p.Leader, d.Predicted.Loss.Effect(t, p).Leader
 	}
-	if d.Story == nil {
+	if d.Story == nil || d.Story.IsOfClients {
 		return p.Leader, p.Leader
 	}
 	if former, hasChanged := d.Story.FormerLeaders[admin.TopicPartition{Topic: t.Name, Partition: p.ID}]; hasChanged {

@@ -13,6 +13,7 @@ import (
 
 	"kdrill/admin"
 	"kdrill/cluster"
+	"kdrill/cluster/fault/recovery"
 	"kdrill/tui"
 	"kdrill/tui/contract"
 	"kdrill/tui/screens"
@@ -159,6 +160,37 @@ func TestTheHeaderNamesTheOnlyTopicThatFails(t *testing.T) {
 			c.send(tea.WindowSizeMsg{Width: 120, Height: 30})
 			c.data(d)
 			c.seesLines(`refuse writes with acks=all` + want + `  `)
+		})
+	}
+}
+
+func TestAnElectionIsNoEffectOfADeadConsumer(t *testing.T) {
+	for subject, isMarked := range map[string]bool{"broker-1": true, "consumer-1": false} {
+		synctest.Test(t, func(t *testing.T) {
+			c, d := open(t, nil), withLeader(2)
+			clock := recovery.Clock{Broker: admin.ParseBroker(subject), Fault: admin.Event{
+				At: uitest.Now.Add(-time.Second), Kind: admin.KindFault, Fault: "f1", Subject: subject, New: string(cluster.Kill),
+			}}
+			uitest.Hurt(&d, clock)
+			d.Events = []admin.Event{clock.Fault, {At: uitest.Now, Kind: admin.KindLeader, Subject: "orders/0", Old: "broker-1", New: "broker-2"}}
+			c.data(d)
+			if got := strings.Contains(c.screen(), "orders      ◆"); got != isMarked {
+				t.Errorf("after the kill of %s, the mark of a new leader is %v:\n%s", subject, got, c.screen())
+			}
+		})
+	}
+}
+
+func TestOnlyAScreenWithAPredictionIsCalledAPreview(t *testing.T) {
+	for tab, want := range map[string]bool{"1": true, "2": false} {
+		synctest.Test(t, func(t *testing.T) {
+			c := open(t, nil)
+			c.data(uitest.Healthy())
+			c.keys(tab, "K")
+			c.sees("Kill broker-1")
+			if got := strings.Contains(c.screen(), "preview; now:"); got != want {
+				t.Errorf("tab %s: preview is %v:\n%s", tab, got, c.screen())
+			}
 		})
 	}
 }

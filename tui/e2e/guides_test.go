@@ -43,6 +43,9 @@ func TestEachScreenTeachesItsJobAt80x24(t *testing.T) {
 			if help := c.screen(); strings.Contains(help, "more line") || !strings.Contains(help, "back, quit") {
 				t.Errorf("%v: the help needs scrolling:\n%s", p, help)
 			}
+			if help := c.screen(); strings.Contains(help, "~") {
+				t.Errorf("%v: the help is cut:\n%s", p, help)
+			}
 		})
 	}
 }

@@ -258,7 +258,7 @@ var recordsGuide = guide{
 		{"Find", []Entry{
 			{"/", "search this topic"},
 			{"*", "this key in all topics"},
-			{"J", "jump to a time, offset or partition"},
+			{"J", "jump to a time or an offset"},
 			{"T", "choose a time in the chart"},
 			{"%", "count a field's values"},
 		}},

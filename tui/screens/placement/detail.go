@@ -3,6 +3,7 @@ package placement
 import (
 	"fmt"
 	"slices"
+	"strconv"
 	"strings"
 
 	"kdrill/admin"
@@ -70,7 +71,8 @@ func (s *Screen) addSelected(d *panes.Detail) {
 		sheet.Fact("leader", admin.NodeName(p.Leader), themes.Text)
 		sheet.Fact("replicas", admin.IDs(p.Replicas), themes.Text)
 		if needs := t.Needs(p); needs > 0 && !p.Opaque() {
-			sheet.Fact("in sync", fmt.Sprintf("%d of %d, min ISR %d", len(p.ISR), len(p.Replicas), needs), themes.Text)
+			sheet.Fact("in sync", fmt.Sprintf("%d of %d", len(p.ISR), len(p.Replicas)), themes.Text)
+			sheet.Fact("min ISR", strconv.Itoa(needs), themes.Text)
 		}
 		without := func(name string, role themes.Role, lost []string) {
 			if len(lost) > 0 {

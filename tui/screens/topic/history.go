@@ -252,6 +252,9 @@ func describe(e admin.Event, nameWidth int) ui.Line {
 		if _, next := e.Leaders(); next >= 0 {
 			return line.Dim("coordinator now ").Text(e.New)
 		}
+		if text.What == e.Old+arrow+e.New { // the names of two states do not fit
+			return line.Add(text.Look, e.New)
+		}
 	}
 	return line.Add(text.Look, text.What)
 }

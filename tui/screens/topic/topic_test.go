@@ -138,3 +138,10 @@ func TestAPausedFollowerHasNotAcknowledgedItsLastFetch(t *testing.T) {
 		}
 	}
 }
+
+func TestAChangeOfAGroupShowsItsNewStateWhole(t *testing.T) {
+	e := admin.Event{Kind: admin.KindGroup, Subject: "billing", Old: "PreparingRebalance", New: "Stable"}
+	if got := describe(e, 20).String(); got != "billing  Stable" {
+		t.Errorf("got %q", got)
+	}
+}

@@ -25,6 +25,8 @@ type Story struct {
 	Waits    []waits.Wait // the worst of each client for writes and for reads, by name
 	// Cursor is the step that is shown instead of the present, or nil.
 	Cursor *Step
+	// IsOfClients reports that the faults have only hit clients, so they explain no election.
+	IsOfClients bool
 	effects
 	observed []recovery.Account // Together, with the console's own answers
 	outages  outage.History     // that the accounts are for
@@ -49,6 +51,7 @@ func (s *Story) Next(clocks []recovery.Clock, events []admin.Event, outages outa
 		}
 	}
 	next.Clock = next.Together[own].Clock
+	next.IsOfClients = !slices.ContainsFunc(next.Together, func(a recovery.Account) bool { return a.IsOfCluster() })
 	next.read(events, next.Together[0].Fault.At, outages)
 	next.Waits = next.worstWaits()
 	return next
