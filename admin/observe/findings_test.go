@@ -299,7 +299,7 @@ func TestTroubleIsFound(t *testing.T) {
 			} else {
 				d.members = nil
 			}
-		}, "orders has not been read for 1m"},
+		}, "has not read orders for 1m"},
 		{admin.Restless, "billing", 60, func(d *day) {
 			if healthy(d); d.second%10 < 5 {
 				d.members = []string{"app:1", fmt.Sprint("web:", d.second/10)}

@@ -23,8 +23,11 @@ func (w Words) WithLoss(loss admin.LostRecords) Words {
 	if loss.IsZero() {
 		return w
 	}
-	outage := Words{Main: w.Main, Reason: w.Reason}
-	return Words{Main: loss.String(), Notes: append([]string{outage.String()}, w.Notes...), IsOfLoss: true}
+	notes := []string{w.Main}
+	if w.Reason != "" {
+		notes = append(notes, w.Reason)
+	}
+	return Words{Main: loss.String(), Notes: append(notes, w.Notes...), IsOfLoss: true}
 }
 
 func (w Words) String() string {

@@ -16,9 +16,9 @@ func consequences(f Fault, extent cluster.Extent, nodes []cluster.NodeStatus, s 
 	running := slices.DeleteFunc(slices.Clone(nodes), func(n cluster.NodeStatus) bool { return !runs(n) })
 	switch {
 	case len(running) == 0 && len(nodes) > 1:
-		return []Fact{{"", "They are not running: they start and join the cluster again.", Plain}}
+		return []Fact{{"", "Starts the nodes, which join the cluster again.", Plain}}
 	case len(running) == 0:
-		return []Fact{{"", "It is not running: it starts and joins the cluster again.", Plain}}
+		return []Fact{{"", "Starts the node, which joins the cluster again.", Plain}}
 	case CourseOf(f, extent) == KeepsMembership:
 		return []Fact{effect(f, extent)}
 	case f.Verb == cluster.Restart && len(nodes) > 1:

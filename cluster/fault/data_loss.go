@@ -39,7 +39,7 @@ func describeDataLoss(b *admin.Blast, s *admin.Snapshot, lost []admin.Missing) (
 		facts = append(facts, Fact{"data loss", "with acks=1: the next leader lacks records of " + some(behind), Bad})
 	}
 	if len(alone) > 0 {
-		facts = append(facts, Fact{"only copy", "it alone has the latest records of " + some(alone), Warn})
+		facts = append(facts, Fact{"only copy", "no other replica is in sync in " + some(alone), Warn})
 	}
 	return facts
 }

@@ -75,7 +75,7 @@ The brokers are not affected.`},
 One at a time: each node waits until the one before has caught up and the cluster can do without it.
 clients: find the new leader within 1 s (Java, librdkafka) or 5 s (franz-go), each time a broker stops`},
 		{"a dead node is only started", cluster.Restart, []string{"broker-1"}, []string{"broker-1"}, `Start broker-1
-It is not running: it starts and joins the cluster again.`},
+Starts the node, which joins the cluster again.`},
 		{"a controlled shutdown moves leaders first", cluster.Stop, []string{"broker-3"}, nil, `Stop broker-3 (SIGTERM, pid 11)
 leader changes: 1 partition (+1 internal): orders/2
 next leader: broker-1 (1 partition)
@@ -190,7 +190,7 @@ func TestAQuestionDoesNotCountOnAPausedFollower(t *testing.T) {
 	expect("broker-1", "data loss: with acks=1: the next leader lacks records of 1 partition: orders/0")
 
 	s.now.Topics[0].Partitions[0].ISR = []int32{1}
-	expect("broker-1", "only copy: it alone has the latest records of 1 partition: orders/0")
+	expect("broker-1", "only copy: no other replica is in sync in 1 partition: orders/0")
 	s.now.Topics[0].AllowsUnclean = true
 	expect("broker-1", "data loss: an unclean election follows in 1 partition: orders/0")
 }
@@ -241,6 +241,17 @@ func TestLastingHarmComesBeforeTheWait(t *testing.T) {
 		slices.Reverse(facts)
 		if got := CostFirst(facts); !slices.Equal(got, want) {
 			t.Errorf("got %v, want %v", got, want)
+		}
+	}
+}
+
+func TestAPauseNamesThePartitionsThatShareTheLeadersConnection(t *testing.T) {
+	led := func(id, leader int32) admin.Partition { return admin.Partition{ID: id, Leader: leader} }
+	s := &admin.Snapshot{Topics: []*admin.Topic{{Name: "orders", Partitions: []admin.Partition{led(0, 1), led(1, 2), led(2, 1)}}}}
+	for paused, want := range [][]Fact{{{"clients", "also wait on the same connection for 1 partition: orders/2", Plain}}, nil} {
+		b := admin.Blast{Followers: []admin.TopicPartition{{Topic: "orders", Partition: int32(paused)}}}
+		if got := describeNeighbours(b, s); !slices.Equal(got, want) {
+			t.Errorf("orders/%d: got %v, want %v", paused, got, want)
 		}
 	}
 }

@@ -130,7 +130,7 @@ func askReplication(o cluster.Order, nodes []cluster.NodeStatus, status *cluster
 	b := admin.BlastOfFollowers(s, members(nodes), func(at admin.TopicPartition) bool {
 		return len(o.Extent.Partitions) == 0 || slices.Contains(o.Extent.Partitions, at.String())
 	})
-	q.Facts = slices.Concat(describeFailover(s), []Fact{noLeaderChanges}, describeWait(b, status), describeIdle(b, s), shortages(b))
+	q.Facts = slices.Concat(describeFailover(s), []Fact{noLeaderChanges}, describeWait(b, status), describeNeighbours(b, s), describeIdle(b, s), shortages(b))
 	return q, nil
 }
 
@@ -152,6 +152,27 @@ func describeWait(b admin.Blast, status *cluster.Status) []Fact {
 		{name, wait + " in " + some(b.Followers), Plain},
 		{"then", "the leader drops the follower from the ISR (" + cluster.ReplicaLag.Key + ")", Plain},
 	}
+}
+
+// describeNeighbours warns of the leader's other partitions of the same topic. A broker answers the requests of a connection in order.
+func describeNeighbours(b admin.Blast, s *admin.Snapshot) []Fact {
+	if len(b.Followers) != 1 {
+		return nil
+	}
+
+	at := b.Followers[0]
+	t, _ := s.Topic(at.Topic)
+	paused, _ := s.Partition(at)
+	var others []admin.TopicPartition
+	for i := range t.Partitions {
+		if p := &t.Partitions[i]; p.Leader == paused.Leader && p.ID != at.Partition {
+			others = append(others, admin.TopicPartition{Topic: t.Name, Partition: p.ID})
+		}
+	}
+	if len(others) == 0 {
+		return nil
+	}
+	return []Fact{{"clients", "also wait on the same connection for " + some(others), Plain}}
 }
 
 // describeIdle explains that a leader keeps a follower that has all records, unless records are known to arrive.

@@ -39,7 +39,7 @@ const (
 var reasons = map[Cause]string{
 	NoLeader:       "the cluster had no leader for the partition",
 	SlowReplica:    "the leader waited for a replica that did not respond",
-	DeadReplica:    "the leader waited until a dead follower left the ISR",
+	DeadReplica:    "the leader waited until a failed follower left the ISR",
 	TooFewInSync:   "the leader refused writes, because too few replicas were in sync",
 	Handover:       "the partition was handed over to another leader",
 	NoWrites:       "the cluster took no writes",
@@ -53,7 +53,7 @@ var reasons = map[Cause]string{
 func (c Cause) Words() string {
 	plain := map[Cause]string{
 		MetadataAge: "looked up the leader late", RetryBackoff: "retried late", RequestTimeout: "waited for the old leader",
-		DeadReplica: "dead follower in the ISR",
+		DeadReplica: "failed follower in the ISR",
 	}
 	return cmp.Or(plain[c], string(c))
 }

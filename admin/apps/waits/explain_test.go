@@ -69,7 +69,7 @@ func TestObservedStatesExplainWaits(t *testing.T) {
 			unanswered,
 			append(failover(-9, -7), event(-5, admin.KindISR, "orders/0", "2", "2,1"), event(0, admin.KindExit, "broker-1", "", "")),
 			observed(admin.AwaitsFollower, 0, -1, "broker-1"),
-			"the leader waited until a dead follower left the ISR",
+			"the leader waited until a failed follower left the ISR",
 		},
 		"a follower that was dead earlier is only cut off now": {
 			unanswered, failover(-9, -7), observed(admin.AwaitsFollower, 0, -1, "broker-1"),
@@ -145,7 +145,7 @@ func TestExplain(t *testing.T) {
 		"a dead follower is not slow": {
 			Wait{Seconds: 2},
 			[]admin.Event{event(0, admin.KindExit, "broker-2", "", ""), event(2, admin.KindISR, "orders/0", "1,2,3", "1,3")},
-			"the leader waited until a dead follower left the ISR",
+			"the leader waited until a failed follower left the ISR",
 		},
 		"a broker outside the ISR excuses nothing": {
 			Wait{Seconds: 5}, append(failover(-9, -7), event(0, admin.KindExit, "broker-1", "", "")), "the reason is unknown",

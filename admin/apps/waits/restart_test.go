@@ -9,7 +9,7 @@ import (
 
 // Without a quorum, nothing replaces a dead broker. It starts again at 7 s, and its old session ends at 9 s.
 func TestARestartBeforeTheFailover(t *testing.T) {
-	const noLeader, deadFollower = "the cluster had no leader for the partition", "the leader waited until a dead follower left the ISR"
+	const noLeader, deadFollower = "the cluster had no leader for the partition", "the leader waited until a failed follower left the ISR"
 	var (
 		named    = event(-60, admin.KindLeader, "orders/0", "broker-3", "broker-2")
 		killed   = event(0, admin.KindExit, "broker-2", "", "")

@@ -74,7 +74,7 @@ func findUnread(out *Report, s *admin.Snapshot, g *admin.Group) {
 func summarizeAbsence(g *admin.Group, oldest *admin.GroupLag, away time.Duration) string {
 	past := g.History.Past
 	if past != nil && past.InterruptedAt.IsZero() && past.LastCommit.Sub(g.At.Add(-away)) > admin.TrendOver {
-		return fmt.Sprintf("%s has not been read for %s", oldest.At(), human.Age(away))
+		return fmt.Sprintf("has not read %s for %s", oldest.At(), human.Age(away))
 	}
 	if wasStuck(oldest) && slices.ContainsFunc(g.Of(oldest.Topic), func(p admin.GroupLag) bool { return !wasStuck(&p) }) {
 		summary := fmt.Sprintf("%s has had no commit for %s", oldest.At(), human.Age(away))
@@ -83,7 +83,7 @@ func summarizeAbsence(g *admin.Group, oldest *admin.GroupLag, away time.Duration
 		}
 		return summary
 	}
-	summary := fmt.Sprintf("%s has not been read for %s", oldest.Topic, human.Age(away))
+	summary := fmt.Sprintf("has not read %s for %s", oldest.Topic, human.Age(away))
 	if stop := describeStop(g); stop != "" && !hasOtherBeginning(g, away) {
 		summary += "; it " + stop
 	}
