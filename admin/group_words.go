@@ -61,8 +61,9 @@ func (g *Group) ExplainLag() string {
 // TotalBehind formats the lag of all groups, as [Group.Behind] does for one.
 func (s *Snapshot) TotalBehind() string {
 	sum, whole := s.TotalLag()
-	if !whole {
-		return human.AtLeast(sum, whole)
+	lacksLags := len(s.Groups) > 0 && !slices.ContainsFunc(s.Groups, func(g Group) bool { return g.Lag >= 0 })
+	if !whole || lacksLags {
+		return human.AtLeast(sum, false)
 	}
 	var maybeUnread int64
 	for i := range s.Groups {

@@ -91,6 +91,16 @@ func (l *Loss) Effect(t *Topic, p *Partition) Effect {
 	return e
 }
 
+// NextLeader returns the leader after the loss, or -1. Unlike [Loss.Effect], it includes an election that an earlier failure has left open.
+func (l *Loss) NextLeader(t *Topic, p *Partition) int32 {
+	e := l.Effect(t, p)
+	awaitsElection := p.Offline() || slices.Contains(l.silent, p.Leader)
+	if awaitsElection && e.Leader == p.Leader && !p.Opaque() && l.Failover.State == FailoverWorks && !l.stopsFailover() {
+		return l.elect(p)
+	}
+	return e.Leader
+}
+
 // countInSync returns the replicas that stay in sync under a leader. A paused follower counts only if it becomes that leader.
 func (l *Loss) countInSync(t *Topic, p *Partition, leader int32) (n int) {
 	for _, id := range p.ISR {

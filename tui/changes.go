@@ -151,6 +151,10 @@ func (c *changes) onDone(done contract.Done) ui.Request {
 			then = open(screens.Place{Screen: contract.TopicScreen, Arg: a.Topic})
 			toast.Text += ui.Keyed(" {t} tails it, {p} writes a record.")
 		}
+	case operate.DeleteTopics:
+		if here := c.router.here(); here.Screen == contract.TopicScreen && slices.Contains(a.Topics, here.Arg) && c.dialogs.Top() == nil {
+			then = c.router.redirect(screens.Place{Screen: contract.TopicsScreen})
+		}
 	case contract.Measure:
 		if !a.Stop && ui.Width(toast.Text) > c.terminal.Width()-2 {
 			toast.Text = ui.Keyed("Writer and reader started. {W} stops them, and shows the result.")

@@ -15,6 +15,7 @@ import (
 	"kdrill/themes"
 	"kdrill/tui/contract"
 	"kdrill/tui/feed"
+	"kdrill/tui/shared/wording"
 	"kdrill/tui/widgets/ui"
 )
 
@@ -103,6 +104,9 @@ func (h header) badge(width int) ui.Line {
 	case loss == "":
 	case role == themes.GoodBadge:
 		level, role = loss, themes.WarnBadge
+		if whole := loss + " uncommitted records"; !isCertain && ui.Width(whole) <= width {
+			level = whole
+		}
 	default:
 		level = loss + "; " + level
 	}
@@ -171,13 +175,26 @@ func (h header) verdict(width int, namesLoss bool) (level, reasons string, role 
 	case health.Level != admin.Healthy:
 		return string(health.Level), health.Why, role
 	case len(waiting) > 0 && urgent == 0:
-		return waiting[0].Client + " cannot " + waiting[0].Does + h.feed.Shown().Story.UnreadShare(waiting[0]), "", role
+		return h.feed.Shown().Story.DescribeWait(waiting[0]), "", role
 	case urgent+risks > 0:
-		return countProblems(urgent, risks) + "; " + human.Plural(s.Members(), "broker") + " up", "", role
+		up := "; " + human.Plural(s.Members(), "broker") + " up"
+		if named := countProblems(urgent, risks) + nameOnlyFinding(h.feed.Shown()) + up; ui.Width(named) <= width {
+			return named, "", role
+		}
+		return countProblems(urgent, risks) + up, "", role
 	case len(s.Bugs)+len(s.Judgement.Bugs) > 0:
 		return string(admin.Unjudged), feed.StoppedByBug, role
 	}
 	return string(health.Level), "", themes.GoodBadge
+}
+
+// nameOnlyFinding returns a text such as " (billing: stuck)" if there is exactly one finding.
+func nameOnlyFinding(d *contract.Data) string {
+	all := d.Findings().Folded
+	if len(all) != 1 {
+		return ""
+	}
+	return " (" + ui.Clean(all[0].Subject) + ": " + strings.ToLower(wording.FindingKind(all[0]).Text) + ")"
 }
 
 func countProblems(urgent, risks int) string {
@@ -257,7 +274,7 @@ func onlyTopic(outages outage.History) (topic string) {
 func (h header) freshness() ui.Line {
 	switch s := h.feed.Shown().Snapshot; {
 	case h.predicted != nil:
-		return ui.Styled(themes.Warn, "preview").Dim("; now:")
+		return ui.Styled(themes.Warn, "preview below").Dim("; now:")
 	case h.feed.IsEarlier():
 		return ui.Styled(themes.Warn, "past state:")
 	case h.feed.IsHeld():

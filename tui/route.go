@@ -87,6 +87,7 @@ func (r *router) clearFilter(p screens.Place) {
 	for _, table := range kept.Tables() {
 		table.SetFilter("")
 	}
+	r.send(p, contract.Reopened{})
 }
 
 // withSelectedTopic gives the tab Records the topic that the user has looked at last, if it still exists.

@@ -56,15 +56,11 @@ func (d *Data) MarkFaults(axis *ui.Axis) {
 	}
 }
 
-// labelsOf returns the names of a mark, the best first: to its right or left, and then with only the id of a broker.
-func labelsOf(run []faultMark, i int) (all []string) {
-	brief := run[i]
-	brief.nodes = strings.ReplaceAll(brief.nodes, "broker-", "")
-	for _, m := range []faultMark{run[i], brief} {
-		all = append(all, themes.Pointer+m.name())
-		if i == 0 || !m.hides(run[i-1]) {
-			all = append(all, m.name()+themes.Pointer)
-		}
+// labelsOf returns the names of a mark, the best first: to its right or left.
+func labelsOf(run []faultMark, i int) []string {
+	all := []string{themes.Pointer + run[i].name()}
+	if i == 0 || !run[i].hides(run[i-1]) {
+		all = append(all, run[i].name()+themes.Pointer)
 	}
 	return all
 }

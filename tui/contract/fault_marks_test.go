@@ -12,14 +12,14 @@ import (
 func TestMarksNameTheirNodesAsFarAsThereIsRoom(t *testing.T) {
 	from := time.Unix(6000, 0)
 	for want, seconds := range map[string][]int{
-		"▲kill broker-1":                          {10},
-		"kill broker-1▲":                          {58},
-		"▲kill broker-1 kill broker-2▲":           {10, 58},
-		"kill broker-1▲ ▲kill broker-2":           {20, 30},
-		"kill broker-1▲ kill 2▲":                  {44, 58},
-		"▲▲2 faults: kill broker-1, broker-2":     {10, 11},
-		"▲2 faults: kill broker-1, broker-2":      {10, 10},
-		"▲kill 1 ▲kill 2 ▲kill 3 ▲kill 4 ▲kill 5": {5, 17, 29, 41, 53},
+		"▲kill broker-1":                       {10},
+		"kill broker-1▲":                       {58},
+		"▲kill broker-1 kill broker-2▲":        {10, 58},
+		"kill broker-1▲ ▲kill broker-2":        {20, 30},
+		"2 faults: kill broker-1, broker-2▲ ▲": {44, 58},
+		"▲▲2 faults: kill broker-1, broker-2":  {10, 11},
+		"▲2 faults: kill broker-1, broker-2":   {10, 10},
+		"▲kill ▲kill ▲kill ▲kill ▲kill":        {5, 17, 29, 41, 53},
 	} {
 		var d Data
 		for i, second := range seconds {

@@ -122,6 +122,20 @@ func isBroker(s *admin.Snapshot, id int32) bool {
 	return is
 }
 
+// leadsWhatIsPaused reports whether the only fault of a broker is the pause of followers that have become leaders.
+func leadsWhatIsPaused(d Data, s cluster.NodeStatus) bool {
+	if d.Snapshot == nil || len(s.PausedFollowers) == 0 {
+		return false
+	}
+	for _, paused := range fault.PausedFollowers(s) {
+		if p, exists := d.Snapshot.Partition(paused.Partition); !exists || p.Leader != int32(s.ID) {
+			return false
+		}
+	}
+	s.PausedFollowers = nil
+	return fault.Impairment(d.Status, s) == ""
+}
+
 func supervised(d Data, s cluster.NodeStatus, held map[int32]admin.Load) Node {
 	n := Node{
 		Name: s.Name, ID: int32(s.ID), Address: s.Address, PID: s.PID, RSS: s.RSS, CPU: s.CPU, Restarts: s.Restarts, LogBytes: -1,
@@ -156,6 +170,9 @@ func supervised(d Data, s cluster.NodeStatus, held map[int32]admin.Load) Node {
 	}
 	if impairment := fault.Impairment(d.Status, s); impairment != "" { // the process still runs
 		n.State, n.Look = impairment, themes.Warn
+	}
+	if leadsWhatIsPaused(d, s) {
+		n.State = "pause has no effect"
 	}
 	if s.State != cluster.Serving {
 		n.Role = ""

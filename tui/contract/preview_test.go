@@ -21,7 +21,7 @@ func TestAQuestionShowsWholeNames(t *testing.T) {
 		for _, row := range c.Box(ui.Area{Width: size[0], Height: size[1]}).Render(themes.New(themes.Plain), size[0], size[1]) {
 			shown.WriteString(strings.Trim(ansi.Strip(row), " ┃━┏┓┗┛"))
 		}
-		for _, want := range []string{"Delete topic " + prefix + "03-changelog", "Type " + prefix + "03-changelog", "Cancel"} {
+		for _, want := range []string{"Delete topic " + prefix + "03-changelog", `Type "` + prefix + "03-changelog", "Cancel"} {
 			if got := strings.ReplaceAll(shown.String(), " ", ""); !strings.Contains(got, strings.ReplaceAll(want, " ", "")) {
 				t.Errorf("at %v there is no %q:\n%s", size, want, got)
 			}

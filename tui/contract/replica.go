@@ -26,6 +26,7 @@ const (
 	Stuck       // the same without a pause, while it is in the ISR
 	OutOfSync   // its broker works, but it was not seen to copy records
 	DownInISR   // its broker has stopped, and the cluster has not noticed yet
+	HaltedInISR // the same for a paused process
 )
 
 var replicaLooks = [...]struct {
@@ -39,6 +40,7 @@ var replicaLooks = [...]struct {
 	CatchingUp:         {themes.CatchingUp, "catching up", themes.Warn},
 	Out:                {themes.Out, "out", themes.Bad},
 	DownInISR:          {themes.Out, "down", themes.Bad},
+	HaltedInISR:        {themes.Out, "paused", themes.Bad},
 	Observer:           {"+", "observer", themes.Dim},
 	Paused:             {themes.Out, "paused", themes.Bad},
 	PausedInISR:        {themes.InSync, "paused", themes.Bad},
@@ -65,6 +67,8 @@ func (d *Data) Replica(t *admin.Topic, p *admin.Partition, broker int32) Replica
 	isInSync := slices.Contains(p.ISR, broker)
 	former, leader := d.Leaders(t, p)
 	switch {
+	case slices.Contains(p.StoppedInISR(), broker) && isKnown && b.IsHalted():
+		return HaltedInISR
 	case slices.Contains(p.StoppedInISR(), broker):
 		return DownInISR
 	case !isKnown || !b.Registered, d.Predicted != nil && slices.Contains(d.Predicted.Loss.Brokers, broker):

@@ -29,6 +29,9 @@ type Screen interface {
 	Keys() []ui.Key
 }
 
+// Reopened is sent to a topic or group that the user opens again, other than by going back.
+type Reopened struct{}
+
 // Paned is a screen that draws its own panes. The console puts every other screen into one pane with its title.
 type Paned interface {
 	DrawsPanes()

@@ -2,6 +2,7 @@ package contract
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 	"time"
 
@@ -24,7 +25,7 @@ type Prediction struct {
 // Leaders returns the leader of a partition before the shown or predicted fault, and the one after it.
 func (d *Data) Leaders(t *admin.Topic, p *admin.Partition) (former, present int32) {
 	if d.Predicted != nil {
-		return p.Leader, d.Predicted.Loss.Effect(t, p).Leader
+		return p.Leader, d.Predicted.Loss.NextLeader(t, p)
 	}
 	if d.Story == nil || d.Story.IsOfClients {
 		return p.Leader, p.Leader
@@ -52,6 +53,8 @@ func (d *Data) Progress(g *admin.Group, byCommits ui.Cell) ui.Cell {
 		return ui.Cell{Text: human.Old(d.Now.Sub(g.At)), Role: themes.Faint}
 	case d.Health.Level == admin.Broken && slices.ContainsFunc(g.Partitions, lacksLeader):
 		return ui.Cell{Text: "cannot read", Role: themes.Bad}
+	case byCommits.Role == themes.Dim && d.hasJustRebalanced(g):
+		return ui.Cell{Text: "rebalanced", Role: themes.Dim}
 	case g.LagsOnlyByMarkers():
 		return ui.Cell{Text: "only markers", Role: themes.Dim}
 	case g.State == "Empty" && g.Lag > 0 && byCommits.Role == themes.Dim: // its trend may be from the time in which it had some
@@ -62,6 +65,13 @@ func (d *Data) Progress(g *admin.Group, byCommits ui.Cell) ui.Cell {
 		return ui.Cell{Text: "lag uncertain", Role: themes.Warn}
 	}
 	return byCommits
+}
+
+// hasJustRebalanced reports whether the commits of a group may still be those from before the fault of its member.
+func (d *Data) hasJustRebalanced(g *admin.Group) bool {
+	const untilCommit = 10 * time.Second // twice the default of auto.commit.interval.ms
+	s := d.Story
+	return s != nil && s.Cursor == nil && s.Group == g.ID && s.HasRebalanced() && d.Now.Sub(s.OverAt) < untilCommit
 }
 
 // isOnlyUnread reports whether the lack of members explains all that is wrong with a group. Some consumers commit without joining.
@@ -131,7 +141,11 @@ func (d *Data) FaultLine() ui.Line {
 	line := ui.Styled(themes.Bad, c.What()).Dim(" " + ago)
 	switch loss := c.Loss(); {
 	case !loss.IsZero():
-		return ui.Styled(themes.Bad, loss.String()).Dim(" (" + c.WhatBriefly() + " " + human.Ago(age) + ")")
+		where := ""
+		if names := slices.Collect(maps.Keys(c.Losses)); len(names) == 1 { // the screen may show another topic
+			where = names[0] + ": "
+		}
+		return ui.Styled(themes.Bad, where+loss.String()).Dim(" (" + c.WhatBriefly() + " " + human.Ago(age) + ")")
 	case c.Open():
 	case c.HasRebalanced():
 		line = ui.Styled(themes.Warn, c.What()+", group rebalanced after "+human.Seconds(c.Took()))
@@ -140,7 +154,7 @@ func (d *Data) FaultLine() ui.Line {
 	}
 	if open := d.Story.Waiting(); len(open) > 0 {
 		w := slices.MinFunc(open, func(a, b waits.Wait) int { return a.From.Compare(b.From) })
-		line = line.Gap(3).Add(themes.Bad, w.Client+" cannot "+w.Does+d.Story.UnreadShare(w))
+		line = line.Gap(3).Add(themes.Bad, d.Story.DescribeWait(w))
 		line = line.Dim(" (" + human.Seconds(now.Sub(w.From)) + " so far)")
 	}
 	switch left := c.Left(now); {
@@ -154,7 +168,8 @@ func (d *Data) FaultLine() ui.Line {
 	case c.Resumed > 0 && isPause(cluster.Verb(c.Fault.New)) && !c.Answer.IsOpen():
 		return line.Gap(3).Add(themes.Warn, "resumed")
 	}
-	if c.Late && !c.Answer.HasOutage() || !c.IsOfCluster() {
+	countsOnlyAPart := c.Answer.IsOpen() && c.Answer.Already > 0 // the header counts all partitions that fail
+	if c.Late && !c.Answer.HasOutage() || !c.IsOfCluster() || countsOnlyAPart {
 		return line
 	}
 	return line.Gap(3).Text(c.Words(now).Main)

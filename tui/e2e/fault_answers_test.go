@@ -188,9 +188,20 @@ func TestOnlyAScreenWithAPredictionIsCalledAPreview(t *testing.T) {
 			c.data(uitest.Healthy())
 			c.keys(tab, "K")
 			c.sees("Kill broker-1")
-			if got := strings.Contains(c.screen(), "preview; now:"); got != want {
+			if got := strings.Contains(c.screen(), "preview below; now:"); got != want {
 				t.Errorf("tab %s: preview is %v:\n%s", tab, got, c.screen())
 			}
 		})
 	}
+}
+
+func TestThePreviewOfASecondKillElectsTheLeadersOfTheFirst(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c, d := open(t, nil), fixture("dying") // broker-2 is dead, and still leads
+		orders, _ := d.Snapshot.Topic("orders")
+		orders.Partitions[0].Leader, orders.Partitions[0].Replicas, orders.Partitions[0].ISR = 2, []int32{2, 1}, []int32{2, 1}
+		c.data(d)
+		c.command("kill broker-3")
+		c.sees("if killed", "┃ orders      ◆")
+	})
 }

@@ -40,7 +40,7 @@ func TestEachScreenTeachesItsJobAt80x24(t *testing.T) {
 			}
 
 			c.keys("?")
-			if help := c.screen(); strings.Contains(help, "more line") || !strings.Contains(help, "back, quit") {
+			if help := c.screen(); strings.Contains(help, "more line") || !strings.Contains(help, "q on a tab quits") {
 				t.Errorf("%v: the help needs scrolling:\n%s", p, help)
 			}
 			if help := c.screen(); strings.Contains(help, "~") {

@@ -40,7 +40,7 @@ func (f *Feed) FaultStatus(width int, offersUndo, hasAxis bool) ui.Line {
 	if line.Width()+undo.Width()+2 > width {
 		line = nil
 	}
-	if len(undo) == 0 {
+	if len(undo) == 0 || undo.Width() > width {
 		return line
 	}
 	return ui.Justify(line, undo, width)

@@ -23,7 +23,7 @@ var Everywhere = Section{"Everywhere", []Entry{
 	{"U", "undo the last fault"},
 	{":", "go to any topic or screen"},
 	{"< >", "step through the past"},
-	{"esc q", "back, quit"},
+	{"esc q", "back; q on a tab quits"},
 }}
 
 var overviewGuide = guide{

@@ -39,7 +39,10 @@ type help struct {
 // New returns the help for the open screen.
 func New(here screens.Place, open contract.Screen, console []ui.Key, access contract.Access) *help {
 	row := here.Row()
-	title := strings.TrimSpace(string(row.Name) + " " + here.Arg)
+	title := string(row.Name)
+	if here.Arg != "" {
+		title += " > " + here.Arg
+	}
 	h := &help{access: access, sections: row.Guide.Page}
 	var moves []ui.Key // most users know them
 	for _, k := range open.Keys() {

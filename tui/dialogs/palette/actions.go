@@ -104,5 +104,18 @@ func (p *Palette) run(list []suggestion) ui.Request {
 	if isRecalled {
 		line = p.input.Value()
 	}
-	return ui.InOrder(recall.Remember{Kind: recall.CommandLines, Text: line}, Run(p.source.Commands(), line))
+	return ui.InOrder(recall.Remember{Kind: recall.CommandLines, Text: line}, p.noteNamesake(line), Run(p.source.Commands(), line))
+}
+
+// noteNamesake shows the way to a topic or group that has the name of a command, because the command comes first.
+func (p *Palette) noteNamesake(line string) ui.Request {
+	if !p.isCommand(line) {
+		return nil
+	}
+	for _, kind := range p.source.Names() {
+		if slices.Contains(kind.All, line) && kind.Command != "ctx" {
+			return ui.Toast{Text: ":" + line + " is a command. :" + kind.Command + " " + line + " opens the " + kind.Command + "."}
+		}
+	}
+	return nil
 }

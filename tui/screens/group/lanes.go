@@ -128,7 +128,7 @@ func (s *Screen) drawReaders(f contract.Frame) string {
 		hidden += len(l.partitions)
 	}
 	lanes = lanes[:min(rows, len(lanes))]
-	left := len("lag 9,999  ")
+	left := len("0 to 9,999  ")
 	for _, l := range lanes {
 		left = max(left, ui.Width(l.name(width/3))+2)
 	}
@@ -240,9 +240,10 @@ func (s *Screen) lagBars(axis *ui.Axis, left, rows int) (lines []ui.Line) {
 		var label string
 		switch i {
 		case 0:
-			label = "lag " + human.Count(int64(top))
+			label = "lag"
 		case rows - 1:
-			label = "0"
+			scale := human.Count(int64(top))
+			label = ui.FirstFitting(left-2, ui.Plain("0 to "+scale), ui.Plain("to "+scale), ui.Plain(scale)).String()
 		}
 		lines = append(lines, ui.Line{}.Dim(ui.Fit(label, left-2, true)).Gap(2).Add(themes.Accent, bars))
 	}

@@ -270,7 +270,9 @@ func describeNoFindings(d *contract.Data) string {
 	}
 
 	const maxReason = 48
-	switch why := ui.Clean(d.Health.Why); {
+	switch why, waiting := ui.Clean(d.Health.Why), d.Story.Waiting(); {
+	case len(waiting) > 0:
+		return strings.TrimPrefix(why+"; "+ui.Clean(waiting[0].Client)+" is waiting", "; ")
 	case !d.Health.Impaired():
 		return "No problems found"
 	case ui.Width(why) <= maxReason:

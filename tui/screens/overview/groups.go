@@ -71,9 +71,10 @@ func groupRow(d contract.Data, g *admin.Group, f *admin.Finding, trendWidth int)
 		behind = human.SteadyAge(delay) + " behind"
 	}
 	at := d.ShownTime()
-	lag := g.Lag
+	lag, isWhole := g.Lag, g.MaybeUnread == 0
 	if d.Story != nil && d.Story.Cursor != nil {
 		lag = int64(panes.LagsUntil(d.Lags[g.ID], at, lagCell, 1)[0])
+		isWhole = true
 		state = ui.Cell{}
 	}
 	if f == nil {
@@ -84,7 +85,7 @@ func groupRow(d contract.Data, g *admin.Group, f *admin.Finding, trendWidth int)
 	if state.Role == themes.Warn || state.Role == themes.Bad {
 		trend.Role = themes.Warn
 	}
-	cells := []ui.Cell{{Text: g.ID}, trend, {Text: human.Count(lag), Role: themes.Strong}, {Text: behind}, state}
+	cells := []ui.Cell{{Text: g.ID}, trend, {Text: wording.Lag(lag, isWhole), Role: themes.Strong}, {Text: behind}, state}
 	return ui.Row{ID: g.ID, Old: d.StaleGroup(g) > 0, Cells: cells}
 }
 

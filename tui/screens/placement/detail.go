@@ -31,7 +31,7 @@ func (s *Screen) drawWithDetail(f contract.Frame, drawMap func(ui.Area) string) 
 
 var lossColumns = []ui.Column{
 	{Title: "if down", Min: 8, Max: 30},
-	{Title: "new leader", Right: true, Priority: 2},
+	{Title: "elections", Right: true, Priority: 2},
 	{Title: "refuse writes", Right: true},
 	{Title: "offline", Right: true},
 	{Title: "unknown", Right: true, Priority: 1},

@@ -18,7 +18,7 @@ func (s *Screen) totals(g grid) []ui.Line {
 	preferred := ui.Line{}.Dim("balanced")
 	switch {
 	case s.astray > 0:
-		preferred = ui.Line{}.Add(themes.Warn, human.Count(int64(s.astray))+" moved").Dim(ui.Keyed(": {E} moves back"))
+		preferred = ui.Line{}.Add(themes.Warn, "leaders moved: "+human.Count(int64(s.astray))).Dim(ui.Keyed("; {E} elects"))
 	case slices.ContainsFunc(s.brokers, func(c column) bool { return loads[c.id].Leads != c.preferred }):
 		preferred = ui.Line{}.Dim("preferred replicas out of sync")
 	}

@@ -172,7 +172,7 @@ func countUntil(all []moments.Moment, until time.Time) (n int) {
 func drawEvent(f *contract.Frame, l listLine, width int) ui.Line {
 	const lead = 2
 	role := themes.Faint
-	text := ui.Styled(themes.Dim, human.Plural(l.omitted, "more event")+ui.Keyed(" in the Timeline ({6})"))
+	text := ui.Styled(themes.Dim, human.Plural(l.omitted, "more event")+ui.Keyed(" in the Timeline: press {6}"))
 	if m := l.moment; m != nil {
 		role = m.Role()
 		text = ui.Line{}.Strong(f.Local(m.At).Format("15:04:05.0")).Gap(columnGap)

@@ -98,7 +98,7 @@ func (l lane) remark() ui.Line {
 		return ui.Styled(themes.Warn, "awaits ISR shrink")
 	case l.leader != l.former && l.former >= 0 && !l.hidesFormer:
 		return ui.Styled(themes.Dim, "was "+admin.NodeName(l.former))
-	case l.inSync < l.of:
+	case l.inSync < l.of && l.leader >= 0: // without a leader, the ISR lists a dead broker
 		return ui.Styled(themes.Warn, human.Count(int64(l.inSync))+" of "+human.Count(int64(l.of))+" in sync")
 	}
 	return nil

@@ -34,6 +34,9 @@ func (s *Screen) takeSelection(chosen contract.Selection) {
 	if chosen.Partition.Topic == s.topic {
 		s.target = chosen.Partition.Partition
 		s.chosenNode = chosen.Node
+		if p := s.targetPartition(); p != nil && admin.NodeName(p.LastLeader()) == chosen.Node { // a cursor begins on the leader
+			s.chosenNode = ""
+		}
 		return
 	}
 

@@ -55,14 +55,18 @@ func (s *Screen) Title(f contract.Frame) (left, right ui.Line) {
 		}
 		return left, right
 	}
-	return left, right.Text(human.Count(int64(len(s.rows)))).Dim(" loaded")
+	right = right.Text(human.Count(int64(len(s.rows))))
+	if s.text != "" {
+		return left, right.Dim(" matching")
+	}
+	return left, right.Dim(" loaded")
 }
 
 func (s *Screen) lostNote(r *records.Record) ui.Line {
 	if !s.isLost(r) {
 		return nil
 	}
-	return ui.Styled(themes.Bad, s.stateOf(r)).Dim(ui.Keyed(": {a} sends it again, {w} saves it"))
+	return ui.Styled(themes.Bad, s.stateOf(r)).Dim(ui.Keyed(": press {a} to resend, {w} to save"))
 }
 
 // searched describes the progress of a search.

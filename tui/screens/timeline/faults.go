@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"kdrill/cluster/fault/history"
+	"kdrill/internal/human"
 	"kdrill/themes"
 	"kdrill/tui/contract"
 	"kdrill/tui/shared/panes"
@@ -108,6 +109,11 @@ func (s *Screen) wholeAnswer(width int) []ui.Line {
 
 func (s *Screen) drawFaults(f contract.Frame, answer []ui.Line) string {
 	pane := ui.Pane{Title: s.faults.Heading("Faults"), Focused: s.isOnFaults()}
+	const titles = 1
+	shown, _ := s.faults.Counts()
+	if hidden := shown - max(f.Height-ui.Border-len(answer)-titles, 1); hidden > 0 {
+		pane.Footer = ui.Styled(themes.Faint, human.More(hidden, ""))
+	}
 	return panes.Fill(f, pane, func(p *panes.Sheet) {
 		p.Draw(s.faults.View(p.Area().Sized(p.Width, max(p.Left()-len(answer), 2))))
 		p.Indented(answer...)

@@ -67,7 +67,7 @@ func (s *Screen) stopItems() []ui.Key {
 		case slices.ContainsFunc(s.readers, func(g *admin.Group) bool { return g.ID == n.Group }):
 			consumers = append(consumers,
 				s.orderItem(cluster.Stop, n.Name, ": it leaves its group"),
-				s.orderItem(cluster.Kill, n.Name, ": its group waits for it"))
+				s.orderItem(cluster.Kill, n.Name, ": its session times out"))
 		case n.Group == "" && !n.Demo && (n.Writes == nil || slices.Contains(n.Writes, s.name)):
 			writers = append(writers, s.orderItem(cluster.Stop, n.Name, ""))
 		}

@@ -45,7 +45,8 @@ func (s *Screen) replicasOf(d *contract.Data, p *admin.Partition) (all []replica
 func (r *replica) setEnd(d *contract.Data, p *admin.Partition, end, ofLeader admin.ReplicaEnd) {
 	r.end = end.Offset
 	switch {
-	case d.Stale(end.At) > 0, r.state == contract.DownInISR, r.state == contract.Out && d.Predicted == nil:
+	case d.Stale(end.At) > 0, r.state == contract.DownInISR, r.state == contract.HaltedInISR,
+		r.state == contract.Out && d.Predicted == nil:
 		r.age = max(d.Now.Sub(end.At), time.Second)
 	case slices.Contains(p.ISR, r.broker): // it has all records below the high watermark, which may have been read later
 		if end.At.Sub(ofLeader.At).Abs() <= readTogether {

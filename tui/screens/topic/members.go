@@ -86,7 +86,23 @@ func (s *Screen) membersByPartition() map[int32]ui.Cell {
 			}
 		}
 	}
+	s.nameLaggards(cells)
 	return cells
+}
+
+// nameLaggards names the group instead of a member where the largest lag belongs to another group that does not keep up.
+func (s *Screen) nameLaggards(cells map[int32]ui.Cell) {
+	lags := s.lags()
+	for _, g := range s.readers[1:] {
+		if g.HasReaders() && len(s.data.Findings().ByGroup[g.ID]) == 0 {
+			continue
+		}
+		for _, p := range g.Of(s.name) {
+			if p.Lag > 0 && float64(p.Lag) == lags[p.Partition].Order {
+				cells[p.Partition] = ui.Cell{Text: g.ID, Role: s.groupRole(g, themes.Warn)}
+			}
+		}
+	}
 }
 
 // drawMembers draws each group, and its members with their partitions.
@@ -121,7 +137,8 @@ func (s *Screen) groupLines(g *admin.Group, width int) []ui.Line {
 	if progress.Text == human.Unknown || progress.Text == wording.Measuring { // no header explains them here
 		progress.Text = ""
 	}
-	lag := ui.Styled(themes.Dim, "lag ").Add(s.groupRole(g, themes.Text), human.Count(part.Lag)).Gap(2).Add(progress.Role, progress.Text)
+	lag := ui.Styled(themes.Dim, "lag ").Add(s.groupRole(g, themes.Text), wording.Lag(part.Lag, part.MaybeUnread == 0))
+	lag = lag.Gap(2).Add(progress.Role, progress.Text)
 	lines := []ui.Line{append(ui.Styled(themes.Strong, ui.CutMiddle(g.ID, width/2)).Gap(2), lag...)}
 	members := s.membersOf(g)
 	nameWidth := len("x consumer-1")

@@ -168,6 +168,8 @@ func (s *Screen) Update(msg any) []ui.Request {
 		s.data = msg
 		s.fill()
 		return append(s.aside(), s.refreshConfigs()...)
+	case contract.Reopened:
+		s.tab = onPartitions
 	case contract.Selection:
 		s.adopt(msg)
 	case contract.Batch:

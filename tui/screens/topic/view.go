@@ -19,7 +19,6 @@ func (s *Screen) DrawsPanes() {}
 
 // Title implements contract.Screen.
 func (s *Screen) Title(f contract.Frame) (left, right ui.Line) {
-	next := ui.Hint("v", tabNames[(s.tab+1)%tabs])
 	left = ui.Line{}.Dim("Topics > ").Strong(ui.CutMiddle(s.name, max(f.Width-30, 8)))
 	if text := s.Filter(); text != "" {
 		shown, all := s.table().Counts()
@@ -29,7 +28,7 @@ func (s *Screen) Title(f contract.Frame) (left, right ui.Line) {
 		return left, ui.Styled(themes.Bad, "if "+human.And(f.Predicted.Nodes)+" is "+f.Predicted.Became)
 	}
 	right = panes.Views(s.tab, tabNames[:]...)
-	return left, ui.FirstFitting(f.Width-left.Width()-2*ui.Margin, right, next)
+	return left, ui.FirstFitting(f.Width-left.Width()-2*ui.Margin, right, panes.Views(0, tabNames[s.tab]))
 }
 
 // View implements contract.Screen.
@@ -107,23 +106,23 @@ func (s *Screen) sums(t *admin.Topic, width int) ui.Line {
 		minimum = strconv.Itoa(t.MinISR)
 	}
 	shape := ui.Styled(themes.Dim, human.Plural(sum.Replicas, "replica")+", min ISR "+minimum)
-	content := ui.Plain(t.Holds())
+	var rate ui.Line
 	if t.PerSecond >= 0 {
-		content = content.Text("  " + human.Rate(t.PerSecond))
+		rate = ui.Plain("  " + human.Rate(t.PerSecond))
 	}
-	content = content.Gap(3)
 	count := ui.Styled(themes.Dim, human.Plural(len(t.Partitions), "partition")+", ")
-	all := slices.Concat(content, count, shape)
+	all := slices.Concat(ui.Plain(t.Holds()), rate.Gap(3), count, shape)
+	sized := slices.Concat(ui.Plain(t.Holds()+describeSize(sum.Size)), rate.Gap(3), count, shape)
 	help := ui.Hint("left right", "select a replica")
 	switch {
 	case s.tab != onPartitions:
-		return ui.FirstFitting(width, all, shape)
+		return ui.FirstFitting(width, sized, all, shape)
 	case !s.grid.hasWords:
 		help = wording.Legend(contract.Leads, contract.LeadsSinceFailover, contract.InSync, contract.CatchingUp, contract.Out)
 		help = help.Dim("  [ ] selected")
 		return ui.FirstFitting(width, slices.Concat(help.Gap(3), all), slices.Concat(help.Gap(3), shape), help, shape)
 	}
-	return ui.FirstFitting(width, slices.Concat(help.Gap(3), all), all, shape)
+	return ui.FirstFitting(width, slices.Concat(help.Gap(3), sized), slices.Concat(help.Gap(3), all), sized, all, shape)
 }
 
 // describeSize returns a size after a gap. Sizes are read seldom, so an unknown or empty one is left out.

@@ -48,11 +48,14 @@ func addConfigs(d *panes.Detail, t *admin.Topic) {
 const chartWidth = 26
 
 func (s *Screen) addWrites(p *panes.Sheet, t *admin.Topic) {
+	content := t.Holds()
 	if t.IsCompacted() {
-		p.Note(themes.Text, human.Counted(int(t.Totals().Records), "record")+" before compaction")
-	} else {
-		p.Note(themes.Text, t.Holds())
+		content = human.Counted(int(t.Totals().Records), "record") + " before compaction"
 	}
+	if size := t.Totals().Size; size > 0 { // a narrow list has no room for it
+		content = human.Bytes(size) + ", " + content
+	}
+	p.Note(themes.Text, content)
 	if s.showsUsage() {
 		written, _ := s.usage.of(t, s.data.Now).cells()
 		p.Indented(ui.Line{}.Dim("last write ").Add(written.Role, written.Text))

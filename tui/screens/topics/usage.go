@@ -39,7 +39,8 @@ func (r readers) with(g *admin.Group, topic string) readers {
 	}
 	lag, _ := admin.LagOf(g.Of(topic))
 	r.lag = max(r.lag, lag)
-	r.hasUnknownLag = r.hasUnknownLag || lag < 0
+	mayHaveMore := slices.ContainsFunc(g.Of(topic), func(p admin.GroupLag) bool { return p.MaybeUnread > 0 })
+	r.hasUnknownLag = r.hasUnknownLag || lag < 0 || mayHaveMore
 	return r
 }
 

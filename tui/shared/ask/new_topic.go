@@ -76,7 +76,7 @@ func (n *newTopic) fields() []form.Field {
 		},
 		{
 			Name: "min ISR", Width: form.NumberWidth, Check: n.checkMinISR,
-			Help: "With fewer replicas in sync, writes with acks=all are refused.",
+			Help: "Below min ISR, writes with acks=all are refused.",
 		},
 		{
 			Name: "cleanup", Choices: []string{"delete", "compact", "both"},

@@ -1,10 +1,12 @@
 package failover
 
 import (
+	"strings"
 	"testing"
 	"time"
 
 	"kdrill/admin"
+	"kdrill/admin/apps/waits"
 	"kdrill/admin/outage"
 	"kdrill/cluster"
 	"kdrill/cluster/fault/recovery"
@@ -69,5 +71,38 @@ func TestAnIdlePauseCountsAfterALaterFault(t *testing.T) {
 	got := s.Meaning(&admin.Snapshot{}, admin.Health{UnderReplicated: 1}, nil).Name
 	if got != "The next write will wait for the follower." {
 		t.Error(got)
+	}
+}
+
+func TestAWaitNamesThePartitionsThatItIsFor(t *testing.T) {
+	for want, stalled := range map[string][]string{
+		"writer-1 cannot write": nil, "writer-1 cannot write to a/1": {"a/1"}, "writer-1 cannot write to 2 partitions": {"a/1", "a/2"},
+	} {
+		var c recovery.Clock
+		for _, at := range stalled {
+			c.Stalled = append(c.Stalled, recovery.Stall{Of: at, By: "writer-1"}, recovery.Stall{Of: "b/0", By: "writer-2"})
+		}
+		s := Story{All: []recovery.Clock{c}}
+		if got := s.DescribeWait(waits.Wait{Client: "writer-1", Does: waits.Write}); got != want {
+			t.Errorf("got %q, want %q", got, want)
+		}
+	}
+}
+
+func TestAPartitionGetsNoVerdictThatWasNotObserved(t *testing.T) {
+	start, at := time.Unix(1000, 0), admin.TopicPartition{Topic: "orders"}
+	for want, span := range map[string]outage.Span{
+		"its effect on orders/0 is not known yet": {Condition: admin.ConditionUnknown, From: start},
+		"orders/0 was failing already":            {Condition: admin.Leaderless, From: start.Add(-time.Minute)},
+	} {
+		span.Partitions = []admin.TopicPartition{at}
+		seen := outage.History{From: start.Add(-time.Hour), To: start.Add(5 * time.Second), Spans: []outage.Span{span}}
+		var clock recovery.Clock
+		clock.Fault = admin.Event{At: start, Kind: admin.KindFault, Subject: "broker-2", New: string(cluster.PauseReplication)}
+		story := (*Story)(nil).Next([]recovery.Clock{clock}, nil, seen)
+		lines := story.OfPartition(at, []int32{1, 2}, seen).Answer(start.Add(5*time.Second), 100)
+		if got := lines[0].String(); !strings.Contains(got, want) {
+			t.Errorf("got %q, want %q", got, want)
+		}
 	}
 }

@@ -182,7 +182,8 @@ func (c *Chart) trafficLanes() []lane {
 		return trafficLanes(c.Traffic, nil, c.States.begin, c.rateTime())
 	}
 	stills := standstills(c.States.stopped.steps, c.Story.Answer.Total, c.States.begin)
-	lanes := trafficLanes(c.Traffic, stills, c.States.begin, c.Story.notAfterItsChart(c.rateTime()))
+	outages := standstills(c.States.stopped.steps, 1, c.States.begin)
+	lanes := trafficLanes(c.Traffic, stills, c.States.begin, c.Story.notAfterItsChart(c.rateTime()), outages...)
 	for i, l := range lanes { // the cards have the current rate, over a longer time
 		if isHarmed := l.hasDip && len(c.States.Open()) > 0; l.mean >= 0 && !isHarmed && c.Story.Cursor == nil {
 			lanes[i].result = plain(themes.Dim, "average "+human.Rate(l.mean))

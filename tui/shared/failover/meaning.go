@@ -35,7 +35,7 @@ func (s *Story) Meaning(snap *admin.Snapshot, h admin.Health, troubles admin.Tro
 	case len(waiting) > 0 && s.UnreadShare(waiting[0]) != "":
 		return risk(waiting[0].Client+" cannot read"+s.UnreadShare(waiting[0])+":", "their consumer has failed.")
 	case len(waiting) > 0:
-		return risk(waiting[0].Client+" cannot "+waiting[0].Does+",", "although every partition has a leader.")
+		return risk(s.DescribeWait(waiting[0])+",", "although every partition has a leader.")
 	case slices.ContainsFunc(s.All, mayHarmUnseen), slices.ContainsFunc(snap.Brokers, isSilent):
 		return risk("Every partition has a leader.", "Clients may still be delayed.")
 	case len(troubles) > 0:

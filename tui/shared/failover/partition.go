@@ -69,6 +69,15 @@ func (p *PartitionStory) Answer(now time.Time, width int) []ui.Line {
 	if !own.HasOutage() && lacksEvidence {
 		words = a.Words(now)
 	}
+	switch {
+	case own.HasOutage() || words.IsOfLoss:
+	case own.Already > 0:
+		words = outage.Words{Main: p.at.String() + " was failing already"}
+	case own.ByOthers > 0:
+		words = outage.Words{Main: p.at.String() + " failed for another reason"}
+	case own.Unknown > 0 && p.outages.Until(now).Count(admin.ConditionUnknown) > 0:
+		words = outage.Words{Main: "its effect on " + p.at.String() + " is not known yet"}
+	}
 	names := namesOf(a)[1:]
 	if !a.Open() && p.story.Cursor == nil { // nothing else in these panes shows that the fault is over
 		names = slices.Insert(names, 0, "Earlier, "+names[len(names)-1])

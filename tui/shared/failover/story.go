@@ -170,6 +170,30 @@ func (s *Story) UnreadShare(w waits.Wait) string {
 	return ""
 }
 
+// DescribeWait returns what a waiting client cannot do, with the partitions if they are known.
+func (s *Story) DescribeWait(w waits.Wait) string {
+	text := w.Client + " cannot " + w.Does
+	if w.Does != waits.Write || s.Cursor != nil {
+		return text + s.UnreadShare(w)
+	}
+
+	var partitions []string
+	for i := range s.All {
+		for _, stall := range s.All[i].Stalled {
+			if stall.By == w.Client && !slices.Contains(partitions, stall.Of) {
+				partitions = append(partitions, stall.Of)
+			}
+		}
+	}
+	switch len(partitions) {
+	case 0:
+		return text
+	case 1:
+		return text + " to " + partitions[0]
+	}
+	return text + " to " + human.Plural(len(partitions), "partition")
+}
+
 // Waiting returns the clients that cannot write or read at the shown time. The story may be nil.
 func (s *Story) Waiting() (all []waits.Wait) {
 	switch {

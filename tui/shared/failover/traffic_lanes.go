@@ -65,8 +65,9 @@ func columnsOf(s traffic.Sample, begin time.Time, stills []period) (all []column
 	return all
 }
 
-// trafficLanes has a lane for the confirmed records, unless there were none. stills are the times in which nothing could be written.
-func trafficLanes(all []traffic.Sample, stills []period, begin, shown time.Time) []lane {
+// trafficLanes has a lane for the confirmed records, unless there were none. stills are the times in which nothing could be written,
+// and outages those in which some partitions failed.
+func trafficLanes(all []traffic.Sample, stills []period, begin, shown time.Time, outages ...period) []lane {
 	byEnd := func(s traffic.Sample, at time.Time) int { return s.At.Compare(at) }
 	first, _ := slices.BinarySearchFunc(all, begin.Add(-beforeFault), byEnd)
 	l := lane{name: "written", role: themes.Accent, isScenery: true, isRate: true}
@@ -84,7 +85,7 @@ func trafficLanes(all []traffic.Sample, stills []period, begin, shown time.Time)
 		l.full = was * 3 / 2
 	}
 	if was > 0 && was < slowRate {
-		l.columns = joinShortColumns(l.columns, stills)
+		l.columns = joinShortColumns(l.columns, stills, outages)
 	}
 	read, _ := slices.BinarySearchFunc(all, shown.Add(1), byEnd)
 	switch is := rateAt(all[:read], stills, begin, shown); {
@@ -102,14 +103,18 @@ func trafficLanes(all []traffic.Sample, stills []period, begin, shown time.Time)
 	return []lane{l}
 }
 
-// joinShortColumns averages adjacent columns over a second. It keeps the edges of standstills.
-func joinShortColumns(columns []column, stills []period) (all []column) {
+// joinShortColumns averages adjacent columns over a second. It keeps the edges of standstills and outages.
+func joinShortColumns(columns []column, stills, outages []period) (all []column) {
+	hasEdge := func(from, to time.Duration) bool {
+		return slices.ContainsFunc(outages, func(p period) bool { return from < p.from && p.from < to || from < p.to && p.to < to })
+	}
 	touchesStill := func(c column) bool {
 		return slices.ContainsFunc(stills, func(p period) bool { return p.from < c.to && c.from < p.to })
 	}
 	for _, c := range columns {
 		n := len(all) - 1
-		if n < 0 || all[n].to != c.from || all[n].to-all[n].from >= time.Second || touchesStill(all[n]) || touchesStill(c) {
+		continues := n >= 0 && all[n].to == c.from && all[n].to-all[n].from < time.Second
+		if !continues || touchesStill(all[n]) || touchesStill(c) || hasEdge(all[n].from, c.to) {
 			all = append(all, c)
 			continue
 		}

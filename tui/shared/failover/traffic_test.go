@@ -164,3 +164,23 @@ func TestAnUnreadEndBelowMinISRHasAnUnknownRate(t *testing.T) {
 		}
 	}
 }
+
+func TestTheBacklogOfASlowWriterStaysOutOfAPartialOutage(t *testing.T) {
+	const reading = 200 * time.Millisecond
+	begin := time.Unix(1000, 0)
+	some := period{0, 8 * reading}
+	var samples []traffic.Sample
+	for from := -50 * reading; from < 20*reading; from += reading {
+		rate := 5.0
+		if from >= some.from && from < some.to {
+			rate = 0
+		}
+		samples = append(samples, traffic.Sample{From: begin.Add(from), At: begin.Add(from + reading), PerSecond: rate})
+	}
+
+	for _, c := range trafficLanes(samples, nil, begin, begin.Add(20*reading), some)[0].columns {
+		if c.from < some.to && some.from < c.to && c.value != 0 {
+			t.Errorf("%+v", c)
+		}
+	}
+}

@@ -78,6 +78,9 @@ func PauseReplica(d contract.Data, keys []ui.Key, node string, at admin.TopicPar
 	if status.PausesFollower(at.String()) {
 		o.Verb = cluster.Resume
 		keys[i].Does = "resume the follower"
+		if keys[i].Hint != "" {
+			keys[i].Hint = "resume follower"
+		}
 		return
 	}
 

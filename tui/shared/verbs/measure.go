@@ -86,7 +86,7 @@ func isUnused(s *admin.Snapshot, topic string) bool {
 
 // ClientLimit is the line of a question that says when the console's clients end.
 func ClientLimit() ui.Line {
-	return ui.Styled(themes.Dim, "It stops after "+measure.ConsoleLimitText+ui.Keyed(", or when you press {W}."))
+	return ui.Styled(themes.Dim, "Test clients stop after "+measure.ConsoleLimitText+ui.Keyed(", or with {W}."))
 }
 
 // describeCleanup names the test topic if it is known: the console gives it the name of its group.

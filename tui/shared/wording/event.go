@@ -39,8 +39,11 @@ func Describe(e admin.Event) EventText {
 	case e.Kind == admin.KindLeader:
 		t.What = "leader " + t.What
 	case e.Kind == admin.KindISR:
-		if before, after := e.ISRs(); len(before) == 1 && len(after) == 0 { // a single id would look like a number of replicas
+		switch before, after := e.ISRs(); { // a single id would look like a number of replicas
+		case len(before) == 1 && len(after) == 0:
 			t.What = admin.NodeName(before[0]) + contract.Arrow + "empty"
+		case len(before) == 1 && len(after) == 1:
+			t.What = admin.NodeName(before[0]) + contract.Arrow + admin.NodeName(after[0])
 		}
 		t.What = "ISR " + t.What
 	case e.Kind == admin.KindFault && e.By == "console":

@@ -55,6 +55,9 @@ func Fold(events []admin.Event, shown func(admin.Event) bool) []Run {
 	rebalances := repeated(events, shown)
 	for i := range events {
 		e := &events[i]
+		if e.Kind == admin.KindFault || e.Kind == admin.KindJoined { // its effects are new, also if it is not shown
+			maps.DeleteFunc(open, func(other likeness, _ int) bool { return other.kind == admin.KindLeader })
+		}
 		if all, ok := rebalances[i]; all != nil {
 			runs = append(runs, all)
 			continue
@@ -66,8 +69,8 @@ func Fold(events []admin.Event, shown func(admin.Event) bool) []Run {
 			runs[at] = append(runs[at], i)
 			continue
 		}
-		if e.Kind == admin.KindFault || e.Kind == admin.KindJoined { // its effects stay below it
-			maps.DeleteFunc(open, func(other likeness, _ int) bool { return e.Kind == admin.KindFault || other.kind == admin.KindLeader })
+		if e.Kind == admin.KindFault { // its effects stay below it
+			clear(open)
 		}
 		open[like] = len(runs)
 		runs = append(runs, Run{i})

@@ -136,3 +136,20 @@ func TestFoldedISRChangesNameTheOnlyBrokerThatLeft(t *testing.T) {
 		t.Errorf("got %q", got)
 	}
 }
+
+func TestLeadersThatReturnAreNotFoldedIntoTheirFailover(t *testing.T) {
+	var events []admin.Event
+	add := func(kind admin.Kind, subject, from, to string) {
+		at := time.Unix(int64(len(events)), 0)
+		events = append(events, admin.Event{At: at, Kind: kind, Subject: subject, Old: from, New: to, Fault: "f1"})
+	}
+	add(admin.KindLeader, "orders/0", "broker-2", "broker-1")
+	add(admin.KindLeader, "orders/1", "broker-2", "broker-1")
+	add(admin.KindJoined, "broker-2", "", "")
+	add(admin.KindLeader, "orders/0", "broker-1", "broker-2")
+	add(admin.KindLeader, "orders/1", "broker-1", "broker-2")
+
+	if runs := Fold(events, func(e admin.Event) bool { return e.Kind == admin.KindLeader }); len(runs) != 4 {
+		t.Errorf("got the runs %v, want a line for each election", runs)
+	}
+}

@@ -130,3 +130,11 @@ func ProgressInTopic(d *contract.Data, g *admin.Group, topic string) ui.Cell {
 
 // StateWidth is the width of every [State], so that a rebalance moves no column.
 const StateWidth = 11
+
+// Lag formats a lag where its range has no room. isWhole is false if partitions without a commit may have more unread records.
+func Lag(lag int64, isWhole bool) string {
+	if isWhole || lag < 0 {
+		return human.Count(lag)
+	}
+	return human.Count(lag) + "+"
+}

@@ -63,7 +63,7 @@ func (c *Confirm) Update(msg tea.Msg) {
 func (c *Confirm) Press(k tea.KeyPressMsg) (bool, []Request) {
 	switch k.String() {
 	case "esc":
-		return true, nil
+		return true, c.dismiss()
 	}
 	if c.Type != "" {
 		return c.pressTyping(k)
@@ -75,7 +75,7 @@ func (c *Confirm) Press(k tea.KeyPressMsg) (bool, []Request) {
 	}
 	switch KeyName(k) {
 	case "q", "n":
-		return true, nil
+		return true, c.dismiss()
 	case "left", "h", "shift+tab":
 		c.at = max(0, c.at-1)
 	case "right", "l":
@@ -95,6 +95,14 @@ func (c *Confirm) Press(k tea.KeyPressMsg) (bool, []Request) {
 		return true, []Request{c.Choices[c.at-1].Act}
 	}
 	return false, nil
+}
+
+// dismiss does the same as the button Cancel. A first choice with another name is an act of its own.
+func (c *Confirm) dismiss() []Request {
+	if c.Cancel != "" || c.First == nil {
+		return nil
+	}
+	return []Request{c.First}
 }
 
 func (c *Confirm) pressTyping(k tea.KeyPressMsg) (bool, []Request) {
@@ -154,7 +162,7 @@ func (c *Confirm) reminder() Line {
 
 // prompt shows the text that the user must type. It is never cut, because the user has to read all of it.
 func (c *Confirm) prompt(width int) []Line {
-	ask := Line{{themes.Text, "Type "}, {themes.Strong, c.Type}, {themes.Text, " to continue:  "}}
+	ask := Line{{themes.Text, `Type "`}, {themes.Strong, c.Type}, {themes.Text, `" to continue:  `}}
 	if field := max(Width(c.Type)+2, 24); ask.Width()+field <= width {
 		return []Line{append(ask, c.typed.Line(themes.Text, field, true)...)}
 	}

@@ -1,0 +1,36 @@
+package contract
+
+import (
+	"testing"
+	"time"
+
+	"kdrill/admin"
+	"kdrill/cluster"
+	"kdrill/themes"
+	"kdrill/tui/shared/failover"
+	"kdrill/tui/widgets/ui"
+)
+
+func TestAGroupDoesNotKeepUpRightAfterItsRebalance(t *testing.T) {
+	d := Data{Snapshot: &admin.Snapshot{}, Story: &failover.Story{}}
+	d.Story.Group, d.Story.Detected, d.Story.Returned, d.Story.OverAt = "g", time.Second, time.Second, time.Unix(1000, 0)
+	for after, want := range map[time.Duration]string{2 * time.Second: "rebalanced", 11 * time.Second: "keeps up"} {
+		d.Now = d.Story.OverAt.Add(after)
+		g := admin.Group{ID: "g", State: "Stable", Lag: 1000, At: d.Now}
+		if got := d.Progress(&g, ui.Cell{Text: "keeps up", Role: themes.Dim}).Text; got != want {
+			t.Errorf("after %s: got %q, want %q", after, got, want)
+		}
+	}
+}
+
+func TestAPausedFollowerThatLeadsIsNoPausedFollower(t *testing.T) {
+	paused := cluster.NodeStatus{Name: "broker-2", ID: 2, Role: cluster.Broker, State: cluster.Serving, PID: 7}
+	paused.PausedFollowers = []cluster.ReplicationPause{{Partition: "orders/0"}}
+	for leader, want := range map[int32]string{1: "1 follower paused", 2: "pause has no effect"} {
+		orders := &admin.Topic{Name: "orders", Partitions: []admin.Partition{{Leader: leader, Replicas: []int32{1, 2}}}}
+		d := Data{Snapshot: &admin.Snapshot{Topics: []*admin.Topic{orders}}, Status: &cluster.Status{Nodes: []cluster.NodeStatus{paused}}}
+		if got := supervised(d, paused, nil).State; got != want {
+			t.Errorf("with the leader %d: got %q, want %q", leader, got, want)
+		}
+	}
+}
