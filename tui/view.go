@@ -122,9 +122,8 @@ func (m *Model) drawBody(f contract.Frame) string {
 
 func (m *Model) frame() contract.Frame {
 	f := contract.Frame{Data: *m.feed.Shown(), Theme: m.terminal.Theme(), Width: m.terminal.Width(), Height: m.terminal.BodyHeight()}
-	here := m.router.here().Screen
-	drawsPrediction := here == contract.OverviewScreen || here == contract.TopicScreen
-	if question, isOpen := m.dialogs.Top().(*faultQuestion); isOpen && drawsPrediction {
+	screen, canPredict := m.router.screen().(contract.Predicting)
+	if question, isOpen := m.dialogs.Top().(*faultQuestion); isOpen && canPredict && screen.DrawsPrediction() {
 		f.Predicted = question.current().predicted
 	}
 	return f

@@ -32,7 +32,8 @@ func TestALossKeepsTheOutageAsItsFirstNote(t *testing.T) {
 	if got := words.WithLoss(admin.LostRecords{}); got.IsOfLoss || got.String() != words.String() {
 		t.Errorf("without a loss: got %+v", got)
 	}
-	if got := words.WithLoss(admin.LostRecords{Records: 3}); !got.IsOfLoss || !slices.Equal(got.Notes, []string{"outage", "reason", "note"}) {
+	got := words.WithLoss(admin.LostRecords{Records: 3})
+	if !got.IsOfLoss || !slices.Equal(got.Notes, []string{"outage", "reason", "note"}) {
 		t.Errorf("with a loss: got %+v", got)
 	}
 }

@@ -130,7 +130,8 @@ func askReplication(o cluster.Order, nodes []cluster.NodeStatus, status *cluster
 	b := admin.BlastOfFollowers(s, members(nodes), func(at admin.TopicPartition) bool {
 		return len(o.Extent.Partitions) == 0 || slices.Contains(o.Extent.Partitions, at.String())
 	})
-	q.Facts = slices.Concat(describeFailover(s), []Fact{noLeaderChanges}, describeWait(b, status), describeNeighbours(b, s), describeIdle(b, s), shortages(b))
+	q.Facts = slices.Concat(describeFailover(s), []Fact{noLeaderChanges}, describeWait(b, status), describeNeighbours(b, s))
+	q.Facts = slices.Concat(q.Facts, describeIdle(b, s), shortages(b))
 	return q, nil
 }
 
@@ -154,7 +155,8 @@ func describeWait(b admin.Blast, status *cluster.Status) []Fact {
 	}
 }
 
-// describeNeighbours warns of the leader's other partitions of the same topic. A broker answers the requests of a connection in order.
+// describeNeighbours warns of the leader's other partitions of the same topic. A broker answers the requests of a connection in order,
+// and a producer of a topic usually writes to all its partitions.
 func describeNeighbours(b admin.Blast, s *admin.Snapshot) []Fact {
 	if len(b.Followers) != 1 {
 		return nil

@@ -122,8 +122,8 @@ func isBroker(s *admin.Snapshot, id int32) bool {
 	return is
 }
 
-// leadsWhatIsPaused reports whether the only fault of a broker is the pause of followers that have become leaders.
-func leadsWhatIsPaused(d Data, s cluster.NodeStatus) bool {
+// leadsPausedPartitions reports whether the only fault of a broker is the pause of followers that have become leaders.
+func leadsPausedPartitions(d Data, s cluster.NodeStatus) bool {
 	if d.Snapshot == nil || len(s.PausedFollowers) == 0 {
 		return false
 	}
@@ -171,7 +171,7 @@ func supervised(d Data, s cluster.NodeStatus, held map[int32]admin.Load) Node {
 	if impairment := fault.Impairment(d.Status, s); impairment != "" { // the process still runs
 		n.State, n.Look = impairment, themes.Warn
 	}
-	if leadsWhatIsPaused(d, s) {
+	if leadsPausedPartitions(d, s) {
 		n.State = "pause has no effect"
 	}
 	if s.State != cluster.Serving {

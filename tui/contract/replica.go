@@ -21,12 +21,12 @@ const (
 	Out        // its broker does not work
 	Observer   // it is meant to stay out of the ISR
 	UnknownState
-	Paused      // its broker works, but does not fetch it
-	PausedInISR // the same, before the leader has dropped it
-	Stuck       // the same without a pause, while it is in the ISR
-	OutOfSync   // its broker works, but it was not seen to copy records
-	DownInISR   // its broker has stopped, and the cluster has not noticed yet
-	HaltedInISR // the same for a paused process
+	Paused             // its broker works, but does not fetch it
+	PausedInISR        // the same, before the leader has dropped it
+	Stuck              // the same without a pause, while it is in the ISR
+	OutOfSync          // its broker works, but it was not seen to copy records
+	DownInISR          // its broker has stopped, and the cluster has not noticed yet
+	ProcessPausedInISR // the same for a paused process
 )
 
 var replicaLooks = [...]struct {
@@ -40,7 +40,7 @@ var replicaLooks = [...]struct {
 	CatchingUp:         {themes.CatchingUp, "catching up", themes.Warn},
 	Out:                {themes.Out, "out", themes.Bad},
 	DownInISR:          {themes.Out, "down", themes.Bad},
-	HaltedInISR:        {themes.Out, "paused", themes.Bad},
+	ProcessPausedInISR: {themes.Out, "paused", themes.Bad},
 	Observer:           {"+", "observer", themes.Dim},
 	Paused:             {themes.Out, "paused", themes.Bad},
 	PausedInISR:        {themes.InSync, "paused", themes.Bad},
@@ -68,7 +68,7 @@ func (d *Data) Replica(t *admin.Topic, p *admin.Partition, broker int32) Replica
 	former, leader := d.Leaders(t, p)
 	switch {
 	case slices.Contains(p.StoppedInISR(), broker) && isKnown && b.IsHalted():
-		return HaltedInISR
+		return ProcessPausedInISR
 	case slices.Contains(p.StoppedInISR(), broker):
 		return DownInISR
 	case !isKnown || !b.Registered, d.Predicted != nil && slices.Contains(d.Predicted.Loss.Brokers, broker):

@@ -37,6 +37,11 @@ type Paned interface {
 	DrawsPanes()
 }
 
+// Predicting is a screen that can draw [Data.Predicted]. No other screen gets a prediction.
+type Predicting interface {
+	DrawsPrediction() bool
+}
+
 // Filterable is a screen whose rows can be filtered.
 type Filterable interface {
 	Filter() string

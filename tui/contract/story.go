@@ -141,11 +141,11 @@ func (d *Data) FaultLine() ui.Line {
 	line := ui.Styled(themes.Bad, c.What()).Dim(" " + ago)
 	switch loss := c.Loss(); {
 	case !loss.IsZero():
-		where := ""
+		line = ui.Styled(themes.Bad, loss.String())
 		if names := slices.Collect(maps.Keys(c.Losses)); len(names) == 1 { // the screen may show another topic
-			where = names[0] + ": "
+			line = line.Gap(1).Add(themes.Bad, "in "+names[0])
 		}
-		return ui.Styled(themes.Bad, where+loss.String()).Dim(" (" + c.WhatBriefly() + " " + human.Ago(age) + ")")
+		return line.Gap(1).Dim("(" + c.WhatBriefly() + " " + human.Ago(age) + ")")
 	case c.Open():
 	case c.HasRebalanced():
 		line = ui.Styled(themes.Warn, c.What()+", group rebalanced after "+human.Seconds(c.Took()))

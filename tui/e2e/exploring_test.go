@@ -111,3 +111,19 @@ func TestADeletedTopicGivesWayToTheList(t *testing.T) {
 		c.sees("Topics[")
 	})
 }
+
+func TestACancelledQuestionAboutThePartitionKeepsTheRecord(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := open(t, nil)
+		c.data(uitest.Healthy())
+		c.command("topic orders")
+		c.keys("down", "p", "k", "tab")
+		c.typed("my value")
+		c.keys("ctrl+s")
+		c.sees("This key belongs to another partition")
+
+		c.pass(time.Second)
+		c.keys("esc")
+		c.sees("Produce one record", "my value")
+	})
+}

@@ -172,7 +172,8 @@ func TestAnElectionIsNoEffectOfADeadConsumer(t *testing.T) {
 				At: uitest.Now.Add(-time.Second), Kind: admin.KindFault, Fault: "f1", Subject: subject, New: string(cluster.Kill),
 			}}
 			uitest.Hurt(&d, clock)
-			d.Events = []admin.Event{clock.Fault, {At: uitest.Now, Kind: admin.KindLeader, Subject: "orders/0", Old: "broker-1", New: "broker-2"}}
+			election := admin.Event{At: uitest.Now, Kind: admin.KindLeader, Subject: "orders/0", Old: "broker-1", New: "broker-2"}
+			d.Events = []admin.Event{clock.Fault, election}
 			c.data(d)
 			if got := strings.Contains(c.screen(), "orders      ◆"); got != isMarked {
 				t.Errorf("after the kill of %s, the mark of a new leader is %v:\n%s", subject, got, c.screen())

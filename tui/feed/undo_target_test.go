@@ -214,3 +214,16 @@ func TestTheUndoHintNamesItsEffect(t *testing.T) {
 		}
 	}
 }
+
+func TestALossStaysInANarrowStatusLine(t *testing.T) {
+	f := newFeedWith(func(s *faultScene) {
+		s.cause(cluster.Kill, "broker-2", "").Losses = map[string]admin.LostRecords{"orders/0": {Records: 40, IsCommitted: true}}
+	})
+	f.FollowFault()
+	const loss = "40 records are lost in orders/0 "
+	for width, want := range map[int]string{120: loss + "(broker-2 killed", 60: loss} {
+		if got := f.FaultStatus(width, true, false).String(); !strings.Contains(got, want) {
+			t.Errorf("in %d cells: got %q, want %q", width, got, want)
+		}
+	}
+}

@@ -271,8 +271,10 @@ func describeNoFindings(d *contract.Data) string {
 
 	const maxReason = 48
 	switch why, waiting := ui.Clean(d.Health.Why), d.Story.Waiting(); {
+	case len(waiting) > 0 && why != "" && ui.Width(why) <= maxReason:
+		return why + "; " + ui.Clean(waiting[0].Client) + " is waiting"
 	case len(waiting) > 0:
-		return strings.TrimPrefix(why+"; "+ui.Clean(waiting[0].Client)+" is waiting", "; ")
+		return ui.Clean(waiting[0].Client) + " is waiting"
 	case !d.Health.Impaired():
 		return "No problems found"
 	case ui.Width(why) <= maxReason:

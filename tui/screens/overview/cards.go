@@ -171,7 +171,7 @@ func describeShare(d *contract.Data, t *admin.Topic, broker int32) ui.Line {
 		counts[d.Replica(t, &t.Partitions[i], broker)]++
 	}
 	worstFirst := []contract.ReplicaState{
-		contract.UnknownState, contract.Out, contract.DownInISR, contract.HaltedInISR, contract.Paused,
+		contract.UnknownState, contract.Out, contract.DownInISR, contract.ProcessPausedInISR, contract.Paused,
 		contract.PausedInISR, contract.Stuck, contract.OutOfSync, contract.CatchingUp,
 	}
 	for _, state := range worstFirst {

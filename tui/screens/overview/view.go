@@ -90,6 +90,9 @@ func (s *Screen) View(f contract.Frame) string {
 	return ui.Rows(f.Area(), brokers, axis, s.changesSlot(f, p), place(f, p.attention, s.drawFindings))
 }
 
+// DrawsPrediction implements contract.Predicting.
+func (s *Screen) DrawsPrediction() bool { return !s.attention.fillsScreen() }
+
 // drawAxisPlace draws the failover or the traffic. Without a fault, it lends its place to a text that the user needs more.
 func (s *Screen) drawAxisPlace(f contract.Frame) string {
 	finding := s.finding()

@@ -408,7 +408,7 @@ func (s *Screen) topicResult(loss *admin.Loss, t *admin.Topic) ui.Line {
 	return ui.Styled(role, strings.Join(texts, ", "))
 }
 
-const withAcksAll = " with acks=all"
+const withAcksAll = " (for acks=all)"
 
 func inSync(isr, needed int) string {
 	return "  " + strconv.Itoa(isr) + " in sync, min ISR " + strconv.Itoa(needed)
@@ -430,9 +430,9 @@ func resultOf(e admin.Effect, p *admin.Partition) ui.Line {
 		return ui.Styled(themes.Warn, "OFFLINE  ").Dim(why)
 	case admin.StopsWrites:
 		if e.ISR >= e.MinISR && len(p.ISR) > 1 {
-			return ui.Styled(themes.Warn, "NO WRITES").Dim(withAcksAll).Dim("  no quorum shrinks the ISR")
+			return ui.Styled(themes.Warn, "NO WRITES").Dim("  no quorum shrinks the ISR").Dim(withAcksAll)
 		}
-		return ui.Styled(themes.Warn, "NO WRITES").Dim(withAcksAll).Dim(inSync(e.ISR, e.MinISR))
+		return ui.Styled(themes.Warn, "NO WRITES").Dim(inSync(e.ISR, e.MinISR)).Dim(withAcksAll)
 	case admin.FateUnknown:
 		if e.MinISR > 0 {
 			return ui.Styled(themes.Warn, "UNKNOWN  ").Dim("  a failover is not certain")
@@ -456,7 +456,7 @@ func (s *Screen) resultNow(t *admin.Topic, p *admin.Partition, now time.Time) ui
 		if c := states.Of(t, p).Condition; c != admin.TooFewInSync {
 			return ui.Styled(themes.Bad, "NO WRITES").Dim("  " + c.Words(1))
 		}
-		return ui.Styled(themes.Bad, "NO WRITES").Dim(withAcksAll).Dim(inSync(len(p.ISR), t.Needs(p)))
+		return ui.Styled(themes.Bad, "NO WRITES").Dim(inSync(len(p.ISR), t.Needs(p))).Dim(withAcksAll)
 	case newLeader:
 		m := s.moved[admin.TopicPartition{Topic: t.Name, Partition: p.ID}]
 		what := "moved from " + admin.NodeName(m.from)

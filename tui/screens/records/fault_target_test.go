@@ -88,7 +88,8 @@ func TestTheFaultKeysOfATailChooseTheirBroker(t *testing.T) {
 			func(c *tailScene) { c.orders.Partitions[0].Leader = 2 }, "P", ofFollower + "broker-3 orders/0",
 		},
 		"a chosen leader that has been replaced": {
-			func(c *tailScene) { choose(c, "orders", 0, "broker-1"); c.orders.Partitions[0].Leader = 2 }, "P", ofFollower + "broker-3 orders/0",
+			func(c *tailScene) { choose(c, "orders", 0, "broker-1"); c.orders.Partitions[0].Leader = 2 },
+			"P", ofFollower + "broker-3 orders/0",
 		},
 		"a foreign replica": {
 			func(c *tailScene) { c.orders.Partitions[0].Replicas = []int32{1, 9, 3}; kill(c, 3) }, "R", "restart broker-3",

@@ -55,7 +55,7 @@ func (s *Screen) checkPartition(o operate.Produce, dialog *form.Form) ui.Request
 	const text = "The last loaded record with this key is in partition %d, but kdrill, like Java's producer, would choose %d. " +
 		"Order and compaction only work within one partition."
 	return ui.Ask{Overlay: &ui.Confirm{
-		Title: "This key is in another partition", Same: s.data.Line(same), First: ui.Ask{Overlay: dialog},
+		Title: "This key is in another partition", Same: s.data.Line(same), First: ui.Ask{Overlay: dialog}, FirstOnEsc: true,
 		Body:    ui.Wrap(themes.Text, fmt.Sprintf(text, loaded, hashed), 54),
 		Choices: []ui.Choice{{Name: fmt.Sprint("Write to ", loaded), Act: same}, {Name: fmt.Sprint("Write to ", hashed), Act: o}},
 	}}

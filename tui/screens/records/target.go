@@ -102,8 +102,8 @@ func keyFor(keys []ui.Key, name string) ui.Key {
 	return key
 }
 
-// followerToPause returns a paused replica, so that the same key resumes it, or else a running follower. It prefers one in the ISR,
-// and avoids the preferred leader, which Kafka may elect at any moment.
+// followerToPause returns a paused replica, so that the same key resumes it, or else a running follower. Unless the user has chosen
+// one, it prefers one in the ISR, and avoids the preferred leader, which Kafka may elect at any moment.
 func (s *Screen) followerToPause(p *admin.Partition) string {
 	follows := func(n cluster.NodeStatus) bool { return n.PID > 0 && int32(n.ID) != p.LastLeader() }
 	isInSync := func(n cluster.NodeStatus) bool { return follows(n) && slices.Contains(p.ISR, int32(n.ID)) }

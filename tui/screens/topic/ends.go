@@ -45,7 +45,7 @@ func (s *Screen) replicasOf(d *contract.Data, p *admin.Partition) (all []replica
 func (r *replica) setEnd(d *contract.Data, p *admin.Partition, end, ofLeader admin.ReplicaEnd) {
 	r.end = end.Offset
 	switch {
-	case d.Stale(end.At) > 0, r.state == contract.DownInISR, r.state == contract.HaltedInISR,
+	case d.Stale(end.At) > 0, r.state == contract.DownInISR, r.state == contract.ProcessPausedInISR,
 		r.state == contract.Out && d.Predicted == nil:
 		r.age = max(d.Now.Sub(end.At), time.Second)
 	case slices.Contains(p.ISR, r.broker): // it has all records below the high watermark, which may have been read later

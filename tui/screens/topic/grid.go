@@ -65,7 +65,8 @@ func (s *Screen) columns() []ui.Column {
 	}
 	const name, move, roomForMove = len("x consumer-1"), len("consumer-1 > consumer-2"), 120
 	width := max(name, move-max(roomForMove-s.data.Columns, 0)) // it grows cell by cell, so that it displaces no column
-	reader := ui.Column{Title: "consumer", FormerTitle: "read by", Priority: 2, Min: width, Max: width, Watch: true}
+	reader := ui.Column{Title: "consumer", FormerTitle: "read by", Priority: 2, Min: width, Max: width}
+	reader.Watch = len(s.laggards()) == 0 // a change from a member to a group is no reassignment
 	lag := "lag"
 	if len(s.readers) > 1 {
 		lag = "max lag"

@@ -64,7 +64,7 @@ func (s *Screen) membersOf(g *admin.Group) (all []member) {
 	return all
 }
 
-// membersByPartition returns the consumers of the first group.
+// membersByPartition returns the consumers of the first group, or the names of the [Screen.laggards].
 func (s *Screen) membersByPartition() map[int32]ui.Cell {
 	if len(s.readers) == 0 {
 		return nil
@@ -90,15 +90,33 @@ func (s *Screen) membersByPartition() map[int32]ui.Cell {
 	return cells
 }
 
-// nameLaggards names the group instead of a member where the largest lag belongs to another group that does not keep up.
+// laggards returns the other groups that do not keep up. There are none while the user tests the first group, or while that changes.
+func (s *Screen) laggards() []*admin.Group {
+	if len(s.readers) < 2 {
+		return nil
+	}
+	first := s.readers[0]
+	isOwn := func(n cluster.NodeStatus) bool { return n.Group == first.ID && !n.Demo }
+	hasFailed := func(m admin.Member) bool { return s.data.HasFailed(first, m) }
+	if first.Rebalancing() || slices.ContainsFunc(s.clients(), isOwn) || slices.ContainsFunc(first.Members, hasFailed) {
+		return nil
+	}
+
+	findings := s.data.Findings().ByGroup
+	keepsUp := func(g *admin.Group) bool { return g.HasReaders() && len(findings[g.ID]) == 0 }
+	return slices.DeleteFunc(slices.Clone(s.readers[1:]), keepsUp)
+}
+
+// nameLaggards names a group instead of a member where the largest lag belongs to that group.
 func (s *Screen) nameLaggards(cells map[int32]ui.Cell) {
-	lags := s.lags()
-	for _, g := range s.readers[1:] {
-		if g.HasReaders() && len(s.data.Findings().ByGroup[g.ID]) == 0 {
-			continue
-		}
+	largest := map[int32]int64{}
+	for _, p := range s.readers[0].Of(s.name) {
+		largest[p.Partition] = max(p.Lag, 0)
+	}
+	for _, g := range s.laggards() {
 		for _, p := range g.Of(s.name) {
-			if p.Lag > 0 && float64(p.Lag) == lags[p.Partition].Order {
+			if p.Lag > largest[p.Partition] {
+				largest[p.Partition] = p.Lag
 				cells[p.Partition] = ui.Cell{Text: g.ID, Role: s.groupRole(g, themes.Warn)}
 			}
 		}

@@ -17,6 +17,9 @@ import (
 // DrawsPanes implements contract.Paned.
 func (s *Screen) DrawsPanes() {}
 
+// DrawsPrediction implements contract.Predicting.
+func (s *Screen) DrawsPrediction() bool { return s.tab == onPartitions }
+
 // Title implements contract.Screen.
 func (s *Screen) Title(f contract.Frame) (left, right ui.Line) {
 	left = ui.Line{}.Dim("Topics > ").Strong(ui.CutMiddle(s.name, max(f.Width-30, 8)))

@@ -41,7 +41,7 @@ func checkPreselected(d contract.Data, o operate.Produce, dialog *form.Form) ui.
 	const text = "The form proposed partition %d, but this key belongs to partition %d. " +
 		"Order and compaction only work within one partition."
 	return ui.Ask{Overlay: &ui.Confirm{
-		Title: "This key belongs to another partition", First: ui.Ask{Overlay: dialog},
+		Title: "This key belongs to another partition", First: ui.Ask{Overlay: dialog}, FirstOnEsc: true,
 		Body:    ui.Wrap(themes.Text, fmt.Sprintf(text, *o.Partition, hashed), 54),
 		Choices: []ui.Choice{{Name: fmt.Sprint("Write to ", hashed), Act: byKey}, {Name: fmt.Sprint("Write to ", *o.Partition), Act: o}},
 	}}

@@ -258,7 +258,7 @@ func fitAnswer(a Answer, width int) (first, rest ui.Line, isSplit bool) {
 		first = ui.FirstFitting(width, forms...)
 		switch {
 		case a.Words.Reason != "" && len(left) > 0: // it must not seem to explain the notes
-			left = []string{"cause: " + a.Words.Reason + "; also " + strings.Join(left, "; ")}
+			left = append([]string{"(" + a.Words.Reason + ")"}, left...)
 		case a.Words.Reason != "":
 			left = []string{a.Words.Reason}
 		}

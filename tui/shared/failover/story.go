@@ -177,11 +177,11 @@ func (s *Story) DescribeWait(w waits.Wait) string {
 		return text + s.UnreadShare(w)
 	}
 
-	var partitions []string
+	partitions, last := map[string]bool{}, ""
 	for i := range s.All {
 		for _, stall := range s.All[i].Stalled {
-			if stall.By == w.Client && !slices.Contains(partitions, stall.Of) {
-				partitions = append(partitions, stall.Of)
+			if stall.By == w.Client {
+				partitions[stall.Of], last = true, stall.Of
 			}
 		}
 	}
@@ -189,9 +189,9 @@ func (s *Story) DescribeWait(w waits.Wait) string {
 	case 0:
 		return text
 	case 1:
-		return text + " to " + partitions[0]
+		return text + " to " + last
 	}
-	return text + " to " + human.Plural(len(partitions), "partition")
+	return text + " to " + human.Counted(len(partitions), "partition")
 }
 
 // Waiting returns the clients that cannot write or read at the shown time. The story may be nil.

@@ -135,7 +135,7 @@ func (i Interval) count(earlier *admin.Topic, p *admin.Partition) float64 {
 	case p.Offline() && (grown == 0 || wasUnread):
 		return 0
 	case p.IsEndHidden && was.IsEndHidden && p.Leader == was.Leader && i.after.Serves(p.Leader):
-		return 0
+		return 0 // the leader would report its end after the first confirmed record
 	case wasUnread, isUnread && !p.Offline():
 		return Unknown
 	}

@@ -22,6 +22,8 @@ type Confirm struct {
 	Cancel string
 	// First is an additional request of the first choice, nil for none.
 	First Request
+	// FirstOnEsc makes the keys that close the question send First, too.
+	FirstOnEsc bool
 	// Type is a text that the user must type to confirm, empty for none.
 	Type string
 
@@ -97,9 +99,9 @@ func (c *Confirm) Press(k tea.KeyPressMsg) (bool, []Request) {
 	return false, nil
 }
 
-// dismiss does the same as the button Cancel. A first choice with another name is an act of its own.
+// dismiss returns the requests of the keys that close the question.
 func (c *Confirm) dismiss() []Request {
-	if c.Cancel != "" || c.First == nil {
+	if !c.FirstOnEsc {
 		return nil
 	}
 	return []Request{c.First}

@@ -6,10 +6,10 @@ import (
 	tea "charm.land/bubbletea/v2"
 )
 
-func TestEveryWayToCancelHasTheSameEffect(t *testing.T) {
+func TestOnlySomeQuestionsReturnToTheirFormWithEveryCancel(t *testing.T) {
 	form := Toast{Text: "the form"}
 	for _, k := range []tea.KeyPressMsg{{Code: tea.KeyEscape}, {Code: tea.KeyEnter}, {Code: 'n', Text: "n"}, {Code: 'q', Text: "q"}} {
-		cancels := Confirm{First: form, Choices: []Choice{{Name: "Write"}}}
+		cancels := Confirm{First: form, FirstOnEsc: true, Choices: []Choice{{Name: "Write"}}}
 		if done, got := cancels.Press(k); !done || len(got) != 1 || got[0] != Request(form) {
 			t.Errorf("%s beside Cancel: got %v", k, got)
 		}
