@@ -113,7 +113,7 @@ func followerFails(s *studio) {
 	s.press("P", `as a follower of`)
 	s.hold(time.Second)
 	s.press("y", `\[ Pause \]`)
-	s.press(enter, `as a follower +orders/. took no writes`)
+	s.press(enter, `as a follower: orders/. took no writes`)
 	s.hold(3 * time.Second)
 	s.picture("follower")
 	s.press("U", `All replicas are in sync`)
