@@ -135,7 +135,7 @@ func TestAnOlderOpenFaultForbidsGoodNewsAboutWrites(t *testing.T) {
 		uitest.Hurt(&d, recovery.Clock{Fault: filled, Broker: 3}, uitest.Killed())
 		c := open(t, nil)
 		c.data(d)
-		c.sees("▼2 broker-2 killed", "Clients may still be delayed")
+		c.sees("▼B broker-2 killed", "Clients may still be delayed")
 	})
 }
 

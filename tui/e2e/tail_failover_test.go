@@ -273,7 +273,7 @@ func TestAHarmlessFaultDoesNotHideTheCostOfAnOpenOne(t *testing.T) {
 		uitest.Hurt(&d, uitest.Killed(), second)
 
 		c := openTail(t, d)
-		c.sees("─ broker-2 killed: orders/", "took no writes")
+		c.sees("─ broker-2 killed: orders/", "took no writes", "rows: partitions")
 	})
 }
 

@@ -77,8 +77,8 @@ func TestTheOnlyFailingPartitionIsNamed(t *testing.T) {
 func TestEachFaultHasItsOwnAnswer(t *testing.T) {
 	screen := draw(twoFaults(), 120, 32)
 	for _, want := range []string{
-		"▼1 broker-1 killed  1 of 9 partitions took no writes for 40.0 s: below min ISR",
-		"▼2 broker-2 killed  2 of 9 partitions took no writes for 8.0 s: below min ISR",
+		"▼A broker-1 killed  1 of 9 partitions took no writes for 40.0 s: below min ISR",
+		"▼B broker-2 killed  2 of 9 partitions took no writes for 8.0 s: below min ISR",
 	} {
 		if !strings.Contains(screen, want) {
 			t.Errorf("%q is missing:\n%s", want, screen)

@@ -140,6 +140,9 @@ func (s *Screen) drawLanes(f contract.Frame) string {
 	}
 
 	pane := ui.Pane{Title: s.headline(&f), Note: ui.Styled(themes.Dim, "last "+human.Age(length)), Footer: legend}
+	if s.story() != nil { // its answer has replaced the title
+		pane.Footer = append(ui.Styled(themes.Dim, "rows: partitions").Gap(min(len(legend), 1)*columnGap), legend...)
+	}
 	if mean, since := s.meanRate(lanes, from, cells); mean > 0 && s.story() == nil { // an answer needs the room
 		pane.Note = pane.Note.Dim(", average ").Text(human.Rate(mean))
 		if since.After(from) {

@@ -3,7 +3,6 @@ package failover
 import (
 	"regexp"
 	"slices"
-	"strconv"
 	"strings"
 	"time"
 
@@ -193,7 +192,7 @@ func arrangeAnswers(all []Answer, rows, width int, selected string) (lines answe
 func nameOf(a Answer, index, count, room int) string {
 	number := ""
 	if count > 1 {
-		number = themes.Mark + strconv.Itoa(index+1) + " "
+		number = themes.Mark + letterOf(index) + " "
 	}
 	for _, name := range a.Names {
 		if name = number + ui.Clean(name); ui.Width(name) <= room {

@@ -137,9 +137,18 @@ func (s *Story) writeMarks(cells ui.Lane, a axis) {
 		x := a.cellOf(s.Together[i].Fault.At.Sub(s.Begin))
 		cells[x] = mark
 		if len(s.Together) > 1 {
-			cells.Write(x+1, themes.Bad, strconv.Itoa(i+1))
+			cells.Write(x+1, themes.Bad, letterOf(i))
 		}
 	}
+}
+
+// letterOf names one of several faults. A low number would look like the id of a broker.
+func letterOf(index int) string {
+	const letters = "ABCDEFGHIJKLMNOPQRSTUVWXYZ"
+	if index < len(letters) {
+		return letters[index : index+1]
+	}
+	return strconv.Itoa(index + 1)
 }
 
 // legendsOf explains the strokes of [Story.nodesLane], the longest variant first.
