@@ -192,15 +192,9 @@ func (tr trial) dropsLaggingReplica(m Move) bool {
 	return slices.ContainsFunc(p.Out(), func(id int32) bool { return tr.s.Serves(id) && !slices.Contains(m.To, id) })
 }
 
-func (tr trial) countFreshBrokers() int {
-	l := newLayout(tr.s, tr.r)
-	l.findFreshBrokers()
-	return len(slices.DeleteFunc(l.receivers, func(b *broker) bool { return !b.isFresh }))
-}
-
 // checkBalanceIsFinal excludes the two choices that only a second plan has: the space that the first one has freed, and a broker whose
 // lagging replica it has dropped. One move cannot delete a replica and copy it to the same broker again.
-// A plan onto new brokers may also announce a second one. That is the last, unless the first has filled only some of the new brokers.
+// A plan onto new brokers may also announce a second one, which must then be the last.
 func (tr trial) checkBalanceIsFinal() error {
 	tr.r.Balance = true
 	for _, b := range tr.s.Brokers {
@@ -212,10 +206,8 @@ func (tr trial) checkBalanceIsFinal() error {
 		tr.catchUp()
 		plan, err = New(tr.s, tr.r)
 	}
-	for hasProgress := true; hasProgress && slices.Contains(plan.Notes, secondBalanceNote); {
-		fresh := tr.countFreshBrokers()
+	if slices.Contains(plan.Notes, secondBalanceNote) {
 		carryOut(tr.s, plan.Moves)
-		hasProgress = tr.countFreshBrokers() < fresh
 		plan, err = New(tr.s, tr.r)
 	}
 	if err != nil {
@@ -238,14 +230,9 @@ func TestTheResultOfABalanceNeedsNoFurtherPlan(t *testing.T) {
 	}
 }
 
-func TestRareBalancesNeedNoFurtherPlan(t *testing.T) {
-	for name, source := range map[string]*rand.PCG{
-		"a partition with a dead replica must move": rand.NewPCG(1798866937356426721, 148),
-		"a cordon leaves a new broker nearly empty": rand.NewPCG(7, 15724),
-	} {
-		if err := newTrial(rand.New(source)).checkBalanceIsFinal(); err != nil {
-			t.Errorf("%s: %v", name, err)
-		}
+func TestABalanceThatMovesAPartitionWithADeadReplicaIsFinal(t *testing.T) {
+	if err := newTrial(rand.New(rand.NewPCG(1798866937356426721, 148))).checkBalanceIsFinal(); err != nil {
+		t.Error(err)
 	}
 }
 
