@@ -104,9 +104,6 @@ func (h header) badge(width int) ui.Line {
 	case loss == "":
 	case role == themes.GoodBadge:
 		level, role = loss, themes.WarnBadge
-		if whole := loss + " uncommitted records"; !isCertain && ui.Width(whole) <= width {
-			level = whole
-		}
 	default:
 		level = loss + "; " + level
 	}
