@@ -11,6 +11,8 @@ import (
 //
 // Such brokers tend to fail together, for example by one mistake in their settings or disks that only shows under load. So a plan leaves
 // each partition a replica on a proven broker, from which the others can be restored.
+//
+// "A few" is measured against the replicas that can move. If most of them cannot, a broker would stay fresh after it has got its part.
 func (l *layout) findFreshBrokers() {
 	const shareOfMean = 10
 	total := 0
@@ -19,9 +21,21 @@ func (l *layout) findFreshBrokers() {
 		total += b.replicas
 		holders += min(b.replicas, 1)
 	}
+	for _, p := range l.partitions {
+		if l.isPinned(p) {
+			total -= len(p.replicas)
+		}
+	}
 	for _, b := range l.brokers {
 		b.isFresh = b.replicas*holders*shareOfMean < total
 	}
+}
+
+// isPinned reports whether a balance must leave a partition as it is, even if the request names it.
+func (l *layout) isPinned(p *partition) bool {
+	mustLeave := func(b *broker) bool { return !b.stays }
+	isDemanded := l.factor(p) != len(p.replicas) || slices.ContainsFunc(p.replicas, mustLeave)
+	return l.request.Balance && l.request.Fixed == nil && !isDemanded && !l.isMovable(p)
 }
 
 func (b *broker) isProven() bool { return b.serves && !b.isFresh }

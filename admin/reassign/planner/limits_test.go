@@ -236,6 +236,14 @@ func TestABalanceThatMovesAPartitionWithADeadReplicaIsFinal(t *testing.T) {
 	}
 }
 
+func TestASecondBalanceIsFinalAlthoughACordonPinsMostPartitions(t *testing.T) {
+	for _, round := range []uint64{15724, 43803} {
+		if err := newTrial(rand.New(rand.NewPCG(7, round))).checkBalanceIsFinal(); err != nil {
+			t.Errorf("round %d: %v", round, err)
+		}
+	}
+}
+
 func TestDirectoriesOnOneFileSystemCountOnce(t *testing.T) {
 	dir := func(usedGB, logsGB int64) Dir {
 		return Dir{LogDir: admin.LogDir{Total: 100e9, Usable: 100e9 - usedGB*1e9}, Bytes: logsGB * 1e9}

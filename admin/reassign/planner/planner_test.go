@@ -124,6 +124,10 @@ func TestOutcomes(t *testing.T) {
 
 		{"many new brokers", cluster("1 2 3 4 5 6", "a"+times(" 1,2 2,1", 6)), even, "all their replicas on new brokers."},
 		{"a second balance", cluster("1 2 3 4 5 6", "a"+times(" 1,2 2,1", 6)), even, secondBalanceNote},
+		{
+			"new brokers beside a cordon", cluster("1 2 3# 4 5 6", "a"+times(" 1,2 2,1", 2), "b"+times(" 1,2,3:1", 30)),
+			even, secondBalanceNote,
+		},
 		{"only new brokers", cluster("1 2 3 4", "a 1,2"), off(1, 2), "The plan leaves 1 partition only on new brokers, such as a/0."},
 		{"one old broker is left", cluster("1 2 3 4 5", "a 1,2", "b 3:90"), off(1, 2), "0/0 0/0 100/1 10/1 0/0 copies 20.$"},
 		{"equal numbers", cluster("1 2 3 4", "a"+times(" 1,2", 6)), Request{Brokers: []int32{2, 3, 4}}, "40/2 40/2 40/2 copies 80."},
