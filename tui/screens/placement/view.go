@@ -333,9 +333,9 @@ func (s *Screen) row(g grid, loss *admin.Loss, r row, sign string, now time.Time
 	p := &partitions[0]
 	e := loss.Effect(t, p)
 	m, moved := s.moved[s.place(r)]
-	result := s.resultNow(t, p, now)
+	result := s.resultNow(t, p, now, g.result)
 	if s.supposes() && !s.isLostAlready() && !failsAlready(s.data.Snapshot.States(), t, p, e) {
-		result = resultOf(e, p)
+		result = resultOf(e, p, g.result)
 	}
 	return g.line(name, func(c column) (themes.Role, string) {
 		state := s.data.Replica(t, p, c.id)
@@ -408,14 +408,18 @@ func (s *Screen) topicResult(loss *admin.Loss, t *admin.Topic) ui.Line {
 	return ui.Styled(role, strings.Join(texts, ", "))
 }
 
-const withAcksAll = " (for acks=all)"
-
-func inSync(isr, needed int) string {
-	return "  " + strconv.Itoa(isr) + " in sync, min ISR " + strconv.Itoa(needed)
+// belowMinISR leaves out the size of the ISR in a narrow place, because the row shows its replicas.
+func belowMinISR(role themes.Role, isr, needed, width int) ui.Line {
+	minISR := "min ISR " + strconv.Itoa(needed)
+	line := ui.Styled(role, "NO WRITES").Dim("  " + strconv.Itoa(isr) + " in sync, " + minISR + " (for acks=all)")
+	if line.Width() <= width {
+		return line
+	}
+	return ui.Styled(role, "NO WRITES").Dim("  " + minISR + " (acks=all)")
 }
 
 // resultOf describes what the chosen loss does to a partition.
-func resultOf(e admin.Effect, p *admin.Partition) ui.Line {
+func resultOf(e admin.Effect, p *admin.Partition, width int) ui.Line {
 	switch e.Fate {
 	case admin.GoesOffline:
 		why := "  no other replica is in sync"
@@ -430,9 +434,9 @@ func resultOf(e admin.Effect, p *admin.Partition) ui.Line {
 		return ui.Styled(themes.Warn, "OFFLINE  ").Dim(why)
 	case admin.StopsWrites:
 		if e.ISR >= e.MinISR && len(p.ISR) > 1 {
-			return ui.Styled(themes.Warn, "NO WRITES").Dim("  no quorum shrinks the ISR").Dim(withAcksAll)
+			return ui.Styled(themes.Warn, "NO WRITES").Dim("  for acks=all").Dim(": no quorum shrinks the ISR")
 		}
-		return ui.Styled(themes.Warn, "NO WRITES").Dim(inSync(e.ISR, e.MinISR)).Dim(withAcksAll)
+		return belowMinISR(themes.Warn, e.ISR, e.MinISR, width)
 	case admin.FateUnknown:
 		if e.MinISR > 0 {
 			return ui.Styled(themes.Warn, "UNKNOWN  ").Dim("  a failover is not certain")
@@ -447,7 +451,7 @@ func resultOf(e admin.Effect, p *admin.Partition) ui.Line {
 }
 
 // resultNow describes the present state of a partition.
-func (s *Screen) resultNow(t *admin.Topic, p *admin.Partition, now time.Time) ui.Line {
+func (s *Screen) resultNow(t *admin.Topic, p *admin.Partition, now time.Time, width int) ui.Line {
 	states := s.data.Snapshot.States()
 	switch s.concernNow(states, t, p) {
 	case offline:
@@ -456,7 +460,7 @@ func (s *Screen) resultNow(t *admin.Topic, p *admin.Partition, now time.Time) ui
 		if c := states.Of(t, p).Condition; c != admin.TooFewInSync {
 			return ui.Styled(themes.Bad, "NO WRITES").Dim("  " + c.Words(1))
 		}
-		return ui.Styled(themes.Bad, "NO WRITES").Dim(inSync(len(p.ISR), t.Needs(p))).Dim(withAcksAll)
+		return belowMinISR(themes.Bad, len(p.ISR), t.Needs(p), width)
 	case newLeader:
 		m := s.moved[admin.TopicPartition{Topic: t.Name, Partition: p.ID}]
 		what := "moved from " + admin.NodeName(m.from)
