@@ -35,9 +35,17 @@ func (l LostRecords) Add(other LostRecords) LostRecords {
 }
 
 // String returns a clause such as "at least 50 acknowledged records are lost".
-func (l LostRecords) String() string {
+func (l LostRecords) String() string { return l.describe("") }
+
+// In returns the clause of [LostRecords.String] with the name of a partition.
+func (l LostRecords) In(partition string) string { return l.describe(" in " + partition) }
+
+func (l LostRecords) describe(where string) string {
 	noun, verb := "record", " are"
-	if l.Acknowledged == l.Records {
+	switch {
+	case !l.IsCommitted:
+		noun = "unreplicated record"
+	case l.Acknowledged == l.Records:
 		noun = "acknowledged record"
 	}
 	if l.Records == 1 {
@@ -50,11 +58,11 @@ func (l LostRecords) String() string {
 
 	switch {
 	case l.Records == 0 && l.IsCommitted:
-		return "committed records were truncated"
+		return "committed records were truncated" + where
 	case l.Records == 0:
-		return "records were truncated (lost if written with acks=1)"
+		return "unreplicated records" + where + " (lost if acks=1)"
 	case l.IsCommitted:
-		return count + verb + " lost"
+		return count + verb + " lost" + where
 	}
-	return count + " truncated (lost if written with acks=1)"
+	return count + where + " (lost if acks=1)"
 }

@@ -143,7 +143,7 @@ func (d *Data) FaultLine() ui.Line {
 	case !loss.IsZero():
 		line = ui.Styled(themes.Bad, loss.String())
 		if names := slices.Collect(maps.Keys(c.Losses)); len(names) == 1 { // the screen may show another topic
-			line = line.Gap(1).Add(themes.Bad, "in "+names[0])
+			line = ui.Styled(themes.Bad, loss.In(names[0]))
 		}
 		return line.Gap(1).Dim("(" + c.WhatBriefly() + " " + human.Ago(age) + ")")
 	case c.Open():

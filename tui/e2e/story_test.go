@@ -43,13 +43,13 @@ func TestTheBadgeNamesALossWhileItsAnswerIsShown(t *testing.T) {
 		failed := uitest.Failed()
 		uitest.Hurt(&failed, killed)
 		c.data(failed)
-		c.sees("122 records truncated", "orders/0 truncated; degraded")
+		c.sees("122 unreplicated records (lost if acks=1)", "possible loss with acks=1; degraded")
 
 		killed.OverAt = uitest.Now
 		healed := uitest.Healthy()
 		uitest.Hurt(&healed, killed)
 		c.data(healed)
-		c.sees("122 records truncated", "orders/0 truncated")
+		c.sees("122 unreplicated records (lost if acks=1)", "possible loss with acks=1")
 		if header, _, _ := strings.Cut(c.screen(), "\n"); strings.Contains(header, "healthy") {
 			t.Errorf("the header contradicts the answer: %s", header)
 		}
@@ -57,7 +57,7 @@ func TestTheBadgeNamesALossWhileItsAnswerIsShown(t *testing.T) {
 		healed.Snapshot.Topics = slices.DeleteFunc(healed.Snapshot.Topics, func(t *admin.Topic) bool { return t.Name == "orders" })
 		c.data(healed)
 		c.keys("4")
-		if strings.Contains(c.screen(), "truncated") {
+		if strings.Contains(c.screen(), "acks=1") {
 			t.Errorf("the loss of a deleted topic stays on other screens:\n%s", c.screen())
 		}
 	})

@@ -31,13 +31,13 @@ func NameLosses(all []Account) (text string, isCertain bool) {
 	if len(losses) == 0 {
 		return "", false
 	}
+	if !isCommitted {
+		return "possible loss with acks=1", false
+	}
 
 	name := human.Counted(len(losses), "partition")
 	if len(losses) == 1 {
 		name = slices.Collect(maps.Keys(losses))[0]
-	}
-	if !isCommitted {
-		return name + " truncated", false
 	}
 	return name + " lost records", true
 }

@@ -17,17 +17,17 @@ func TestOnlyTheAnswerHasAnExactCount(t *testing.T) {
 	s.dies()
 	s.truncate(4.9, "orders/0", "122 records", "broker-1")
 	s.returns()
-	if got := s.recovery("broker-1"); !strings.HasPrefix(got, "5.6 s: at least 122 records truncated") {
+	if got := s.recovery("broker-1"); !strings.HasPrefix(got, "5.6 s: at least 122 unreplicated records") {
 		t.Errorf("the timeline has %q, want a lower limit", got)
 	}
-	s.expectAnswer(t, "broker-1", "122 records truncated (lost if written with acks=1)")
+	s.expectAnswer(t, "broker-1", "122 unreplicated records (lost if acks=1)")
 }
 
 func TestTheCountOfAFormerFollowerIsALowerLimit(t *testing.T) {
 	s := newStage()
 	s.fault(0, "broker-1", cluster.Kill)
 	s.truncate(5, "orders/1", "7 records", "broker-1")
-	s.expectAnswer(t, "broker-1", "at least 7 records truncated (lost if written with acks=1)")
+	s.expectAnswer(t, "broker-1", "at least 7 unreplicated records (lost if acks=1)")
 }
 
 func TestTheStepsOfOneTruncationAddUp(t *testing.T) {
@@ -49,7 +49,7 @@ func TestLossesAreNamedByTheirPartitions(t *testing.T) {
 	for want, losses := range map[string]map[string]admin.LostRecords{
 		"":                          nil,
 		"pay/0 lost records":        {"pay/0": lost},
-		"pay/0 truncated":           {"pay/0": truncated},
+		"possible loss with acks=1": {"pay/0": truncated},
 		"2 partitions lost records": {"pay/0": truncated, "pay/1": lost},
 	} {
 		if got, _ := NameLosses([]Account{{Joined: Joined{Clock: Clock{Losses: losses}}}, {}}); got != want {

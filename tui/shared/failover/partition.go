@@ -79,6 +79,11 @@ func (p *PartitionStory) Answer(now time.Time, width int) []ui.Line {
 		words = outage.Words{Main: "its effect on " + p.at.String() + " is not known yet"}
 	}
 	names := namesOf(a)[1:]
+	if loss := a.Losses[p.at.String()]; !loss.IsZero() {
+		if named := loss.In(p.at.String()); ui.Width(names[len(names)-1]+named)+resultGap <= width {
+			words.Main = named
+		}
+	}
 	if !a.Open() && p.story.Cursor == nil { // nothing else in these panes shows that the fault is over
 		names = slices.Insert(names, 0, "Earlier, "+names[len(names)-1])
 	}
