@@ -140,6 +140,16 @@ func (s *Snapshot) IsIdlePause(at TopicPartition, broker int32) bool {
 	return hasConfirmed || (p.PerSecond == 0 && s.IsNewPause(at, broker))
 }
 
+// StaysIdle reports whether a comparison has shown that no write came soon after a pause. A later wait is then counted from the reading
+// that shows it, so its length is a lower limit.
+func (s *Snapshot) StaysIdle(at TopicPartition, broker int32, pausedAt time.Time) bool {
+	if !s.IsIdlePause(at, broker) {
+		return false
+	}
+	p, _ := s.Partition(at)
+	return s.Comparisons.Of(at, p.Leader).At.After(pausedAt.Add(IdleAfter))
+}
+
 // IsNewPause reports whether a follower in the ISR was paused a moment ago, and no comparison has shown a record that it lacks.
 func (s *Snapshot) IsNewPause(at TopicPartition, broker int32) bool {
 	p, exists := s.Partition(at)

@@ -76,12 +76,7 @@ func (t *transition) newEntry(states admin.States, trouble *admin.Trouble, at ad
 
 // wasIdle reports whether the previous snapshot has shown that no write came after a pause. Then the wait did not begin with the pause.
 func (t *transition) wasIdle(at admin.TopicPartition, broker int32, pausedAt time.Time) bool {
-	last := t.before.last
-	if last == nil || !last.IsIdlePause(at, broker) {
-		return false
-	}
-	p, _ := last.Partition(at)
-	return last.Comparisons.Of(at, p.Leader).At.After(pausedAt.Add(admin.IdleAfter))
+	return t.before.last != nil && t.before.last.StaysIdle(at, broker, pausedAt)
 }
 
 // continues reports whether a partition stays in an open span. A new cause begins a new span, once none of the old ones is left.

@@ -92,7 +92,7 @@ func (c *Clock) Words(now time.Time) outage.Words {
 		return outage.Words{Main: c.Verdict()}
 	case !c.IsOfCluster():
 		return outage.Words{Main: "the brokers are not affected"}
-	case c.IsIdle && !c.WasIdle && !c.Answer.HasOutage(): // a write may be waiting already
+	case c.IsIdle && (!c.WasIdle || c.isNewPause(now)) && !c.Answer.HasOutage(): // a write may be waiting already
 		return outage.Words{Main: "no blocked write seen"}
 	case c.IsIdle && !c.Answer.HasOutage():
 		return outage.Words{Main: "nothing happens until the next write"}

@@ -172,6 +172,7 @@ func (c *Clock) checkIdle(s *admin.Snapshot) {
 	if !c.PausesFollower() || c.Resumed > 0 {
 		return
 	}
+	staysIdle := true
 	for at, p := range c.replicas(s, cluster.NodeStatus{}) {
 		if p.Leader == c.Broker || at.IsInternal() {
 			continue
@@ -179,9 +180,12 @@ func (c *Clock) checkIdle(s *admin.Snapshot) {
 		if c.IsIdle = s.IsIdlePause(at, c.Broker) || s.IsNewPause(at, c.Broker); !c.IsIdle {
 			return
 		}
+		staysIdle = staysIdle && s.StaysIdle(at, c.Broker, c.Fault.At)
 	}
-	c.WasIdle = c.WasIdle || (c.IsIdle && s.At.Sub(c.Fault.At) > admin.StalledAfter) // the pause is no longer new
+	c.WasIdle = c.WasIdle || (c.IsIdle && (staysIdle || !c.isNewPause(s.At)))
 }
+
+func (c *Clock) isNewPause(now time.Time) bool { return now.Sub(c.Fault.At) <= admin.StalledAfter }
 
 // certain is how long after its return a node must be unharmed. The effects of the fault are visible by then.
 const certain = 500 * time.Millisecond

@@ -373,6 +373,16 @@ func TestTheOutageOfABusyPartitionBeginsWithThePause(t *testing.T) {
 	}
 }
 
+func TestTheWaitOfASlowWriterIsALowerLimit(t *testing.T) {
+	o := &overlap{stage: newStage()}
+	o.look(-0.1, func() { o.now.Topics[0].Partitions[0].PerSecond, o.now.Topics[0].Partitions[0].End = 0.5, 10 })
+	o.toggle(0, playedFault{2, "orders/0"})
+	o.compare(1.5, 10, time.Time{})
+	o.compare(2.5, 11, after(2.5)) // the write came at any time between these two readings
+	o.react(6)
+	o.expectAnswer(t, "broker-2", "1 of 3 partitions took no writes for at least 3.5 s")
+}
+
 func TestAPauseIsIdleBeforeItsFirstSnapshot(t *testing.T) {
 	s := newStage()
 	s.onEvent(playedFault{2, "orders/0"}.event(0, admin.KindFault))
@@ -388,7 +398,7 @@ func TestTheOutageOfAnIdlePauseBeginsWithTheFirstWrite(t *testing.T) {
 	o.compare(2.6, 11, after(2.6))
 	o.compare(4.6, 11, after(2.6))
 	o.react(6.8)
-	o.expectAnswer(t, "broker-2", "1 of 3 partitions took no writes for 4.2 s")
+	o.expectAnswer(t, "broker-2", "1 of 3 partitions took no writes for at least 4.2 s")
 }
 
 func TestTheFaultOfAStuckFollowerBeginsWithTheStandstill(t *testing.T) {
