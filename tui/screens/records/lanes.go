@@ -25,23 +25,30 @@ type laneState struct {
 	leader, former int32
 	condition      admin.Condition
 	inSync, of     int
+	isAwaited      bool // it works, but a producer waits, for example behind a write to another partition on the same connection
 	hidesFormer    bool // after several faults, it need not be the previous leader
 	isMixed        bool // the lane has all partitions that found no room
 }
 
 // rank is lower for the lanes that a fault has hit harder.
 func (l laneState) rank() int {
-	return slices.Index([]bool{l.condition.StopsReads(), l.leader != l.former, l.condition.Fails(), l.inSync < l.of, true}, true)
+	return slices.Index([]bool{l.condition.StopsReads(), l.leader != l.former, l.condition.Fails(), l.isAwaited, l.inSync < l.of, true}, true)
 }
 
 // lanes returns a lane for each partition. With too few rows, it joins equal partitions, and puts the affected ones first.
 func (s *Screen) lanes(rows int) (all []lane) {
 	topic, partitions := s.described(), s.shownPartitions()
+	awaited := map[int32]bool{}
+	for _, w := range s.data.Story.WriteWaits(s.topic) {
+		awaited[w.Number] = awaited[w.Number] || w.Open
+	}
+
 	index := map[laneState]int{}
 	for i := range partitions {
 		p := &partitions[i]
 		state := laneState{condition: s.data.Snapshot.StateOf(topic, p).Condition, inSync: len(p.ISR), of: len(p.Replicas)}
 		state.former, state.leader = s.data.Leaders(topic, p)
+		state.isAwaited = awaited[p.ID] && !state.condition.Fails()
 		state.hidesFormer = s.data.HasSeveralFaults()
 		at, exists := index[state]
 		if !exists || len(partitions) <= rows {
@@ -96,6 +103,8 @@ func (l lane) remark() ui.Line {
 		return ui.Styled(themes.Bad, "below min ISR")
 	case l.condition == admin.AwaitsFollower:
 		return ui.Styled(themes.Warn, "awaits ISR shrink")
+	case l.isAwaited:
+		return ui.Styled(themes.Warn, "producer waits")
 	case l.leader != l.former && l.former >= 0 && !l.hidesFormer:
 		return ui.Styled(themes.Dim, "was "+admin.NodeName(l.former))
 	case l.inSync < l.of && l.leader >= 0: // without a leader, the ISR lists a dead broker
@@ -174,7 +183,7 @@ func (s *Screen) meanRate(lanes []lane, from time.Time, cells int) (mean float64
 	return sum / observed.Seconds(), from.Add(time.Duration(cells)*cellTime - observed)
 }
 
-// drawArrivals draws all lanes on one scale. A cell without arrivals shows the outage of its partitions, if there was one.
+// drawArrivals draws all lanes on one scale. A cell without arrivals shows the outage of its partitions, or else a producer's wait.
 func (s *Screen) drawArrivals(lanes []lane, from time.Time, cells int) (drawn []ui.Lane, legend ui.Line) {
 	sums := make([][]float64, len(lanes))
 	laneOf := map[int32]int{}
@@ -187,9 +196,11 @@ func (s *Screen) drawArrivals(lanes []lane, from time.Time, cells int) (drawn []
 
 	top := clampPeaks(sums)
 	stopped, waits := ui.Span{Role: themes.Bad, Text: themes.Stopped}, ui.Span{Role: themes.Warn, Text: themes.Waits}
+	awaited := ui.Span{Role: themes.Warn, Text: themes.Dot}
 	for range lanes {
 		drawn = append(drawn, ui.NewLane(cells, ui.Span{}))
 	}
+	s.paintWriteWaits(drawn, laneOf, from, awaited)
 	s.paintOutages(drawn, laneOf, from, waits, admin.Condition.Fails)
 	s.paintOutages(drawn, laneOf, from, stopped, admin.Condition.StopsReads)
 	for i := range drawn {
@@ -201,7 +212,8 @@ func (s *Screen) drawArrivals(lanes []lane, from time.Time, cells int) (drawn []
 			}
 		}
 	}
-	return drawn, ui.Legend(drawn, ui.Line{stopped}.Dim(" no leader"), ui.Line{waits}.Dim(" acks=all writes blocked"))
+	return drawn, ui.Legend(drawn,
+		ui.Line{stopped}.Dim(" no leader"), ui.Line{waits}.Dim(" acks=all writes blocked"), ui.Line{awaited}.Dim(" producer waits"))
 }
 
 // clampPeaks limits values to twice the usual one of the busiest lane, and returns that limit. Otherwise the backlog after an outage
@@ -228,16 +240,33 @@ func (s *Screen) paintOutages(drawn []ui.Lane, laneOf map[int32]int, from time.T
 		}
 		for _, at := range span.Partitions {
 			i, isShown := laneOf[at.Partition]
-			if at.Topic != s.topic || !isShown {
-				continue
+			if at.Topic == s.topic && isShown {
+				paintPeriod(drawn[i], from, span.From, span.To, look)
 			}
-			end := len(drawn[i])
-			if !span.IsOpen() {
-				end = int(span.To.Sub(from).Round(cellTime) / cellTime)
-			}
-			drawn[i].Paint(max(int(span.From.Sub(from).Round(cellTime)/cellTime), 0), end, look)
 		}
 	}
+}
+
+func (s *Screen) paintWriteWaits(drawn []ui.Lane, laneOf map[int32]int, from time.Time, look ui.Span) {
+	for _, w := range s.data.Story.WriteWaits(s.topic) {
+		var end time.Time
+		if !w.Open {
+			end = w.End()
+		}
+		if i, isShown := laneOf[w.Number]; isShown && (w.Open || end.After(from)) {
+			paintPeriod(drawn[i], from, w.From, end, look)
+		}
+	}
+}
+
+// paintPeriod paints a part of a lane that begins at origin. A period without an end still lasts.
+func paintPeriod(l ui.Lane, origin, from, to time.Time, look ui.Span) {
+	cellAt := func(t time.Time) int { return int(t.Sub(origin).Round(cellTime) / cellTime) }
+	end := len(l)
+	if !to.IsZero() {
+		end = cellAt(to)
+	}
+	l.Paint(max(cellAt(from), 0), end, look)
 }
 
 // ShowsAnswer implements contract.Answering.

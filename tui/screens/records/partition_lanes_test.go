@@ -12,7 +12,9 @@ import (
 	"kdrill/admin"
 	"kdrill/admin/outage"
 	"kdrill/admin/records"
+	"kdrill/cluster/fault/recovery"
 	"kdrill/themes"
+	"kdrill/tui/shared/failover"
 	"kdrill/tui/testkit/uitest"
 	"kdrill/tui/widgets/ui"
 )
@@ -88,9 +90,36 @@ func TestALaneShowsOnlyTheOutagesOfItsPartitions(t *testing.T) {
 	}
 }
 
+func TestAWorkingPartitionIsNotIdleWhileAProducerWaitsForIt(t *testing.T) {
+	const awaited = themes.Dot
+	cell := func(n int) time.Time { return noon.Add(time.Duration(n) * cellTime) }
+	c := newTailScene("orders")
+	c.orders.Partitions = uitest.Topic("orders", 6, 3, false).Partitions
+	pause := recovery.Clock{Fault: admin.Event{At: noon, Subject: "broker-2"}}
+	pause.Stalled = []recovery.Stall{{Of: "orders/3", Since: cell(2), By: "writer-1"}, {Of: "pay/2", Since: cell(0), By: "writer-1"}}
+	ended := admin.Event{At: cell(3), Kind: admin.KindWriteStall, Subject: "orders/1", New: (2 * cellTime).String(), By: "writer-1"}
+	c.d.Story = (*failover.Story)(nil).Next([]recovery.Clock{pause}, []admin.Event{ended}, outage.History{})
+	c.Update(c.d)
+
+	lanes := c.lanes(4)
+	drawn, legend := c.drawArrivals(lanes, noon, 4)
+	var got []string
+	for i, l := range lanes {
+		got = append(got, fmt.Sprint(l.partitions, " ", outageCells(drawn[i]), " ", l.remark()))
+	}
+	want := []string{"[3] .." + awaited + awaited + " producer waits", "[0] .... ", "[1 4] ." + awaited + awaited + ". ", "[2 5] .... "}
+	if !slices.Equal(got, want) || legend.String() != awaited+" producer waits" {
+		t.Errorf("got %q with the legend %q, want %q", got, legend, want)
+	}
+
+	if later, _ := c.drawArrivals(lanes, cell(10), 4); outageCells(later[2]) != "...." {
+		t.Errorf("an old wait stays in its lane: %s", outageCells(later[2]))
+	}
+}
+
 func outageCells(l ui.Lane) (cells string) {
 	for _, cell := range l {
-		if cell.Text != themes.Stopped && cell.Text != themes.Waits {
+		if cell.Text != themes.Stopped && cell.Text != themes.Waits && cell.Text != themes.Dot {
 			cell.Text = "."
 		}
 		cells += cell.Text

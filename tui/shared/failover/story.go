@@ -194,6 +194,27 @@ func (s *Story) DescribeWait(w waits.Wait) string {
 	return text + " to " + human.Counted(len(partitions), "partition")
 }
 
+// WriteWaits returns the open and the ended waits of producers for the partitions of a topic. The story may be nil.
+func (s *Story) WriteWaits(topic string) (all []waits.Wait) {
+	if s == nil {
+		return nil
+	}
+
+	for _, w := range s.EndedWaits {
+		if w.Does == waits.Write && w.Topic == topic {
+			all = append(all, w)
+		}
+	}
+	for i := range s.All {
+		for _, stall := range s.All[i].Stalled {
+			if at := waits.PartitionNamed(stall.Of); at.Topic == topic {
+				all = append(all, waits.Wait{Client: stall.By, Does: waits.Write, Partition: at, From: stall.Since, Open: true})
+			}
+		}
+	}
+	return all
+}
+
 // Waiting returns the clients that cannot write or read at the shown time. The story may be nil.
 func (s *Story) Waiting() (all []waits.Wait) {
 	switch {
