@@ -84,7 +84,7 @@ func (l lane) describeLeader() ui.Line {
 	name := " " + admin.NodeName(l.leader)
 	switch {
 	case l.isMixed:
-		return ui.Styled(themes.Dim, "  leaders vary")
+		return ui.Styled(themes.Dim, "leaders vary")
 	case l.leader < 0:
 		return ui.Styled(themes.Bad, themes.Out+" no leader")
 	case l.condition.StopsReads():
@@ -121,7 +121,7 @@ func (s *Screen) lanesSlot(f contract.Frame) ui.Slot {
 }
 
 func (s *Screen) drawLanes(f contract.Frame) string {
-	const leaderWidth, remarkWidth = len("x broker-10  "), len("  awaits ISR shrink")
+	const leaderWidth, remarkWidth = len("leaders vary  "), len("  awaits ISR shrink")
 	rows, partitions := max(f.Height-ui.Border, 1), len(s.shownPartitions())
 	nameWidth := partitionWidth
 	if partitions > rows {

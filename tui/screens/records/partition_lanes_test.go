@@ -244,3 +244,21 @@ func TestATailThatCannotReadHasNoAverage(t *testing.T) {
 		}
 	}
 }
+
+func TestAMixedLaneHasTheSameTimeAxis(t *testing.T) {
+	c := newTailScene("orders")
+	c.orders.Partitions = uitest.Topic("orders", 6, 3, false).Partitions
+	c.orders.Partitions[5].ISR = []int32{3, 1}
+	all := []admin.TopicPartition{{Topic: "orders"}, {Topic: "orders", Partition: 1}}
+	c.d.Outages.Spans = []outage.Span{{Condition: admin.TooFewInSync, From: c.d.Now.Add(-time.Second), Partitions: all}}
+	c.receive(0)
+
+	screen := see(c.Screen, 80, 20)
+	column := func(label string) int {
+		before, _, _ := strings.Cut(lineWith(screen, label), themes.Waits)
+		return ui.Width(before)
+	}
+	if mixed, other := column("leaders vary"), column("0, 3"); mixed != other || mixed >= 80 {
+		t.Errorf("one outage begins in the columns %d and %d:\n%s", mixed, other, screen)
+	}
+}
