@@ -145,7 +145,7 @@ func (d *Data) FaultLine() ui.Line {
 		if names := slices.Collect(maps.Keys(c.Losses)); len(names) == 1 { // the screen may show another topic
 			line = ui.Styled(themes.Bad, loss.In(names[0]))
 		}
-		return line.Gap(1).Dim("(" + c.WhatBriefly() + " " + human.Ago(age) + ")")
+		return line.Gap(3).Dim(c.WhatBriefly() + " " + human.Ago(age))
 	case c.Open():
 	case c.HasRebalanced():
 		line = ui.Styled(themes.Warn, c.What()+", group rebalanced after "+human.Seconds(c.Took()))

@@ -221,7 +221,7 @@ func TestALossStaysInANarrowStatusLine(t *testing.T) {
 	})
 	f.FollowFault()
 	const loss = "40 records are lost in orders/0 "
-	for width, want := range map[int]string{120: loss + "(broker-2 killed", 60: loss} {
+	for width, want := range map[int]string{120: loss + "  broker-2 killed", 60: loss} {
 		if got := f.FaultStatus(width, true, false).String(); !strings.Contains(got, want) {
 			t.Errorf("in %d cells: got %q, want %q", width, got, want)
 		}

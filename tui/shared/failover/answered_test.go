@@ -111,10 +111,11 @@ func TestTheLossOfAPartitionHasItsNameWhereThatFits(t *testing.T) {
 	start, at := time.Unix(1000, 0), admin.TopicPartition{Topic: "orders"}
 	clock := recovery.Clock{Losses: map[string]admin.LostRecords{"orders/0": {Records: 34}, "orders/1": {Records: 5}}}
 	clock.Fault = admin.Event{At: start, Kind: admin.KindFault, Subject: "broker-2", New: string(cluster.Kill)}
+	clock.OverAt = start.Add(time.Second)
 	story := (*Story)(nil).Next([]recovery.Clock{clock}, nil, outage.History{}).OfPartition(at, []int32{1, 2}, outage.History{})
 	for width, want := range map[int]string{
-		76: "broker-2 killed: 34 unreplicated records in orders/0 (lost if acks=1)",
-		60: "broker-2 killed: 34 unreplicated records (lost if acks=1)",
+		96: "Earlier, broker-2 killed: 34 unreplicated records in orders/0 (lost if acks=1)",
+		76: "Earlier, broker-2 killed: 34 unreplicated records (lost if acks=1)",
 	} {
 		if got := story.Headline(start.Add(time.Second), width).String(); got != want {
 			t.Errorf("in %d cells: got %q, want %q", width, got, want)

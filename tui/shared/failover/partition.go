@@ -79,13 +79,15 @@ func (p *PartitionStory) Answer(now time.Time, width int) []ui.Line {
 		words = outage.Words{Main: "its effect on " + p.at.String() + " is not known yet"}
 	}
 	names := namesOf(a)[1:]
+	name := names[len(names)-1]
+	if !a.Open() && p.story.Cursor == nil { // nothing else in these panes shows that the fault is over
+		name = "Earlier, " + name
+		names = slices.Insert(names, 0, name)
+	}
 	if loss := a.Losses[p.at.String()]; !loss.IsZero() {
-		if named := loss.In(p.at.String()); ui.Width(names[len(names)-1]+named)+resultGap <= width {
+		if named := loss.In(p.at.String()); ui.Width(name+named)+resultGap <= width {
 			words.Main = named
 		}
-	}
-	if !a.Open() && p.story.Cursor == nil { // nothing else in these panes shows that the fault is over
-		names = slices.Insert(names, 0, "Earlier, "+names[len(names)-1])
 	}
 	rows := arrangeAnswers([]Answer{{Names: names, Words: words, HasColon: true, IsOpen: own.IsOpen()}}, 1, width, "")
 	return slices.DeleteFunc([]ui.Line{rows.first[0], rows.rest[0]}, func(l ui.Line) bool { return l.Width() == 0 })
