@@ -12,7 +12,8 @@ import (
 // Such brokers tend to fail together, for example by one mistake in their settings or disks that only shows under load. So a plan leaves
 // each partition a replica on a proven broker, from which the others can be restored.
 //
-// "A few" is measured against the replicas that can move. If most of them cannot, a broker would stay fresh after it has got its part.
+// If few partitions can move, a broker has few replicas even after a balance. So it is no longer fresh once it has half of its part of the
+// bytes that the balance divides. The replicas of a recent topic are too small for that.
 func (l *layout) findFreshBrokers() {
 	const shareOfMean = 10
 	total := 0
@@ -21,21 +22,33 @@ func (l *layout) findFreshBrokers() {
 		total += b.replicas
 		holders += min(b.replicas, 1)
 	}
-	for _, p := range l.partitions {
-		if l.isPinned(p) {
-			total -= len(p.replicas)
-		}
-	}
+
+	held, divided := l.weighBalanced()
 	for _, b := range l.brokers {
-		b.isFresh = b.replicas*holders*shareOfMean < total
+		hasHalfItsPart := held[b] > 0 && 2*held[b]*int64(len(l.receivers)) >= divided
+		b.isFresh = b.replicas*holders*shareOfMean < total && !hasHalfItsPart
 	}
 }
 
-// isPinned reports whether a balance must leave a partition as it is, even if the request names it.
-func (l *layout) isPinned(p *partition) bool {
+// weighBalanced returns the weight of the partitions that a balance may change or must change, on each broker and on all.
+func (l *layout) weighBalanced() (held map[*broker]int64, total int64) {
+	if !l.request.Balance {
+		return nil, 0
+	}
+
+	held = map[*broker]int64{}
 	mustLeave := func(b *broker) bool { return !b.stays }
-	isDemanded := l.factor(p) != len(p.replicas) || slices.ContainsFunc(p.replicas, mustLeave)
-	return l.request.Balance && l.request.Fixed == nil && !isDemanded && !l.isMovable(p)
+	for _, p := range l.partitions {
+		mustChange := p.selected && (l.factor(p) != len(p.replicas) || slices.ContainsFunc(p.replicas, mustLeave))
+		if !mustChange && !l.mayChange(p) {
+			continue
+		}
+		for _, b := range p.replicas {
+			held[b] += p.weight
+			total += p.weight
+		}
+	}
+	return held, total
 }
 
 func (b *broker) isProven() bool { return b.serves && !b.isFresh }
@@ -92,7 +105,11 @@ func (l *layout) leavesWorkForFreshBrokers() bool {
 		return false
 	}
 	l.allowAllFresh(func(*partition) bool { return true })
-	return l.improveOnce()
+	steps := l.steps
+	if !l.improveOnce() {
+		l.improveAsNextPlan()
+	}
+	return l.steps > steps
 }
 
 // noteAllFresh leaves out partitions with one replica, which depend on one broker in any case.

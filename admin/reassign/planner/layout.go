@@ -263,11 +263,7 @@ func (l *layout) findOpenPartitions() {
 
 // mayChange reports whether the aims may change a partition that the request leaves as it is.
 func (l *layout) mayChange(p *partition) bool {
-	return p.selected && l.movesFreely() && l.isMovable(p)
-}
-
-func (l *layout) isMovable(p *partition) bool {
-	return l.isSettled(p) && !slices.ContainsFunc(p.replicas, (*broker).isCordoned)
+	return p.selected && l.movesFreely() && l.isSettled(p) && !slices.ContainsFunc(p.replicas, (*broker).isCordoned)
 }
 
 // movesFreely reports whether the request allows copies and new leaders that it does not demand.

@@ -236,10 +236,10 @@ func TestABalanceThatMovesAPartitionWithADeadReplicaIsFinal(t *testing.T) {
 	}
 }
 
-func TestASecondBalanceIsFinalAlthoughACordonPinsMostPartitions(t *testing.T) {
-	for _, round := range []uint64{15724, 43803} {
-		if err := newTrial(rand.New(rand.NewPCG(7, round))).checkBalanceIsFinal(); err != nil {
-			t.Errorf("round %d: %v", round, err)
+func TestABalanceBesideACordonAnnouncesTheLastOne(t *testing.T) {
+	for _, seeds := range [][2]uint64{{7, 15724}, {7, 43803}, {8, 13644}, {17, 141948}} {
+		if err := newTrial(rand.New(rand.NewPCG(seeds[0], seeds[1]))).checkBalanceIsFinal(); err != nil {
+			t.Errorf("%v: %v", seeds, err)
 		}
 	}
 }

@@ -125,7 +125,8 @@ func TestOutcomes(t *testing.T) {
 		{"many new brokers", cluster("1 2 3 4 5 6", "a"+times(" 1,2 2,1", 6)), even, "all their replicas on new brokers."},
 		{"a second balance", cluster("1 2 3 4 5 6", "a"+times(" 1,2 2,1", 6)), even, secondBalanceNote},
 		{
-			"new brokers beside a cordon", cluster("1 2 3# 4 5 6", "a"+times(" 1,2 2,1", 2), "b"+times(" 1,2,3:1", 30)),
+			"new brokers beside a dead one", // they hold a recent topic, and most partitions cannot move
+			cluster("1 2 3! 4 5 6", "a"+times(" 1,2 2,1", 4), "b"+times(" 1,2,3:1", 100), "recent 4,5,6:1"),
 			even, secondBalanceNote,
 		},
 		{"only new brokers", cluster("1 2 3 4", "a 1,2"), off(1, 2), "The plan leaves 1 partition only on new brokers, such as a/0."},
