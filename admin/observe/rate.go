@@ -77,6 +77,9 @@ func (c *cadence) next(before float64, records int64, elapsed, usual time.Durati
 
 	rate = max(rate, minRate)
 	spacing := time.Duration(float64(time.Second) / rate)
+	if before == 0 && pause == 0 { // a lone record would count twice if its rate waited for the next one
+		spacing = 0
+	}
 	*c = cadence{lastPause: pause, pause: min(pause, c.lastPause), spacing: spacing, latest: measured}
 	return rate
 }

@@ -48,6 +48,21 @@ func TestASteadyProducerHasASteadyRate(t *testing.T) {
 	}
 }
 
+// The rate of a topic is a sum, and with many partitions each of them gets only a record now and then.
+func TestRareRecordsCountOnce(t *testing.T) {
+	const length = time.Hour
+	for _, period := range []time.Duration{7 * time.Second, 12 * time.Second, 5 * time.Minute} {
+		written := func(at time.Duration) int64 { return int64((at + period/2) / period) }
+		counted := 0.0
+		for _, rate := range ratesOf(written, time.Second, length) {
+			counted += rate
+		}
+		if share := counted / float64(written(length)); share < 0.9 || share > 1.1 {
+			t.Errorf("a record every %v counts %.2f times", period, share)
+		}
+	}
+}
+
 func TestARateEndsSoonAfterItsProducer(t *testing.T) {
 	const lastWrite = time.Minute
 	for name, c := range map[string]struct {
