@@ -205,6 +205,11 @@ func (s *Story) WriteWaits(topic string) (all []waits.Wait) {
 			all = append(all, w)
 		}
 	}
+	for _, w := range s.openWaits { // a clock lacks those that began before its fault
+		if w.Topic == topic && s.Open() {
+			all = append(all, w)
+		}
+	}
 	for i := range s.All {
 		for _, stall := range s.All[i].Stalled {
 			if at := waits.PartitionNamed(stall.Of); at.Topic == topic {
