@@ -42,10 +42,7 @@ func (l LostRecords) In(partition string) string { return l.describe(" in " + pa
 
 func (l LostRecords) describe(where string) string {
 	noun, verb := "record", " are"
-	switch {
-	case !l.IsCommitted:
-		noun = "unreplicated record"
-	case l.Acknowledged == l.Records:
+	if l.Acknowledged == l.Records {
 		noun = "acknowledged record"
 	}
 	if l.Records == 1 {
@@ -60,9 +57,9 @@ func (l LostRecords) describe(where string) string {
 	case l.Records == 0 && l.IsCommitted:
 		return "committed records were truncated" + where
 	case l.Records == 0:
-		return "unreplicated records" + where + " (lost if acks=1)"
+		return "failover truncated records" + where + " (lost if acks=1)"
 	case l.IsCommitted:
 		return count + verb + " lost" + where
 	}
-	return count + where + " (lost if acks=1)"
+	return "failover truncated " + count + where + " (lost if acks=1)"
 }

@@ -43,13 +43,13 @@ func TestTheBadgeNamesALossWhileItsAnswerIsShown(t *testing.T) {
 		failed := uitest.Failed()
 		uitest.Hurt(&failed, killed)
 		c.data(failed)
-		c.sees("122 unreplicated records (lost if acks=1)", "possible loss with acks=1; degraded")
+		c.sees("failover truncated 122 records (lost if acks=1)", "possible loss with acks=1; degraded")
 
 		killed.OverAt = uitest.Now
 		healed := uitest.Healthy()
 		uitest.Hurt(&healed, killed)
 		c.data(healed)
-		c.sees("122 unreplicated records (lost if acks=1)", "possible loss with acks=1")
+		c.sees("failover truncated 122 records (lost if acks=1)", "possible loss with acks=1")
 		if header, _, _ := strings.Cut(c.screen(), "\n"); strings.Contains(header, "healthy") {
 			t.Errorf("the header contradicts the answer: %s", header)
 		}

@@ -92,10 +92,10 @@ func (c *Clock) Words(now time.Time) outage.Words {
 		return outage.Words{Main: c.Verdict()}
 	case !c.IsOfCluster():
 		return outage.Words{Main: "the brokers are not affected"}
-	case c.IsIdle && (!c.WasIdle || c.isNewPause(now)) && !c.Answer.HasOutage(): // a write may be waiting already
-		return outage.Words{Main: "no blocked write seen"}
-	case c.IsIdle && !c.Answer.HasOutage():
+	case c.AwaitsWrite(now):
 		return outage.Words{Main: "nothing happens until the next write"}
+	case c.IsIdle && !c.Answer.HasOutage(): // a write may be waiting already
+		return outage.Words{Main: "no blocked write seen"}
 	}
 
 	words := c.statedAnswer().Words(now, c.MayDelayUnseen())
@@ -110,6 +110,11 @@ func (c *Clock) Words(now time.Time) outage.Words {
 		words.Notes = slices.Insert(words.Notes, 0, note)
 	}
 	return words.WithLoss(c.Loss())
+}
+
+// AwaitsWrite reports whether a paused follower is known to delay nothing, because no record has come since its pause.
+func (c *Clock) AwaitsWrite(now time.Time) bool {
+	return c.IsIdle && c.WasIdle && !c.isNewPause(now) && !c.Answer.HasOutage()
 }
 
 var possibleLosses = map[outage.PossibleLoss]string{

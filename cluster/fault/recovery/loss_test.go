@@ -17,17 +17,17 @@ func TestOnlyTheAnswerHasAnExactCount(t *testing.T) {
 	s.dies()
 	s.truncate(4.9, "orders/0", "122 records", "broker-1")
 	s.returns()
-	if got := s.recovery("broker-1"); !strings.HasPrefix(got, "5.6 s: at least 122 unreplicated records") {
+	if got := s.recovery("broker-1"); !strings.HasPrefix(got, "5.6 s: failover truncated at least 122 records") {
 		t.Errorf("the timeline has %q, want a lower limit", got)
 	}
-	s.expectAnswer(t, "broker-1", "122 unreplicated records (lost if acks=1)")
+	s.expectAnswer(t, "broker-1", "failover truncated 122 records (lost if acks=1)")
 }
 
 func TestTheCountOfAFormerFollowerIsALowerLimit(t *testing.T) {
 	s := newStage()
 	s.fault(0, "broker-1", cluster.Kill)
 	s.truncate(5, "orders/1", "7 records", "broker-1")
-	s.expectAnswer(t, "broker-1", "at least 7 unreplicated records (lost if acks=1)")
+	s.expectAnswer(t, "broker-1", "failover truncated at least 7 records (lost if acks=1)")
 }
 
 func TestTheStepsOfOneTruncationAddUp(t *testing.T) {

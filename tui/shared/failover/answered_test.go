@@ -114,11 +114,33 @@ func TestTheLossOfAPartitionHasItsNameWhereThatFits(t *testing.T) {
 	clock.OverAt = start.Add(time.Second)
 	story := (*Story)(nil).Next([]recovery.Clock{clock}, nil, outage.History{}).OfPartition(at, []int32{1, 2}, outage.History{})
 	for width, want := range map[int]string{
-		96: "Earlier, broker-2 killed: 34 unreplicated records in orders/0 (lost if acks=1)",
-		76: "Earlier, broker-2 killed: 34 unreplicated records (lost if acks=1)",
+		96: "Earlier, broker-2 killed: failover truncated 34 records in orders/0 (lost if acks=1)",
+		76: "Earlier, broker-2 killed: failover truncated 34 records (lost if acks=1)",
+		68: "broker-2 killed: failover truncated 34 records (lost if acks=1)",
 	} {
 		if got := story.Headline(start.Add(time.Second), width).String(); got != want {
 			t.Errorf("in %d cells: got %q, want %q", width, got, want)
 		}
+	}
+}
+
+func TestAnIdlePauseNamesThePartitionThatGetsNoWrite(t *testing.T) {
+	start, at := time.Unix(1000, 0), admin.TopicPartition{Topic: "orders"}
+	pause := recovery.Clock{Idleness: recovery.Idleness{IsIdle: true, WasIdle: true}}
+	pause.Fault = admin.Event{At: start, Kind: admin.KindFault, Subject: "broker-2", New: string(cluster.PauseReplication)}
+	story := (*Story)(nil).Next([]recovery.Clock{pause}, nil, outage.History{}).OfPartition(at, []int32{1, 2}, outage.History{})
+	const want = "broker-2 paused: nothing happens until the next write to orders/0"
+	if got := story.Headline(start.Add(time.Minute), 76).String(); got != want {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}
+
+func TestAWaitThatBeganBeforeTheFaultCountsForItsPartition(t *testing.T) {
+	start := time.Unix(1000, 0)
+	kill := recovery.Clock{Fault: admin.Event{At: start, Kind: admin.KindFault, Subject: "broker-2", New: string(cluster.Kill)}}
+	stall := admin.Event{At: start, Kind: admin.KindWriteStall, Subject: "orders/3", Old: "2s", By: "writer-1"}
+	got := (*Story)(nil).Next([]recovery.Clock{kill}, []admin.Event{stall}, outage.History{}).WriteWaits("orders")
+	if len(got) != 1 || got[0].Number != 3 || !got[0].Open {
+		t.Errorf("got %+v", got)
 	}
 }

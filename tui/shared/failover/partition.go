@@ -77,17 +77,19 @@ func (p *PartitionStory) Answer(now time.Time, width int) []ui.Line {
 		words = outage.Words{Main: p.at.String() + " failed for another reason"}
 	case own.Unknown > 0 && p.outages.Until(now).Count(admin.ConditionUnknown) > 0:
 		words = outage.Words{Main: "its effect on " + p.at.String() + " is not known yet"}
+	case a.AwaitsWrite(now): // the topic's other partitions may be busy
+		words.Main += " to " + p.at.String()
 	}
 	names := namesOf(a)[1:]
 	name := names[len(names)-1]
-	if !a.Open() && p.story.Cursor == nil { // nothing else in these panes shows that the fault is over
-		name = "Earlier, " + name
+	fits := func(text string) bool { return ui.Width(text)+resultGap <= width }
+	isOver := !a.Open() && p.story.Cursor == nil // nothing else in these panes shows that
+	if earlier := "Earlier, " + name; isOver && (!words.IsOfLoss || fits(earlier+words.Main)) {
+		name = earlier
 		names = slices.Insert(names, 0, name)
 	}
-	if loss := a.Losses[p.at.String()]; !loss.IsZero() {
-		if named := loss.In(p.at.String()); ui.Width(name+named)+resultGap <= width {
-			words.Main = named
-		}
+	if loss := a.Losses[p.at.String()]; !loss.IsZero() && fits(name+loss.In(p.at.String())) {
+		words.Main = loss.In(p.at.String())
 	}
 	rows := arrangeAnswers([]Answer{{Names: names, Words: words, HasColon: true, IsOpen: own.IsOpen()}}, 1, width, "")
 	return slices.DeleteFunc([]ui.Line{rows.first[0], rows.rest[0]}, func(l ui.Line) bool { return l.Width() == 0 })
