@@ -32,7 +32,8 @@ type laneState struct {
 
 // rank is lower for the lanes that a fault has hit harder.
 func (l laneState) rank() int {
-	return slices.Index([]bool{l.condition.StopsReads(), l.leader != l.former, l.condition.Fails(), l.isAwaited, l.inSync < l.of, true}, true)
+	worstFirst := []bool{l.condition.StopsReads(), l.leader != l.former, l.condition.Fails(), l.isAwaited, l.inSync < l.of, true}
+	return slices.Index(worstFirst, true)
 }
 
 // lanes returns a lane for each partition. With too few rows, it joins equal partitions, and puts the affected ones first.
