@@ -11,9 +11,6 @@ import (
 //
 // Such brokers tend to fail together, for example by one mistake in their settings or disks that only shows under load. So a plan leaves
 // each partition a replica on a proven broker, from which the others can be restored.
-//
-// If few partitions can move, a broker has few replicas even after a balance. So it is no longer fresh once it has half of its part of the
-// bytes that the balance divides. The replicas of a recent topic are too small for that.
 func (l *layout) findFreshBrokers() {
 	const shareOfMean = 10
 	total := 0
@@ -22,20 +19,35 @@ func (l *layout) findFreshBrokers() {
 		total += b.replicas
 		holders += min(b.replicas, 1)
 	}
-
-	held, divided := l.weighBalanced()
 	for _, b := range l.brokers {
-		hasHalfItsPart := held[b] > 0 && 2*held[b]*int64(len(l.receivers)) >= divided
-		b.isFresh = b.replicas*holders*shareOfMean < total && !hasHalfItsPart
+		b.isFresh = b.replicas*holders*shareOfMean < total
+	}
+	if l.request.Balance {
+		l.trustFilledBrokers()
+	}
+}
+
+// trustFilledBrokers recognizes the result of an earlier balance. If few partitions can move, new brokers have few replicas even then. So
+// they are no longer fresh once they have half of their part of the bytes that the balance divides, which a recent topic is too small for.
+// They are judged together, because one of them may have got the only large partition.
+func (l *layout) trustFilledBrokers() {
+	held, total := l.weighBalanced()
+	var filled []*broker
+	var sum int64
+	for _, b := range l.receivers {
+		if b.isFresh && held[b] > 0 {
+			filled = append(filled, b)
+			sum += held[b]
+		}
+	}
+
+	for _, b := range filled {
+		b.isFresh = 2*sum/int64(len(filled)) < total/int64(len(l.receivers))
 	}
 }
 
 // weighBalanced returns the weight of the partitions that a balance may change or must change, on each broker and on all.
 func (l *layout) weighBalanced() (held map[*broker]int64, total int64) {
-	if !l.request.Balance {
-		return nil, 0
-	}
-
 	held = map[*broker]int64{}
 	mustLeave := func(b *broker) bool { return !b.stays }
 	for _, p := range l.partitions {

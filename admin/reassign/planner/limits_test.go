@@ -237,7 +237,7 @@ func TestABalanceThatMovesAPartitionWithADeadReplicaIsFinal(t *testing.T) {
 }
 
 func TestABalanceBesideACordonAnnouncesTheLastOne(t *testing.T) {
-	for _, seeds := range [][2]uint64{{7, 15724}, {7, 43803}, {8, 13644}, {17, 141948}} {
+	for _, seeds := range [][2]uint64{{7, 15724}, {7, 43803}, {8, 13644}, {17, 141948}, {23, 94279}, {23, 147480}} {
 		if err := newTrial(rand.New(rand.NewPCG(seeds[0], seeds[1]))).checkBalanceIsFinal(); err != nil {
 			t.Errorf("%v: %v", seeds, err)
 		}
