@@ -278,6 +278,16 @@ func (c *Cluster) Drop(id int32) {
 	}
 }
 
+// ReplaceController lets another broker become the controller of a cluster with ZooKeeper. It ends the moves that an unclean election has
+// completed: KafkaController.initializePartitionReassignments.
+func (c *Cluster) ReplaceController() {
+	for _, p := range c.Partitions {
+		if c.isComplete(p.state()) {
+			c.apply(p, p.state(), false)
+		}
+	}
+}
+
 // FailDir makes a log directory unusable until its broker restarts. The broker must have another one, because it would stop otherwise.
 func (c *Cluster) FailDir(id int32, dir *Dir) {
 	b := c.Broker(id)

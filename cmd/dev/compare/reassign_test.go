@@ -247,9 +247,7 @@ func (r *replay) steer(step string) {
 	verb, number, _ := strings.Cut(step, " ")
 	ids, _ := reassign.ReadBrokers(number)
 	if verb == "stop" {
-		r.nodes.Run("stop", "broker-"+number, "--yes")
-		r.model.Kill(ids[0])
-		r.model.Drop(ids[0])
+		r.stop(ids[0])
 	} else {
 		r.nodes.Run("start", "broker-"+number)
 		r.model.Start(ids[0])
@@ -263,6 +261,18 @@ func (r *replay) steer(step string) {
 		r.send(requests)
 	}
 	r.t.Log(step, "agrees")
+}
+
+func (r *replay) stop(broker int32) {
+	before, err := r.apache.Snapshot(r.t.Context(), admin.Interest{EachBroker: true})
+	r.check(err)
+	r.nodes.Run("stop", admin.NodeName(broker), "--yes")
+	r.model.Kill(broker)
+	r.model.Drop(broker)
+	if r.model.Version == model.ZooKeeper39 && before.Controller == broker {
+		r.counts[fmt.Sprint("stopped controller ", broker)]++
+		r.model.ReplaceController()
+	}
 }
 
 // endElectedMoves repeats the moves that an unclean election has completed, which ends them. Until then, Apache's state depends on a
