@@ -20,7 +20,8 @@ func (l *layout) findFreshBrokers() {
 		holders += min(b.replicas, 1)
 	}
 	for _, b := range l.brokers {
-		b.isFresh = b.replicas*holders*shareOfMean < total
+		b.looksNew = b.replicas*holders*shareOfMean < total
+		b.isFresh = b.looksNew
 	}
 	if l.request.Balance {
 		l.trustFilledBrokers()
@@ -28,8 +29,10 @@ func (l *layout) findFreshBrokers() {
 }
 
 // trustFilledBrokers recognizes the result of an earlier balance. If few partitions can move, new brokers have few replicas even then. So
-// they are no longer fresh once they have half of their part of the bytes that the balance divides, which a recent topic is too small for.
-// They are judged together, because one of them may have got the only large partition.
+// they are no longer fresh once they have half of their part of the bytes that the balance divides. They are judged together, because one of
+// them may have got the only large partition.
+//
+// If little else can move, a recent topic can be enough for that. So [layout.noteAllFresh] does not share this trust.
 func (l *layout) trustFilledBrokers() {
 	held, total := l.weighBalanced()
 	var filled []*broker
@@ -126,7 +129,7 @@ func (l *layout) leavesWorkForFreshBrokers() bool {
 
 // noteAllFresh leaves out partitions with one replica, which depend on one broker in any case.
 func (l *layout) noteAllFresh() string {
-	isOld := func(b *broker) bool { return !b.isFresh }
+	isOld := func(b *broker) bool { return !b.looksNew }
 	var moved []*partition
 	for _, p := range l.partitions {
 		leavesOld := slices.ContainsFunc(p.from, isOld) && !slices.ContainsFunc(p.replicas, isOld)

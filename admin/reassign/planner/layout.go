@@ -43,6 +43,7 @@ type broker struct {
 	stays     bool // the request lets it keep replicas
 	isLeaving bool // its retirement has begun
 	receives  bool
+	looksNew  bool // it has far fewer replicas than the others
 	isFresh   bool // see [layout.findFreshBrokers]
 	lacksRack bool // it runs without a rack, although other brokers have one
 

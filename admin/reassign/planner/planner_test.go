@@ -168,6 +168,22 @@ func TestOutcomes(t *testing.T) {
 	}
 }
 
+// Beside a dead broker, most partitions cannot move. The size of a recent topic then decides whether the new brokers count as proven.
+func TestNoPartitionEndsOnlyOnNewBrokersWithoutAWarning(t *testing.T) {
+	isOld := func(id int32) bool { return id <= 3 }
+	leavesOld := func(m Move) bool { return slices.ContainsFunc(m.From, isOld) && !slices.ContainsFunc(m.To, isOld) }
+	for megabytes, want := range map[string]bool{"1": false, "30": true} {
+		s := cluster("1 2 3! 4 5 6", "a"+strings.Repeat(" 1,2 2,1", 4), "b"+strings.Repeat(" 1,2,3:1", 100), "recent 4,5,6:"+megabytes)
+		plan, err := New(s, Request{Partitions: allPartitions(s), Balance: true})
+		if err != nil || len(plan.Moves) == 0 {
+			t.Fatalf("a recent topic of %s MB: no moves: %v", megabytes, err)
+		}
+		if slices.ContainsFunc(plan.Moves, leavesOld) != want || hasNote(plan, "only on new brokers") != want {
+			t.Errorf("a recent topic of %s MB: moves %v with the notes %q", megabytes, plan.Moves, plan.Notes)
+		}
+	}
+}
+
 func TestLeadersAreWeighedByTheirWrites(t *testing.T) {
 	s := cluster("1 2", "a 1,2 1,2 2,1 2,1")
 	writes := map[admin.TopicPartition]float64{{Topic: "a"}: 5e6, {Topic: "a", Partition: 1}: 5e6}
