@@ -218,12 +218,20 @@ func (n troubles) describe() (text string) {
 	return text
 }
 
+// describeHarm names the writes that fail, because narrow rows have no room for that.
+func describeHarm(c admin.Cost) string {
+	if c.NoWrites == 0 {
+		return c.Harm()
+	}
+	return c.Harm() + " with acks=all"
+}
+
 func verdict(c admin.Cost, already troubles, remark string) (line ui.Line) {
 	switch {
 	case c.Harms() && c.Internal > 0:
-		line = line.Add(themes.Warn, c.Harm()+" ("+human.Count(int64(c.Internal))+" internal). ")
+		line = line.Add(themes.Warn, describeHarm(c)+" ("+human.Count(int64(c.Internal))+" internal). ")
 	case c.Harms():
-		line = line.Add(themes.Warn, c.Harm()+". ")
+		line = line.Add(themes.Warn, describeHarm(c)+". ")
 	case c.Unknown == 0 && already == troubles{}:
 		line = line.Add(themes.Good, "After the failover, all partitions are writable. ")
 	}
@@ -250,7 +258,7 @@ func (s *Screen) worstLoss() ui.Line {
 	}
 	switch {
 	case worst.Harms():
-		return ui.Line{}.Add(themes.Warn, "Without "+worst.String()+", "+worst.Harm()+".").Dim(" Press right for each loss.")
+		return ui.Line{}.Add(themes.Warn, "Without "+worst.String()+", "+describeHarm(worst.Cost)+".").Dim(" Press right for each loss.")
 	case worst.Unknown > 0:
 		why := cmp.Or(s.data.Snapshot.Failover().Why, "an ISR or min.insync.replicas is not reported")
 		return ui.Styled(themes.Warn, "The effect of a loss is unknown: "+why+".")
