@@ -24,6 +24,8 @@ const (
 	Rule    = "─"
 	Upright = "│"
 
+	// Delayed marks the time in which a producer waits for a partition that works. No chart uses this sign, not even in ASCII.
+	Delayed = "~"
 	// Zero is the column of a chart for exactly nothing.
 	Zero = "_"
 	// Levels are the columns of a chart, the lowest first.

@@ -197,7 +197,7 @@ func (s *Screen) drawArrivals(lanes []lane, from time.Time, cells int) (drawn []
 
 	top := clampPeaks(sums)
 	stopped, waits := ui.Span{Role: themes.Bad, Text: themes.Stopped}, ui.Span{Role: themes.Warn, Text: themes.Waits}
-	awaited := ui.Span{Role: themes.Warn, Text: themes.Dot}
+	awaited := ui.Span{Role: themes.Warn, Text: themes.Delayed}
 	for range lanes {
 		drawn = append(drawn, ui.NewLane(cells, ui.Span{}))
 	}

@@ -91,7 +91,7 @@ func TestALaneShowsOnlyTheOutagesOfItsPartitions(t *testing.T) {
 }
 
 func TestAWorkingPartitionIsNotIdleWhileAProducerWaitsForIt(t *testing.T) {
-	const awaited = themes.Dot
+	const awaited = themes.Delayed
 	cell := func(n int) time.Time { return noon.Add(time.Duration(n) * cellTime) }
 	c := newTailScene("orders")
 	c.orders.Partitions = uitest.Topic("orders", 6, 3, false).Partitions
@@ -119,7 +119,7 @@ func TestAWorkingPartitionIsNotIdleWhileAProducerWaitsForIt(t *testing.T) {
 
 func outageCells(l ui.Lane) (cells string) {
 	for _, cell := range l {
-		if cell.Text != themes.Stopped && cell.Text != themes.Waits && cell.Text != themes.Dot {
+		if cell.Text != themes.Stopped && cell.Text != themes.Waits && cell.Text != themes.Delayed {
 			cell.Text = "."
 		}
 		cells += cell.Text
