@@ -37,8 +37,8 @@ func (l LostRecords) Add(other LostRecords) LostRecords {
 // String returns a clause such as "at least 50 acknowledged records are lost".
 func (l LostRecords) String() string { return l.describe("") }
 
-// In returns the clause of [LostRecords.String] with the name of a partition.
-func (l LostRecords) In(partition string) string { return l.describe(" in " + partition) }
+// In returns the clause of [LostRecords.String] with the name of a partition or topic.
+func (l LostRecords) In(place string) string { return l.describe(" in " + place) }
 
 func (l LostRecords) describe(where string) string {
 	noun, verb := "record", " are"

@@ -20,6 +20,9 @@ type PartitionStory struct {
 	account *recovery.Account // the latest fault of one of its replicas; a harmless one hides no open one with a cost
 	at      admin.TopicPartition
 	outages outage.History // from all faults of the story
+
+	loss   admin.LostRecords // of the partition, or of all that a screen shows with it
+	lostIn string            // the name of the partition or topic that has the loss
 }
 
 // OfPartition returns the story of a partition, or nil if no shown fault has hit one of its replicas. The story may be nil.
@@ -38,7 +41,9 @@ func (s *Story) OfPartition(at admin.TopicPartition, replicas []int32, outages o
 	if shown == nil {
 		return nil
 	}
-	return &PartitionStory{story: s, account: shown, at: at, outages: s.AsAnswered(outages.Since(s.Begin).Of(at))}
+	p := &PartitionStory{story: s, account: shown, at: at, outages: s.AsAnswered(outages.Since(s.Begin).Of(at))}
+	p.loss, p.lostIn = shown.Losses[at.String()], at.String()
+	return p
 }
 
 // harms reports whether a fault has stopped a partition, or lost its records.
@@ -64,7 +69,7 @@ func (p *PartitionStory) Answer(now time.Time, width int) []ui.Line {
 	}
 
 	own.Worst.IsAtLeast = own.Worst.IsAtLeast || a.WasIdle
-	words := own.WordsOfPartition(p.at.String(), now).WithLoss(a.Losses[p.at.String()])
+	words := own.WordsOfPartition(p.at.String(), now).WithLoss(p.loss)
 	lacksEvidence := a.Answer.IsOfElections || a.MayDelayUnseen() || a.IsIdle // only the answer for all partitions has it
 	if !own.HasOutage() && lacksEvidence {
 		words = a.Words(now)
@@ -88,8 +93,8 @@ func (p *PartitionStory) Answer(now time.Time, width int) []ui.Line {
 		name = earlier
 		names = slices.Insert(names, 0, name)
 	}
-	if loss := a.Losses[p.at.String()]; !loss.IsZero() && fits(name+loss.In(p.at.String())) {
-		words.Main = loss.In(p.at.String())
+	if named := p.loss.In(p.lostIn); !p.loss.IsZero() && fits(name+named) {
+		words.Main = named
 	}
 	rows := arrangeAnswers([]Answer{{Names: names, Words: words, HasColon: true, IsOpen: own.IsOpen()}}, 1, width, "")
 	return slices.DeleteFunc([]ui.Line{rows.first[0], rows.rest[0]}, func(l ui.Line) bool { return l.Width() == 0 })

@@ -2,6 +2,7 @@ package failover
 
 import (
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -48,6 +49,30 @@ func TestATopicShowsThePartitionThatWasHitHardest(t *testing.T) {
 		s := &Story{Together: []recovery.Account{accountOf(cluster.Kill, "broker-2", "", test.spans...)}}
 		if got := s.OfWorst("orders", partitions, test.preferred, outage.History{}).at.Partition; got != test.want {
 			t.Errorf("%s: got partition %d, want %d", name, got, test.want)
+		}
+	}
+}
+
+func TestATopicCountsTheLostRecordsOfAllShownPartitions(t *testing.T) {
+	type losses = map[string]admin.LostRecords
+	all := []admin.Partition{{ID: 0, Replicas: []int32{1, 2}}, {ID: 1, Replicas: []int32{2, 3}}, {ID: 2, Replicas: []int32{2, 1}}}
+	leaderless := outage.Span{Condition: admin.Leaderless, From: faultTime, Partitions: []admin.TopicPartition{{Topic: "orders"}}}
+	two := losses{"orders/1": {Records: 2}, "orders/2": {Records: 5}, "pay/0": {Records: 30}}
+	for name, test := range map[string]struct {
+		lost  losses
+		shown []admin.Partition
+		want  string
+	}{
+		"a loss before an outage": {losses{"orders/2": {Records: 5}}, all, "truncated 5 records in orders/2 ("},
+		"two partitions":          {two, all, "truncated 7 records in orders ("},
+		"a tail of one of them":   {two, all[1:2], "truncated 2 records in orders/1 ("},
+		"another topic":           {losses{"pay/0": {Records: 30}}, all, "orders/0 has taken no writes"},
+	} {
+		kill := accountOf(cluster.Kill, "broker-2", "", leaderless)
+		kill.Losses, kill.Outages.To = test.lost, atSecond(3)
+		story := (&Story{Together: []recovery.Account{kill}}).OfWorst("orders", test.shown, 0, outage.History{})
+		if got := story.Headline(atSecond(3), 116).String(); !strings.Contains(got, test.want) {
+			t.Errorf("%s: got %q, want %q", name, got, test.want)
 		}
 	}
 }

@@ -8,14 +8,16 @@ import (
 
 	"kdrill/admin"
 	"kdrill/admin/outage"
+	"kdrill/cluster/fault/recovery"
 	"kdrill/tui/widgets/ui"
 )
 
 // OfWorst returns the story of the partition that the latest fault of a topic has hit hardest, or nil. Among equals, it prefers one.
+// It counts the lost records of all given partitions.
 func (s *Story) OfWorst(topic string, partitions []admin.Partition, preferred int32, outages outage.History) *PartitionStory {
 	for i := len(s.Together) - 1; i >= 0; i-- {
 		a := &s.Together[i]
-		harm := harmIn(topic, a.Outages)
+		harm := harmIn(topic, partitions, a)
 		harm[preferred]++
 
 		var hit []*admin.Partition
@@ -26,10 +28,22 @@ func (s *Story) OfWorst(topic string, partitions []admin.Partition, preferred in
 		}
 		if len(hit) > 0 {
 			worst := slices.MaxFunc(hit, func(p, q *admin.Partition) int { return cmp.Compare(harm[p.ID], harm[q.ID]) })
-			return s.OfPartition(admin.TopicPartition{Topic: topic, Partition: worst.ID}, worst.Replicas, outages)
+			story := s.OfPartition(admin.TopicPartition{Topic: topic, Partition: worst.ID}, worst.Replicas, outages)
+			story.addLossesOf(partitions)
+			return story
 		}
 	}
 	return nil
+}
+
+// addLossesOf adds the records that the fault has cost other partitions of the topic.
+func (p *PartitionStory) addLossesOf(partitions []admin.Partition) {
+	for i := range partitions {
+		other := admin.TopicPartition{Topic: p.at.Topic, Partition: partitions[i].ID}
+		if loss := p.account.Losses[other.String()]; other != p.at && !loss.IsZero() {
+			p.loss, p.lostIn = p.loss.Add(loss), p.at.Topic
+		}
+	}
 }
 
 // PrecedesTopic reports whether the topic was created after the fault began, which then says nothing about it.
@@ -46,10 +60,16 @@ func (p *PartitionStory) PrecedesTopic(events []admin.Event) bool {
 }
 
 // harmIn ranks the partitions of a topic. The lowest bit stays free for a preference.
-func harmIn(topic string, outages outage.History) map[int32]int {
-	const failed, lostLeader, stillFails = 2, 4, 8
+func harmIn(topic string, partitions []admin.Partition, a *recovery.Account) map[int32]int {
+	const failed, lostLeader, stillFails, lostRecords = 2, 4, 8, 16
 	harm := map[int32]int{}
-	for _, span := range outages.Spans {
+	for i := range partitions {
+		if at := (admin.TopicPartition{Topic: topic, Partition: partitions[i].ID}); !a.Losses[at.String()].IsZero() {
+			harm[at.Partition] = lostRecords
+		}
+	}
+
+	for _, span := range a.Outages.Spans {
 		if !span.Condition.Fails() {
 			continue
 		}
