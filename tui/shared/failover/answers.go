@@ -205,10 +205,16 @@ func nameOf(a Answer, index, count, room int) string {
 // total matches the start of an answer, up to the noun of its partitions.
 var total = regexp.MustCompile(`^(?:all )?([\d,]+)(?: of [\d,]+)? partitions `)
 
+// outageOfOne matches the answer for a single partition, with its name and the duration.
+var outageOfOne = regexp.MustCompile(`^(\S+/\d+) (?:took|has taken) no writes (.+)$`)
+
 // briefForms returns shorter forms of an answer, the longest first. They leave out what the pane implies, and then the verb.
 func briefForms(main string) []string {
 	if _, loss, isOfGroup := strings.Cut(main, " got "); isOfGroup {
 		return []string{"its group got " + loss}
+	}
+	if found := outageOfOne.FindStringSubmatch(main); found != nil {
+		return []string{found[1] + ": no writes " + found[2]}
 	}
 	found := total.FindStringSubmatch(main)
 	if found == nil {

@@ -136,7 +136,8 @@ func TestAShortAnswerKeepsItsNoun(t *testing.T) {
 			"1 partition has taken no writes for 5.6 s", "1 partition: no writes for 5.6 s",
 		},
 		"all 1,200 partitions stayed writable": {"1,200 partitions stayed writable"},
-		"orders/0 took no writes for 2.0 s":    nil,
+		"orders/0 took no writes for 2.0 s":    {"orders/0: no writes for 2.0 s"},
+		"orders/0 stayed writable":             nil,
 	} {
 		if got := briefForms(answer); !slices.Equal(got, want) {
 			t.Errorf("%s: got %q, want %q", answer, got, want)

@@ -77,6 +77,17 @@ func TestATopicCountsTheLostRecordsOfAllShownPartitions(t *testing.T) {
 	}
 }
 
+func TestANarrowHeadlineKeepsTheDuration(t *testing.T) {
+	at := admin.TopicPartition{Topic: "orders"}
+	waits := outage.Span{Condition: admin.AwaitsFollower, From: faultTime, Partitions: []admin.TopicPartition{at}}
+	pause := accountOf(cluster.PauseReplication, "broker-2", "orders/0", waits)
+	pause.WasIdle, pause.Outages.To = true, atSecond(3)
+	story := (&Story{Together: []recovery.Account{pause}}).OfPartition(at, []int32{1, 2}, outage.History{})
+	if got, want := story.Headline(atSecond(3), 56).String(), "broker-2 paused: orders/0: no writes for at least 3.0 s"; got != want {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}
+
 func TestATopicShowsTheLatestFaultOfItsOwnReplicas(t *testing.T) {
 	partitions := []admin.Partition{{ID: 0, Replicas: []int32{1, 2}}, {ID: 1, Replicas: []int32{2, 3}}}
 	kill := func(node string) recovery.Account { return accountOf(cluster.Kill, node, "") }
