@@ -38,12 +38,27 @@ func (s *Story) OfWorst(topic string, partitions []admin.Partition, preferred in
 
 // addLossesOf adds the records that the fault has cost other partitions of the topic.
 func (p *PartitionStory) addLossesOf(partitions []admin.Partition) {
-	for i := range partitions {
-		other := admin.TopicPartition{Topic: p.at.Topic, Partition: partitions[i].ID}
-		if loss := p.account.Losses[other.String()]; other != p.at && !loss.IsZero() {
+	for id, loss := range lossesIn(p.at.Topic, partitions, p.account) {
+		if id != p.at.Partition {
 			p.loss, p.lostIn = p.loss.Add(loss), p.at.Topic
 		}
 	}
+}
+
+// lossesIn returns the records that a fault has cost some partitions of a topic.
+func lossesIn(topic string, partitions []admin.Partition, a *recovery.Account) map[int32]admin.LostRecords {
+	if len(a.Losses) == 0 { // the usual case needs no name of a partition
+		return nil
+	}
+
+	losses := map[int32]admin.LostRecords{}
+	for i := range partitions {
+		at := admin.TopicPartition{Topic: topic, Partition: partitions[i].ID}
+		if loss := a.Losses[at.String()]; !loss.IsZero() {
+			losses[at.Partition] = loss
+		}
+	}
+	return losses
 }
 
 // PrecedesTopic reports whether the topic was created after the fault began, which then says nothing about it.
@@ -63,10 +78,8 @@ func (p *PartitionStory) PrecedesTopic(events []admin.Event) bool {
 func harmIn(topic string, partitions []admin.Partition, a *recovery.Account) map[int32]int {
 	const failed, lostLeader, stillFails, lostRecords = 2, 4, 8, 16
 	harm := map[int32]int{}
-	for i := range partitions {
-		if at := (admin.TopicPartition{Topic: topic, Partition: partitions[i].ID}); !a.Losses[at.String()].IsZero() {
-			harm[at.Partition] = lostRecords
-		}
+	for id := range lossesIn(topic, partitions, a) {
+		harm[id] = lostRecords
 	}
 
 	for _, span := range a.Outages.Spans {
