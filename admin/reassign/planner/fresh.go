@@ -29,8 +29,8 @@ func (l *layout) findFreshBrokers() {
 }
 
 // trustFilledBrokers recognizes the result of an earlier balance. If few partitions can move, new brokers have few replicas even then. So
-// they are no longer fresh once they have half of their part of the bytes that the balance divides. They are judged together, because one of
-// them may have got the only large partition.
+// they are no longer fresh once they have half of their part of the bytes that the balance divides. They are judged together, because one
+// of them may have got the only large partition.
 //
 // If little else can move, a recent topic can be enough for that. So [layout.noteAllFresh] does not share this trust.
 func (l *layout) trustFilledBrokers() {
