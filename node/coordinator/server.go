@@ -13,6 +13,7 @@ import (
 	"golang.org/x/sync/errgroup"
 	"golang.org/x/sync/semaphore"
 
+	"kdrill/internal/closing"
 	"kdrill/internal/sleep"
 	"kdrill/internal/socket"
 	"kdrill/node/coordinator/proto"
@@ -93,8 +94,7 @@ func (s *Server) run(ctx context.Context, listeners []net.Listener) error {
 func (s *Server) accept(ctx context.Context, l net.Listener) error {
 	var wg sync.WaitGroup
 	defer wg.Wait()
-	stop := context.AfterFunc(ctx, func() { l.Close() })
-	defer stop()
+	defer closing.AtEnd(ctx, l)()
 	for {
 		nc, err := l.Accept()
 		if ctx.Err() != nil {

@@ -1,13 +1,14 @@
 package proxy
 
 import (
-	"context"
 	"errors"
 	"fmt"
 	"net"
 	"slices"
 	"strconv"
 	"time"
+
+	"kdrill/internal/closing"
 )
 
 // loopbacks are the addresses of localhost.
@@ -44,7 +45,7 @@ func (e Embedded) OpenFixedPort(port int, applicationOf func(pid int) string) er
 }
 
 func (p *Proxy) serveFixedPort(l net.Listener, applicationOf func(pid int) string) {
-	defer context.AfterFunc(p.ctx, func() { _ = l.Close() })()
+	defer closing.AtEnd(p.ctx, l)()
 	for {
 		conn, err := l.Accept()
 		if err != nil {

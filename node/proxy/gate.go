@@ -12,6 +12,7 @@ import (
 	"syscall"
 	"time"
 
+	"kdrill/internal/closing"
 	"kdrill/internal/sleep"
 )
 
@@ -103,7 +104,7 @@ func listenTCP(address string) (net.Listener, error) {
 }
 
 func (g *gate) serve(l net.Listener) {
-	defer context.AfterFunc(g.ctx, func() { l.Close() })()
+	defer closing.AtEnd(g.ctx, l)()
 	for {
 		conn, err := l.Accept()
 		if errors.Is(err, net.ErrClosed) {

@@ -14,6 +14,7 @@ import (
 	"go.etcd.io/raft/v3"
 	"go.etcd.io/raft/v3/raftpb"
 
+	"kdrill/internal/closing"
 	"kdrill/internal/sleep"
 	"kdrill/internal/socket"
 )
@@ -91,8 +92,7 @@ func (t *transport) run(ctx context.Context) {
 
 // accept accepts connections at one address.
 func (t *transport) accept(ctx context.Context, l net.Listener) {
-	stop := context.AfterFunc(ctx, func() { l.Close() })
-	defer stop()
+	defer closing.AtEnd(ctx, l)()
 	for {
 		conn, err := l.Accept()
 		if ctx.Err() != nil {

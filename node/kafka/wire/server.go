@@ -18,6 +18,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"kdrill/internal/closing"
 	"kdrill/internal/sameuser"
 	"kdrill/internal/sleep"
 	"kdrill/internal/socket"
@@ -136,7 +137,7 @@ func (s *Server) Serve(ctx context.Context, listener net.Listener) error {
 	var conns sync.WaitGroup
 	defer conns.Wait()
 	defer cancel()
-	defer context.AfterFunc(ctx, func() { listener.Close() })()
+	defer closing.AtEnd(ctx, listener)()
 	for {
 		conn, err := listener.Accept()
 		switch {
