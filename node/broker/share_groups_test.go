@@ -9,6 +9,7 @@ import (
 	"strings"
 	"sync"
 	"testing"
+	"time"
 
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kerr"
@@ -25,6 +26,9 @@ share.coordinator.state.topic.num.partitions=6
 share.coordinator.snapshot.update.records.per.snapshot=5
 `
 
+// shareLock is the duration of a lock in withShareGroups.
+const shareLock = 3 * time.Second
+
 // A workforce is a share group that remembers what it has acknowledged.
 type workforce struct {
 	*testCluster
@@ -32,7 +36,7 @@ type workforce struct {
 	group string
 
 	mu   sync.Mutex
-	done map[string]bool // accepted records; true if a broker has confirmed it
+	done map[string]time.Time // accepted records, and when a broker first confirmed that
 }
 
 // work processes records until the context ends. It returns every fifth record once.
@@ -56,7 +60,9 @@ func (w *workforce) work(ctx context.Context) {
 				r.Ack(kgo.AckRelease)
 				continue
 			}
-			if w.accept(r, false) {
+			// A member can poll records from its buffer after it has lost them to another member, so their arrival counts.
+			arrived := r.AcquisitionDeadline().Add(-shareLock)
+			if confirmed := w.accept(r, time.Time{}); !confirmed.IsZero() && arrived.After(confirmed) {
 				w.t.Errorf("%s is delivered after it was acknowledged", r.Value)
 			}
 			r.Ack(kgo.AckAccept)
@@ -68,7 +74,7 @@ func (w *workforce) work(ctx context.Context) {
 		mu.Lock()
 		for _, r := range accepted {
 			if failed[r.Partition] == nil {
-				w.accept(r, true)
+				w.accept(r, time.Now())
 			}
 		}
 		clear(failed)
@@ -76,12 +82,12 @@ func (w *workforce) work(ctx context.Context) {
 	}
 }
 
-// accept notes an accepted record, and returns whether that was confirmed before.
-func (w *workforce) accept(r *kgo.Record, confirmed bool) (before bool) {
+// accept notes an accepted record, and returns the time of an earlier confirmation. A zero time means unconfirmed.
+func (w *workforce) accept(r *kgo.Record, confirmed time.Time) (before time.Time) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	before = w.done[string(r.Value)]
-	w.done[string(r.Value)] = before || confirmed
+	w.done[string(r.Value)] = cmp.Or(before, confirmed)
 	return before
 }
 
@@ -116,7 +122,7 @@ func TestShareGroups(t *testing.T) {
 		t.Fatal(err, answer.ErrMessage)
 	}
 	c.awaitISR(t, "jobs", 3)
-	w := &workforce{testCluster: c, t: t, group: "workers", done: map[string]bool{}}
+	w := &workforce{testCluster: c, t: t, group: "workers", done: map[string]time.Time{}}
 	c.beginEarly(t, w.group)
 	c.beginEarly(t, "java")
 
