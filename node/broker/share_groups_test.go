@@ -19,15 +19,15 @@ import (
 	"kdrill/internal/testkit/need"
 )
 
+// shareLock is how long a member may keep a record.
+const shareLock = 3 * time.Second
+
 // withShareGroups are the properties of a broker whose share groups are quick.
-const withShareGroups = `group.share.heartbeat.interval.ms=100
-group.share.record.lock.duration.ms=3000
+var withShareGroups = fmt.Sprintf(`group.share.heartbeat.interval.ms=100
+group.share.record.lock.duration.ms=%d
 share.coordinator.state.topic.num.partitions=6
 share.coordinator.snapshot.update.records.per.snapshot=5
-`
-
-// shareLock is the duration of a lock in withShareGroups.
-const shareLock = 3 * time.Second
+`, shareLock.Milliseconds())
 
 // A workforce is a share group that remembers what it has acknowledged.
 type workforce struct {
@@ -59,6 +59,9 @@ func (w *workforce) work(ctx context.Context) {
 			if r.Offset%5 == 0 && r.DeliveryCount() == 1 {
 				r.Ack(kgo.AckRelease)
 				continue
+			}
+			if r.AcquisitionDeadline().IsZero() {
+				w.t.Errorf("the arrival of %s is unknown", r.Value)
 			}
 			// A member can poll records from its buffer after it has lost them to another member, so their arrival counts.
 			arrived := r.AcquisitionDeadline().Add(-shareLock)
