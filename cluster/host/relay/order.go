@@ -8,6 +8,8 @@ import (
 	"io"
 	"net"
 	"time"
+
+	"kdrill/internal/closing"
 )
 
 // Order changes what a running relay does. It is one JSON object. The relay answers with another when the order is carried out.
@@ -26,7 +28,7 @@ const orderTimeout = 2 * time.Second
 // Serve carries out orders until ctx ends, and then closes the relay.
 func (r *Relay) Serve(ctx context.Context, orders net.Listener) error {
 	defer r.Close()
-	defer context.AfterFunc(ctx, func() { orders.Close() })()
+	defer closing.AtEnd(ctx, orders)()
 	for {
 		conn, err := orders.Accept()
 		if ctx.Err() != nil {
