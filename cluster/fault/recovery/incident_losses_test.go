@@ -45,3 +45,33 @@ func TestOnlyFaultsOfTheUserCountAsOrdered(t *testing.T) {
 		t.Errorf("got %+v", pause)
 	}
 }
+
+// A leader that hands its partition back truncates the writes that were under way, and so may its followers.
+func TestTheReturnOfAPreferredLeaderIsNoLossOfAFailover(t *testing.T) {
+	kill := admin.Event{At: after(0), Kind: admin.KindFault, Fault: "f1", Subject: "broker-1", New: string(cluster.Kill)}
+	noticed := admin.Event{At: after(2), Kind: admin.KindSession, Subject: "broker-1"}
+	deposed := admin.Event{At: after(2), Kind: admin.KindLeader, Subject: "orders/0", Old: "broker-1", New: "broker-2"}
+	recovered := admin.Event{At: after(10), Kind: admin.KindRecovered, Fault: "f1", Subject: "broker-1"}
+	byFollower := func(at float64) admin.Event { return truncationBy("broker-3", at, unknownCommit) }
+	byLeader := func(at float64) admin.Event { return truncationBy("broker-2", at, uncommitted) }
+
+	for name, test := range map[string]struct {
+		events []admin.Event
+		want   string
+	}{
+		"the leader after the recovery":     {[]admin.Event{noticed, deposed, recovered, byLeader(14)}, "0"},
+		"its follower after the recovery":   {[]admin.Event{noticed, deposed, recovered, byFollower(11)}, "0"},
+		"a partition that it has not led":   {[]admin.Event{noticed, byLeader(8)}, "0"},
+		"a follower in the failover":        {[]admin.Event{noticed, deposed, byFollower(8)}, "7+"},
+		"a log that precedes the election":  {[]admin.Event{noticed, byFollower(2.1), deposed}, "7+"},
+		"a log that precedes the detection": {[]admin.Event{byFollower(9), noticed, deposed}, "7+"},
+		"a log that is read late":           {[]admin.Event{noticed, deposed, recovered, byFollower(9)}, "7+"},
+		"the killed broker":                 {[]admin.Event{noticed, deposed, recovered, truncationBy("broker-1", 11, "")}, "7"},
+		"committed records":                 {[]admin.Event{noticed, deposed, recovered, truncationBy("broker-2", 11, committed)}, "7+"},
+	} {
+		all := Incidents(append([]admin.Event{kill}, test.events...))
+		if got := describeLosses([]*Clock{all[0].Clock}); got != test.want {
+			t.Errorf("%s: the losses are %s, want %s", name, got, test.want)
+		}
+	}
+}

@@ -59,10 +59,29 @@ func (c *Clock) noteDeposed(e admin.Event) {
 	c.deposed[e.Subject] = e.At
 }
 
+// lastsAt reports whether the node has not recovered from the fault, or from one that has replaced it.
+func (c *Clock) lastsAt(at time.Time) bool {
+	return c.Open() || at.Before(c.OverAt) || (c.successor != nil && c.successor.lastsAt(at))
+}
+
 // mayLoseAt reports whether evidence of a loss can belong to the fault. It may arrive just after the node's recovery.
 func (c *Clock) mayLoseAt(at time.Time) bool {
-	isInTime := c.Open() || at.Sub(c.OverAt) < revisedFor || (c.successor != nil && c.successor.mayLoseAt(at))
-	return c.Broker >= 0 && !c.IsOfFollower() && at.After(c.Fault.At) && isInTime
+	return c.Broker >= 0 && !c.IsOfFollower() && at.After(c.Fault.At) && c.lastsAt(at.Add(-revisedFor))
+}
+
+// mayExplain reports whether a loss can be the fault's. Other brokers may truncate uncommitted records after any election, such as the
+// return of a preferred leader. That counts only before the recovery, and only in a partition that the node has led.
+func (c *Clock) mayExplain(e admin.Event) bool {
+	if !c.mayLoseAt(e.At) {
+		return false
+	}
+	if e.By == c.Fault.Subject || e.LostRecords().IsCommitted {
+		return true
+	}
+
+	_, hasLed := c.deposed[e.Subject]
+	mayHaveLed := c.Detected == 0 || e.At.Sub(c.Fault.At) < c.Detected+revisedFor // a log can be read before the election is seen
+	return c.lastsAt(e.At) && (hasLed || mayHaveLed)
 }
 
 // addLoss gives lost records to the fault of their leader: the broker that has truncated them, or else the one that was deposed last.
@@ -70,7 +89,7 @@ func addLoss(clocks []*Clock, e admin.Event) {
 	var owner *Clock
 	for _, c := range slices.Backward(clocks) {
 		at, hasLed := c.deposed[e.Subject]
-		if !c.mayLoseAt(e.At) {
+		if !c.mayExplain(e) {
 			continue
 		}
 		if hasLed && c.Fault.Subject == e.By {
