@@ -163,8 +163,12 @@ func (t *Tracker) addOutage(e admin.Event) admin.Event {
 		return e
 	}
 	at, _ := admin.ParsePartition(e.Subject)
+	former, _ := e.Leaders()
 	from := e.At
 	for _, c := range slices.Backward(t.clocks) { // a gap may continue that of a replaced fault
+		if e.Note == "" && former >= 0 && former != c.Broker { // the gap of a broker that is elected while it is dead only begins
+			continue
+		}
 		gap, wasLed := c.gaps[at]
 		if wasLed && c.course() == fault.Crash && from.After(gap.From) && from.Sub(cmp.Or(gap.To, from)) <= rounding {
 			from = gap.From

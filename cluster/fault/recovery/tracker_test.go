@@ -41,6 +41,18 @@ func (s *stage) returns() {
 	})
 }
 
+// Until its session ends, a dead broker can be elected as the preferred leader. The snapshot of that may precede the event.
+func TestAHandoverToADeadBrokerEndsNoOutage(t *testing.T) {
+	s := newStage()
+	s.fault(0, "broker-1", cluster.Kill)
+	s.look(1.1, func() { s.partition(1, 1.1, 1, 2, 3, 1) })
+
+	elected := s.addOutage(admin.Event{At: after(1.1), Kind: admin.KindLeader, Subject: "orders/1", Old: "broker-2", New: "broker-1"})
+	if elected.Note != "" {
+		t.Errorf("the election says %q, but broker-2 led until then", elected.Note)
+	}
+}
+
 func TestAnOutageIsDatedFromTheFault(t *testing.T) {
 	s := newStage()
 	s.fault(0, "broker-1", cluster.Kill)
