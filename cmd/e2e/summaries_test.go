@@ -163,7 +163,8 @@ func TestAnOutageThatARestartEndsHasAnExactLength(t *testing.T) {
 				trial.Run("heal")
 				trial.observe(2 * time.Second)
 			}
-			if table := trial.Run("faults"); strings.Count(table, "took no writes") != restarts || strings.Contains(table, "at least") {
+			table := trial.Run("faults")
+			if strings.Count(table, "of 16 partitions took no writes") != restarts || strings.Contains(table, "at least") {
 				t.Error(table)
 			}
 		})
