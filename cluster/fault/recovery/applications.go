@@ -53,7 +53,9 @@ func (f Felt) longest(now time.Time) time.Duration {
 func (c *Clock) Summary(now time.Time) string {
 	text := c.Verdict()
 	isOutdated := !c.Open() && c.Answer.IsOpen() // another node of the command is still down
-	if answer := c.Words(now).String(); answer != text && !isOutdated && (!c.Late || c.Answer.HasOutage()) && c.Answer.Total > 0 {
+	isOfGroup := c.Group != "" && !c.IsReplaced  // the verdict says the same
+	answer := c.Words(now).String()
+	if answer != text && !isOfGroup && !isOutdated && (!c.Late || c.Answer.HasOutage()) && c.Answer.Total > 0 {
 		text = answer + "; " + text
 	} else if loss := c.Loss(); !loss.IsZero() {
 		text = loss.String() + "; " + text

@@ -35,6 +35,10 @@ func TestAKilledConsumerKeepsItsPartitions(t *testing.T) {
 	if got := c.Verdict(); got != "group billing gets no records from 2 partitions until the session of reader-1 ends" {
 		t.Error(got)
 	}
+	c.Answer.Total = 3
+	if got := c.Summary(after(10)); got != c.Verdict() {
+		t.Errorf("the summary repeats itself: %s", got)
+	}
 	if left := c.Left(after(10)); left != 35*time.Second || c.Waits() {
 		t.Errorf("%v left, waits %v", left, c.Waits())
 	}
