@@ -3,6 +3,7 @@ package e2e
 import (
 	"encoding/json"
 	"errors"
+	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -52,12 +53,11 @@ func TestClientsFindRecordsLostWithAcks1(t *testing.T) {
 
 	missing := promised()
 	for line := range strings.Lines(c.Run("tail", "orders.kdrill", "--from-beginning", "--values")) {
-		_, number, ofWriter := strings.Cut(strings.TrimSpace(line), " ")
-		if !ofWriter { // a record of the probe
+		if line == "test write by kdrill\n" { // a record of the probe
 			continue
 		}
 		var n int64
-		if err := json.Unmarshal([]byte(number), &n); err != nil {
+		if _, err := fmt.Sscanf(line, "test record %d", &n); err != nil {
 			t.Fatalf("%q: %v", line, err)
 		}
 		delete(missing, n)

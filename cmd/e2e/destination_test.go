@@ -18,7 +18,7 @@ func TestConsoleDoesNotFollowItsAddressToAnotherCluster(t *testing.T) {
 	s := c.openTerminalConsole("--context", "dev", "--command", "topics")
 	s.waitFor("Topics[1]")
 	s.press("D")
-	s.waitFor("Type orders")
+	s.waitFor(`Type "orders"`)
 
 	c.Run("down", "--purge", "--yes")
 	c.Run(append([]string{"up", "--wait"}, small...)...)
