@@ -166,7 +166,7 @@ func (t *Tracker) addOutage(e admin.Event) admin.Event {
 	former, _ := e.Leaders()
 	from := e.At
 	for _, c := range slices.Backward(t.clocks) { // a gap may continue that of a replaced fault
-		if e.Note == "" && former >= 0 && former != c.Broker { // the gap of a broker that is elected while it is dead only begins
+		if e.Note == "" && former >= 0 && former != c.Broker { // another broker led until this election
 			continue
 		}
 		gap, wasLed := c.gaps[at]

@@ -70,7 +70,7 @@ func (c *Clock) mayLoseAt(at time.Time) bool {
 }
 
 // mayExplain reports whether a loss can be the fault's. Other brokers may truncate uncommitted records after any election, such as the
-// return of a preferred leader. That counts only before the recovery, and only in a partition that the node has led.
+// return of a preferred leader. That counts only before the recovery, and only in a partition that the node may have led.
 func (c *Clock) mayExplain(e admin.Event) bool {
 	if !c.mayLoseAt(e.At) {
 		return false
