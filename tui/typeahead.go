@@ -228,6 +228,9 @@ func decidesNext(running contract.Action, input tea.Msg) bool {
 	if _, opensTopic := running.(operate.CreateTopic); opensTopic {
 		return true
 	}
+	if !backend.ChangesNodes(running) {
+		return false
+	}
 	name, task := actionOf(input)
-	return backend.ChangesNodes(running) && task == ui.Rehearsing && name != "ctrl+x"
+	return task == ui.Rehearsing && name != "ctrl+x"
 }

@@ -20,12 +20,14 @@ import (
 )
 
 // big is a cluster of 5,000 topics with six partitions each.
-func big(at time.Time) *admin.Snapshot {
+func big(at time.Time) *admin.Snapshot { return withTopics(at, 5000) }
+
+func withTopics(at time.Time, count int) *admin.Snapshot {
 	s := *uitest.Snapshot()
 	s.At, s.TopicsAt = at, at
-	s.Topics = make([]*admin.Topic, 0, 5000)
-	for i := range 5000 {
-		s.Topics = append(s.Topics, uitest.Topic(fmt.Sprintf("topic-%04d", i), 6, 3, false))
+	s.Topics = make([]*admin.Topic, 0, count)
+	for i := range count {
+		s.Topics = append(s.Topics, uitest.Topic(fmt.Sprintf("topic-%05d", i), 6, 3, false))
 	}
 	s.Count()
 	return &s
@@ -49,6 +51,42 @@ func BenchmarkKeyToScreen(b *testing.B) {
 	for b.Loop() {
 		m.Update(key)
 		m.Draw()
+	}
+}
+
+// BenchmarkListAndTree compares the two views of 100,000 partitions. A key in the tree alternates between the branch and a topic.
+func BenchmarkListAndTree(b *testing.B) {
+	s := withGroups(withTopics(uitest.Now, 16_667))
+	for view, keys := range map[string]string{"list": "", "tree": "v"} {
+		open := func() *tui.Model {
+			m := tui.New(tui.Config{Theme: themes.Dark})
+			m.Update(tea.WindowSizeMsg{Width: 120, Height: 40})
+			m.Update(tui.TickMsg(uitest.Now))
+			m.GoTo(screens.Place{Screen: "topics"})
+			for _, key := range keys {
+				m.Update(tea.KeyPressMsg{Code: key, Text: string(key)})
+			}
+			m.Update(tui.SnapshotMsg{Snapshot: s})
+			m.Draw()
+			return m
+		}
+
+		b.Run(view+"/first-row", func(b *testing.B) {
+			b.ReportAllocs()
+			for b.Loop() {
+				open()
+			}
+		})
+		b.Run(view+"/keys", func(b *testing.B) {
+			m := open()
+			b.ReportAllocs()
+			for b.Loop() {
+				for _, key := range "jk" {
+					m.Update(tea.KeyPressMsg{Code: key, Text: string(key)})
+					m.Draw()
+				}
+			}
+		})
 	}
 }
 

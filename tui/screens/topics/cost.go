@@ -18,9 +18,11 @@ func (s *Screen) costLines(f contract.Frame) []ui.Line {
 		return []ui.Line{nil}
 	}
 
-	names := slices.Collect(s.table.Shown())
+	var names []string
 	if s.tree != nil {
 		names = s.tree.topicsOf(s.Selection())
+	} else {
+		names = slices.Collect(s.table.Shown())
 	}
 	fault := f.Facts.OfTopics(names)
 	if fault == nil {

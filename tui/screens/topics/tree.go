@@ -55,13 +55,13 @@ func (s *Screen) fillTree() {
 
 // addRows adds the rows of some topics that share a prefix.
 func (t *tree) addRows(rows []ui.Row, topics []*made, prefix string, depth int) []ui.Row {
-	indent := ui.Spaces(2 * depth)
+	indent, leafIndent := ui.Spaces(2*depth), ui.Spaces(2*depth+2)
 	for all := len(topics); len(topics) > 0; {
 		branch, longer := firstBranch(topics, prefix)
 		topics = topics[len(branch):]
 		if longer == "" {
 			one := branch[0]
-			rows = append(rows, ui.Row{ID: one.topic.Name, Cells: one.leafCells(prefix), Depth: depth, Lead: indent + "  "})
+			rows = append(rows, ui.Row{ID: one.topic.Name, Cells: one.leafCells(prefix), Depth: depth, Lead: leafIndent})
 			continue
 		}
 
@@ -146,18 +146,9 @@ func (t *tree) topicsOf(id string) (names []string) {
 
 // noteSelection has the console show the whole name of the selected row, which has only its last parts.
 func (t *tree) noteSelection(selected *ui.Selected) {
-	if row, exists := t.selectedRow(); exists && row.Depth > 0 {
+	if row, exists := t.table.SelectedRow(); exists && row.Depth > 0 {
 		selected.Note(row.ID, row.Cells[0].Text)
 	}
-}
-
-func (t *tree) selectedRow() (ui.Row, bool) {
-	id := t.table.Selection()
-	at := slices.IndexFunc(t.table.Rows(), func(r ui.Row) bool { return r.ID == id })
-	if at < 0 {
-		return ui.Row{}, false
-	}
-	return t.table.Rows()[at], true
 }
 
 // reveal selects a topic, and opens the branches above it.

@@ -35,7 +35,7 @@ const defaultRate = 10
 func ClientKey(d contract.Data, of ClientFor) ui.Key {
 	a, whyNot := proposeClient(&d, of)
 	k := ui.Key{Keys: "+", Does: "start a writer or a consumer", Hint: "start a client", Task: ui.Rehearsing}
-	k.Not = cmp.Or(verbs.NoClients(&d), of.Not, whyNot)
+	k.Not = cmp.Or(verbs.NoClients(&d), whyNot)
 	k.Act = func() []ui.Request {
 		options := clientOptions{data: d, proposed: a, selected: of.Record}
 		if t, exists := topicOf(&d, a.Topic); exists && t.IsCompacted() && a.IsWriter && a.Sample == nil {
@@ -54,11 +54,14 @@ func ClientKey(d contract.Data, of ClientFor) ui.Key {
 // MeasureKey is [verbs.MeasureKey] for the topic of a selection.
 func MeasureKey(d contract.Data, of ClientFor) ui.Key {
 	a, whyNot := proposeClient(&d, of)
-	return verbs.MeasureKey(d, a.Topic, cmp.Or(of.Not, whyNot))
+	return verbs.MeasureKey(d, a.Topic, whyNot)
 }
 
 // proposeClient returns the client for a selection, or why there is none.
 func proposeClient(d *contract.Data, of ClientFor) (_ measure.Addition, whyNot string) {
+	if of.Not != "" {
+		return measure.Addition{}, of.Not
+	}
 	n, _ := d.Node(of.Client)
 	if like, isKnown := measure.AdditionLike(n); isKnown {
 		return like, ""

@@ -15,6 +15,9 @@ var keyboardRows = map[string]string{
 func KeyName(k tea.KeyPressMsg) string { return latin(k.String()) }
 
 func latin(name string) string {
+	if len(name) == 1 { // ASCII
+		return name
+	}
 	for letters, row := range keyboardRows {
 		for i, letter := range []rune(letters) {
 			if name == string(letter) {

@@ -39,6 +39,14 @@ func (t *Table) Selection() string {
 	return t.rows[t.shown[t.at]].ID
 }
 
+// SelectedRow returns the row under the cursor.
+func (t *Table) SelectedRow() (_ Row, exists bool) {
+	if len(t.shown) == 0 {
+		return Row{}, false
+	}
+	return t.rows[t.shown[t.at]], true
+}
+
 // rearrange orders new rows. In a ranked table, the selected row keeps its place, unless rows have come or gone.
 func (t *Table) rearrange() {
 	id, at, count := t.cursor, t.at, len(t.shown)
