@@ -98,6 +98,9 @@ func TestPlacement(t *testing.T) {
 				}
 			}
 		}), "skewed:leaders false broker-3 leads 0 partitions, should lead 10"},
+		"a login that sees only some topics": {changed(with(clusterOf("", "", "", ""), "orders", 60, 3, 2, 3), func(s *admin.Snapshot) {
+			s.Hidden = []string{admin.HiddenTopics}
+		}), "skewed:leaders false broker-4 leads 0 visible partitions, the mean is 15"},
 		"a move of another topic": {changed(with(three(), "audit", 1, 1, 1, 3), func(s *admin.Snapshot) {
 			moving := &with(s, "moving", 1, 2, 1, 3).Topics[1].Partitions[0]
 			moving.ISR = []int32{1}

@@ -316,3 +316,14 @@ func TestHiddenIsNotAbsent(t *testing.T) {
 		}
 	})
 }
+
+func TestNoVerdictOnGroupsThatWereNotRead(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := openCompany(t, 120, 36, nil)
+		c.change = func(s *admin.Snapshot) {
+			s.Groups, s.GroupsAt, s.Judgement.Findings = nil, time.Time{}, nil
+		}
+		c.watch(1)
+		c.sees("The groups are not checked yet")
+	})
+}

@@ -42,12 +42,12 @@ func (l *leadership) add(broker string, leads, should int) {
 	l.should += should
 }
 
-func (l *leadership) String() string {
+func (l *leadership) describe(partition string) string {
 	verb := " lead "
 	if len(l.brokers) == 1 {
 		verb = " leads "
 	}
-	return some(l.brokers) + verb + human.Plural(l.leads, "partition")
+	return some(l.brokers) + verb + human.Plural(l.leads, partition)
 }
 
 func findUnevenLeaders(out *Report, s *admin.Snapshot) {
@@ -58,6 +58,11 @@ func findUnevenLeaders(out *Report, s *admin.Snapshot) {
 	if s.Members() < 2 || slices.ContainsFunc(s.Topics, choosesOwnLeaders) {
 		return
 	}
+	partition := "partition"
+	if s.MayHide(admin.HiddenTopics) {
+		partition = "visible partition"
+	}
+
 	electable := countElectable(s)
 	mean := s.PartitionCount() / s.Members()
 	loads := s.Loads()
@@ -66,7 +71,7 @@ func findUnevenLeaders(out *Report, s *admin.Snapshot) {
 	for _, b := range s.Brokers {
 		leads := loads[b.ID].Leads
 		name := admin.NodeName(b.ID)
-		line := fmt.Sprintf("%s leads %s", name, human.Plural(leads, "partition"))
+		line := fmt.Sprintf("%s leads %s", name, human.Plural(leads, partition))
 		switch away := electable[b.ID]; {
 		case !b.TakesReplicas():
 		case away >= leastDisplaced && away >= leads:
@@ -81,11 +86,11 @@ func findUnevenLeaders(out *Report, s *admin.Snapshot) {
 	}
 	switch {
 	case len(displaced.brokers) > 0:
-		f.Summary = displaced.String() + ", should lead " + human.Count(int64(displaced.should))
+		f.Summary = displaced.describe(partition) + ", should lead " + human.Count(int64(displaced.should))
 		f.Advice = "Elect the preferred leaders."
 		f.Remedy = admin.RemedyElect
 	case len(idle.brokers) > 0:
-		f.Summary = idle.String() + ", the mean is " + human.Count(int64(mean))
+		f.Summary = idle.describe(partition) + ", the mean is " + human.Count(int64(mean))
 		f.Advice = "An election would not help. " + adviseFilling
 		f.Remedy = admin.RemedyBalance
 	default:

@@ -311,6 +311,8 @@ func describeNoFindings(d *contract.Data) string {
 		return ui.Clean(waiting[0].Subject.Name) + " is waiting"
 	case !d.Health.Impaired() && !d.Facts.Loss.IsZero():
 		return ui.Clean(d.Facts.Loss.Label()) + ". No other problems found"
+	case !d.Health.Impaired() && d.Snapshot.GroupsAt.IsZero():
+		return "No problems found so far. The groups are not checked yet"
 	case !d.Health.Impaired() && len(d.Snapshot.Hidden) > 0:
 		return "No problems found in the " + human.And(d.Snapshot.Hidden) + " that this login may see"
 	case !d.Health.Impaired():
