@@ -68,17 +68,27 @@ func (e *Evidence) electionDuring(a *Account, outages outage.History) statement.
 }
 
 // isContinuedBy reports whether an outage of a later fault begins where one of this fault ends. One partition stands for its span.
+// Observers differ about brief states, so the later outage must last, and the answer to its fault must know of one.
 func (a *Account) isContinuedBy(later Account) bool {
-	const moment = 100 * time.Millisecond
-	for _, ended := range a.Outages.Spans {
-		continues := func(s outage.Span) bool {
-			return s.Condition.Fails() && s.From.Sub(ended.To).Abs() < moment && slices.Contains(s.Partitions, ended.Partitions[0])
-		}
-		if ended.Condition.Fails() && len(ended.Partitions) > 0 && slices.ContainsFunc(later.Outages.Spans, continues) {
-			return a.Answer.HasOutage()
-		}
+	const moment, notable = 100 * time.Millisecond, 500 * time.Millisecond
+	if !a.Answer.HasOutage() || !later.Answer.HasOutage() {
+		return false
 	}
-	return false
+
+	return slices.ContainsFunc(a.Outages.Spans, func(ended outage.Span) bool {
+		if !ended.Condition.Fails() || len(ended.Partitions) == 0 {
+			return false
+		}
+		begins, lasts := false, false
+		for _, s := range later.Outages.Spans {
+			delay := s.From.Sub(ended.To)
+			if -moment < delay && delay <= notable && s.Condition.Fails() && slices.Contains(s.Partitions, ended.Partitions[0]) {
+				begins = begins || delay < moment
+				lasts = lasts || s.IsOpen() || s.To.Sub(ended.To) >= notable
+			}
+		}
+		return begins && lasts
+	})
 }
 
 // outages returns the answer without lost records. A fault of clients leaves the partitions alone, so its answer is about these clients.

@@ -131,12 +131,18 @@ func TestOnlyAnOutageOfTheSamePartitionIsProlonged(t *testing.T) {
 		"another partition": {Condition: admin.Leaderless, From: after(1), Partitions: other},
 		"no failure":        {Condition: admin.Works, From: after(1), Partitions: own},
 		"an earlier outage": {Condition: admin.Leaderless, From: start, Partitions: own},
+		"for a moment":      {Condition: admin.Leaderless, From: after(1), To: after(1).Add(200 * time.Millisecond), Partitions: own},
+		"not in its answer": {Condition: admin.Leaderless, From: after(1), Partitions: own},
 	} {
 		want := "1 of 2 partitions took no writes for 1.0 s: it lost its leader"
 		if name == "" {
 			want = "1 of 2 partitions took no writes for 1.0 s: the next fault prolonged the outage; it lost its leader"
 		}
-		if got := concludeFrom(first, accountOf(cluster.Kill, "broker-2", "", next)).Faults[0].Answer.String(); got != want {
+		second := accountOf(cluster.Kill, "broker-2", "", next)
+		if name != "not in its answer" {
+			second.Answer = first.Answer
+		}
+		if got := concludeFrom(first, second).Faults[0].Answer.String(); got != want {
 			t.Errorf("%q: got %q, want %q", name, got, want)
 		}
 	}
