@@ -148,7 +148,7 @@ func (c *local) quotas() {
 	c.Run("quota", "set", "--user", "ann", "--client", "report", "--add-config", "consumer_byte_rate=2MB")
 	c.Run("quota", "set", "--ip", "10.0.0.1", "--add-config", "connection_creation_rate=5")
 	shows("every other user 1.0 MB/s - 512.5% - -")
-	shows("user ann, client id report - 2.0 MB/s - - -")
+	shows("user ann, client id report (1.0 MB/s) 2.0 MB/s (512.5%) - -")
 	shows("address 10.0.0.1 - - - - 5/s")
 	shows("producer_byte_rate 1.0 MB/s every other user consumer_byte_rate 2.0 MB/s user ann, client id report", "--user", "ann", "--client", "report")
 	c.Run("quota", "set", "--user-defaults", "--delete-config", "producer_byte_rate")
