@@ -112,7 +112,11 @@ func TestOnlyALaterCreationOfItsTopicHidesAFault(t *testing.T) {
 	for name, created := range map[string]map[string]time.Time{
 		"": {"orders": after(1)}, "earlier": {"orders": after(-1)}, "another topic": {"pay": after(1)},
 	} {
-		facts := Conclude(Evidence{Faults: []Account{accountOf(cluster.Kill, "broker-1", "")}, NewTopics: created})
+		seen := &admin.Snapshot{Topics: []*admin.Topic{{Name: "orders", Partitions: []admin.Partition{*firstPartition}}}}
+		facts := Conclude(Evidence{Faults: []Account{accountOf(cluster.Kill, "broker-1", "")}, NewTopics: created, Snapshot: seen})
+		if isHidden := facts.OfTopics([]string{"orders"}) == nil; isHidden != (name == "") {
+			t.Errorf("%q: hides the fault from a branch: %v", name, isHidden)
+		}
 		if isHidden := facts.OfPartition("orders", firstPartition) == nil; isHidden != (name == "") {
 			t.Errorf("%q: hides the fault: %v", name, isHidden)
 		}

@@ -163,7 +163,7 @@ func (a *Account) harmIn(topic string, partitions []admin.Partition) map[int32]i
 	return harm
 }
 
-// OfTopics returns the latest fault with the answer for some topics, or nil if that is unknown.
+// OfTopics returns the latest fault with the answer for some topics, or nil if that is unknown. Younger topics do not count.
 func (c *Conclusions) OfTopics(names []string) *Fault {
 	e := &c.evidence
 	if len(e.Faults) == 0 || e.Snapshot == nil {
@@ -173,7 +173,7 @@ func (c *Conclusions) OfTopics(names []string) *Fault {
 	latest := &e.Faults[len(e.Faults)-1]
 	included, partitions, isHit := make(map[string]bool, len(names)), 0, false
 	for _, name := range names {
-		if t, exists := e.Snapshot.Topic(name); exists && !t.Internal {
+		if t, exists := e.Snapshot.Topic(name); exists && !t.Internal && !e.wasCreatedDuring(name, latest) {
 			included[name] = true
 			partitions += len(t.Partitions)
 			isHit = isHit || slices.ContainsFunc(t.Partitions, func(p admin.Partition) bool { return latest.hits(name, &p) })

@@ -90,7 +90,7 @@ func teamsAsATree(s *studio) {
 	s.press(":topics"+enter, `Topics\[42\]`)
 	s.press("v", `us-east-1`)
 	s.hold(20 * time.Second)
-	s.press("gj"+right+"jjj", `read by`)
+	s.press("gj"+right+"Gk", `read by`)
 	s.hold(time.Second)
 	s.picture("tree")
 }
