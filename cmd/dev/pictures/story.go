@@ -157,7 +157,7 @@ func twoBrokersDie(s *studio) {
 	s.hold(6 * time.Second)
 	s.picture("second-fault")
 	s.run("heal")
-	s.await(`Writes work`)
+	s.await(`all recovered at`)
 	s.press("W", `\[ Stop \]`)
 	s.hold(time.Second)
 	s.press(enter, `Result of the test clients`)

@@ -1,6 +1,7 @@
 package topics
 
 import (
+	"cmp"
 	"slices"
 	"sort"
 	"strings"
@@ -42,13 +43,13 @@ func (s *Screen) fillTree() {
 		}
 	}
 
-	t.topics = t.topics[:0]
+	t.topics = slices.Grow(t.topics[:0], len(s.rows))
 	for i := range s.rows {
 		if one := &s.rows[i]; one.isListed && (!t.isFiltered || matches[one.topic.Name]) {
 			t.topics = append(t.topics, one)
 		}
 	}
-	rows := make([]ui.Row, 0, len(t.table.Rows()))
+	rows := make([]ui.Row, 0, cmp.Or(len(t.table.Rows()), len(t.topics)))
 	t.table.SetRows(t.addRows(rows, t.topics, "", 0), s.data.Now, s.data.Page)
 	s.showMarks()
 }
