@@ -68,27 +68,23 @@ func (e *Evidence) electionDuring(a *Account, outages outage.History) statement.
 }
 
 // isContinuedBy reports whether an outage of a later fault begins where one of this fault ends. One partition stands for its span.
-// Observers differ about brief states, so the later outage must last, and the answer to its fault must know of one.
+// Observers may divide the spans differently, so the later answer, which they share, must not leave these partitions to this fault.
 func (a *Account) isContinuedBy(later Account) bool {
-	const moment, notable = 100 * time.Millisecond, 500 * time.Millisecond
-	if !a.Answer.HasOutage() || !later.Answer.HasOutage() {
+	wereFailingAlready := later.Answer.Already >= a.Answer.Stopped() && later.Answer.Continued.Length == 0
+	if wereFailingAlready || !later.Answer.HasOutage() {
 		return false
 	}
 
-	return slices.ContainsFunc(a.Outages.Spans, func(ended outage.Span) bool {
-		if !ended.Condition.Fails() || len(ended.Partitions) == 0 {
-			return false
+	const moment = 100 * time.Millisecond
+	for _, ended := range a.Outages.Spans {
+		continues := func(s outage.Span) bool {
+			return s.Condition.Fails() && s.From.Sub(ended.To).Abs() < moment && slices.Contains(s.Partitions, ended.Partitions[0])
 		}
-		begins, lasts := false, false
-		for _, s := range later.Outages.Spans {
-			delay := s.From.Sub(ended.To)
-			if -moment < delay && delay <= notable && s.Condition.Fails() && slices.Contains(s.Partitions, ended.Partitions[0]) {
-				begins = begins || delay < moment
-				lasts = lasts || s.IsOpen() || s.To.Sub(ended.To) >= notable
-			}
+		if ended.Condition.Fails() && len(ended.Partitions) > 0 && slices.ContainsFunc(later.Outages.Spans, continues) {
+			return a.Answer.HasOutage()
 		}
-		return begins && lasts
-	})
+	}
+	return false
 }
 
 // outages returns the answer without lost records. A fault of clients leaves the partitions alone, so its answer is about these clients.

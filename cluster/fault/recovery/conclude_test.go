@@ -135,7 +135,7 @@ func TestOnlyAnOutageOfTheSamePartitionIsProlonged(t *testing.T) {
 		"another partition": {Condition: admin.Leaderless, From: after(1), Partitions: other},
 		"no failure":        {Condition: admin.Works, From: after(1), Partitions: own},
 		"an earlier outage": {Condition: admin.Leaderless, From: start, Partitions: own},
-		"for a moment":      {Condition: admin.Leaderless, From: after(1), To: after(1).Add(200 * time.Millisecond), Partitions: own},
+		"failing already":   {Condition: admin.Leaderless, From: after(1), Partitions: own},
 		"not in its answer": {Condition: admin.Leaderless, From: after(1), Partitions: own},
 	} {
 		want := "1 of 2 partitions took no writes for 1.0 s: it lost its leader"
@@ -145,6 +145,9 @@ func TestOnlyAnOutageOfTheSamePartitionIsProlonged(t *testing.T) {
 		second := accountOf(cluster.Kill, "broker-2", "", next)
 		if name != "not in its answer" {
 			second.Answer = first.Answer
+		}
+		if name == "failing already" {
+			second.Answer.Already = 1
 		}
 		if got := concludeFrom(first, second).Faults[0].Answer.String(); got != want {
 			t.Errorf("%q: got %q, want %q", name, got, want)
