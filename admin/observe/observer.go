@@ -320,7 +320,7 @@ func (o *observation) loop(ctx context.Context, znodes <-chan watch.Update) {
 			heartbeat.Reset(sleep.InStep(heartbeatEvery))
 		}
 		o.noteAwake(time.Now())
-		o.publishChanges(publish)
+		o.publishChanges(ctx, znodes, publish)
 		if sooner == nil {
 			sooner = o.awaitRepair()
 		}
@@ -334,15 +334,19 @@ func (o *observation) loop(ctx context.Context, znodes <-chan watch.Update) {
 }
 
 // publishChanges publishes a snapshot if there are changes, or sets a timer if it is too early for that.
-func (o *observation) publishChanges(later *time.Timer) {
+func (o *observation) publishChanges(ctx context.Context, znodes <-chan watch.Update, later *time.Timer) {
 	if o.changed.IsZero() {
 		return
 	}
 	if wait := o.wait(time.Now()); wait > 0 {
 		later.Reset(wait)
-	} else {
-		o.publish()
+		return
 	}
+
+	for range len(znodes) { // a snapshot with the old state of a znode would prolong its outage
+		o.znode(ctx, <-znodes)
+	}
+	o.publish()
 }
 
 const repairEvery = 200 * time.Millisecond
