@@ -187,6 +187,7 @@ type summaryTrial struct {
 
 func newSummaryTrial(t *testing.T, mode string, flags ...string) *summaryTrial {
 	r := &summaryTrial{stateTrial: newStateTrial(t, mode, flags...)}
+	r.UsesOwnSessions = true
 	r.console.resize(240, 70) // so that all answers are whole
 	r.console.press("1")
 	r.witness = startWitness(t, r.Status().Directory, r.addresses)
@@ -301,7 +302,7 @@ var (
 	inHeader = regexp.MustCompile(`(\d+) (?:partitions? )?` +
 		`(takes? no writes|offline|below min ISR|refuses? writes|waits? for|ha(?:s|ve) a cut-off|ha(?:s|ve) a leader)`)
 
-	answerRow = regexp.MustCompile(`(?m)(?:─ Failover .*\n│|^│ ▼\d+) \S.*?  +(\S.*?)  `) // a single fault has no number
+	answerRow = regexp.MustCompile(`(?m)(?:─ Failover .*\n│|^│ ▼[A-Z]) \S.*?  +(\S.*?)  `) // a single fault has no letter
 
 	// The parts of an answer. A cut-off leader may accept writes or not.
 	stoppedPart = regexp.MustCompile(`(?:(\d+)(?: of \d+)?(?: partitions?)?(?: took|:) no writes|(\d+) other partitions? took no writes) ` +

@@ -18,6 +18,9 @@ import (
 )
 
 const (
+	// writePause keeps the witness from filling two cores under the race detector. Otherwise the start of a broker stalls all writes.
+	writePause = 70 * time.Millisecond
+	// witnessPause is the step in which the delays of the computer are measured.
 	witnessPause = 20 * time.Millisecond
 	// witnessDial is short, because TCP repeats an attempt to connect to a hanging host only after a second.
 	witnessDial = 200 * time.Millisecond
@@ -63,7 +66,7 @@ func (w *witness) stop() {
 func (w *witness) keepWriting(ctx context.Context, client *kgo.Client, topic string, partition int32) {
 	defer client.Close()
 	name := fmt.Sprintf("%s/%d", topic, partition)
-	ticks := time.NewTicker(witnessPause)
+	ticks := time.NewTicker(writePause)
 	defer ticks.Stop()
 	for leads := false; ctx.Err() == nil; <-ticks.C {
 		if !leads && time.Since(w.lastWrite(name)) < shortestGap/2 {

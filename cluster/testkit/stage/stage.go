@@ -11,6 +11,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"syscall"
 	"testing"
 	"time"
 
@@ -24,6 +25,8 @@ type Cluster struct {
 	Env   []string
 	// Wrap is a command that starts kdrill, such as nice; empty for none. Nodes inherit its effects.
 	Wrap []string
+	// UsesOwnSessions keeps commands from slowing a test that measures time. Linux divides the processors among sessions.
+	UsesOwnSessions bool
 }
 
 // New prepares a cluster, and takes it down at the end of the test. If the test has failed, it prints the logs of the
@@ -63,6 +66,7 @@ func (c *Cluster) Try(args ...string) (out, errText string, err error) {
 	words := append(append(c.Wrap[:len(c.Wrap):len(c.Wrap)], "kdrill"), args...)
 	command := exec.Command(words[0], words[1:]...) // without the test's context, because the cleanup runs after its end
 	command.Env, command.Stdout, command.Stderr = c.Env, &stdout, &stderr
+	command.SysProcAttr = &syscall.SysProcAttr{Setsid: c.UsesOwnSessions}
 	err = command.Run()
 	return stdout.String(), stderr.String(), err
 }
