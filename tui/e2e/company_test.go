@@ -324,6 +324,10 @@ func TestNoVerdictOnGroupsThatWereNotRead(t *testing.T) {
 			s.Groups, s.GroupsAt, s.Judgement.Findings = nil, time.Time{}, nil
 		}
 		c.watch(1)
-		c.sees("The groups are not checked yet")
+		c.sees("No problems found so far. The groups are not checked yet")
+
+		c.diedAt = time.Now()
+		c.watch(5)
+		c.sees("No other problems found so far. The groups are not checked yet")
 	})
 }

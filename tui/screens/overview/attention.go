@@ -310,17 +310,24 @@ func describeNoFindings(d *contract.Data) string {
 	case len(waiting) > 0:
 		return ui.Clean(waiting[0].Subject.Name) + " is waiting"
 	case !d.Health.Impaired() && !d.Facts.Loss.IsZero():
-		return ui.Clean(d.Facts.Loss.Label()) + ". No other problems found"
-	case !d.Health.Impaired() && d.Snapshot.GroupsAt.IsZero():
-		return "No problems found so far. The groups are not checked yet"
-	case !d.Health.Impaired() && len(d.Snapshot.Hidden) > 0:
-		return "No problems found in the " + human.And(d.Snapshot.Hidden) + " that this login may see"
+		return ui.Clean(d.Facts.Loss.Label()) + ". No other problems found" + describeUnchecked(d.Snapshot)
 	case !d.Health.Impaired():
-		return "No problems found"
+		return "No problems found" + describeUnchecked(d.Snapshot)
 	case ui.Width(why) <= maxReason:
-		return why + ". No other problems found"
+		return why + ". No other problems found" + describeUnchecked(d.Snapshot)
 	}
-	return "No other problems found"
+	return "No other problems found" + describeUnchecked(d.Snapshot)
+}
+
+// describeUnchecked limits a verdict to what was seen.
+func describeUnchecked(s *admin.Snapshot) string {
+	switch {
+	case s.GroupsAt.IsZero():
+		return " so far. The groups are not checked yet"
+	case len(s.Hidden) > 0:
+		return " in the " + human.And(s.Hidden) + " that this login may see"
+	}
+	return ""
 }
 
 // wanted is [list.wanted] with the line about the health.
