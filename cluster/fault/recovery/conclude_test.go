@@ -123,6 +123,18 @@ func TestOnlyALaterCreationOfItsTopicHidesAFault(t *testing.T) {
 	}
 }
 
+func TestABranchCountsAYoungerTopicThatTheFaultStops(t *testing.T) {
+	offline := outage.Span{Condition: admin.Leaderless, From: after(2), To: after(5), Partitions: []admin.TopicPartition{{Topic: "orders"}}}
+	facts := Conclude(Evidence{
+		Faults:    []Account{accountOf(cluster.Kill, "broker-1", "", offline)},
+		NewTopics: map[string]time.Time{"orders": after(1)},
+		Snapshot:  &admin.Snapshot{Topics: []*admin.Topic{{Name: "orders", Partitions: []admin.Partition{*firstPartition}}}},
+	})
+	if f := facts.OfTopics([]string{"orders"}); f == nil || f.Answer.LongestOutage() != 3*time.Second {
+		t.Errorf("got %+v, want an outage of 3 s", f)
+	}
+}
+
 func TestOnlyAnOutageOfTheSamePartitionIsProlonged(t *testing.T) {
 	own, other := []admin.TopicPartition{{Topic: "orders"}}, []admin.TopicPartition{{Topic: "orders", Partition: 1}}
 	election := outage.Span{Condition: admin.AwaitsElection, From: start, To: after(1), Partitions: own}

@@ -163,7 +163,8 @@ func (a *Account) harmIn(topic string, partitions []admin.Partition) map[int32]i
 	return harm
 }
 
-// OfTopics returns the latest fault with the answer for some topics, or nil if that is unknown. Younger topics do not count.
+// OfTopics returns the latest fault with the answer for some topics, or nil if that is unknown. A younger topic counts only if the
+// fault has harmed it.
 func (c *Conclusions) OfTopics(names []string) *Fault {
 	e := &c.evidence
 	if len(e.Faults) == 0 || e.Snapshot == nil {
@@ -173,11 +174,14 @@ func (c *Conclusions) OfTopics(names []string) *Fault {
 	latest := &e.Faults[len(e.Faults)-1]
 	included, partitions, isHit := make(map[string]bool, len(names)), 0, false
 	for _, name := range names {
-		if t, exists := e.Snapshot.Topic(name); exists && !t.Internal && !e.wasCreatedDuring(name, latest) {
-			included[name] = true
-			partitions += len(t.Partitions)
-			isHit = isHit || slices.ContainsFunc(t.Partitions, func(p admin.Partition) bool { return latest.hits(name, &p) })
+		t, exists := e.Snapshot.Topic(name)
+		if !exists || t.Internal || e.wasCreatedDuring(name, latest) && len(latest.harmIn(name, t.Partitions)) == 0 {
+			continue
 		}
+
+		included[name] = true
+		partitions += len(t.Partitions)
+		isHit = isHit || slices.ContainsFunc(t.Partitions, func(p admin.Partition) bool { return latest.hits(name, &p) })
 	}
 	if partitions == 0 || !latest.IsOfCluster() || latest.Answer.IsOfElections {
 		return nil
