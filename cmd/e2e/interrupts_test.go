@@ -127,7 +127,8 @@ func TestConsoleAsAJobOfAShell(t *testing.T) {
 	t.Parallel()
 	_, address := testkit.Orders(t)
 	shell := limited(t, "sh", "-i")
-	shell.Env = append(shell.Env, "ENV=", "PS1=ready>", "VISUAL=echo editing; cat; :", "LC_ALL=de_DE.ISO-8859-15")
+	const editor = "echo editing | cat - /dev/tty; :" // cat shows the word, because it would miss a ctrl+c before its start
+	shell.Env = append(shell.Env, "ENV=", "PS1=ready>", "VISUAL="+editor, "LC_ALL=de_DE.ISO-8859-15")
 	w := openWindow(t, shell)
 	w.await("ready>")
 	w.press(`kdrill --read-only=false --command "topic orders" --bootstrap-server `+address+"\n", "Partitions")
