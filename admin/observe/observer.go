@@ -352,10 +352,13 @@ func (o *observation) publishChanges(ctx context.Context, znodes <-chan watch.Up
 const repairEvery = 200 * time.Millisecond
 
 // awaitRepair returns when to read the metadata before the next poll, or nil. KRaft stores no time with a change, so the end of an outage
-// is only as exact as the polls. Only a local cluster gets these further requests, while it has a fault.
+// is only as exact as the polls. Only a local cluster gets these further requests, during a fault and just after it.
 func (o *observation) awaitRepair() <-chan time.Time {
 	const atMostFor = 10 * time.Minute // beside a longer outage, a poll's delay is negligible
-	isRecent := func(f admin.OrderedFault) bool { return f.To.IsZero() && time.Since(f.From) < atMostFor }
+	const afterEnd = 2 * time.Second   // a controller's cut ends with its repair, before the broker at its other end is in sync
+	isRecent := func(f admin.OrderedFault) bool {
+		return (f.To.IsZero() || time.Since(f.To) < afterEnd) && time.Since(f.From) < atMostFor
+	}
 	if !o.cfg.Local || o.world.mode != admin.ModeKRaft || !slices.ContainsFunc(o.orderedFaults(), isRecent) {
 		return nil
 	}

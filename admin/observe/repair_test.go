@@ -2,6 +2,7 @@ package observe
 
 import (
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"kdrill/admin"
@@ -44,4 +45,16 @@ func TestOnlyALocalClusterGetsRequestsBetweenPollsAndNotForLong(t *testing.T) {
 			t.Errorf("%s: reads the metadata %v, pings %v", name, reads, pings)
 		}
 	}
+}
+
+func TestTheRequestsBetweenPollsOutlastAFaultForAMoment(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		for ago, want := range map[time.Duration]bool{time.Second: true, 3 * time.Second: false} {
+			o := idleObservation(kclient.Config{Local: true, Mode: admin.ModeKRaft})
+			o.SetFaults([]admin.OrderedFault{{From: time.Now().Add(-time.Minute), To: time.Now().Add(-ago)}})
+			if got := o.awaitRepair() != nil; got != want {
+				t.Errorf("%s after the end, it reads the metadata: %v", ago, got)
+			}
+		}
+	})
 }
