@@ -65,3 +65,38 @@ func TestATransactionThatHoldsOffsetsExplainsTheirGroup(t *testing.T) {
 		t.Errorf("after a restart: %s", got)
 	}
 }
+
+func TestItsRecordDatesAStandstillAtTheFirstLook(t *testing.T) {
+	began := noon.Add(-3 * time.Minute)
+	for name, test := range map[string]struct {
+		change func(s *admin.Snapshot, p *admin.GroupLag)
+		want   admin.BeginningKind
+	}{
+		"the record came then": {func(*admin.Snapshot, *admin.GroupLag) {}, admin.Inferred},
+		"kdrill looked long before": {
+			func(s *admin.Snapshot, _ *admin.GroupLag) { s.Looks = admin.Looks{began.Add(-time.Hour)} }, admin.Observed,
+		},
+		"the producer's clock is ahead": {func(_ *admin.Snapshot, p *admin.GroupLag) {
+			p.Backlog = admin.Backlog{Oldest: began.Add(time.Hour), Shift: time.Hour}
+		}, admin.Inferred},
+		"the record is older":      {func(_ *admin.Snapshot, p *admin.GroupLag) { p.Backlog.Oldest = began.Add(-time.Minute) }, admin.Before},
+		"the record is postdated":  {func(_ *admin.Snapshot, p *admin.GroupLag) { p.Backlog.Oldest = noon }, admin.Before},
+		"its time is unknown":      {func(_ *admin.Snapshot, p *admin.GroupLag) { p.Backlog.Oldest = time.Time{} }, admin.Before},
+		"earlier records are gone": {func(_ *admin.Snapshot, p *admin.GroupLag) { p.Next.Offset += 100 }, admin.Before},
+		"the record is hidden":     {func(_ *admin.Snapshot, p *admin.GroupLag) { p.Next.State = admin.NextHidden }, admin.Before},
+		"another partition is undated": {
+			func(s *admin.Snapshot, _ *admin.GroupLag) { stop(&s.Groups[0].Partitions[2]) }, admin.Before,
+		},
+	} {
+		s := shopWith("billing")
+		s.Looks = admin.Looks{began.Add(-2 * time.Second)}
+		p := &s.Groups[0].Partitions[1]
+		stop(p)
+		p.Backlog.Oldest = began.Add(-time.Second)
+		test.change(s, p)
+		got := Judge(s, admin.Judgement{})
+		if f := got.Find(admin.Stuck, "billing"); f == nil || f.SinceKind != test.want || !f.Since.Equal(began) {
+			t.Errorf("%s: got %+v, want %s at %s", name, f, test.want, began)
+		}
+	}
+}

@@ -24,6 +24,12 @@ func (s *standstill) duration() time.Duration {
 	return s.Trend.Held
 }
 
+// arrivedAround reports whether the record at the committed offset was written at about this time. The standstill cannot be older.
+func (s *standstill) arrivedAround(at time.Time) bool {
+	isAtRecord := s.Next.State == admin.NextFound && s.Next.Offset == s.Committed
+	return isAtRecord && at.Sub(s.Backlog.Oldest.Add(-s.Backlog.Shift)).Abs() <= admin.ExactWithin
+}
+
 // standsAt reports whether the partition has not moved beyond a record, which may be nil.
 func (s *standstill) standsAt(at *admin.Position) bool {
 	return at != nil && at.TopicPartition == s.At() && s.Committed <= at.Offset && !s.Rhythm.Fresh && !s.mayDrop

@@ -2,6 +2,7 @@ package rules
 
 import (
 	"fmt"
+	"slices"
 	"time"
 
 	"kdrill/admin"
@@ -16,6 +17,10 @@ func describeStandstill(out *Report, s *admin.Snapshot, g *admin.Group, all []st
 		Record: &admin.Position{TopicPartition: first.At(), Offset: max(first.Committed, first.Next.Offset)},
 		Advice: "Look for errors and failed commits in the members' logs, and at the systems that they write to, such as a database.",
 	})
+	mayBeOlder := func(still standstill) bool { return !still.arrivedAround(signal.Since) }
+	if s.Looks.KindOf(signal.Since) == admin.Before && !slices.ContainsFunc(all, mayBeOlder) {
+		signal.SinceKind = admin.Inferred
+	}
 	signal.Summary = fmt.Sprintf("%s at offset %d", first.At(), signal.Record.Offset)
 	if first.Committed < 0 {
 		signal.Summary = fmt.Sprintf("%s before its first commit", first.At())
