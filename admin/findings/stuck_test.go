@@ -79,11 +79,11 @@ func TestItsRecordDatesAStandstillAtTheFirstLook(t *testing.T) {
 		"the producer's clock is ahead": {func(_ *admin.Snapshot, p *admin.GroupLag) {
 			p.Backlog = admin.Backlog{Oldest: began.Add(time.Hour), Shift: time.Hour}
 		}, admin.Inferred},
-		"the record is older":      {func(_ *admin.Snapshot, p *admin.GroupLag) { p.Backlog.Oldest = began.Add(-time.Minute) }, admin.Before},
-		"the record is postdated":  {func(_ *admin.Snapshot, p *admin.GroupLag) { p.Backlog.Oldest = noon }, admin.Before},
-		"its time is unknown":      {func(_ *admin.Snapshot, p *admin.GroupLag) { p.Backlog.Oldest = time.Time{} }, admin.Before},
-		"earlier records are gone": {func(_ *admin.Snapshot, p *admin.GroupLag) { p.Next.Offset += 100 }, admin.Before},
-		"the record is hidden":     {func(_ *admin.Snapshot, p *admin.GroupLag) { p.Next.State = admin.NextHidden }, admin.Before},
+		"the record is old":     {func(_ *admin.Snapshot, p *admin.GroupLag) { p.Backlog.Oldest = began.Add(-time.Minute) }, admin.Before},
+		"it is postdated":       {func(_ *admin.Snapshot, p *admin.GroupLag) { p.Backlog.Oldest = noon }, admin.Before},
+		"its time is unknown":   {func(_ *admin.Snapshot, p *admin.GroupLag) { p.Backlog.Oldest = time.Time{} }, admin.Before},
+		"the record is deleted": {func(_ *admin.Snapshot, p *admin.GroupLag) { p.Next.Offset += 100 }, admin.Before},
+		"the record is hidden":  {func(_ *admin.Snapshot, p *admin.GroupLag) { p.Next.State = admin.NextHidden }, admin.Before},
 		"another partition is undated": {
 			func(s *admin.Snapshot, _ *admin.GroupLag) { stop(&s.Groups[0].Partitions[2]) }, admin.Before,
 		},
