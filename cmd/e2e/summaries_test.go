@@ -401,25 +401,34 @@ func (r *summaryTrial) checkResult() {
 	}
 }
 
-// checkFaults also requires that the table and the report of each fault have its answer.
-func (r *summaryTrial) checkFaults() {
-	var all []history.Fault
+// listFaults returns the commands of the sequence, as "faults" lists them.
+func (r *summaryTrial) listFaults() (all []history.Fault) {
 	if err := json.Unmarshal([]byte(r.Run("faults", "-o", "json")), &all); err != nil {
 		r.T.Fatal(err)
 	}
-	table := r.Run("faults")
+	return slices.DeleteFunc(all, func(f history.Fault) bool { return f.At.Before(r.from) || f.Command != "" && f.Command != f.ID })
+}
+
+// checkFaults compares the first answers with the client. The table and the reports must have the very words of the final ones.
+func (r *summaryTrial) checkFaults() {
 	var answers []string
-	for _, f := range all {
-		if f.At.Before(r.from) || f.Command != "" && f.Command != f.ID {
-			continue
-		}
+	for _, f := range r.listFaults() {
 		answers = append(answers, f.What+": "+f.Answer)
+	}
+	r.checkAnswers(strings.Join(answers, "\n"))
+	r.checkOverviewAgrees()
+
+	dir := r.Status().Directory
+	eventually(r.T, "the supervisor no longer revises the answers", func() bool {
+		s := recording.Latest(dir)
+		return s != nil && s.At.Sub(r.to) >= recovery.RevisedFor
+	})
+	all, table := r.listFaults(), r.Run("faults")
+	for _, f := range all {
 		report := strings.Join(strings.Fields(r.Run("faults", f.ID)), " ")
 		r.claim(strings.Contains(report, f.Answer), "the report of %s lacks %q:\n%s", f.ID, f.Answer, report)
 		r.claim(strings.Contains(table, f.Answer), "the list lacks %q:\n%s", f.Answer, table)
 	}
-	r.checkAnswers(strings.Join(answers, "\n"))
-	r.checkOverviewAgrees()
 }
 
 // checkOverviewAgrees requires the very words of "faults" for each answer on the Overview, once the console has the latest status.

@@ -43,7 +43,7 @@ func (c *Clock) lastsAt(at time.Time) bool {
 
 // mayLoseAt reports whether evidence of a loss can belong to the fault. It may arrive just after the node's recovery.
 func (c *Clock) mayLoseAt(at time.Time) bool {
-	return c.Broker >= 0 && !c.IsOfFollower() && at.After(c.Fault.At) && c.lastsAt(at.Add(-revisedFor))
+	return c.Broker >= 0 && !c.IsOfFollower() && at.After(c.Fault.At) && c.lastsAt(at.Add(-RevisedFor))
 }
 
 // mayExplain reports whether a loss can be the fault's. Other brokers may truncate uncommitted records after any election, such as the
@@ -57,7 +57,7 @@ func (c *Clock) mayExplain(e admin.Event) bool {
 	}
 
 	_, hasLed := c.deposed[e.Subject]
-	mayHaveLed := c.Detected == 0 || e.At.Sub(c.Fault.At) < c.Detected+revisedFor // a log can be read before the election is seen
+	mayHaveLed := c.Detected == 0 || e.At.Sub(c.Fault.At) < c.Detected+RevisedFor // a log can be read before the election is seen
 	return c.lastsAt(e.At) && (hasLed || mayHaveLed)
 }
 

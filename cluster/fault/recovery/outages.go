@@ -130,8 +130,8 @@ func (c *Clock) Period() outage.Fault {
 	return f
 }
 
-// revisedFor is how long after a recovery its answer may change. A broker that has just started can still turn out to be silent.
-const revisedFor = 5 * time.Second
+// RevisedFor is how long after a recovery its answer may change. A broker that has just started can still turn out to be silent.
+const RevisedFor = 5 * time.Second
 
 // followOutages adds a snapshot to the history, and updates the answers if they may have changed.
 func (t *Tracker) followOutages(seen, withoutMissing *admin.Snapshot, status *cluster.Status) {
@@ -146,7 +146,7 @@ func (t *Tracker) followOutages(seen, withoutMissing *admin.Snapshot, status *cl
 		switch {
 		case c.Open():
 			return hasChanged || c.Answer == outage.Answer{} || t.hasNewIdleness(c)
-		case t.outages.To.Sub(c.OverAt) < revisedFor: // a later AsOf confirms the answer
+		case t.outages.To.Sub(c.OverAt) < RevisedFor: // a later AsOf confirms the answer
 			return hasChanged || t.outages.To.Unix() != before.To.Unix()
 		}
 		return hasChanged && c.Answer.IsOpen()
