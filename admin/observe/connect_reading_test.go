@@ -124,3 +124,10 @@ func TestConnectorsAreReadBetweenSurveysOnlyIfNeeded(t *testing.T) {
 		}
 	}
 }
+
+func TestOnlySinksHaveGroupsToRead(t *testing.T) {
+	r := ConnectReading{Connect: admin.Connect{Connectors: []admin.Connector{{Name: "jdbc"}, {Name: "s3", Group: "connect-s3"}}}}
+	if got := r.sinkGroups(func(*admin.Connector) bool { return true }); len(got) != 1 || got[0] != "connect-s3" {
+		t.Errorf("got %q", got)
+	}
+}

@@ -7,9 +7,12 @@ import (
 	"io"
 	"net/http"
 	"net/http/httptest"
+	"path"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
+	"time"
 
 	"kdrill/admin/kclient"
 	"kdrill/admin/kclient/connect"
@@ -192,5 +195,35 @@ func TestThePlanOfANewConnectorHasItsInitialState(t *testing.T) {
 		if got := fmt.Sprint(plan.Changes); err != nil || strings.Contains(got, initialState) != (state != "") {
 			t.Errorf("%q: %s, %v", state, got, err)
 		}
+	}
+}
+
+func TestAResumptionWaitsUntilAFailedTaskHasRestarted(t *testing.T) {
+	t.Parallel()
+	worker := &oneWorker{kind: "source", state: connect.Paused, task: connect.Failed}
+	const restartTakes = 3 * time.Second // longer than a status needs to count as steady
+	var resumedAt atomic.Int64
+	server := httptest.NewServer(http.HandlerFunc(func(out http.ResponseWriter, r *http.Request) {
+		switch path.Base(r.URL.Path) {
+		case "resume":
+			resumedAt.Store(time.Now().UnixMilli())
+		case "status":
+			if time.Since(time.UnixMilli(resumedAt.Load())) < restartTakes {
+				(&oneWorker{state: connect.Running, task: connect.Failed}).ServeHTTP(out, r)
+				return
+			}
+		}
+		worker.ServeHTTP(out, r)
+	}))
+	defer server.Close()
+	client, err := kclient.Open(kclient.Config{Connect: server.URL})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer client.Close()
+
+	got, err := TurnConnectors{Names: []string{"s3"}, To: connect.Running}.Do(t.Context(), client)
+	if err != nil || !strings.Contains(got, "is RUNNING with 1 task.") {
+		t.Error(got, err)
 	}
 }

@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"kdrill/admin/security"
+	"kdrill/internal/testkit/need"
 )
 
 // worker answers with the texts of a real worker, after a number of answers during a rebalance.
@@ -114,5 +115,19 @@ func TestANameThatTheWebServerRefuses(t *testing.T) {
 		if err := client(t, jetty.URL).Delete(t.Context(), name); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%s: %v, want %s", name, err, want)
 		}
+	}
+}
+
+func TestAnEndlessAnswerIsRefused(t *testing.T) {
+	need.Long(t, "reading 128 MB")
+	endless := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+		spaces := []byte(strings.Repeat(" ", 1<<20))
+		for err := error(nil); err == nil; {
+			_, err = w.Write(spaces)
+		}
+	}))
+	defer endless.Close()
+	if _, err := client(t, endless.URL).Connector(t.Context(), "files"); err == nil || !strings.Contains(err.Error(), "larger than 128 MB") {
+		t.Error(err)
 	}
 }
