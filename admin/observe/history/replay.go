@@ -29,7 +29,7 @@ type replay struct {
 
 const (
 	replayStep = 5 * time.Second
-	// mostReplayedChanges limits the changes of members that get a reading of their own.
+	// mostReplayedChanges limits the changes of members, and the rewinds, that get a reading of their own.
 	mostReplayedChanges = 4 * admin.MostRebalances
 )
 
@@ -43,10 +43,14 @@ func ReplayLog(s *admin.Snapshot, g *admin.Group, found *lookback.Result, resets
 	r := newReplay(s, g, log)
 	r.writes = found.Writes
 	r.history.ResetByKdrill = func(string) []time.Time { return resets }
-	changes := 0
+	changes, rewinds := 0, 0
 	due := log.Entries[0].At
 	for _, e := range log.Entries {
 		due = r.readUntil(due, e.At)
+		if rewinds < mostReplayedChanges && r.takesBackUnreadCommit(e) {
+			rewinds++
+			r.read(e.At)
+		}
 		r.apply(e)
 		isHalfOfRestart := e.IsRestart && e.Kind == lookback.Leave
 		if e.Kind != lookback.Commit && !isHalfOfRestart && g.At.Sub(e.At) <= admin.RebalancesKept && changes < mostReplayedChanges {
@@ -72,10 +76,27 @@ func ReplayLog(s *admin.Snapshot, g *admin.Group, found *lookback.Result, resets
 // entriesUntil drops the entries that a reading of a group does not show yet. It would seem to have gone back.
 func entriesUntil(g *admin.Group, all []lookback.Entry) []lookback.Entry {
 	known := &KnownGroup{Group: *g}
-	return slices.DeleteFunc(slices.Clone(all), func(e lookback.Entry) bool {
+	isShown := map[admin.TopicPartition]bool{} // a later commit, which may have gone back
+	kept := make([]lookback.Entry, 0, len(all))
+	for _, e := range slices.Backward(all) {
 		isRecent := e.Kind == lookback.Commit && g.At.Sub(e.At) < QuarterMinute
-		return !e.At.Before(g.At) || isRecent && e.Offset > known.committedIn(e.TopicPartition, 0)
-	})
+		if !e.At.Before(g.At) || isRecent && !isShown[e.TopicPartition] && e.Offset > known.committedIn(e.TopicPartition, 0) {
+			continue
+		}
+		if isRecent && e.Offset >= 0 {
+			isShown[e.TopicPartition] = true
+		}
+		kept = append(kept, e)
+	}
+	slices.Reverse(kept)
+	return kept
+}
+
+// takesBackUnreadCommit reports whether an entry rewinds a partition from an offset that no reading has shown.
+func (r *replay) takesBackUnreadCommit(e lookback.Entry) bool {
+	from := r.committed[e.TopicPartition]
+	isRewind := e.Kind == lookback.Commit && e.Offset >= 0 && from-e.Offset >= leastRewind
+	return isRewind && r.last != nil && r.last.committedIn(e.TopicPartition, 0) != from
 }
 
 func newReplay(s *admin.Snapshot, g *admin.Group, log *lookback.Log) *replay {
@@ -254,6 +275,7 @@ func (g *KnownGroup) adopt(replayed *KnownGroup, past *admin.GroupPast) {
 	if len(own.Rewind.Partitions) > len(h.Rewind.Partitions) {
 		h.Rewind = own.Rewind
 	}
+	g.noteOverwritten(replayed) // the group may have committed while its log was read
 	// A rebalance that does not end leaves no record, and the first generation in the log does not show who joined.
 	if len(own.Rebalances) > len(h.Rebalances) || countBrief(own.Rebalances) > countBrief(h.Rebalances) {
 		h.Rebalances = own.Rebalances

@@ -1,6 +1,8 @@
 package history
 
 import (
+	"maps"
+	"slices"
 	"testing"
 	"time"
 
@@ -132,6 +134,48 @@ func TestAReplayTellsRestartsFromRebalances(t *testing.T) {
 		all := replayLog(static("b"), test.entries...).Rebalances
 		if len(all) == 0 || all[len(all)-1].IsRestart != test.isRestart || len(all[len(all)-1].Left) != 1 {
 			t.Errorf("%s: got %+v, want a restart: %v", name, all, test.isRestart)
+		}
+	}
+}
+
+// replayCommits returns a job in orders/0 that is read at readAt. The keys of commits are seconds before that.
+func replayCommits(committed int64, commits map[int]int64) *KnownGroup {
+	row := admin.GroupLag{Topic: "orders", Committed: committed, End: 300, Lag: 300 - committed}
+	log := &lookback.Log{}
+	for _, ago := range slices.Backward(slices.Sorted(maps.Keys(commits))) {
+		e := commitOf(commits[ago])
+		e.At, e.TopicPartition = readAt.Add(-time.Duration(ago)*time.Second), row.At()
+		log.Entries = append(log.Entries, e)
+	}
+	s := &admin.Snapshot{Topics: []*admin.Topic{{Name: "orders", Partitions: []admin.Partition{{End: row.End}}}}}
+	found := &lookback.Result{Logs: map[string]*lookback.Log{"g": log}}
+	g, _ := ReplayLog(s, &admin.Group{ID: "g", At: readAt, Partitions: []admin.GroupLag{row}}, found, nil)
+	return g
+}
+
+func TestAReplayedRewindBeginsAtTheLastCommitBeforeIt(t *testing.T) {
+	for name, test := range map[string]struct {
+		committed int64
+		commits   map[int]int64
+		want      []admin.OffsetChange
+	}{
+		"both within one step":         {0, map[int]int64{60: 144, 34: 215, 32: 0}, []admin.OffsetChange{changeOfOrders(215, 0)}},
+		"both just before the reading": {0, map[int]int64{60: 144, 12: 215, 3: 0}, []admin.OffsetChange{changeOfOrders(215, 0)}},
+		"the log is ahead":             {144, map[int]int64{60: 72, 12: 144, 3: 290}, nil},
+	} {
+		if got := replayCommits(test.committed, test.commits).History.Rewind.Partitions; !slices.Equal(got, test.want) {
+			t.Errorf("%s: got %#v, want %#v", name, got, test.want)
+		}
+	}
+}
+
+func TestAResetThatIsOverwrittenWhileThePastIsRead(t *testing.T) {
+	for now, want := range map[int64]bool{0: false, 70: false, 287: true} {
+		own := readOffset(time.Second, now)
+		own.commits = []*commitHistory{{}}
+		own.adopt(replayCommits(0, map[int]int64{60: 215, 30: 0}), &admin.GroupPast{})
+		if got := own.History.Rewind.Partitions; len(got) != 1 || got[0].IsOverwritten != want {
+			t.Errorf("at offset %d: got %#v, want overwritten: %v", now, got, want)
 		}
 	}
 }
