@@ -127,7 +127,8 @@ func TestAnEndlessAnswerIsRefused(t *testing.T) {
 		}
 	}))
 	defer endless.Close()
-	if _, err := client(t, endless.URL).Connector(t.Context(), "files"); err == nil || !strings.Contains(err.Error(), "larger than 128 MB") {
+	_, err := client(t, endless.URL).Connector(t.Context(), "files")
+	if err == nil || !strings.Contains(err.Error(), "larger than 128 MB") {
 		t.Error(err)
 	}
 }
