@@ -172,6 +172,15 @@ func (c *Clock) expectsChange() bool {
 	return c.Open() && (gone || back) && !c.forApplications() && !c.isStuckFollower()
 }
 
+// mayDropPeer reports whether a cut that names a controller first can still make a broker leave. s may be nil.
+func (c *Clock) mayDropPeer(s *admin.Snapshot) bool {
+	if s == nil || c.Broker >= 0 || c.Resumed > 0 || !c.Open() {
+		return false
+	}
+	peers := c.Period().Peers
+	return slices.ContainsFunc(s.Brokers, func(b admin.Broker) bool { return b.Registered && slices.Contains(peers, admin.NodeName(b.ID)) })
+}
+
 // Left returns the longest time until the session of the missing broker ends, 0 if it has ended or is unknown.
 func (c *Clock) Left(now time.Time) time.Duration {
 	hasSession := (c.Broker >= 0 || c.Group != "") && c.course() != fault.Controlled && c.course() != fault.KeepsMembership

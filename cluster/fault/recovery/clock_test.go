@@ -475,3 +475,26 @@ func TestWhatHindersARecoveryIsSaidFirst(t *testing.T) {
 		t.Errorf("waits %v, with the last copies of %d partitions", c.Waits(), c.LastCopies)
 	}
 }
+
+func TestACutThatNamesAControllerFirstIsWatchedUntilItsBrokerLeaves(t *testing.T) {
+	s := &admin.Snapshot{Brokers: []admin.Broker{{ID: 1, Registered: true}, {ID: 2}, {ID: 3, Registered: true}}}
+	for name, test := range map[string]struct {
+		subject, peer string
+		change        func(*Clock)
+		want          bool
+	}{
+		"its broker is a member": {"controller-101", "broker-3", func(*Clock) {}, true},
+		"its broker has left":    {"controller-101", "broker-2", func(*Clock) {}, false},
+		"two controllers":        {"controller-101", "controller-102", func(*Clock) {}, false},
+		"two brokers":            {"broker-1", "broker-3", func(*Clock) {}, false},
+		"it is healed":           {"controller-101", "broker-3", func(c *Clock) { c.Resumed = time.Second }, false},
+		"it is over":             {"controller-101", "broker-3", func(c *Clock) { c.OverAt = time.Now() }, false},
+	} {
+		cut := admin.Event{Kind: admin.KindFault, New: string(cluster.Cut), Subject: test.subject, Extent: test.peer}
+		c := newClock(cut, s, cluster.NodeStatus{})
+		test.change(c)
+		if got := c.mayDropPeer(s); got != test.want || c.mayDropPeer(nil) {
+			t.Errorf("%s: got %v, want %v, and false without a snapshot", name, got, test.want)
+		}
+	}
+}

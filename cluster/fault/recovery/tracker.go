@@ -149,7 +149,7 @@ func (t *Tracker) Run(ctx context.Context) {
 				observer.NoteUse()
 			}
 			t.readLogs(ctx, slices.ContainsFunc(t.clocks, func(c *Clock) bool { return c.mayLoseAt(time.Now()) }))
-			alert := slices.ContainsFunc(t.clocks, (*Clock).expectsChange)
+			alert := slices.ContainsFunc(t.clocks, func(c *Clock) bool { return c.expectsChange() || c.mayDropPeer(t.last) })
 			if alert != interest.ExactTimes || !slices.Equal(links, status.Links) { // only the next snapshot dates a cut or its repair
 				links = status.Links
 				interest.ExactTimes = alert
