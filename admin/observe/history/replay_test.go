@@ -179,3 +179,52 @@ func TestAResetThatIsOverwrittenWhileThePastIsRead(t *testing.T) {
 		}
 	}
 }
+
+func TestWhichEntriesAReadingShows(t *testing.T) {
+	type commit struct{ ago, offset int64 } // in seconds
+	for name, test := range map[string]struct {
+		commits []commit
+		want    []int64 // the reading is at offset 100
+	}{
+		"a recent commit is ahead":     {[]commit{{9, 100}, {3, 120}}, []int64{100}},
+		"it was taken back":            {[]commit{{9, 120}, {3, 100}}, []int64{120, 100}},
+		"a deletion takes none back":   {[]commit{{9, 120}, {3, -1}}, []int64{-1}},
+		"an old commit is ahead":       {[]commit{{60, 120}}, []int64{120}},
+		"a commit follows the reading": {[]commit{{9, 120}, {-1, 100}}, nil},
+	} {
+		var all []lookback.Entry
+		for _, c := range test.commits {
+			e := commitOf(c.offset)
+			e.At, e.Topic = readAt.Add(-time.Duration(c.ago)*time.Second), "orders"
+			all = append(all, e)
+		}
+		var got []int64
+		for _, e := range entriesUntil(&readOffset(0, 100).Group, all) {
+			got = append(got, e.Offset)
+		}
+		if !slices.Equal(got, test.want) {
+			t.Errorf("%s: got %v, want %v", name, got, test.want)
+		}
+	}
+}
+
+func TestOnlyARewindFromAnUnreadOffsetGetsAReading(t *testing.T) {
+	for name, test := range map[string]struct {
+		entry lookback.Entry
+		last  *KnownGroup // the log is at offset 200
+		want  bool
+	}{
+		"a rewind":           {commitOf(0), readOffset(0, 100), true},
+		"it was read":        {commitOf(0), readOffset(0, 200), false},
+		"nothing was read":   {commitOf(0), nil, false},
+		"a small step back":  {commitOf(195), readOffset(0, 100), false},
+		"a deletion":         {commitOf(-1), readOffset(0, 100), false},
+		"a member that left": {lookback.Entry{Kind: lookback.Leave}, readOffset(0, 100), false},
+	} {
+		test.entry.Topic = "orders"
+		r := replay{committed: map[admin.TopicPartition]int64{test.entry.TopicPartition: 200}, last: test.last}
+		if got := r.takesBackUnreadCommit(test.entry); got != test.want {
+			t.Errorf("%s: got %v, want %v", name, got, test.want)
+		}
+	}
+}
