@@ -52,8 +52,7 @@
 // moments, and a burst, a restart or a deployment before the incident. Without KDRILL_REQUIRE_CLIENTS, it makes a few fixed
 // calls in a quarter of the cases.
 //
-//   - A healthy case has no line that its first calls do not tolerate. A line counts at the end of its call, but one about a
-//     broker that has left counts when the call read the metadata.
+//   - A healthy case has no line that its first calls do not tolerate.
 //   - A wanted subject stays named once it is named, and stays urgent once it is urgent.
 //   - Its beginning, and the times and durations in its texts, are within 15 s of the truth. Its rates are within 15 %.
 //   - A later call knows as much as a first call at the same moment. Each incident has a fixed series of later calls, one a minute.

@@ -79,12 +79,12 @@ func (e expectation) tolerates(f *admin.Finding, at time.Duration) bool {
 	return from <= at && at <= e.until && isSame && isHarmless
 }
 
-// findUnexpected returns the lines that no expectation tolerates at the time that they describe.
-func findUnexpected(expected []expectation, s *admin.Snapshot, timeOf func(*admin.Finding) time.Duration) (mistakes []string) {
+// findUnexpected returns the lines that no expectation tolerates.
+func findUnexpected(expected []expectation, s *admin.Snapshot, at time.Duration) (mistakes []string) {
 	hasUrgent := false
 	for _, f := range listing.Lines(&s.Judgement) {
 		hasUrgent = hasUrgent || f.Urgent
-		if !slices.ContainsFunc(expected, func(e expectation) bool { return e.tolerates(f, timeOf(f)) }) {
+		if !slices.ContainsFunc(expected, func(e expectation) bool { return e.tolerates(f, at) }) {
 			mistakes = append(mistakes, "unexpected: "+titleOf(f))
 		}
 	}
@@ -96,8 +96,7 @@ func findUnexpected(expected []expectation, s *admin.Snapshot, timeOf func(*admi
 
 // findMistakes returns what is wrong with a call. previous is the time of the call before it.
 func findMistakes(expected []expectation, s *admin.Snapshot, previous, at time.Duration) []string {
-	atCall := func(*admin.Finding) time.Duration { return at }
-	mistakes := append(findUnexpected(expected, s, atCall), findContradictions(s)...)
+	mistakes := append(findUnexpected(expected, s, at), findContradictions(s)...)
 	for _, e := range expected {
 		isDue := e.isRequired && previous < e.at && e.at <= at
 		if isDue && !e.isMetBy(&s.Judgement) {

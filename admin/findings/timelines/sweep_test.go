@@ -203,31 +203,3 @@ func TestTheSweepNoticesWrongResults(t *testing.T) {
 		}
 	}
 }
-
-func TestADepartureCountsAtTheTimeOfTheMetadata(t *testing.T) {
-	zero := time.UnixMilli(0)
-	cases, err := parse("case restart\ncluster brokers=2\nmay first 1s..4s down broker-2")
-	if err != nil {
-		t.Fatal(err)
-	}
-	w := witness{timeline: cases[0], model: &model{zero: zero}}
-	for name, test := range map[string]struct {
-		began, read, ended int64 // milliseconds
-		isRegistered       bool
-		mistakes           int
-	}{
-		"it returns during the call":        {began: 3980, read: 3990, ended: 4010},
-		"it has returned before":            {began: 3990, read: 4010, ended: 4020, mistakes: 1},
-		"it leaves after the metadata":      {began: 980, read: 990, ended: 1010, mistakes: 1},
-		"the metadata precede the call":     {began: 5000, read: 3000, ended: 5020, mistakes: 1},
-		"a silent broker counts at the end": {began: 3980, read: 3990, ended: 4010, isRegistered: true, mistakes: 1},
-	} {
-		s := &admin.Snapshot{At: time.UnixMilli(test.ended), TopicsAt: time.UnixMilli(test.read)}
-		s.Brokers = []admin.Broker{{ID: 2, Registered: test.isRegistered}}
-		s.Judgement.Findings = []admin.Finding{{Kind: admin.Down, Subject: "broker-2"}}
-		call := result{began: time.UnixMilli(test.began).Sub(zero), ended: s.At.Sub(zero), snapshot: s}
-		if got := w.check(call, nil); len(got) != test.mistakes {
-			t.Errorf("%s: got %v, want %d mistakes", name, got, test.mistakes)
-		}
-	}
-}

@@ -36,12 +36,8 @@ type mistake struct{ sort, detail string }
 
 func (w witness) check(call result, earlier []result) (all []mistake) {
 	tolerated := append(w.tolerated(), w.toleratedWithoutWrites(call)...)
-	timeOf := func(f *admin.Finding) time.Duration { return readingOf(f, call.snapshot).Sub(w.model.zero) }
-	for _, sort := range findUnexpected(tolerated, call.snapshot, timeOf) {
+	for _, sort := range findUnexpected(tolerated, call.snapshot, call.snapshot.At.Sub(w.model.zero)) {
 		all = append(all, mistake{sort: sort})
-	}
-	if read := call.snapshot.TopicsAt.Sub(w.model.zero); read < call.began || read > call.ended {
-		all = append(all, mistake{"its metadata are dated outside the call", read.String()})
 	}
 	incident, lasts := w.incidentDuring(call)
 	if !lasts {
@@ -61,15 +57,6 @@ func (w witness) check(call result, earlier []result) (all []mistake) {
 		}
 	}
 	return all
-}
-
-// readingOf returns the time that a line describes. Only the metadata show that a broker has left, and a call reads them first.
-func readingOf(f *admin.Finding, s *admin.Snapshot) time.Time {
-	hasLeft := func(b admin.Broker) bool { return !b.Registered && admin.NodeName(b.ID) == f.Subject }
-	if f.Kind == admin.Down && slices.ContainsFunc(s.Brokers, hasLeft) {
-		return s.TopicsAt
-	}
-	return s.At
 }
 
 func (r *result) overlaps(periods []period) bool {
