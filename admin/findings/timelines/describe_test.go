@@ -103,6 +103,7 @@ func TestChangesOfOffsetsWarnOfAJobWithoutMembers(t *testing.T) {
 		job + " commit-every=5m":                 "its next commit overwrites it",
 		"cluster hides-commits\n" + job:          "too little is known about its commits",
 		"10s " + job + " commit-every=5m lag=20": "too little is known about its commits",
+
 		job + "\n0s group billing memberless=false":      "",
 		"group billing\n100s group billing members=none": "",
 	} {
