@@ -127,7 +127,7 @@ func (f *file) brokers() (key string, addresses []string) {
 func Options(s Settings, over *route.Route) (opts []kgo.Opt) {
 	opts = append(opts, kgo.MaxVersions(MaxVersions()))
 	if !s.IsPlain(over) || s.Identity != nil {
-		opts = append(opts, Dialer(s, over, dialTimeout))
+		opts = append(opts, Dialer(s, over, DialTimeout))
 	}
 	if s.Login != nil {
 		opts = append(opts, kgo.SASL(s.Login))
@@ -137,11 +137,11 @@ func Options(s Settings, over *route.Route) (opts []kgo.Opt) {
 
 // PinnedDialer returns the option with which a client without route, TLS and login connects only to the cluster of a pin.
 func PinnedDialer(pin *identity.Pin) kgo.Opt {
-	return Dialer(Settings{Identity: pin}, nil, dialTimeout)
+	return Dialer(Settings{Identity: pin}, nil, DialTimeout)
 }
 
-// dialTimeout is the default of franz-go.
-const dialTimeout = 10 * time.Second
+// DialTimeout is the default of franz-go.
+const DialTimeout = 10 * time.Second
 
 // IsPlain reports whether connections need no route, TLS or login.
 func (s Settings) IsPlain(over *route.Route) bool {
@@ -150,7 +150,15 @@ func (s Settings) IsPlain(over *route.Route) bool {
 
 // Dialer returns the option with which a client connects to brokers.
 func Dialer(s Settings, over *route.Route, timeout time.Duration) kgo.Opt {
-	return kgo.Dialer(func(ctx context.Context, _, address string) (net.Conn, error) {
+	return kgo.Dialer(Dial(s, over, timeout))
+}
+
+// DialFunc opens a connection to a broker.
+type DialFunc = func(ctx context.Context, network, address string) (net.Conn, error)
+
+// Dial returns the function behind [Dialer].
+func Dial(s Settings, over *route.Route, timeout time.Duration) DialFunc {
+	return func(ctx context.Context, _, address string) (net.Conn, error) {
 		if err := s.Identity.Rejected(address); err != nil {
 			return nil, err
 		}
@@ -164,7 +172,7 @@ func Dialer(s Settings, over *route.Route, timeout time.Duration) kgo.Opt {
 			return nil, err
 		}
 		return s.Identity.Guard(s.Login.Watch(conn, address, nil), address, nil, nil), nil
-	})
+	}
 }
 
 // HasCertificate reports whether the client identifies itself with a certificate.

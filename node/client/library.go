@@ -1,12 +1,17 @@
 package client
 
 import (
+	"context"
+	"errors"
 	"math/rand/v2"
+	"net"
+	"syscall"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"kdrill/admin/apps/library"
+	"kdrill/admin/security"
 	"kdrill/node/config"
 )
 
@@ -28,7 +33,7 @@ func (l imitation) options(f *config.File, reads bool) []kgo.Opt {
 	}
 	opts := []kgo.Opt{
 		kgo.MetadataMinAge(f.Millis("metadata.min.age.ms", l.MetadataAge)), // the setting exists only in franz-go
-		kgo.MetadataMaxAge(f.Millis("metadata.max.age.ms", 5*time.Minute)), kgo.DialTimeout(l.connectTimeout()), kgo.RetryBackoffFn(l.pause),
+		kgo.MetadataMaxAge(f.Millis("metadata.max.age.ms", 5*time.Minute)), kgo.RetryBackoffFn(l.pause),
 	}
 	if l.Name == ownLibrary && !f.Has("request.timeout.ms") {
 		return opts
@@ -61,3 +66,22 @@ func (l imitation) pause(fails int) time.Duration {
 	}
 	return time.Duration(float64(d) * (0.8 + 0.4*rand.Float64()))
 }
+
+// withPassingRefusals makes franz-go repeat a request after a refused connection. Otherwise a member gives up its session if two
+// searches for its coordinator in a row go to a dead broker, and then reads its uncommitted records again. Java's consumer keeps searching.
+//
+// It is only for clients that do not write: after a passing error, a writer would not ask for new metadata.
+func withPassingRefusals(dial security.DialFunc) security.DialFunc {
+	return func(ctx context.Context, network, address string) (net.Conn, error) {
+		conn, err := dial(ctx, network, address)
+		if failed, ok := errors.AsType[*net.OpError](err); ok && errors.Is(err, syscall.ECONNREFUSED) {
+			return nil, &net.OpError{Op: failed.Op, Net: failed.Net, Addr: failed.Addr, Err: passingError{failed.Err}}
+		}
+		return conn, err
+	}
+}
+
+// passingError does not unwrap, because franz-go would judge the cause instead.
+type passingError struct{ error }
+
+func (passingError) Temporary() bool { return true }

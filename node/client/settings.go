@@ -95,13 +95,18 @@ func readSettings(f *config.File) (settings, error) {
 	s.connection = append(s.connectionOptions(f), security.Options(login, over)...)
 	like := imitation(library.Named(f.OneOf("like", library.Names()...)))
 	s.options = append(slices.Clone(s.connection), like.options(f, len(s.consume) > 0)...)
-	if login.Identity != nil && login.IsPlain(over) { // a dialer replaces the timeout in the options
-		s.options = append(s.options, security.Dialer(login, over, like.connectTimeout()))
+	dial := security.Dial(login, over, security.DialTimeout)
+	if login.IsPlain(over) {
+		dial = security.Dial(login, over, like.connectTimeout())
 	}
 	if proxy := f.List("proxy"); len(proxy) > 0 { // it sees what the client feels; the probe measures the cluster itself
-		direct := security.Settings{Identity: login.Identity}
-		s.options = append(s.options, kgo.SeedBrokers(proxy...), security.Dialer(direct, nil, like.connectTimeout()))
+		s.options = append(s.options, kgo.SeedBrokers(proxy...))
+		dial = security.Dial(security.Settings{Identity: login.Identity}, nil, like.connectTimeout())
 	}
+	if len(s.consume) > 0 && s.to == "" && like.Name != ownLibrary {
+		dial = withPassingRefusals(dial)
+	}
+	s.options = append(s.options, kgo.Dialer(dial))
 	switch {
 	case len(s.consume) > 0:
 		f.Require("group.id")
