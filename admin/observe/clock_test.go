@@ -48,3 +48,43 @@ func TestChangesAreDatedByOurClock(t *testing.T) {
 		}
 	}
 }
+
+func TestADepartureIsNotDatedAfterTheElectionThatFollowedIt(t *testing.T) {
+	const leftIn = 50 // a zxid
+	for name, test := range map[string]struct {
+		zxid             int64
+		elected, noticed int // milliseconds
+		isAfterGap       bool
+		want             int
+	}{
+		"the controller is faster than the watch":  {zxid: leftIn + 1, elected: 1000, noticed: 1003, want: 1000},
+		"the watch is faster":                      {zxid: leftIn + 1, elected: 1005, noticed: 1003, want: 1003},
+		"the broker handed over before it left":    {zxid: leftIn - 1, elected: 1000, noticed: 1003, want: 1003},
+		"both changed in one transaction":          {zxid: leftIn, elected: 1000, noticed: 1003, want: 1003},
+		"the longest delay":                        {zxid: leftIn + 1, elected: 1000, noticed: 1250, want: 1000},
+		"the clocks may differ":                    {zxid: leftIn + 1, elected: 1000, noticed: 1251, want: 1251},
+		"the first reading after a gap is a bound": {zxid: leftIn + 1, elected: 1000, noticed: 1003, isAfterGap: true, want: 1003},
+	} {
+		at := func(ms int) time.Time { return time.UnixMilli(1_800_000_000_000 + int64(ms)) }
+		w := newWorld(kclient.Config{ZooKeeper: "z1"})
+		for _, u := range []watch.Update{
+			watch.Online{},
+			watch.Brokers{IDs: []int32{1, 2}},
+			watch.Broker{ID: 1, At: at(0)},
+			watch.Broker{ID: 2, At: at(0)},
+			watch.Topics{Names: []string{"orders"}},
+			watch.Synced{},
+		} {
+			w.applyWatch(u, at(0))
+		}
+		if test.isAfterGap {
+			w.noteLook(at(test.noticed))
+		}
+		w.applyWatch(watch.Brokers{IDs: []int32{2}, Changed: leftIn}, at(test.noticed))
+		elected := layout.PartitionState{Leader: 2, LeaderEpoch: 1, ISR: []int32{2}}
+		w.applyWatch(watch.State{Topic: "orders", PartitionState: elected, Changed: test.zxid, At: at(test.elected)}, at(test.noticed+5))
+		if b, _ := w.snapshot(at(2000)).Broker(1); !b.GoneAt.Equal(at(test.want)) {
+			t.Errorf("%s: it left at %s, want %d ms", name, b.GoneAt.Sub(at(0)), test.want)
+		}
+	}
+}

@@ -105,6 +105,7 @@ type zookeeper struct {
 	compared        bool                   // its clock was compared with ours
 	behind          time.Duration          // minimum delay of a change by our clock
 	registered      map[int32]bool         // nil until read over this connection
+	membersChanged  int64                  // zxid of the last change of registered
 	topics          map[string]bool        // nil until read
 	states          map[string][]readState // by topic and partition
 

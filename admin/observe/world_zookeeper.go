@@ -36,7 +36,7 @@ func (w *world) applyWatch(u watch.Update, at time.Time) {
 		z.synced = true
 		w.prune()
 	case watch.Brokers:
-		z.registered = map[int32]bool{}
+		z.registered, z.membersChanged = map[int32]bool{}, u.Changed
 		for _, id := range u.IDs {
 			z.registered[id] = true
 		}
@@ -62,6 +62,7 @@ func (w *world) applyWatch(u watch.Update, at time.Time) {
 		w.applyAssignment(u)
 	case watch.State:
 		w.applyState(u)
+		w.dateDeparturesBy(u)
 	}
 	if !w.TopicsAt.IsZero() || z.decides() { // before that, missing topics may just not have been read yet
 		w.TopicsAt = at
@@ -103,6 +104,22 @@ func (w *world) byOurClock(u watch.Update, at time.Time) watch.Update {
 		return u
 	}
 	return u
+}
+
+// noticedWithin is the longest delay of a watch that is corrected. A larger one may be a difference between the clocks.
+const noticedWithin = 250 * time.Millisecond
+
+// dateDeparturesBy corrects departures that were noticed after a state that followed them. ZooKeeper keeps no time of a deletion, and
+// the controller may act before our watch reports it.
+func (w *world) dateDeparturesBy(u watch.State) {
+	if u.Changed <= w.zookeeper.membersChanged {
+		return
+	}
+	for _, b := range w.Brokers {
+		if late := b.GoneAt.Sub(u.At); !b.Registered && !b.IsGoneAtBound && late > 0 && late <= noticedWithin {
+			b.GoneAt = u.At
+		}
+	}
 }
 
 func (w *world) applyRegistration(u watch.Broker) {

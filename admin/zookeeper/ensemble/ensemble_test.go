@@ -58,6 +58,38 @@ func TestAPathIsReadByOneReaderAndOnceMoreIfItChangedMeanwhile(t *testing.T) {
 	})
 }
 
+func TestTheFirstPathOvertakesAndHoldsBackTheOthers(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		q := NewQueue(func() {})
+		q.First = "/members"
+		q.Push("/a", "/members", "/b")
+		taken := make(chan string, 4)
+		for range cap(taken) {
+			go func() {
+				path, _ := q.Next(t.Context())
+				taken <- path
+			}()
+		}
+		expect := func(want ...string) {
+			t.Helper()
+			synctest.Wait()
+			var got []string
+			for range len(taken) {
+				got = append(got, <-taken)
+			}
+			if slices.Sort(got); !slices.Equal(got, want) {
+				t.Fatalf("got %q, want %q", got, want)
+			}
+		}
+		expect("/members")
+		q.Push("/members")
+		q.Done("/members")
+		expect("/members")
+		q.Done("/members")
+		expect("/a", "/b")
+	})
+}
+
 func TestACredentialIsReadAndNeverShown(t *testing.T) {
 	for _, text := range []string{"", "digest", "digest:", "digest:alice", "digest:alice:", "digest::secret", "ip:1.2.3.4:x", "alice:secret"} {
 		if c, err := ParseCredential(text); err == nil || strings.Contains(err.Error(), "secret") {

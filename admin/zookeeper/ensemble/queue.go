@@ -2,12 +2,16 @@ package ensemble
 
 import (
 	"context"
+	"slices"
 	"sync"
 )
 
 // Queue holds the paths that must be read. It contains a path at most once, and gives it to one reader at a time. A
 // path that is pushed while it is being read is returned again after Done.
 type Queue struct {
+	// First is a path that overtakes all others. No other path is returned until it is done. Set it before the queue is used.
+	First string
+
 	mu      sync.Mutex
 	waiting []string
 	state   map[string]reading
@@ -53,21 +57,33 @@ func (q *Queue) signal() {
 func (q *Queue) Next(ctx context.Context) (path string, ok bool) {
 	for ctx.Err() == nil {
 		q.mu.Lock()
-		if len(q.waiting) > 0 {
-			path = q.waiting[0]
-			q.waiting = q.waiting[1:]
-			q.state[path] = reading{reading: true}
-			q.signal()
-			q.mu.Unlock()
+		path, ok = q.take()
+		q.mu.Unlock()
+		if ok {
 			return path, true
 		}
-		q.mu.Unlock()
 		select {
 		case <-ctx.Done():
 		case <-q.ready:
 		}
 	}
 	return "", false
+}
+
+func (q *Queue) take() (path string, ok bool) {
+	first, hasFirst := q.state[q.First]
+	switch {
+	case len(q.waiting) == 0 || first.reading:
+		return "", false
+	case hasFirst:
+		path = q.First
+		q.waiting = slices.DeleteFunc(q.waiting, func(p string) bool { return p == path })
+	default:
+		path, q.waiting = q.waiting[0], q.waiting[1:]
+	}
+	q.state[path] = reading{reading: true}
+	q.signal()
+	return path, true
 }
 
 // Done marks a path as read.
@@ -78,8 +94,8 @@ func (q *Queue) Done(path string) {
 	if again {
 		q.state[path] = reading{}
 		q.waiting = append(q.waiting, path)
-		q.signal()
 	}
+	q.signal()
 	idle := len(q.state) == 0
 	q.mu.Unlock()
 	if idle {

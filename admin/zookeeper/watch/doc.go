@@ -6,7 +6,7 @@
 // everything is read again, so a missed event delays a change but never loses it.
 //
 // ZooKeeper's callback and a few readers share a queue of paths; only one reader at a time reads a path. Updates leave
-// through one channel, in the order in which each path was read.
+// through one channel, in the order in which each path was read. A change of the members is sent before the changes that it causes.
 package watch
 
 import (
@@ -34,7 +34,10 @@ type Ignored struct{ Why string }
 type Synced struct{}
 
 // Brokers is the set of registered ids. The registrations follow one by one.
-type Brokers struct{ IDs []int32 }
+type Brokers struct {
+	IDs     []int32
+	Changed int64 // pzxid: the last change of the set
+}
 
 // Broker is one registration.
 type Broker struct {
@@ -74,6 +77,7 @@ type State struct {
 	layout.PartitionState
 	Version int32     // version of the znode, which is the partition epoch
 	Created int64     // czxid: it changes if a topic is deleted and created again
+	Changed int64     // mzxid
 	At      time.Time // mtime
 }
 

@@ -13,11 +13,14 @@ import (
 )
 
 func (w *Watcher) readBrokers(ctx context.Context) error {
-	names, _, err := w.children(layout.BrokerIDs)
+	names, stat, err := w.children(layout.BrokerIDs)
 	if err != nil {
 		return err
 	}
 	var u Brokers
+	if stat != nil {
+		u.Changed = stat.Pzxid
+	}
 	for _, name := range names {
 		if id, err := strconv.ParseInt(name, 10, 32); err == nil {
 			u.IDs = append(u.IDs, int32(id))
@@ -180,7 +183,7 @@ func (w *Watcher) readState(ctx context.Context, path string, data []byte, stat 
 	}
 	w.send(ctx, State{
 		Topic: topic, Partition: partition, PartitionState: state,
-		Version: stat.Version, Created: stat.Czxid, At: time.UnixMilli(stat.Mtime),
+		Version: stat.Version, Created: stat.Czxid, Changed: stat.Mzxid, At: time.UnixMilli(stat.Mtime),
 	})
 	return nil
 }

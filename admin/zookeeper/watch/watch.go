@@ -105,6 +105,7 @@ func (w *Watcher) Run(ctx context.Context) error {
 			w.send(ctx, Synced{})
 		}
 	})
+	w.queue.First = layout.BrokerIDs
 	conn, err := ensemble.Connect(ensemble.Config{Servers: w.servers, Timeout: w.cfg.Session, Event: inbox.Put, Access: w.cfg.Access, Log: w.cfg.Log})
 	if err != nil {
 		return err

@@ -285,3 +285,35 @@ func dropTopic(t *testing.T, conn *zk.Conn, name string) {
 		}
 	}
 }
+
+func TestADepartureComesBeforeTheStateThatFollowsIt(t *testing.T) {
+	parallel.InShortRun(t)
+	e := startEnsemble(t, 1)
+	conn := client(t, e.direct...)
+	putTopic(t, conn, "orders", 1)
+	w := follow(t, Config{Connect: e.addresses[0]})
+	next(t, w, any1[Synced])
+
+	for epoch := range int32(50) {
+		put(t, conn, layout.Broker(1), layout.BrokerRegistration{Version: 5, Host: "localhost", Port: 9092}, zk.FlagEphemeral)
+		next(t, w, any1[Broker])
+		elected := layout.Encode(layout.PartitionState{Version: 1, Leader: 2, LeaderEpoch: epoch + 1, ISR: []int32{2}})
+		if _, err := conn.Multi(
+			&zk.DeleteRequest{Path: layout.Broker(1), Version: -1},
+			&zk.SetDataRequest{Path: layout.State("orders", 0), Data: elected, Version: -1},
+		); err != nil {
+			t.Fatal(err)
+		}
+		var left Brokers
+		state := next(t, w, func(u Update) bool {
+			if members, ok := u.(Brokers); ok && len(members.IDs) == 0 {
+				left = members
+			}
+			_, isState := u.(State)
+			return isState
+		}).(State)
+		if left.Changed == 0 || left.Changed != state.Changed {
+			t.Fatalf("epoch %d: the state of zxid %d came after the members %+v", epoch, state.Changed, left)
+		}
+	}
+}
