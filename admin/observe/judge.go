@@ -89,10 +89,18 @@ func (o *observation) judge(s *admin.Snapshot) {
 // Examine is [Once] with lag in time and findings. The history comes from recorded, the latest moment of the cluster's
 // recording, which may be nil. Findings that need more than the interest or the history are missing, but it reads the whole
 // cluster if a named group looks wrong.
+//
+// A reading can take seconds. If a missing broker has returned meanwhile, Examine starts again, but only once.
 func Examine(ctx context.Context, c *kclient.Client, interest interests.Interest, recorded *admin.Snapshot) (*admin.Snapshot, error) {
+	return readAndJudge(ctx, c, interest, recorded, true)
+}
+
+func readAndJudge(
+	ctx context.Context, c *kclient.Client, interest interests.Interest, recorded *admin.Snapshot, mayRepeat bool,
+) (*admin.Snapshot, error) {
 	var before admin.Judgement
 	var lastSurvey admin.Survey
-	var isTooNarrow bool
+	var isTooNarrow, isOutdated bool
 	failed := failures{}
 	s, err := once(ctx, c, interest, func(l *look) {
 		w := l.world
@@ -119,6 +127,7 @@ func Examine(ctx context.Context, c *kclient.Client, interest interests.Interest
 		failed.attempt("the evidence about brokers", func() { l.readBrokerEvidence(ctx, c, interest) })
 		before = w.judgement
 		lastSurvey = w.lastSurvey()
+		isOutdated = mayRepeat && l.hasBrokerReturned(ctx, c)
 	})
 	if err != nil {
 		return nil, err
@@ -126,7 +135,10 @@ func Examine(ctx context.Context, c *kclient.Client, interest interests.Interest
 	if isTooNarrow {
 		whole := interests.Everything()
 		whole.Group = interest.Group
-		return Examine(ctx, c, whole, recorded)
+		return readAndJudge(ctx, c, whole, recorded, mayRepeat)
+	}
+	if isOutdated {
+		return readAndJudge(ctx, c, interest, recorded, false)
 	}
 	if interest.AllOffsets {
 		failed.attempt("the survey", func() { s.Survey = takeSurvey(ctx, c, s, lastSurvey) })

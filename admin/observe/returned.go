@@ -2,9 +2,11 @@ package observe
 
 import (
 	"context"
+	"slices"
 	"time"
 
 	"kdrill/admin"
+	"kdrill/admin/kclient"
 )
 
 // A broker that has registered again keeps the error of its absence until it is asked. Its partitions are unknown for that time, which
@@ -38,4 +40,20 @@ func (o *observation) pingReturned(ctx context.Context) {
 			o.startRound(ctx, round{broker: id, addr: addr})
 		}
 	}
+}
+
+// hasBrokerReturned reports whether a broker that a single reading lacks is a member by now. It sends no request unless one is missing.
+func (l *look) hasBrokerReturned(ctx context.Context, c *kclient.Client) bool {
+	var missing []int32
+	for id, b := range l.world.Brokers {
+		if !b.Registered && b.Error != admin.CutOff { // one that is cut off keeps listing itself
+			missing = append(missing, id)
+		}
+	}
+	if len(missing) == 0 {
+		return false
+	}
+
+	resp, err := c.Brokers(ctx)
+	return err == nil && slices.ContainsFunc(members(resp), func(id int32) bool { return slices.Contains(missing, id) })
 }

@@ -3,6 +3,7 @@ package timelines
 import (
 	"context"
 	"maps"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"testing"
@@ -114,5 +115,42 @@ func TestAHealthyJobWithoutMembersCostsNoRequestsForThePast(t *testing.T) {
 	const events = "group flink members=none memberless no-epoch"
 	if with, without := countRequests(t, events, false), countRequests(t, events, true); !maps.Equal(with, without) {
 		t.Errorf("%v with the past, and %v without", with, without)
+	}
+}
+
+func TestACallStartsAgainOnceIfABrokerHasReturnedMeanwhile(t *testing.T) {
+	const down = "0s broker 2 down\n0s broker 3 down\n"
+	for events, want := range map[string]struct{ readings, members int }{
+		"":                                {readings: 1, members: 3},
+		down:                              {readings: 1, members: 1},
+		down + "119s broker 3 down=false": {readings: 2, members: 2},
+		down + "119s broker 3 down=false\n120s broker 2 down=false": {readings: 2, members: 2},
+	} {
+		readings := 0
+		cases, err := parse("case return\ncluster brokers=3\ntopic orders\n" + events)
+		if err != nil {
+			t.Fatal(err)
+		}
+		synctest.Test(t, func(t *testing.T) {
+			m := newModel(t, cases[0].events, time.Now().Add(-119500*time.Millisecond))
+			o := &operator{t: t, model: m, cfg: m.clientConfig()}
+			answer, first := o.cfg.Shortcut, o.cfg.Bootstrap[0]
+			o.cfg.Shortcut = func(addr string, req kmsg.Request) kmsg.Response {
+				if addr == first && kmsg.Key(req.Key()) == kmsg.ListGroups {
+					readings++
+					time.Sleep(time.Second) // in virtual time, so that each reading takes that long
+				}
+				return answer(addr, req)
+			}
+			s, err := o.call()
+			if err != nil {
+				t.Fatal(err)
+			}
+			members := slices.DeleteFunc(slices.Clone(s.Brokers), func(b admin.Broker) bool { return !b.Registered })
+			if readings != want.readings || len(members) != want.members {
+				t.Errorf("%q: %d members after %d readings, want %+v", events, len(members), readings, want)
+			}
+			time.Sleep(time.Minute) // in virtual time, for the responses that are still on their way
+		})
 	}
 }
