@@ -26,7 +26,8 @@ func deadAddress(t *testing.T, live string) string {
 // sendHeartbeat sends one heartbeat over a new client with a reader's settings.
 func sendHeartbeat(t *testing.T, more string, seeds ...string) error {
 	t.Helper()
-	f, err := config.Parse("", []byte("consume=orders\ngroup.id=g\nretry.backoff.ms=1\nbootstrap.servers="+strings.Join(seeds, ",")+"\n"+more))
+	const reader = "consume=orders\ngroup.id=g\nretry.backoff.ms=1\nbootstrap.servers="
+	f, err := config.Parse("", []byte(reader+strings.Join(seeds, ",")+"\n"+more))
 	if err != nil {
 		t.Fatal(err)
 	}
