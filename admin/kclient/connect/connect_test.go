@@ -34,6 +34,7 @@ func worker(t *testing.T, rebalancing int) string {
 	page("GET /connectors", 200, `["new","files"]`)
 	page("GET /connectors/files", 200, `{"name":"files","config":{"connector.class":"acme.Files","db.password":"p"},"type":"sink"}`)
 	page("GET /connectors/files/status", 200, `{"connector":{"state":"RUNNING","worker_id":"a:1"},"tasks":[{"id":1,"state":"FAILED","worker_id":"a:1","trace":"java.io.IOException: full\n\tat x"},{"id":0,"state":"RUNNING","worker_id":"a:1"}]}`)
+	page("GET /connectors/fresh", 200, `{"name":"fresh","config":{"connector.class":"acme.Files"},"type":"sink"}`)
 	page("GET /connectors/", 404, `{"error_code":404,"message":"Connector x not found"}`)
 	page("PUT /connectors/files/pause", 202, "")
 	page("POST /connectors/files/restart", 500, `{"error_code":500,"message":"No driver for jdbc:x://db?password=p"}`)
@@ -50,6 +51,13 @@ func client(t *testing.T, url string) *Client {
 		t.Fatal(err)
 	}
 	return c
+}
+
+func TestANewConnectorHasNoStatusYet(t *testing.T) {
+	got, err := client(t, worker(t, 0)).Connector(t.Context(), "fresh")
+	if err != nil || got.Name != "fresh" || got.State == Running || len(got.Tasks) > 0 {
+		t.Errorf("%+v %v", got, err)
+	}
 }
 
 func TestOneConnector(t *testing.T) {

@@ -141,3 +141,10 @@ func TestWhichClocksReturnWithTheirRecordedEnd(t *testing.T) {
 		}
 	}
 }
+
+func TestAFormerClockThatKnewNoGroupIsNotInherited(t *testing.T) {
+	c := Clock{Consumer: Consumer{Group: "billing", Partitions: 2}}
+	if c.inheritConsumer(&Clock{}); c.Group != "billing" || c.Partitions != 2 {
+		t.Errorf("got %+v", c.Consumer)
+	}
+}

@@ -204,3 +204,10 @@ func TestAFormCountsOnlyBetweenBorders(t *testing.T) {
 		}
 	}
 }
+
+func TestAnInternalTopicKeepsItsNameIfThatFits(t *testing.T) {
+	const name = "__consumer_offsets"
+	if got := NewNames().Short(name, len(name)); got != name {
+		t.Errorf("got %q", got)
+	}
+}
