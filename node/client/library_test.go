@@ -1,9 +1,12 @@
 package client
 
 import (
+	"context"
+	"errors"
 	"net"
 	"slices"
 	"strings"
+	"syscall"
 	"testing"
 
 	"github.com/twmb/franz-go/pkg/kgo"
@@ -23,11 +26,10 @@ func deadAddress(t *testing.T, live string) string {
 	return conn.LocalAddr().String()
 }
 
-// sendHeartbeat sends one heartbeat over a new client with a reader's settings.
-func sendHeartbeat(t *testing.T, more string, seeds ...string) error {
+// sendHeartbeat sends one heartbeat over a new client with some settings.
+func sendHeartbeat(t *testing.T, settings string, seeds ...string) error {
 	t.Helper()
-	const reader = "consume=orders\ngroup.id=g\nretry.backoff.ms=1\nbootstrap.servers="
-	f, err := config.Parse("", []byte(reader+strings.Join(seeds, ",")+"\n"+more))
+	f, err := config.Parse("", []byte("retry.backoff.ms=1\nbootstrap.servers="+strings.Join(seeds, ",")+"\n"+settings))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -46,17 +48,30 @@ func sendHeartbeat(t *testing.T, more string, seeds ...string) error {
 
 func TestAReaderKeepsSearchingItsCoordinatorAmongDeadBrokers(t *testing.T) {
 	t.Parallel()
+	const reader = "consume=orders\ngroup.id=g\n"
 	c, _ := startOrders(t)
 	live := c.ListenAddrs()[0]
 	dead := deadAddress(t, live)
-	if err := sendHeartbeat(t, "", append(slices.Repeat([]string{dead}, 6), live)...); err != nil {
+	if err := sendHeartbeat(t, reader, append(slices.Repeat([]string{dead}, 6), live)...); err != nil {
 		t.Errorf("it has given up: %v", err)
 	}
 
-	for more, isPassing := range map[string]bool{"": true, "like=franz-go": false, "to=copies": false} {
-		err := sendHeartbeat(t, more, dead)
+	for settings, isPassing := range map[string]bool{
+		reader: true, reader + "like=franz-go": false, reader + "to=copies": false, "produce=orders": false,
+	} {
+		err := sendHeartbeat(t, settings, dead)
 		if err == nil || !strings.Contains(err.Error(), "refused") || kgo.IsRetryableBrokerErr(err) != isPassing {
-			t.Errorf("%q: got %v, want a refusal that is passing: %t", more, err, isPassing)
+			t.Errorf("%q: got %v, want a refusal that is passing: %t", settings, err, isPassing)
+		}
+	}
+}
+
+func TestOtherFailuresOfAConnectionKeepTheirCause(t *testing.T) {
+	denied := &net.OpError{Op: "dial", Net: "tcp", Err: syscall.EACCES}
+	for _, want := range []error{nil, denied, syscall.ECONNREFUSED} {
+		dial := withPassingRefusals(func(context.Context, string, string) (net.Conn, error) { return nil, want })
+		if _, err := dial(t.Context(), "tcp", "broker"); !errors.Is(err, want) {
+			t.Errorf("got %v, want %v", err, want)
 		}
 	}
 }
