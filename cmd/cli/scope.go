@@ -15,6 +15,7 @@ import (
 	"kdrill/internal/human"
 	"kdrill/internal/plain"
 	"kdrill/internal/shell"
+	"kdrill/internal/userfile"
 )
 
 // This file decides whether a command acts on the cluster in the bootstrap.servers of --command-config, or on a local one.
@@ -119,6 +120,20 @@ func warnOfUnusedBrokers(conn *Connection, addresses []string) {
 		stop = stop.With("--command-config", conn.CommandConfig)
 		conn.warnOf(fmt.Sprintf("cluster %s keeps its test clients (%s): remove them with %s", first, human.And(clients), stop))
 	}
+}
+
+// LocalLogin returns the path of --command-config for the test clients of a local cluster, whose brokers have a separate listener for
+// logins. It returns "" for any other cluster, and if the file belongs to one.
+func (conn *Connection) LocalLogin() string {
+	if conn.CommandConfig == "" || conn.Foreign() {
+		return ""
+	}
+	spec, _ := localSpec(conn.Cluster)
+	addresses, _ := security.Brokers(conn.CommandConfig) // the clients report a mistake
+	if len(addresses) > 0 && !slices.ContainsFunc(addresses, spec.ListensAt) {
+		return ""
+	}
+	return userfile.Absolute(conn.CommandConfig)
 }
 
 // localSpec returns the spec of a local cluster, which is empty if it cannot be read.

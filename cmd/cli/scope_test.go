@@ -4,6 +4,7 @@ import (
 	"errors"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
@@ -107,6 +108,30 @@ func TestAWrongAddressInTheFileMattersOnlyIfItIsUsed(t *testing.T) {
 		a, _ := computer{}.start(t, scope, "--command-config", file)
 		if err := a.Settle(); (err != nil) != fails {
 			t.Errorf("%s: got %v", scope, err)
+		}
+	}
+}
+
+func TestTheClientsOfALocalClusterTakeNoFileOfAnotherOne(t *testing.T) {
+	local := cluster.NewSpec("default", 1, 1, cluster.Brisk)
+	own := local.Nodes[slices.IndexFunc(local.Nodes, func(n cluster.Node) bool { return n.Role == cluster.Broker })].Address()
+	for _, test := range []struct {
+		text    string
+		flags   []string
+		isTaken bool
+	}{
+		{text: "bootstrap.servers=" + own, isTaken: true},
+		{text: "client.id=billing", isTaken: true},
+		{text: "bootstrap.servers=prod:9092"},
+		{text: "client.id=billing", flags: []string{"--bootstrap-server", "prod:9092"}},
+	} {
+		file := writeFile(t, filepath.Join(t.TempDir(), "client.properties"), test.text)
+		a, _ := computer{local: []string{"default"}}.start(t, Processes, append(test.flags, "--command-config", file)...)
+		if err := useFileBrokers(&a.Connection); err != nil {
+			t.Fatal(err)
+		}
+		if got := a.LocalLogin(); (got == file) != test.isTaken {
+			t.Errorf("%+v: got %q", test, got)
 		}
 	}
 }

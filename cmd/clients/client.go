@@ -13,7 +13,6 @@ import (
 	"kdrill/admin/apps/library"
 	"kdrill/cluster/measure"
 	"kdrill/cmd/cli"
-	"kdrill/internal/userfile"
 	measuring "kdrill/node/client"
 )
 
@@ -50,9 +49,7 @@ chance. To see the spread, start several: --writers 5 --members 5.`,
 		Args:    cli.OneArg("name of the topic"),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			choice.Topic = args[0]
-			if a.CommandConfig != "" && !a.Foreign() { // the brokers have a separate listener for clients with a login
-				choice.Properties = userfile.Absolute(a.CommandConfig)
-			}
+			choice.Properties = a.LocalLogin()
 			for _, c := range choice.Clients() {
 				if err := c.Check(); err != nil {
 					return cli.Usagef("%w", err)
