@@ -9,7 +9,8 @@ import (
 
 var unwritable = Rule{
 	Kind: admin.Fragile, topic: findUnwritable,
-	When: when("A topic has fewer replicas than `min.insync.replicas`, so that brokers before Kafka 3.7 refuse its writes. Urgent."),
+	When: when("A topic has fewer replicas than `min.insync.replicas`, and its brokers are older than Kafka 3.7. " +
+		"They refuse its writes. Urgent."),
 	Twin: "the same topic on later brokers",
 }
 
