@@ -124,7 +124,7 @@ func warnOfUnusedBrokers(conn *Connection, addresses []string) {
 
 // LocalLogin returns the path of --command-config for the test clients of a local cluster, whose brokers have a separate listener for
 // logins. It returns "" for any other cluster, and if the file belongs to one.
-func (conn *Connection) LocalLogin() string {
+func LocalLogin(conn *Connection) string {
 	if conn.CommandConfig == "" || conn.Foreign() {
 		return ""
 	}

@@ -130,7 +130,7 @@ func TestTheClientsOfALocalClusterTakeNoFileOfAnotherOne(t *testing.T) {
 		if err := useFileBrokers(&a.Connection); err != nil {
 			t.Fatal(err)
 		}
-		if got := a.LocalLogin(); (got == file) != test.isTaken {
+		if got := LocalLogin(&a.Connection); (got == file) != test.isTaken {
 			t.Errorf("%+v: got %q", test, got)
 		}
 	}

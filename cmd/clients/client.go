@@ -49,7 +49,7 @@ chance. To see the spread, start several: --writers 5 --members 5.`,
 		Args:    cli.OneArg("name of the topic"),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			choice.Topic = args[0]
-			choice.Properties = a.LocalLogin()
+			choice.Properties = cli.LocalLogin(&a.Connection)
 			for _, c := range choice.Clients() {
 				if err := c.Check(); err != nil {
 					return cli.Usagef("%w", err)
