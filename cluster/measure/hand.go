@@ -24,6 +24,8 @@ type Choice struct {
 	Transactional bool   // another client copies the records in transactions
 	Run           string // the command of the user's own program
 	Properties    string // the path of a client.properties file for the clients, empty for the settings of the cluster
+
+	Bootstrap []string // the addresses that replace those in the file of Properties
 }
 
 // Clients returns the chosen clients.
@@ -44,6 +46,9 @@ func (c Choice) Clients() []Client {
 		all[i].Like = cmp.Or(c.Like, library.Imitated()[0].Name)
 		if c.Properties != "" {
 			all[i].Settings = map[string]string{"command.config": c.Properties}
+			if len(c.Bootstrap) > 0 {
+				all[i].Settings["bootstrap.servers"] = strings.Join(c.Bootstrap, ",")
+			}
 		}
 	}
 	if c.Run != "" {

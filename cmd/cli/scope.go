@@ -123,17 +123,28 @@ func warnOfUnusedBrokers(conn *Connection, addresses []string) {
 }
 
 // LocalLogin returns the path of --command-config for the test clients of a local cluster, whose brokers have a separate listener for
-// logins. It returns "" for any other cluster, and if the file belongs to one.
-func LocalLogin(conn *Connection) string {
+// logins. The addresses replace those in the file, so that the login stays in that cluster. Both are empty for any other cluster, and if
+// the file belongs to one. The connection must be settled.
+func LocalLogin(conn *Connection) (path string, addresses []string) {
 	if conn.CommandConfig == "" || conn.Foreign() {
-		return ""
+		return "", nil
 	}
+	path = userfile.Absolute(conn.CommandConfig)
 	spec, _ := localSpec(conn.Cluster)
-	addresses, _ := security.Brokers(conn.CommandConfig) // the clients report a mistake
-	if len(addresses) > 0 && !slices.ContainsFunc(addresses, spec.ListensAt) {
-		return ""
+	listed, err := security.Brokers(conn.CommandConfig)
+	if err != nil {
+		return path, spec.Bootstrap() // the clients report a file that they cannot read
 	}
-	return userfile.Absolute(conn.CommandConfig)
+	if len(listed) == 0 {
+		return path, nil
+	}
+
+	addresses = slices.DeleteFunc(listed, func(address string) bool { return !spec.ListensAt(address) })
+	if len(addresses) == 0 {
+		conn.warnOf("the test clients use no login or other setting of " + conn.CommandConfig)
+		return "", nil
+	}
+	return path, addresses
 }
 
 // localSpec returns the spec of a local cluster, which is empty if it cannot be read.

@@ -4,7 +4,6 @@ import (
 	"errors"
 	"os"
 	"path/filepath"
-	"slices"
 	"strings"
 	"testing"
 
@@ -40,7 +39,11 @@ func (c computer) start(t *testing.T, scope Scope, flags ...string) (*App, *stri
 	writeFile(t, filepath.Join(home, "kdrill", "contexts.yaml"), c.contexts)
 	specs := map[string]cluster.Spec{}
 	for _, name := range c.local {
-		specs[filepath.Join(home, "kdrill", name)] = cluster.NewSpec(name, 1, 1, cluster.Brisk)
+		spec := cluster.NewSpec(name, 1, 1, cluster.Brisk)
+		for i := range spec.Nodes {
+			spec.Nodes[i].Port = 19092 + i
+		}
+		specs[filepath.Join(home, "kdrill", name)] = spec
 	}
 	if c.isWatched {
 		specs[filepath.Join(home, "kdrill", cluster.AttachedHome, "kafka")] = cluster.Spec{
@@ -112,26 +115,34 @@ func TestAWrongAddressInTheFileMattersOnlyIfItIsUsed(t *testing.T) {
 	}
 }
 
-func TestTheClientsOfALocalClusterTakeNoFileOfAnotherOne(t *testing.T) {
-	local := cluster.NewSpec("default", 1, 1, cluster.Brisk)
-	own := local.Nodes[slices.IndexFunc(local.Nodes, func(n cluster.Node) bool { return n.Role == cluster.Broker })].Address()
+func TestTheClientsOfALocalClusterNeverLeaveIt(t *testing.T) {
+	const own, alias = "127.0.0.1:19093", "localhost:19093"
+	shop := computer{contexts: "current: shop\n", local: []string{"shop"}}
 	for _, test := range []struct {
-		text    string
-		flags   []string
-		isTaken bool
+		text  string
+		flags []string
+		want  string // the addresses
+		warns bool
 	}{
-		{text: "bootstrap.servers=" + own, isTaken: true},
-		{text: "client.id=billing", isTaken: true},
-		{text: "bootstrap.servers=prod:9092"},
+		{text: "bootstrap.servers=" + alias, want: alias},
+		{text: "bootstrap.servers=prod:9092," + alias, want: alias},
+		{text: "bootstrap.servers=prod", want: own},
+		{text: "client.id=billing"},
+		{text: "bootstrap.servers=prod:9092", warns: true},
 		{text: "client.id=billing", flags: []string{"--bootstrap-server", "prod:9092"}},
 	} {
 		file := writeFile(t, filepath.Join(t.TempDir(), "client.properties"), test.text)
-		a, _ := computer{local: []string{"default"}}.start(t, Processes, append(test.flags, "--command-config", file)...)
-		if err := useFileBrokers(&a.Connection); err != nil {
+		a, warnings := shop.start(t, Processes, append(test.flags, "--command-config", file)...)
+		if err := a.Settle(); err != nil {
 			t.Fatal(err)
 		}
-		if got := LocalLogin(&a.Connection); (got == file) != test.isTaken {
-			t.Errorf("%+v: got %q", test, got)
+		path, addresses := LocalLogin(&a.Connection)
+		isIgnored := test.warns || len(test.flags) > 0
+		if strings.Join(addresses, ",") != test.want || (path == "") != isIgnored {
+			t.Errorf("%+v: got %q and %q", test, path, addresses)
+		}
+		if strings.Contains(warnings.String(), "use no login") != test.warns {
+			t.Errorf("%+v: warns %q", test, warnings)
 		}
 	}
 }

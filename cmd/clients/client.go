@@ -49,7 +49,6 @@ chance. To see the spread, start several: --writers 5 --members 5.`,
 		Args:    cli.OneArg("name of the topic"),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			choice.Topic = args[0]
-			choice.Properties = cli.LocalLogin(&a.Connection)
 			for _, c := range choice.Clients() {
 				if err := c.Check(); err != nil {
 					return cli.Usagef("%w", err)
@@ -59,6 +58,7 @@ chance. To see the spread, start several: --writers 5 --members 5.`,
 				return err
 			}
 			cli.NameCluster(a)
+			choice.Properties, choice.Bootstrap = cli.LocalLogin(&a.Connection)
 			if choice.Itself && !yes {
 				if !a.Asks(yes) {
 					return cli.Usagef("client start --on-topic writes to topic %s itself: add --yes to confirm", choice.Topic)
