@@ -35,7 +35,7 @@ cluster's events, and any kdrill clients and proxies. The cluster keeps running.
 
 		Annotations: cli.ActsOn(cli.StartedProcesses),
 	}
-	c.Flags().BoolVar(&purge, "purge", false, "also delete the cluster with all its data")
+	c.Flags().BoolVar(&purge, "purge", false, "also delete the cluster with all its data; asks first, but only on a terminal")
 	c.Flags().BoolVarP(&yes, "yes", "y", false, "do not ask for confirmation")
 	c.Flags().BoolVar(&afterInput, "after-input", false, "wait until the standard input ends: for kdrill run")
 	_ = c.Flags().MarkHidden("after-input")

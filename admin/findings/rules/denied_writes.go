@@ -9,7 +9,9 @@ import (
 var deniedWrites = Rule{
 	Kind: admin.Refused, writes: findDeniedWrites,
 	When: when("A topic has had no record for %s, and its writes stopped when it lost an ACL. If kdrill did not see that change, "+
-		"a denying ACL counts for up to %s. So does a missing one, after %s of steady writes.",
+		"it blames one of these for up to %s:\n"+
+		"- an ACL that denies writes\n"+
+		"- a missing ACL, if the topic was written steadily for %s before",
 		admin.SuspectAfter, deniedFor, busyFor),
 	Twin: "a topic that is written without an ACL, or that a super user has filled once; no rule at all, while others work without one",
 }

@@ -18,7 +18,7 @@ const silentStaticMember = 5*time.Minute + admin.SilentMember
 var stuck = Rule{
 	Kind: admin.Stuck, group: findStuck,
 	When: when("A partition has a member and unread records, but no commit for %s. That time must also be twice its usual wait. "+
-		"If other partitions keep up, or it had committed for %s before, it becomes urgent:\n"+
+		"It can become urgent only if other partitions keep up, or if it had committed for %s before. It then does so:\n"+
 		"- at once, if its member commits in other partitions\n"+
 		"- after %s, if members crash, or several stopped together\n"+
 		"- otherwise after %s", admin.StuckAfter, admin.RhythmAfter, admin.SilentMember, admin.LongestJob),
