@@ -145,6 +145,14 @@ func TestTheClientsOfALocalClusterNeverLeaveIt(t *testing.T) {
 			t.Errorf("%+v: warns %q", test, warnings)
 		}
 	}
+
+	a, _ := shop.start(t, Processes)
+	if err := a.Settle(); err != nil {
+		t.Fatal(err)
+	}
+	if path, addresses := LocalLogin(&a.Connection); path != "" || addresses != nil {
+		t.Errorf("without a file: got %q and %q", path, addresses)
+	}
 }
 
 func TestANamedClusterWinsOverTheFile(t *testing.T) {
