@@ -17,7 +17,7 @@ func diffFindings(prev, next *admin.Judgement, add func(admin.Event)) {
 	after, isRecorded := recordedFindings(next)
 	for _, f := range after {
 		if isRecorded[f.Key()] && !wasRecorded[f.Key()] {
-			add(admin.Event{Kind: admin.KindFinding, Subject: f.Subject, New: string(f.Kind), Note: f.Summary})
+			add(admin.Event{Kind: admin.KindFinding, Subject: f.Subject, New: string(f.Kind), Note: phrases.DatedSummary(f)})
 		}
 	}
 	for _, f := range before {

@@ -57,19 +57,12 @@ func (e entry) severity() string {
 
 // summary returns the text after the subject.
 func (e entry) summary() string {
-	text := string(e.worst().Kind) + ": " + e.worst().datedSummary()
+	worst := e.worst()
+	text := string(worst.Kind) + ": " + phrases.DatedSummary(&worst.Finding)
 	if e.groups > 1 {
 		text += "; " + human.Plural(e.groups, "group") + " suffer"
 	}
 	return plain.Line(text)
-}
-
-// datedSummary marks counts of leaders and sizes that a failover may have changed.
-func (f Finding) datedSummary() string {
-	if f.Kind == admin.Skewed && !f.OutdatedAt.IsZero() {
-		return "when last checked, " + f.Summary
-	}
-	return f.Summary
 }
 
 // title returns the subject with its worst finding, and the beginning.
@@ -118,7 +111,7 @@ func (f Finding) describeAsFurther(now time.Time) string {
 	if f.Urgent {
 		severity = "URGENT"
 	}
-	return plain.Line(fmt.Sprintf("Also %s, %s: %s", severity, f.Kind, f.datedSummary())) + f.describeBeginning(now)
+	return plain.Line(fmt.Sprintf("Also %s, %s: %s", severity, f.Kind, phrases.DatedSummary(&f.Finding))) + f.describeBeginning(now)
 }
 
 // advice returns the lines with what helps, in a layout.
