@@ -42,7 +42,6 @@ import (
 	"kdrill/cmd/zookeeper"
 	"kdrill/internal/background"
 	"kdrill/internal/route"
-	"kdrill/node/config"
 )
 
 // Main runs the command line args (without the program's name) and returns the exit status.
@@ -79,24 +78,15 @@ func Main(args []string) int {
 	if failed := unwritten.Load(); failed != nil && (err == nil || errors.Is(err, *failed)) {
 		err = fmt.Errorf("the output is incomplete: %w", *failed)
 	}
-	if err == nil {
-		return cli.ExitOK
+	if _, isPrinted := err.(cli.CommandStatus); err == nil || isPrinted {
+		return cli.ExitStatus(err)
 	}
-	if status, ok := err.(cli.CommandStatus); ok { // the command has already printed the reason
-		return int(status)
-	}
-	_, isUsage := errors.AsType[cli.UsageError](err)
-	if isUsage {
+	status := cli.ExitStatus(err)
+	if _, isUsage := errors.AsType[cli.UsageError](err); isUsage {
 		err = habits.Advise(Commands, args, hasInput(), err)
 	}
 	fmt.Fprintf(a.Err, "kdrill: %s\n", cli.DescribeError(a, err))
-	if isUsage {
-		return cli.ExitUsage
-	}
-	if _, ok := errors.AsType[*config.Error](err); ok {
-		return cli.ExitUsage
-	}
-	return cli.ExitFailed
+	return status
 }
 
 // hasInput reports whether standard input is a pipe or a file.

@@ -3,9 +3,11 @@ package cli
 import (
 	"errors"
 	"fmt"
+	"strings"
 	"syscall"
 
 	"kdrill/cluster/fault"
+	"kdrill/node/config"
 )
 
 // Exit statuses of the program.
@@ -33,6 +35,33 @@ func Usage(err error) error { return UsageError{err} }
 
 // Usagef returns an error that ends the program with [ExitUsage].
 func Usagef(format string, args ...any) error { return UsageError{fmt.Errorf(format, args...)} }
+
+// Incomplete is the error of a command that has printed what it knows, but could not examine everything. Each item names a missing part
+// and its reason. It ends the program with [ExitInconclusive].
+type Incomplete []string
+
+func (missing Incomplete) Error() string {
+	return "the answer is incomplete: " + strings.Join(missing, "; ")
+}
+
+// ExitStatus returns the exit status for the result of a command.
+func ExitStatus(err error) int {
+	if err == nil {
+		return ExitOK
+	}
+	if status, ok := errors.AsType[CommandStatus](err); ok {
+		return int(status)
+	}
+	_, isUsage := errors.AsType[UsageError](err)
+	_, isConfig := errors.AsType[*config.Error](err)
+	if isUsage || isConfig {
+		return ExitUsage
+	}
+	if _, ok := errors.AsType[Incomplete](err); ok {
+		return ExitInconclusive
+	}
+	return ExitFailed
+}
 
 // CommandStatus is an error that sets the exit status of kdrill, without a message.
 type CommandStatus int
