@@ -56,11 +56,11 @@ func (o AbortTransaction) PlanNow(ctx context.Context, c *kclient.Client) (Plan,
 	plan, err := o.Plan(nil)
 	switch {
 	case open.unchecked:
-		plan.warnOf(uncheckedAbort)
+		plan.harm(Unexamined, uncheckedAbort)
 	case open.live != nil:
 		plan.Changes[0].Effect = "fences " + open.live.ID
 		plan.remarks = nil
-		plan.warnOf(fmt.Sprintf("This transaction does not hang, so its coordinator aborts it in all its partitions. "+
+		plan.harm(StopsWork, fmt.Sprintf("This transaction does not hang, so its coordinator aborts it in all its partitions. "+
 			"The producer with the transactional ID %s gets an error, and has to start again.", open.live.ID))
 	}
 	o.planned = open.identity()
@@ -135,11 +135,7 @@ func (o AbortTransaction) Do(ctx context.Context, c *kclient.Client) (string, er
 			open.live.ID, human.And(open.live.Partitions))
 		return done, fence(ctx, c, *open.live)
 	}
-	done := fmt.Sprintf("Transaction aborted in %s.", o.TopicPartition)
-	if open.unchecked {
-		done += " " + uncheckedAbort
-	}
-	return done, o.writeMarker(ctx, c, open.producer, open.leader)
+	return fmt.Sprintf("Transaction aborted in %s.", o.TopicPartition), o.writeMarker(ctx, c, open.producer, open.leader)
 }
 
 // writeMarker ends a transaction in the partition. Its producer and its coordinator do not learn of it.

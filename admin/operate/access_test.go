@@ -79,6 +79,9 @@ func TestWarningsAboutRules(t *testing.T) {
 	open := func(list []access.Rule) access.Rules {
 		return access.Rules{List: list, Settings: access.Settings{Open: true}}
 	}
+	warnings := func(present access.Rules, added []access.Rule) string {
+		return describeAll(warnOfRules(present, added))
+	}
 	for name, c := range map[string]struct{ got, want string }{
 		"the first denial":           {warnings(open(nil), pay), "Users that no rule allows lose their access to topic pay, because"},
 		"a hidden setting":           {warnings(access.Rules{Settings: access.Settings{HiddenOpen: true}}, pay), "If allow.everyone.if.no.acl.found is true"},
@@ -88,8 +91,8 @@ func TestWarningsAboutRules(t *testing.T) {
 		"below all topics":           {warnings(open(rule(access.Allow, access.Literal, access.Any, access.Any)), prefix), ""},
 		"below a denial":             {warnings(open(deny(access.Any, access.Any)), prefix), "A denial is stronger and stays in force"},
 		"a prefix above a topic":     {warnings(open(pay), prefix), "Users that no rule allows lose their access to topics that begin with pay"},
-		"the last rule":              {lastRule(open(pay), pay), "Everyone gets access to topic pay"},
-		"the last rule but a prefix": {lastRule(open(slices.Concat(pay, prefix)), pay), ""},
+		"the last rule":              {lastRule(open(nil), pay).Text, "Everyone gets access to topic pay"},
+		"the last rule but a prefix": {lastRule(open(prefix), pay).Text, ""},
 		"a host name":                {warnings(access.Rules{}, deny("pay", "app.example")), "A rule for the host app.example has no effect: brokers only compare IP addresses"},
 		"a short IPv6 address":       {warnings(access.Rules{}, deny("pay", "fd00::a")), "A rule for the host fd00::a has no effect: brokers write this address as fd00:0:0:0:0:0:0:a."},
 		"a range on old brokers":     {warnings(access.Rules{}, deny("pay", "10.0.0.0/8")), "A rule for the host 10.0.0.0/8 has no effect: these brokers do not match address ranges"},

@@ -59,14 +59,14 @@ func (o AddACLs) plan(present access.Rules) (plan Plan, err error) {
 			missing = append(missing, r)
 		}
 	}
-	plan.warn(warnOfRules(present, rules)...)
+	plan.alert(warnOfRules(present, rules)...)
 	plan.subjects = tabulateRules(missing)
 	return plan, nil
 }
 
 // warnOfRules returns warnings about new rules that lock users out, and about those that can never apply.
 func warnOfRules(present access.Rules, added []access.Rule) []Consequence {
-	all := []Consequence{{Text: firstRule(present, added)}}
+	all := []Consequence{firstRule(present, added)}
 	present.List = slices.Concat(present.List, added)
 	for _, r := range added {
 		useless := Consequence{Text: cmp.Or(present.Settings.Warning(r), present.Overruled(r))}
@@ -81,10 +81,6 @@ func warnOfRules(present access.Rules, added []access.Rule) []Consequence {
 		all = append(all, useless)
 	}
 	return all
-}
-
-func warnings(present access.Rules, added []access.Rule) string {
-	return describeAll(warnOfRules(present, added))
 }
 
 // tabulateRules puts denials first. A single rule stays a sentence.
@@ -130,32 +126,30 @@ func unguarded(present access.Rules, rules []access.Rule) string {
 }
 
 // firstRule warns if everyone may use resources until they get their first rule, which may also be a denial. It returns
-// an empty text for no warning.
-func firstRule(present access.Rules, added []access.Rule) string {
+// the zero value for no warning.
+func firstRule(present access.Rules, added []access.Rule) Consequence {
 	switch closed, s := unguarded(present, added), present.Settings; {
 	case closed == "":
 	case s.Open:
-		return "Users that no rule allows lose their access to " + closed + ", because allow.everyone.if.no.acl.found no longer applies."
+		text := "Users that no rule allows lose their access to " + closed + ", because allow.everyone.if.no.acl.found no longer applies."
+		return Consequence{Text: text, Harm: StopsWork}
 	case s.HiddenOpen, s.Unread != "":
-		return "If allow.everyone.if.no.acl.found is true, users that no rule allows lose their access to " + closed + "."
+		text := "If allow.everyone.if.no.acl.found is true, users that no rule allows lose their access to " + closed + "."
+		return Consequence{Text: text, Harm: Unexamined}
 	}
-	return ""
+	return Consequence{}
 }
 
-// Do implements Operation. It repeats the warnings of the plan, which a script does not see.
+// Do implements Operation.
 func (o AddACLs) Do(ctx context.Context, c *kclient.Client) (string, error) {
 	rules, err := o.Rules()
 	if err := cmp.Or(err, o.Check()); err != nil {
 		return "", err
 	}
-	warning := ""
-	if present, err := c.AccessRules(ctx); err == nil {
-		warning = warnings(present, rules)
-	}
 	if _, err := c.Change(ctx, access.Creation(rules)); err != nil {
 		return "", fmt.Errorf("add rules: %w", access.Explain(err))
 	}
-	return sentences(added(rules, "added")+".", warning), nil
+	return added(rules, "added") + ".", nil
 }
 
 // added returns how many rules were added or deleted.
@@ -201,34 +195,48 @@ func (o DeleteACLs) PlanNow(ctx context.Context, c *kclient.Client) (Plan, error
 		return Plan{}, err
 	}
 	rules, err := o.find(present.List)
-	plan := deletion(rules)
-	plan.alertOf(lastRule(present, rules))
 	o.planned = rules
+	plan := o.planAmong(present)
 	plan.basis.bound = o
 	return plan, err
 }
 
-// lastRule warns if everyone may use resources once their last rule is deleted. It returns an empty text for no warning.
-func lastRule(present access.Rules, deleted []access.Rule) string {
-	present.List = slices.DeleteFunc(slices.Clone(present.List), func(r access.Rule) bool { return slices.Contains(deleted, r) })
-	switch opened, s := unguarded(present, deleted), present.Settings; {
+// planAmong returns the plan for the deletion of the planned rules from the present ones.
+func (o DeleteACLs) planAmong(present access.Rules) Plan {
+	plan := deletion(o.planned)
+	present.List = slices.DeleteFunc(slices.Clone(present.List), func(r access.Rule) bool { return slices.Contains(o.planned, r) })
+	for _, r := range o.planned {
+		allowing := slices.IndexFunc(present.List, r.Restricts)
+		if allowing < 0 {
+			continue
+		}
+		warning := Consequence{Text: "Without the rule that " + r.String() + ", " + present.List[allowing].String() + "."}
+		if !o.exact() { // a filter does not name denials
+			warning.Harm = OpensAccess
+		}
+		warning.Kind, warning.Names = "denials no longer restrict other rules", []string{r.String()}
+		plan.alert(warning)
+	}
+	plan.alert(lastRule(present, o.planned))
+	return plan
+}
+
+// lastRule warns if everyone may use resources once their last rule is deleted. It returns the zero value for no warning.
+func lastRule(remaining access.Rules, deleted []access.Rule) Consequence {
+	switch opened, s := unguarded(remaining, deleted), remaining.Settings; {
 	case opened == "":
 	case s.Open:
-		return "Everyone gets access to " + opened + ", because allow.everyone.if.no.acl.found applies without rules."
+		text := "Everyone gets access to " + opened + ", because allow.everyone.if.no.acl.found applies without rules."
+		return Consequence{Text: text, Harm: OpensAccess}
 	case s.HiddenOpen, s.Unread != "":
-		return "If allow.everyone.if.no.acl.found is true, everyone gets access to " + opened + "."
+		return Consequence{Text: "If allow.everyone.if.no.acl.found is true, everyone gets access to " + opened + ".", Harm: Unexamined}
 	}
-	return ""
+	return Consequence{}
 }
 
 func deletion(rules []access.Rule) (plan Plan) {
-	denied := false
 	for _, r := range rules {
 		plan.Changes = append(plan.Changes, Change{What: r.String(), Before: "in force", After: "deleted"})
-		denied = denied || r.Permission == access.Deny
-	}
-	if denied {
-		plan.warnOf("Without a denial, other rules may allow the access.")
 	}
 	plan.subjects = tabulateRules(rules)
 	return plan
@@ -272,12 +280,12 @@ func similar(present, wanted []access.Rule) string {
 
 // Do implements Operation.
 func (o DeleteACLs) Do(ctx context.Context, c *kclient.Client) (string, error) {
-	present, err := c.AccessRules(ctx)
-	if err != nil {
-		return "", err
-	}
 	rules := o.planned
 	if rules == nil {
+		present, err := c.AccessRules(ctx)
+		if err != nil {
+			return "", err
+		}
 		if rules, err = o.find(present.List); err != nil {
 			return "", err
 		}
@@ -285,5 +293,5 @@ func (o DeleteACLs) Do(ctx context.Context, c *kclient.Client) (string, error) {
 	if _, err := c.Change(ctx, access.Deletion(rules)); err != nil {
 		return "", fmt.Errorf("delete rules: %w", access.Explain(err))
 	}
-	return sentences(added(rules, "deleted")+".", lastRule(present, rules)), nil
+	return added(rules, "deleted") + ".", nil
 }

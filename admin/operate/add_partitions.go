@@ -48,21 +48,19 @@ func (o AddPartitions) Plan(s *admin.Snapshot) (Plan, error) {
 	}
 	change := Change{What: "partitions of " + o.Topic, Before: before, After: strconv.Itoa(int(o.Total))}
 	plan.Changes = []Change{change}
-	plan.alertOf(o.Warning())
-	if o.Warning() == "" {
+	if growth := stateGrowth(s, o.Topic); growth != "" {
+		plan.harm(LosesData, growth)
+	} else {
 		plan.warnOf("New records may go to a different partition than older records with the same key.")
 	}
 	return plan, nil
 }
 
-// Warning returns sentences if Kafka or one of its services keeps its state in the topic, or else "".
-func (o AddPartitions) Warning() string { return stateGrowth(o.Topic) }
-
 func (o AddPartitions) check(has int) error {
 	if int(o.Total) <= has {
 		return fmt.Errorf("cannot change %s to %d partitions: it has %d, and partitions cannot be removed", o.Topic, o.Total, has)
 	}
-	return nil
+	return checkPartitionCount(o.Total)
 }
 
 // checkGrowth returns an error if the topic already has that many partitions.
@@ -79,17 +77,21 @@ func (o AddPartitions) checkGrowth(ctx context.Context, c *kclient.Client) error
 	return nil
 }
 
-// mostChecked limits the partitions in a request that the brokers only check. Controllers of ZooKeeper clusters place all
-// of them first, and stop answering if there are millions.
-const mostChecked = 10_000
+// maxPartitions is more than Kafka can create in one request. Controllers of ZooKeeper clusters place all partitions before they refuse,
+// even in a request that they only check, and stop answering if there are millions.
+const maxPartitions = 100_000
+
+func checkPartitionCount(n int32) error {
+	if n > maxPartitions {
+		return fmt.Errorf("%d partitions: must be 1 to %d", n, maxPartitions)
+	}
+	return nil
+}
 
 // CheckNow implements Checked. The brokers check the number, for example with their policy for topics.
 func (o AddPartitions) CheckNow(ctx context.Context, c *kclient.Client) error {
 	if err := o.checkGrowth(ctx, c); err != nil {
 		return err
-	}
-	if o.Total > mostChecked {
-		return nil
 	}
 	return o.send(ctx, c, true)
 }

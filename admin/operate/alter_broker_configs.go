@@ -35,8 +35,13 @@ func (o AlterConfigs) planBroker(ctx context.Context, c *kclient.Client) (Plan, 
 	if err := o.CheckNow(ctx, c); err != nil {
 		return Plan{}, err
 	}
-	plan, err := o.changes(func(name string) present { return o.present(name, at) }, brokerCost)
-	plan.warnOf(o.notes(names, at))
+	plan, err := o.changes(func(name string) present { return o.present(name, at) }, o.judgeBroker)
+	if err != nil {
+		return Plan{}, err
+	}
+	plan.alertOf(o.notes(names, at))
+	minISR, err := warnOfDefaultMinISR(ctx, c, plan.configs)
+	plan.alert(minISR)
 	return plan, err
 }
 
@@ -229,35 +234,9 @@ func (o AlterConfigs) own() string {
 	return kclient.SourceThisBroker
 }
 
-// asTopic has the names of topic configs for which a broker's config is the default.
-var asTopic = map[string]string{
-	"log.retention.ms": "retention.ms", "log.retention.bytes": "retention.bytes", "log.cleanup.policy": "cleanup.policy",
-	minInSync: minInSync, "unclean.leader.election.enable": "unclean.leader.election.enable",
-}
-
 // isStore reports whether a config names a file that the broker reads again when the config is set, even to the same value.
 func isStore(name string) bool {
 	return strings.HasSuffix(name, "ssl.keystore.location") || strings.HasSuffix(name, "ssl.truststore.location")
-}
-
-// brokerCost describes how a changed config of a broker affects data and clients.
-func brokerCost(name, before, after string) string {
-	if topic := asTopic[name]; topic != "" {
-		if cost := costOf(topic, before, after); cost != "" {
-			return "In topics without their own " + topic + ": " + cost
-		}
-	}
-	switch name {
-	case "cordoned.log.dirs":
-		if after != "" {
-			return "Kafka places no new replicas in cordoned directories. Existing replicas stay there. A broker without another directory gets no new partitions."
-		}
-	case "listeners", "advertised.listeners":
-		return "Clients that use a removed listener lose their connection."
-	case "max.connections", "max.connections.per.ip":
-		return "The broker closes or delays connections above the limit."
-	}
-	return ""
 }
 
 // IsSecretConfig reports whether the value of a config must not be shown. The words of package secret would also hide

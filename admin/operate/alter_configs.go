@@ -1,7 +1,6 @@
 package operate
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 	"maps"
@@ -71,30 +70,28 @@ func ofTopic(t *admin.Topic, name string) present {
 	return p
 }
 
-// changes returns the values that would change. cost describes the consequence of one.
-func (o AlterConfigs) changes(now func(name string) present, cost func(name, before, after string) string) (plan Plan, err error) {
+// changes returns the values that would change. judge returns the consequence of one.
+func (o AlterConfigs) changes(now func(name string) present, judge func(configChange) Consequence) (plan Plan, err error) {
 	set, err := configValues(o.Set)
 	if err != nil {
 		return plan, err
 	}
-	var costs []string
+	var effects []Consequence
 	change := func(name, after string, own bool) {
 		if c, isChange := o.describeChange(name, now(name), after, own); isChange {
 			plan.Changes = append(plan.Changes, c.Change)
 			plan.configs = append(plan.configs, c)
-			if words := cost(name, c.before, c.after); words != "" && !slices.Contains(costs, words) {
-				costs = append(costs, words)
-			}
+			effects = append(effects, judge(c))
 		}
 	}
 	for _, name := range slices.Sorted(maps.Keys(set)) {
 		change(name, set[name], true)
-		plan.alertOf(tooSmallForRecords(name, set[name]))
+		plan.harm(StopsWork, tooSmallForRecords(name, set[name]))
 	}
 	for _, name := range o.Unset {
 		change(name, "", false)
 	}
-	plan.warnOf(costs...)
+	plan.warn(fold(effects)...)
 	return plan, nil
 }
 
@@ -132,13 +129,13 @@ func (o AlterConfigs) describeChange(name string, p present, after string, own b
 
 // Interest implements Interested.
 func (o AlterConfigs) Interest() interests.Interest {
-	return interests.Interest{Configs: o.Topic, Only: []string{o.Topic}}
+	return interests.Interest{Configs: o.Topic, Offsets: []string{o.Topic}, Only: []string{o.Topic}}
 }
 
 // Plan implements Operation. A snapshot has no configs of brokers, so [AlterConfigs.PlanNow] plans their changes.
 func (o AlterConfigs) Plan(s *admin.Snapshot) (Plan, error) {
 	if o.Broker != "" {
-		return o.changes(func(string) present { return present{value: human.Unknown, withoutWords: human.Unknown} }, brokerCost)
+		return o.changes(func(string) present { return present{value: human.Unknown, withoutWords: human.Unknown} }, o.judgeBroker)
 	}
 	t := &admin.Topic{}
 	if s != nil {
@@ -151,8 +148,8 @@ func (o AlterConfigs) Plan(s *admin.Snapshot) (Plan, error) {
 		}
 	}
 	plan, err := o.planValues(s, t)
-	plan.addTexts(afterChange, o.topicWarnings(s, t))
-	if len(plan.Changes) > 0 && o.letsRecordsExpire(t) {
+	plan.addTexts(inScript, o.topicWarnings(s, t))
+	if o.letsRecordsExpire(t, plan.configs) {
 		plan.alert(stateLoss(s, o.Topic)...)
 	}
 	plan.basis.noteTopic(t.Name, t.ID)
@@ -161,54 +158,37 @@ func (o AlterConfigs) Plan(s *admin.Snapshot) (Plan, error) {
 
 // planValues plans the new values of a topic, whose configs may be unknown. s may be nil.
 func (o AlterConfigs) planValues(s *admin.Snapshot, t *admin.Topic) (Plan, error) {
-	return o.changes(func(name string) present { return ofTopic(t, name) }, func(name, before, after string) string {
-		return cmp.Or(o.topicWarning(s, t, name), costOf(name, before, after))
+	return o.changes(func(name string) present { return ofTopic(t, name) }, func(c configChange) Consequence {
+		return o.judgeTopic(s, t, c)
 	})
 }
 
-// letsRecordsExpire reports whether the operation changes the cleanup or the retention of a topic that is not only compacted afterwards.
-func (o AlterConfigs) letsRecordsExpire(t *admin.Topic) bool {
-	isChanged := func(name string) bool { return o.Set[name] != "" || slices.Contains(o.Unset, name) }
-	policy := cmp.Or(o.Set[cleanupPolicy], t.Configs[cleanupPolicy], t.Inherited[cleanupPolicy])
-	if slices.Contains(o.Unset, cleanupPolicy) {
-		policy = t.Inherited[cleanupPolicy]
-	}
-	isLimited := func(name string) bool { return isChanged(name) && o.Set[name] != "-1" }
-	return policy != "compact" && (isChanged(cleanupPolicy) || isLimited("retention.ms") || isLimited("retention.bytes"))
+// letsRecordsExpire reports whether changes make retention delete records sooner.
+func (o AlterConfigs) letsRecordsExpire(t *admin.Topic, changes []configChange) bool {
+	return o.valueAfter(t, cleanupPolicy) != "compact" && slices.ContainsFunc(changes, func(c configChange) bool {
+		isLimit := c.name == retentionMS || c.name == retentionBytes
+		return (isLimit && lowers(c.before, c.after)) || (c.name == cleanupPolicy && beginsDeletion(c.before, c.after))
+	})
 }
 
-// topicWarning returns a sentence if the brokers accept the new value of a config, but it cannot work. Otherwise it returns "".
-func (o AlterConfigs) topicWarning(s *admin.Snapshot, t *admin.Topic, name string) string {
-	value, set := o.Set[name]
+// topicWarning returns a consequence if the brokers accept the new value of a config, but it cannot work, or else the zero value.
+func (o AlterConfigs) topicWarning(s *admin.Snapshot, t *admin.Topic, name string) Consequence {
+	_, isSet := o.Set[name]
 	switch {
-	case !set || s == nil:
-		return ""
+	case s == nil:
 	case name == minInSync:
-		return sentences(tooFewReplicas(value, t.Totals().Replicas, s.Strict), tooFewInSync(value, t))
-	case slices.Contains(o.Unset, cleanupPolicy):
-		return withoutEffect(name, t.Inherited[cleanupPolicy])
+		return warnOfMinISR(o.valueAfter(t, name), t, s.Strict)
+	case isSet:
+		return Consequence{Text: withoutEffect(name, o.valueAfter(t, cleanupPolicy))}
 	}
-	return withoutEffect(name, cmp.Or(o.Set[cleanupPolicy], t.Configs[cleanupPolicy], t.Inherited[cleanupPolicy]))
-}
-
-// brokerNotes returns sentences about changes of a broker's configs that do not have the wanted effect.
-func (o AlterConfigs) brokerNotes(ctx context.Context, c *kclient.Client) string {
-	names := slices.Sorted(maps.Keys(o.Set))
-	if len(names) == 0 {
-		return ""
-	}
-	at, err := o.read(ctx, c, names)
-	if err != nil {
-		return ""
-	}
-	return o.notes(names, at)
+	return Consequence{}
 }
 
 // topicWarnings returns sentences about changes of a topic's configs that do not have the wanted effect.
 func (o AlterConfigs) topicWarnings(s *admin.Snapshot, t *admin.Topic) string {
 	var warnings []string
 	for _, name := range slices.Sorted(maps.Keys(o.Set)) {
-		warnings = append(warnings, o.topicWarning(s, t, name))
+		warnings = append(warnings, o.topicWarning(s, t, name).Text)
 	}
 	for _, name := range o.Unset {
 		if _, set := t.Configs[name]; !set && t.Configs != nil {
@@ -244,17 +224,13 @@ func (o AlterConfigs) CheckNow(ctx context.Context, c *kclient.Client) error {
 
 // Do implements Operation.
 func (o AlterConfigs) Do(ctx context.Context, c *kclient.Client) (string, error) {
-	notes := ""
-	if o.Broker != "" {
-		notes = o.brokerNotes(ctx, c)
-	}
 	if err := o.send(ctx, c, false); err != nil {
 		return "", err
 	}
 	if o.Broker != "" {
 		o.awaitBroker(ctx, c)
 	}
-	return sentences(human.And(append(slices.Sorted(maps.Keys(o.Set)), o.Unset...))+" of "+o.Owner()+" changed.", notes), nil
+	return human.And(append(slices.Sorted(maps.Keys(o.Set)), o.Unset...)) + " of " + o.Owner() + " changed.", nil
 }
 
 // requested returns the values to send, with nil for the configs to remove.

@@ -123,7 +123,7 @@ func TestPreviewOnAReadOnlyCluster(t *testing.T) {
 // A renewed certificate usually has the same path as the old one.
 func TestSettingAKeyStoreAgainIsAChange(t *testing.T) {
 	o := AlterConfigs{Broker: "1", Set: map[string]string{"listener.name.outside.ssl.keystore.location": "/tls/a.p12", "listener.name.outside.ssl.keystore.type": "PKCS12"}}
-	plan, err := o.changes(func(name string) present { return present{value: o.Set[name], own: true} }, brokerCost)
+	plan, err := o.changes(func(name string) present { return present{value: o.Set[name], own: true} }, o.judgeBroker)
 	if err != nil || len(plan.Changes) != 1 || plan.Changes[0].Effect != "reads the file" {
 		t.Error(plan, err)
 	}

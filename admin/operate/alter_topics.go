@@ -11,7 +11,6 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kdrill/admin"
-	"kdrill/admin/interests"
 	"kdrill/admin/kclient"
 	"kdrill/admin/observe"
 	"kdrill/internal/human"
@@ -93,7 +92,7 @@ func (o AlterTopics) find(s *admin.Snapshot) ([]admin.Topic, error) {
 
 // PlanNow implements Current. The brokers check the new values. It fails only if they refuse all topics.
 func (o AlterTopics) PlanNow(ctx context.Context, c *kclient.Client) (Plan, error) {
-	s, err := observe.Once(ctx, c, WithStreams(ctx, c, interests.Interest{Only: o.Topics}, o))
+	s, err := observe.Once(ctx, c, WithStreams(ctx, c, interestInTopics(o.Topics), o))
 	if err != nil {
 		return Plan{}, err
 	}
@@ -110,7 +109,8 @@ func (o AlterTopics) PlanNow(ctx context.Context, c *kclient.Client) (Plan, erro
 		return Plan{}, fmt.Errorf("alter topic %s: %w", o.Topics[0], refused[o.Topics[0]])
 	}
 
-	described, _ := c.ConfigsOfTopics(ctx, o.Topics, append(o.ConfigNames(), cleanupPolicy)...) // the plan shows them as unknown
+	names := slices.Compact(slices.Sorted(slices.Values(append(o.ConfigNames(), cleanupPolicy, retentionMS, retentionBytes))))
+	described, _ := c.ConfigsOfTopics(ctx, o.Topics, names...) // the plan shows them as unknown
 	for i, t := range described {
 		if t.Err == nil {
 			topics[i].Configs, topics[i].Inherited = splitBySource(t.Entries)

@@ -44,10 +44,10 @@ func (o AlterTopics) plan(s *admin.Snapshot, topics []admin.Topic, refused map[s
 
 		risk := 0.0
 		for _, w := range fold(one.consequences(asWarning)) {
-			warnings = append(warnings, Consequence{Text: w.Text, Names: []string{t.Name}})
+			warnings = append(warnings, Consequence{Text: w.Text, Names: []string{t.Name}, Harm: w.Harm})
 			risk = 1
 		}
-		if o.configsOf(t.Name).letsRecordsExpire(&t) {
+		if o.configsOf(t.Name).letsRecordsExpire(&t, one.configs) {
 			expiring = append(expiring, t.Name)
 			risk *= 2
 		}
@@ -90,7 +90,7 @@ func (o AlterTopics) planTopic(s *admin.Snapshot, t admin.Topic) (Plan, error) {
 func nameTopics(warnings []Consequence) []Consequence {
 	for i, w := range warnings {
 		text := w.Text + " " + human.Counted(len(w.Names), "topic") + ": " + human.And(w.Names) + "."
-		warnings[i] = Consequence{Text: text, Lead: w.Text, Kind: "topics", Names: w.Names}
+		warnings[i] = Consequence{Text: text, Lead: w.Text, Kind: "topics", Names: w.Names, Harm: w.Harm}
 	}
 	return warnings
 }

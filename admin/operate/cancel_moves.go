@@ -10,7 +10,7 @@ import (
 	"kdrill/internal/shell"
 )
 
-// CancelMoves cancels the unfinished plan and all moves; see [reassign.Cancellation].
+// CancelMoves cancels the unfinished plan, and perhaps all moves; see [reassign.Cancellation].
 type CancelMoves struct {
 	Moving   []reassign.Ongoing // the last known moves, for a plan without a client
 	OnlyPlan bool
@@ -22,8 +22,8 @@ type CancelMoves struct {
 // Line implements Operation.
 func (o CancelMoves) Line() shell.Line {
 	line := shell.Command("kdrill topic move --cancel")
-	if o.OnlyPlan {
-		line = line.Add("--only-plan")
+	if !o.OnlyPlan {
+		line = line.Add("--all-moves")
 	}
 	if o.Force {
 		line = line.Add("--force")

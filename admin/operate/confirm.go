@@ -128,7 +128,7 @@ func Join(plans ...Plan) (joined Plan) {
 		if len(p.Changes) > 0 {
 			joined.remarks = append(joined.remarks, p.remarks...)
 		} else {
-			joined.add(afterChange, p.consequences(afterChange)...)
+			joined.add(inScript, p.consequences(inScript)...)
 		}
 	}
 	return joined

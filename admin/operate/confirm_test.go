@@ -210,24 +210,30 @@ func TestEveryOperationHasAStaleQuestion(t *testing.T) {
 			covered[reflect.TypeOf(o.Amendment).Name()] = true
 		}
 	}
+	operations := typesWithMethod(t, "Do|Options|isAmendment")
+	if want := slices.Sorted(maps.Keys(covered)); !slices.Equal(operations, want) {
+		t.Errorf("the package has the operations\n%v\nbut staleQuestions has cases for\n%v", operations, want)
+	}
+}
+
+// typesWithMethod returns the sorted types in the source that have one of some methods.
+func typesWithMethod(t *testing.T, methods string) (types []string) {
+	t.Helper()
 	sources, err := filepath.Glob("*.go")
 	if err != nil {
 		t.Fatal(err)
 	}
-	var operations []string
 	for _, path := range append(sources, "../reassign/work.go") {
 		text, err := os.ReadFile(path)
 		if err != nil {
 			t.Fatal(err)
 		}
-		for _, match := range regexp.MustCompile(`(?m)^func \((?:\w+ )?\*?(\w+)\) (?:Do|Options|isAmendment)\(`).FindAllSubmatch(text, -1) {
-			operations = append(operations, string(match[1]))
+		for _, match := range regexp.MustCompile(`(?m)^func \((?:\w+ )?\*?(\w+)\) (?:`+methods+`)\(`).FindAllSubmatch(text, -1) {
+			types = append(types, string(match[1]))
 		}
 	}
-	slices.Sort(operations)
-	if want := slices.Sorted(maps.Keys(covered)); !slices.Equal(operations, want) {
-		t.Errorf("the package has the operations\n%v\nbut staleQuestions has cases for\n%v", operations, want)
-	}
+	slices.Sort(types)
+	return types
 }
 
 func TestAConfirmationHoldsOnlyForItsPlan(t *testing.T) {

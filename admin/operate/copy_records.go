@@ -187,7 +187,7 @@ func (o CopyRecords) Plan(s *admin.Snapshot) (Plan, error) {
 		return plan, nil
 	}
 	plan.Changes = []Change{change}
-	plan.alertOf(stateOverwrite(s, o.To))
+	plan.harm(LosesData, stateOverwrite(s, o.To))
 	plan.note(fmt.Sprintf("Reads from %s: %s. Keys, headers and times do not change.", o.From, holds(len(from.Partitions), n, known)))
 	if len(from.Partitions) > 1 && !o.KeepPartitions {
 		plan.note("Partitions may change, unless you use kdrill copy --keep-partitions.")

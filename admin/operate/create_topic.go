@@ -67,7 +67,7 @@ func (o CreateTopic) Check() error {
 		return errors.New("the replication factor must be at least 1")
 	}
 	_, err := configValues(o.Configs)
-	return err
+	return cmp.Or(checkPartitionCount(o.Partitions), err)
 }
 
 // refuses returns an error if brokers that are strict about min.insync.replicas would refuse every write with acks=all.
@@ -186,8 +186,11 @@ func (o CreateTopic) complete(ctx context.Context, c *kclient.Client) (CreateTop
 
 // CheckNow implements Checked. The brokers check the configs, and their policy for new topics.
 func (o CreateTopic) CheckNow(ctx context.Context, c *kclient.Client) error {
+	if err := o.Check(); err != nil {
+		return err
+	}
 	o, err := o.complete(ctx, c)
-	if err == nil && o.Partitions <= mostChecked {
+	if err == nil {
 		_, err = o.send(ctx, c, true)
 	}
 	if err != nil {

@@ -39,6 +39,9 @@ func (o DeleteOffsets) Plan(s *admin.Snapshot) (Plan, error) {
 	}
 	var plan Plan
 	g, _ := s.Group(o.Group)
+	if _, err := forget(g, found, o.Of); err != nil {
+		return Plan{}, err
+	}
 	if hasDroppedThem := g.HasReaders() && !g.HasReadersIn(found); !hasDroppedThem {
 		plan.alert(warnOfStandalone(s, o.Group))
 	}

@@ -72,7 +72,7 @@ func (o DeleteSchema) PlanNow(ctx context.Context, c *kclient.Client) (Plan, err
 		}
 	}
 	if o.Permanent {
-		plan.warnOf("Records with these schemas can no longer be decoded. This cannot be undone.")
+		plan.harm(LosesData, "Records with these schemas can no longer be decoded. This cannot be undone.")
 	} else {
 		plan.note("The schemas can still be read by their ids. Producers that register schemas add them again.")
 	}

@@ -69,7 +69,8 @@ func (o Elect) Plan(s *admin.Snapshot) (Plan, error) {
 	if err := requirePartitions(s, o.Partitions); err != nil {
 		return Plan{}, err
 	}
-	plan.warnOf(reassign.DescribeOutage(s), describeCutCandidates(s, planned))
+	plan.harm(StopsWork, describeCutCandidates(s, planned))
+	plan.warnOf(reassign.DescribeOutage(s))
 	plan.note(rule)
 	o.planned = planned
 	plan.basis.bound = o

@@ -72,6 +72,14 @@ const uncleanCost = "Records that the new leader lacks are lost for good, even i
 func (o ElectUnclean) describe(s *admin.Snapshot, all []candidate) Plan {
 	var plan Plan
 	plan.warnOf(reassign.DescribeOutage(s), uncleanCost)
+	if len(o.Partitions) == 0 {
+		var names []string
+		for _, c := range all {
+			names = append(names, c.String())
+		}
+		text := "Without a partition, this elects " + human.Some(names, 3) + "."
+		plan.add(inRefusal, Consequence{Text: text, Detail: uncleanCost, Harm: LosesData})
+	}
 	if len(all) > 1 { // a single partition has room for its whole change
 		plan.subjects = tabulateCandidates(s, all)
 	}

@@ -94,7 +94,6 @@ func planOfRetirement(p *reassign.RetirementPreview, err error) (Plan, error) {
 	}
 	plan := planOfMoves(p.Preview, p.Retirement)
 	plan.Changes = slices.Concat(ChangesOf(p.Before), plan.Changes, ChangesOf(p.After))
-	plan.addTexts(afterChange, p.Warning)
 	return plan, nil
 }
 
@@ -157,6 +156,9 @@ func (p *Plan) dividePreview(preview *reassign.Preview) {
 		p.addTexts(asEffect, preview.Summary)
 	}
 	p.addTexts(inCost, preview.Summary)
+	p.addTexts(inScript, preview.Warnings())
+	losses, stops := preview.Harms()
+	p.add(inRefusal, Consequence{Text: losses, Harm: LosesData}, Consequence{Text: stops, Harm: StopsWork})
 
 	p.subjects.Result = 2
 	p.subjects.Columns = []Column{

@@ -4,6 +4,8 @@
 // key. Its plan is the question asked before it runs, and its command line appears in the console's action log. A new
 // operation needs a file here, a command, a key, and a case in confirm_test.go.
 //
+// A plan names its harms: see [Harm]. A new operation also needs a case in harm_test.go.
+//
 // The cluster may change while a question is open. After the answer, [Verify] compares the confirmed plan with the cluster. It returns
 // the operation that is bound to the plan's ids, offsets and versions, or [ErrChanged], after which the caller asks again.
 //

@@ -23,6 +23,7 @@ type Consequence struct {
 	Kind  string
 	Lead  string // a sentence before that count
 	Names []string
+	Harm  Harm // empty if the change needs no confirmation for it
 }
 
 func (c Consequence) String() string { return sentences(c.Text, c.Detail) }
@@ -120,6 +121,7 @@ func fold(all []Consequence) (folded []Consequence) {
 		}
 
 		first := &folded[places[key]]
+		first.Harm = cmp.Or(first.Harm, c.Harm)
 		for _, name := range c.Names {
 			if !isNamed[[2]string{key, name}] {
 				isNamed[[2]string{key, name}] = true

@@ -196,7 +196,7 @@ func TestOnlyAResetWithPartitionsCreatesAGroup(t *testing.T) {
 // changesOfBilling has every operation that a commit of the group billing would undo.
 func changesOfBilling() []Operation {
 	return []Operation{
-		resetTo("50"), skipAt(60), DeleteGroups{justBilling}, DeleteOffsets{Group: "billing", Of: []Place{{Topic: "orders"}}},
+		resetTo("50"), skipAt(5), DeleteGroups{justBilling}, DeleteOffsets{Group: "billing", Of: []Place{{Topic: "orders"}}},
 	}
 }
 

@@ -70,7 +70,21 @@ func (o AlterQuota) PlanNow(ctx context.Context, c *kclient.Client) (Plan, error
 	if err != nil {
 		return Plan{}, err
 	}
-	return o.plan(all), nil
+	_, err = o.removals(all)
+	return o.plan(all), err
+}
+
+// removals returns the limits to remove, or an error if the operation changes none.
+func (o AlterQuota) removals(all []access.Quota) ([]string, error) {
+	present := o.ownLimits(all)
+	remove := slices.DeleteFunc(slices.Clone(o.Remove), func(name string) bool { _, limited := present[name]; return !limited })
+	if o.All {
+		remove = slices.Sorted(maps.Keys(present))
+	}
+	if len(remove)+len(o.Set) == 0 {
+		return nil, fmt.Errorf("there is no such quota for %s: kdrill quotas lists them", o.Of)
+	}
+	return remove, nil
 }
 
 // ownLimits returns the limits in the client's own quota.
@@ -119,7 +133,7 @@ func (o AlterQuota) plan(before []access.Quota) (plan Plan) {
 			overridden = sentences(overridden, fmt.Sprintf("The new %s is not in force: the quota of %s takes precedence.", name, q.Client))
 		}
 	}
-	plan.warnOf(o.warning(), overridden)
+	plan.alertOf(o.warning(), overridden)
 	plan.note(cost)
 	return plan
 }
@@ -161,16 +175,12 @@ func (o AlterQuota) Do(ctx context.Context, c *kclient.Client) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	present := o.ownLimits(all)
-	remove := slices.DeleteFunc(slices.Clone(o.Remove), func(name string) bool { _, limited := present[name]; return !limited })
-	if o.All {
-		remove = slices.Sorted(maps.Keys(present))
-	}
-	if len(remove)+len(o.Set) == 0 {
-		return "", fmt.Errorf("there is no such quota for %s: kdrill quotas lists them", o.Of)
+	remove, err := o.removals(all)
+	if err != nil {
+		return "", err
 	}
 	if _, err := c.Change(ctx, access.QuotaChange(o.Of, o.Set, remove)); err != nil {
 		return "", fmt.Errorf("change the quota of %s: %w", o.Of, err)
 	}
-	return sentences("Quota of "+o.Of.String()+" changed.", o.warning()), nil
+	return "Quota of " + o.Of.String() + " changed.", nil
 }

@@ -18,28 +18,38 @@ type remark struct {
 type display uint8
 
 const (
-	asWarning   display = 1 << iota // in a question, above its subjects
-	asEffect                        // in a question, below its subjects
-	inCost                          // in [Plan.Cost]
-	afterChange                     // in [Plan.Warning]
+	asWarning display = 1 << iota // in a question, above its subjects
+	asEffect                      // in a question, below its subjects
+	inCost                        // in [Plan.Cost]
+	inScript                      // in [Plan.Warning]
+	inRefusal                     // only in [Plan.Harms], because another remark includes it
 
-	alerted = asWarning | inCost | afterChange
+	alerted = asWarning | inCost | inScript
 )
 
 // Cost returns the losses and other important consequences of a plan, in sentences.
 func (p Plan) Cost() string { return describeAll(p.consequences(inCost)) }
 
 // Warning returns sentences about results that the user probably does not intend. It is printed if the plan itself is not shown.
-func (p Plan) Warning() string { return describeAll(p.consequences(afterChange)) }
+func (p Plan) Warning() string { return describeAll(p.consequences(inScript)) }
 
 // MarshalJSON implements json.Marshaler.
 func (p Plan) MarshalJSON() ([]byte, error) {
+	type harm struct {
+		Kind Harm   `json:"kind"`
+		Text string `json:"text"`
+	}
+	var harms []harm
+	for _, c := range p.Harms() {
+		harms = append(harms, harm{c.Harm, c.String()})
+	}
 	return json.Marshal(struct {
 		Changes []Change               `json:"changes"`
 		Cost    string                 `json:"cost,omitempty"`
+		Harms   []harm                 `json:"harms,omitempty"`
 		Brokers []planner.BrokerChange `json:"brokers,omitempty"`
 		Move    *reassign.Preview      `json:"move,omitempty"`
-	}{p.Changes, p.Cost(), p.Brokers, p.Move})
+	}{p.Changes, p.Cost(), harms, p.Brokers, p.Move})
 }
 
 func (p Plan) consequences(in display) (all []Consequence) {
@@ -73,7 +83,7 @@ func (p *Plan) addTexts(shown display, texts ...string) {
 	}
 }
 
-// warn adds harms, which a question shows first.
+// warn adds consequences that a question shows first.
 func (p *Plan) warn(all ...Consequence) { p.add(asWarning|inCost, all...) }
 
 // warnOf is [Plan.warn] for sentences that a plan has at most once. They may be empty.

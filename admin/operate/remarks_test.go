@@ -29,10 +29,10 @@ func TestEachRemarkIsShownInItsPlaces(t *testing.T) {
 	plan.alert(Consequence{Text: "Surprise."})
 	plan.prepend(asWarning, Consequence{Text: "First."}, Consequence{})
 	for place, want := range map[display]string{
-		asWarning:   "First. Harm. Surprise.",
-		asEffect:    "Effect.",
-		inCost:      "Effect. Harm. Surprise.",
-		afterChange: "Surprise.",
+		asWarning: "First. Harm. Surprise.",
+		asEffect:  "Effect.",
+		inCost:    "Effect. Harm. Surprise.",
+		inScript:  "Surprise.",
 	} {
 		if got := describeAll(plan.consequences(place)); got != want {
 			t.Errorf("in the place %d: got %q, want %q", place, got, want)

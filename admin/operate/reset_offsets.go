@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"strconv"
 	"strings"
@@ -142,11 +143,11 @@ func (o ResetOffsets) Plan(s *admin.Snapshot) (plan Plan, err error) {
 		return Plan{}, err
 	}
 	plan.add(asWarning, o.warnOfJumps(planned)...)
-	plan.add(asWarning|afterChange, aboutRange...)
+	plan.add(asWarning|inScript, aboutRange...)
 	plan.note(describeNewGroups(created))
 	plan.alert(aboutConsumers...)
 	plan.alertOf(aboutSource)
-	plan.alert(streamsState(s, o.Groups, ".", "Records that are read again are counted there twice, unless you delete these topics first."))
+	plan.alert(warnOfStreamsReplay(s, planned))
 	plan.subjects = o.tabulate(planned)
 	plan.basis.facts = append(plan.basis.facts, plan.Cost())
 	plan.basis.whenBusy = "If retention deletes these offsets meanwhile, the group gets the oldest ones that remain."
@@ -156,6 +157,17 @@ func (o ResetOffsets) Plan(s *admin.Snapshot) (plan Plan, err error) {
 	o.planned = planned
 	plan.basis.bound = o
 	return plan, nil
+}
+
+// warnOfStreamsReplay returns a harm if Kafka Streams applications would read records again, or else the zero value.
+func warnOfStreamsReplay(s *admin.Snapshot, planned map[string][]move) Consequence {
+	replaying := slices.DeleteFunc(slices.Sorted(maps.Keys(planned)), func(group string) bool {
+		_, repeats := countJumps(planned[group]...)
+		return repeats == 0
+	})
+	warning := streamsState(s, replaying, ".", "Records that are read again are counted there twice, unless you delete these topics first.")
+	warning.Harm = LosesData
+	return warning
 }
 
 // findNewGroups returns the groups that the reset creates. Beside an existing group, it refuses a name that looks like a part of --topic.
@@ -398,11 +410,24 @@ func placesIn(s *admin.Snapshot, places []Place) (all []admin.TopicPartition, er
 	return all, nil
 }
 
+// OffsetChange is a committed offset that a reset has replaced.
+type OffsetChange struct {
+	Group string `json:"group"`
+	admin.TopicPartition
+	Old int64 `json:"old"` // -1 for none
+	New int64 `json:"new"`
+}
+
 // Do implements Operation.
 func (o ResetOffsets) Do(ctx context.Context, c *kclient.Client) (string, error) {
-	moved := 0
+	done, _, err := o.Reset(ctx, c)
+	return done, err
+}
+
+// Reset is [ResetOffsets.Do] with the offsets that it has replaced, also before an error.
+func (o ResetOffsets) Reset(ctx context.Context, c *kclient.Client) (done string, changes []OffsetChange, err error) {
 	var created []string
-	err := each(o.Groups, func(group string) error {
+	err = each(o.Groups, func(group string) error {
 		single := o
 		single.Groups = []string{group}
 		s, err := readMembers(ctx, c, single.Interest())
@@ -412,14 +437,16 @@ func (o ResetOffsets) Do(ctx context.Context, c *kclient.Client) (string, error)
 		if _, exists := s.Group(group); !exists {
 			created = append(created, group)
 		}
-		n, err := o.reset(ctx, c, s, group)
-		moved += n
+		moves, err := o.reset(ctx, c, s, group)
+		for _, m := range moves {
+			changes = append(changes, OffsetChange{group, m.TopicPartition, m.from, m.to})
+		}
 		return err
 	})
 	if err != nil {
-		return "", err
+		return "", changes, err
 	}
-	return sentences(o.describeResult(moved), describeNewGroups(created)), nil
+	return sentences(o.describeResult(len(changes)), describeNewGroups(created)), changes, nil
 }
 
 func (o ResetOffsets) describeResult(moved int) string {
@@ -434,12 +461,12 @@ func (o ResetOffsets) describeResult(moved int) string {
 	return "Group " + o.Groups[0] + " has new offsets in " + human.Plural(moved, "partition") + "."
 }
 
-// reset sets the offsets of a group, and returns the number of changed partitions.
-func (o ResetOffsets) reset(ctx context.Context, c *kclient.Client, s *admin.Snapshot, group string) (int, error) {
+// reset sets the offsets of a group, and returns the moves that it has made.
+func (o ResetOffsets) reset(ctx context.Context, c *kclient.Client, s *admin.Snapshot, group string) ([]move, error) {
 	moves, err := o.targets(s, group)
 	moves = slices.DeleteFunc(moves, move.stays)
 	if err != nil || len(moves) == 0 {
-		return 0, err
+		return nil, err
 	}
 	req := commit(group, moves)
 	if g, ok := s.Group(group); ok && g.Type == admin.Share {
@@ -447,9 +474,14 @@ func (o ResetOffsets) reset(ctx context.Context, c *kclient.Client, s *admin.Sna
 	}
 	c.NoteReset(ctx, group)
 	if resp, err := c.AtGroup(ctx, group, req); err != nil {
-		return 0, fmt.Errorf("reset group %s: %w%s", group, joined(err), inPart(resp))
+		accepted := acceptedIn(resp)
+		moves = slices.DeleteFunc(moves, func(m move) bool { return !slices.Contains(accepted, m.String()) })
+		if len(accepted) > 0 {
+			return moves, fmt.Errorf("reset group %s: %w (%s reset)", group, joined(err), human.And(accepted))
+		}
+		return nil, fmt.Errorf("reset group %s: %w", group, joined(err))
 	}
-	return len(moves), nil
+	return moves, nil
 }
 
 // commit returns a request without a member. It is refused while the group has members.
@@ -488,9 +520,8 @@ func alterShare(group string, moves []move) kmsg.Request {
 	return req
 }
 
-// inPart describes which offsets were committed although others were refused.
-func inPart(resp kmsg.Response) string {
-	var done []string
+// acceptedIn names the partitions whose offsets were committed although others were refused.
+func acceptedIn(resp kmsg.Response) (done []string) {
 	if answer, ok := resp.(*kmsg.OffsetCommitResponse); ok {
 		for _, t := range answer.Topics {
 			for _, p := range t.Partitions {
@@ -500,10 +531,7 @@ func inPart(resp kmsg.Response) string {
 			}
 		}
 	}
-	if len(done) == 0 {
-		return ""
-	}
-	return " (" + human.And(done) + " reset)"
+	return done
 }
 
 var errJoined = errors.New("a member has joined the group: stop all members first")

@@ -55,6 +55,10 @@ func (o SkipRecord) Plan(s *admin.Snapshot) (Plan, error) {
 		return Plan{}, err
 	}
 	plan := Plan{Changes: []Change{{What: m.String(), Before: human.Count(m.from), After: human.Count(m.to), Effect: effect(m)}}}
+	if skips, _ := countJumps(m); skips > 1 {
+		const text = "The group has only committed %d, so this also skips up to %s before that one."
+		plan.harm(LosesData, fmt.Sprintf(text, m.from, human.Plural(int(skips-1), "record")))
+	}
 	plan.alert(warnOfStandalone(s, o.Group))
 	plan.note("The group will not process the record. It stays in the topic.")
 	plan.basis.facts = []string{strconv.FormatInt(m.from, 10)} // the members are expected to change

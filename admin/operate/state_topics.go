@@ -137,7 +137,7 @@ func stateLoss(s *admin.Snapshot, topics ...string) (all []Consequence) {
 		}
 		all = append(all, Consequence{
 			Text: kind.describe(holders), Detail: "Without these records, " + kind.loss + ".",
-			Kind: "topics " + verb + kind.state, Names: holders,
+			Kind: "topics " + verb + kind.state, Names: holders, Harm: LosesData,
 		})
 	})
 	return all
@@ -153,9 +153,9 @@ func stateOverwrite(s *admin.Snapshot, topic string) (text string) {
 	return text
 }
 
-// stateGrowth returns sentences about the consequences of more partitions, or "" if the topic holds no state.
-func stateGrowth(topic string) (text string) {
-	findState(nil, []string{topic}, func(kind stateTopic, holders []string) {
+// stateGrowth returns sentences about the consequences of more partitions, or "" if the topic holds no state. s may be nil.
+func stateGrowth(s *admin.Snapshot, topic string) (text string) {
+	findState(s, []string{topic}, func(kind stateTopic, holders []string) {
 		if kind.isUsual {
 			text = sentences(text, kind.describe(holders))
 		}

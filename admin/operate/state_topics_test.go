@@ -57,7 +57,7 @@ func TestPlansNameTheLossOfState(t *testing.T) {
 
 func TestMorePartitionsHarmState(t *testing.T) {
 	for topic, want := range map[string]string{"_schemas": "in one partition", "connect-configs": "Workers do not start"} {
-		if got := (AddPartitions{Topic: topic, Total: 2}).Warning(); !strings.Contains(got, want) {
+		if got := stateGrowth(nil, topic); !strings.Contains(got, want) {
 			t.Errorf("%s: %q, want %q", topic, got, want)
 		}
 	}
@@ -97,7 +97,7 @@ func TestStateIsOnlyAssumedOfTopicsWithAUsualName(t *testing.T) {
 	if got := questionOf(t, o, s); !strings.Contains(got, "seem to") {
 		t.Errorf("got\n%s", got)
 	}
-	if got := (AddPartitions{Topic: "a-store-changelog"}).Warning(); !strings.HasPrefix(got, "By its name, a-store-changelog") {
+	if got := stateGrowth(nil, "a-store-changelog"); !strings.HasPrefix(got, "By its name, a-store-changelog") {
 		t.Errorf("got %q", got)
 	}
 }

@@ -130,6 +130,9 @@ func warnOfStreamsGrowth(s *admin.Snapshot, grown *admin.Topic, total int) Conse
 		}
 	}
 	if len(applications) == 0 {
+		if why := whyGroupsUnknown(s); why != "" && MayHaveStreams(s) {
+			return Consequence{Text: "It is unknown whether this stops a Kafka Streams application: " + why + ".", Harm: Unexamined}
+		}
 		return Consequence{}
 	}
 
@@ -137,7 +140,7 @@ func warnOfStreamsGrowth(s *admin.Snapshot, grown *admin.Topic, total int) Conse
 	if len(applications) > 1 {
 		subject = "The Kafka Streams applications "
 	}
-	return Consequence{Text: subject + human.And(applications) + " will probably fail at the next rebalance: " +
+	return Consequence{Harm: StopsWork, Text: subject + human.And(applications) + " will probably fail at the next rebalance: " +
 		"changelog and repartition topics must have as many partitions as their input. " +
 		"kafka-streams-application-reset repairs that, but deletes the state."}
 }

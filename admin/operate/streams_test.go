@@ -86,7 +86,7 @@ func TestPlansReadTheGroupsOnlyBesideStreamsTopics(t *testing.T) {
 	to, err := ReadTarget("earliest", time.Now())
 	s.must(err)
 	reset := ResetOffsets{Groups: []string{"billing"}, To: to, Only: []Place{{Topic: "orders"}}}
-	run(reset)(s)
+	run(resetTo("latest"))(s)
 	if !WithStreams(t.Context(), s.client, interests.Interest{}, grow).Groups {
 		t.Error("an interest in all topics gets no groups")
 	}

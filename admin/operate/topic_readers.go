@@ -96,11 +96,11 @@ func (p *Plan) describeReaders(all readers, byTopic map[string]readers, topics [
 			what = human.Count(int64(len(read))) + " of these topics"
 		}
 		text := "Group " + all.reading[0] + " is reading " + what + "."
-		p.add(asWarning, Consequence{Text: text, Kind: "groups are reading", Names: all.reading})
+		p.add(asWarning, Consequence{Text: text, Kind: "groups are reading", Names: all.reading, Harm: StopsWork})
 	}
 	if len(all.possible) > 0 {
 		text := "Groups that have offsets there, and may be reading without members: " + human.And(all.possible) + "."
-		p.warn(Consequence{Text: text, Kind: "groups may be reading without members", Names: all.possible})
+		p.warn(Consequence{Text: text, Kind: "groups may be reading without members", Names: all.possible, Harm: Unexamined})
 	}
 	if len(all.stopped) > 0 {
 		text := "Groups that have offsets there, but are not reading now: " + human.And(all.stopped) + "."
@@ -109,9 +109,9 @@ func (p *Plan) describeReaders(all readers, byTopic map[string]readers, topics [
 
 	switch {
 	case all.whyUnknown != "" && len(groups) > 0:
-		p.warnOf("It is unknown whether other groups are reading: " + all.whyUnknown + ".")
+		p.warn(Consequence{Text: "It is unknown whether other groups are reading: " + all.whyUnknown + ".", Harm: Unexamined})
 	case all.whyUnknown != "":
-		p.warnOf("It is unknown which groups are reading: " + all.whyUnknown + ".")
+		p.warn(Consequence{Text: "It is unknown which groups are reading: " + all.whyUnknown + ".", Harm: Unexamined})
 	case len(groups) == 0:
 		p.note("No consumer group is reading.")
 	}

@@ -48,6 +48,9 @@ func (o TruncateTopics) Plan(s *admin.Snapshot) (Plan, error) {
 		if !ok {
 			return Plan{}, kclient.NoTopic(s, name)
 		}
+		if i := slices.IndexFunc(t.Partitions, admin.Partition.Offline); i >= 0 {
+			return Plan{}, fmt.Errorf("truncate topic %s: %w", name, noLeader(name, t.Partitions[i].ID))
+		}
 		o.ends[name] = endsOf(t)
 		if n, known := plan.basis.countRecords(t); n > 0 || !known {
 			plan.Changes = append(plan.Changes, Change{What: "topic " + name, Before: holds(len(t.Partitions), n, known), After: "no records"})
@@ -177,10 +180,14 @@ func (t *truncation) try(ctx context.Context) error {
 	return refused
 }
 
+func noLeader(topic string, partition int32) error {
+	return fmt.Errorf("%s/%d has no leader: start its brokers and try again", topic, partition)
+}
+
 // at asks one broker to delete the records of partitions that it leads.
 func (t *truncation) at(ctx context.Context, leader int32, partitions []int32) error {
 	if leader < 0 {
-		return fmt.Errorf("%s/%d has no leader: start its brokers and try again", t.topic, partitions[0])
+		return noLeader(t.topic, partitions[0])
 	}
 	if err := t.findEnds(ctx, leader, partitions); err != nil {
 		return err

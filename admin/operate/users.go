@@ -19,7 +19,7 @@ import (
 // SetPassword creates a user that logs in with SCRAM, or changes its password.
 type SetPassword struct {
 	User       string
-	Mechanisms []string // all if empty
+	Mechanisms []string // all if empty; those that the user already has get the password, too
 	Iterations int32    // the least possible number if 0
 	Password   access.Secret
 }
@@ -46,10 +46,13 @@ func (o SetPassword) Check() error {
 	return nil
 }
 
-func (o SetPassword) withDefaults() SetPassword {
-	if len(o.Mechanisms) == 0 {
-		o.Mechanisms = access.Mechanisms[1:]
-	}
+// complete adds the defaults, and the mechanisms of the present credentials, with which the old password would keep working.
+func (o SetPassword) complete(present access.Account) SetPassword {
+	named := o.Mechanisms
+	o.Mechanisms = slices.DeleteFunc(slices.Clone(access.Mechanisms[1:]), func(mechanism string) bool {
+		isStored := slices.ContainsFunc(present.Credentials, func(c access.Credential) bool { return c.Mechanism == mechanism })
+		return len(named) > 0 && !slices.Contains(named, mechanism) && !isStored
+	})
 	o.Iterations = max(o.Iterations, access.MinIterations)
 	return o
 }
@@ -66,7 +69,7 @@ func (o SetPassword) PlanNow(ctx context.Context, c *kclient.Client) (Plan, erro
 	if err != nil {
 		return Plan{}, err
 	}
-	if why, _ := o.withDefaults().obstacle(ctx, c); why != "" {
+	if why, _ := o.complete(a).obstacle(ctx, c); why != "" {
 		return o.plan(a, "The user cannot log in: "+why+".", prefixWarning(o.User)), nil
 	}
 	return o.plan(a, prefixWarning(o.User)), nil
@@ -95,7 +98,7 @@ func (o SetPassword) obstacle(ctx context.Context, c *kclient.Client) (why strin
 }
 
 func (o SetPassword) plan(present access.Account, warnings ...string) (plan Plan) {
-	o = o.withDefaults()
+	o = o.complete(present)
 	var lockout string
 	for _, mechanism := range o.Mechanisms {
 		change := Change{What: mechanism + " of " + o.User, After: fmt.Sprintf("a new password, %s iterations", human.Count(int64(o.Iterations)))}
@@ -124,8 +127,12 @@ func (o SetPassword) Do(ctx context.Context, c *kclient.Client) (string, error) 
 	if err := o.Check(); err != nil {
 		return "", err
 	}
-	o = o.withDefaults()
-	err := each(o.Mechanisms, func(mechanism string) error {
+	present, err := account(ctx, c, o.User)
+	if err != nil {
+		return "", fmt.Errorf("set the password of %s: %w", o.User, err)
+	}
+	o = o.complete(present)
+	err = each(o.Mechanisms, func(mechanism string) error {
 		req, err := access.PasswordChange(o.User, mechanism, o.Iterations, o.Password)
 		if err == nil {
 			_, err = c.Change(ctx, req)

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"unicode/utf8"
 
@@ -48,9 +49,14 @@ type Znode struct {
 func PreviewZnode(ctx context.Context, c *znodes.Client, o OnZnode) (Plan, error) {
 	now := Znode{Chroot: c.Chroot(), Subtree: 1, Whole: true}
 	n, err := c.Get(ctx, o.At())
+	_, creates := o.(CreateZnode)
 	switch {
 	case err == nil:
 		now.Node = &n
+	case znodes.IsMissing(err) && creates:
+		if _, err := c.InheritedACL(ctx, o.At()); err != nil {
+			return Plan{}, err
+		}
 	case !znodes.IsMissing(err):
 		return Plan{}, err
 	}
@@ -68,13 +74,22 @@ func PreviewZnode(ctx context.Context, c *znodes.Client, o OnZnode) (Plan, error
 // shown is how many bytes of a znode's data a plan contains.
 const shown = 60
 
-// meaning returns the meaning of a znode for Kafka, and the effect of a change.
-func (z Znode) meaning(at string) string {
-	sentence := znodes.Hits(z.Chroot, at)
-	if means := znodes.Meaning(z.Chroot, at); means != "" {
-		sentence = "Meaning: " + means + ". " + sentence
+// meaning returns the meaning of a znode for Kafka, with the effect of a change, which is a harm.
+func (z Znode) meaning(at string) Consequence {
+	warning := Consequence{Text: znodes.Hits(z.Chroot, at)}
+	isBelow := func(below string) bool {
+		return znodes.Hits(z.Chroot, below) != "" || strings.HasSuffix(below, "/brokers/ids")
 	}
-	return strings.TrimSpace(sentence)
+	if i := slices.IndexFunc(z.paths, isBelow); warning.Text == "" && i >= 0 {
+		warning.Text = "This includes znodes of Kafka, such as " + z.paths[i] + "."
+	}
+	if warning.Text != "" {
+		warning.Harm = StopsWork
+	}
+	if means := znodes.Meaning(z.Chroot, at); means != "" {
+		warning.Text = sentences("Meaning: "+means+".", warning.Text)
+	}
+	return warning
 }
 
 // basisFor returns the basis of a plan that changes this znode. A version alone does not identify it: a new znode begins at 0 again.
@@ -96,7 +111,7 @@ func (z Znode) missing(at string, version int32) error {
 	return nil
 }
 
-// CreateZnode creates a persistent znode that any client may change.
+// CreateZnode creates a persistent znode with the ACL of its parent.
 type CreateZnode struct {
 	Path       string
 	Data       []byte
@@ -128,8 +143,8 @@ func (o CreateZnode) Plan(now Znode) (Plan, error) {
 		holds = znodes.Preview(o.Data, shown)
 	}
 	plan := Plan{Changes: []Change{{What: o.Path, After: holds}}}
-	plan.note("A persistent znode that every client may change.")
-	plan.warnOf(now.meaning(o.Path))
+	plan.note("A persistent znode with the ACL of its parent.")
+	plan.warn(now.meaning(o.Path))
 	return plan, nil
 }
 
@@ -182,7 +197,7 @@ func (o SetZnode) Plan(now Znode) (Plan, error) {
 	o.planned = new(now.Stat.Version)
 	change := Change{What: o.Path, Before: znodes.Preview(now.Data, shown), After: znodes.Preview(o.Data, shown)}
 	plan := Plan{Changes: []Change{change}, basis: now.basisFor(o)}
-	plan.warnOf(now.meaning(o.Path))
+	plan.warn(now.meaning(o.Path))
 	return plan, nil
 }
 
@@ -241,7 +256,7 @@ func (o DeleteZnode) Plan(now Znode) (Plan, error) {
 	o.paths = now.paths
 	change := Change{What: o.Path, Before: holds, After: "gone"}
 	plan := Plan{Changes: []Change{change}, basis: now.basisFor(o)}
-	plan.warnOf(now.meaning(o.Path))
+	plan.warn(now.meaning(o.Path))
 	plan.note("Its data is deleted permanently.")
 	return plan, nil
 }

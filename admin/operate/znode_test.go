@@ -17,9 +17,9 @@ func TestWhatAChangeOfAZnodeMeans(t *testing.T) {
 		change, err string
 		cost        string
 	}{
-		{"new", CreateZnode{Path: "/mine", Data: []byte("x")}, Znode{}, "/mine:  -> x", "", "A persistent znode that every client may change."},
+		{"new", CreateZnode{Path: "/mine", Data: []byte("x")}, Znode{}, "/mine:  -> x", "", "A persistent znode with the ACL of its parent."},
 		{"there already", CreateZnode{Path: "/mine"}, node("/mine", ""), "", "there is already a znode /mine", ""},
-		{"one more in a sequence", CreateZnode{Path: "/mine", Sequential: true}, node("/mine", ""), "/mine:  -> no data", "", "A persistent znode that every client may change."},
+		{"one more in a sequence", CreateZnode{Path: "/mine", Sequential: true}, node("/mine", ""), "/mine:  -> no data", "", "A persistent znode with the ACL of its parent."},
 		{
 			"data of the controller",
 			SetZnode{Path: "/kafka/controller", Data: []byte("b"), Version: 3},

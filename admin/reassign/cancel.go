@@ -80,7 +80,7 @@ func (e Executor) trackForCancellation(ctx context.Context, o Cancellation) (*tr
 	case plan == nil:
 		return nil, err
 	case err != nil && o.OnlyPlan:
-		return nil, fmt.Errorf("%w, or cancel the moves of all tools: kdrill topic move --cancel", err)
+		return nil, fmt.Errorf("%w, or cancel the moves of all tools: kdrill topic move --cancel --all-moves", err)
 	case err != nil:
 		plan = &planStore{key: plan.key, damage: err}
 	}
@@ -406,12 +406,15 @@ func (t *tracker) removeAfterCancellation(ctx context.Context, removal ThrottleR
 	return throttleResult{text: text}
 }
 
+// ErrOnlyOtherMoves is the result of a [Cancellation] of the stored plan if all moves belong to other tools.
+var ErrOnlyOtherMoves = errors.New("nothing was cancelled, because this computer has no unfinished plan")
+
 // NothingToCancel is the result of a [Cancellation] on a cluster without moves.
 const NothingToCancel = "Nothing to cancel: no move is running."
 
 func (o Cancellation) conclude(before Progress, c cancelled, text string, throttle throttleResult, closing error) (string, error) {
 	var others string
-	if len(before.Others) > 0 && o.OnlyPlan && before.State.IsOpen() {
+	if len(before.Others) > 0 && o.OnlyPlan && (before.State.IsOpen() || len(c.sent) > 0) {
 		others = "Another tool still moves " + human.Plural(len(before.Others), "partition") + "."
 	}
 	var failure error
@@ -426,9 +429,10 @@ func (o Cancellation) conclude(before Progress, c cancelled, text string, thrott
 	case before.State.IsOpen():
 		return sentences(text, "kdrill topic move --back restores the old placement.", others, throttle.text), nil
 	case len(c.sent) > 0:
-		return sentences(text, throttle.text), nil
-	case o.OnlyPlan:
-		return sentences("There is no unfinished plan.", throttle.text), nil
+		return sentences(text, others, throttle.text), nil
+	case o.OnlyPlan && len(before.Others) > 0:
+		failure = fmt.Errorf("%w: %s is moving", ErrOnlyOtherMoves, before.Others[0].TopicPartition)
+		text = sentences(text, "To cancel the moves of other tools and computers, add --all-moves.")
 	default:
 		return sentences(NothingToCancel, text, throttle.text), nil
 	}

@@ -152,6 +152,6 @@ func RequireIdle(ongoing []Ongoing) error {
 	if len(ongoing) == 0 {
 		return nil
 	}
-	const ways = "wait for them (kdrill topic move --verify), or cancel the move (kdrill topic move --cancel)"
+	const ways = "wait for them (kdrill topic move --verify), or cancel them (kdrill topic move --cancel --all-moves)"
 	return fmt.Errorf("other replicas are still moving, such as %s: %s", ongoing[0].TopicPartition, ways)
 }

@@ -30,9 +30,10 @@ type Preview struct {
 	// Request is bound to the moves of the preview.
 	Request Request `json:"-"`
 
-	isFixed bool
-	harms   []Harm
-	excused []int32 // see [storedPlan.Excused]
+	isFixed  bool
+	harms    []Harm
+	overflow string  // a sentence if the moves fill a disk, and nothing stops them
+	excused  []int32 // see [storedPlan.Excused]
 }
 
 // MayLeaveOut reports whether [Request.Except] applies to the plan. p may be nil.
@@ -41,6 +42,13 @@ func (p *Preview) MayLeaveOut() bool { return p != nil && !p.isFixed }
 // IsHarmless reports whether a plan only moves replicas, and has no known harm.
 func (p *Preview) IsHarmless() bool {
 	return len(p.Steps)+len(p.harms) == 0 && !slices.ContainsFunc(p.Checks, func(c Check) bool { return c.Level == CheckRisk })
+}
+
+// Harms returns sentences about the risks that can lose records, and about those that stop clients. The other risks only leave fewer
+// reserves for a failure.
+func (p *Preview) Harms() (losses, stops string) {
+	losses = describeHarms(p.harms, UncleanElection, StaleEligible, OnlyDeadCopy, UnknownRetention)
+	return losses, sentences(describeHarms(p.harms, BelowMinISR, UnknownMinISR), p.overflow)
 }
 
 // BrokerPlan is a broker's part of a plan.
@@ -124,6 +132,9 @@ func (o Request) Preview(s State) (*Preview, error) {
 	growth := o.warnOfGrowth(outcome.addGrowth(e.seconds))
 	p.Brokers = planBrokers(s, placed.Brokers, outcome)
 	p.harms = outcome.Harms
+	if o.AtOnce {
+		p.overflow = growth
+	}
 	p.excused = s.troubledBrokers()
 	p.Facts = []string{fmt.Sprint(p.excused)}
 	if len(moves) > 0 {

@@ -30,8 +30,7 @@ type Retirement struct {
 // RetirementPreview is a retirement before its start.
 type RetirementPreview struct {
 	*Preview
-	Before, After []Step // the moves
-	Warning       string
+	Before, After []Step     // the moves
 	Retirement    Retirement // bound to the moves
 }
 
@@ -87,7 +86,7 @@ func (o Retirement) bind(moves *Preview) *RetirementPreview {
 	}
 	o.isPlanned = true
 	moves.isFixed = true
-	return &RetirementPreview{Preview: moves, Warning: moves.Warnings(), Retirement: o}
+	return &RetirementPreview{Preview: moves, Retirement: o}
 }
 
 // PreviewRetirement changes nothing. It returns an error if the brokers cannot be retired.
@@ -112,9 +111,7 @@ func (e Executor) PreviewRetirement(ctx context.Context, o Retirement) (*Retirem
 		p.Facts = append(p.Facts, fmt.Sprint(before, after))
 	}
 	if len(p.Moves)+len(p.After) > 0 {
-		warning := o.warnOfFactors(ctx, e.Cluster, s)
-		p.Warning = sentences(p.Warning, warning)
-		p.add(CheckRisk, warning)
+		p.add(CheckRisk, o.warnOfFactors(ctx, e.Cluster, s))
 	}
 	return p, nil
 }
@@ -165,7 +162,7 @@ func (e Executor) Retire(ctx context.Context, o Retirement, listener Listener) (
 		if err != nil {
 			return "", err
 		}
-		listener.warn(p.Warning)
+		listener.warn(p.Warnings())
 		o = p.Retirement
 	}
 	_, departures, err := e.readRetirement(ctx, o)

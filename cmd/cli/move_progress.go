@@ -20,11 +20,23 @@ func MovesPerBroker(c *cobra.Command, text *string) {
 // RunMover carries out work with its progress, and prints the value that result returns.
 func (a *App) RunMover(ctx context.Context, client *kclient.Client, w reassign.Work, f ChangeFlags, result func(string) any) error {
 	p := a.Propose(ctx, client, operate.Mover{Work: w})
-	if !f.Dry && !a.Asks(f.Yes) { // the run plans before it changes anything, and a second plan can take seconds
-		p.Preview = func(operate.Operation) (operate.Plan, error) { return operate.Plan{}, nil }
+	isUnattended := !f.Dry && !a.Asks(f.Yes)
+	request, _ := w.(reassign.Request)
+	var checked reassign.Work // by the last preview
+	p.Preview = func(o operate.Operation) (operate.Plan, error) {
+		if isUnattended && (f.Yes || request.Continue) { // the harms are accepted, and the run plans before it changes anything
+			return operate.Plan{}, nil
+		}
+		plan, err := operate.Preview(ctx, client, o)
+		checked = plan.Work()
+		return plan, err
 	}
 	p.Do = func(bound operate.Operation) error {
-		done, err := bound.(operate.Mover).Run(ctx, client, a.MoveListener())
+		mover := bound.(operate.Mover)
+		if isUnattended && checked != nil {
+			mover.Work = checked
+		}
+		done, err := mover.Run(ctx, client, a.MoveListener())
 		return a.Report(result(done), err)
 	}
 	return a.CarryOut(ctx, client, p, f)

@@ -11,13 +11,9 @@ import (
 	"github.com/spf13/cobra"
 
 	"kdrill/admin"
-	"kdrill/admin/interests"
 	"kdrill/admin/kclient"
-	"kdrill/admin/observe"
 	"kdrill/admin/operate"
 	"kdrill/admin/reassign/planner"
-	"kdrill/admin/zookeeper/znodes"
-	"kdrill/internal/background"
 	"kdrill/internal/human"
 )
 
@@ -45,82 +41,6 @@ func (a *App) ReadInput(path string, f ChangeFlags) ([]byte, error) {
 	return a.ReadFile(path)
 }
 
-// Proposal is an operation with the steps that lead from its plan to its result.
-type Proposal[O any] struct {
-	Operation O
-	Preview   func(O) (operate.Plan, error)
-	// Ask shows a plan, and returns whether to carry it out.
-	Ask func(operate.Plan) (bool, error)
-	// Allowed returns an error if the cluster must not be changed. It may ask for the name of a production cluster.
-	Allowed func() error
-	// Do carries out the operation and prints its result.
-	Do func(O) error
-}
-
-// Run prints the plan if dry is set. Otherwise it carries out the operation: after a question if asks is set.
-func (p Proposal[O]) Run(a *App, dry, asks bool) error {
-	if !dry && !asks {
-		defer NameCluster(a) // unless the result has done that
-		return p.checkAndDo(a)
-	}
-	plan, err := p.Preview(p.Operation)
-	if err != nil {
-		return err
-	}
-	if dry {
-		return a.PrintPlan(plan)
-	}
-	NameCluster(a)
-	for {
-		if err := p.askAndDo(plan); !errors.Is(err, operate.ErrChanged) {
-			return err
-		}
-		fmt.Fprintln(a.Err, operate.ChangedNotice)
-		now, err := p.Preview(p.Operation)
-		if err != nil {
-			return err
-		}
-		plan = now.Replacing(plan)
-	}
-}
-
-// checkAndDo carries out the operation without a question. It plans first, so that no part is done if another one is impossible.
-func (p Proposal[O]) checkAndDo(a *App) error {
-	if err := p.Allowed(); err != nil {
-		return err
-	}
-	plan, err := p.Preview(p.Operation)
-	unreadable := kclient.Denied(err) || znodes.IsDenied(err) // a user may be allowed to change what they may not read
-	if err != nil && !unreadable {
-		return err
-	}
-	if err := p.do(p.Operation); err != nil {
-		return err
-	}
-	a.PrintWarning(plan.Warning())
-	return nil
-}
-
-// askAndDo asks about a plan, and carries out exactly that plan.
-func (p Proposal[O]) askAndDo(plan operate.Plan) error {
-	if confirmed, err := p.Ask(plan); !confirmed || err != nil {
-		return err
-	}
-	if err := p.Allowed(); err != nil {
-		return err
-	}
-	bound, err := operate.Verify(p.Operation, plan, p.Preview)
-	if err != nil {
-		return err
-	}
-	return p.do(bound)
-}
-
-func (p Proposal[O]) do(o O) error {
-	defer background.Changing(operate.Remains)()
-	return p.Do(o)
-}
-
 // AskToContinue returns the usual question: the plan as a table, and "Continue?".
 func (a *App) AskToContinue(ctx context.Context) func(operate.Plan) (bool, error) {
 	return func(plan operate.Plan) (bool, error) {
@@ -142,15 +62,18 @@ func (a *App) Propose(ctx context.Context, client *kclient.Client, o operate.Ope
 	}
 }
 
-// CarryOut runs an operation. In a terminal, it first shows the changes and asks for confirmation, unless yes is set. With dry, it only
-// shows them.
+// CarryOut is [Proposal.Run] after a check of the user's permissions. A dry run prints its plan before that check.
 func (a *App) CarryOut(ctx context.Context, client *kclient.Client, p Proposal[operate.Operation], f ChangeFlags) error {
-	if !f.Dry {
-		if err := a.MayDoOperation(ctx, client, p.Operation); err != nil {
+	if f.Dry {
+		if err := p.Run(a, f); err != nil {
 			return err
 		}
+		return operate.Permitted(ctx, client, p.Operation)
 	}
-	return p.Run(a, f.Dry, a.Asks(f.Yes))
+	if err := a.MayDoOperation(ctx, client, p.Operation); err != nil {
+		return err
+	}
+	return p.Run(a, f)
 }
 
 // MayDoOperation returns an error if the context or the user's permissions forbid an operation.
@@ -174,27 +97,6 @@ func (a *App) Report(done any, err error) error {
 	}
 	_, err = fmt.Fprintln(a.Out, a.Advice(fmt.Sprint(done))+ChangedCluster(a))
 	return err
-}
-
-// PrintPlans prints the changes that operations would make now. interest selects the parts of the cluster to read.
-func (a *App) PrintPlans(ctx context.Context, client *kclient.Client, interest interests.Interest, all ...operate.Operation) error {
-	s, err := observe.Once(ctx, client, operate.WithStreams(ctx, client, interest, all...))
-	if err != nil {
-		return err
-	}
-	defer a.Warn(s)
-	plans := []operate.Plan{}
-	for _, o := range all {
-		plan, err := o.Plan(s)
-		if checked, ok := o.(operate.Checked); ok && err == nil {
-			err = checked.CheckNow(ctx, client)
-		}
-		if err != nil {
-			return err
-		}
-		plans = append(plans, plan)
-	}
-	return a.PrintPlan(plans...)
 }
 
 func (a *App) PrintPlan(plans ...operate.Plan) error {

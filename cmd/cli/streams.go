@@ -84,7 +84,7 @@ func (w *Streams) Answer(ctx context.Context, question string) (string, error) {
 	}
 }
 
-// PrintWarning prints why a change that was made may not work, unless text is empty.
+// PrintWarning prints a line to standard error, unless text is empty.
 func (a *App) PrintWarning(text string) {
 	if text != "" {
 		fmt.Fprintln(a.Err, "kdrill: "+text)

@@ -1,15 +1,20 @@
 package group
 
 import (
+	"context"
+	"errors"
+	"io"
+	"strconv"
 	"time"
 
 	"github.com/spf13/cobra"
 
+	"kdrill/admin/kclient"
 	"kdrill/admin/operate"
 	"kdrill/cmd/cli"
 )
 
-func newGroupReset(changer cli.Changer) *cobra.Command {
+func newGroupReset(a *cli.App) *cobra.Command {
 	var f cli.ChangeFlags
 	var topics []string
 	var onlyNew bool
@@ -70,9 +75,49 @@ func newGroupReset(changer cli.Changer) *cobra.Command {
 		if note := o.To.ZoneNote(time.Local); note != "" {
 			c.PrintErrln("kdrill:", note)
 		}
-		return changer.Change(c, f, o)
+		return reset(c.Context(), a, o, f)
 	}
 	return f.Define(c)
+}
+
+func reset(ctx context.Context, a *cli.App, o operate.ResetOffsets, f cli.ChangeFlags) error {
+	if err := f.Refuse(a); err != nil {
+		return err
+	}
+	return a.WithClientFor(ctx, o, func(client *kclient.Client) error {
+		p := a.Propose(ctx, client, o)
+		p.Do = func(bound operate.Operation) error {
+			done, changes, err := bound.(operate.ResetOffsets).Reset(ctx, client)
+			if err != nil && len(changes) == 0 {
+				return err
+			}
+			if a.Output == "json" {
+				changes = append([]operate.OffsetChange{}, changes...)
+				return errors.Join(err, a.PrintJSON(map[string]any{"done": done, "cluster": a.Name(), "offsets": changes}))
+			}
+			if wasShown := a.Asks(f.Yes) && len(o.Groups) == 1; !wasShown {
+				printOffsetChanges(a.Out, changes)
+			}
+			return a.Report(done, err)
+		}
+		return a.CarryOut(ctx, client, p, f)
+	})
+}
+
+// printOffsetChanges prints numbers as --to-offset takes them, so that the reset can be undone.
+func printOffsetChanges(out io.Writer, changes []operate.OffsetChange) {
+	if len(changes) == 0 {
+		return
+	}
+	table := cli.NewColumns("GROUP", "PARTITION", ">OLD", ">NEW")
+	for _, c := range changes {
+		old := "none"
+		if c.Old >= 0 {
+			old = strconv.FormatInt(c.Old, 10)
+		}
+		table.Add(c.Group, c.TopicPartition, old, strconv.FormatInt(c.New, 10))
+	}
+	table.Print(out)
 }
 
 func places(topics []string) (all []operate.Place, err error) {

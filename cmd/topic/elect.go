@@ -8,7 +8,6 @@ import (
 	"github.com/spf13/cobra"
 
 	"kdrill/admin"
-	"kdrill/admin/interests"
 	"kdrill/admin/kclient"
 	"kdrill/admin/operate"
 	"kdrill/admin/reassign"
@@ -27,7 +26,7 @@ func NewElect(a *cli.App) *cobra.Command {
 
 --unclean gives offline partitions a leader that is not in sync. The records that it lacks are lost, even if they were acknowledged.
 
-In a terminal, both flags first show the changes and ask.`,
+In a terminal, both flags first show the changes and ask. In a script, --unclean needs a partition or --yes.`,
 		Example: "  kdrill elect orders/3\n  kdrill elect --away-from broker-2\n  kdrill elect orders/3 --unclean --dry-run",
 		RunE: func(c *cobra.Command, args []string) error {
 			partitions, err := readPartitions(args)
@@ -78,14 +77,16 @@ func elect(a *cli.App, c *cobra.Command, partitions []admin.TopicPartition, f el
 	}
 	o := operate.Elect{Partitions: partitions}
 	return a.WithStatusClient(c.Context(), func(client *kclient.Client) error {
-		if f.Dry {
-			return a.PrintPlans(c.Context(), client, interests.Interest{}, o)
+		p := a.Propose(c.Context(), client, o)
+		p.IsRoutine = true
+		p.Do = func(bound operate.Operation) error {
+			elections, err := bound.(operate.Elect).Hold(c.Context(), client)
+			if err != nil {
+				return err
+			}
+			return printElections(&a.Streams, elections, cli.ChangedCluster(a))
 		}
-		elections, err := o.Hold(c.Context(), client)
-		if err != nil {
-			return err
-		}
-		return printElections(&a.Streams, elections, cli.ChangedCluster(a))
+		return p.Run(a, f.ChangeFlags)
 	})
 }
 

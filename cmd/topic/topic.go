@@ -23,7 +23,6 @@ import (
 	"kdrill/cmd/cli"
 	"kdrill/cmd/complete"
 	"kdrill/cmd/status"
-	"kdrill/internal/background"
 	"kdrill/internal/human"
 )
 
@@ -67,10 +66,13 @@ func newTopicCreate(a *cli.App) *cobra.Command {
 				return cli.Usage(err)
 			}
 			return a.WithClient(cmd.Context(), func(client *kclient.Client) error {
-				if dry {
-					return a.PrintPlans(cmd.Context(), client, o.Interest(), o)
+				p := a.Propose(cmd.Context(), client, o)
+				p.IsRoutine = true
+				p.Do = func(operate.Operation) error { return createTopic(cmd.Context(), a, client, o) }
+				if !dry { // a new topic harms no other, and the brokers check the request itself
+					p.Preview = func(operate.Operation) (operate.Plan, error) { return o.Plan(nil) }
 				}
-				return createTopic(cmd.Context(), a, client, o)
+				return p.Run(a, cli.ChangeFlags{Dry: dry})
 			})
 		},
 	}
@@ -85,7 +87,6 @@ func newTopicCreate(a *cli.App) *cobra.Command {
 }
 
 func createTopic(ctx context.Context, a *cli.App, client *kclient.Client, o operate.CreateTopic) error {
-	defer background.Changing(operate.Remains)()
 	if _, err := o.Do(ctx, client); err != nil {
 		return err
 	}
@@ -224,7 +225,7 @@ func newTopicDelete(a *cli.App) *cobra.Command {
 			ctx, o := cmd.Context(), operate.DeleteTopics{Topics: names}
 			return a.WithClient(ctx, func(client *kclient.Client) error {
 				if dry {
-					return a.PrintPlans(ctx, client, o.Interest(), o)
+					return a.CarryOut(ctx, client, a.Propose(ctx, client, o), cli.ChangeFlags{Dry: true, Yes: yes})
 				}
 				return deleteTopics(ctx, a, client, o, yes)
 			})
@@ -255,7 +256,14 @@ func deleteTopics(ctx context.Context, a *cli.App, client *kclient.Client, o ope
 		}
 		return nil
 	}
-	return p.Run(a, false, !yes)
+	if yes {
+		return p.Run(a, cli.ChangeFlags{Yes: true})
+	}
+	plan, err := p.Preview(o) // it also asks if only the input is a terminal
+	if err != nil {
+		return err
+	}
+	return p.Confirm(a, plan)
 }
 
 // confirmDelete shows the plan, and asks the user to type the name of each topic.

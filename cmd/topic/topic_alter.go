@@ -50,7 +50,7 @@ func newTopicAlter(a *cli.App) *cobra.Command {
 					o := operate.AlterTopics{Topics: topics, Set: alter.Set, Unset: alter.Unset, Partitions: partitions.Total}
 					return alterTopics(cmd.Context(), a, client, o, f)
 				}
-				return alterTopic(cmd.Context(), a, client, alter, all, f)
+				return alterTopic(cmd.Context(), a, client, alter.Topic, all, f)
 			})
 		},
 	}
@@ -72,19 +72,51 @@ func checkTopicArgs(cmd *cobra.Command, args []string) error {
 	return nil
 }
 
-// alterTopic carries out all changes of one topic.
-func alterTopic(ctx context.Context, a *cli.App, client *kclient.Client, alter operate.AlterConfigs, all []operate.Operation,
-	f cli.ChangeFlags,
-) error {
+// alterTopic carries out all changes of one topic, after one question.
+func alterTopic(ctx context.Context, a *cli.App, client *kclient.Client, topic string, all []operate.Operation, f cli.ChangeFlags) error {
 	if f.Dry {
-		return a.PrintPlans(ctx, client, alter.Interest(), all...)
+		plans, err := previewAll(ctx, client, all)
+		if err == nil {
+			err = a.PrintDryRun(f, plans...)
+		}
+		if err != nil {
+			return err
+		}
 	}
 	for _, o := range all {
 		if err := operate.Permitted(ctx, client, o); err != nil {
 			return err
 		}
 	}
-	return proposeAlter(ctx, a, client, alter.Topic, all).Run(a, false, a.Asks(f.Yes))
+	if f.Dry {
+		return nil
+	}
+
+	p := cli.Proposal[string]{Operation: topic, Ask: a.AskToContinue(ctx), Allowed: client.Config().Allowed}
+	p.Preview = func(string) (operate.Plan, error) {
+		plans, err := previewAll(ctx, client, all)
+		return operate.Join(plans...), err
+	}
+	p.Do = func(string) error {
+		for _, o := range all {
+			if _, err := o.Do(ctx, client); err != nil {
+				return err
+			}
+		}
+		return cli.Changed(a, "altered", topic)
+	}
+	return p.Run(a, f)
+}
+
+func previewAll(ctx context.Context, client *kclient.Client, all []operate.Operation) (plans []operate.Plan, err error) {
+	for _, o := range all {
+		plan, err := operate.Preview(ctx, client, o)
+		if err != nil {
+			return nil, err
+		}
+		plans = append(plans, plan)
+	}
+	return plans, nil
 }
 
 // alterTopics prints a result for each topic, and fails if one of them does.
@@ -111,28 +143,4 @@ func alterTopics(ctx context.Context, a *cli.App, client *kclient.Client, o oper
 		return err
 	}
 	return a.CarryOut(ctx, client, p, f)
-}
-
-// proposeAlter returns the steps for several changes of a topic, with one question.
-func proposeAlter(ctx context.Context, a *cli.App, client *kclient.Client, topic string, all []operate.Operation) cli.Proposal[string] {
-	preview := func(string) (operate.Plan, error) {
-		var plans []operate.Plan
-		for _, o := range all {
-			plan, err := operate.Preview(ctx, client, o)
-			if err != nil {
-				return plan, err
-			}
-			plans = append(plans, plan)
-		}
-		return operate.Join(plans...), nil
-	}
-	do := func(string) error {
-		for _, o := range all {
-			if _, err := o.Do(ctx, client); err != nil {
-				return err
-			}
-		}
-		return cli.Changed(a, "altered", topic)
-	}
-	return cli.Proposal[string]{Operation: topic, Preview: preview, Ask: a.AskToContinue(ctx), Allowed: client.Config().Allowed, Do: do}
 }

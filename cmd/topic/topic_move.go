@@ -29,7 +29,8 @@ type moveFlags struct {
 	movesPerBroker       string
 	factor               int
 	list, verify, cancel bool
-	onlyPlan, force      bool
+	onlyPlan, allMoves   bool
+	force                bool
 	allThrottles         bool
 	balance              bool
 	wait                 bool
@@ -86,9 +87,10 @@ func newTopicMove(a *cli.App) *cobra.Command {
 	flags.BoolVar(&f.verify, "verify", false,
 		"finish an interrupted plan, wait until all moves end, and remove their throttle; --throttle changes its rate")
 	flags.BoolVar(&f.allThrottles, "all-throttles", false, "with --verify, also remove replication throttles that no move has set")
-	flags.BoolVar(&f.cancel, "cancel", false, "cancel the unfinished plan, and each current move whose cancellation does no harm")
+	flags.BoolVar(&f.cancel, "cancel", false, "cancel the unfinished plan, and each of its moves whose cancellation does no harm")
 	flags.BoolVar(&f.force, "force", false, "with --cancel: accept that writes fail afterwards; the last copy in sync is never deleted")
-	flags.BoolVar(&f.onlyPlan, "only-plan", false, "with --cancel: let the moves of other tools continue")
+	flags.BoolVar(&f.onlyPlan, "only-plan", false, "with --cancel: let the moves of other tools continue, as by default")
+	flags.BoolVar(&f.allMoves, "all-moves", false, "with --cancel: also cancel the moves of other tools and computers")
 	flags.StringSliceVar(&f.except, "except", nil, "leave out these partitions, such as orders/3")
 	flags.StringVar(&f.file, "file", "", "move replicas as in this JSON file of kafka-reassign-partitions; - for standard input")
 	flags.StringVar(&f.save, "save", "", "only write the plan to this file for kafka-reassign-partitions, and its way back beside it")
@@ -111,7 +113,7 @@ func (f moveFlags) run(ctx context.Context, a *cli.App, client *kclient.Client, 
 	case f.status:
 		return printMoveStatus(ctx, a, client)
 	case f.cancel:
-		return cancelMoves(ctx, a, client, operate.CancelMoves{OnlyPlan: f.onlyPlan, Force: f.force}, f.ChangeFlags)
+		return cancelMoves(ctx, a, client, operate.CancelMoves{OnlyPlan: !f.allMoves, Force: f.force}, f.ChangeFlags)
 	case f.verify:
 		return verifyMoves(ctx, a, client, f, o.Throttle)
 	case f.pause || f.onlyLimits(o):
@@ -177,10 +179,10 @@ func (f moveFlags) check(o reassign.Request) error {
 	switch {
 	case f.allThrottles && !f.verify:
 		return errors.New("--all-throttles needs --verify")
-	case f.onlyPlan && !f.cancel:
-		return errors.New("--only-plan needs --cancel")
-	case f.force && !f.cancel:
-		return errors.New("--force needs --cancel")
+	case (f.onlyPlan || f.allMoves || f.force) && !f.cancel:
+		return errors.New("--only-plan, --all-moves and --force need --cancel")
+	case f.onlyPlan && f.allMoves:
+		return errors.New("give either --only-plan or --all-moves")
 	case o.MovesPerBroker > 0 && o.AtOnce:
 		return errors.New("--wait=false starts all moves at once: leave it out with --moves-per-broker")
 	case f.factor < 0:
@@ -226,10 +228,9 @@ func cancelMoves(ctx context.Context, a *cli.App, client *kclient.Client, o oper
 	if err != nil {
 		return err
 	}
-	isIdle := len(plan.Changes) == 0 && !o.OnlyPlan
-	if isIdle && !f.Dry && a.Asks(f.Yes) { // only a throttle may be left, and a move that begins now needs a question
-		removed, err := operate.Executor(client).RemoveThrottles(ctx, reassign.ThrottleRemoval{OnlyNoted: true})
-		return a.Report(strings.TrimSpace(reassign.NothingToCancel+" "+removed.DescribeRest()), err)
+	if len(plan.Changes) == 0 { // only a throttle may be left, and another tool's move that begins now needs a question
+		o.OnlyPlan = o.OnlyPlan || a.Asks(f.Yes)
+		f.Yes = true
 	}
 	return a.CarryOut(ctx, client, a.Propose(ctx, client, o), f)
 }

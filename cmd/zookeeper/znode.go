@@ -126,26 +126,29 @@ func znodeData(a *cli.App, args []string, file string, dry bool) ([]byte, error)
 
 // changeZnode is [cli.App.CarryOut] for znodes.
 func changeZnode(ctx context.Context, a *cli.App, o operate.OnZnode, dry, yes bool) error {
-	if err := (cli.ChangeFlags{Dry: dry}).Refuse(a); err != nil {
+	f := cli.ChangeFlags{Dry: dry, Yes: yes}
+	if err := f.Refuse(a); err != nil {
 		return err
 	}
+	_, creates := o.(operate.CreateZnode)
 	return withZnodes(ctx, a, func(client *znodes.Client) error {
 		return cli.Proposal[operate.OnZnode]{
 			Operation: o,
 			Preview:   func(o operate.OnZnode) (operate.Plan, error) { return operate.PreviewZnode(ctx, client, o) },
 			Ask:       a.AskToContinue(ctx),
+			IsRoutine: creates,
 			Allowed:   client.Allowed,
 			Do:        func(o operate.OnZnode) error { return a.Report(o.Do(ctx, client)) },
-		}.Run(a, dry, a.Asks(yes))
+		}.Run(a, f)
 	})
 }
 
 func newZnodeCreate(a *cli.App) *cobra.Command {
 	var file string
-	var sequential, dry bool
+	var sequential, dry, yes bool
 	c := &cobra.Command{
 		Use:     "create PATH [DATA]",
-		Short:   "Create a persistent znode that every client may change",
+		Short:   "Create a persistent znode with the ACL of its parent",
 		Example: "  kdrill znode create /feature-flag on",
 		RunE: func(cmd *cobra.Command, args []string) error {
 			at, err := znodePath(args, 2)
@@ -156,11 +159,12 @@ func newZnodeCreate(a *cli.App) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			return changeZnode(cmd.Context(), a, operate.CreateZnode{Path: at, Data: data, Sequential: sequential}, dry, true)
+			return changeZnode(cmd.Context(), a, operate.CreateZnode{Path: at, Data: data, Sequential: sequential}, dry, yes)
 		},
 	}
 	c.Flags().StringVar(&file, "file", "", "read the data from this file, or from standard input with -")
 	c.Flags().BoolVar(&sequential, "sequential", false, "let ZooKeeper append a sequence number to the name")
+	c.Flags().BoolVar(&yes, "yes", false, "do not ask for confirmation if the znode affects Kafka")
 	cli.DryRun(c, &dry)
 	return c
 }

@@ -13,7 +13,7 @@ import (
 func (d Data) NewQuestion(title string, q operate.Question) *ui.Confirm {
 	ask := &ui.Confirm{Title: title, Subjects: d.subjectsOf(q.Subjects)}
 	for _, w := range q.Warnings {
-		ask.Warnings = append(ask.Warnings, ui.Caution(w))
+		ask.Warnings = append(ask.Warnings, ui.Caution{Text: w.Text, Detail: w.Detail, Kind: w.Kind, Lead: w.Lead, Names: w.Names})
 	}
 	for _, text := range q.Effects {
 		ask.Body = append(ask.Body, ui.Wrap(themes.Text, WithArrows(text), d.textWidth())...)

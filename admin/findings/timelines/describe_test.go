@@ -96,7 +96,7 @@ func TestChangesOfOffsetsWarnOfAJobWithoutMembers(t *testing.T) {
 		operate.ResetOffsets{Groups: []string{"billing"}, To: operate.Target{Option: operate.ToEarliest}},
 		operate.DeleteGroups{Groups: []string{"billing"}},
 		operate.DeleteOffsets{Group: "billing", Of: []operate.Place{{Topic: "orders"}}},
-		operate.SkipRecord{Group: "billing", Position: admin.Position{TopicPartition: orders, Offset: 7670}},
+		operate.SkipRecord{Group: "billing", Position: admin.Position{TopicPartition: orders}},
 	}
 	for events, want := range map[string]string{
 		job:                                      "its next commit overwrites it",
@@ -111,6 +111,11 @@ func TestChangesOfOffsetsWarnOfAJobWithoutMembers(t *testing.T) {
 			s, _ := readOnce(t, events, func(c *kclient.Client) (*admin.Snapshot, error) {
 				return observe.Once(context.Background(), c, o.(operate.Interested).Interest())
 			})
+			if skip, ok := o.(operate.SkipRecord); ok { // a later record has a warning of its own
+				g, _ := s.Group("billing")
+				skip.Offset = g.Partitions[0].Committed
+				o = skip
+			}
 			plan, err := o.Plan(s)
 			isWarned := strings.Contains(plan.Warning(), want) && strings.Contains(plan.Cost(), want)
 			if err != nil || !isWarned || (want == "") != (plan.Warning() == "") {

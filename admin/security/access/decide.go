@@ -148,6 +148,17 @@ func (r Rules) Guards(on Resource) bool {
 	return slices.ContainsFunc(r.List, func(rule Rule) bool { return rule.Type == on.Type && rule.applies(on.example()) })
 }
 
+// Restricts reports whether r is a denial that may take away a part of the access that another rule allows.
+func (r Rule) Restricts(other Rule) bool {
+	if r.Permission != Deny || other.Permission != Allow || r.Type != other.Type {
+		return false
+	}
+	sharesPrincipal := r.Principal == other.Principal || r.Principal == Everyone || other.Principal == Everyone
+	sharesName := r.applies(other.example()) || other.applies(r.example())
+	sharesOperation := r.names(other.Operation) || other.implies(r.Operation)
+	return sharesPrincipal && sharesName && sharesOperation
+}
+
 // example returns a name to which a resource applies, and no narrower one.
 func (r Resource) example() string {
 	if r.Pattern == Prefixed {

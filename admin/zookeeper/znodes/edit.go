@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"path"
 	"slices"
+	"strings"
 
 	"github.com/go-zookeeper/zk"
 )
@@ -29,19 +30,41 @@ func (c *Client) Allowed() error {
 	return nil
 }
 
-// Create creates a persistent znode that any client may change, and returns its path. ZooKeeper appends a number to the
-// path of a sequential one.
+// Create creates a persistent znode with the ACL of its parent, and returns its path. ZooKeeper appends a number to the path of a
+// sequential one.
 func (c *Client) Create(ctx context.Context, at string, data []byte, sequential bool) (string, error) {
+	acl, err := c.InheritedACL(ctx, at)
+	if err != nil {
+		return "", err
+	}
 	return change(ctx, c, func() (string, error) {
 		var flags int32
 		if sequential {
 			flags = zk.FlagSequence
 		}
-		created, err := c.session.Create(at, data, flags, zk.WorldACL(zk.PermAll))
-		if errors.Is(err, zk.ErrNoNode) {
-			return "", fmt.Errorf("there is no znode %s to put %s into: create it first%w", path.Dir(at), path.Base(at), silently{err})
+		created, err := c.session.Create(at, data, flags, acl)
+		if errors.Is(err, zk.ErrInvalidACL) { // without a login, no znode can be reserved for its creator
+			err = zk.ErrNoAuth
 		}
 		return created, problem(at, err)
+	})
+}
+
+// InheritedACL returns the ACL for a new znode. ZooKeeper itself inherits none.
+//
+// Without the permission ADMIN, a client reads the parent's digests as USER:x, and without READ, no ACL at all. The new znode is then
+// reserved for the client's own login.
+func (c *Client) InheritedACL(ctx context.Context, at string) ([]zk.ACL, error) {
+	return call(ctx, c, func() ([]zk.ACL, error) {
+		acl, _, err := c.session.GetACL(path.Dir(at))
+		isMasked := func(entry zk.ACL) bool { return entry.Scheme == "digest" && strings.HasSuffix(entry.ID, ":x") }
+		switch {
+		case errors.Is(err, zk.ErrNoNode):
+			return nil, fmt.Errorf("there is no znode %s to put %s into: create it first%w", path.Dir(at), path.Base(at), silently{err})
+		case errors.Is(err, zk.ErrNoAuth), slices.ContainsFunc(acl, isMasked):
+			return zk.AuthACL(zk.PermAll), nil
+		}
+		return acl, problem(at, err)
 	})
 }
 

@@ -113,6 +113,7 @@ func TestAZnodeOfAUserNeedsItsPassword(t *testing.T) {
 	if _, err := alice.session.Create("/hers", []byte("private"), 0, zk.DigestACL(zk.PermAll, "alice", "secret")); err != nil {
 		t.Fatal(err)
 	}
+	checkInheritance(t, alice, as(""))
 	for who, may := range map[string]bool{"digest:alice:secret": true, "digest:alice:guess": false, "digest:bob:secret": false, "": false} {
 		c := as(who)
 		n, err := c.Get(t.Context(), "/hers")
@@ -414,5 +415,25 @@ func TestPaths(t *testing.T) {
 	}
 	if !bytes.Equal([]byte(Session(-1)), []byte("0xffffffffffffffff")) {
 		t.Error(Session(-1))
+	}
+}
+
+// checkInheritance creates znodes below parents whose ACL alice reads whole, masked, or not at all.
+func checkInheritance(t *testing.T, alice, anyone *Client) {
+	t.Helper()
+	for parent, perms := range map[string]int32{"/whole": zk.PermAll, "/masked": zk.PermCreate | zk.PermRead, "/blind": zk.PermCreate} {
+		if _, err := alice.session.Create(parent, nil, 0, zk.DigestACL(perms, "alice", "secret")); err != nil {
+			t.Fatal(err)
+		}
+		child, err := alice.Create(t.Context(), parent+"/child", []byte("private"), false)
+		if err != nil {
+			t.Fatalf("below %s: %v", parent, err)
+		}
+		if n, err := alice.Get(t.Context(), child); err != nil || string(n.Data) != "private" {
+			t.Errorf("its creator reads %+v from %s, %v", n, child, err)
+		}
+		if _, err := anyone.Get(t.Context(), child); !IsDenied(err) {
+			t.Errorf("a client without a login reads %s with the error %v, want a refusal", child, err)
+		}
 	}
 }

@@ -1,0 +1,174 @@
+package operate
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+
+	"kdrill/admin"
+	"kdrill/admin/interests"
+	"kdrill/admin/kclient"
+	"kdrill/admin/observe"
+	"kdrill/admin/phrases"
+)
+
+const (
+	retentionMS     = "retention.ms"
+	retentionBytes  = "retention.bytes"
+	maxMessageBytes = "max.message.bytes"
+)
+
+// lowers reports whether a limit becomes lower, or may do so. Kafka's negative limits mean none.
+func lowers(before, after string) bool {
+	was, err := strconv.ParseInt(before, 10, 64)
+	is, unknown := strconv.ParseInt(after, 10, 64)
+	return unknown != nil || (is >= 0 && (err != nil || was < 0 || is < was))
+}
+
+// effectOf describes how the change of a topic's config affects data and writers, with the harm that it is if the new value was not
+// asked for. It returns the zero value if there is no effect.
+func effectOf(name, before, after string) Consequence {
+	words := phrases.ConfigWords(name, after)
+	loss := func(text string) Consequence { return Consequence{Text: text, Harm: LosesData} }
+	switch {
+	case name == retentionMS && after == brokersValue:
+		return loss("Records older than the broker's retention are deleted.")
+	case name == retentionMS && lowers(before, after):
+		return loss("Records older than " + words + " are deleted.")
+	case name == retentionBytes && after == brokersValue:
+		return loss("When a partition exceeds the broker's retention.bytes, its oldest records are deleted.")
+	case name == retentionBytes && lowers(before, after):
+		return loss("Each partition keeps its newest " + words + "; older records are deleted.")
+	case name == cleanupPolicy:
+		return effectOfPolicy(before, after)
+	case name == maxMessageBytes && lowers(before, after):
+		return Consequence{Text: "Brokers reject batches above " + words + ".", Harm: StopsWork}
+	case name == "unclean.leader.election.enable" && after != "false":
+		return loss("A replica with missing records can become leader, so acknowledged records can be lost.")
+	case name == minInSync && after != "1":
+		return Consequence{Text: "Brokers reject writes with acks=all while fewer replicas are in sync."}
+	}
+	return Consequence{}
+}
+
+func effectOfPolicy(before, after string) Consequence {
+	switch {
+	case strings.Contains(after, "compact") && !strings.Contains(before, "compact"):
+		return Consequence{Text: "Only the newest record of each key is kept. Brokers reject records without a key.", Harm: LosesData}
+	case beginsDeletion(before, after):
+		return Consequence{Text: "Records older than the topic's retention are deleted.", Harm: LosesData}
+	case strings.Contains(before, "compact") && !strings.Contains(after, "compact"):
+		return Consequence{Text: "Records older than the topic's retention are deleted."} // as before
+	}
+	return Consequence{}
+}
+
+// beginsDeletion reports whether retention may apply under the policy after, but not under the one before.
+func beginsDeletion(before, after string) bool {
+	return !strings.Contains(before, "delete") && after != "compact"
+}
+
+// valueAfter returns the value of a topic's config after the operation, or "" if it is unknown.
+func (o AlterConfigs) valueAfter(t *admin.Topic, name string) string {
+	if text, isSet := o.Set[name]; isSet {
+		value, _ := phrases.ParseConfig(name, text) // the plan has checked it
+		return value
+	}
+	if own, isOwn := t.Configs[name]; isOwn && !slices.Contains(o.Unset, name) {
+		return own
+	}
+	return t.Inherited[name]
+}
+
+// judgeTopic returns the consequence of one changed config of a topic, whose configs may be unknown. s may be nil.
+func (o AlterConfigs) judgeTopic(s *admin.Snapshot, t *admin.Topic, c configChange) Consequence {
+	if warning := o.topicWarning(s, t, c.name); warning.Text != "" {
+		return warning
+	}
+	effect := effectOf(c.name, c.before, c.after)
+	_, isAskedFor := o.Set[c.name]
+	deletesByRetention := c.name == retentionMS || c.name == retentionBytes
+	if c.name == cleanupPolicy && beginsDeletion(c.before, c.after) {
+		deletesByRetention = strings.Contains(c.before, "compact") || !strings.Contains(c.after, "compact")
+		isAskedFor = o.namesRetention(t) && (isAskedFor || deletesByRetention)
+	}
+
+	records, isCounted := recordsOf(t)
+	isEmpty := records == 0 && isCounted && len(t.Partitions) > 0
+	keepsAll := isEmpty || o.valueAfter(t, cleanupPolicy) == "compact"
+	if isAskedFor || (deletesByRetention && keepsAll) {
+		effect.Harm = ""
+	}
+	return effect
+}
+
+// namesRetention reports whether the operation names each limit that deletes records afterwards.
+func (o AlterConfigs) namesRetention(t *admin.Topic) bool {
+	isNamed := func(name string) bool { return o.Set[name] != "" || o.valueAfter(t, name) == "-1" }
+	return isNamed(retentionMS) && isNamed(retentionBytes)
+}
+
+// asTopic has the names of topic configs for which a broker's config is the default.
+var asTopic = map[string]string{
+	"log.retention.ms": retentionMS, "log.retention.bytes": retentionBytes, "log.cleanup.policy": cleanupPolicy,
+	minInSync: minInSync, "unclean.leader.election.enable": "unclean.leader.election.enable", "message.max.bytes": maxMessageBytes,
+}
+
+// judgeBroker returns the consequence of one changed config of a broker.
+func (o AlterConfigs) judgeBroker(c configChange) (effect Consequence) {
+	switch topic := asTopic[c.name]; {
+	case topic != "":
+		if c.after == "" { // a config in another unit applies, such as log.retention.hours
+			c.after = brokersValue
+		}
+		if effect = effectOf(topic, c.before, c.after); effect.Text != "" {
+			effect.Text = "In topics without their own " + topic + ": " + effect.Text
+		}
+		if topic == cleanupPolicy && beginsDeletion(c.before, c.after) {
+			return effect // it does not name the retention of these topics
+		}
+	case c.name == "cordoned.log.dirs" && c.after != "":
+		effect.Text = "Kafka places no new replicas in cordoned directories. Existing replicas stay there. " +
+			"A broker without another directory gets no new partitions."
+	case c.name == "listeners" || c.name == "advertised.listeners":
+		effect = Consequence{Text: "Clients that use a removed listener lose their connection.", Harm: StopsWork}
+	case c.name == "max.connections" || c.name == "max.connections.per.ip":
+		effect.Text = "The broker closes or delays connections above the limit."
+	}
+	if _, isAskedFor := o.Set[c.name]; isAskedFor {
+		effect.Harm = ""
+	}
+	return effect
+}
+
+// warnOfDefaultMinISR returns a harm if a higher default of min.insync.replicas may stop writes at once, or else the zero value.
+func warnOfDefaultMinISR(ctx context.Context, c *kclient.Client, changes []configChange) (Consequence, error) {
+	i := slices.IndexFunc(changes, func(c configChange) bool { return c.name == minInSync && lowers(c.after, c.before) })
+	if i < 0 {
+		return Consequence{}, nil
+	}
+	s, err := observe.Once(ctx, c, interests.Interest{})
+	if err != nil {
+		return Consequence{}, err
+	}
+	for _, t := range s.Topics {
+		if warnOfMinISR(changes[i].after, t, s.Strict).Harm != "" {
+			const text = "Brokers will reject writes with acks=all to topics with too few replicas in sync, such as %s, " +
+				"unless these have their own min.insync.replicas."
+			return Consequence{Text: fmt.Sprintf(text, t.Name), Harm: StopsWork}, nil
+		}
+	}
+	return Consequence{}, nil
+}
+
+// warnOfMinISR returns the consequence of a min.insync.replicas that a topic does not reach, or the zero value.
+func warnOfMinISR(minISR string, t *admin.Topic, strict bool) Consequence {
+	lacksReplicas, lacksInSync := tooFewReplicas(minISR, t.Totals().Replicas, strict), tooFewInSync(minISR, t)
+	warning := Consequence{Text: sentences(lacksReplicas, lacksInSync)}
+	if lacksInSync != "" || (lacksReplicas != "" && strict) {
+		warning.Harm = StopsWork
+	}
+	return warning
+}
