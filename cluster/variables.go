@@ -1,9 +1,6 @@
 package cluster
 
-import (
-	"slices"
-	"strings"
-)
+import "strings"
 
 // The environment variables with the defaults of --cluster and --context.
 const (
@@ -11,29 +8,26 @@ const (
 	ContextVariable = "KDRILL_CONTEXT"
 )
 
-// ProgramVariables returns the environment variables for a client that runs a program of the user. On a copy, they replace all
-// variables that kdrill knows, because the user's values may lead to the original.
+// ProgramVariables returns [Variables] for a client that runs a program of the user.
 func (s *Spec) ProgramVariables(bootstrap string) []string {
-	if s.CopyOf == nil {
-		return []string{"BOOTSTRAP_SERVERS=" + bootstrap}
+	if s.Attached != nil { // it has no name for --cluster
+		return addressVariables(bootstrap, "")
 	}
-	status := Status{Name: s.Name, ZooKeeper: s.ZooKeeper()}
-	return slices.Concat(FrameworkVariables(bootstrap, s.RegistryURL()), Variables(status, bootstrap))
+	return Variables(Status{Name: s.Name, ZooKeeper: s.ZooKeeper(), Registry: s.RegistryURL()}, bootstrap)
 }
 
-// Variables returns the environment variables that describe a local cluster.
+// Variables returns the environment variables for every program that kdrill starts for a local cluster. They must replace the user's own
+// values, which may lead to a real cluster.
 func Variables(status Status, bootstrap string) []string {
-	return []string{
-		"BOOTSTRAP_SERVERS=" + bootstrap, "ZOOKEEPER_CONNECT=" + status.ZooKeeper,
-		ClusterVariable + "=" + status.Name, ContextVariable + "=",
-	}
+	return append(addressVariables(bootstrap, status.Registry),
+		"ZOOKEEPER_CONNECT="+status.ZooKeeper, ClusterVariable+"="+status.Name, ContextVariable+"=")
 }
 
-// FrameworkVariables returns the environment variables from which Spring Boot and Quarkus read the addresses of a cluster.
-func FrameworkVariables(bootstrap, registry string) []string {
+// addressVariables returns BOOTSTRAP_SERVERS, and the variables from which Spring Boot and Quarkus read the addresses of a cluster.
+func addressVariables(bootstrap, registry string) []string {
 	var all []string
 	for _, name := range []string{
-		"KAFKA_BOOTSTRAP_SERVERS", "SPRING_KAFKA_BOOTSTRAP_SERVERS",
+		"BOOTSTRAP_SERVERS", "KAFKA_BOOTSTRAP_SERVERS", "SPRING_KAFKA_BOOTSTRAP_SERVERS",
 		"SPRING_KAFKA_PRODUCER_BOOTSTRAP_SERVERS", "SPRING_KAFKA_CONSUMER_BOOTSTRAP_SERVERS", "SPRING_KAFKA_STREAMS_BOOTSTRAP_SERVERS",
 		"SPRING_CLOUD_STREAM_KAFKA_BINDER_BROKERS", "SPRING_CLOUD_STREAM_KAFKA_STREAMS_BINDER_BROKERS",
 	} {

@@ -58,17 +58,20 @@ func (c computer) addLocal(name string) {
 	}
 }
 
-func (c computer) addWriter() {
-	c.write(filepath.Join(c.state, cluster.AttachedHome, "id-a", cluster.SpecFile),
-		"name: id-a\nattached: {id: a, bootstrap: ['"+fileBroker+"']}\nnodes: [{name: writer-1, role: client, id: 1}]")
-}
-
 func (c computer) useContext() {
 	c.write(filepath.Join(c.state, "contexts.yaml"), "current: prod\ncontexts: {prod: {bootstrap-server: ['127.0.0.1:3']}}")
 }
 
 // choose runs a command line until it has chosen its cluster.
 func (c computer) choose(args ...string) (a *cli.App, warnings *strings.Builder) {
+	a, warnings, err := c.tryToChoose(args...)
+	if err != nil {
+		c.t.Fatalf("%v: %v", args, err)
+	}
+	return a, warnings
+}
+
+func (c computer) tryToChoose(args ...string) (a *cli.App, warnings *strings.Builder, err error) {
 	warnings = &strings.Builder{}
 	a = &cli.App{Streams: cli.Streams{In: strings.NewReader(""), Out: warnings, Err: warnings}}
 	root := newRoot(a)
@@ -76,16 +79,27 @@ func (c computer) choose(args ...string) (a *cli.App, warnings *strings.Builder)
 	if err == nil {
 		err = command.ParseFlags(flags)
 	}
-	if err == nil {
-		err = root.PersistentPreRunE(command, nil)
-	}
-	if err == nil {
-		err = a.Settle()
-	}
 	if err != nil {
 		c.t.Fatalf("%v: %v", args, err)
 	}
-	return a, warnings
+	if err = root.PersistentPreRunE(command, nil); err == nil {
+		err = a.Settle()
+	}
+	return a, warnings, err
+}
+
+const refused = "(refused)"
+
+// clusterOf returns the name of the cluster of a command line, in which FILE stands for the client file.
+func (c computer) clusterOf(line string) string {
+	a, _, err := c.tryToChoose(strings.Fields(strings.ReplaceAll(line, "FILE", c.file))...)
+	if cli.ExitStatus(err) == cli.ExitUsage {
+		return refused
+	}
+	if err != nil {
+		c.t.Fatalf("%s: %v", line, err)
+	}
+	return a.Name()
 }
 
 func allCommands(c *cobra.Command) []*cobra.Command {
@@ -106,48 +120,94 @@ func TestEachCommandDeclaresWhatItActsOn(t *testing.T) {
 	}
 }
 
-// A command that is not named here must reach the writer that "client add" has started with the same file.
-func TestAllCommandsWithTheSameFileActOnTheSameCluster(t *testing.T) {
-	const others = " up demo run serve drill check " + // start their own cluster
-		"schema schemas connector connectors clusters config context engine node replay targets version "
-	c := newComputer(t, computer.addWriter)
-	for _, command := range allCommands(Commands()) {
-		words := strings.Fields(command.CommandPath())[1:]
-		want := fileBroker
-		if len(words) > 0 && strings.Contains(others, " "+words[0]+" ") {
-			want = cluster.DefaultName
+// commandsWithCluster returns the command lines of all commands that use a cluster, each with its scope.
+func commandsWithCluster() map[string]cli.Scope {
+	root := Commands()
+	all := map[string]cli.Scope{"": cli.Brokers}
+	for _, top := range root.Commands() {
+		scope := cli.Scope(top.Annotations[cli.ScopeKey])
+		if scope == "" || scope == cli.NoCluster {
+			continue
 		}
-		if a, _ := c.choose(append(words, "--command-config", c.file)...); a.Name() != want {
-			t.Errorf("%s acts on %s, want %s", command.CommandPath(), a.Name(), want)
+		for _, c := range allCommands(top) {
+			all[strings.TrimPrefix(c.CommandPath(), "kdrill ")] = scope
+		}
+	}
+	return all
+}
+
+func TestTheBrokersOfTheFileBeatEveryRememberedCluster(t *testing.T) {
+	commands := commandsWithCluster()
+	for name, remember := range map[string]func(computer){
+		"a local cluster":   func(computer) {},
+		"context use":       computer.useContext,
+		cli.ContextVariable: func(c computer) { c.useContext(); c.t.Setenv(cli.ContextVariable, "prod") },
+		cli.ClusterVariable: func(c computer) { c.t.Setenv(cli.ClusterVariable, cluster.DefaultName) },
+	} {
+		c := newComputer(t, func(c computer) { c.addLocal(cluster.DefaultName) }, remember)
+		for command, scope := range commands {
+			want := fileBroker
+			if scope == cli.NewCluster || scope == cli.OwnCluster {
+				want = refused
+			}
+			if got := c.clusterOf(command + " --command-config FILE"); got != want {
+				t.Errorf("after %s, %q acts on %s, want %s", name, command, got, want)
+			}
 		}
 	}
 }
 
-func TestACommandWarnsIfItIgnoresTheFilesBrokers(t *testing.T) {
-	local := func(c computer) { c.addLocal(cluster.DefaultName) }
-	for _, test := range []struct {
-		has                       setup
-		command, cluster, warning string
-	}{
-		{nil, "down", "default", ""},
-		{nil, "client add", fileBroker, ""},
-		{nil, "drill run", "default", "using a local cluster, not the bootstrap.servers of"},
-		{nil, "up", "default", ""},
-		{setup{local}, "topics", fileBroker, ""},
-		{setup{local}, "client add", "default", "for those, add --bootstrap-server " + fileBroker},
-		{setup{local, computer.addWriter}, "down", "default", "keeps its test clients (writer-1): remove them with kdrill client stop"},
-		{setup{local, func(c computer) { c.write(c.file, "bootstrap.servers=localhost:2") }}, "client start", "default", ""},
-		{setup{local, func(c computer) { c.write(c.file, "client.id=a") }}, "ps", "default", ""},
-		{setup{computer.useContext}, "topics", "prod", "using the current cluster prod"},
-		{setup{computer.useContext}, "ps", "prod", "using the current cluster prod"},
-		{setup{computer.useContext, computer.addWriter}, "down", "prod", "using the current cluster prod"},
-		{setup{computer.useContext, func(c computer) { c.write(c.file, "bootstrap.servers=127.0.0.1:3") }}, "ps", "prod", ""},
+func TestEveryCommandRefusesTwoClustersAndWrongBrokers(t *testing.T) {
+	c := newComputer(t, computer.useContext, func(c computer) { c.addLocal("shop") })
+	c.write(c.file+".wrong", "bootstrap.servers=kafka:port")
+	for command := range commandsWithCluster() {
+		for _, flags := range []string{"--context prod --command-config FILE", "--command-config FILE.wrong"} {
+			if got := c.clusterOf(command + " " + flags); got != refused {
+				t.Errorf("%s %s acts on %s", command, flags, got)
+			}
+		}
+	}
+}
+
+func TestWhichClusterTwoFlagsName(t *testing.T) {
+	c := newComputer(t, computer.useContext, func(c computer) { c.addLocal("shop") })
+	c.write(c.file+".shop", "bootstrap.servers=localhost:2")
+	c.write(c.file+".prod", "bootstrap.servers=SSL://LOCALHOST:3,")
+	c.write(c.file+".login", "client.id=billing")
+	for line, want := range map[string]string{
+		"topics --command-config FILE --bootstrap-server 127.0.0.1:5": "127.0.0.1:5",
+		"topics --command-config FILE --zookeeper 127.0.0.1:5":        fileBroker,
+		"topics --command-config FILE --cluster shop":                 refused,
+		"topics --command-config FILE --context shop":                 refused,
+		"topics --command-config FILE.shop --cluster shop":            "localhost:2",
+		"ps --command-config FILE.shop --cluster shop":                "shop",
+		"ps --command-config FILE --cluster shop":                     refused,
+		"topics --command-config FILE.prod --context prod":            "prod",
+		"topics --command-config FILE.login":                          "prod",
+		"up --command-config FILE.prod":                               refused,
+		"topics --cluster shop --bootstrap-server 127.0.0.1:5":        refused,
+		"topics --cluster shop --zookeeper 127.0.0.1:5/kafka":         refused,
+		"topics --cluster shop --bootstrap-server 127.0.0.1:2":        "127.0.0.1:2",
+		"run --context prod":                                          refused,
+		"serve --cluster shop":                                        refused,
 	} {
-		c := newComputer(t, test.has...)
-		a, warnings := c.choose(append(strings.Fields(test.command), "--command-config", c.file)...)
-		got := warnings.String()
-		if a.Name() != test.cluster || !strings.Contains(got, test.warning) || (got == "") != (test.warning == "") {
-			t.Errorf("%s acts on %s and warns %q; want %s and %q", test.command, a.Name(), got, test.cluster, test.warning)
+		if got := c.clusterOf(line); got != want {
+			t.Errorf("%s acts on %s, want %s", line, got, want)
+		}
+	}
+}
+
+func TestAFileDoesNotGetAroundAProtectedContext(t *testing.T) {
+	for protection, want := range map[string]string{
+		"read-only: true": "is read-only", "read-only: false, production: true": "in production",
+	} {
+		c := newComputer(t)
+		c.write(filepath.Join(c.state, "contexts.yaml"), "current: open\ncontexts:\n"+
+			"  open: {bootstrap-server: ['"+fileBroker+"'], read-only: false}\n"+
+			"  prod: {bootstrap-server: ['kafka:9092', 'localhost:1'], "+protection+"}")
+		a, _ := c.choose("topic", "delete", "--command-config", c.file)
+		if err := a.RefuseEarly(); err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("%s: got %v, want %q", protection, err, want)
 		}
 	}
 }
@@ -173,8 +233,7 @@ func TestAChangeNamesAClusterThatNoFlagNames(t *testing.T) {
 		{setup{computer.useContext}, "", ""}, // the console has the name in its header
 		{nil, "produce --command-config FILE", fileBroker + ", from FILE"},
 		{nil, "produce --command-config FILE --bootstrap-server 127.0.0.1:5", ""},
-		{nil, "schema delete --command-config FILE", ""},
-		{setup{local}, "kill --command-config FILE", "default"},
+		{setup{local}, "kill --command-config FILE", fileBroker + ", from FILE"},
 	} {
 		c := newComputer(t, test.has...)
 		a, printed := c.choose(strings.Fields(strings.ReplaceAll(test.command, "FILE", c.file))...)

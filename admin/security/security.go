@@ -105,6 +105,34 @@ func Brokers(path string) ([]string, error) {
 	return addresses, nil
 }
 
+// Service is a schema registry or Kafka Connect in a client.properties.
+type Service struct {
+	URL      string // empty if the file has none
+	HasLogin bool   // the file has a password, a token or a source of tokens for it
+}
+
+// Services returns the services in the file at path. Like [Brokers], it needs no password. A file that cannot be read has none, and
+// [Load] reports why.
+func Services(path string) (registry, connect Service) {
+	f, err := readProvided(path)
+	if err != nil {
+		return registry, connect
+	}
+	registry.URL, connect.URL = f.get(registryPrefix+"url"), f.get(connectPrefix+"url")
+	registry.HasLogin = strings.Contains(registry.URL, "@") || slices.ContainsFunc(f.keys, func(key string) bool {
+		return isHTTPLogin(strings.TrimPrefix(key, registryPrefix))
+	})
+	connect.HasLogin = slices.ContainsFunc(f.keys, func(key string) bool {
+		name, isOfConnect := strings.CutPrefix(key, connectPrefix)
+		return isOfConnect && isHTTPLogin(name)
+	})
+	return registry, connect
+}
+
+func isHTTPLogin(key string) bool {
+	return strings.HasPrefix(key, "basic.auth.") || strings.HasPrefix(key, "bearer.auth.")
+}
+
 // readProvided returns a file with the values of its providers.
 func readProvided(path string) (*file, error) {
 	data, err := readFile(path)

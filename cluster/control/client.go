@@ -39,6 +39,8 @@ type Client struct {
 
 	attached *cluster.Attached // nil for a local cluster
 	targets  []cluster.Node    // of an attached cluster
+
+	isBorrowed bool // set by [Client.Borrow], before other goroutines use the client
 }
 
 // Passive returns a copy of the client that never starts a supervisor.

@@ -2,6 +2,7 @@ package control
 
 import (
 	"context"
+	"errors"
 	"path/filepath"
 	"slices"
 
@@ -24,4 +25,30 @@ func (c *Client) ResumeRecording(ctx context.Context) (died bool, err error) {
 	recorder.attached = spec.Attached
 	recorder.targets = slices.DeleteFunc(spec.Nodes, func(n cluster.Node) bool { return !n.IsRemote() })
 	return true, recorder.KeepRecording(ctx)
+}
+
+// Borrow reports whether the cluster is an attached one without a supervisor. The next request may start one, which would record the
+// cluster for an hour. So the caller then calls [Client.Release] after its work.
+func (c *Client) Borrow(ctx context.Context) bool {
+	if c.attached != nil {
+		_, err := c.Passive().Status(ctx)
+		c.isBorrowed = errors.Is(err, cluster.ErrDown)
+	}
+	return c.isBorrowed
+}
+
+// IsBorrowed returns the result of [Client.Borrow].
+func (c *Client) IsBorrowed() bool { return c.isBorrowed }
+
+// Release stops the supervisor of an attached cluster, unless the user has asked for a recording meanwhile, or it still has test clients.
+func (c *Client) Release(ctx context.Context) error {
+	spec, err := c.Spec()
+	if errors.Is(err, cluster.ErrNotFound) { // no request has started one
+		return nil
+	}
+	if err != nil || spec.Recorded || len(spec.Role(cluster.Measuring)) > 0 {
+		return err
+	}
+	_, err = c.Down(ctx, false)
+	return err
 }

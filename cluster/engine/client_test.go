@@ -27,14 +27,19 @@ func TestNoSettingFreesANodeFromItsCluster(t *testing.T) {
 	}
 }
 
-func TestAProgramOnACopyGetsAllVariablesOfTheCopy(t *testing.T) {
+func TestAProgramGetsAllVariablesOfItsCluster(t *testing.T) {
 	s := trialSpec(1, 1, cluster.Brisk)
-	s.CopyOf = &cluster.Origin{Name: "prod"}
 	n := s.AddClient("billing", map[string]string{cluster.RunSetting: "./billing", cluster.ProxySetting: "localhost:1"})
 	got := planClient(&s, n, "").Env
 	for _, want := range []string{"SPRING_KAFKA_BOOTSTRAP_SERVERS=localhost:1", "KDRILL_CONTEXT=", "KDRILL_CLUSTER=" + s.Name} {
 		if !slices.Contains(got, want) {
 			t.Errorf("%q lacks %s", got, want)
 		}
+	}
+
+	s.Attached = &cluster.Attached{ID: "staging"}
+	got = planClient(&s, n, "").Env
+	if !slices.Contains(got, "KAFKA_BOOTSTRAP_SERVERS=localhost:1") || slices.Contains(got, "KDRILL_CLUSTER="+s.Name) {
+		t.Errorf("on an attached cluster: got %q", got)
 	}
 }

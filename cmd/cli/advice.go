@@ -97,7 +97,7 @@ func commandAfter(before, after string) string {
 // actsOnCluster reports whether a cluster is selected, and a command acts on it.
 func actsOnCluster(conn *Connection, command string) bool {
 	scope := conn.scopes[command]
-	return conn.Settled && scope != NoCluster && (scope != NewCluster || !conn.Foreign())
+	return conn.Settled && scope != NoCluster && scope != OwnCluster && (scope != NewCluster || !conn.Foreign())
 }
 
 // FlagsFor returns the flags with which a command reaches the current cluster.

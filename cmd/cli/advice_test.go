@@ -10,7 +10,7 @@ import (
 )
 
 var someScopes = map[string]Scope{
-	"context": NoCluster, "up": NewCluster, "schemas": Services, "down": StartedProcesses, "doctor": Brokers, "status": Brokers,
+	"context": NoCluster, "up": NewCluster, "schemas": Services, "down": Processes, "doctor": Brokers, "status": Brokers,
 	"topics": Brokers, "fail": Processes, "heal": Processes, "logs": Processes, "ps": Processes, "stop": Processes,
 }
 

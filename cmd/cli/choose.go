@@ -17,6 +17,7 @@ import (
 	"kdrill/cluster/host/destination"
 	"kdrill/cluster/host/targets"
 	"kdrill/internal/bootstrap"
+	"kdrill/internal/plain"
 	"kdrill/internal/route"
 	"kdrill/internal/shell"
 	"kdrill/internal/userfile"
@@ -42,58 +43,89 @@ func (conn *Connection) Settle() error {
 	if err := conn.ReadTargets(); err != nil {
 		return err
 	}
-	named := conn.Foreign() || conn.Given("cluster")
-	switch {
-	case conn.Settled:
+	if conn.Settled {
 		return nil
-	case conn.Context != "" && named:
+	}
+	if err := chooseCluster(conn); err != nil {
+		return err
+	}
+	conn.Settled = true
+	return checkKubeContext(conn)
+}
+
+// chooseCluster takes the cluster that the command line names, or else the current one.
+func chooseCluster(conn *Connection) error {
+	isNamed := conn.Foreign() || conn.Given("cluster")
+	if conn.Context != "" && isNamed {
 		return Usagef("--context already names a cluster: use either it, or --cluster, --bootstrap-server and --zookeeper")
 	}
+	addresses, err := FileBrokers(conn)
+	switch {
+	case err != nil:
+		return err
+	case len(addresses) > 0 && conn.scope != NoCluster:
+		return chooseByFile(conn, addresses)
+	case isNamed:
+		return checkSameCluster(conn)
+	}
+
 	name := cmp.Or(conn.Context, os.Getenv(ContextVariable))
-	if named || name == "" && os.Getenv(ClusterVariable) != "" {
-		conn.Settled = true
-		return checkKubeContext(conn)
+	if name == "" && os.Getenv(ClusterVariable) != "" {
+		return nil
 	}
 	file, err := LoadContexts()
 	if err != nil {
 		return err
 	}
+	conn.Context = name
+	return useContext(conn, file, cmp.Or(name, file.Current))
+}
+
+// checkSameCluster returns an error if --cluster stands beside the addresses of another cluster.
+func checkSameCluster(conn *Connection) error {
+	if !conn.Given("cluster") || !conn.Foreign() {
+		return nil
+	}
+	ensemble, _, _ := strings.Cut(conn.ZooKeeper, "/")
+	addresses := append(bootstrap.Split(ensemble), conn.Bootstrap...)
+	if conn.Route.Tunnels() || len(ownAddresses(conn.Cluster, addresses)) < len(addresses) {
+		return Usagef("--cluster %s and %s are different clusters: name only one", conn.Cluster, plain.Line(conn.ClusterName()))
+	}
+	return nil
+}
+
+// useContext is [Connection.Choose] with the warnings of a command.
+func useContext(conn *Connection, file *contexts.File, name string) error {
 	for _, key := range file.Unknown {
-		if conn.warnOf != nil && key.Concerns("contexts", cmp.Or(name, file.Current)) {
+		if conn.warnOf != nil && key.Concerns("contexts", name) {
 			conn.warnOf(file.Path() + ": " + key.String())
 		}
 	}
-	conn.Context = name
-	if err := conn.Choose(file, cmp.Or(name, file.Current)); err != nil {
+	if err := conn.Choose(file, name); err != nil {
 		return err
-	}
-	if name == "" {
-		if err := useFileBrokers(conn); err != nil {
-			return err
-		}
 	}
 	if warning := conn.Destination().Warning(); warning != "" && conn.warnOf != nil {
 		conn.warnOf(warning)
 	}
-	return checkKubeContext(conn)
+	return nil
 }
 
 // Choose sets the connection flags to those of a named cluster.
 func (conn *Connection) Choose(file *contexts.File, name string) error {
-	conn.Settled = true
 	c, ok := file.Contexts[name]
 	if !ok {
-		conn.Cluster = cmp.Or(name, conn.Cluster)
+		conn.Cluster, conn.Settled = cmp.Or(name, conn.Cluster), true
 		return nil
+	}
+	if err := useServicesOf(conn, name, c); err != nil {
+		return err
 	}
 	if err := destination.BindAtFirstUse(file, name, conn.Route.Kube, conn.warnOf); err != nil {
 		return err
 	}
-	conn.Context, conn.Named = name, c
+	conn.Context, conn.Named, conn.Settled = name, c, true
 	conn.Bootstrap, conn.ZooKeeper = bootstrap.Split(c.Bootstrap...), c.ZooKeeper
 	conn.CommandConfig = cmp.Or(conn.CommandConfig, c.PropertiesPath())
-	conn.Registry = cmp.Or(conn.Registry, c.Registry)
-	conn.Connect = cmp.Or(conn.Connect, c.Connect)
 	if len(conn.Metrics) == 0 {
 		conn.Metrics = c.Metrics
 	}
@@ -139,7 +171,7 @@ func checkKubeContext(conn *Connection) error {
 // Leave resets the connection flags.
 func (conn *Connection) Leave() {
 	conn.Format = schemas.Format{}
-	conn.askedPassword, conn.MayChange = false, nil
+	conn.askedPassword, conn.isNamedByFile, conn.MayChange = false, false, nil
 	conn.shown = new(shownCluster)
 	conn.TargetsPath, conn.Targets, conn.Route, conn.Tokens = "", nil, route.Spec{}, security.Commands{}
 	conn.Context, conn.Named, conn.Bootstrap, conn.ZooKeeper, conn.CommandConfig = "", nil, nil, "", ""
@@ -177,6 +209,8 @@ func changeCheck(a *App) func() error {
 	switch name := a.Context; {
 	case a.MayChange != nil:
 		return a.MayChange
+	case a.Named == nil && a.isNamedByFile:
+		return sync.OnceValue(func() error { return protectionByBrokers(a) })
 	case a.Named == nil:
 		return nil
 	case a.Named.Locked():
@@ -248,7 +282,7 @@ func (conn *Connection) ReadTargets() error {
 	}
 	conn.Targets = &file
 	if conn.Named == nil { // otherwise the context has the addresses
-		conn.Bootstrap, conn.ZooKeeper, conn.CommandConfig = file.Bootstrap, file.ZooKeeper, file.Properties
+		conn.Bootstrap, conn.ZooKeeper, conn.CommandConfig = file.Bootstrap, file.ZooKeeper, cmp.Or(conn.CommandConfig, file.Properties)
 	}
 	return nil
 }

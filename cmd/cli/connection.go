@@ -61,6 +61,7 @@ type Connection struct {
 	scope         Scope            // of the command
 	scopes        map[string]Scope // of all top-level commands, by name
 	shown         *shownCluster    // set by settle
+	isNamedByFile bool             // only --command-config has named the brokers, and no context has these addresses
 	askedPassword bool             // [AskPasswords] has run
 }
 

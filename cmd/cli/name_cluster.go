@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	"kdrill/admin/security"
 	"kdrill/cluster"
 	"kdrill/internal/plain"
 )
@@ -35,18 +36,11 @@ func NameCluster(a *App) {
 
 // isObvious reports whether a flag names the target of a change, or the user has no other cluster than the default local one.
 func isObvious(conn *Connection) bool {
-	namingFlags := []string{"cluster", "context", "bootstrap-server", "zookeeper", "targets", "port-forward"}
-	if conn.scope == Services {
-		namingFlags = append(namingFlags, "registry", "connect")
-	}
-	if conn.Temporary || slices.ContainsFunc(namingFlags, conn.Given) {
+	if conn.Temporary || slices.ContainsFunc(clusterFlags, conn.Given) || conn.scope == Services && namesService(conn) {
 		return true
 	}
-	if conn.Foreign() {
+	if conn.Foreign() || conn.Given("command-config") {
 		return false
-	}
-	if conn.Given("command-config") { // a file has the address of a service, or of another cluster
-		return conn.scope == Services
 	}
 
 	stateDir, _ := cluster.StateDir()
@@ -54,4 +48,13 @@ func isObvious(conn *Connection) bool {
 	file, err := LoadContexts()
 	hasContexts := err == nil && len(file.Contexts) > 0
 	return conn.Cluster == cluster.DefaultName && len(local) < 2 && !hasContexts
+}
+
+// namesService reports whether the command line has the URL of a schema registry or of Kafka Connect.
+func namesService(conn *Connection) bool {
+	if slices.ContainsFunc(serviceFlags, conn.Given) {
+		return true
+	}
+	registry, connect := security.Services(conn.CommandConfig)
+	return conn.Given("command-config") && registry.URL+connect.URL != ""
 }

@@ -31,6 +31,11 @@ func NewRoot(a *App) *cobra.Command {
 			if err := a.Route.Check(); err != nil {
 				return Usage(err)
 			}
+			if a.scope == OwnCluster {
+				if err := RefuseNamedCluster(&a.Connection, c.Name()+" uses only its own temporary cluster"); err != nil {
+					return err
+				}
+			}
 			if follow, _ := c.Flags().GetBool("follow"); follow {
 				ctx, _ := WhileRead(c.Context(), a.Out) // ends with the program
 				c.SetContext(ctx)
@@ -58,7 +63,7 @@ func NewRoot(a *App) *cobra.Command {
 	flags.Uint16Var(&a.AdminPort, "zookeeper-admin-port", defaultAdminPort,
 		"port of the AdminServer of each ZooKeeper node (admin.serverPort)")
 	flags.StringVar(&a.CommandConfig, "command-config", "",
-		"client.properties file with TLS and a login; its bootstrap.servers apply if no cluster is named")
+		"client.properties file with TLS and a login; its bootstrap.servers name the cluster, unless --bootstrap-server replaces them")
 	addRoute(&a.Connection, flags)
 	flags.StringVar(&a.Registry, "registry", "", "URL of the schema registry")
 	flags.StringVar(&a.Connect, "connect", "", "URL of a Kafka Connect worker")

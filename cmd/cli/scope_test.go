@@ -14,9 +14,8 @@ import (
 
 // computer has what a user has set up before a command.
 type computer struct {
-	local     []string // names of clusters
-	contexts  string   // the text of contexts.yaml
-	isWatched bool     // kdrill runs a test client for the cluster at kafka:9092
+	local    []string // names of clusters
+	contexts string   // the text of contexts.yaml
 }
 
 const currentProd = "current: prod\ncontexts:\n  prod:\n    bootstrap-server: [prod:9092]\n"
@@ -45,12 +44,6 @@ func (c computer) start(t *testing.T, scope Scope, flags ...string) (*App, *stri
 		}
 		specs[filepath.Join(home, "kdrill", name)] = spec
 	}
-	if c.isWatched {
-		specs[filepath.Join(home, "kdrill", cluster.AttachedHome, "kafka")] = cluster.Spec{
-			Name: "kafka", Attached: &cluster.Attached{Bootstrap: []string{"kafka:9092"}},
-			Nodes: []cluster.Node{{Name: "writer-1", Role: cluster.Measuring}},
-		}
-	}
 	for dir, spec := range specs {
 		if err := errors.Join(os.MkdirAll(dir, 0o700), cluster.WriteSpec(dir, spec)); err != nil {
 			t.Fatal(err)
@@ -68,103 +61,53 @@ func (c computer) start(t *testing.T, scope Scope, flags ...string) (*App, *stri
 	return a, warnings
 }
 
-func TestWhichCommandsUseTheBrokersOfTheFile(t *testing.T) {
-	const ofFile, local = "kafka:9092", ""
-	const besideLocal, besideProd = "using a local cluster, not the bootstrap.servers of", "using the current cluster prod, not"
-	withLocal, withProd := computer{local: []string{"default"}}, computer{contexts: currentProd}
-	watchedBesideLocal, watchedBesideProd := withLocal, withProd
-	watchedBesideLocal.isWatched, watchedBesideProd.isWatched = true, true
-	for name, test := range map[string]struct {
-		computer      computer
-		scope         Scope
-		inFile        string
-		uses, warning string
-	}{
-		"requests":                       {withLocal, Brokers, ofFile, ofFile, ""},
-		"requests beside a current one":  {withProd, Brokers, ofFile, "prod:9092", besideProd},
-		"the file names the current one": {withProd, Brokers, "prod:9092", "prod:9092", ""},
-		"the file names no brokers":      {withProd, Brokers, "", "prod:9092", ""},
-		"processes":                      {computer{}, Processes, ofFile, ofFile, ""},
-		"processes beside a local one":   {withLocal, Processes, ofFile, local, besideLocal},
-		"processes beside a current one": {withProd, Processes, ofFile, "prod:9092", besideProd},
-		"nothing was started":            {computer{}, StartedProcesses, ofFile, local, ""},
-		"started for the file's cluster": {computer{isWatched: true}, StartedProcesses, ofFile, ofFile, ""},
-		"started beside a current one":   {watchedBesideProd, StartedProcesses, ofFile, "prod:9092", besideProd},
-		"started beside a local one":     {watchedBesideLocal, StartedProcesses, ofFile, local, "clients (writer-1)"},
-		"a test cluster":                 {computer{}, TestCluster, ofFile, local, besideLocal},
-		"a new cluster":                  {computer{}, NewCluster, ofFile, local, ""},
-	} {
-		file := writeFile(t, filepath.Join(t.TempDir(), "client.properties"), "bootstrap.servers="+test.inFile)
-		a, warnings := test.computer.start(t, test.scope, "--command-config", file)
-		if err := a.Settle(); err != nil || strings.Join(a.Bootstrap, ",") != test.uses {
-			t.Errorf("%s: uses %q, want %q: %v", name, a.Bootstrap, test.uses, err)
-		}
-		if got := warnings.String(); !strings.Contains(got, test.warning) || (got == "") != (test.warning == "") {
-			t.Errorf("%s: warns %q, want %q", name, got, test.warning)
-		}
-	}
-}
-
-func TestAWrongAddressInTheFileMattersOnlyIfItIsUsed(t *testing.T) {
-	file := writeFile(t, filepath.Join(t.TempDir(), "client.properties"), "bootstrap.servers=kafka:port")
-	for scope, fails := range map[Scope]bool{Brokers: true, NewCluster: false} {
-		a, _ := computer{}.start(t, scope, "--command-config", file)
-		if err := a.Settle(); (err != nil) != fails {
-			t.Errorf("%s: got %v", scope, err)
-		}
-	}
-}
-
 func TestTheClientsOfALocalClusterNeverLeaveIt(t *testing.T) {
-	const own, alias = "127.0.0.1:19093", "localhost:19093"
-	shop := computer{contexts: "current: shop\n", local: []string{"shop"}}
-	for _, test := range []struct {
-		text  string
-		flags []string
-		want  string // the addresses
-		warns bool
-	}{
-		{text: "bootstrap.servers=" + alias, want: alias},
-		{text: "bootstrap.servers=prod:9092," + alias, want: alias},
-		{text: "bootstrap.servers=prod", want: own},
-		{text: "client.id=billing"},
-		{text: "bootstrap.servers=prod:9092", warns: true},
-		{text: "client.id=billing", flags: []string{"--bootstrap-server", "prod:9092"}},
+	const alias = "localhost:19093"
+	shop := computer{local: []string{"shop"}}
+	for text, want := range map[string]string{
+		"bootstrap.servers=" + alias:           alias,
+		"bootstrap.servers=prod:9092," + alias: alias,
+		"client.id=billing":                    "",
 	} {
-		file := writeFile(t, filepath.Join(t.TempDir(), "client.properties"), test.text)
-		a, warnings := shop.start(t, Processes, append(test.flags, "--command-config", file)...)
+		file := writeFile(t, filepath.Join(t.TempDir(), "client.properties"), text)
+		a, _ := shop.start(t, Processes, "--cluster", "shop", "--command-config", file)
 		if err := a.Settle(); err != nil {
 			t.Fatal(err)
 		}
-		path, addresses := LocalLogin(&a.Connection)
-		isIgnored := test.warns || len(test.flags) > 0
-		if strings.Join(addresses, ",") != test.want || (path == "") != isIgnored {
-			t.Errorf("%+v: got %q and %q", test, path, addresses)
+		if path, addresses := LocalLogin(&a.Connection); path != file || strings.Join(addresses, ",") != want {
+			t.Errorf("%s: got %q and %q, want %q", text, path, addresses, want)
 		}
-		if strings.Contains(warnings.String(), "use no login") != test.warns {
-			t.Errorf("%+v: warns %q", test, warnings)
-		}
-	}
-
-	a, _ := shop.start(t, Processes)
-	if err := a.Settle(); err != nil {
-		t.Fatal(err)
-	}
-	if path, addresses := LocalLogin(&a.Connection); path != "" || addresses != nil {
-		t.Errorf("without a file: got %q and %q", path, addresses)
 	}
 }
 
-func TestANamedClusterWinsOverTheFile(t *testing.T) {
-	file := writeFile(t, filepath.Join(t.TempDir(), "client.properties"), "bootstrap.servers=kafka:9092")
-	a, warnings := computer{local: []string{"second"}}.start(t, Brokers, "--context", "second", "--command-config", file)
-	if err := a.Settle(); err != nil || a.Foreign() || warnings.Len() > 0 {
-		t.Errorf("uses %q, warns %q: %v", a.Bootstrap, warnings, err)
+func TestTheLoginOfAServiceGoesOnlyToItsServer(t *testing.T) {
+	stored := writeFile(t, filepath.Join(t.TempDir(), "prod.properties"), "basic.auth.user.info=ann:a\nconnect.basic.auth.user.info=ann:b")
+	given := writeFile(t, filepath.Join(t.TempDir(), "scratch.properties"),
+		"schema.registry.url=http://scratch:8081\nconnect.url=http://scratch")
+	prod := computer{contexts: currentProd + "    registry: http://prod:8081\n    connect: http://prod:8083\n    command-config: " + stored}
+
+	for flags, want := range map[string]string{
+		"":                               "http://prod:8081 http://prod:8083",
+		"--registry https://PROD:8081/":  "https://PROD:8081/ http://prod:8083",
+		"--command-config " + given:      " ", // the client takes both from the file
+		"--registry http://scratch:8081": "refused",
+		"--connect http://scratch:8083":  "refused",
+	} {
+		a, _ := prod.start(t, Services, strings.Fields(flags)...)
+		err := a.Settle()
+		got := a.Registry + " " + a.Connect
+		if ExitStatus(err) == ExitUsage {
+			got = "refused"
+		}
+		if got != want {
+			t.Errorf("%q: got %q, want %q: %v", flags, got, want, err)
+		}
 	}
 }
 
 func TestAChangeNamesItsClusterUnlessThatIsObvious(t *testing.T) {
 	file := writeFile(t, filepath.Join(t.TempDir(), "client.properties"), "bootstrap.servers=kafka:9092")
+	ofRegistry := writeFile(t, filepath.Join(t.TempDir(), "client.properties"), "schema.registry.url=http://registry:8081")
 	two := computer{local: []string{"default", "second"}}
 	for name, test := range map[string]struct {
 		computer computer
@@ -181,8 +124,7 @@ func TestAChangeNamesItsClusterUnlessThatIsObvious(t *testing.T) {
 		"the brokers of a file":     {computer{}, Brokers, []string{"--command-config", file}, "kafka:9092, from " + file},
 		"a flag names the registry": {two, Services, []string{"--registry", "http://registry:8081"}, ""},
 		"a registry is no broker":   {two, Brokers, []string{"--registry", "http://registry:8081"}, "default"},
-		"a file names the registry": {two, Services, []string{"--command-config", file}, ""},
-		"a file beside a saved one": {computer{contexts: currentProd}, Services, []string{"--command-config", file}, "prod"},
+		"a file names the registry": {computer{contexts: currentProd}, Services, []string{"--command-config", ofRegistry}, ""},
 	} {
 		a, printed := test.computer.start(t, test.scope, test.flags...)
 		NameCluster(a)

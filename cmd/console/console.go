@@ -160,7 +160,7 @@ func console(ctx context.Context, a *cli.App, f consoleFlags) error {
 	f.first = a.Name()
 	if a.Foreign() && a.Named == nil {
 		f.unnamed = f.first
-		given.Bootstrap = a.Bootstrap // they may come from a file
+		given.Bootstrap, given.Context = a.Bootstrap, "" // they may come from a file
 	}
 	f.connector = &connector{unsaved: map[string]contexts.Context{}, guards: map[string]*contexts.Guard{}}
 	var debug io.Writer

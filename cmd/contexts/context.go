@@ -17,6 +17,7 @@ import (
 	"kdrill/admin/security"
 	"kdrill/cluster/host/destination"
 	"kdrill/cmd/cli"
+	"kdrill/internal/bootstrap"
 	"kdrill/internal/plain"
 	"kdrill/internal/shell"
 	"kdrill/internal/userfile"
@@ -164,6 +165,9 @@ func keepConnection(conn *cli.Connection, file *contexts.File, name string, c *c
 	if err := conn.ReadTargets(); err != nil {
 		return err
 	}
+	if err := checkLoginStays(conn, name, c); err != nil {
+		return err
+	}
 	c.Route, c.Tokens = conn.Route.Over(c.Route), conn.Tokens.Over(c.Tokens)
 	if err := keepProperties(conn, c); err != nil {
 		return cli.Usagef("--command-config: %w", err)
@@ -192,6 +196,34 @@ func keepConnection(conn *cli.Connection, file *contexts.File, name string, c *c
 		c.Bootstrap = addresses
 	}
 	return nil
+}
+
+// checkLoginStays returns an error if a change of a context would send a login to other brokers than those that it was given for.
+func checkLoginStays(conn *cli.Connection, name string, c *contexts.Context) error {
+	brokers := c.Bootstrap
+	if len(conn.Bootstrap) > 0 {
+		brokers = conn.Bootstrap
+	}
+	if len(brokers) == 0 {
+		return nil
+	}
+	inFile, err := cli.FileBrokers(conn)
+	if err != nil {
+		return err
+	}
+	if len(inFile) > 0 && !bootstrap.Overlap(inFile, brokers) {
+		return cli.OtherBrokersError(conn, inFile, name)
+	}
+
+	isMoved := len(c.Bootstrap) > 0 && !bootstrap.Overlap(brokers, c.Bootstrap)
+	if !isMoved || conn.CommandConfig != "" || c.Properties == "" {
+		return nil
+	}
+	if settings, err := c.Tokens.Load(c.PropertiesPath()); err == nil && settings.Login == nil {
+		return nil
+	}
+	return cli.Usagef("context add %s: its login is for %s: to send it to %s, add --command-config %s",
+		name, c.Bootstrap[0], brokers[0], shell.Quote(c.PropertiesPath()))
 }
 
 // keepProperties stores the path of --command-config, and checks the file if it or the command for its token is new.

@@ -70,7 +70,7 @@ The exit status is 0 if every tested case held, 3 if one is broken, and 4 if kdr
 			return runCheck(c.Context(), a, f, args)
 		},
 
-		Annotations: cli.ActsOn(cli.TestCluster),
+		Annotations: cli.ActsOn(cli.OwnCluster),
 	}
 	flags, s := c.Flags(), &f.request
 	flags.SetInterspersed(false)
@@ -130,7 +130,7 @@ func runCheck(ctx context.Context, a *cli.App, f checkFlags, command []string) e
 			return cli.Usagef("--case %s: there is no such case: %s", name, spelling.Meant(name, check.Cases()))
 		}
 	}
-	if err := cmp.Or(f.check(), mayCheck(&a.Connection, &s.Subject, "cluster")); err != nil {
+	if err := cmp.Or(f.check(), mayCheck(&a.Connection, &s.Subject)); err != nil {
 		return err
 	}
 	stateDir, err := cluster.StateDir()
@@ -216,12 +216,10 @@ func CheckCluster() (f local.UpFlags) {
 	return f
 }
 
-// mayCheck returns an error if a drill with a subject cannot begin. refused are further flags that make no sense with it.
-func mayCheck(conn *cli.Connection, s *script.Subject, refused ...string) error {
-	for _, flag := range append(refused, "context", "bootstrap-server", "targets", "zookeeper", "registry") {
-		if conn.Given(flag) {
-			return cli.Usagef("--%s: a check uses only its own temporary cluster: leave out this flag", flag)
-		}
+// mayCheck returns an error if a drill with a subject cannot begin.
+func mayCheck(conn *cli.Connection, s *script.Subject) error {
+	if err := cli.RefuseNamedCluster(conn, "a check uses only its own temporary cluster"); err != nil {
+		return err
 	}
 	if err := check.Validate(s); err != nil {
 		return cli.Usage(err)
@@ -252,9 +250,7 @@ func Harness(ctx context.Context, w *cli.Streams, f local.UpFlags) (client *cont
 		_ = json.NewEncoder(toRemover).Encode(local.Guarded{Process: p, AtOnce: true}) // fails only if the other process was killed
 	}
 	h.Registry = status.Registry
-	h.Environment = func(bootstrap string) []string { // the user's own values could lead the program to a real cluster
-		return slices.Concat(os.Environ(), cluster.FrameworkVariables(bootstrap, status.Registry), cluster.Variables(status, bootstrap))
-	}
+	h.Environment = func(bootstrap string) []string { return append(os.Environ(), cluster.Variables(status, bootstrap)...) }
 	return client, h, end, nil
 }
 

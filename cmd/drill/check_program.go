@@ -17,8 +17,7 @@ import (
 func checkVariables() []string {
 	const anyValue = "-"
 	names := []string{"KDRILL_INSTANCE"}
-	for name := range cluster.ValuesOf(slices.Concat(cluster.FrameworkVariables(anyValue, anyValue),
-		cluster.Variables(cluster.Status{}, anyValue))) {
+	for name := range cluster.ValuesOf(cluster.Variables(cluster.Status{Registry: anyValue}, anyValue)) {
 		names = append(names, name)
 	}
 	return names

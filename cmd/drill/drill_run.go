@@ -46,8 +46,8 @@ func newDrillRun(a *cli.App) *cobra.Command {
 		Short: "Run a drill from a file, or a built-in one",
 		Long: `Run a drill. FILE is its path, or the name of a built-in drill from "kdrill drill list".
 
-The drill uses the running cluster. If none runs, kdrill starts a temporary one with the same flags as "kdrill up", and deletes it
-at the end. When a drill ends, it always undoes its faults and removes its clients and topics.
+The drill uses the running cluster. If none runs and no flag names one, kdrill starts a temporary one with the same flags as "kdrill up",
+and deletes it at the end. When a drill ends, it always undoes its faults and removes its clients and topics.
 
 With --like, or the key like in the file, the drill runs on a temporary copy of that cluster. Operations, such as "topic move", are not
 undone, so kdrill asks before it runs them on a cluster that the drill did not create.
@@ -229,6 +229,9 @@ func (f *drillFlags) checkCopy(a *cli.App, d script.Drill) error {
 
 func (f *drillFlags) stageOrCopy(ctx context.Context, a *cli.App, d *script.Drill) (*control.Client, func() error, error) {
 	if !f.needsCopy(a, *d) && d.NeedsEngines && f.Given("engine") {
+		if err := cli.RefuseNamedCluster(&a.Connection, "--engine starts a temporary cluster"); err != nil {
+			return nil, nil, err
+		}
 		a.Leave()
 		a.Settled = true
 		return startTemporary(ctx, a, f.UpFlags)
@@ -244,20 +247,27 @@ func (f *drillFlags) stageOrCopy(ctx context.Context, a *cli.App, d *script.Dril
 
 func temporaryName() string { return fmt.Sprintf("drill-%d", os.Getpid()) }
 
-// stage returns the running cluster, or starts a temporary one for the drill. end deletes the temporary one.
+// stage returns the running cluster, or starts a temporary one for the drill. end deletes the temporary one, or stops the supervisor that
+// the drill has started for a cluster of others.
 func stage(ctx context.Context, a *cli.App, f local.UpFlags) (client *control.Client, end func() error, err error) {
-	client, err = a.Supervisor(ctx)
-	if err == nil {
+	end = func() error { return nil }
+	if client, err = a.Supervisor(ctx); err == nil {
+		if client.Borrow(ctx) {
+			end = func() error { return client.Release(context.WithoutCancel(ctx)) }
+		}
 		_, err = client.Status(ctx)
 		err = a.Advise(err)
 	}
+	if _, isAbsent := errors.AsType[cli.AbsentError](err); isAbsent && !namesCluster(a) && !a.Foreign() {
+		return startTemporary(ctx, a, f)
+	}
 	if err == nil {
-		return client, func() error { return nil }, a.Allowed()
+		err = a.Allowed()
 	}
-	if _, none := errors.AsType[cli.AbsentError](err); !none {
-		return nil, nil, err
+	if err != nil {
+		return nil, nil, errors.Join(err, end())
 	}
-	return startTemporary(ctx, a, f)
+	return client, end, nil
 }
 
 func startTemporary(ctx context.Context, a *cli.App, f local.UpFlags) (client *control.Client, end func() error, err error) {

@@ -34,11 +34,14 @@ func newDrillTidy(a *cli.App) *cobra.Command {
 // tidy reads the topics of a drill until its input ends. The first line may describe a cluster that kdrill did not start.
 func tidy(ctx context.Context, a *cli.App) error {
 	var topics []string
+	var isBorrowed bool
 	open := a.OpenLocal
 	for lines := bufio.NewScanner(a.In); lines.Scan(); {
 		switch line := lines.Text(); {
 		case line == tidied:
 			return nil
+		case line == borrowed:
+			isBorrowed = true
 		case strings.HasPrefix(line, "{"):
 			open = func() (*control.Client, error) { return attach(line) }
 		default:
@@ -49,7 +52,11 @@ func tidy(ctx context.Context, a *cli.App) error {
 	if err != nil {
 		return err
 	}
-	return play.Tidy(context.WithoutCancel(ctx), client, topics)
+	ctx = context.WithoutCancel(ctx)
+	if err := play.Tidy(ctx, client, topics); err != nil || !isBorrowed {
+		return err
+	}
+	return client.Release(ctx)
 }
 
 // attach returns the client for a [cluster.Attached] in JSON.
@@ -68,6 +75,9 @@ func attach(description string) (*control.Client, error) {
 // tidied is the last line of input after a complete drill: there is nothing to clean up. No topic can have this name.
 const tidied = "."
 
+// borrowed is the line of input for a supervisor that runs only for the drill. No topic can have this name.
+const borrowed = ".."
+
 // TidyAfter starts a process that heals the cluster and deletes the topics of a drill if this process is killed. Call making before
 // creating a topic, and end after the drill has cleaned up.
 func TidyAfter(conn *cli.Connection, client *control.Client) (making func(topic string), end func() error, err error) {
@@ -83,6 +93,9 @@ func TidyAfter(conn *cli.Connection, client *control.Client) (making func(topic 
 	}
 	if err == nil && cli.IsKnownByAddress(conn) {
 		err = json.NewEncoder(life).Encode(client.Attachment())
+	}
+	if err == nil && client.IsBorrowed() {
+		_, err = fmt.Fprintln(life, borrowed)
 	}
 	if err != nil {
 		return nil, nil, err

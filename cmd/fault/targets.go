@@ -103,7 +103,11 @@ func initTargets(ctx context.Context, a *cli.App, finder host.Finder, name strin
 	if err != nil {
 		return err
 	}
-	access := kclient.Config{Properties: a.CommandConfig, Tokens: a.Tokens, Route: route.For(a.Route)}
+	brokers, err := cli.FileBrokers(&a.Connection)
+	if err != nil {
+		return err
+	}
+	access := kclient.Config{Bootstrap: brokers, Properties: a.CommandConfig, Tokens: a.Tokens, Route: route.For(a.Route)}
 	if err := access.Route.Open(ctx, cli.IsTerminal(a.Err)); err != nil {
 		return err
 	}

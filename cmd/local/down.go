@@ -33,7 +33,7 @@ cluster's events, and any kdrill clients and proxies. The cluster keeps running.
 			return errors.Join(left, down(c.Context(), a, purge, yes))
 		},
 
-		Annotations: cli.ActsOn(cli.StartedProcesses),
+		Annotations: cli.ActsOn(cli.Processes),
 	}
 	c.Flags().BoolVar(&purge, "purge", false, "also delete the cluster with all its data; asks first, but only on a terminal")
 	c.Flags().BoolVarP(&yes, "yes", "y", false, "do not ask for confirmation")

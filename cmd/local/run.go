@@ -11,7 +11,6 @@ import (
 	"os/exec"
 	"os/signal"
 	"path/filepath"
-	"slices"
 	"strings"
 	"syscall"
 
@@ -36,9 +35,9 @@ func NewRun(a *cli.App) *cobra.Command {
 
 The environment variables BOOTSTRAP_SERVERS and ZOOKEEPER_CONNECT contain the addresses of the cluster. KDRILL_CLUSTER contains its name, so that
 a test can cause faults there, for example with "kdrill kill leader:orders/0". With --schemas, SCHEMA_REGISTRY_URL contains the URL of the
-schema registry. kdrill also sets the variables for Spring Boot and Quarkus, such as SPRING_KAFKA_BOOTSTRAP_SERVERS and KAFKA_BOOTSTRAP_SERVERS,
-unless you have set them. It expands these variables in arguments and in NAME=value before the command: write '$BOOTSTRAP_SERVERS' in
-single quotes.
+schema registry. kdrill also sets the variables for Spring Boot and Quarkus, such as SPRING_KAFKA_BOOTSTRAP_SERVERS and
+KAFKA_BOOTSTRAP_SERVERS. They replace your own values. kdrill expands these variables in arguments and in NAME=value before the command:
+write '$BOOTSTRAP_SERVERS' in single quotes.
 
 kdrill exits with the status of the command. It always deletes the cluster when the command ends, even if the command or kdrill is killed.
 If kdrill is killed, the command and its child processes get SIGTERM, and SIGKILL 30 seconds later.`,
@@ -51,7 +50,7 @@ If kdrill is killed, the command and its child processes get SIGTERM, and SIGKIL
 			return run(c.Context(), a, f, observe, args)
 		},
 
-		Annotations: cli.ActsOn(cli.NoCluster),
+		Annotations: cli.ActsOn(cli.OwnCluster),
 	}
 	c.Flags().SetInterspersed(false)
 	f.Define(c.Flags())
@@ -94,12 +93,11 @@ func run(ctx context.Context, a *cli.App, f UpFlags, observe bool, words []strin
 		bootstrap = n.Address
 		defer proxy.ReportClients(ctx, a, filepath.Base(program.Words[0]))
 	}
-	defaults := cluster.FrameworkVariables(bootstrap, status.Registry)
-	values := cluster.ValuesOf(slices.Concat(defaults, cluster.Variables(status, bootstrap)))
-	words = program.Expand(values)
+	variables := cluster.Variables(status, bootstrap)
+	words = program.Expand(cluster.ValuesOf(variables))
 	command := exec.Command(words[0], words[1:]...)
 	command.Stdin, command.Stdout, command.Stderr = a.In, cli.FileOf(a.Out), cli.FileOf(a.Err)
-	command.Env = slices.Concat(defaults, os.Environ(), cluster.Variables(status, bootstrap)) // the last value counts
+	command.Env = append(os.Environ(), variables...) // the last value counts
 	return statusOf(passSignals(&a.Streams, command, toRemover))
 }
 

@@ -60,7 +60,7 @@ Only you can use the HTTP API at the URL in api:
 			return runServe(c.Context(), a, f, version)
 		},
 
-		Annotations: cli.ActsOn(cli.NewCluster),
+		Annotations: cli.ActsOn(cli.OwnCluster),
 	}
 	f.Define(c.Flags())
 	// With a controller of its own, the cluster keeps its quorum when a test kills most brokers.

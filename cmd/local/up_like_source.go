@@ -1,6 +1,7 @@
 package local
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -81,6 +82,10 @@ func (l likeFlags) findSource(original cli.App) (source, error) {
 		return nil, err
 	}
 	if _, err := os.Stat(l.source); err == nil && !isName {
+		if brokers, err := cli.FileBrokers(&original.Connection); len(brokers) > 0 || err != nil {
+			const text = "--command-config names a cluster, but the original is the file %s: leave out the flag"
+			return nil, cmp.Or(err, cli.Usagef(text, l.source))
+		}
 		return l.readFile, nil
 	}
 	given := original.Given

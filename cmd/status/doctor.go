@@ -42,7 +42,7 @@ func runDoctor(ctx context.Context, a *cli.App, files []string, write bool) erro
 		if err := doctor.Files(files, tell); err != nil {
 			return cli.Usage(err)
 		}
-		if !a.Foreign() && a.Context == "" && !a.Given("cluster") {
+		if !a.Foreign() && a.Context == "" && !a.Given("cluster") && !a.Given("targets") && !a.Given("command-config") {
 			return ill(well)
 		}
 	}

@@ -6,6 +6,7 @@ package bootstrap
 import (
 	"fmt"
 	"net"
+	"slices"
 	"strconv"
 	"strings"
 	"unicode"
@@ -39,4 +40,24 @@ func Check(addresses []string) error {
 		}
 	}
 	return nil
+}
+
+// Overlap reports whether two lists have an address in common. It ignores the spelling of a host, and resolves no name.
+func Overlap(some, others []string) bool {
+	others = Split(others...)
+	return slices.ContainsFunc(Split(some...), func(address string) bool {
+		return slices.ContainsFunc(others, func(other string) bool { return canonical(address) == canonical(other) })
+	})
+}
+
+func canonical(address string) string {
+	host, port, err := net.SplitHostPort(address)
+	if err != nil {
+		host = address
+	}
+	host = strings.ToLower(strings.TrimSuffix(host, "."))
+	if ip := net.ParseIP(host); host == "" || ip.IsLoopback() || ip.IsUnspecified() {
+		host = "localhost"
+	}
+	return net.JoinHostPort(host, strings.TrimLeft(port, "0"))
 }

@@ -16,6 +16,7 @@ import (
 	"kdrill/admin/kclient"
 	"kdrill/cluster"
 	"kdrill/cluster/host"
+	"kdrill/internal/bootstrap"
 )
 
 // draft is a targets file that is being written from a cluster that runs.
@@ -33,7 +34,7 @@ type draft struct {
 type listener struct{ address, security string }
 
 // Draft returns the text of a targets file for nodes that were found. What could not be observed is a comment that says what to fill in. settings is
-// the route and the login for the nodes.
+// the route and the login for the nodes. If it has brokers, the login goes only to those.
 func Draft(ctx context.Context, found []host.Found, settings kclient.Config) (text string, hasBootstrap bool, err error) {
 	d := draft{access: settings, addresses: map[int]string{}}
 	var nodes []host.Found
@@ -113,6 +114,9 @@ func (d *draft) connect(ctx context.Context) {
 	for _, l := range d.listeners {
 		if l.security != "PLAINTEXT" && d.access.Properties == "" {
 			d.security = l.security
+			continue
+		}
+		if len(d.access.Bootstrap) > 0 && !bootstrap.Overlap(d.access.Bootstrap, []string{l.address}) {
 			continue
 		}
 		if !d.reachable(ctx, l.address) {

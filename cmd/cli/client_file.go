@@ -1,0 +1,262 @@
+package cli
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"io"
+	"net"
+	"os"
+	"path/filepath"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"kdrill/admin/contexts"
+	"kdrill/admin/kclient"
+	"kdrill/admin/security"
+	"kdrill/cluster"
+	"kdrill/internal/bootstrap"
+	"kdrill/internal/plain"
+	"kdrill/internal/userfile"
+)
+
+// This file has the rules for the addresses in the file of --command-config. Its bootstrap.servers name a cluster as a flag does, and only
+// --bootstrap-server replaces them. So its login goes to no other cluster.
+
+// FileBrokers returns the brokers that the file of --command-config names, unless other ones replace them. Call it before the cluster is
+// chosen.
+func FileBrokers(conn *Connection) ([]string, error) {
+	isReplaced := len(conn.Bootstrap) > 0 && conn.Targets == nil
+	if conn.CommandConfig == "" || !conn.Given("command-config") || isReplaced {
+		return nil, nil
+	}
+	addresses, err := security.Brokers(conn.CommandConfig)
+	if err != nil {
+		return nil, Usagef("--command-config: %w", err)
+	}
+	return addresses, nil
+}
+
+// OtherBrokersError returns the error for a file whose brokers are not those of the named cluster.
+func OtherBrokersError(conn *Connection, addresses []string, name string) error {
+	return Usagef("--command-config: %s is for %s, which is no address of cluster %s: name only one cluster, "+
+		"or remove bootstrap.servers from the file", conn.CommandConfig, plain.Line(addresses[0]), name)
+}
+
+// chooseByFile chooses the cluster that has the brokers of the file. A flag that names a cluster must name the same one.
+func chooseByFile(conn *Connection, addresses []string) error {
+	switch {
+	case conn.Targets != nil && !bootstrap.Overlap(addresses, conn.Bootstrap):
+		return OtherBrokersError(conn, addresses, conn.Targets.Name)
+	case conn.Targets != nil:
+		return nil
+	case conn.Foreign(): // ZooKeeper or a tunnel, without brokers
+		conn.Bootstrap, conn.isNamedByFile = addresses, true
+		return checkSameCluster(conn)
+	case conn.Given("cluster"):
+		return chooseLocalByFile(conn, conn.Cluster, addresses)
+	}
+
+	file, err := LoadContexts()
+	if err != nil {
+		return err
+	}
+	if name := conn.Context; name != "" {
+		c := file.Contexts[name]
+		if c == nil {
+			return chooseLocalByFile(conn, name, addresses)
+		}
+		if !bootstrap.Overlap(addresses, c.Bootstrap) {
+			return OtherBrokersError(conn, addresses, name)
+		}
+		return useContext(conn, file, name)
+	}
+	return chooseOnlyByFile(conn, file, addresses)
+}
+
+// chooseOnlyByFile is [chooseByFile] for a command line without a flag that names a cluster. The current cluster counts only if it has
+// these brokers.
+func chooseOnlyByFile(conn *Connection, file *contexts.File, addresses []string) error {
+	current := cmp.Or(os.Getenv(ContextVariable), os.Getenv(ClusterVariable), file.Current, conn.Cluster)
+
+	// A cluster that is down proves nothing by its ports: another Kafka may have them now.
+	isLocal := !conn.scope.sendsRequests() && listensAt(current, addresses) && (conn.scope == NewCluster || mayRun(current))
+	if isLocal {
+		conn.Cluster = current
+		return nil
+	}
+	if conn.scope == NewCluster {
+		return Usagef("--command-config: %s is for %s, but this command starts a local cluster: leave out the flag",
+			conn.CommandConfig, plain.Line(addresses[0]))
+	}
+
+	// Behind a tunnel, the same address may be another cluster. [protectionByBrokers] still guards such a context.
+	for _, name := range append(protectedNames(file), current) {
+		c := file.Contexts[name]
+		if c != nil && len(c.Route.Fields()) == 0 && bootstrap.Overlap(addresses, c.Bootstrap) {
+			return useContext(conn, file, name)
+		}
+	}
+	conn.Bootstrap, conn.isNamedByFile = addresses, true
+	return nil
+}
+
+// chooseLocalByFile chooses a local cluster that a flag has named. Requests go to the file's listener, which takes its login.
+func chooseLocalByFile(conn *Connection, name string, addresses []string) error {
+	if !listensAt(name, addresses) {
+		return OtherBrokersError(conn, addresses, name)
+	}
+	conn.Cluster = name
+	if conn.scope.sendsRequests() {
+		conn.Bootstrap, conn.isNamedByFile = ownAddresses(name, addresses), true
+	}
+	return nil
+}
+
+// protectedNames returns the read-only contexts, and then those in production.
+func protectedNames(file *contexts.File) []string {
+	var locked, production []string
+	for _, name := range sortedNames(file) {
+		switch c := file.Contexts[name]; {
+		case c.Locked():
+			locked = append(locked, name)
+		case c.Production:
+			production = append(production, name)
+		}
+	}
+	return append(locked, production...)
+}
+
+// protectionByBrokers applies the protection of a context to a cluster that a file has named. The file may list other brokers of that
+// cluster than the context, so the cluster's own list counts, too. It connects to no context.
+func protectionByBrokers(a *App) error {
+	file, err := LoadContexts()
+	if err != nil {
+		return err
+	}
+	protected := protectedNames(file)
+	if len(protected) == 0 {
+		return nil
+	}
+	advertised, err := advertisedBrokers(a)
+	if err != nil {
+		return err
+	}
+
+	for _, name := range protected {
+		if c := file.Contexts[name]; bootstrap.Overlap(slices.Concat(a.Bootstrap, advertised), c.Bootstrap) {
+			same := *a
+			same.Context, same.Named = name, c
+			return checkChange(&same)
+		}
+	}
+	return nil
+}
+
+// advertisedTimeout limits [advertisedBrokers], whose callers have no context.
+const advertisedTimeout = 30 * time.Second
+
+func advertisedBrokers(a *App) (addresses []string, err error) {
+	if a.scope == Services { // a registry and a worker need no broker
+		return nil, nil
+	}
+	ctx, cancel := context.WithTimeout(context.Background(), advertisedTimeout)
+	defer cancel()
+	quiet := *a
+	quiet.Err = io.Discard // the command's own connection has printed the warnings
+	cfg, err := settledConfig(ctx, &quiet)
+	if err != nil {
+		return nil, err
+	}
+
+	client, err := kclient.Dial(ctx, cfg)
+	if err != nil {
+		return nil, err
+	}
+	defer client.Close()
+	metadata, err := client.Brokers(ctx)
+	if err != nil {
+		return nil, fmt.Errorf("cannot tell whether cluster %s is read-only or in production: %w", a.Name(), err)
+	}
+	for _, b := range metadata.Brokers {
+		addresses = append(addresses, net.JoinHostPort(b.Host, strconv.Itoa(int(b.Port))))
+	}
+	return addresses, nil
+}
+
+// useServicesOf adds the schema registry and Kafka Connect of a context, unless the command line has others. Call it before the
+// connection has the context's properties and token commands.
+func useServicesOf(conn *Connection, name string, c *contexts.Context) error {
+	registry, connect := security.Services(cmp.Or(conn.CommandConfig, c.PropertiesPath()))
+	hasOwnFile := conn.CommandConfig != ""
+	for _, service := range []struct {
+		flag           string
+		url            *string
+		saved          string
+		inFile         security.Service
+		hasStoredToken bool
+	}{
+		{"registry", &conn.Registry, c.Registry, registry, c.Tokens.RegistryToken != "" && conn.Tokens.RegistryToken == ""},
+		{"connect", &conn.Connect, c.Connect, connect, false},
+	} {
+		given, saved, hasStoredLogin := *service.url, service.saved, service.hasStoredToken
+		if hasOwnFile {
+			given = cmp.Or(given, service.inFile.URL)
+		} else {
+			saved = cmp.Or(saved, service.inFile.URL)
+			hasStoredLogin = hasStoredLogin || service.inFile.HasLogin
+		}
+
+		if given == "" {
+			*service.url = service.saved
+		} else if hasStoredLogin && saved != "" && !hasOnlyHostsOf(given, saved) {
+			return Usagef("--%s: the login of cluster %s is for %s, not for %s: name another cluster, or add a context for this server",
+				service.flag, name, plain.URLs(saved), plain.URLs(given))
+		}
+	}
+	return nil
+}
+
+// hasOnlyHostsOf reports whether each URL in a list has the host of a URL in another list.
+func hasOnlyHostsOf(urls, known string) bool {
+	hosts := func(list string) (all []string) {
+		for _, address := range bootstrap.Split(plain.URLs(list)) {
+			host, _, _ := strings.Cut(address, "/")
+			all = append(all, host)
+		}
+		return all
+	}
+	return !slices.ContainsFunc(hosts(urls), func(host string) bool { return !bootstrap.Overlap([]string{host}, hosts(known)) })
+}
+
+// LocalLogin returns the path of --command-config for the test clients of a local cluster, whose brokers have a separate listener for
+// logins. The addresses replace those in the file, so that the login stays in that cluster. Both are empty for any other cluster. The
+// connection must be settled.
+func LocalLogin(conn *Connection) (path string, addresses []string) {
+	if conn.CommandConfig == "" || conn.Foreign() {
+		return "", nil
+	}
+	listed, _ := security.Brokers(conn.CommandConfig) // Settle has reported an error
+	return userfile.Absolute(conn.CommandConfig), ownAddresses(conn.Cluster, listed)
+}
+
+// ownAddresses returns the addresses that belong to a local cluster.
+func ownAddresses(name string, addresses []string) []string {
+	spec, _ := cluster.ReadSpec(localDir(name)) // a cluster without a spec has no address
+	return slices.DeleteFunc(slices.Clone(addresses), func(address string) bool { return !spec.ListensAt(address) })
+}
+
+func listensAt(name string, addresses []string) bool { return len(ownAddresses(name, addresses)) > 0 }
+
+func mayRun(name string) bool { return cluster.MayRun(localDir(name)) }
+
+// localDir returns the folder of a local cluster. For a wrong name, it returns a path that is no folder.
+func localDir(name string) string {
+	stateDir, err := cluster.StateDir()
+	if err != nil || cluster.CheckName(name) != nil {
+		return os.DevNull
+	}
+	return filepath.Join(stateDir, name)
+}
