@@ -33,7 +33,7 @@ func (o AlterConnector) PlanNow(ctx context.Context, c *kclient.Client) (Plan, e
 	if err != nil {
 		return Plan{}, err
 	}
-	draft, err := workers.PrepareChange(ctx, o.Name, o.Set, o.Unset)
+	draft, err := o.prepare(ctx, workers)
 	if err != nil {
 		return Plan{}, err
 	}
@@ -46,9 +46,16 @@ func (o AlterConnector) Do(ctx context.Context, c *kclient.Client) (string, erro
 	if err != nil {
 		return "", err
 	}
-	draft, err := workers.PrepareChange(ctx, o.Name, o.Set, o.Unset)
+	draft, err := o.prepare(ctx, workers)
 	if err != nil {
 		return "", err
 	}
 	return applyDraft(ctx, c, workers, o.Name, draft, "")
+}
+
+func (o AlterConnector) prepare(ctx context.Context, workers *connect.Client) (connect.Draft, error) {
+	if err := checkSetAndRemoved(o.Set, o.Unset); err != nil {
+		return connect.Draft{}, err
+	}
+	return workers.PrepareChange(ctx, o.Name, o.Set, o.Unset)
 }

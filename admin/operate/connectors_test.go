@@ -47,8 +47,10 @@ func (w *oneWorker) ServeHTTP(out http.ResponseWriter, r *http.Request) {
 		body = `{"offsets":[{"partition":{"kafka_topic":"t","kafka_partition":0},"offset":{"kafka_offset":5}}]}`
 	case "DELETE /offsets":
 		body = fmt.Sprintf(`{"message":%q}`, w.config["reset"])
-	case "PUT /config":
-		w.config = nil
+	case "PUT /config", "PATCH /config":
+		if r.Method == http.MethodPut {
+			w.config = nil
+		}
 		_ = json.NewDecoder(r.Body).Decode(&w.config) // the test compares the result
 		w.task = map[bool]string{true: connect.Failed, false: connect.Running}[w.config["file"] == "missing"]
 	case "PUT /pause":
@@ -80,23 +82,28 @@ func TestOperationsOnAConnector(t *testing.T) {
 	}{
 		"a repair": {
 			"RUNNING FAILED", "", alter("db.password", "new-secret"),
-			"[{db.password (hidden) a new secret }] The connector restarts", "Connector s3 is RUNNING with 1 task.", "[PUT /config]",
+			"[{db.password (hidden) a new secret }] The connector restarts", "Connector s3 is RUNNING with 1 task.", "[PATCH /config]",
 		},
 		"a change that breaks it": {
 			"RUNNING RUNNING", "", alter("file", "missing"),
-			"[{file out missing }]", "but task 0 is FAILED: Refused: (hidden).", "[PUT /config]",
+			"[{file out missing }]", "but task 0 is FAILED: Refused: (hidden).", "[PATCH /config]",
 		},
 		"a removal": {
 			"PAUSED PAUSED", "",
 			AlterConnector{Name: "s3", Unset: []string{"file"}},
-			"[{file out removed }]", "Connector s3 is PAUSED", "[PUT /config]",
+			"[{file out removed }]", "Connector s3 is PAUSED", "[PATCH /config]",
 		},
 		"a file": {
 			"RUNNING FAILED", "",
 			ConfigureConnector{Name: "s3", Config: map[string]string{"connector.class": "S3"}, InitialState: "PAUSED"},
 			"initial_state has no effect", "is RUNNING with 1 task. It exists already", "[PUT /config]",
 		},
-		"no difference": {"RUNNING RUNNING", "", alter("file", "out"), "[] <nil>", "is RUNNING with 1 task.", "[PUT /config]"},
+		"no difference": {"RUNNING RUNNING", "", alter("file", "out"), "[] <nil>", "is RUNNING with 1 task.", "[]"},
+		"set and deleted": {
+			"RUNNING RUNNING", "",
+			AlterConnector{Name: "s3", Set: map[string]string{"file": "b"}, Unset: []string{"file"}},
+			"file is both set and deleted", "file is both set and deleted", "[]",
+		},
 		"a pause": {
 			"RUNNING RUNNING", "",
 			TurnConnectors{Names: s3, To: connect.Paused},

@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -69,15 +70,15 @@ func ExtraWord(c *cobra.Command, word string) error {
 	return Usage(WordError{problem, c.CommandPath() + " --help shows what it takes"})
 }
 
-// ParseConfigs parses name=value pairs.
+// ParseConfigs parses name=value pairs. Like Kafka, it ignores spaces around both. A value of only spaces stays: it may be a separator.
 func ParseConfigs(pairs []string) (map[string]string, error) {
 	set := map[string]string{}
 	for _, pair := range pairs {
 		name, value, ok := strings.Cut(pair, "=")
-		if !ok || name == "" {
+		if name = strings.TrimSpace(name); !ok || name == "" {
 			return nil, Usagef("--config %s: write name=value", pair)
 		}
-		set[name] = value
+		set[name] = cmp.Or(strings.TrimSpace(value), value)
 	}
 	return set, nil
 }

@@ -131,13 +131,13 @@ func newConnectorAlter(changer cli.Changer) *cobra.Command {
 			if len(settings)+len(o.Unset) == 0 {
 				return cli.Usagef("name a change with --config NAME=VALUE or --delete-config NAME")
 			}
-			o.Name, o.Set = args[0], map[string]string{}
-			for _, setting := range settings {
-				name, value, hasValue := strings.Cut(setting, "=")
-				if !hasValue || name == "" {
-					return cli.Usagef("--config needs NAME=VALUE") // the text may be a secret
-				}
-				o.Set[name] = value
+			set, err := cli.ParseConfigs(settings)
+			if err != nil {
+				return cli.Usagef("--config needs NAME=VALUE") // err quotes the text, which may be a secret
+			}
+			o.Name, o.Set = args[0], set
+			for i, name := range o.Unset {
+				o.Unset[i] = strings.TrimSpace(name)
 			}
 			return changer.Change(c, f, o)
 		},

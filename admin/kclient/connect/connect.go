@@ -108,7 +108,8 @@ func IsMissing(err error) bool {
 
 // unknownPath reports whether a worker does not have the requested function.
 func (e *RefusedError) unknownPath() bool {
-	return e.Status == http.StatusMethodNotAllowed || e.Status == http.StatusNotFound && strings.HasPrefix(e.Error(), "HTTP 404")
+	isUnknownMethod := e.Status == http.StatusMethodNotAllowed || e.Status == http.StatusNotImplemented
+	return isUnknownMethod || (e.Status == http.StatusNotFound && strings.HasPrefix(e.Error(), "HTTP 404"))
 }
 
 // isRefusal reports whether a server has answered with an error.
@@ -288,7 +289,7 @@ func (c *Client) refusal(at security.URL, path string, status int, text []byte) 
 			"so no tool can address this connector; kdrill connectors shows its state", at)
 	case err != nil && status == http.StatusNotFound: // a worker opens its port before it serves its API
 		return &RefusedError{Message: c.stranger(at).Error() + ", or the worker is still starting"}
-	case err != nil && status < http.StatusInternalServerError:
+	case err != nil && status < http.StatusInternalServerError && status != http.StatusMethodNotAllowed:
 		return c.stranger(at)
 	case refused.Message == "":
 		refused.Message = fmt.Sprintf("Kafka Connect %s, or a proxy before it, answers %d %s", at, status, http.StatusText(status))

@@ -20,6 +20,8 @@ type Draft struct {
 	config  map[string]string
 	before  map[string]string
 	secrets *secrets
+	// keepsValues reports that config has values that were read from the worker, and that the user has not written.
+	keepsValues bool
 }
 
 // Difference is a setting that changes. Before and After are equal if only a secret changes.
@@ -29,7 +31,7 @@ type Difference struct {
 }
 
 // Prepare compares a configuration with the stored one, and lets the worker check it. A value that is exactly what
-// [Client.Connector] shows keeps its stored secrets. Any other value with [Hidden] is an error.
+// [Client.Connector] shows keeps its stored secrets. Any other value with [Hidden], or a secret that looks masked, is an error.
 func (c *Client) Prepare(ctx context.Context, name string, config map[string]string) (Draft, error) {
 	var stored expanded
 	err := c.do(ctx, http.MethodGet, at(name), nil, &stored.Info)
@@ -58,7 +60,7 @@ func (c *Client) PrepareChange(ctx context.Context, name string, set map[string]
 	case config[classSetting] == "":
 		return Draft{}, fmt.Errorf("connector %s needs the setting %s", name, classSetting)
 	}
-	return c.prepare(ctx, Draft{Exists: true, name: name, config: config, before: stored.Info.Config})
+	return c.prepare(ctx, Draft{Exists: true, name: name, config: config, before: stored.Info.Config, keepsValues: true})
 }
 
 func (c *Client) prepare(ctx context.Context, d Draft) (_ Draft, err error) {
@@ -72,6 +74,7 @@ func (c *Client) prepare(ctx context.Context, d Draft) (_ Draft, err error) {
 		case !strings.Contains(value, Hidden):
 		case value == shown[key]:
 			d.config[key] = before[key]
+			d.keepsValues = true
 		default:
 			return Draft{}, fmt.Errorf("%s contains %s, but connector %s has no such value: write the secret itself there", key, Hidden, name)
 		}
@@ -80,6 +83,14 @@ func (c *Client) prepare(ctx context.Context, d Draft) (_ Draft, err error) {
 		return Draft{}, err
 	}
 	d.Differences = d.differences(before)
+
+	if key := d.newMask(); key != "" {
+		return Draft{}, fmt.Errorf("the new value of %s looks masked: write the secret itself there", key)
+	}
+	if d.keptMask() != "" { // a validation may log in with the mask. The worker validates a patch, too, with the real value.
+		d.keepsValues = true
+		return d, nil
+	}
 	return d, d.secrets.hideIn(c.validate(ctx, d.config))
 }
 
@@ -123,15 +134,60 @@ func (c *Client) validate(ctx context.Context, config map[string]string) error {
 	return err
 }
 
-// Configure creates a connector or replaces its configuration. A new connector begins in state, unless that is empty.
+// Configure creates a connector or changes its configuration. A new connector begins in state, unless that is empty.
 func (c *Client) Configure(ctx context.Context, d Draft, state string) error {
 	replaced.add(d.name, d.before)
-	if d.Exists || state == "" || state == Running {
+	switch {
+	case d.keepsValues:
+		return d.secrets.hideIn(c.patch(ctx, d))
+	case d.Exists:
 		return d.secrets.hideIn(c.do(ctx, http.MethodPut, at(d.name)+"/config", d.config, nil))
+	case state == "" || state == Running:
+		return d.secrets.hideIn(c.putIfUnchanged(ctx, d))
 	}
+
 	err := c.do(ctx, http.MethodPost, "/connectors", map[string]any{"name": d.name, "config": d.config, "initial_state": state}, nil)
 	if err != nil && strings.Contains(err.Error(), `Unrecognized field "initial_state"`) {
 		return errors.New("the worker does not know initial_state: this needs Kafka 3.7 or later")
 	}
 	return d.secrets.hideIn(err)
+}
+
+// patch sends only the settings that change (KIP-477). The others may be masked, or another client may have changed them by now.
+// Workers before Kafka 3.8 can only replace the whole configuration.
+func (c *Client) patch(ctx context.Context, d Draft) error {
+	if len(d.Differences) == 0 {
+		return nil
+	}
+	changes := map[string]*string{} // nil removes a setting
+	for _, difference := range d.Differences {
+		changes[difference.Name] = nil
+		if !difference.Removed {
+			changes[difference.Name] = new(d.config[difference.Name])
+		}
+	}
+	err := c.do(ctx, http.MethodPatch, at(d.name)+"/config", changes, nil)
+	if !isUnknownPath(err) {
+		return missing(d.name, err)
+	}
+
+	if key := d.keptMask(); key != "" {
+		const text = "the value of %s looks masked, and would replace the secret: set %s too, or use a worker of Kafka 3.8 or later, " +
+			"which can change single settings"
+		return fmt.Errorf(text, key, key)
+	}
+	return c.putIfUnchanged(ctx, d)
+}
+
+// putIfUnchanged stores the whole configuration, unless the connector has changed since the draft. A validation can take a minute.
+func (c *Client) putIfUnchanged(ctx context.Context, d Draft) error {
+	var stored expanded
+	err := c.do(ctx, http.MethodGet, at(d.name), nil, &stored.Info)
+	if err != nil && !IsMissing(err) {
+		return err
+	}
+	if !maps.Equal(stored.Info.Config, d.before) {
+		return errors.New("another client has just changed it, so nothing was written: try again")
+	}
+	return c.do(ctx, http.MethodPut, at(d.name)+"/config", d.config, nil)
 }

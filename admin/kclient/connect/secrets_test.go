@@ -98,6 +98,8 @@ func (s *store) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		_ = json.NewEncoder(w).Encode(map[string]any{"config": s.config})
 	case "GET /connectors/shop/status":
 		fmt.Fprintf(w, `{"connector":{"trace":"x.Y: %s"},"tasks":[{"trace":"x.Y: %s"}]}`, s.config["pin"], s.config["url"])
+	case "PATCH /connectors/shop/config":
+		w.WriteHeader(http.StatusMethodNotAllowed)
 	case "PUT /connectors/shop/config", "POST /connectors":
 		s.sent = fmt.Sprint(route, " ", body)
 	default:
