@@ -66,7 +66,7 @@ func (c *changes) isHarmless(r ui.Request) bool {
 		r = contract.Unwrap(a)
 	}
 	switch r := r.(type) {
-	case ui.Save, operate.CreateTopic, operate.Elect:
+	case ui.Save, operate.CreateTopic, operate.Elect, contract.StartProxy:
 		return true
 	case operate.TurnConnectors:
 		return r.To == connect.Running
@@ -107,7 +107,9 @@ func (c *changes) do(a contract.Action) ui.Request {
 	case contract.Demo: // it takes seconds
 		return ui.InOrder(ui.Toast{Text: "Running " + c.feed.Shown().Line(a) + "."}, run)
 	case cluster.Order:
-		c.lastFault = a
+		if a.Verb != cluster.Start { // it is no fault, and its repetition would start a node without a question
+			c.lastFault = a
+		}
 	}
 	return run
 }

@@ -8,6 +8,7 @@ import (
 
 	"kdrill/admin"
 	"kdrill/admin/health"
+	"kdrill/admin/listing"
 	"kdrill/admin/reassign"
 	"kdrill/admin/statement"
 	"kdrill/internal/human"
@@ -159,6 +160,7 @@ func (h header) verdict(width int, namesLoss bool) (level, reasons string, role 
 	checked := h.feed.Shown().Health
 	failing := countFailing(h.feed.Shown(), width-len(checked.Level)-len(": "))
 	urgent, risks := countFindings(h.feed.Shown(), namesLoss)
+	muted := countMutedUrgent(h.feed.Shown())
 	role = themes.WarnBadge
 	if urgent > 0 || checked.Level == health.Broken {
 		role = themes.BadBadge
@@ -166,15 +168,17 @@ func (h header) verdict(width int, namesLoss bool) (level, reasons string, role 
 	switch waiting := h.feed.Shown().Facts.Waiting; {
 	case failing != "":
 		return string(checked.Level), failing, role
-	case checked.Level != health.Healthy && urgent > 0:
-		return countProblems(urgent, 0) + "; " + string(checked.Level), checked.Why, role
+	case checked.Level != health.Healthy && urgent+muted > 0:
+		return countProblems(urgent, 0, muted) + "; " + string(checked.Level), checked.Why, role
 	case checked.Level != health.Healthy:
 		return string(checked.Level), checked.Why, role
 	case len(waiting) > 0 && urgent == 0:
 		return waiting[0].Long(), "", role
+	case muted > 0:
+		return countProblems(urgent, risks, muted), "", role
 	case urgent+risks > 0:
 		up := "; " + human.Plural(s.Members(), "broker") + " up"
-		problems := countProblems(urgent, risks)
+		problems := countProblems(urgent, risks, 0)
 		return problems + nameOnlyFinding(h.feed.Shown(), width-ui.Width(problems+up)) + up, "", role
 	case len(s.Bugs)+len(s.Judgement.Bugs) > 0:
 		return string(health.Unjudged), feed.StoppedByBug, role
@@ -198,13 +202,16 @@ func nameOnlyFinding(d *contract.Data, width int) string {
 	return " (" + d.Names.Short(all[0].Subject, room) + ": " + kind + ")"
 }
 
-func countProblems(urgent, risks int) string {
+func countProblems(urgent, risks, mutedUrgent int) string {
 	var words []string
 	if urgent > 0 {
 		words = append(words, human.Counted(urgent, "urgent problem"))
 	}
 	if risks > 0 {
 		words = append(words, human.Counted(risks, "risk"))
+	}
+	if mutedUrgent > 0 {
+		words = append(words, human.Counted(mutedUrgent, "urgent problem")+" muted")
 	}
 	return strings.Join(words, ", ")
 }
@@ -291,6 +298,15 @@ func countFindings(d *contract.Data, namesLoss bool) (urgent, risks int) {
 		}
 	}
 	return urgent, risks
+}
+
+func countMutedUrgent(d *contract.Data) (count int) {
+	for _, f := range listing.Fold(d.Findings().Muted) {
+		if f.Urgent {
+			count++
+		}
+	}
+	return count
 }
 
 // moveBadge returns the progress of a plan for the header.

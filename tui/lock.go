@@ -39,7 +39,7 @@ func (cfg *Config) take(p contexts.Permission) {
 }
 
 func (l *lock) key() ui.Key {
-	k := ui.Key{Keys: "ctrl+o", Does: "make the cluster read-only", Task: ui.Handling, Act: l.forbid}
+	k := ui.Key{Keys: "ctrl+o", Does: "make the cluster read-only", Task: ui.Handling, Act: l.askForbid}
 	if l.cfg.ReadOnly {
 		k.Does = "allow changes on this read-only cluster"
 		k.Act = func() []ui.Request { return ui.InOrder(l.ask("")) }
@@ -116,6 +116,18 @@ func (l *lock) allow(always bool, next string) ui.Request {
 		next = ui.Keyed("{ctrl+o} makes the cluster read-only again.")
 	}
 	return ui.InOrder(l.show(), ui.Toast{Text: "Changes are allowed. " + next})
+}
+
+// askForbid asks if the saved context would change, because that also stops scripts. In vim, the key goes back.
+func (l *lock) askForbid() []ui.Request {
+	if !l.cfg.Guard.HasSaved() {
+		return l.forbid()
+	}
+	forbid := ui.Next(func() ui.Request { return l.forbid() })
+	return ui.InOrder(ui.Ask{Overlay: &ui.Confirm{
+		Title: "Make " + l.cfg.Cluster + " read-only", Choices: []ui.Choice{{Name: "Read-only", Act: forbid}},
+		Body: []ui.Line{ui.Plain("Saved: commands and scripts can no longer change it.")},
+	}})
 }
 
 func (l *lock) forbid() []ui.Request {

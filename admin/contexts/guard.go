@@ -150,6 +150,13 @@ func (g *Guard) Forbid() error {
 	return g.save(true)
 }
 
+// HasSaved reports whether [Guard.Forbid] would change the saved context.
+func (g *Guard) HasSaved() bool {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	return g.hasSaved
+}
+
 func (g *Guard) set(isAllowed bool) {
 	p := g.Permission()
 	p.IsAllowed = isAllowed

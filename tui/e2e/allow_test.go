@@ -82,6 +82,10 @@ func TestARefusedKeyOffersToAllowChanges(t *testing.T) {
 			c.slowly("D")
 			c.sees("Delete")
 			c.slowly("esc", "ctrl+o")
+			if always {
+				c.sees("Make shop read-only")
+				c.slowly("y", "enter")
+			}
 			c.sees("shop  read-only")
 			if c.inShell(func(*contexts.Context) {}) {
 				t.Error("the context still allows changes")

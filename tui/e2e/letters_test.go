@@ -7,12 +7,15 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 	"testing/synctest"
 
 	tea "charm.land/bubbletea/v2"
 
+	"kdrill/cluster"
+	"kdrill/cluster/fault"
 	"kdrill/tui"
 	"kdrill/tui/contract"
 	"kdrill/tui/widgets/ui"
@@ -218,4 +221,39 @@ func stringLiterals(source []byte) (all []string) {
 			all = append(all, text)
 		}
 	}
+}
+
+// Other programs give small letters, signs and control keys other meanings, such as h for "left". Only a capital acts at once.
+func TestNoKeyOfAHabitChangesAnythingWithoutAQuestion(t *testing.T) {
+	for _, state := range []string{"healthy", "failed", "troubled", "applications", "hurt", "measured"} {
+		data := fixture(state)
+		for _, p := range everyScreen {
+			for _, name := range habitualKeys() {
+				s := p.Row().Create(p.Arg, nil)
+				s.Update(data)
+				if k, _ := ui.Find(s.Keys(), name); slices.ContainsFunc(k.Press(), actsAtOnce) {
+					t.Errorf("%s, %v: %s (%s) does not ask", state, p, name, k.Does)
+				}
+			}
+		}
+	}
+}
+
+func habitualKeys() (names []string) {
+	for _, a := range ui.Actions {
+		names = append(names, a.DefaultKeys()...)
+	}
+	return slices.DeleteFunc(names, func(name string) bool { return name != strings.ToLower(name) })
+}
+
+func actsAtOnce(r ui.Request) bool {
+	switch r := r.(type) {
+	case cluster.Order:
+		return !fault.NeedsAnswer(r)
+	case contract.HealClients: // it only ends faults
+		return false
+	case contract.Action, contract.Mute:
+		return true
+	}
+	return false
 }

@@ -37,8 +37,8 @@ func TestAReadOnlyConsoleAsksNothing(t *testing.T) {
 			c.run(c.model.GoTo(p))
 			c.settle()
 			for _, k := range c.model.State().Screen.Keys() {
-				onlyRecords := strings.HasPrefix(k.Does, "record a fault")
-				if !onlyRecords && (k.Task == ui.Changing || k.Task == ui.Rehearsing) {
+				isAllowed := strings.HasPrefix(k.Does, "record a fault") || strings.HasPrefix(k.Does, "start the proxy")
+				if !isAllowed && (k.Task == ui.Changing || k.Task == ui.Rehearsing) {
 					c.run(c.model.Do(k.Press()))
 					check(string(p.Screen) + ": " + k.Does)
 				}

@@ -301,7 +301,7 @@ func (s *Screen) Keys() []ui.Key {
 		}},
 		{
 			Keys: "n", Does: "start the proxy for applications", Task: ui.Rehearsing, Hint: hint, Not: runs,
-			Act: func() []ui.Request { return []ui.Request{contract.StartProxy{}} },
+			Act: s.askProxy,
 		},
 		ask.ClientKey(s.data, s.clientFor()),
 		ask.RateKey(s.data, s.selectedNode()),
@@ -313,6 +313,14 @@ func (s *Screen) Keys() []ui.Key {
 			return nil
 		}},
 	})
+}
+
+func (s *Screen) askProxy() []ui.Request {
+	start := contract.StartProxy{}
+	return []ui.Request{ui.Ask{Overlay: &ui.Confirm{
+		Title: "Start the proxy", Same: s.data.Line(start), Choices: []ui.Choice{{Name: "Start", Act: start}},
+		Body: []ui.Line{ui.Plain("Starts a process that keeps running after you quit.")},
+	}}}
 }
 
 // proxyOf returns the node of the proxy.

@@ -7,6 +7,7 @@ import (
 
 	"kdrill/admin"
 	"kdrill/admin/listing"
+	"kdrill/internal/shell"
 	"kdrill/themes"
 	"kdrill/tui/contract"
 	"kdrill/tui/shared/ask"
@@ -201,7 +202,7 @@ func (s *Screen) findingKeys() []ui.Key {
 	}
 	own := s.data.Muted.Match(f)
 	mute.Hint = "mute"
-	mute.Act = func() []ui.Request { return []ui.Request{contract.Mute{Key: listing.Pattern(*f), Muted: own == ""}} }
+	mute.Act = func() []ui.Request { return s.askMute(contract.Mute{Key: listing.Pattern(*f), Muted: own == ""}, f) }
 	switch shared := s.data.SharedMutes.Match(f); {
 	case shared != "":
 		mute.Not = "the file of --mute-file mutes it with " + shared + ": remove that line"
@@ -209,11 +210,25 @@ func (s *Screen) findingKeys() []ui.Key {
 		mute.Hint = "unmute"
 	case listing.HasOtherKey(f, own):
 		mute.Hint = "unmute"
-		mute.Act = func() []ui.Request { return []ui.Request{contract.Mute{Key: own}} }
+		mute.Act = func() []ui.Request { return s.askMute(contract.Mute{Key: own}, f) }
 	case own != "":
 		mute.Not = "the pattern " + own + s.data.Advice(" mutes it: kdrill status --unmute removes a pattern")
 	}
 	return []ui.Key{evidence, repair, mute}
+}
+
+// askMute asks first, because the key means "left" in vim and k9s, and a mute also silences the alerts of scripts.
+func (s *Screen) askMute(mute contract.Mute, f *admin.Finding) []ui.Request {
+	verb, flag, effect := "Unmute", "--unmute", "Consoles and kdrill status report it again."
+	if mute.Muted {
+		verb, flag, effect = "Mute", "--mute", "Saved for this cluster. Consoles hide it, and kdrill status no longer fails for it."
+	}
+	question := &ui.Confirm{
+		Title: verb + " " + ui.Clean(mute.Key), Body: ui.Wrap(themes.Text, effect, 54),
+		Same:    s.data.Advice(shell.Command("kdrill status").With(flag, mute.Key).String()),
+		Choices: []ui.Choice{{Name: verb, Act: mute, Danger: mute.Muted && f.Urgent}},
+	}
+	return []ui.Request{ui.Ask{Overlay: question}}
 }
 
 // listKeys returns the keys that choose which findings are listed.

@@ -174,7 +174,8 @@ func TestAMutedFindingIsUnmutedByItsOwnPattern(t *testing.T) {
 		s.attention.full, s.attention.showMuted = true, true
 		s.Update(d)
 		key := keyOf(s, "h")
-		if key.Hint != "unmute" || key.Not != "" || key.Act()[0] != (contract.Mute{Key: pattern}) {
+		question := key.Act()[0].(ui.Ask).Overlay.(*ui.Confirm)
+		if key.Hint != "unmute" || key.Not != "" || question.Choices[0].Act != (contract.Mute{Key: pattern}) {
 			t.Errorf("%s: got the key %+v", pattern, key)
 		}
 		if got := wordsOf(ansi.Strip(s.View(uitest.Frame(d, 120, 40)))); !strings.Contains(got, "muted a stuck") {

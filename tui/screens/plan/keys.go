@@ -66,6 +66,9 @@ func (s *Screen) limitKeys() []ui.Key {
 		return func() []ui.Request {
 			options := s.options()
 			options.Throttle = choose(options.Throttle)
+			if s.draft == nil {
+				return s.askThrottle(options.Throttle)
+			}
 			return s.setOptions(options)
 		}
 	}
@@ -83,6 +86,17 @@ func (s *Screen) limitKeys() []ui.Key {
 		edit.Hint = "throttle"
 	}
 	return []ui.Key{raise, lower, edit}
+}
+
+// askThrottle asks before one key changes the configs of brokers.
+func (s *Screen) askThrottle(rate int64) []ui.Request {
+	amend := operate.Amend{Amendment: reassign.Steering{Throttle: rate}}
+	question := &ui.Confirm{
+		Title: "Change the throttle", Same: s.data.Line(amend), Choices: []ui.Choice{{Name: "Change", Act: amend}},
+		Body: []ui.Line{ui.Plain("Each broker copies at most " + human.Bytes(rate) + " a second.")},
+	}
+	question.PreferAction()
+	return []ui.Request{ui.Ask{Overlay: question}}
 }
 
 func (s *Screen) runKeys() []ui.Key {
