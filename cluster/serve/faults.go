@@ -89,6 +89,7 @@ func (a *API) fail(r *http.Request) (any, error) {
 	if err != nil {
 		return nil, badRequest(fmt.Errorf("the fault cannot be read: %w", err))
 	}
+	a.rememberHits(r.Context())
 	began := time.Now()
 	if f, err = a.Proxy.Fail(r.Context(), f); err != nil {
 		return nil, err

@@ -68,7 +68,20 @@ func (a *API) hits(r *http.Request) (any, error) {
 	return map[string][]int{"hits": all}, nil
 }
 
-// takeWarnings returns a warning for each fault since the last call that has hit no request.
+// rememberHits notes the faults that have hit a request, because a new fault may make the proxy forget the oldest one.
+func (a *API) rememberHits(ctx context.Context) {
+	recent, _ := a.Proxy.RecentFaults(ctx) // the request for the new fault reports an error
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	for i, done := range a.done {
+		if done.fault != nil && !done.hasHit {
+			hits, _ := recentFaults(recent).hitsOf(done.fault)
+			a.done[i].hasHit = hits > 0
+		}
+	}
+}
+
+// takeWarnings returns a warning for each fault since the last call that has hit no request. The packages fail their test with it.
 func (a *API) takeWarnings(r *http.Request) (any, error) {
 	a.mu.Lock()
 	since := a.warnedUntil
@@ -77,7 +90,7 @@ func (a *API) takeWarnings(r *http.Request) (any, error) {
 	actions, recent, _ := a.actionsSince(r.Context(), since) // after an error, the hits of all faults are unknown
 	warnings := []string{}
 	for _, done := range actions {
-		if done.fault == nil {
+		if done.fault == nil || done.hasHit {
 			continue
 		}
 		if hits, known := recent.hitsOf(done.fault); !known {

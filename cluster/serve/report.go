@@ -18,6 +18,8 @@ type action struct {
 	at    time.Time
 	text  string
 	fault *apps.Fault // a fault for applications, instead of a text
+
+	hasHit bool // see [API.rememberHits]
 }
 
 const mostActions = 1000

@@ -2,6 +2,8 @@ package kdrilltest
 
 import (
 	"fmt"
+	"net/http"
+	"net/http/httptest"
 	"os"
 	"path/filepath"
 	"slices"
@@ -23,14 +25,27 @@ func TestLaunchReportsTheReason(t *testing.T) {
 	}
 }
 
-// failed is a test that has failed, and keeps its log.
+// failed is a test that has failed, and keeps its log and its last error.
 type failed struct {
 	testing.TB
-	log *string
+	log, problem *string
 }
 
-func (failed) Failed() bool                      { return true }
-func (f failed) Logf(format string, args ...any) { *f.log = fmt.Sprintf(format, args...) }
+func (failed) Failed() bool                        { return true }
+func (f failed) Errorf(format string, args ...any) { *f.problem = fmt.Sprintf(format, args...) }
+func (f failed) Logf(format string, args ...any)   { *f.log = fmt.Sprintf(format, args...) }
+
+func TestAFaultWithoutAHitFailsItsTest(t *testing.T) {
+	api := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+		fmt.Fprint(w, `{"warnings": ["kdrill fail produce: hit no request"]}`)
+	}))
+	defer api.Close()
+	var problem string
+	t.Run("idle", func(t *testing.T) { (&Server{API: api.URL}).For(failed{t, new(string), &problem}) })
+	if !strings.Contains(problem, "hit no request") {
+		t.Errorf("the test failed with %q", problem)
+	}
+}
 
 func TestASharedClusterIsHealedAfterAFailure(t *testing.T) {
 	if os.Getenv("KDRILL_PROGRAM") == "" {
@@ -40,9 +55,9 @@ func TestASharedClusterIsHealedAfterAFailure(t *testing.T) {
 		t.Errorf("a cluster without brokers: %v", err)
 	}
 	kafka := Start(t)
-	var log string
+	var log, problem string
 	t.Run("fails", func(t *testing.T) {
-		if got := kafka.For(failed{t, &log}).Pause("broker-1", "registry-1"); !slices.Equal(got, []string{"broker-1", "registry-1"}) {
+		if got := kafka.For(failed{t, &log, &problem}).Pause("broker-1", "registry-1"); !slices.Equal(got, []string{"broker-1", "registry-1"}) {
 			t.Errorf("paused %v", got)
 		}
 	})
@@ -50,9 +65,15 @@ func TestASharedClusterIsHealedAfterAFailure(t *testing.T) {
 		t.Errorf("the failed test logged %q", log)
 	}
 	kafka.WaitUntilHealthy(2 * time.Minute)
-	kafka.Fail("end-txn", "--silent")
-	if hits := kafka.Hits(); !slices.Equal(hits, []int{0}) {
-		t.Errorf("a fault without requests has the hits %v", hits)
+	t.Run("hits nothing", func(t *testing.T) {
+		idle := kafka.For(failed{t, new(string), &problem})
+		idle.Fail("end-txn", "--silent")
+		if hits := idle.Hits(); !slices.Equal(hits, []int{0}) {
+			t.Errorf("a fault without requests has the hits %v", hits)
+		}
+	})
+	if !strings.Contains(problem, "hit no request") {
+		t.Errorf("a test whose fault hit nothing failed with %q", problem)
 	}
 	kafka.CreateTopic(Topic{Name: "orders", Partitions: 1})
 	kafka.Clean()

@@ -49,6 +49,14 @@ async function serve(flags) {
   }
 }
 
+/**
+ * Fails a test whose faults have hit no request, because it proves nothing about them.
+ * @param {string[]} faults
+ */
+function throwIfUntested(faults) {
+  if (faults.length > 0) throw new Error(`kdrill: ${faults.join('\n')}`)
+}
+
 /** @type {typeof import('./types').start} */
 async function start(...flags) {
   const { ready, close } = await serve(flags)
@@ -62,10 +70,11 @@ async function start(...flags) {
     if (response.statusCode >= 400) throw new Error(`kdrill: ${answer.error}`)
     return answer
   }
-  const printWarnings = async () => {
+  /** Returns the faults that have hit no request, each one once. */
+  const takeUntested = async () => {
     // An error means that the cluster has ended, which the caller's next step reports.
     const answer = await call('POST', '/v1/warnings', {}).catch(() => undefined)
-    for (const warning of answer?.warnings ?? []) console.warn(`kdrill: ${warning}`)
+    return answer?.warnings ?? []
   }
   let unhealed = false
   let testBegan = 0
@@ -92,25 +101,30 @@ async function start(...flags) {
     async waitUntilHealthy(timeoutMs = 60_000) { await call('GET', `/v1/health?wait=${timeoutMs}ms`) },
     report: async (sinceMs = 0) => (await call('GET', `/v1/report?since_ms=${Math.floor(sinceMs)}`)).text,
     async test(body) {
-      if (unhealed) await kafka.heal() // the last test has timed out
+      if (unhealed) { // the last test has timed out
+        await takeUntested()
+        await kafka.heal()
+      }
       unhealed = true
       const began = Date.now()
       testBegan = began
       try {
         await body(kafka)
+        throwIfUntested(await takeUntested())
       } catch (error) {
         console.error(`kdrill: faults and waits\n${await kafka.report(began).catch(String)}`)
+        await takeUntested() // they must not fail the next test
         await kafka.heal().catch(console.error) // the error of the test is the important one
         throw error
       } finally {
         unhealed = false
-        await printWarnings()
       }
       await kafka.heal()
     },
     async close() {
-      await printWarnings()
+      const untested = await takeUntested()
       await close()
+      throwIfUntested(untested)
     },
   }
   return kafka

@@ -31,7 +31,10 @@ export interface Cluster {
   pause(...nodes: string[]): Promise<string[]>
   /** Restarts nodes, one at a time. */
   restart(...nodes: string[]): Promise<string[]>
-  /** Causes a fault for clients, with the arguments of "kdrill fail": fail('produce', '--silent', '--once'). */
+  /**
+   * Causes a fault for clients, with the arguments of "kdrill fail": fail('produce', '--silent', '--once').
+   * If it hits no request, {@link test} fails, or else {@link close}.
+   */
   fail(...args: string[]): Promise<void>
   /** Returns the number of requests that each fault of {@link fail} has hit, in the order of the calls in this test. */
   hits(): Promise<number[]>

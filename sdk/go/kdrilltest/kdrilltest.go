@@ -17,7 +17,6 @@ import (
 	"fmt"
 	"net/http"
 	"net/url"
-	"os"
 	"testing"
 	"time"
 )
@@ -38,8 +37,8 @@ func Start(t testing.TB, flags ...string) *Cluster {
 	}
 	c := &Cluster{s, t, time.Now()}
 	t.Cleanup(func() {
+		c.failIfUntested()
 		c.logIfFailed()
-		c.printWarnings(t.Name())
 		if err := s.Close(); err != nil {
 			t.Error(err)
 		}
@@ -51,8 +50,8 @@ func Start(t testing.TB, flags ...string) *Cluster {
 func (s *Server) For(t testing.TB) *Cluster {
 	c := &Cluster{s, t, time.Now()}
 	t.Cleanup(func() {
+		c.failIfUntested()
 		c.logIfFailed()
-		c.printWarnings(t.Name())
 		c.Heal()
 	})
 	return c
@@ -106,6 +105,7 @@ func (c *Cluster) Restart(nodes ...string) []string {
 }
 
 // Fail causes a fault for clients, with the arguments of "kdrill fail": Fail("produce", "--error=NOT_ENOUGH_REPLICAS", "--times=3").
+// The test fails if the fault hits no request.
 func (c *Cluster) Fail(args ...string) {
 	c.t.Helper()
 	c.call(http.MethodPost, "/v1/faults", arguments{args})
@@ -170,11 +170,14 @@ func (c *Cluster) call(method, path string, body any) answer {
 	return a
 }
 
-// printWarnings prints the faults that have hit no request, each one once. It does not use the test's log, which only -v would show.
-func (s *Server) printWarnings(test string) {
-	a, _ := s.send(http.MethodPost, "/v1/warnings", nil) // if the cluster has ended, the caller's next step reports it
+// failIfUntested fails the test for each fault that has hit no request, because the test then proves nothing about it.
+func (c *Cluster) failIfUntested() {
+	a, _ := c.send(http.MethodPost, "/v1/warnings", nil) // if the cluster has ended, the caller's next step reports it
+	if c.t.Skipped() {
+		return
+	}
 	for _, warning := range a.Warnings {
-		fmt.Fprintf(os.Stderr, "kdrill: %s: %s\n", test, warning)
+		c.t.Errorf("kdrill: %s", warning)
 	}
 }
 

@@ -9,7 +9,6 @@ import os
 import subprocess
 import sys
 import time
-import warnings
 from collections.abc import Mapping
 from pathlib import Path
 from typing import Any
@@ -23,8 +22,8 @@ class KdrillError(Exception):
     """The cluster did not start, or refused a request."""
 
 
-class KdrillWarning(UserWarning):
-    """A test may not test what it seems to, because a fault has hit no request."""
+class KdrillWarning(KdrillError, UserWarning):
+    """A fault has hit no request, so the test proves nothing about it."""
 
 
 def program() -> str:
@@ -42,9 +41,9 @@ def program() -> str:
     raise KdrillError("the program kdrill is missing: install the wheel for this platform, or set KDRILL_PROGRAM")
 
 
-def _warn(texts: list[str]) -> None:
-    for text in texts:
-        warnings.warn(text, KdrillWarning, stacklevel=3)
+def _raise_untested(texts: list[str]) -> None:
+    if texts:
+        raise KdrillWarning("\n".join(texts))
 
 
 class Cluster:
@@ -86,7 +85,7 @@ class Cluster:
         self.console_command: str = ready.get("console_command", "")
 
     def close(self) -> None:
-        """Delete the cluster, and wait until its processes have ended."""
+        """Delete the cluster, and wait until its processes have ended. Then raise if a fault has hit no request."""
         if self._process.returncode is not None:
             return
         unreported = self._take_warnings()
@@ -94,12 +93,14 @@ class Cluster:
         reason = self._process.communicate()[1].decode(errors="replace").strip()
         if self._process.returncode:
             raise KdrillError(f"kdrill serve ended with status {self._process.returncode}: {reason}")
-        _warn(unreported)
+        _raise_untested(unreported)
 
     def __enter__(self) -> Cluster:
         return self
 
-    def __exit__(self, *_: object) -> None:
+    def __exit__(self, error_type: object, *_: object) -> None:
+        if error_type:  # that error is the important one
+            self._take_warnings()
         self.close()
 
     def create_topic(
@@ -138,7 +139,10 @@ class Cluster:
         return self.fault("restart", *nodes)
 
     def fail(self, *args: str) -> None:
-        """Cause a fault for clients, with the arguments of "kdrill fail": fail("produce", "--silent", "--once")."""
+        """Cause a fault for clients, with the arguments of "kdrill fail": fail("produce", "--silent", "--once").
+
+        The test fails if the fault hits no request.
+        """
         self._call("POST", "/v1/faults", {"args": args})
 
     def hits(self) -> list[int]:

@@ -11,7 +11,7 @@ from typing import Any, Literal
 
 import pytest
 
-from kdrill import Cluster, KdrillError, _warn
+from kdrill import Cluster, KdrillError, _raise_untested
 
 _CLUSTERS: dict[str, Cluster] = {}  # of the running tests, by their ids
 
@@ -43,13 +43,18 @@ def kafka(kafka_cluster: Cluster, request: pytest.FixtureRequest) -> Iterator[Cl
     unreported = kafka_cluster._take_warnings()
     if _scope("kafka_cluster", request.config) != "function":
         kafka_cluster.heal()
-    _warn(unreported)  # last, because a filter can turn a warning into an exception
+    _raise_untested(unreported)  # the faults of other fixtures' teardown
 
 
 @pytest.hookimpl(hookwrapper=True)
 def pytest_runtest_makereport(item: pytest.Item) -> Generator[None, Any, None]:
     report = (yield).get_result()
     cluster = _CLUSTERS.get(item.nodeid)
+    if cluster and (report.when == "call" or not report.passed):
+        untested = cluster._take_warnings()
+        if untested and report.passed and not hasattr(report, "wasxfail"):
+            report.outcome = "failed"
+            report.longrepr = "\n".join(untested)
     if cluster and report.failed:
         try:
             text = cluster.report(cluster._test_began)

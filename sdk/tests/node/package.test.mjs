@@ -21,22 +21,21 @@ test('a failure shows its faults and is healed', async (t) => {
   await assert.rejects(kafka.heal(), /has ended/)
 })
 
-test('a fault without a hit is reported once', async (t) => {
-  const warned = t.mock.method(console, 'warn', () => {})
+test('a fault without a hit fails its test, or else the close', async (t) => {
+  t.mock.method(console, 'error', () => {})
   const kafka = await start('--brokers=1')
-  await kafka.test(async () => {
+  await assert.rejects(kafka.test(async () => {
     await kafka.fail('end-txn', '--silent')
     assert.deepEqual(await kafka.hits(), [0])
-  })
+  }), /kdrill fail end-txn --silent: hit no request/)
   await kafka.test(async () => {
     assert.deepEqual(await kafka.hits(), [])
     await kafka.createTopic('orders', { partitions: 1 })
     await kafka.clean()
     await kafka.createTopic('orders', { partitions: 2 })
   })
-  await kafka.close()
-  assert.equal(warned.mock.callCount(), 1)
-  assert.match(warned.mock.calls[0].arguments[0], /kdrill fail end-txn --silent: hit no request/)
+  await kafka.fail('fetch', '--silent')
+  await assert.rejects(kafka.close(), /kdrill fail fetch --silent: hit no request/)
 })
 
 test('errors have the reason', async (t) => {

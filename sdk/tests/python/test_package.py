@@ -37,7 +37,7 @@ def test_a_failure_shows_only_its_faults_and_is_healed(pytester: pytest.Pytester
     result.stdout.no_fnmatch_line("*registry-1*")
 
 
-def test_a_fault_without_a_hit_is_reported(pytester: pytest.Pytester) -> None:
+def test_a_fault_without_a_hit_fails_its_test(pytester: pytest.Pytester) -> None:
     pytester.makepyfile("""
         from confluent_kafka import Producer
 
@@ -54,12 +54,12 @@ def test_a_fault_without_a_hit_is_reported(pytester: pytest.Pytester) -> None:
             assert kafka.hits() == []
     """)
     result = pytester.runpytest_subprocess()
-    result.assert_outcomes(passed=2, warnings=1)
-    result.stdout.fnmatch_lines(["*::test_misspelt", "*KdrillWarning: kdrill fail produce --topic order *no request*"])
+    result.assert_outcomes(passed=1, failed=1)
+    result.stdout.fnmatch_lines(["*_ test_misspelt _*", "kdrill fail produce --topic order *no request*"])
 
 
 def test_a_cluster_without_pytest_reports_a_fault_without_a_hit() -> None:
-    with pytest.warns(kdrill.KdrillWarning, match="hit no request"), kdrill.Cluster("--brokers=1") as kafka:
+    with pytest.raises(kdrill.KdrillWarning, match="hit no request"), kdrill.Cluster("--brokers=1") as kafka:
         kafka.fail("end-txn", "--silent")
 
 

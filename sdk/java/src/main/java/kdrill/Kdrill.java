@@ -52,10 +52,10 @@ public final class Kdrill implements AutoCloseable {
         return errors;
     }
 
-    /** Deletes the cluster, and waits until its processes have ended. */
+    /** Deletes the cluster, and waits until its processes have ended. Then it throws if a fault has hit no request. */
     @Override
     public void close() {
-        printWarnings(getName());
+        List<String> untested = takeUntested();
         try {
             String errors = end(process);
             if (process.exitValue() != 0) {
@@ -63,6 +63,9 @@ public final class Kdrill implements AutoCloseable {
             }
         } catch (IOException e) {
             throw new KdrillException("cannot end cluster " + getName(), e);
+        }
+        if (!untested.isEmpty()) {
+            throw new KdrillException(String.join("\n", untested));
         }
     }
 
@@ -133,7 +136,10 @@ public final class Kdrill implements AutoCloseable {
         return fault("restart", nodes);
     }
 
-    /** Causes a fault for clients, with the arguments of "kdrill fail": fail("produce", "--silent", "--once"). */
+    /**
+     * Causes a fault for clients, with the arguments of "kdrill fail": fail("produce", "--silent", "--once").
+     * The test fails if the fault hits no request.
+     */
     public void fail(String... args) {
         call("POST", "/v1/faults", Json.arguments(args));
     }
@@ -177,14 +183,12 @@ public final class Kdrill implements AutoCloseable {
         return testBegan;
     }
 
-    /** Prints the faults that have hit no request, each one once. */
-    void printWarnings(String test) {
+    /** Returns the faults that have hit no request, each one once. */
+    List<String> takeUntested() {
         try {
-            for (String warning : Json.texts(call("POST", "/v1/warnings", "{}"), "warnings")) {
-                System.err.println("kdrill: " + test + ": " + warning);
-            }
+            return Json.texts(call("POST", "/v1/warnings", "{}"), "warnings");
         } catch (KdrillException e) {
-            // The cluster has ended, which the caller's next step reports.
+            return List.of(); // the cluster has ended, which the caller's next step reports
         }
     }
 

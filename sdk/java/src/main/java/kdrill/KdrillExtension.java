@@ -63,11 +63,15 @@ public final class KdrillExtension implements BeforeAllCallback, BeforeEachCallb
             return;
         }
         Kdrill kafka = cluster(context);
-        if (context.getExecutionException().isPresent()) {
+        List<String> untested = kafka.takeUntested();
+        boolean hasFailed = context.getExecutionException().isPresent();
+        if (hasFailed || !untested.isEmpty()) {
             System.err.print("kdrill: faults and waits of " + context.getDisplayName() + "\n" + kafka.report(began));
         }
-        kafka.printWarnings(context.getDisplayName());
         kafka.heal();
+        if (!hasFailed && !untested.isEmpty()) { // the test proves nothing about these faults
+            throw new AssertionError(String.join("\n", untested));
+        }
     }
 
     @Override

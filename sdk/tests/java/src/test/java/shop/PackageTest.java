@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.abort;
+import static org.junit.platform.engine.discovery.DiscoverySelectors.selectClass;
 
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
@@ -20,6 +21,7 @@ import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.platform.testkit.engine.EngineTestKit;
 
 /** Tests the package itself. */
 @KdrillTest
@@ -59,20 +61,39 @@ class PackageTest {
     @Test
     void countsHits(Kdrill kafka) throws Exception {
         kafka.createTopic("orders");
-        kafka.fail("produce", "--topic=order", "--error=NOT_ENOUGH_REPLICAS");
         kafka.fail("produce", "--error=NOT_ENOUGH_REPLICAS", "--times=2");
         Map<String, Object> settings = Map.of("bootstrap.servers", kafka.getBootstrapServers());
         try (var producer = new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer())) {
             producer.send(new ProducerRecord<>("orders", "o-1")).get();
         }
-        assertEquals(List.of(0, 2), kafka.hits());
+        assertEquals(List.of(2), kafka.hits());
+    }
+
+    /** Only the next test runs this class. */
+    @KdrillTest(flags = "--brokers=1", scope = KdrillTest.Scope.CLASS)
+    static class Misspelt {
+        @Test
+        void hitsNothing(Kdrill kafka) {
+            kafka.fail("produce", "--topic=order", "--error=NOT_ENOUGH_REPLICAS");
+            assertEquals(List.of(0), kafka.hits());
+        }
+    }
+
+    @Test
+    void aFaultWithoutAHitFailsItsTest() {
+        var failed = EngineTestKit.engine("junit-jupiter").selectors(selectClass(Misspelt.class)).execute().testEvents().failed();
+        assertEquals(1, failed.count());
+        assertContains("hit no request", failed.list().toString());
+
+        Kdrill kafka = Kdrill.start("--brokers=1", "--schemas=false");
+        kafka.fail("end-txn", "--silent");
+        assertContains("hit no request", assertThrows(KdrillException.class, kafka::close).getMessage());
     }
 
     @AfterAll
     static void theFaultsWereReportedAndHealed(Kdrill kafka) {
         System.setErr(ERR);
         assertContains("registry-1 paused", PRINTED.toString(UTF_8));
-        assertContains("countsHits(Kdrill): kdrill fail produce --topic order", PRINTED.toString(UTF_8));
         kafka.waitUntilHealthy(Duration.ofMinutes(2));
     }
 
