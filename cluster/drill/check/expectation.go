@@ -9,6 +9,7 @@ import (
 type Expectation struct {
 	Outputs     []Output `json:"outputs,omitempty"`
 	UsualTopics []string `json:"usual_topics,omitempty"` // all that got marks
+	IsNamed     bool     `json:"named,omitempty"`        // the user has chosen the outputs
 }
 
 // Output is a place in which each record must arrive.
@@ -138,7 +139,7 @@ func learnOutput(all []*SentRecord, topics ...string) (o Output, ok bool) {
 // learnExpectation returns what the records of a run without a fault have shown. It has no outputs unless all records have arrived.
 // named are the topics that the user has chosen.
 func learnExpectation(all []*SentRecord, printed bool, named []string) Expectation {
-	x := Expectation{UsualTopics: topicsOf(all)}
+	x := Expectation{UsualTopics: topicsOf(all), IsNamed: len(named) > 0}
 	if printed {
 		if o, ok := learnOutput(all); ok {
 			x.Outputs = []Output{o}

@@ -44,6 +44,9 @@ func Judge(h *History) Verdict {
 	}
 	v.Profile.Unchecked = listUnchecked(h, phases)
 	v.Outcome, v.Why = judgeRun(&h.Run, infos, v.Cases)
+	if doubt := coverageOf(h).partialOutput(); doubt != "" && v.Outcome == measure.Held {
+		v.Outcome, v.Why = measure.Inconclusive, doubt
+	}
 	return v
 }
 

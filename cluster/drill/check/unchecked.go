@@ -78,6 +78,26 @@ func (c coverage) uncheckedOutputs() (all []Unchecked) {
 	return all
 }
 
+// partialOutput describes a topic that got only some copies of the sample, or returns "". They differ only in their tags and keys, so the
+// others may be lost. Only the user knows whether the program filters, and says so by naming the outputs.
+func (c coverage) partialOutput() string {
+	if c.first.Expected.IsNamed {
+		return ""
+	}
+	for _, h := range c.tested {
+		delivered := filter(h.Records, h.Expected.isComplete)
+		for _, topic := range h.Expected.UsualTopics {
+			isOther := !slices.Contains(c.outputs, topic) && !isInternal(topic) && topic != h.Profile.Input
+			missing := filter(delivered, Output{Topics: []string{topic}}.lacks)
+			if isOther && len(missing) > 0 {
+				const text = "%s got only %d of %d records; if the program filters them, name its other topics with --outputs"
+				return fmt.Sprintf(text, topic, len(delivered)-len(missing), len(delivered))
+			}
+		}
+	}
+	return ""
+}
+
 func (h *History) whyNoOutput(topic string) string {
 	lacks := Output{Topics: []string{topic}}.lacks
 	calm := filter(h.recordsOf(0), h.Expected.isComplete)

@@ -111,6 +111,13 @@ func TestNothingUntestedHolds(t *testing.T) {
 			h.Readers[topic] = Reader{Committed: offsets{0: committed}}
 		}
 	}
+	partlyToAudit := func(named ...string) func(*History) {
+		return func(h *History) {
+			deliver(h.Records, "audit", "13", second(2))
+			h.Writers["audit"] = Writer{}
+			h.Expected = learnExpectation(h.Records[:3], false, named)
+		}
+	}
 	for _, c := range []struct {
 		want   measure.Outcome
 		text   string
@@ -124,11 +131,8 @@ func TestNothingUntestedHolds(t *testing.T) {
 		{held, "counts as a topic for dead letters", viaTopic("in.DLT", "13", 1e9)},
 		{held, "refused for more than 16s", func(h *History) { h.Phases[1].RefusedFor = 16 * time.Second }},
 		{broken, "the cluster after case", func(h *History) { addInterlude(h, "13", processStarted) }},
-		{held, "writes to audit, because it got only 2 of 3 records", func(h *History) {
-			deliver(h.Records, "audit", "13", second(2))
-			h.Writers["audit"] = Writer{}
-			h.Expected = learnExpectation(h.Records[:3], false, nil)
-		}},
+		{unclear, "writes to audit, because it got only 2 of 3 records", partlyToAudit()},
+		{held, "writes to audit, because it got only 2 of 3 records", partlyToAudit("out")},
 		{broken, "duplicated: 3 of 6 records", func(h *History) {
 			addCase(h, "123", processKilled)
 			h.Cases[1].Limits = []Limit{{What: script.Duplicated}}
