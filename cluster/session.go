@@ -103,6 +103,22 @@ func (s *Spec) replicaLag() time.Duration {
 	return all[0]
 }
 
+// CompareTimeouts reports whether a local cluster waits less or more than one with a profile: for a silent broker, for a follower, or
+// before the first rebalance.
+func (s *Spec) CompareTimeouts(t Timing) (isShorter, isLonger bool) {
+	profile := *s
+	profile.Timing, profile.Settings = t, nil
+	compare := func(has, usual time.Duration) {
+		isShorter, isLonger = isShorter || has < usual, isLonger || has > usual
+	}
+	for _, broker := range s.Role(Broker) {
+		compare(s.LongestSession(broker), profile.LongestSession(broker))
+		compare(s.millisOf(broker, ReplicaLag), profile.millisOf(broker, ReplicaLag))
+		compare(s.millisOf(broker, FirstRebalance), profile.millisOf(broker, FirstRebalance))
+	}
+	return isShorter, isLonger
+}
+
 // millisOf returns the value of a property for a node. It returns 0 for a value that is not a positive number, such as ZooKeeper's -1.
 func (s *Spec) millisOf(n Node, setting TimedSetting) time.Duration {
 	text, set := s.SettingsOf(n)[setting.Key]

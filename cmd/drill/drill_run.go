@@ -46,8 +46,8 @@ func newDrillRun(a *cli.App) *cobra.Command {
 		Short: "Run a drill from a file, or a built-in one",
 		Long: `Run a drill. FILE is its path, or the name of a built-in drill from "kdrill drill list".
 
-The drill uses the running cluster. If none runs and no flag names one, kdrill starts a temporary one with the same flags as "kdrill up",
-and deletes it at the end. When a drill ends, it always undoes its faults and removes its clients and topics.
+The drill uses the running cluster. If none runs, or if it differs from the flags, which are those of "kdrill up", kdrill starts a temporary
+one, and deletes it at the end. When a drill ends, it always undoes its faults and removes its clients and topics.
 
 With --like, or the key like in the file, the drill runs on a temporary copy of that cluster. Operations, such as "topic move", are not
 undone, so kdrill asks before it runs them on a cluster that the drill did not create.
@@ -80,6 +80,9 @@ The exit status is 0 if every case held, 3 if one is broken, and 4 if the result
 	_ = c.RegisterFlagCompletionFunc("accept", cobra.FixedCompletions(fidelity.KindNames(), cobra.ShellCompDirectiveNoFileComp))
 	f.Define(c.Flags())
 	f.copy.Define(c.Flags())
+	timing := c.Flags().Lookup("timing")
+	timing.DefValue = ""
+	timing.Usage = "timeouts of the cluster: short or apache (default: the key timing of the drill, or apache if it has a limit in seconds)"
 	c.Flags().Lookup("yes").Usage = "do not ask for confirmation of operations, existing topics or --listen"
 	return c
 }
@@ -141,13 +144,18 @@ func playDrill(ctx context.Context, a *cli.App, f drillFlags, name string) error
 		return err
 	}
 	f.Links = f.Links || d.HurtsLinks()
+	isNewCopy := f.needsCopy(a, d)
+	if f.Given("timing") {
+		d.Timing = f.Timing()
+	} else if !isNewCopy { // a copy takes the timeouts of its original
+		f.SetTiming(d.MeantTiming())
+	}
 	if d.Subject != nil {
 		if err := cmp.Or(mayCheck(&a.Connection, d.Subject), local.AskListen(ctx, &a.Streams, f.UpFlags)); err != nil {
 			return err
 		}
 		return playSubject(ctx, &a.Streams, f, d, nil)
 	}
-	isNewCopy := f.needsCopy(a, d)
 	client, end, err := f.stageOrCopy(ctx, a, &d)
 	if err != nil {
 		return err
@@ -164,6 +172,7 @@ func playDrill(ctx context.Context, a *cli.App, f drillFlags, name string) error
 		told.replace = cli.Progress(a)
 	}
 	player := play.Player{Cluster: client, Drill: d, Repeat: f.repeat, Keep: play.Runs(stateDir), Tell: told.tell, IsNewCopy: isNewCopy}
+	player.IsOwnCluster = a.Temporary
 	player.Beside = func() (func(string), func() error, error) { return TidyAfter(&a.Connection, client) }
 	player.Operator = Operator{*a}
 	player.AskPermanent = func(lines []string) error { return askPermanent(ctx, a, f.Yes, lines) }
@@ -241,36 +250,73 @@ func (f *drillFlags) stageOrCopy(ctx context.Context, a *cli.App, d *script.Dril
 	}
 	source := local.SourceOf(d.Like, d.LikeFile)
 	d.Like = "" // the copy of a file or an address may have another label
-	f.copy.NeedsTimeouts = slices.ContainsFunc(d.Cases, script.Case.LimitsSeconds)
+	f.copy.NeedsTimeouts = d.LimitsSeconds()
 	return f.copy.Start(ctx, a, f.UpFlags, source, temporaryName())
 }
 
 func temporaryName() string { return fmt.Sprintf("drill-%d", os.Getpid()) }
 
-// stage returns the running cluster, or starts a temporary one for the drill. end deletes the temporary one, or stops the supervisor that
-// the drill has started for a cluster of others.
+// stage returns the running cluster, or starts a temporary one for the drill. end deletes the temporary one.
 func stage(ctx context.Context, a *cli.App, f local.UpFlags) (client *control.Client, end func() error, err error) {
-	end = func() error { return nil }
-	if client, err = a.Supervisor(ctx); err == nil {
-		if client.Borrow(ctx) {
-			end = func() error { return client.Release(context.WithoutCancel(ctx)) }
-		}
+	if err := a.Settle(); err != nil {
+		return nil, nil, err
+	}
+	if a.Foreign() {
+		return attachToCluster(ctx, a, f)
+	}
+	isNamed := namesCluster(a) || a.Given("command-config")
+	if client, err = a.OpenLocal(); err == nil {
 		_, err = client.Status(ctx)
 		err = a.Advise(err)
 	}
-	if _, isAbsent := errors.AsType[cli.AbsentError](err); isAbsent && !namesCluster(a) && !a.Foreign() {
+	if _, isAbsent := errors.AsType[cli.AbsentError](err); isAbsent && !namesCluster(a) {
 		return startTemporary(ctx, a, f)
 	}
-	if err == nil {
+	if err != nil {
+		return nil, nil, err
+	}
+
+	spec, err := client.Spec()
+	if err != nil {
+		return nil, nil, err
+	}
+	switch flag := f.UnmetFlag(spec); {
+	case flag == "":
+		return client, func() error { return nil }, a.Allowed()
+	case isNamed:
+		return nil, nil, cli.Usagef("%s: cluster %s differs: leave out this flag, or name no cluster to get a temporary one", flag, spec.Name)
+	default:
+		fmt.Fprintf(a.Err, "kdrill: cluster %s differs from %s, so the drill starts a temporary one\n", spec.Name, flag)
+	}
+	return startTemporary(ctx, a, f)
+}
+
+// attachToCluster is [stage] for a cluster that kdrill did not start. end stops the supervisor that the drill has started for it.
+func attachToCluster(ctx context.Context, a *cli.App, f local.UpFlags) (client *control.Client, end func() error, err error) {
+	if flag := f.GivenFlag(); flag != "" {
+		return nil, nil, cli.Usagef("%s is for a new cluster, and kdrill did not start cluster %s: leave out this flag", flag, a.Name())
+	}
+	if client, err = a.Supervisor(ctx); err != nil {
+		return nil, nil, err
+	}
+	end = func() error { return nil }
+	if client.Borrow(ctx) {
+		end = func() error { return client.Release(context.WithoutCancel(ctx)) }
+	}
+
+	if _, err = client.Status(ctx); err == nil {
 		err = a.Allowed()
 	}
 	if err != nil {
-		return nil, nil, errors.Join(err, end())
+		return nil, nil, errors.Join(a.Advise(err), end())
 	}
 	return client, end, nil
 }
 
 func startTemporary(ctx context.Context, a *cli.App, f local.UpFlags) (client *control.Client, end func() error, err error) {
+	if err := local.AskListen(ctx, &a.Streams, f); err != nil {
+		return nil, nil, err
+	}
 	a.Cluster = temporaryName()
 	if _, end, err = local.RemoveAfter(&a.Connection); err != nil {
 		return nil, nil, err

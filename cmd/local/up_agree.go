@@ -11,6 +11,8 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/spf13/pflag"
+
 	"kdrill/cluster"
 	"kdrill/cluster/control"
 	"kdrill/cmd/cli"
@@ -35,20 +37,56 @@ const replaceCluster = "add --cluster with a new name to start another one, or f
 // that need a new cluster come first, because their remedy settles all others.
 func (f UpFlags) agree(spec cluster.Spec, dir string) error {
 	file := filepath.Join(dir, cluster.SpecFile)
-	for _, c := range slices.Concat(f.compareLayout(spec), f.compareEditable(spec, file)) {
-		if !f.Given(c.flag) || c.has == c.wants {
-			continue
-		}
-		typed := fmt.Sprintf("--%s %v", c.flag, c.wants)
-		if isSet, isSwitch := c.wants.(bool); isSwitch {
-			typed = "--" + c.flag
-			if !isSet {
-				typed += "=false"
-			}
-		}
-		return cli.Usagef("%s: cluster %s already exists, and %s: %s", typed, spec.Name, c.state, c.remedy)
+	if c, found := f.findContradiction(spec, file); found {
+		return cli.Usagef("%s: cluster %s already exists, and %s: %s", c.typed(), spec.Name, c.state, c.remedy)
 	}
 	return cmp.Or(f.agreeOnSettings(spec, file), f.checkAdditions(spec))
+}
+
+func (f UpFlags) findContradiction(spec cluster.Spec, file string) (_ comparison, found bool) {
+	for _, c := range slices.Concat(f.compareLayout(spec), f.compareEditable(spec, file)) {
+		if f.Given(c.flag) && c.has != c.wants {
+			return c, true
+		}
+	}
+	return comparison{}, false
+}
+
+// typed returns the flag as the user has written it.
+func (c comparison) typed() string {
+	switch c.wants {
+	case true:
+		return "--" + c.flag
+	case false:
+		return "--" + c.flag + "=false"
+	}
+	return fmt.Sprintf("--%s %v", c.flag, c.wants)
+}
+
+// UnmetFlag returns a flag that a cluster does not meet as it is, or "".
+func (f UpFlags) UnmetFlag(spec cluster.Spec) string {
+	missing := f.missingRoles(spec)
+	switch c, found := f.findContradiction(spec, cluster.SpecFile); {
+	case found:
+		return c.typed()
+	case slices.Contains(missing, cluster.Broker):
+		return fmt.Sprint("--brokers ", f.brokers)
+	case slices.Contains(missing, cluster.Registry):
+		return "--schemas"
+	case f.agreeOnSettings(spec, cluster.SpecFile) != nil:
+		return "--set"
+	}
+	return ""
+}
+
+// GivenFlag returns one of the given flags that describe a new cluster, or "".
+func (f UpFlags) GivenFlag() (given string) {
+	new(UpFlags).silentSet().VisitAll(func(flag *pflag.Flag) {
+		if f.Given(flag.Name) && flag.Name != "yes" && flag.Name != "timeout" {
+			given = "--" + flag.Name
+		}
+	})
+	return given
 }
 
 // compareLayout compares the flags that choose the nodes.

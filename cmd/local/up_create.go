@@ -121,6 +121,12 @@ func (f UpFlags) describe(name string, engines apache.Store) (spec cluster.Spec,
 // Engine returns the value of --engine.
 func (f UpFlags) Engine() string { return f.engine }
 
+// Timing returns the value of --timing.
+func (f UpFlags) Timing() cluster.Timing { return cluster.ReadTiming(f.timing) }
+
+// SetTiming replaces the value of --timing.
+func (f *UpFlags) SetTiming(t cluster.Timing) { f.timing = t.Name() }
+
 // ChooseModeFor returns the mode of a new cluster that will be upgraded. Unless the user chose one, it is KRaft if the upgrade needs that.
 func (f *UpFlags) ChooseModeFor(next apache.Distribution) cluster.Metadata {
 	if !f.Given("mode") && next.Supports(f.mode) != nil {

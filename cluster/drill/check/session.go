@@ -160,7 +160,7 @@ func (s *Session) Play(ctx context.Context, c script.Case, round int, again stri
 	st := s.state
 	info := CaseInfo{Name: c.Name, Round: round, Again: again, Began: time.Now()}
 	info.PlansKill = slices.ContainsFunc(c.Steps, func(step script.Step) bool { return killsProgram(st.subject, step) })
-	for _, l := range c.Expect {
+	for _, l := range c.LimitsWithLoss() {
 		info.Limits = append(info.Limits, Limit{l.What, l.Most})
 	}
 	st.update(func() { st.history.Cases = append(st.history.Cases, info) })

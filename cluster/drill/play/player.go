@@ -57,6 +57,8 @@ type Player struct {
 	Guide Guide
 	// IsNewCopy reports that the cluster is a copy that was started for this drill.
 	IsNewCopy bool
+	// IsOwnCluster reports that the cluster was started for this drill, with the timeouts that it is meant for.
+	IsOwnCluster bool
 
 	mu     sync.Mutex // guards run
 	run    Run
@@ -69,6 +71,8 @@ type Player struct {
 
 	copy     *copied // nil on any other cluster
 	unplayed []Case  // inconclusive without being played
+
+	timeouts timeouts
 
 	session time.Duration // the session timeout of brokers, if the drill needs it
 	retries int           // that are left for this case
@@ -151,6 +155,9 @@ func (p *Player) closeMarks(ctx context.Context) error {
 func (p *Player) playCases(ctx context.Context, repeat int) (wrong error) {
 	var err error
 	if p.session, err = p.sessions(ctx); err != nil {
+		return err
+	}
+	if err := p.compareTimeouts(); err != nil {
 		return err
 	}
 	if err := p.expandCases(ctx, repeat); err != nil {
@@ -361,7 +368,7 @@ func (p *Player) judge(ctx context.Context, c script.Case) error {
 	}
 	p.current(func(now *Case) {
 		now.Ended = time.Now()
-		now.judgeAll(c, &p.book, p.session)
+		p.timeouts.judge(now, c, func(planned script.Case) { now.judgeAll(planned, &p.book, p.session) })
 		p.judgeCopy(now, c)
 	})
 	return nil

@@ -35,6 +35,8 @@ type Run struct {
 	Verdict measure.Outcome `json:"verdict,omitempty"` // empty while the drill runs
 	Problem string          `json:"problem,omitempty"` // why it ended early
 	Planned int             `json:"planned"`           // the number of cases, including repetitions
+	// HasShortTimeouts is set if the cluster of a drill has shorter timeouts than Apache's defaults.
+	HasShortTimeouts bool `json:"short_timeouts,omitempty"`
 	// Recovery describes how the cluster recovered from a fault without a drill. Such a run has no name of a drill, and no promises.
 	Recovery string `json:"recovery,omitempty"`
 	// Course is the part of Recovery that the answers and the waits of its case do not repeat.
@@ -85,7 +87,7 @@ type Case struct {
 	Records *check.Result `json:"records,omitempty"`
 	// Promised are the limits of the case. Older runs have none.
 	Promised []Promise `json:"promised,omitempty"`
-	// Unexamined are the measures for which a shipped drill has limits that the user's program does not allow to check.
+	// Unexamined are the measures whose built-in limits could not be checked without one of kdrill's writers.
 	Unexamined []script.Measure `json:"unexamined,omitempty"`
 
 	// Answers has the cost of each fault. Older runs have none, and only a run that is not saved yet has its Outages.

@@ -187,7 +187,7 @@ func (p *Player) healNamed(ctx context.Context, s script.Step) error {
 // judgeAll adds the partitions and the operations to the verdict on the clients. A runbook needs no clients.
 func (c *Case) judgeAll(planned script.Case, book *runbook, session time.Duration) {
 	var ofClients, ofPartitions []script.Limit
-	for _, l := range planned.Expect {
+	for _, l := range c.limitsOf(planned) {
 		if l.What.OfPartitions() {
 			ofPartitions = append(ofPartitions, l)
 		} else {
@@ -216,4 +216,16 @@ func (c *Case) judgeAll(planned script.Case, book *runbook, session time.Duratio
 	case len(doubts) > 0 && c.Outcome == measure.Held:
 		c.Outcome = measure.Inconclusive
 	}
+}
+
+// limitsOf returns the limits that apply to a case. If no client could count lost records, it notes that.
+func (c *Case) limitsOf(planned script.Case) []script.Limit {
+	if _, isCounted := c.Cost(script.Lost); isCounted {
+		return planned.LimitsWithLoss()
+	}
+	hasLimit := slices.ContainsFunc(planned.Expect, func(l script.Limit) bool { return l.What == script.Lost })
+	if !hasLimit && !slices.Contains(c.Unexamined, script.Lost) {
+		c.Unexamined = append(slices.Clip(c.Unexamined), script.Lost)
+	}
+	return planned.Expect
 }

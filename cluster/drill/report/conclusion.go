@@ -85,7 +85,25 @@ func Conclusion(r play.Run) string {
 	default:
 		text += " " + capital(effects) + "."
 	}
-	return uncovered(r.Cases) + text + open + notPlayed(r)
+	return uncovered(r.Cases) + text + open + unmeasuredLosses(r.Cases) + notPlayed(r)
+}
+
+// unmeasuredLosses returns a sentence on the cases without a writer. [unexamined] has one for those with a program of the user.
+func unmeasuredLosses(cases []play.Case) string {
+	var names []string
+	for _, c := range cases {
+		hasProgram := c.Measured != nil && len(c.UserPrograms()) > 0
+		if slices.Contains(c.Unexamined, script.Lost) && !hasProgram && !slices.Contains(names, c.Name) {
+			names = append(names, c.Name)
+		}
+	}
+	switch {
+	case len(names) == 0:
+		return ""
+	case slices.ContainsFunc(cases, func(c play.Case) bool { _, isCounted := c.Cost(script.Lost); return isCounted }):
+		return " Losses were not measured in " + play.ListSome(names) + ": that needs a writer."
+	}
+	return " Losses were not measured: that needs a writer."
 }
 
 // unexamined returns a sentence on what cannot be seen from outside of the user's programs. It is empty if there are none.

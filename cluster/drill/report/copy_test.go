@@ -68,3 +68,26 @@ func TestHarmWithoutALimitComesFirst(t *testing.T) {
 		}
 	}
 }
+
+func TestAVerdictNamesShortTimeoutsAndUnmeasuredLosses(t *testing.T) {
+	held := play.Case{Name: "quiet", Outcome: measure.Held, Unexamined: []script.Measure{script.Lost}}
+	r := play.Run{Drill: "d", Verdict: measure.Held, Planned: 1, HasShortTimeouts: true, Cases: []play.Case{held}}
+	var b bytes.Buffer
+	if err := JUnit(&b, r); err != nil {
+		t.Fatal(err)
+	}
+	for _, want := range []string{"1 of 1 case held, with short timeouts", `name="timeouts" value="short"`, "Losses were not measured"} {
+		if !strings.Contains(b.String(), want) {
+			t.Errorf("%s lacks %q", &b, want)
+		}
+	}
+}
+
+func TestAnInconclusiveCheckIsAnErrorInJUnit(t *testing.T) {
+	r := play.Run{Drill: "d", Verdict: measure.Inconclusive, Cases: []play.Case{{Name: "quiet", Outcome: measure.Held}}}
+	r.Check = &play.Checked{Untested: "invoices got only 33 of 36 records"}
+	var b bytes.Buffer
+	if err := JUnit(&b, r); err != nil || !strings.Contains(b.String(), `errors="1"`) {
+		t.Errorf("got %s: %v", &b, err)
+	}
+}

@@ -12,6 +12,7 @@ import (
 
 	"kdrill/admin"
 	"kdrill/admin/phrases"
+	"kdrill/cluster"
 	"kdrill/cluster/drill/play"
 	"kdrill/cluster/drill/script"
 	"kdrill/cluster/measure"
@@ -220,6 +221,9 @@ func HeadlineWith(r play.Run, name func(measure.Outcome) string) string {
 	text := fmt.Sprintf("%s: %s, %d of %s %s", r.Drill, verdict, held, human.Plural(r.Planned, "case"), name(measure.Held))
 	if !r.Ended.IsZero() {
 		text += " in " + human.Age(r.Ended.Sub(r.Began))
+	}
+	if r.HasShortTimeouts {
+		text += ", with " + cluster.Brisk.Words()
 	}
 	return strings.TrimSpace(text + qualifications(r))
 }

@@ -190,8 +190,18 @@ type suite struct {
 	Unclear int      `xml:"errors,attr"`
 	Time    string   `xml:"time,attr"`
 	At      string   `xml:"timestamp,attr"`
+	Setup   *setup   `xml:"properties,omitempty"`
 	Cases   []test   `xml:"testcase"`
 	Out     string   `xml:"system-out,omitempty"`
+}
+
+type setup struct {
+	Properties []property `xml:"property"`
+}
+
+type property struct {
+	Name  string `xml:"name,attr"`
+	Value string `xml:"value,attr"`
 }
 
 type test struct {
@@ -252,9 +262,12 @@ func JUnit(w io.Writer, r play.Run) error {
 		}
 		s.Cases = append(s.Cases, t)
 	}
-	if r.Problem != "" && s.Unclear == 0 {
-		s.Cases = append(s.Cases, test{Name: "all cases", Class: "drill." + r.Drill, Time: "0", Unclear: because("it ended early: " + r.Problem)})
+	if why := whyUnfinished(r); why != "" && s.Unclear == 0 {
+		s.Cases = append(s.Cases, test{Name: "all cases", Class: "drill." + r.Drill, Time: "0", Unclear: because(why)})
 		s.Unclear++
+	}
+	if r.HasShortTimeouts {
+		s.Setup = &setup{[]property{{"timeouts", "short"}}}
 	}
 	if r.Check != nil {
 		s.Out = strings.Join(append([]string{Conclusion(r)}, Unchecked(r)...), "\n")
@@ -267,6 +280,17 @@ func JUnit(w io.Writer, r play.Run) error {
 		return err
 	}
 	return emit(w, fmt.Appendf(nil, "%s%s\n", xml.Header, text))
+}
+
+// whyUnfinished returns why a run is inconclusive even if all its cases have held, or "".
+func whyUnfinished(r play.Run) string {
+	switch {
+	case r.Problem != "":
+		return "it ended early: " + r.Problem
+	case r.Check != nil && r.Check.Untested != "":
+		return "inconclusive: " + r.Check.Untested
+	}
+	return ""
 }
 
 func seconds(from, to time.Time) string {

@@ -10,6 +10,7 @@ import (
 
 	"go.yaml.in/yaml/v3"
 
+	"kdrill/cluster"
 	"kdrill/cluster/clone/fidelity"
 	"kdrill/cluster/measure"
 	"kdrill/internal/strict"
@@ -22,6 +23,7 @@ func (r *reader) drill(n *yaml.Node) (d Drill) {
 	known := append(r.common(&common), strict.Key("drill", func(n *yaml.Node) { d.Title = r.Text(n, "drill") }), strict.Key("cases", func(n *yaml.Node) { cases = n }))
 	known = append(known, strict.Key("like", func(n *yaml.Node) { r.like = r.Text(n, "like") }))
 	known = append(known, strict.Key("accept", func(n *yaml.Node) { d.Accept = r.kinds(n) }))
+	known = append(known, strict.Key("timing", func(n *yaml.Node) { d.Timing = r.timing(n) }))
 	r.Fields(n, "a drill", known, nil)
 	d.Like = r.like
 	if path := r.find(r.like); path != r.like {
@@ -58,6 +60,14 @@ func (r *reader) drill(n *yaml.Node) (d Drill) {
 		d.Cases = append(d.Cases, c)
 	})
 	return d
+}
+
+func (r *reader) timing(n *yaml.Node) cluster.Timing {
+	timing := cluster.ReadTiming(r.Text(n, "timing"))
+	if timing != cluster.Brisk && timing != cluster.Apache {
+		r.Wrong(n, "timing: %q: must be %s or %s", timing, cluster.Brisk.Name(), cluster.Apache)
+	}
+	return timing
 }
 
 func (r *reader) kinds(n *yaml.Node) (kinds []fidelity.Kind) {
@@ -151,6 +161,9 @@ func (r *reader) expect(n *yaml.Node, c *Case) {
 func (r *reader) limit(n *yaml.Node, c *Case, m Measure, name string) {
 	c.Expect = slices.DeleteFunc(c.Expect, func(l Limit) bool { return l.What == m })
 	value := r.Text(n, name)
+	if m == Lost {
+		c.AllowsLoss = value == "any"
+	}
 	if value == "any" {
 		return
 	}

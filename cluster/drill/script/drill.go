@@ -1,6 +1,7 @@
 package script
 
 import (
+	"cmp"
 	"fmt"
 	"path/filepath"
 	"slices"
@@ -30,6 +31,8 @@ type Drill struct {
 	LikeFile string // the file with that name, if it is only found beside the drill
 	// Accept has the kinds of differences from the original that make no case on a copy inconclusive.
 	Accept []fidelity.Kind
+	// Timing is the profile of timeouts that the file or a flag has chosen, empty for none.
+	Timing cluster.Timing
 	// NeedsEngines is set if the steps are only an example. [Upgrade] returns the real ones.
 	NeedsEngines bool
 }
@@ -39,6 +42,17 @@ func (d Drill) HurtsLinks() bool {
 	return slices.ContainsFunc(d.Cases, func(c Case) bool {
 		return slices.ContainsFunc(c.Steps, func(s Step) bool { return fault.Of(s.Fault).Links() })
 	})
+}
+
+// LimitsSeconds reports whether a case has a limit that depends on the timeouts of the cluster.
+func (d Drill) LimitsSeconds() bool { return slices.ContainsFunc(d.Cases, Case.LimitsSeconds) }
+
+// MeantTiming returns the timeouts that the drill is meant for. Short ones are quicker, but they would flatter a limit in seconds.
+func (d Drill) MeantTiming() cluster.Timing {
+	if d.LimitsSeconds() {
+		return cmp.Or(d.Timing, cluster.Apache)
+	}
+	return cmp.Or(d.Timing, cluster.Brisk)
 }
 
 // Only returns the drill with only these cases, or with all cases if none is named.
@@ -78,6 +92,8 @@ type Case struct {
 	Expect  []Limit
 	Lesson  Lesson
 
+	AllowsLoss bool // the file has lost: any
+
 	Each   Unit   // empty for a case that is played once
 	chosen string // the name of the only expansion to play, or ""
 
@@ -87,6 +103,14 @@ type Case struct {
 	Restart cluster.Policy
 	// Unexamined are the measures whose limits were left out, see [Drill.Instead].
 	Unexamined []Measure
+}
+
+// LimitsWithLoss returns the limits for a case that can count lost records. It may lose none, unless its file allows that.
+func (c Case) LimitsWithLoss() []Limit {
+	if c.AllowsLoss || slices.ContainsFunc(c.Expect, func(l Limit) bool { return l.What == Lost }) {
+		return c.Expect
+	}
+	return append(slices.Clip(c.Expect), Limit{What: Lost})
 }
 
 // Topic is a topic of a drill.

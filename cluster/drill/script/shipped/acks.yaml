@@ -9,6 +9,7 @@ cases:
     question: What will the writer notice?
     clients: {writer: {acks: 1}}
     do: &steps [pause follower:rehearsal/0, wait 500ms, kill leader:rehearsal/0, resume follower:rehearsal/0, wait 7s, heal]
+    expect: {lost: any}
   acks=all:
     text: >
       With acks=all, the leader acknowledges a record when all in-sync replicas have it. {follower:rehearsal/0} hangs for half

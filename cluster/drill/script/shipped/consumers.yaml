@@ -1,5 +1,6 @@
 # Each member of a group that goes or comes lets the others wait, and may hand records out again.
 drill: consumers come and go, and the broker that coordinates them dies
+timing: short
 topics: {rehearsal: {partitions: 6, replication: 3, min.insync.replicas: 2}}
 clients:
   writer: {produce: rehearsal, rate: 100/s}

@@ -1,5 +1,6 @@
 # A network fails between some nodes only: all of them run, and each side takes the other for dead.
 drill: links between nodes are cut
+timing: short
 topics: {rehearsal: {replication: 3, min.insync.replicas: 2}}
 clients: {writer: {produce: rehearsal}, reader: {consume: rehearsal}}
 expect: {lost: 0, duplicated: 0, reordered: 0}

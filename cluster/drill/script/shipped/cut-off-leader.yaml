@@ -10,6 +10,7 @@ cases:
     about: records
     clients: {writer: {acks: 1}}
     do: &steps [cut leader:rehearsal/0, wait 10s, heal]
+    expect: {lost: any}
   acks=all:
     text: >
       {leader:rehearsal/0} is cut off, and still takes itself for the leader. The writer uses acks=all, so a leader must wait for its

@@ -1,5 +1,6 @@
 # A host that hangs keeps its connections and answers nobody. The cluster replaces it within its session, but clients wait for their request timeout.
 drill: the leader's host hangs
+timing: short
 topics: {rehearsal: {replication: 3, min.insync.replicas: 2}}
 clients: {writer: {produce: rehearsal}, reader: {consume: rehearsal}}
 expect: {lost: 0, duplicated: 0, reordered: 0, cluster wait: 4s}

@@ -1,5 +1,6 @@
 # An upgrade: every node is restarted, each once the cluster can spare it. Applications should hardly notice.
 drill: every node is restarted, one after the other
+timing: short
 topics: {rehearsal: {partitions: 6, replication: 3, min.insync.replicas: 2}}
 clients:
   writer: {produce: rehearsal, rate: 100/s}

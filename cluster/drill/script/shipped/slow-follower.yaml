@@ -1,5 +1,6 @@
 # Writes with acks=all are as fast as the slowest replica in sync.
 drill: a follower is slow
+timing: short
 topics: {rehearsal: {replication: 3, min.insync.replicas: 2}}
 clients: {writer: {produce: rehearsal}, reader: {consume: rehearsal}}
 expect: {lost: 0, duplicated: 0, reordered: 0, cluster wait: 4s}

@@ -1,5 +1,6 @@
 # A long garbage collection, a frozen virtual machine: the broker comes back and still believes that it leads.
 drill: a broker stands still for 5 s
+timing: short
 topics: {rehearsal: {replication: 3, min.insync.replicas: 2}}
 clients: {writer: {produce: rehearsal}, reader: {consume: rehearsal}}
 expect: {lost: 0, duplicated: 0, reordered: 0}

@@ -1,5 +1,6 @@
 # The questions that everybody's first Kafka tutorial leaves open.
 drill: broker, consumer and coordinator failures
+timing: short                                                             # without it, limits in seconds are for Apache's timeouts
 topics:
   topic-a: {partitions: 2, replication: 3, min.insync.replicas: 2}
   topic-b: {partitions: 1, replication: 3, min.insync.replicas: 2}

@@ -1,5 +1,6 @@
 # min.insync.replicas decides between writing on with a single copy and waiting for a second one.
 drill: two of three brokers die at once, with min ISR 1 and with 2
+timing: short
 topics: {rehearsal: {replication: 3}}
 clients: {writer: {produce: rehearsal}, reader: {consume: rehearsal}}
 expect: {lost: 0, duplicated: 0, reordered: 0}
