@@ -21,16 +21,14 @@ func TestTailOfHighlyCompressedRecords(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
+	// A pipe gets each value whole, one at a time. A search for the last ones reads them twice, instead of holding them.
 	for _, tt := range []struct {
-		args           []string
-		bytes          int64 // minimum of output bytes
-		most           uint64
-		says, problems string
+		args  []string
+		bytes int64  // minimum of output bytes
+		most  uint64 // MB that are allocated
 	}{
-		{[]string{"-n", "1"}, 60 << 10, 32, "xxx", "record 11 of orders/0 has 63 MB, but only 66 kB are shown; to get the complete value, use kdrill tail orders --record 0/11 > FILE"},
-		{[]string{"--from-beginning"}, 12 * 60 << 10, 32, "xxx", "record 11 of orders/0 has 63 MB"},
-		{[]string{"-n", "1", "-o", "json"}, 8 << 20, 128, `"cut":{"value":54525`, "but only 8.4 MB are shown"},
-		{[]string{"--record", "0/3"}, 60 << 20, 32, "xxx", ""},
+		{[]string{"-n", "2", "--values"}, 2 * 60 << 20, 448},
+		{[]string{"--record", "0/3"}, 60 << 20, 32},
 	} {
 		t.Run(strings.Join(tt.args, " "), func(t *testing.T) {
 			var out firstBytes
@@ -46,7 +44,7 @@ func TestTailOfHighlyCompressedRecords(t *testing.T) {
 			if got := (after.TotalAlloc - before.TotalAlloc) >> 20; got > tt.most {
 				t.Errorf("%d MB were allocated, want at most %d", got, tt.most)
 			}
-			if out.size < tt.bytes || !strings.Contains(string(out.text), tt.says) || !strings.Contains(problems.String(), tt.problems) {
+			if out.size < tt.bytes || !strings.Contains(string(out.text), "xxx") || problems.Len() > 0 {
 				t.Errorf("%d bytes, %.200q, %s", out.size, out.text, &problems)
 			}
 		})

@@ -122,6 +122,7 @@ func (o CopyRecords) parse(now time.Time) (c records.Copy, spec records.Spec, er
 			return c, spec, fmt.Errorf("--since: %w", err)
 		}
 		spec.Start = records.Start{Kind: records.StartTime, Time: at}
+		spec.Since = at
 	}
 	if err := spec.EndAt(o.Until, now); err != nil {
 		return c, spec, err
@@ -240,6 +241,7 @@ func (o CopyRecords) countMatches(ctx context.Context, c *kclient.Client, timeou
 	defer cancel()
 	var searched int64
 	found, err := counter.Run(limited, tail, nil, func(_ records.Copied, p records.Progress) { searched = p.Searched })
+	notices = append(notices, found.Unexamined...)
 	matches := human.Plural(int(found.Count()), "record")
 	if limited.Err() != nil {
 		const partial = "The filter matches at least %s: the count stopped after about %s. --dry-run counts all."
@@ -293,6 +295,9 @@ func Copied(done records.Copied) string {
 	}
 	if done.Left > 0 {
 		text += fmt.Sprintf(" %s skipped, because no topic or value was found for them.", human.Count(done.Left))
+	}
+	if len(done.Unexamined) > 0 {
+		text += " Incomplete: " + strings.Join(done.Unexamined, "; ") + "."
 	}
 	return text
 }

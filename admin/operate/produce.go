@@ -32,6 +32,8 @@ type Produce struct {
 	Original *records.Record
 	// Subjects encode the key and the value, which are text then.
 	Subjects schemas.Subjects
+	// Partitioner is the one that a form has shown. Unless it is learned, the topic is read first.
+	Partitioner records.Partitioner
 }
 
 // partition returns the partition of the record, or nil if the partitioner chooses it.
@@ -40,6 +42,11 @@ func (o Produce) partition() *int32 {
 		return &o.Original.Partition
 	}
 	return o.Partition
+}
+
+// EncodesKey reports whether the bytes of the key are unknown until it is written.
+func (o Produce) EncodesKey() bool {
+	return o.Record.KeyAs.JSON != nil || schemas.Subjects{Key: o.Subjects.Key}.HasName()
 }
 
 func haveSameKey(a, b records.Record) bool {
@@ -129,8 +136,16 @@ func (o Produce) Do(ctx context.Context, c *kclient.Client) (string, error) {
 	if partition := o.partition(); partition != nil {
 		spec.Partition = *partition
 	}
+	sample := recordio.NewSample(c, o.Topic, recordio.SampleTimeout)
+	spec.PartitionerOf = func(ctx context.Context, _ string) records.Partitioner {
+		if o.Partitioner.IsLearned() {
+			return o.Partitioner
+		}
+		return sample.Partitioner(ctx)
+	}
+
 	var warnings []string
-	writer, err := recordio.Writer(ctx, c, o.Topic, o.Subjects, func(text string) { warnings = append(warnings, human.Sentence(text)) })
+	writer, err := sample.Writer(ctx, o.Subjects, func(text string) { warnings = append(warnings, human.Sentence(text)) })
 	if err == nil {
 		err = writer.Encode(ctx, &o.Record)
 	}

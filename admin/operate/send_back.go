@@ -71,6 +71,11 @@ func (o CopyRecords) countBack(ctx context.Context, c *kclient.Client, lost func
 func (o CopyRecords) planBack(ctx context.Context, c *kclient.Client) (Plan, error) {
 	var notices Notices
 	found, err := o.countBack(ctx, c, notices.Add)
+	if err == nil && found.Count() == 0 && len(found.Unexamined) > 0 { // "nothing to change" would be a guess
+		notices = append(notices, found.Unexamined...)
+		return Plan{}, fmt.Errorf("it is unknown which dead letters match: %s", &notices)
+	}
+	notices = append(notices, found.Unexamined...)
 	if err != nil || found.Count() == 0 {
 		return planNoting(notices.String()), err
 	}

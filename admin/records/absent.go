@@ -121,8 +121,8 @@ func (r *reading) hasLocated() bool {
 
 // isElectionOver reports whether a tail has waited long enough for its first leaders.
 func (r *reading) isElectionOver() bool {
-	if r.spec.LeaderWait > 0 {
-		return r.leaderless() && time.Since(r.opened) > r.spec.LeaderWait
+	if r.spec.isSample() { // a write without a leader is refused at once
+		return r.hasLocated() || (r.leaderless() && time.Since(r.opened) > sampleWait)
 	}
 	return r.leaderless() && r.hasLocated() && time.Since(r.opened) > election
 }
@@ -166,7 +166,7 @@ func (r *reading) incomplete() error {
 	case r.skippedRemote != nil:
 		return fmt.Errorf("records are missing in %w", r.skippedRemote)
 	default:
-		return r.uncertainEnd()
+		return cmp.Or(r.uncertainEnd(), r.openTransaction())
 	}
 	return nil
 }

@@ -22,9 +22,10 @@ type batchReader struct {
 
 	headerLimit int // replaces most for headers if it is larger
 
-	committed bool    // skip records of aborted transactions
-	pending   bool    // an earlier transaction is still open
-	aborted   aborted // the aborted transactions of the response
+	committed   bool    // skip records of aborted transactions
+	onlyAborted bool    // skip all others
+	pending     bool    // an earlier transaction is still open
+	aborted     aborted // the aborted transactions of the response
 
 	fetchedAt time.Time
 
@@ -103,7 +104,8 @@ func (b *batchReader) batch(sent []byte, partition int32, from int64, f func(*Re
 	}
 	end = batch.FirstOffset + int64(max(batch.LastOffsetDelta, 0)) + 1
 	gone := b.aborted.has(&batch)
-	if end <= from || gone && b.committed || batch.Attributes&control != 0 {
+	isUnwanted := (gone && b.committed) || (!gone && b.onlyAborted)
+	if end <= from || isUnwanted || batch.Attributes&control != 0 {
 		return end, nil
 	}
 	transaction := ""
@@ -170,7 +172,7 @@ func (b *batchReader) record(batch *kmsg.RecordBatch, from int64) (*Record, erro
 		fetchedAt: b.fetchedAt,
 	}
 	if batch.Attributes&appendTime != 0 {
-		r.date(batch.MaxTimestamp, "LogAppendTime")
+		r.date(batch.MaxTimestamp, logAppendTime)
 	} else {
 		r.date(created, "CreateTime")
 	}
@@ -186,6 +188,8 @@ func (b *batchReader) record(batch *kmsg.RecordBatch, from int64) (*Record, erro
 	c.skip(c.left)
 	return r, c.err
 }
+
+const logAppendTime = "LogAppendTime"
 
 // noTime is the timestamp of records without one.
 const noTime = -1

@@ -119,6 +119,7 @@ func (c *conflater) note(p Progress) {
 	was := &c.pending.Progress
 	c.changed = c.changed || was.Searched != p.Searched || was.Problem != p.Problem || was.Live != p.Live || !maps.Equal(was.From, p.From)
 	c.changed = c.changed || !haveSameLosses(was.Losses, p.Losses)
+	c.changed = c.changed || !maps.Equal(was.Starts, p.Starts) || p.Epochs.IsOfOtherTopic(was.Epochs)
 	*was = p
 }
 

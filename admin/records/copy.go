@@ -10,6 +10,8 @@ import (
 	"time"
 
 	"github.com/itchyny/gojq"
+
+	"kdrill/internal/human"
 )
 
 // Copy describes the target of records, and their new value. Keys, headers and times do not change.
@@ -32,8 +34,10 @@ type Copied struct {
 	Until   Place                // where the copy ends; nil if that is unknown
 	Oldest  map[string]time.Time // the time of the oldest record for each topic; zero if its records have none
 
+	Unexamined []string // as in [Progress.Unexamined]: the copy may lack records
+
 	Partitions int              // of the source
-	Displaced  map[string]int64 // records for each topic that are in another partition of the source than [PartitionOf] their key
+	Displaced  map[string]int64 // records for each topic that are in another partition of the source than murmur2 chooses for their key
 }
 
 // Rest returns the part that an interrupted copy has not reached.
@@ -79,12 +83,9 @@ func (c Copy) Run(ctx context.Context, from *Tail, to *Producer, seen func(Copie
 		err = r.failed
 	}
 	r.count()
-	if unexamined := r.last.Skipped.Unexamined(); unexamined != "" && from.Lost != nil {
-		from.Lost(unexamined)
-	}
-	isEmpty := err == nil && len(sent) == 0 && r.done.Left == 0
-	if notice := r.last.UntilNotice(&from.spec); isEmpty && notice != "" && from.Lost != nil {
-		from.Lost(notice)
+	r.done.Unexamined = r.last.Unexamined()
+	if r.undecoded > 0 {
+		r.done.Unexamined = append(r.done.Unexamined, "left out "+human.Plural(r.undecoded, "record")+" that could not be decoded")
 	}
 	return r.done, err
 }
@@ -106,6 +107,7 @@ type copying struct {
 	reported bool  // from.Lost needs no further call
 	failed   error // the reason why a record was not written
 
+	undecoded int // skipped records whose value an expression needs, and could not read
 	unsettled int // records since the last wait
 	settled   time.Time
 
@@ -222,12 +224,18 @@ func (r *copying) noteTime(topic string, at time.Time) {
 func (r *copying) skip() {
 	r.done.Left++
 	for _, e := range []Expr{r.Route, r.Value} {
-		if e == nil || r.reported {
+		isUndecoded := r.before.ValueAs.Problem != ""
+		if e == nil || (r.reported && !isUndecoded) {
 			continue
 		}
-		if why := e.Blind(&r.before); why != "" {
+		why := e.Blind(&r.before)
+		if why != "" && !r.reported {
 			r.reported = true
 			r.from.Lost(why)
+		}
+		if why != "" && isUndecoded {
+			r.undecoded++
+			return
 		}
 	}
 }

@@ -32,6 +32,10 @@ type cursor struct {
 	isAdded     bool // the partition was created after the tail began
 
 	isEndAssumed bool // end is the high watermark of a leader that hides the end
+	isEndOpen    bool // an open transaction begins at stable, and hides later records
+
+	logStart int64 // as its leader has last reported it
+	stable   int64 // the last stable offset when the tail began
 
 	start, end  int64 // the existing records that the tail may read
 	first       int64 // the beginning of the delivered records
@@ -45,7 +49,7 @@ type cursor struct {
 	unread  fetchedBatches // from next on
 	waiting queue          // matches before next that wait for older ones of other partitions
 	reached int64          // the time of the last record that was read, in milliseconds
-	oldest  int64          // the earliest time in the range
+	times   rangeTimes
 
 	missing     absence // zero while it can be read
 	isAbandoned bool    // its existing records are left out
@@ -74,7 +78,8 @@ func newCursor(p *surveyed, isAdded bool) *cursor {
 func (c *cursor) setRange(from, until int64) {
 	c.from, c.until = from, until
 	c.next = from
-	c.oldest = math.MaxInt64
+	c.isPending = false
+	c.times = rangeTimes{previous: math.MinInt64, first: math.MinInt64}
 }
 
 // isDone reports whether no further record of the range will be read.

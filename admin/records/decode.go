@@ -138,7 +138,7 @@ func fromKafka(k *kgo.Record) Record {
 	case 0:
 		r.date(k.Timestamp.UnixMilli(), "CreateTime")
 	case 1:
-		r.date(k.Timestamp.UnixMilli(), "LogAppendTime")
+		r.date(k.Timestamp.UnixMilli(), logAppendTime)
 	}
 	for _, h := range k.Headers {
 		r.Headers = append(r.Headers, Header{Key: h.Key, Value: h.Value})

@@ -38,8 +38,16 @@ func (r Record) Draft(nested bool) []byte {
 	if r.Dated() {
 		d.Time = &jsonTime{r.Time}
 	}
-	out, _ := json.Marshal(d)
-	return out
+	return marshalVerbatim(d)
+}
+
+// marshalVerbatim is [json.Marshal] without the escapes for HTML, which would also change nested JSON.
+func marshalVerbatim(value any) []byte {
+	var out bytes.Buffer
+	encoder := json.NewEncoder(&out)
+	encoder.SetEscapeHTML(false)
+	_ = encoder.Encode(value) // the callers have texts and valid JSON
+	return bytes.TrimSuffix(out.Bytes(), []byte("\n"))
 }
 
 func draftOf(data []byte, nested bool) (json.RawMessage, []byte) {
@@ -50,14 +58,13 @@ func draftOf(data []byte, nested bool) (json.RawMessage, []byte) {
 	if raw != nil {
 		return nil, raw
 	}
-	out, _ := json.Marshal(text)
-	return out, nil
+	return marshalVerbatim(text), nil
 }
 
 // Encoded returns text that must be encoded with a schema. Text that is not JSON becomes a string.
 func Encoded(text []byte, schema string) Decoded {
 	if !IsJSON(text) {
-		text, _ = json.Marshal(string(text))
+		text = marshalVerbatim(string(text))
 	}
 	return Decoded{JSON: text, Schema: schema}
 }

@@ -63,3 +63,13 @@ func TestARecordIsWrittenAgainAsItIsPrinted(t *testing.T) {
 		}
 	}
 }
+
+func TestAnEditKeepsTheTextOfOtherFields(t *testing.T) {
+	before := Record{Key: []byte(`{"q":"<k>"}`), Value: []byte(`{"url":"/?a=1&b=<2>","escaped":"\u0026","n":1}`)}
+	edited, err := ParseDraft([]byte(strings.Replace(string(before.Draft(true)), `"n":1`, `"n":2`, 1)))
+	edited = edited.Instead(before)
+	const want = `{"url":"/?a=1&b=<2>","escaped":"\u0026","n":2}`
+	if err != nil || string(edited.Value) != want || string(edited.Key) != string(before.Key) {
+		t.Errorf("got %s=%s, %v, want the same key and %s", edited.Key, edited.Value, err, want)
+	}
+}

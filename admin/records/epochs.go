@@ -19,6 +19,9 @@ type Epochs struct {
 	partitions map[int32]epochHistory
 }
 
+// IsOfOtherTopic reports whether the topic was deleted and created again since another tail has read it.
+func (e Epochs) IsOfOtherTopic(before Epochs) bool { return areOtherTopics(e.topicID, before.topicID) }
+
 // epochStart is the first offset that is known to have a leader epoch.
 type epochStart struct {
 	epoch  int32

@@ -61,6 +61,9 @@ func (r *reading) ask(ctx context.Context) {
 	}
 
 	wait := longestWait * atOnce / time.Duration(max(atOnce, len(led)+len(r.asked))) // so that each leader is asked soon
+	if r.spec.isSample() {                                                           // a leader would wait behind an open transaction
+		wait = 0
+	}
 	for from, cursors := range led {
 		if len(r.asked) > atOnce {
 			break
@@ -252,6 +255,7 @@ func (r *reading) readPartition(ctx context.Context, p *fetched, a *answer) erro
 	}
 
 	c.missing = absence{}
+	c.logStart = max(c.logStart, sent.LogStartOffset)
 	c.unread = fetchedBatches{isPending: a.from.pending, stable: sent.LastStableOffset, highWatermark: sent.HighWatermark, at: a.at}
 	if len(sent.RecordBatches) == 0 {
 		r.advance(c, c.next)

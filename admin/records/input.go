@@ -4,7 +4,6 @@ import (
 	"bufio"
 	"bytes"
 	"cmp"
-	"encoding/binary"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -12,6 +11,8 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+
+	"golang.org/x/text/encoding/unicode"
 )
 
 // Input describes the format of records in a stream.
@@ -204,7 +205,7 @@ func tooLong(most int) error {
 // decoded removes a byte-order mark and converts UTF-16 to UTF-8. For JSON, the first character is enough to detect
 // UTF-16.
 func decoded(in *bufio.Reader, isJSON bool) *bufio.Reader {
-	var order binary.ByteOrder = binary.LittleEndian
+	order := unicode.LittleEndian
 	first, _ := in.Peek(1)
 	switch {
 	case len(first) == 0:
@@ -220,14 +221,14 @@ func decoded(in *bufio.Reader, isJSON bool) *bufio.Reader {
 	switch two, _ := in.Peek(2); {
 	case string(two) == "\xff\xfe", isJSON && len(two) == 2 && two[1] == 0:
 	case string(two) == "\xfe\xff", isJSON && two[0] == 0:
-		order = binary.BigEndian
+		order = unicode.BigEndian
 	default:
 		return in
 	}
 	if !isJSON { // between JSON values the mark is harmless
 		_, _ = in.Discard(2)
 	}
-	return bufio.NewReaderSize(&fromUTF16{in: in, order: order}, 64<<10)
+	return bufio.NewReaderSize(fromUTF16(in, order), 64<<10)
 }
 
 // record converts a line to a record.
@@ -276,6 +277,9 @@ func eachLine(in *bufio.Reader, most int, f func(line int, text []byte) error) e
 				return atLine{n, tooLong(most)}
 			}
 		}
+		if err != nil && !errors.Is(err, io.EOF) { // the line has no end
+			return unreadable(err)
+		}
 		text = long.take(text)
 		if len(text) > 0 {
 			if text = bytes.TrimRight(text, "\r\n"); len(text) > most {
@@ -285,11 +289,8 @@ func eachLine(in *bufio.Reader, most int, f func(line int, text []byte) error) e
 				return atLine{n, err}
 			}
 		}
-		if errors.Is(err, io.EOF) {
-			return nil
-		}
 		if err != nil {
-			return unreadable(err)
+			return nil
 		}
 	}
 }

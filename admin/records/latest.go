@@ -1,7 +1,9 @@
 package records
 
 import (
+	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -80,19 +82,21 @@ func (t *Tail) eachLatest(ctx context.Context, f func(Record) error) error {
 	all := *t
 	all.spec = Spec{
 		Topic: t.spec.Topic, Topics: t.spec.Topics, AllTopics: t.spec.AllTopics, Partitions: t.spec.Partitions,
-		Start: t.spec.Start, Until: t.spec.Until, Decoder: t.spec.Decoder, Committed: true, Most: max(t.spec.Most, filterBytes),
+		Start: t.spec.Start, Since: t.spec.Since, Until: t.spec.Until, Decoder: t.spec.Decoder, Most: max(t.spec.Most, filterBytes),
+		Committed: true, AwaitsTransactions: t.spec.AwaitsTransactions,
 	}
-	var endedAt string
+	var damagedBatches int
 	all.Seen = func(p Progress) {
-		if endedAt = p.endedAt; t.Seen != nil {
+		if damagedBatches = p.damagedBatches; t.Seen != nil {
 			t.Seen(p)
 		}
 	}
-	if err := all.Each(ctx, kept.add); err != nil {
-		return err
+	ended := all.Each(ctx, kept.add)
+	if _, isOpen := errors.AsType[OpenTransaction](ended); ended != nil && !isOpen {
+		return ended
 	}
 	if t.Seen != nil {
-		t.Seen(Progress{Live: true, Skipped: kept.selector.skipped, endedAt: endedAt})
+		t.Seen(Progress{Live: true, Skipped: kept.selector.skipped, damagedBatches: damagedBatches})
 	}
 	if kept.keyless > 0 && t.Lost != nil {
 		t.Lost("left out " + human.Plural(kept.keyless, "record") + " without a key")
@@ -102,10 +106,10 @@ func (t *Tail) eachLatest(ctx context.Context, f func(Record) error) error {
 	}
 	for i, m := range kept.matches() {
 		if err := f(m.Record); err != nil || i+1 == t.spec.Max {
-			return err
+			return cmp.Or(err, ended)
 		}
 	}
-	return nil
+	return ended
 }
 
 // runLatest is [Tail.Run] for [Spec.Latest]. Its only batch has the newest records.
@@ -118,7 +122,9 @@ func (t *Tail) runLatest(ctx context.Context) error {
 		b.Records = append(b.Records, r)
 		return nil
 	})
-	if err != nil {
+	if open, isOpen := errors.AsType[OpenTransaction](err); isOpen {
+		problem = open.Error()
+	} else if err != nil {
 		return err
 	}
 	b.Missed = int64(max(len(b.Records)-t.spec.Buffer, 0))

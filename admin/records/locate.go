@@ -162,7 +162,7 @@ func (r *reading) restart(c *cursor) {
 	c.leader = unknown
 	c.epochs = nil
 	c.isAdded = true
-	c.start, c.end, c.first = 0, 0, 0
+	c.start, c.end, c.first, c.logStart = 0, 0, 0, 0
 	c.setRange(0, 0)
 }
 
@@ -193,9 +193,10 @@ func (r *reading) position(c *cursor, p *surveyed) (err error) {
 	}
 	c.isLocated = true
 	c.missing = absence{}
-	c.start = p.start
-	c.end = max(c.first, p.until)
-	c.isEndAssumed = p.isEndAssumed && p.until == p.end
+	c.start, c.logStart = p.start, p.start
+	c.end = max(c.first, p.end)
+	c.isEndAssumed = p.isEndAssumed
+	c.isEndOpen, c.stable = p.end < p.watermark, p.end
 
 	switch r.phase {
 	case backwards:
@@ -208,13 +209,14 @@ func (r *reading) position(c *cursor, p *surveyed) (err error) {
 		r.counts.Of += c.end - c.first
 	}
 	c.setRange(c.first, c.end)
+	if r.isFindingEnds {
+		c.until = p.end
+		r.counts.Of += c.until - c.from
+	}
 
 	// The end is in the leader's own epoch (KIP-207), unless it is the last stable offset.
 	if c.first == p.end && len(c.epochs) == 0 && !r.spec.Committed {
 		c.epochs = c.epochs.with(p.endEpoch, p.end)
-	}
-	if p.until+1 < p.end && r.counts.endedAt == "" {
-		r.counts.endedAt = fmt.Sprintf("%s offset %d", c, p.until)
 	}
 	return nil
 }
@@ -227,6 +229,8 @@ func (r *reading) firstOffset(c *cursor, p *surveyed) (int64, error) {
 		return p.start, nil
 	case start.Kind == StartTime, r.phase == following && start.Place == nil:
 		return p.since, nil
+	case start.Kind == StartSample:
+		return max(p.start, p.end-sampleOffsets), nil
 	case start.Kind == StartOffset:
 		return r.offset(p)
 	case start.Place == nil:
@@ -265,7 +269,7 @@ func (r *reading) resume(c *cursor, p *surveyed) (int64, error) {
 func (r *reading) offset(p *surveyed) (int64, error) {
 	wanted := r.spec.Start.Offset
 	switch {
-	case wanted >= p.start && wanted < p.end, wanted == p.end && r.spec.Follow:
+	case wanted >= p.start && wanted < max(p.end, p.watermark), wanted == p.end && r.spec.Follow:
 		return wanted, nil
 	case r.spec.Partial:
 		return min(max(wanted, p.start), max(p.end-1, p.start)), nil
@@ -294,7 +298,7 @@ func (r *reading) relocate(c *cursor, p *surveyed) {
 	}
 
 	c.missing = absence{}
-	c.start = p.start
+	c.start, c.logStart = p.start, p.start
 	c.end = min(c.end, p.end)
 	c.until = min(c.until, p.end)
 	r.advance(c, next)

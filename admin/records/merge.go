@@ -32,8 +32,10 @@ func (m *merger) isOverLimit() bool { return m.weight > m.limit || m.unread > m.
 func (r *reading) share() int { return r.merger.limit / 2 / max(len(r.open), 1) }
 
 // forward reads the existing records by time, up to the ends that the partitions had at the start.
-func (r *reading) forward(ctx context.Context) error {
-	r.take = r.merge
+func (r *reading) forward(ctx context.Context) error { return r.forwardWith(ctx, r.merge) }
+
+func (r *reading) forwardWith(ctx context.Context, take func(*cursor, *Record) error) error {
+	r.take = take
 	for r.sweep() && (!r.spec.Follow || slices.ContainsFunc(r.open, r.isAwaited)) {
 		if err := r.step(ctx); err != nil {
 			return err

@@ -29,7 +29,7 @@ func (r *reading) deliverNewest(ctx context.Context) error {
 	if err := n.search(ctx); err != nil {
 		return err
 	}
-	return r.passAll(n.held.sorted())
+	return r.passFound(ctx, n.held.sorted())
 }
 
 func (n *newest) search(ctx context.Context) error {
@@ -54,7 +54,7 @@ func (n *newest) search(ctx context.Context) error {
 // extend begins an earlier range if that may have newer matches than the oldest one that is held.
 func (n *newest) extend(c *cursor) {
 	r := n.reading
-	if len(n.held.list) >= n.keep && c.oldest <= n.held.list[0].at.UnixMilli() {
+	if len(n.held.list) >= n.keep && c.timeBeforeRange() <= n.held.list[0].at.UnixMilli() {
 		r.counts.Searched += c.from - c.start
 		n.hasDropped = true
 		return
@@ -78,10 +78,10 @@ func (n *newest) add(_ *cursor, r *Record) error {
 	if n.reading.phase == following {
 		n.arrivals++
 	}
-	n.held.add(match{r.Time, *r, n.arrivals})
+	n.held.add(match{r.Time, n.reading.hold(r), n.arrivals})
 	n.isChanged = true
 
-	for len(n.held.list) > n.keep || (n.held.weight > mostHeld && len(n.held.list) > 1) {
+	for len(n.held.list) > n.keep || n.isTooLarge() {
 		if len(n.held.list) <= n.keep && !n.isOverweight {
 			n.isOverweight = true
 			n.reading.lost("older records are left out, because the newer ones fill the limit of 64 MB")
@@ -91,6 +91,10 @@ func (n *newest) add(_ *cursor, r *Record) error {
 		n.hasDropped = true
 	}
 	return nil
+}
+
+func (n *newest) isTooLarge() bool {
+	return n.held.weight > mostHeld && len(n.held.list) > 1 && !n.reading.spec.Whole
 }
 
 // runSeveral is [Tail.Run] for several topics. Each batch has all the matches that are kept, so a slow reader misses

@@ -1,6 +1,9 @@
 package records
 
-import "slices"
+import (
+	"cmp"
+	"slices"
+)
 
 // order sorts the records of several partitions by time. Records of one partition always keep their order.
 type order struct {
@@ -39,26 +42,38 @@ func (o *order) takeOldest() Record {
 	return r
 }
 
-// takeNewest removes and returns the last n records, oldest first. The remaining records of a partition are older than
-// the returned ones.
-func (o *order) takeNewest(n int) []Record {
-	var newest []Record
-	for range n {
-		var last *Record
-		for _, list := range o.lists {
-			if len(list) > 0 && (last == nil || before(last, &list[len(list)-1])) {
-				last = &list[len(list)-1]
-			}
-		}
-		if last == nil {
-			break
-		}
-		r := *last
-		o.lists[r.Partition] = o.lists[r.Partition][:len(o.lists[r.Partition])-1]
-		newest = append(newest, r)
+// addReached adds a record with the latest time that its partition has reached in the list. [order.newest] sorts by that, like a merge
+// that reads forwards. Otherwise one slow clock would hide all earlier records of its partition behind those of the others.
+func (o *order) addReached(r Record) {
+	r.reachedMillis = r.Time.UnixMilli()
+	if list := o.lists[r.Partition]; len(list) > 0 {
+		r.reachedMillis = max(r.reachedMillis, list[len(list)-1].reachedMillis)
 	}
-	slices.Reverse(newest)
+	o.add(r)
+}
+
+// newest returns the last record, or nil if there is none.
+func (o *order) newest() *Record {
+	var newest *Record
+	for _, list := range o.lists {
+		if len(list) == 0 {
+			continue
+		}
+		last := &list[len(list)-1]
+		if newest == nil || cmp.Or(cmp.Compare(last.reachedMillis, newest.reachedMillis), cmp.Compare(last.Partition, newest.Partition)) > 0 {
+			newest = last
+		}
+	}
 	return newest
+}
+
+// takeNewest removes and returns the last record of a partition.
+func (o *order) takeNewest(partition int32) Record {
+	list := o.lists[partition]
+	r := list[len(list)-1]
+	o.lists[partition] = slices.Delete(list, len(list)-1, len(list))
+	o.weight -= r.Held()
+	return r
 }
 
 // Join merges two lists by time, as far as possible. For each partition, the records in older come before those in

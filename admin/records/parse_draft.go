@@ -30,6 +30,11 @@ var origin = func() map[string]bool {
 	return names
 }()
 
+// IsPrintedField reports whether kdrill tail --output json or kcat -J prints a field with this name.
+func IsPrintedField(name string) bool {
+	return origin[name] || slices.Contains([]string{"ts", "payload", "key_schema_id", "value_schema_id"}, name)
+}
+
 // ParseDraft parses a record to be written, in the format of [Record.MarshalJSON] or kcat -J. A key or value is either a
 // string, or JSON that is written as text. A null value is a tombstone. If a schema is named, the JSON will be encoded
 // with it; the bytes that were read, as base64, may be included. Transaction is set if the record was not committed when

@@ -41,6 +41,8 @@ type Produce struct {
 	FailsFast bool
 	// Configs reads the configs of topics, which can keep a thread of a broker. With nil, the producer asks the brokers itself.
 	Configs kmsg.Requestor
+	// PartitionerOf is called once for a topic, when a key first has to choose a partition. With nil, murmur2 does.
+	PartitionerOf func(ctx context.Context, topic string) Partitioner
 }
 
 func (p Produce) timeout() time.Duration {
@@ -207,7 +209,7 @@ func (p *Producer) put(ctx context.Context, r *Record) error {
 	if t.messages {
 		return p.sendMessage(ctx, t, r)
 	}
-	l, err := p.choose(t, r)
+	l, err := p.choose(ctx, t, r)
 	if err != nil {
 		return err
 	}

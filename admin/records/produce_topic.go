@@ -10,7 +10,6 @@ import (
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kerr"
-	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kdrill/admin/security"
@@ -26,6 +25,8 @@ type target struct {
 	sticky     int // partition for records without a key, until its batch is full
 	learned    time.Time
 	acked      int64 // records
+
+	partitioner *Partitioner // nil until a key has needed it
 }
 
 // lane is a partition to which records are written.
@@ -59,8 +60,8 @@ func (t *target) room() int {
 	return usualBatch
 }
 
-// choose returns the partition of a record. It is the same as with Kafka's own clients.
-func (p *Producer) choose(t *target, r *Record) (*lane, error) {
+// choose returns the partition of a record.
+func (p *Producer) choose(ctx context.Context, t *target, r *Record) (*lane, error) {
 	n := len(t.partitions)
 	at := int(p.spec.Partition)
 	switch {
@@ -69,12 +70,27 @@ func (p *Producer) choose(t *target, r *Record) (*lane, error) {
 	case at >= 0:
 	case p.spec.KeepPartitions && r.Partition >= 0 && int(r.Partition) < n:
 		at = int(r.Partition)
-	case r.Key != nil:
-		at = int(p.byKey.partition(r.Key, n))
+	case r.Key != nil && n > 1:
+		at = int(p.partitionerOf(ctx, t).partition(p.byKey, r.Key, n))
 	default:
 		at = t.sticky
 	}
 	return t.partitions[at], nil
+}
+
+// partitionerOf returns the partitioner of a topic, and learns it the first time. p.mu is held, but not meanwhile.
+func (p *Producer) partitionerOf(ctx context.Context, t *target) *Partitioner {
+	if t.partitioner != nil {
+		return t.partitioner
+	}
+	var learned Partitioner
+	if p.spec.PartitionerOf != nil {
+		p.mu.Unlock()
+		learned = p.spec.PartitionerOf(ctx, t.name)
+		p.mu.Lock()
+	}
+	t.partitioner = &learned
+	return t.partitioner
 }
 
 func noPartition(t *target, partition int) error {
@@ -288,24 +304,4 @@ func (p *Producer) identify(ctx context.Context) (identity, error) {
 		return nobody, err
 	}
 	return identity{response.ProducerID, response.ProducerEpoch}, nil
-}
-
-// PartitionOf returns the partition that a [Producer] chooses for a key.
-func PartitionOf(key []byte, partitions int) int32 {
-	return newKeyPartitioner().partition(key, partitions)
-}
-
-// keyPartitioner chooses partitions as Java's clients do, without an allocation for each key. It is not safe for concurrent use.
-type keyPartitioner struct {
-	murmur2 kgo.TopicPartitioner
-	hashed  *kgo.Record
-}
-
-func newKeyPartitioner() keyPartitioner {
-	return keyPartitioner{kgo.StickyKeyPartitioner(nil).ForTopic(""), new(kgo.Record)}
-}
-
-func (k keyPartitioner) partition(key []byte, partitions int) int32 {
-	k.hashed.Key = key
-	return int32(k.murmur2.Partition(k.hashed, partitions))
 }

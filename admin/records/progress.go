@@ -1,11 +1,9 @@
 package records
 
 import (
-	"fmt"
 	"slices"
-	"time"
 
-	"kdrill/internal/shell"
+	"kdrill/internal/human"
 )
 
 // progress returns the progress of the tail. Waiting records count as not yet delivered.
@@ -30,6 +28,7 @@ func (r *reading) progress() Progress {
 
 func (r *reading) addPlaces(p *Progress) {
 	p.From, p.To = make(Place, len(r.cursors)), make(Place, len(r.cursors))
+	p.Starts = make(Place, len(r.cursors))
 	p.Epochs.partitions = make(map[int32]epochHistory, len(r.cursors))
 	p.Begins = true
 	for _, c := range r.cursors {
@@ -37,6 +36,7 @@ func (r *reading) addPlaces(p *Progress) {
 			continue
 		}
 		p.From[c.partition] = c.first
+		p.Starts[c.partition] = c.logStart
 		p.Begins = p.Begins && c.first <= c.start
 		p.Epochs.topicID = c.topicID
 		p.Epochs.partitions[c.partition] = c.epochs
@@ -67,16 +67,16 @@ func countTopics(sorted []*cursor) (n int) {
 	return n
 }
 
-// UntilNotice returns a sentence for a tail without a match, if it has not read records that may be before [Spec.Until].
-func (p *Progress) UntilNotice(spec *Spec) string {
-	if p.endedAt == "" {
-		return ""
+// Unexamined returns a sentence for each kind of records that the tail has passed without examining them. They make its result incomplete.
+func (p *Progress) Unexamined() (all []string) {
+	if text := p.Skipped.Unexamined(); text != "" {
+		all = append(all, text)
 	}
-	filter := fmt.Sprintf("$time < %q", spec.Until.UTC().Format(time.RFC3339Nano))
-	if spec.Start.Kind == StartTime {
-		filter = fmt.Sprintf("$time >= %q and %s", spec.Start.Time.Truncate(time.Millisecond).UTC().Format(time.RFC3339Nano), filter)
+	if n := p.Skipped.KeptUnread; n > 0 {
+		all = append(all, "included "+human.Plural(int(n), "record")+" that the filter could not examine")
 	}
-	const text = "no match before the first record at or after --until, such as %s. Later offsets may have earlier times: " +
-		"to search them, replace --until with --filter %s"
-	return fmt.Sprintf(text, p.endedAt, shell.Quote(filter))
+	if p.damagedBatches > 0 {
+		all = append(all, "left out the records of damaged batches")
+	}
+	return all
 }

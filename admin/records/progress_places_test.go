@@ -1,10 +1,6 @@
 package records
 
-import (
-	"strings"
-	"testing"
-	"time"
-)
+import "testing"
 
 func TestATailIsAtTheBeginningOnlyInAllPartitions(t *testing.T) {
 	atStart, later := &cursor{isLocated: true, start: 3, first: 3}, &cursor{isLocated: true, start: 3, first: 4}
@@ -22,18 +18,5 @@ func TestATailIsAtTheBeginningOnlyInAllPartitions(t *testing.T) {
 		if _, hasPlace := p.To[unlocated.partition]; p.Begins != test.want || hasPlace {
 			t.Errorf("%s: begins: %v, with the place %v", name, p.Begins, p.To)
 		}
-	}
-}
-
-func TestTheFilterThatReplacesUntilKeepsTheStart(t *testing.T) {
-	spec := Spec{Until: time.Date(2026, 1, 2, 0, 0, 0, 0, time.UTC)}
-	if got := new(Progress).UntilNotice(&spec); got != "" {
-		t.Errorf("after all records: got %q", got)
-	}
-
-	spec.Start = Start{Kind: StartTime, Time: spec.Until.AddDate(0, 0, -1)}
-	got := (&Progress{endedAt: "orders/0"}).UntilNotice(&spec)
-	if !strings.Contains(got, `>= "2026-01-01T`) || !strings.Contains(got, `< "2026-01-02T`) {
-		t.Errorf("got %q, want both times", got)
 	}
 }

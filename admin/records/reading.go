@@ -39,6 +39,9 @@ type reading struct {
 	opened     time.Time
 	surveyedAt time.Time
 
+	isFindingEnds bool // see [reading.findEnds]
+	heldBytes     int  // of all records that [reading.hold] has received
+
 	asked    map[source]bool // leaders with a pending request
 	answers  chan answer
 	turns    int // the number of answers
@@ -90,9 +93,11 @@ func (t *Tail) open(ctx context.Context) (*reading, error) {
 	}
 	if t.spec.Start.Kind == StartLast {
 		r.phase = backwards
+		r.isFindingEnds = !t.spec.Until.IsZero() && t.spec.Start.Place == nil
 	}
 
-	r.batches = batchReader{committed: t.spec.Committed, most: t.spec.Most, lost: r.lost, in: bufio.NewReaderSize(nil, 64<<10)}
+	r.batches = batchReader{most: t.spec.Most, lost: r.skipDamaged, in: bufio.NewReaderSize(nil, 64<<10)}
+	r.batches.committed, r.batches.onlyAborted = t.spec.Committed && !t.spec.OnlyAborted, t.spec.OnlyAborted
 	r.batches.headerLimit = t.spec.headerLimit
 	if t.spec.HasFilters() {
 		r.batches.most = max(t.spec.Most, filterBytes)
@@ -101,6 +106,9 @@ func (t *Tail) open(ctx context.Context) (*reading, error) {
 	if err := r.begin(ctx); err != nil {
 		r.close()
 		return nil, err
+	}
+	if t.spec.isSample() {
+		r.limitSample()
 	}
 	r.selector = newSelector(t.spec.Filters, r.doubt)
 	r.pipeline = newPipeline(&r.spec, r.selector)
@@ -132,6 +140,11 @@ func (r *reading) runWith(ctx context.Context, existing func(context.Context) er
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 
+	if r.isFindingEnds {
+		if err := r.findEnds(ctx); err != nil {
+			return err
+		}
+	}
 	isOlderPage := r.phase == backwards && r.spec.Start.Place != nil
 	if err := existing(ctx); err != nil || isOlderPage {
 		return err
@@ -213,6 +226,11 @@ func (r *reading) passAll(list []Record) error {
 func (r *reading) lost(problem string) {
 	r.gone = problem
 	r.tell(problem)
+}
+
+func (r *reading) skipDamaged(problem string) {
+	r.counts.damagedBatches++
+	r.lost(problem)
 }
 
 // doubt reports why the result of the filters may be wrong.

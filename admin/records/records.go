@@ -52,7 +52,9 @@ type Record struct {
 	ValueAs       Decoded   `json:"-"`
 	Seen          time.Time `json:"-"` // its place among the events of the cluster; only the console sets it
 
-	fetchedAt time.Time
+	fetchedAt      time.Time
+	reachedMillis  int64 // see [order.addReached]
+	isPositionOnly bool  // see [reading.hold]
 }
 
 // The states of records in transactions that are not committed.
@@ -265,6 +267,7 @@ type Batch struct {
 type Progress struct {
 	From, To Place  // all matching records in this range were delivered, or are counted in Missed
 	Ends     Place  // the end of the topic when the tail began; nil if it is unknown for a partition
+	Starts   Place  // the first offsets that the topic still has; earlier records were deleted
 	Searched int64  // offsets read since the tail began
 	Of       int64  // number of offsets to read
 	Live     bool   // all existing records are read, so further ones are new
@@ -280,5 +283,5 @@ type Progress struct {
 
 	Topics, TopicsRead int // of a tail of several topics
 
-	endedAt string // a record at which [Spec.Until] has ended a partition with further records
+	damagedBatches int
 }

@@ -31,7 +31,6 @@ func (r *reading) unpack(ctx context.Context, c *cursor) error {
 	source := func(add func(*Record) error) (int64, error) { return s.run(ctx, add) }
 	next, err := r.pipeline.run(ctx, source, func(record *Record, isMatch bool) error {
 		c.reached = record.Time.UnixMilli()
-		c.oldest = min(c.oldest, c.reached)
 		if !isMatch {
 			return nil
 		}
@@ -43,7 +42,7 @@ func (r *reading) unpack(ctx context.Context, c *cursor) error {
 		r.keepUnread(c)
 		r.advance(c, next)
 		return nil
-	case errors.Is(err, errRangeEnds):
+	case errors.Is(err, errRangeEnds), err == nil && r.spec.isSample():
 		next, err = c.until, nil
 	case errors.Is(err, errEnough):
 		next++
@@ -86,7 +85,7 @@ type scan struct {
 func (s *scan) run(ctx context.Context, add func(*Record) error) (int64, error) {
 	r, c := s.reading, s.cursor
 	addInRange := func(record *Record) error {
-		if err := s.admit(ctx, record); err != nil {
+		if isAdmitted, err := s.admit(ctx, record); !isAdmitted {
 			return err
 		}
 		return add(record)
@@ -118,22 +117,26 @@ func (s *scan) run(ctx context.Context, add func(*Record) error) (int64, error) 
 	return s.next, nil
 }
 
-// admit returns the reason to stop before a record, or nil.
-func (s *scan) admit(ctx context.Context, record *Record) error {
+// admit reports whether a record is examined. Its error is the reason to stop before it.
+func (s *scan) admit(ctx context.Context, record *Record) (bool, error) {
 	c := s.cursor
 	if s.reading.phase == following {
-		return nil
+		return true, nil
 	}
 	if record.Offset >= c.until {
-		return errRangeEnds
+		return false, errRangeEnds
 	}
 	if c.unread.pauses < maxPauses && s.isFull(ctx, s.limit) {
 		c.unread.pauses++
 		s.next = record.Offset
-		return errPaused
+		return false, errPaused
 	}
-	s.weight += record.weight()
-	return nil
+
+	isSelected, err := s.reading.selectByTime(c, record)
+	if isSelected {
+		s.weight += record.weight()
+	}
+	return isSelected, err
 }
 
 // isFull reports whether the cursor has enough waiting records. Only the pipeline knows how many match, but waiting for it

@@ -49,6 +49,8 @@ type Doubt struct {
 	Kind   int
 	Filter int // its index
 	Detail string
+
+	IsUnread bool // the filter has not seen all of its content, for example without its schema
 }
 
 // Expr computes a value from a record. Package filter implements it with jq.
@@ -76,9 +78,10 @@ func CellText(value any) string {
 
 // Skipped describes the records that did not match the filters of a tail.
 type Skipped struct {
-	Count     int64
-	Undecided int64    // of these, the records that a filter could not examine
-	Sample    []Record // the first ones; it only grows, so copies may share it
+	Count      int64
+	Undecided  int64    // of these, the records that a filter could not examine
+	KeptUnread int64    // further records that passed, although a filter has not seen all of their content
+	Sample     []Record // the first ones; it only grows, so copies may share it
 
 	// HasUnparsed is true if some values could not match and were not parsed. A filter might have failed on them, too.
 	HasUnparsed bool
@@ -141,6 +144,8 @@ func (s *selector) accept(r *Record, v Verdict) bool {
 		if v.Result == NotExamined {
 			s.skipped.Undecided++
 		}
+	} else if v.Doubt.IsUnread {
+		s.skipped.KeptUnread++
 	}
 	return v.Passes()
 }

@@ -7,7 +7,6 @@ import (
 	"slices"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/klauspost/compress/zstd"
 )
@@ -137,34 +136,6 @@ func TestTheNumberOfUnexaminedRecordsIsExactOrSaysSo(t *testing.T) {
 			_, err := p.run(t.Context(), sourceOf(values), func(*Record, bool) error { return nil })
 			if got := p.selector.skipped.Unexamined(); err != nil || !strings.HasPrefix(got, want) {
 				t.Errorf("%d workers: %q, %v, want %q", workers, got, err, want)
-			}
-		}
-	}
-}
-
-func TestATimeEndsEachPartitionAtItsFirstRecordOfThatTime(t *testing.T) {
-	_, seeds := cluster(t)
-	list := numbered(0, 10)
-	list[8].Timestamp = day // it follows the end of its partition
-	send(t, seeds, list...)
-	minute := func(n time.Duration) time.Time { return day.Add(n * time.Minute) }
-	for want, spec := range map[string]Spec{
-		"0 1 2 3 4": {Start: Start{Kind: StartBeginning}, Until: minute(5)},
-		"2 3 4":     {Start: Start{Kind: StartTime, Time: minute(2)}, Until: minute(5)},
-		"3 4":       {Start: Start{Kind: StartLast, Last: 2}, Until: minute(5)},
-		"1 2 3 4 5": {Start: Start{Kind: StartBeginning}, Until: minute(6), Latest: true},
-		"9":         {Start: Start{Kind: StartTime, Time: minute(9)}, Until: minute(60)},
-		"":          {Start: Start{Kind: StartTime, Time: minute(2)}, Until: minute(2)},
-		"0":         {Start: Start{Kind: StartTime, Time: time.UnixMilli(-5000)}, Until: minute(1)},
-	} {
-		for _, isSeveral := range []bool{false, true} {
-			spec.Topic, spec.AllTopics = "orders", isSeveral
-			var got []string
-			for _, r := range collect(t, spec, seeds) {
-				got = append(got, strings.TrimPrefix(string(r.Value), "value-"))
-			}
-			if strings.Join(got, " ") != want {
-				t.Errorf("several topics: %t: got %v, want %s", isSeveral, got, want)
 			}
 		}
 	}

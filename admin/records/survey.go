@@ -40,6 +40,7 @@ type surveyed struct {
 
 	start, end int64
 	endEpoch   int32
+	watermark  int64 // only for [Spec.AwaitsTransactions]
 	// since and until are the first offsets at or after the times at which the tail starts and ends, or else the end.
 	since, until int64
 	err          error // why the offsets are unknown
@@ -55,12 +56,19 @@ type surveyor struct {
 	since, until int64                  // times in milliseconds, or latest
 	isFirst      bool                   // a topic that does not exist is an error
 
-	acceptsWatermark bool // instead of a hidden end
+	acceptsWatermark bool      // instead of a hidden end
+	awaitsUntil      time.Time // for open transactions; zero if they do not matter
 }
 
 func (r *reading) newSurveyor() surveyor {
 	s := surveyor{client: r.client, spec: &r.spec, known: make(map[partitionName]bool, len(r.cursors)), since: latest}
-	s.start, s.until = r.spec.Start, r.spec.until()
+	s.start, s.until = r.spec.Start, latest
+	if r.isFindingEnds {
+		s.until = r.spec.until()
+	}
+	if r.spec.AwaitsTransactions && r.spec.Committed && !r.spec.Follow {
+		s.awaitsUntil = r.opened.Add(transactionWait)
+	}
 	s.acceptsWatermark = r.acceptsWatermark()
 	for _, c := range r.cursors {
 		s.known[c.partitionName] = c.isLocated || c.isAbandoned
@@ -96,9 +104,15 @@ func (s surveyor) survey(ctx context.Context) survey {
 		}
 	}
 
+	began := time.Now()
 	var asking background.Group
 	for leader, partitions := range led {
-		asking.Go(func() { s.locate(ctx, leader, partitions) })
+		asking.Go(func() {
+			s.locate(ctx, leader, partitions)
+			if s.spec.isSample() && partitions[0].err == nil { // on a slow link, all leaders are slow
+				time.AfterFunc(max(sampleWait, time.Since(began)), cancel)
+			}
+		})
 	}
 	asking.Wait()
 	return v
@@ -156,23 +170,26 @@ func (s surveyor) metadata(ctx context.Context) ([]kmsg.MetadataResponseTopic, e
 
 // locate requests the offsets of partitions from their leader.
 func (s surveyor) locate(ctx context.Context, leader int32, partitions []*surveyed) {
-	times := []int64{earliest, latest}
-	for _, at := range []int64{s.since, s.until} {
-		if !slices.Contains(times, at) {
-			times = append(times, at)
-		}
-	}
+	times := slices.Compact([]int64{s.since, s.until})
+	times = slices.DeleteFunc(times, func(at int64) bool { return at == latest })
 	for some := range slices.Chunk(partitions, 2*partitionsAtOnce) {
+		s.locateTime(ctx, leader, some, earliest)
+		s.locateEnds(ctx, leader, some)
 		for _, at := range times {
 			s.locateTime(ctx, leader, some, at)
-			if at == latest {
-				s.assumeEnds(ctx, leader, some)
-			}
 		}
 	}
 }
 
 func (s surveyor) locateTime(ctx context.Context, leader int32, partitions []*surveyed, at int64) {
+	query := listoffsets.Query{Time: at, Committed: s.spec.Committed}
+	s.askOffsets(ctx, leader, partitions, query, func(p *surveyed, sent listoffsets.Result) { s.note(ctx, p, at, sent) })
+}
+
+// askOffsets sends a query for the partitions without an error. Those that get no answer then have one.
+func (s surveyor) askOffsets(
+	ctx context.Context, leader int32, partitions []*surveyed, query listoffsets.Query, take func(*surveyed, listoffsets.Result),
+) {
 	asked := make(map[admin.TopicPartition]*surveyed, len(partitions))
 	names := make([]admin.TopicPartition, 0, len(partitions))
 	for _, p := range partitions {
@@ -183,12 +200,12 @@ func (s surveyor) locateTime(ctx context.Context, leader int32, partitions []*su
 		}
 	}
 
-	query := listoffsets.Query{Partitions: slices.Values(names), Time: at, Committed: s.spec.Committed}
+	query.Partitions = slices.Values(names)
 	results, err := query.Read(ctx, s.client.Broker(int(leader)).Request)
 	for sent := range results.All {
 		if p := asked[sent.TopicPartition]; p != nil {
 			delete(asked, sent.TopicPartition)
-			s.note(ctx, p, at, sent)
+			take(p, sent)
 		}
 	}
 	for _, p := range asked {

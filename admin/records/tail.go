@@ -30,6 +30,7 @@ const (
 	StartTime
 	StartOffset // for one partition
 	StartPlace  // where another tail stopped
+	StartSample // near the end of a few partitions, for one fetch of each; see sample.go
 )
 
 // Place is a position in a topic: the next offset of each partition.
@@ -44,7 +45,8 @@ type Spec struct {
 	AllTopics  bool
 	Partitions []int32 // nil = all
 	Start      Start
-	Until      time.Time // each partition ends before its first record of this time or later; zero for none. It cannot follow
+	Since      time.Time // existing records before this time are left out, wherever the tail starts; zero for none
+	Until      time.Time // so are those of this time or later; zero for none. It cannot follow
 	Partial    bool      // skip unreadable partitions without an error, and replace a missing offset by the nearest
 	Follow     bool      // continue with new records at the end; otherwise stop there
 	Max        int       // stop after this number of matching records; 0 = no limit
@@ -55,13 +57,18 @@ type Spec struct {
 	Committed  bool      // skip records of aborted and open transactions
 	Most       int       // maximum bytes to keep of a key, a value, or all headers; if 0, 64 kB and 1 MB of headers
 
+	// Whole lets only Most shorten a record. Otherwise, the last records are shortened or dropped if they exceed the memory together.
+	Whole bool
+	// AwaitsTransactions makes a Committed tail wait a moment for the transactions that are open at its start. If one stays open, the tail
+	// delivers the records before it, and returns an [OpenTransaction]. It does not apply to a tail that follows.
+	AwaitsTransactions bool
+	// OnlyAborted makes a Committed tail deliver the records that it would skip, instead of the others.
+	OnlyAborted bool
+
 	// Latest keeps the last committed record of each key that is not deleted. Filters apply to that record. It cannot follow.
 	Latest bool
 	// ActivityUntil makes [Tail.Run] deliver the [Activity] up to this time instead of records. Start must be zero.
 	ActivityUntil time.Time
-
-	// LeaderWait replaces the time for which a tail of one topic first waits for partitions without a leader.
-	LeaderWait time.Duration
 
 	headerLimit int  // a stack trace may be long, and its root cause is at the end
 	needsAll    bool // stop at records that a remote store does not return
@@ -73,7 +80,7 @@ func (s *Spec) HasFilters() bool { return s.Filters != nil && s.Filters.Len() > 
 // searchedTime returns a time for ListOffsets, where negative numbers have other meanings.
 func searchedTime(t time.Time) int64 { return max(t.UnixMilli(), 0) }
 
-// until returns the searched time at which partitions end, or latest.
+// until returns Until as a searched time, or latest.
 func (s *Spec) until() int64 {
 	if s.Until.IsZero() {
 		return latest
@@ -105,6 +112,9 @@ func NewTail(spec Spec, opts ...kgo.Opt) *Tail {
 		spec.Buffer = 1000
 	}
 	spec.Buffer = max(spec.Buffer, spec.Max)
+	if spec.Start.Kind == StartLast {
+		spec.Since = spec.Start.Time
+	}
 	if spec.Most <= 0 {
 		spec.Most = 64 << 10
 		spec.headerLimit = 1 << 20

@@ -41,8 +41,11 @@ the group's offsets. If such a client was stopped or killed, it is started again
 
 A writer sends numbered test records, which "kdrill client stop" checks for loss. With --value, --sample or --example, it sends records
 like a sample instead, in the schemas of the topic. These cannot be checked. In a sample, {{counter}} counts from 1, {{random}} is a
-number of nine digits, {{uuid}} a random UUID, {{time}} the time in RFC 3339, and {{millis}} the milliseconds since 1970. Write {{{{ for two
-braces.`,
+number of nine digits, {{uuid}} a random UUID, {{time}} the time in RFC 3339, and {{millis}} the milliseconds since 1970. Other text in braces
+is sent unchanged. Write {{{{ for two braces before one of these names.
+
+The file of --sample has the value. If it is an object with "value" and only fields of "kdrill tail -o json" or "kcat -J", it is the whole
+record, with key and headers.`,
 		Example: "  kdrill client add orders\n  kdrill client add orders --writer\n" +
 			`  kdrill client add orders --writer --count 500 --key '{{random}}' --value '{"id": {{counter}}}'` + "\n" +
 			"  kdrill client add orders --group slow --rate 5/s --from-beginning",
@@ -52,7 +55,7 @@ braces.`,
 				return err
 			}
 			f.addition.Topic = args[0]
-			if err := cmp.Or(f.checkKinds(cmd.Flags()), f.readSample(cmd.Flags())); err != nil {
+			if err := cmp.Or(f.checkKinds(cmd.Flags()), f.readSample(a, cmd.Flags())); err != nil {
 				return err
 			}
 			cli.NameCluster(a)
@@ -122,7 +125,7 @@ func (f *addFlags) checkKinds(flags *pflag.FlagSet) error {
 }
 
 // readSample gives the addition the sample that the flags describe, if any. That of --example still lacks its value.
-func (f *addFlags) readSample(flags *pflag.FlagSet) error {
+func (f *addFlags) readSample(a *cli.App, flags *pflag.FlagSet) error {
 	if !flags.Changed("value") && !flags.Changed("sample") && !f.isExample {
 		return nil
 	}
@@ -132,10 +135,11 @@ func (f *addFlags) readSample(flags *pflag.FlagSet) error {
 		if err != nil {
 			return fmt.Errorf("the sample: %w", err)
 		}
-		read, err := samples.Read(f.file, data)
+		read, isWhole, err := samples.Read(f.file, data)
 		if err != nil {
 			return fmt.Errorf("sample %s: %w", f.file, err)
 		}
+		a.PrintWarning(samples.DescribeReading(f.file, isWhole))
 		s.Value, s.Headers = read.Value, read.Headers
 		if !flags.Changed("key") {
 			s.Key = read.Key
@@ -152,6 +156,9 @@ func (f *addFlags) readSample(flags *pflag.FlagSet) error {
 	f.addition.Sample = s
 	if err := f.addition.Check(); err != nil && !f.isExample {
 		return cli.Usage(err)
+	}
+	if foreign := s.ForeignPlaceholder(); foreign != "" {
+		a.PrintWarning(foreign + " is sent unchanged: the placeholders are " + samples.Placeholders)
 	}
 	return nil
 }

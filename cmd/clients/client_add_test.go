@@ -3,11 +3,14 @@ package clients
 import (
 	"cmp"
 	"fmt"
+	"io"
 	"os"
 	"strings"
 	"testing"
 
 	"github.com/spf13/pflag"
+
+	"kdrill/cmd/cli"
 )
 
 func TestTheFlagsOfANewClientBelongTogether(t *testing.T) {
@@ -35,7 +38,7 @@ func TestTheFlagsOfANewClientBelongTogether(t *testing.T) {
 		flags := pflag.NewFlagSet("add", pflag.ContinueOnError)
 		f.define(flags)
 		f.addition.Topic = "a"
-		err := cmp.Or(flags.Parse(strings.Fields(args)), f.checkKinds(flags), f.readSample(flags))
+		err := cmp.Or(flags.Parse(strings.Fields(args)), f.checkKinds(flags), f.readSample(&cli.App{Streams: cli.Streams{Err: io.Discard}}, flags))
 
 		got := f.addition.Line().String()
 		if err != nil {

@@ -16,12 +16,15 @@ func (k *kafka) Offers(ctx context.Context, topic string, like *records.Record) 
 	if err != nil {
 		return schemas.Offers{}
 	}
+	sample := recordio.FormSample(c, topic)
 	if like == nil {
-		return recordio.Offers(ctx, c, topic)
+		return sample.Offers(ctx)
 	}
 	r := *like
 	r.Topic = topic
-	return recordio.Decoder(c).OffersLike(ctx, r)
+	offers := recordio.Decoder(c).OffersLike(ctx, r)
+	offers.Partitioner = sample.Partitioner(ctx)
+	return offers
 }
 
 func (k *kafka) Subjects(ctx context.Context) ([]string, error) {

@@ -133,6 +133,7 @@ func runCheck(ctx context.Context, a *cli.App, f checkFlags, command []string) e
 	if err := cmp.Or(f.check(), mayCheck(&a.Connection, &s.Subject, "cluster")); err != nil {
 		return err
 	}
+	a.PrintWarning(check.DescribeSample(&s.Subject))
 	stateDir, err := cluster.StateDir()
 	if err != nil {
 		return err

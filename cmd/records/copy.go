@@ -166,6 +166,9 @@ func copyRecords(ctx context.Context, w *cli.Streams, from, to *kclient.Client, 
 	if err := printCopied(w, done, what, whyLeft); err != nil {
 		return err
 	}
+	if failed == nil && len(done.Unexamined) > 0 {
+		return cli.Incomplete(done.Unexamined)
+	}
 	return failed
 }
 
@@ -184,7 +187,7 @@ func printCopied(w *cli.Streams, done records.Copied, what, whyLeft string) erro
 			return err
 		}
 	}
-	if len(done.Records) == 0 && done.Left == 0 {
+	if len(done.Records) == 0 && done.Left == 0 && len(done.Unexamined) == 0 {
 		fmt.Fprintln(w.Out, "no record matches")
 	}
 	if done.Left > 0 {

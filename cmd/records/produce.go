@@ -2,6 +2,7 @@ package records
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -51,10 +52,11 @@ func NewProduce(a *cli.App) *cobra.Command {
 
 Without --input, a first line in the format of --input json is refused. Text is UTF-8, or UTF-16 with a byte-order mark.
 
-To encode values with a schema, write them as JSON and add --subject. Its id is written where the topic's latest records have it.
-With --input json, a record can name its own schema: {"value": {"amount": 7}, "value_schema": "orders-value"}. The field
-key_schema does the same for the key. The field value_base64 contains the original bytes of a value;
-kdrill sends these if the value was not edited.`,
+Records are written like the topic's latest ones: a key gets the partition that their producers would choose, and keys and values get
+their schema, or become binary numbers. Write values with a schema as JSON. --subject names another schema, and --subject none writes
+text unchanged. With --input json, a record can name its own schema:
+{"value": {"amount": 7}, "value_schema": "orders-value"}. The field key_schema does the same for the key.
+The field value_base64 contains the original bytes of a value; kdrill sends these if the value was not edited.`,
 		Example: "  kdrill produce orders -k : < lines\n" +
 			"  echo '{\"amount\": 7}' | kdrill produce orders --subject orders-value\n" +
 			"  kdrill tail orders -o json | jq -c '.value |= (fromjson | .amount += 1 | tojson)' | kdrill produce orders --input json\n" +
@@ -137,30 +139,37 @@ func produce(ctx context.Context, a *cli.App, client *kclient.Client, f produceF
 	}
 	a.PrintWarning(records.LocalTimeNote(f.at, time.Now()))
 	cli.NameCluster(a)
+	sample := recordio.NewSample(client, f.spec.Topic, min(recordio.SampleTimeout, max(f.spec.Timeout, time.Second)))
+	partitioner := sync.OnceValue(func() records.Partitioner { return sample.Partitioner(ctx) })
+	f.spec.PartitionerOf = func(context.Context, string) records.Partitioner { return partitioner() }
 	p, err := recordio.Producer(ctx, client, f.spec)
 	if err != nil {
 		return err
 	}
+	var preparing background.Group // both wait for brokers
+	preparing.Go(func() { sample.Read(ctx) })
+	if most := p.Most(ctx, f.spec.Topic); most > 0 {
+		f.input.Most = max(most, 64<<20) // read records that are a little too large: only these are rejected, and the others are sent
+	}
+	preparing.Wait()
+
 	printSchemaWarnings(&a.Streams, client)
-	writer, err := recordio.Writer(ctx, client, f.spec.Topic, f.subjects, a.PrintWarning)
+	writer, err := sample.Writer(ctx, f.subjects, a.PrintWarning)
 	if err != nil {
 		_, _ = p.Close(ctx) // it has no records
 		return err
 	}
+	writer.Imitate(ctx, f.hasKeys())
 	f.encodeInput(ctx, writer, headers)
-	encoding := recordio.EncodingCheck(ctx, client, f.spec.Topic, a.PrintWarning)
 	if cli.IsTerminal(a.In) && cli.IsTerminal(a.Err) {
 		fmt.Fprintln(a.Err, "Each line is a record; ctrl+d ends.")
 	}
 	stop := showProgress(&a.Streams, p, f.spec.Acks)
 	defer linger(ctx, &a.Streams)()
-	if most := p.Most(ctx, f.spec.Topic); most > 0 {
-		f.input.Most = max(most, 64<<20) // read records that are a little too large: only these are rejected, and the others are sent
-	}
 	f.input.Warn = func(problem string) { fmt.Fprintf(a.Err, "kdrill: %s\n", problem) }
 	var oldest time.Time
-	var deletions deletionHints
-	restored := newRestoredPartitions(f, p.Partitions(f.spec.Topic))
+	hasEmptyValue := false
+	restored := newRestoredPartitions(f, p.Partitions(f.spec.Topic), partitioner())
 	var r records.Record // outside the function, so that the records share one allocation
 	readErr := readRecords(ctx, &a.Streams, f.input, func(next records.Record) error {
 		r = next
@@ -170,12 +179,11 @@ func produce(ctx context.Context, a *cli.App, client *kclient.Client, f produceF
 		if !at.IsZero() {
 			r.Time = at
 		}
-		encoding.Check(ctx, &r)
-		if err := restored.check(&r); err != nil {
+		if err := cmp.Or(restored.check(&r), f.checkTombstone(&r, partitioner)); err != nil {
 			return err
 		}
 		oldest = earliest(oldest, &r)
-		deletions.note(&r)
+		hasEmptyValue = hasEmptyValue || (r.Key != nil && r.Value != nil && len(r.Value) == 0)
 		p.Send(ctx, r)
 		return nil
 	})
@@ -189,37 +197,26 @@ func produce(ctx context.Context, a *cli.App, client *kclient.Client, f produceF
 		a.PrintWarning(operate.RetentionWarning(ctx, client, f.spec.Topic, oldest))
 	}
 	a.PrintWarning(restored.warning())
-	if deletions.hasTombstone {
-		a.PrintWarning(tombstoneWarning(f.spec, p.Partitions(f.spec.Topic)))
-	}
-	if deletions.hasEmptyValue && f.input.Separator != "" && f.input.Format == "lines" {
+	if hasEmptyValue && f.input.Separator != "" && f.input.Format == "lines" {
 		a.PrintWarning(operate.EmptyValueWarning(ctx, client, f.spec.Topic))
 	}
 	return errors.Join(readErr, printSummary(&a.Streams, f.spec, summary), err)
 }
 
-// deletionHints has the signs that the user wants to delete keys.
-type deletionHints struct{ hasTombstone, hasEmptyValue bool }
+func (f *produceFlags) hasKeys() bool { return f.input.Format == "json" || f.input.Separator != "" }
 
-func (d *deletionHints) note(r *records.Record) {
-	switch {
-	case r.Key == nil:
-	case r.Value == nil:
-		d.hasTombstone = true
-	case len(r.Value) == 0:
-		d.hasEmptyValue = true
+// checkTombstone refuses a tombstone that would probably miss its key. A restored one follows the records of its key.
+func (f *produceFlags) checkTombstone(r *records.Record, partitioner func() records.Partitioner) error {
+	if r.Value != nil || r.Key == nil {
+		return nil
 	}
-}
-
-// tombstoneWarning returns sentences if a tombstone may have missed the partition of its key.
-func tombstoneWarning(spec records.Produce, partitions int) string {
-	if spec.Partition >= 0 || spec.KeepPartitions || partitions < 2 {
-		return ""
+	isRestored := f.input.Format == "json" && r.Partition >= 0
+	if isRestored || f.spec.Partition >= 0 || !partitioner().Guesses(r.Key) {
+		return nil
 	}
-	const text = "a tombstone deletes its key only in its own partition, and %s has %d. " +
-		"kdrill chooses the partition as Java's clients do, but kcat and librdkafka may choose another. " +
-		"Check with %s; if the key is still there, repeat this with -p PARTITION."
-	return fmt.Sprintf(text, spec.Topic, partitions, shell.Command("kdrill tail", spec.Topic).Add("--latest"))
+	const text = "a tombstone deletes its key only in its own partition, and no known partitioner has placed the keys of %s: " +
+		"find the key with %s, and name its partition with -p"
+	return fmt.Errorf(text, f.spec.Topic, shell.Command("kdrill tail", f.spec.Topic).Add("--latest"))
 }
 
 func headersOf(pairs []string) ([]records.Header, error) {

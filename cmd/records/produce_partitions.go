@@ -26,16 +26,17 @@ type restoredPartitions struct {
 	topic      string
 	partitions int // of the topic; 0 if unknown, or if there is nothing to compare
 	keeps      bool
+	byKey      records.Partitioner
 
 	displaced    int  // records with a key that get another partition
 	isFromLarger bool // the records come from a topic with more partitions, so a change is no surprise
 }
 
-func newRestoredPartitions(f produceFlags, partitions int) *restoredPartitions {
+func newRestoredPartitions(f produceFlags, partitions int, byKey records.Partitioner) *restoredPartitions {
 	if f.input.Format != "json" || f.spec.Partition >= 0 {
 		partitions = 0
 	}
-	return &restoredPartitions{topic: f.spec.Topic, partitions: partitions, keeps: f.spec.KeepPartitions}
+	return &restoredPartitions{topic: f.spec.Topic, partitions: partitions, keeps: f.spec.KeepPartitions, byKey: byKey}
 }
 
 // check counts a record, or returns why it cannot keep its partition.
@@ -49,7 +50,7 @@ func (p *restoredPartitions) check(r *records.Record) error {
 		return fmt.Errorf(text, r.Partition, p.topic, human.Plural(p.partitions, "partition"))
 	case int(r.Partition) >= p.partitions:
 		p.isFromLarger = true
-	case !p.keeps && r.Key != nil && records.PartitionOf(r.Key, p.partitions) != r.Partition:
+	case !p.keeps && r.Key != nil && p.byKey.Partition(r.Key, p.partitions) != r.Partition:
 		p.displaced++
 	}
 	return nil

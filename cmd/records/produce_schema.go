@@ -17,7 +17,8 @@ import (
 
 func (f *produceFlags) addSchemaFlags(flags *pflag.FlagSet) {
 	flags.StringVar(&f.subjects.Value.Name, "subject", "",
-		"encode the values, which are JSON, with this subject of the schema registry, such as orders-value or 'orders-value v3'")
+		"encode the values, which are JSON, with this subject, such as orders-value or 'orders-value v3'; "+
+			"none writes them unchanged (default: the topic's schema)")
 	flags.StringVar(&f.subjects.Key.Name, "key-subject", "", "like --subject, for the keys")
 	flags.BoolVar(&f.skipsValidation, "skip-validation", false, "write JSON even if it breaks its JSON Schema, to test a consumer")
 	flags.Lookup("message").Usage = "Protobuf message of the values, if the subject or the file of --schema has several"
@@ -30,7 +31,7 @@ func (f *produceFlags) takeMessages(format *schemas.Format) error {
 		return cli.Usagef("--subject excludes --schema and --decoder: choose one")
 	case f.subjects.Key.Name != "" && format.KeySchema != "":
 		return cli.Usagef("--key-subject and --key-schema exclude each other: choose one")
-	case f.subjects.Key.Name != "" && f.input.Format != "json" && f.input.Separator == "":
+	case f.subjects.Key.Name != "" && !f.hasKeys():
 		return cli.Usagef("--key-subject needs keys: name their separator, such as -k '\\t', or use --input json")
 	}
 

@@ -103,27 +103,3 @@ func TestCSVSamplesItsColumnsAcrossRequests(t *testing.T) {
 	c.expect(t, "", "tail a --from-beginning -o csv", "value,.early,.late,other fields\n")
 	c.expect(t, records.CSVTitles+",other fields\n", "produce b", "titles of kdrill's CSV")
 }
-
-func TestUntilNamesTheRecordThatEndedItsRange(t *testing.T) {
-	c := startFake(t)
-	c.expect(t, "test", "produce a", "written")
-	c.expect(t, "history", "produce a --timestamp 2020-01-01T00:00:00Z", "written")
-	for _, command := range []string{"tail a", "tail a b", "copy a b"} {
-		c.expect(t, "", command+" --until 2021-01-01T00:00:00Z", `--filter '$time < "2021-01-01T00:00:00Z"'`)
-	}
-	c.expect(t, "", `tail a --filter $time<"2021-01-01T00:00:00Z"`, "history")
-}
-
-func TestAnOutputWithoutMarksWarnsOfAbortedRecords(t *testing.T) {
-	for kind, want := range map[string]int{"text": 0, "json": 0, "csv": 1} {
-		var warnings strings.Builder
-		w := &cli.Streams{Err: &warnings, Output: kind}
-		out, err := tailFlags{}.output(w, records.Spec{Topic: "a"})
-		for _, state := range []string{"", records.Aborted, records.Pending} {
-			out.warnOfUnmarked(w, &records.Record{Transaction: state})
-		}
-		if err != nil || strings.Count(warnings.String(), "--committed") != want {
-			t.Errorf("%s: got %q, %v, want %d warnings", kind, &warnings, err, want)
-		}
-	}
-}

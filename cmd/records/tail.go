@@ -53,7 +53,8 @@ func NewTail(a *cli.App) *cobra.Command {
 			"--until ends a range. With -f, also print new records.\n\n" +
 			"--output csv has a column for each field of the first records, and a last one for other fields.\n\n" +
 			"The records of several topics, or of --all-topics, are merged by time, and each line begins with its topic.\n\n" +
-			"Text and JSON mark records of aborted transactions. To hide them, and records of open transactions, use --committed.\n\n" +
+			"Text and JSON mark records of aborted and open transactions, and --committed hides them. Other outputs have only committed " +
+			"records. If an open transaction hides later ones, or a filter cannot examine a record, the status is 4.\n\n" +
 			filterHelp,
 		Example: "  kdrill tail orders -f\n  kdrill tail orders payments --since 10m\n  kdrill tail --all-topics --filter ORD-10100\n" +
 			"  kdrill tail orders --since 13:00 --until 14:00 -o csv\n  kdrill tail orders --format '%o %k %h %s\\n'",
@@ -68,7 +69,7 @@ func NewTail(a *cli.App) *cobra.Command {
 	flags.IntVarP(&f.last, "last", "n", 10, "number of last records to print; with -f, 0 prints new records only")
 	flags.StringVar(&f.since, "since", "",
 		"print the records since a time, such as 2006-01-02T15:04:05Z or milliseconds since 1970, or from a recent period, such as 10m")
-	flags.StringVar(&f.until, "until", "", "end each partition before its first record of this time or later, in the forms of --since")
+	flags.StringVar(&f.until, "until", "", "print only records before a time, in the forms of --since")
 	flags.VarP(&f.partition, "partition", "p", "print only these partitions, such as 1 or orders/1")
 	flags.Int64Var(&f.offset, "offset", 0, "start at this offset of one partition: kdrill tail orders/1 --offset 40")
 	flags.StringArrayVar(&f.filters, "filter", nil,
@@ -137,7 +138,9 @@ func runTail(a *cli.App, cmd *cobra.Command, f tailFlags, args []string) error {
 	if err != nil {
 		return err
 	}
-	spec.Most = out.maxBytes
+	spec.Most, spec.Whole = out.maxBytes, out.maxBytes == mostPassedOn
+	spec.Committed = f.committed || out.isCommitted
+	spec.AwaitsTransactions = !f.committed && (out.isCommitted || f.latest)
 	return a.WithClient(cmd.Context(), func(client *kclient.Client) error {
 		t, err := recordio.Tail(client, spec)
 		if err != nil {
@@ -147,7 +150,7 @@ func runTail(a *cli.App, cmd *cobra.Command, f tailFlags, args []string) error {
 			return printValue(cmd.Context(), &a.Streams, t, cli.IsTerminal(a.Out))
 		}
 		printed, err := tail(cmd.Context(), &a.Streams, t, f, out, spec)
-		if err != nil {
+		if _, isIncomplete := errors.AsType[cli.Incomplete](err); err != nil && !isIncomplete {
 			return err
 		}
 
@@ -158,7 +161,7 @@ func runTail(a *cli.App, cmd *cobra.Command, f tailFlags, args []string) error {
 		case cli.IsTerminal(a.Err):
 			a.PrintWarning(olderMatchesNotice(spec, printed))
 		}
-		return nil
+		return err
 	})
 }
 
@@ -199,8 +202,9 @@ const searchHeapGrowth = 50
 
 // Larger keys, values and headers are shortened, so that one record cannot use all memory.
 const (
-	mostPrinted  = 64 << 10 // for people
-	mostPassedOn = 8 << 20  // for programs
+	mostPrinted    = 64 << 10  // as text on a terminal
+	mostOnTerminal = 8 << 20   // in other outputs
+	mostPassedOn   = 256 << 20 // to a pipe or a file; a record that is larger makes the result incomplete
 )
 
 func (f tailFlags) checkLatest(starts []string) error {
@@ -253,6 +257,7 @@ func (f tailFlags) spec(topics []string, offset bool, now time.Time) (records.Sp
 			return spec, cli.Usagef("--since: %w", err)
 		}
 		spec.Start = records.Start{Kind: records.StartTime, Time: at}
+		spec.Since = at
 	case f.last == 0:
 		spec.Start.Kind = records.StartEnd
 	default:
@@ -294,6 +299,7 @@ const filterHelp = `A filter has one of these forms. A leading ! selects the rec
   header:NAME=REGEX       the beginning of a header's value matches
   .amount > 900           a jq expression on the value is true; it can use $key, $headers, $partition, $offset and $time
   $origin == "orders"     a dead letter is from this topic; $cause is its root cause
+  !$aborted               its transaction was not aborted; $tombstone selects the records without a value
 
 A filter is jq if it is valid jq and examines the record, such as has("price"). If it could also be text, tail reports its choice, and copy
 may refuse it. value:TEXT is always text, and select(...) always jq. Text that is no regular expression, such as +49, matches itself.`
@@ -327,34 +333,48 @@ func tail(ctx context.Context, w *cli.Streams, t *records.Tail, f tailFlags, out
 		report(p)
 	}
 
-	found := 0
+	found, shortened := 0, 0
 	reported := map[string]bool{}
 	var current records.Record // a parameter whose address is taken would cost an allocation for each record
 	err := t.Each(reading, func(r records.Record) error {
 		found++
 		current = r
 		warnOfRecord(w, &current, reported)
-		out.warnOfUnmarked(w, &current)
+		if spec.Whole && !current.IsWhole() {
+			shortened++
+		}
 		out.prepare(&current)
 		return stream.Add(&current)
 	})
+	var missing cli.Incomplete
+	if open, isOpen := errors.AsType[records.OpenTransaction](err); isOpen {
+		missing, err = cli.Incomplete{open.Error() + ": to accept this end, add --committed"}, nil
+	}
 	if err != nil && found == 0 {
 		stream.Abandon()
 	} else if failed := stream.Close(); failed != nil {
 		return 0, failed
 	}
 
-	if unexamined := last.Skipped.Unexamined(); unexamined != "" {
-		t.Lost(unexamined)
-	}
-	if err == nil && found == 0 {
+	if err == nil && found == 0 && missing == nil {
 		explainMiss(w, last.Skipped, f.filters)
 		explainEmptyRange(w, &last, spec)
 	}
-	if errors.Is(err, context.Canceled) { // ctrl+c is the normal end
-		return found, nil
+	missing = append(missing, last.Unexamined()...)
+	if shortened > 0 {
+		missing = append(missing, fmt.Sprintf("shortened %s of more than %s", human.Plural(shortened, "record"), human.Bytes(mostPassedOn)))
 	}
-	return found, err
+	return found, resultOfTail(err, missing)
+}
+
+func resultOfTail(err error, missing cli.Incomplete) error {
+	switch {
+	case err != nil && !errors.Is(err, context.Canceled): // ctrl+c is the normal end
+		return err
+	case len(missing) > 0:
+		return missing
+	}
+	return nil
 }
 
 // warnOfRecord reports that a record is cut or cannot be decoded. reported has the problems that need no further warning.
@@ -374,11 +394,7 @@ func warnOfRecord(w *cli.Streams, r *records.Record, reported map[string]bool) {
 }
 
 func explainEmptyRange(w *cli.Streams, p *records.Progress, spec records.Spec) {
-	notice := p.UntilNotice(&spec)
-	if notice == "" && p.Skipped.Count == 0 {
-		notice = emptyRangeNotice(spec, time.Now())
-	}
-	if notice != "" {
+	if notice := emptyRangeNotice(spec, time.Now()); notice != "" && p.Skipped.Count == 0 {
 		fmt.Fprintf(w.Err, "kdrill: %s\n", notice)
 	}
 }

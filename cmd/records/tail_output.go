@@ -20,7 +20,7 @@ type output struct {
 	prepare          func(*records.Record) // is called in the order of the records
 	maxBytes         int                   // of a key, a value or all headers
 	hasSeveralTopics bool
-	showsAborted     bool // it marks records that are not committed, or has warned of them
+	isCommitted      bool // it cannot mark the records of aborted and open transactions, and so leaves them out
 }
 
 // checkOutput refuses flags that ask for different outputs. --values and --record have always replaced --output json.
@@ -50,7 +50,8 @@ func (f tailFlags) checkOutput(cmd *cobra.Command, kind string) error {
 }
 
 func (f tailFlags) output(w *cli.Streams, spec records.Spec) (output, error) {
-	out := output{prepare: func(*records.Record) {}, maxBytes: mostPassedOn, hasSeveralTopics: spec.Topic == ""}
+	out := output{prepare: func(*records.Record) {}, maxBytes: mostOnTerminal, hasSeveralTopics: spec.Topic == ""}
+	out.isCommitted = f.record == "" // the user has named that record
 	switch {
 	case f.format != "":
 		format, err := printer.ParseFormat(f.format)
@@ -63,40 +64,37 @@ func (f tailFlags) output(w *cli.Streams, spec records.Spec) (output, error) {
 		out.prepare = typeKeeper(w)
 	case w.Output == "json":
 		out.printer = printer.JSON{}
-		out.showsAborted = true
+		out.isCommitted = false
 	case w.Output == csvOutput:
 		out.printer = &printer.CSV{Topics: out.hasSeveralTopics, Headers: f.headers}
 	default:
 		out.printer = &printer.Text{TopicWidth: topicWidth(spec), Headers: f.headers, Now: time.Now}
 		out.prepare = schemaHider(w)
-		out.showsAborted = true
+		out.isCommitted = false
 		if f.record == "" {
 			out.maxBytes = mostPrinted
 		}
 	}
+	if !cli.IsTerminal(w.Out) {
+		out.maxBytes = mostPassedOn
+	}
 	return out, nil
 }
 
-// warnOfUnmarked warns of the first record that is not committed, if the output cannot mark it.
-func (o *output) warnOfUnmarked(w *cli.Streams, r *records.Record) {
-	if r.Transaction == "" || o.showsAborted {
-		return
+func warnOfUncommitted(w *cli.Streams, r *records.Record) {
+	if r.Transaction != "" {
+		fmt.Fprintf(w.Err, "kdrill: record %d of %s/%d is not committed: it is %s\n", r.Offset, r.Topic, r.Partition, r.Transaction)
 	}
-	o.showsAborted = true
-	const text = "kdrill: this output does not mark records of aborted or open transactions, such as record %d of %s/%d: " +
-		"to leave them out, use --committed\n"
-	fmt.Fprintf(w.Err, text, r.Offset, r.Topic, r.Partition)
 }
 
 // printValue prints the value for --record. A program gets its bytes.
 func printValue(ctx context.Context, w *cli.Streams, t *records.Tail, isTerminal bool) error {
-	var out output
 	if isTerminal {
 		r, err := t.One(ctx)
 		if err != nil {
 			return err
 		}
-		out.warnOfUnmarked(w, &r)
+		warnOfUncommitted(w, &r)
 		if r.Cut.Value == 0 && r.Value == nil {
 			fmt.Fprintf(w.Err, "kdrill: record %d of %s/%d is a tombstone: it has no value\n", r.Offset, r.Topic, r.Partition)
 			return nil
@@ -109,7 +107,7 @@ func printValue(ctx context.Context, w *cli.Streams, t *records.Tail, isTerminal
 	}
 
 	r, err := t.Value(ctx, cli.Verbatim(w.Out))
-	out.warnOfUnmarked(w, &r)
+	warnOfUncommitted(w, &r)
 	return err
 }
 

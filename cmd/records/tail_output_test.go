@@ -12,6 +12,7 @@ import (
 	"github.com/creack/pty"
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"kdrill/admin/records"
 	"kdrill/cmd/cli"
 )
 
@@ -69,11 +70,26 @@ func TestOneRecordOfAnAbortedTransaction(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	c.expect(t, "", "tail a --record 0/0", "aborted or open")
+	c.expect(t, "", "tail a --record 0/0", "it is aborted")
 	for flags, want := range map[string]string{"0/1": "transaction marker", "0/0 --committed": "leave out --committed"} {
 		err := c.run(t.Context(), cli.Streams{Out: io.Discard, Err: io.Discard}, "tail a --record "+flags)
 		if err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%s: got %v, want %q", flags, err, want)
 		}
+	}
+}
+
+func TestOnlyATerminalGetsShortenedValues(t *testing.T) {
+	screen, terminal, err := pty.Open()
+	if err != nil {
+		t.Fatal(err)
+	}
+	for out, want := range map[io.Writer]int{terminal: mostPrinted, io.Discard: mostPassedOn} {
+		if got, err := (tailFlags{}).output(&cli.Streams{Out: out}, records.Spec{Topic: "a"}); err != nil || got.maxBytes != want {
+			t.Errorf("%T: got %d bytes, %v, want %d", out, got.maxBytes, err, want)
+		}
+	}
+	if err := errors.Join(terminal.Close(), screen.Close()); err != nil {
+		t.Fatal(err)
 	}
 }

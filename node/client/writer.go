@@ -194,7 +194,7 @@ func (w *writer) testRecords() func(n int64) (*kgo.Record, int, error) {
 	}
 }
 
-// sampleRecords is the same for records like the sample. A key chooses the partition, as in Java's producer.
+// sampleRecords is the same for records like the sample. A key chooses the partition, as in the topic's other producers.
 func (w *writer) sampleRecords(n int64) (*kgo.Record, int, error) {
 	made, err := w.generate(samples.NewValues(w.earlier + n + 1))
 	r := &kgo.Record{Key: made.Key, Value: made.Value}
@@ -204,7 +204,7 @@ func (w *writer) sampleRecords(n int64) (*kgo.Record, int, error) {
 	if r.Key == nil {
 		return r, int(n % int64(len(w.partitions))), err
 	}
-	return r, int(records.PartitionOf(r.Key, len(w.partitions))), err
+	return r, int(records.Partitioner{Hash: w.settings.encodings.KeyHash}.Partition(r.Key, len(w.partitions))), err
 }
 
 // chooser returns a function that selects the key and the partition of a record. If the writer has keys, the key

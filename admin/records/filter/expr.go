@@ -19,7 +19,7 @@ import (
 )
 
 // Expr is a jq expression that is applied to the value of a record. The variables $key, $headers, $topic, $partition,
-// $offset, $time and $tombstone are available, too, and $cause and $origin for a dead letter.
+// $offset, $time, $tombstone and $aborted are available, too, and $cause and $origin for a dead letter.
 type Expr struct {
 	text         string
 	code         *gojq.Code
@@ -37,7 +37,7 @@ type Expr struct {
 	mismatches atomic.Int64
 }
 
-var variables = []string{"$key", "$headers", "$topic", "$partition", "$offset", "$time", "$cause", "$origin", "$tombstone"}
+var variables = []string{"$key", "$headers", "$topic", "$partition", "$offset", "$time", "$cause", "$origin", "$tombstone", "$aborted"}
 
 // ParseExpr parses an expression. Its error contains the position of the mistake.
 func ParseExpr(text string) (*Expr, error) {
@@ -211,7 +211,7 @@ func variablesOf(r *records.Record) []any {
 		cause = letter.Cause()
 		origin = letter.Topic
 	}
-	return []any{key, headers, r.Topic, int(r.Partition), int(r.Offset), at, cause, origin, r.Value == nil}
+	return []any{key, headers, r.Topic, int(r.Partition), int(r.Offset), at, cause, origin, r.Value == nil, r.Transaction == records.Aborted}
 }
 
 // parseJSON parses one JSON value. Numbers keep their digits.

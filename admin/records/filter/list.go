@@ -9,6 +9,7 @@ package filter
 import (
 	"cmp"
 	"slices"
+	"strings"
 
 	"kdrill/admin/records"
 )
@@ -68,10 +69,16 @@ func (l List) Examine(r *records.Record, maySkip bool) records.Verdict {
 		passes = passes && matches
 		if d.kind != certain && v.Result == records.Match {
 			v = records.Verdict{Result: records.NotExamined, Doubt: records.Doubt{Kind: int(d.kind), Filter: i, Detail: d.detail}}
+			v.Doubt.IsUnread = d.kind == truncated || d.kind == undecoded
 		}
 	}
 	v.IsKept = passes && v.Result == records.NotExamined
 	return v
+}
+
+// RejectsAborted reports whether a filter with $aborted rejects a record, which has matched before its transaction ended.
+func (l List) RejectsAborted(r *records.Record) bool {
+	return slices.ContainsFunc(l, func(f Filter) bool { return f.expr != nil && strings.Contains(f.expr.text, "$aborted") && !f.Match(r) })
 }
 
 // Explain returns a sentence about a record that was not examined.

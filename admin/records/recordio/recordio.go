@@ -32,6 +32,11 @@ func newDecoder(cfg kclient.Config, registry security.Server) kclient.Decoder {
 
 // Tail returns a reader of one topic.
 func Tail(c *kclient.Client, spec records.Spec) (*records.Tail, error) {
+	spec.Decoder = Decoder(c)
+	return newTail(c, spec)
+}
+
+func newTail(c *kclient.Client, spec records.Spec) (*records.Tail, error) {
 	opts, err := kclient.ClientOptions(c.Config())
 	if err != nil {
 		return nil, err
@@ -41,11 +46,11 @@ func Tail(c *kclient.Client, spec records.Spec) (*records.Tail, error) {
 		return nil, err
 	}
 	spec.Committed = spec.Committed || secure.Committed
-	spec.Decoder = Decoder(c)
 	return records.NewTail(spec, append(opts, kgo.SeedBrokers(c.Config().Bootstrap...))...), nil
 }
 
-// Producer returns a writer to one topic, which must exist. Without a topic, each record names its own.
+// Producer returns a writer to one topic, which must exist. Without a topic, each record names its own. Keys get the partitioner of
+// their topic.
 func Producer(ctx context.Context, c *kclient.Client, spec records.Produce) (*records.Producer, error) {
 	if err := c.Config().Allowed(); err != nil {
 		return nil, err
@@ -63,6 +68,11 @@ func Producer(ctx context.Context, c *kclient.Client, spec records.Produce) (*re
 		return nil, err
 	}
 	spec.Configs = c
+	if spec.PartitionerOf == nil {
+		spec.PartitionerOf = func(ctx context.Context, topic string) records.Partitioner {
+			return NewSample(c, topic, SampleTimeout).Partitioner(ctx)
+		}
+	}
 	return records.NewProducer(spec, append(opts, kgo.SeedBrokers(c.Config().Bootstrap...))...)
 }
 

@@ -3,6 +3,7 @@ package recordio
 import (
 	"context"
 	"fmt"
+	"slices"
 	"sync"
 	"time"
 
@@ -12,62 +13,105 @@ import (
 	"kdrill/admin/security"
 )
 
-// Writer returns the encoder of new records for a topic. With a subject, it first reads how the latest records name their schema.
-func Writer(ctx context.Context, c *kclient.Client, topic string, of schemas.Subjects, warn func(string)) (*schemas.Writer, error) {
-	const timeout = 5 * time.Second
-	var sample []records.Record
-	var unread error
-	if of.HasName() && Decoder(c).Registry() != nil {
-		sample, unread = latest(ctx, c, topic, timeout)
-	}
-	w, err := Decoder(c).NewWriter(ctx, topic, of, sample, warn)
-	if err == nil && unread != nil {
-		const text = "the id of the schema is written before the data, because the latest records of %s could not be compared: %v"
-		warn(fmt.Sprintf(text, topic, unread))
-	}
-	return w, err
+// SampleTimeout is how long a write usually waits for its [Sample].
+const SampleTimeout = 5 * time.Second
+
+// Sample has some of the latest records of a topic, from which new ones get their partitioner and their encoding. It reads them once,
+// when they are first needed, and is safe for concurrent use.
+type Sample struct {
+	client  *kclient.Client
+	topic   string
+	timeout time.Duration
+
+	reading    sync.Once
+	records    []records.Record // the oldest first, not decoded
+	partitions int
+	unread     error // why there are none
 }
 
-// EncodingCheck returns the check of new records for a topic. Without the permission to read the topic, it knows only the subjects.
-func EncodingCheck(ctx context.Context, c *kclient.Client, topic string, warn func(string)) *schemas.EncodingCheck {
-	read := sync.OnceValue(func() []records.Record {
-		sample, _ := latest(ctx, c, topic, time.Second) // a warning is no reason to fail
-		return sample
+// NewSample returns a sample that has not been read yet.
+func NewSample(c *kclient.Client, topic string, timeout time.Duration) *Sample {
+	return &Sample{client: c, topic: topic, timeout: timeout}
+}
+
+// Read reads the records, unless that was done before.
+func (s *Sample) Read(ctx context.Context) {
+	s.reading.Do(func() {
+		ctx, cancel := security.WithTimeout(ctx, s.timeout)
+		defer cancel()
+		switch err := s.read(ctx); {
+		case len(s.records) > 0, err == nil:
+		case ctx.Err() != nil:
+			s.unread = fmt.Errorf("no answer within %v", s.timeout)
+		default:
+			s.unread = err
+		}
 	})
-	return &schemas.EncodingCheck{Decoder: Decoder(c), Topic: topic, Latest: read, Warn: warn}
 }
 
-// Offers returns the schemas for a new record of a topic.
-func Offers(ctx context.Context, c *kclient.Client, topic string) schemas.Offers {
-	timeout := 3 * time.Second
-	if Decoder(c).Registry() == nil { // few topics have a schema then, and a broker that hangs must not delay each form
-		timeout = time.Second
-	}
-	sample, unread := latest(ctx, c, topic, timeout)
-	return Decoder(c).Offers(ctx, topic, sample, unread)
-}
-
-// latest returns the last few records of a topic, decoded. There are several, because some may be tombstones or mistakes.
-func latest(ctx context.Context, c *kclient.Client, topic string, timeout time.Duration) (sample []records.Record, err error) {
-	const count = 20
-	spec := records.Spec{Topic: topic, Start: records.Start{Kind: records.StartLast, Last: count}, Partial: true}
-	spec.LeaderWait = 300 * time.Millisecond // a write without a leader is refused at once
-	tail, err := Tail(c, spec)
+func (s *Sample) read(ctx context.Context) error {
+	tail, err := newTail(s.client, records.Spec{Topic: s.topic, Start: records.Start{Kind: records.StartSample}, Partial: true})
 	if err != nil {
-		return nil, err
+		return err
 	}
-	ctx, cancel := security.WithTimeout(ctx, timeout)
-	defer cancel()
-	err = tail.Each(ctx, func(r records.Record) error {
-		sample = append(sample, r)
+	tail.Seen = func(p records.Progress) { s.partitions = p.Partitions }
+	return tail.Each(ctx, func(r records.Record) error {
+		s.records = append(s.records, r)
 		return nil
 	})
+}
 
-	if len(sample) > 0 {
-		return sample, nil
+// Partitioner returns the topic's partitioner. An empty or unreadable topic gets murmur2.
+func (s *Sample) Partitioner(ctx context.Context) records.Partitioner {
+	s.Read(ctx)
+	return records.LearnPartitioner(s.records, s.partitions)
+}
+
+// latest returns the last few records with a value, decoded, and the tombstones among them. There are several, because some may be mistakes.
+func (s *Sample) latest(ctx context.Context) []records.Record {
+	const count = 20
+	s.Read(ctx)
+	first := len(s.records)
+	for values := 0; first > 0 && values < count; {
+		if first--; s.records[first].Value != nil {
+			values++
+		}
 	}
-	if ctx.Err() != nil {
-		return nil, fmt.Errorf("no answer within %v", timeout)
+
+	latest := slices.Clone(s.records[first:])
+	for i := range latest {
+		Decoder(s.client).Decode(ctx, &latest[i])
 	}
-	return nil, err
+	return latest
+}
+
+// Writer returns the encoder of new records. With a subject, it first reads how the latest records name their schema.
+func (s *Sample) Writer(ctx context.Context, of schemas.Subjects, warn func(string)) (*schemas.Writer, error) {
+	d := Decoder(s.client)
+	latest := sync.OnceValue(func() []records.Record { return s.latest(ctx) })
+	w, err := d.NewWriter(ctx, s.topic, of, latest, warn)
+	if err != nil || !of.HasName() {
+		return w, err
+	}
+	if s.unread != nil {
+		const text = "the id of the schema is written before the data, because the latest records of %s could not be compared: %v"
+		warn(fmt.Sprintf(text, s.topic, s.unread))
+	}
+	return w, nil
+}
+
+// Offers returns the schemas and the partitioner for a new record.
+func (s *Sample) Offers(ctx context.Context) schemas.Offers {
+	latest := s.latest(ctx)
+	offers := Decoder(s.client).Offers(ctx, s.topic, latest, s.unread)
+	offers.Partitioner = s.Partitioner(ctx)
+	return offers
+}
+
+// FormSample is [NewSample] for a form, which the user waits for.
+func FormSample(c *kclient.Client, topic string) *Sample {
+	if Decoder(c).Registry() == nil { // few topics have a schema then, and a broker that hangs must not delay each form
+		return NewSample(c, topic, time.Second)
+	}
+	return NewSample(c, topic, 3*time.Second)
 }

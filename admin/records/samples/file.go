@@ -16,13 +16,8 @@ const MaxSize = 16 << 10
 
 var errTooLarge = fmt.Errorf("it is larger than %d bytes: use one smaller record", MaxSize)
 
-// ParseFile returns the record in a file of kdrill check. The file has its value, or the whole record: then isWhole is true. That may be
-// a line of kdrill tail or kcat -J, or such a line without the fields that do not matter.
+// ParseFile returns the record in a file. The file has its value, or the whole record: then isWhole is true.
 func ParseFile(name string, data []byte) (r records.Record, isWhole bool, err error) {
-	return parse(name, data, func(text []byte) bool { return isPrinted(text) || isShortened(text) })
-}
-
-func parse(name string, data []byte, isRecord func([]byte) bool) (r records.Record, isWhole bool, err error) {
 	if len(data) > MaxSize {
 		return r, false, errTooLarge
 	}
@@ -31,7 +26,9 @@ func parse(name string, data []byte, isRecord func([]byte) bool) (r records.Reco
 		return r, false, err
 	}
 	if isRecord(data) {
-		r, err = records.ParseDraft(data)
+		if r, err = records.ParseDraft(data); err != nil {
+			err = fmt.Errorf(`it has the fields of a whole record, but %w; to send it as a value, write {"value": …} around it`, err)
+		}
 		return r, true, err
 	}
 
@@ -64,27 +61,26 @@ func withoutComments(name string, data []byte) ([]byte, error) {
 	return nil, fmt.Errorf("it is not one JSON value (%w): keep one complete record in the file, and begin comments with //", err)
 }
 
-// fieldsOf returns a function that reports whether a text is a JSON object with a field.
-func fieldsOf(data []byte) (has func(name string) bool) {
+// isRecord reports whether a text is a whole record: an object that has a value, and only the fields that kdrill tail --output json or
+// kcat -J print. Applications use kcat's name payload, too, so that one only counts beside a position.
+func isRecord(data []byte) bool {
 	var fields map[string]json.RawMessage
 	_ = json.Unmarshal(data, &fields) // other texts have no fields
-	return func(name string) bool { return fields[name] != nil }
-}
-
-// isPrinted reports whether kdrill tail or kcat -J has printed a text. An application's document may have any of their other fields.
-func isPrinted(data []byte) bool {
-	has := fieldsOf(data)
-	return records.IsPrintedRecord(data) && (has("time_type") || has("tstype"))
-}
-
-// isShortened reports whether a text has only fields of a printed record, and more of them than a key and a value.
-func isShortened(data []byte) bool {
-	if _, err := records.ParseDraft(data); err != nil {
-		return false
+	for name := range fields {
+		if !records.IsPrintedField(name) {
+			return false
+		}
 	}
-	has := fieldsOf(data)
-	hasPosition := has("topic") && has("offset")
-	hasValue := has("value") && (has("headers") || hasPosition)
-	hasPayload := has("payload") && has("partition") && hasPosition
-	return has("value_base64") || has("value_schema") || hasValue || hasPayload
+
+	has := func(name string) bool { return fields[name] != nil }
+	isFromKcat := has("payload") && has("topic") && has("partition") && has("offset")
+	return has("value") || has("value_base64") || isFromKcat
+}
+
+// DescribeReading returns a sentence that tells the user how a sample was read.
+func DescribeReading(name string, isWhole bool) string {
+	if isWhole {
+		return name + ` is read as a whole record, because it has only "value" and other fields of kdrill tail --output json`
+	}
+	return name + " is read as the value of a record"
 }

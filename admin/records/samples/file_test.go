@@ -14,10 +14,10 @@ import (
 
 func TestWhichFilesHoldAWholeRecord(t *testing.T) {
 	for text, want := range map[string]bool{
-		`{"value":"paid"}`:                                          false,
-		`{"key":"k","value":"paid"}`:                                false,
-		`{"topic":"orders","value":"paid"}`:                         false,
-		`{"offset":5,"value":"paid"}`:                               false,
+		`{"value":"paid"}`:                                          true,
+		`{"key":"k","value":"paid"}`:                                true,
+		`{"topic":"orders","value":"paid"}`:                         true,
+		`{"offset":5,"value":"paid"}`:                               true,
 		`{"topic":"orders","offset":5,"value":"paid"}`:              true,
 		`{"topic":"orders","offset":5,"key":"k"}`:                   false,
 		`{"value":{"a":1},"value_schema":"orders-value"}`:           true,

@@ -12,7 +12,8 @@ import (
 type Encodings struct {
 	Key     PartEncoding     `json:"key,omitzero"`
 	Value   PartEncoding     `json:"value,omitzero"`
-	Headers []records.Header `json:"headers,omitempty"` // those that name a schema
+	Headers []records.Header `json:"headers,omitempty"`  // those that name a schema
+	KeyHash records.Hash     `json:"key_hash,omitempty"` // of the topic's producers
 }
 
 // PartEncoding is for keys or for values. Those without a placeholder are encoded only once.

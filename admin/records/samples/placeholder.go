@@ -14,8 +14,8 @@ import (
 // Placeholders names them all, for a help text.
 const Placeholders = "{{counter}}, {{random}}, {{uuid}}, {{time}}, {{millis}}"
 
-// placeholder matches four braces, which stand for two, and a name in double braces. It also matches the expressions of other tools,
-// such as {{$guid}} and {{ faker.name() }}, so that they are refused instead of being sent as text.
+// placeholder matches four braces, which stand for two, and a name in double braces. It also matches an application's own
+// templates, such as {{user.name}}, which are sent unchanged.
 var placeholder = lazy.Regexp(`\{\{\{\{|\{\{[ -]*[\w$.#@][^{}\n]*\}\}`)
 
 const escapedBraces = "{{{{"
@@ -61,21 +61,28 @@ func (v Values) Fill(text string) string {
 	})
 }
 
-// CheckPlaceholders returns an error for the first unknown placeholder.
-func CheckPlaceholders(text string) error {
-	for _, match := range placeholder().FindAllString(text, -1) {
+// ForeignPlaceholder returns the first expression in double braces that is sent unchanged, or "". It may be a typo.
+func (s Sample) ForeignPlaceholder() string {
+	texts := []string{s.Key, s.Value}
+	for _, h := range s.Headers {
+		texts = append(texts, h.Value)
+	}
+	for _, match := range placeholder().FindAllString(strings.Join(texts, "\n"), -1) {
 		if _, isKnown := (Values{}).lookUp(match); !isKnown {
-			return fmt.Errorf("%s is no placeholder: write %s, or %s for two braces", match, Placeholders, escapedBraces)
+			return match
 		}
 	}
-	return nil
+	return ""
 }
 
 // Escape returns a text that stays the same when it is filled.
 func Escape(text string) string { return strings.ReplaceAll(text, "{{", escapedBraces) }
 
 func varies(text string) bool {
-	return slices.ContainsFunc(placeholder().FindAllString(text, -1), func(match string) bool { return match != escapedBraces })
+	return slices.ContainsFunc(placeholder().FindAllString(text, -1), func(match string) bool {
+		_, isKnown := Values{}.lookUp(match)
+		return isKnown && match != escapedBraces
+	})
 }
 
 // Mask replaces each placeholder by a number of the same length, so that a parser of JSON accepts it outside of strings, too.

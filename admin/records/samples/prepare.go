@@ -15,7 +15,7 @@ import (
 
 // WithExample returns a sample with the example of its schema as the value. Without a key, it also gets the example of the keys' schema.
 func WithExample(ctx context.Context, c *kclient.Client, topic string, s Sample) (Sample, error) {
-	key, value, err := findTemplates(ctx, c, topic, s.Subjects)
+	key, value, err := findTemplates(ctx, c, topic, recordio.FormSample(c, topic), s.Subjects)
 	if err = cmp.Or(err, value.err); err != nil {
 		return s, err
 	}
@@ -30,7 +30,8 @@ func WithExample(ctx context.Context, c *kclient.Client, topic string, s Sample)
 // Prepare returns the encodings that make records like the latest ones of a topic. It fails unless the records with the counters 1 and last
 // fit their schemas.
 func Prepare(ctx context.Context, c *kclient.Client, topic string, s Sample, last int64) (Encodings, error) {
-	key, value, err := findTemplates(ctx, c, topic, s.Subjects)
+	latest := recordio.NewSample(c, topic, recordio.SampleTimeout)
+	key, value, err := findTemplates(ctx, c, topic, latest, s.Subjects)
 	if err != nil {
 		return Encodings{}, err
 	}
@@ -47,7 +48,7 @@ func Prepare(ctx context.Context, c *kclient.Client, topic string, s Sample, las
 		return Encodings{}, err
 	}
 	r.Headers = slices.Concat(key.headers(), value.headers())
-	writer, err := recordio.Writer(ctx, c, topic, subjects, func(string) {})
+	writer, err := latest.Writer(ctx, subjects, func(string) {})
 	if err == nil {
 		err = writer.Encode(ctx, &r)
 	}
@@ -56,6 +57,9 @@ func Prepare(ctx context.Context, c *kclient.Client, topic string, s Sample, las
 	}
 
 	e := Encodings{Headers: r.Headers}
+	if s.Key != "" {
+		e.KeyHash = latest.Partitioner(ctx).Hash
+	}
 	e.Key, err = key.encoding(ctx, first, r.Key)
 	if err != nil {
 		return e, err
@@ -80,13 +84,15 @@ type part struct {
 }
 
 // findTemplates returns an error if the topic does not exist, or a subject that the user has named cannot be used.
-func findTemplates(ctx context.Context, c *kclient.Client, topic string, of schemas.Subjects) (key, value part, err error) {
+func findTemplates(
+	ctx context.Context, c *kclient.Client, topic string, latest *recordio.Sample, of schemas.Subjects,
+) (key, value part, err error) {
 	if err := recordio.CheckTopic(ctx, c, topic); err != nil {
 		return key, value, err
 	}
 	var own schemas.Offers
 	if of.Key.Name == "" || of.Value.Name == "" {
-		own = recordio.Offers(ctx, c, topic)
+		own = latest.Offers(ctx)
 	}
 	key, err = findTemplate(ctx, recordio.Decoder(c), "key", of.Key, own.Key)
 	if err != nil {
@@ -100,7 +106,7 @@ func findTemplate(ctx context.Context, d *schemas.Decoder, name string, ref sche
 	p := part{name: name}
 	flag := map[string]string{"key": "--key-", "value": "--"}[name]
 	switch {
-	case ref.Name == NoSubject:
+	case ref.Name == schemas.NoSubject:
 		return p, nil
 	case ref.Name != "":
 		if offer = d.OfferOf(ctx, ref.Name); offer.Unknown != nil {
@@ -108,7 +114,7 @@ func findTemplate(ctx context.Context, d *schemas.Decoder, name string, ref sche
 		}
 	case offer.Unknown != nil:
 		const text = "the schema of the %ss is unknown: %w; to write plain text, add %ssubject %s"
-		p.err = fmt.Errorf(text, name, offer.Unknown, flag, NoSubject)
+		p.err = fmt.Errorf(text, name, offer.Unknown, flag, schemas.NoSubject)
 		return p, nil
 	case offer.Templates == nil, offer.IsUnused:
 		return p, nil

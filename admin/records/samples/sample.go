@@ -26,7 +26,7 @@ type Sample struct {
 	Key     string   `json:"key,omitempty"` // empty for no key
 	Value   string   `json:"value"`
 	Headers []Header `json:"headers,omitempty"`
-	// Subjects replace the schemas of the topic. [NoSubject] writes plain text.
+	// Subjects replace the schemas of the topic. [schemas.NoSubject] writes plain text.
 	Subjects schemas.Subjects `json:"subjects,omitzero"`
 }
 
@@ -36,28 +36,26 @@ type Header struct {
 	Value string `json:"value"`
 }
 
-// NoSubject is the name of the subject for text without a schema.
-const NoSubject = "none"
-
 // Of returns the sample for a decoded record, in the topic's schemas. Its text is not searched for placeholders.
 func Of(r records.Record) (Sample, error) { return fromRecord(r, Escape) }
 
-// Read returns the sample in a text file, which may have placeholders. The file has the value, or a line of kdrill tail or kcat -J.
-func Read(name string, data []byte) (Sample, error) {
+// Read returns the sample in a text, which may have placeholders. isWhole is as for [ParseFile].
+func Read(name string, data []byte) (_ Sample, isWhole bool, err error) {
 	if len(data) > MaxSize {
-		return Sample{}, errTooLarge
+		return Sample{}, false, errTooLarge
 	}
 	text, err := userfile.Decode(name, data)
 	if err != nil {
-		return Sample{}, err
+		return Sample{}, false, err
 	}
 
 	hidden, restore := hidePlaceholders(string(text))
-	r, _, err := parse(name, []byte(hidden), isPrinted)
+	r, isWhole, err := ParseFile(name, []byte(hidden))
 	if err != nil {
-		return Sample{}, err
+		return Sample{}, isWhole, err
 	}
-	return fromRecord(r, restore.Replace)
+	s, err := fromRecord(r, restore.Replace)
+	return s, isWhole, err
 }
 
 func fromRecord(r records.Record, convert func(string) string) (Sample, error) {
@@ -97,7 +95,7 @@ func CheckKey(text string) error {
 	case !utf8.ValidString(text):
 		return errors.New("it is not UTF-8")
 	}
-	return CheckPlaceholders(text)
+	return nil
 }
 
 // CheckValue is like [CheckKey] for a value. A mistake in JSON is an error, because it would be repeated in all records.
@@ -111,7 +109,7 @@ func CheckValue(text string) error {
 	if !strings.HasPrefix(strings.TrimSpace(Mask(text)), "{") {
 		return nil
 	}
-	if err := json.Unmarshal([]byte(NewValues(1).Fill(text)), new(json.RawMessage)); err != nil {
+	if err := json.Unmarshal([]byte(Mask(NewValues(1).Fill(text))), new(json.RawMessage)); err != nil {
 		return fmt.Errorf("it begins like JSON, but has a mistake (%w): correct it, and put {{time}} and {{uuid}} in quotes", err)
 	}
 	return nil

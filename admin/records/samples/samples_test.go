@@ -38,10 +38,6 @@ func TestPlaceholdersAreFilledIn(t *testing.T) {
 func TestAWrongValueIsExplained(t *testing.T) {
 	for text, want := range map[string]string{
 		"":                             "empty",
-		"{{n}}":                        "{{n}} is no placeholder",
-		`{"id": "{{$guid}}"}`:          "{{$guid}} is no placeholder: write {{counter}}",
-		`{"n": {{randomInt 1 9}}}`:     "{{randomInt 1 9}} is no placeholder",
-		"{{ faker.name() }}":           "{{ faker.name() }} is no placeholder",
 		`{"at": {{time}}}`:             "in quotes",
 		"\xff":                         "UTF-8",
 		strings.Repeat("x", MaxSize+1): "larger than",
@@ -58,30 +54,32 @@ func FuzzEscapedTextStaysTheSame(f *testing.F) {
 	}
 	f.Fuzz(func(t *testing.T, text string) {
 		escaped := Escape(text)
-		if got := seventh.Fill(escaped); got != text || CheckPlaceholders(escaped) != nil || varies(escaped) {
+		if got := seventh.Fill(escaped); got != text || (Sample{Value: escaped}).ForeignPlaceholder() != "" || varies(escaped) {
 			t.Errorf("%q becomes %q", text, got)
 		}
-		_, _ = Read("f", []byte(text))
+		_, _, _ = Read("f", []byte(text))
 	})
 }
 
 const position = `"topic":"t","partition":0,"offset":3,`
 
-func TestADocumentIsNoRecordWhateverItsFieldsAreCalled(t *testing.T) {
-	for text, isRecordForCheck := range map[string]bool{
-		`{"headers":{"Accept":"text/html"},"value":42}`:                      true,
-		`{"topic":"sensors","offset":0.5,"value":21.5}`:                      true,
-		`{"value_base64":"AAE="}`:                                            true,
-		`{"key":"k","value_schema":"celsius","reading":3}`:                   false,
-		`{"url":"/","headers":{"Accept":"text/html"},"value":42}`:            false,
-		`{` + position + `"ts":1,"key":"k","payload":"v","error":"timeout"}`: false,
-		`{"tstype":"create","time_type":"create","value":1}`:                 false,
+func TestADocumentWithAFieldOfItsOwnIsAValue(t *testing.T) {
+	for _, text := range []string{
+		`{"key":"k","value_schema":"celsius","reading":3}`,
+		`{"url":"/","headers":{"Accept":"text/html"},"value":42}`,
+		`{` + position + `"ts":1,"key":"k","payload":"v","error":"timeout"}`,
 	} {
-		if got, err := Read("f", []byte(text)); err != nil || !reflect.DeepEqual(got, Sample{Value: text}) {
-			t.Errorf("%s: got %+v, %v", text, got, err)
+		if got, isWhole, err := Read("f", []byte(text)); err != nil || isWhole || !reflect.DeepEqual(got, Sample{Value: text}) {
+			t.Errorf("%s: got %+v, whole: %v, %v", text, got, isWhole, err)
 		}
-		if _, isWhole, err := ParseFile("f", []byte(text)); err != nil || isWhole != isRecordForCheck {
-			t.Errorf("%s: kdrill check takes it for a record: %v, %v", text, isWhole, err)
+	}
+}
+
+func TestAnApplicationsTemplateIsSentUnchanged(t *testing.T) {
+	for _, template := range []string{`{"text":"Hi {{user.name}}"}`, `{"age":{{ user.age }}}`, "{{#each items}}"} {
+		s := Sample{Value: template}
+		if err := s.Check(); err != nil || seventh.Fill(template) != template || varies(template) || s.ForeignPlaceholder() == "" {
+			t.Errorf("%s: got %s, %v", template, seventh.Fill(template), err)
 		}
 	}
 }
@@ -89,7 +87,7 @@ func TestADocumentIsNoRecordWhateverItsFieldsAreCalled(t *testing.T) {
 func TestASampleInAnotherEncodingNamesItsLine(t *testing.T) {
 	for _, text := range []string{"{\n\"city\": \"K\xf6ln\"}", "name\nJos\xe9", "\n{\x00}\x00"} {
 		const want = "order.json:2: the file is not UTF-8"
-		if _, err := Read("order.json", []byte(text)); err == nil || !strings.Contains(err.Error(), want) {
+		if _, _, err := Read("order.json", []byte(text)); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%q: got %v, want %q", text, err, want)
 		}
 	}
@@ -98,6 +96,9 @@ func TestASampleInAnotherEncodingNamesItsLine(t *testing.T) {
 func TestAFileKeepsItsPlaceholders(t *testing.T) {
 	for text, want := range map[string]Sample{
 		"// an order\r\n{\r\n \"n\": {{counter}}, \"at\": \"{{time}}\"\r\n}\r\n": {Value: `{"n":{{counter}},"at":"{{time}}"}`},
+		`{"key":"k","value":"Hi {{user.name}}","headers":[{"key":"h","value":"v"}]}`: {
+			Key: "k", Value: "Hi {{user.name}}", Headers: []Header{{"h", "v"}},
+		},
 		"line {{counter}}\n": {Value: "line {{counter}}"},
 		`{"a":{"b":"{{"}}`:   {Value: `{"a":{"b":"{{"}}`},
 		`{` + position + `"time_type":"create","leader_epoch":0,"producer_id":-1,` +
@@ -106,7 +107,7 @@ func TestAFileKeepsItsPlaceholders(t *testing.T) {
 		},
 		`{` + position + `"tstype":"create","ts":1,"broker":1,"key":"k","payload":"v"}`: {Key: "k", Value: "v"},
 	} {
-		if got, err := Read("f", []byte(text)); err != nil || !reflect.DeepEqual(got, want) {
+		if got, _, err := Read("f", []byte(text)); err != nil || !reflect.DeepEqual(got, want) {
 			t.Errorf("%q: got %+v, %v; want %+v", text, got, err, want)
 		}
 	}
@@ -169,7 +170,7 @@ func TestRecordsFollowTheTopicWithoutItsRegistry(t *testing.T) {
 		{topic: "plain", sample: Sample{Value: counted, Subjects: of("avro-value", "")}, value: "\x00\x00\x00\x00\x01\x0e"},
 		{topic: "avro", sample: Sample{Value: counted}, value: "\x00\x00\x00\x00\x01\x0e"},
 		{topic: "avro", sample: Sample{Value: `{"n":1}`}, value: "\x00\x00\x00\x00\x01\x02"},
-		{topic: "avro", sample: Sample{Value: counted, Subjects: of(NoSubject, "")}, value: `{"n":7}`},
+		{topic: "avro", sample: Sample{Value: counted, Subjects: of(schemas.NoSubject, "")}, value: `{"n":7}`},
 		{topic: "proto", sample: Sample{Value: `{"id":"{{counter}}"}`}, value: "\x00\x00\x00\x00\x02\x00\x0a\x017"},
 		{topic: "proto", sample: Sample{Value: counted, Subjects: of("", "Order")}, value: "\x00\x00\x00\x00\x02\x02\x02\x08\x07"},
 		{topic: "header", sample: Sample{Value: counted}, value: "\x08\x07", headers: []records.Header{idHeader}},

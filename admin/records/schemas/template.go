@@ -48,6 +48,7 @@ type Offer struct {
 type Offers struct {
 	Key, Value  Offer
 	HasRegistry bool
+	Partitioner records.Partitioner // a [Decoder] does not set it
 }
 
 // Offers returns the schemas for a new record. latest is as in [Decoder.NewWriter], and unread the error if it is incomplete.

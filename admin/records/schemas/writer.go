@@ -23,11 +23,16 @@ type SubjectRef struct {
 	Message string // of Protobuf; empty for the first one
 }
 
+// NoSubject is the name of the subject for text without a schema.
+const NoSubject = "none"
+
+func (r SubjectRef) hasName() bool { return r.Name != "" && r.Name != NoSubject }
+
 // Subjects has the schemas for keys and values that name none.
 type Subjects struct{ Key, Value SubjectRef }
 
 // HasName reports whether keys or values get a schema.
-func (s Subjects) HasName() bool { return s.Key.Name != "" || s.Value.Name != "" }
+func (s Subjects) HasName() bool { return s.Key.hasName() || s.Value.hasName() }
 
 // Writer encodes the records for one topic. It is safe for concurrent use.
 type Writer struct {
@@ -41,6 +46,10 @@ type partWriter struct {
 	SubjectRef
 	decoder *Decoder
 	warn    func(string)
+	latest  func() []records.Record
+
+	imitated *imitation // nil if plain data stays plain, or the user has named its subject
+	noting   sync.Once
 
 	schema  *schema // of the subject, nil without one
 	message string  // as the codec names it
@@ -50,32 +59,35 @@ type partWriter struct {
 	names map[string]string // the schemas that records have named, each with the message to use
 }
 
-// NewWriter returns a writer that frames records like the latest ones of the topic, which are decoded and sorted by age, the oldest first.
-func (d *Decoder) NewWriter(ctx context.Context, topic string, of Subjects, latest []records.Record, warn func(string)) (*Writer, error) {
+// NewWriter returns a writer that frames records like the latest ones of the topic. latest returns these, decoded and sorted by age, the
+// oldest first. It is only called if they are needed, and must be safe for concurrent use.
+func (d *Decoder) NewWriter(
+	ctx context.Context, topic string, of Subjects, latest func() []records.Record, warn func(string),
+) (*Writer, error) {
 	w := &Writer{decoder: d, topic: topic}
-	w.key = partWriter{SubjectRef: of.Key, decoder: d, warn: warn, names: map[string]string{}}
-	w.value = partWriter{SubjectRef: of.Value, decoder: d, warn: warn, names: map[string]string{}}
-	return w, cmp.Or(w.key.open(ctx, keyOf, latest), w.value.open(ctx, valueOf, latest))
+	w.key = partWriter{SubjectRef: of.Key, decoder: d, warn: warn, latest: latest, names: map[string]string{}}
+	w.value = partWriter{SubjectRef: of.Value, decoder: d, warn: warn, latest: latest, names: map[string]string{}}
+	return w, cmp.Or(w.key.open(ctx, keyOf, of.Key), w.value.open(ctx, valueOf, of.Value))
 }
 
-func (w *partWriter) open(ctx context.Context, partOf func(*records.Record) part, latest []records.Record) (err error) {
-	if w.Name == "" {
+func (w *partWriter) open(ctx context.Context, partOf func(*records.Record) part, subject SubjectRef) (err error) {
+	if !subject.hasName() {
 		return nil
 	}
 	p := partOf(&records.Record{})
 	if w.decoder.registry == nil {
-		return fmt.Errorf("%s %s needs a schema registry: name it with --registry URL", p.flag("subject"), w.Name)
+		return fmt.Errorf("%s %s needs a schema registry: name it with --registry URL", p.flag("subject"), subject.Name)
 	}
 	var named string
-	if w.schema, named, err = w.decoder.find(ctx, w.Name, ""); isMissing(err) {
-		return w.decoder.noSubject(ctx, w.Name)
+	if w.schema, named, err = w.decoder.find(ctx, w.keyVersion(subject.Name, p), ""); isMissing(err) {
+		return w.decoder.noSubject(ctx, subject.Name)
 	} else if err != nil {
 		return err
 	}
-	if w.message, err = w.chooseMessage(w.schema, cmp.Or(w.Message, named), p); err != nil {
+	if w.message, err = w.chooseMessage(w.schema, cmp.Or(subject.Message, named), p); err != nil {
 		return err
 	}
-	if sample, exists := newestWithSchema(latest, partOf); exists {
+	if sample, exists := newestWithSchema(w.latest(), partOf); exists {
 		w.frame, err = w.decoder.frameLike(ctx, sample, w.schema, w.message)
 	}
 	return err
@@ -123,7 +135,7 @@ func (c protobufCodec) topLevelNames() (names []string) {
 func (w *Writer) Encodes() (keys, values bool) {
 	encodes := func(p *partWriter, kind string) bool {
 		format := w.decoder.formatOf(w.topic, kind)
-		return p.schema != nil || format.IsFile() || format.IsGlue()
+		return p.schema != nil || p.imitated != nil || format.IsFile() || format.IsGlue()
 	}
 	return encodes(&w.key, "key"), encodes(&w.value, "value")
 }
@@ -140,6 +152,9 @@ func (w *Writer) Encode(ctx context.Context, r *records.Record) error {
 }
 
 func (w *partWriter) encode(ctx context.Context, topic string, p part) error {
+	if p.as.JSON == nil && w.imitated != nil {
+		return w.encodeImitating(ctx, topic, p)
+	}
 	if p.as.JSON == nil && w.schema != nil {
 		return w.encodeText(p)
 	}
@@ -164,7 +179,8 @@ func (w *partWriter) addMessage(ctx context.Context, p part) error {
 			w.names[name] = name
 			return nil
 		}
-		s, _, err := w.decoder.find(ctx, name, p.subject())
+		version := w.keyVersion(name, p)
+		s, _, err := w.decoder.find(ctx, version, p.subject())
 		if err != nil {
 			return err
 		}
@@ -172,9 +188,9 @@ func (w *partWriter) addMessage(ctx context.Context, p part) error {
 		if err != nil {
 			return err
 		}
-		w.names[name] = name
+		w.names[name] = version
 		if message != "" {
-			w.names[name] = name + ", Protobuf " + message
+			w.names[name] = version + ", Protobuf " + message
 		}
 	}
 	p.as.Schema = w.names[name]

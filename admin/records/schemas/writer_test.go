@@ -60,7 +60,7 @@ func TestANewRecordIsFramedLikeTheLatestOnes(t *testing.T) {
 	} {
 		latest := append(c.latest, decoded(t, d, records.Record{Value: []byte("a mistake")}, records.Record{})...)
 		subjects := Subjects{Value: SubjectRef{"t-value", "Order"}}
-		w, err := d.NewWriter(t.Context(), "t", subjects, latest, func(text string) { t.Error(text) })
+		w, err := d.NewWriter(t.Context(), "t", subjects, fixed(latest), func(text string) { t.Error(text) })
 		r := records.Record{Value: []byte(`{"n":7}`)}
 		if err == nil {
 			err = w.Encode(t.Context(), &r)
@@ -75,7 +75,7 @@ func TestTheFirstMessageIsNoSilentChoice(t *testing.T) {
 	d, client := startRegistry(t)
 	id := register(t, client, "t-value", orders, sr.TypeProtobuf)
 	var warnings []string
-	w, err := d.NewWriter(t.Context(), "t", Subjects{}, nil, func(text string) { warnings = append(warnings, text) })
+	w, err := d.NewWriter(t.Context(), "t", Subjects{}, fixed(nil), func(text string) { warnings = append(warnings, text) })
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -240,7 +240,7 @@ func TestANewRecordGetsTheIdOfApicurio(t *testing.T) {
 
 	for prefix, headers := range map[string][]records.Header{"\x00" + id: nil, "": {{Key: "apicurio.value.globalId", Value: []byte(id)}}} {
 		latest := decoded(t, d, records.Record{Value: []byte(prefix + "\x02"), Headers: headers})
-		w, err := d.NewWriter(t.Context(), "t", Subjects{Value: SubjectRef{Name: "t-value"}}, latest, nil)
+		w, err := d.NewWriter(t.Context(), "t", Subjects{Value: SubjectRef{Name: "t-value"}}, fixed(latest), nil)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -256,7 +256,7 @@ func TestANewRecordGetsTheIdOfApicurio(t *testing.T) {
 		if err != nil || e == nil || string(e.Prefix) != prefix {
 			t.Errorf("after %q: the encoding for another process is %+v, %v", prefix, e, err)
 		}
-		if _, err := d.NewWriter(t.Context(), "t", Subjects{Value: SubjectRef{Name: "other"}}, latest, nil); err == nil {
+		if _, err := d.NewWriter(t.Context(), "t", Subjects{Value: SubjectRef{Name: "other"}}, fixed(latest), nil); err == nil {
 			t.Errorf("after %q: another schema would get the same id", prefix)
 		}
 	}

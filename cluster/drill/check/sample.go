@@ -24,6 +24,7 @@ type sample struct {
 	records.Record
 	places   []place // the most promising first
 	keyField *place  // the field that repeats the key, nil if there is none
+	isWhole  bool    // its file has a record, not only a value
 }
 
 // place is a field of the value, the key, or a header.
@@ -89,6 +90,15 @@ func ValidateFiles(s *script.Subject) error {
 	return c.keepUsablePlaces(context.Background(), sample)
 }
 
+// DescribeSample returns a sentence on how the sample of a subject is read, or "" if [Validate] refuses it.
+func DescribeSample(s *script.Subject) string {
+	sample, err := readSample(s)
+	if err != nil {
+		return ""
+	}
+	return samples.DescribeReading(s.Sample, sample.isWhole)
+}
+
 func readSample(s *script.Subject) (*sample, error) {
 	data, err := userfile.Read(inFolder(s, s.Sample))
 	if err != nil {
@@ -115,7 +125,7 @@ func parseSample(data []byte, subject *script.Subject) (*sample, error) {
 		r.Key = []byte(defaultKey)
 	}
 
-	s := &sample{Record: records.Record{Key: r.Key, Value: r.ValueAs.Of(r.Value), Headers: r.Headers}}
+	s := &sample{Record: records.Record{Key: r.Key, Value: r.ValueAs.Of(r.Value), Headers: r.Headers}, isWhole: isPrinted}
 	switch {
 	case len(s.Value) == 0:
 		return nil, fmt.Errorf("it has no value: write one record that the program accepts")

@@ -7,7 +7,6 @@ import (
 
 	"kdrill/admin"
 	"kdrill/admin/operate"
-	"kdrill/admin/records"
 	"kdrill/themes"
 	"kdrill/tui/shared/ask"
 	"kdrill/tui/widgets/form"
@@ -42,17 +41,17 @@ func (s *Screen) askProduce(title string, o operate.Produce) []ui.Request {
 func (s *Screen) checkPartition(o operate.Produce, dialog *form.Form) ui.Request {
 	topic := s.described()
 	isChosen := o.Partition != nil || o.Original != nil && bytes.Equal(o.Original.Key, o.Record.Key)
-	if isChosen || o.Record.Key == nil || o.Record.KeyAs.JSON != nil || topic == nil {
+	if isChosen || o.Record.Key == nil || o.EncodesKey() || topic == nil {
 		return o
 	}
 	loaded, ok := s.lastPartitionOf(o.Record.Key)
-	hashed := records.PartitionOf(o.Record.Key, max(len(topic.Partitions), 1))
+	hashed := o.Partitioner.Partition(o.Record.Key, max(len(topic.Partitions), 1))
 	if !ok || loaded == hashed {
 		return o
 	}
 	same := o
 	same.Partition = &loaded
-	const text = "The last loaded record with this key is in partition %d, but kdrill, like Java's producer, would choose %d. " +
+	const text = "The last loaded record with this key is in partition %d, but the topic's partitioner chooses %d. " +
 		"Order and compaction only work within one partition."
 	return ui.Ask{Overlay: &ui.Confirm{
 		Title: "This key is in another partition", Same: s.data.Line(same), First: ui.Ask{Overlay: dialog}, FirstOnEsc: true,

@@ -116,7 +116,30 @@ func (c *clientContent) adapt(f *form.Form, changed string, isWriter bool) []ui.
 	hasSample := isWriter && content.Text() != asTestRecords
 	f.Field("headers").Hidden = !hasSample
 	requests = append(requests, adaptSamplePart(f, c.key, changed, hasSample, samples.CheckKey)...)
-	return append(requests, adaptSamplePart(f, c.value, changed, hasSample, samples.CheckValue)...)
+	requests = append(requests, adaptSamplePart(f, c.value, changed, hasSample, samples.CheckValue)...)
+	c.adaptToRecord(f)
+	return requests
+}
+
+// typedRecord returns the sample in the field for the value, if the user has typed a whole record there. A text that has come from
+// another form is a value.
+func (c *clientContent) typedRecord(v form.Values) (_ samples.Sample, isWhole bool, _ error) {
+	if _, isGiven := c.given[asText]; isGiven || v.Raw("content") != asText {
+		return samples.Sample{}, false, nil
+	}
+	return samples.Read("the value", []byte(v.Raw("value")))
+}
+
+// adaptToRecord lets the field for the value show that it has a whole record, and check only the value in that.
+func (c *clientContent) adaptToRecord(f *form.Form) {
+	record, isWhole, err := c.typedRecord(f.Values())
+	if !isWhole {
+		return
+	}
+	text := f.Field("value")
+	text.Help = "Read as a whole record, with its key and headers: it has only fields of kdrill tail --output json."
+	checkValue := text.Check
+	text.Check = func(string) error { return cmp.Or(err, checkValue(record.Value)) }
 }
 
 // followTopic requests the schemas of another topic, once its name is complete.
@@ -202,7 +225,7 @@ func (c *clientContent) show(f *form.Form, content string) {
 func (p *recordPart) offerSchemas(f *form.Form, ofTopic schemas.Offer, ref schemas.SubjectRef, hasRegistry bool) {
 	p.own, p.hasRegistry = ofTopic, hasRegistry
 	switch {
-	case ref.Name == "", ref.Name == samples.NoSubject:
+	case ref.Name == "", ref.Name == schemas.NoSubject:
 	case ofTopic.Templates != nil && subjectOf(ofTopic.Templates[0]).Name == ref.Name:
 		p.own.IsUnused = false
 	default:
@@ -215,7 +238,7 @@ func (p *recordPart) offerSchemas(f *form.Form, ofTopic schemas.Offer, ref schem
 	}
 
 	offered := p.schemaField()
-	if ref.Name == samples.NoSubject {
+	if ref.Name == schemas.NoSubject {
 		offered.Value = noSchema
 	}
 	f.Field(offered.Name).Choices = offered.Choices
@@ -241,8 +264,8 @@ func adaptSamplePart(f *form.Form, p *recordPart, changed string, isShown bool, 
 		if fitsSchema != nil {
 			misfit = fitsSchema(samples.NewValues(1).Fill(typed))
 		}
-		if err := cmp.Or(samples.CheckPlaceholders(typed), misfit); err != nil {
-			return err
+		if misfit != nil {
+			return misfit
 		}
 		if err := check(typed); err != nil {
 			return fmt.Errorf("the %s: %w", p.name, err)
@@ -258,6 +281,9 @@ func (c *clientContent) read(v form.Values) *samples.Sample {
 		return nil
 	}
 	s := readSample(v)
+	if record, isWhole, err := c.typedRecord(v); isWhole && err == nil {
+		s = samples.Sample{Key: cmp.Or(record.Key, s.Key), Value: record.Value, Headers: append(record.Headers, s.Headers...)}
+	}
 	s.Subjects.Value = c.value.otherSubject(v, c.offers.Value)
 	if s.Key != "" {
 		s.Subjects.Key = c.key.otherSubject(v, c.offers.Key)
@@ -281,7 +307,7 @@ func (p *recordPart) chosenSubject(v form.Values) schemas.SubjectRef {
 		return subjectOf(*t)
 	}
 	if v.Raw(p.prefix+"schema") == noSchema {
-		return schemas.SubjectRef{Name: samples.NoSubject}
+		return schemas.SubjectRef{Name: schemas.NoSubject}
 	}
 	return schemas.SubjectRef{}
 }

@@ -50,6 +50,7 @@ func Record(d contract.Data, title string, o operate.Produce, write func(operate
 			key:   newRecordPart("key", withOwnSchema(offers.Key, o.Record.Key, o.Record.KeyAs, keyHeaders), read.Like == nil),
 			value: newRecordPart("value", withOwnSchema(offers.Value, o.Record.Value, o.Record.ValueAs, valueHeaders), read.Like == nil),
 		}
+		r.before.Partitioner = offers.Partitioner
 		r.key.hasRegistry, r.value.hasRegistry = offers.HasRegistry, offers.HasRegistry
 		return r.open(write)
 	}
@@ -125,7 +126,7 @@ func (r recordForm) fields() []form.Field {
 			Check: func(text string) error { _, err := readHeaders(text); return err },
 		}, {
 			Name: "partition", Value: partition, Width: partitionWidth,
-			Help:  "A number. Without one, the key chooses the partition, as in Java's producer.",
+			Help:  "A number. Without one, the key chooses the partition, as in the topic's records.",
 			Check: func(text string) error { _, err := r.readPartition(text); return err },
 		}, {
 			Name: "time", Beside: true, Placeholder: "now",
@@ -162,7 +163,7 @@ func (r recordForm) defaultPartition(v form.Values) string {
 		return "any"
 	}
 	if count := r.partitions(); count > 0 && r.key.template(v) == nil {
-		return fmt.Sprintf("%d (from the key)", records.PartitionOf([]byte(key), count))
+		return fmt.Sprintf("%d (from the key)", r.before.Partitioner.Partition([]byte(key), count))
 	}
 	return "from the key"
 }
@@ -185,7 +186,7 @@ func (r recordForm) partitions() int {
 }
 
 func (r recordForm) read(v form.Values) (operate.Produce, error) {
-	o := operate.Produce{Topic: r.before.Topic, Original: r.before.Original}
+	o := operate.Produce{Topic: r.before.Topic, Original: r.before.Original, Partitioner: r.before.Partitioner}
 	key, value := r.key.read(v), r.value.read(v)
 	o.Record = records.Record{Key: key.data, KeyAs: key.as, Value: value.data, ValueAs: value.as}
 	o.Subjects = schemas.Subjects{Key: key.subject, Value: value.subject}

@@ -16,7 +16,7 @@ import (
 
 func TestOnlyAKeyInAPreselectedForeignPartitionNeedsAQuestion(t *testing.T) {
 	const asks = -1
-	own := records.PartitionOf([]byte("k"), 3)
+	own := records.Partitioner{}.Partition([]byte("k"), 3)
 	other, third := (own+1)%3, (own+2)%3
 	for name, test := range map[string]struct {
 		key                 string

@@ -278,6 +278,10 @@ func (p *recordPart) read(v form.Values) (typed typedPart) {
 	t := p.template(v)
 	switch {
 	case t == nil:
+		mayHaveSchema := isInUse(p.own) || p.own.Unknown != nil
+		if mayHaveSchema && typed.data != nil && v.Raw(p.prefix+"schema") == noSchema { // the command would encode it
+			typed.subject.Name = schemas.NoSubject
+		}
 		return typed
 	case t.Subject.Name != "":
 		typed.subject = t.Subject

@@ -6,7 +6,6 @@ import (
 
 	"kdrill/admin"
 	"kdrill/admin/operate"
-	"kdrill/admin/records"
 	"kdrill/themes"
 	"kdrill/tui/contract"
 	"kdrill/tui/widgets/form"
@@ -28,10 +27,10 @@ func NewRecordIn(d contract.Data, at admin.TopicPartition, isChosen bool) []ui.R
 // checkPreselected returns the operation, or a question if its key has another partition. A fault or the cursor has preselected it.
 func checkPreselected(d contract.Data, o operate.Produce, dialog *form.Form) ui.Request {
 	t, exists := cmp.Or(d.Snapshot, &admin.Snapshot{}).Topic(o.Topic)
-	if !exists || o.Record.Key == nil || o.Record.KeyAs.JSON != nil {
+	if !exists || o.Record.Key == nil || o.EncodesKey() {
 		return o
 	}
-	hashed := records.PartitionOf(o.Record.Key, max(len(t.Partitions), 1))
+	hashed := o.Partitioner.Partition(o.Record.Key, max(len(t.Partitions), 1))
 	if hashed == *o.Partition {
 		return o
 	}

@@ -16,7 +16,7 @@ import (
 
 func TestAKeyOfAnotherPartitionGoesToTheChosenOne(t *testing.T) {
 	d := contract.Data{Snapshot: &admin.Snapshot{Topics: []*admin.Topic{{Name: "n", Partitions: []admin.Partition{{ID: 0}, {ID: 1}}}}}}
-	hashed := records.PartitionOf([]byte("k"), 2)
+	hashed := records.Partitioner{}.Partition([]byte("k"), 2)
 	selected := 1 - hashed
 	requests := NewRecordIn(d, admin.TopicPartition{Topic: "n", Partition: selected}, false)
 	dialog := requests[0].(contract.IfPermitted).Then.(contract.ReadOffers).Open(schemas.Offers{})

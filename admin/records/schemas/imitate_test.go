@@ -1,0 +1,81 @@
+package schemas
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	"github.com/twmb/franz-go/pkg/sr"
+
+	"kdrill/admin/records"
+)
+
+func fixed(latest []records.Record) func() []records.Record {
+	return func() []records.Record { return latest }
+}
+
+func TestNewKeysAndOffersFollowTheRecords(t *testing.T) {
+	d, client := startRegistry(t)
+	v1 := string(written(register(t, client, "t-key", `"int"`, sr.TypeAvro), nil, "\x02"))
+	v2 := string(written(register(t, client, "t-key", `"long"`, sr.TypeAvro), nil, "\x02"))
+	other := string(written(register(t, client, "shop.Counted", `"string"`, sr.TypeAvro), nil, "\x02a"))
+	const long, refusal = "\x00\x00\x00\x00\x00\x00\x03\xe9", "add --key-subject none"
+	for name, tt := range map[string]struct{ existing, subject, typed, want, offer string }{
+		"a long":                 {long, "", "1001", long, "Java long"},
+		"an int":                 {long[4:], "", "1001", long[4:], "Java int"},
+		"the bytes of a long":    {long, "", long, long, "Java long"},
+		"text among longs":       {long, "", "abc", refusal, "Java long"},
+		"text on purpose":        {long, NoSubject, "1001", "1001", "Java long"},
+		"text among other bytes": {"\xca\xfe\x01", "", "0xcafe01", refusal, ""},
+		"an older version":       {v1, "", "1", v1, "t-key v1, Avro"},
+		"a named subject":        {v1, "t-key", "1", v1, "t-key v1, Avro"},
+		"a named version":        {v1, "t-key v2", "1", v2, "t-key v1, Avro"},
+		"encoded already":        {v1, "", v1, v1, "t-key v1, Avro"},
+		"a misfit":               {v1, "", "abc", refusal, "t-key v1, Avro"},
+		"another subject":        {other, "", "a", other, "shop.Counted v1, Avro"},
+		"an unused subject":      {"7", "", "8", "8", ""},
+		"no keys yet":            {"", "", "1", v2, "t-key v2, Avro"},
+	} {
+		existing := records.Record{Value: []byte("alive")}
+		if tt.existing != "" {
+			existing.Key = []byte(tt.existing)
+		}
+		latest := decoded(t, d, existing)
+		w, err := d.NewWriter(t.Context(), "t", Subjects{Key: SubjectRef{Name: tt.subject}}, fixed(latest), func(string) {})
+		if err != nil {
+			t.Fatalf("%s: %v", name, err)
+		}
+		w.Imitate(t.Context(), true)
+		r := records.Record{Key: []byte(tt.typed), Value: []byte("new")}
+		err = w.Encode(t.Context(), &r)
+		isRefused := tt.want == refusal && strings.HasSuffix(fmt.Sprint(err), refusal)
+		if !isRefused && (err != nil || string(r.Key) != tt.want || string(r.Value) != "new") {
+			t.Errorf("%s: got %q=%q, %v, want %q", name, r.Key, r.Value, err, tt.want)
+		}
+
+		got := ""
+		if offer := d.Offers(t.Context(), "t", latest, nil).Key; !offer.IsUnused {
+			got = offer.Templates[0].Name
+		}
+		if got != tt.offer {
+			t.Errorf("%s: the form offers %q, want %q", name, got, tt.offer)
+		}
+	}
+}
+
+func TestTextIsRefusedWhileTheSchemaOfItsTopicIsUnknown(t *testing.T) {
+	d, _ := startRegistry(t)
+	latest := decoded(t, d, records.Record{Value: written(99, nil, "\x02")})
+	w, err := d.NewWriter(t.Context(), "t", Subjects{}, fixed(latest), func(string) {})
+	if err != nil {
+		t.Fatal(err)
+	}
+	w.Imitate(t.Context(), false)
+
+	if err := w.Encode(t.Context(), &records.Record{Value: []byte(`{"n":1}`)}); !strings.HasSuffix(fmt.Sprint(err), "--subject none") {
+		t.Errorf("got %v, want a refusal that names the flag", err)
+	}
+	if err := w.Encode(t.Context(), &records.Record{Key: []byte("k")}); err != nil {
+		t.Errorf("a tombstone needs no schema: %v", err)
+	}
+}

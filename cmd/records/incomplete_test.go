@@ -1,0 +1,78 @@
+package records
+
+import (
+	"errors"
+	"fmt"
+	"io"
+	"strings"
+	"testing"
+
+	"github.com/twmb/franz-go/pkg/kadm"
+	"github.com/twmb/franz-go/pkg/kgo"
+
+	"kdrill/cmd/cli"
+)
+
+// expectStatus checks the status of a command, and that its output or its error has a text.
+func (c fakeCluster) expectStatus(t *testing.T, input, line string, status int, want string) {
+	t.Helper()
+	var out strings.Builder
+	err := c.run(t.Context(), cli.Streams{In: strings.NewReader(input), Out: &out, Err: io.Discard}, line)
+	if got := out.String() + fmt.Sprint(err); cli.ExitStatus(err) != status || !strings.Contains(got, want) {
+		t.Errorf("%s: got %q with status %d, want %q with %d", line, got, cli.ExitStatus(err), want, status)
+	}
+}
+
+func TestAFilterWithoutTheSchemaIsIncomplete(t *testing.T) {
+	c := startFake(t)
+	c.expect(t, "\x00\x00\x00\x00\x07\x02", "produce a --input whole", "written")
+	for line, want := range map[string]string{
+		"tail a --filter .n>0":          "left out 1 record",
+		"tail a b --filter tea":         "left out 1 record",
+		"tail a --filter !tea":          "included 1 record",
+		"copy a b --filter .n>0":        "left out 1 record",
+		"copy a b --value .n --dry-run": "1 record that could not be decoded",
+	} {
+		c.expectStatus(t, "", line, cli.ExitInconclusive, want)
+	}
+	c.expectStatus(t, "", "tail a --filter key:tea", cli.ExitOK, "")
+}
+
+func TestACopySelectsEachRecordByItsTime(t *testing.T) {
+	c := startFake(t)
+	for _, year := range []int{2020, 2025, 2019, 2021} {
+		c.expect(t, fmt.Sprint(year), fmt.Sprintf("produce a --timestamp %d-01-01T00:00:00Z", year), "written")
+	}
+	const flags = " --since 2020-01-01T00:00:00Z --until 2022-01-01T00:00:00Z"
+	c.expect(t, "", "copy a b"+flags, "2 records copied")
+	c.expect(t, "", "copy a b --resume 0:1..0:4"+flags, "1 record copied")
+	c.expect(t, "", "tail b --values", "2020\n2021\n2021\n")
+}
+
+func TestAnOpenTransactionEndsAnOutputWithoutMarks(t *testing.T) {
+	c := startFake(t)
+	producer := c.client(t, kgo.TransactionalID("x"), kgo.DefaultProduceTopic("a"))
+	c.expect(t, "before", "produce a", "written")
+	if err := errors.Join(producer.BeginTransaction(), producer.ProduceSync(t.Context(), kgo.StringRecord("open")).FirstErr()); err != nil {
+		t.Fatal(err)
+	}
+	c.expect(t, "behind", "produce a", "written")
+
+	c.expectStatus(t, "", "tail a --values", cli.ExitInconclusive, "before\nthe answer is incomplete: an open transaction hides")
+	c.expectStatus(t, "", "tail a --values --committed", cli.ExitOK, "before\n<nil>")
+	if err := producer.EndTransaction(t.Context(), kgo.TryAbort); err != nil {
+		t.Fatal(err)
+	}
+	c.expectStatus(t, "", "tail a --values", cli.ExitOK, "before\nbehind\n")
+	c.expectStatus(t, "", "tail a -n 1 --filter $aborted", cli.ExitOK, "open")
+}
+
+func TestATombstoneThatCannotFindItsKeyIsRefused(t *testing.T) {
+	c := startFake(t)
+	must(kadm.NewClient(c.client(t)).CreateTopic(t.Context(), 6, 1, nil, "own"))(t)
+	c.expect(t, "a:1\nb:1\nc:1\nd:1\ne:1\nf:1\n", "produce own -k : -p 4", "6 of 6")
+
+	const produce = "produce own -k : --null-marker NULL"
+	c.expectStatus(t, "c:NULL", produce, cli.ExitOK, "written to own/4")
+	c.expectStatus(t, "other:NULL", produce, cli.ExitFailed, "name its partition with -p")
+}
