@@ -49,7 +49,14 @@ func (b *Backend) SaveRecords(s contract.SaveRecords) tea.Cmd {
 
 		toast := ui.Toast{Text: "Saved " + human.Plural(e.saved, "record") + " to " + path}
 		if e.unread != nil {
-			toast.Text += fmt.Sprintf(". Left out %s: %v", human.Plural(len(s.Only)-e.saved, "large record"), e.unread)
+			toast.Text += fmt.Sprintf(". Left out %s: %v", human.Plural(len(s.Only)-e.saved-e.uncommitted, "large record"), e.unread)
+			toast.Role = themes.Warn
+		}
+		if e.uncommitted > 0 {
+			toast.Text += ". Left out " + human.Plural(e.uncommitted, "aborted or pending record") + ", which CSV cannot mark"
+		}
+		if len(e.unexamined) > 0 {
+			toast.Text += ". Incomplete: " + strings.Join(e.unexamined, "; ")
 			toast.Role = themes.Warn
 		}
 		return SavedMsg{toast}
@@ -61,9 +68,11 @@ type export struct {
 	contract.SaveRecords
 	backend *Backend
 
-	out    *printer.Stream
-	saved  int
-	unread error // why a listed record could not be read again
+	out         *printer.Stream
+	saved       int
+	uncommitted int      // left out
+	unexamined  []string // see [records.Progress.Unexamined]
+	unread      error    // why a listed record could not be read again
 }
 
 func (e *export) write(w io.Writer) (err error) {
@@ -78,7 +87,7 @@ func (e *export) write(w io.Writer) (err error) {
 	if len(e.Only) > 0 {
 		err = e.addListed(ctx)
 	} else {
-		err = e.backend.readAgain(ctx, e.Spec, e.add)
+		err = e.readAgain(ctx, e.Spec, e.add)
 	}
 	if ctx.Err() != nil {
 		err = errors.New("interrupted")
@@ -87,6 +96,10 @@ func (e *export) write(w io.Writer) (err error) {
 }
 
 func (e *export) add(r records.Record) error {
+	if e.CSV && r.Transaction != "" {
+		e.uncommitted++
+		return nil
+	}
 	if r.Cut != (records.Cut{}) {
 		const text = "record %d of %s/%d is too large for a file of records: open the record in the console, and save its value there"
 		return fmt.Errorf(text, r.Offset, r.Topic, r.Partition)
@@ -117,7 +130,7 @@ func (e *export) addListed(ctx context.Context) error {
 func (e *export) complete(ctx context.Context, listed *records.Record) error {
 	gone := fmt.Errorf("%s/%d no longer has the record at offset %d", listed.Topic, listed.Partition, listed.Offset)
 	at := contract.SaveValue{Topic: listed.Topic, Partition: listed.Partition, Offset: listed.Offset}
-	err := e.backend.readAgain(ctx, at.Spec(), func(r records.Record) error {
+	err := e.readAgain(ctx, at.Spec(), func(r records.Record) error {
 		if r.Offset == listed.Offset && r.LeaderEpoch == listed.LeaderEpoch && r.Time.Equal(listed.Time) {
 			*listed, gone = r, nil
 		}
@@ -126,17 +139,19 @@ func (e *export) complete(ctx context.Context, listed *records.Record) error {
 	return cmp.Or(err, gone)
 }
 
-func (b *Backend) readAgain(ctx context.Context, spec records.Spec, f func(records.Record) error) error {
+func (e *export) readAgain(ctx context.Context, spec records.Spec, f func(records.Record) error) error {
+	b := e.backend
 	if b.with.Kafka == nil {
 		return errNoCluster
 	}
-	spec.Most = mostSaved
+	spec.Most, spec.Whole = mostSaved, true
 	tail, err := b.with.Kafka.Tail(ctx, spec)
 	if err != nil {
 		return err
 	}
 	reported := time.Now()
 	tail.Seen = func(p records.Progress) {
+		e.unexamined = p.Unexamined()
 		if time.Since(reported) > time.Second/2 && p.Of > 0 {
 			reported = time.Now()
 			b.send(SaveMsg(fmt.Sprintf("%d %%  %s of %s read", p.Searched*100/p.Of, human.Count(p.Searched), human.Count(p.Of))))

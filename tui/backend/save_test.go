@@ -75,3 +75,16 @@ func TestListedRecordsAreSavedWithoutTheCluster(t *testing.T) {
 		t.Errorf("got %q, %v, want %q", got, err, want)
 	}
 }
+
+func TestCSVLeavesOutRecordsThatAreNotCommitted(t *testing.T) {
+	t.Chdir(t.TempDir())
+	listed := []records.Record{{Value: []byte("paid")}, {Value: []byte("never"), Transaction: records.Aborted}}
+	saved := New(Services{}).SaveRecords(contract.SaveRecords{Name: "a.csv", CSV: true, Only: listed})()
+	text, err := os.ReadFile("a.csv")
+	if err != nil || !strings.Contains(string(text), "paid") || strings.Contains(string(text), "never") {
+		t.Errorf("got %q, %v, want only the committed record", text, err)
+	}
+	if got := fmt.Sprint(saved); !strings.Contains(got, "Left out 1 aborted") {
+		t.Errorf("got %s, want the number of omitted records", got)
+	}
+}

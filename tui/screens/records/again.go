@@ -60,7 +60,7 @@ func (s *Screen) another() operate.Produce {
 // original returns the key and the position of the selected record.
 func (s *Screen) original() *records.Record {
 	r := s.selected()
-	return &records.Record{Partition: r.Partition, Offset: r.Offset, LeaderEpoch: r.LeaderEpoch, Key: r.Key, KeyAs: r.KeyAs}
+	return &records.Record{Partition: r.Partition, Offset: r.Offset, LeaderEpoch: r.LeaderEpoch, Time: r.Time, Key: r.Key, KeyAs: r.KeyAs}
 }
 
 // again opens a form with the selected record. If the record does not fit, it offers to send it unchanged.

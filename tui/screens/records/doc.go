@@ -11,6 +11,8 @@
 // While the list follows, lanes above it show the leader and the arrivals of each partition, and the events of the topic are drawn
 // between the records. Records that a new leader has lost leave the window, but stay in the list.
 //
+// Records that the topic no longer has leave the list. Pending records get their final state from a third tail: see [transactions].
+//
 // Two more screens read several topics at once: [Search] keeps the newest matches, and [Keys] counts them by key.
 //
 // Everything runs on the root model's goroutine.

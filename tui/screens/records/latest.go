@@ -1,8 +1,11 @@
 package records
 
 import (
+	"bytes"
 	"fmt"
+	"slices"
 
+	"kdrill/admin/operate"
 	"kdrill/admin/records"
 	"kdrill/internal/human"
 	"kdrill/tui/contract"
@@ -35,6 +38,43 @@ func (s *Screen) addLatest(b contract.Batch) {
 	}
 	s.measure(b.Records, false)
 	s.show()
+	if i := slices.IndexFunc(s.rows, func(r *records.Record) bool { return s.chosenKey != nil && bytes.Equal(r.Key, s.chosenKey) }); i >= 0 {
+		s.chosen = identify(s.rows[i])
+	}
+	s.chosenKey = nil
 	s.recount(false)
 	s.explainMiss()
+}
+
+// updateLatest reads the latest values again after the user has changed the topic. A failed change may have written records, too.
+func (s *Screen) updateLatest(done contract.Done) []ui.Request {
+	if !s.latest || !changesRecords(done, s.topic) {
+		return nil
+	}
+	if s.hidden {
+		s.window.to = nil // see [Screen.Enter]
+		return nil
+	}
+	return s.readLatestAgain()
+}
+
+func (s *Screen) readLatestAgain() []ui.Request {
+	if r := s.selected(); r != nil {
+		s.chosenKey = r.Key
+	}
+	return s.restart(s.start)
+}
+
+func changesRecords(done contract.Done, topic string) bool {
+	switch o := done.Action.(type) {
+	case operate.Produce:
+		return o.Topic == topic
+	case operate.CopyRecords:
+		return o.To == topic || o.To == "" // each record may name its target
+	case operate.TruncateTopics:
+		return slices.Contains(o.Topics, topic)
+	case operate.DeleteTopics:
+		return slices.Contains(o.Topics, topic)
+	}
+	return false
 }

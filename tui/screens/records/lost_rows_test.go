@@ -125,10 +125,13 @@ func TestTheListOfLostRecordsEndsWithTheLastOne(t *testing.T) {
 	}
 
 	c.epoch, c.to[0] = 0, 1 // the former leader returns
+	written := c.rows[0].Time
+	c.d.Now = written.Add(-time.Second) // the records have their times again
 	c.receive(0, "a")
 	if got := c.listed(); got != "b!" {
 		t.Errorf("after one has returned, the rows are %q", got)
 	}
+	c.d.Now = written.Add(-time.Second)
 	c.receive(0, "b")
 	if got := c.listed(); !strings.HasPrefix(got, "kept") || strings.Contains(got, "!") {
 		t.Errorf("after all have returned, the rows are %q", got)

@@ -2,6 +2,7 @@ package records
 
 import (
 	"fmt"
+	"slices"
 
 	"kdrill/admin/records"
 	"kdrill/internal/human"
@@ -19,6 +20,8 @@ type newest struct {
 	started, running, follows bool
 	hidden                    bool             // another screen is open
 	found                     []records.Record // the oldest first
+	delivered                 []records.Record // the same, with the states in which the tail has read them
+	transactions              transactions
 	progress                  records.Progress
 	problem                   string // why reading ended
 }
@@ -30,6 +33,7 @@ func readNewest(screen ui.ScreenName, scope string) newest {
 // start reads the last records again. most limits the bytes of each key and value, 0 for the usual limit.
 func (r *newest) start(last, most int, follow bool) []ui.Request {
 	r.started, r.running, r.follows, r.found, r.progress, r.problem = true, false, follow, nil, records.Progress{}, ""
+	r.delivered = nil
 	spec, err := r.scope.Spec(last)
 	if err != nil {
 		r.problem = err.Error()
@@ -54,9 +58,9 @@ func (r *newest) searching() bool { return r.running && !r.progress.Live }
 // Leave implements contract.Visited. A search continues until it has read the existing records.
 func (r *newest) Leave() []ui.Request {
 	if r.hidden = true; r.running && !r.searching() {
-		return r.stop()
+		return append(r.stop(), r.transactions.stop()...)
 	}
-	return nil
+	return r.transactions.stop()
 }
 
 // update handles a message, and reports whether the records have changed.
@@ -67,19 +71,39 @@ func (r *newest) update(msg any) (changed bool, requests []ui.Request) {
 	case contract.Batch:
 		switch {
 		case msg.Name != r.name:
+			r.transactions.take(msg, r.data.Now)
 		case msg.Ended:
 			if r.running = false; msg.Err != nil {
 				r.problem = msg.Err.Error()
 			}
 		default:
-			changed = len(msg.Records) != len(r.found) || len(r.found) > 0 && &msg.Records[0] != &r.found[0]
-			r.found, r.progress = msg.Records, msg.Progress
+			changed = r.take(msg.Batch)
 			if r.hidden && msg.Live {
 				requests = r.stop()
 			}
 		}
 	}
-	return changed, requests
+	if r.hidden {
+		return changed, requests
+	}
+
+	for i := range r.found {
+		changed = r.transactions.settle(&r.found[i]) || changed
+	}
+	return changed, append(requests, r.transactions.watch(r.name, r.found, r.data.Now)...)
+}
+
+// take replaces the records by those of a batch, and reports whether they have changed.
+func (r *newest) take(b records.Batch) bool {
+	r.progress = b.Progress
+	if len(b.Records) == len(r.delivered) && (len(b.Records) == 0 || &b.Records[0] == &r.delivered[0]) {
+		return false
+	}
+	r.found, r.delivered = b.Records, b.Records
+	if slices.ContainsFunc(r.found, isPending) {
+		r.found = slices.Clone(r.found) // the tail still has them
+	}
+	return true
 }
 
 // heading returns the topics and the filter within a width.

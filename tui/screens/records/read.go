@@ -39,9 +39,9 @@ func (s *Screen) Enter() []ui.Request {
 func (s *Screen) Leave() []ui.Request {
 	s.hidden = true
 	if s.searching() && s.restored == "" {
-		return nil
+		return s.transactions.stop()
 	}
-	return s.stop()
+	return append(s.stop(), s.transactions.stop()...)
 }
 
 // restart reads from another position.
@@ -84,7 +84,7 @@ func (s *Screen) read(what stream, start records.Start) []ui.Request {
 		spec.Schema, s.schemaChosen = new(s.schema), false
 	}
 	if s.latest {
-		spec.Latest = true
+		spec.Latest, spec.AwaitsTransactions = true, true
 		spec.Buffer = capacity
 	} else if !s.follow {
 		spec.Max = pageful
@@ -150,7 +150,10 @@ func (s *Screen) add(b contract.Batch) []ui.Request {
 		s.nearest(b.From)
 	}
 	reached := b.Live && !s.progress.Live
-	s.progress, s.problem = b.Progress, ""
+	if !maps.Equal(b.Starts, s.progress.Starts) {
+		s.dropDeleted(b.Starts)
+	}
+	s.progress, s.problem, s.epochs = b.Progress, "", b.Epochs
 	s.observe(&b.Batch)
 	if b.Missed > 0 && !s.follow {
 		return s.stop() // they are read when the user scrolls there

@@ -8,18 +8,18 @@ import (
 	"kdrill/tui/widgets/ui"
 )
 
-// Refresh implements parts.Refreshable. It reads again what could not be read or decoded, for example after a refused login.
+// Refresh implements parts.Refreshable. It reads the listed records again, which may have been deleted or compacted, or could not be
+// decoded before. A search that is under way continues.
 func (s *Screen) Refresh() []ui.Request {
 	switch {
 	case s.latest:
-		return s.restart(s.start)
-	case slices.ContainsFunc(s.window.records, isUndecoded):
-		s.rewind()
-	case s.problem == "":
+		return s.readLatestAgain()
+	case s.searching() && !slices.ContainsFunc(s.window.records, isUndecoded):
 		return nil
-	case s.window.to == nil:
+	case s.window.to == nil, s.follow && s.start.Kind == records.StartLast:
 		return s.restart(s.start)
 	}
+	s.rewind()
 	return s.readNewer()
 }
 

@@ -30,7 +30,4 @@ func TestRefreshDecodesTheOpenRecordAgain(t *testing.T) {
 	if !s.open || !strings.Contains(got, "k298") || strings.Contains(got, "Unauthorized") {
 		t.Error(got)
 	}
-	if requests := s.Refresh(); requests != nil {
-		t.Errorf("decoded records are read again: %v", requests)
-	}
 }

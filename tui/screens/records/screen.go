@@ -32,6 +32,9 @@ type Screen struct {
 	events     events
 	arrivals   arrivals
 
+	epochs       records.Epochs // of the last batch, also after a restart
+	transactions transactions
+
 	target     int32  // the partition for faults while the list follows
 	chosenNode string // on the previous screen
 
@@ -63,14 +66,15 @@ type Screen struct {
 	cells          map[identity][]records.Column // cached columns
 	columnsProblem string                        // why some columns are empty
 
-	shape   shape
-	grid    grid // of the last frame
-	field   int  // the selected column, 0 for the key
-	rawRows bool // the list shows values instead of fields
-	latest  bool // the list has the latest value of each key
-	focus   focus
-	values  distribution
-	strip   strip
+	shape     shape
+	grid      grid   // of the last frame
+	field     int    // the selected column, 0 for the key
+	rawRows   bool   // the list shows values instead of fields
+	latest    bool   // the list has the latest value of each key
+	chosenKey []byte // is selected when the latest values have been read again
+	focus     focus
+	values    distribution
+	strip     strip
 
 	pausedAt   records.Place   // the end of the window when follow was switched off
 	skipped    records.Skipped // by a search without a match
@@ -151,21 +155,27 @@ func (s *Screen) Update(msg any) []ui.Request {
 		if len(msg.Events) != s.events.read {
 			s.noteEvents()
 		}
-		return s.readStripOnce()
+		return append(s.readStripOnce(), s.settleTransactions()...)
 	case contract.Selection:
 		s.takeSelection(msg)
 	case contract.Done:
 		s.noteSent(msg)
 		s.noteResent(msg)
+		return s.updateLatest(msg)
 	case contract.Batch:
 		switch {
 		case msg.Name == s.stripName():
 			s.addStrip(msg)
 		case msg.Name != s.name:
+			s.transactions.take(msg, s.data.Now)
+			return s.settleTransactions()
 		case s.latest:
 			s.addLatest(msg)
+		case msg.Epochs.IsOfOtherTopic(s.epochs):
+			s.epochs = msg.Epochs
+			return s.readNewTopic()
 		default:
-			return append(s.addAndExamine(msg), s.readStripOnce()...)
+			return slices.Concat(s.addAndExamine(msg), s.readStripOnce(), s.settleTransactions())
 		}
 	}
 	return nil

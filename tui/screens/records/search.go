@@ -157,7 +157,7 @@ func (s *Search) fill() {
 			waited := r.Time.Sub(s.found[i-1].Time)
 			after.Text, after.Order = "+"+gap(waited), waited.Seconds()
 		}
-		rows[i] = ui.Row{ID: fmt.Sprint(place, " ", r.Offset), Cells: []ui.Cell{
+		rows[i] = ui.Row{ID: fmt.Sprint(place, identify(r)), Cells: []ui.Cell{
 			{Text: s.data.Moment(r.At()), Role: themes.Dim, Order: float64(i)},
 			after,
 			{Text: place},

@@ -14,14 +14,17 @@ const (
 	mostBytes = 32 << 20
 )
 
-// identity identifies a record of a topic. After a loss, a later leader uses its offset again.
+// identity identifies a record of a topic. Its offset is used again after a loss, and in a topic that was created again.
 type identity struct {
 	partition int32
 	offset    int64
 	epoch     int32
+	millis    int64 // its time
 }
 
-func identify(r *records.Record) identity { return identity{r.Partition, r.Offset, r.LeaderEpoch} }
+func identify(r *records.Record) identity {
+	return identity{r.Partition, r.Offset, r.LeaderEpoch, r.Time.UnixMilli()}
+}
 
 func (a identity) compare(b identity) int {
 	return cmp.Or(cmp.Compare(a.partition, b.partition), cmp.Compare(a.epoch, b.epoch), cmp.Compare(a.offset, b.offset))
