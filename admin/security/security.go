@@ -105,7 +105,7 @@ func Brokers(path string) ([]string, error) {
 	return addresses, nil
 }
 
-// Service is a schema registry or Kafka Connect in a client.properties.
+// Service is a schema registry, Kafka Connect or the brokers' metrics in a client.properties.
 type Service struct {
 	URL      string // empty if the file has none
 	HasLogin bool   // the file has a password, a token or a source of tokens for it
@@ -113,10 +113,10 @@ type Service struct {
 
 // Services returns the services in the file at path. Like [Brokers], it needs no password. A file that cannot be read has none, and
 // [Load] reports why.
-func Services(path string) (registry, connect Service) {
+func Services(path string) (registry, connect, metrics Service) {
 	f, err := readProvided(path)
 	if err != nil {
-		return registry, connect
+		return registry, connect, metrics
 	}
 	registry.URL, connect.URL = f.get(registryPrefix+"url"), f.get(connectPrefix+"url")
 	registry.HasLogin = strings.Contains(registry.URL, "@") || slices.ContainsFunc(f.keys, func(key string) bool {
@@ -126,7 +126,8 @@ func Services(path string) (registry, connect Service) {
 		name, isOfConnect := strings.CutPrefix(key, connectPrefix)
 		return isOfConnect && isHTTPLogin(name)
 	})
-	return registry, connect
+	metrics.HasLogin = f.get(metricsInfo) != ""
+	return registry, connect, metrics
 }
 
 func isHTTPLogin(key string) bool {

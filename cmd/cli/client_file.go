@@ -189,8 +189,11 @@ func advertisedBrokers(a *App) (addresses []string, err error) {
 // useServicesOf adds the schema registry and Kafka Connect of a context, unless the command line has others. Call it before the
 // connection has the context's properties and token commands.
 func useServicesOf(conn *Connection, name string, c *contexts.Context) error {
-	registry, connect := security.Services(cmp.Or(conn.CommandConfig, c.PropertiesPath()))
+	registry, connect, metrics := security.Services(cmp.Or(conn.CommandConfig, c.PropertiesPath()))
 	hasOwnFile := conn.CommandConfig != ""
+	// A URL with {host} leads to the context's own brokers.
+	otherMetrics := slices.DeleteFunc(slices.Clone(conn.Metrics), func(url string) bool { return strings.Contains(url, "://{host}") })
+
 	for _, service := range []struct {
 		flag           string
 		url            *string
@@ -200,6 +203,7 @@ func useServicesOf(conn *Connection, name string, c *contexts.Context) error {
 	}{
 		{"registry", &conn.Registry, c.Registry, registry, c.Tokens.RegistryToken != "" && conn.Tokens.RegistryToken == ""},
 		{"connect", &conn.Connect, c.Connect, connect, false},
+		{"metrics", new(strings.Join(otherMetrics, ",")), strings.Join(c.Metrics, ","), metrics, false}, // Choose adds the saved ones
 	} {
 		given, saved, hasStoredLogin := *service.url, service.saved, service.hasStoredToken
 		if hasOwnFile {

@@ -55,6 +55,6 @@ func namesService(conn *Connection) bool {
 	if slices.ContainsFunc(serviceFlags, conn.Given) {
 		return true
 	}
-	registry, connect := security.Services(conn.CommandConfig)
+	registry, connect, _ := security.Services(conn.CommandConfig)
 	return conn.Given("command-config") && registry.URL+connect.URL != ""
 }

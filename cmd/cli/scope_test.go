@@ -81,16 +81,20 @@ func TestTheClientsOfALocalClusterNeverLeaveIt(t *testing.T) {
 }
 
 func TestTheLoginOfAServiceGoesOnlyToItsServer(t *testing.T) {
-	stored := writeFile(t, filepath.Join(t.TempDir(), "prod.properties"), "basic.auth.user.info=ann:a\nconnect.basic.auth.user.info=ann:b")
+	stored := writeFile(t, filepath.Join(t.TempDir(), "prod.properties"),
+		"basic.auth.user.info=ann:a\nconnect.basic.auth.user.info=ann:b\nmetrics.basic.auth.user.info=ann:c")
 	given := writeFile(t, filepath.Join(t.TempDir(), "scratch.properties"),
 		"schema.registry.url=http://scratch:8081\nconnect.url=http://scratch")
 	prod := computer{contexts: currentProd + "    registry: http://prod:8081\n    connect: http://prod:8083\n    command-config: " + stored}
+	prod.contexts += "\n    metrics: ['http://{host}:7071']"
 
 	for flags, want := range map[string]string{
 		"":                               "http://prod:8081 http://prod:8083",
 		"--registry https://PROD:8081/":  "https://PROD:8081/ http://prod:8083",
 		"--command-config " + given:      " ", // the client takes both from the file
 		"--registry http://scratch:8081": "refused",
+		"--metrics http://{host}:9404":   "http://prod:8081 http://prod:8083",
+		"--metrics http://scratch:7071":  "refused",
 		"--connect http://scratch:8083":  "refused",
 	} {
 		a, _ := prod.start(t, Services, strings.Fields(flags)...)
