@@ -284,7 +284,8 @@ func stage(ctx context.Context, a *cli.App, f local.UpFlags) (client *control.Cl
 	case flag == "":
 		return client, func() error { return nil }, a.Allowed()
 	case isNamed:
-		return nil, nil, cli.Usagef("%s: cluster %s differs: leave out this flag, or name no cluster to get a temporary one", flag, spec.Name)
+		const text = "%s: cluster %s differs: leave out this flag, or name no cluster to get a temporary one"
+		return nil, nil, cli.Usagef(text, flag, spec.Name)
 	default:
 		fmt.Fprintf(a.Err, "kdrill: cluster %s differs from %s, so the drill starts a temporary one\n", spec.Name, flag)
 	}

@@ -57,7 +57,8 @@ func TestASharedClusterIsHealedAfterAFailure(t *testing.T) {
 	kafka := Start(t)
 	var log, problem string
 	t.Run("fails", func(t *testing.T) {
-		if got := kafka.For(failed{t, &log, &problem}).Pause("broker-1", "registry-1"); !slices.Equal(got, []string{"broker-1", "registry-1"}) {
+		got := kafka.For(failed{t, &log, &problem}).Pause("broker-1", "registry-1")
+		if !slices.Equal(got, []string{"broker-1", "registry-1"}) {
 			t.Errorf("paused %v", got)
 		}
 	})
