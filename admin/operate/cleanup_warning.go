@@ -3,8 +3,6 @@ package operate
 import (
 	"context"
 	"fmt"
-	"maps"
-	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -17,88 +15,102 @@ import (
 type cleanup struct {
 	topic   string
 	configs map[string]string
+	err     error // why they are unknown
 }
 
-func readCleanup(ctx context.Context, c *kclient.Client, topic string) (cleanup, error) {
+func readCleanup(ctx context.Context, c *kclient.Client, topic string) cleanup {
 	entries, err := c.TopicConfigs(ctx, topic)
-	found := cleanup{topic, map[string]string{}}
+	found := cleanup{topic, map[string]string{}, err}
 	for _, entry := range entries {
 		found.configs[entry.Name] = entry.Value
 	}
-	return found, err
+	return found
 }
 
 func (c cleanup) isCompacted() bool { return strings.Contains(c.configs[cleanupPolicy], "compact") }
 
+// limit returns retention.ms or retention.bytes, and whether it applies.
+func (c cleanup) limit(name string) (int64, bool) {
+	limit, err := strconv.ParseInt(c.configs[name], 10, 64)
+	return limit, err == nil && limit >= 0 && strings.Contains(c.configs[cleanupPolicy], "delete")
+}
+
+// retention returns retention.ms, and whether it counts from the time that a record brings along.
+func (c cleanup) retention() (int64, bool) {
+	limit, applies := c.limit(retentionMS)
+	return limit, applies && c.configs[timestampType] != "LogAppendTime"
+}
+
+// safeSince returns the oldest time of a record that stays long enough to be read: for an hour, or half of a shorter retention.
+func (c cleanup) safeSince(now time.Time) time.Time {
+	limit, _ := c.retention()
+	return time.UnixMilli(max(now.UnixMilli()-(limit-min(time.Hour.Milliseconds(), limit/2)), 0))
+}
+
 // EmptyValueWarning returns a sentence about a line with a key and an empty value, or "" unless the topic is known to be compacted.
 func EmptyValueWarning(ctx context.Context, c *kclient.Client, topic string) string {
-	if found, err := readCleanup(ctx, c, topic); err != nil || !found.isCompacted() {
+	if !readCleanup(ctx, c, topic).isCompacted() {
 		return ""
 	}
 	return "an empty value does not delete its key from " + topic + ": for a tombstone, write KEY, the separator and NULL, " +
 		"and add --null-marker NULL"
 }
 
-// compactionWarning returns a sentence if an old record that is written again replaces a newer one.
-func (c cleanup) compactionWarning() string {
+// compactionWarning returns a harm if an old record that is written again replaces a newer one, or else the zero value.
+func (c cleanup) compactionWarning() Consequence {
 	if !c.isCompacted() {
-		return ""
+		return Consequence{}
 	}
 	const text = "Topic %s is compacted: each record replaces the value of its key there, even a newer one, and revives a deleted key."
-	return fmt.Sprintf(text, c.topic)
+	return Consequence{
+		Text: fmt.Sprintf(text, c.topic), Harm: LosesData,
+		Kind: "topics are compacted, so old records replace newer values", Names: []string{c.topic},
+	}
 }
 
-// retentionWarning returns a sentence if retention may delete a record with the time oldest before a consumer reads it.
-func (c cleanup) retentionWarning(oldest, now time.Time) string {
-	const name = "retention.ms"
-	limit, err := strconv.ParseInt(c.configs[name], 10, 64)
-	deletesByTime := err == nil && limit >= 0 && strings.Contains(c.configs[cleanupPolicy], "delete")
-	keepsTime := !oldest.IsZero() && c.configs["message.timestamp.type"] != "LogAppendTime"
-	if !deletesByTime || !keepsTime {
-		return ""
+// retentionWarning returns a harm if retention may delete a record with the time oldest before a consumer reads it, or else the zero value.
+func (c cleanup) retentionWarning(oldest, now time.Time) Consequence {
+	if _, applies := c.retention(); !applies || oldest.IsZero() || !oldest.Before(c.safeSince(now)) {
+		return Consequence{}
 	}
-	left := limit - max(now.Sub(oldest).Milliseconds(), 0)
-	if left >= min(time.Hour.Milliseconds(), limit/2) {
-		return ""
-	}
-	const text = "The retention of %s is %s, and the oldest record keeps its time, %s: the broker may delete it unread within %s. " +
+	const text = "The retention of %s is %s, and the oldest record keeps its time, %s: the broker may soon delete it unread. " +
 		"Raising retention.ms keeps such records."
-	period := "minutes"
-	if left > 0 {
-		period = "an hour"
+	retention := phrases.ConfigWords(retentionMS, c.configs[retentionMS])
+	return Consequence{
+		Text: fmt.Sprintf(text, c.topic, retention, oldest.UTC().Format(time.RFC3339)), Harm: LosesData,
+		Kind: "topics may soon delete the old records unread", Names: []string{c.topic},
 	}
-	return fmt.Sprintf(text, c.topic, phrases.ConfigWords(name, c.configs[name]), oldest.UTC().Format(time.RFC3339), period)
 }
 
-// RetentionWarning returns a sentence if retention may soon delete a record that was written with the time oldest. It returns ""
-// for a recent time, and if the configs of the topic cannot be read.
-func RetentionWarning(ctx context.Context, c *kclient.Client, topic string, oldest time.Time) string {
-	if oldest.IsZero() || time.Since(oldest) < time.Minute {
+// timeWarning returns a sentence if a target replaces the times that the records have in their source.
+func (c cleanup) timeWarning() string {
+	if c.configs[timestampType] != "LogAppendTime" {
 		return ""
 	}
-	found, err := readCleanup(ctx, c, topic)
-	if err != nil {
-		return ""
-	}
-	return found.retentionWarning(oldest, time.Now())
+	return "Topic " + c.topic + " has LogAppendTime, so the records get new times."
 }
 
-// cleanupWarnings returns the effects of compaction and retention on a copy. oldest has the time of the oldest record for each target
-// topic, or zero if it is unknown.
-func (o CopyRecords) cleanupWarnings(ctx context.Context, c *kclient.Client, oldest map[string]time.Time) (all []Consequence) {
-	for _, topic := range slices.Sorted(maps.Keys(oldest)) {
-		add := func(text, kind string) {
-			all = append(all, Consequence{Text: text, Kind: kind, Names: []string{topic}})
-		}
-		found, err := readCleanup(ctx, c, topic)
-		switch {
-		case err == nil:
-			add(found.compactionWarning(), "topics are compacted, so old records replace newer values")
-			add(found.retentionWarning(oldest[topic], time.Now()), "topics may soon delete the old records unread")
-		case o.Back: // the target of another copy may not exist yet
-			text := "The configs of " + topic + " could not be read, so the effects of compaction and retention are unknown."
-			add(text, "topics have an unknown compaction and retention")
+// unknown returns a harm if the configs could not be read, or else the zero value.
+func (c cleanup) unknown() Consequence {
+	if c.err == nil {
+		return Consequence{}
+	}
+	return Consequence{
+		Text: "It is unknown whether compaction or retention deletes records in " + c.topic + ": " + c.err.Error() + ".", Harm: Unexamined,
+		Kind: "topics have an unknown compaction and retention", Names: []string{c.topic},
+	}
+}
+
+// WriteHarms returns the harms of writing records to a topic. oldest is the time of the oldest one, or zero for the present.
+func WriteHarms(ctx context.Context, c *kclient.Client, topic string, oldest time.Time) HarmError {
+	plan := Plan{Changes: []Change{{What: "topic " + topic, After: "more records"}}}
+	plan.harm(LosesData, stateOverwrite(nil, topic))
+	if !oldest.IsZero() && time.Since(oldest) > time.Minute {
+		found := readCleanup(ctx, c, topic)
+		plan.alert(found.retentionWarning(oldest, time.Now()))
+		if time.Since(oldest) > time.Hour { // few topics have a shorter retention
+			plan.alert(found.unknown())
 		}
 	}
-	return all
+	return plan.Harms()
 }

@@ -9,14 +9,12 @@ import (
 	"strings"
 	"time"
 
-	"github.com/twmb/franz-go/pkg/kerr"
-
-	"kdrill/admin"
 	"kdrill/admin/interests"
 	"kdrill/admin/kclient"
 	"kdrill/admin/records"
 	"kdrill/admin/records/filter"
 	"kdrill/admin/records/recordio"
+	"kdrill/admin/records/schemas"
 	"kdrill/internal/human"
 	"kdrill/internal/shell"
 )
@@ -32,11 +30,12 @@ type CopyRecords struct {
 	Until   string // only records before this time
 	Resume  string // position where an earlier copy ended
 	Context string // name of the target cluster, if it is another one
-	Create  bool   // create missing topics
+	Create  bool   // create missing topics, and missing subjects in another registry
 	Back    bool   // send dead letters to their original topics
 
-	KeepPartitions bool // write each record to the partition with its old number, whatever its key is
+	KeepPartitions bool // also if the target has another number of partitions
 	SkipValidation bool // write a new value even if it breaks its JSON Schema
+	AcceptsHarm    bool // keep the ids of schemas if the registry of one cluster is unknown
 
 	until   records.Place // the end of the dead letters that the plan has counted
 	counted bool          // the plan has shown the number of matches, so its check does not read the topic again
@@ -146,6 +145,7 @@ func (o CopyRecords) parse(now time.Time) (c records.Copy, spec records.Spec, er
 		all = append(all, filters...)
 	}
 	spec.Filters = all
+	spec.AwaitsTransactions = c.Until == nil // a given end is before all open transactions
 	return c, spec, nil
 }
 
@@ -154,82 +154,13 @@ func (o CopyRecords) Interest() interests.Interest {
 	return interests.Interest{Offsets: []string{o.From, o.To}}
 }
 
-// Plan implements Operation, for a copy within one cluster.
-func (o CopyRecords) Plan(s *admin.Snapshot) (Plan, error) {
-	copied := "the records of " + o.From
-	if len(o.Filters) > 0 {
-		copied = "the matching records of " + o.From
-	}
-	if err := o.Check(); err != nil || s == nil {
-		return Plan{}, err
-	}
-	from, ok := s.Topic(o.From)
-	if !ok {
-		return Plan{}, kclient.NoTopic(s, o.From)
-	}
-	var plan Plan
-	n, known := plan.basis.countRecords(from)
-	plan.basis.whenBusy = "Records are still being written: those that arrive before the copy starts are copied, too."
-	change := Change{What: "topics named by " + o.Route, After: "also " + copied}
-	if o.Route == "" {
-		change.What = "topic " + o.To
-		if to, ok := s.Topic(o.To); ok {
-			plan.basis.noteTopic(to.Name, to.ID)
-			had, known := recordsOf(to)
-			plan.basis.facts = append(plan.basis.facts, fmt.Sprint("the target is empty: ", had == 0 && known))
-			change.Before = holds(len(to.Partitions), had, known)
-		} else if !o.Create {
-			return Plan{}, missing(o.To)
-		} else {
-			change.After = "created, with " + copied
-		}
-	}
-	if n == 0 && known {
-		return plan, nil
-	}
-	plan.Changes = []Change{change}
-	plan.harm(LosesData, stateOverwrite(s, o.To))
-	plan.note(fmt.Sprintf("Reads from %s: %s. Keys, headers and times do not change.", o.From, holds(len(from.Partitions), n, known)))
-	if len(from.Partitions) > 1 && !o.KeepPartitions {
-		plan.note("Partitions may change, unless you use kdrill copy --keep-partitions.")
-	}
-	return plan, nil
-}
-
-// PlanNow implements Current. It counts the records that match the filters.
-func (o CopyRecords) PlanNow(ctx context.Context, c *kclient.Client) (Plan, error) {
-	if o.Back {
-		return o.planBack(ctx, c)
-	}
-	plan, err := planFromSnapshot(ctx, c, o)
-	if len(plan.Changes) > 0 && plan.Changes[0].Before != "" { // the target exists
-		cleanup := o.cleanupWarnings(ctx, c, map[string]time.Time{o.To: {}})
-		plan.prepend(inCost, cleanup...)
-		plan.add(asWarning, cleanup...)
-	}
-	needsCount := len(o.Filters) > 0 && len(plan.Changes) > 0 && !o.counted
-	if err != nil || !needsCount {
-		return plan, err
-	}
-	matches, err := o.countMatches(ctx, c, countTimeout)
-	if err != nil {
-		return Plan{}, fmt.Errorf("count the matches in %s: %w", o.From, err)
-	}
-	plan.prepend(asEffect|inCost, Consequence{Text: matches})
-	o.counted = true
-	plan.basis.bound = o
-	return plan, nil
-}
-
-// countTimeout limits how long the question about a large topic is delayed.
-const countTimeout = 5 * time.Second
-
 // countMatches returns sentences with the number of records that would be copied.
 func (o CopyRecords) countMatches(ctx context.Context, c *kclient.Client, timeout time.Duration) (string, error) {
 	counter, spec, err := o.parse(time.Now())
 	if err != nil {
 		return "", err
 	}
+	spec.AwaitsTransactions = false
 	tail, err := recordio.Tail(c, spec)
 	if err != nil {
 		return "", err
@@ -302,26 +233,81 @@ func Copied(done records.Copied) string {
 	return text
 }
 
-// Copy copies records from one cluster to another, or only counts them if to is nil. It reports the progress to tell
-// and lost records to lost. An error says how to continue.
+// Copy copies records from one cluster to another, which may be the same. It reports the progress to tell and lost records to lost. An
+// error says how to continue.
 func (o CopyRecords) Copy(ctx context.Context, from, to *kclient.Client, tell, lost func(string)) (records.Copied, error) {
+	settings := records.Produce{Partition: -1, Idempotent: true, KeepPartitions: true}
+	settings.PartitionerOf = func(ctx context.Context, topic string) records.Partitioner {
+		if own := recordio.NewSample(to, topic, recordio.SampleTimeout).Partitioner(ctx); own.IsLearned() {
+			return own
+		}
+		return records.Partitioner{Hash: recordio.NewSample(from, o.From, recordio.SampleTimeout).Partitioner(ctx).Hash}
+	}
+	producer, err := recordio.Producer(ctx, to, settings)
+	if err != nil {
+		return records.Copied{}, err
+	}
+	defer func() {
+		closing, stop := context.WithTimeout(context.WithoutCancel(ctx), time.Second)
+		defer stop()
+		_, _ = producer.Close(closing) // the copy has waited for all records, and has reported the failures
+	}()
+	return o.run(ctx, from, to, producer, tell, lost)
+}
+
+// DryRun is [CopyRecords.Copy], but only counts the records.
+func (o CopyRecords) DryRun(ctx context.Context, from, to *kclient.Client, tell, lost func(string)) (records.Copied, error) {
+	return o.run(ctx, from, to, nil, tell, lost)
+}
+
+// translator returns the function that gives a record the schema ids of the target cluster, or nil if they are the same.
+func (o CopyRecords) translator(from, to *kclient.Client, writes bool, warn func(string)) records.Translate {
+	t := &schemas.Translator{From: recordio.Decoder(from), To: recordio.Decoder(to), KeepsIDs: o.AcceptsHarm}
+	if !t.IsNeeded() {
+		return nil
+	}
+	if o.Create {
+		t.Create = func(ctx context.Context, subject string) (bool, error) {
+			if !writes {
+				warn("subject " + subject + " would be copied to the target's registry")
+				return false, nil
+			}
+			_, err := changeRegistry(ctx, to)
+			if err == nil {
+				warn("subject " + subject + " is copied to the target's registry")
+			}
+			return true, err
+		}
+	}
+	return func(ctx context.Context, r *records.Record, topic string) error {
+		err := t.Translate(ctx, r, topic)
+		if _, isUnknown := errors.AsType[schemas.UnknownRegistryError](err); isUnknown {
+			return fmt.Errorf("%w: give both contexts their --registry, or keep the ids with --yes", err)
+		}
+		return err
+	}
+}
+
+// run copies with a producer, or counts if that is nil.
+func (o CopyRecords) run(
+	ctx context.Context, from, to *kclient.Client, producer *records.Producer, tell, lost func(string),
+) (records.Copied, error) {
 	c, spec, err := o.parse(time.Now())
 	if err != nil {
 		return records.Copied{}, err
 	}
 	c.Encode = recordio.Decoder(from).EditEncoder(o.SkipValidation, lost)
+	c.Translate = o.translator(from, to, producer != nil, lost)
 	tail, err := recordio.Tail(from, spec)
 	if err != nil {
 		return records.Copied{}, err
 	}
-	var producer *records.Producer
-	if to != nil {
-		settings := records.Produce{Partition: -1, Idempotent: true, KeepPartitions: o.Back || o.KeepPartitions}
-		if producer, err = recordio.Producer(ctx, to, settings); err != nil {
-			return records.Copied{}, err
-		}
+	if producer == nil {
+		to = nil
 	}
-	c.Ready = func(ctx context.Context, topic string) error { return o.ready(ctx, from, to, topic, lost) }
+	c.Ready = func(ctx context.Context, topic string, partitions int) (bool, error) {
+		return o.ready(ctx, from, to, topic, partitions, lost)
+	}
 	tail.Lost = lost
 	reported := time.Time{}
 	done, err := c.Run(ctx, tail, producer, func(done records.Copied, p records.Progress) {
@@ -334,35 +320,10 @@ func (o CopyRecords) Copy(ctx context.Context, from, to *kclient.Client, tell, l
 			tell(far)
 		}
 	})
-	if producer != nil {
-		closing, stop := context.WithTimeout(context.WithoutCancel(ctx), time.Second) // Run has waited for all records and has reported the failures
-		_, _ = producer.Close(closing)
-		stop()
-	}
 	if err != nil {
-		return done, o.failure(err, done, to != nil)
+		return done, o.failure(err, done, producer != nil)
 	}
-	o.warnOfEffects(ctx, from, to, done, lost)
 	return done, nil
-}
-
-// warnOfEffects reports changed partitions and the effects of compaction and retention, except for dead letters, whose plan has them.
-func (o CopyRecords) warnOfEffects(ctx context.Context, from, to *kclient.Client, done records.Copied, warn func(string)) {
-	if o.Back {
-		return
-	}
-	if to == nil && o.Context == "" {
-		to = from
-	}
-	if warning := o.partitionWarning(ctx, to, done); warning != "" {
-		warn(warning)
-	}
-	if to == nil {
-		return
-	}
-	if warning := describeAll(o.cleanupWarnings(ctx, to, done.Oldest)); warning != "" {
-		warn(warning)
-	}
 }
 
 // failure returns the error of a copy, which says how to continue if records were written.
@@ -388,45 +349,4 @@ func (e *PartialCopy) Unwrap() error { return e.cause }
 func (e *PartialCopy) Error() string {
 	const text = "%s. Repeat the command with --resume %s to continue. Records after that point may be copied twice"
 	return fmt.Sprintf(text, strings.TrimSuffix(e.cause.Error(), "."), e.Rest) // brokers' messages end with a full stop
-}
-
-// ready checks a target topic before its first record. to is nil if records are only counted.
-func (o CopyRecords) ready(ctx context.Context, from, to *kclient.Client, topic string, warn func(string)) error {
-	if err := o.checkOrigin(topic); o.Back && err != nil {
-		return err
-	}
-	if warning := stateOverwrite(nil, topic); warning != "" {
-		warn(warning)
-	}
-	if to == nil {
-		return nil
-	}
-	return o.ensureTopic(ctx, from, to, topic)
-}
-
-// ensureTopic makes sure that the target topic exists.
-func (o CopyRecords) ensureTopic(ctx context.Context, from, to *kclient.Client, topic string) error {
-	m, err := to.Metadata(ctx, topic)
-	if err != nil || len(m.Topics) == 0 {
-		return err
-	}
-	if m.Topics[0].ErrorCode != kerr.UnknownTopicOrPartition.Code {
-		return o.checkPartitions(ctx, from, topic, len(m.Topics[0].Partitions))
-	}
-	if !o.Create {
-		return missing(topic)
-	}
-	if m, err = from.Metadata(ctx, o.From); err != nil {
-		return err
-	}
-	create := CreateTopic{Topic: topic, Partitions: int32(len(m.Topics[0].Partitions)), Configs: map[string]string{}}
-	if configs, err := from.TopicConfigs(ctx, o.From); err == nil { // a user without permission to read the configs may still copy
-		for _, c := range configs {
-			if c.Name == "max.message.bytes" && c.Source != "default" {
-				create.Configs[c.Name] = c.Value
-			}
-		}
-	}
-	_, err = create.Do(ctx, to)
-	return err
 }

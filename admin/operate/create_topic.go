@@ -191,7 +191,7 @@ func (o CreateTopic) CheckNow(ctx context.Context, c *kclient.Client) error {
 	}
 	o, err := o.complete(ctx, c)
 	if err == nil {
-		_, err = o.send(ctx, c, true)
+		_, err = o.request(ctx, c, true)
 	}
 	if err != nil {
 		return fmt.Errorf("create topic %s: %w", o.Topic, err)
@@ -199,10 +199,10 @@ func (o CreateTopic) CheckNow(ctx context.Context, c *kclient.Client) error {
 	return nil
 }
 
-// send creates the topic and returns its number of partitions. With check, the brokers only check whether they can.
-func (o CreateTopic) send(ctx context.Context, c *kclient.Client, check bool) (partitions int32, err error) {
+// request creates the topic, and returns what the brokers report of it. With check, they only check whether they can.
+func (o CreateTopic) request(ctx context.Context, c *kclient.Client, check bool) (created kmsg.CreateTopicsResponseTopic, err error) {
 	if o, err = o.withDefaults(ctx, c); err != nil {
-		return 0, err
+		return created, err
 	}
 	t := kmsg.NewCreateTopicsRequestTopic()
 	t.Topic, t.NumPartitions, t.ReplicationFactor = o.Topic, cmp.Or(o.Partitions, -1), cmp.Or(o.ReplicationFactor, -1)
@@ -216,9 +216,11 @@ func (o CreateTopic) send(ctx context.Context, c *kclient.Client, check bool) (p
 	req.TimeoutMillis, req.ValidateOnly, req.Topics = requestTimeout, check, append(req.Topics, t)
 	resp, err := c.Change(ctx, req)
 	if err != nil {
-		return 0, suggestConfigs(err, o.Configs, nil)
+		return created, suggestConfigs(err, o.Configs, nil)
 	}
-	return max(o.Partitions, resp.(*kmsg.CreateTopicsResponse).Topics[0].NumPartitions), nil
+	created = resp.(*kmsg.CreateTopicsResponse).Topics[0]
+	created.NumPartitions = max(created.NumPartitions, o.Partitions) // old brokers do not report it
+	return created, nil
 }
 
 // Do implements Operation. It waits until every partition has a leader.
@@ -241,9 +243,9 @@ func (o CreateTopic) Do(ctx context.Context, c *kclient.Client) (string, error) 
 	}
 	partitions := o.Partitions
 	err = OnceGone(ctx, func() error {
-		made, err := o.send(ctx, c, false)
+		made, err := o.request(ctx, c, false)
 		if err == nil {
-			partitions = max(partitions, made)
+			partitions = max(partitions, made.NumPartitions)
 		}
 		return err
 	})

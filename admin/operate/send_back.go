@@ -58,11 +58,11 @@ func (o CopyRecords) countBack(ctx context.Context, c *kclient.Client, lost func
 	}
 	tail.Lost = lost
 	origins := 0
-	counter.Ready = func(_ context.Context, topic string) error {
+	counter.Ready = func(_ context.Context, topic string, _ int) (bool, error) {
 		if origins++; origins > mostOrigins {
-			return fmt.Errorf(`the dead letters name more than %d topics: add a filter such as $origin == "orders"`, mostOrigins)
+			return false, fmt.Errorf(`the dead letters name more than %d topics: add a filter such as $origin == "orders"`, mostOrigins)
 		}
-		return o.checkOrigin(topic)
+		return true, o.checkOrigin(topic)
 	}
 	return counter.Run(ctx, tail, nil, func(records.Copied, records.Progress) {})
 }
@@ -94,7 +94,10 @@ func (o CopyRecords) planBack(ctx context.Context, c *kclient.Client) (Plan, err
 		count := human.Plural(int(found.Records[name]), "record")
 		plan.Changes = append(plan.Changes, Change{What: "topic " + name, After: "gets " + count})
 	}
-	plan.alert(o.cleanupWarnings(ctx, c, found.Oldest)...)
+	for _, name := range origins {
+		target := readCleanup(ctx, c, name)
+		plan.alert(target.compactionWarning(), target.retentionWarning(found.Oldest[name], time.Now()), target.unknown())
+	}
 	plan.alertOf(o.resumeWarning())
 	plan.warn(warnOfRereading(s, origins)...)
 	plan.note("The headers about the failure are removed. The dead letters stay in " + o.From + ".")

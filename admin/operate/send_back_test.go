@@ -85,7 +85,7 @@ func TestRetentionOfOldRecords(t *testing.T) {
 		{"delete", "600000", "CreateTime", time.Second, false},
 	} {
 		configs := map[string]string{cleanupPolicy: c.policy, "retention.ms": c.retention, "message.timestamp.type": c.timeType}
-		if warning := (cleanup{"orders", configs}).retentionWarning(now.Add(-c.age), now); (warning != "") != c.warns {
+		if warning := (cleanup{"orders", configs, nil}).retentionWarning(now.Add(-c.age), now).Text; (warning != "") != c.warns {
 			t.Errorf("%+v: %q", c, warning)
 		}
 	}

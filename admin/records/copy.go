@@ -22,9 +22,15 @@ type Copy struct {
 	Back  bool  // send dead letters to their origin, without the headers about the failure
 	Until Place // only records before it are copied; nil for all
 
-	Encode func(ctx context.Context, r *Record) error    // encodes a new value with the schema of the old one
-	Ready  func(ctx context.Context, topic string) error // called before the first record for a topic
+	Encode    func(ctx context.Context, r *Record) error // encodes a new value with the schema of the old one
+	Translate Translate                                  // nil if the target has the same schemas
+	// Ready is called before the first record for a topic, with the number of the source's partitions. It reports whether the records keep
+	// their partitions there.
+	Ready func(ctx context.Context, topic string, partitions int) (bool, error)
 }
+
+// Translate gives a record the ids that its schemas have for a topic in another cluster.
+type Translate func(ctx context.Context, r *Record, topic string) error
 
 // Copied is the progress of a copy.
 type Copied struct {
@@ -35,9 +41,6 @@ type Copied struct {
 	Oldest  map[string]time.Time // the time of the oldest record for each topic; zero if its records have none
 
 	Unexamined []string // as in [Progress.Unexamined]: the copy may lack records
-
-	Partitions int              // of the source
-	Displaced  map[string]int64 // records for each topic that are in another partition of the source than murmur2 chooses for their key
 }
 
 // Rest returns the part that an interrupted copy has not reached.
@@ -67,9 +70,9 @@ func (c Copy) Run(ctx context.Context, from *Tail, to *Producer, seen func(Copie
 	sent := map[string]int64{}
 	r := &copying{
 		Copy: c, from: from, to: to, seen: seen, stop: stop,
-		done: Copied{Records: sent, Oldest: map[string]time.Time{}, Displaced: map[string]int64{}},
+		done: Copied{Records: sent, Oldest: map[string]time.Time{}},
 		sent: sent, read: Place{}, reported: from.Lost == nil, settled: time.Now(),
-		byKey: newKeyPartitioner(),
+		keeps: map[string]bool{},
 	}
 	if to != nil {
 		to.Waits = func() {
@@ -98,7 +101,7 @@ type copying struct {
 	seen func(Copied, Progress)
 	stop func() // ends the reading
 
-	byKey keyPartitioner
+	keeps map[string]bool // the results of Ready
 
 	done     Copied
 	sent     map[string]int64 // records for each topic, acknowledged or not
@@ -147,7 +150,6 @@ func (r *copying) progress(ctx context.Context, p Progress) {
 		maps.Copy(r.read, p.From)
 		r.done.At = maps.Clone(r.read)
 		r.done.Until = r.end(p)
-		r.done.Partitions = p.Partitions
 	}
 	if r.report(p); p.Waits && r.settle(ctx) != nil {
 		r.stop() // further records could not be written either
@@ -156,6 +158,9 @@ func (r *copying) progress(ctx context.Context, p Progress) {
 
 // end returns the offsets at which the copy ends. A partition that is newer than Until has no records to copy.
 func (r *copying) end(p Progress) Place {
+	if p.hasOpenTransaction { // the rest includes records after these ends
+		return nil
+	}
 	if r.Until == nil {
 		return p.Ends
 	}
@@ -199,14 +204,15 @@ func (r *copying) add(ctx context.Context, next Record) error {
 func (r *copying) send(ctx context.Context) error {
 	n := r.sent[r.next.Topic]
 	if n == 0 && r.Ready != nil {
-		if err := r.Ready(ctx, r.next.Topic); err != nil {
+		keeps, err := r.Ready(ctx, r.next.Topic, r.last.Partitions)
+		if err != nil {
 			return err
 		}
+		r.keeps[r.next.Topic] = keeps
 	}
 	r.noteTime(r.next.Topic, r.next.At())
-	hasHashedKey := r.next.Key != nil && r.done.Partitions > 0
-	if hasHashedKey && r.byKey.partition(r.next.Key, r.done.Partitions) != r.next.Partition {
-		r.done.Displaced[r.next.Topic]++
+	if !r.keeps[r.next.Topic] {
+		r.next.Partition = -1
 	}
 	if r.sent[r.next.Topic] = n + 1; r.to != nil {
 		r.to.Send(ctx, r.next)
@@ -261,6 +267,11 @@ func (c Copy) change(ctx context.Context, r *Record) (bool, error) {
 			return false, nil
 		}
 		if err := c.put(ctx, value, r); err != nil {
+			return false, fmt.Errorf("%s/%d offset %d: %w", r.Topic, r.Partition, r.Offset, err)
+		}
+	}
+	if c.Translate != nil {
+		if err := c.Translate(ctx, r, topic); err != nil {
 			return false, fmt.Errorf("%s/%d offset %d: %w", r.Topic, r.Partition, r.Offset, err)
 		}
 	}

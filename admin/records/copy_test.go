@@ -42,7 +42,7 @@ func TestACopyKeepsKeysHeadersAndTimes(t *testing.T) {
 	// A copy that is stopped returns its position. The next one continues there, and no record is missing.
 	stopped := errors.New("enough for now")
 	n := 0
-	first, err := copyAll(t, seeds, Copy{Topic: "twin", Ready: func(context.Context, string) error { return nil }, Value: nil}, Spec{Max: 4})
+	first, err := copyAll(t, seeds, Copy{Topic: "twin"}, Spec{Max: 4})
 	if err != nil || first.Count() != 4 {
 		t.Fatal(first, err)
 	}
@@ -62,11 +62,11 @@ func TestACopyKeepsKeysHeadersAndTimes(t *testing.T) {
 	// Records go where a part of them says, and may be changed on the way. A topic that cannot be written to ends the copy.
 	route, _ := ParseExpr(`$key | select(. != "key-0")`)
 	value, _ := ParseExpr(`"new " + $headers.n`)
-	done, err := copyAll(t, seeds, Copy{Route: route, Value: value, Ready: func(_ context.Context, topic string) error {
+	done, err := copyAll(t, seeds, Copy{Route: route, Value: value, Ready: func(_ context.Context, topic string, _ int) (bool, error) {
 		if n++; topic == "key-3" {
-			return stopped
+			return false, stopped
 		}
-		return nil
+		return false, nil
 	}}, Spec{Filters: mustFilter(t, "key:key-[012]")})
 	if err != nil || done.Records["key-1"] != 2 || done.Records["key-2"] != 2 || done.Left != 2 || n != 2 {
 		t.Errorf("%+v, %v, %d topics", done, err, n)
@@ -75,11 +75,11 @@ func TestACopyKeepsKeysHeadersAndTimes(t *testing.T) {
 	if got := values(sorted(collect(t, all, seeds))); got != "new 2 new 7" {
 		t.Error(got)
 	}
-	if done, err := copyAll(t, seeds, Copy{Route: route, Ready: func(_ context.Context, topic string) error {
+	if done, err := copyAll(t, seeds, Copy{Route: route, Ready: func(_ context.Context, topic string, _ int) (bool, error) {
 		if topic == "key-3" {
-			return stopped
+			return false, stopped
 		}
-		return nil
+		return false, nil
 	}}, Spec{}); !errors.Is(err, stopped) || done.At.String() != "0:2,1:1" {
 		t.Errorf("%v, %v", done.At, err)
 	}
@@ -104,11 +104,11 @@ func TestAStoppedCopyIsWrittenOnce(t *testing.T) {
 	ctx, stop := context.WithCancel(t.Context())
 	tail := NewTail(Spec{Topic: "orders", Start: Start{Kind: StartBeginning}}, seeds)
 	route, _ := ParseExpr(`if $offset < 5000 then "twin" else "stop" end`)
-	first, err := Copy{Route: route, Ready: func(ctx context.Context, topic string) error {
+	first, err := Copy{Route: route, Ready: func(ctx context.Context, topic string, _ int) (bool, error) {
 		if topic == "stop" {
 			stop()
 		}
-		return ctx.Err()
+		return false, ctx.Err()
 	}}.Run(ctx, tail, p, func(Copied, Progress) {})
 	if !errors.Is(err, context.Canceled) || first.At[0]+first.At[1] != first.Count() {
 		t.Fatalf("%d, at %s: %v", first.Count(), first.At, err)
@@ -132,7 +132,8 @@ func TestACopyToAClusterThatIsGoneEnds(t *testing.T) {
 		t.Fatal(err)
 	}
 	tail := NewTail(Spec{Topic: "orders", Start: Start{Kind: StartBeginning}}, from)
-	done, err := Copy{Topic: "twin", Ready: func(context.Context, string) error { gone.Close(); return nil }}.Run(t.Context(), tail, p, func(Copied, Progress) {})
+	closeTarget := func(context.Context, string, int) (bool, error) { gone.Close(); return false, nil }
+	done, err := Copy{Topic: "twin", Ready: closeTarget}.Run(t.Context(), tail, p, func(Copied, Progress) {})
 	if err == nil || done.At.String() != "0:0,1:0" || len(done.Records) > 0 {
 		t.Errorf("%v, %v", done.At, err)
 	}
@@ -158,7 +159,9 @@ func TestACopyWithinAClusterThatIsGoneEnds(t *testing.T) {
 	}
 	tail := NewTail(Spec{Topic: "orders", Start: Start{Kind: StartBeginning}, Follow: true}, seeds)
 	waited := false
-	done, err := Copy{Topic: "twin", Ready: func(context.Context, string) error { c.Close(); return nil }}.Run(t.Context(), tail, p, func(_ Copied, p Progress) { waited = waited || p.Waits })
+	closeCluster := func(context.Context, string, int) (bool, error) { c.Close(); return false, nil }
+	seen := func(_ Copied, p Progress) { waited = waited || p.Waits }
+	done, err := Copy{Topic: "twin", Ready: closeCluster}.Run(t.Context(), tail, p, seen)
 	if err == nil || !strings.Contains(err.Error(), "not all records are acknowledged after 1s") || done.At.String() != "0:0" || !waited {
 		t.Errorf("at %v, it said that it waits: %t, %v", done.At, waited, err)
 	}

@@ -27,6 +27,8 @@ type Input struct {
 
 	// Encode changes each record before it is passed on. It is called on several goroutines at once, and may be nil.
 	Encode func(*Record) error
+	// Begin receives the first records of the format json, those that have arrived together, before any is passed on. It may be nil.
+	Begin func(first []Record) error
 	// Warn receives a sentence about the first line with each kind of problem, before its record is passed on. It may be nil.
 	Warn func(problem string)
 }
@@ -62,7 +64,7 @@ func (i Input) Each(stream io.Reader, f func(line int, r Record) error) error {
 		return i.eachOfLines(decoded(bufio.NewReaderSize(stream, bufferBytes), false), f)
 	}
 
-	group := &inputGroup{input: stream, prepare: i.prepare, deliver: f}
+	group := &inputGroup{input: stream, prepare: i.prepare, begin: i.Begin, deliver: f}
 	in := decoded(bufio.NewReaderSize(group, bufferBytes), i.Format == "json")
 	var err error
 	if i.Format == "json" {

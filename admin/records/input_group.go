@@ -13,6 +13,7 @@ import (
 type inputGroup struct {
 	input   io.Reader
 	prepare func(*Record) error
+	begin   func([]Record) error // nil after its call
 	deliver func(line int, r Record) error
 
 	items []inputItem
@@ -64,6 +65,9 @@ func (g *inputGroup) flush() error {
 		return g.err
 	}
 	g.prepareAll()
+	if g.err = g.announce(); g.err != nil {
+		return g.err
+	}
 
 	for i := range g.items {
 		item := &g.items[i]
@@ -78,6 +82,20 @@ func (g *inputGroup) flush() error {
 	clear(g.items)
 	g.items, g.data = g.items[:0], g.data[:0]
 	return g.err
+}
+
+// announce passes the first records to begin, up to the first one that has failed.
+func (g *inputGroup) announce() error {
+	if g.begin == nil || len(g.items) == 0 {
+		return nil
+	}
+	first := make([]Record, 0, len(g.items))
+	for i := 0; i < len(g.items) && g.items[i].err == nil; i++ {
+		first = append(first, g.items[i].record)
+	}
+	begin := g.begin
+	g.begin = nil
+	return begin(first)
 }
 
 // prepareAll prepares at least the items up to the first one that fails. Each further failure might wait for a registry.

@@ -45,6 +45,7 @@ func (r *reading) begin(ctx context.Context) error {
 			r.counts.Ends = Place{}
 			for _, c := range r.cursors {
 				r.counts.Ends[c.partition] = c.end
+				r.counts.hasOpenTransaction = r.counts.hasOpenTransaction || c.isEndOpen
 			}
 			return nil
 		case isLate, r.isElectionOver():

@@ -34,12 +34,7 @@ type Partitioner struct {
 // in four. Otherwise the topic may have got more partitions since, which is tried next. A key that the sample has only in other
 // partitions stays where it was last written, because order and compaction only hold there.
 func LearnPartitioner(sample []Record, partitions int) Partitioner {
-	seen := sampledKeys{}
-	for i := range sample {
-		if r := &sample[i]; len(r.Key) > 0 && r.Cut.Key == 0 { // librdkafka spreads empty keys
-			seen[string(r.Key)] = append(seen[string(r.Key)], r.Partition)
-		}
-	}
+	seen := keysOf(sample)
 	if len(seen) == 0 || partitions < 2 {
 		return Partitioner{}
 	}
@@ -60,6 +55,56 @@ func LearnPartitioner(sample []Record, partitions int) Partitioner {
 
 // sampledKeys has the partitions of each key's records.
 type sampledKeys map[string][]int32
+
+func keysOf(sample []Record) sampledKeys {
+	seen := sampledKeys{}
+	for i := range sample {
+		if r := &sample[i]; len(r.Key) > 0 && r.Cut.Key == 0 && r.Partition >= 0 { // librdkafka spreads empty keys
+			seen[string(r.Key)] = append(seen[string(r.Key)], r.Partition)
+		}
+	}
+	return seen
+}
+
+// ForRestore reports whether printed records keep their partitions in the topic of p, and returns the partitioner for those that do not.
+//
+// They keep them if their source had the same number of partitions. They do not show that number, so the first ones must reveal it: it is
+// another one if a partition is missing here, or if only another number explains the keys. A few keys fit some number by chance, so they
+// follow the keys that the topic already has.
+func (p Partitioner) ForRestore(first []Record, partitions int) (_ Partitioner, keeps bool) {
+	const minKeys, maxKeys, maxPartitions = 8, 200, 256
+	highest := -1
+	for i := range first {
+		highest = max(highest, int(first[i].Partition))
+	}
+	seen := keysOf(first)
+	for key := range seen {
+		if len(seen) <= maxKeys {
+			break
+		}
+		delete(seen, key)
+	}
+	if len(seen) < minKeys || partitions == 0 {
+		return p, highest < partitions && (len(seen) == 0 || !p.IsLearned())
+	}
+
+	for _, n := range append([]int{partitions}, numbersAbove(highest, maxPartitions)...) {
+		if hash, isExplained := seen.bestHash(n, n); isExplained {
+			if !p.IsLearned() {
+				p.Hash = hash
+			}
+			return p, n == partitions && highest < partitions
+		}
+	}
+	return p, highest < partitions
+}
+
+func numbersAbove(low, high int) (all []int) {
+	for n := low + 1; n <= high; n++ {
+		all = append(all, n)
+	}
+	return all
+}
 
 // bestHash returns the hash that explains most keys with one of two numbers of partitions.
 func (seen sampledKeys) bestHash(now, earlier int) (best Hash, isExplained bool) {

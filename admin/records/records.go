@@ -283,5 +283,6 @@ type Progress struct {
 
 	Topics, TopicsRead int // of a tail of several topics
 
-	damagedBatches int
+	damagedBatches     int
+	hasOpenTransaction bool // it hides records after Ends
 }

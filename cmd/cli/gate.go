@@ -23,6 +23,8 @@ type Proposal[O any] struct {
 	Allowed func() error
 	// Do carries out the operation and prints its result.
 	Do func(O) error
+	// PrintDry replaces the plan as the output of a dry run. It may be nil.
+	PrintDry func(operate.Plan) error
 }
 
 // Run prints the plan of a dry run. Otherwise it carries out the operation: in a terminal after a question, and elsewhere if its plan has
@@ -32,6 +34,10 @@ func (p Proposal[O]) Run(a *App, f ChangeFlags) error {
 		plan, err := p.Preview(p.Operation)
 		if err != nil {
 			return err
+		}
+		if p.PrintDry != nil {
+			defer a.announceRefusal(f, plan)
+			return p.PrintDry(plan)
 		}
 		return a.PrintDryRun(f, plan)
 	}
@@ -111,11 +117,12 @@ func (p Proposal[O]) do(o O) error {
 
 // PrintDryRun prints plans, and whether a script would need --yes for them.
 func (a *App) PrintDryRun(f ChangeFlags, plans ...operate.Plan) error {
-	if err := a.PrintPlan(plans...); err != nil {
-		return err
-	}
-	if harms := operate.Join(plans...).Harms(); len(harms) > 0 && !f.Yes && !a.Asks(f.Yes) {
+	defer a.announceRefusal(f, operate.Join(plans...))
+	return a.PrintPlan(plans...)
+}
+
+func (a *App) announceRefusal(f ChangeFlags, plan operate.Plan) {
+	if harms := plan.Harms(); len(harms) > 0 && !f.Yes && !a.Asks(f.Yes) {
 		a.PrintWarning("without a terminal, the change needs --yes, because " + operate.HarmError(harms).Reason())
 	}
-	return nil
 }

@@ -21,7 +21,7 @@ import (
 // NewCopy returns the command that copies records.
 func NewCopy(a *cli.App) *cobra.Command {
 	var o operate.CopyRecords
-	var dry, yes bool
+	var f cli.ChangeFlags
 	c := &cobra.Command{
 		Use:   "copy FROM [TOPIC]",
 		Short: "Copy records to another topic or cluster",
@@ -33,12 +33,12 @@ another cluster; the target topic there has the same name as the source, unless 
 Keys, headers and timestamps do not change. With --value, each new value is encoded with the schema of the old one. Records that arrive
 during the copy are not copied. If the copy fails, the error message contains the --resume flag that continues it up to the same end.
 
-The key chooses the partition, as in Java's clients. Other producers, such as librdkafka, may have chosen another one; copy then warns.
-With --keep-partitions, each record keeps the number of its partition.
+Each record keeps its partition if the target has the same number of them. Otherwise its key chooses one. In a cluster with another
+schema registry, each record gets the id that its schema has there. If the target would replace newer values or delete the records, copy
+asks first, and a script needs --yes.
 
 --back sends the dead letters of Spring, Kafka Connect, Kafka Streams and Quarkus to the topics and partitions that their headers name,
 without the headers about the failure. In a terminal, it first lists these topics and their groups, and asks.
-In a script, it sends them at once.
 
 ` + filterHelp,
 		Example: "  kdrill copy orders orders-copy --filter '.amount > 900'\n" +
@@ -69,15 +69,13 @@ In a script, it sends them at once.
 			err := a.WithClient(cmd.Context(), func(from *kclient.Client) error {
 				switch {
 				case o.Back:
-					return sendBack(cmd.Context(), a, from, o, cli.ChangeFlags{Dry: dry, Yes: yes})
-				case dry:
-					return copyRecords(cmd.Context(), &a.Streams, from, nil, o)
+					return sendBack(cmd.Context(), a, from, o, f)
 				case o.Context == "":
-					cli.NameCluster(a)
-					return copyRecords(cmd.Context(), &a.Streams, from, from, o)
+					return copyTo(cmd.Context(), a, from, from, o, f)
 				}
-				return toContext(a, o.Context).WithClient(cmd.Context(), func(to *kclient.Client) error {
-					return copyRecords(cmd.Context(), &a.Streams, from, to, o)
+				target := toContext(a, o.Context)
+				return target.WithClient(cmd.Context(), func(to *kclient.Client) error {
+					return copyTo(cmd.Context(), target, from, to, o, f)
 				})
 			})
 			return explainEarlyInterrupt(err, o.From)
@@ -95,12 +93,12 @@ In a script, it sends them at once.
 		"copy only records since a time, such as 2006-01-02T15:04:05Z, or from a recent period, such as 1h")
 	flags.StringVar(&o.Until, "until", "", "copy only records before a time, in the forms of --since")
 	flags.StringVar(&o.Resume, "resume", "", "continue a failed copy with the range in its error message, such as 0:15,1:14..0:90,1:87")
-	flags.BoolVar(&o.Create, "create", false, "create missing target topics, with the same number of partitions as FROM")
-	flags.BoolVar(&o.KeepPartitions, "keep-partitions", false, "write each record to the partition with the same number as in FROM")
+	flags.BoolVar(&o.Create, "create", false, "create missing topics with the partitions and configs of FROM, and missing subjects")
+	flags.BoolVar(&o.KeepPartitions, "keep-partitions", false, "keep the partition of each record even if the target has more partitions")
 	flags.BoolVar(&o.SkipValidation, "skip-validation", false, "write the result of --value even if it breaks its JSON Schema")
 	flags.BoolVar(&o.Back, "back", false, "send dead letters back to their original topics")
-	flags.BoolVar(&yes, "yes", false, "do not ask for confirmation of --back")
-	flags.BoolVar(&dry, "dry-run", false, "count the matching records without copying them")
+	flags.BoolVar(&f.Yes, "yes", false, "do not ask for confirmation")
+	flags.BoolVar(&f.Dry, "dry-run", false, "count the matching records without copying them")
 	return c
 }
 
@@ -123,9 +121,22 @@ func sendBack(ctx context.Context, a *cli.App, client *kclient.Client, o operate
 		return plan, err
 	}
 	p.Do = func(bound operate.Operation) error {
-		return copyRecords(ctx, &a.Streams, client, client, bound.(operate.CopyRecords))
+		return copyRecords(ctx, &a.Streams, client, client, bound.(operate.CopyRecords), false)
 	}
 	return a.CarryOut(ctx, client, p, f)
+}
+
+// copyTo copies records to the cluster of a. A dry run counts them.
+func copyTo(ctx context.Context, a *cli.App, from, to *kclient.Client, o operate.CopyRecords, f cli.ChangeFlags) error {
+	o.AcceptsHarm = f.Yes
+	p := cli.Proposal[operate.CopyRecords]{Operation: o, IsRoutine: true, Ask: a.AskToContinue(ctx), Allowed: to.Config().Allowed}
+	p.Preview = func(o operate.CopyRecords) (operate.Plan, error) { return o.PlanBetween(ctx, from, to) }
+	p.Do = func(o operate.CopyRecords) error { return copyRecords(ctx, &a.Streams, from, to, o, false) }
+	p.PrintDry = func(plan operate.Plan) error {
+		a.PrintWarning(plan.Warning())
+		return copyRecords(ctx, &a.Streams, from, to, o, true)
+	}
+	return p.Run(a, f)
 }
 
 // toContext returns an app for another cluster, with the same input and output.
@@ -137,12 +148,16 @@ func toContext(a *cli.App, name string) *cli.App {
 	return &to
 }
 
-// copyRecords copies records, and prints how many went to each topic. If to is nil, it copies nothing, and prints how many would go there.
-func copyRecords(ctx context.Context, w *cli.Streams, from, to *kclient.Client, o operate.CopyRecords) error {
+// copyRecords copies records, and prints how many went to each topic. A dry run prints how many would go there.
+func copyRecords(ctx context.Context, w *cli.Streams, from, to *kclient.Client, o operate.CopyRecords, dry bool) error {
 	printSchemaWarnings(w, from)
 	shown := cli.IsTerminal(w.Err)
 	ended := linger(ctx, w)
-	done, failed := o.Copy(ctx, from, to, func(far string) {
+	run, what := o.Copy, "copied to"
+	if dry {
+		run, what = o.DryRun, "would be copied to"
+	}
+	done, failed := run(ctx, from, to, func(far string) {
 		if shown {
 			cli.Control(w.Err, "\r\x1b[K")
 			fmt.Fprint(w.Err, far)
@@ -154,10 +169,6 @@ func copyRecords(ctx context.Context, w *cli.Streams, from, to *kclient.Client, 
 	}
 	if failed != nil && len(done.Records) == 0 {
 		return failed
-	}
-	what := "copied to"
-	if to == nil {
-		what = "would be copied to"
 	}
 	whyLeft := "--to or --value returns nothing for them"
 	if o.Back {

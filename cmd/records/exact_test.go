@@ -33,6 +33,7 @@ func TestRecordsAreExact(t *testing.T) {
 			topic.checkOutputs(t)
 			topic.checkLast(t)
 			topic.checkRanges(t)
+			topic.checkCopies(t)
 			topic.checkWrites(t) // it changes the topic, and so comes last
 		})
 	}
@@ -362,6 +363,31 @@ func (f *filledTopic) checkRanges(t *testing.T) {
 	}{{true, true, ""}, {true, false, ""}, {false, true, " --from-beginning"}, {false, true, " -n 1000"}} {
 		flags, want := f.randomRange(kind.hasSince, kind.hasUntil)
 		compare(t, flags+kind.start, lines(f.tail(t, positions+flags+kind.start)), want, position)
+	}
+}
+
+// checkCopies expects the committed records in a copy and in a restore, in their partitions and in their order.
+func (f *filledTopic) checkCopies(t *testing.T) {
+	describe := func(all []*kgo.Record) (lines []string) {
+		for _, r := range all {
+			lines = append(lines, fmt.Sprint(r.Partition, r.Timestamp.UnixMilli(), r.Key, r.Value == nil, crc32.ChecksumIEEE(r.Value), r.Headers))
+		}
+		return lines
+	}
+	flags, inRange := f.randomRange(true, true)
+	f.run(t, "", "copy "+f.name+" copied --create")
+	f.run(t, "", "copy "+f.name+" ranged --create"+flags)
+	configs := map[string]*string{"max.message.bytes": new("20000000")}
+	must(kadm.NewClient(f.cluster.client(t)).CreateTopic(t.Context(), f.partitions, 1, configs, "restored"))(t)
+	f.run(t, f.tail(t, "--from-beginning -o json"), "produce restored --input json")
+
+	for topic, records := range map[string][]*kgo.Record{"copied": f.committed, "restored": f.committed, "ranged": inRange} {
+		if len(records) == 0 {
+			continue // the topic is created for the first record
+		}
+		if got, want := describe(f.cluster.witness(t, topic, kgo.ReadUncommitted())), describe(records); !slices.Equal(got, want) {
+			t.Errorf("%s has %d records, want %d:\n%.80q\n%.80q", topic, len(got), len(want), got, want)
+		}
 	}
 }
 

@@ -41,9 +41,9 @@ func TestAFilterWithoutTheSchemaIsIncomplete(t *testing.T) {
 func TestACopySelectsEachRecordByItsTime(t *testing.T) {
 	c := startFake(t)
 	for _, year := range []int{2020, 2025, 2019, 2021} {
-		c.expect(t, fmt.Sprint(year), fmt.Sprintf("produce a --timestamp %d-01-01T00:00:00Z", year), "written")
+		c.expect(t, fmt.Sprint(year), fmt.Sprintf("produce a --yes --timestamp %d-01-01T00:00:00Z", year), "written")
 	}
-	const flags = " --since 2020-01-01T00:00:00Z --until 2022-01-01T00:00:00Z"
+	const flags = " --yes --since 2020-01-01T00:00:00Z --until 2022-01-01T00:00:00Z"
 	c.expect(t, "", "copy a b"+flags, "2 records copied")
 	c.expect(t, "", "copy a b --resume 0:1..0:4"+flags, "1 record copied")
 	c.expect(t, "", "tail b --values", "2020\n2021\n2021\n")

@@ -34,6 +34,7 @@ type produceFlags struct {
 
 	subjects        schemas.Subjects
 	skipsValidation bool
+	yes             bool
 }
 
 // NewProduce returns the command that sends records.
@@ -97,7 +98,8 @@ The field value_base64 contains the original bytes of a value; kdrill sends thes
 	flags.VarP(&f.partition, "partition", "p",
 		"partition for all records, such as 1 or orders/1 "+
 			"(default: chosen by the key; records without a key are spread over all partitions)")
-	flags.BoolVar(&f.spec.KeepPartitions, "keep-partitions", false, `with --input json, write each record to the partition that it names`)
+	flags.BoolVar(&f.spec.KeepPartitions, "keep-partitions", false, `with --input json, write each record to the partition that it names, whatever its key is`)
+	flags.BoolVarP(&f.yes, "yes", "y", false, "write even if the topic holds the state of a service, or would soon delete old records")
 	flags.StringVar(&f.acks, "acks", "all",
 		"acknowledgements that a record needs: all in-sync replicas (all), only the leader (1), or none (0)")
 	flags.StringVar(&f.spec.Compression, "compression", "none", "compression of the records: none, gzip, snappy, lz4 or zstd")
@@ -120,14 +122,6 @@ func timestampOf(flag string) (time.Time, error) {
 	return at, nil
 }
 
-// earliest returns the time of a record if it is before the oldest one so far, which may be zero.
-func earliest(oldest time.Time, r *records.Record) time.Time {
-	if oldest.IsZero() || r.Dated() && r.Time.Before(oldest) {
-		return r.At()
-	}
-	return oldest
-}
-
 func produce(ctx context.Context, a *cli.App, client *kclient.Client, f produceFlags) error {
 	headers, err := headersOf(f.headers)
 	if err != nil {
@@ -138,10 +132,22 @@ func produce(ctx context.Context, a *cli.App, client *kclient.Client, f produceF
 		return err
 	}
 	a.PrintWarning(records.LocalTimeNote(f.at, time.Now()))
+	if !f.yes {
+		if err := refuseHarms(operate.WriteHarms(ctx, client, f.spec.Topic, at)); err != nil {
+			return fmt.Errorf("nothing was sent, because %w", err)
+		}
+	}
 	cli.NameCluster(a)
+	return write(ctx, a, client, f, headers, at)
+}
+
+// write sends the records of the input, with further headers and with a time unless that is zero.
+func write(ctx context.Context, a *cli.App, client *kclient.Client, f produceFlags, headers []records.Header, at time.Time) error {
 	sample := recordio.NewSample(client, f.spec.Topic, min(recordio.SampleTimeout, max(f.spec.Timeout, time.Second)))
 	partitioner := sync.OnceValue(func() records.Partitioner { return sample.Partitioner(ctx) })
-	f.spec.PartitionerOf = func(context.Context, string) records.Partitioner { return partitioner() }
+	restored := &restore{client: client, topic: f.spec.Topic, mustKeep: f.spec.KeepPartitions, checksTimes: !f.yes && at.IsZero()}
+	f.spec.PartitionerOf = func(context.Context, string) records.Partitioner { return restored.byKey }
+	f.spec.KeepPartitions = f.input.Format == "json"
 	p, err := recordio.Producer(ctx, client, f.spec)
 	if err != nil {
 		return err
@@ -167,9 +173,11 @@ func produce(ctx context.Context, a *cli.App, client *kclient.Client, f produceF
 	stop := showProgress(&a.Streams, p, f.spec.Acks)
 	defer linger(ctx, &a.Streams)()
 	f.input.Warn = func(problem string) { fmt.Fprintf(a.Err, "kdrill: %s\n", problem) }
-	var oldest time.Time
 	hasEmptyValue := false
-	restored := newRestoredPartitions(f, p.Partitions(f.spec.Topic), partitioner())
+	restored.partitions, restored.byKey = p.Partitions(f.spec.Topic), partitioner()
+	if f.input.Format == "json" {
+		f.input.Begin = func(first []records.Record) error { return restored.begin(ctx, first) }
+	}
 	var r records.Record // outside the function, so that the records share one allocation
 	readErr := readRecords(ctx, &a.Streams, f.input, func(next records.Record) error {
 		r = next
@@ -179,10 +187,9 @@ func produce(ctx context.Context, a *cli.App, client *kclient.Client, f produceF
 		if !at.IsZero() {
 			r.Time = at
 		}
-		if err := cmp.Or(restored.check(&r), f.checkTombstone(&r, partitioner)); err != nil {
+		if err := cmp.Or(f.checkTombstone(&r, partitioner), restored.place(ctx, &r)); err != nil {
 			return err
 		}
-		oldest = earliest(oldest, &r)
 		hasEmptyValue = hasEmptyValue || (r.Key != nil && r.Value != nil && len(r.Value) == 0)
 		p.Send(ctx, r)
 		return nil
@@ -193,10 +200,6 @@ func produce(ctx context.Context, a *cli.App, client *kclient.Client, f produceF
 	if readErr != nil && summary.Sent == 0 {
 		return readErr
 	}
-	if err == nil {
-		a.PrintWarning(operate.RetentionWarning(ctx, client, f.spec.Topic, oldest))
-	}
-	a.PrintWarning(restored.warning())
 	if hasEmptyValue && f.input.Separator != "" && f.input.Format == "lines" {
 		a.PrintWarning(operate.EmptyValueWarning(ctx, client, f.spec.Topic))
 	}

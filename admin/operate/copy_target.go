@@ -1,0 +1,106 @@
+package operate
+
+import (
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/twmb/franz-go/pkg/kerr"
+
+	"kdrill/admin/kclient"
+	"kdrill/internal/human"
+)
+
+const timestampType = "message.timestamp.type"
+
+// vitalConfigs decide which records a topic accepts and keeps.
+var vitalConfigs = []string{cleanupPolicy, retentionMS, retentionBytes, maxMessageBytes}
+
+// ready checks a target topic before its first record, and creates it if it is missing. It reports whether the records keep their
+// partitions. to is nil if records are only counted.
+func (o CopyRecords) ready(ctx context.Context, from, to *kclient.Client, topic string, partitions int, warn func(string)) (bool, error) {
+	if err := o.checkOrigin(topic); o.Back && err != nil {
+		return false, err
+	}
+	if to == nil {
+		return true, nil
+	}
+	m, err := to.Metadata(ctx, topic)
+	switch {
+	case err != nil || len(m.Topics) == 0:
+		return false, err
+	case m.Topics[0].ErrorCode != kerr.UnknownTopicOrPartition.Code:
+		has := len(m.Topics[0].Partitions)
+		return o.Back || o.KeepPartitions || has == partitions, o.checkPartitions(partitions, topic, has)
+	case !o.Create:
+		return false, missing(topic)
+	}
+
+	create, unfit, err := o.newTarget(ctx, from, to, CreateTopic{Topic: topic, Partitions: int32(partitions)})
+	if err != nil {
+		return false, err
+	}
+	if len(unfit) > 0 {
+		warn("topic " + topic + " is created without " + human.And(unfit) + ", which does not fit the target")
+	}
+	_, err = create.Do(ctx, to)
+	return true, err
+}
+
+// checkPartitions returns an error if a target has too few partitions to keep those of the source.
+func (o CopyRecords) checkPartitions(needed int, target string, has int) error {
+	if o.KeepPartitions && has > 0 && has < needed {
+		return fmt.Errorf("--keep-partitions needs %d partitions, but %s has %d: add partitions, or leave out the flag", needed, target, has)
+	}
+	return nil
+}
+
+// newTarget gives a new topic the configs of the source, and names those that the target does not accept.
+func (o CopyRecords) newTarget(ctx context.Context, from, to *kclient.Client, create CreateTopic) (CreateTopic, []string, error) {
+	entries, _ := from.TopicConfigs(ctx, o.From) // the plan has called that a harm
+	vital, others := portableConfigs(entries, from != to)
+	create.Configs = vital
+	planned, err := create.request(ctx, to, true)
+	if err != nil {
+		return create, nil, fmt.Errorf("create topic %s with the retention of %s: %w", create.Topic, o.From, err)
+	}
+	for _, c := range planned.Configs {
+		if c.Name == timestampType && c.Value != nil && *c.Value != "CreateTime" { // the brokers would replace the times
+			create.Configs[timestampType] = "CreateTime"
+		}
+	}
+
+	var unfit []string
+	for _, name := range slices.Sorted(maps.Keys(others)) {
+		create.Configs[name] = others[name]
+		minISR, _ := strconv.Atoi(others[name])
+		lacksReplicas := name == minInSync && minISR > max(int(planned.ReplicationFactor), 1)
+		if _, err := create.request(ctx, to, true); err != nil || lacksReplicas {
+			delete(create.Configs, name)
+			unfit = append(unfit, name)
+		}
+	}
+	return create, unfit, nil
+}
+
+// portableConfigs returns the configs that a topic sets itself, except those that would harm its copy. Another cluster has other
+// defaults, so there the vital ones are set in any case.
+func portableConfigs(entries []kclient.ConfigEntry, isOtherCluster bool) (vital, others map[string]string) {
+	vital, others = map[string]string{}, map[string]string{}
+	for _, e := range entries {
+		isOwn := e.Source == kclient.SourceTopic
+		namesBrokers := strings.HasSuffix(e.Name, ".throttled.replicas")
+		rejectsOldTimes := strings.HasPrefix(e.Name, "message.timestamp.")
+		switch {
+		case e.Sensitive || namesBrokers || rejectsOldTimes:
+		case slices.Contains(vitalConfigs, e.Name) && (isOwn || isOtherCluster):
+			vital[e.Name] = e.Value
+		case isOwn:
+			others[e.Name] = e.Value
+		}
+	}
+	return vital, others
+}

@@ -1,0 +1,95 @@
+package records
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	"kdrill/admin/kclient"
+	"kdrill/admin/operate"
+	"kdrill/admin/records"
+	"kdrill/cmd/cli"
+	"kdrill/internal/human"
+)
+
+func (f produceFlags) checkKeepPartitions() error {
+	switch {
+	case !f.spec.KeepPartitions:
+		return nil
+	case f.input.Format != "json":
+		return cli.Usagef("--keep-partitions needs --input json, whose records name their partitions")
+	case f.spec.Partition >= 0:
+		return cli.Usagef("--keep-partitions and --partition exclude each other: give one of them")
+	}
+	return nil
+}
+
+// restore decides where the records of --input json go, and whether the topic would keep them.
+type restore struct {
+	client      *kclient.Client
+	topic       string
+	partitions  int // of the topic; 0 if unknown
+	byKey       records.Partitioner
+	mustKeep    bool // --keep-partitions
+	checksTimes bool
+
+	keeps    bool
+	hasBegun map[int32]bool // by the partition that a record names
+	checked  time.Time      // the topic keeps records of this time and later
+}
+
+// begin takes the first records of the input, before any is sent.
+func (s *restore) begin(ctx context.Context, first []records.Record) error {
+	s.hasBegun, s.checked = map[int32]bool{}, time.Now()
+	s.keeps = s.mustKeep
+	if !s.keeps {
+		s.byKey, s.keeps = s.byKey.ForRestore(first, s.partitions)
+	}
+
+	oldest := s.checked
+	for i := range first {
+		if r := &first[i]; r.Dated() && r.Transaction == "" && r.Time.Before(oldest) {
+			oldest = r.Time
+		}
+	}
+	return s.checkTime(ctx, oldest)
+}
+
+func (s *restore) checkTime(ctx context.Context, at time.Time) error {
+	if !s.checksTimes || !at.Before(s.checked) {
+		return nil
+	}
+	s.checked = at
+	return refuseHarms(operate.WriteHarms(ctx, s.client, s.topic, at))
+}
+
+func refuseHarms(harms operate.HarmError) error {
+	if len(harms) == 0 {
+		return nil
+	}
+	return cli.Usage(harms)
+}
+
+// place sets the partition of a record to -1 unless it keeps the one that it names.
+func (s *restore) place(ctx context.Context, r *records.Record) error {
+	switch {
+	case s.hasBegun == nil: // the input has another format
+		return nil
+	case s.mustKeep && r.Partition < 0:
+		return errors.New(`it has no "partition", which --keep-partitions needs`)
+	case s.mustKeep && s.partitions > 0 && int(r.Partition) >= s.partitions:
+		const text = "--keep-partitions needs partition %d, but %s has only %s: add partitions, or leave out the flag"
+		return fmt.Errorf(text, r.Partition, s.topic, human.Plural(s.partitions, "partition"))
+	}
+
+	named := r.Partition
+	if !s.keeps {
+		r.Partition = -1
+	}
+	if s.hasBegun[named] || !r.Dated() { // retention deletes a segment by its newest record, so a later one is safe
+		return nil
+	}
+	s.hasBegun[named] = true
+	return s.checkTime(ctx, r.Time)
+}
