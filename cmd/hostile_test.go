@@ -27,7 +27,7 @@ func TestTailOfHighlyCompressedRecords(t *testing.T) {
 		bytes int64  // minimum of output bytes
 		most  uint64 // MB that are allocated
 	}{
-		{[]string{"-n", "2", "--values"}, 2 * 60 << 20, 448},
+		{[]string{"-n", "2", "--values"}, 2 * 60 << 20, 576}, // each is read twice, and its line grows once
 		{[]string{"--record", "0/3"}, 60 << 20, 32},
 	} {
 		t.Run(strings.Join(tt.args, " "), func(t *testing.T) {

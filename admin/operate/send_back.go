@@ -67,15 +67,21 @@ func (o CopyRecords) countBack(ctx context.Context, c *kclient.Client, lost func
 	return counter.Run(ctx, tail, nil, func(records.Copied, records.Progress) {})
 }
 
+// UnknownMatches is the error of a plan that has found no dead letter, but could not examine all.
+type UnknownMatches struct{ Reasons Notices }
+
+func (e UnknownMatches) Error() string {
+	return "no examined dead letter matches: " + e.Reasons.String()
+}
+
 // planBack returns a plan that is bound to the dead letters that it has counted.
 func (o CopyRecords) planBack(ctx context.Context, c *kclient.Client) (Plan, error) {
 	var notices Notices
 	found, err := o.countBack(ctx, c, notices.Add)
-	if err == nil && found.Count() == 0 && len(found.Unexamined) > 0 { // "nothing to change" would be a guess
-		notices = append(notices, found.Unexamined...)
-		return Plan{}, fmt.Errorf("it is unknown which dead letters match: %s", &notices)
-	}
 	notices = append(notices, found.Unexamined...)
+	if err == nil && found.Count() == 0 && len(found.Unexamined) > 0 { // "nothing to change" would be a guess
+		return Plan{}, UnknownMatches{notices}
+	}
 	if err != nil || found.Count() == 0 {
 		return planNoting(notices.String()), err
 	}

@@ -105,7 +105,7 @@ func (r *reading) takeLast(matches *order, wanted int) (list []Record) {
 // hold returns what a search for the last records keeps of a match. If they must stay whole and may exceed its memory, that is only
 // the position.
 func (r *reading) hold(record *Record) Record {
-	if r.heldBytes += record.Held(); !r.spec.Whole || r.heldBytes <= mostHeld/2 {
+	if r.heldBytes += record.Held(); !r.spec.Whole || r.heldBytes <= mostHeld {
 		return *record
 	}
 	return Record{Topic: record.Topic, Partition: record.Partition, Offset: record.Offset, Time: record.Time, isPositionOnly: true}

@@ -60,11 +60,15 @@ func (o *order) newest() *Record {
 			continue
 		}
 		last := &list[len(list)-1]
-		if newest == nil || cmp.Or(cmp.Compare(last.reachedMillis, newest.reachedMillis), cmp.Compare(last.Partition, newest.Partition)) > 0 {
+		if newest == nil || compareReached(last, newest) > 0 {
 			newest = last
 		}
 	}
 	return newest
+}
+
+func compareReached(a, b *Record) int {
+	return cmp.Or(cmp.Compare(a.reachedMillis, b.reachedMillis), cmp.Compare(a.Partition, b.Partition))
 }
 
 // takeNewest removes and returns the last record of a partition.

@@ -25,15 +25,17 @@ type Partitioner struct {
 	Hash Hash
 
 	homes     map[string]int32 // the partitions of the sampled keys
-	isUnknown bool             // the hash does not explain them
+	isUnknown bool             // the hash does not explain them, and there may be others
 }
 
-// LearnPartitioner returns the partitioner that has placed a sample of records, which are sorted by age, the oldest first.
+// LearnPartitioner returns the partitioner that has placed a sample of records, which are sorted by age, the oldest first. of is the
+// progress of the tail that has read them.
 //
 // It takes the hash that explains most keys. Any hash explains some by chance, and a few keys may be misplaced, so it must explain three
 // in four. Otherwise the topic may have got more partitions since, which is tried next. A key that the sample has only in other
 // partitions stays where it was last written, because order and compaction only hold there.
-func LearnPartitioner(sample []Record, partitions int) Partitioner {
+func LearnPartitioner(sample []Record, of Progress) Partitioner {
+	partitions := of.Partitions
 	seen := sampledKeys{}
 	for i := range sample {
 		if r := &sample[i]; len(r.Key) > 0 && r.Cut.Key == 0 { // librdkafka spreads empty keys
@@ -48,7 +50,7 @@ func LearnPartitioner(sample []Record, partitions int) Partitioner {
 	if !isExplained {
 		hash = seen.earlierHash(partitions)
 	}
-	p := Partitioner{Hash: hash, homes: make(map[string]int32, len(seen)), isUnknown: !isExplained}
+	p := Partitioner{Hash: hash, homes: make(map[string]int32, len(seen)), isUnknown: !isExplained && !of.isCoveredBy(sample)}
 	murmur2 := newKeyPartitioner()
 	for key, places := range seen {
 		if p.homes[key] = hash.partition(murmur2, []byte(key), partitions); !slices.Contains(places, p.homes[key]) {
@@ -56,6 +58,15 @@ func LearnPartitioner(sample []Record, partitions int) Partitioner {
 		}
 	}
 	return p
+}
+
+// isCoveredBy reports whether a sample has all records of its topic.
+func (p *Progress) isCoveredBy(sample []Record) bool {
+	var offsets int64
+	for partition, end := range p.Ends {
+		offsets += end - p.Starts[partition]
+	}
+	return p.Ends != nil && int64(len(sample)) >= offsets
 }
 
 // sampledKeys has the partitions of each key's records.

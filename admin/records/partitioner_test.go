@@ -31,7 +31,7 @@ func TestThePartitionerIsLearnedFromTheRecords(t *testing.T) {
 		for _, partitionsThen := range []int{12, 5} {
 			sample := placed(40, partitionsThen, by)
 			sample[0].Partition = (sample[0].Partition + 1) % 5 // by hand
-			p := LearnPartitioner(sample, 12)
+			p := LearnPartitioner(sample, Progress{Partitions: 12})
 
 			for _, r := range append(sample, placed(80, 12, by)[40:]...) {
 				if got := p.Partition(r.Key, 12); got != r.Partition {

@@ -35,7 +35,7 @@ type Produce struct {
 	Compression string
 	Idempotent  bool          // needs AcksAll
 	Timeout     time.Duration // until an unacknowledged record fails; 30 s if 0
-	// KeepPartitions writes each record to its own Partition, if the topic has it. Brokers before Kafka 0.11 choose by key.
+	// KeepPartitions writes each record to its own Partition, if the topic has it.
 	KeepPartitions bool
 	// FailsFast fails a record at once if its partition has no leader or too few replicas in sync.
 	FailsFast bool
@@ -74,10 +74,7 @@ func produceOptions(p Produce) ([]kgo.Opt, error) {
 	}
 	// The client's own producer is for old brokers only, see produce_messages.go.
 	opts = append(opts, kgo.DisableIdempotentWrite(), kgo.MaxBufferedBytes(mostBuffered), kgo.ProducerBatchCompression(kgo.NoCompression()))
-	if p.Partition >= 0 {
-		opts = append(opts, kgo.RecordPartitioner(kgo.ManualPartitioner()))
-	}
-	return opts, nil
+	return append(opts, kgo.RecordPartitioner(kgo.ManualPartitioner())), nil
 }
 
 // compressor returns nil for no compression.

@@ -35,13 +35,17 @@ func (p *Producer) takesMessages(ctx context.Context, broker int32) bool {
 
 // sendMessage sends a record as a message, with the client's own producer. p.mu is held, but not while the buffer is full.
 func (p *Producer) sendMessage(ctx context.Context, t *target, r *Record) error {
-	if p.spec.Partition >= 0 && int(p.spec.Partition) >= len(t.partitions) {
-		return noPartition(t, int(p.spec.Partition))
+	l, err := p.choose(ctx, t, r)
+	if err != nil {
+		return err
+	}
+	if r.Key == nil { // the client fills its batches itself
+		t.turn()
 	}
 	if len(r.Headers) > 0 {
 		return fmt.Errorf("a record has headers, which the brokers of %s cannot store: they are older than Kafka 0.11. Remove the headers, for example with jq 'del(.headers)'", t.name)
 	}
-	k := &kgo.Record{Topic: t.name, Partition: p.spec.Partition, Key: bytes.Clone(r.Key), Value: bytes.Clone(r.Value)}
+	k := &kgo.Record{Topic: t.name, Partition: l.partition, Key: bytes.Clone(r.Key), Value: bytes.Clone(r.Value)}
 	if r.Dated() {
 		if k.Timestamp = r.Time; !time.Unix(0, r.Time.UnixNano()).Equal(r.Time) {
 			return fmt.Errorf("a record has the time %s: for brokers before Kafka 0.11, times must be between 1678 and 2262", TimeText(r.Time))

@@ -18,7 +18,8 @@ func (s *Spec) isSample() bool { return s.Start.Kind == StartSample }
 
 // limitSample empties the ranges of all but the longest partitions.
 func (r *reading) limitSample() {
-	byLength := slices.SortedStableFunc(slices.Values(r.cursors), func(a, b *cursor) int { return cmp.Compare(b.end-b.start, a.end-a.start) })
+	byLength := slices.Clone(r.cursors)
+	slices.SortStableFunc(byLength, func(a, b *cursor) int { return cmp.Compare(b.end-b.start, a.end-a.start) })
 	for _, c := range byLength[min(samplePartitions, len(byLength)):] {
 		c.setRange(c.end, c.end)
 	}

@@ -73,7 +73,8 @@ func TestASlowClockHidesNoneOfTheLastRecords(t *testing.T) {
 	list := numbered(0, 20)
 	list[18].Timestamp = day
 	send(t, seeds, list...)
-	if got, want := values(collect(t, Spec{Topic: "orders", Start: Start{Kind: StartLast, Last: 5}}, seeds)), "15 16 18 17 19"; got != want {
+	spec := Spec{Topic: "orders", Start: Start{Kind: StartLast, Last: 5}}
+	if got, want := values(collect(t, spec, seeds)), "15 16 18 17 19"; got != want {
 		t.Errorf("got %s, want %s", got, want)
 	}
 }

@@ -41,8 +41,8 @@ the group's offsets. If such a client was stopped or killed, it is started again
 
 A writer sends numbered test records, which "kdrill client stop" checks for loss. With --value, --sample or --example, it sends records
 like a sample instead, in the schemas of the topic. These cannot be checked. In a sample, {{counter}} counts from 1, {{random}} is a
-number of nine digits, {{uuid}} a random UUID, {{time}} the time in RFC 3339, and {{millis}} the milliseconds since 1970. Other text in braces
-is sent unchanged. Write {{{{ for two braces before one of these names.
+number of nine digits, {{uuid}} a random UUID, {{time}} the time in RFC 3339, and {{millis}} the milliseconds since 1970.
+Other text in braces is sent unchanged. Write {{{{ for two braces before one of these names.
 
 The file of --sample has the value. If it is an object with "value" and only fields of "kdrill tail -o json" or "kcat -J", it is the whole
 record, with key and headers.`,

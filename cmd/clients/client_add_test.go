@@ -15,6 +15,7 @@ import (
 
 func TestTheFlagsOfANewClientBelongTogether(t *testing.T) {
 	t.Chdir(t.TempDir())
+	app := &cli.App{Streams: cli.Streams{Err: io.Discard}}
 	const kcatLine = `{"topic":"a","partition":0,"offset":5,"tstype":"create","ts":1,"broker":1,"key":"k","payload":"paid"}`
 	if err := os.WriteFile("order.json", []byte(kcatLine), 0o600); err != nil {
 		t.Fatal(err)
@@ -32,13 +33,13 @@ func TestTheFlagsOfANewClientBelongTogether(t *testing.T) {
 		"--writer --value v --example":           "exclude each other: choose one",
 		"--writer --key k":                       "--key needs a sample: add --value, --sample or --example",
 		"--writer --value v --header h":          "--header h: write name=value",
-		"--writer --value {{unknown}}":           "for two braces",
+		"--writer --value {{unknown}}":           "--value '{{unknown}}'",
 	} {
 		var f addFlags
 		flags := pflag.NewFlagSet("add", pflag.ContinueOnError)
 		f.define(flags)
 		f.addition.Topic = "a"
-		err := cmp.Or(flags.Parse(strings.Fields(args)), f.checkKinds(flags), f.readSample(&cli.App{Streams: cli.Streams{Err: io.Discard}}, flags))
+		err := cmp.Or(flags.Parse(strings.Fields(args)), f.checkKinds(flags), f.readSample(app, flags))
 
 		got := f.addition.Line().String()
 		if err != nil {

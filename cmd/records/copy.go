@@ -117,6 +117,9 @@ func sendBack(ctx context.Context, a *cli.App, client *kclient.Client, o operate
 	preview := p.Preview
 	p.Preview = func(o operate.Operation) (operate.Plan, error) {
 		plan, err := preview(o)
+		if unknown, isUnknown := errors.AsType[operate.UnknownMatches](err); isUnknown {
+			return plan, cli.Incomplete(unknown.Reasons)
+		}
 		if len(plan.Changes) == 0 && (f.Dry || !f.Yes) { // an empty plan is printed without its text
 			a.PrintWarning(plan.Cost())
 		}

@@ -249,7 +249,8 @@ const positions = `--format %p/%o\n`
 func position(r *kgo.Record) string { return fmt.Sprintf("%d/%d\n", r.Partition, r.Offset) }
 
 func (f *filledTopic) checkOutputs(t *testing.T) {
-	compare(t, "--values", lines(f.tail(t, "--from-beginning --values")), f.committed, func(r *kgo.Record) string { return f.decode(r) + "\n" })
+	values := lines(f.tail(t, "--from-beginning --values"))
+	compare(t, "--values", values, f.committed, func(r *kgo.Record) string { return f.decode(r) + "\n" })
 
 	formatted := lines(f.tail(t, `--from-beginning --format %p/%o,%T,%k,%h,%s\n`))
 	compare(t, "--format", formatted, f.committed, func(r *kgo.Record) string {
@@ -303,7 +304,8 @@ func (f *filledTopic) checkJSON(t *testing.T) {
 		if r.Bytes == nil && r.Value != nil {
 			r.Bytes = []byte(*r.Value)
 		}
-		got = append(got, fmt.Sprintln(r.Partition, r.Offset, r.Time.UnixMilli(), r.Transaction == "aborted", r.Key, r.Value == nil, string(r.Bytes)))
+		isAborted := r.Transaction == "aborted"
+		got = append(got, fmt.Sprintln(r.Partition, r.Offset, r.Time.UnixMilli(), isAborted, r.Key, r.Value == nil, string(r.Bytes)))
 	}
 	compare(t, "JSON", got, f.all, func(r *kgo.Record) string {
 		return fmt.Sprintln(r.Partition, r.Offset, r.Timestamp.UnixMilli(), f.isAborted(r), string(r.Key), r.Value == nil, string(r.Value))

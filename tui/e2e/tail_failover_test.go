@@ -1,6 +1,7 @@
 package e2e
 
 import (
+	"cmp"
 	"fmt"
 	"regexp"
 	"strings"
@@ -22,6 +23,7 @@ type liveTail struct {
 	*console
 	progress records.Progress
 	epoch    int32
+	written  time.Time // of the next records; zero for the time of their arrival
 }
 
 func openTail(t *testing.T, d contract.Data) *liveTail {
@@ -39,7 +41,7 @@ func (c *liveTail) arrive(partition int32, values ...string) {
 	for _, value := range values {
 		b.Records = append(b.Records, records.Record{
 			Topic: "orders", Partition: partition, Offset: b.To[partition], LeaderEpoch: c.epoch,
-			Time: b.At, TimeType: "CreateTime", Value: []byte(value),
+			Time: cmp.Or(c.written, b.At), TimeType: "CreateTime", Value: []byte(value),
 		})
 		b.To[partition]++
 	}
@@ -149,6 +151,7 @@ func TestLostRecordsAreMarkedAndStay(t *testing.T) {
 func TestRecordsThatReturnWithTheirLeaderAreNotLost(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := openTail(t, uitest.Healthy())
+		c.written = time.Now() // a record that returns has its time again
 		c.arrive(0, "of-first")
 		for _, value := range []string{"of-second", "of-first"} {
 			c.progress.Losses = append(c.progress.Losses, records.Loss{Topic: "orders", To: 1, Epoch: c.epoch, At: time.Now()})

@@ -211,7 +211,8 @@ func variablesOf(r *records.Record) []any {
 		cause = letter.Cause()
 		origin = letter.Topic
 	}
-	return []any{key, headers, r.Topic, int(r.Partition), int(r.Offset), at, cause, origin, r.Value == nil, r.Transaction == records.Aborted}
+	isAborted := r.Transaction == records.Aborted
+	return []any{key, headers, r.Topic, int(r.Partition), int(r.Offset), at, cause, origin, r.Value == nil, isAborted}
 }
 
 // parseJSON parses one JSON value. Numbers keep their digits.

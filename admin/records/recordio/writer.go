@@ -23,10 +23,10 @@ type Sample struct {
 	topic   string
 	timeout time.Duration
 
-	reading    sync.Once
-	records    []records.Record // the oldest first, not decoded
-	partitions int
-	unread     error // why there are none
+	reading  sync.Once
+	records  []records.Record // the oldest first, not decoded
+	progress records.Progress
+	unread   error // why there are none
 }
 
 // NewSample returns a sample that has not been read yet.
@@ -54,7 +54,7 @@ func (s *Sample) read(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	tail.Seen = func(p records.Progress) { s.partitions = p.Partitions }
+	tail.Seen = func(p records.Progress) { s.progress = p }
 	return tail.Each(ctx, func(r records.Record) error {
 		s.records = append(s.records, r)
 		return nil
@@ -64,10 +64,10 @@ func (s *Sample) read(ctx context.Context) error {
 // Partitioner returns the topic's partitioner. An empty or unreadable topic gets murmur2.
 func (s *Sample) Partitioner(ctx context.Context) records.Partitioner {
 	s.Read(ctx)
-	return records.LearnPartitioner(s.records, s.partitions)
+	return records.LearnPartitioner(s.records, s.progress)
 }
 
-// latest returns the last few records with a value, decoded, and the tombstones among them. There are several, because some may be mistakes.
+// latest returns the last few records with a value, decoded, and the tombstones among them. One could be a mistake.
 func (s *Sample) latest(ctx context.Context) []records.Record {
 	const count = 20
 	s.Read(ctx)

@@ -39,7 +39,7 @@ func TestMarksKeepTheShapeOfTheSample(t *testing.T) {
 		{`{"headers": {}, "payload": {"id": 7}}`, "", `the field "payload.id"`, "1002", `{"headers":{},"payload":{"id":123000045}}`},
 		{"/* a batch */\n[{\"id\": 7}]", "", `the field "0.id"`, "1002", `[{"id":123000045}]`},
 		{"[shop] //host/o-1", "", `the field "word 3"`, "1002", "[shop] //host/o-123000045"},
-		{`{"key": "k-1", "value": 3}`, "", `the field "key"`, "1002", `{"key":"k-123000045","value":3}`},
+		{`{"key": "k-1", "value": 3}`, "", "the key", "k-123000045", `3`},
 	} {
 		s, err := parseSample([]byte(c.sample), &script.Subject{Key: c.key})
 		if err != nil {

@@ -38,7 +38,8 @@ func (s *Screen) addLatest(b contract.Batch) {
 	}
 	s.measure(b.Records, false)
 	s.show()
-	if i := slices.IndexFunc(s.rows, func(r *records.Record) bool { return s.chosenKey != nil && bytes.Equal(r.Key, s.chosenKey) }); i >= 0 {
+	hasChosenKey := func(r *records.Record) bool { return s.chosenKey != nil && bytes.Equal(r.Key, s.chosenKey) }
+	if i := slices.IndexFunc(s.rows, hasChosenKey); i >= 0 {
 		s.chosen = identify(s.rows[i])
 	}
 	s.chosenKey = nil

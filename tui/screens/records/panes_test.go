@@ -175,7 +175,8 @@ func TestAKeyInAnotherPartitionAsks(t *testing.T) {
 	s.Update(dataOf(admin.Topic{Partitions: make([]admin.Partition, 2)}))
 	for _, r := range s.rows {
 		ask, asks := s.checkPartition(operate.Produce{Record: *r}, nil).(ui.Ask)
-		if asks != ((records.Partitioner{}).Partition(r.Key, 2) == 1) || asks && !strings.Contains(ask.Overlay.(*ui.Confirm).Same, "--partition 0") {
+		hashed := records.Partitioner{}.Partition(r.Key, 2)
+		if asks != (hashed == 1) || asks && !strings.Contains(ask.Overlay.(*ui.Confirm).Same, "--partition 0") {
 			t.Errorf("%s: %+v", r.Key, ask.Overlay)
 		}
 	}
