@@ -16,7 +16,7 @@ func TestARestoreKeepsPartitionsIfItsSourceHadAsMany(t *testing.T) {
 	hashed := func(keys int, hash Hash, partitions int) []Record {
 		return placed(keys, func(key []byte) int32 { return Partitioner{Hash: hash}.Partition(key, partitions) })
 	}
-	written := LearnPartitioner(hashed(50, Murmur2, 6), 6)
+	written := LearnPartitioner(hashed(50, Murmur2, 6), Progress{Partitions: 6})
 
 	for name, c := range map[string]struct {
 		first  []Record
