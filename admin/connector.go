@@ -19,6 +19,9 @@ type Connect struct {
 	Connectors []Connector // by name
 }
 
+// ConnectSubject is the subject of findings about all workers.
+const ConnectSubject = "connect"
+
 // ConnectWorker is one of several workers that the user has named.
 type ConnectWorker struct {
 	Address string // host:port
@@ -58,12 +61,19 @@ type ConnectorTask struct {
 	Exception string // without secrets
 	// IsWorkerSilent reports that the user has named its worker, and that this does not answer.
 	IsWorkerSilent bool
+	// IsWorkerInDoubt reports that a named worker does not answer, and that the task's worker matches none of the named ones.
+	IsWorkerInDoubt bool
 	// IsAbsent reports that it was RUNNING without a member in the sink's group, for longer than a new task needs to join.
 	IsAbsent bool
 }
 
 // IsAtRest reports whether a user has paused or stopped the connector.
 func (c *Connector) IsAtRest() bool { return c.State == ConnectPaused || c.State == ConnectStopped }
+
+// HasWorkerInDoubt reports whether a task that is called RUNNING may be on a worker that does not answer.
+func (c *Connector) HasWorkerInDoubt() bool {
+	return slices.ContainsFunc(c.Tasks, func(t ConnectorTask) bool { return t.State == ConnectRunning && t.IsWorkerInDoubt })
+}
 
 // Find returns a connector by its name, or nil.
 func (c *Connect) Find(name string) *Connector {

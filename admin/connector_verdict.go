@@ -102,7 +102,7 @@ func (c *Connector) judgeTask(t *ConnectorTask, g *Group) TaskVerdict {
 		v.State = ConnectorNotReading
 	case t.State == ConnectRunning && t.IsWorkerSilent:
 		v.State = ConnectorWorkerSilent
-	case isLacking:
+	case isLacking, t.State == ConnectRunning && t.IsWorkerInDoubt:
 		v.State = ConnectorUnconfirmed
 	}
 	if g == nil {
@@ -152,6 +152,8 @@ func (c *Connector) judge(v *Verdict, g *Group) (state ConnectorState, problem s
 		return ConnectorTaskMissing, "its group lacks " + count(absent) + despiteWorkers
 	case len(silent) > 0:
 		return ConnectorWorkerSilent, "worker " + silent[0].Worker + " does not answer" + despiteWorkers
+	case c.HasWorkerInDoubt():
+		return ConnectorUnconfirmed, "a task may be on the worker that does not answer"
 	case len(v.In(ConnectorUnconfirmed)) > 0:
 		return ConnectorUnconfirmed, "a task is not in its group"
 	case len(v.In(ConnectorRunning)) < len(c.Tasks):

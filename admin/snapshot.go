@@ -43,6 +43,8 @@ type Snapshot struct {
 	// Hidden lists the kinds of resources that may be incomplete because of missing permissions: [HiddenTopics],
 	// [HiddenGroups].
 	Hidden []string `json:"hidden,omitempty"`
+	// HiddenBy is a clause about the access rule that hides topics, or "" if none is known.
+	HiddenBy string `json:"-"`
 	// OtherGroups has the protocol types of groups that read no topics, such as those of Kafka Connect's workers, by id.
 	// Only a single reading sets it.
 	OtherGroups map[string]string `json:"-"`

@@ -35,6 +35,8 @@ type SurveyGap struct {
 	Kind    FindingKind
 	Subject string
 	Reason  string
+	// IsFailure reports that a request has failed or was refused. Other gaps are limits of one reading, or of an old broker.
+	IsFailure bool
 }
 
 // Login is the subject of findings about the user's own credentials.

@@ -86,6 +86,7 @@ func Main(args []string) int {
 		err = habits.Advise(Commands, args, hasInput(), err)
 	}
 	fmt.Fprintf(a.Err, "kdrill: %s\n", cli.DescribeError(a, err))
+	cli.PrintIncomplete(a, err)
 	return status
 }
 

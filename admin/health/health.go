@@ -166,3 +166,18 @@ func neededBrokers(s *admin.Snapshot, offline int) string {
 	}
 	return words
 }
+
+// With returns the health after an urgent finding. One about an application, Kafka Connect or the user's login changes nothing.
+func (h Health) With(f *admin.Finding) Health {
+	kind := f.Kind.Subject()
+	isOfCluster := kind == admin.OfCluster || kind == admin.OfBroker || f.Kind == admin.Uncreatable
+	if h.Impaired() || !f.Urgent || !isOfCluster || f.Subject == admin.Login || f.Subject == admin.ConnectSubject {
+		return h
+	}
+
+	h.Level, h.Why = Degraded, f.Subject+": "+f.Summary
+	if f.Stopped || f.Kind == admin.Uncreatable {
+		h.Level = Broken
+	}
+	return h
+}

@@ -74,6 +74,9 @@ func (p Verdicts) Read(ctx context.Context, c *kclient.Client) (*List, error) {
 	}}
 	for _, q := range p.Questions {
 		v := rules.Decide(q)
+		if v.Answer == access.Unknown { // the row has the reason
+			list.Omissions = append(list.Omissions, omission("authorizer", q.Operation+" on "+q.Name+": "+v.Why))
+		}
 		state := map[access.Answer]State{access.Yes: Good, access.No: Bad, access.Unknown: Warn}[v.Answer]
 		list.Rows = append(list.Rows, Row{ID: q.Type + " " + q.Name + " " + q.Operation, Value: Answered{q, v}, Cells: []Cell{
 			{Text: q.Name, State: Strong}, {Text: q.Type}, {Text: q.Operation}, {Text: string(v.Answer), State: state}, {Text: v.Why},

@@ -3,12 +3,14 @@ package inspect
 import (
 	"context"
 	"fmt"
+	"maps"
 	"slices"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kdrill/admin"
 	"kdrill/admin/kclient"
+	"kdrill/admin/listing"
 	"kdrill/internal/background"
 	"kdrill/internal/human"
 )
@@ -58,7 +60,24 @@ func readBrokers[T any](ctx context.Context, c *kclient.Client, only []int32, re
 	return all, ctx.Err()
 }
 
-// silence returns the note about a broker that did not answer.
-func (a answer[T]) silence(what string) string {
-	return human.Sentence(fmt.Sprintf("%s of %s are unknown: %s", what, admin.NodeName(a.broker), kclient.Reason(a.err)))
+// silence returns the omission for a broker that did not answer.
+func (a answer[T]) silence(what string) listing.Omission {
+	name := admin.NodeName(a.broker)
+	return omission(name, human.Sentence(fmt.Sprintf("%s of %s are unknown: %s", what, name, kclient.Reason(a.err))))
+}
+
+// absentBrokers returns the brokers that have replicas, but are no members of the cluster. A request to all members misses them.
+func absentBrokers(m *kmsg.MetadataResponse) []int32 {
+	absent := map[int32]bool{}
+	for _, t := range m.Topics {
+		for _, p := range t.Partitions {
+			for _, id := range p.Replicas {
+				absent[id] = true
+			}
+		}
+	}
+	for _, b := range m.Brokers {
+		delete(absent, b.NodeID)
+	}
+	return slices.Sorted(maps.Keys(absent))
 }

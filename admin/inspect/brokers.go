@@ -1,6 +1,7 @@
 package inspect
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"net"
@@ -10,6 +11,7 @@ import (
 	"kdrill/admin"
 	"kdrill/admin/interests"
 	"kdrill/admin/kclient"
+	"kdrill/admin/listing"
 	"kdrill/admin/observe"
 	"kdrill/admin/predict"
 	"kdrill/internal/human"
@@ -37,6 +39,8 @@ type Broker struct {
 	Cost *predict.Cost `json:"cost"`
 	// NoFailover is the reason why the cluster cannot replace the broker now, or why that is unknown. It is empty if it can.
 	NoFailover string `json:"no_failover,omitempty"`
+	// MayHaveHidden reports that the user may not see all topics, so that Needed and Cost may be too small.
+	MayHaveHidden bool `json:"may_have_hidden_topics,omitempty"`
 	// Leaving reports whether the user has begun to retire the broker.
 	Leaving bool `json:"leaving,omitempty"`
 	// Fenced reports whether the broker is still registered, although it does not serve. It is unknown before Kafka 4.0.
@@ -72,15 +76,18 @@ func (Brokers) Read(ctx context.Context, c *kclient.Client) (*List, error) {
 		list.Rows = append(list.Rows, b.markDeparture(b.row()))
 		list.Notes = append(list.Notes, b.describeDeparture()...)
 	}
-	if !unread && slices.Contains(s.Hidden, admin.HiddenTopics) {
-		list.Notes = append(list.Notes, "Topics that you are not allowed to see are not considered ("+kclient.Grant("Describe", "--topic", "*")+").")
+	if !unread && s.MayHide(admin.HiddenTopics) {
+		why := cmp.Or(s.HiddenBy, kclient.Grant("Describe", "--topic", "*")+" shows them")
+		list.Notes = append(list.Notes, "Topics that you are not allowed to see are not considered: "+why+".")
 	}
+	list.Omissions = slices.Concat(listing.OmittedTopics(s), listing.OmittedBrokers(s), listing.OmittedConfigs(s), listing.OmittedQuorum(s))
 	return list, nil
 }
 
 func newBroker(s *admin.Snapshot, id int32) Broker {
 	failover := s.Failover()
 	b := Broker{ID: id, Lacking: []string{}, Needed: []string{}, NoFailover: failover.Why, isSilent: s.IsSilent(id)}
+	b.MayHaveHidden = s.MayHide(admin.HiddenTopics)
 	if failover.IsOutage() {
 		b.outage = s.MetadataStore()
 	}
@@ -194,6 +201,8 @@ func (b Broker) verdicts() (state, restart Cell) {
 		restart = Cell{Text: human.Unknown}
 	case b.Cost.LosesRecords > 0:
 		restart = Cell{Text: "no: the next leader lacks records", State: Bad}
+	case b.MayHaveHidden:
+		restart = Cell{Text: human.Unknown}
 	}
 	return state, restart
 }
@@ -231,6 +240,9 @@ func (b Broker) row() Row {
 		r.Facts = append(r.Facts, Fact{State: Warn, Value: human.Sentence(b.NoFailover)})
 	} else if b.Cost != nil && b.Cost.Unknown > 0 {
 		r.Facts = append(r.Facts, Fact{State: Warn, Value: "The brokers did not report the ISR or min.insync.replicas of " + human.Plural(b.Cost.Unknown, "partition") + "."})
+	}
+	if b.MayHaveHidden {
+		r.Facts = append(r.Facts, Fact{State: Warn, Value: "It may have replicas of topics that you are not allowed to see."})
 	}
 	if len(r.Facts) == 0 && b.Needed != nil && !b.isSilent {
 		r.Facts = append(r.Facts, Fact{Value: "All its replicas are in sync.", State: Faint})

@@ -55,7 +55,8 @@ func (p Compatibility) Read(ctx context.Context, c *kclient.Client) (*List, erro
 		return nil, err
 	}
 	if len(subjects) > mostLevels {
-		list.Notes = append(list.Notes, fmt.Sprintf("Only the first %s subjects were read. Name others.", human.Count(mostLevels)))
+		why := fmt.Sprintf("Only the first %s subjects were read. Name others.", human.Count(mostLevels))
+		list.omit(omission("schemas", why))
 		subjects = subjects[:mostLevels]
 	}
 	for _, subject := range subjects {

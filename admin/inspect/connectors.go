@@ -11,6 +11,7 @@ import (
 	"kdrill/admin"
 	"kdrill/admin/kclient"
 	"kdrill/admin/kclient/connect"
+	"kdrill/admin/listing"
 	"kdrill/admin/observe"
 	"kdrill/internal/human"
 	"kdrill/internal/plain"
@@ -55,6 +56,9 @@ func (p Connectors) Read(ctx context.Context, c *kclient.Client) (*List, error) 
 	}
 	list := p.List(all)
 	list.noteWorkers(r.Workers)
+	for i := range all {
+		list.Omissions = append(list.Omissions, listing.OmittedInVerdict(&r.Connectors[i], &all[i].Verdict)...)
+	}
 	if r.Unread != nil {
 		list.Notes = append(list.Notes, human.Sentence("The groups of the sinks were not checked: "+kclient.Reason(r.Unread)))
 	}

@@ -5,6 +5,7 @@ import (
 	"io"
 	"net/http"
 	"net/http/httptest"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -30,7 +31,8 @@ func dialWorkers(t *testing.T) *kclient.Client {
 		"/connectors/old": sink, "/connectors/old/status": paused, "/connectors/new": source,
 	}
 	worker := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		_, _ = io.WriteString(w, bodies[r.URL.Path]) // the client reports a lost response
+		body := strings.ReplaceAll(bodies[r.URL.Path], `"w"`, `"`+r.Host+`"`)
+		_, _ = io.WriteString(w, body) // the client reports a lost response
 	}))
 	t.Cleanup(worker.Close)
 	closed := httptest.NewServer(nil)
@@ -42,6 +44,8 @@ func dialWorkers(t *testing.T) *kclient.Client {
 	t.Cleanup(client.Close)
 	return client
 }
+
+var workerAddress = regexp.MustCompile(`127\.0\.0\.1:\d+`)
 
 func TestConnectorsHaveTheVerdictsOfTheirGroups(t *testing.T) {
 	g := admin.Group{ID: "connect-s3", State: "Stable", Lag: 6, Members: []admin.Member{{ID: "m", ClientID: "connector-consumer-s3-0"}}}
@@ -62,7 +66,7 @@ func TestConnectorsHaveTheVerdictsOfTheirGroups(t *testing.T) {
 			}
 			text.WriteString("\n")
 		}
-		return list, text.String()
+		return list, workerAddress.ReplaceAllString(text.String(), "w")
 	}
 
 	list, got := read(Connectors{IsBrief: true, Cluster: cluster})
@@ -74,8 +78,8 @@ s3|sink|running|1 of 1|6||
 ` {
 		t.Error(got)
 	}
-	if list.Remark != "workers answering: 1 of 2" || len(list.Notes) != 1 {
-		t.Errorf("%q, %q", list.Remark, list.Notes)
+	if list.Remark != "workers answering: 1 of 2" || len(list.Notes) != 1 || len(list.Omissions) != 1 {
+		t.Errorf("%q, %q, %v", list.Remark, list.Notes, list.Omissions)
 	}
 
 	for name, want := range map[string]string{
@@ -86,7 +90,7 @@ s3|sink|running|1 of 1|6||
 		"new": "new|source|?|none|||starting|-|\n[{topics  0}]",
 	} {
 		list, got := read(Connectors{Only: name, Cluster: cluster})
-		if got += fmt.Sprint(list.Rows[0].Facts[2:]) + list.Rows[0].Text; got != want {
+		if got += workerAddress.ReplaceAllString(fmt.Sprint(list.Rows[0].Facts[2:]), "w") + list.Rows[0].Text; got != want {
 			t.Errorf("%q\nwant %q", got, want)
 		}
 	}

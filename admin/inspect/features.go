@@ -8,6 +8,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kdrill/admin/kclient"
+	"kdrill/admin/listing"
 	"kdrill/admin/phrases"
 	"kdrill/internal/tabular"
 )
@@ -27,14 +28,14 @@ type Feature struct {
 
 // Read implements Page.
 func (Features) Read(ctx context.Context, c *kclient.Client) (*List, error) {
-	features, notes, err := ReadFeatures(ctx, c)
+	features, omissions, err := ReadFeatures(ctx, c)
 	if err != nil {
 		return nil, err
 	}
 	list := &List{
 		Columns: []Column{{Title: "feature", Kind: tabular.Name, Fill: true}, {Title: "level", Kind: tabular.Figure}, {Title: "supported"}},
-		Notes:   notes,
 	}
+	list.omit(omissions...)
 	for _, f := range features {
 		list.Rows = append(list.Rows, f.row())
 	}
@@ -61,8 +62,8 @@ func (f *Feature) row() Row {
 	return r
 }
 
-// ReadFeatures returns the features by name, and notes about brokers that did not answer.
-func ReadFeatures(ctx context.Context, c *kclient.Client) (all []*Feature, notes []string, err error) {
+// ReadFeatures returns the features by name, and the brokers that did not answer.
+func ReadFeatures(ctx context.Context, c *kclient.Client) (all []*Feature, omissions []listing.Omission, err error) {
 	answers, err := askBrokers(ctx, c, nil, kclient.APIVersions)
 	if err != nil {
 		return nil, nil, err
@@ -71,7 +72,7 @@ func ReadFeatures(ctx context.Context, c *kclient.Client) (all []*Feature, notes
 	epoch := int64(-1)
 	for _, a := range answers {
 		if a.err != nil {
-			notes = append(notes, a.silence("The levels"))
+			omissions = append(omissions, a.silence("The levels"))
 			continue
 		}
 		versions := a.resp.(*kmsg.ApiVersionsResponse)
@@ -102,5 +103,5 @@ func ReadFeatures(ctx context.Context, c *kclient.Client) (all []*Feature, notes
 		all = append(all, f)
 	}
 	slices.SortFunc(all, func(a, b *Feature) int { return strings.Compare(a.Name, b.Name) })
-	return all, notes, nil
+	return all, omissions, nil
 }

@@ -11,6 +11,7 @@ import (
 
 	"kdrill/admin"
 	"kdrill/admin/kclient"
+	"kdrill/admin/listing"
 	"kdrill/internal/human"
 	"kdrill/internal/shell"
 	"kdrill/internal/tabular"
@@ -28,11 +29,7 @@ const DefaultLonger = 15 * time.Minute
 
 // Read implements Page.
 func (h Hanging) Read(ctx context.Context, c *kclient.Client) (*List, error) {
-	found, notes, err := h.find(ctx, c, time.Now())
-	if err != nil {
-		return nil, err
-	}
-	list := &List{Notes: notes, Columns: []Column{
+	list := &List{Columns: []Column{
 		{Title: "partition", Kind: tabular.Name, Fill: true},
 		{Title: "start offset", Kind: tabular.Figure},
 		{Title: "last write", Kind: tabular.Figure},
@@ -40,6 +37,10 @@ func (h Hanging) Read(ctx context.Context, c *kclient.Client) (*List, error) {
 		{Title: "epoch", Kind: tabular.Figure, Priority: 2},
 		{Title: "transactional id", Kind: tabular.Name, Priority: 3},
 	}}
+	found, err := h.find(ctx, c, time.Now(), list)
+	if err != nil {
+		return nil, err
+	}
 	for _, p := range found {
 		age := time.Since(time.UnixMilli(p.LastWrite))
 		list.Rows = append(list.Rows, Row{ID: fmt.Sprintf("%s %d", p.TopicPartition, p.ID), Value: p, Cells: []Cell{
@@ -54,34 +55,40 @@ func (h Hanging) Read(ctx context.Context, c *kclient.Client) (*List, error) {
 	return list, nil
 }
 
-func (h Hanging) find(ctx context.Context, c *kclient.Client, now time.Time) (hanging []Producer, notes []string, err error) {
+// find adds its notes and omissions to list.
+func (h Hanging) find(ctx context.Context, c *kclient.Client, now time.Time, list *List) (hanging []Producer, err error) {
 	var topics []string
 	if h.Topic != "" {
 		topics = append(topics, h.Topic)
 	}
 	m, err := c.Metadata(ctx, topics...)
 	if err != nil {
-		return nil, nil, err
+		return nil, err
 	}
 	at, err := h.partitions(m)
 	if err != nil {
-		return nil, nil, err
+		return nil, err
+	}
+	if h.Topic == "" {
+		hidden, hiddenBy := c.CheckHidden(ctx, c.Hidden(ctx))
+		list.omit(listing.OmittedTopics(&admin.Snapshot{Hidden: hidden, HiddenBy: hiddenBy})...)
 	}
 	all, problems := describeProducers(ctx, c, at)
 	for _, problem := range problems {
-		notes = append(notes, human.Sentence("Some partitions could not be searched: "+problem.Error()))
+		list.omit(omission("producers", human.Sentence("Some partitions could not be searched: "+problem.Error())))
 	}
 	open := slices.DeleteFunc(all, func(p Producer) bool { return p.OpenSince < 0 })
 	old := slices.DeleteFunc(slices.Clone(open), func(p Producer) bool { return now.Sub(time.UnixMilli(p.LastWrite)) <= h.Longer })
 	if recent := len(open) - len(old); recent > 0 {
-		notes = append(notes, fmt.Sprintf("%s with a write in the last %s left out: the coordinators may still end them.", human.Plural(recent, "open transaction"), human.Age(h.Longer)))
+		const text = "%s with a write in the last %s left out: the coordinators may still end them."
+		list.Notes = append(list.Notes, fmt.Sprintf(text, human.Plural(recent, "open transaction"), human.Age(h.Longer)))
 	}
 	hanging, unsure, err := Abandoned(ctx, c, old)
 	if unsure.Count > 0 {
-		notes = append(notes, fmt.Sprintf("Whether %s hang is unknown, because %s.",
-			human.More(unsure.Count, "open transaction"), unsure.Reason))
+		list.omit(omission("hidden-transactions", fmt.Sprintf("Whether %s hang is unknown, because %s.",
+			human.More(unsure.Count, "open transaction"), unsure.Reason)))
 	}
-	return hanging, notes, err
+	return hanging, err
 }
 
 // Unsure counts the open transactions whose transactional ID may be hidden from the user.

@@ -12,11 +12,7 @@ import (
 
 	"kdrill/admin/kclient"
 	"kdrill/admin/optional"
-	"kdrill/admin/security/access"
 )
-
-// arbitraryID stands for the transactional IDs that no access rule names.
-const arbitraryID = "kdrill-permission-check"
 
 // checkAllVisible returns why the cluster may hide transactional IDs from the user, or nil if it hides none. Brokers omit them from
 // lists without an error, also for a user who administers the cluster. But they refuse to describe such an ID, before they look for it.
@@ -26,20 +22,12 @@ func checkAllVisible(ctx context.Context, c *kclient.Client) error {
 	if _, noAuthorizer := errors.AsType[*optional.OffError](unread); noAuthorizer {
 		unread = nil
 	}
-	patterns := map[string]string{} // by an ID that matches
-	for _, r := range rules {
-		switch {
-		case r.Pattern == access.Prefixed:
-			patterns[r.Name+arbitraryID] = "the prefix " + r.Name
-		case r.Name != access.Any:
-			patterns[r.Name] = r.Name
-		}
-	}
-	refused, err := findRefusedID(ctx, c, append([]string{arbitraryID}, slices.Sorted(maps.Keys(patterns))...))
+	patterns := kclient.ExampleNames(rules)
+	refused, err := findRefusedID(ctx, c, append([]string{kclient.ArbitraryName}, slices.Sorted(maps.Keys(patterns))...))
 	switch {
 	case err != nil:
 		return fmt.Errorf("your permission to see all transactional IDs could not be checked: %w", err)
-	case refused == arbitraryID:
+	case refused == kclient.ArbitraryName:
 		return fmt.Errorf("you are not allowed to see all transactional IDs (%s)", GrantTransactions("*"))
 	case refused != "":
 		return fmt.Errorf("you are not allowed to see all transactional IDs: the access rules for %s exclude you (kdrill acls lists them)",

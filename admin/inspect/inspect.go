@@ -8,6 +8,7 @@ import (
 	"context"
 
 	"kdrill/admin/kclient"
+	"kdrill/admin/listing"
 	"kdrill/internal/human"
 	"kdrill/internal/tabular"
 )
@@ -23,8 +24,22 @@ type List struct {
 	Rows    []Row
 	// Notes are sentences about parts that are missing, such as "You may not describe broker configs: …".
 	Notes []string
+	// Omissions are the missing parts that make the list incomplete. A note or a row explains each.
+	Omissions []listing.Omission
 	// Remark has a few words about the whole list, for the title of a screen.
 	Remark string
+}
+
+// omit records a part that could not be examined.
+func (l *List) omit(all ...listing.Omission) {
+	for _, o := range all {
+		l.Notes = append(l.Notes, o.Reason)
+		l.Omissions = append(l.Omissions, o)
+	}
+}
+
+func omission(subject, sentence string) listing.Omission {
+	return listing.Omission{Subject: subject, Reason: sentence}
 }
 
 // Column describes the cells at one position.

@@ -73,6 +73,20 @@ func (d LogDir) replicas() (n int) {
 	return n
 }
 
+func (p LogDirs) omitAbsent(ctx context.Context, c *kclient.Client, list *List) error {
+	if len(p.Brokers) > 0 {
+		return nil
+	}
+	m, err := c.Metadata(ctx, p.Topics...)
+	if err != nil {
+		return err
+	}
+	for _, id := range absentBrokers(m) {
+		list.omit(omission(admin.NodeName(id), "The directories of "+admin.NodeName(id)+" are unknown: it is down."))
+	}
+	return nil
+}
+
 // Read implements Page.
 func (p LogDirs) Read(ctx context.Context, c *kclient.Client) (*List, error) {
 	all, err := readBrokers(ctx, c, p.Brokers, func(send kclient.Sender) (kclient.LogDirs, error) {
@@ -82,10 +96,13 @@ func (p LogDirs) Read(ctx context.Context, c *kclient.Client) (*List, error) {
 		return nil, err
 	}
 	list := &List{}
+	if err := p.omitAbsent(ctx, c, list); err != nil {
+		return nil, err
+	}
 	var dirs []LogDir
 	for _, a := range all {
 		if a.err != nil {
-			list.Notes = append(list.Notes, a.silence("The directories"))
+			list.omit(a.silence("The directories"))
 			continue
 		}
 		dirs = append(dirs, p.dirsOf(a.broker, a.resp)...)
@@ -100,7 +117,8 @@ func (p LogDirs) Read(ctx context.Context, c *kclient.Client) (*List, error) {
 		}
 		for _, d := range dirs {
 			if d.Error != "" {
-				list.Notes = append(list.Notes, fmt.Sprintf("The topics in %s of %s are unknown: it is %s.", d.Dir, admin.NodeName(d.Broker), d.Error))
+				why := fmt.Sprintf("The topics in %s of %s are unknown: it is %s.", d.Dir, admin.NodeName(d.Broker), d.Error)
+				list.omit(omission(admin.NodeName(d.Broker), why))
 			}
 			for _, t := range d.Topics {
 				list.Rows = append(list.Rows, t.row(d))

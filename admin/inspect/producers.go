@@ -62,10 +62,10 @@ func (p Producers) Read(ctx context.Context, c *kclient.Client) (*List, error) {
 		{Title: "transactional id", Kind: tabular.Name, Fill: true, Priority: 1},
 	}}
 	for _, problem := range problems {
-		list.Notes = append(list.Notes, human.Sentence("Some producers are unknown: "+problem.Error()))
+		list.omit(omission("producers", human.Sentence("Some producers are unknown: "+problem.Error())))
 	}
 	if err := nameTransactions(ctx, c, all); err != nil {
-		list.Notes = append(list.Notes, human.Sentence("Some transactional IDs are unknown: "+err.Error()))
+		list.omit(omission("transactions", human.Sentence("Some transactional IDs are unknown: "+err.Error())))
 	}
 	slices.SortFunc(all, func(a, b Producer) int {
 		return cmp.Or(cmp.Compare(a.Partition, b.Partition), cmp.Compare(b.LastWrite, a.LastWrite))

@@ -68,7 +68,8 @@ func (p SchemaTopics) Read(ctx context.Context, c *kclient.Client) (*List, error
 		topics = []string{named[0].Topic}
 	}
 	if len(topics) > mostTopics {
-		list.Notes = append(list.Notes, fmt.Sprintf("Only the records of the first %d of %s topics were read.", mostTopics, human.Count(int64(len(topics)))))
+		why := fmt.Sprintf("Only the records of the first %d of %s topics were read.", mostTopics, human.Count(int64(len(topics))))
+		list.omit(omission("records", why))
 		topics = topics[:mostTopics]
 	}
 	found, problems := make([][]TopicSchema, len(topics)), make([]error, len(topics))
@@ -76,7 +77,7 @@ func (p SchemaTopics) Read(ctx context.Context, c *kclient.Client) (*List, error
 	all := slices.Concat(found...)
 	for i, err := range problems {
 		if err != nil {
-			list.Notes = append(list.Notes, human.Sentence(fmt.Sprintf("The records of %s could not be read: %v", topics[i], err)))
+			list.omit(omission("records", human.Sentence(fmt.Sprintf("The records of %s could not be read: %v", topics[i], err))))
 		}
 	}
 	all = slices.DeleteFunc(all, func(s TopicSchema) bool { return p.Subject != "" && schemas.SubjectOf(s.Schema) != p.Subject })

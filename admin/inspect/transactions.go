@@ -14,6 +14,7 @@ import (
 
 	"kdrill/admin"
 	"kdrill/admin/kclient"
+	"kdrill/admin/listing"
 	"kdrill/internal/human"
 	"kdrill/internal/tabular"
 )
@@ -52,11 +53,11 @@ func (t Transaction) Ending() string {
 
 // Read implements Page.
 func (p Transactions) Read(ctx context.Context, c *kclient.Client) (*List, error) {
-	all, notes, err := p.find(ctx, c, time.Now())
+	all, omissions, err := p.find(ctx, c, time.Now())
 	if err != nil {
 		return nil, err
 	}
-	list := &List{Notes: notes, Columns: []Column{
+	list := &List{Columns: []Column{
 		{Title: "transactional id", Kind: tabular.Name, Fill: true},
 		{Title: "state", Kind: tabular.Verdict},
 		{Title: "open for", Kind: tabular.Figure},
@@ -66,14 +67,16 @@ func (p Transactions) Read(ctx context.Context, c *kclient.Client) (*List, error
 		{Title: "epoch", Kind: tabular.Figure, Priority: 4},
 		{Title: "partitions", Kind: tabular.Figure},
 	}}
+	list.omit(omissions...)
 	for _, t := range all {
 		list.Rows = append(list.Rows, t.row())
 	}
 	if len(p.IDs) > 0 {
 		return list, nil
 	}
+	list.omit(omittedCoordinators(ctx, c)...)
 	if hidden := checkAllVisible(ctx, c); hidden != nil {
-		list.Notes = append(list.Notes, "The list may be incomplete: "+hidden.Error()+".")
+		list.omit(omission("hidden-transactions", "The list may be incomplete: "+hidden.Error()+"."))
 	}
 	return list, nil
 }
@@ -89,26 +92,23 @@ func NoTransaction(ctx context.Context, c *kclient.Client, id string) error {
 	return fmt.Errorf("there is no transactional ID %s: kdrill transactions lists them", id)
 }
 
-// find returns the transactions, the longest open ones first, and notes about brokers that did not answer.
-func (p Transactions) find(ctx context.Context, c *kclient.Client, now time.Time) (all []Transaction, notes []string, err error) {
+// find returns the transactions, the longest open ones first, and the brokers that did not answer.
+func (p Transactions) find(
+	ctx context.Context, c *kclient.Client, now time.Time,
+) (all []Transaction, omissions []listing.Omission, err error) {
 	answers, err := askBrokers(ctx, c, nil, func() kmsg.Request { return kmsg.NewPtrListTransactionsRequest() })
 	if err != nil {
 		return nil, nil, err
 	}
 	for _, a := range answers {
 		if a.err != nil {
-			notes = append(notes, a.silence("The transactions"))
+			omissions = append(omissions, a.silence("The transactions"))
 			continue
 		}
-		var ids []string
-		for _, t := range a.resp.(*kmsg.ListTransactionsResponse).TransactionStates {
-			if (len(p.IDs) == 0 || slices.Contains(p.IDs, t.TransactionalID)) && (p.Match == nil || p.Match.MatchString(t.TransactionalID)) {
-				ids = append(ids, t.TransactionalID)
-			}
-		}
+		ids := p.matching(a.resp.(*kmsg.ListTransactionsResponse))
 		var described []Transaction
 		if described, a.err = describeTransactions(ctx, c, a.broker, ids); a.err != nil {
-			notes = append(notes, a.silence("The transactions"))
+			omissions = append(omissions, a.silence("The transactions"))
 		}
 		all = append(all, described...)
 	}
@@ -122,7 +122,32 @@ func (p Transactions) find(ctx context.Context, c *kclient.Client, now time.Time
 		all = slices.DeleteFunc(all, func(t Transaction) bool { return t.age <= p.Longer })
 	}
 	slices.SortFunc(all, func(a, b Transaction) int { return cmp.Or(cmp.Compare(b.age, a.age), cmp.Compare(a.ID, b.ID)) })
-	return all, notes, nil
+	return all, omissions, nil
+}
+
+func (p Transactions) matching(resp *kmsg.ListTransactionsResponse) (ids []string) {
+	for _, t := range resp.TransactionStates {
+		isNamed := len(p.IDs) == 0 || slices.Contains(p.IDs, t.TransactionalID)
+		if isNamed && (p.Match == nil || p.Match.MatchString(t.TransactionalID)) {
+			ids = append(ids, t.TransactionalID)
+		}
+	}
+	return ids
+}
+
+// omittedCoordinators returns an omission if a part of the transaction log has no leader. No broker lists its transactions then.
+func omittedCoordinators(ctx context.Context, c *kclient.Client) []listing.Omission {
+	const topic, subject, missing = "__transaction_state", "transactions", "Transactions may be missing: "
+	m, err := c.Metadata(ctx, topic)
+	if err != nil {
+		return []listing.Omission{omission(subject, human.Sentence(missing+kclient.Reason(err)))}
+	}
+	for _, t := range m.Topics {
+		if slices.ContainsFunc(t.Partitions, func(p kmsg.MetadataResponseTopicPartition) bool { return p.Leader < 0 }) {
+			return []listing.Omission{omission(subject, missing+"no broker leads some partitions of "+topic+".")}
+		}
+	}
+	return nil
 }
 
 // describedAtOnce limits the transactional IDs in a request.

@@ -30,6 +30,7 @@ type Client struct {
 	throttle      throttle
 	refusals      refusals
 	failedReads   failedReads
+	visibility    atomic.Pointer[topicVisibility] // nil before the first search
 
 	cluster         atomic.Pointer[clusterView] // nil before the first metadata
 	hasCoordinators [2]atomic.Bool              // by kind of coordinator: its topic is known to exist

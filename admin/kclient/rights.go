@@ -16,7 +16,7 @@ import (
 var ErrNoTopicShown = errors.New("you may not list them: " + Grant("Describe", "--topic", "*") + " grants this")
 
 // Hidden returns the kinds of resources of which the user may see only a part. Users that may describe the cluster see
-// all groups. Only for users that may alter it is it certain that they see all topics.
+// all groups. For topics it is a guess, which [Client.CheckHidden] replaces.
 func (c *Client) Hidden(ctx context.Context) []string {
 	resp, err := c.AskAny(ctx, func() kmsg.Request {
 		req := kmsg.NewPtrDescribeClusterRequest()

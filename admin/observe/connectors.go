@@ -195,17 +195,21 @@ func (q ConnectQuery) readWorkers(ctx context.Context, c *kclient.Client) (r Con
 
 	r.At, r.Cluster = time.Now(), q.Cluster
 	r.ReadAt = r.At
+	presenceOf := func(id string) connect.Presence {
+		if !workers.HasSilentWorker() { // no name needs a look-up
+			return connect.Unnamed
+		}
+		return workers.PresenceOf(ctx, id)
+	}
 	for _, details := range r.Details {
-		r.Connectors = append(r.Connectors, r.summarize(details, q.Before.Find(details.Name)))
+		r.Connectors = append(r.Connectors, r.summarize(details, q.Before.Find(details.Name), presenceOf))
 	}
 	return r, nil
 }
 
 // summarize returns what a snapshot keeps of a connector. before may be nil.
-func (r *ConnectReading) summarize(c connect.Connector, before *admin.Connector) admin.Connector {
-	isSilent := func(worker string) bool {
-		return slices.ContainsFunc(r.Workers, func(w admin.ConnectWorker) bool { return w.Address == worker && w.Error != "" })
-	}
+func (r *ConnectReading) summarize(c connect.Connector, before *admin.Connector, presenceOf func(string) connect.Presence) admin.Connector {
+	isSilent := func(worker string) bool { return presenceOf(worker) == connect.Silent }
 	summary := admin.Connector{
 		Name: c.Name, IsSink: c.Type == "sink", State: c.State, Worker: c.Worker, Exception: exceptionIn(c.Trace),
 		Topics: properties.List(cmp.Or(c.Config["topics"], c.Config["topic"], c.Config["kafka.topic"])), IsWorkerSilent: isSilent(c.Worker),
@@ -223,6 +227,7 @@ func (r *ConnectReading) summarize(c connect.Connector, before *admin.Connector)
 	for _, t := range c.Tasks {
 		summary.Tasks = append(summary.Tasks, admin.ConnectorTask{
 			ID: t.ID, State: t.State, Worker: t.Worker, Exception: exceptionIn(t.Trace), IsWorkerSilent: isSilent(t.Worker),
+			IsWorkerInDoubt: presenceOf(t.Worker) == connect.InDoubt,
 		})
 	}
 	return summary

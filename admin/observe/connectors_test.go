@@ -17,18 +17,21 @@ func TestASummaryOfAConnector(t *testing.T) {
 		Name: "s3", Type: "sink", State: connect.Running, Worker: "b", Config: map[string]string{"topics": "x, y"},
 		Tasks: []connect.Task{{Worker: "a"}, {ID: 1, Worker: "b"}, {ID: 2, Worker: "unnamed"}},
 	}
-	c := r.summarize(sink, &admin.Connector{State: admin.ConnectPaused})
+	presenceOf := func(id string) connect.Presence {
+		return map[string]connect.Presence{"a": connect.Answers, "b": connect.Silent, "unnamed": connect.InDoubt}[id]
+	}
+	c := r.summarize(sink, &admin.Connector{State: admin.ConnectPaused}, presenceOf)
 	got := fmt.Sprint(c.Group, c.Topics, c.IsWorkerSilent, c.Tasks[0].IsWorkerSilent, c.Tasks[1].IsWorkerSilent, c.Tasks[2].IsWorkerSilent)
-	if got != "connect-s3[x y] true false true false" || !c.ResumedAt.Equal(now) {
+	if got != "connect-s3[x y] true false true false" || !c.Tasks[2].IsWorkerInDoubt || !c.ResumedAt.Equal(now) {
 		t.Error(got, c.ResumedAt)
 	}
 
 	r.At = now.Add(time.Minute)
-	if later := r.summarize(sink, &c); !later.ResumedAt.Equal(now) {
+	if later := r.summarize(sink, &c, presenceOf); !later.ResumedAt.Equal(now) {
 		t.Error("a running sink was resumed at", later.ResumedAt)
 	}
 	sink.Type, sink.State = "source", connect.Paused
-	if source := r.summarize(sink, &admin.Connector{State: admin.ConnectPaused}); source.Group != "" || !source.ResumedAt.IsZero() {
+	if source := r.summarize(sink, &admin.Connector{State: admin.ConnectPaused}, presenceOf); source.Group != "" || !source.ResumedAt.IsZero() {
 		t.Errorf("a paused source: %+v", source)
 	}
 }

@@ -37,16 +37,17 @@ const newestValues = "newest values"
 
 // readRights determines whether topics and groups may be hidden from the user, and reports that.
 func readRights(ctx context.Context, c *kclient.Client, post func(func(*world))) (isRestricted bool) {
-	hidden := c.Hidden(ctx)
+	guess := c.Hidden(ctx)
+	hidden, hiddenBy := c.CheckHidden(ctx, guess)
 	post(func(w *world) {
-		w.Hidden = hidden
+		w.Hidden, w.hiddenBy = hidden, hiddenBy
 		var err error
 		if len(w.Topics) == 0 && slices.Contains(hidden, admin.HiddenGroups) {
 			err = kclient.ErrNoTopicShown
 		}
 		w.noteUnread(admin.UnreadTopics, err)
 	})
-	return len(hidden) > 0
+	return len(guess)+len(hidden) > 0
 }
 
 // forgetUnread drops the errors of data that is not always requested, and reports whether there were any.

@@ -51,6 +51,7 @@ type world struct {
 
 	otherGroups       map[string]string              // see [admin.Snapshot.OtherGroups]; nil unless this is a single reading
 	since             map[admin.TopicPartition]int64 // offsets at a given time, -1 for the end
+	hiddenBy          string                         // see [admin.Snapshot.HiddenBy]
 	areConfigsSkipped bool                           // see [admin.Snapshot.ConfigsSkipped]
 	quietEvery        time.Duration                  // see [admin.Snapshot.QuietEvery]
 	shortestPause     time.Duration                  // between two regular refreshes
@@ -220,6 +221,7 @@ func (w *world) snapshot(at time.Time) *admin.Snapshot {
 		Sessions:     w.namedSessions(),
 		Unread:       maps.Clone(w.unread),
 		Hidden:       w.Hidden,
+		HiddenBy:     w.hiddenBy,
 		Since:        maps.Clone(w.since),
 		GroupsEvery:  w.groupHistory.Every,
 		QuietEvery:   w.quietEvery,

@@ -24,6 +24,60 @@ type onConnect struct{ onServer }
 // Timeout returns how long the operation may take: a validation for its plan, another one for the change, the change, and its result.
 func (onConnect) Timeout() time.Duration { return 3*connect.ChangeTimeout + 3*connect.AwaitTimeout }
 
+// ConnectorResultError accompanies the result of a change that the workers have accepted, if a connector has failed or its state is
+// not confirmed.
+type ConnectorResultError struct{ HasFailed bool }
+
+// Error implements error.
+func (e *ConnectorResultError) Error() string {
+	if e.HasFailed {
+		return "the change was accepted, but a connector or a task has failed"
+	}
+	return "the result of the change is not confirmed"
+}
+
+// connectorOutcome is a connector after a change.
+type connectorOutcome struct {
+	text                     string
+	hasFailed, isUnconfirmed bool
+}
+
+func awaitOutcome(
+	ctx context.Context, c *kclient.Client, workers *connect.Client, name string, watch *connect.Watch, expected connect.Expectation,
+) connectorOutcome {
+	again := func() (connect.Result, error) { return workers.Await(ctx, watch) }
+	now, err := again()
+	if err == nil && expected.StartsTasks() {
+		now, err = awaitFirstRecords(now, again, func() (int, error) { return countReaders(ctx, c, now.SinkGroup()) })
+	}
+
+	// A task's failure with a former configuration is no result of the change, and neither is one in a connector at rest.
+	hasFailed := func(t connect.Task) bool {
+		isFormer := expected.Reconfigures && slices.Contains(now.Stale, t.ID)
+		return t.State == connect.Failed && !isFormer && now.State == connect.Running
+	}
+	return connectorOutcome{
+		text:          describeResult(name, expected, now, err),
+		hasFailed:     now.State == connect.Failed || slices.ContainsFunc(now.Tasks, hasFailed),
+		isUnconfirmed: err != nil || !now.IsSettled,
+	}
+}
+
+// joinOutcomes returns the text for some outcomes, and a [ConnectorResultError] unless all are successes.
+func joinOutcomes(all []connectorOutcome) (string, error) {
+	var lines []string
+	var hasFailed, isUnconfirmed bool
+	for _, o := range all {
+		lines = append(lines, o.text)
+		hasFailed, isUnconfirmed = hasFailed || o.hasFailed, isUnconfirmed || o.isUnconfirmed
+	}
+	text := strings.Join(lines, "\n")
+	if hasFailed || isUnconfirmed {
+		return text, &ConnectorResultError{HasFailed: hasFailed}
+	}
+	return text, nil
+}
+
 // changeAndAwait changes one connector after the other, and describes their results. It waits for a few at the same time.
 func changeAndAwait(
 	ctx context.Context, c *kclient.Client, workers *connect.Client, names []string, expected connect.Expectation,
@@ -31,14 +85,14 @@ func changeAndAwait(
 ) (string, error) {
 	const maxAwaited = 4
 	slots := make(chan struct{}, maxAwaited)
-	results := make([]string, len(names))
+	results := make([]connectorOutcome, len(names))
 	var awaiting background.Group
 	changed := 0
 	err := each(names, func(name string) error {
 		slots <- struct{}{}
 		watch, err := workers.Watch(ctx, name, expected)
 		if err == nil {
-			err = change(name)
+			err = workers.During(ctx, watch, func() error { return change(name) })
 		}
 		if err != nil {
 			return err
@@ -48,22 +102,20 @@ func changeAndAwait(
 		changed++
 		awaiting.Go(func() {
 			defer func() { <-slots }()
-			now, err := workers.Await(ctx, watch)
-			if err == nil && expected.StartsTasks() {
-				again := func() (connect.Result, error) { return workers.Await(ctx, watch) }
-				now, err = awaitFirstRecords(now, again, func() (int, bool) { return countReaders(ctx, c, now.SinkGroup()) })
-			}
-			*result = describeResult(name, expected, now, err)
+			*result = awaitOutcome(ctx, c, workers, name, watch, expected)
 		})
 		return nil
 	})
 	awaiting.Wait()
-	return strings.Join(results[:changed], "\n"), errors.Join(err, ctx.Err())
+	text, resultErr := joinOutcomes(results[:changed])
+	return text, cmp.Or(errors.Join(err, ctx.Err()), resultErr)
 }
 
 // awaitFirstRecords follows a running sink until it has read for a moment. Its tasks report RUNNING before they join their group, which
 // takes group.initial.rebalance.delay.ms, and a wrong converter only fails on the first record. again takes a second or two.
-func awaitFirstRecords(now connect.Result, again func() (connect.Result, error), readers func() (int, bool)) (_ connect.Result, err error) {
+func awaitFirstRecords(
+	now connect.Result, again func() (connect.Result, error), readers func() (int, error),
+) (_ connect.Result, err error) {
 	const blindRounds, maxRounds = 2, 8
 	isRunning := func() bool {
 		isOther := func(t connect.Task) bool { return t.State != connect.Running }
@@ -73,36 +125,39 @@ func awaitFirstRecords(now connect.Result, again func() (connect.Result, error),
 		if round > maxRounds {
 			return now, errors.New("its tasks run, but have not joined group " + now.SinkGroup())
 		}
-		count, isKnown := readers()
+		count, unread := readers()
 		now, err = again()
-		if count >= len(now.Tasks) || !isKnown && round >= blindRounds {
+		if count >= len(now.Tasks) {
 			break
+		}
+		if unread != nil && round >= blindRounds && isRunning() {
+			return now, fmt.Errorf("its tasks report RUNNING, but group %s could not be read: %w", now.SinkGroup(), unread)
 		}
 	}
 	return now, err
 }
 
-// countReaders returns how many members of a group have finished their rebalance. The group of a sink may be in another cluster.
-func countReaders(ctx context.Context, c *kclient.Client, group string) (count int, isKnown bool) {
+// countReaders returns how many members of a group have finished their rebalance. A new group does not exist before its first member.
+func countReaders(ctx context.Context, c *kclient.Client, group string) (int, error) {
 	const timeout = 2 * time.Second
 	if len(c.Config().Bootstrap) == 0 {
-		return 0, false
+		return 0, errors.New("no broker is known: name one with --bootstrap-server")
 	}
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
 	s, err := observe.Once(ctx, c, interests.Interest{Group: group})
 	if err != nil {
-		return 0, false
+		return 0, errors.New(kclient.Reason(err))
 	}
 
-	g, exists := s.Group(group)
-	if !exists || g.Error != "" {
-		return 0, false
+	switch g, exists := s.Group(group); {
+	case exists && g.Error != "":
+		return 0, errors.New(g.Error)
+	case !exists || g.Rebalancing():
+		return 0, nil
+	default:
+		return len(g.Members), nil
 	}
-	if g.Rebalancing() {
-		return 0, true
-	}
-	return len(g.Members), true
 }
 
 // describeResult describes a connector after a change. It repeats no state that may be from before.
@@ -135,7 +190,7 @@ func explainStale(expected connect.Expectation, now connect.Result) string {
 		case !slices.Contains(now.Stale, t.ID):
 		case t.Trace != "":
 			return fmt.Sprintf(", and task %d is FAILED as before: %s", t.ID, connect.Reason(t.Trace))
-		case t.State != connect.Running || expected.Reconfigures:
+		case t.State != connect.Running, expected.Reconfigures, slices.Contains(now.Answering, t.Worker):
 		case t.Worker == now.Worker:
 			return ". If worker " + t.Worker + " has died, Connect moves its tasks, by default after five minutes"
 		default:

@@ -109,11 +109,13 @@ func TestASinkCountsAsRunningOnlyAfterItHasRead(t *testing.T) {
 		failsIn int   // a round, or 0
 		want    string
 	}{
-		"it reads at once":          {"sink", []int{1}, 0, "RUNNING after 1"},
-		"it joins late":             {"sink", []int{0, 0, 1}, 0, "RUNNING after 3"},
-		"its first record fails":    {"sink", []int{0, 0, 1}, 3, "FAILED after 3"},
-		"it fails before it joins":  {"sink", []int{0}, 2, "FAILED after 2"},
-		"its group is elsewhere":    {"sink", []int{unknown}, 0, "RUNNING after 2"},
+		"it reads at once":         {"sink", []int{1}, 0, "RUNNING after 1"},
+		"it joins late":            {"sink", []int{0, 0, 1}, 0, "RUNNING after 3"},
+		"its first record fails":   {"sink", []int{0, 0, 1}, 3, "FAILED after 3"},
+		"it fails before it joins": {"sink", []int{0}, 2, "FAILED after 2"},
+		"its group cannot be read": {
+			"sink", []int{unknown}, 0, "RUNNING after 2: its tasks report RUNNING, but group connect-s3 could not be read: denied",
+		},
 		"its group is created late": {"sink", []int{unknown, 0, 0, 1}, 0, "RUNNING after 4"},
 		"it never joins":            {"sink", []int{0}, 0, "RUNNING after 8: its tasks run, but have not joined group connect-s3"},
 		"a source":                  {"source", []int{0}, 0, "RUNNING after 0"},
@@ -131,9 +133,11 @@ func TestASinkCountsAsRunningOnlyAfterItHasRead(t *testing.T) {
 			}
 			return in(connect.Running), nil
 		}
-		readers := func() (int, bool) {
-			count := c.readers[min(round, len(c.readers)-1)]
-			return max(count, 0), count != unknown
+		readers := func() (int, error) {
+			if count := c.readers[min(round, len(c.readers)-1)]; count != unknown {
+				return count, nil
+			}
+			return 0, errors.New("denied")
 		}
 
 		now, err := awaitFirstRecords(in(connect.Running), again, readers)

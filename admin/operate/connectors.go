@@ -49,7 +49,7 @@ func (o TurnConnectors) PlanNow(ctx context.Context, c *kclient.Client) (Plan, e
 	return plan, nil
 }
 
-// connectors reads connectors by name. It also returns the addresses of the named workers that do not answer.
+// connectors reads connectors by name. It also returns their workers that do not answer.
 func connectors(ctx context.Context, c *kclient.Client, names []string) (all []connect.Connector, silent []string, err error) {
 	workers, err := c.Connect()
 	if err != nil {
@@ -61,10 +61,8 @@ func connectors(ctx context.Context, c *kclient.Client, names []string) (all []c
 			return nil, nil, err
 		}
 		all = append(all, is)
-	}
-	for _, w := range workers.Workers() {
-		if w.Error != "" {
-			silent = append(silent, w.Address)
+		if workers.HasSilentWorker() && workers.PresenceOf(ctx, is.Worker) == connect.Silent {
+			silent = append(silent, is.Worker)
 		}
 	}
 	return all, silent, nil

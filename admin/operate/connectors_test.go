@@ -56,7 +56,10 @@ func (w *oneWorker) ServeHTTP(out http.ResponseWriter, r *http.Request) {
 	case "PUT /pause":
 		w.state, w.task = connect.Paused, connect.Paused
 	case "PUT /resume", "POST /restart", "POST /tasks/0/restart":
-		w.state, w.task, body = connect.Running, connect.Running, "{}"
+		w.state, body = connect.Running, "{}"
+		if w.config["reset"] != "keeps failing" {
+			w.task = connect.Running
+		}
 	case "GET /connectors/es", "GET /connectors/es/config":
 		out.WriteHeader(http.StatusNotFound)
 		body = `{"message":"Connector es not found"}`
@@ -82,7 +85,8 @@ func TestOperationsOnAConnector(t *testing.T) {
 	}{
 		"a repair": {
 			"RUNNING FAILED", "", alter("db.password", "new-secret"),
-			"[{db.password (hidden) a new secret }] The connector restarts", "Connector s3 is RUNNING with 1 task.", "[PATCH /config]",
+			"[{db.password (hidden) a new secret }] The connector restarts",
+			"report RUNNING, but group connect-s3 could not be read", "[PATCH /config]",
 		},
 		"a change that breaks it": {
 			"RUNNING RUNNING", "", alter("file", "missing"),
@@ -121,6 +125,9 @@ func TestOperationsOnAConnector(t *testing.T) {
 		},
 		"a restart without tasks": {
 			"RUNNING RUNNING", "", RestartConnectors{Names: s3}, "[{s3 RUNNING restarted }]", "is RUNNING with 1 task.", "[POST /restart]",
+		},
+		"a restart beside a failed task": {
+			"RUNNING FAILED", "keeps failing", RestartConnectors{Names: s3}, "[{s3 RUNNING restarted }]", "a task has failed", "[POST /restart]",
 		},
 		"a restart of what has failed": {
 			"RUNNING FAILED", "",

@@ -29,6 +29,7 @@ var unrecorded = []string{
 	"Snapshot.Brokers.AllEndsAt",
 	"Snapshot.Sum", "Snapshot.OwnSession", "Snapshot.Sessions", "Snapshot.Since", "Snapshot.EndsAt", "Snapshot.Groups.Partitions.Since",
 	"Snapshot.Judgement.Shared", "Snapshot.ReplicaEnds", "Snapshot.TopicPasts", "Snapshot.Groups.History.Past.Lags",
+	"Snapshot.HiddenBy", "Snapshot.Survey.Gaps.IsFailure", "Snapshot.Survey.Connect.Connectors.Tasks.IsWorkerInDoubt",
 	"Snapshot.FailedReads", "Snapshot.Bugs", "Snapshot.Judgement.Bugs", "Snapshot.Judgement.NeededHistory",
 	"Snapshot.Brokers.History.AcceptsConnections", "Snapshot.Brokers.History.WritesStoppedAt",
 	"Snapshot.Judgement.Findings.HeldUntil", "Snapshot.Judgement.Undecided.HeldUntil", "Snapshot.Judgement.Unchecked.HeldUntil",

@@ -22,7 +22,7 @@ func NewBrokers(a *cli.App) *cobra.Command {
 				for i, note := range list.Notes {
 					list.Notes[i] = a.Advice(note) // without its cluster, a command could retire a broker of another one
 				}
-				return a.PrintList(a.Noted(list))
+				return cli.Conclude(a, a.PrintList(a.Noted(list)), list.Omissions)
 			})
 		},
 

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"syscall"
 
+	"kdrill/admin/operate"
 	"kdrill/cluster/fault"
 	"kdrill/node/config"
 )
@@ -61,6 +62,17 @@ func ExitStatus(err error) int {
 		return ExitInconclusive
 	}
 	return ExitFailed
+}
+
+// reportAccepted prints the result of a change that was accepted, but is no success.
+func (a *App) reportAccepted(done any, result *operate.ConnectorResultError) error {
+	if err := a.Report(done, nil); err != nil {
+		return err
+	}
+	if result.HasFailed {
+		return result
+	}
+	return Incomplete{result.Error()}
 }
 
 // CommandStatus is an error that sets the exit status of kdrill, without a message.

@@ -19,7 +19,7 @@ func (a *App) List(cmd *cobra.Command, page inspect.Page) error {
 		if err != nil {
 			return err
 		}
-		return a.PrintList(a.Noted(l))
+		return Conclude(a, a.PrintList(a.Noted(l)), l.Omissions)
 	})
 }
 
@@ -39,7 +39,7 @@ func (a *App) Describe(cmd *cobra.Command, page inspect.Page) error {
 			return err
 		}
 		if a.Noted(l); a.Output == "json" {
-			return a.PrintList(l)
+			return Conclude(a, a.PrintList(l), l.Omissions)
 		}
 		for _, note := range l.Notes {
 			fmt.Fprintln(a.Err, "kdrill: "+note)
@@ -50,7 +50,7 @@ func (a *App) Describe(cmd *cobra.Command, page inspect.Page) error {
 			}
 			printDetails(&a.Streams, l.Columns, r)
 		}
-		return nil
+		return Conclude(a, nil, l.Omissions)
 	})
 }
 

@@ -163,6 +163,9 @@ func (a *App) MayDoOperation(ctx context.Context, client *kclient.Client, o oper
 
 // Report prints the result of an operation.
 func (a *App) Report(done any, err error) error {
+	if result, isAccepted := errors.AsType[*operate.ConnectorResultError](err); isAccepted {
+		return a.reportAccepted(done, result)
+	}
 	if err != nil {
 		return err
 	}

@@ -2,10 +2,12 @@ package cli
 
 import (
 	"fmt"
+	"slices"
 	"sync"
 
 	"kdrill/admin"
 	"kdrill/admin/kclient"
+	"kdrill/admin/listing"
 )
 
 // warnOnce returns a function that prints each warning once. Several goroutines may call it.
@@ -22,35 +24,43 @@ func warnOnce(w *Streams) func(string) {
 	}
 }
 
-// Warn prints to standard error the reasons for missing values: silent brokers and failed requests.
-func (a *App) Warn(s *admin.Snapshot) {
+// Warn prints to standard error the reasons for missing values: silent brokers, failed requests, and a read's omissions.
+func (a *App) Warn(s *admin.Snapshot, omissions ...listing.Omission) {
+	warn := warnOnce(&a.Streams)
 	silent := false
 	for _, b := range s.Brokers {
 		switch {
 		case s.Removed(&b):
 		case b.Error != "":
 			silent = true
-			fmt.Fprintf(a.Err, "kdrill: broker-%d %s\n", b.ID, b.Error)
+			warn(admin.NodeName(b.ID) + " " + b.Error)
 		case !b.Registered:
-			fmt.Fprintf(a.Err, "kdrill: broker-%d is currently not a member of the cluster\n", b.ID)
+			warn(admin.NodeName(b.ID) + " is currently not a member of the cluster")
 		}
 	}
 	if silent && a.Foreign() {
-		fmt.Fprintf(a.Err, "kdrill: to find out why, use kdrill doctor %s\n", a.TargetFlags())
+		warn("to find out why, use kdrill doctor " + a.TargetFlags())
 	}
 	if s.Mode == admin.ModeKRaft && s.Controller < 0 && !s.ControllerUnknown() {
-		fmt.Fprintln(a.Err, "kdrill: no controller answers: these values may be old, and changes will fail")
+		warn("no controller answers: these values may be old, and changes will fail")
 	}
 	if why := s.WhyGroupsMayBeMissing(); why != "" && !s.GroupsAt.IsZero() {
-		fmt.Fprintf(a.Err, "kdrill: groups may be missing, because %s\n", why)
+		warn("groups may be missing, because " + why)
 	}
 	for _, g := range s.Groups {
 		if g.Error != "" {
-			fmt.Fprintf(a.Err, "kdrill: group %s: %s\n", g.ID, g.Error)
+			warn("group " + g.ID + ": " + g.Error)
 		}
 	}
-	for _, line := range s.WhyUnread("") {
-		fmt.Fprintf(a.Err, "kdrill: unknown: %s\n", a.Grants(line))
+
+	unread := s.WhyUnread("")
+	for _, line := range unread {
+		warn("unknown: " + a.Grants(line))
+	}
+	for _, o := range omissions {
+		if !slices.Contains(unread, o.Reason) {
+			warn(a.Grants(o.Reason))
+		}
 	}
 }
 

@@ -5,13 +5,12 @@ import (
 	"fmt"
 
 	"kdrill/cmd/cli"
-	"kdrill/cmd/status"
 	"kdrill/tui"
 )
 
 // shareMutes gives a console the mutes of a file. A console also opens without them.
 func shareMutes(cfg *tui.Config, path string) {
-	mutes, warnings, err := status.ReadMuteFile(path)
+	mutes, warnings, err := cli.ReadMuteFile(path)
 	if err != nil {
 		warnings = []string{err.Error()}
 	}

@@ -17,6 +17,8 @@ func TestConsoleHurtsOneApplication(t *testing.T) {
 	s := c.openTerminalConsole("--command", "clients")
 	s.waitFor("Press n to start a proxy")
 	s.press("n")
+	s.waitFor("Starts a process")
+	s.press("\r")
 	s.waitFor("No application has used the proxy yet")
 	status := c.Status()
 	proxy, _ := status.Proxy()

@@ -23,7 +23,7 @@ var sentenceReaders = map[string][]string{
 		"internal/certs", "internal/route", "internal/stored", "internal/strict", "themes/parse.go",
 	},
 	"the user's input, files and records": {
-		"admin/security/access/useless.go", "admin/records", "admin/records/filter", "cluster/drill/script", "cmd/status/mutes.go",
+		"admin/security/access/useless.go", "admin/records", "admin/records/filter", "cluster/drill/script", "cmd/cli/mutes.go",
 		"tui/screens/manage/acls.go", "tui/dialogs/palette/palette.go", "tui/contract/scope.go", "tui/screens/records",
 		"tui/widgets/ui/filter.go",
 	},

@@ -64,25 +64,31 @@ The rows below the tables compare writes and reads before and now. They come fro
 					return err
 				}
 				s := e.Snapshot
-				defer a.Warn(s)
 				g, ok := s.Group(args[0])
 				if !ok {
+					a.Warn(s)
 					return explainMissingGroup(s, args[0])
 				}
+				omissions := mutes.Unmuted(listing.OmittedInGroup(g))
+				defer a.Warn(s, omissions...)
 				found := status.SelectFindings(a, s.Judgement, mutes, func(f *admin.Finding) bool {
 					return listing.ConcernsGroup(&s.Judgement, f, g.ID)
 				})
 				unjudged, neededHistory := findings.Unjudged(s, g)
 				if a.Output == "json" {
-					return a.PrintJSON(struct {
+					return cmp.Or(a.PrintJSON(struct {
 						shownGroup
 						Findings []status.Finding `json:"findings"`
 						Unjudged []string         `json:"unjudged"`
 						Past     *admin.GroupPast `json:"past,omitempty"`
 
-						OnlyMarkers bool  `json:"only_markers,omitempty"`
-						Connector   *sink `json:"connector,omitempty"`
-					}{show(g), found, append([]string{}, unjudged...), g.CurrentPast(), g.LagsOnlyByMarkers(), sinkOf(s, g)})
+						OnlyMarkers bool     `json:"only_markers,omitempty"`
+						Connector   *sink    `json:"connector,omitempty"`
+						Incomplete  []string `json:"incomplete,omitempty"`
+					}{
+						show(g), found, append([]string{}, unjudged...), g.CurrentPast(), g.LagsOnlyByMarkers(), sinkOf(s, g),
+						cli.Reasons(omissions),
+					}), cli.IncompleteFor(omissions))
 				}
 				printGroup(&a.Streams, s, s.WithAllPartitions(g))
 				printSink(&a.Streams, s, g)
@@ -90,7 +96,7 @@ The rows below the tables compare writes and reads before and now. They come fro
 				found = withoutLines(found, past)
 				notChecked := status.DescribeUnjudged(a, unjudged, neededHistory, s)
 				_, err = fmt.Fprint(a.Out, past, status.DescribeFindings(a.Out, found, s.At), notChecked)
-				return err
+				return cmp.Or(err, cli.IncompleteFor(omissions))
 			})
 		},
 	}

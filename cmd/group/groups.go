@@ -1,14 +1,12 @@
 package group
 
 import (
-	"fmt"
-	"slices"
-
 	"github.com/spf13/cobra"
 
 	"kdrill/admin"
 	"kdrill/admin/interests"
 	"kdrill/admin/kclient"
+	"kdrill/admin/listing"
 	"kdrill/admin/observe"
 	"kdrill/admin/phrases"
 	"kdrill/cmd/cli"
@@ -66,20 +64,19 @@ func NewGroups(a *cli.App) *cobra.Command {
 				if err != nil {
 					return err
 				}
-				defer a.Warn(s)
-				if slices.Contains(s.Hidden, admin.HiddenGroups) && a.Output != "json" {
-					defer fmt.Fprintln(a.Err, "kdrill: the list may be incomplete: it only has groups that you are allowed to describe")
-				}
+				omissions := append(listing.OmittedTopics(s), listing.OmittedGroups(s)...) // a lag leaves out hidden topics
+				defer a.Warn(s, omissions...)
 				all := make([]shownGroup, len(s.Groups))
 				for i := range all {
 					all[i] = show(&s.Groups[i])
 				}
-				return cli.PrintTable(&a.Streams, all, func(g shownGroup) []any {
+				err = cli.PrintTable(&a.Streams, all, func(g shownGroup) []any {
 					return []any{
 						g.ID, g.Type, g.State, admin.NodeName(g.Coordinator),
 						human.Count(g.MemberCount()), phrases.Behind(g.Group), g.Reader,
 					}
 				}, "GROUP", "TYPE", "STATE", "COORDINATOR", ">MEMBERS", ">LAG", "READER")
+				return cli.Conclude(a, err, omissions)
 			})
 		},
 

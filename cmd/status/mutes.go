@@ -14,13 +14,7 @@ import (
 	"kdrill/cmd/cli"
 	"kdrill/internal/human"
 	"kdrill/internal/plain"
-	"kdrill/internal/userfile"
 )
-
-const muteFileVariable = "KDRILL_MUTE_FILE"
-
-// mostSharedMutes limits the patterns of a file, because each one is compared with each finding.
-const mostSharedMutes = 1000
 
 // MuteFile is the value of --mute-file.
 type MuteFile struct {
@@ -30,53 +24,18 @@ type MuteFile struct {
 
 // Define adds the flag to a command.
 func (m *MuteFile) Define(flags *pflag.FlagSet) {
-	const usage = "file with findings to mute, a line for each KIND:SUBJECT; " + muteFileVariable + " sets the default"
-	flags.StringVar(&m.Path, "mute-file", os.Getenv(muteFileVariable), usage)
+	const usage = "file with findings to mute, a line for each KIND:SUBJECT; " + cli.MuteFileVariable + " sets the default"
+	flags.StringVar(&m.Path, "mute-file", os.Getenv(cli.MuteFileVariable), usage)
 }
 
 // AllMutes returns the user's own mutes, and those of the shared file.
 func AllMutes(a *cli.App, file *MuteFile) (listing.Mutes, error) {
-	shared, warnings, err := ReadMuteFile(file.Path)
+	shared, warnings, err := cli.ReadMuteFile(file.Path)
 	for _, warning := range warnings {
 		a.PrintWarning(plain.Line(warning))
 	}
 	file.patterns = shared
-	return append(slices.Clip(shared), mutedFindings(a)...), err
-}
-
-var lineEnds = strings.NewReplacer("\r\n", "\n", "\r", "\n")
-
-// ReadMuteFile returns the patterns of a file that a team shares, or none for an empty path. An unknown kind is only a warning: a
-// colleague may have a newer release.
-func ReadMuteFile(path string) (mutes listing.Mutes, warnings []string, err error) {
-	if path == "" {
-		return nil, nil, nil
-	}
-	text, err := userfile.Text(path)
-	if err != nil {
-		return nil, nil, cli.Usagef("--mute-file: %v", err)
-	}
-	number := 0
-	for line := range strings.Lines(lineEnds.Replace(string(text))) {
-		number++
-		line, _, _ = strings.Cut(" "+strings.ReplaceAll(line, "\t#", " #"), " #")
-		if line = strings.TrimSpace(line); line == "" {
-			continue
-		}
-		pattern, err := listing.ParseMute(line)
-		if err != nil { // the error would quote the line, and a wrong file may have secrets
-			return nil, nil, cli.Usagef("%s:%d: write KIND:SUBJECT, such as fragile:orders or unread:test-*", path, number)
-		}
-		if listing.CheckMutedKind(pattern) != nil {
-			warnings = append(warnings, fmt.Sprintf("%s:%d: no finding has this kind, so the line mutes nothing", path, number))
-		} else if why := mutecheck.WhyNeverMatched(pattern); why != "" {
-			warnings = append(warnings, fmt.Sprintf("%s:%d: the line mutes nothing: %s", path, number, why))
-		}
-		if mutes = append(mutes, pattern); len(mutes) > mostSharedMutes {
-			return nil, nil, cli.Usagef("%s has more than %d mutes: join some with *, such as unread:test-*", path, mostSharedMutes)
-		}
-	}
-	return mutes, warnings, nil
+	return append(slices.Clip(shared), cli.OwnMutes(a)...), err
 }
 
 // mute mutes findings of the cluster, or unmutes them.
@@ -105,7 +64,7 @@ func warnOfUselessChange(a *cli.App, pattern string, muted bool) {
 	switch why := mutecheck.WhyNeverMatched(pattern); {
 	case muted && why != "":
 		a.PrintWarning(plain.Line(pattern + " mutes nothing: " + why))
-	case !muted && !slices.Contains(mutedFindings(a), pattern):
+	case !muted && !slices.Contains(cli.OwnMutes(a), pattern):
 		a.PrintWarning(plain.Line("--unmute " + pattern + " changes nothing: write the pattern as it was given to --mute"))
 	}
 }
@@ -122,16 +81,4 @@ func warnOfIdleMutes(a *cli.App, added []string, file MuteFile, s *admin.Snapsho
 	for _, line := range idle {
 		a.PrintWarning(plain.Line(line))
 	}
-}
-
-// mutedFindings returns the keys of the cluster's muted findings. It warns if they cannot be read.
-func mutedFindings(a *cli.App) []string {
-	layouts, err := cli.LoadLayouts()
-	if layouts == nil { // without a home folder there is no file
-		return nil
-	}
-	if err != nil {
-		fmt.Fprintf(a.Err, "kdrill: no finding is muted: %v\n", err)
-	}
-	return layouts.Muted(a.Name())
 }

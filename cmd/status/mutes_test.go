@@ -16,7 +16,7 @@ func TestCommandsReportThatMutesCannotBeRead(t *testing.T) {
 		t.Fatal(err)
 	}
 	var problem strings.Builder
-	mutedFindings(&cli.App{Streams: cli.Streams{Err: &problem}})
+	cli.OwnMutes(&cli.App{Streams: cli.Streams{Err: &problem}})
 	if !strings.Contains(problem.String(), "no finding is muted: "+home) {
 		t.Errorf("the command says %q", problem.String())
 	}
@@ -29,7 +29,7 @@ func TestAMuteFileMayHaveAnyLineEnds(t *testing.T) {
 		if err := os.WriteFile(path, []byte(text), 0o600); err != nil {
 			t.Fatal(err)
 		}
-		mutes, warnings, err := ReadMuteFile(path)
+		mutes, warnings, err := cli.ReadMuteFile(path)
 		if err != nil || strings.Join(mutes, " ") != "fragile:a unknown:b unread:c" ||
 			!strings.Contains(strings.Join(warnings, ""), ":4:") {
 			t.Errorf("with %q: %q, %q, %v", end, mutes, warnings, err)

@@ -44,14 +44,14 @@ The health is about brokers and partitions. "degraded" means that clients can re
 "broken" means that some clients cannot read or write, or that no failover is possible. "unknown" means that no problem is visible, but
 the brokers do not report the replicas of some partitions.
 
-The exit status is 1 if the cluster is degraded, broken or unreachable. With --strict, it is also 1 if there is a finding that is not
-muted. With --strict=urgent, only urgent findings count. If kdrill cannot save its history, both also fail for a
-suspected problem. They warn on standard error if the configs of topics or the state of ZooKeeper are unknown.
+The exit status is 1 if the cluster is degraded, broken or unreachable, or has an urgent finding that is not muted. With --strict, risks
+count too. Otherwise it is 4 if a part of the cluster could not be read. --mute unchecked:SUBJECT accepts such a gap.
+If kdrill cannot save its history, --strict and --strict=urgent also fail for a suspected problem.
 
 Without --zookeeper, kdrill tries to read the ZooKeeper that the brokers name. ` + kclient.WithoutZooKeeperVariable + `=1 turns that off.
 
 -o prometheus prints health, lag and findings for the textfile collector of Prometheus' node exporter.`,
-		Example: "  kdrill status --details\n  kdrill status --strict=urgent\n" +
+		Example: "  kdrill status --details\n  kdrill status --strict\n" +
 			"  kdrill status --observe 2m\n  kdrill status --mute 'unread:test-*'",
 		Args: cli.NoArgs,
 		RunE: func(c *cobra.Command, _ []string) error { return status(c.Context(), a, f) },
@@ -100,6 +100,9 @@ type clusterStatus struct {
 	Unjudged  []string        `json:"unjudged"`   // a line for each reason, which names only the first subjects
 	NotJudged []listing.Doubt `json:"not_judged"` // an entry for each subject
 
+	// Incomplete has the parts that could not be read, unless they are muted.
+	Incomplete []string `json:"incomplete,omitempty"`
+
 	// WriteSpeedUnchecked is a limit of every call, so it is no entry of NotJudged, whose length people alert on.
 	WriteSpeedUnchecked bool `json:"write_speed_unchecked,omitempty"`
 
@@ -110,7 +113,8 @@ type clusterStatus struct {
 	CopyOf *cluster.Origin `json:"copy_of,omitempty"`
 
 	snapshot  *admin.Snapshot
-	undecided []Finding // see [admin.Judgement.Undecided]
+	omissions []listing.Omission // not muted
+	undecided []Finding          // see [admin.Judgement.Undecided]
 }
 
 func status(ctx context.Context, a *cli.App, f statusFlags) error {
@@ -130,15 +134,64 @@ func status(ctx context.Context, a *cli.App, f statusFlags) error {
 	if err == nil {
 		err = writeReports(a, status.snapshot, f.reports)
 	}
-	if err == nil && f.strict.isOn() {
-		for _, text := range blindSpots(status) {
-			a.PrintWarning(plain.Line(a.Grants(text)))
-		}
+	if err != nil {
+		return err
 	}
-	if err == nil && status.Impaired() {
+	if f.strict.isOn() && status.HistoryError != "" {
+		a.PrintWarning(plain.Line("--strict may miss changes between two calls: " + status.HistoryError))
+	}
+	return status.result(f.strict)
+}
+
+// result returns the error for the exit status. Known trouble comes before a gap.
+func (s clusterStatus) result(strict strictness) error {
+	if s.Impaired() {
 		return cli.CommandStatus(cli.ExitFailed)
 	}
-	return cmp.Or(err, f.strict.check(status))
+	if err := strict.check(s); err != nil {
+		return err
+	}
+	if urgent, _ := countFindings(s.Findings); urgent > 0 {
+		return cli.CommandStatus(cli.ExitFailed)
+	}
+	return cli.IncompleteFor(s.omissions)
+}
+
+// conclude corrects the health by the findings and the omissions that are not muted.
+func (s *clusterStatus) conclude(mutes listing.Mutes) {
+	omissions := listing.OmittedInCluster(s.snapshot)
+	if s.Level == health.Unjudged && !s.snapshot.HasSilentZooKeeper() { // that has its own omission
+		omissions = append(omissions, listing.Omission{Subject: "replicas", Reason: s.Why})
+	}
+	s.omissions = mutes.Unmuted(omissions)
+	s.Incomplete = cli.Reasons(s.omissions)
+
+	for i := range s.Findings {
+		if f := &s.Findings[i]; !f.Muted {
+			s.Health = s.With(&f.Finding)
+		}
+	}
+	hidesTopics := func(o listing.Omission) bool { return o.Subject == listing.HiddenTopics }
+	if s.Level == health.Healthy && slices.ContainsFunc(s.omissions, hidesTopics) {
+		s.Level, s.Why = health.Unjudged, "the visible topics work, but access rules may hide others"
+		if s.seesNoTopic() {
+			s.Why = "the brokers answer, but show no topic to this user"
+		}
+	}
+}
+
+// describeUnchecked returns a line for each thing that was not checked.
+func (s clusterStatus) describeUnchecked() []string {
+	lines := slices.Clone(s.Unjudged)
+	for _, o := range s.omissions {
+		if !o.IsInJudgement && !slices.Contains(lines, o.Reason) && !s.Impaired() { // the findings explain the gaps of an outage
+			lines = append(lines, o.Reason)
+		}
+	}
+	if s.WriteSpeedUnchecked {
+		lines = append(lines, "the speed of writes: kdrill writes nothing, and may miss a slow broker")
+	}
+	return lines
 }
 
 // warnOfFullDisk names the likely cause of a local cluster's trouble. It needs no broker and no supervisor.
@@ -202,6 +255,7 @@ func readStatus(ctx context.Context, a *cli.App, client *kclient.Client, f statu
 		ConfigsSkipped: s.ConfigsSkipped,
 		undecided:      SelectFindings(a, admin.Judgement{Findings: judgement.Undecided}, mutes, func(*admin.Finding) bool { return true }),
 	}
+	status.conclude(mutes)
 	status.CopyOf = originOf(a)
 	status.WriteSpeedUnchecked = mayMissSlowWrites(s)
 	if s.FoundZooKeeper.State == admin.FoundServing {
@@ -226,10 +280,7 @@ func printStatus(a *cli.App, status clusterStatus, showsDetails bool) error {
 		return a.PrintJSON(status)
 	}
 	s := status.snapshot
-	unchecked := slices.Clip(status.Unjudged)
-	if status.WriteSpeedUnchecked {
-		unchecked = append(unchecked, "the speed of writes: kdrill writes nothing, and may miss a slow broker")
-	}
+	unchecked := status.describeUnchecked()
 	p := page{
 		verdict: status.summary(a.Name()), findings: status.Findings,
 		notes: describeHistory(s) + DescribeUnjudged(a, unchecked, s.Judgement.NeededHistory, s), unchecked: len(unchecked),
@@ -275,7 +326,7 @@ func (s *clusterStatus) addProcesses(ctx context.Context, a *cli.App) {
 	case nodes.IsStarting(s.snapshot.At):
 		s.Level, s.Why = health.Degraded, "the cluster is starting: "+strings.Join(missing, ", ")
 		s.Findings = []Finding{}
-	case s.Level == health.Healthy:
+	case !s.Impaired():
 		s.Level, s.Why = health.Degraded, strings.Join(missing, ", ")
 	}
 }
@@ -316,6 +367,8 @@ func (s clusterStatus) summary(name string) string {
 		lines = append(lines, "the brokers answer, but show no topic to this user")
 	case urgent == 0 && s.ConfigsSkipped:
 		lines = append(lines, "the brokers answer, but the configs of topics were not read")
+	case urgent == 0 && len(s.omissions) > 0:
+		lines = append(lines, "the brokers answer, but some checks were not possible")
 	case urgent == 0: // scripts compare this line, so other risks do not change it
 		lines = append(lines, "healthy")
 	}

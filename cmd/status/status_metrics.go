@@ -113,6 +113,7 @@ func (g *gauges) addFindings(status clusterStatus) {
 		present(1, "kind", string(f.Kind), "subject", f.Subject, "severity", severity, "muted", strconv.FormatBool(f.Muted))
 		since(float64(f.Since.Unix()), "kind", string(f.Kind), "subject", f.Subject)
 	}
+	g.declare("incomplete", "1 if a part of the cluster could not be read, and is not muted.")(oneIf(len(status.omissions) > 0))
 	g.declare("not_judged", "Things that could not be checked; kdrill status lists them.")(float64(len(status.NotJudged)))
 }
 

@@ -6,8 +6,6 @@ import (
 	"slices"
 	"strconv"
 
-	"kdrill/admin"
-	"kdrill/admin/kclient"
 	"kdrill/internal/human"
 	"kdrill/internal/plain"
 )
@@ -68,22 +66,4 @@ func firstSuspicion(status clusterStatus) string {
 		}
 	}
 	return ""
-}
-
-// blindSpots returns a warning for each kind of trouble that --strict would have missed.
-func blindSpots(status clusterStatus) (warnings []string) {
-	s := status.snapshot
-	if why := s.Unread[admin.UnreadMinISR]; why != "" {
-		warnings = append(warnings, "--strict may miss fragile topics, refused writes and records that retention deletes: "+why)
-	}
-	if failover := s.Failover(); s.Mode != admin.ModeKRaft && failover.State == admin.FailoverUnknown {
-		warnings = append(warnings, "--strict may miss a lost ZooKeeper: "+failover.Why)
-	}
-	if status.seesNoTopic() {
-		warnings = append(warnings, "--strict has checked no topics: "+kclient.ErrNoTopicShown.Error())
-	}
-	if status.HistoryError != "" {
-		warnings = append(warnings, "--strict may miss changes between two calls: "+status.HistoryError)
-	}
-	return warnings
 }

@@ -74,7 +74,7 @@ func TestAMuteFileHasCommentsAndToleratesNewerKinds(t *testing.T) {
 	if err := os.WriteFile(path, []byte(text), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	mutes, warnings, err := ReadMuteFile(path)
+	mutes, warnings, err := cli.ReadMuteFile(path)
 	if want := (listing.Mutes{"stuck:my group#1", "unread:test-*", "future:x"}); err != nil || !slices.Equal(mutes, want) {
 		t.Errorf("%q, %v", mutes, err)
 	}
@@ -163,8 +163,44 @@ func TestAClusterThatShowsNoTopicIsNotCalledHealthy(t *testing.T) {
 	if got := status.summary("shop"); !strings.HasPrefix(got, "the brokers answer, but show no topic") {
 		t.Error(got)
 	}
-	if got := blindSpots(status); len(got) != 1 || !strings.Contains(got[0], "has checked no topics") {
-		t.Error(got)
+	if status.conclude(nil); cli.ExitStatus(status.result(strictOff)) != cli.ExitInconclusive || status.Level != health.Unjudged {
+		t.Errorf("got %+v, want an unknown level and an incomplete answer", status)
+	}
+}
+
+func TestTheExitStatusFollowsFindingsAndGaps(t *testing.T) {
+	found := func(kind admin.FindingKind, subject string, isUrgent, isMuted bool) []Finding {
+		return []Finding{{Finding: admin.Finding{Kind: kind, Subject: subject, Urgent: isUrgent}, Muted: isMuted}}
+	}
+	skipped := map[string]string{admin.UnreadMinISR: "not requested"}
+	for name, c := range map[string]struct {
+		findings []Finding
+		unread   map[string]string
+		mutes    listing.Mutes
+		level    health.Level
+		status   int
+	}{
+		"nothing":             {nil, nil, nil, health.Healthy, 0},
+		"a risk":              {found(admin.Fragile, "orders", false, false), nil, nil, health.Healthy, 0},
+		"a stuck group":       {found(admin.Stuck, "billing", true, false), nil, nil, health.Healthy, 1},
+		"no Connect worker":   {found(admin.Unreachable, admin.ConnectSubject, true, false), nil, nil, health.Healthy, 1},
+		"no group can read":   {found(admin.Uncreatable, admin.OffsetsTopic, true, false), nil, nil, health.Broken, 1},
+		"a full disk":         {found(admin.Full, "broker-1", true, false), nil, nil, health.Degraded, 1},
+		"a muted full disk":   {found(admin.Full, "broker-1", true, true), nil, nil, health.Healthy, 0},
+		"unread configs":      {nil, skipped, nil, health.Healthy, 4},
+		"a gap and a problem": {found(admin.Stuck, "billing", true, false), skipped, nil, health.Healthy, 1},
+		"a muted gap":         {nil, skipped, listing.Mutes{"unchecked:configs"}, health.Healthy, 0},
+		"another muted gap":   {nil, skipped, listing.Mutes{"unchecked:hidden-*"}, health.Healthy, 4},
+	} {
+		status := clusterStatus{Findings: c.findings, snapshot: &admin.Snapshot{Mode: admin.ModeKRaft, Unread: c.unread}}
+		status.Level = health.Healthy
+		status.conclude(c.mutes)
+		if got := cli.ExitStatus(status.result(strictOff)); got != c.status || status.Level != c.level {
+			t.Errorf("%s: got %s and status %d, want %s and %d", name, status.Level, got, c.level, c.status)
+		}
+		if summary := status.summary("shop"); strings.Contains(summary, "healthy") != (c.status == 0) {
+			t.Errorf("%s: status %d has the headline %q", name, c.status, summary)
+		}
 	}
 }
 

@@ -16,6 +16,7 @@ import (
 	"kdrill/admin/health"
 	"kdrill/admin/interests"
 	"kdrill/admin/kclient"
+	"kdrill/admin/listing"
 	"kdrill/admin/observe"
 	"kdrill/admin/observe/lookback"
 	"kdrill/admin/operate"
@@ -136,7 +137,8 @@ func showTopic(ctx context.Context, a *cli.App, client *kclient.Client, name str
 	if err != nil {
 		return err
 	}
-	defer a.Warn(s)
+	omissions := cli.Unmuted(a, listing.OmittedInTopics(s, t))
+	defer a.Warn(s, omissions...)
 	if t.MinISR == 0 && s.Failover().State == admin.FailoverLost {
 		t = s.RecallMinISR(t, a.Recorded(ctx))
 	}
@@ -144,13 +146,15 @@ func showTopic(ctx context.Context, a *cli.App, client *kclient.Client, name str
 		s.TopicPasts = []admin.TopicPast{lookback.Read(ctx, client, s, nil, []string{name}).Topic(t)}
 	}
 	if a.Output == "json" {
-		return a.PrintJSON(newTopicJSON(s, t))
+		shown := newTopicJSON(s, t)
+		shown.Incomplete = cli.Reasons(omissions)
+		return cmp.Or(a.PrintJSON(shown), cli.IncompleteFor(omissions))
 	}
 	printTopic(&a.Streams, s, t)
 	if past := s.PastOf(t.Name); past != nil {
 		_, err = fmt.Fprint(a.Out, status.DescribePast(phrases.TopicRows(past, time.Time.Local)))
 	}
-	return err
+	return cmp.Or(err, cli.IncompleteFor(omissions))
 }
 
 func printTopic(w *cli.Streams, s *admin.Snapshot, t *admin.Topic) {

@@ -12,6 +12,7 @@ import (
 	"kdrill/admin/health"
 	"kdrill/admin/interests"
 	"kdrill/admin/kclient"
+	"kdrill/admin/listing"
 	"kdrill/admin/observe"
 	"kdrill/cmd/cli"
 	"kdrill/internal/human"
@@ -31,8 +32,10 @@ func NewTopics(a *cli.App) *cobra.Command {
 				if err != nil {
 					return err
 				}
-				defer a.Warn(s)
-				return listTopics(&a.Streams, s, internal)
+				topics := slices.DeleteFunc(slices.Clone(s.Topics), func(t *admin.Topic) bool { return t.Internal && !internal })
+				omissions := append(listing.OmittedTopics(s), listing.OmittedInTopics(s, topics...)...)
+				defer a.Warn(s, omissions...)
+				return cli.Conclude(a, listTopics(&a.Streams, s, topics), omissions)
 			})
 		},
 
@@ -42,13 +45,7 @@ func NewTopics(a *cli.App) *cobra.Command {
 	return c
 }
 
-func listTopics(w *cli.Streams, s *admin.Snapshot, internal bool) error {
-	topics := []*admin.Topic{}
-	for _, t := range s.Topics {
-		if internal || !t.Internal {
-			topics = append(topics, t)
-		}
-	}
+func listTopics(w *cli.Streams, s *admin.Snapshot, topics []*admin.Topic) error {
 	if w.Output == "json" {
 		all := []topicJSON{}
 		for _, t := range topics {
@@ -60,9 +57,6 @@ func listTopics(w *cli.Streams, s *admin.Snapshot, internal bool) error {
 	if h := health.Check(s); h.Impaired() {
 		fmt.Fprintf(w.Err, "kdrill: the cluster is %s: %s\n", h.Level, h.Why)
 	}
-	if len(topics) > 0 && slices.Contains(s.Hidden, admin.HiddenGroups) { // a user who may describe the cluster usually sees all topics
-		fmt.Fprintln(w.Err, "kdrill: the list may be incomplete: it only has topics that you are allowed to describe")
-	}
 	return nil
 }
 
@@ -71,6 +65,7 @@ type topicJSON struct {
 	*admin.Topic
 	Partitions []partitionJSON  `json:"partitions"`
 	Past       *admin.TopicPast `json:"past,omitempty"`
+	Incomplete []string         `json:"incomplete,omitempty"`
 }
 
 // partitionJSON has null for unknown times.

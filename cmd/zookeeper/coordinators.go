@@ -14,6 +14,7 @@ import (
 	"kdrill/admin"
 	"kdrill/admin/interests"
 	"kdrill/admin/kclient"
+	"kdrill/admin/listing"
 	"kdrill/admin/observe"
 	"kdrill/admin/phrases"
 	"kdrill/cmd/cli"
@@ -74,7 +75,8 @@ func NewCoordinators(a *cli.App) *cobra.Command {
 				return err
 			}
 			if cfg.ZooKeeper != "" {
-				return printCoordinators(&a.Streams, observe.ReadCoordinators(ctx, cfg))
+				all := observe.ReadCoordinators(ctx, cfg)
+				return cli.Conclude(a, printCoordinators(&a.Streams, all), omittedCoordinators(all))
 			}
 			silent := true
 			err = a.WithClient(ctx, func(client *kclient.Client) error {
@@ -97,6 +99,16 @@ func NewCoordinators(a *cli.App) *cobra.Command {
 
 		Annotations: cli.ActsOn(cli.Brokers),
 	}
+}
+
+// omittedCoordinators returns the nodes without a role. By default, ZooKeeper refuses the details, so these do not count.
+func omittedCoordinators(all []admin.Coordinator) (omissions []listing.Omission) {
+	for _, c := range all {
+		if c.Role == "" {
+			omissions = append(omissions, listing.Omission{Subject: listing.Quorum, Reason: c.Address + " " + c.Error})
+		}
+	}
+	return omissions
 }
 
 func printCoordinators(w *cli.Streams, all []admin.Coordinator) error {
@@ -153,8 +165,13 @@ func PrintControllers(a *cli.App, s *admin.Snapshot) error {
 	if len(s.Coordinators) == 0 {
 		return errors.New("the controllers of this cluster are unknown: only the active controller can list them")
 	}
+	var omissions []listing.Omission
+	if s.Controller < 0 { // only the leader reports the others
+		omissions = []listing.Omission{{Subject: listing.Quorum, Reason: admin.NoLeader}}
+	}
 	if a.Output == "json" {
-		return a.PrintJSON(quorum{s.Controller, s.ControllerEpoch, controllers(s.Coordinators), controllers(s.Observers), s.Features})
+		shown := quorum{s.Controller, s.ControllerEpoch, controllers(s.Coordinators), controllers(s.Observers), s.Features}
+		return cli.Conclude(a, a.PrintJSON(shown), omissions)
 	}
 	fmt.Fprintln(a.Err, "this cluster runs in KRaft mode: the list shows the voters and observers of its metadata quorum")
 	table := cli.NewColumns("NODE", "ADDRESS", "ROLE", ">LOG END", ">LAG", "")
@@ -167,7 +184,7 @@ func PrintControllers(a *cli.App, s *admin.Snapshot) error {
 	}
 	table.Print(a.Out)
 	fmt.Fprintf(a.Out, "\nepoch %d  features %s\n", s.ControllerEpoch, cmp.Or(phrases.Agreed(s), human.Unknown))
-	return nil
+	return cli.Conclude(a, nil, omissions)
 }
 
 // quorum is the JSON output for KRaft controllers.

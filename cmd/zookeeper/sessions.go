@@ -7,6 +7,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"kdrill/admin/kclient"
+	"kdrill/admin/listing"
 	"kdrill/admin/observe"
 	"kdrill/cmd/cli"
 	"kdrill/internal/human"
@@ -23,8 +24,13 @@ func NewSessions(a *cli.App) *cobra.Command {
 				if err != nil {
 					return fmt.Errorf("sessions: %w", err)
 				}
+				var omissions []listing.Omission
+				if all.Hidden != "" {
+					omissions = []listing.Omission{{Subject: "sessions", Reason: all.Hidden}}
+					defer fmt.Fprintf(a.Err, "the list may be incomplete: %s\n", all.Hidden)
+				}
 				if a.Output == "json" {
-					return a.PrintJSON(all)
+					return cli.Conclude(a, a.PrintJSON(all), omissions)
 				}
 				table := cli.NewColumns("SESSION", "OWNER", ">TIMEOUT", "CONNECTED", "CLIENT", "AT", "EPHEMERALS")
 				for _, s := range all.List {
@@ -35,10 +41,7 @@ func NewSessions(a *cli.App) *cobra.Command {
 					table.Add(s.ID, s.Owner, timeout, s.Connected, s.Client, s.Server, strings.Join(s.Ephemerals, " "))
 				}
 				table.Print(a.Out)
-				if all.Hidden != "" {
-					fmt.Fprintf(a.Err, "the list may be incomplete: %s\n", all.Hidden)
-				}
-				return nil
+				return cli.Conclude(a, nil, omissions)
 			})
 		},
 

@@ -39,7 +39,11 @@ func NewZnodes(a *cli.App) *cobra.Command {
 				if err != nil {
 					return err
 				}
-				return printZnodes(&a.Streams, nodes, total)
+				err = printZnodes(&a.Streams, nodes, total)
+				if more := total - len(nodes); err == nil && total > limit && !cmd.Flags().Changed("limit") {
+					return cli.Incomplete{fmt.Sprintf("%s beyond the default of --limit", human.More(more, "znode"))}
+				}
+				return err
 			})
 		},
 

@@ -154,6 +154,9 @@ func (b *Backend) carryOut(a contract.Action, at time.Time) tea.Msg {
 	ctx, cancel := security.WithTimeout(b.ctx, timeoutOf(a))
 	defer cancel()
 	result, err := b.perform(ctx, a, at)
+	if _, isAccepted := errors.AsType[*operate.ConnectorResultError](err); isAccepted { // its form must not open again
+		err = nil
+	}
 	if confirmed, ok := a.(contract.Confirmed); ok && errors.Is(err, operate.ErrChanged) {
 		return Outdated{confirmed}
 	}

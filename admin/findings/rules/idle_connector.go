@@ -41,7 +41,11 @@ func findIdleConnectors(out *Report, s *admin.Snapshot) {
 		case admin.ConnectorNotReading, admin.ConnectorTaskMissing, admin.ConnectorWorkerSilent:
 			describeLostTasks(add(), c, &v, s.GroupOf(c))
 		case admin.ConnectorUnconfirmed:
-			out.doubt("idle: %s; a task is not in its group, and may be starting or stopping", c.Name)
+			reason := v.Problem
+			if !c.HasWorkerInDoubt() {
+				reason += ", and may be starting or stopping"
+			}
+			out.doubtBecause(admin.Idle, c.Name, reason)
 		}
 		if v.Unchecked != "" {
 			out.doubt("idle: %s; the sink's group is missing, hidden or in another cluster", c.Name)

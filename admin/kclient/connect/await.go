@@ -63,6 +63,8 @@ type Result struct {
 	Stale []int
 	// IsSettled is false if the connector was still changing.
 	IsSettled bool
+	// Answering has the workers of stale tasks that are known to be alive.
+	Answering []string
 }
 
 // Watch reads a connector before a change. It need not exist.
@@ -87,6 +89,28 @@ func (s states) byID() map[int]status {
 		all[t.ID] = t
 	}
 	return all
+}
+
+// During follows the status while change sends its request. A standalone worker restarts the tasks before it answers, so their status
+// afterwards looks like the one before. A new configuration has its second witness instead: its validation can take a minute, in which
+// tasks may restart for other reasons.
+func (c *Client) During(ctx context.Context, w *Watch, change func() error) error {
+	if w.expected.Reconfigures || len(w.stale) == 0 {
+		return change()
+	}
+	ctx, cancel := context.WithCancel(ctx)
+	var reading background.Group
+	defer reading.Wait()
+	defer cancel()
+	reading.Go(func() {
+		for began := time.Now(); ctx.Err() == nil; {
+			if now, err := c.states(ctx, w.name); err == nil {
+				w.observe(now)
+			}
+			_ = sleep.For(ctx, max(minStatusPause, time.Since(began)/200)) // the loop ends with the context
+		}
+	})
+	return change()
 }
 
 // Await returns a connector as soon as the change has taken effect, or else after [AwaitTimeout]. Call it right after the change.
@@ -133,6 +157,9 @@ func (c *Client) conclude(ctx context.Context, w *Watch, last states, isSettled 
 	for i := range last.Tasks {
 		if isOfFormerConfig(last.Tasks[i].ID) {
 			last.Tasks[i].Trace = ""
+		}
+		if t := last.Tasks[i]; !isSettled && slices.Contains(result.Stale, t.ID) && c.PresenceOf(ctx, t.Worker) == Answers {
+			result.Answering = append(result.Answering, t.Worker)
 		}
 	}
 

@@ -20,6 +20,7 @@ import (
 	"io"
 	"net/http"
 	"net/http/httptrace"
+	"net/netip"
 	"regexp"
 	"strings"
 	"sync"
@@ -54,7 +55,8 @@ type Client struct {
 	choiceErr error
 
 	mu        sync.Mutex
-	passwords map[string][]string // for each class of a plugin, the names of its settings with the type PASSWORD
+	passwords map[string][]string     // for each class of a plugin, the names of its settings with the type PASSWORD
+	addresses map[string][]netip.Addr // by host
 }
 
 // New returns a client without connecting to a worker. warn is called as in [security.Settings.TLSTo].

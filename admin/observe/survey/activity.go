@@ -46,7 +46,7 @@ func (r *reader) readActivity(ctx context.Context, all []admin.Writes) {
 	slices.SortStableFunc(due, func(a, b *admin.Writes) int { return b.QuietSince().Compare(a.QuietSince()) })
 	quiet := r.within(due, mostExamined)
 	if left := len(due) - len(quiet); left > 0 {
-		r.noteGap(admin.Silent, human.Plural(left, "quiet topic"), errors.New("one reading examines those that were written last"))
+		r.noteLimit(admin.Silent, human.Plural(left, "quiet topic"), errors.New("one reading examines those that were written last"))
 	}
 	activities := map[string]*admin.Activity{}
 	for _, w := range quiet {

@@ -26,7 +26,7 @@ func (r *reader) countDeadLetters(ctx context.Context, all []admin.Writes) {
 	})
 	asked := r.within(due, mostExamined)
 	if left := len(due) - len(asked); left > 0 {
-		r.noteGap(admin.Failing, human.Plural(left, "topic"), errors.New("one reading examines "+human.Plural(mostExamined, "partition")))
+		r.noteLimit(admin.Failing, human.Plural(left, "topic"), errors.New("one reading examines "+human.Plural(mostExamined, "partition")))
 	}
 	after := r.now.Add(-time.Minute)
 	results := r.search(ctx, timestampsOf(asked, func(*admin.Writes) int64 { return after.UnixMilli() }))

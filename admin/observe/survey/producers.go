@@ -52,7 +52,7 @@ func (r *reader) countProducers(ctx context.Context, all []admin.Writes) {
 	slices.SortStableFunc(due, func(a, b *admin.Writes) int { return a.Producers.At.Compare(b.Producers.At) })
 	if left := len(due) - mostSampledTopics; left > 0 {
 		reason := fmt.Errorf("one reading counts the producers of %d topics", mostSampledTopics)
-		r.noteGap(admin.Multiplying, human.Plural(left, "topic"), reason)
+		r.noteLimit(admin.Multiplying, human.Plural(left, "topic"), reason)
 		due = due[:mostSampledTopics]
 	}
 	sample := r.samplePartitions(due)

@@ -14,6 +14,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kdrill/admin"
@@ -67,14 +68,23 @@ type reader struct {
 	gaps []admin.SurveyGap
 }
 
-// noteGap records why a subject cannot be judged.
+// noteGap records that a subject cannot be judged, because a request has failed.
 func (r *reader) noteGap(kind admin.FindingKind, subject string, err error) {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	r.gaps = append(r.gaps, admin.SurveyGap{Kind: kind, Subject: subject, Reason: kclient.Reason(err)})
+	r.addGap(admin.SurveyGap{Kind: kind, Subject: subject, Reason: kclient.Reason(err), IsFailure: !errors.Is(err, kerr.UnsupportedVersion)})
 }
 
-// keepGaps repeats the gaps of a kind whose facts are not read again.
+// noteLimit records that a subject is beyond the budget of one reading.
+func (r *reader) noteLimit(kind admin.FindingKind, subject string, err error) {
+	r.addGap(admin.SurveyGap{Kind: kind, Subject: subject, Reason: err.Error()})
+}
+
+func (r *reader) addGap(gap admin.SurveyGap) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.gaps = append(r.gaps, gap)
+}
+
+// keepGaps repeats the failures of a kind whose facts are not read again.
 func (r *reader) keepGaps(kind admin.FindingKind) {
 	for _, gap := range r.before.Gaps {
 		if gap.Kind == kind {

@@ -74,7 +74,7 @@ func (r *reader) dateNewest(ctx context.Context, all []admin.Writes) map[string]
 	asked := r.within(due, mostDated)
 	if left := len(due) - len(asked); left > 0 {
 		reason := fmt.Errorf("one reading looks up the last write of %s partitions", human.Count(mostDated))
-		r.noteGap(admin.Silent, human.Plural(left, "topic"), reason)
+		r.noteLimit(admin.Silent, human.Plural(left, "topic"), reason)
 	}
 	results := r.search(ctx, timestampsOf(asked, func(*admin.Writes) int64 { return listoffsets.Newest }))
 	for _, w := range asked {

@@ -1,0 +1,179 @@
+package listing
+
+import (
+	"slices"
+
+	"kdrill/admin"
+	"kdrill/internal/human"
+)
+
+// Omission is a part of the cluster that a read could not examine, although its answer depends on it. A command with one has no
+// success. A rule that only needs a longer observation is no omission.
+type Omission struct {
+	// Subject lets a user mute it. Lasting causes and outages have different subjects, so that a mute for one never hides the other.
+	Subject string
+	Reason  string
+	// IsInJudgement reports that [admin.Judgement.Unjudged] has it in other words.
+	IsInJudgement bool
+}
+
+// Unchecked is the kind in the mute of an omission. No finding has it.
+const Unchecked admin.FindingKind = "unchecked"
+
+// Subjects that several reads share.
+const (
+	HiddenTopics = "hidden-topics"
+	Configs      = "configs"
+	Offsets      = "offsets"
+	Quorum       = "quorum" // of ZooKeeper or KRaft
+)
+
+// Key returns the pattern that mutes the omission.
+func (o Omission) Key() string { return Pattern(admin.Finding{Kind: Unchecked, Subject: o.Subject}) }
+
+// Unmuted returns the omissions that no pattern accepts.
+func (m Mutes) Unmuted(all []Omission) []Omission {
+	return slices.DeleteFunc(slices.Clone(all), func(o Omission) bool {
+		return m.Match(&admin.Finding{Kind: Unchecked, Subject: o.Subject}) != ""
+	})
+}
+
+// unreadOmissions returns an omission for each failed read of some kinds in [admin.Snapshot.Unread].
+func unreadOmissions(s *admin.Snapshot, subject string, kinds ...string) (all []Omission) {
+	for _, kind := range kinds {
+		for _, line := range s.WhyUnread(kind) {
+			all = append(all, Omission{Subject: subject, Reason: line})
+		}
+	}
+	return all
+}
+
+// OmittedBrokers returns the members of the cluster that do not answer. A broker that is known to be down is no omission.
+func OmittedBrokers(s *admin.Snapshot) (all []Omission) {
+	for i := range s.Brokers {
+		if b := &s.Brokers[i]; b.Registered && b.Error != "" {
+			all = append(all, Omission{Subject: admin.NodeName(b.ID), Reason: admin.NodeName(b.ID) + " " + b.Error})
+		}
+	}
+	return all
+}
+
+// OmittedTopics returns an omission if access rules may hide topics.
+func OmittedTopics(s *admin.Snapshot) []Omission {
+	if !s.MayHide(admin.HiddenTopics) {
+		return nil
+	}
+	if s.HiddenBy != "" {
+		return []Omission{{Subject: HiddenTopics, Reason: "topics may be missing: " + s.HiddenBy}}
+	}
+	const reason = "the list may be incomplete: it only has topics that you are allowed to describe"
+	return []Omission{{Subject: HiddenTopics, Reason: reason, IsInJudgement: s.MayHide(admin.HiddenGroups)}}
+}
+
+// OmittedConfigs returns why the configs of topics are unknown.
+func OmittedConfigs(s *admin.Snapshot) []Omission {
+	return unreadOmissions(s, Configs, admin.UnreadMinISR, "configs")
+}
+
+// OmittedQuorum returns an omission if it is unknown whether a cluster with ZooKeeper could fail over. Hosted services never show
+// their KRaft controllers, so there only a failed request counts.
+func OmittedQuorum(s *admin.Snapshot) []Omission {
+	if failover := s.Failover(); s.Mode != admin.ModeKRaft && failover.State == admin.FailoverUnknown {
+		return []Omission{{Subject: Quorum, Reason: failover.Why}}
+	}
+	return unreadOmissions(s, Quorum, admin.UnreadController)
+}
+
+// OmittedInTopics returns the missing figures of some topics, whose offsets and sizes were requested.
+func OmittedInTopics(s *admin.Snapshot, topics ...*admin.Topic) (all []Omission) {
+	var unknown []string
+	for _, t := range topics {
+		if slices.ContainsFunc(t.Partitions, func(p admin.Partition) bool { return p.End < 0 }) {
+			unknown = append(unknown, t.Name)
+		}
+	}
+	if len(unknown) > 0 {
+		all = append(all, Omission{Subject: Offsets, Reason: "the end of some partitions of " + human.Some(unknown, 3) + " is unknown"})
+	}
+	return slices.Concat(all, OmittedConfigs(s), unreadOmissions(s, "sizes", admin.UnreadSizes))
+}
+
+// OmittedGroups returns why groups may be missing, and those whose values are.
+func OmittedGroups(s *admin.Snapshot) []Omission {
+	all := slices.Concat(OmittedBrokers(s), unreadOmissions(s, "groups", "groups"))
+	if why := s.WhyGroupsMayBeMissing(); why != "" {
+		all = append(all, Omission{Subject: "groups", Reason: "groups may be missing, because " + why})
+	}
+	if s.MayHide(admin.HiddenGroups) {
+		const reason = "the list may be incomplete: it only has groups that you are allowed to describe"
+		all = append(all, Omission{Subject: "hidden-groups", Reason: reason, IsInJudgement: true})
+	}
+	for i := range s.Groups {
+		all = append(all, OmittedInGroup(&s.Groups[i])...)
+	}
+	return all
+}
+
+// OmittedInGroup returns an omission if the members or the lag of a group are unknown.
+func OmittedInGroup(g *admin.Group) []Omission {
+	lacksEnd := func(p admin.GroupLag) bool { return p.Committed >= 0 && !p.Gone && p.End < 0 }
+	switch {
+	case g.Error != "":
+		return []Omission{{Subject: "group/" + g.ID, Reason: "group " + g.ID + ": " + g.Error}}
+	case slices.ContainsFunc(g.Partitions, lacksEnd):
+		return []Omission{{Subject: "group/" + g.ID, Reason: "group " + g.ID + ": the lag is unknown", IsInJudgement: true}}
+	}
+	return nil
+}
+
+// OmittedInVerdict returns an omission if nothing could confirm that the tasks of a connector run, as its workers report.
+func OmittedInVerdict(c *admin.Connector, v *admin.Verdict) []Omission {
+	switch {
+	case v.Unchecked != "":
+		return []Omission{{Subject: "sinks", Reason: "connector " + c.Name + ": " + v.Unchecked, IsInJudgement: true}}
+	case v.State == admin.ConnectorUnconfirmed && c.HasWorkerInDoubt():
+		return []Omission{{Subject: "connect", Reason: "connector " + c.Name + ": " + v.Problem, IsInJudgement: true}}
+	}
+	return nil
+}
+
+// OmittedInCluster returns all that the health and the findings of a whole reading lack.
+func OmittedInCluster(s *admin.Snapshot) []Omission {
+	all := slices.Concat(OmittedTopics(s), OmittedGroups(s), OmittedInTopics(s, s.Topics...))
+	all = append(all, unreadOmissions(s, "metrics", "records in flight")...)
+	if !s.ConfigsSkipped { // otherwise the same request is missing
+		all = append(all, OmittedQuorum(s)...)
+	}
+	if s.ConfigsRefused != "" {
+		all = append(all, Omission{Subject: Configs, Reason: "changes of configs: " + s.ConfigsRefused})
+	}
+	for _, line := range s.FailedReads {
+		all = append(all, Omission{Subject: "responses", Reason: line})
+	}
+	for _, gap := range s.Survey.Gaps {
+		if gap.IsFailure {
+			reason := string(gap.Kind) + ": " + gap.Subject + "; " + gap.Reason
+			all = append(all, Omission{Subject: string(gap.Kind), Reason: reason, IsInJudgement: true})
+		}
+	}
+
+	connect := &s.Survey.Connect
+	if connect.Error != "" {
+		return append(all, Omission{Subject: "connect", Reason: "connectors: " + connect.Error, IsInJudgement: true})
+	}
+	for i := range connect.Connectors {
+		c := &connect.Connectors[i]
+		all = append(all, OmittedInVerdict(c, new(s.Verdict(c)))...)
+	}
+	return all
+}
+
+// DescribeKeys lists the first few patterns that mute some omissions.
+func DescribeKeys(all []Omission) string {
+	var keys []string
+	for _, o := range all {
+		keys = append(keys, o.Key())
+	}
+	slices.Sort(keys)
+	return human.Some(slices.Compact(keys), 8)
+}

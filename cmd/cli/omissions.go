@@ -1,0 +1,70 @@
+package cli
+
+import (
+	"encoding/json"
+	"errors"
+	"fmt"
+	"os"
+	"slices"
+
+	"kdrill/admin/listing"
+	"kdrill/internal/plain"
+)
+
+// omittedError is an [Incomplete] whose reasons the command has printed. Its message has the keys that mute them.
+type omittedError struct {
+	Incomplete
+	keys string
+}
+
+func (e omittedError) Unwrap() error { return e.Incomplete }
+
+func (e omittedError) Error() string {
+	return "the answer is incomplete (" + plain.Line(e.keys) + "); kdrill status --mute KEY accepts a lasting gap"
+}
+
+// IncompleteFor returns the error of a read with omissions that are not muted, or nil if there are none.
+func IncompleteFor(unmuted []listing.Omission) error {
+	if len(unmuted) == 0 {
+		return nil
+	}
+	return omittedError{Reasons(unmuted), listing.DescribeKeys(unmuted)}
+}
+
+// Reasons returns the reasons of omissions for JSON.
+func Reasons(all []listing.Omission) (reasons []string) {
+	for _, o := range all {
+		reasons = append(reasons, o.Reason+" ("+o.Key()+")")
+	}
+	return slices.Compact(reasons)
+}
+
+// Unmuted returns the omissions that the user has not accepted. A wrong file of mutes accepts none.
+func Unmuted(a *App, all []listing.Omission) []listing.Omission {
+	if len(all) == 0 {
+		return nil
+	}
+	shared, _, err := ReadMuteFile(os.Getenv(MuteFileVariable)) // status prints the warnings
+	if err != nil {
+		a.PrintWarning(err.Error())
+	}
+	return append(shared, OwnMutes(a)...).Unmuted(all)
+}
+
+// Conclude returns the result of a read that has printed its answer, with printErr, and the reasons of its omissions.
+func Conclude(a *App, printErr error, omissions []listing.Omission) error {
+	if printErr != nil {
+		return printErr
+	}
+	return IncompleteFor(Unmuted(a, omissions))
+}
+
+// PrintIncomplete prints the missing parts of an answer as a last line of JSON on standard error, because an array has no place for them.
+func PrintIncomplete(a *App, err error) {
+	missing, isIncomplete := errors.AsType[Incomplete](err)
+	if !isIncomplete || a.Output != "json" {
+		return
+	}
+	line, _ := json.Marshal(map[string][]string{"incomplete": missing}) // texts have no errors
+	fmt.Fprintf(a.Err, "%s\n", line)
+}
