@@ -57,7 +57,7 @@ func (p Connectors) Read(ctx context.Context, c *kclient.Client) (*List, error) 
 	list := p.List(all)
 	list.noteWorkers(r.Workers)
 	for i := range all {
-		list.Omissions = append(list.Omissions, listing.OmittedInVerdict(&r.Connectors[i], &all[i].Verdict)...)
+		list.Omissions = append(list.Omissions, listing.OmittedInVerdict(r.Cluster, &r.Connectors[i], &all[i].Verdict)...)
 	}
 	if r.Unread != nil {
 		list.Notes = append(list.Notes, human.Sentence("The groups of the sinks were not checked: "+kclient.Reason(r.Unread)))

@@ -78,7 +78,7 @@ s3|sink|running|1 of 1|6||
 ` {
 		t.Error(got)
 	}
-	if list.Remark != "workers answering: 1 of 2" || len(list.Notes) != 1 || len(list.Omissions) != 1 {
+	if list.Remark != "workers answering: 1 of 2" || len(list.Notes) != 1 || len(list.Omissions) != 0 {
 		t.Errorf("%q, %q, %v", list.Remark, list.Notes, list.Omissions)
 	}
 
@@ -95,8 +95,9 @@ s3|sink|running|1 of 1|6||
 		}
 	}
 
-	if list, _ := read(Connectors{}); !strings.Contains(fmt.Sprint(list.Notes), "The groups of the sinks were not checked: no broker") {
-		t.Errorf("without brokers: %q", list.Notes)
+	list, _ = read(Connectors{})
+	if !strings.Contains(fmt.Sprint(list.Notes), "The groups of the sinks were not checked: no broker") || len(list.Omissions) != 2 {
+		t.Errorf("without brokers: %q, %v", list.Notes, list.Omissions)
 	}
 	if _, got := read(ConnectorOffsets{Name: "db"}); got != "table=users|id=7|\n" {
 		t.Error(got)

@@ -78,7 +78,8 @@ func OmittedConfigs(s *admin.Snapshot) []Omission {
 // OmittedQuorum returns an omission if it is unknown whether a cluster with ZooKeeper could fail over. Hosted services never show
 // their KRaft controllers, so there only a failed request counts.
 func OmittedQuorum(s *admin.Snapshot) []Omission {
-	if failover := s.Failover(); s.Mode != admin.ModeKRaft && failover.State == admin.FailoverUnknown {
+	isKnown := s.Mode == admin.ModeKRaft || s.FoundZooKeeper.State == admin.FoundServing
+	if failover := s.Failover(); !isKnown && failover.State == admin.FailoverUnknown {
 		return []Omission{{Subject: Quorum, Reason: failover.Why}}
 	}
 	return unreadOmissions(s, Quorum, admin.UnreadController)
@@ -100,6 +101,14 @@ func OmittedInTopics(s *admin.Snapshot, topics ...*admin.Topic) (all []Omission)
 
 // OmittedGroups returns why groups may be missing, and those whose values are.
 func OmittedGroups(s *admin.Snapshot) []Omission {
+	all := omittedFromGroupLists(s)
+	for i := range s.Groups {
+		all = append(all, OmittedInGroup(&s.Groups[i])...)
+	}
+	return all
+}
+
+func omittedFromGroupLists(s *admin.Snapshot) []Omission {
 	all := slices.Concat(OmittedBrokers(s), unreadOmissions(s, "groups", "groups"))
 	if why := s.WhyGroupsMayBeMissing(); why != "" {
 		all = append(all, Omission{Subject: "groups", Reason: "groups may be missing, because " + why})
@@ -107,9 +116,6 @@ func OmittedGroups(s *admin.Snapshot) []Omission {
 	if s.MayHide(admin.HiddenGroups) {
 		const reason = "the list may be incomplete: it only has groups that you are allowed to describe"
 		all = append(all, Omission{Subject: "hidden-groups", Reason: reason, IsInJudgement: true})
-	}
-	for i := range s.Groups {
-		all = append(all, OmittedInGroup(&s.Groups[i])...)
 	}
 	return all
 }
@@ -126,15 +132,25 @@ func OmittedInGroup(g *admin.Group) []Omission {
 	return nil
 }
 
-// OmittedInVerdict returns an omission if nothing could confirm that the tasks of a connector run, as its workers report.
-func OmittedInVerdict(c *admin.Connector, v *admin.Verdict) []Omission {
+// OmittedInVerdict returns an omission if nothing could confirm that the tasks of a connector run, as its workers report. A sink
+// whose group is known not to be in this cluster is none. s may be nil.
+func OmittedInVerdict(s *admin.Snapshot, c *admin.Connector, v *admin.Verdict) []Omission {
 	switch {
-	case v.Unchecked != "":
+	case v.Unchecked != "" && c.Group != "" && !lacksGroup(s, c.Group):
 		return []Omission{{Subject: "sinks", Reason: "connector " + c.Name + ": " + v.Unchecked, IsInJudgement: true}}
 	case v.State == admin.ConnectorUnconfirmed && c.HasWorkerInDoubt():
 		return []Omission{{Subject: "connect", Reason: "connector " + c.Name + ": " + v.Problem, IsInJudgement: true}}
 	}
 	return nil
+}
+
+// lacksGroup reports whether the cluster is known not to have a group.
+func lacksGroup(s *admin.Snapshot, id string) bool {
+	if s == nil || s.Problem != "" {
+		return false
+	}
+	_, exists := s.Group(id)
+	return !exists && len(omittedFromGroupLists(s)) == 0
 }
 
 // OmittedInCluster returns all that the health and the findings of a whole reading lack.
@@ -163,7 +179,7 @@ func OmittedInCluster(s *admin.Snapshot) []Omission {
 	}
 	for i := range connect.Connectors {
 		c := &connect.Connectors[i]
-		all = append(all, OmittedInVerdict(c, new(s.Verdict(c)))...)
+		all = append(all, OmittedInVerdict(s, c, new(s.Verdict(c)))...)
 	}
 	return all
 }

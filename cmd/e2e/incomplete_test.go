@@ -79,6 +79,7 @@ func TestAnIncompleteAnswerIsNoSuccess(t *testing.T) {
 	c.Run("group", "reset", "billing", "--topic", "far", "--to-earliest", "--yes")
 	c.Run("topic", "move", "__consumer_offsets", "--to", "2", "--yes")
 	address := c.Status().Bootstrap[0]
+	c.Run("status", "--bootstrap-server", address, "--mute", "fragile:*") // the offsets have one replica
 
 	// Through its address, kdrill knows nothing of the faults that it has caused.
 	walk := func(scene string, want func(statuses [4]int) int) {
