@@ -93,7 +93,9 @@ func TestConnectors(t *testing.T) {
 				if err := os.WriteFile(path, []byte(text), 0o600); err != nil {
 					t.Fatal(err)
 				}
-				c.Run("connector", "apply", path, "--connect", url)
+				if out, problems, err := c.Try("connector", "apply", path, "--connect", url); (err != nil) != (name == "broken") {
+					t.Fatalf("apply of %s ends with %v: %s%s", name, err, out, problems)
+				}
 			}
 			apply("reader", "FileStreamSourceConnector", fmt.Sprintf(`"topic":"lines","file":%q`, in))
 			apply("writer", "FileStreamSinkConnector", fmt.Sprintf(`"topics":"lines","file":%q`, out))
@@ -104,7 +106,11 @@ func TestConnectors(t *testing.T) {
 			})
 			run := func(want string, args ...string) {
 				t.Helper()
-				if got := c.Run(append(args, "--connect", url)...); !strings.Contains(got, want) || strings.Contains(got, "hunter2") {
+				got, problems, err := c.Try(append(args, "--connect", url)...)
+				if mustFail := strings.Contains(want, "is FAILED"); (err != nil) != mustFail {
+					t.Fatalf("%v ends with %v: %s%s", args, err, got, problems)
+				}
+				if !strings.Contains(got, want) || strings.Contains(got, "hunter2") {
 					t.Errorf("%v prints %s, want %s", args, got, want)
 				}
 			}

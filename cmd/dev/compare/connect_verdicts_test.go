@@ -47,7 +47,12 @@ func startSinks(t *testing.T) *sinks {
 // run runs a command, whose output must not have a password.
 func (s *sinks) run(args ...string) string {
 	s.T.Helper()
-	out := s.Run(append(args, "--connect", strings.Join(s.urls, ","))...)
+	out, problems, err := s.Try(append(args, "--connect", strings.Join(s.urls, ","))...)
+	reportsTrouble := args[0] == "status" // its findings are compared instead
+	mustFail := args[0] == "connector" && strings.Contains(out, "task 0 is FAILED")
+	if !reportsTrouble && (err != nil) != mustFail {
+		s.T.Fatalf("%v ends with %v: %s%s", args, err, out, problems)
+	}
 	if strings.Contains(out, "secret-") {
 		s.T.Errorf("%v prints a password: %s", args, out)
 	}
