@@ -10,6 +10,8 @@ import (
 	"time"
 
 	"github.com/itchyny/gojq"
+
+	"kdrill/internal/human"
 )
 
 // Copy describes the target of records, and their new value. Keys, headers and times do not change.
@@ -20,9 +22,15 @@ type Copy struct {
 	Back  bool  // send dead letters to their origin, without the headers about the failure
 	Until Place // only records before it are copied; nil for all
 
-	Encode func(ctx context.Context, r *Record) error    // encodes a new value with the schema of the old one
-	Ready  func(ctx context.Context, topic string) error // called before the first record for a topic
+	Encode    func(ctx context.Context, r *Record) error // encodes a new value with the schema of the old one
+	Translate Translate                                  // nil if the target has the same schemas
+	// Ready is called before the first record for a topic, with the number of the source's partitions. It reports whether the records keep
+	// their partitions there.
+	Ready func(ctx context.Context, topic string, partitions int) (bool, error)
 }
+
+// Translate gives a record the ids that its schemas have for a topic in another cluster.
+type Translate func(ctx context.Context, r *Record, topic string) error
 
 // Copied is the progress of a copy.
 type Copied struct {
@@ -32,8 +40,7 @@ type Copied struct {
 	Until   Place                // where the copy ends; nil if that is unknown
 	Oldest  map[string]time.Time // the time of the oldest record for each topic; zero if its records have none
 
-	Partitions int              // of the source
-	Displaced  map[string]int64 // records for each topic that are in another partition of the source than [PartitionOf] their key
+	Unexamined []string // as in [Progress.Unexamined]: the copy may lack records
 }
 
 // Rest returns the part that an interrupted copy has not reached.
@@ -63,9 +70,9 @@ func (c Copy) Run(ctx context.Context, from *Tail, to *Producer, seen func(Copie
 	sent := map[string]int64{}
 	r := &copying{
 		Copy: c, from: from, to: to, seen: seen, stop: stop,
-		done: Copied{Records: sent, Oldest: map[string]time.Time{}, Displaced: map[string]int64{}},
+		done: Copied{Records: sent, Oldest: map[string]time.Time{}},
 		sent: sent, read: Place{}, reported: from.Lost == nil, settled: time.Now(),
-		byKey: newKeyPartitioner(),
+		keeps: map[string]bool{},
 	}
 	if to != nil {
 		to.Waits = func() {
@@ -79,12 +86,9 @@ func (c Copy) Run(ctx context.Context, from *Tail, to *Producer, seen func(Copie
 		err = r.failed
 	}
 	r.count()
-	if unexamined := r.last.Skipped.Unexamined(); unexamined != "" && from.Lost != nil {
-		from.Lost(unexamined)
-	}
-	isEmpty := err == nil && len(sent) == 0 && r.done.Left == 0
-	if notice := r.last.UntilNotice(&from.spec); isEmpty && notice != "" && from.Lost != nil {
-		from.Lost(notice)
+	r.done.Unexamined = r.last.Unexamined()
+	if r.undecoded > 0 {
+		r.done.Unexamined = append(r.done.Unexamined, "left out "+human.Plural(r.undecoded, "record")+" that could not be decoded")
 	}
 	return r.done, err
 }
@@ -97,7 +101,7 @@ type copying struct {
 	seen func(Copied, Progress)
 	stop func() // ends the reading
 
-	byKey keyPartitioner
+	keeps map[string]bool // the results of Ready
 
 	done     Copied
 	sent     map[string]int64 // records for each topic, acknowledged or not
@@ -106,6 +110,7 @@ type copying struct {
 	reported bool  // from.Lost needs no further call
 	failed   error // the reason why a record was not written
 
+	undecoded int // skipped records whose value an expression needs, and could not read
 	unsettled int // records since the last wait
 	settled   time.Time
 
@@ -145,7 +150,6 @@ func (r *copying) progress(ctx context.Context, p Progress) {
 		maps.Copy(r.read, p.From)
 		r.done.At = maps.Clone(r.read)
 		r.done.Until = r.end(p)
-		r.done.Partitions = p.Partitions
 	}
 	if r.report(p); p.Waits && r.settle(ctx) != nil {
 		r.stop() // further records could not be written either
@@ -154,6 +158,9 @@ func (r *copying) progress(ctx context.Context, p Progress) {
 
 // end returns the offsets at which the copy ends. A partition that is newer than Until has no records to copy.
 func (r *copying) end(p Progress) Place {
+	if p.hasOpenTransaction { // the rest includes records after these ends
+		return nil
+	}
 	if r.Until == nil {
 		return p.Ends
 	}
@@ -197,14 +204,15 @@ func (r *copying) add(ctx context.Context, next Record) error {
 func (r *copying) send(ctx context.Context) error {
 	n := r.sent[r.next.Topic]
 	if n == 0 && r.Ready != nil {
-		if err := r.Ready(ctx, r.next.Topic); err != nil {
+		keeps, err := r.Ready(ctx, r.next.Topic, r.last.Partitions)
+		if err != nil {
 			return err
 		}
+		r.keeps[r.next.Topic] = keeps
 	}
 	r.noteTime(r.next.Topic, r.next.At())
-	hasHashedKey := r.next.Key != nil && r.done.Partitions > 0
-	if hasHashedKey && r.byKey.partition(r.next.Key, r.done.Partitions) != r.next.Partition {
-		r.done.Displaced[r.next.Topic]++
+	if !r.keeps[r.next.Topic] {
+		r.next.Partition = -1
 	}
 	if r.sent[r.next.Topic] = n + 1; r.to != nil {
 		r.to.Send(ctx, r.next)
@@ -222,12 +230,18 @@ func (r *copying) noteTime(topic string, at time.Time) {
 func (r *copying) skip() {
 	r.done.Left++
 	for _, e := range []Expr{r.Route, r.Value} {
-		if e == nil || r.reported {
+		isUndecoded := r.before.ValueAs.Problem != ""
+		if e == nil || (r.reported && !isUndecoded) {
 			continue
 		}
-		if why := e.Blind(&r.before); why != "" {
+		why := e.Blind(&r.before)
+		if why != "" && !r.reported {
 			r.reported = true
 			r.from.Lost(why)
+		}
+		if why != "" && isUndecoded {
+			r.undecoded++
+			return
 		}
 	}
 }
@@ -253,6 +267,11 @@ func (c Copy) change(ctx context.Context, r *Record) (bool, error) {
 			return false, nil
 		}
 		if err := c.put(ctx, value, r); err != nil {
+			return false, fmt.Errorf("%s/%d offset %d: %w", r.Topic, r.Partition, r.Offset, err)
+		}
+	}
+	if c.Translate != nil {
+		if err := c.Translate(ctx, r, topic); err != nil {
 			return false, fmt.Errorf("%s/%d offset %d: %w", r.Topic, r.Partition, r.Offset, err)
 		}
 	}

@@ -4,7 +4,6 @@ import (
 	"bufio"
 	"bytes"
 	"cmp"
-	"encoding/binary"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -12,6 +11,8 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+
+	"golang.org/x/text/encoding/unicode"
 )
 
 // Input describes the format of records in a stream.
@@ -26,6 +27,8 @@ type Input struct {
 
 	// Encode changes each record before it is passed on. It is called on several goroutines at once, and may be nil.
 	Encode func(*Record) error
+	// Begin receives the first records of the format json, those that have arrived together, before any is passed on. It may be nil.
+	Begin func(first []Record) error
 	// Warn receives a sentence about the first line with each kind of problem, before its record is passed on. It may be nil.
 	Warn func(problem string)
 }
@@ -61,7 +64,7 @@ func (i Input) Each(stream io.Reader, f func(line int, r Record) error) error {
 		return i.eachOfLines(decoded(bufio.NewReaderSize(stream, bufferBytes), false), f)
 	}
 
-	group := &inputGroup{input: stream, prepare: i.prepare, deliver: f}
+	group := &inputGroup{input: stream, prepare: i.prepare, begin: i.Begin, deliver: f}
 	in := decoded(bufio.NewReaderSize(group, bufferBytes), i.Format == "json")
 	var err error
 	if i.Format == "json" {
@@ -204,7 +207,7 @@ func tooLong(most int) error {
 // decoded removes a byte-order mark and converts UTF-16 to UTF-8. For JSON, the first character is enough to detect
 // UTF-16.
 func decoded(in *bufio.Reader, isJSON bool) *bufio.Reader {
-	var order binary.ByteOrder = binary.LittleEndian
+	order := unicode.LittleEndian
 	first, _ := in.Peek(1)
 	switch {
 	case len(first) == 0:
@@ -220,14 +223,14 @@ func decoded(in *bufio.Reader, isJSON bool) *bufio.Reader {
 	switch two, _ := in.Peek(2); {
 	case string(two) == "\xff\xfe", isJSON && len(two) == 2 && two[1] == 0:
 	case string(two) == "\xfe\xff", isJSON && two[0] == 0:
-		order = binary.BigEndian
+		order = unicode.BigEndian
 	default:
 		return in
 	}
 	if !isJSON { // between JSON values the mark is harmless
 		_, _ = in.Discard(2)
 	}
-	return bufio.NewReaderSize(&fromUTF16{in: in, order: order}, 64<<10)
+	return bufio.NewReaderSize(fromUTF16(in, order), 64<<10)
 }
 
 // record converts a line to a record.
@@ -276,6 +279,9 @@ func eachLine(in *bufio.Reader, most int, f func(line int, text []byte) error) e
 				return atLine{n, tooLong(most)}
 			}
 		}
+		if err != nil && !errors.Is(err, io.EOF) { // the line has no end
+			return unreadable(err)
+		}
 		text = long.take(text)
 		if len(text) > 0 {
 			if text = bytes.TrimRight(text, "\r\n"); len(text) > most {
@@ -285,11 +291,8 @@ func eachLine(in *bufio.Reader, most int, f func(line int, text []byte) error) e
 				return atLine{n, err}
 			}
 		}
-		if errors.Is(err, io.EOF) {
-			return nil
-		}
 		if err != nil {
-			return unreadable(err)
+			return nil
 		}
 	}
 }

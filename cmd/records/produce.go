@@ -2,6 +2,7 @@ package records
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -33,6 +34,7 @@ type produceFlags struct {
 
 	subjects        schemas.Subjects
 	skipsValidation bool
+	yes             bool
 }
 
 // NewProduce returns the command that sends records.
@@ -51,10 +53,11 @@ func NewProduce(a *cli.App) *cobra.Command {
 
 Without --input, a first line in the format of --input json is refused. Text is UTF-8, or UTF-16 with a byte-order mark.
 
-To encode values with a schema, write them as JSON and add --subject. Its id is written where the topic's latest records have it.
-With --input json, a record can name its own schema: {"value": {"amount": 7}, "value_schema": "orders-value"}. The field
-key_schema does the same for the key. The field value_base64 contains the original bytes of a value;
-kdrill sends these if the value was not edited.`,
+Records are written like the topic's latest ones: a key gets the partition that their producers would choose, and keys and values get
+their schema, or become binary numbers. Write values with a schema as JSON. --subject names another schema, and --subject none writes
+text unchanged. With --input json, a record can name its own schema:
+{"value": {"amount": 7}, "value_schema": "orders-value"}. The field key_schema does the same for the key.
+The field value_base64 contains the original bytes of a value; kdrill sends these if the value was not edited.`,
 		Example: "  kdrill produce orders -k : < lines\n" +
 			"  echo '{\"amount\": 7}' | kdrill produce orders --subject orders-value\n" +
 			"  kdrill tail orders -o json | jq -c '.value |= (fromjson | .amount += 1 | tojson)' | kdrill produce orders --input json\n" +
@@ -95,7 +98,8 @@ kdrill sends these if the value was not edited.`,
 	flags.VarP(&f.partition, "partition", "p",
 		"partition for all records, such as 1 or orders/1 "+
 			"(default: chosen by the key; records without a key are spread over all partitions)")
-	flags.BoolVar(&f.spec.KeepPartitions, "keep-partitions", false, `with --input json, write each record to the partition that it names`)
+	flags.BoolVar(&f.spec.KeepPartitions, "keep-partitions", false, `with --input json, write each record to the partition that it names, whatever its key is`)
+	flags.BoolVarP(&f.yes, "yes", "y", false, "write even if the topic holds the state of a service, or would soon delete old records")
 	flags.StringVar(&f.acks, "acks", "all",
 		"acknowledgements that a record needs: all in-sync replicas (all), only the leader (1), or none (0)")
 	flags.StringVar(&f.spec.Compression, "compression", "none", "compression of the records: none, gzip, snappy, lz4 or zstd")
@@ -118,14 +122,6 @@ func timestampOf(flag string) (time.Time, error) {
 	return at, nil
 }
 
-// earliest returns the time of a record if it is before the oldest one so far, which may be zero.
-func earliest(oldest time.Time, r *records.Record) time.Time {
-	if oldest.IsZero() || r.Dated() && r.Time.Before(oldest) {
-		return r.At()
-	}
-	return oldest
-}
-
 func produce(ctx context.Context, a *cli.App, client *kclient.Client, f produceFlags) error {
 	headers, err := headersOf(f.headers)
 	if err != nil {
@@ -136,31 +132,52 @@ func produce(ctx context.Context, a *cli.App, client *kclient.Client, f produceF
 		return err
 	}
 	a.PrintWarning(records.LocalTimeNote(f.at, time.Now()))
+	if !f.yes {
+		if err := refuseHarms(operate.WriteHarms(ctx, client, f.spec.Topic, at)); err != nil {
+			return fmt.Errorf("nothing was sent, because %w", err)
+		}
+	}
 	cli.NameCluster(a)
+	return write(ctx, a, client, f, headers, at)
+}
+
+// write sends the records of the input, with further headers and with a time unless that is zero.
+func write(ctx context.Context, a *cli.App, client *kclient.Client, f produceFlags, headers []records.Header, at time.Time) error {
+	sample := recordio.NewSample(client, f.spec.Topic, min(recordio.SampleTimeout, max(f.spec.Timeout, time.Second)))
+	partitioner := sync.OnceValue(func() records.Partitioner { return sample.Partitioner(ctx) })
+	restored := &restore{client: client, topic: f.spec.Topic, mustKeep: f.spec.KeepPartitions, checksTimes: !f.yes && at.IsZero()}
+	f.spec.PartitionerOf = func(context.Context, string) records.Partitioner { return restored.byKey }
+	f.spec.KeepPartitions = f.input.Format == "json"
 	p, err := recordio.Producer(ctx, client, f.spec)
 	if err != nil {
 		return err
 	}
+	var preparing background.Group // both wait for brokers
+	preparing.Go(func() { sample.Read(ctx) })
+	if most := p.Most(ctx, f.spec.Topic); most > 0 {
+		f.input.Most = max(most, 64<<20) // read records that are a little too large: only these are rejected, and the others are sent
+	}
+	preparing.Wait()
+
 	printSchemaWarnings(&a.Streams, client)
-	writer, err := recordio.Writer(ctx, client, f.spec.Topic, f.subjects, a.PrintWarning)
+	writer, err := sample.Writer(ctx, f.subjects, a.PrintWarning)
 	if err != nil {
 		_, _ = p.Close(ctx) // it has no records
 		return err
 	}
+	writer.Imitate(ctx, f.hasKeys())
 	f.encodeInput(ctx, writer, headers)
-	encoding := recordio.EncodingCheck(ctx, client, f.spec.Topic, a.PrintWarning)
 	if cli.IsTerminal(a.In) && cli.IsTerminal(a.Err) {
 		fmt.Fprintln(a.Err, "Each line is a record; ctrl+d ends.")
 	}
 	stop := showProgress(&a.Streams, p, f.spec.Acks)
 	defer linger(ctx, &a.Streams)()
-	if most := p.Most(ctx, f.spec.Topic); most > 0 {
-		f.input.Most = max(most, 64<<20) // read records that are a little too large: only these are rejected, and the others are sent
-	}
 	f.input.Warn = func(problem string) { fmt.Fprintf(a.Err, "kdrill: %s\n", problem) }
-	var oldest time.Time
-	var deletions deletionHints
-	restored := newRestoredPartitions(f, p.Partitions(f.spec.Topic))
+	hasEmptyValue := false
+	restored.partitions, restored.byKey = p.Partitions(f.spec.Topic), partitioner()
+	if f.input.Format == "json" {
+		f.input.Begin = func(first []records.Record) error { return restored.begin(ctx, first) }
+	}
 	var r records.Record // outside the function, so that the records share one allocation
 	readErr := readRecords(ctx, &a.Streams, f.input, func(next records.Record) error {
 		r = next
@@ -170,12 +187,10 @@ func produce(ctx context.Context, a *cli.App, client *kclient.Client, f produceF
 		if !at.IsZero() {
 			r.Time = at
 		}
-		encoding.Check(ctx, &r)
-		if err := restored.check(&r); err != nil {
+		if err := cmp.Or(f.checkTombstone(&r, partitioner), restored.place(ctx, &r)); err != nil {
 			return err
 		}
-		oldest = earliest(oldest, &r)
-		deletions.note(&r)
+		hasEmptyValue = hasEmptyValue || (r.Key != nil && r.Value != nil && len(r.Value) == 0)
 		p.Send(ctx, r)
 		return nil
 	})
@@ -185,41 +200,26 @@ func produce(ctx context.Context, a *cli.App, client *kclient.Client, f produceF
 	if readErr != nil && summary.Sent == 0 {
 		return readErr
 	}
-	if err == nil {
-		a.PrintWarning(operate.RetentionWarning(ctx, client, f.spec.Topic, oldest))
-	}
-	a.PrintWarning(restored.warning())
-	if deletions.hasTombstone {
-		a.PrintWarning(tombstoneWarning(f.spec, p.Partitions(f.spec.Topic)))
-	}
-	if deletions.hasEmptyValue && f.input.Separator != "" && f.input.Format == "lines" {
+	if hasEmptyValue && f.input.Separator != "" && f.input.Format == "lines" {
 		a.PrintWarning(operate.EmptyValueWarning(ctx, client, f.spec.Topic))
 	}
 	return errors.Join(readErr, printSummary(&a.Streams, f.spec, summary), err)
 }
 
-// deletionHints has the signs that the user wants to delete keys.
-type deletionHints struct{ hasTombstone, hasEmptyValue bool }
+func (f *produceFlags) hasKeys() bool { return f.input.Format == "json" || f.input.Separator != "" }
 
-func (d *deletionHints) note(r *records.Record) {
-	switch {
-	case r.Key == nil:
-	case r.Value == nil:
-		d.hasTombstone = true
-	case len(r.Value) == 0:
-		d.hasEmptyValue = true
+// checkTombstone refuses a tombstone that would probably miss its key. A restored one follows the records of its key.
+func (f *produceFlags) checkTombstone(r *records.Record, partitioner func() records.Partitioner) error {
+	if r.Value != nil || r.Key == nil {
+		return nil
 	}
-}
-
-// tombstoneWarning returns sentences if a tombstone may have missed the partition of its key.
-func tombstoneWarning(spec records.Produce, partitions int) string {
-	if spec.Partition >= 0 || spec.KeepPartitions || partitions < 2 {
-		return ""
+	isRestored := f.input.Format == "json" && r.Partition >= 0
+	if isRestored || f.spec.Partition >= 0 || !partitioner().Guesses(r.Key) {
+		return nil
 	}
-	const text = "a tombstone deletes its key only in its own partition, and %s has %d. " +
-		"kdrill chooses the partition as Java's clients do, but kcat and librdkafka may choose another. " +
-		"Check with %s; if the key is still there, repeat this with -p PARTITION."
-	return fmt.Sprintf(text, spec.Topic, partitions, shell.Command("kdrill tail", spec.Topic).Add("--latest"))
+	const text = "a tombstone deletes its key only in its own partition, and no known partitioner has placed the keys of %s: " +
+		"find the key with %s, and name its partition with -p"
+	return fmt.Errorf(text, f.spec.Topic, shell.Command("kdrill tail", f.spec.Topic).Add("--latest"))
 }
 
 func headersOf(pairs []string) ([]records.Header, error) {
