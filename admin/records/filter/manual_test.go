@@ -26,13 +26,13 @@ func manualRecords() map[string]records.Record {
 		},
 		"small": {Time: late, Key: []byte("ORD-10001"), Headers: failure, Value: []byte(`{"amount":7,"tel":"+49","log":true}`)},
 		"text":  {Time: late, Key: []byte("\xca\xfe"), Value: []byte("error: healthcheck not found, see app.log")},
-		"gone":  {Time: late, Key: []byte("420")},
+		"gone":  {Time: late, Key: []byte("420"), Transaction: records.Aborted},
 	}
 }
 
 // manualFilters has the names of the records that each filter selects in a search.
 var manualFilters = map[string]string{
-	`.amount > 998`: "",
+	`.amount > 998`: "", `!$aborted`: "large small text",
 	`.amount > 900`: "large", `.amount == 950`: "large", `Amount=950`: "", `not found`: "text", `!healthcheck`: "gone large small",
 	`key:^42$`: "large", `value:error`: "text", `header:source=web`: "large", `$tombstone`: "gone", `Müller`: "large",
 	`"id": 7`: "large", `"id":7`: "large", `0xcafe`: "text", `+49`: "small", `.at > "2026-05-04 13:00"`: "large",
