@@ -38,17 +38,18 @@ func (f *Flags) Define(flags *pflag.FlagSet) {
 	flags.StringVar(&f.broker, "broker", "", "with REQUEST: affect only requests to this broker, such as broker-2")
 	flags.StringVar(&f.fault.Error, "error", "", "respond with this error, such as NOT_ENOUGH_REPLICAS")
 	flags.BoolVar(&f.fault.Silent, "silent", false, "do not respond, but keep the connection open")
-	flags.DurationVar(&f.delay, "delay", 0, "delay the requests by this time")
+	flags.Var(human.NewDurationFlag(&f.delay, 0), "delay", "delay the requests by this time")
 	flags.StringVar(&f.rate, "rate", "", "limit the produce and fetch traffic of each client per second, such as 1MB")
 	flags.BoolVar(&f.fault.Corrupt, "corrupt", false, "with fetch: change a byte of the records, so that their checksum is wrong")
 	flags.BoolVar(&f.fault.UnknownSchema, "unknown-schema", false, "with fetch: replace the schema id in the values of records by one that the schema registry does not know")
 	flags.BoolVar(&f.fault.Redeliver, "redeliver", false, "with consumer: remove a member from its group when it commits, so that it gets the records since its last commit again")
-	flags.DurationVar(&f.failover, "failover", 0, "with broker-N: time until its partitions get other leaders, as far as the clients can see (default: the session timeout of a local cluster, otherwise 9s)")
+	flags.Var(human.NewDurationFlag(&f.failover, 0), "failover",
+		"with broker-N: time until its partitions get other leaders, as far as the clients can see (default: the session timeout of a local cluster, otherwise 9s)")
 	flags.BoolVar(&f.fault.After, "after", false, "let the broker process the request; only its response is lost or replaced")
 	flags.StringVar(&f.share, "share", "100%", "share of the requests to affect, such as 20%")
 	flags.IntVar(&f.fault.Times, "times", 0, "maximum number of requests to affect (default: no limit)")
 	flags.BoolVar(&f.once, "once", false, "same as --times 1")
-	flags.DurationVar(&f.due, "for", 0, `end the fault after this time (default: until "kdrill heal")`)
+	flags.Var(human.NewDurationFlag(&f.due, 0), "for", `end the fault after this time (default: until "kdrill heal")`)
 }
 
 // Fault returns the fault that the flags describe. what is a request, a broker, Brokers or Consumer.

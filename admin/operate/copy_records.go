@@ -115,15 +115,7 @@ func (o CopyRecords) parse(now time.Time) (c records.Copy, spec records.Spec, er
 			return c, spec, fmt.Errorf("--value: %w", err)
 		}
 	}
-	if o.Since != "" {
-		at, err := records.ParseTime(o.Since, now)
-		if err != nil {
-			return c, spec, fmt.Errorf("--since: %w", err)
-		}
-		spec.Start = records.Start{Kind: records.StartTime, Time: at}
-		spec.Since = at
-	}
-	if err := spec.EndAt(o.Until, now); err != nil {
+	if err := spec.SetRange(o.Since, o.Until, now); err != nil {
 		return c, spec, err
 	}
 	if o.Resume != "" {

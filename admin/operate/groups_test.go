@@ -177,6 +177,8 @@ func TestTargetsAreRead(t *testing.T) {
 		"2026-05-04T10:00:00+02:00": noon.Add(-4 * time.Hour),
 		"2026-05-04 12:00":          noon,
 		"2026-05-04T12:00:00.000":   noon,
+		"yesterday 12:00":           noon.Add(-24 * time.Hour),
+		"1h ago":                    noon.Add(-time.Hour),
 		"90m":                       noon.Add(-90 * time.Minute),
 		"1d12h":                     noon.Add(-36 * time.Hour),
 		"P1DT2H30M":                 noon.Add(-26*time.Hour - 30*time.Minute),
@@ -185,7 +187,10 @@ func TestTargetsAreRead(t *testing.T) {
 			t.Errorf("%s: %v, %v", text, got.at, err)
 		}
 	}
-	for _, wrong := range []string{"", "P", "PT", "yesterday", "-", "1h ago", "P999999999D"} {
+	if got, _ := ReadTarget("20:00", noon.In(time.FixedZone("", 9*60*60))); got.flag() != "--to-datetime 2026-05-04T20:00:00+09:00" {
+		t.Errorf("a local time gives %s", got.flag())
+	}
+	for _, wrong := range []string{"", "P", "PT", "soon", "-", "P999999999D"} {
 		if got, err := ReadTarget(wrong, noon); err == nil {
 			t.Errorf("%q is %+v", wrong, got)
 		}

@@ -1,18 +1,15 @@
 package operate
 
 import (
-	"cmp"
 	"errors"
 	"fmt"
-	"regexp"
 	"strconv"
 	"strings"
 	"time"
 
 	"kdrill/admin"
 	"kdrill/admin/reassign"
-	"kdrill/admin/records"
-	"kdrill/admin/records/filter"
+	"kdrill/internal/human"
 	"kdrill/internal/shell"
 )
 
@@ -52,7 +49,7 @@ func NewTarget(option, value string, now time.Time) (Target, error) {
 			return t, fmt.Errorf("shift by %q: write a number of records, such as -100 to read 100 records again or 100 to skip them", value)
 		}
 	case ToDatetime:
-		if t.at, err = datetime(value); err != nil {
+		if t.at, err = human.ParseTime(value, now.UTC()); err != nil {
 			return t, err
 		}
 	case ByDuration:
@@ -69,11 +66,10 @@ func NewTarget(option, value string, now time.Time) (Target, error) {
 	return t, nil
 }
 
-// ReadTarget parses a target from a single field: earliest, latest, an offset, +100, -100, a time, how long ago, or group NAME.
+// ReadTarget parses a target from a single field: earliest, latest, an offset, +100, -100, a local time, how long ago, or group NAME.
 func ReadTarget(text string, now time.Time) (Target, error) {
 	text = strings.TrimSpace(text)
 	_, number := strconv.ParseInt(text, 10, 64)
-	_, ago := duration(text)
 	word, group, _ := strings.Cut(text, " ")
 	switch {
 	case word == "group":
@@ -84,53 +80,44 @@ func ReadTarget(text string, now time.Time) (Target, error) {
 		return NewTarget(ShiftBy, text, now)
 	case number == nil:
 		return NewTarget(ToOffset, text, now)
-	case ago == nil:
-		return NewTarget(ByDuration, text, now)
 	}
-	t, err := NewTarget(ToDatetime, text, now)
+	t, err := TimeTarget(text, now)
 	if err != nil {
 		return t, fmt.Errorf("%q: write earliest, latest, an offset, a shift such as -100 or +100, "+
-			"a time such as 2006-01-02T15:04:05, a recent period such as 1h, or group NAME", text)
+			"a time such as 14:00, a recent period such as 1h, or group NAME", text)
 	}
 	return t, nil
 }
 
-var layouts = []string{"2006-01-02T15:04:05.999999999Z07:00", "2006-01-02T15:04:05.999999999", "2006-01-02T15:04", "2006-01-02 15:04:05", "2006-01-02 15:04", "2006-01-02"}
-
-func datetime(text string) (time.Time, error) {
-	for _, layout := range layouts {
-		if at, err := time.Parse(layout, text); err == nil {
-			return at, nil
-		}
+// TimeTarget parses a local time, or how long ago.
+func TimeTarget(text string, now time.Time) (Target, error) {
+	if t, err := NewTarget(ByDuration, text, now); err == nil {
+		return t, nil
 	}
-	return time.Time{}, fmt.Errorf("time %q: write 2006-01-02T15:04:05 for UTC, or add a time zone: 2006-01-02T15:04:05+02:00", text)
+	at, err := human.ParseTime(text, now)
+	if err != nil {
+		return Target{}, err
+	}
+	return NewTarget(ToDatetime, at.Format(time.RFC3339Nano), now)
 }
 
-// iso matches an ISO 8601 duration, which Apache's tool accepts: P1DT2H30M.
-var iso = regexp.MustCompile(`^P(?:(\d+)D)?(?:T(?:(\d+)H)?(?:(\d+)M)?(?:(\d+(?:\.\d+)?)S)?)?$`)
-
 func duration(text string) (time.Duration, error) {
-	if d, err := records.ParseDuration(text); err == nil && d >= 0 {
-		return d, nil
+	d, err := human.ParseDuration(text)
+	if d < 0 {
+		return 0, fmt.Errorf("duration %s: leave out the minus", text)
 	}
-	parts := iso.FindStringSubmatch(text)
-	if parts == nil || strings.Join(parts[1:], "") == "" {
-		return 0, fmt.Errorf("duration %q: write 90m, or ISO 8601 such as P1DT2H30M", text)
-	}
-	days, _ := strconv.ParseFloat(cmp.Or(parts[1], "0"), 64)
-	rest, err := time.ParseDuration(cmp.Or(parts[2], "0") + "h" + cmp.Or(parts[3], "0") + "m" + cmp.Or(parts[4], "0") + "s")
-	if err != nil || days > 100_000 {
-		return 0, fmt.Errorf("duration %q is too long", text)
-	}
-	return time.Duration(days)*24*time.Hour + rest, nil
+	return d, err
 }
 
 // ZoneNote returns a sentence if the target is a time without a zone, and local time differs from UTC. Otherwise it returns "".
-func (t Target) ZoneNote(local *time.Location) string {
-	if t.Option != ToDatetime {
+func (t Target) ZoneNote(now time.Time) string {
+	meant, err := human.ParseTime(t.Value, now)
+	inUTC, _ := human.ParseTime(t.Value, now.UTC())
+	if t.Option != ToDatetime || err != nil || meant.Equal(inUTC) {
 		return ""
 	}
-	return filter.UTCNote(t.Value, local)
+	const note = "%q is read as UTC, which is %s; for local time, write %q"
+	return fmt.Sprintf(note, t.Value, inUTC.In(now.Location()).Format(time.DateTime+" MST"), meant.Format(time.RFC3339Nano))
 }
 
 func (t Target) flag() string {

@@ -6,7 +6,6 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"time"
 
 	"kdrill/admin"
 	"kdrill/admin/selector"
@@ -61,7 +60,7 @@ func (f Fault) Read(words []string) (nodes []string, e cluster.Extent, err error
 	}
 	switch f.Verb {
 	case cluster.Slow:
-		if e.Delay, err = time.ParseDuration(last()); err != nil || e.Delay <= 0 {
+		if e.Delay, err = human.ParseDuration(last()); err != nil || e.Delay <= 0 {
 			return nil, e, Misnamed("slow: the delay is missing or wrong: write it last, such as kdrill slow broker-1 100ms")
 		}
 	case cluster.Throttle:

@@ -160,7 +160,7 @@ func (a *API) health(r *http.Request) (any, error) {
 	if text == "" {
 		return a.check(r.Context()), nil
 	}
-	timeout, err := time.ParseDuration(text)
+	timeout, err := human.ParseDuration(text)
 	if err != nil || timeout <= 0 {
 		return nil, badRequest(fmt.Errorf("wait=%s: write a time such as 30s", text))
 	}

@@ -40,6 +40,7 @@ import (
 	"kdrill/cmd/local"
 	"kdrill/cmd/status"
 	"kdrill/internal/background"
+	"kdrill/internal/human"
 	"kdrill/internal/idle"
 	"kdrill/internal/memory"
 	"kdrill/internal/route"
@@ -90,7 +91,7 @@ func AddTo(root *cobra.Command, a *cli.App) {
 func (f *consoleFlags) define(flags *pflag.FlagSet) {
 	flags.BoolVar(&f.readOnly, "read-only", false,
 		"disable changes and faults in the console (default for clusters that kdrill did not start)")
-	flags.DurationVar(&f.refresh, "refresh", time.Second, "time between updates of the console")
+	flags.Var(human.NewDurationFlag(&f.refresh, time.Second), "refresh", "time between updates of the console")
 	flags.StringVar(&f.command, "command", "",
 		`command that selects the first screen, such as "topic orders"; ":" in the console accepts the same commands`)
 	addLook(flags, f)
@@ -137,7 +138,7 @@ func checkLook(flag, value string) error {
 			return fmt.Errorf("glyphs %s: must be auto, unicode or ascii", value)
 		}
 	case "refresh":
-		if every, err := time.ParseDuration(value); err != nil || every < 100*time.Millisecond {
+		if every, err := human.ParseDuration(value); err != nil || every < 100*time.Millisecond {
 			return fmt.Errorf("refresh %s: must be at least 100ms", value)
 		}
 	}

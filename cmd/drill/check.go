@@ -94,10 +94,12 @@ The exit status is 0 if every tested case held, 3 if one is broken, and 4 if kdr
 	flags.StringSliceVar(&s.Outputs, "outputs", nil,
 		"topics in which every record must arrive (default: those in which it arrives without a fault)")
 	flags.StringVar(&s.Group, "group", "", "check only this consumer group (default: each stage of a pipeline)")
-	flags.DurationVar(&s.Timeout, "timeout", 0,
+	flags.Var(human.NewDurationFlag(&s.Timeout, 0), "timeout",
 		"timeout for the start of the program (default 1m), and for a pause in its output (default at least 40s)")
-	flags.DurationVar(&s.Late, "late", 0, "how long to wait for missing records after the last case (default: --timeout, or 30s or more)")
-	flags.DurationVar(&s.RefuseFor, "refuse-for", 0, "how long the case write-refused keeps refusing a write (default: 16s or more)")
+	flags.Var(human.NewDurationFlag(&s.Late, 0), "late",
+		"how long to wait for missing records after the last case (default: --timeout, or 30s or more)")
+	flags.Var(human.NewDurationFlag(&s.RefuseFor, 0), "refuse-for",
+		"how long the case write-refused keeps refusing a write (default: 16s or more)")
 	flags.StringArrayVar(&f.only, "case", nil, "run only this case, such as killed-after-commit; may be repeated")
 	flags.IntVar(&f.repeat, "repeat", 1, "number of times to run each case")
 	flags.StringVar(&f.save, "save", "",

@@ -24,8 +24,7 @@ import (
 
 func NewFaults(a *cli.App) *cobra.Command {
 	var reports []string
-	var file string
-	var since time.Duration
+	var file, since string
 	c := &cobra.Command{
 		Use:        "faults [FAULT]",
 		SuggestFor: []string{"incidents", "history"},
@@ -73,7 +72,7 @@ starts the recording. There, each broker that leaves the cluster, stops answerin
 	}
 	c.Flags().StringSliceVar(&reports, "report", nil,
 		"also write reports to these files; the file extension selects the format: .txt, .md, .json or .html")
-	c.Flags().DurationVar(&since, "since", 0, "list the faults of this time, such as 24h, and also search Kafka's logs for them")
+	c.Flags().StringVar(&since, "since", "", "list the faults since a time, such as 24h or 22:40, and also search Kafka's logs for them")
 	c.Flags().StringVar(&file, "recording", "", `list the faults of this file from "kdrill record --export"`)
 	return c
 }

@@ -20,7 +20,15 @@ import (
 )
 
 // faultsSince lists the faults in the recording and in the logs, or prints the report of one.
-func faultsSince(ctx context.Context, a *cli.App, since time.Duration, id string, reports []string) error {
+func faultsSince(ctx context.Context, a *cli.App, typed, id string, reports []string) error {
+	now := time.Now()
+	since, err := human.ParseTime(typed, now)
+	if err != nil {
+		return cli.Usagef("--since: %w", err)
+	}
+	if !since.Before(now) || now.Sub(since) > lookback.MaxSince {
+		return cli.Usagef("--since %s: write a time in the last %s, such as 24h", typed, human.Period(lookback.MaxSince))
+	}
 	inferred, err := readIncidents(ctx, a, since, id != "")
 	if err != nil {
 		return err
@@ -41,10 +49,7 @@ func faultsSince(ctx context.Context, a *cli.App, since time.Duration, id string
 }
 
 // readIncidents looks back through the logs of the cluster. Only a report needs its groups.
-func readIncidents(ctx context.Context, a *cli.App, since time.Duration, isForReport bool) (found history.Source, err error) {
-	if since <= 0 || since > lookback.MaxSince {
-		return found, cli.Usagef("--since %s: write a time of up to %.0fh, such as 24h", since, lookback.MaxSince.Hours())
-	}
+func readIncidents(ctx context.Context, a *cli.App, since time.Time, isForReport bool) (found history.Source, err error) {
 	err = a.WithStatusClient(ctx, func(client *kclient.Client) error {
 		s, err := observe.Once(ctx, client, interests.Interest{Groups: isForReport})
 		if err != nil {
@@ -56,7 +61,7 @@ func readIncidents(ctx context.Context, a *cli.App, since time.Duration, isForRe
 				cli.Progress(a)(fmt.Sprintf("searched %d of %s", done, human.Plural(all, "partition")))
 			}
 		}
-		incidents := lookback.ReadIncidents(ctx, client, s, time.Now().Add(-since), progress)
+		incidents := lookback.ReadIncidents(ctx, client, s, since, progress)
 		found = history.Source{Cluster: a.Name(), Now: time.Now(), Incidents: &incidents, Snapshot: s}
 		return ctx.Err()
 	})
@@ -64,8 +69,8 @@ func readIncidents(ctx context.Context, a *cli.App, since time.Duration, isForRe
 }
 
 // printFaultsSince lists the faults since a time, and says what the logs could show. It fails if nothing could.
-func printFaultsSince(w *cli.Streams, all []history.Fault, found *admin.Incidents, since time.Duration, isRecorded bool) error {
-	all = slices.DeleteFunc(all, func(f history.Fault) bool { return f.State != history.Open && time.Since(f.At) > since })
+func printFaultsSince(w *cli.Streams, all []history.Fault, found *admin.Incidents, since time.Time, isRecorded bool) error {
+	all = slices.DeleteFunc(all, func(f history.Fault) bool { return f.State != history.Open && f.At.Before(since) })
 	reach := plain.Line(phrases.IncidentsReach(found, time.Now()))
 	if found.Sampled == 0 && !isRecorded {
 		return errors.New(reach)

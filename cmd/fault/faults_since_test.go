@@ -44,8 +44,8 @@ func TestTheFaultsOfAPeriodSayWhatTheLogsCouldShow(t *testing.T) {
 
 func TestSinceRefusesWhatItCannotSearch(t *testing.T) {
 	for args, want := range map[string]string{
-		"--since 0s":                      "write a time of up to 720h",
-		"--since 721h":                    "write a time of up to 720h",
+		"--since 0s":                      "write a time in the last 30 days",
+		"--since 721h":                    "write a time in the last 30 days",
 		"--since 1h --recording a.kdrill": "choose one",
 	} {
 		c := NewFaults(&cli.App{})

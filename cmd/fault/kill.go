@@ -126,7 +126,7 @@ func NewFaultCommands(a *cli.App) (all []*cobra.Command) {
 		case cluster.Start:
 			c.Flags().BoolVar(&emptyDisk, "empty-disk", false, "delete all data of the nodes first, as if their disks were replaced")
 		}
-		c.Flags().DurationVar(&timeout, "timeout", 0, "how long to wait for the effect (default 1m, or 5m with JVMs)")
+		c.Flags().Var(human.NewDurationFlag(&timeout, 0), "timeout", "how long to wait for the effect (default 1m, or 5m with JVMs)")
 		c.Flags().BoolVarP(&yes, "yes", "y", false, "do not ask for confirmation")
 		c.Flags().BoolVar(&dry, "dry-run", false,
 			"show the effect without causing it; this works on any cluster, also without a targets file")

@@ -10,6 +10,7 @@ import (
 
 	"kdrill/cluster/fault"
 	"kdrill/cmd/cli"
+	"kdrill/internal/human"
 )
 
 func NewMark(a *cli.App) *cobra.Command {
@@ -35,7 +36,7 @@ events. "kdrill events" and every console of that cluster show them. "kdrill dow
 
 		Annotations: cli.ActsOn(cli.Processes),
 	}
-	c.Flags().DurationVar(&ago, "ago", 0, "time since the fault began (or ended, with --over), such as 5m")
+	c.Flags().Var(human.NewDurationFlag(&ago, 0), "ago", "time since the fault began (or ended, with --over), such as 5m")
 	c.Flags().BoolVar(&over, "over", false, "record the end of the fault instead of its start")
 	return c
 }

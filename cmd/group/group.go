@@ -266,7 +266,7 @@ while the command runs.`,
 			return changer.Change(c, f, o)
 		},
 	}
-	c.Flags().DurationVar(&o.Wait, "wait", operate.SkipWait, "how long to wait for the members of the group to stop")
+	c.Flags().Var(human.NewDurationFlag(&o.Wait, operate.SkipWait), "wait", "how long to wait for the members of the group to stop")
 	return f.Define(c)
 }
 

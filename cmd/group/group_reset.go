@@ -72,7 +72,7 @@ func newGroupReset(a *cli.App) *cobra.Command {
 		if o.Only, err = places(topics); err != nil {
 			return err
 		}
-		if note := o.To.ZoneNote(time.Local); note != "" {
+		if note := o.To.ZoneNote(time.Now()); note != "" {
 			c.PrintErrln("kdrill:", note)
 		}
 		return reset(c.Context(), a, o, f)

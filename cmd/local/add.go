@@ -13,6 +13,7 @@ import (
 	"kdrill/cluster/control"
 	"kdrill/cluster/fault"
 	"kdrill/cmd/cli"
+	"kdrill/internal/human"
 	"kdrill/internal/shell"
 )
 
@@ -43,7 +44,7 @@ func NewAdd(a *cli.App) *cobra.Command {
 			Args:  cli.NoArgs,
 			RunE:  func(c *cobra.Command, _ []string) error { return addMember(c.Context(), a, kind.role, timeout) },
 		}
-		c.Flags().DurationVar(&timeout, "timeout", 0, fmt.Sprintf(
+		c.Flags().Var(human.NewDurationFlag(&timeout, 0), "timeout", fmt.Sprintf(
 			"how long to wait until the %s is ready (default 1m, or 5m with JVMs)", kind.role))
 		add.AddCommand(c)
 	}

@@ -114,7 +114,8 @@ func (f *UpFlags) Define(flags *pflag.FlagSet) {
 	flags.StringVar(&f.restart, "restart", string(cluster.RestartNo),
 		"when to restart exited nodes of a new cluster: no (never), on-success (after status 0), on-failure (after "+
 			"another status or a signal), on-abnormal (after a signal), always")
-	flags.DurationVar(&f.timeout, "timeout", time.Minute, "how long to wait until every node is ready; with JVMs, the default is 5m")
+	flags.Var(human.NewDurationFlag(&f.timeout, time.Minute), "timeout",
+		"how long to wait until every node is ready; with JVMs, the default is 5m")
 }
 
 // AskListen asks for confirmation of --listen. Without a terminal, it requires --yes.

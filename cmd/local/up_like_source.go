@@ -13,13 +13,13 @@ import (
 
 	"kdrill/admin"
 	"kdrill/admin/kclient"
-	"kdrill/admin/records"
 	"kdrill/cluster"
 	"kdrill/cluster/clone"
 	"kdrill/cluster/clone/fidelity"
 	"kdrill/cluster/control"
 	"kdrill/cluster/recording"
 	"kdrill/cmd/cli"
+	"kdrill/internal/human"
 	"kdrill/internal/userfile"
 )
 
@@ -249,7 +249,7 @@ func (l likeFlags) readRecording(r *recording.Recording, past recording.Past) (m
 	for i := range m.differences { // the chosen moment is intact
 		m.differences[i].Kind, m.differences[i].Remedy = fidelity.Contents, ""
 	}
-	at, err := records.ParseTime(l.at, past.To.Local())
+	at, err := human.ParseTime(l.at, past.To.Local())
 	if err != nil {
 		return m, cli.Usagef("--at: %w", err)
 	}

@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"maps"
 	"slices"
-	"time"
 
 	"github.com/spf13/cobra"
 
@@ -64,8 +63,6 @@ without the headers about the failure. In a terminal, it first lists these topic
 				}
 				return cli.Usage(err)
 			}
-			a.PrintWarning(records.LocalTimeNote(o.Since, time.Now()))
-			a.PrintWarning(records.LocalTimeNote(o.Until, time.Now()))
 			err := a.WithClient(cmd.Context(), func(from *kclient.Client) error {
 				switch {
 				case o.Back:

@@ -104,7 +104,7 @@ The field value_base64 contains the original bytes of a value; kdrill sends thes
 		"acknowledgements that a record needs: all in-sync replicas (all), only the leader (1), or none (0)")
 	flags.StringVar(&f.spec.Compression, "compression", "none", "compression of the records: none, gzip, snappy, lz4 or zstd")
 	flags.BoolVar(&f.spec.Idempotent, "idempotent", true, "prevent duplicates when a record has to be sent again; requires --acks all")
-	flags.DurationVar(&f.spec.Timeout, "timeout", 30*time.Second, "stop trying to send a record after this time")
+	flags.Var(human.NewDurationFlag(&f.spec.Timeout, 30*time.Second), "timeout", "stop trying to send a record after this time")
 	a.AddFormat(flags)
 	f.addSchemaFlags(flags)
 	return c
@@ -115,7 +115,7 @@ func timestampOf(flag string) (time.Time, error) {
 	if flag == "" {
 		return time.Time{}, nil
 	}
-	at, err := records.ParseTime(flag, time.Now())
+	at, err := human.ParseTime(flag, time.Now())
 	if err != nil {
 		return at, cli.Usagef("--timestamp: %w", err)
 	}
@@ -131,7 +131,6 @@ func produce(ctx context.Context, a *cli.App, client *kclient.Client, f produceF
 	if err != nil {
 		return err
 	}
-	a.PrintWarning(records.LocalTimeNote(f.at, time.Now()))
 	if !f.yes {
 		if err := refuseHarms(operate.WriteHarms(ctx, client, f.spec.Topic, at)); err != nil {
 			return fmt.Errorf("nothing was sent, because %w", err)

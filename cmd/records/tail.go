@@ -132,8 +132,6 @@ func runTail(a *cli.App, cmd *cobra.Command, f tailFlags, args []string) error {
 	if err != nil {
 		return err
 	}
-	a.PrintWarning(records.LocalTimeNote(f.since, time.Now()))
-	a.PrintWarning(records.LocalTimeNote(f.until, time.Now()))
 	out, err := f.output(&a.Streams, spec)
 	if err != nil {
 		return err
@@ -249,21 +247,14 @@ func (f tailFlags) spec(topics []string, offset bool, now time.Time) (records.Sp
 		return spec, cli.Usagef("--offset %d: add the partition with --partition", f.offset)
 	case offset:
 		spec.Start = records.Start{Kind: records.StartOffset, Offset: f.offset}
-	case f.beginning, f.latest && f.since == "":
+	case f.beginning, f.latest:
 		spec.Start.Kind = records.StartBeginning
-	case f.since != "":
-		at, err := records.ParseTime(f.since, now)
-		if err != nil {
-			return spec, cli.Usagef("--since: %w", err)
-		}
-		spec.Start = records.Start{Kind: records.StartTime, Time: at}
-		spec.Since = at
 	case f.last == 0:
 		spec.Start.Kind = records.StartEnd
 	default:
 		spec.Start = records.Start{Kind: records.StartLast, Last: f.last}
 	}
-	if err := spec.EndAt(f.until, now); err != nil {
+	if err := spec.SetRange(f.since, f.until, now); err != nil {
 		return spec, cli.Usage(err)
 	}
 	filters, err := parseFilters(f.filters)

@@ -85,7 +85,8 @@ type statusFlags struct {
 }
 
 func ObserveFlag(c *cobra.Command, d *time.Duration) {
-	c.Flags().DurationVar(d, "observe", 0, "observe the cluster for this time first, such as 1m, for findings that need a history")
+	c.Flags().Var(human.NewDurationFlag(d, 0), "observe",
+		"observe the cluster for this time first, such as 1m, for findings that need a history")
 }
 
 // clusterStatus is the output of kdrill status.

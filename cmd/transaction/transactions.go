@@ -8,8 +8,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"kdrill/admin/inspect"
-	"kdrill/admin/records"
 	"kdrill/cmd/cli"
+	"kdrill/internal/human"
 )
 
 func NewTransactions(lister cli.Lister) *cobra.Command {
@@ -46,7 +46,7 @@ func period(flag, text string, unit time.Duration) (time.Duration, error) {
 	if text == "" {
 		return 0, nil
 	}
-	d, err := records.ParseDuration(text)
+	d, err := human.ParseDuration(text)
 	if err != nil || d < 0 {
 		return 0, cli.Usagef("--%s %s: write a duration such as 90s or 15m", flag, text)
 	}

@@ -13,6 +13,7 @@ import (
 	"strings"
 	"time"
 
+	"kdrill/internal/human"
 	"kdrill/internal/spelling"
 
 	"go.yaml.in/yaml/v3"
@@ -207,7 +208,7 @@ const maxDuration = 24 * time.Hour
 
 // Duration parses a duration. It requires a unit, since a bare number is ambiguous.
 func (r *Reader) Duration(n *yaml.Node, of, value string) time.Duration {
-	d, err := time.ParseDuration(value)
+	d, err := human.ParseDuration(value)
 	_, bare := strconv.ParseFloat(value, 64)
 	switch {
 	case bare == nil:

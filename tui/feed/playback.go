@@ -2,12 +2,10 @@ package feed
 
 import (
 	"errors"
-	"strings"
 	"time"
 
 	tea "charm.land/bubbletea/v2"
 
-	"kdrill/admin/records"
 	"kdrill/cluster/fault/recovery"
 	"kdrill/cluster/recording"
 	"kdrill/internal/human"
@@ -181,7 +179,7 @@ func (p *Playback) LookAt(arg string) ui.Request {
 	if shown := p.feed.recorded(); p.isReplay && shown != nil {
 		now = shown.To
 	}
-	at, err := records.ParseTime(strings.TrimPrefix(arg, "-"), p.feed.data.Local(now))
+	at, err := human.ParseTime(arg, p.feed.data.Local(now))
 	if err != nil {
 		return ui.Warning("Which time? :at 12:04, :at 12:04:31, or how long ago: :at 10m")
 	}

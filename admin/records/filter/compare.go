@@ -77,13 +77,17 @@ func textQuery(text string) *gojq.Query {
 
 // compare is the function for the operators. A comparison of values without an order is false.
 func (e *Expr) compare(_ any, args []any) any {
+	left, right := args[0], args[1]
+	if len(e.times) > 0 {
+		left, right = e.resolveTime(left, right, args[2]), e.resolveTime(right, left, args[2])
+	}
 	switch args[2] {
 	case "==":
-		return isEqual(args[0], args[1])
+		return isEqual(left, right)
 	case "!=":
-		return !isEqual(args[0], args[1])
+		return !isEqual(left, right)
 	}
-	order, err := orderOf(args[0], args[1])
+	order, err := orderOf(left, right)
 	if err != nil {
 		if !errors.Is(err, errNoValue) {
 			e.mismatch.CompareAndSwap(nil, new(err.Error()))

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"kdrill/admin/records"
+	"kdrill/internal/human"
 	"kdrill/internal/lazy"
 )
 
@@ -130,6 +131,6 @@ func asSeconds(text string) (float64, bool) {
 	if parts := clockText().FindStringSubmatch(text); parts != nil {
 		text = parts[1] + "h" + parts[2] + "m" + cmp.Or(parts[3], "0") + "s"
 	}
-	duration, err := time.ParseDuration(text)
-	return float64(duration) / float64(time.Second), err == nil && strings.ContainsAny(text, "hms")
+	duration, err := human.ParseDuration(text)
+	return float64(duration) / float64(time.Second), err == nil && strings.ContainsAny(text, "dhms")
 }

@@ -26,12 +26,12 @@ type Expr struct {
 	about        bool // it uses variables
 	ignoresValue bool // it uses only variables
 
-	parse    func([]byte) (any, error)
-	direct   direct   // nil if it needs gojq
-	needles  []needle // a matching value has one of them; nil if there are none
-	mayLoop  bool
-	words    []string // its names and strings, quoted
-	zoneNote string   // how it reads a time without a zone, if that may surprise
+	parse   func([]byte) (any, error)
+	direct  direct   // nil if it needs gojq
+	needles []needle // a matching value has one of them; nil if there are none
+	mayLoop bool
+	words   []string // its names and strings, quoted
+	times   map[string]typedTime
 
 	mismatch   atomic.Pointer[string] // the first comparison of values that have no order
 	mismatches atomic.Int64
@@ -40,7 +40,9 @@ type Expr struct {
 var variables = []string{"$key", "$headers", "$topic", "$partition", "$offset", "$time", "$cause", "$origin", "$tombstone", "$aborted"}
 
 // ParseExpr parses an expression. Its error contains the position of the mistake.
-func ParseExpr(text string) (*Expr, error) {
+func ParseExpr(text string) (*Expr, error) { return parseExpr(text, time.Now()) }
+
+func parseExpr(text string, now time.Time) (*Expr, error) {
 	query, err := gojq.Parse(text)
 	if err != nil {
 		if at, ok := errors.AsType[*gojq.ParseError](err); ok {
@@ -50,7 +52,7 @@ func ParseExpr(text string) (*Expr, error) {
 		return nil, fmt.Errorf("expression %s: %w", text, err)
 	}
 	e := &Expr{text: text, about: strings.Contains(text, "$"), parse: parseJSON, mayLoop: mayLoop(query), words: wordsOf(query)}
-	e.zoneNote = zoneNote(query, time.Local)
+	e.times = typedTimes(query, now)
 	if used := new(usedFields); used.collect(query) {
 		e.parse = used.parse
 		e.ignoresValue = e.about && len(*used) == 0

@@ -29,9 +29,6 @@ func (l List) Notes() (notes []string) {
 		if warning := cmp.Or(f.bracketWarning(), f.emptyWarning()); warning != "" {
 			notes = append(notes, warning)
 		}
-		if f.expr != nil && f.expr.zoneNote != "" {
-			notes = append(notes, f.expr.zoneNote)
-		}
 	}
 	return notes
 }

@@ -1,48 +1,62 @@
 package filter
 
 import (
-	"cmp"
-	"fmt"
 	"reflect"
 	"time"
 
 	"github.com/itchyny/gojq"
 
+	"kdrill/internal/human"
 	"kdrill/internal/lazy"
 )
 
-const noteLayout = time.DateTime
+// typedTime is a string of an expression that may mean a local time.
+type typedTime struct {
+	zoned string // for a comparison with a time that has a zone
+	wall  string // for one with a time that has none
 
-// UTCNote returns a sentence if a text is a time without a zone, and local time differs from UTC. Otherwise it returns "".
-func UTCNote(text string, local *time.Location) string {
-	at, isTime := asTime(text)
-	if !isTime || zoneSuffix().MatchString(text) {
-		return ""
-	}
-	meant := time.Date(at.Year(), at.Month(), at.Day(), at.Hour(), at.Minute(), at.Second(), at.Nanosecond(), local)
-	if meant.Equal(at) {
-		return ""
-	}
-	const note = "%q is read as UTC, which is %s; for local time, write %q"
-	return fmt.Sprintf(note, text, at.In(local).Format(noteLayout+" MST"), meant.Format(time.RFC3339Nano))
+	isPartial bool // such as "14:00" or "today", which may also be a usual value
+}
+
+// typedTimes returns the strings of an expression that are times without a zone.
+func typedTimes(query *gojq.Query, now time.Time) map[string]typedTime {
+	all := map[string]typedTime{}
+	visit(reflect.ValueOf(query), func(node any) {
+		literal, isString := node.(*gojq.String)
+		if !isString {
+			return
+		}
+		text := literal.Str
+		_, isWhole := asTime(text)
+		at, err := human.ParseTime(text, now)
+		if err != nil || (isWhole && zoneSuffix().MatchString(text)) || timePrefix().MatchString(text) && !isWhole {
+			return
+		}
+		wall := at.In(now.Location()).Format("2006-01-02T15:04:05.999999999")
+		if isWhole {
+			wall = text
+		}
+		all[text] = typedTime{at.Format(time.RFC3339Nano), wall, !isWhole}
+	})
+	return all
 }
 
 // zoneSuffix matches the zone after the time of day in a [timeText].
 var zoneSuffix = lazy.Regexp(`(?i)[T ]\d[\d:.,]* ?(Z|UTC|[+-]\d)`)
 
-// zoneNote returns the first [UTCNote] for the strings of an expression that uses $time. Other times are displayed as they are stored.
-func zoneNote(query *gojq.Query, local *time.Location) (note string) {
-	usesTime := false
-	visit(reflect.ValueOf(query), func(node any) {
-		switch node := node.(type) {
-		case *gojq.Func:
-			usesTime = usesTime || node.Name == "$time"
-		case *gojq.String:
-			note = cmp.Or(note, UTCNote(node.Str, local))
-		}
-	})
-	if !usesTime {
-		return ""
+// resolveTime returns a typed time in the form of the time that it is compared with. Other values stay unchanged.
+func (e *Expr) resolveTime(value, other, operator any) any {
+	text, _ := value.(string)
+	typed, isTyped := e.times[text]
+	if !isTyped || (typed.isPartial && (operator == "==" || operator == "!=")) {
+		return value
 	}
-	return note
+	moment, _ := meaningOf(other).(string)
+	switch _, isTime := asTime(moment); {
+	case !isTime || moment == text:
+		return value
+	case zoneSuffix().MatchString(moment):
+		return typed.zoned
+	}
+	return typed.wall
 }

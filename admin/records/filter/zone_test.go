@@ -4,33 +4,31 @@ import (
 	"testing"
 	"time"
 
-	"github.com/itchyny/gojq"
+	"kdrill/admin/records"
 )
 
-var tokyo = time.FixedZone("JST", 9*60*60)
-
-func TestAFilterNamesTheZoneOfATimeWithoutOne(t *testing.T) {
-	const afternoon = `"2026-05-04 14:00" is read as UTC, which is 2026-05-04 23:00:00 JST; ` +
-		`for local time, write "2026-05-04T14:00:00+09:00"`
-	const date = `"2026-05-04" is read as UTC, which is 2026-05-04 09:00:00 JST; for local time, write "2026-05-04T00:00:00+09:00"`
-	for filter, want := range map[string]string{
-		`$time >= "2026-05-04 14:00"`:                afternoon,
-		`.id == "a" and "2026-05-04" < $time`:        date,
-		`$time >= "2026-05-04T14:00:00Z"`:            "",
-		`$time >= "2026-05-04 14:00:00.5 UTC"`:       "",
-		`$time >= "2026-05-04T14:00:00-03:00"`:       "",
-		`.created >= "2026-05-04 14:00"`:             "",
-		`$time != null and .customer == "c-2026-05"`: "",
+func TestATypedTimeIsLocal(t *testing.T) {
+	tokyo := time.FixedZone("JST", 9*60*60)
+	now := time.Date(2026, 5, 5, 13, 0, 0, 0, tokyo)
+	r := records.Record{
+		Time:  time.Date(2026, 5, 4, 12, 30, 0, 0, tokyo),
+		Value: []byte(`{"zoned":"2026-05-04T03:30:00Z","wall":"2026-05-04 12:30:00","day":"2026-05-04","opens":"08:30"}`),
+	}
+	for text, want := range map[string]bool{
+		`$time >= "2026-05-04 12:00"`: true, `$time >= "2026-05-04 13:00"`: false, `"2026-05-04 12:00" < $time`: true,
+		`$time == "2026-05-04 12:30"`: true, `$time >= "2026-05-04T12:00:00Z"`: false, `$time >= "2026-05-04 12"`: true,
+		`$time > "yesterday 12:00"`: true, `$time > "05-04 13:00"`: false, `$time > "2d"`: true, `$time > "12:00"`: false,
+		`$time > "2026-05"`: true, `$time < "2027"`: true,
+		`.zoned >= "2026-05-04 12:00"`: true, `.wall >= "2026-05-04 12:00"`: true, `.wall >= "2026-05-04 13:00"`: false,
+		`.wall >= "yesterday 12:00"`: true, `.wall >= "yesterday 13:00"`: false,
+		`.day == "2026-05-04"`: true, `.day == "yesterday"`: false, `.day < "today"`: true, `.opens < "9:00"`: true,
 	} {
-		query, err := gojq.Parse(filter)
+		e, err := parseExpr(text, now)
 		if err != nil {
 			t.Fatal(err)
 		}
-		if got := zoneNote(query, tokyo); got != want {
-			t.Errorf("%s in Tokyo: %q, want %q", filter, got, want)
-		}
-		if got := zoneNote(query, time.UTC); got != "" {
-			t.Errorf("%s in UTC: %q", filter, got)
+		if got, d := e.test(&r); got != want || d != (doubt{}) {
+			t.Errorf("%s: %v, want %v: %v", text, got, want, d)
 		}
 	}
 }

@@ -81,7 +81,7 @@ func (s *Search) Refresh() []ui.Request {
 	s.opened = nil
 	s.correction = ""
 	defer s.fill()
-	s.scope.Since, s.scope.Until, _ = parseRange(s.since, s.until, s.data.Local(s.data.Now)) // SetRange has checked them
+	s.scope.Since, s.scope.Until, _ = human.ParseRange(s.since, s.until, s.data.Local(s.data.Now)) // SetRange has checked them
 	// Waiting for new records in more partitions would load the brokers.
 	mayFollow := s.partitions() <= admin.OffsetsAtOnce
 	return s.start(last, 0, mayFollow && s.scope.Until.IsZero())

@@ -1,11 +1,10 @@
 package records
 
 import (
-	"errors"
 	"strings"
 	"time"
 
-	"kdrill/admin/records"
+	"kdrill/internal/human"
 	"kdrill/themes"
 	"kdrill/tui/contract"
 	"kdrill/tui/widgets/ui"
@@ -17,25 +16,11 @@ func (s *Search) Range() (since, until string) { return s.since, s.until }
 // SetRange implements contract.Ranged. The range applies when the user starts the search.
 func (s *Search) SetRange(since, until string) error {
 	since, until = strings.TrimSpace(since), strings.TrimSpace(until)
-	_, _, err := parseRange(since, until, s.data.Local(s.data.Now))
+	_, _, err := human.ParseRange(since, until, s.data.Local(s.data.Now))
 	if err == nil {
 		s.since, s.until = since, until
 	}
 	return err
-}
-
-// parseRange returns a zero time for an empty text.
-func parseRange(since, until string, now time.Time) (from, to time.Time, err error) {
-	if since != "" {
-		from, err = records.ParseTime(since, now)
-	}
-	if until != "" && err == nil {
-		to, err = records.ParseTime(until, now)
-	}
-	if err == nil && until != "" && to.Before(from) {
-		err = errors.New("until is before since: give a later time")
-	}
-	return from, to, err
 }
 
 // describeRange returns the limits of a scope, each with a gap after it.

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"kdrill/admin/records"
+	"kdrill/internal/human"
 	"kdrill/tui/shared/ask"
 	"kdrill/tui/widgets/form"
 	"kdrill/tui/widgets/ui"
@@ -66,7 +67,7 @@ func (s *Screen) askTime() []ui.Request {
 	help := s.data.WithZone(ask.TimeFormats, now) + ", or 10m for 10 minutes ago"
 	field := form.Field{Name: "time", Value: now.Add(-10 * time.Minute).Format("15:04"), Proposed: true, Help: help}
 	return s.ask("Read from a time", field, func(text string) (records.Spec, error) {
-		at, err := records.ParseTime(text, now)
+		at, err := human.ParseTime(text, now)
 		return records.Spec{Partitions: s.partitions, Start: records.Start{Kind: records.StartTime, Time: at}}, err
 	})
 }

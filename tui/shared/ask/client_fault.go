@@ -9,6 +9,7 @@ import (
 
 	"kdrill/admin"
 	"kdrill/admin/apps"
+	"kdrill/internal/human"
 	"kdrill/themes"
 	"kdrill/tui/contract"
 	"kdrill/tui/widgets/form"
@@ -79,7 +80,7 @@ func chooseError(d contract.Data, c apps.Client, request string) func() []ui.Req
 
 func delayForm(d contract.Data, c apps.Client) *form.Form {
 	read := func(v form.Values) (apps.Fault, error) {
-		by, err := time.ParseDuration(v.Get("by"))
+		by, err := human.ParseDuration(v.Get("by"))
 		if err != nil || by < time.Millisecond {
 			return apps.Fault{}, errors.New("this is not a time such as 500ms or 2s")
 		}

@@ -14,6 +14,7 @@ import (
 	"kdrill/admin/records"
 	"kdrill/admin/records/schemas"
 	"kdrill/cluster/measure"
+	"kdrill/internal/human"
 	"kdrill/themes"
 	"kdrill/tui/contract"
 	"kdrill/tui/shared/verbs"
@@ -218,7 +219,7 @@ func (r recordForm) readTime(text string) (time.Time, error) {
 	if text = strings.TrimSpace(text); text == "" {
 		return time.Time{}, nil
 	}
-	return records.ParseTime(text, r.data.Local(r.data.Now))
+	return human.ParseTime(text, r.data.Local(r.data.Now))
 }
 
 // TimeFormats are the ways to type a time, for the help of a field.

@@ -64,11 +64,11 @@ var resetKinds = []resetKind{
 	{"latest", operate.ToLatest, "", "The end: the group skips all records that it has not read."},
 	{"offset", operate.ToOffset, "1200", "The same offset in each partition."},
 	{"shift", operate.ShiftBy, "-100", "-100 reads 100 records of each partition again, and +100 skips 100."},
-	{"time", operate.ToDatetime, "2006-01-02T15:04", "A time in UTC, or 1h for the last hour."},
+	{"time", operate.ToDatetime, "yesterday 14:00", "A time, or 1h for the last hour."},
 	{"group", operate.ToGroup, "NAME", "The offsets of another group."},
 }
 
-const anyTargetHelp = "earliest, latest, an offset, -100 or +100 records, 1h for the last hour, a time: 2006-01-02T15:04 (UTC), " +
+const anyTargetHelp = "earliest, latest, an offset, -100 or +100 records, 1h for the last hour, a time such as 14:00, " +
 	"or group NAME for its offsets"
 
 // kindOfReset returns the chosen kind. It is empty if the user has typed a target instead.
@@ -87,8 +87,8 @@ func readTarget(v form.Values, now time.Time) (operate.Target, error) {
 	if kind.example == "" {
 		return operate.NewTarget(kind.option, "", now)
 	}
-	if ago, err := operate.NewTarget(operate.ByDuration, value, now); err == nil && kind.option == operate.ToDatetime {
-		return ago, nil
+	if kind.option == operate.ToDatetime {
+		return operate.TimeTarget(value, now)
 	}
 	return operate.NewTarget(kind.option, value, now)
 }
@@ -106,7 +106,7 @@ func ResetGroups(d contract.Data, groups []string) []ui.Request {
 
 	read := func(v form.Values) (o operate.ResetOffsets, err error) {
 		o.Groups = groups
-		if o.To, err = readTarget(v, d.Now); err != nil {
+		if o.To, err = readTarget(v, d.Local(d.Now)); err != nil {
 			return o, err
 		}
 		o.Only, err = places(v.Get("topics"))
@@ -129,9 +129,6 @@ func ResetGroups(d contract.Data, groups []string) []ui.Request {
 	dialog.Submit = func(v form.Values) ([]ui.Request, error) {
 		o, err := read(v)
 		preview := contract.Preview{Title: "Reset the offsets of " + names, Verb: "Reset", Of: o, Form: dialog}
-		if note := o.To.ZoneNote(d.Local(d.Now).Location()); note != "" {
-			preview.Warnings = []ui.Caution{{Text: note}}
-		}
 		return []ui.Request{preview}, err
 	}
 	return verbs.AskIfPermitted(operate.ResetOffsets{Groups: groups}, dialog)
@@ -180,5 +177,5 @@ func adaptReset(d contract.Data, f *form.Form, changed string) {
 	if kind.option == operate.ToGroup {
 		value.Completions = GroupNames(d)
 	}
-	value.Check = func(string) error { _, err := readTarget(f.Values(), d.Now); return err }
+	value.Check = func(string) error { _, err := readTarget(f.Values(), d.Local(d.Now)); return err }
 }
