@@ -185,7 +185,11 @@ func (o DeleteACLs) Plan(*admin.Snapshot) (plan Plan, err error) {
 		return planNoting("This deletes all rules that match."), nil
 	}
 	rules, err := o.Exactly.Rules()
-	return deletion(rules), err
+	plan = deletion(rules)
+	if slices.ContainsFunc(rules, func(r access.Rule) bool { return r.Permission == access.Deny }) {
+		plan.warnOf("Without a denial, other rules may allow the access.")
+	}
+	return plan, err
 }
 
 // PlanNow implements Current.

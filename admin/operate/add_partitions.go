@@ -27,18 +27,26 @@ func (o AddPartitions) Line() shell.Line {
 
 // Interest implements Interested.
 func (o AddPartitions) Interest() interests.Interest {
-	return interests.Interest{Only: []string{o.Topic}}
+	return AlterConfigs{Topic: o.Topic}.Interest()
 }
 
 // Plan implements Operation.
 func (o AddPartitions) Plan(s *admin.Snapshot) (Plan, error) {
+	if s == nil {
+		return o.plan(nil, nil)
+	}
+	t, ok := s.Topic(o.Topic)
+	if !ok {
+		return Plan{}, kclient.NoTopic(s, o.Topic)
+	}
+	return o.plan(s, t)
+}
+
+// plan takes nil for both if the cluster has not been read.
+func (o AddPartitions) plan(s *admin.Snapshot, t *admin.Topic) (Plan, error) {
 	before := human.Unknown
 	var plan Plan
 	if s != nil {
-		t, ok := s.Topic(o.Topic)
-		if !ok {
-			return Plan{}, kclient.NoTopic(s, o.Topic)
-		}
 		if err := o.check(len(t.Partitions)); err != nil {
 			return Plan{}, err
 		}
@@ -51,7 +59,7 @@ func (o AddPartitions) Plan(s *admin.Snapshot) (Plan, error) {
 	if growth := stateGrowth(s, o.Topic); growth != "" {
 		plan.harm(LosesData, growth)
 	} else {
-		plan.warnOf("New records may go to a different partition than older records with the same key.")
+		plan.alert(warnOfMovedKeys(t))
 	}
 	return plan, nil
 }

@@ -214,6 +214,9 @@ func (o AlterConfigs) PlanNow(ctx context.Context, c *kclient.Client) (Plan, err
 	if err != nil {
 		return Plan{}, err
 	}
+	if t, exists := s.Topic(o.Topic); exists {
+		plan.alert(o.warnOfKeyless(ctx, c, t))
+	}
 	return plan, o.CheckNow(ctx, c)
 }
 

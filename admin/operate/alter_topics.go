@@ -116,7 +116,14 @@ func (o AlterTopics) PlanNow(ctx context.Context, c *kclient.Client) (Plan, erro
 			topics[i].Configs, topics[i].Inherited = splitBySource(t.Entries)
 		}
 	}
-	return o.plan(s, topics, refused)
+	plan, err := o.plan(s, topics, refused)
+	for i := range topics {
+		if keyless := o.configsOf(topics[i].Name).warnOfKeyless(ctx, c, &topics[i]); keyless.Harm != "" {
+			plan.alert(keyless)
+			break // each topic costs a read
+		}
+	}
+	return plan, err
 }
 
 // splitBySource returns the values that a topic sets, and those that apply without them.

@@ -78,7 +78,8 @@ func (o AlterTopics) planTopic(s *admin.Snapshot, t admin.Topic) (Plan, error) {
 		return plan, err
 	}
 
-	growth, err := AddPartitions{Topic: name, Total: o.Partitions}.Plan(s)
+	t.Name = name
+	growth, err := AddPartitions{Topic: name, Total: o.Partitions}.plan(s, &t)
 	for _, c := range growth.Changes {
 		plan.configs = append(plan.configs, configChange{Change: c, name: "partitions", before: c.Before, after: c.After})
 	}

@@ -126,8 +126,8 @@ func (o AlterConfigs) judgeBroker(c configChange) (effect Consequence) {
 		if effect = effectOf(topic, c.before, c.after); effect.Text != "" {
 			effect.Text = "In topics without their own " + topic + ": " + effect.Text
 		}
-		if topic == cleanupPolicy && beginsDeletion(c.before, c.after) {
-			return effect // it does not name the retention of these topics
+		if topic == cleanupPolicy {
+			return effect // it names neither the retention of these topics, nor their writers without keys
 		}
 	case c.name == "cordoned.log.dirs" && c.after != "":
 		effect.Text = "Kafka places no new replicas in cordoned directories. Existing replicas stay there. " +

@@ -231,7 +231,7 @@ func (o CopyRecords) warnOfSize(ctx context.Context, ends copyEnds, source, targ
 		return Consequence{}
 	}
 	text := "Each partition of " + target.topic + " keeps only its newest " + human.Bytes(limit)
-	s, err := observe.Once(ctx, ends.from, interests.Interest{LogDirs: true, Only: []string{o.From}})
+	s, err := observe.Once(ctx, ends.from, interests.Interest{LogDirs: true, Offsets: []string{o.From}, Only: []string{o.From}})
 	if err != nil {
 		s = ends.source // it has no sizes
 	}

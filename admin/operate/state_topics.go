@@ -147,7 +147,7 @@ func stateLoss(s *admin.Snapshot, topics ...string) (all []Consequence) {
 func stateOverwrite(s *admin.Snapshot, topic string) (text string) {
 	findState(s, []string{topic}, func(kind stateTopic, holders []string) {
 		if kind.foreign != "" {
-			text = sentences(text, kind.describe(holders), "Copied records can "+kind.foreign+".")
+			text = sentences(text, kind.describe(holders), "New records can "+kind.foreign+".")
 		}
 	})
 	return text

@@ -20,7 +20,7 @@ import (
 type SetPassword struct {
 	User       string
 	Mechanisms []string // all if empty; those that the user already has get the password, too
-	Iterations int32    // the least possible number if 0
+	Iterations int32    // if 0, the highest number that the user has, or else the minimum
 	Password   access.Secret
 }
 
@@ -53,7 +53,12 @@ func (o SetPassword) complete(present access.Account) SetPassword {
 		isStored := slices.ContainsFunc(present.Credentials, func(c access.Credential) bool { return c.Mechanism == mechanism })
 		return len(named) > 0 && !slices.Contains(named, mechanism) && !isStored
 	})
-	o.Iterations = max(o.Iterations, access.MinIterations)
+	if o.Iterations == 0 {
+		o.Iterations = access.MinIterations
+		for _, c := range present.Credentials {
+			o.Iterations = max(o.Iterations, c.Iterations)
+		}
+	}
 	return o
 }
 

@@ -99,6 +99,9 @@ func Brokers(path string) ([]string, error) {
 		return nil, err
 	}
 	key, addresses := f.brokers()
+	if _, isSet := f.values[key]; isSet && len(addresses) == 0 {
+		return nil, f.errorf(key, "it is empty: name the brokers, or remove the line")
+	}
 	if err := bootstrap.Check(addresses); err != nil {
 		return nil, f.errorf(key, "%v", err)
 	}

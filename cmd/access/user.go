@@ -63,7 +63,8 @@ func newUserSet(a *cli.App) *cobra.Command {
 		},
 	}
 	mechanismFlag(c, &o.Mechanisms)
-	c.Flags().Int32Var(&o.Iterations, "iterations", access.MinIterations, "number of iterations of the hash, up to 16384: more make it slower to guess the password")
+	c.Flags().Int32Var(&o.Iterations, "iterations", 0,
+		"iterations of the hash, up to 16384: more make it slower to guess the password (default: as before, or 4096)")
 	c.Flags().StringVar(&file, "password-file", "", "file with the password in its first line")
 	return complete.AccessFlags(a, f.Define(c))
 }

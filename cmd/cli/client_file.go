@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"io"
 	"net"
 	"os"
 	"path/filepath"
@@ -164,26 +163,29 @@ func advertisedBrokers(a *App) (addresses []string, err error) {
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), advertisedTimeout)
 	defer cancel()
-	quiet := *a
-	quiet.Err = io.Discard // the command's own connection has printed the warnings
-	cfg, err := settledConfig(ctx, &quiet)
-	if err != nil {
-		return nil, err
-	}
+	err = withQuietClient(ctx, a, func(client *kclient.Client) error {
+		metadata, err := client.Brokers(ctx)
+		if err != nil {
+			return fmt.Errorf("cannot tell whether cluster %s is read-only or in production: %w", a.Name(), err)
+		}
+		for _, b := range metadata.Brokers {
+			addresses = append(addresses, net.JoinHostPort(b.Host, strconv.Itoa(int(b.Port))))
+		}
+		return nil
+	})
+	return addresses, err
+}
 
-	client, err := kclient.Dial(ctx, cfg)
-	if err != nil {
-		return nil, err
+// CheckServiceLogins returns an error if the URLs on the command line would send a login of a context to other servers.
+func CheckServiceLogins(conn Connection, name string, c *contexts.Context) error {
+	hasLogin := func(url string) bool { return len(plain.Logins(url)) > 0 } // it replaces the stored one
+	conn.Metrics = slices.DeleteFunc(slices.Clone(conn.Metrics), hasLogin)
+	for _, url := range []*string{&conn.Registry, &conn.Connect} {
+		if hasLogin(*url) {
+			*url = ""
+		}
 	}
-	defer client.Close()
-	metadata, err := client.Brokers(ctx)
-	if err != nil {
-		return nil, fmt.Errorf("cannot tell whether cluster %s is read-only or in production: %w", a.Name(), err)
-	}
-	for _, b := range metadata.Brokers {
-		addresses = append(addresses, net.JoinHostPort(b.Host, strconv.Itoa(int(b.Port))))
-	}
-	return addresses, nil
+	return useServicesOf(&conn, name, c)
 }
 
 // useServicesOf adds the schema registry and Kafka Connect of a context, unless the command line has others. Call it before the

@@ -19,6 +19,8 @@ type Proposal[O any] struct {
 	Ask func(operate.Plan) (bool, error)
 	// IsRoutine leaves out the question, unless the plan has a harm.
 	IsRoutine bool
+	// AlwaysAsks keeps the question without a terminal.
+	AlwaysAsks bool
 	// Allowed returns an error if the cluster must not be changed. It may ask for the name of a production cluster.
 	Allowed func() error
 	// Do carries out the operation and prints its result.
@@ -30,6 +32,9 @@ type Proposal[O any] struct {
 // Run prints the plan of a dry run. Otherwise it carries out the operation: in a terminal after a question, and elsewhere if its plan has
 // no harm. With --yes, it does neither of these checks.
 func (p Proposal[O]) Run(a *App, f ChangeFlags) error {
+	if err := checkServersAgree(a); err != nil {
+		return err
+	}
 	if f.Dry {
 		plan, err := p.Preview(p.Operation)
 		if err != nil {
@@ -41,7 +46,7 @@ func (p Proposal[O]) Run(a *App, f ChangeFlags) error {
 		}
 		return a.PrintDryRun(f, plan)
 	}
-	if !a.Asks(f.Yes) {
+	if !a.Asks(f.Yes) && !p.AlwaysAsks {
 		return p.runUnattended(a, f.Yes)
 	}
 
@@ -52,7 +57,7 @@ func (p Proposal[O]) Run(a *App, f ChangeFlags) error {
 	if p.IsRoutine && len(plan.Harms()) == 0 {
 		return p.doUnasked(a, plan)
 	}
-	return p.Confirm(a, plan)
+	return p.confirm(a, plan)
 }
 
 // runUnattended plans even with --yes, so that no part is done if another one is impossible.
@@ -79,8 +84,8 @@ func (p Proposal[O]) doUnasked(a *App, plan operate.Plan) error {
 	return p.do(p.Operation)
 }
 
-// Confirm asks about a plan, and carries it out. It asks again if the cluster has changed meanwhile.
-func (p Proposal[O]) Confirm(a *App, plan operate.Plan) error {
+// confirm asks about a plan, and carries it out. It asks again if the cluster has changed meanwhile.
+func (p Proposal[O]) confirm(a *App, plan operate.Plan) error {
 	NameCluster(a)
 	for {
 		if err := p.askAndDo(plan); !errors.Is(err, operate.ErrChanged) {

@@ -70,6 +70,7 @@ func NewRoot(a *App) *cobra.Command {
 	flags.StringSliceVar(&a.Metrics, "metrics", nil,
 		"URL of the brokers' Prometheus metrics, such as http://{host}:7071/metrics, where {host} stands for each broker's host; "+
 			"needed to count the in-flight records of share groups")
+	refuseSecondValues(flags, "cluster", "context", "zookeeper", "targets", "command-config")
 	flags.StringVarP(&a.Output, "output", "o", "text", "output format: text or json; status also has prometheus, and tail csv")
 	return root
 }

@@ -165,7 +165,7 @@ func keepConnection(conn *cli.Connection, file *contexts.File, name string, c *c
 	if err := conn.ReadTargets(); err != nil {
 		return err
 	}
-	if err := checkLoginStays(conn, name, c); err != nil {
+	if err := cmp.Or(checkLoginStays(conn, name, c), cli.CheckServiceLogins(*conn, name, c)); err != nil {
 		return err
 	}
 	c.Route, c.Tokens = conn.Route.Over(c.Route), conn.Tokens.Over(c.Tokens)

@@ -73,10 +73,10 @@ func TestSchemasOfARegistry(t *testing.T) {
 		{Command: "schema delete people-value", Want: "1 version of people-value deleted; they can still be read by their ids."},
 		{Command: "schema delete people-value --dry-run", Fails: "already deleted: to delete it permanently, add --permanent"},
 		{Command: "schemas --deleted", Want: "people-value JSON Schema 1 4 values of people deleted"},
-		{Command: "schema delete people-value --permanent", Want: "1 version of people-value deleted permanently."},
+		{Command: "schema delete people-value --permanent --yes", Want: "1 version of people-value deleted permanently."},
 		{Command: "schema delete orders-value --permanent --dry-run", Want: "orders-value v2 Avro, id 2 gone\n" +
 			"Records with these schemas can no longer be decoded."},
-		{Command: "schema delete orders-value --permanent", Want: "2 versions of orders-value deleted permanently."},
+		{Command: "schema delete orders-value --permanent --yes", Want: "2 versions of orders-value deleted permanently."},
 		{Command: "schemas --deleted", Want: "acme.Sale"},
 		{
 			Command: "schemas -o json",

@@ -21,9 +21,10 @@ func TestTailOfCommittedRecords(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	for flag, want := range map[string]string{"--committed": "committed\n", "--committed=false": "aborted\ncommitted\nopen\n"} {
-		if got, err := limited(t, "kdrill", "--bootstrap-server", address, "tail", "orders", "--values", flag).Output(); string(got) != want {
-			t.Errorf("%s: %q, want %q: %v", flag, got, want, err)
+	for flag, status := range map[string]int{"--committed": 0, "--committed=false": 4} {
+		tail := limited(t, "kdrill", "--bootstrap-server", address, "tail", "orders", "--values", flag)
+		if got, err := tail.Output(); string(got) != "committed\n" || tail.ProcessState.ExitCode() != status {
+			t.Errorf("%s: %q, want only the committed record and the status %d: %v", flag, got, status, err)
 		}
 	}
 }

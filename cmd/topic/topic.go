@@ -97,11 +97,12 @@ func createTopic(ctx context.Context, a *cli.App, client *kclient.Client, o oper
 	}
 	policy := cmp.Or(t.Configs["cleanup.policy"], t.Inherited["cleanup.policy"])
 	a.PrintWarning(o.Warnings(policy, t.Totals().Replicas, s.Strict))
+	cluster := cli.ChangedCluster(a) // JSON has no remark on standard error
 	if a.Output == "json" {
 		return a.PrintJSON(newTopicJSON(s, t))
 	}
 	fmt.Fprintf(a.Out, "created %s with %s, replication factor %d%s\n",
-		t.Name, human.Plural(len(t.Partitions), "partition"), t.Totals().Replicas, cli.ChangedCluster(a))
+		t.Name, human.Plural(len(t.Partitions), "partition"), t.Totals().Replicas, cluster)
 	return nil
 }
 
@@ -260,14 +261,8 @@ func deleteTopics(ctx context.Context, a *cli.App, client *kclient.Client, o ope
 		}
 		return nil
 	}
-	if yes {
-		return p.Run(a, cli.ChangeFlags{Yes: true})
-	}
-	plan, err := p.Preview(o) // it also asks if only the input is a terminal
-	if err != nil {
-		return err
-	}
-	return p.Confirm(a, plan)
+	p.AlwaysAsks = !yes // also if only the input is a terminal
+	return p.Run(a, cli.ChangeFlags{Yes: yes})
 }
 
 // confirmDelete shows the plan, and asks the user to type the name of each topic.

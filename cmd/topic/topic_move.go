@@ -228,6 +228,11 @@ func cancelMoves(ctx context.Context, a *cli.App, client *kclient.Client, o oper
 	if err != nil {
 		return err
 	}
+	if len(plan.Changes) == 0 && f.Dry {
+		if moving, _ := operate.Executor(client).List(ctx); len(moving) > 0 { // the plan has just read them
+			return fmt.Errorf("%w: %s is moving: to cancel it, add --all-moves", reassign.ErrOnlyOtherMoves, moving[0].TopicPartition)
+		}
+	}
 	if len(plan.Changes) == 0 { // only a throttle may be left, and another tool's move that begins now needs a question
 		o.OnlyPlan = o.OnlyPlan || a.Asks(f.Yes)
 		f.Yes = true

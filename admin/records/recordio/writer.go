@@ -61,6 +61,12 @@ func (s *Sample) read(ctx context.Context) error {
 	})
 }
 
+// Records returns the records, the oldest first, or why there are none.
+func (s *Sample) Records(ctx context.Context) ([]records.Record, error) {
+	s.Read(ctx)
+	return s.records, s.unread
+}
+
 // Partitioner returns the topic's partitioner. An empty or unreadable topic gets murmur2.
 func (s *Sample) Partitioner(ctx context.Context) records.Partitioner {
 	s.Read(ctx)
