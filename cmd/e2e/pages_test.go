@@ -28,6 +28,7 @@ import (
 //	<!-- output: REMARK -->            lines that the block before prints in this order, with any numbers; … is any text
 //	<!-- status: N -->                 the expected exit status of the last command
 //	<!-- later: STATE -->              the last command of a console block is repeated until this state gives its output
+//	<!-- later: STATE; status N -->    the same, with that exit status
 //	<!-- terminal: TEXT => KEYS; … --> run on a terminal, and press the keys after each text
 //
 // These comments stand alone, after the sentences that they play:
@@ -156,6 +157,7 @@ type pageReader struct {
 	environment     []string
 	output          string // of the last commands
 	postponed       string // the commands with the mark "later", until their output follows
+	postponedStatus int
 	console         *terminalConsole
 }
 
@@ -243,7 +245,10 @@ func (r *pageReader) follow(t *testing.T, b pageBlock) {
 	case "status":
 		status = int(b.value[0] - '0')
 	case "later":
-		r.postponed = text
+		r.postponed, r.postponedStatus = text, 0
+		if _, digit, hasStatus := strings.Cut(b.value, "; status "); hasStatus {
+			r.postponedStatus = int(digit[0] - '0')
+		}
 		return
 	case "":
 	default:
@@ -293,12 +298,12 @@ func (r *pageReader) expectOutput(t *testing.T, shown string) {
 	}
 }
 
-// awaitOutput repeats commands until they succeed and print the shown lines.
+// awaitOutput repeats commands until they end with the expected status, and print the shown lines.
 func (r *pageReader) awaitOutput(commands, shown string) error {
 	deadline := time.Now().Add(ample)
 	for {
 		began := time.Now()
-		err := r.run(commands, 0)
+		err := r.run(commands, r.postponedStatus)
 		if err == nil {
 			err = r.compareOutput(shown)
 		}
