@@ -2,6 +2,7 @@ package connect
 
 import (
 	"context"
+	"fmt"
 	"maps"
 	"net/http"
 	"slices"
@@ -91,26 +92,37 @@ func (s states) byID() map[int]status {
 	return all
 }
 
-// During follows the status while change sends its request. A standalone worker restarts the tasks before it answers, so their status
-// afterwards looks like the one before. A new configuration has its second witness instead: its validation can take a minute, in which
-// tasks may restart for other reasons.
+// During follows one task while change sends its request. A standalone worker restarts the tasks before it answers, so their status
+// afterwards looks like the one before. Meanwhile it holds requests for the connector's status, but not for a task's
+// (StandaloneHerder.restartConnectorAndTasks). A new configuration has its second witness instead.
 func (c *Client) During(ctx context.Context, w *Watch, change func() error) error {
-	if w.expected.Reconfigures || len(w.stale) == 0 {
+	id := slices.Max(append(slices.Collect(maps.Keys(w.stale)), Itself))
+	if w.expected.Reconfigures || id == Itself {
 		return change()
 	}
 	ctx, cancel := context.WithCancel(ctx)
 	var reading background.Group
 	defer reading.Wait()
 	defer cancel()
-	reading.Go(func() {
-		for began := time.Now(); ctx.Err() == nil; {
-			if now, err := c.states(ctx, w.name); err == nil {
-				w.observe(now)
-			}
-			_ = sleep.For(ctx, max(minStatusPause, time.Since(began)/200)) // the loop ends with the context
-		}
-	})
+	reading.Go(func() { c.watchTask(ctx, w, w.stale[id]) })
 	return change()
+}
+
+// watchTask waits until a task restarts. A worker restarts all of a connector's tasks together, so the others there count too.
+func (c *Client) watchTask(ctx context.Context, w *Watch, before status) {
+	path := fmt.Sprintf("%s/tasks/%d/status", at(w.name), before.ID)
+	for began := time.Now(); sleep.For(ctx, max(minStatusPause, time.Since(began)/200)) == nil; {
+		var now status
+		if c.do(ctx, http.MethodGet, path, nil, &now) != nil {
+			return
+		}
+		if now.State == Restarting || (now.State == Unassigned && before.State != Unassigned) {
+			w.mu.Lock()
+			defer w.mu.Unlock()
+			maps.DeleteFunc(w.stale, func(_ int, s status) bool { return s.Worker == before.Worker })
+			return
+		}
+	}
 }
 
 // Await returns a connector as soon as the change has taken effect, or else after [AwaitTimeout]. Call it right after the change.

@@ -28,15 +28,15 @@ func TestARestartBeforeTheResponseIsSeen(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var isRestarting atomic.Bool
 		c := network{"a": func(_ context.Context, request string) (int, string) {
-			state := Running
-			if strings.HasPrefix(request, "POST") {
+			switch {
+			case strings.HasPrefix(request, "POST"):
 				isRestarting.Store(true)
 				time.Sleep(20 * time.Millisecond)
 				isRestarting.Store(false)
-			} else if isRestarting.Load() {
-				state = Restarting
+			case strings.Contains(request, "/tasks/") && isRestarting.Load():
+				return http.StatusOK, `{"state":"RESTARTING"}`
 			}
-			return http.StatusOK, `{"connector":{"state":"RUNNING"},"tasks":[{"state":"` + state + `"}]}`
+			return http.StatusOK, `{"connector":{"state":"RUNNING"},"tasks":[{"state":"RUNNING"},{"id":1,"state":"RUNNING"}]}`
 		}}.client(t, "a")
 
 		w, err := c.Watch(t.Context(), "s3", Expectation{Restarts: func(id int, _ string) bool { return id != Itself }})
