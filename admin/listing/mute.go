@@ -56,7 +56,8 @@ func ParseMute(text string) (string, error) {
 // CheckMutedKind returns an error if a pattern matches no kind of finding.
 func CheckMutedKind(pattern string) error {
 	kind, _, _ := strings.Cut(pattern, ":")
-	if kind == string(Unchecked) || slices.ContainsFunc(admin.FindingKinds, func(k admin.FindingKind) bool { return matchesPattern(kind, string(k)) }) {
+	matches := func(k admin.FindingKind) bool { return matchesPattern(kind, string(k)) }
+	if matches(Unchecked) || slices.ContainsFunc(admin.FindingKinds, matches) {
 		return nil
 	}
 	return fmt.Errorf("finding %q: write KIND:SUBJECT; the kinds are %v, and * stands for all", pattern, admin.FindingKinds)

@@ -31,7 +31,8 @@ func TestASummaryOfAConnector(t *testing.T) {
 		t.Error("a running sink was resumed at", later.ResumedAt)
 	}
 	sink.Type, sink.State = "source", connect.Paused
-	if source := r.summarize(sink, &admin.Connector{State: admin.ConnectPaused}, presenceOf); source.Group != "" || !source.ResumedAt.IsZero() {
+	source := r.summarize(sink, &admin.Connector{State: admin.ConnectPaused}, presenceOf)
+	if source.Group != "" || !source.ResumedAt.IsZero() {
 		t.Errorf("a paused source: %+v", source)
 	}
 }

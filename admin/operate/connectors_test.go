@@ -127,7 +127,9 @@ func TestOperationsOnAConnector(t *testing.T) {
 			"RUNNING RUNNING", "", RestartConnectors{Names: s3}, "[{s3 RUNNING restarted }]", "is RUNNING with 1 task.", "[POST /restart]",
 		},
 		"a restart beside a failed task": {
-			"RUNNING FAILED", "keeps failing", RestartConnectors{Names: s3}, "[{s3 RUNNING restarted }]", "a task has failed", "[POST /restart]",
+			"RUNNING FAILED", "keeps failing",
+			RestartConnectors{Names: s3},
+			"[{s3 RUNNING restarted }]", "a task has failed", "[POST /restart]",
 		},
 		"a restart of what has failed": {
 			"RUNNING FAILED", "",

@@ -71,7 +71,8 @@ func TestAnIncompleteAnswerIsNoSuccess(t *testing.T) {
 	c := startLocal(t, "--brokers", "2", "--coordinators", "1", "--set", "broker.zookeeper.session.timeout.ms=120000",
 		"--set", "coordinator.maxSessionTimeout=120000", "--set", "broker.replica.lag.time.max.ms=120000",
 		"--set", "broker.offsets.topic.num.partitions=1", "--set", "broker.offsets.topic.replication.factor=1",
-		"--set", "broker.authorizer.class.name=kafka.security.authorizer.AclAuthorizer", "--set", "broker.allow.everyone.if.no.acl.found=true")
+		"--set", "broker.authorizer.class.name=kafka.security.authorizer.AclAuthorizer",
+		"--set", "broker.allow.everyone.if.no.acl.found=true")
 	for topic, broker := range map[string]string{"near": "1", "far": "2"} {
 		c.Run("topic", "create", topic, "--replication-factor", "1")
 		c.Run("topic", "move", topic, "--to", broker, "--yes")

@@ -66,20 +66,20 @@ func TestAChangeNeverOverwritesAPasswordThatItDoesNotName(t *testing.T) {
 		prepare         prepare
 		stored, refusal string // the password and the size
 	}{
-		"a race":                      {&sharedWorker{rotates: true}, alter("size", "2"), "second 2", ""},
-		"a race with a removal":       {&sharedWorker{rotates: true}, alter("other", "2", "size"), "second ", ""},
-		"a race with a file":          {&sharedWorker{rotates: true}, apply(Hidden), "second 2", ""},
-		"a race on an old worker":     {&sharedWorker{rotates: true, isOld: true}, alter("size", "2"), "second 1", "another client"},
-		"an old worker":               {&sharedWorker{isOld: true}, alter("size", "2"), "first 2", ""},
-		"a mask":                      {&sharedWorker{mask: "********"}, alter("size", "2"), "first 2", ""},
-		"a mask behind hidden":        {&sharedWorker{mask: "********"}, apply(Hidden), "first 2", ""},
-		"a mask in the file":          {&sharedWorker{mask: "********"}, apply("********"), "first 2", ""},
-		"a mask from elsewhere":       {&sharedWorker{}, apply("********"), "first 1", "password looks masked"},
-		"a mask on an old worker":     {&sharedWorker{mask: "[hidden]", isOld: true}, alter("size", "2"), "first 1", "password looks masked"},
-		"a partial mask":              {&sharedWorker{mask: "fi****t", isOld: true}, apply(Hidden), "first 1", "password looks masked"},
-		"a new password for the mask": {&sharedWorker{mask: "***", isOld: true}, alter("password", "mine"), "mine 1", ""},
-		"a mask in a URL":             {&sharedWorker{}, alter("url", "pg://ann:****@other"), "first 1", "url looks masked"},
-		"asterisks that are meant":    {&sharedWorker{isOld: true}, alter("size", "****"), "first ****", ""},
+		"a race":                {&sharedWorker{rotates: true}, alter("size", "2"), "second 2", ""},
+		"a race with a removal": {&sharedWorker{rotates: true}, alter("other", "2", "size"), "second ", ""},
+		"a race with a file":    {&sharedWorker{rotates: true}, apply(Hidden), "second 2", ""},
+		"an old worker's race":  {&sharedWorker{rotates: true, isOld: true}, alter("size", "2"), "second 1", "another client"},
+		"an old worker":         {&sharedWorker{isOld: true}, alter("size", "2"), "first 2", ""},
+		"a mask":                {&sharedWorker{mask: "********"}, alter("size", "2"), "first 2", ""},
+		"a mask behind hidden":  {&sharedWorker{mask: "********"}, apply(Hidden), "first 2", ""},
+		"a mask in the file":    {&sharedWorker{mask: "********"}, apply("********"), "first 2", ""},
+		"a mask from elsewhere": {&sharedWorker{}, apply("********"), "first 1", "password looks masked"},
+		"an old worker's mask":  {&sharedWorker{mask: "[hidden]", isOld: true}, alter("size", "2"), "first 1", "password looks masked"},
+		"a partial mask":        {&sharedWorker{mask: "fi****t", isOld: true}, apply(Hidden), "first 1", "password looks masked"},
+		"a mask is replaced":    {&sharedWorker{mask: "***", isOld: true}, alter("password", "mine"), "mine 1", ""},
+		"a mask in a URL":       {&sharedWorker{}, alter("url", "pg://ann:****@other"), "first 1", "url looks masked"},
+		"intended asterisks":    {&sharedWorker{isOld: true}, alter("size", "****"), "first ****", ""},
 	} {
 		c.worker.config = map[string]string{classSetting: "Db", "password": "first", "size": "1"}
 		server := httptest.NewServer(c.worker)
