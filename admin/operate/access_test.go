@@ -40,7 +40,7 @@ func TestPlansForAccess(t *testing.T) {
 		{"a deletion", deletion(rules), []Change{{What: "User:ann may read topic t", Before: "in force", After: "deleted"}}, ""},
 		{
 			"a new password", SetPassword{User: "ann", Password: "x", Mechanisms: []string{"SCRAM-SHA-256"}}.plan(access.Account{User: "ann", Credentials: []access.Credential{{Mechanism: "SCRAM-SHA-256", Iterations: 8192}}}),
-			[]Change{{What: "SCRAM-SHA-256 of ann", Before: "a password, 8,192 iterations", After: "a new password, 4,096 iterations"}},
+			[]Change{{What: "SCRAM-SHA-256 of ann", Before: "a password, 8,192 iterations", After: "a new password, 8,192 iterations"}},
 			"cannot log in any more",
 		},
 		{

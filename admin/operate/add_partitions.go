@@ -59,7 +59,7 @@ func (o AddPartitions) plan(s *admin.Snapshot, t *admin.Topic) (Plan, error) {
 	if growth := stateGrowth(s, o.Topic); growth != "" {
 		plan.harm(LosesData, growth)
 	} else {
-		plan.alert(warnOfMovedKeys(t))
+		plan.warn(warnOfMovedKeys(t))
 	}
 	return plan, nil
 }

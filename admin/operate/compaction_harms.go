@@ -28,7 +28,7 @@ func (o AlterConfigs) warnOfKeyless(ctx context.Context, c *kclient.Client, t *a
 }
 
 func isCompacted(t *admin.Topic) bool {
-	return strings.Contains(AlterConfigs{}.valueAfter(t, cleanupPolicy), "compact")
+	return t.Retention.Compacts || strings.Contains(AlterConfigs{}.valueAfter(t, cleanupPolicy), "compact")
 }
 
 // warnOfMovedKeys returns the consequence of more partitions for the keys of a topic. t may be nil.
@@ -41,4 +41,9 @@ func warnOfMovedKeys(t *admin.Topic) Consequence {
 		moved.Text, moved.Harm = moved.Text+" Compaction then keeps old and deleted values.", LosesData
 	}
 	return moved
+}
+
+// IsCompacted reports whether a topic is known to be compacted.
+func IsCompacted(ctx context.Context, c *kclient.Client, topic string) bool {
+	return readCleanup(ctx, c, topic).isCompacted()
 }

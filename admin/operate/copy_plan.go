@@ -58,7 +58,7 @@ func (o CopyRecords) planBetween(source, target *admin.Snapshot) (Plan, error) {
 	default:
 		change.After = "created, with the configs and " + strings.TrimPrefix(copied, "the ")
 	}
-	if n == 0 && known {
+	if _, exists := target.Topic(o.To); n == 0 && known && (exists || o.Route != "") {
 		return Plan{basis: plan.basis}, nil
 	}
 

@@ -228,7 +228,7 @@ func Copied(done records.Copied) string {
 // Copy copies records from one cluster to another, which may be the same. It reports the progress to tell and lost records to lost. An
 // error says how to continue.
 func (o CopyRecords) Copy(ctx context.Context, from, to *kclient.Client, tell, lost func(string)) (records.Copied, error) {
-	settings := records.Produce{Partition: -1, Idempotent: true, KeepPartitions: true}
+	settings := records.Produce{Partition: -1, Idempotent: true, KeepPartitions: true, CompressesLarge: true}
 	settings.PartitionerOf = func(ctx context.Context, topic string) records.Partitioner {
 		if own := recordio.NewSample(to, topic, recordio.SampleTimeout).Partitioner(ctx); own.IsLearned() {
 			return own
@@ -276,7 +276,7 @@ func (o CopyRecords) translator(from, to *kclient.Client, writes bool, warn func
 		if _, isUnknown := errors.AsType[schemas.UnknownRegistryError](err); isUnknown {
 			return fmt.Errorf("%w: give both contexts their --registry, or keep the ids with --yes", err)
 		}
-		return err
+		return inTarget(err)
 	}
 }
 
@@ -298,8 +298,10 @@ func (o CopyRecords) run(
 		to = nil
 	}
 	c.Ready = func(ctx context.Context, topic string, partitions int) (bool, error) {
-		return o.ready(ctx, from, to, topic, partitions, lost)
+		keeps, err := o.ready(ctx, from, to, topic, partitions, lost)
+		return keeps, inTarget(err)
 	}
+	c.MovesNewKeys = o.movesNewKeys(ctx, to)
 	tail.Lost = lost
 	reported := time.Time{}
 	done, err := c.Run(ctx, tail, producer, func(done records.Copied, p records.Progress) {
@@ -313,6 +315,9 @@ func (o CopyRecords) run(
 		}
 	})
 	if err != nil {
+		if producer != nil && producer.Failed() != nil {
+			err = inTarget(err)
+		}
 		return done, o.failure(err, done, producer != nil)
 	}
 	return done, nil

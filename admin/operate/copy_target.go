@@ -50,6 +50,32 @@ func (o CopyRecords) ready(ctx context.Context, from, to *kclient.Client, topic 
 	return true, err
 }
 
+// movesNewKeys returns [records.Copy.MovesNewKeys]. Compaction needs a key where the target's producers will write it. to may be nil.
+func (o CopyRecords) movesNewKeys(ctx context.Context, to *kclient.Client) func(topic string) bool {
+	if to == nil || o.KeepPartitions {
+		return nil
+	}
+	compacted := map[string]bool{}
+	return func(topic string) bool {
+		if _, isRead := compacted[topic]; !isRead {
+			compacted[topic] = IsCompacted(ctx, to, topic)
+		}
+		return compacted[topic]
+	}
+}
+
+// TargetError is the error of a copy whose advice is meant for the target cluster.
+type TargetError struct{ error }
+
+func (e TargetError) Unwrap() error { return e.error }
+
+func inTarget(err error) error {
+	if err == nil {
+		return nil
+	}
+	return TargetError{err}
+}
+
 // checkPartitions returns an error if a target has too few partitions to keep those of the source.
 func (o CopyRecords) checkPartitions(needed int, target string, has int) error {
 	if o.KeepPartitions && has > 0 && has < needed {

@@ -60,14 +60,14 @@ func TestAGroupIsResetToWhereItIsTold(t *testing.T) {
 		{"+3", "orders:1", "--shift-by +3 --topic orders/1", "orders/1 0 3 skips 3"},
 		{"latest", "orders", "--to-latest --topic orders", "orders/0 0 10 skips 10; orders/1 3 10 skips 7"},
 		{"-100", "", "--shift-by -100", "orders/0 10 0 repeats 10; orders/1 10 0 repeats 10"},
-		{"2026-05-04T12:02:30", "orders:0", "--to-datetime 2026-05-04T12:02:30 --topic orders/0", "orders/0 0 3 skips 3"},
+		{"2026-05-04T12:02:30", "orders:0", "--to-datetime 2026-05-04T12:02:30Z --topic orders/0", "orders/0 0 3 skips 3"},
 		{"1h", "", "--by-duration 1h", "orders/0 3 10 skips 7; orders/1 0 10 skips 10"},
 		{"7", "orders/0,1", "--to-offset 7 --topic orders/0,1", "orders/0 10 7 repeats 3; orders/1 10 7 repeats 3"},
 		{"7", "", "--to-offset 7", ""},
 		{"5", "bills:1", "--to-offset 5 --topic bills/1", "bills/1 none 0 there is no offset 5"},
 		{"99", "orders:0", "--to-offset 99 --topic orders/0", "orders/0 7 10 skips 3, there is no offset 99"},
 	} {
-		to, err := ReadTarget(step.to, time.Now())
+		to, err := ReadTarget(step.to, time.Now().UTC())
 		if err != nil {
 			t.Fatal(err)
 		}

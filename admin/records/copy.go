@@ -27,6 +27,8 @@ type Copy struct {
 	// Ready is called before the first record for a topic, with the number of the source's partitions. It reports whether the records keep
 	// their partitions there.
 	Ready func(ctx context.Context, topic string, partitions int) (bool, error)
+	// MovesNewKeys reports whether a key with another schema id chooses its partition again in a topic. It may be nil.
+	MovesNewKeys func(topic string) bool
 }
 
 // Translate gives a record the ids that its schemas have for a topic in another cluster.
@@ -84,6 +86,9 @@ func (c Copy) Run(ctx context.Context, from *Tail, to *Producer, seen func(Copie
 	err := from.Each(reading, func(next Record) error { return r.add(ctx, next) })
 	if r.settle(ctx) != nil {
 		err = r.failed
+	}
+	if err == nil && len(sent) == 0 && c.Topic != "" && c.Ready != nil { // the copy of an empty topic is an empty topic
+		_, err = c.Ready(ctx, c.Topic, r.last.Partitions)
 	}
 	r.count()
 	r.done.Unexamined = r.last.Unexamined()
@@ -211,7 +216,7 @@ func (r *copying) send(ctx context.Context) error {
 		r.keeps[r.next.Topic] = keeps
 	}
 	r.noteTime(r.next.Topic, r.next.At())
-	if !r.keeps[r.next.Topic] {
+	if !r.keeps[r.next.Topic] || (r.next.FormerKey != nil && r.MovesNewKeys != nil && r.MovesNewKeys(r.next.Topic)) {
 		r.next.Partition = -1
 	}
 	if r.sent[r.next.Topic] = n + 1; r.to != nil {

@@ -55,8 +55,11 @@ func parseDraft(data []byte) (r Record, partition int32, err error) {
 	if n, err := strconv.ParseUint(strings.Trim(string(g["partition"]), `"`), 10, 31); err == nil { // some tools quote numbers
 		partition = int32(n)
 	}
+	count, _ := strconv.ParseUint(string(g["partitions"]), 10, 31) // 0 if it is missing
 	delete(g, "partition")
+	delete(g, "partitions")
 	r, err = g.record()
+	r.Partitions = int32(count)
 	return r, partition, err
 }
 
@@ -145,7 +148,7 @@ func parseGiven(data []byte) (given, error) {
 // written lists the fields of [jsonRecord] that affect the written record.
 var written = map[string]bool{
 	"key": true, "key_base64": true, "key_schema": true, "value": true, "value_base64": true, "value_schema": true,
-	"headers": true, "time": true, "cut": true, "transaction": true, "partition": true,
+	"headers": true, "time": true, "cut": true, "transaction": true, "partition": true, "partitions": true,
 }
 
 // take reads a field, if it exists, and removes it.

@@ -1,6 +1,7 @@
 package records
 
 import (
+	"cmp"
 	"hash/crc32"
 	"hash/fnv"
 	"slices"
@@ -44,7 +45,7 @@ func LearnPartitioner(sample []Record, of Progress) Partitioner {
 	if !isExplained {
 		hash = seen.earlierHash(partitions)
 	}
-	p := Partitioner{Hash: hash, homes: make(map[string]int32, len(seen)), isUnknown: !isExplained && !of.isCoveredBy(sample)}
+	p := Partitioner{Hash: hash, homes: make(map[string]int32, len(seen)), isUnknown: !isExplained && !of.IsCoveredBy(sample)}
 	murmur2 := newKeyPartitioner()
 	for key, places := range seen {
 		if p.homes[key] = hash.partition(murmur2, []byte(key), partitions); !slices.Contains(places, p.homes[key]) {
@@ -54,8 +55,8 @@ func LearnPartitioner(sample []Record, of Progress) Partitioner {
 	return p
 }
 
-// isCoveredBy reports whether a sample has all records of its topic.
-func (p *Progress) isCoveredBy(sample []Record) bool {
+// IsCoveredBy reports whether a sample has all records of its topic.
+func (p *Progress) IsCoveredBy(sample []Record) bool {
 	var offsets int64
 	for partition, end := range p.Ends {
 		offsets += end - p.Starts[partition]
@@ -70,7 +71,8 @@ func keysOf(sample []Record) sampledKeys {
 	seen := sampledKeys{}
 	for i := range sample {
 		if r := &sample[i]; len(r.Key) > 0 && r.Cut.Key == 0 && r.Partition >= 0 { // librdkafka spreads empty keys
-			seen[string(r.Key)] = append(seen[string(r.Key)], r.Partition)
+			key := cmp.Or(string(r.FormerKey), string(r.Key))
+			seen[key] = append(seen[key], r.Partition)
 		}
 	}
 	return seen
@@ -78,7 +80,7 @@ func keysOf(sample []Record) sampledKeys {
 
 // ForRestore reports whether printed records keep their partitions in the topic of p, and returns the partitioner for those that do not.
 //
-// They keep them if their source had the same number of partitions. They do not show that number, so the first ones must reveal it: it is
+// They keep them if their source had the same number of partitions. Only those of kdrill show that number. Otherwise it is
 // another one if a partition is missing here, or if only another number explains the keys. A few keys fit some number by chance, so they
 // follow the keys that the topic already has.
 func (p Partitioner) ForRestore(first []Record, partitions int) (_ Partitioner, keeps bool) {
@@ -93,6 +95,13 @@ func (p Partitioner) ForRestore(first []Record, partitions int) (_ Partitioner, 
 			break
 		}
 		delete(seen, key)
+	}
+	if len(first) > 0 && first[0].Partitions > 0 {
+		count := int(first[0].Partitions)
+		if !p.IsLearned() {
+			p.Hash = LearnPartitioner(first, Progress{Partitions: count}).Hash
+		}
+		return p, count == partitions
 	}
 	if len(seen) < minKeys || partitions == 0 {
 		return p, highest < partitions && (len(seen) == 0 || !p.IsLearned())
@@ -118,24 +127,29 @@ func numbersAbove(low, high int) (all []int) {
 
 // bestHash returns the hash that explains most keys with one of two numbers of partitions.
 func (seen sampledKeys) bestHash(now, earlier int) (best Hash, isExplained bool) {
-	murmur2 := newKeyPartitioner()
 	maxExplained := 0
 	for _, hash := range hashes {
-		explained := 0
-		for key, places := range seen {
-			isPlacedBy := func(partitions int) bool {
-				return slices.Contains(places, hash.partition(murmur2, []byte(key), partitions))
-			}
-			if isPlacedBy(now) || isPlacedBy(earlier) {
-				explained++
-			}
-		}
-		if explained > maxExplained {
+		if explained := seen.explainedBy(hash, now, earlier); explained > maxExplained {
 			best, maxExplained = hash, explained
 		}
 	}
-	return best, 4*maxExplained >= 3*len(seen)
+	return best, seen.isMost(maxExplained)
 }
+
+func (seen sampledKeys) explainedBy(hash Hash, now, earlier int) (explained int) {
+	murmur2 := newKeyPartitioner()
+	for key, places := range seen {
+		isPlacedBy := func(partitions int) bool {
+			return slices.Contains(places, hash.partition(murmur2, []byte(key), partitions))
+		}
+		if isPlacedBy(now) || isPlacedBy(earlier) {
+			explained++
+		}
+	}
+	return explained
+}
+
+func (seen sampledKeys) isMost(keys int) bool { return 4*keys >= 3*len(seen) }
 
 // earlierHash returns the hash that explains the keys if the topic had fewer partitions before, or else murmur2.
 func (seen sampledKeys) earlierHash(partitions int) Hash {
@@ -152,9 +166,18 @@ func (seen sampledKeys) earlierHash(partitions int) Hash {
 func (p Partitioner) IsLearned() bool { return p.homes != nil }
 
 // Guesses reports whether existing records with a key may be in any partition, because no known hash has placed the topic's keys.
-func (p Partitioner) Guesses(key []byte) bool {
+func (p Partitioner) Guesses(key []byte) bool { return p.isUnknown && !p.HasSeen(key) }
+
+// HasSeen reports whether the sample has a key.
+func (p Partitioner) HasSeen(key []byte) bool {
 	_, isSampled := p.homes[string(key)]
-	return p.isUnknown && !isSampled
+	return isSampled
+}
+
+// Explains reports whether the hash has placed the keys of some records in a topic with a number of partitions.
+func (h Hash) Explains(all []Record, partitions int) bool {
+	seen := keysOf(all)
+	return seen.isMost(seen.explainedBy(h, partitions, partitions))
 }
 
 // Partition returns the partition of a key in a topic with a number of partitions.

@@ -37,6 +37,8 @@ type Produce struct {
 	Timeout     time.Duration // until an unacknowledged record fails; 30 s if 0
 	// KeepPartitions writes each record to its own Partition, if the topic has it.
 	KeepPartitions bool
+	// CompressesLarge compresses a record that would exceed the limit of its topic, as its first producer must have done.
+	CompressesLarge bool
 	// FailsFast fails a record at once if its partition has no leader or too few replicas in sync.
 	FailsFast bool
 	// Configs reads the configs of topics, which can keep a thread of a broker. With nil, the producer asks the brokers itself.
@@ -92,6 +94,15 @@ func (p Produce) compressor() (kgo.Compressor, error) {
 		return kgo.DefaultCompressor(kgo.ZstdCompression())
 	}
 	return nil, fmt.Errorf("compression %s: must be none, gzip, snappy, lz4 or zstd", p.Compression)
+}
+
+// compressorFor returns the compressor for a batch of some size, or nil.
+func (p *Producer) compressorFor(t *target, size int) kgo.Compressor {
+	if p.compressor != nil || !p.spec.CompressesLarge || t.most <= 0 || size <= t.most {
+		return p.compressor
+	}
+	gzip, _ := Produce{Compression: "gzip"}.compressor() // every broker and client has it
+	return gzip
 }
 
 // Producer sends records. It encodes them itself, so that it can write every time and size that Kafka accepts, without
@@ -211,7 +222,8 @@ func (p *Producer) put(ctx context.Context, r *Record) error {
 		return err
 	}
 	size := sizeOf(r)
-	if t.most > 0 && p.compressor == nil && recordsAt+len(r.Key)+len(r.Value) > t.most { // only the leader knows the exact size of smaller ones
+	// Only the leader knows the exact size of smaller ones.
+	if least := recordsAt + len(r.Key) + len(r.Value); t.most > 0 && least > t.most && p.compressorFor(t, least) == nil {
 		return tooLarge(t, recordsAt+size)
 	}
 	if p.held > 0 && p.held+int64(size) > mostBuffered {

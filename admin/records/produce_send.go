@@ -184,7 +184,7 @@ func (p *Producer) request(ctx context.Context, leader int32, parcels []parcel) 
 			}
 			c.producer, c.lane.producer = id, id
 		}
-		c.batch.seal(p.compressor)
+		c.batch.seal(p.compressorFor(c.lane.topic, len(c.batch.data)))
 		c.batch.stamp(c.producer, c.sequence)
 		n := len(request.Topics)
 		if n == 0 || request.Topics[n-1].Topic != c.lane.topic.name {

@@ -40,11 +40,13 @@ type Record struct {
 	Time          time.Time `json:"time"`
 	TimeType      string    `json:"time_type"` // CreateTime or LogAppendTime
 	Key           []byte    `json:"-"`         // nil: no key
+	FormerKey     []byte    `json:"-"`         // the key that has chosen Partition, if it was encoded differently since
 	Value         []byte    `json:"-"`         // nil: a tombstone
 	Headers       []Header  `json:"-"`
 	LeaderEpoch   int32     `json:"leader_epoch"`
 	ProducerID    int64     `json:"producer_id"` // -1 if there is none
 	ProducerEpoch int16     `json:"producer_epoch"`
+	Partitions    int32     `json:"partitions,omitempty"` // of its topic; 0 if unknown
 	Transactional bool      `json:"transactional,omitempty"`
 	Transaction   string    `json:"transaction,omitempty"` // Aborted or Pending; empty if it is committed or not part of a transaction
 	Cut           Cut       `json:"cut,omitzero"`
@@ -73,6 +75,8 @@ type Decoded struct {
 	Typed func() (text []byte, ambiguous string)
 	// Display knows how the schema wants JSON to be shown. It may be nil.
 	Display Display
+	// IsPrinted marks JSON that comes with the bytes from which it was decoded, perhaps by another registry.
+	IsPrinted bool
 	// FromLine marks data that was a line of input. Unlike JSON, a line cannot tell an empty value from a tombstone.
 	FromLine bool
 	// SkipsValidation lets JSON be written although it breaks its JSON Schema.

@@ -88,6 +88,7 @@ func (s *scan) run(ctx context.Context, add func(*Record) error) (int64, error) 
 		if isAdmitted, err := s.admit(ctx, record); !isAdmitted {
 			return err
 		}
+		record.Partitions = int32(r.counts.Partitions)
 		return add(record)
 	}
 

@@ -34,7 +34,7 @@ func TestTheFaultsOfAPeriodSayWhatTheLogsCouldShow(t *testing.T) {
 		var out, notes strings.Builder
 		w := &cli.Streams{Out: &out, Err: &notes, Output: test.output}
 		found := &admin.Incidents{From: time.Now().Add(-time.Hour), To: time.Now(), Sampled: test.sampled}
-		err := printFaultsSince(w, test.faults, found, time.Hour, test.isRecorded)
+		err := printFaultsSince(w, test.faults, found, found.From, test.isRecorded)
 		got := fmt.Sprintf("out: %serr: %serror: %v", &out, &notes, err)
 		if !strings.Contains(got, test.want) || strings.Contains(got, test.absent) {
 			t.Errorf("%s: want %q without %q, got:\n%s", name, test.want, test.absent, got)

@@ -136,7 +136,11 @@ func copyTo(ctx context.Context, a *cli.App, from, to *kclient.Client, o operate
 		a.PrintWarning(plan.Warning())
 		return copyRecords(ctx, &a.Streams, from, to, o, true)
 	}
-	return p.Run(a, f)
+	err := p.Run(a, f)
+	if _, isInTarget := errors.AsType[operate.TargetError](err); isInTarget && from != to {
+		return cli.DescribedError{Text: cli.DescribeError(a, err), Cause: err}
+	}
+	return err
 }
 
 // toContext returns an app for another cluster, with the same input and output.

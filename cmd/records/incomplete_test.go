@@ -78,3 +78,23 @@ func TestATombstoneThatCannotFindItsKeyIsRefused(t *testing.T) {
 	c.expectStatus(t, "c:NULL", produce, cli.ExitOK, "written to own/4")
 	c.expectStatus(t, "other:NULL", produce, cli.ExitFailed, "name its partition with -p")
 }
+
+func TestATombstoneIsRefusedIfItsKeyMayBeOlderThanTheNewPartitions(t *testing.T) {
+	c := startFake(t)
+	topics := kadm.NewClient(c.client(t))
+	keys := func(prefix string) (lines string) {
+		for i := range 400 {
+			lines += fmt.Sprintf("%s%d:1\n", prefix, i)
+		}
+		return lines
+	}
+	const produce = "produce grown -k : --null-marker NULL"
+	must(topics.CreateTopic(t.Context(), 2, 1, nil, "grown"))(t)
+	c.expect(t, keys("old"), produce, "400 of 400")
+	c.expectStatus(t, "old1:NULL", produce, cli.ExitOK, "written")
+
+	must(topics.UpdatePartitions(t.Context(), 5, "grown"))(t)
+	c.expect(t, keys("new"), produce, "400 of 400")
+	c.expectStatus(t, "new399:NULL", produce, cli.ExitOK, "written")
+	c.expectStatus(t, "old2:NULL", produce, cli.ExitFailed, "name its partition with -p")
+}

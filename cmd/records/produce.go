@@ -144,9 +144,13 @@ func produce(ctx context.Context, a *cli.App, client *kclient.Client, f produceF
 func write(ctx context.Context, a *cli.App, client *kclient.Client, f produceFlags, headers []records.Header, at time.Time) error {
 	sample := recordio.NewSample(client, f.spec.Topic, min(recordio.SampleTimeout, max(f.spec.Timeout, time.Second)))
 	partitioner := sync.OnceValue(func() records.Partitioner { return sample.Partitioner(ctx) })
+	hasMovedKeys := sync.OnceValue(func() bool { return sample.HasMovedKeys(ctx) })
+	mayMiss := func(key []byte) bool {
+		return partitioner().Guesses(key) || (!partitioner().HasSeen(key) && hasMovedKeys())
+	}
 	restored := &restore{client: client, topic: f.spec.Topic, mustKeep: f.spec.KeepPartitions, checksTimes: !f.yes && at.IsZero()}
 	f.spec.PartitionerOf = func(context.Context, string) records.Partitioner { return restored.byKey }
-	f.spec.KeepPartitions = f.input.Format == "json"
+	f.spec.KeepPartitions, f.spec.CompressesLarge = f.input.Format == "json", f.input.Format == "json"
 	p, err := recordio.Producer(ctx, client, f.spec)
 	if err != nil {
 		return err
@@ -186,7 +190,7 @@ func write(ctx context.Context, a *cli.App, client *kclient.Client, f produceFla
 		if !at.IsZero() {
 			r.Time = at
 		}
-		if err := cmp.Or(f.checkTombstone(&r, partitioner), restored.place(ctx, &r)); err != nil {
+		if err := cmp.Or(f.checkTombstone(&r, mayMiss), restored.place(ctx, &r)); err != nil {
 			return err
 		}
 		hasEmptyValue = hasEmptyValue || (r.Key != nil && r.Value != nil && len(r.Value) == 0)
@@ -208,12 +212,12 @@ func write(ctx context.Context, a *cli.App, client *kclient.Client, f produceFla
 func (f *produceFlags) hasKeys() bool { return f.input.Format == "json" || f.input.Separator != "" }
 
 // checkTombstone refuses a tombstone that would probably miss its key. A restored one follows the records of its key.
-func (f *produceFlags) checkTombstone(r *records.Record, partitioner func() records.Partitioner) error {
+func (f *produceFlags) checkTombstone(r *records.Record, mayMiss func(key []byte) bool) error {
 	if r.Value != nil || r.Key == nil {
 		return nil
 	}
 	isRestored := f.input.Format == "json" && r.Partition >= 0
-	if isRestored || f.spec.Partition >= 0 || !partitioner().Guesses(r.Key) {
+	if isRestored || f.spec.Partition >= 0 || !mayMiss(r.Key) {
 		return nil
 	}
 	const text = "a tombstone deletes its key only in its own partition, and no known partitioner has placed the keys of %s: " +

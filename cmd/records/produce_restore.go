@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"sync"
 	"time"
 
 	"kdrill/admin/kclient"
@@ -34,14 +35,16 @@ type restore struct {
 	mustKeep    bool // --keep-partitions
 	checksTimes bool
 
-	keeps    bool
-	hasBegun map[int32]bool // by the partition that a record names
-	checked  time.Time      // the topic keeps records of this time and later
+	keeps       bool
+	isCompacted func() bool
+	hasBegun    map[int32]bool // by the partition that a record names
+	checked     time.Time      // the topic keeps records of this time and later
 }
 
 // begin takes the first records of the input, before any is sent.
 func (s *restore) begin(ctx context.Context, first []records.Record) error {
 	s.hasBegun, s.checked = map[int32]bool{}, time.Now()
+	s.isCompacted = sync.OnceValue(func() bool { return operate.IsCompacted(ctx, s.client, s.topic) })
 	s.keeps = s.mustKeep
 	if !s.keeps {
 		s.byKey, s.keeps = s.byKey.ForRestore(first, s.partitions)
@@ -84,7 +87,7 @@ func (s *restore) place(ctx context.Context, r *records.Record) error {
 	}
 
 	named := r.Partition
-	if !s.keeps {
+	if !s.keeps || (r.FormerKey != nil && !s.mustKeep && s.isCompacted()) { // later records must find the new key
 		r.Partition = -1
 	}
 	if s.hasBegun[named] || !r.Dated() { // retention deletes a segment by its newest record, so a later one is safe

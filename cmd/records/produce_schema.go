@@ -80,6 +80,7 @@ func (f *produceFlags) encodeInput(ctx context.Context, writer *schemas.Writer, 
 			return nil
 		}
 		r.Headers = append(r.Headers, headers...)
+		r.KeyAs.IsPrinted, r.ValueAs.IsPrinted = f.input.Format == "json", f.input.Format == "json"
 		r.ValueAs.FromLine = f.input.Format == "lines"
 		r.KeyAs.SkipsValidation, r.ValueAs.SkipsValidation = f.skipsValidation, f.skipsValidation
 		return withValidationAdvice(writer.Encode(ctx, r))

@@ -33,6 +33,9 @@ func appendJSON(out []byte, r *records.Record) []byte {
 	out = appendNumber(out, `,"leader_epoch":`, int64(r.LeaderEpoch))
 	out = appendNumber(out, `,"producer_id":`, r.ProducerID)
 	out = appendNumber(out, `,"producer_epoch":`, int64(r.ProducerEpoch))
+	if r.Partitions > 0 {
+		out = appendNumber(out, `,"partitions":`, int64(r.Partitions))
+	}
 	if r.Transactional {
 		out = append(out, `,"transactional":true`...)
 	}

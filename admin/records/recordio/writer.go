@@ -73,6 +73,30 @@ func (s *Sample) Partitioner(ctx context.Context) records.Partitioner {
 	return records.LearnPartitioner(s.records, s.progress)
 }
 
+// HasMovedKeys reports whether the topic's oldest keys are in other partitions than new records would be, as after it has got more.
+// It reads the beginning of the first partition, which has always existed.
+func (s *Sample) HasMovedKeys(ctx context.Context) bool {
+	const enough = 64
+	p := s.Partitioner(ctx)
+	if s.progress.Partitions < 2 || s.progress.IsCoveredBy(s.records) {
+		return false
+	}
+
+	ctx, cancel := security.WithTimeout(ctx, s.timeout)
+	defer cancel()
+	start := records.Start{Kind: records.StartBeginning}
+	tail, err := newTail(s.client, records.Spec{Topic: s.topic, Partitions: []int32{0}, Start: start, Max: enough, Partial: true})
+	if err != nil {
+		return false
+	}
+	var oldest []records.Record
+	_ = tail.Each(ctx, func(r records.Record) error { // an unreadable topic gets the usual partitions
+		oldest = append(oldest, r)
+		return nil
+	})
+	return !p.Hash.Explains(oldest, s.progress.Partitions)
+}
+
 // latest returns the last few records with a value, decoded, and the tombstones among them. One could be a mistake.
 func (s *Sample) latest(ctx context.Context) []records.Record {
 	const count = 20

@@ -83,6 +83,9 @@ func (d *Decoder) encode(ctx context.Context, p part) error {
 	case d.registry == nil:
 		return errors.New("it must be encoded with a schema: name the registry with --registry URL")
 	}
+	if isDone, err := d.restore(ctx, p); isDone || err != nil {
+		return err
+	}
 	s, message, err := d.find(ctx, p.as.Schema, p.subject())
 	if err != nil {
 		return err

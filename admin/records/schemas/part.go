@@ -1,6 +1,7 @@
 package schemas
 
 import (
+	"bytes"
 	"slices"
 
 	"github.com/twmb/franz-go/pkg/sr"
@@ -55,7 +56,10 @@ func (p part) wrap(s *schema, data []byte) (err error) {
 	at, was, _ := p.inHeader()
 	if at < 0 {
 		head, err := header.AppendEncode(nil, s.id, nil)
-		*p.data = append(head, data...)
+		if data = append(head, data...); p.kind == "key" && !bytes.Equal(*p.data, data) {
+			p.record.FormerKey = *p.data
+		}
+		*p.data = data
 		return err
 	}
 	var index []int

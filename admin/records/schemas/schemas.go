@@ -42,10 +42,11 @@ type Decoder struct {
 
 	hasWarnedOfBytes atomic.Bool
 
-	mu     sync.Mutex
-	silent schema // has an error while the registry does not answer
-	known  map[origin]*schema
-	named  map[string]*schema // by name of the schema, as in [records.Decoded]
+	mu       sync.Mutex
+	silent   schema // has an error while the registry does not answer
+	known    map[origin]*schema
+	named    map[string]*schema   // by name of the schema, as in [records.Decoded]
+	versions map[string][]*schema // by subject
 
 	formatsMu sync.Mutex
 	formats   []Format
