@@ -15,7 +15,7 @@ jobs:
     steps:
       - uses: actions/checkout@v4
         with:
-          fetch-depth: 0 # the tests of upgrades build earlier releases from the history
+          fetch-depth: 0 # the tests of upgrades build the last release from the history
           persist-credentials: false
       - uses: actions/setup-go@v5
         with:

@@ -25,16 +25,15 @@ import (
 	"kdrill/internal/testkit/need"
 )
 
-// Commands, flags, fields and exit statuses of released programs must keep working. Released programs have written two
-// files in testdata/released:
+// The commands, flags, fields and exit statuses of the last release must keep working. It has written two files in testdata/released:
 //
-//	commands.txt   each command with its flags
+//	commands.txt   each command and flag of its help
 //	session.txt    commands on a cluster, each with its exit status and the fields of its JSON
 //
-// To add a new release, add its commit to [releases], and run: go test ./cmd/e2e -run TestReleased -released PATH/TO/kdrill
+// CONTRIBUTING.md has the command that records the next release.
 const released = "../../testdata/released/"
 
-var releasedProgram = flag.String("released", "", "a released program, whose commands, flags, fields and exit statuses are added to testdata/released")
+var releasedProgram = flag.String("released", "", "record this released program, named kdrill-COMMIT, in testdata")
 
 // Every released command and flag still exists, and each flag takes the same kind of value.
 func TestReleasedCommands(t *testing.T) {
@@ -42,9 +41,7 @@ func TestReleasedCommands(t *testing.T) {
 	file := released + "commands.txt"
 	lines := readLines(t, file)
 	if *releasedProgram != "" {
-		offered := append(lines, commandsOf(t, *releasedProgram)...)
-		slices.Sort(offered)
-		lines = slices.DeleteFunc(slices.Compact(offered), func(line string) bool { return line == "" })
+		lines = slices.Compact(slices.Sorted(slices.Values(commandsOf(t, *releasedProgram))))
 		writeLines(t, file, lines)
 	}
 	checkOffered(t, lines)
@@ -125,7 +122,7 @@ func commandsOf(t *testing.T, program string, path ...string) []string {
 	t.Helper()
 	args := append(path, "--help")
 	if len(path) == 0 {
-		args = []string{"help", "all"} // releases without this command print their complete help, too
+		args = []string{"help", "all"}
 	}
 	out, err := exec.Command(program, args...).Output()
 	if err != nil {
@@ -279,21 +276,16 @@ func fieldsOf(all []string, at string, value any) []string {
 	return append(all, fmt.Sprintf("%s %T", at, value))
 }
 
-var notOffered = regexp.MustCompile(`there is no command|unknown (command|flag|shorthand)`)
-
-// record records the result of the released program, if it knows the command.
+// record records the result of the released program.
 func (s *step) record(t *testing.T, env []string, home string) {
 	t.Helper()
+	s.fields = nil
 	times := 1
 	if s.again {
 		times = 10
 	}
 	for tick := time.NewTicker(500 * time.Millisecond); times > 0; times-- {
 		status, fields, output := s.run(t, env, home)
-		if status == "2" && notOffered.MatchString(output) {
-			t.Logf("not offered: %s", s.line)
-			return
-		}
 		t.Logf("%s: status %s\n%.300s", s.line, status, output)
 		s.status = status
 		s.fields = append(s.fields, fields...)

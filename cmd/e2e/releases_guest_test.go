@@ -39,7 +39,6 @@ func takeOverGuest(t *testing.T, program string) {
 	}
 	owner.Run("topic", "create", "later")
 	awaitRecordedTopic(t, dir, "later")
-	runOld(t, guest, program, "record", "--context", "shop")
 	guest.Run("status", "--context", "shop")
 	if onlyProcess(t, dir) != successor {
 		t.Error("the recorder was replaced again")

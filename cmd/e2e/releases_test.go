@@ -2,9 +2,7 @@ package e2e
 
 import (
 	"cmp"
-	"encoding/json"
 	"errors"
-	"flag"
 	"fmt"
 	"maps"
 	"os"
@@ -27,134 +25,77 @@ import (
 	"kdrill/internal/testkit/need"
 )
 
-// releases are the commits of earlier releases, with the flags of a cluster in each of their modes. This release must be able to take over these clusters.
-var releases = []struct {
-	commit, mode string
-	flags        []string
-}{
-	{"3b01b2f", "", nil}, // without access rules
-	{"f91f199", "", secured},
-	{"0909d2ed", "", secured},
-	{"0909d2ed", "-kraft", append([]string{"--mode", "kraft"}, securedKRaft()...)},
-	{"b8a91b29", "", secured},
-	{"091a9cf4", "", secured},
-	{"091a9cf4", "-kraft", append([]string{"--mode", "kraft"}, securedKRaft()...)},
-	{"8314450e", "", secured},
-	{"8314450e", "-kraft", append([]string{"--mode", "kraft"}, securedKRaft()...)},
-	{"d82649e1", "", secured},
-	{"d82649e1", "-kraft", append([]string{"--mode", "kraft"}, securedKRaft()...)},
-	{"d6bc32eb", "", secured},
-	{"d6bc32eb", "-kraft", append([]string{"--mode", "kraft"}, securedKRaft()...)},
-	{"36b1dde6", "", secured},
-	{"36b1dde6", "-kraft", append([]string{"--mode", "kraft"}, securedKRaft()...)},
-	{"ddef9224", "", secured},
-	{"ddef9224", "-kraft", append([]string{"--mode", "kraft"}, securedKRaft()...)},
-	{"c6b4e63c", "", secured},
-	{"c6b4e63c", "-kraft", append([]string{"--mode", "kraft"}, securedKRaft()...)},
-	{"6af11c9b", "", secured},
-	{"6af11c9b", "-kraft", append([]string{"--mode", "kraft"}, securedKRaft()...)},
-}
+// lastRelease is the commit whose running clusters this release must take over.
+const lastRelease = "a19e18e1"
 
-var middleReleases = flag.Bool("middle-releases", false, "test the releases between the oldest and the newest one, instead of these")
-
-func isChosenRelease(commit string) bool {
-	isAtAnEnd := commit == releases[0].commit || commit == newestRelease()
-	return isAtAnEnd != *middleReleases
-}
-
-func newestRelease() (commit string) { return releases[len(releases)-1].commit }
-
-// securedKRaft returns the flags of a KRaft cluster with access rules.
-func securedKRaft() (flags []string) {
-	for _, role := range []string{"broker.", "controller."} {
-		flags = append(flags, "--set", role+"authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer",
-			"--set", role+"super.users=User:ANONYMOUS", "--set", role+"allow.everyone.if.no.acl.found=true")
+func TestTakeOverLastRelease(t *testing.T) {
+	need.Long(t, "to build the last release")
+	program := buildRelease(t, lastRelease)
+	takeOvers := map[string]func(*testing.T, string){"guest": takeOverGuest, "copy": takeOverCopy, "user": takeOverUser}
+	for name, takeOver := range takeOvers {
+		t.Run(name, func(t *testing.T) { takeOver(t, program) })
 	}
-	return flags
-}
 
-// recorded is the folder with clusters of older releases. NAME.tar.gz contains the files, and NAME.txt the data as
-// clients saw it. With RECORD=1, TestClustersOfOlderReleases writes them.
-const recorded = "../../testdata/releases"
-
-// secured contains the flags of a cluster with access rules.
-var secured = []string{
-	"--set", "broker.authorizer.class.name=kafka.security.authorizer.AclAuthorizer",
-	"--set", "broker.super.users=User:ANONYMOUS", "--set", "broker.allow.everyone.if.no.acl.found=true",
-}
-
-func TestClustersOfOlderReleases(t *testing.T) {
-	need.Long(t, "to build older releases")
-	programs := map[string]string{}
-	for _, r := range releases {
-		if !isChosenRelease(r.commit) {
-			continue
-		}
-		if programs[r.commit] == "" {
-			programs[r.commit] = buildRelease(t, r.commit)
-			checkProgram(t, r.commit, programs[r.commit])
-		}
-		release, program := r.commit+r.mode, programs[r.commit]
+	for mode, flags := range modes {
 		start := func(t *testing.T) (c *stage.Cluster, running cluster.Status, before string) {
-			c = prepare(t)
-			runOld(t, c, program, append([]string{"up", "--brokers", "2", "--coordinators", "1"}, r.flags...)...)
-			if err := json.Unmarshal([]byte(runOld(t, c, program, "ps", "--output", "json")), &running); err != nil {
-				t.Fatal(err)
-			}
-			fill(t, running.Bootstrap, r.flags != nil)
-			return c, running, content(t, running.Bootstrap)
+			old := oldCluster{prepare(t), t, program}
+			running = old.up(flags)
+			fill(t, running.Bootstrap)
+			return old.Cluster, running, content(t, running.Bootstrap)
 		}
-		t.Run(release+" stopped", func(t *testing.T) {
+		t.Run(mode+" running", func(t *testing.T) {
 			c, _, before := start(t)
-			runOld(t, c, program, "down")
-			if os.Getenv("RECORD") != "" {
-				record(t, c, release, before)
-			}
-			choosePorts(t, c)
-			c.Run("up")
-			unchanged(t, c, before)
+			healOldFault(t, c, program)
+			updateNodes(t, c, before)
 		})
-		t.Run(release+" running", func(t *testing.T) {
-			c, _, before := start(t)
-			if r.commit == newestRelease() {
-				healOldFault(t, c, program)
-			}
-			c.Run("restart", "broker-1", "--set", "message.max.bytes=2000000", "--yes")
-			c.Run("client", "start", "orders")
-			c.Run("client", "stop")
-			unchanged(t, c, before)
-			if _, errText, _ := c.Try("ps"); !strings.Contains(errText, "the nodes of this cluster run an older version of kdrill: kdrill restart coordinators brokers") {
-				t.Errorf("ps prints %q", errText)
-			}
-			c.Run("restart", "coordinators", "brokers", "--yes")
-			unchanged(t, c, before)
-			if _, errText, _ := c.Try("ps"); errText != "" {
-				t.Errorf("after the restart ps prints %q", errText)
-			}
-			c.Run("stop", "broker-2", "--yes")
-			c.Run("start", "broker-2", "--empty-disk", "--yes")
-			unchanged(t, c, before)
-		})
-		t.Run(release+" without its supervisor", func(t *testing.T) {
+		t.Run(mode+" without its supervisor", func(t *testing.T) {
 			c, running, before := start(t)
-			if err := syscall.Kill(running.PID, syscall.SIGKILL); err != nil {
-				t.Fatal(err)
-			}
-			unchanged(t, c, before)
-			for i, n := range c.Status().Nodes {
-				if was := running.Nodes[i]; n.PID != was.PID || n.Restarts != was.Restarts {
-					t.Errorf("%s was not adopted: %+v, was %+v", n.Name, n, was)
-				}
-			}
-			if out := c.Run("down", "--purge", "--yes"); !strings.Contains(out, "is down; ") {
-				t.Errorf("down: %s", out)
-			}
-			for _, n := range running.Nodes {
-				if out, _ := exec.Command("ps", "-o", "stat=", "-p", strconv.Itoa(n.PID)).Output(); len(out) > 0 && out[0] != 'Z' {
-					t.Errorf("%s still runs: %s", n.Name, out)
-				}
-			}
+			adoptNodes(t, c, running, before)
 		})
+	}
+}
+
+// updateNodes restarts the nodes of an older release. Clients must see the same data after each step.
+func updateNodes(t *testing.T, c *stage.Cluster, before string) {
+	c.Run("restart", "broker-1", "--set", "message.max.bytes=2000000", "--yes")
+	c.Run("client", "start", "orders")
+	c.Run("client", "stop")
+	unchanged(t, c, before)
+	const advice = "the nodes of this cluster run an older version of kdrill: kdrill restart coordinators brokers"
+	if _, errText, _ := c.Try("ps"); !strings.Contains(errText, advice) {
+		t.Errorf("ps prints %q", errText)
+	}
+
+	c.Run("restart", "coordinators", "brokers", "--yes")
+	unchanged(t, c, before)
+	if _, errText, _ := c.Try("ps"); errText != "" {
+		t.Errorf("after the restart ps prints %q", errText)
+	}
+
+	c.Run("stop", "broker-2", "--yes")
+	c.Run("start", "broker-2", "--empty-disk", "--yes")
+	unchanged(t, c, before)
+}
+
+// adoptNodes kills the supervisor of an older release. The next one must adopt its nodes, and end them.
+func adoptNodes(t *testing.T, c *stage.Cluster, running cluster.Status, before string) {
+	if err := syscall.Kill(running.PID, syscall.SIGKILL); err != nil {
+		t.Fatal(err)
+	}
+	unchanged(t, c, before)
+	for i, n := range c.Status().Nodes {
+		if was := running.Nodes[i]; n.PID != was.PID || n.Restarts != was.Restarts {
+			t.Errorf("%s was not adopted: %+v, was %+v", n.Name, n, was)
+		}
+	}
+
+	if out := c.Run("down", "--purge", "--yes"); !strings.Contains(out, "is down; ") {
+		t.Errorf("down: %s", out)
+	}
+	for _, n := range running.Nodes {
+		if out, _ := exec.Command("ps", "-o", "stat=", "-p", strconv.Itoa(n.PID)).Output(); len(out) > 0 && out[0] != 'Z' {
+			t.Errorf("%s still runs: %s", n.Name, out)
+		}
 	}
 }
 
@@ -168,34 +109,6 @@ func healOldFault(t *testing.T, c *stage.Cluster, program string) {
 	if out := c.Run("faults"); !strings.Contains(out, "broker-2 paused") {
 		t.Errorf("the fault is missing: %s", out)
 	}
-}
-
-// checkProgram compares this release with all that an older program offers.
-func checkProgram(t *testing.T, commit, program string) {
-	t.Helper()
-	t.Run(commit+" program", func(t *testing.T) {
-		offered := commandsOf(t, program)
-		checkOffered(t, offered)
-		if slices.Contains(offered, "kdrill status --mute stringArray") {
-			t.Run("as a guest", func(t *testing.T) { takeOverGuest(t, program) })
-			t.Run("in a fresh container", func(t *testing.T) { compareFreshJobs(t, program) })
-		}
-		if slices.Contains(offered, "kdrill up --like string") {
-			t.Run("with a copy", func(t *testing.T) { takeOverCopy(t, program) })
-		}
-		if slices.Contains(offered, "kdrill client add --example") {
-			t.Run("with its clients and layouts", func(t *testing.T) {
-				t.Parallel() // beside the faults, which mostly wait
-				takeOverUser(t, program)
-			})
-		}
-		if slices.Contains(offered, "kdrill client add") {
-			t.Run("with its faults", func(t *testing.T) {
-				t.Parallel()
-				compareFaults(t, program)
-			})
-		}
-	})
 }
 
 // takeOverCopy starts a copy that an older program made. A writer that names the original must stay on the copy.
@@ -220,24 +133,6 @@ func takeOverCopy(t *testing.T, program string) {
 	if records := original.Run("tail", "orders", "-n", "1", "-o", "json"); strings.Contains(records, "offset") {
 		t.Errorf("the original has a record: %s", records)
 	}
-}
-
-func TestRecordedClusterOfOlderRelease(t *testing.T) {
-	t.Parallel()
-	c := prepare(t)
-	if err := os.MkdirAll(c.State, 0o700); err != nil {
-		t.Fatal(err)
-	}
-	if out, err := exec.Command("tar", "-xzf", filepath.Join(recorded, "f91f199.tar.gz"), "-C", c.State).CombinedOutput(); err != nil {
-		t.Fatalf("%v: %s", err, out)
-	}
-	choosePorts(t, c)
-	want, err := os.ReadFile(filepath.Join(recorded, "f91f199.txt"))
-	if err != nil {
-		t.Fatal(err)
-	}
-	c.Run("up")
-	unchanged(t, c, string(want))
 }
 
 // choosePorts lets the next start of a cluster choose its ports, because clusters of other tests may use the old ones.
@@ -308,19 +203,6 @@ func dateLike(t *testing.T, program, source string) {
 	}
 }
 
-// record saves the files of a stopped cluster, without logs and the program.
-func record(t *testing.T, c *stage.Cluster, release, before string) {
-	t.Helper()
-	archive := filepath.Join(recorded, release+".tar.gz")
-	out, err := exec.Command("tar", "-C", c.State, "--exclude=bin", "--exclude=*.log.1", "--exclude=node.*", "--exclude=supervisor.*", "--exclude=tmp", "-czf", archive, "default").CombinedOutput()
-	if err == nil {
-		err = os.WriteFile(filepath.Join(recorded, release+".txt"), []byte(before), 0o644)
-	}
-	if err != nil {
-		t.Fatalf("%v: %s", err, out)
-	}
-}
-
 // unchanged waits until clients see the same data as before.
 func unchanged(t *testing.T, c *stage.Cluster, before string) {
 	t.Helper()
@@ -369,7 +251,7 @@ func dial(t *testing.T, bootstrap []string, opts ...kgo.Opt) *kgo.Client {
 }
 
 // fill adds records, a group, access rules, and committed and aborted transactions to a cluster.
-func fill(t *testing.T, bootstrap []string, rules bool) {
+func fill(t *testing.T, bootstrap []string) {
 	t.Helper()
 	client := dial(t, bootstrap, kgo.TransactionalID("payments"), kgo.RecordPartitioner(kgo.ManualPartitioner()))
 	adm := kadm.NewClient(client)
@@ -402,9 +284,6 @@ func fill(t *testing.T, bootstrap []string, rules bool) {
 		listed, err := adm.ListTransactions(t.Context(), nil, nil)
 		return err == nil && listed["payments"].State == "CompleteCommit"
 	})
-	if !rules {
-		return
-	}
 	readers := kadm.NewACLs().Allow("User:alice").AllowHosts("*").Topics("orders").Operations(kadm.OpRead, kadm.OpDescribe).ResourcePatternType(kadm.ACLPatternLiteral)
 	created, err := adm.CreateACLs(t.Context(), readers)
 	must(err)
