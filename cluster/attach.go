@@ -25,9 +25,9 @@ type Attached struct {
 	Properties string   `yaml:"properties,omitempty"` // path of a client.properties
 	Confirm    bool     `yaml:"confirm,omitempty"`    // it is in production or read-only: the proxy causes faults only for requests with its name
 
-	Route  route.Spec        `yaml:"route,omitempty" json:",omitzero" format:"2"`
-	Kube   route.Kube        `yaml:"kubectl,omitempty" json:",omitzero" format:"3"` // for Route
-	Tokens security.Commands `yaml:"tokens,omitempty" json:",omitzero" format:"2"`
+	Route  route.Spec        `yaml:"route,omitempty" json:",omitzero"`
+	Kube   route.Kube        `yaml:"kubectl,omitempty" json:",omitzero"` // for Route
+	Tokens security.Commands `yaml:"tokens,omitempty" json:",omitzero"`
 
 	// From the targets file, empty without one:
 	Allow       []Verb        `yaml:"allow,omitempty"`        // faults; undoing one is always allowed

@@ -90,7 +90,7 @@ type Rollback struct {
 	// IsDue is set when a node of the roll has failed. Healing then applies the change.
 	IsDue bool `yaml:"due,omitempty"`
 	// Nodes has all nodes of the roll. It is empty if an earlier release began the roll.
-	Nodes []string `yaml:"nodes,omitempty,flow" format:"8"`
+	Nodes []string `yaml:"nodes,omitempty,flow"`
 }
 
 // RollOf returns the nodes of a node's unfinished roll that still exist. If they are not stored, it returns the nodes with the same role.

@@ -11,7 +11,6 @@ import (
 	"testing"
 
 	"kdrill/cluster/host"
-	"kdrill/internal/stored"
 	"kdrill/internal/testkit/seed"
 )
 
@@ -64,11 +63,8 @@ func TestANewNodeGetsWhatAllNodesOfItsRoleHave(t *testing.T) {
 	s := NewKRaftSpec("shop", 1, 2, Brisk)
 	s.Engine = "apache-3.9.1"
 	c := Change{Engine: "apache-4.4.0", Set: map[string]string{"message.max.bytes": "2000"}}
-	for i, n := range s.Nodes {
+	for _, n := range s.Nodes {
 		s.Apply(n.Name, c)
-		if want := []int{7, 7, stored.First}[i]; stored.NeededFormat(s) != want {
-			t.Errorf("after %s, the format is %d, want %d", n.Name, stored.NeededFormat(s), want)
-		}
 		grown := s.Clone()
 		if added, _ := grown.AddController(); !grown.Undo(added, c).IsZero() {
 			t.Errorf("after %s, a new controller has %s", n.Name, configurations(&grown)[added.Name])
@@ -104,7 +100,7 @@ func TestACommandLineHidesThePasswordsOfAChange(t *testing.T) {
 	}
 }
 
-func TestASpecOfFormat6HasFormat7OnlyDuringARoll(t *testing.T) {
+func TestASpecOfFormat6KeepsItsContentThroughARoll(t *testing.T) {
 	released, err := os.ReadFile("testdata/copy-d6bc32eb.yaml")
 	dir := filepath.Join(t.TempDir(), "copy")
 	if err != nil || os.Mkdir(dir, 0o700) != nil || os.WriteFile(filepath.Join(dir, SpecFile), released, 0o600) != nil {
@@ -123,11 +119,11 @@ func TestASpecOfFormat6HasFormat7OnlyDuringARoll(t *testing.T) {
 		data, _ := os.ReadFile(filepath.Join(dir, SpecFile))
 		return string(data)
 	}
-	if text := rewrite("2000", &Rollback{Change: Change{Unset: []string{"a"}}}); !strings.HasPrefix(text, "format: 7\n") {
+	if text := rewrite("2000", &Rollback{Change: Change{Unset: []string{"a"}}}); !strings.Contains(text, "rollback:") {
 		t.Errorf("during the roll:\n%s", text)
 	}
 	sorted := func(text string) []string { return slices.Sorted(strings.Lines(text)) }
-	if text := rewrite("5000", nil); !slices.Equal(sorted(text), sorted(string(released))) {
+	if text := rewrite("5000", nil); !slices.Equal(sorted(text), sorted(strings.Replace(string(released), "format: 6", "format: 12", 1))) {
 		t.Errorf("after the way back:\n%s", text)
 	}
 }

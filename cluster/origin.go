@@ -19,9 +19,9 @@ type Origin struct {
 	Name string    `yaml:"name" json:"name"`
 	At   time.Time `yaml:"at" json:"at"` // when the original was read or recorded
 	// Digests stand for the addresses of the original and its services. A copy can recognise them, but not connect to them.
-	Digests []string `yaml:"digests,omitempty,flow" json:"-" format:"6"`
+	Digests []string `yaml:"digests,omitempty,flow" json:"-"`
 	// HasStaticQuorum is set if the original names its KRaft controllers in controller.quorum.voters (kraft.version 0).
-	HasStaticQuorum bool `yaml:"static_quorum,omitempty" json:"static_quorum,omitempty" format:"6"`
+	HasStaticQuorum bool `yaml:"static_quorum,omitempty" json:"static_quorum,omitempty"`
 }
 
 // Label returns a text such as "copy of shop".

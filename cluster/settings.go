@@ -9,7 +9,6 @@ import (
 	"time"
 
 	"kdrill/admin/phrases"
-	"kdrill/internal/stored"
 )
 
 // Settings maps a role or a node to its properties.
@@ -154,20 +153,6 @@ const (
 	TwinsSetting        = "twins"            // the topics that were created for all clients
 	KeepGroupSetting    = "keep.group"       // its group remains after it
 )
-
-// NeededFormat implements [stored.Versioned]. The clients of earlier releases refuse settings that they do not know.
-func (s Settings) NeededFormat() int {
-	introduced := map[string]int{UntilSetting: 9, CountSetting: 10, MaxRateSetting: 10, StartOffsetsSetting: 10, SampleSetting: 10}
-	needed := stored.First
-	for _, own := range s {
-		for name, format := range introduced {
-			if own[name] != "" {
-				needed = max(needed, format)
-			}
-		}
-	}
-	return needed
-}
 
 // DemoSetting names the service of the demo shop that a client runs.
 const DemoSetting = "demo"

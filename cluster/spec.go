@@ -30,9 +30,9 @@ type Spec struct {
 	Listen    string `yaml:"listen,omitempty"`
 	Advertise string `yaml:"advertise,omitempty"`
 	// AnyPorts selects free ports instead of the usual ones, for a temporary cluster beside many others.
-	AnyPorts bool `yaml:"any_ports,omitempty" format:"2"`
+	AnyPorts bool `yaml:"any_ports,omitempty"`
 	// QuorumInRacks puts each ZooKeeper node or controller into the rack of its host.
-	QuorumInRacks bool `yaml:"quorum_in_racks,omitempty" format:"5"`
+	QuorumInRacks bool `yaml:"quorum_in_racks,omitempty"`
 	// Temporary means that the cluster is deleted when its command ends, so its nodes need not sync. See [TemporaryFile].
 	Temporary bool `yaml:"-"`
 	// Attached is set for a cluster that kdrill did not start.
@@ -43,11 +43,11 @@ type Spec struct {
 	// Settings are added to the configuration of a role or a node. They override the supervisor's own values.
 	Settings Settings `yaml:"settings,omitempty"`
 	// Retired has the ids of removed brokers. No new broker gets one, because Kafka keeps the configs of an id, such as its cordon.
-	Retired []int `yaml:"retired,omitempty" format:"5"`
+	Retired []int `yaml:"retired,omitempty"`
 	// CopyOf is set for a copy of another cluster.
-	CopyOf *Origin `yaml:"copy_of,omitempty" format:"5"`
+	CopyOf *Origin `yaml:"copy_of,omitempty"`
 	// StaticQuorum is set if a Kafka before 3.9 has formatted the controllers. A newer engine leaves their quorum static.
-	StaticQuorum bool `yaml:"static_quorum,omitempty" format:"7"`
+	StaticQuorum bool `yaml:"static_quorum,omitempty"`
 }
 
 // Node is one node of a cluster. The supervisor replaces a port of 0 with a free one, and writes it to the spec.
@@ -63,17 +63,17 @@ type Node struct {
 
 	// Position counts the nodes of a role from 1 on, if their ids do not, as in a copy. It selects their ports, and their
 	// host unless Host names one.
-	Position int `yaml:"position,omitempty" format:"5"`
+	Position int `yaml:"position,omitempty"`
 
 	// For a node on another host:
 	host.Place `yaml:",inline"`
-	At         string `yaml:"at,omitempty"`              // its address for clients, host:port
-	Host       string `yaml:"host,omitempty" format:"5"` // if the destination of ssh is not its name; in a copy, see Position
+	At         string `yaml:"at,omitempty"`   // its address for clients, host:port
+	Host       string `yaml:"host,omitempty"` // if the destination of ssh is not its name; in a copy, see Position
 
-	Rack string `yaml:"rack,omitempty" format:"5"` // of a ZooKeeper node or controller; brokers report theirs
+	Rack string `yaml:"rack,omitempty"` // of a ZooKeeper node or controller; brokers report theirs
 
-	Engine   string    `yaml:"engine,omitempty" format:"7"` // if it is not that of its role
-	Rollback *Rollback `yaml:"rollback,omitempty" format:"7"`
+	Engine   string    `yaml:"engine,omitempty"` // if it is not that of its role
+	Rollback *Rollback `yaml:"rollback,omitempty"`
 }
 
 // baseName returns the name without its number.

@@ -16,19 +16,8 @@ import (
 // SpecFile is the name of the spec in the folder of a cluster.
 const SpecFile = "cluster.yaml"
 
-// TemporaryFile exists in the folder of a temporary cluster. It is no key of the spec, which older releases could not read.
+// TemporaryFile exists in the folder of a temporary cluster. Its creator holds a lock on it.
 const TemporaryFile = "temporary"
-
-// NeededFormat returns the format of cluster.yaml that can hold the node.
-func (n Node) NeededFormat() int {
-	if n.Role == Registry {
-		return stored.Unnumbered
-	}
-	if n.Role == Measuring && IsNodeName(n.baseName()) { // the last release refuses such a name
-		return 3
-	}
-	return stored.First
-}
 
 // ReadSpec reads and checks the spec of the cluster in dir.
 func ReadSpec(dir string) (Spec, error) {

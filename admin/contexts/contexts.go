@@ -36,12 +36,12 @@ type Context struct {
 	AdminPort     uint16   `yaml:"zookeeper-admin-port,omitempty"`
 	Targets       string   `yaml:"targets,omitempty"` // path of a file that describes its nodes as targets of faults
 
-	Route  route.Spec        `yaml:",inline" format:"2"`
-	Tokens security.Commands `yaml:",inline" format:"2"`
+	Route  route.Spec        `yaml:",inline"`
+	Tokens security.Commands `yaml:",inline"`
 
-	Destination Destination `yaml:"-"`
+	Destination Destination `yaml:"destination,omitempty"`
 
-	Formats []topicformat.Format `yaml:"formats,omitempty" format:"2"`
+	Formats []topicformat.Format `yaml:"formats,omitempty"`
 
 	// ReadOnly forbids all changes of the cluster, and so does nil: see [Context.Locked].
 	ReadOnly *bool `yaml:"read-only,omitempty"`
@@ -49,7 +49,7 @@ type Context struct {
 	Production bool   `yaml:"production,omitempty"`
 	Colour     string `yaml:"colour,omitempty"` // of the name in the console, one of Colours
 	// Theme is the name or the file of the console's theme for this cluster.
-	Theme string `yaml:"theme,omitempty" format:"4"`
+	Theme string `yaml:"theme,omitempty"`
 }
 
 // Colours are the possible colours of a name.
@@ -156,10 +156,10 @@ func (f *File) save() error {
 	if err != nil {
 		return fmt.Errorf("%s: %w", f.Path(), err)
 	}
-	if err := f.saveDestinations(); err != nil {
+	if err := f.write(fileName, data); err != nil {
 		return err
 	}
-	return f.write(fileName, data)
+	return os.RemoveAll(filepath.Join(f.dir, destinationsName))
 }
 
 // write replaces a file of the folder atomically, so that other commands read either the old or the new one.

@@ -1,10 +1,8 @@
 package contexts
 
 import (
-	"errors"
+	"cmp"
 	"fmt"
-	"io/fs"
-	"os"
 	"path/filepath"
 
 	"kdrill/internal/route"
@@ -19,7 +17,7 @@ type Destination struct {
 	Pending bool `yaml:"pending,omitempty"`
 }
 
-// destinationsName is a file of its own, because earlier releases reject all contexts if one has a key that they do not know.
+// destinationsName is the file that had the destinations before format 12.
 const destinationsName = "destinations.yaml"
 
 type destinationsFile struct {
@@ -38,33 +36,7 @@ func (f *File) loadDestinations() error {
 		return fmt.Errorf("%s: %w", path, err)
 	}
 	for name, c := range f.Contexts {
-		c.Destination = all.Contexts[name]
+		c.Destination = cmp.Or(c.Destination, all.Contexts[name])
 	}
 	return nil
-}
-
-// saveDestinations writes the destinations of the contexts, and drops those of removed ones.
-func (f *File) saveDestinations() error {
-	all := destinationsFile{Contexts: map[string]Destination{}}
-	for name, c := range f.Contexts {
-		if c.Destination != (Destination{}) {
-			all.Contexts[name] = c.Destination
-		}
-	}
-	path := filepath.Join(f.dir, destinationsName)
-	if len(all.Contexts) == 0 {
-		if err := os.Remove(path); !errors.Is(err, fs.ErrNotExist) {
-			return err
-		}
-		return nil
-	}
-	have, err := readOptional(path)
-	if err != nil {
-		return err
-	}
-	data, err := stored.UpdateYAML(have, &all)
-	if err != nil {
-		return fmt.Errorf("%s: %w", path, err)
-	}
-	return f.write(destinationsName, data)
 }

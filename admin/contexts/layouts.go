@@ -12,12 +12,12 @@ import (
 
 // Layout is how the user has arranged a screen of the console.
 type Layout struct {
-	Filter  string   `json:"filter,omitempty"`           // as the user typed it
-	Columns []string `json:"columns,omitempty"`          // jq expressions for parts of the records
-	Sort    []string `json:"sort,omitempty"`             // the order of each table on the screen, empty for its original order
-	Muted   []string `json:"muted,omitempty" format:"2"` // the keys of findings; see [Layouts.Muted]
-	View    string   `json:"view,omitempty" format:"10"` // empty for the screen's first view
-	// History has earlier filters of records, the oldest first. Its loss does no harm, so it does not raise the format.
+	Filter  string   `json:"filter,omitempty"`  // as the user typed it
+	Columns []string `json:"columns,omitempty"` // jq expressions for parts of the records
+	Sort    []string `json:"sort,omitempty"`    // the order of each table on the screen, empty for its original order
+	Muted   []string `json:"muted,omitempty"`   // the keys of findings; see [Layouts.Muted]
+	View    string   `json:"view,omitempty"`    // empty for the screen's first view
+	// History has earlier filters of records, the oldest first.
 	History []string `json:"history,omitempty"`
 }
 
@@ -103,7 +103,7 @@ func (l *Layouts) Mute(cluster, key string, muted bool) error {
 	if muted {
 		entry.Muted = append(entry.Muted, key)
 	}
-	file.Layouts = slices.DeleteFunc(put(file.Layouts, entry), placed.isUnused)
+	file.Layouts = slices.DeleteFunc(put(file.Layouts, entry), placed.empty)
 	if err := file.write(l.dir); err != nil {
 		return err
 	}
@@ -115,10 +115,9 @@ func (l *Layouts) Mute(cluster, key string, muted bool) error {
 
 func mutes(cluster string) Place { return Place{Cluster: cluster, Screen: "findings"} }
 
-// put replaces a layout, and moves it to the end. The unknown keys of the replaced layout stay.
+// put replaces a layout, and moves it to the end.
 func put(all []placed, one placed) []placed {
 	if i := slices.IndexFunc(all, func(other placed) bool { return other.Place == one.Place }); i >= 0 {
-		one.rest = all[i].rest
 		all = slices.Delete(all, i, i+1)
 	}
 	return append(all, one)
@@ -156,7 +155,7 @@ func (l *Layouts) merge() error {
 			file.Layouts = put(file.Layouts, one)
 		}
 	}
-	file.Layouts = slices.DeleteFunc(file.Layouts, placed.isUnused)
+	file.Layouts = slices.DeleteFunc(file.Layouts, placed.empty)
 	l.all = file.Layouts
 	return file.write(l.dir)
 }
@@ -180,7 +179,7 @@ func ForgetLayouts(dir, cluster string) error {
 	switch {
 	case len(file.Layouts) == before:
 		return nil
-	case len(file.Layouts) == 0 && len(file.rest) == 0:
+	case len(file.Layouts) == 0:
 		return os.Remove(LayoutsPath(dir))
 	}
 	return file.write(dir)

@@ -1,7 +1,6 @@
 package contexts
 
 import (
-	"bytes"
 	"encoding/json"
 	"errors"
 	"io"
@@ -28,30 +27,13 @@ var errDamaged = errors.New("the file is damaged")
 type layoutsFile struct {
 	Format  int      `json:"format"`
 	Layouts []placed `json:"layouts"`
-
-	rest     stored.Rest
-	previous stored.Previous
 }
 
 // placed is a layout with its screen.
 type placed struct {
 	Place
 	Layout
-
-	rest stored.Rest
 }
-
-func (p placed) isUnused() bool { return p.empty() && len(p.rest) == 0 }
-
-// plainPlaced has the fields of placed without its methods for JSON.
-type plainPlaced placed
-
-func (p *placed) UnmarshalJSON(data []byte) (err error) {
-	p.rest, err = stored.DecodeJSON(data, (*plainPlaced)(p))
-	return err
-}
-
-func (p placed) MarshalJSON() ([]byte, error) { return stored.EncodeJSON(plainPlaced(p), p.rest) }
 
 func readLayouts(dir string) (layoutsFile, error) {
 	f, err := os.OpenFile(LayoutsPath(dir), os.O_RDONLY|syscall.O_NONBLOCK, 0) // a named pipe must not block the console
@@ -66,35 +48,26 @@ func readLayouts(dir string) (layoutsFile, error) {
 	if err != nil {
 		return layoutsFile{}, errors.Unwrap(err)
 	}
-	if err := checkFormat(data, stored.Newest); err != nil {
+	if err := checkFormat(data, stored.Format); err != nil {
 		return layoutsFile{}, err
 	}
 	var file layoutsFile
-	file.rest, err = stored.DecodeJSON(data, &file)
-	if err != nil || file.Format == 0 {
+	if json.Unmarshal(data, &file) != nil || file.Format == 0 {
 		return layoutsFile{}, errDamaged
-	}
-	file.previous = stored.Previous{Declared: file.Format, Needed: stored.NeededFormat(file), UnknownKeys: len(file.rest) > 0}
-	for _, one := range file.Layouts {
-		file.previous.UnknownKeys = file.previous.UnknownKeys || len(one.rest) > 0
 	}
 	return file, nil
 }
 
 // write replaces the file. It leaves out the oldest layouts if there are too many.
 func (f layoutsFile) write(dir string) error {
+	f.Format = stored.Format
 	for {
-		f.Format = f.previous.FormatFor(f)
-		data, err := stored.EncodeJSON(f, f.rest)
+		data, err := json.MarshalIndent(f, "", " ")
 		if err != nil {
 			return err
 		}
-		var indented bytes.Buffer
-		if err := json.Indent(&indented, append(data, '\n'), "", " "); err != nil {
-			return err
-		}
-		if indented.Len() <= mostLayouts || len(f.Layouts) == 0 {
-			return (&File{dir: dir}).write(layoutsName, indented.Bytes())
+		if len(data) < mostLayouts || len(f.Layouts) == 0 {
+			return (&File{dir: dir}).write(layoutsName, append(data, '\n'))
 		}
 		fewer := withoutOldest(f.Layouts)
 		if len(fewer) == len(f.Layouts) {

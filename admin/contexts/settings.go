@@ -29,7 +29,7 @@ func LoadSettings(dir string) (Settings, error) {
 	if err != nil {
 		return nil, err
 	}
-	if err := checkFormat(data, stored.First); err != nil {
+	if err := checkFormat(data, stored.Format); err != nil {
 		return nil, fmt.Errorf("%s: %w", path, err)
 	}
 	if mistake := yamltext.Check(data); mistake != nil {

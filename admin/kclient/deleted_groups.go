@@ -8,9 +8,9 @@ import (
 
 // deletionNotes has the groups that this user's kdrill has deleted or reset, so that their lost offsets cause no finding.
 type deletionNotes struct {
-	Groups map[string]time.Time `json:"groups,omitempty" format:"5"`
+	Groups map[string]time.Time `json:"groups,omitempty"`
 	// Resets has the times at which offsets were reset or deleted, by group, the oldest first.
-	Resets map[string][]time.Time `json:"resets,omitempty" format:"6"`
+	Resets map[string][]time.Time `json:"resets,omitempty"`
 }
 
 // deletionsKept is as long as a stored reading, which may still have the group.

@@ -25,7 +25,7 @@ type RetirementNote struct {
 }
 
 type retirementNotes struct {
-	Brokers map[int32]RetirementNote `json:"brokers,omitempty" format:"5"`
+	Brokers map[int32]RetirementNote `json:"brokers,omitempty"`
 }
 
 // Retirements returns the notes about the cluster's brokers, by id. It sends no request.

@@ -12,8 +12,8 @@ type ledger struct {
 	Unanswered []attempt `json:"unanswered"` // oldest first
 
 	// See [Client.findZooKeeper].
-	AnnouncedZooKeeper     string    `json:"announced_zookeeper,omitempty" format:"5"`
-	ZooKeeperUnreachableAt time.Time `json:"zookeeper_unreachable_at,omitzero" format:"5"`
+	AnnouncedZooKeeper     string    `json:"announced_zookeeper,omitempty"`
+	ZooKeeperUnreachableAt time.Time `json:"zookeeper_unreachable_at,omitzero"`
 }
 
 // attempt is a request that needs ZooKeeper and has no answer.
@@ -26,9 +26,9 @@ type attempt struct {
 	// IsStuck is set if the broker answered pings meanwhile, so that ZooKeeper may be the cause.
 	IsStuck bool `json:"stuck,omitempty"`
 	// IsLarge is set if the request needs more than one znode, and may only be slow.
-	IsLarge bool `json:"large,omitempty" format:"5"`
+	IsLarge bool `json:"large,omitempty"`
 	// IsRefuted is set if ZooKeeper was seen to work after the request got stuck.
-	IsRefuted bool `json:"refuted,omitempty" format:"5"`
+	IsRefuted bool `json:"refuted,omitempty"`
 }
 
 const (

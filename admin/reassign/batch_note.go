@@ -11,10 +11,10 @@ import (
 )
 
 // batchNote has what the cluster cannot show after the end of a run: a cancelled move looks like one that has not begun, and a log that
-// has lost records looks like a short one. It is a file beside the plan, so that older releases can still read the plan.
+// has lost records looks like a short one. It is a file beside the plan, which only the plan's runner writes.
 type batchNote struct {
 	fileHead
-	Began time.Time   `json:"began" format:"7"` // of the plan
+	Began time.Time   `json:"began"` // of the plan
 	Moves []begunMove `json:"moves"`
 	Loss  string      `json:"loss,omitempty"` // sentences about records that were lost during the batch
 }
@@ -48,7 +48,7 @@ func (s *planStore) writeBatch(note batchNote) error {
 		return os.RemoveAll(s.batchPath())
 	}
 	note.Began = s.Began
-	note.fileHead = s.key.head(note)
+	note.fileHead = s.key.head()
 	data, err := json.Marshal(note)
 	if err != nil {
 		return err

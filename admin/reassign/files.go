@@ -25,7 +25,7 @@ type clusterKey struct {
 // fileHead begins each file of a cluster.
 type fileHead struct {
 	Format    int      `json:"format"`
-	Addresses []string `json:"addresses,omitempty" format:"5"`
+	Addresses []string `json:"addresses,omitempty"`
 }
 
 func (e Executor) readClusterKey(ctx context.Context) (clusterKey, error) {
@@ -33,11 +33,7 @@ func (e Executor) readClusterKey(ctx context.Context) (clusterKey, error) {
 	return clusterKey{id: m.ClusterID, addresses: slices.Sorted(maps.Values(m.Brokers))}, err
 }
 
-// head returns the beginning of a file with some content.
-func (k clusterKey) head(content any) fileHead {
-	const firstFormat = 5 // of plans, and of notes that have addresses
-	return fileHead{Format: max(firstFormat, stored.NeededFormat(content)), Addresses: k.addresses}
-}
+func (k clusterKey) head() fileHead { return fileHead{Format: stored.Format, Addresses: k.addresses} }
 
 func (k clusterKey) prefix() string { return fmt.Sprintf("%.16x", sha256.Sum256([]byte(k.id))) }
 
@@ -78,7 +74,7 @@ func readClusterFile(path string, target any) error {
 	if err := json.Unmarshal(data, &head); err != nil {
 		return err
 	}
-	if err := stored.CheckFormat(head.Format, stored.Newest); err != nil {
+	if err := stored.CheckFormat(head.Format, stored.Format); err != nil {
 		return err
 	}
 	return json.Unmarshal(data, target)

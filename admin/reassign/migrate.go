@@ -8,13 +8,12 @@ import (
 	"kdrill/admin"
 )
 
-// migrate completes a plan of format 5, which has neither its goal nor its risks. A newer plan only has that format if it needs neither.
+// migrate completes a plan of format 5, which has neither its goal nor its risks.
 func (p *storedPlan) migrate() {
 	const formatWithGoal = 6
 	if p.Format >= formatWithGoal {
 		return
 	}
-	p.isMigrated = true
 	p.Goal = goalOfCommand(p.Command)
 	racks := p.racks()
 	hasUnknownDisk := map[int32]bool{}
@@ -37,20 +36,6 @@ func (p *storedPlan) migrate() {
 		accept(r.MayStall && !sameBrokers(r.From, r.To), MayStall, FewerInSync)
 		accept(r.Size != 0 && slices.ContainsFunc(r.Adding(), func(id int32) bool { return hasUnknownDisk[id] }), UnknownDisk)
 	}
-}
-
-// withoutMigration keeps a plan in format 5 for as long as it can, because the release that wrote it may still be running it.
-func (p *storedPlan) withoutMigration() storedPlan {
-	plain := *p
-	if !p.isMigrated || p.MovesPerBroker > 0 || p.IsVerified {
-		return plain
-	}
-	plain.Goal = goal{}
-	plain.Moves = slices.Clone(p.Moves)
-	for i := range plain.Moves {
-		plain.Moves[i].Risks = nil
-	}
-	return plain
 }
 
 // goalOfCommand parses what [Request.Command] wrote for format 5. No topic or pattern contains a space or a quote.

@@ -21,7 +21,7 @@ type Reassignment struct {
 	// MayStall reports that the partition has no leader, or keeps a replica that is out of sync.
 	MayStall bool `json:"may_stall,omitempty"`
 	// Risks are the kinds of harm that the preview has named.
-	Risks []HarmKind `json:"risks,omitempty" format:"6"`
+	Risks []HarmKind `json:"risks,omitempty"`
 }
 
 // DirMove puts a replica into a log directory of its broker.

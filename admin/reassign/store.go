@@ -52,11 +52,9 @@ type storedPlan struct {
 	Brokers   []BrokerPlan   `json:"brokers"`
 	Moves     []Reassignment `json:"moves"`
 
-	Goal           goal `json:"goal,omitzero" format:"6"`
-	MovesPerBroker int  `json:"moves_per_broker,omitempty" format:"6"`
-	IsVerified     bool `json:"verified,omitempty" format:"6"` // the moves of a sent plan were seen to have arrived
-
-	isMigrated bool
+	Goal           goal `json:"goal,omitzero"`
+	MovesPerBroker int  `json:"moves_per_broker,omitempty"`
+	IsVerified     bool `json:"verified,omitempty"` // the moves of a sent plan were seen to have arrived
 }
 
 // planStore is the file of a [storedPlan]. The process that runs the plan locks a file beside it, and the system ends that lock with
@@ -157,9 +155,8 @@ func (s *planStore) update(change func(*storedPlan)) error {
 	}
 	change(&s.storedPlan)
 	s.version = nil
-	written := s.withoutMigration()
-	written.fileHead = s.key.head(written)
-	data, err := json.Marshal(written)
+	s.fileHead = s.key.head()
+	data, err := json.Marshal(s.storedPlan)
 	if err != nil {
 		return err
 	}

@@ -253,8 +253,8 @@ func TestAPlanOfFormat5IsFinished(t *testing.T) {
 		s.topic("late", 1, on(2))
 		s.wish = &wish{Request: reassign.Request{Off: on(2), Throttle: 1}}
 		s.ends(s.verify(), "^Replicas of 8 partitions moved. Done")
-		if after := s.storedPlan(); after.Format != 5 {
-			t.Errorf("the release that began the plan cannot read format %d", after.Format)
+		if after := s.storedPlan(); after.Format <= 5 {
+			t.Errorf("the plan still has format %d", after.Format)
 		}
 		if n := s.countOn(2); n > 0 || len(big.Configs)+len(s.cluster.Broker(1).Configs) > 0 {
 			t.Error(s.describeCluster())

@@ -12,7 +12,6 @@ import (
 	"github.com/gofrs/flock"
 
 	"kdrill/internal/atomicfile"
-	"kdrill/internal/stored"
 )
 
 // throttleNote has the settings that a move has changed. It is a file, because another command may see the end of the move.
@@ -45,9 +44,7 @@ func (e Executor) lockThrottleNote(ctx context.Context, key clusterKey) (*thrott
 		note.unlock()
 		return nil, damagedNoteError{fmt.Errorf("%s: %w; delete the file to forget the throttle of the last move", note.path, err)}
 	}
-	if note.Format != stored.First { // the note of an older release stays readable for it
-		note.fileHead = key.head(note.Changes)
-	}
+	note.fileHead = key.head()
 	return note, nil
 }
 

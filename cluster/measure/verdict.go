@@ -57,7 +57,7 @@ type Verdict struct {
 	Unread       int64 `json:"unread"`      // never delivered to a group
 	Read         int64 `json:"-"`           // delivered to a group, and still in the topic
 	// Unchecked are the acknowledged records like a sample. They cannot be recognised, so the other counts leave them out.
-	Unchecked int64 `json:"unchecked,omitempty" format:"10"`
+	Unchecked int64 `json:"unchecked,omitempty"`
 
 	// The longest stall of any partition.
 	ClusterStall int64 `json:"cluster_stall_ms"`

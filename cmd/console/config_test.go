@@ -25,7 +25,7 @@ func TestSettingsFile(t *testing.T) {
 		{"wrong value", "theme: purple\n", "theme purple: must be a file, or one of dark, light", cli.ExitUsage},
 		{"no unit", "refresh: 2\n", `missing unit in duration "2"`, cli.ExitUsage},
 		{"no boolean", "mouse: perhaps\n", "mouse: must be true or false", cli.ExitUsage},
-		{"newer file", "format: 9\ntheme: light\n", "newer version of kdrill", cli.ExitUsage},
+		{"newer file", "format: 99\ntheme: light\n", "newer version of kdrill", cli.ExitUsage},
 		{"changed keys", "keys:\n  kill: ctrl+k\n  down: [n, ctrl+n]\n  new: j\n", "n ctrl+n down", 0},
 		{"no keys", "keys:\n", "refresh    1s", 0},
 		{"key of another action", "keys:\n  stop: f2\n  kill: n\n", "settings.yaml: line 3: kill: n is the key of new", cli.ExitUsage},

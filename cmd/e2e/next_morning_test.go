@@ -9,7 +9,6 @@ import (
 	"kdrill/cluster"
 	"kdrill/cluster/control"
 	"kdrill/cluster/measure"
-	"kdrill/internal/stored"
 )
 
 func TestARebootIsNoFault(t *testing.T) {
@@ -49,9 +48,6 @@ func TestAMeasurementEndsAtItsLimitAndKeepsItsResult(t *testing.T) {
 	clients := measure.ByHand{Team: measure.Team{Cluster: client, By: "console", Timeout: ample}, Limit: 10 * time.Second}
 	if _, err := clients.Start(t.Context(), measure.Choice{Topic: "orders", Itself: true}); err != nil {
 		t.Fatal(err)
-	}
-	if spec, err := client.Spec(); err != nil || stored.NeededFormat(spec) != 9 {
-		t.Errorf("got format %d, %v; want 9", stored.NeededFormat(spec), err)
 	}
 	haveEnded := func() bool {
 		measures := func(n cluster.NodeStatus) bool { return n.Role == cluster.Measuring && !n.Finished() }

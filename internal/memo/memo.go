@@ -13,7 +13,6 @@ import (
 	"os"
 	"path/filepath"
 	"reflect"
-	"strconv"
 	"sync"
 	"time"
 
@@ -91,8 +90,7 @@ func (m *file) update(pointer any, change func()) error {
 	}
 	decode(before, pointer)
 	change()
-	value := reflect.ValueOf(pointer).Elem().Interface()
-	after, err := stored.EncodeJSON(value, stored.Rest{"format": strconv.AppendInt(nil, int64(stored.NeededFormat(value)), 10)})
+	after, err := stored.EncodeJSON(pointer)
 	if err != nil {
 		return err
 	}
@@ -114,7 +112,7 @@ func (m *file) checkFormat() error {
 	data, _ := os.ReadFile(m.path)
 	var header struct{ Format int }
 	decode(data, &header)
-	return stored.CheckFormat(header.Format, stored.Newest)
+	return stored.CheckFormat(header.Format, stored.Format)
 }
 
 // lockTimeout limits the wait for a process that was suspended during an update.

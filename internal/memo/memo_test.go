@@ -7,17 +7,17 @@ import (
 
 type visits struct {
 	Count int    `json:"count"`
-	Guest string `json:"guest,omitempty" format:"5"`
+	Guest string `json:"guest,omitempty"`
 }
 
-func TestTheFileHasTheLowestFormatThatHoldsItsValue(t *testing.T) {
+func TestAFileGetsTheFormatUnlessItIsNewer(t *testing.T) {
 	m := In[visits](t.TempDir(), "visits", "zoo")
 	for _, step := range []struct {
 		before, guest, want string
 		isRefused           bool
 	}{
-		{before: `{"count":1}`, want: `{"count":2,"format":1}`},
-		{before: `{"count":1}`, guest: "ann", want: `{"count":2,"format":5,"guest":"ann"}`},
+		{before: `{"count":1}`, want: `{"count":2,"format":12}`},
+		{before: `{"count":1,"format":5}`, guest: "ann", want: `{"count":2,"guest":"ann","format":12}`},
 		{before: `{"count":1,"format":99}`, want: `{"count":1,"format":99}`, isRefused: true},
 	} {
 		if err := os.WriteFile(m.file.path, []byte(step.before), 0o600); err != nil {

@@ -11,19 +11,12 @@ type fleet struct {
 	Ships  []ship           `yaml:"ships,omitempty"`
 	Ports  map[string]*port `yaml:"ports,omitempty"`
 	Office port             `yaml:"office,omitempty"`
-	Radio  string           `yaml:"radio,omitempty" format:"2"`
+	Radio  string           `yaml:"radio,omitempty"`
 }
 
 type ship struct {
 	Name  string   `yaml:"name"`
-	Sonar []string `yaml:"sonar,omitempty" format:"3"`
-}
-
-func (s ship) NeededFormat() int {
-	if s.Name == "submarine" {
-		return Unnumbered
-	}
-	return First
+	Sonar []string `yaml:"sonar,omitempty"`
 }
 
 type port struct {
@@ -32,41 +25,31 @@ type port struct {
 
 func TestRewrite(t *testing.T) {
 	rename := func(f *fleet) { f.Owner = "bo" }
-	addRadio := func(f *fleet) { f.Radio = "vhf" }
 	for name, tt := range map[string]struct {
 		old    string
 		change func(*fleet)
 		want   string
 	}{
-		"old content has no number": {"", rename, "owner: bo\n"},
-		"a key raises the format":   {"", addRadio, "format: 2\nradio: vhf\n"},
-		"a value raises the format": {
-			"", func(f *fleet) { f.Ships = []ship{{Name: "submarine", Sonar: []string{}}} },
-			"format: 2\nships:\n    - name: submarine\n",
-		},
-		"the format falls again":          {"format: 2\nradio: vhf\n", func(f *fleet) { f.Radio = "" }, "format: 1\n"},
-		"an unnumbered file stays usable": {"radio: vhf\n", rename, "radio: vhf\nowner: bo\n"},
-		"an unnumbered file gets a newer key": {
-			"radio: vhf\nships: [{name: a}]\n", func(f *fleet) { f.Ships[0].Sonar = []string{"x"} },
-			"radio: vhf\nships: [{name: a, sonar: [x]}]\nformat: 3\n",
-		},
-		"unknown keys keep their text and format": {
+		"a new file":      {"", rename, "format: 12\nowner: bo\n"},
+		"an older format": {"format: 2\nradio: vhf\n", func(f *fleet) { f.Radio = "" }, "format: 12\n"},
+		"no number":       {"radio: vhf\n", rename, "radio: vhf\nformat: 12\nowner: bo\n"},
+		"unknown keys keep their text": {
 			"format: 3\ninsurance: {since: 1.10} # mine\nowner: al\n", rename,
-			"format: 3\ninsurance: {since: 1.10} # mine\nowner: bo\n",
+			"format: 12\ninsurance: {since: 1.10} # mine\nowner: bo\n",
 		},
 		"an unknown key follows its item": {
 			"ships: [{name: a, tonnage: 1}, {name: b, tonnage: 2}]\n", func(f *fleet) { f.Ships = f.Ships[1:] },
-			"ships: [{name: b, tonnage: 2}]\n",
+			"ships: [{name: b, tonnage: 2}]\nformat: 12\n",
 		},
 		"an unknown key is removed with its entry": {
 			"ports: {a: {cranes: 1}, b: {cranes: 2}}\n", func(f *fleet) { delete(f.Ports, "a") },
-			"ports: {b: {cranes: 2}}\n",
+			"ports: {b: {cranes: 2}}\nformat: 12\n",
 		},
-		"a struct with only unknown keys": {"office: {cranes: 1}\n", rename, "office: {cranes: 1}\nowner: bo\n"},
-		"an alias of a changed value":     {"owner: &o al\ninsurance: *o\n", rename, "owner: bo\ninsurance: al\n"},
+		"a struct with only unknown keys": {"office: {cranes: 1}\n", rename, "office: {cranes: 1}\nformat: 12\nowner: bo\n"},
+		"an alias of a changed value":     {"owner: &o al\ninsurance: *o\n", rename, "owner: bo\ninsurance: al\nformat: 12\n"},
 		"a merged unknown key": {
 			"ports:\n  a: &a {cranes: 1}\n  b: {<<: *a}\n", func(f *fleet) { delete(f.Ports, "a") },
-			"ports:\n    b: {cranes: 1}\n",
+			"ports:\n    b: {cranes: 1}\nformat: 12\n",
 		},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"reflect"
 	"slices"
+	"strings"
 
 	"go.yaml.in/yaml/v3"
 
@@ -58,7 +59,7 @@ func unknownBelow(n *yaml.Node, t reflect.Type, path []step) []UnknownKey {
 	case reflect.Pointer:
 		return unknownBelow(n, t.Elem(), path)
 	case reflect.Struct:
-		return unknownInStruct(n, Fields(t, "yaml"), path)
+		return unknownInStruct(n, fieldsOf(t), path)
 	case reflect.Map:
 		for key, value := range entries(n) {
 			all = append(all, unknownBelow(&value, t.Elem(), append(path, step{key: key}))...)
@@ -67,7 +68,7 @@ func unknownBelow(n *yaml.Node, t reflect.Type, path []step) []UnknownKey {
 		if t.Elem().Kind() != reflect.Struct {
 			return nil
 		}
-		first := Fields(t.Elem(), "yaml")[0].Key
+		first := fieldsOf(t.Elem())[0].key
 		for _, item := range resolve(n).Content {
 			toItem := step{key: first, inList: true, identity: entries(item)[first].Value}
 			all = append(all, unknownBelow(item, t.Elem(), append(path, toItem))...)
@@ -76,17 +77,37 @@ func unknownBelow(n *yaml.Node, t reflect.Type, path []step) []UnknownKey {
 	return all
 }
 
-func unknownInStruct(n *yaml.Node, fields []Field, path []step) []UnknownKey {
+// field is a key of a mapping.
+type field struct {
+	key    string
+	goType reflect.Type
+}
+
+// fieldsOf returns the keys of a struct.
+func fieldsOf(t reflect.Type) (all []field) {
+	for f := range t.Fields() {
+		key, options, _ := strings.Cut(f.Tag.Get("yaml"), ",")
+		switch {
+		case !f.IsExported() || key == "-":
+		case options == "inline":
+			all = append(all, fieldsOf(f.Type)...)
+		default:
+			all = append(all, field{cmp.Or(key, strings.ToLower(f.Name)), f.Type})
+		}
+	}
+	return all
+}
+
+func unknownInStruct(n *yaml.Node, fields []field, path []step) []UnknownKey {
 	var known []string
-	for _, field := range fields {
-		known = append(known, field.Key)
+	for _, f := range fields {
+		known = append(known, f.key)
 	}
 	var all []UnknownKey
 	for key, value := range entries(n) {
-		field, ok := findField(fields, key)
-		if ok {
-			toField := step{key: key, optional: field.Type.Kind() == reflect.Struct}
-			all = append(all, unknownBelow(&value, field.Type, append(path, toField))...)
+		if i := slices.Index(known, key); i >= 0 {
+			toField := step{key: key, optional: fields[i].goType.Kind() == reflect.Struct}
+			all = append(all, unknownBelow(&value, fields[i].goType, append(path, toField))...)
 			continue
 		}
 		all = append(all, UnknownKey{Name: key, Line: lineOfKey(n, key, &value), meant: Misspelt(key, known), path: path, value: &value})
@@ -94,7 +115,7 @@ func unknownInStruct(n *yaml.Node, fields []Field, path []step) []UnknownKey {
 	return all
 }
 
-// Misspelt returns the known key that the user probably meant, or "" if key is rather one of another release.
+// Misspelt returns the known key that the user probably meant, or "" if none is similar.
 func Misspelt(key string, known []string) string {
 	const mostWrongLetters = 2
 	return spelling.Nearest(key, known, min(mostWrongLetters, len(key)-1))
@@ -110,9 +131,8 @@ func lineOfKey(mapping *yaml.Node, key string, value *yaml.Node) int {
 	return value.Line
 }
 
-// keepUnknown copies the unknown keys of old to next, unless their mapping was removed. It reports whether it copied any.
-func keepUnknown(old, next *yaml.Node, t reflect.Type) bool {
-	kept := false
+// keepUnknown copies the unknown keys of old to next, unless their mapping was removed.
+func keepUnknown(old, next *yaml.Node, t reflect.Type) {
 	for _, key := range findUnknown(old, t) {
 		if key.value.Decode(new(any)) != nil { // its aliases have no end
 			continue
@@ -125,10 +145,8 @@ func keepUnknown(old, next *yaml.Node, t reflect.Type) bool {
 		}
 		if mapping != nil {
 			mapping.Content = append(mapping.Content, keyNode(key.Name), withoutAliases(key.value))
-			kept = true
 		}
 	}
-	return kept
 }
 
 // follow returns the node to which the step leads from n, nil if it was removed.

@@ -27,7 +27,7 @@ func DecodeYAML(data []byte, target any) ([]UnknownKey, error) {
 	if err != nil {
 		return nil, err
 	}
-	if err := CheckFormat(format, Newest); err != nil {
+	if err := CheckFormat(format, Format); err != nil {
 		return nil, err
 	}
 	if err := root.Decode(target); err != nil {
@@ -48,25 +48,19 @@ func UpdateYAML[T any](old []byte, value *T) ([]byte, error) {
 	if err := next.Encode(value); err != nil {
 		return nil, err
 	}
-	var previous Previous
 	if root, _ := parse(old); root != nil { // a damaged file has nothing to keep
-		previous.Declared, _ = declaredFormat(root)
-		if err := CheckFormat(previous.Declared, Newest); err != nil {
+		format, _ := declaredFormat(root)
+		if err := CheckFormat(format, Format); err != nil {
 			return nil, err
 		}
-		var before T
-		if root.Decode(&before) == nil {
-			previous.Needed = NeededFormat(&before)
-			previous.UnknownKeys = keepUnknown(root, &next, reflect.TypeFor[T]())
+		if root.Decode(new(T)) == nil {
+			keepUnknown(root, &next, reflect.TypeFor[T]())
 		}
 	}
-	if format := previous.FormatFor(value); format > First || previous.Declared > 0 {
-		number := &yaml.Node{Kind: yaml.ScalarNode, Value: strconv.Itoa(format)}
-		next.Content = append([]*yaml.Node{keyNode(formatKey), number}, next.Content...)
-	}
-	if len(next.Content) > 0 {
-		next.Style = 0 // an empty struct is encoded as {}
-	}
+
+	number := &yaml.Node{Kind: yaml.ScalarNode, Value: strconv.Itoa(Format)}
+	next.Content = append([]*yaml.Node{keyNode(formatKey), number}, next.Content...)
+	next.Style = 0 // an empty struct is encoded as {}
 	return commented.Update(old, &next)
 }
 

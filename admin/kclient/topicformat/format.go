@@ -10,7 +10,6 @@ import (
 	"strings"
 
 	"kdrill/internal/lazy"
-	"kdrill/internal/stored"
 )
 
 // Format describes the keys and values of topics that were written without a registry. Its keys are the names of the flags.
@@ -20,8 +19,8 @@ type Format struct {
 	Message string `yaml:"message,omitempty" json:"message,omitempty"` // of a Protobuf file
 	Decoder string `yaml:"decoder,omitempty" json:"decoder,omitempty"` // a shell command
 
-	KeySchema  string `yaml:"key-schema,omitempty" json:"key_schema,omitempty" format:"3"`
-	KeyMessage string `yaml:"key-message,omitempty" json:"key_message,omitempty" format:"3"`
+	KeySchema  string `yaml:"key-schema,omitempty" json:"key_schema,omitempty"`
+	KeyMessage string `yaml:"key-message,omitempty" json:"key_message,omitempty"`
 }
 
 // Values of [Format.Schema] that name no file.
@@ -57,15 +56,6 @@ func (f Format) OfPart(kind string) Format {
 		return f.Keys()
 	}
 	return Format{Topic: f.Topic, Schema: f.Schema, Message: f.Message, Decoder: f.Decoder}
-}
-
-// NeededFormat implements [stored.Versioned]. Earlier releases take glue for the name of a file.
-func (f Format) NeededFormat() int {
-	const withGlue = 3
-	if f.IsGlue() {
-		return withGlue
-	}
-	return stored.First
 }
 
 // Check returns an error if the fields do not fit together. It does not read the file.
