@@ -13,7 +13,7 @@ type Beginning struct {
 	Latest   time.Time `json:"latest"`
 }
 
-// BeginningKind says where the time of a beginning comes from. Recordings of older releases have none, which counts as observed.
+// BeginningKind says where the time of a beginning comes from.
 type BeginningKind string
 
 // The kinds of beginnings.

@@ -75,9 +75,9 @@ type Event struct {
 	AtKind BeginningKind `json:"at_kind,omitempty"`
 	// Turn is the position of a fault's node in its rolling restart, from 1. It is 0 for other faults, and in older timelines.
 	Turn int `json:"turn,omitempty"`
-	// Removed lists the ids that left the ISR because they are no longer replicas. Read it with [phrases.IsOfRemovedReplica].
+	// Removed lists the ids that left the ISR because they are no longer replicas.
 	Removed string `json:"removed,omitempty"`
-	// Rebalance names the members that left or joined a group. Read it with [phrases.MemberChanges]. In a recovery, it shows
+	// Rebalance names the members that left or joined a group. In a recovery, it shows
 	// that a group has recovered without its consumer.
 	Rebalance string `json:"rebalance,omitempty"`
 	// Fault is the id of the fault during which the event happened, empty outside of faults.

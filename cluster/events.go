@@ -5,6 +5,7 @@ import (
 	"bytes"
 	"encoding/json"
 	"errors"
+	"fmt"
 	"io"
 	"io/fs"
 	"iter"
@@ -12,6 +13,7 @@ import (
 	"time"
 
 	"kdrill/admin"
+	"kdrill/internal/stored"
 )
 
 // ReadTimeline yields the events in the file, starting with number from, or with the oldest one that is left. Negative numbers count
@@ -53,8 +55,7 @@ func NextEventNumber(path string) int {
 	}
 }
 
-// TimelineHead is the first line of a timeline that was shortened. It keeps the numbers of events and the ids of faults stable. Older
-// releases read it as an ordinary event.
+// TimelineHead is the first line of a timeline that was shortened. It keeps the numbers of events and the ids of faults stable.
 type TimelineHead struct {
 	Event
 	Number int `json:"number"` // of this line
@@ -190,14 +191,15 @@ func (l EventLine) isObject() bool {
 func (l EventLine) Event() (Event, error) {
 	var e struct {
 		Event
-		Format int `json:"format"` // 1 if omitted, as in all lines so far
+		Format int `json:"format"`
 	}
 	if json.Unmarshal(l, &e) != nil {
 		return Event{At: l.Time(), Kind: admin.KindObserver, Subject: admin.EventsMissed, Note: "one is missing: its line is damaged"}, nil
 	}
-	if e.Format > 1 {
-		return Event{}, errors.New("a newer kdrill wrote the timeline: use that one")
+	if err := stored.Check(e.Format); err != nil {
+		return Event{}, fmt.Errorf("the timeline: %w", err)
 	}
+	stored.Migrate(e.Format, &e.Event, EventMigrations...)
 	return e.Event, nil
 }
 
@@ -216,10 +218,10 @@ func (l EventLine) Time() time.Time {
 	return e.At
 }
 
-// MayBe reports whether the event may have one of the kinds, or a newer format. [EventLine.Event] decides.
+// MayBe reports whether the event may have one of the kinds. [EventLine.Event] decides.
 func (l EventLine) MayBe(kinds ...string) bool {
 	_, rest, found := bytes.Cut(l, []byte(`"kind":"`))
-	if !found || bytes.Contains(l, []byte(`"format"`)) {
+	if !found {
 		return true
 	}
 	kind, _, _ := bytes.Cut(rest, []byte(`"`))

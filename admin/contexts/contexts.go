@@ -52,6 +52,14 @@ type Context struct {
 	Theme string `yaml:"theme,omitempty"`
 }
 
+// Destination is where kubectl and docker led when a context was added. Their current contexts change, and a name must not follow them.
+type Destination struct {
+	Kube   route.Kube `yaml:"kubectl,omitempty"`
+	Docker string     `yaml:"docker-context,omitempty"`
+	// Pending is true if kubectl had no context yet. The first use then stores it.
+	Pending bool `yaml:"pending,omitempty"`
+}
+
 // Colours are the possible colours of a name.
 var Colours = []string{"red", "amber", "green", "blue"}
 
@@ -121,7 +129,7 @@ func Load(dir string) (*File, error) {
 			return nil, fmt.Errorf("%s: context %s: %w", f.Path(), name, err)
 		}
 	}
-	if err := f.loadDestinations(); err != nil {
+	if err := f.migrateDestinations(); err != nil {
 		return nil, err
 	}
 	return f, nil

@@ -34,3 +34,21 @@ func TestDestinationsOfFormat11MoveIntoTheirContexts(t *testing.T) {
 		t.Error("the old file is left")
 	}
 }
+
+func TestOrdersOfFormat11FollowTheirColumns(t *testing.T) {
+	dir := t.TempDir()
+	writeConfig(t, dir, layoutsName, `{"format": 2, "layouts": [
+		{"screen": "topics", "sort": ["-size"], "filter": "size"},
+		{"screen": "topic", "sort": ["read by", "", "read by"]},
+		{"screen": "group", "sort": ["end", "-reading"]}]}`)
+	layouts := load(t, dir)
+	for screen, want := range map[string]Layout{
+		"topics": {Sort: []string{"-replica size"}, Filter: "size"},
+		"topic":  {Sort: []string{"consumer", "", "read by"}},
+		"group":  {Sort: []string{"end", "-read rate"}},
+	} {
+		if got := layouts.Of(Place{Screen: screen}); !got.Equal(want) {
+			t.Errorf("%s: got %+v, want %+v", screen, got, want)
+		}
+	}
+}

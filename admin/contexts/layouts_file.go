@@ -48,11 +48,11 @@ func readLayouts(dir string) (layoutsFile, error) {
 	if err != nil {
 		return layoutsFile{}, errors.Unwrap(err)
 	}
-	if err := checkFormat(data, stored.Format); err != nil {
-		return layoutsFile{}, err
-	}
 	var file layoutsFile
-	if json.Unmarshal(data, &file) != nil || file.Format == 0 {
+	switch err := stored.DecodeJSON(data, &file, layoutsMigrations...); {
+	case stored.IsNewer(err):
+		return layoutsFile{}, err
+	case err != nil || file.Format == 0:
 		return layoutsFile{}, errDamaged
 	}
 	return file, nil

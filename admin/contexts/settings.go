@@ -13,7 +13,6 @@ import (
 	"kdrill/internal/commented"
 	"kdrill/internal/stored"
 	"kdrill/internal/userfile"
-	"kdrill/internal/yamltext"
 )
 
 // Settings are the user's own defaults for flags of the console, by the name of the flag.
@@ -29,15 +28,9 @@ func LoadSettings(dir string) (Settings, error) {
 	if err != nil {
 		return nil, err
 	}
-	if err := checkFormat(data, stored.Format); err != nil {
-		return nil, fmt.Errorf("%s: %w", path, err)
-	}
-	if mistake := yamltext.Check(data); mistake != nil {
-		return nil, fmt.Errorf("%s: %w", path, mistake)
-	}
 	all := Settings{}
-	if err := yaml.Unmarshal(data, &all); err != nil {
-		return nil, fmt.Errorf("%s: %w", path, stored.WithoutValues(err))
+	if _, err := stored.DecodeYAML(data, &all); err != nil {
+		return nil, fmt.Errorf("%s: %w", path, err)
 	}
 	delete(all, "format")
 	return all, nil
@@ -76,15 +69,6 @@ func SaveSetting(dir, name, value string) error {
 		return fmt.Errorf("%s: %w", path, err)
 	}
 	return (&File{dir: dir}).write(filepath.Base(path), data)
-}
-
-// checkFormat returns an error if a file in YAML or JSON has a higher format than newest. It ignores all other mistakes.
-func checkFormat(data []byte, newest int) error {
-	var head struct{ Format int }
-	if yaml.Unmarshal(data, &head) != nil {
-		return nil
-	}
-	return stored.CheckFormat(head.Format, newest)
 }
 
 // readOptional returns the text of a file that need not exist.

@@ -339,23 +339,6 @@ func TestAStandstillOfAnotherKindIsNoEnd(t *testing.T) {
 	}
 }
 
-func TestEventsHaveTheirValuesInFieldsOrInAnOlderText(t *testing.T) {
-	for _, tt := range []struct {
-		event admin.Event
-		want  string
-	}{
-		{admin.Event{Kind: admin.KindISR, Note: "moved", Removed: "3"}, "true "},
-		{admin.Event{Kind: admin.KindISR, Note: "broker-3 is no longer a replica"}, "true "},
-		{admin.Event{Kind: admin.KindGroup, Note: "a member has left", Rebalance: "m2 left"}, "false m2 left"},
-		{admin.Event{Kind: admin.KindGroup, Note: "2 members -> 1 member: m2 left"}, "false m2 left"},
-		{admin.Event{Kind: admin.KindFault, Note: "by hand: broker-3 is no longer a replica"}, "false "},
-	} {
-		if got := fmt.Sprintf("%t %s", phrases.IsOfRemovedReplica(tt.event), phrases.MemberChanges(tt.event)); got != tt.want {
-			t.Errorf("%+v: %q, want %q", tt.event, got, tt.want)
-		}
-	}
-}
-
 func TestAnEmptyISRIsNamed(t *testing.T) {
 	for want, e := range map[string]admin.Event{"2 -> none": {Old: "2"}, "none -> 2": {New: "2"}} {
 		e.Kind = admin.KindISR

@@ -5,7 +5,6 @@ import (
 	"time"
 
 	"kdrill/admin"
-	"kdrill/admin/phrases"
 )
 
 // Timeline has the failures that the events of a cluster reveal. They complete a [History], because snapshots cannot show all failures:
@@ -133,7 +132,7 @@ func (t *Timeline) changeISR(e *admin.Event) {
 			t.absences[id].endWithCatchUp()
 		}
 	}
-	if !isPartition || phrases.IsOfRemovedReplica(*e) {
+	if !isPartition || e.Removed != "" {
 		return
 	}
 	for _, id := range before {

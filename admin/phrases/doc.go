@@ -1,3 +1,3 @@
 // Package phrases words the values of a snapshot for commands and screens: configs, features, events, groups and the recent past.
-// It also reads those words back, from a user and from the events of older releases.
+// It also reads those words back from a user.
 package phrases

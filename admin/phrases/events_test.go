@@ -1,7 +1,6 @@
 package phrases
 
 import (
-	"fmt"
 	"testing"
 
 	"kdrill/admin"
@@ -54,21 +53,6 @@ func TestTheChangeAndTheNoteOfAnEvent(t *testing.T) {
 	} {
 		if _, _, change, note := EventColumns(e); change+"|"+note != want {
 			t.Errorf("got %q, want %q", change+"|"+note, want)
-		}
-	}
-}
-
-func TestOlderEventsHaveTheirValuesInTheNote(t *testing.T) {
-	const removed = "broker-2 is no longer a replica"
-	for want, events := range map[string][]admin.Event{
-		"true ":              {{Kind: admin.KindISR, Removed: "2"}, {Kind: admin.KindISR, Note: removed}},
-		"false ":             {{Kind: admin.KindISR, Note: "2 of 3: late"}, {Kind: admin.KindLeader, Note: removed}},
-		"false email-3 left": {{Kind: admin.KindGroup, Rebalance: "email-3 left"}, {Kind: admin.KindGroup, Note: "stable: email-3 left"}},
-	} {
-		for _, e := range events {
-			if got := fmt.Sprint(IsOfRemovedReplica(e), " ", MemberChanges(e)); got != want {
-				t.Errorf("%+v: got %q, want %q", e, got, want)
-			}
 		}
 	}
 }

@@ -3,7 +3,6 @@ package reassign
 import (
 	"context"
 	"crypto/sha256"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -62,7 +61,7 @@ func (k clusterKey) pathIn(dir string) string {
 }
 
 // readClusterFile leaves target unchanged if there is no file.
-func readClusterFile(path string, target any) error {
+func readClusterFile[T any](path string, target *T, migrations ...stored.Migration[T]) error {
 	data, err := os.ReadFile(path)
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil
@@ -70,12 +69,5 @@ func readClusterFile(path string, target any) error {
 	if err != nil {
 		return err
 	}
-	var head fileHead
-	if err := json.Unmarshal(data, &head); err != nil {
-		return err
-	}
-	if err := stored.CheckFormat(head.Format, stored.Format); err != nil {
-		return err
-	}
-	return json.Unmarshal(data, target)
+	return stored.DecodeJSON(data, target, migrations...)
 }

@@ -6,14 +6,14 @@ import (
 	"strings"
 
 	"kdrill/admin"
+	"kdrill/internal/stored"
 )
 
-// migrate completes a plan of format 5, which has neither its goal nor its risks.
-func (p *storedPlan) migrate() {
-	const formatWithGoal = 6
-	if p.Format >= formatWithGoal {
-		return
-	}
+var planMigrations = []stored.Migration[storedPlan]{
+	{To: 6, Apply: (*storedPlan).addGoalAndRisks},
+}
+
+func (p *storedPlan) addGoalAndRisks() {
 	p.Goal = goalOfCommand(p.Command)
 	racks := p.racks()
 	hasUnknownDisk := map[int32]bool{}

@@ -120,10 +120,9 @@ func (s *planStore) reload() error {
 		return nil
 	}
 	var plan storedPlan
-	if err := errors.Join(readClusterFile(s.path, &plan), plan.check()); err != nil {
+	if err := errors.Join(readClusterFile(s.path, &plan, planMigrations...), plan.check()); err != nil {
 		return fmt.Errorf("%s: %w; delete the file to forget the last plan", s.path, err)
 	}
-	plan.migrate()
 	s.storedPlan = plan
 	s.version = now
 	return nil

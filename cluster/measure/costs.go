@@ -71,7 +71,7 @@ func (v *Verdict) HasOnlySamples() bool { return v.Unchecked > 0 && v.Unchecked 
 // UserPrograms returns the names of the user's own programs. What they do with records is not measured.
 func (v *Verdict) UserPrograms() (names []string) {
 	for _, p := range v.Programs {
-		if p.User || v.NoWriter && v.NoGroup { // older releases did not mark them
+		if p.User {
 			names = append(names, p.Name)
 		}
 	}

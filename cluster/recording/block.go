@@ -12,15 +12,14 @@ import (
 	"time"
 
 	"github.com/klauspost/compress/zstd"
-)
 
-// Format is the version of the format. A reader accepts only this one: new columns need no new version.
-const Format = 1
+	"kdrill/internal/stored"
+)
 
 const titleWords = "kdrill recording "
 
 // title is the first line of a file.
-var title = titleWords + strconv.Itoa(Format) + "\n"
+var title = titleWords + strconv.Itoa(stored.Format) + "\n"
 
 // kind says what a block contains. None is the first letter of the title, since files may be joined.
 type kind byte
@@ -97,19 +96,14 @@ func (h header) check(raw, contents []byte) error {
 	return nil
 }
 
-// checkTitle returns an error if a line is not the title of a file in this format.
-func checkTitle(line string) error {
-	version, ours := strings.CutPrefix(line, titleWords)
-	n, err := strconv.Atoi(strings.TrimSuffix(version, "\n"))
-	switch {
-	case !ours || err != nil:
-		return ErrNoRecording
-	case n > Format:
-		return fmt.Errorf("a newer kdrill wrote it, in format %d: use that release", n)
-	case n < Format:
-		return fmt.Errorf("format %d is unknown", n)
+// parseTitle returns the format in the first line of a file.
+func parseTitle(line string) (format int, err error) {
+	number, isOurs := strings.CutPrefix(line, titleWords)
+	format, err = strconv.Atoi(strings.TrimSuffix(number, "\n"))
+	if !isOurs || err != nil || format < 1 {
+		return 0, ErrNoRecording
 	}
-	return nil
+	return format, stored.Check(format)
 }
 
 // ErrNoRecording is returned for files that are no recordings.

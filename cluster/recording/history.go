@@ -66,7 +66,7 @@ func (r *Recording) replay(from, to time.Time, each func(time.Time, *Moment)) er
 	within := func(b block) bool { return !b.at.Before(from) && !b.at.After(to) }
 	visit := func(b block, m *Moment) {
 		if within(b) && m.Snapshot != nil {
-			each(b.at, m)
+			each(b.at, new(b.migrate(*m)))
 		}
 	}
 	for _, f := range r.files {

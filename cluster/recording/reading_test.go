@@ -46,7 +46,7 @@ func TestADamagedReadingIsReplaced(t *testing.T) {
 		"empty":        func(path string) error { return os.Truncate(path, 0) },
 		"cut":          func(path string) error { return os.Truncate(path, 200) },
 		"huge":         func(path string) error { return os.Truncate(path, 1<<30) },
-		"newer format": func(path string) error { return os.WriteFile(path, []byte(titleWords+"9\n"), 0o600) },
+		"newer format": func(path string) error { return os.WriteFile(path, []byte(titleWords+"99\n"), 0o600) },
 		"a pipe": func(path string) error {
 			_ = os.Remove(path)
 			return syscall.Mkfifo(path, 0o600)

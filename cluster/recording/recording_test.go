@@ -281,7 +281,7 @@ func TestOtherFilesAreRefused(t *testing.T) {
 	for content, want := range map[string]string{
 		"":                                "damaged before its first moment",
 		"PK\x03\x04 and so on":            "no recording of kdrill",
-		"kdrill recording 2\nanything":    "a newer kdrill wrote it, in format 2",
+		"kdrill recording 99\nanything":   "a newer version of kdrill wrote this file (format 99",
 		"kdrill recording 1\n":            "damaged before its first moment",
 		"kdrill rec":                      "the end of the file is missing",
 		"kdrill recording 1\nD9999999999": "damaged",

@@ -19,6 +19,7 @@ type file struct {
 	end     int64 // of the intact part that was read
 	blocks  []block
 	decoder *delta.Decoder[Moment] // for the latest columns
+	format  int                    // of the latest title
 	damage  string                 // why the rest is not readable
 	memory  int                    // for the events and columns so far
 	open    bool                   // an end block must follow
@@ -33,6 +34,7 @@ type block struct {
 	size    int
 	first   int // index of the complete moment before it, or of itself
 	decoder *delta.Decoder[Moment]
+	format  int
 }
 
 // scan adds the blocks after the end of the last scan, and returns the lines of their events.
@@ -81,12 +83,14 @@ func (f *file) next(r *bufio.Reader, contents *bytes.Buffer) (size int64, found 
 		if n := strings.IndexByte(string(line), '\n'); n >= 0 {
 			line = line[:n+1]
 		}
-		if wrong := checkTitle(string(line)); wrong != nil {
+		format, wrong := parseTitle(string(line))
+		if wrong != nil {
 			if errors.Is(err, io.EOF) && strings.HasPrefix(title, string(line)) {
 				return 0, nil, io.ErrUnexpectedEOF
 			}
 			return 0, nil, wrong
 		}
+		f.format = format
 		_, err = r.Discard(len(line))
 		return int64(len(line)), nil, err
 	}
@@ -119,7 +123,7 @@ func (f *file) next(r *bufio.Reader, contents *bytes.Buffer) (size int64, found 
 func (f *file) add(h header, contents []byte) ([]byte, error) {
 	switch h.kind {
 	case whole, change:
-		b := block{at: h.at, offset: f.end + headerSize, size: h.size, first: len(f.blocks), decoder: f.decoder}
+		b := block{at: h.at, offset: f.end + headerSize, size: h.size, first: len(f.blocks), decoder: f.decoder, format: f.format}
 		if h.kind == change && len(f.blocks) > 0 {
 			b.first = f.blocks[len(f.blocks)-1].first
 		}
@@ -167,7 +171,7 @@ func (f *file) moment(index int) (Moment, error) {
 	if err != nil {
 		return m, err
 	}
-	return m.complete(), nil
+	return f.blocks[index].migrate(m).complete(), nil
 }
 
 // replay reads the moments from the last complete one up to an index, and calls each for them. The next moment overwrites

@@ -2,7 +2,6 @@ package supervise
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
@@ -17,6 +16,7 @@ import (
 
 	"kdrill/admin"
 	"kdrill/cluster"
+	"kdrill/internal/stored"
 )
 
 // timeline is the file of events. It has one JSON object per line, in the order of recording. One goroutine appends. Any number may read; they see only
@@ -175,7 +175,7 @@ func (t *timeline) append(e cluster.Event) error {
 	} else if f, ok := t.faultOf(e); ok {
 		e.Fault, e.Since = f.Fault, e.At.Sub(f.At)
 	}
-	line, err := json.Marshal(e)
+	line, err := stored.EncodeJSON(e)
 	if err != nil {
 		return err
 	}

@@ -205,10 +205,10 @@ func FuzzEventReader(f *testing.F) {
 
 func TestATimelineOfANewerReleaseIsRefused(t *testing.T) {
 	path := filepath.Join(t.TempDir(), cluster.TimelineFile)
-	if err := os.WriteFile(path, []byte(`{"kind":"fault"}`+"\n"+`{"format":2,"kind":"fault"}`+"\n"), 0o600); err != nil {
+	if err := os.WriteFile(path, []byte(`{"kind":"fault"}`+"\n"+`{"format":99,"kind":"fault"}`+"\n"), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := openTimeline(path); err == nil || !strings.Contains(err.Error(), "a newer kdrill wrote the timeline") {
+	if _, err := openTimeline(path); err == nil || !strings.Contains(err.Error(), "the timeline: a newer version of kdrill wrote") {
 		t.Errorf("%v", err)
 	}
 }

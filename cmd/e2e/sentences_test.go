@@ -34,7 +34,7 @@ var sentenceReaders = map[string][]string{
 		"admin/reassign/words.go", "cmd/help_wrap.go", "internal/human",
 	},
 	"stored texts and logs of each release": {
-		"admin/phrases/older_events.go", "admin/event_values.go", "cluster/fault/recovery/cut.go", "cluster/values.go",
+		"cluster/migrate.go", "admin/event_values.go", "cluster/fault/recovery/cut.go", "cluster/values.go",
 	},
 	"the cluster or the user, in printed text": {"admin/doctor/explain.go", "cmd/cli/advice.go"},
 }

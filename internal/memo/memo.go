@@ -110,9 +110,10 @@ func (m *file) update(pointer any, change func()) error {
 
 func (m *file) checkFormat() error {
 	data, _ := os.ReadFile(m.path)
-	var header struct{ Format int }
-	decode(data, &header)
-	return stored.CheckFormat(header.Format, stored.Format)
+	if err := stored.DecodeJSON(data, &struct{}{}); stored.IsNewer(err) {
+		return err
+	}
+	return nil
 }
 
 // lockTimeout limits the wait for a process that was suspended during an update.

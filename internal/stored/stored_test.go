@@ -106,3 +106,24 @@ func FuzzRewrite(f *testing.F) {
 		}
 	})
 }
+
+func TestOnlyLaterMigrationsApply(t *testing.T) {
+	add := func(to int, text string) Migration[fleet] {
+		return Migration[fleet]{To: to, Apply: func(f *fleet) { f.Owner += text }}
+	}
+	migrations := []Migration[fleet]{add(3, "a"), add(Format, "b")}
+	for text, want := range map[string]string{
+		`{}`: "ab", `{"format": 2}`: "ab", `{"format": 3}`: "b", fmt.Sprintf(`{"format": %d}`, Format): "",
+		fmt.Sprintf(`{"format": %d, "owner": []}`, Format+1): "newer",
+	} {
+		var fromJSON, fromYAML fleet
+		jsonErr := DecodeJSON([]byte(text), &fromJSON, migrations...)
+		_, yamlErr := DecodeYAML([]byte(text), &fromYAML, migrations...)
+		if IsNewer(jsonErr) && IsNewer(yamlErr) {
+			fromJSON.Owner, fromYAML.Owner = "newer", "newer"
+		}
+		if fromJSON.Owner != want || fromYAML.Owner != want {
+			t.Errorf("%s: got %q and %q, want %q: %v, %v", text, fromJSON.Owner, fromYAML.Owner, want, jsonErr, yamlErr)
+		}
+	}
+}

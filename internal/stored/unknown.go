@@ -53,6 +53,10 @@ func findUnknown(root *yaml.Node, t reflect.Type) []UnknownKey {
 }
 
 func unknownBelow(n *yaml.Node, t reflect.Type, path []step) []UnknownKey {
+	if t == reflect.TypeFor[yaml.Node]() { // it takes any keys
+		return nil
+	}
+
 	path = slices.Clip(path)
 	var all []UnknownKey
 	switch t.Kind() {

@@ -13,9 +13,9 @@ import (
 	"kdrill/internal/yamltext"
 )
 
-// DecodeYAML reads a file into the struct at target, and returns the keys that it ignored. A misspelt key is an error, since the
+// DecodeYAML reads a file into target, migrates it, and returns the keys that it ignored. A misspelt key is an error, since the
 // user relies on it. Errors quote no values, because one may be a password.
-func DecodeYAML(data []byte, target any) ([]UnknownKey, error) {
+func DecodeYAML[T any](data []byte, target *T, migrations ...Migration[T]) ([]UnknownKey, error) {
 	if mistake := yamltext.Check(data); mistake != nil {
 		return nil, mistake
 	}
@@ -27,7 +27,7 @@ func DecodeYAML(data []byte, target any) ([]UnknownKey, error) {
 	if err != nil {
 		return nil, err
 	}
-	if err := CheckFormat(format, Format); err != nil {
+	if err := Check(format); err != nil {
 		return nil, err
 	}
 	if err := root.Decode(target); err != nil {
@@ -39,6 +39,7 @@ func DecodeYAML(data []byte, target any) ([]UnknownKey, error) {
 			return nil, fmt.Errorf("line %d: field %s not found: did you mean %s?", key.Line, key.Name, key.meant)
 		}
 	}
+	Migrate(format, target, migrations...)
 	return unknown, nil
 }
 
@@ -50,7 +51,7 @@ func UpdateYAML[T any](old []byte, value *T) ([]byte, error) {
 	}
 	if root, _ := parse(old); root != nil { // a damaged file has nothing to keep
 		format, _ := declaredFormat(root)
-		if err := CheckFormat(format, Format); err != nil {
+		if err := Check(format); err != nil {
 			return nil, err
 		}
 		if root.Decode(new(T)) == nil {

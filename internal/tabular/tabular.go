@@ -21,8 +21,6 @@ const (
 // Column describes the cells at one position.
 type Column struct {
 	Title string // in lower case
-	// FormerTitle is the column's name in the stored orders of older releases.
-	FormerTitle string
 
 	Kind Kind
 	Min  int  // the least width

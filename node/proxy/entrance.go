@@ -14,6 +14,7 @@ import (
 
 	"kdrill/admin/apps"
 	"kdrill/internal/atomicfile"
+	"kdrill/internal/stored"
 )
 
 // entrance has the ports through which applications reach the cluster: one as bootstrap server, and one for each broker.
@@ -199,8 +200,6 @@ type savedApplication struct {
 	Gates []savedGate `json:"gates"`
 }
 
-const portsFormat = 1
-
 // saved reads the file with the ports.
 func (p *Proxy) saved() (saved savedPorts, err error) {
 	data, err := os.ReadFile(p.ports)
@@ -210,11 +209,11 @@ func (p *Proxy) saved() (saved savedPorts, err error) {
 	if err != nil {
 		return saved, err
 	}
-	var head struct{ Format int }
-	if json.Unmarshal(data, &head) == nil && head.Format > portsFormat {
-		return saved, fmt.Errorf("%s: a newer version of kdrill wrote it (format %d): use that version", p.ports, head.Format)
+	err = stored.DecodeJSON(data, &saved)
+	if stored.IsNewer(err) {
+		return saved, fmt.Errorf("%s: %w", p.ports, err)
 	}
-	if json.Unmarshal(data, &saved) != nil {
+	if err != nil {
 		p.log.Warn("the brokers get new ports: the file with the old ones cannot be read", "file", p.ports)
 		return savedPorts{}, nil
 	}
@@ -223,7 +222,7 @@ func (p *Proxy) saved() (saved savedPorts, err error) {
 
 // save writes the ports to a file. The caller holds the mutex.
 func (p *Proxy) save() {
-	all := savedPorts{Format: portsFormat, Gates: p.opened()}
+	all := savedPorts{Format: stored.Format, Gates: p.opened()}
 	if p.outside != nil {
 		all.Outside = p.outside.opened()
 	}

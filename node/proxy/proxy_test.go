@@ -99,7 +99,7 @@ func TestBrokersKeepPortsAfterRestart(t *testing.T) {
 
 func TestPortsOfNewerReleaseStay(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "ports.json")
-	const newer = `{"format": 2, "gates": {"1": "unix:/b"}}`
+	const newer = `{"format": 99, "gates": {"1": "unix:/b"}}`
 	if err := os.WriteFile(path, []byte(newer), 0o600); err != nil {
 		t.Fatal(err)
 	}
@@ -107,7 +107,7 @@ func TestPortsOfNewerReleaseStay(t *testing.T) {
 	if err == nil {
 		_ = p.close()
 	}
-	if err == nil || !strings.Contains(err.Error(), "ports.json: a newer version of kdrill wrote it (format 2): use that version") {
+	if err == nil || !strings.Contains(err.Error(), "ports.json: a newer version of kdrill wrote this file (format 99") {
 		t.Errorf("the proxy starts with the error %v", err)
 	}
 	if now, err := os.ReadFile(path); err != nil || string(now) != newer {

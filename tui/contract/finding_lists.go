@@ -2,7 +2,6 @@ package contract
 
 import (
 	"slices"
-	"strings"
 
 	"kdrill/admin"
 	"kdrill/admin/listing"
@@ -100,8 +99,6 @@ func SubjectTypeOf(f *admin.Finding) admin.SubjectType {
 	switch {
 	case listing.IsShared(f), f.Kind == admin.Expiring && f.Subject == admin.Login:
 		return admin.OfCluster
-	case f.Kind == admin.Skewed && strings.HasPrefix(f.Subject, "broker-"): // a full disk in the recording of an earlier release
-		return admin.OfBroker
 	case f.Kind.Subject() == admin.OfPartition:
 		return admin.OfTopic
 	}

@@ -10,6 +10,7 @@ import (
 	"slices"
 
 	"kdrill/internal/atomicfile"
+	"kdrill/internal/stored"
 	"kdrill/node/kafka/weakness"
 )
 
@@ -23,15 +24,13 @@ type Record struct {
 	Shared map[string]string `json:"shared,omitempty"` // the portable settings of all its brokers, which a restart with a change takes over
 }
 
-const recordFormat = 1
-
 func recordPath(clusterDir string) string {
 	return filepath.Join(clusterDir, weakness.Folder, "original.json")
 }
 
 // Write stores the record in the folder of a cluster.
 func (r Record) Write(clusterDir string) error {
-	r.Format = recordFormat
+	r.Format = stored.Format
 	data, err := json.Marshal(r)
 	if err != nil {
 		return err
@@ -53,11 +52,11 @@ func Read(clusterDir string) (*Record, error) {
 		return nil, err
 	}
 	r := new(Record)
-	if err := json.Unmarshal(data, r); err != nil {
+	switch err := stored.DecodeJSON(data, r); {
+	case stored.IsNewer(err):
+		return nil, fmt.Errorf("%s: %w", path, err)
+	case err != nil:
 		return nil, fmt.Errorf("%s is damaged (%w): start a new copy", path, err)
-	}
-	if r.Format > recordFormat {
-		return nil, fmt.Errorf("%s: a newer version of kdrill wrote it (format %d): use that version", path, r.Format)
 	}
 	return r, nil
 }

@@ -36,6 +36,8 @@ type History struct {
 
 	Stage  *Stage     `json:"stage,omitempty"`  // nil for the first one
 	Stages []*History `json:"stages,omitempty"` // the further ones, in the history of the first
+
+	unrecorded []Unchecked // what the file of this history could not hold
 }
 
 // RunInfo identifies the run of a history.

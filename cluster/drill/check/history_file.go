@@ -14,10 +14,6 @@ import (
 )
 
 const (
-	historyFormat = 4
-	// formatWithoutReaders is the first one. It lacks only keys, so its verdict names what it cannot show.
-	formatWithoutReaders = 3
-
 	mostHistoryBytes = 64 << 20 // about 250,000 records
 	mostPhases       = 5000
 	mostOutputs      = 100
@@ -31,7 +27,7 @@ var ErrHistoryTooLarge = fmt.Errorf("a history may have %d MB and %d phases", mo
 // Save writes a history to a file that only the user can read.
 func (h *History) Save(path string) error {
 	numbered := *h
-	numbered.Format = historyFormat
+	numbered.Format = stored.Format
 	text, err := json.Marshal(numbered)
 	if err != nil {
 		return err
@@ -68,11 +64,11 @@ func parseHistory(text []byte) (*History, error) {
 		return nil, ErrHistoryTooLarge
 	}
 	h := &History{}
-	err := json.Unmarshal(text, h) // also sets the format if other fields have other types
-	if newer := stored.CheckFormat(h.Format, historyFormat); newer != nil {
-		return nil, newer
+	err := stored.DecodeJSON(text, h, historyMigrations...)
+	if stored.IsNewer(err) {
+		return nil, err
 	}
-	if err != nil || h.Format < formatWithoutReaders || len(h.Phases) == 0 {
+	if err != nil || h.Format == 0 || len(h.Phases) == 0 {
 		return nil, errors.New("it is no history of a check: use the file history.json that kdrill check has named")
 	}
 	if len(h.Phases) > mostPhases {

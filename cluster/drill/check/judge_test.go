@@ -274,7 +274,7 @@ func TestStoredHistories(t *testing.T) {
 		t.Errorf("the stored history has another verdict: %v", err)
 	}
 	for text, want := range map[string]string{
-		`{"format": 9, "phases": 1}`:                     "a newer version",
+		`{"format": 99, "phases": 1}`:                    "a newer version",
 		`{"format": 3, "phases": [{"first_record": 5}]}`: "damaged",
 		`{"format": 3, "phases": [{"case": 1}]}`:         "damaged",
 		`[]`:                                             "no history",

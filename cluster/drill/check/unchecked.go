@@ -54,11 +54,7 @@ func listUnchecked(h *History, phases []*evidence) []Unchecked {
 	}
 	c := coverageOf(h)
 	all := slices.Concat(c.uncheckedOutputs(), c.uncheckedReaders(), c.uncheckedPrograms(), uncheckedInStages(h))
-	all = slices.Concat(all, uncheckedFetches(phases), uncheckedRetries(phases), uncheckedRecords(phases))
-	if h.Format == formatWithoutReaders {
-		all = append(all, Unchecked{What: "further groups and retry topics", Why: "an older version of kdrill recorded this history"})
-	}
-	return all
+	return slices.Concat(all, uncheckedFetches(phases), uncheckedRetries(phases), uncheckedRecords(phases), h.unrecorded)
 }
 
 func (c coverage) uncheckedOutputs() (all []Unchecked) {

@@ -20,12 +20,13 @@ import (
 	"kdrill/cluster/measure"
 	"kdrill/internal/atomicfile"
 	"kdrill/internal/human"
+	"kdrill/internal/stored"
 )
 
 // Run is the result of a drill, which may still be running.
 type Run struct {
-	Format  int             `json:"format"` // 1; older files have none
-	ID      string          `json:"id"`     // tutorial-20260301-120419
+	Format  int             `json:"format"`
+	ID      string          `json:"id"` // tutorial-20260301-120419
 	Drill   string          `json:"drill"`
 	File    string          `json:"file,omitempty"` // the file of the drill, empty for a shipped one
 	Title   string          `json:"title,omitempty"`
@@ -274,9 +275,6 @@ func (r *Run) conclude() {
 	}
 }
 
-// Format is the version of a run in JSON.
-const Format = 1
-
 // Store is the folder that keeps runs.
 type Store string
 
@@ -285,7 +283,7 @@ func Runs(stateDir string) Store { return Store(filepath.Join(stateDir, ".drills
 
 // Keep saves a run.
 func (s Store) Keep(r Run) error {
-	r.Format = Format
+	r.Format = stored.Format
 	text, err := json.Marshal(r)
 	if err == nil {
 		err = os.MkdirAll(string(s), 0o700)
@@ -324,19 +322,15 @@ func (s Store) All() ([]Run, error) {
 func (s Store) read(id string) (r Run, err error) {
 	text, err := os.ReadFile(s.path(id))
 	if err == nil {
-		err = json.Unmarshal(text, &r)
+		err = stored.DecodeJSON(text, &r, runMigrations...)
+	}
+	if stored.IsNewer(err) {
+		err = fmt.Errorf("run %s: %w", id, err)
 	}
 	for i := range r.Cases {
 		if c := &r.Cases[i]; c.Records != nil { // its costs have the names of measured figures
 			c.Measured = nil
 		}
-	}
-	for i := range r.Findings {
-		r.Findings[i].HideSecrets() // older releases have saved them
-	}
-	var head struct{ Format int }
-	if json.Unmarshal(text, &head) == nil && head.Format > Format {
-		err = fmt.Errorf("run %s: a newer version of kdrill wrote it (format %d): use that version", id, head.Format)
 	}
 	return r, err
 }

@@ -28,7 +28,7 @@ func LongWaits(c play.Case) []waits.Group {
 	if c.Measured == nil {
 		return nil
 	}
-	all := waits.Past(slices.Values(c.Timeline)).ExplainAll(c.Stalls) // for the runs of older releases
+	all := waits.Past(slices.Values(c.Timeline)).ExplainAll(c.Stalls) // a wait from the timeline may have no parts yet
 	writers := map[waits.Partition][]waits.Wait{}
 	for _, w := range all {
 		if !w.Cluster && w.Does == waits.Write {

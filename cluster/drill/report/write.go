@@ -51,7 +51,7 @@ func Write(path string, r play.Run, chart Chart) error {
 
 // JSON writes everything that is known about a run.
 func JSON(w io.Writer, r play.Run) error {
-	r.Format = play.Format
+	r.Format = 1 // of the report, which scripts read: it does not follow the format of stored files
 	text, err := json.MarshalIndent(struct {
 		play.Run
 		Conclusion string `json:"conclusion"`

@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"kdrill/admin"
-	"kdrill/admin/phrases"
 	"kdrill/admin/statement"
 	"kdrill/cluster"
 	"kdrill/cluster/fault"
@@ -91,7 +90,7 @@ func (e *Evidence) followGroup(a *Account, events []*admin.Event) GroupCost {
 			g.Moved = cmp.Or(g.Moved, since)
 		case event.New == "gone" && isWatched:
 			g.Commit, end = timed(statement.NoCommit, since), event.At
-		case phrases.MemberChanges(*event) != "", slices.Contains(rebalancingStates, event.New):
+		case event.Kind == admin.KindGroup && event.Rebalance != "", slices.Contains(rebalancingStates, event.New):
 			g.HasRebalanced = true
 		}
 	}

@@ -24,6 +24,7 @@ import (
 	"kdrill/cluster/recording"
 	"kdrill/internal/background"
 	"kdrill/internal/human"
+	"kdrill/internal/stored"
 )
 
 // Tracker observes a cluster, records its events and times the recovery from each fault. It reads the recorded timeline first, so that
@@ -409,7 +410,7 @@ func Clocks(status *cluster.Status) (clocks []Clock) {
 		return nil
 	}
 	for i := range clocks {
-		clocks[i].completeReturn() // older supervisors left it out after they had taken over
+		stored.Migrate(1, &clocks[i], clockMigrations...)
 	}
 	return clocks
 }

@@ -79,7 +79,7 @@ func New(id string) *Screen {
 		ui.Column{Title: "behind", Kind: tabular.Figure, Min: 6},
 		ui.Column{Title: "retention left", Kind: tabular.Figure, Priority: 2},
 		ui.Column{Title: "trend", Kind: tabular.Verdict, Min: 22, Max: 22},
-		ui.Column{Title: "read rate", FormerTitle: "reading", Kind: tabular.Figure, Priority: 6},
+		ui.Column{Title: "read rate", Kind: tabular.Figure, Priority: 6},
 		ui.Column{Title: "member", Kind: tabular.Name, Watch: true, Min: 16, Max: 16, Priority: 4},
 	)
 	s.tables[membersTab] = newMemberTable()

@@ -61,7 +61,7 @@ func New() *Screen {
 		ui.Column{Title: "behind", Kind: tabular.Figure, Min: 6, Priority: 2},
 		ui.Column{Title: "trend", Kind: tabular.Verdict, Min: 8},
 		ui.Column{Title: "inactive for", Kind: tabular.Figure, Priority: 1},
-		ui.Column{Title: "read rate", FormerTitle: "reading", Kind: tabular.Figure, Priority: 2},
+		ui.Column{Title: "read rate", Kind: tabular.Figure, Priority: 2},
 		ui.Column{Title: "coordinator", Watch: true, Min: 9, Priority: 4},
 		ui.Column{Title: "", Priority: 1},
 	)}

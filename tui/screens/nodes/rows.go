@@ -27,7 +27,7 @@ func columns(hasVersions bool) []ui.Column {
 		{Title: "role", Min: 10, Priority: 1, Watch: true},
 		{Title: "pid", Kind: tabular.Figure, Priority: 9},
 		{Title: "up", Kind: tabular.Figure, Priority: 4, Min: 6},
-		{Title: "mem", FormerTitle: "rss", Kind: tabular.Figure, Priority: 8, Min: 4},
+		{Title: "mem", Kind: tabular.Figure, Priority: 8, Min: 4},
 		{Title: "cpu", Kind: tabular.Figure, Priority: 6, Min: 4},
 		{Title: "restarts", Kind: tabular.Figure, Priority: 10},
 		{Title: "leads", Kind: tabular.Figure, Priority: 1},

@@ -11,7 +11,6 @@ import (
 	"time"
 
 	"kdrill/admin"
-	"kdrill/admin/phrases"
 	"kdrill/internal/human"
 	"kdrill/internal/tabular"
 	"kdrill/themes"
@@ -146,7 +145,7 @@ func (s *eventList) row(id string, run wording.Run) ui.Row {
 		clock.Role = themes.Faint
 	}
 	what := ui.Cell{Text: t.What, Role: t.Look}
-	namesMembers := e.Kind == admin.KindGroup && len(run) > 1 && t.Note != "" || phrases.MemberChanges(e) != ""
+	namesMembers := e.Kind == admin.KindGroup && (len(run) > 1 && t.Note != "" || e.Rebalance != "")
 	if namesMembers { // they are more important than the notes of other events
 		what.Text, note.Text = t.What+", "+t.Note, ""
 	}

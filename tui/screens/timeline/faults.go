@@ -20,9 +20,9 @@ func newFaultTable() ui.Table {
 		ui.Column{Title: "began", Min: 8, Priority: 1},
 		ui.Column{Title: "what", Kind: tabular.Text, Min: 16, Max: 29},
 		ui.Column{Title: "impact", Kind: tabular.Verdict, Min: 30, Fill: true},
-		ui.Column{Title: "fault lasted", FormerTitle: "recovered after", Min: 8, Priority: 2},
+		ui.Column{Title: "fault lasted", Min: 8, Priority: 2},
 		ui.Column{Title: "clients", Min: 9, Max: 32, Priority: 4},
-		ui.Column{Title: "client's wait", FormerTitle: "longest wait", Min: 6, Priority: 3},
+		ui.Column{Title: "client's wait", Min: 6, Priority: 3},
 		ui.Column{Title: "by", Max: 24, Priority: 6},
 	)
 }

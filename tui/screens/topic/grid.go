@@ -66,7 +66,7 @@ func (s *Screen) columns() []ui.Column {
 	}
 	const name, move, roomForMove = len("x consumer-1"), len("consumer-1 > consumer-2"), 120
 	width := max(name, move-max(roomForMove-s.data.Columns, 0)) // it grows cell by cell, so that it displaces no column
-	reader := ui.Column{Title: "consumer", FormerTitle: "read by", Priority: 2, Min: width, Max: width}
+	reader := ui.Column{Title: "consumer", Priority: 2, Min: width, Max: width}
 	reader.Watch = len(s.laggards()) == 0 // a change from a member to a group is no reassignment
 	lag := "lag"
 	if len(s.readers) > 1 {
@@ -74,13 +74,13 @@ func (s *Screen) columns() []ui.Column {
 	}
 	return append(all,
 		ui.Column{Title: "ISR", Priority: 3, Min: 5},
-		ui.Column{Title: "watermark", FormerTitle: "end", Kind: tabular.Figure, Priority: 4},
+		ui.Column{Title: "watermark", Kind: tabular.Figure, Priority: 4},
 		ui.Column{Title: "writes", Priority: 5},
 		ui.Column{Title: "rate", Kind: tabular.Figure, Priority: 7, Min: 6},
 		ui.Column{Title: lag, Kind: tabular.Figure, Priority: 1, Min: 5},
 		reader,
-		ui.Column{Title: "replica size", FormerTitle: "size", Kind: tabular.Figure, Priority: 6, Min: 7},
-		ui.Column{Title: "first offset", FormerTitle: "start", Kind: tabular.Figure, Priority: 8},
+		ui.Column{Title: "replica size", Kind: tabular.Figure, Priority: 6, Min: 7},
+		ui.Column{Title: "first offset", Kind: tabular.Figure, Priority: 8},
 		ui.Column{Title: "leader", Priority: 9},
 		ui.Column{Title: "epoch", Kind: tabular.Figure, Priority: 10},
 		ui.Column{Title: "replicas", Priority: 11},

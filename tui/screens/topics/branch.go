@@ -19,7 +19,7 @@ func treeColumns() []ui.Column {
 		{Title: "topics", Kind: tabular.Figure, Priority: 2},
 		{Title: "partitions", Kind: tabular.Figure, Priority: 3},
 		{Title: "state", Kind: tabular.Verdict, Ranked: true, Min: 12},
-		{Title: "replica size", FormerTitle: "size", Kind: tabular.Figure, Priority: 4, Min: 7},
+		{Title: "replica size", Kind: tabular.Figure, Priority: 4, Min: 7},
 		{Title: "rate", Kind: tabular.Figure, Priority: 1, Min: 7},
 		{Title: "lag", Kind: tabular.Figure, Priority: 1, Min: 5},
 	}

@@ -75,7 +75,7 @@ func New() *Screen {
 		ui.Column{Title: "min ISR", Kind: tabular.Figure, Priority: 7},
 		ui.Column{Title: "state", Kind: tabular.Verdict, Ranked: true, Min: 12, Watch: true},
 		ui.Column{Title: "records", Kind: tabular.Figure, Priority: 4, Min: 9},
-		ui.Column{Title: "replica size", FormerTitle: "size", Kind: tabular.Figure, Priority: 6, Min: 7},
+		ui.Column{Title: "replica size", Kind: tabular.Figure, Priority: 6, Min: 7},
 		ui.Column{Title: "rate", Kind: tabular.Figure, Priority: 2, Min: 7},
 		ui.Column{Title: "last write", Kind: tabular.Figure, Priority: usagePriority},
 		ui.Column{Title: "read by", Kind: tabular.Figure, Min: 8, Priority: usagePriority},

@@ -293,9 +293,9 @@ func TestAReleasedOrderKeepsItsMeaning(t *testing.T) {
 	s.Topics[2].Partitions[0].Leader = -1
 	s.Topics[3].Partitions[0].ISR = []int32{1, 2}
 	for order, want := range map[string]string{
-		"state":  "offline short calm large",
-		"-state": "calm large short offline",
-		"-size":  "large calm offline short",
+		"state":         "offline short calm large",
+		"-state":        "calm large short offline",
+		"-replica size": "large calm offline short",
 	} {
 		for _, view := range []string{"", treeView} {
 			screen := New()

@@ -153,9 +153,9 @@ func repeated(events []admin.Event, shown func(admin.Event) bool) map[int]Run {
 func rebalancing(events []admin.Event) EventText {
 	last := events[len(events)-1]
 	t := Describe(last)
-	named := slices.DeleteFunc(slices.Clone(events), func(e admin.Event) bool { return phrases.MemberChanges(e) == "" })
+	named := slices.DeleteFunc(slices.Clone(events), func(e admin.Event) bool { return e.Rebalance == "" })
 	t.What = fmt.Sprintf("%s after %d changes in %s", last.New, len(events), human.Age(last.At.Sub(events[0].At)))
-	t.Note = tally(named, func(e admin.Event) string { return phrases.MemberChanges(e) })
+	t.Note = tally(named, func(e admin.Event) string { return e.Rebalance })
 	return t
 }
 

@@ -48,8 +48,8 @@ func Troubled() contract.Data {
 			admin.Rebalance{At: left, Left: []string{"email-3"}, Brief: []string{"email-3"}, Members: 2},
 			admin.Rebalance{At: left.Add(5 * time.Second), Joined: []string{"email-3"}, Members: 3})
 		d.Events = append(d.Events,
-			admin.Event{At: left, Kind: admin.KindGroup, Subject: "email", Old: "3 members", New: "2 members", Note: "rebalanced: email-3 left"},
-			admin.Event{At: left.Add(5 * time.Second), Kind: admin.KindGroup, Subject: "email", Old: "2 members", New: "3 members", Note: "rebalanced: email-3 joined"})
+			rebalanced(left, "3 members", "2 members", "email-3 left"),
+			rebalanced(left.Add(5*time.Second), "2 members", "3 members", "email-3 joined"))
 	}
 	slices.SortStableFunc(d.Events, func(a, b admin.Event) int { return a.At.Compare(b.At) })
 
@@ -77,4 +77,8 @@ func StuckLags(until time.Time) (points []admin.LagPoint) {
 		points = append(points, admin.LagPoint{At: until.Add(-ago), Lag: max(2, 359-int64(ago/(2*time.Second)))})
 	}
 	return points
+}
+
+func rebalanced(at time.Time, before, after, who string) admin.Event {
+	return admin.Event{At: at, Kind: admin.KindGroup, Subject: "email", Old: before, New: after, Note: "rebalanced: " + who, Rebalance: who}
 }

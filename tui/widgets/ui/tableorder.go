@@ -30,7 +30,7 @@ func (t *Table) SortAs(order string) {
 		return
 	}
 	title, down := strings.CutPrefix(order, downwards)
-	isNamed := func(c Column) bool { return c.Title == title || c.FormerTitle == title }
+	isNamed := func(c Column) bool { return c.Title == title }
 	if i := slices.IndexFunc(t.Columns, isNamed); i >= 0 && title != "" {
 		t.SortBy(i, down)
 	}

@@ -1,0 +1,56 @@
+package contexts
+
+import (
+	"cmp"
+	"fmt"
+	"path/filepath"
+	"strings"
+
+	"kdrill/internal/stored"
+)
+
+var layoutsMigrations = []stored.Migration[layoutsFile]{
+	{To: 12, Apply: (*layoutsFile).renameColumns},
+}
+
+// renamedColumns has the former and the present titles by screen.
+var renamedColumns = map[string]map[string]string{
+	"nodes":    {"rss": "mem"},
+	"topics":   {"size": "replica size"},
+	"groups":   {"reading": "read rate"},
+	"group":    {"reading": "read rate"},
+	"timeline": {"recovered after": "fault lasted", "longest wait": "client's wait"},
+	"topic":    {"read by": "consumer", "end": "watermark", "size": "replica size", "start": "first offset", "reading": "read rate"},
+}
+
+func (f *layoutsFile) renameColumns() {
+	for _, layout := range f.Layouts {
+		for table, order := range layout.Sort {
+			title := strings.TrimPrefix(order, "-")
+			isOfReaders := title == "read by" && table > 0 // only the table of partitions has renamed it
+			if renamed, ok := renamedColumns[layout.Screen][title]; ok && !isOfReaders {
+				layout.Sort[table] = strings.TrimSuffix(order, title) + renamed
+			}
+		}
+	}
+}
+
+// destinationsName is the file that had the destinations before format 12. The next change of a context deletes it.
+const destinationsName = "destinations.yaml"
+
+func (f *File) migrateDestinations() error {
+	path := filepath.Join(f.dir, destinationsName)
+	data, err := readOptional(path)
+	if err != nil {
+		return err
+	}
+
+	var old struct{ Contexts map[string]Destination }
+	if _, err := stored.DecodeYAML(data, &old); err != nil {
+		return fmt.Errorf("%s: %w", path, err)
+	}
+	for name, c := range f.Contexts {
+		c.Destination = cmp.Or(c.Destination, old.Contexts[name])
+	}
+	return nil
+}
