@@ -60,8 +60,6 @@ type Finding struct {
 	HeldUntil time.Time `json:"-"`
 	// Alias is the key of the line that many such risks share, see [listing.Fold]. It mutes all of them.
 	Alias string `json:"-"`
-	// FormerKey is the key under which an earlier release reported this trouble. Its mutes and series keep working.
-	FormerKey string `json:"-"`
 	// RepeatsCause reports that the finding is a second view of the trouble in CausedBy, and needs no mute of its own.
 	RepeatsCause bool `json:"-"`
 

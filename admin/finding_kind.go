@@ -61,7 +61,7 @@ func (k FindingKind) IsIncident() bool {
 // SubjectType is what the subject of a finding names. A group and a topic may have the same name.
 type SubjectType string
 
-// The types of subjects. A mute may also name a [Finding.Alias] or a [Finding.FormerKey], such as skewed:broker-2.
+// The types of subjects. A mute may also name a [Finding.Alias], such as fragile:cluster.
 const (
 	OfCluster   SubjectType = "cluster" // a word: cluster, addresses, connect, ZooKeeper, controllers, leaders or disk
 	OfBroker    SubjectType = "broker"  // such as broker-2; for [Expiring], also [Login]

@@ -56,9 +56,7 @@ type Notes struct {
 	Nodes map[string]Life `json:"nodes"`
 	Links []Link          `json:"links,omitempty"`
 
-	// Only the oldest release wrote these.
-	Supervisor host.Process `json:"supervisor,omitzero"`
-	Socket     string       `json:"socket,omitempty"`
+	Supervisor host.Process `json:"supervisor,omitzero"` // only for [CheckTooOld]
 
 	StoppedWriters map[string]time.Time `json:"stopped_writers,omitempty"` // see [Status]
 }
@@ -77,12 +75,11 @@ type Life struct {
 	Failures Failures     `json:"failures,omitzero"`
 	Share    int          `json:"share,omitempty"` // see [NodeStatus]
 	Full     bool         `json:"full,omitempty"`
-	Hurt     bool         `json:"hurt,omitempty"`     // its links have a fault
-	API      int          `json:"api,omitempty"`      // [APIVersion] of the program that its process runs
-	Build    Build        `json:"build,omitzero"`     // of that program
-	Unmarked bool         `json:"unmarked,omitempty"` // the oldest release started its process, without a mark in its environment
-	Engine   string       `json:"engine,omitempty"`   // of its process
-	Digest   string       `json:"digest,omitempty"`   // [Spec.Digest] at the start of its process
+	Hurt     bool         `json:"hurt,omitempty"`   // its links have a fault
+	API      int          `json:"api,omitempty"`    // [APIVersion] of the program that its process runs
+	Build    Build        `json:"build,omitzero"`   // of that program
+	Engine   string       `json:"engine,omitempty"` // of its process
+	Digest   string       `json:"digest,omitempty"` // [Spec.Digest] at the start of its process
 
 	PausedFollowers []ReplicationPause `json:"paused_followers,omitempty"`
 }

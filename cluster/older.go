@@ -1,47 +1,53 @@
 package cluster
 
 import (
+	"cmp"
 	"fmt"
 	"path/filepath"
 	"slices"
+	"strconv"
 	"strings"
 
 	"kdrill/cluster/host"
 )
 
-// APIVersion is the version of the supervisor's API and of run.json. Supervisors of version 1 and before write no version. The oldest treat every request
-// for a new node as one for a broker. Those of version 2 cannot restart programs, and record waits without their causes.
+// APIVersion is the version of the supervisor's API and of run.json. A client replaces a supervisor with a lower one, and sends no orders
+// to one with a higher one.
 //
-// Raise it only to lock older releases out, when a request changes its meaning. A takeover depends on the [Build].
-const APIVersion = 3
+// Raise it only when a request changes its meaning. Otherwise a takeover depends on the [Build].
+const APIVersion = 4
 
 func TooNew(cluster, dir string) error {
 	return fmt.Errorf("cluster %s runs a newer kdrill: use that one, or %s", cluster, ProgramPath(dir))
 }
 
-// FromOldest reports whether the oldest release wrote run.json. Its processes have no mark in their environment, so run.json names the
-// supervisor, too.
-func (r *Notes) FromOldest() bool { return r.Socket != "" }
+// CheckTooOld returns an error if run.json lists running processes that have no mark in their environment, so that nothing can adopt
+// them. Their command lines must name this folder: if the folder is a copy, they belong to the original.
+func CheckTooOld(dir string) error {
+	notes, _ := ReadNotes(dir) // a damaged file lists nothing
+	listed := []host.Process{notes.Supervisor}
+	for _, l := range notes.Nodes {
+		if l.API == 0 {
+			listed = append(listed, l.Process)
+		}
+	}
 
-// unmarkedProcesses returns the processes without a mark, as run.json lists them. It checks their command lines for the path of this folder: if the folder
-// is a copy, the processes belong to the original.
-func unmarkedProcesses(dir string) (found []host.Marked) {
-	r, err := ReadNotes(dir)
-	if err != nil {
+	var ids []string
+	for _, p := range listed {
+		if !p.IsZero() && p.Alive() && strings.Contains(host.CommandLine(p.PID), dir+string(filepath.Separator)) && !isMarked(dir, p) {
+			ids = append(ids, strconv.Itoa(p.PID))
+		}
+	}
+	if len(ids) == 0 {
 		return nil
 	}
-	add := func(p host.Process, name string) {
-		if !p.IsZero() && p.Alive() && strings.Contains(host.CommandLine(p.PID), dir+string(filepath.Separator)) {
-			found = append(found, host.Marked{Process: p, Name: name})
-		}
-	}
-	add(r.Supervisor, SupervisorName)
-	for name, l := range r.Nodes {
-		if l.Unmarked || r.FromOldest() {
-			add(l.Process, name)
-		}
-	}
-	return found
+	const text = "cluster %s runs an early version of kdrill: stop it with kill %s, and then start it with its data with kdrill up"
+	return fmt.Errorf(text, filepath.Base(dir), strings.Join(ids, " "))
+}
+
+func isMarked(dir string, p host.Process) bool {
+	found, _ := host.FindMarked(dir)
+	return slices.ContainsFunc(found, func(m host.Marked) bool { return m.PID == p.PID })
 }
 
 // Processes returns the processes of the cluster in dir that can be found. Only [FindProcesses] proves that there are none.
@@ -59,12 +65,7 @@ func MayRun(dir string) bool {
 // FindProcesses finds the processes of the cluster in dir.
 func FindProcesses(dir string) ([]host.Marked, error) {
 	found, err := host.FindMarked(dir)
-	for _, n := range unmarkedProcesses(dir) {
-		if !slices.ContainsFunc(found, func(m host.Marked) bool { return m.PID == n.PID }) {
-			found = append(found, n)
-		}
-	}
-	return found, err
+	return found, cmp.Or(err, CheckTooOld(dir))
 }
 
 // Older returns the names of the nodes that still run an older release. A restart upgrades them.

@@ -38,14 +38,8 @@ type Order struct {
 
 	Retires bool `json:"retires,omitempty"` // the broker has no replicas, so its stop is no fault
 
-	EmptyDisk bool `json:"-"` // a start deletes the node's data first; part of the request's path
+	EmptyDisk bool `json:"empty_disk,omitempty"` // a start deletes the node's data first
 }
-
-// StartEmpty replaces the verb in the path of a request for [Order.EmptyDisk]. An older supervisor refuses it, but would ignore a field.
-const StartEmpty Verb = "start-empty"
-
-// WithChange follows the verb in the path of a request that changes a node, for the same reason.
-const WithChange = "-changed"
 
 // The verbs that end a roll. They are only requests to the supervisor.
 const (

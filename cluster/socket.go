@@ -18,9 +18,6 @@ func SocketPath(dir string) string {
 	if elsewhere, err := os.Readlink(path); err == nil {
 		return elsewhere
 	}
-	if r, err := ReadNotes(dir); err == nil && r.Socket != "" { // the oldest release created no link
-		return r.Socket
-	}
 	return path
 }
 

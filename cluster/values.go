@@ -117,9 +117,9 @@ type NodeStatus struct {
 	Older      bool          `json:"older,omitempty"`   // it runs an older release until it is restarted
 
 	PausedFollowers []ReplicationPause `json:"paused_followers,omitempty"`
-	// Writes has the topics of a test writer. An older supervisor reports none.
+	// Writes has the topics of a test writer.
 	Writes []string `json:"writes,omitempty"`
-	// Traffic is the rest of what a test client does. An older supervisor reports none.
+	// Traffic is the rest of what a test client does.
 	Traffic Traffic `json:"traffic,omitzero"`
 
 	// AwaitsSession is true for a broker that starts while the cluster may still count on its last process.

@@ -35,17 +35,19 @@ func TestDestinationsOfFormat11MoveIntoTheirContexts(t *testing.T) {
 	}
 }
 
-func TestOrdersOfFormat11FollowTheirColumns(t *testing.T) {
+func TestLayoutsOfFormat11GetTodaysNames(t *testing.T) {
 	dir := t.TempDir()
 	writeConfig(t, dir, layoutsName, `{"format": 2, "layouts": [
+		{"screen": "findings", "muted": ["skewed:broker-2", "skewed:broker-*", "skewed:*"]},
 		{"screen": "topics", "sort": ["-size"], "filter": "size"},
 		{"screen": "topic", "sort": ["read by", "", "read by"]},
 		{"screen": "group", "sort": ["end", "-reading"]}]}`)
 	layouts := load(t, dir)
 	for screen, want := range map[string]Layout{
-		"topics": {Sort: []string{"-replica size"}, Filter: "size"},
-		"topic":  {Sort: []string{"consumer", "", "read by"}},
-		"group":  {Sort: []string{"end", "-read rate"}},
+		"findings": {Muted: []string{"full:broker-2", "full:broker-*", "skewed:*"}},
+		"topics":   {Sort: []string{"-replica size"}, Filter: "size"},
+		"topic":    {Sort: []string{"consumer", "", "read by"}},
+		"group":    {Sort: []string{"end", "-read rate"}},
 	} {
 		if got := layouts.Of(Place{Screen: screen}); !got.Equal(want) {
 			t.Errorf("%s: got %+v, want %+v", screen, got, want)

@@ -11,6 +11,7 @@ import (
 
 var layoutsMigrations = []stored.Migration[layoutsFile]{
 	{To: 12, Apply: (*layoutsFile).renameColumns},
+	{To: 12, Apply: (*layoutsFile).renameMutes},
 }
 
 // renamedColumns has the former and the present titles by screen.
@@ -30,6 +31,17 @@ func (f *layoutsFile) renameColumns() {
 			isOfReaders := title == "read by" && table > 0 // only the table of partitions has renamed it
 			if renamed, ok := renamedColumns[layout.Screen][title]; ok && !isOfReaders {
 				layout.Sort[table] = strings.TrimSuffix(order, title) + renamed
+			}
+		}
+	}
+}
+
+// renameMutes gives a broker's full disk its own kind.
+func (f *layoutsFile) renameMutes() {
+	for _, layout := range f.Layouts {
+		for i, pattern := range layout.Muted {
+			if rest, isOfDisk := strings.CutPrefix(pattern, "skewed:broker"); isOfDisk {
+				layout.Muted[i] = "full:broker" + rest
 			}
 		}
 	}

@@ -39,7 +39,7 @@ func TestMutesComeBeforeTheFold(t *testing.T) {
 		"skewed:*":        "full:broker-2 fragile:cluster",
 		"fragile:draft-*": "full:broker-2 fragile:salaries",
 		"fragile:cluster": "full:broker-2",
-		"skewed:broker-2": "fragile:cluster",
+		"full:broker-2":   "fragile:cluster",
 	} {
 		if got := shown(j, mute); got != want {
 			t.Errorf("with %s: %s, want %s", mute, got, want)

@@ -17,7 +17,7 @@ func (m Mutes) Match(f *admin.Finding) string {
 	for _, pattern := range m {
 		kind, subject, _ := strings.Cut(pattern, ":")
 		isOwn := matchesPattern(kind, string(f.Kind)) && matchesPattern(subject, f.Subject)
-		if isOwn || HasOtherKey(f, pattern) || matchesFormerKey(kind, subject, f.FormerKey) {
+		if isOwn || HasOtherKey(f, pattern) || matchesAlias(kind, subject, f.Alias) {
 			return pattern
 		}
 	}
@@ -27,16 +27,15 @@ func (m Mutes) Match(f *admin.Finding) string {
 // HasOtherKey reports whether a pattern is exactly another key that mutes the finding.
 func HasOtherKey(f *admin.Finding, pattern string) bool {
 	isOfCause := f.RepeatsCause && pattern == escapeStars(f.CausedBy)
-	return pattern != "" && (pattern == f.Alias || pattern == f.FormerKey || isOfCause)
+	return pattern != "" && (pattern == f.Alias || isOfCause)
 }
 
-// matchesFormerKey reports whether a pattern is meant for a [admin.Finding.FormerKey].
-// It must spell the word cluster or broker: fragile:c* is
-// meant for topics, and skewed:* for uneven brokers.
-func matchesFormerKey(kind, subject, key string) bool {
-	formerKind, formerSubject, hasKey := strings.Cut(key, ":")
-	word, _, _ := strings.Cut(formerSubject, "-")
-	return hasKey && strings.HasPrefix(subject, word) && matchesPattern(kind, formerKind) && matchesPattern(subject, formerSubject)
+// matchesAlias reports whether a pattern is meant for a [admin.Finding.Alias]. It must spell the first word of the alias's subject,
+// because fragile:c* is meant for topics.
+func matchesAlias(kind, subject, alias string) bool {
+	aliasKind, aliasSubject, hasAlias := strings.Cut(alias, ":")
+	word, _, _ := strings.Cut(aliasSubject, "-")
+	return hasAlias && strings.HasPrefix(subject, word) && matchesPattern(kind, aliasKind) && matchesPattern(subject, aliasSubject)
 }
 
 // Pattern returns the pattern that mutes only this finding.

@@ -44,16 +44,14 @@ func FuzzAFindingsPatternMutesOnlyItself(f *testing.F) {
 	})
 }
 
-func TestMutesOfEarlierReleasesKeepTheirMeaning(t *testing.T) {
-	throttled := &admin.Finding{Kind: admin.Throttled, Subject: "orders", FormerKey: "throttled:broker-12"}
-	fragile := &admin.Finding{Kind: admin.Fragile, Subject: "orders", FormerKey: "fragile:cluster"}
-	full := &admin.Finding{Kind: admin.Full, Subject: "broker-2", FormerKey: "skewed:broker-2"}
+func TestAPatternMutesAnAliasOnlyIfItSpellsItsWord(t *testing.T) {
+	throttled := &admin.Finding{Kind: admin.Throttled, Subject: "orders", Alias: "throttled:broker-12"}
+	fragile := &admin.Finding{Kind: admin.Fragile, Subject: "orders", Alias: "fragile:cluster"}
 	for pattern, want := range map[string]*admin.Finding{
 		"throttled:broker-*": throttled, "throttled:broker-12": throttled, "*:broker-1*": throttled, "throttled:broker-1": nil,
 		"fragile:cluster": fragile, "*:cluster": fragile, "fragile:c*": nil,
-		"skewed:broker-*": full, "skewed:*": nil,
 	} {
-		for _, f := range []*admin.Finding{throttled, fragile, full} {
+		for _, f := range []*admin.Finding{throttled, fragile} {
 			if isMuted := (Mutes{pattern}).Match(f) != ""; isMuted != (f == want) {
 				t.Errorf("%s mutes %s: %v", pattern, f.Key(), isMuted)
 			}

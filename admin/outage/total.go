@@ -3,11 +3,9 @@ package outage
 import (
 	"maps"
 	"slices"
-	"strings"
 	"time"
 
 	"kdrill/admin"
-	"kdrill/internal/human"
 )
 
 // Total sums up the spans of a history. The times of a partition add up, because an election interrupts a refusal without ending it.
@@ -50,8 +48,6 @@ func (t Total) Longest() time.Duration {
 	return t.Shares[0].Longest
 }
 
-func (s Share) duration() string { return Answer{}.durationOf(s).String() }
-
 // IsUniform reports whether all partitions failed for about the same time.
 func (s Share) IsUniform() bool { return areAlike(s.Longest, s.Shortest) }
 
@@ -71,40 +67,3 @@ func divide(sorted []time.Duration) []Share {
 
 // WithoutLeader has the conditions in which no broker serves a partition.
 var WithoutLeader = slices.DeleteFunc(slices.Clone(admin.Conditions), func(c admin.Condition) bool { return !c.StopsReads() })
-
-// Effects is for programs that read the status of a supervisor. It describes a history in clauses,
-// such as "3 partitions without a leader for 2.0 s". They are empty if there was no such effect.
-type Effects struct {
-	Leaders string `json:"leaders,omitempty"`
-	Others  string `json:"others,omitempty"`
-}
-
-func joinClauses(all ...string) string {
-	return strings.Join(slices.DeleteFunc(all, func(clause string) bool { return clause == "" }), ", ")
-}
-
-// Effects leaves out the wait for a dead follower, and the unknown state of a new leader, which belong to every failover.
-func (h History) Effects() Effects {
-	h = h.Notable().Where(func(s *Span) bool { return s.Condition.StopsReads() || !s.IsPassing })
-	return Effects{Leaders: h.In(WithoutLeader...).describe("without a leader"), Others: joinClauses(
-		h.In(admin.TooFewInSync).describe("below min ISR"),
-		h.In(admin.AwaitsFollower).describe("waiting for a follower"),
-		h.In(admin.ConditionUnknown).describe("in an unknown state"),
-	)}
-}
-
-func (h History) describe(words string) string {
-	if open := h.Count(admin.Conditions...); open > 0 {
-		return human.Counted(open, "partition") + " still " + words
-	}
-	t := h.Total()
-	if t.Partitions == 0 {
-		return ""
-	}
-	all := Share{Shortest: t.Shares[len(t.Shares)-1].Shortest, Longest: t.Longest()}
-	text := human.Counted(t.Partitions, "partition") + " " + words + " " + all.duration()
-	if len(t.Shares) > 1 {
-		text += " (" + human.Count(int64(t.Shares[1].Partitions)) + " of them " + t.Shares[1].duration() + ")"
-	}
-	return text
-}

@@ -218,18 +218,6 @@ func (c *Client) startAll(ctx context.Context, l *Lock, executable string) error
 
 // Do carries out an order on one node. It returns when the signal is sent or the process is started. [Client.Await] waits for the effect.
 func (c *Client) Do(ctx context.Context, node string, o cluster.Order) error {
-	if o.EmptyDisk {
-		o.Verb = cluster.StartEmpty
-	}
-	if o.Changes() {
-		o.Verb += cluster.WithChange
-	}
-	isOfReplicas := o.Verb == cluster.PauseReplication || len(o.Extent.Partitions) > 0
-	if o.Changes() || isOfReplicas || o.Verb == cluster.Undo {
-		if err := c.TakeOver(ctx); err != nil {
-			return err
-		}
-	}
 	return c.call(ctx, http.MethodPost, "/v1/nodes/"+url.PathEscape(node)+"/"+url.PathEscape(string(o.Verb)), o, nil)
 }
 
@@ -260,7 +248,7 @@ func (c *Client) AddMember(ctx context.Context, role cluster.Role, by string) (s
 		return "", err
 	}
 	if role == cluster.Broker {
-		role = "" // as in older releases
+		role = "" // the default of the API
 	}
 	var n cluster.NodeStatus
 	err = c.call(ctx, http.MethodPost, "/v1/nodes", cluster.Request{By: by, Role: role}, &n)

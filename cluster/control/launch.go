@@ -83,6 +83,9 @@ func (c *Client) hasProcesses() bool {
 
 // connectOrLock waits until a supervisor listens, or until the lock is free. In the second case there is no supervisor, and the caller gets the lock.
 func (c *Client) connectOrLock(ctx context.Context) (*Lock, error) {
+	if err := cluster.CheckTooOld(c.dir); err != nil {
+		return nil, err
+	}
 	for {
 		if conn, err := dialSocket(ctx, c.dir); err == nil {
 			conn.Close()

@@ -1,6 +1,7 @@
 package control
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"path/filepath"
@@ -51,7 +52,7 @@ func (c *Client) replaceSupervisor(ctx context.Context) error {
 	if !c.supervisorIsOlder() { // another command has replaced it
 		return nil
 	}
-	if err := findHalted(c.dir, before); err != nil {
+	if err := cmp.Or(cluster.CheckTooOld(c.dir), findHalted(c.dir, before)); err != nil {
 		return err
 	}
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), time.Minute) // a caller that gives up must not end a recording
@@ -76,11 +77,7 @@ func (c *Client) upgradeFolder(self string) error {
 		return err
 	}
 	cluster.RemoveSocket(c.dir, cluster.SocketPath(c.dir))
-	for name, l := range r.Nodes {
-		l.Unmarked = l.Unmarked || r.FromOldest()
-		r.Nodes[name] = l
-	}
-	r.API, r.Supervisor, r.Socket = cluster.APIVersion, host.Process{}, ""
+	r.API = cluster.APIVersion
 	r.Build = cluster.ThisBuild()
 	data, err := json.MarshalIndent(r, "", "  ")
 	if err != nil {

@@ -24,9 +24,6 @@ func (c *Client) HasBroker(id int32) bool {
 
 // StopBroker stops an empty broker, and waits for the end of its process. The timeline gets no fault.
 func (c *Client) StopBroker(ctx context.Context, id int32) error {
-	if err := c.TakeOver(ctx); err != nil { // an older supervisor cannot remove brokers
-		return err
-	}
 	status, err := c.Status(ctx)
 	if err != nil {
 		return err

@@ -4,7 +4,6 @@ import (
 	"os"
 	"path/filepath"
 	"testing"
-	"time"
 
 	"kdrill/cluster"
 	"kdrill/cluster/host"
@@ -17,10 +16,9 @@ func TestOnlyAbandonedClustersAreRemoved(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	writeMark := func(dir, content string, age time.Duration) {
+	writeMark := func(dir, content string) {
 		path := filepath.Join(dir, cluster.TemporaryFile)
 		must(os.WriteFile(path, []byte(content), 0o600))
-		must(os.Chtimes(path, time.Time{}, time.Now().Add(-age)))
 	}
 	cases := map[string]struct {
 		prepare func(dir string)
@@ -28,11 +26,10 @@ func TestOnlyAbandonedClustersAreRemoved(t *testing.T) {
 	}{
 		"permanent":     {func(string) {}, false},
 		"creator-runs":  {func(dir string) { must(markTemporary(dir, true)) }, false},
-		"creator-ended": {func(dir string) { writeMark(dir, ownedMark, 0) }, true},
-		"older-recent":  {func(dir string) { writeMark(dir, "", time.Hour) }, false},
-		"older-stale":   {func(dir string) { writeMark(dir, "", 2*unownedLifetime) }, true},
+		"creator-ended": {func(dir string) { writeMark(dir, ownedMark) }, true},
+		"being-created": {func(dir string) { writeMark(dir, "") }, false},
 		"supervised": {func(dir string) {
-			writeMark(dir, ownedMark, 0)
+			writeMark(dir, ownedMark)
 			lock, err := tryLock(dir)
 			must(err)
 			t.Cleanup(lock.Release)

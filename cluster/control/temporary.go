@@ -6,7 +6,6 @@ import (
 	"os"
 	"path/filepath"
 	"sync"
-	"time"
 
 	"kdrill/cluster"
 
@@ -14,11 +13,8 @@ import (
 )
 
 // ownedMark is the content of [TemporaryFile] if the process that has created the cluster holds a lock on the file. A lock works where
-// a process id does not: containers can share a state directory. Older releases leave the file empty.
+// a process id does not: containers can share a state directory. The file is empty until then.
 const ownedMark = "locked by the creator\n"
-
-// unownedLifetime is the time after which a temporary cluster of an older release counts as abandoned, if it has no processes.
-const unownedLifetime = 24 * time.Hour
 
 // heldMarks has the locks of [markTemporary] as keys. The garbage collector would close their files.
 var heldMarks sync.Map
@@ -43,13 +39,7 @@ func isAbandoned(dir string) bool {
 	defer mark.Close()
 	isUnowned, _ := mark.TryRLock()
 	info, err := mark.Stat()
-	if err != nil {
-		return false
-	}
-	if info.Size() == 0 {
-		return time.Since(info.ModTime()) > unownedLifetime && !cluster.MayRun(dir)
-	}
-	return isUnowned
+	return err == nil && info.Size() > 0 && isUnowned
 }
 
 // RemoveAbandoned deletes the temporary clusters that have lost their creator and their supervisor, as after a power failure or the end

@@ -13,7 +13,6 @@ import (
 	"net/http/pprof"
 	"path/filepath"
 	"strconv"
-	"strings"
 	"sync"
 	"time"
 
@@ -37,7 +36,7 @@ var errServerClosed = http.ErrServerClosed
 //	DELETE /v1/nodes/{name}         removes a client that does not run, or with {"retires": true} a broker
 //	POST /v1/nodes/{name}/{verb}    carries out a verb such as kill,
 //	                                with {"extent": {"peers": [names], "delay": nanoseconds, …}}, see [cluster.Extent];
-//	                                restart-changed and start-changed take {"change": {…}}, see [cluster.Change]
+//	                                restart and start take {"change": {…}}, see [cluster.Change]
 //	PUT  /v1/nodes/{name}/rate      changes the rate of a test client to {"rate": N}
 //	GET  /v1/nodes/{name}/log       the last lines of the log as text; ?lines=N, ?follow=1
 //	GET  /debug/pprof/              profiles of the supervisor itself
@@ -265,11 +264,6 @@ func (s *Supervisor) postVerb(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 	o.By = cmp.Or(o.By, unknownSender)
-	o.Verb = cluster.Verb(strings.TrimSuffix(string(o.Verb), cluster.WithChange))
-	if o.Verb == cluster.StartEmpty {
-		o.Verb = cluster.Start
-		o.EmptyDisk = true
-	}
 	var remote *member
 	var addresses []string
 	err := s.ask(r.Context(), func() error {

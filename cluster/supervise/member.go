@@ -97,7 +97,7 @@ func (s *Supervisor) start(m *member) {
 		return
 	}
 	m.Process, m.Started, m.Exit, m.child, m.Served = p, time.Now(), nil, true, false
-	m.API, m.Unmarked = cluster.APIVersion, false
+	m.API = cluster.APIVersion
 	m.Build = cluster.ThisBuild()
 	m.Life.Engine, m.Digest = s.spec.NodeEngine(m.Node), s.spec.Digest(m.Node)
 	m.Starts++

@@ -2,10 +2,12 @@ package supervise
 
 import (
 	"encoding/json"
+	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"strings"
+	"sync"
 	"syscall"
 	"testing"
 
@@ -76,9 +78,10 @@ func TestAClusterOfANewerReleaseIsLeftAlone(t *testing.T) {
 	}
 }
 
-// Processes of the oldest release are listed only in run.json. If the folder was copied, they belong to the original.
-func TestProcessesWithoutAMarkAreKnownByTheirFolder(t *testing.T) {
-	dir := filepath.Join(t.TempDir(), "trial")
+// Processes without a mark are listed only in run.json. If the folder was copied, they belong to the original.
+func TestAClusterOfAnEarlyReleaseMustBeStoppedFirst(t *testing.T) {
+	c := newCluster(t, nil)
+	dir := c.Directory()
 	node := exec.Command("sh", "-c", "echo; read _", filepath.Join(dir, "nodes", "broker-1", "server.properties"))
 	node.SysProcAttr = &syscall.SysProcAttr{Setsid: true}
 	input, err := node.StdinPipe()
@@ -92,7 +95,8 @@ func TestProcessesWithoutAMarkAreKnownByTheirFolder(t *testing.T) {
 	if err := node.Start(); err != nil {
 		t.Fatal(err)
 	}
-	defer func() { input.Close(); _ = node.Wait() }()
+	end := sync.OnceFunc(func() { input.Close(); _ = node.Wait() })
+	defer end()
 	if _, err := output.Read(make([]byte, 1)); err != nil { // its command line can be read only after it runs
 		t.Fatal(err)
 	}
@@ -100,14 +104,23 @@ func TestProcessesWithoutAMarkAreKnownByTheirFolder(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	r := cluster.Notes{Socket: filepath.Join(dir, cluster.SocketFile), Nodes: map[string]cluster.Life{"broker-1": {Process: p}, "broker-2": {Process: host.Process{PID: p.PID, Identity: "of another time"}}}}
+	r := cluster.Notes{Nodes: map[string]cluster.Life{
+		"broker-1": {Process: p}, "broker-2": {Process: host.Process{PID: p.PID, Identity: "of another time"}},
+	}}
 	writeNotes(t, dir, r)
-	if found := cluster.Processes(dir); len(found) != 1 || found[0].Name != "broker-1" || found[0].Process != p {
-		t.Errorf("%+v", found)
-	}
-	twin := filepath.Join(filepath.Dir(dir), "twin")
+	twin := filepath.Join(t.TempDir(), "twin")
 	writeNotes(t, twin, r)
-	if found := cluster.Processes(twin); len(found) != 0 {
-		t.Errorf("a copy owns %+v", found)
+	if err := cluster.CheckTooOld(twin); err != nil {
+		t.Errorf("a copy: %v", err)
 	}
+
+	_, statusErr := c.Status(t.Context())
+	_, downErr := c.Down(t.Context(), true)
+	for _, err := range []error{statusErr, downErr} {
+		if err == nil || !strings.Contains(err.Error(), fmt.Sprintf("stop it with kill %d, ", p.PID)) {
+			t.Errorf("got %v", err)
+		}
+	}
+	end()
+	up(t, c)
 }

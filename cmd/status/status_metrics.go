@@ -101,7 +101,7 @@ func (g *gauges) addFindings(status clusterStatus) {
 	present := g.declare("finding", "1 for each finding.")
 	since := g.declare("finding_since_timestamp_seconds", "When a finding began, or was first observed.")
 	seen := map[string]bool{}
-	for _, f := range slices.Concat(status.Findings, underFormerKeys(status.Findings)) {
+	for _, f := range status.Findings {
 		if seen[f.Key()] {
 			continue
 		}
@@ -114,26 +114,6 @@ func (g *gauges) addFindings(status clusterStatus) {
 		since(float64(f.Since.Unix()), "kind", string(f.Kind), "subject", f.Subject)
 	}
 	g.declare("not_judged", "Things that could not be checked; kdrill status lists them.")(float64(len(status.NotJudged)))
-}
-
-// underFormerKeys returns a finding for each [admin.Finding.FormerKey]. It is muted if all findings with that key are.
-func underFormerKeys(all []Finding) (former []Finding) {
-	for _, f := range all {
-		kind, subject, hasKey := strings.Cut(f.FormerKey, ":")
-		if !hasKey {
-			continue
-		}
-		i := slices.IndexFunc(former, func(other Finding) bool { return other.FormerKey == f.FormerKey })
-		if i < 0 {
-			f.Kind = admin.FindingKind(kind)
-			f.Subject = subject
-			former = append(former, f)
-			continue
-		}
-		former[i].Urgent = former[i].Urgent || f.Urgent
-		former[i].Muted = former[i].Muted && f.Muted
-	}
-	return former
 }
 
 func (g *gauges) addGroups(s *admin.Snapshot) {

@@ -100,27 +100,6 @@ func TestTheFirstLineNamesStoppedWork(t *testing.T) {
 	}
 }
 
-func TestTheSeriesOfEarlierReleasesStay(t *testing.T) {
-	status := clusterStatus{snapshot: &admin.Snapshot{}, Findings: []Finding{
-		{Finding: admin.Finding{Kind: admin.Fragile, Subject: "orders", FormerKey: "fragile:cluster"}, Muted: true},
-		{Finding: admin.Finding{Kind: admin.Fragile, Subject: "__consumer_offsets", FormerKey: "fragile:cluster", Urgent: true}},
-		{Finding: admin.Finding{Kind: admin.Full, Subject: "broker-2", FormerKey: "skewed:broker-2"}, Muted: true},
-	}}
-	var text strings.Builder
-	if err := writeMetrics(&text, "shop", status, time.Now()); err != nil {
-		t.Fatal(err)
-	}
-	for _, labels := range []string{
-		`kind="fragile",subject="orders",severity="risk",muted="true"`,
-		`kind="fragile",subject="cluster",severity="urgent",muted="false"`,
-		`kind="skewed",subject="broker-2",severity="risk",muted="true"`,
-	} {
-		if strings.Count(text.String(), labels) != 1 {
-			t.Errorf("want one series with %s in\n%s", labels, text.String())
-		}
-	}
-}
-
 func TestAdviceNamesWhatAReadOnlyContextNeeds(t *testing.T) {
 	record := &admin.Position{TopicPartition: admin.TopicPartition{Topic: "logs", Partition: 1}, Offset: 7}
 	j := admin.Judgement{Findings: []admin.Finding{

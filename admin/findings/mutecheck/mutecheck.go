@@ -44,12 +44,10 @@ func mutesAny(pattern string, kind admin.FindingKind, subjects ...string) bool {
 	})
 }
 
-// isBrokerAlias reports whether a pattern matches the [admin.Finding.FormerKey] of a broker's full disk or throttle.
+// isBrokerAlias reports whether a pattern matches the [admin.Finding.Alias] of a broker's throttles.
 func isBrokerAlias(pattern string) bool {
 	broker := "broker-" + cmp.Or(notDigits.ReplaceAllString(pattern, ""), "1")
-	return slices.ContainsFunc([]string{"skewed:" + broker, "throttled:" + broker}, func(key string) bool {
-		return !strings.HasPrefix(pattern, "*") && listing.Mutes{pattern}.Match(&admin.Finding{FormerKey: key}) != ""
-	})
+	return !strings.HasPrefix(pattern, "*") && listing.Mutes{pattern}.Match(&admin.Finding{Alias: "throttled:" + broker}) != ""
 }
 
 // WhyNeverMatched returns why no finding of any cluster can match a pattern, or "".

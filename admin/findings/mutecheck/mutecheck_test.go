@@ -13,11 +13,14 @@ func TestUselessMutesAreRecognised(t *testing.T) {
 		Groups:  []admin.Group{{ID: "billing"}},
 	}
 	for want, patterns := range map[string][]string{
-		"never":   {"down:12", "down:broker12", "hanging:orders", "hot:orders/0", "fragile: orders", "unavailable:zookeeper", "hot:a?"},
+		"never": {
+			"skewed:broker-12", "down:12", "down:broker12", "hanging:orders", "hot:orders/0", "fragile: orders",
+			"unavailable:zookeeper", "hot:a?",
+		},
 		"not now": {"down:broker-3", "stuck:orders", "stuck: billing", "stuck:bil.*", "hot:billing", "hanging:orders/2"},
 		"": {
 			"*:*", "*:billing", "down:*", "down:b*-1*2", "hanging:ord*", "hanging:*/1", "truncated:orders", "expiring:login",
-			"fragile:cluster", "skewed:broker-12", "skewed:disk", "throttled:broker-12", "failed:sink", admin.AbandonedGroups,
+			"fragile:cluster", "full:broker-12", "skewed:disk", "throttled:broker-12", "failed:sink", admin.AbandonedGroups,
 		},
 	} {
 		for _, pattern := range patterns {

@@ -36,7 +36,6 @@ func findFragile(out *Report, s *admin.Snapshot) {
 	for _, f := range all {
 		if len(all) > listing.MostAlike {
 			f.Alias = "fragile:cluster"
-			f.FormerKey = f.Alias
 		}
 	}
 }

@@ -60,8 +60,7 @@ func findFullDisk(out *Report, s *admin.Snapshot, b *admin.Broker) {
 	}
 	f := admin.Finding{
 		Kind: admin.Full, Subject: admin.NodeName(b.ID),
-		FormerKey: "skewed:" + admin.NodeName(b.ID),
-		Summary:   fmt.Sprintf("its disk is %d%% full, %s are free", int(100*share), human.Bytes(v.Usable)),
+		Summary: fmt.Sprintf("its disk is %d%% full, %s are free", int(100*share), human.Bytes(v.Usable)),
 		Evidence: []string{
 			fmt.Sprintf("The file system has %s. The broker's replicas take %s of it.", human.Bytes(v.Total), human.Bytes(v.Logs)),
 		},

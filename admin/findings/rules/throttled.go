@@ -24,7 +24,6 @@ func findThrottled(out *Report, s *admin.Snapshot) {
 		})
 		if len(all) > listing.MostAlike {
 			signal.Alias = "throttled:" + admin.NodeName(all[0].Brokers[0])
-			signal.FormerKey = signal.Alias
 		}
 	}
 }

@@ -35,8 +35,6 @@ type Clock struct {
 	Answer outage.Answer `json:"answer,omitzero"`
 	// Published has the answers to the recent commands, even if their clocks are gone. Only the newest clock has them.
 	Published Answers `json:"published,omitempty"`
-	// Effects describes the outages of this node alone. Only other programs read it.
-	Effects outage.Effects `json:"effects,omitzero"`
 	// IsReplaced is true if another fault of the same target has ended this one at OverAt, before its recovery. Older supervisors
 	// continued the clock with Then, or dropped it; see [Remember].
 	IsReplaced bool   `json:"replaced,omitempty"`

@@ -70,7 +70,6 @@ func join(clocks []Clock) Joined {
 	if len(clocks) > 1 {
 		j.Fault.Subject = cmp.Or(selector.NameDomain(j.Fault.AllNodes), Name(j.Nodes)) // the rack or host, if the user has named one
 		j.Sooner = 0
-		j.Effects = outage.Effects{} // they are those of one node
 	}
 	if j.IsReplaced && j.Open() { // the fault lasts on another node
 		j.IsReplaced, j.Then = false, ""

@@ -161,22 +161,12 @@ func (t *Tracker) hasNewIdleness(c *Clock) bool {
 	return i >= 0 && t.published[i].Idleness != c.Idleness
 }
 
-// updateAnswers gives each clock the answer of its command, and its own effects.
+// updateAnswers gives each clock the answer of its command.
 func (t *Tracker) updateAnswers() {
 	t.rememberCauses()
-	faults := make([]outage.Fault, len(t.causes))
-	for i := range t.causes {
-		faults[i] = t.causes[i].Period()
-	}
-	byNode := t.outages.ByFault(faults)
 	accounts := Accounts(t.causes, t.outages.History)
 	t.publish(accounts)
 	for _, c := range t.clocks {
-		if i := slices.IndexFunc(faults, c.Period().Equal); i >= 0 && c.Phase() == Recovered {
-			c.Effects = byNode[i].AtRecovery().Effects()
-		} else if i >= 0 {
-			c.Effects = byNode[i].Effects()
-		}
 		for i := range accounts {
 			if accounts[i].Includes(c) {
 				c.Answer = accounts[i].Answer

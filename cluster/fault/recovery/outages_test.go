@@ -1,6 +1,7 @@
 package recovery
 
 import (
+	"fmt"
 	"strings"
 	"testing"
 	"time"
@@ -59,6 +60,19 @@ func (s *stage) restoreBroker1() {
 	}
 }
 
+// leaderless returns how many partitions had no leader, and for how long. It names any other outage that no failover explains.
+func leaderless(h outage.History) string {
+	h = h.Notable().Where(func(s *outage.Span) bool { return s.Condition.StopsReads() || !s.IsPassing })
+	others := h.In(admin.TooFewInSync, admin.AwaitsFollower, admin.ConditionUnknown)
+	switch total := h.In(outage.WithoutLeader...).Total(); {
+	case len(others.Spans) > 0 || h.Count(admin.Conditions...) > 0:
+		return fmt.Sprintf("other or open outages: %+v", h.Spans)
+	case total.Partitions > 0:
+		return fmt.Sprintf("%d for %s", total.Partitions, total.Longest())
+	}
+	return ""
+}
+
 func TestARecordingRebuildsTheOutagesThatTheTrackerSaw(t *testing.T) {
 	dir := t.TempDir()
 	s := newStage()
@@ -70,10 +84,10 @@ func TestARecordingRebuildsTheOutagesThatTheTrackerSaw(t *testing.T) {
 	s.memory.writer.Close()
 	past, err := Rebuild(recording.Of(dir), []Clock{{Fault: admin.Event{At: start}}}, after(3))
 	rebuilt := past.Outages
-	const want = "1 partition without a leader for 2.1 s"
-	tracked := s.clock(t, "broker-1").Effects
-	if err != nil || rebuilt.Effects() != tracked || tracked.Leaders != want || rebuilt.Total().Longest() != 2100*time.Millisecond {
-		t.Errorf("%v: rebuilt %q, tracked %q", err, rebuilt.Effects(), tracked)
+	const want = "1 for 2.1s"
+	tracked := leaderless(s.outages.History)
+	if err != nil || leaderless(rebuilt) != tracked || tracked != want || rebuilt.Total().Longest() != 2100*time.Millisecond {
+		t.Errorf("%v: rebuilt %q, tracked %q", err, leaderless(rebuilt), tracked)
 	}
 }
 
@@ -82,7 +96,7 @@ func TestATrackerThatWasHeldUpStillFindsTheFailover(t *testing.T) {
 		s.fault(at, "broker-1", cluster.Kill)
 		s.status.Nodes[0].Exit = "signal 9"
 	}
-	const failover = "1 partition without a leader for 2.1 s"
+	const failover = "1 for 2.1s"
 	for name, c := range map[string]struct {
 		play func(s *stage)
 		want string
@@ -120,8 +134,8 @@ func TestATrackerThatWasHeldUpStillFindsTheFailover(t *testing.T) {
 		s.memory.writer.Close()
 		past, err := Rebuild(recording.Of(dir), []Clock{{Fault: admin.Event{At: start}}}, after(5))
 		rebuilt := past.Outages
-		if tracked := s.outages.Effects(); err != nil || tracked != (outage.Effects{Leaders: c.want}) || rebuilt.Effects() != tracked {
-			t.Errorf("%s: %v: tracked %q, rebuilt %q", name, err, tracked, rebuilt.Effects())
+		if tracked := leaderless(s.outages.History); err != nil || tracked != c.want || leaderless(rebuilt) != tracked {
+			t.Errorf("%s: %v: tracked %q, rebuilt %q", name, err, tracked, leaderless(rebuilt))
 		}
 	}
 }
@@ -133,7 +147,7 @@ func TestAnOutageLastsWhileAnOldRegistrationOutlastsItsSession(t *testing.T) {
 	s.node("broker-1", cluster.Starting, 1)
 	s.look(1.1, func() {})
 	s.look(2.2, s.replaceBroker1)
-	if got := s.outages.Effects(); got != (outage.Effects{Leaders: "1 partition without a leader for 2.1 s"}) {
+	if got := leaderless(s.outages.History); got != "1 for 2.1s" {
 		t.Error(got)
 	}
 }
@@ -167,7 +181,7 @@ func TestAnOutageLastsWhileARestartedBrokerWaitsForItsOldSession(t *testing.T) {
 	s.status.Nodes[0].AwaitsSession = true
 	s.look(0.4, func() {})
 	s.look(2.2, s.replaceBroker1)
-	if got := s.outages.Effects(); got != (outage.Effects{Leaders: "1 partition without a leader for 2.1 s"}) {
+	if got := leaderless(s.outages.History); got != "1 for 2.1s" {
 		t.Error(got)
 	}
 }

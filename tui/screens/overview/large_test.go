@@ -167,8 +167,8 @@ func TestARowOfManyGroupsOpensAsAList(t *testing.T) {
 func TestAMutedFindingIsUnmutedByItsOwnPattern(t *testing.T) {
 	d := seen(found(admin.Stuck, "a"))
 	f := &d.Snapshot.Judgement.Findings[0]
-	f.FormerKey = "behind:a"
-	for _, pattern := range []string{listing.Pattern(*f), f.FormerKey} {
+	f.Alias = "behind:a"
+	for _, pattern := range []string{listing.Pattern(*f), f.Alias} {
 		d.Muted = listing.Mutes{pattern}
 		s := New()
 		s.attention.full, s.attention.showMuted = true, true

@@ -80,10 +80,6 @@ func TestTheStopOfClientsNamesAllThatItDeletes(t *testing.T) {
 			[]cluster.NodeStatus{reader("a", cluster.Traffic{Twins: "a.kdrill,b.kdrill"}), reader("b", reads)},
 			"Deletes the test topics a.kdrill and b.kdrill. Deletes the groups a and b" + unless + "them.",
 		},
-		"an older supervisor": {
-			[]cluster.NodeStatus{reader(twin, cluster.Traffic{})},
-			"Deletes the test topic orders.kdrill. Deletes the group orders.kdrill" + unless + "it.",
-		},
 	} {
 		d := uitest.Healthy()
 		d.Snapshot.Topics = []*admin.Topic{uitest.Topic("orders", 1, 1, false), uitest.Topic(twin, 1, 1, false)}

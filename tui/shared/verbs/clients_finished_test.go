@@ -43,7 +43,7 @@ func TestStoppingClientsNamesOnlyTheTopicsThatGo(t *testing.T) {
 		client cluster.NodeStatus
 		want   string
 	}{
-		{cluster.NodeStatus{Group: twin}, "Deletes the test topic orders.kdrill."}, // of an older supervisor
+		{cluster.NodeStatus{Group: twin, Traffic: cluster.Traffic{Twins: twin}}, "Deletes the test topic orders.kdrill."},
 		{cluster.NodeStatus{Group: twin, Traffic: cluster.Traffic{Reads: "orders"}}, "Deletes the group"},
 		{cluster.NodeStatus{Group: "orders"}, "Deletes the group"},
 		{cluster.NodeStatus{Group: "other.kdrill"}, "Deletes the group"},

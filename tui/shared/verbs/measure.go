@@ -113,12 +113,6 @@ func findDeleted(d contract.Data) (topics, groups []string) {
 		if n.Group != "" && !n.Traffic.KeepsGroup {
 			groups = append(groups, n.Group)
 		}
-
-		// An older supervisor reports no traffic. Its twins have the names of their groups.
-		_, isTopic := cmp.Or(d.Snapshot, &admin.Snapshot{}).Topic(n.Group)
-		if n.Traffic == (cluster.Traffic{}) && isTopic && strings.HasSuffix(n.Group, measure.Twin("")) {
-			topics = append(topics, n.Group)
-		}
 	}
 	slices.Sort(topics)
 	slices.Sort(groups)
