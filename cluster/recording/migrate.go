@@ -27,14 +27,14 @@ func (b block) migrate(m Moment) Moment {
 
 // addFirstLook notes when the observer began. Whatever its histories date at that time had begun before.
 func addFirstLook(s *admin.Snapshot) {
-	if len(s.Looks) == 0 {
-		s.Looks = admin.Looks{cmp.Or(s.Observed, s.At)}
+	if len(s.Looks) == 0 && !s.Observed.IsZero() {
+		s.Looks = admin.Looks{s.Observed}
 	}
 }
 
 func forEachFinding(change func(*admin.Finding)) func(*admin.Snapshot) {
 	return func(s *admin.Snapshot) {
-		for _, list := range []*[]admin.Finding{&s.Judgement.Findings, &s.Judgement.Unchecked, &s.Judgement.Undecided} {
+		for _, list := range []*[]admin.Finding{&s.Judgement.Findings, &s.Judgement.Unchecked} {
 			*list = slices.Clone(*list)
 			for i := range *list {
 				change(&(*list)[i])
