@@ -58,11 +58,11 @@ var smallRetention = retention{age: time.Hour, least: 2 << 10, most: 40 << 10}
 func TestTheTimelineKeepsWhatItsRetentionSays(t *testing.T) {
 	for name, tt := range map[string]struct {
 		every       time.Duration
-		least, most int // events of about 75 bytes
+		least, most int // events of about 87 bytes
 	}{
-		"a quiet cluster keeps old events": {time.Hour, 26, 40},
+		"a quiet cluster keeps old events": {time.Hour, 23, 35},
 		"a busy one keeps an hour":         {20 * time.Second, 180, 240},
-		"a flood is limited by size":       {time.Second, 520, 720},
+		"a flood is limited by size":       {time.Second, 448, 620},
 	} {
 		t.Run(name, func(t *testing.T) {
 			line := simulateTimeline(t, time.Unix(0, 0).UTC(), smallRetention)
