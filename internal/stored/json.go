@@ -2,37 +2,43 @@ package stored
 
 import (
 	"encoding/json"
-	"maps"
-	"reflect"
+	"errors"
+	"fmt"
 )
 
-// Rest holds the keys of a JSON object that this release does not know.
-type Rest map[string]json.RawMessage
+// DecodeJSON reads a file into target, and migrates it. The format comes first, because a newer file may have other types.
+func DecodeJSON[T any](data []byte, target *T, migrations ...Migration[T]) error {
+	var head struct{ Format int }
+	if err := json.Unmarshal(data, &head); err != nil {
+		return err
+	}
+	if err := Check(head.Format); err != nil {
+		return err
+	}
 
-// DecodeJSON reads an object into the struct at target, and returns the other keys.
-func DecodeJSON(data []byte, target any) (Rest, error) {
 	if err := json.Unmarshal(data, target); err != nil {
-		return nil, err
+		return err
 	}
-	var rest Rest
-	if err := json.Unmarshal(data, &rest); err != nil {
-		return nil, err
-	}
-	for _, field := range Fields(reflect.TypeOf(target).Elem(), "json") {
-		delete(rest, field.Key)
-	}
-	return rest, nil
+	Migrate(head.Format, target, migrations...)
+	return nil
 }
 
-// EncodeJSON returns a struct as an object that also has the keys in rest.
-func EncodeJSON(value any, rest Rest) ([]byte, error) {
+// IsNewer reports whether an error is a [NewerError]. Unlike a damaged file, such a file must not be replaced.
+func IsNewer(err error) bool {
+	_, isNewer := errors.AsType[NewerError](err)
+	return isNewer
+}
+
+// EncodeJSON returns a struct as a JSON object whose last key is the format.
+func EncodeJSON(value any) ([]byte, error) {
 	data, err := json.Marshal(value)
-	if err != nil || len(rest) == 0 {
-		return data, err
-	}
-	all := maps.Clone(rest)
-	if err := json.Unmarshal(data, &all); err != nil {
+	if err != nil {
 		return nil, err
 	}
-	return json.Marshal(all)
+
+	data = data[:len(data)-len("}")]
+	if len(data) > len("{") {
+		data = append(data, ',')
+	}
+	return fmt.Appendf(data, "%q:%d}", formatKey, Format), nil
 }
