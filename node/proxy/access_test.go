@@ -82,7 +82,7 @@ func TestPostedFaults(t *testing.T) {
 		{`null`, 400, "it is empty"},
 		{`{}`, 400, "it is empty"},
 		{`{"request": ""}`, 400, "it is empty"},
-		{`{"request": "fetch", "delay": 200}`, 400, "delay: time: missing unit"},
+		{`{"request": "fetch", "delay": 200}`, 400, `delay: \"200\" is not a duration`},
 		{`{"request": "fetch", "slow": true}`, 400, "unknown field"},
 		{`{"request": "heartbeat", "error": "COORDINATOR_LOAD_IN_PROGRESS"}`, 422, "brokers do not return"},
 		{`{"request": "join-group", "error": "ILLEGAL_GENERATION"}`, 422, "brokers do not return"},
