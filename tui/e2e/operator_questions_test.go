@@ -123,7 +123,7 @@ func TestASearchOfTheListedTopicsInATimeRange(t *testing.T) {
 		c.keys("tab")
 		c.typed("3h")
 		c.keys("enter")
-		c.seesEach("Until is before since", `since 2h +until 3h`)
+		c.seesEach("is before the start", `since 2h +until 3h`)
 		c.keys("ctrl+u")
 		c.typed("1h")
 		for range 2 {

@@ -99,7 +99,7 @@ func BadDay() contract.Data {
 	add(false, admin.Throttled, "stock", 42, "a throttle of 1 MB/s remains without a move")
 	add(false, admin.Multiplying, "searches", 21, "3,410 producers, 160 more each minute")
 	add(false, admin.Fragile, "audit.log", 55, "1 partition would be offline without broker-5")
-	add(false, admin.Skewed, "broker-1", 31, "its disk is 87 % full, and fills in 2 days")
+	add(false, admin.Full, "broker-1", 31, "its disk is 87 % full, and fills in 2 days")
 	add(false, admin.Hot, "clicks", 13, "partition 2 gets 10 times the records of the others")
 	s.Judgement.Unjudged = []string{"groups that you are not allowed to describe"}
 	for id, behind := range map[string]time.Duration{"archiver": 60, "billing": 26, "fulfilment": 11, "analytics": 2} {
