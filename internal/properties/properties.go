@@ -40,13 +40,14 @@ func parse(data []byte, assigned bool) ([]Entry, error) {
 		return nil, ErrEncoding
 	}
 	var entries []Entry
-	logical, begins := "", 0 // a line, joined with its continuation lines
+	var logical []byte // a line, joined with its continuation lines
+	begins := 0
 	finish := func() error {
 		if begins == 0 {
 			return nil
 		}
-		entry, err := split(logical)
-		if err == nil && assigned && entry.Value == "" && !strings.ContainsAny(logical, "=:") {
+		entry, err := split(string(logical))
+		if err == nil && assigned && entry.Value == "" && !bytes.ContainsAny(logical, "=:") {
 			err = errNoValue
 		}
 		if err != nil {
@@ -60,14 +61,14 @@ func parse(data []byte, assigned bool) ([]Entry, error) {
 		line = strings.TrimLeft(line, blanks)
 		switch {
 		case begins != 0:
-			logical += line
+			logical = append(logical, line...)
 		case line == "" || line[0] == '#' || line[0] == '!':
 			continue
 		default:
-			logical, begins = line, i+1
+			logical, begins = append(logical[:0], line...), i+1
 		}
 		if backslashes := len(line) - len(strings.TrimRight(line, `\`)); backslashes%2 == 1 {
-			if logical = logical[:len(logical)-1]; logical == "" { // as in Java, the next line starts a new entry
+			if logical = logical[:len(logical)-1]; len(logical) == 0 { // as in Java, the next line starts a new entry
 				begins = 0
 			}
 			continue

@@ -63,3 +63,16 @@ func TestALineNeedsAValueForAServer(t *testing.T) {
 		t.Error(err)
 	}
 }
+
+func TestContinuedLinesAreNotCopiedForEachLine(t *testing.T) {
+	const lines = 5000
+	data := []byte("a=" + strings.Repeat("x\\\n", lines))
+	allocations := testing.AllocsPerRun(1, func() {
+		if entries, err := Parse(data); err != nil || len(entries) != 1 || len(entries[0].Value) != lines {
+			t.Errorf("%d entries, %v", len(entries), err)
+		}
+	})
+	if allocations > 100 {
+		t.Errorf("%.0f allocations for %d lines", allocations, lines)
+	}
+}
