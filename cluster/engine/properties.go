@@ -8,8 +8,8 @@ import (
 	"strings"
 
 	"kdrill/cluster"
-	"kdrill/cluster/engine/apache"
 	"kdrill/cluster/host"
+	javaproperties "kdrill/internal/properties"
 )
 
 // properties is a configuration file. It has the settings in the order in which they were first set.
@@ -35,16 +35,13 @@ func (p *properties) override(settings map[string]string) {
 	}
 }
 
-// keyEscapes escapes the characters that would end a key.
-var keyEscapes = strings.NewReplacer(" ", `\ `, "=", `\=`, ":", `\:`)
-
 func (p *properties) String() string {
-	var text strings.Builder
-	text.WriteString("# Written by kdrill at every start of the node: put changes under settings: in " + cluster.SpecFile + ".\n")
-	for _, key := range p.keys {
-		fmt.Fprintf(&text, "%s=%s\n", keyEscapes.Replace(apache.Escape(key)), apache.Escape(p.values[key]))
+	entries := make([]javaproperties.Entry, len(p.keys))
+	for i, key := range p.keys {
+		entries[i] = javaproperties.Entry{Key: key, Value: p.values[key]}
 	}
-	return text.String()
+	const header = "# Written by kdrill at every start of the node: put changes under settings: in " + cluster.SpecFile + ".\n"
+	return header + string(javaproperties.Format(entries))
 }
 
 func brokerConfig(s *cluster.Spec, n cluster.Node, folder string) *properties {

@@ -64,6 +64,20 @@ func TestALineNeedsAValueForAServer(t *testing.T) {
 	}
 }
 
+func TestValuesAreEscapedForJava(t *testing.T) {
+	for value, want := range map[string]string{
+		"/home/zoë/data":      `/home/zo\u00eb/data`,
+		"/srv/日本 1/data":      `/srv/\u65e5\u672c 1/data`,
+		"/srv/\U0001f980":     `/srv/\ud83e\udd80`,
+		`C:\keys "a" 'b' #=:`: `C:\\keys "a" 'b' #=:`,
+		" two\nlines\r\t":     `\ two\nlines\r\t`,
+	} {
+		if got := string(Format([]Entry{{Key: "k", Value: value}})); got != "k="+want+"\n" {
+			t.Errorf("%q: %s, want %s", value, got, want)
+		}
+	}
+}
+
 func TestContinuedLinesAreNotCopiedForEachLine(t *testing.T) {
 	const lines = 5000
 	data := []byte("a=" + strings.Repeat("x\\\n", lines))
