@@ -12,7 +12,9 @@ import (
 	"strconv"
 	"strings"
 
-	"golang.org/x/text/encoding/unicode"
+	"golang.org/x/text/transform"
+
+	"kdrill/internal/userfile"
 )
 
 // Input describes the format of records in a stream.
@@ -61,11 +63,11 @@ func (i Input) Each(stream io.Reader, f func(line int, r Record) error) error {
 	case i.Format == "whole":
 		return i.whole(stream, f)
 	case i.Format == "lines" && i.Encode == nil:
-		return i.eachOfLines(decoded(bufio.NewReaderSize(stream, bufferBytes), false), f)
+		return i.eachOfLines(decoded(bufio.NewReaderSize(stream, bufferBytes)), f)
 	}
 
 	group := &inputGroup{input: stream, prepare: i.prepare, begin: i.Begin, deliver: f}
-	in := decoded(bufio.NewReaderSize(group, bufferBytes), i.Format == "json")
+	in := decoded(bufio.NewReaderSize(group, bufferBytes))
 	var err error
 	if i.Format == "json" {
 		err = eachValue(in, i.Most, func(line int, text []byte) error { return group.add(line, Record{Value: text}) })
@@ -204,33 +206,13 @@ func tooLong(most int) error {
 	return fmt.Errorf("the record is larger than the limit of %d bytes", most)
 }
 
-// decoded removes a byte-order mark and converts UTF-16 to UTF-8. For JSON, the first character is enough to detect
-// UTF-16.
-func decoded(in *bufio.Reader, isJSON bool) *bufio.Reader {
-	order := unicode.LittleEndian
-	first, _ := in.Peek(1)
-	switch {
-	case len(first) == 0:
-		return in
-	case first[0] == 0xef:
-		if mark, _ := in.Peek(3); string(mark) == "\ufeff" {
-			_, _ = in.Discard(3)
-		}
-		return in
-	case first[0] != 0xff && first[0] != 0xfe && !isJSON:
+// decoded removes a byte-order mark and converts UTF-16 to UTF-8.
+func decoded(in *bufio.Reader) *bufio.Reader {
+	// The decoder waits for three bytes, and a typed line may be shorter.
+	if first, _ := in.Peek(1); len(first) == 0 || first[0] < "\ufeff"[0] {
 		return in
 	}
-	switch two, _ := in.Peek(2); {
-	case string(two) == "\xff\xfe", isJSON && len(two) == 2 && two[1] == 0:
-	case string(two) == "\xfe\xff", isJSON && two[0] == 0:
-		order = unicode.BigEndian
-	default:
-		return in
-	}
-	if !isJSON { // between JSON values the mark is harmless
-		_, _ = in.Discard(2)
-	}
-	return bufio.NewReaderSize(fromUTF16(in, order), 64<<10)
+	return bufio.NewReaderSize(transform.NewReader(in, userfile.NewDecoder()), 64<<10)
 }
 
 // record converts a line to a record.

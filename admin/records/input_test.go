@@ -63,7 +63,7 @@ func TestWhatAnInputStandsFor(t *testing.T) {
 		"lines in any bytes":          {lines, "a:M\xfcller\n\xef:\xff", "1 \"a\"=\"M\\xfcller\"\n2 \"\\xef\"=\"\\xff\"\n"},
 		"lines in UTF-16":             {lines, toUTF16(bom+"k:입금😀\r\nl:1", false), "1 \"k\"=\"입금😀\"\n2 \"l\"=\"1\"\n"},
 		"the other UTF-16":            {lines, toUTF16(bom+"k:입금", true), "1 \"k\"=\"입금\"\n"},
-		"half a character of UTF-16":  {lines, toUTF16(bom+"k:1\n", false) + "\x00", "1 \"k\"=\"1\"\nread the input: it is not UTF-16, though it begins like that: save it as UTF-8\n"},
+		"half a character of UTF-16":  {lines, toUTF16(bom+"k:1\n", false) + "\x00", "1 \"k\"=\"1\"\nread the input: it begins as UTF-16, but is damaged: save it as UTF-8\n"},
 		"a tab":                       {Input{Format: "lines", Separator: `\t`, Null: "NULL"}, "a\tNULL\nNULL\t1", "1 \"a\"=null\n2 null=\"1\"\n"},
 		"a unit separator":            {Input{Format: "lines", Separator: `\x1f`}, "a\x1f1", "1 \"a\"=\"1\"\n"},
 		"a backslash":                 {Input{Format: "lines", Separator: `\`}, `a\1`, "1 \"a\"=\"1\"\n"},
@@ -92,7 +92,7 @@ func TestWhatAnInputStandsFor(t *testing.T) {
 		"marks between values":        {json, bom + "{\"value\":1}\n" + bom + "{\"value\":2}", "1 null=\"1\"\n2 null=\"2\"\n"},
 		"JSON in Latin-1":             {json, "{\"value\":\"M\xfcller\"}", "line 1: it is not UTF-8: convert the file, for example with iconv -f latin1 -t utf-8\n"},
 		"JSON in UTF-16":              {json, toUTF16(bom+`{"value":"입금"}`, false), "1 null=\"입금\"\n"},
-		"JSON in UTF-16 without mark": {json, toUTF16(`{"value":"입금"}`, true), "1 null=\"입금\"\n"},
+		"JSON in UTF-16 without mark": {json, toUTF16(`{"value":"a"}`, true), "line 1: invalid character '\\x00' looking for beginning of value\n"},
 		"half of a pair":              {json, `{"value":"a\ud800"}`, "line 1: the value: a text has half of a surrogate pair, such as \\ud800, which is not a character: write it as base64\n"},
 		"whole pairs":                 {json, `{"key":"\\ud800\ufffd","value":"\ud83d\ude00","headers":[{"key":"a","value":"` + "\ufffd" + `"}]}`, "1 \"\\\\ud800\ufffd\"=\"😀\" a:\"\ufffd\"\n"},
 	} {

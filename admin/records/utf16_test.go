@@ -9,6 +9,8 @@ import (
 	"testing/iotest"
 
 	"golang.org/x/text/encoding/unicode"
+
+	"kdrill/internal/userfile"
 )
 
 func TestALineIsSentWholeOrNotAtAll(t *testing.T) {
@@ -17,6 +19,7 @@ func TestALineIsSentWholeOrNotAtAll(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+	_, damaged := userfile.Unmark("", []byte("\xff\xfex"))
 	broken := errors.New("the disk failed")
 	for name, test := range map[string]struct {
 		in   io.Reader
@@ -24,7 +27,7 @@ func TestALineIsSentWholeOrNotAtAll(t *testing.T) {
 		err  error
 	}{
 		"UTF-16":           {strings.NewReader(wide), []string{"first", long}, nil},
-		"half a character": {strings.NewReader(wide + "\x00\xd8x\x00"), []string{"first"}, errUTF16},
+		"half a character": {strings.NewReader(wide + "\x00\xd8x\x00"), []string{"first"}, errors.Unwrap(damaged)},
 		"a failed read":    {io.MultiReader(strings.NewReader("first\nsec"), iotest.ErrReader(broken)), []string{"first"}, broken},
 	} {
 		var got []string

@@ -8,16 +8,16 @@ package userfile
 
 import (
 	"bytes"
-	"encoding/binary"
 	"errors"
 	"fmt"
 	"io"
 	"io/fs"
 	"os"
 	"path/filepath"
-	"slices"
-	"unicode/utf16"
 	"unicode/utf8"
+
+	"golang.org/x/text/encoding/unicode"
+	"golang.org/x/text/transform"
 )
 
 // Limit is the largest size of a file. It is far above any configuration, schema or key store.
@@ -88,24 +88,30 @@ var errUTF16 = errors.New("it begins as UTF-16, but is damaged: save it as UTF-8
 
 // Unmark is [Read] for content that has been read.
 func Unmark(name string, data []byte) ([]byte, error) {
-	var order binary.ByteOrder
-	switch {
-	case bytes.HasPrefix(data, []byte{0xfe, 0xff}):
-		order = binary.BigEndian
-	case bytes.HasPrefix(data, []byte{0xff, 0xfe}):
-		order = binary.LittleEndian
-	default:
-		return bytes.TrimPrefix(data, []byte("\ufeff")), nil
+	text, _, err := transform.Bytes(NewDecoder(), data)
+	if err != nil {
+		return nil, &fs.PathError{Op: "read", Path: name, Err: err}
 	}
-	units := make([]uint16, len(data)/2-1)
-	for i := range units {
-		units[i] = order.Uint16(data[2+2*i:])
+	return text, nil
+}
+
+// NewDecoder returns the conversion of [Unmark], for a stream.
+func NewDecoder() transform.Transformer { return strictDecoder{unicode.BOMOverride(transform.Nop)} }
+
+// strictDecoder fails where the library would replace damaged UTF-16 by U+FFFD. That character may also be a part of the text.
+type strictDecoder struct{ transform.Transformer }
+
+func (d strictDecoder) Transform(dst, src []byte, atEOF bool) (written, read int, err error) {
+	written, read, err = d.Transformer.Transform(dst, src, atEOF)
+	encodesTo := func(order unicode.Endianness) bool {
+		again, _ := unicode.UTF16(order, unicode.IgnoreBOM).NewEncoder().Bytes(dst[:written]) // valid UTF-8 is always encoded
+		return bytes.HasSuffix(src[:read], again)
 	}
-	runes := utf16.Decode(units)
-	if len(data)%2 == 1 || !slices.Equal(utf16.Encode(runes), units) {
-		return nil, &fs.PathError{Op: "read", Path: name, Err: errUTF16}
+	replaced := bytes.Index(dst[:written], []byte("\ufffd"))
+	if replaced < 0 || bytes.HasSuffix(src[:read], dst[:written]) || encodesTo(unicode.LittleEndian) || encodesTo(unicode.BigEndian) {
+		return written, read, err
 	}
-	return []byte(string(runes)), nil
+	return replaced, read, errUTF16
 }
 
 // Absolute returns an absolute path, empty for an empty one.

@@ -24,6 +24,7 @@ func TestEncodings(t *testing.T) {
 		"UTF-8 with a mark":     {"\ufeffNîmes", "Nîmes", "Nîmes"},
 		"UTF-16 of Windows":     {"\xff\xfe\xee\x00\x3d\xd8\x00\xde", "î😀", "î😀"},
 		"UTF-16 of Java":        {"\xfe\xff\x00\xee", "î", "î"},
+		"U+FFFD in UTF-16":      {"\xfe\xff\xff\xfd", "\ufffd", "\ufffd"},
 		"only a mark":           {"\xff\xfe", "", ""},
 		"UTF-16 that is cut":    {"\xff\xfea\x00b", damaged, damaged},
 		"half of a pair":        {"\xff\xfe\x3d\xd8a\x00", damaged, damaged},
