@@ -10,7 +10,6 @@ import (
 	"fmt"
 	"io"
 	"regexp"
-	"slices"
 	"strings"
 	"unicode"
 
@@ -25,12 +24,12 @@ type Mistake struct {
 
 func (m *Mistake) Error() string { return fmt.Sprintf("line %d: %s", m.Line, m.Text) }
 
-// Check returns the first mistake, or nil. It ignores all other errors, and tabs, spaces and fences inside a text.
+// Check returns the first mistake, or nil. It leaves all other errors to the parser, and accepts tabs, spaces and fences inside a text.
 func Check(data []byte) *Mistake {
 	data = bytes.TrimPrefix(data, []byte("\ufeff"))
 	documents, err := parse(data)
 	if err != nil {
-		return findCause(data, err)
+		return findInLines(string(data))
 	}
 	return findInNodes(documents, false)
 }
@@ -48,66 +47,29 @@ func parse(data []byte) (documents []*yaml.Node, err error) {
 	}
 }
 
-// findCause returns the first line whose repair changes the error of the parser.
-func findCause(data []byte, failure error) *Mistake {
-	const mostParsed = 32 << 20 // bytes of all attempts
-	attempts := min(mostParsed/len(data), 200)
-	number, start := 0, 0
-	for line := range bytes.Lines(data) {
-		before := data[:start]
-		number++
-		start += len(line)
-		repaired, problem := repair(string(line))
-		if problem == "" {
-			continue
-		}
-		_, err := parse(slices.Concat(before, []byte(repaired), data[start:]))
-		isOuterFence := fence.Match(line) && line[0] != ' ' // the text before it may cause the same error
-		if isOuterFence || err == nil || err.Error() != failure.Error() {
-			return &Mistake{number, problem}
-		}
-		if attempts--; attempts <= 0 {
-			break
+// findInLines returns the first mistake in a file that the parser refuses. A tab or a fence after spaces may belong to a text, so the
+// parser's error describes those.
+func findInLines(text string) *Mistake {
+	for i, line := range strings.Split(text, "\n") {
+		switch content := strings.Trim(line, " \r"); {
+		case strings.HasPrefix(line, "```"), strings.HasPrefix(line, "~~~"):
+			return &Mistake{i + 1, line[:3] + " is a Markdown fence, not YAML: remove the fences and all text outside them"}
+		case strings.HasPrefix(line, "\t"):
+			return &Mistake{i + 1, "the line is indented with a tab: YAML needs spaces"}
+		case hasStraySpace(content, false):
+			return &Mistake{i + 1, describeSpace(content)}
 		}
 	}
 	return nil
 }
 
-var (
-	fence       = regexp.MustCompile("^\\s*(```|~~~)")
-	indentation = regexp.MustCompile(`^[-\t ]*`)
-	// entryStart matches the beginning of an entry in a mapping or a list.
-	entryStart = regexp.MustCompile(`^(-|[\w.-]+:)`)
-)
-
-// repair returns a line without its possible mistake, and the description of that mistake. The description is empty if there is none.
-func repair(line string) (repaired, problem string) {
-	indent := indentation.FindString(line)
-	switch {
-	case fence.MatchString(line):
-		return "\n", strings.TrimSpace(line)[:3] + " is a Markdown fence, not YAML: remove the fences and all text outside them"
-	case strings.Contains(indent, "\t"):
-		return strings.ReplaceAll(indent, "\t", "  ") + line[len(indent):], "the line is indented with a tab: YAML needs spaces"
-	case strings.ContainsFunc(line, isOddSpace):
-		return strings.Map(plainSpace, line), describeSpace(line)
-	}
-	return line, ""
-}
+// entryStart matches the beginning of an entry in a mapping or a list.
+var entryStart = regexp.MustCompile(`^(-|[\w.-]+:)`)
 
 // isOddSpace reports whether a character looks like a space or like nothing, but is a part of a word for YAML.
 func isOddSpace(r rune) bool { return r != ' ' && unicode.Is(unicode.Zs, r) || hasNoWidth(r) }
 
 func hasNoWidth(r rune) bool { return r == '\u200b' || r == '\u2060' || r == '\ufeff' }
-
-func plainSpace(r rune) rune {
-	switch {
-	case hasNoWidth(r):
-		return -1
-	case isOddSpace(r):
-		return ' '
-	}
-	return r
-}
 
 // describeSpace describes the first odd space in a text.
 func describeSpace(text string) string {

@@ -9,7 +9,7 @@ func TestPastedCharactersAreNamed(t *testing.T) {
 	const tab, noBreak, fenced = "the line is indented with a tab", "the line has a no-break space (U+00A0)", "``` is a Markdown fence"
 	for text, want := range map[string]string{
 		"a:\n\tb: 1\n\tc: 2\n":                  "line 2: " + tab,
-		"a:\r\n  b: 1\r\n  \tc: 2\r\n":          "line 3: " + tab,
+		"a:\r\n  b: 1\r\n\tc: 2\r\n":            "line 3: " + tab,
 		"run: |\n  x\n  \ty\nb:\n\tc: 1\n":      "line 5: " + tab,
 		"a:\n\u00a0\u00a0b: 1\n":                "line 2: " + noBreak,
 		"a:\n \u00a0b: 1\n \u00a0c: 1\n":        "line 2: " + noBreak,
@@ -42,6 +42,13 @@ func TestTextsAndOtherErrorsAreLeftAlone(t *testing.T) {
 		if mistake := Check([]byte(text)); mistake != nil {
 			t.Errorf("%q: %v", text, mistake)
 		}
+	}
+}
+
+func TestTheParserNamesATabAfterSpaces(t *testing.T) {
+	text := []byte("a:\n  b: 1\n  \tc: 2\n")
+	if _, err := parse(text); Check(text) == nil && (err == nil || !strings.Contains(err.Error(), "tab")) {
+		t.Error(err)
 	}
 }
 
