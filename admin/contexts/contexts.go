@@ -170,7 +170,8 @@ func (f *File) save() error {
 	return os.RemoveAll(filepath.Join(f.dir, destinationsName))
 }
 
-// write replaces a file of the folder atomically, so that other commands read either the old or the new one.
+// write replaces a file of the folder atomically, so that other commands read either the old or the new one. The caller has
+// locked the folder.
 func (f *File) write(name string, data []byte) error {
 	if err := os.MkdirAll(f.dir, 0o700); err != nil {
 		return err
@@ -179,18 +180,7 @@ func (f *File) write(name string, data []byte) error {
 	if target, err := filepath.EvalSymlinks(path); err == nil { // users link these files to their dotfiles
 		path = target
 	}
-	temporary, err := os.CreateTemp(filepath.Dir(path), name+".*") // created with mode 0600
-	if err != nil {
-		return err
-	}
-	_, err = temporary.Write(data)
-	if err = errors.Join(err, temporary.Close()); err == nil {
-		err = os.Rename(temporary.Name(), path)
-	}
-	if err != nil {
-		_ = os.Remove(temporary.Name())
-	}
-	return err
+	return atomicfile.Write(path, data, 0o600, false)
 }
 
 // Remove removes a context, and its client properties if kdrill wrote them.
