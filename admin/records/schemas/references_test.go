@@ -1,11 +1,15 @@
 package schemas
 
 import (
+	"math/rand/v2"
 	"net/http"
+	"reflect"
 	"strings"
 	"testing"
 
 	"github.com/twmb/franz-go/pkg/sr"
+
+	"kdrill/internal/testkit/seed"
 )
 
 func TestANewVersionInheritsTheReferencesThatItNeeds(t *testing.T) {
@@ -83,6 +87,28 @@ func TestADiffFoldsEqualLines(t *testing.T) {
 	const want = "=2 equal lines| c|-d|+D| e| f| g|-h| i|=2 equal lines"
 	if strings.Join(got, "|") != want {
 		t.Errorf("got %q, want %s", got, want)
+	}
+}
+
+func TestADiffWithManyChangesHasBothTexts(t *testing.T) {
+	random := rand.New(rand.NewPCG(seed.New(t), 0))
+	for range 200 {
+		var want, got [2][]string
+		for i := range want {
+			for range 1 + random.IntN(400) {
+				want[i] = append(want[i], pick(random, "", "{", "},", "a", "b", "c"))
+			}
+		}
+		for _, line := range Diff(strings.Join(want[0], "\n"), strings.Join(want[1], "\n")) {
+			for i, absent := range []byte("+-") {
+				if line.Op != absent {
+					got[i] = append(got[i], line.Text)
+				}
+			}
+		}
+		if !reflect.DeepEqual(got, want) {
+			t.Fatalf("got %q, want %q", got, want)
+		}
 	}
 }
 

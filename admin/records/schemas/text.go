@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/aymanbagabas/go-udiff/lcs"
 	"github.com/twmb/franz-go/pkg/sr"
 
 	"kdrill/internal/human"
@@ -51,59 +52,22 @@ func Fold(lines []DiffLine, margin int) (folded []DiffLine) {
 	return folded
 }
 
-// mostCompared limits the memory of a comparison.
-const mostCompared = 4 << 20
-
 // Diff compares two texts by line.
 func Diff(before, after string) (lines []DiffLine) {
-	a, b := strings.Split(before, "\n"), strings.Split(after, "\n")
-	same := 0
-	for same < min(len(a), len(b)) && a[same] == b[same] {
-		lines = append(lines, DiffLine{' ', a[same]})
-		same++
+	add := func(op byte, texts []string) {
+		for _, text := range texts {
+			lines = append(lines, DiffLine{op, text})
+		}
 	}
-	a, b = a[same:], b[same:]
-	end := 0
-	for end < min(len(a), len(b)) && a[len(a)-1-end] == b[len(b)-1-end] {
-		end++
-	}
-	tail := a[len(a)-end:]
-	lines = append(lines, differing(a[:len(a)-end], b[:len(b)-end])...)
-	for _, text := range tail {
-		lines = append(lines, DiffLine{' ', text})
-	}
-	return lines
-}
 
-// differing compares by the longest common subsequence. Very long texts differ as a whole.
-func differing(a, b []string) (lines []DiffLine) {
-	width := len(b) + 1
-	common := []int32{} // common[i*width+j] is the number of common lines in a[i:] and b[j:]
-	if (len(a)+1)*width <= mostCompared {
-		common = make([]int32, (len(a)+1)*width)
-		for i := len(a) - 1; i >= 0; i-- {
-			for j := len(b) - 1; j >= 0; j-- {
-				if a[i] == b[j] {
-					common[i*width+j] = common[(i+1)*width+j+1] + 1
-				} else {
-					common[i*width+j] = max(common[(i+1)*width+j], common[i*width+j+1])
-				}
-			}
-		}
+	a, b := strings.Split(before, "\n"), strings.Split(after, "\n")
+	done := 0
+	for _, change := range lcs.DiffLines(a, b) {
+		add(' ', a[done:change.Start])
+		add('-', a[change.Start:change.End])
+		add('+', b[change.ReplStart:change.ReplEnd])
+		done = change.End
 	}
-	i, j := 0, 0
-	for i < len(a) || j < len(b) {
-		switch {
-		case len(common) > 0 && i < len(a) && j < len(b) && a[i] == b[j]:
-			lines = append(lines, DiffLine{' ', a[i]})
-			i, j = i+1, j+1
-		case i < len(a) && (j == len(b) || len(common) == 0 || common[(i+1)*width+j] >= common[i*width+j+1]):
-			lines = append(lines, DiffLine{'-', a[i]})
-			i++
-		default:
-			lines = append(lines, DiffLine{'+', b[j]})
-			j++
-		}
-	}
+	add(' ', a[done:])
 	return lines
 }
