@@ -58,8 +58,8 @@ func looksDifferent(a, b *avroType) bool {
 	return false
 }
 
-// beforeEdit returns the JSON of data in the form from which an edit has started. Earlier releases printed no marks, and a
-// program may drop them. Then an edit must not change the branch silently.
+// beforeEdit returns the JSON of data in the form from which an edit has started. A program may drop the marks, and
+// the edit must not change the branch silently then.
 func beforeEdit(c codec, data, text, edited []byte) []byte {
 	avro, isAvro := c.(avroCodec)
 	if !isAvro || !avro.hasTwins || bytes.Contains(edited, []byte(typeKey+`"`)) {
