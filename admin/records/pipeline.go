@@ -34,7 +34,7 @@ type pipeline struct {
 	stopped atomic.Bool
 
 	take   func(r *Record, isMatch bool) error
-	err    error // of take
+	err    error // of take, or of the context
 	failed int64 // the offset of that error
 }
 
@@ -86,7 +86,7 @@ func (p *pipeline) isForOwner(r *Record) bool {
 
 func (p *pipeline) add(ctx context.Context, r *Record) {
 	if p.isForOwner(r) {
-		if p.flush(ctx); p.err == nil {
+		if p.flush(ctx); p.mayContinue(ctx, r) {
 			p.spec.decode(ctx, r)
 			p.deliver(r, p.selector.test(r))
 		}
@@ -128,7 +128,7 @@ func (p *pipeline) emptyChunk() *chunk {
 // work decodes and tests the records of a chunk, until one turns out to be large.
 func (p *pipeline) work(ctx context.Context, c *chunk) {
 	held := 0
-	for i := 0; i < len(c.records) && !p.stopped.Load(); i++ {
+	for i := 0; i < len(c.records) && !p.stopped.Load() && ctx.Err() == nil; i++ {
 		r := &c.records[i]
 		p.spec.decode(ctx, r)
 		c.decoded++
@@ -157,7 +157,7 @@ func (p *pipeline) flush(ctx context.Context) {
 // finish delivers the records of a chunk, and does the work that its worker has left.
 func (p *pipeline) finish(ctx context.Context, c *chunk) {
 	c.working.Wait()
-	for i := 0; i < len(c.records) && p.err == nil; i++ {
+	for i := 0; i < len(c.records) && p.mayContinue(ctx, &c.records[i]); i++ {
 		r := &c.records[i]
 		if i >= c.decoded {
 			p.spec.decode(ctx, r)
@@ -172,6 +172,14 @@ func (p *pipeline) finish(ctx context.Context, c *chunk) {
 	clear(c.records)
 	c.records, c.verdicts, c.bytes, c.decoded = c.records[:0], c.verdicts[:0], 0, 0
 	p.free = append(p.free, c)
+}
+
+// mayContinue reports whether the next record is processed. A filter may take a second for each, so a batch can take minutes.
+func (p *pipeline) mayContinue(ctx context.Context, next *Record) bool {
+	if p.err == nil && ctx.Err() != nil {
+		p.err, p.failed = ctx.Err(), next.Offset
+	}
+	return p.err == nil
 }
 
 func (p *pipeline) deliver(r *Record, v Verdict) {

@@ -2,7 +2,9 @@ package records
 
 import (
 	"bytes"
+	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"math/rand/v2"
 	"slices"
@@ -192,5 +194,20 @@ func TestALimitSkipsNoMatch(t *testing.T) {
 	}
 	if skipped == 0 {
 		t.Error("no value was skipped")
+	}
+}
+
+func TestACancelledSearchStopsWithinItsBatch(t *testing.T) {
+	for _, workers := range []int{0, 2} {
+		p := parallelSearch(t, ".a > 0", func(string) {})
+		p.workers = workers
+		ctx, cancel := context.WithCancel(t.Context())
+		next, err := p.run(ctx, sourceOf(slices.Repeat([][]byte{[]byte(`{"a":1}`)}, 3*chunkRecords)), func(*Record, bool) error {
+			cancel()
+			return nil
+		})
+		if cancel(); next != 1 || !errors.Is(err, context.Canceled) {
+			t.Errorf("%d workers: stopped at %d with %v, want 1 and the cancellation", workers, next, err)
+		}
 	}
 }
