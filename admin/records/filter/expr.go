@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"io"
 	"reflect"
+	"slices"
 	"strings"
 	"sync/atomic"
 	"time"
@@ -61,13 +62,58 @@ func parseExpr(text string, now time.Time) (*Expr, error) {
 	}
 	e.needles = needlesOf(query)
 	replaceComparisons(reflect.ValueOf(query))
-	e.code, err = gojq.Compile(query, gojq.WithVariables(variables),
-		gojq.WithFunction(compareFunction, 3, 3, e.compare), gojq.WithFunction(numberFunction, 1, 1, exactNumber))
+	e.direct = e.compileDirect(query)
+	addGuards(query)
+	e.code, err = gojq.Compile(query, gojq.WithVariables(slices.Concat(variables, []string{maxSizeVariable})),
+		gojq.WithFunction(compareFunction, 3, 3, e.compare), gojq.WithFunction(numberFunction, 1, 1, exactNumber),
+		gojq.WithFunction(sizeFunction, 1, 1, checkSize), gojq.WithFunction(costFunction, 4, 4, checkCost))
 	if err != nil {
 		return nil, fmt.Errorf("expression %s: %w", text, err)
 	}
-	e.direct = e.compileDirect(query)
 	return e, nil
+}
+
+// Column is an expression that the console applies to many records while it draws. After one record has reached a limit, it
+// applies to no other, because the console would wait as long for each.
+type Column struct {
+	*Expr
+	Limit error // the one that it has reached, or nil
+}
+
+// ParseColumn is [ParseExpr] for a [Column].
+func ParseColumn(text string) (*Column, error) {
+	e, err := ParseExpr(text)
+	return &Column{Expr: e}, err
+}
+
+// First implements [records.Expr].
+func (c *Column) First(r *records.Record) (value any, ok bool) {
+	if c.Limit != nil {
+		return nil, false
+	}
+	err := c.evaluate(r, func(first any) bool {
+		value, ok = first, true
+		return false
+	})
+	if isOverLimit(err) {
+		c.Limit = err
+	}
+	return value, ok
+}
+
+// Cell implements [records.Expr].
+func (c *Column) Cell(r *records.Record) string {
+	switch value, ok := c.First(r); {
+	case ok:
+		return records.CellText(value)
+	case c.Limit != nil:
+		return "(limit reached)"
+	}
+	return ""
+}
+
+func isOverLimit(err error) bool {
+	return errors.Is(err, errTooSlow) || errors.Is(err, errTooLarge) || errors.Is(err, errTooMuchMemory)
 }
 
 // String returns the expression as typed.
@@ -97,7 +143,7 @@ func (e *Expr) test(r *records.Record) (holds bool, d doubt) {
 		d = doubt{undecoded, r.ValueAs.Problem}
 	case isUnread:
 		d = doubt{notJSON, err.Error()}
-	case errors.Is(err, errTooSlow):
+	case isOverLimit(err):
 		d = doubt{tooSlow, err.Error()}
 	case err != nil && !aboutNull.MatchString(err.Error()):
 		d = doubt{exprFailed, err.Error()}
@@ -172,20 +218,26 @@ func (e *Expr) evaluate(r *records.Record, yield func(any) bool) error {
 
 // run passes the results of gojq to yield, up to the first error.
 func (e *Expr) run(r *records.Record, input any, yield func(any) bool) error {
-	about := make([]any, len(variables))
+	about := make([]any, len(variables), len(variables)+1)
 	if e.about {
 		about = variablesOf(r)
 	}
+	maxSize := maxSizeFor(r.Held())
 	ctx := context.Background()
 	if e.mayLoop {
-		limit := &budget{Context: ctx}
+		limit := &budget{Context: ctx, maxSize: maxSize}
 		defer limit.release()
 		ctx = limit
 	}
-	results := e.code.RunWithContext(ctx, input, about...)
+	results := e.code.RunWithContext(ctx, input, append(about, maxSize)...)
 	for {
 		value, more := results.Next()
-		if err, failed := value.(error); !more || failed || !yield(value) {
+		switch err, failed := value.(error); {
+		case failed && errors.Is(err, haltTooLarge):
+			return errTooLarge
+		case failed && errors.Is(err, haltTooSlow):
+			return errTooSlow
+		case !more || failed || !yield(value):
 			return err
 		}
 	}

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"runtime"
+	"runtime/metrics"
 	"time"
 
 	"golang.org/x/sys/unix"
@@ -18,23 +19,37 @@ const (
 	unmeasuredTime = 20 * time.Millisecond
 )
 
-var errTooSlow = fmt.Errorf("it takes more than %v of processor time", maxProcessorTime)
+// heapPerByte relates the limit for the growth of the heap to the one for sizes. For a small record, it allows 128 MB.
+const heapPerByte = 128
+
+var (
+	errTooSlow       = fmt.Errorf("it takes more than %v of processor time", maxProcessorTime)
+	errTooMuchMemory = fmt.Errorf("it takes more than %d MB of memory", maxSizeFor(0)*heapPerByte>>20)
+)
 
 // budget is the context of one run of gojq, which calls Done before each of its steps, on the goroutine of its caller. A timer would also
 // count the time in which the process is suspended or waits for a core, so a budget reads the clock of the thread instead.
 type budget struct {
 	context.Context
+	maxSize    int // see [maxSizeFor]
 	steps      int
 	firstCheck time.Time
 
 	isMeasuring bool          // the goroutine is locked to its thread
 	usedBefore  time.Duration // by that thread
-	done        chan struct{} // nil until the time is used up
+	heapBefore  int
+	heapReadAt  time.Duration // since firstCheck
+
+	done chan struct{} // nil until a limit is reached
+	err  error
 }
 
 // Done implements [context.Context].
 func (b *budget) Done() <-chan struct{} {
-	if b.steps++; b.steps%stepsPerCheck == 0 && b.done == nil && b.isUsedUp() {
+	if b.steps++; b.steps%stepsPerCheck != 0 || b.err != nil {
+		return b.done
+	}
+	if b.err = b.check(); b.err != nil {
 		b.done = make(chan struct{})
 		close(b.done)
 	}
@@ -42,31 +57,37 @@ func (b *budget) Done() <-chan struct{} {
 }
 
 // Err implements [context.Context].
-func (b *budget) Err() error {
-	if b.done == nil {
-		return nil
-	}
-	return errTooSlow
-}
+func (b *budget) Err() error { return b.err }
 
-func (b *budget) isUsedUp() bool {
+func (b *budget) check() error {
 	if b.firstCheck.IsZero() {
 		b.firstCheck = time.Now()
-		return false
+		return nil
 	}
 
 	switch elapsed := time.Since(b.firstCheck); {
 	case elapsed < unmeasuredTime:
-		return false
 	case !b.isMeasuring:
 		runtime.LockOSThread()
 		b.isMeasuring = true
-		b.usedBefore = threadTime()
-		return false
-	case elapsed < maxProcessorTime:
-		return false
+		b.usedBefore, b.heapBefore = threadTime(), liveHeap()
+	case elapsed >= maxProcessorTime && threadTime()-b.usedBefore > maxProcessorTime:
+		return errTooSlow
+	case elapsed-b.heapReadAt > time.Millisecond:
+		b.heapReadAt = elapsed
+		if liveHeap()-b.heapBefore > b.maxSize*heapPerByte {
+			return errTooMuchMemory
+		}
 	}
-	return threadTime()-b.usedBefore > maxProcessorTime
+	return nil
+}
+
+// liveHeap returns the bytes that survived the last collection. It reveals values that no guard has seen yet, such as those of an
+// unfinished array. Go has no such figure for one goroutine.
+func liveHeap() int {
+	sample := []metrics.Sample{{Name: "/gc/heap/live:bytes"}}
+	metrics.Read(sample)
+	return int(sample[0].Value.Uint64())
 }
 
 func (b *budget) release() {

@@ -133,7 +133,7 @@ func TestAKeyFilterMatchesOnlyItsKey(t *testing.T) {
 
 func TestOnlyProcessorTimeCountsAgainstAnExpression(t *testing.T) {
 	longAgo := time.Now().Add(-time.Hour) // as after ctrl+z
-	b := &budget{Context: t.Context(), firstCheck: longAgo}
+	b := &budget{Context: t.Context(), maxSize: maxSizeFor(0), firstCheck: longAgo}
 	defer b.release()
 	for range 100 * stepsPerCheck {
 		if b.Done() != nil {

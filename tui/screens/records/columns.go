@@ -18,7 +18,7 @@ func (s *Screen) askColumns() []ui.Request {
 	}
 	parse := func(text string) (all []records.Expr, err error) {
 		for word := range strings.FieldsSeq(text) {
-			e, err := filter.ParseExpr(word)
+			e, err := filter.ParseColumn(word)
 			if err != nil {
 				return nil, err
 			}

@@ -25,7 +25,7 @@ func (s *Screen) Arrange(l contract.Layout) {
 		s.restored = l.Filter
 	}
 	for _, text := range l.Columns {
-		if e, err := filter.ParseExpr(text); err == nil && ui.Clean(text) == text {
+		if e, err := filter.ParseColumn(text); err == nil && ui.Clean(text) == text {
 			s.columns = append(s.columns, e)
 		}
 	}

@@ -44,7 +44,7 @@ func valueOf(e records.Expr, r *records.Record) (condition string, name ui.Cell)
 }
 
 func (s *Screen) countValues(path string) {
-	e, err := filter.ParseExpr(path)
+	e, err := filter.ParseColumn(path)
 	if err != nil {
 		s.columnsProblem = err.Error()
 		return
@@ -69,6 +69,10 @@ func (s *Screen) countValues(path string) {
 		first := ui.Cell{Text: s.data.Moment(c.oldest.At()), Role: themes.Dim}
 		last := ui.Cell{Text: s.data.Moment(c.newest.At()), Role: themes.Dim}
 		rows = append(rows, ui.Row{ID: c.id, Cells: append(c.shareCells(len(s.rows)), name, first, last)})
+	}
+	if e.Limit != nil { // the remaining records would count as another format
+		s.columnsProblem = path + ": " + e.Limit.Error()
+		rows = nil
 	}
 	s.values.records = len(s.rows)
 	s.values.table.SetRows(rows, s.data.Now, s.page)

@@ -1,0 +1,117 @@
+package filter
+
+import (
+	"encoding/json"
+	"reflect"
+	"strings"
+	"testing"
+
+	"github.com/itchyny/gojq"
+
+	"kdrill/admin/records"
+)
+
+func TestOneFunctionCannotEscapeTheLimits(t *testing.T) {
+	t.Parallel()
+	for text, want := range map[string]error{
+		`reduce range(40) as $i (.a; [., .]) | . == .`:      errTooLarge,
+		`reduce range(40) as $i (.; {a: ., b: .}) | tojson`: errTooLarge,
+		`reduce range(40) as $i (.; .a = . | .b = .)`:       errTooLarge,
+		`reduce range(40) as $i ("x"; . + .)`:               errTooLarge,
+		`reduce range(40) as $i ("x"; "\(.)\(.)")`:          errTooLarge,
+		`reduce range(99) as $i ("x"; @base64)`:             errTooLarge,
+		`reduce range(40) as $i (3; . * .)`:                 errTooLarge,
+		`(.a | tostring) * 2000000000`:                      errTooLarge,
+		`try (2e9 * "x") catch 1`:                           errTooLarge,
+		`.a = "x" | .a *= 2e9`:                              errTooLarge,
+		`.b[500000000] = 1`:                                 errTooLarge,
+		`setpath(["b", 500000000]; 1)`:                      errTooLarge,
+		`pick(.b[500000000])`:                               errTooLarge,
+		`[range(1e4)] | join("x" * 1e6)`:                    errTooLarge,
+		`[[range(2e4)], (range(2e4) | [])] | transpose`:     errTooLarge,
+		`("x" * 1e6) as $x | add(range(1e4) | $x)`:          errTooLarge,
+		`("x" * 1e6) as $x | [range(1e4)] | sort_by($x)`:    errTooLarge,
+		`"x" * 1e6 | match(""; "g")`:                        errTooSlow,
+		`"x " * 4e5 | gsub(" "; "")`:                        errTooSlow,
+		`[range(5e4)] | . - .`:                              errTooSlow,
+		`[range(5e4)] | contains(.)`:                        errTooSlow,
+		`"a" * 1e6 | test("a?" * 1e4 + "b")`:                errTooSlow,
+	} {
+		e, err := ParseExpr(text)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if err := e.evaluate(&records.Record{Value: []byte(`{"a":1}`)}, func(any) bool { return true }); err != want {
+			t.Errorf("%s: got %v, want %v", text, err, want)
+		}
+	}
+}
+
+func TestGuardsChangeNoResult(t *testing.T) {
+	t.Parallel()
+	const value = `{"a":2,"s":"x-y","l":[3,1,2],"o":{"k":[1]}}`
+	input, err := parseJSON([]byte(value))
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, text := range []string{
+		`(1, 2) * (3, 4) - (5, 6)`, `.s * .a`, `.l - [1]`, `.l[] *= 2`, `.a -= 1`, `.l[5] = 1`, `.o.k |= . + [2]`, `.n //= 1`, `-(.a * 2)`,
+		`del(.l[.a - 1])`, `path(getpath(["o", "k"]) | first)`, `[paths]`, `pick(.o.k[0])`, `(.l | select(length > 1))[0] = 9`,
+		`.l | sort_by(-.)[0], add(.[]), join(","), index(1)`, `[.l, [1]] | transpose[0]`, `.s | split("-"), gsub("-"; "+"), test("Y"; "i")`,
+		`def f(g): [g] + [1]; def h: 2 * 3; f(h)`, `. as {a: $x} | {$x, y: "\($x + 1)"} | @json`, `try (.s - 1) catch .`,
+		`try (.s[0] = 1) catch .`, `label $out | .l[] | ., break $out`, `with_entries(.value |= tojson)`,
+		`"x " * 4e5 | sub(" "; ""), gsub("y"; "") | length`,
+	} {
+		e, err := ParseExpr(text)
+		if err != nil {
+			t.Fatal(err)
+		}
+		plain, _ := gojq.Parse(text) // ParseExpr has accepted it
+
+		var got, want []any
+		err = e.run(&records.Record{Value: []byte(value)}, input, func(result any) bool {
+			got = append(got, result)
+			return true
+		})
+		results := plain.Run(input)
+		for result, more := results.Next(); more; result, more = results.Next() {
+			want = append(want, result)
+		}
+		if err != nil || !reflect.DeepEqual(got, want) {
+			t.Errorf("%s: got %v, %v, want %v", text, got, err, want)
+		}
+	}
+}
+
+func TestTheLimitGrowsWithTheRecord(t *testing.T) {
+	t.Parallel()
+	value, err := json.Marshal(map[string]string{"a": strings.Repeat("x", 2<<20)})
+	if err != nil {
+		t.Fatal(err)
+	}
+	v := mustFilter(t, `select([.a, .a] | tojson | length > 0)`).Examine(&records.Record{Value: value}, false)
+	if v.Result != records.Match {
+		t.Errorf("got %+v, want a match", v)
+	}
+}
+
+func TestAColumnGivesUpAfterItsLimit(t *testing.T) {
+	t.Parallel()
+	column, err := ParseColumn(`.a * 2`)
+	if err != nil {
+		t.Fatal(err)
+	}
+	r := &records.Record{Value: []byte(`{"a":1}`)}
+	if got := column.Cell(r); got != "2" {
+		t.Fatalf("got %q, want 2", got)
+	}
+
+	column, err = ParseColumn(`if .a == 0 then last(repeat(1)) else .a end`)
+	if err != nil {
+		t.Fatal(err)
+	}
+	column.Cell(&records.Record{Value: []byte(`{"a":0}`)})
+	if got := column.Cell(r); got != "(limit reached)" {
+		t.Errorf("after an endless record: got %q, want the limit", got)
+	}
+}
