@@ -117,6 +117,9 @@ func parsePosition(text string, bits int) int64 {
 // DeadLetter returns the failure that the headers report, if any.
 func (r *Record) DeadLetter() (DeadLetter, bool) {
 	for _, f := range frameworks {
+		if !slices.ContainsFunc(r.Headers, func(h Header) bool { return strings.HasPrefix(h.Key, f.prefix) }) {
+			continue // one pass instead of one for each name: the console asks for each key, and a record may have thousands of headers
+		}
 		d := DeadLetter{Framework: f.name, Topic: f.original(r, "topic"), Trace: f.last(r, f.trace...)}
 		summary := f.summary(r)
 		if cmp.Or(d.Topic, d.Trace, summary) == "" {

@@ -288,3 +288,13 @@ func TestPlainTextDoesNotStandBelowTheTitlesOfFields(t *testing.T) {
 		t.Errorf("the titles are %q", titles)
 	}
 }
+
+func TestAPreviewLaysOutOnlyTheHeadersThatMayFit(t *testing.T) {
+	allocations := func(headers int) float64 {
+		r := records.Record{Value: []byte("v"), Headers: slices.Repeat([]records.Header{{Key: "h", Value: []byte("v")}}, headers)}
+		return testing.AllocsPerRun(1, func() { page{record: &r, width: 76}.preview(10) })
+	}
+	if few, many := allocations(1000), allocations(20_000); many > 2*few {
+		t.Errorf("got %v allocations for 20,000 headers, want about the %v for 1,000", many, few)
+	}
+}

@@ -13,6 +13,9 @@ import (
 // labelWidth is the room for the labels of a preview. A pane of less than minLabelled cells indents only the first line of each part.
 const labelWidth, minLabelled = len("headers  "), 60
 
+// minHeaderCells is the room for an empty header: an equals sign and a gap.
+const minHeaderCells = 1 + columnGap
+
 // preview returns at most height lines: the failure of a dead letter, the key and the headers, and the value in the remaining room.
 func (p page) preview(height int) layout {
 	lines := p.failure()
@@ -24,7 +27,9 @@ func (p page) preview(height int) layout {
 	}
 
 	add(p.labelled("key", p.keyParts()), (height-len(lines))/3)
-	add(p.labelled("headers", p.headerParts()), (height-len(lines))/2)
+	headers, moreHeaders := p.headerParts(height * p.width / minHeaderCells)
+	add(p.labelled("headers", headers), (height-len(lines))/2)
+	omitted += moreHeaders // each has a line in the open record
 	value, note := p.previewValue(height - len(lines))
 	lines = append(lines, value...)
 
@@ -47,10 +52,13 @@ func (p page) keyParts() []ui.Line {
 	return []ui.Line{highlight(ui.Styled(themes.Accent, text), "key", p.filters)}
 }
 
-// headerParts leaves out the headers that [page.failure] sums up.
-func (p page) headerParts() (all []ui.Line) {
+// headerParts returns the first headers, and the number of those behind the limit. It leaves out the ones that [page.failure] sums up.
+func (p page) headerParts(limit int) (all []ui.Line, more int) {
 	_, isDead := p.record.DeadLetter()
-	for _, h := range p.record.Headers {
+	for i, h := range p.record.Headers {
+		if len(all) > limit {
+			return all, len(p.record.Headers) - i
+		}
 		if isDead && h.AboutFailure() {
 			continue
 		}
@@ -65,7 +73,7 @@ func (p page) headerParts() (all []ui.Line) {
 		}
 		all = append(all, highlight(part, "header", p.filters))
 	}
-	return all
+	return all, 0
 }
 
 func label(name string) ui.Line { return ui.Line{}.Dim(name).Gap(labelWidth - len(name)) }
