@@ -96,7 +96,7 @@ func (c Catalog) paths(name string) (paths []string) {
 }
 
 func readFile(name, path string) (Theme, error) {
-	data, err := userfile.Text(path)
+	data, err := userfile.YAML(path)
 	if err != nil {
 		return Theme{}, fmt.Errorf("theme %w", err)
 	}

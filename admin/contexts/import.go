@@ -43,6 +43,9 @@ func Import(path string) ([]Found, error) {
 		return nil, err
 	}
 	data, err := userfile.Read(path)
+	if err == nil {
+		err = userfile.CheckYAMLSize(path, data)
+	}
 	if err != nil {
 		return nil, err
 	}

@@ -31,6 +31,9 @@ func Load(path string) ([]byte, error) { return userfile.Text(path) }
 // Parse calls read with the root of the YAML in text. Errors name the file, the kind of thing that it describes, such as a drill, and, if it is
 // empty, a hint for writing one.
 func Parse(file string, text []byte, kind, hint string, read func(*Reader, *yaml.Node)) error {
+	if err := userfile.CheckYAMLSize(file, text); err != nil {
+		return err
+	}
 	if mistake := yamltext.Check(text); mistake != nil {
 		return &Error{file, mistake.Line, mistake.Text}
 	}

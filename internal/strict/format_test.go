@@ -29,3 +29,11 @@ func TestAFileOfANewerReleaseIsRefusedAsNewer(t *testing.T) {
 		}
 	}
 }
+
+func TestAHugeFileIsRefusedUnparsed(t *testing.T) {
+	text := "name: " + strings.Repeat("a", 1<<20)
+	err := Parse("f.yaml", []byte(text), "thing", "", func(*Reader, *yaml.Node) {})
+	if want := "f.yaml: it is larger than 1 MB"; err == nil || !strings.HasPrefix(err.Error(), want) {
+		t.Errorf("got %v, want %s", err, want)
+	}
+}
