@@ -78,6 +78,14 @@ func (f UpFlags) placeInRacks(spec *cluster.Spec) error {
 
 // describe returns the specification of a new cluster. It replaces the engine "apache" with the newest one.
 func (f UpFlags) describe(name string, engines apache.Store) (spec cluster.Spec, err error) {
+	// Spec.Check comes too late for a mistyped number, such as a port: each node of a spec is compared with all others.
+	if f.brokers > cluster.MaxNodes {
+		return spec, cli.Usagef("--brokers %d: must be 1 to %d", f.brokers, cluster.MaxNodes)
+	}
+	if f.Coordinators > cluster.MaxNodes {
+		return spec, cli.Usagef("--coordinators %d: must be at most %d", f.Coordinators, cluster.MaxNodes)
+	}
+
 	if f.mode, err = f.modeFor(engines); err != nil {
 		return spec, err
 	}
