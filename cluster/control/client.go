@@ -235,7 +235,7 @@ func (c *Client) Await(ctx context.Context, node string, holds func(cluster.Node
 			return n, nil
 		}
 	}
-	return cluster.NodeStatus{}, cmp.Or(ctx.Err(), errors.New("the supervisor ended"))
+	return cluster.NodeStatus{}, cmp.Or(ctx.Err(), errSupervisorEnded)
 }
 
 // AddMember adds a broker, a controller or a schema registry to the cluster, starts it and returns its name.
@@ -382,9 +382,21 @@ func (c *Client) call(ctx context.Context, method, path string, in, out any) err
 	defer resp.Body.Close()
 	if out == nil {
 		_, err = io.Copy(io.Discard, resp.Body)
-		return err
+		return explainHangUp(err)
 	}
-	return json.NewDecoder(resp.Body).Decode(out)
+	return explainHangUp(json.NewDecoder(resp.Body).Decode(out))
+}
+
+var errSupervisorEnded = errors.New("the supervisor ended before it was done: kdrill ps starts another, and shows the state of each node")
+
+// explainHangUp replaces the errors of a connection that the supervisor has closed by dying.
+func explainHangUp(err error) error {
+	for _, hangUp := range []error{io.EOF, io.ErrUnexpectedEOF, syscall.ECONNRESET, syscall.EPIPE} {
+		if errors.Is(err, hangUp) {
+			return errSupervisorEnded
+		}
+	}
+	return err
 }
 
 // request sends one request. If the supervisor dies before it responds to a GET, request repeats it, which starts another supervisor.
@@ -398,7 +410,7 @@ func (c *Client) request(ctx context.Context, method, path string, in any) (*htt
 		}
 	}
 	resp, err := c.send(ctx, method, path, in)
-	if method == http.MethodGet && (errors.Is(err, syscall.ECONNRESET) || errors.Is(err, syscall.EPIPE) || errors.Is(err, io.EOF)) {
+	if method == http.MethodGet && errors.Is(err, errSupervisorEnded) {
 		resp, err = c.send(ctx, method, path, in)
 	}
 	if err != nil {
@@ -436,7 +448,7 @@ func (c *Client) send(ctx context.Context, method, path string, in any) (*http.R
 		return nil, halted
 	}
 	if urlError, ok := errors.AsType[*url.Error](err); ok {
-		return nil, urlError.Err // the URL means nothing to a user
+		return nil, explainHangUp(urlError.Err) // the URL means nothing to a user
 	}
 	return resp, err
 }
@@ -445,8 +457,7 @@ func (c *Client) send(ctx context.Context, method, path string, in any) (*http.R
 // again.
 func isTransient(err error) bool {
 	return slices.ContainsFunc([]error{
-		cluster.ErrClosing, errUnsupervised, cluster.ErrDown, fs.ErrNotExist, syscall.ECONNREFUSED, syscall.ECONNRESET, syscall.EPIPE,
-		io.EOF,
+		cluster.ErrClosing, errUnsupervised, cluster.ErrDown, fs.ErrNotExist, syscall.ECONNREFUSED, errSupervisorEnded,
 	}, func(is error) bool { return errors.Is(err, is) })
 }
 
@@ -463,7 +474,7 @@ func stream[T any](ctx context.Context, c *Client, path string) iter.Seq2[T, err
 		for decoder := json.NewDecoder(resp.Body); ; {
 			var value T
 			if err := decoder.Decode(&value); err != nil {
-				if ctx.Err() == nil && !errors.Is(err, io.EOF) && !errors.Is(err, io.ErrUnexpectedEOF) {
+				if ctx.Err() == nil && !errors.Is(explainHangUp(err), errSupervisorEnded) {
 					yield(none, err)
 				}
 				return

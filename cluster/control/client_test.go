@@ -1,6 +1,11 @@
 package control
 
 import (
+	"context"
+	"errors"
+	"io"
+	"net"
+	"net/http"
 	"testing"
 
 	"kdrill/cluster"
@@ -15,5 +20,13 @@ func TestACreatedClusterIsLockedUntilItStarts(t *testing.T) {
 	defer l.Release()
 	if other, err := tryLock(c.dir); other != nil || err != nil {
 		t.Errorf("another command has the lock: %v, %v", other, err)
+	}
+}
+
+func TestARequestReportsThatTheSupervisorEnded(t *testing.T) {
+	c := newClient(t.TempDir())
+	c.http.Transport = &http.Transport{DialContext: func(context.Context, string, string) (net.Conn, error) { return nil, io.EOF }}
+	if err := c.Heal(t.Context(), "test"); !errors.Is(err, errSupervisorEnded) {
+		t.Errorf("got %v, want %v", err, errSupervisorEnded)
 	}
 }

@@ -69,6 +69,8 @@ func restoreNodes(ctx context.Context, supervisor Healer, by string, report func
 		switch {
 		case ctx.Err() != nil:
 			return fmt.Errorf("interrupted: %s is still starting", n.Name)
+		case err != nil && limited.Err() == nil:
+			return sentence(append(wrong, err))
 		case err != nil:
 			wrong = append(wrong, fmt.Errorf("%s does not serve after %s: see its log %s", n.Name, Patience(before), n.Log))
 		case isLeftAlone(n, now):

@@ -48,3 +48,19 @@ func TestNodesThatExitWhileTheyAreHealed(t *testing.T) {
 		})
 	}
 }
+
+// dying is a supervisor that ends while its nodes start.
+type dying struct{ ending }
+
+func (*dying) Await(context.Context, string, func(cluster.NodeStatus) bool) (cluster.NodeStatus, error) {
+	return cluster.NodeStatus{}, errors.New("the supervisor ended")
+}
+
+func TestHealReportsTheEndOfTheSupervisor(t *testing.T) {
+	t.Parallel()
+	nodes := []cluster.NodeStatus{{Name: "broker-1", Role: cluster.Broker, State: cluster.Exited}}
+	err := HealFaults(t.Context(), &dying{ending{processes{nodes: nodes}}}, "test", func(Step) {})
+	if err == nil || err.Error() != "the supervisor ended" {
+		t.Errorf("got %v, want the end of the supervisor", err)
+	}
+}
