@@ -1,6 +1,7 @@
 package control
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -154,7 +155,8 @@ func (c *Client) startSupervisor(ctx context.Context, lock *Lock, purpose string
 			}
 			err = errors.Join(err, host.AppendConsole(log))
 			lock.Release()
-			return fmt.Errorf("supervisor of %s ended (%v): %s", c.name, err, host.LastError(log, before))
+			reason := cmp.Or(host.FullDisk(c.dir), host.LastError(log, before)) // on a full disk, it cannot log the reason
+			return fmt.Errorf("supervisor of %s ended (%v): %s", c.name, err, reason)
 		case <-time.After(5 * time.Millisecond):
 		}
 	}

@@ -41,6 +41,9 @@ type member struct {
 	// environment is the user's environment for a client that runs the user's program. If it is nil, the node inherits from the supervisor. A new
 	// supervisor does not know it.
 	environment []string
+	// isExitRecorded is true if the last supervisor has written the end of the process to the timeline, but not to run.json. On a full disk, a
+	// file can still fill its last block.
+	isExitRecorded bool
 
 	// For a node on another host:
 	vital   host.Vital
@@ -271,6 +274,10 @@ func (s *Supervisor) over(m *member, exit host.Exit) (pending cluster.Verb) {
 		exit = host.Exit{Known: true, Signal: int(syscall.SIGKILL)} // sent by this supervisor
 	}
 	m.Process, m.Exit, m.Ended, m.Reason, m.pending = host.Process{}, &exit, now, "", ""
+	if m.isExitRecorded {
+		m.isExitRecorded = false
+		return pending
+	}
 	unrequested := pending == "" && s.closing == nil
 	if unrequested && exit.Known && exit.Signal != int(syscall.SIGKILL) {
 		m.Reason = secret.HideInOutput(s.spec.Settings[m.Name][cluster.RunSetting], s.host.Reason(m.Name))
@@ -425,6 +432,7 @@ func (s *Supervisor) adopt(before cluster.Notes, running []host.Marked) {
 			s.takeOver(m, s.host.Look(m.Process.PID)[m.Process.PID])
 		case !m.Process.IsZero():
 			m.number, m.cancel = 1, func() {}
+			m.isExitRecorded = s.timeline.earlierExits[m.Name].After(m.Started)
 			s.exited(m, m.number, host.Exit{})
 		case m.Wanted:
 			m.enter(cluster.Waiting)

@@ -356,11 +356,12 @@ func (s *Supervisor) changed() {
 	data, err := json.MarshalIndent(r, "", "  ")
 	if err == nil && !bytes.Equal(data, s.written) {
 		err = atomicfile.Write(filepath.Join(s.dir, cluster.NotesFile), append(data, '\n'), 0o644, false)
-		s.written = data
 	}
 	if err != nil {
 		s.log.Error("cannot write run.json for the next supervisor", "err", err)
+		return
 	}
+	s.written = data
 }
 
 func (s *Supervisor) status() cluster.Status {

@@ -320,6 +320,34 @@ func TestANodeMissingFromRunJSONIsAdopted(t *testing.T) {
 	}
 }
 
+func TestADeathMissingFromRunJSONIsRecordedOnce(t *testing.T) {
+	c := newCluster(t, nil)
+	before := up(t, c)
+	path := filepath.Join(c.Directory(), cluster.NotesFile)
+	stale, err := os.ReadFile(path)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if err := syscall.Kill(nodeOf(before, "broker-1").PID, syscall.SIGKILL); err != nil {
+		t.Fatal(err)
+	}
+	awaitState(t, c, "broker-1", cluster.Exited)
+	if err := syscall.Kill(before.PID, syscall.SIGKILL); err != nil {
+		t.Fatal(err)
+	}
+	waitGone(t, before.PID)
+	if err := atomicfile.Write(path, stale, 0o644, false); err != nil { // as if the disk had been full
+		t.Fatal(err)
+	}
+
+	awaitState(t, c, "broker-1", cluster.Exited)
+	events := collect(t, c.Events(t.Context(), 0, false))
+	faults := slices.DeleteFunc(events, func(e cluster.Event) bool { return e.Kind != cluster.KindFault })
+	if len(faults) != 1 {
+		t.Errorf("got the faults %+v, want one", faults)
+	}
+}
+
 // All requests report a halted supervisor, even those that wait for its next message.
 func TestAHaltedSupervisorIsNamed(t *testing.T) {
 	c := newCluster(t, nil)

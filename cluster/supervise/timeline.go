@@ -27,6 +27,8 @@ type timeline struct {
 	file        *os.File
 	length      int // all events so far, also removed ones
 	firstNeeded int // the first event that a tracker needs: the first fault since the cluster was down
+	// earlierExits has the time of the last exit of each node that earlier supervisors have recorded.
+	earlierExits map[string]time.Time
 
 	retention   retention
 	now         func() time.Time
@@ -73,6 +75,7 @@ func (t *timeline) readFaults() error {
 	lines := cluster.NewTimelineReader(t.path, 0)
 	defer lines.Close()
 	firstFault := math.MaxInt
+	t.earlierExits = map[string]time.Time{}
 	for {
 		line, err := lines.NextLine()
 		if errors.Is(err, io.EOF) {
@@ -81,7 +84,7 @@ func (t *timeline) readFaults() error {
 		if err != nil {
 			return err
 		}
-		if !line.MayBe(faultKinds...) {
+		if !line.MayBe(faultKinds...) && !line.MayBe(cluster.KindExit) {
 			continue
 		}
 		e, err := line.Event()
@@ -94,6 +97,8 @@ func (t *timeline) readFaults() error {
 			firstFault = min(firstFault, lines.Number()-1)
 		case cluster.KindDown:
 			firstFault = math.MaxInt
+		case cluster.KindExit:
+			t.earlierExits[e.Subject] = e.At
 		}
 	}
 	t.count = max(t.count, lines.Head().Faults)
