@@ -84,6 +84,9 @@ func (c *Client) Change(ctx context.Context, req kmsg.Request) (resp kmsg.Respon
 		}
 		return Outcome(resp)
 	})
+	if unfinished, ok := errors.AsType[*unfinishedError](err); ok {
+		unfinished.partitions = partitionsIn(req)
+	}
 	if unsure, ok := errors.AsType[unsureError](err); ok && onlyChecks(req) {
 		err = unsure.error
 	}
@@ -203,14 +206,44 @@ func (c *Client) sendChange(ctx context.Context, addr string, pings *atomic.Int3
 	if TimedOut(err) {
 		if _, silent := c.Ask(ctx, *broker, APIVersions()); silent == nil {
 			pings.Add(1)
-			const text = "%s answers, but the request was not complete after %s, so check the controller and its quorum"
-			return true, unsureError{fmt.Errorf(text, *broker, human.Seconds(limit))}
+			return true, unsureError{&unfinishedError{addr: *broker, limit: limit}}
 		}
 	}
 	if errors.Is(err, io.EOF) {
 		err = io.EOF // without kgo.ErrFirstReadEOF, whose message suggests TLS or SASL: this connection had already worked
 	}
 	return true, unsureError{&unansweredError{addr: *broker, limit: limit, err: err}}
+}
+
+// unfinishedError reports that a broker answers other requests, but has not finished a change.
+type unfinishedError struct {
+	addr       string
+	limit      time.Duration
+	partitions int // that the change asks for
+}
+
+func (e *unfinishedError) Error() string {
+	const manyPartitions = 1000 // a healthy cluster may need seconds for these
+	advice := "so check the controller and its quorum"
+	if e.partitions >= manyPartitions {
+		advice = "and " + human.Plural(e.partitions, "partition") + " can take longer"
+	}
+	return fmt.Sprintf("%s answers, but the request was not complete after %s, %s", e.addr, human.Seconds(e.limit), advice)
+}
+
+// partitionsIn returns the number of partitions that the topics of a request are to have.
+func partitionsIn(req kmsg.Request) (partitions int) {
+	switch r := req.(type) {
+	case *kmsg.CreateTopicsRequest:
+		for _, t := range r.Topics {
+			partitions += max(int(t.NumPartitions), len(t.ReplicaAssignment))
+		}
+	case *kmsg.CreatePartitionsRequest:
+		for _, t := range r.Topics {
+			partitions += int(t.Count)
+		}
+	}
+	return partitions
 }
 
 // unsureError is the error of a change that the controller may have applied without confirming it.

@@ -89,3 +89,12 @@ func TestOnlyAnUnsentChangeIsCalledUnsent(t *testing.T) {
 		t.Error(sent)
 	}
 }
+
+func TestALargeTopicIsNotBlamedOnTheQuorum(t *testing.T) {
+	for partitions, blames := range map[int32]bool{6: true, 50_000: false} {
+		req := &kmsg.CreateTopicsRequest{Topics: []kmsg.CreateTopicsRequestTopic{{NumPartitions: partitions}}}
+		if got := (&unfinishedError{partitions: partitionsIn(req)}).Error(); strings.Contains(got, "quorum") != blames {
+			t.Errorf("%d partitions: got %q, want the quorum in it: %t", partitions, got, blames)
+		}
+	}
+}

@@ -71,7 +71,7 @@ func (o AddPartitions) check(has int) error {
 	return checkPartitionCount(o.Total)
 }
 
-// checkGrowth returns an error if the topic already has that many partitions.
+// checkGrowth returns an error if the topic already has that many partitions, or cannot have them.
 func (o AddPartitions) checkGrowth(ctx context.Context, c *kclient.Client) error {
 	m, err := c.Metadata(ctx, o.Topic)
 	if err != nil {
@@ -80,6 +80,9 @@ func (o AddPartitions) checkGrowth(ctx context.Context, c *kclient.Client) error
 	for _, t := range m.Topics {
 		if err := o.check(len(t.Partitions)); err != nil {
 			return err
+		}
+		if len(t.Partitions) > 0 {
+			return checkZnode(ctx, c, int(o.Total), len(t.Partitions[0].Replicas))
 		}
 	}
 	return nil

@@ -204,6 +204,9 @@ func (o CreateTopic) request(ctx context.Context, c *kclient.Client, check bool)
 	if o, err = o.withDefaults(ctx, c); err != nil {
 		return created, err
 	}
+	if err := checkZnode(ctx, c, int(o.Partitions), int(o.ReplicationFactor)); err != nil {
+		return created, err
+	}
 	t := kmsg.NewCreateTopicsRequestTopic()
 	t.Topic, t.NumPartitions, t.ReplicationFactor = o.Topic, cmp.Or(o.Partitions, -1), cmp.Or(o.ReplicationFactor, -1)
 	configs, _ := configValues(o.Configs) // already checked
