@@ -120,6 +120,10 @@ func (*kraftMember) versions(t wire.Table) wire.Table {
 	return slices.DeleteFunc(t, func(a wire.API) bool { return slices.Contains(gone, kmsg.Key(a.Key)) })
 }
 
+func (m *kraftMember) bumpsEpochs() bool {
+	return m.controllers.Images.Newest().Features.Get("transaction.version") >= 2
+}
+
 func (m *kraftMember) features(r *kmsg.ApiVersionsResponse) {
 	kraft.Features(m.controllers.Images.Newest(), r)
 	if !m.sharesOn() {

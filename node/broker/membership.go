@@ -23,6 +23,8 @@ type membership interface {
 	versions(wire.Table) wire.Table
 	// features adds the levels of features to the supported requests.
 	features(*kmsg.ApiVersionsResponse)
+	// bumpsEpochs reports whether each transaction ends with a higher epoch (KIP-890).
+	bumpsEpochs() bool
 
 	// register announces the broker, whose logs are open.
 	register(ctx context.Context) error

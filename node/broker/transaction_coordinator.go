@@ -33,9 +33,10 @@ func (b *Broker) newTransactions() *txn.Coordinator {
 			at = b.internals.PartitionFor(internaltopic.Offsets, id)
 			return at, at >= 0
 		},
-		Mark:     b.mark,
-		Settings: transactionSettings(b.settings.Values),
-		Log:      b.loggers.Named(loggers.Transaction),
+		BumpsEpochs: func() bool { return b.member.bumpsEpochs() },
+		Mark:        b.mark,
+		Settings:    transactionSettings(b.settings.Values),
+		Log:         b.loggers.Named(loggers.Transaction),
 	})
 }
 

@@ -59,6 +59,8 @@ func (m *zookeeperMember) versions(t wire.Table) wire.Table { return t }
 
 func (*zookeeperMember) features(*kmsg.ApiVersionsResponse) {}
 
+func (*zookeeperMember) bumpsEpochs() bool { return false }
+
 func (m *zookeeperMember) register(ctx context.Context) error { return m.registration.register(ctx) }
 
 func (m *zookeeperMember) announce(ctx context.Context) error { return m.registration.Update(ctx) }

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"math"
 	"testing"
+	"time"
 
 	"github.com/twmb/franz-go/pkg/kerr"
 )
@@ -60,5 +61,29 @@ func TestExhaustedEpoch(t *testing.T) {
 	}
 	if done := read.complete(at); done.producer != (producer{9, 0}) || done.successor != 0 {
 		t.Errorf("after the markers: %+v", done)
+	}
+}
+
+func TestANewEpochDuringAnOpenTransaction(t *testing.T) {
+	me := producer{7, 3}
+	if _, _, err := in(ongoing, 3).abort(at, false).complete(at).initiate(me, time.Minute, at); !errors.Is(err, kerr.ProducerFenced) {
+		t.Errorf("transaction.version 1: got %v, want that it is fenced", err)
+	}
+
+	aborted := in(ongoing, 3).abort(at, true).complete(at)
+	m := aborted
+	for _, attempt := range []string{"first", "repeated"} {
+		var err error
+		if m, _, err = m.initiate(me, time.Minute, at); err != nil || m.producer != (producer{7, 4}) || m.state != empty {
+			t.Errorf("%s request: got %+v, %v, want epoch 4", attempt, m, err)
+		}
+	}
+
+	replaced, _, err := aborted.initiate(nobody, time.Minute, at)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if _, _, err := replaced.initiate(me, time.Minute, at); !errors.Is(err, kerr.ProducerFenced) {
+		t.Errorf("a replaced producer: got %v, want that it is fenced", err)
 	}
 }

@@ -33,6 +33,8 @@ type Config struct {
 	Leader func(topic string, partition int32) (id int32, known bool)
 	// GroupPartition returns the partition of __consumer_offsets that stores a group's offsets.
 	GroupPartition func(group string) (at int32, ok bool)
+	// BumpsEpochs reports whether transaction.version is 2 or higher (KIP-890).
+	BumpsEpochs func() bool
 	// Mark sends markers to a broker.
 	Mark     func(ctx context.Context, broker int32, req *kmsg.WriteTxnMarkersRequest) (*kmsg.WriteTxnMarkersResponse, error)
 	Settings Settings

@@ -101,6 +101,7 @@ func (w *world) coordinator(t *testing.T, epoch int32) (c *Coordinator, stop fun
 			return 1, topic != "gone"
 		},
 		GroupPartition: func(string) (int32, bool) { return 3, true },
+		BumpsEpochs:    func() bool { return false },
 		Mark:           w.mark, Settings: DefaultSettings(), Log: slog.New(slog.DiscardHandler),
 	})
 	ctx, cancel := context.WithCancel(t.Context())

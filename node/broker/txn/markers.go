@@ -112,7 +112,7 @@ func (c *Coordinator) abortOverdue(now time.Time) {
 		}
 		t.turn.Lock()
 		if m := t.now(); m.overdue(now) {
-			err := c.decide(t, m.abort(now))
+			err := c.decide(t, m.abort(now, c.cfg.BumpsEpochs()))
 			c.cfg.Log.Info("transaction aborted: it exceeded its timeout", "transactional_id", t.id, "producer", m.id, "epoch", m.epoch, "timeout", m.timeout, "err", err)
 		}
 		t.turn.Unlock()

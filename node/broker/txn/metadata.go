@@ -88,6 +88,9 @@ func (m metadata) initiate(given producer, timeout time.Duration, now time.Time)
 		if m.state == empty {
 			return m, repeated, nil
 		}
+		if m.state != ongoing && !m.exhausted() { // the end of its transaction has raised the epoch, and a repetition must get the same
+			return metadata{producer: m.producer, last: m.last, timeout: timeout, state: empty, updated: now}, begin, nil
+		}
 	}
 	if m.state == ongoing {
 		return m, fence, nil
@@ -209,10 +212,14 @@ func (m metadata) overdue(now time.Time) bool {
 	return m.state == ongoing && now.After(m.started.Add(m.timeout))
 }
 
-// abort aborts the transaction and fences its producer with a higher epoch.
-func (m metadata) abort(now time.Time) metadata {
+// abort aborts the transaction and fences its producer with a higher epoch. With bumpsEpochs, that producer may still ask for the new
+// epoch (KIP-360), until another instance has begun. Apache's rule is in TransactionMetadata.prepareAbortOrCommit.
+func (m metadata) abort(now time.Time, bumpsEpochs bool) metadata {
 	next := m
 	next.state, next.updated, next.last = prepareAbort, now, nobody
+	if bumpsEpochs {
+		next.last = m.producer
+	}
 	if next.epoch < math.MaxInt16 {
 		next.epoch++
 	}

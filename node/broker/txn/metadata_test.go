@@ -116,14 +116,14 @@ func TestATransactionThatTakesTooLongIsAbortedWithAnEpochOfItsOwn(t *testing.T) 
 	if m.overdue(at.Add(time.Minute)) || !m.overdue(at.Add(time.Minute+1)) || in(prepareCommit, 4).overdue(at.Add(time.Hour)) {
 		t.Error("only an open transaction is overdue, after its timeout")
 	}
-	aborted := m.abort(at)
+	aborted := m.abort(at, false)
 	if aborted.state != prepareAbort || aborted.epoch != 5 || len(aborted.partitions) != 1 {
 		t.Errorf("%+v", aborted)
 	}
 	if done := aborted.complete(at); done.state != completeAbort || len(done.partitions) != 0 {
 		t.Errorf("%+v", done)
 	}
-	if last := in(ongoing, math.MaxInt16).abort(at); last.epoch != math.MaxInt16 {
+	if last := in(ongoing, math.MaxInt16).abort(at, false); last.epoch != math.MaxInt16 {
 		t.Errorf("epoch %d", last.epoch)
 	}
 }

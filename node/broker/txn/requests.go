@@ -83,7 +83,7 @@ func (c *Coordinator) initiate(ctx context.Context, id string, given producer, t
 	case what == repeated:
 		return m.producer, nil
 	case what == fence:
-		if err := c.decide(t, m.abort(time.Now())); err != nil {
+		if err := c.decide(t, m.abort(time.Now(), c.cfg.BumpsEpochs())); err != nil {
 			return nobody, err
 		}
 		return nobody, kerr.ConcurrentTransactions
