@@ -44,7 +44,8 @@ func (f *Flags) Define(flags *pflag.FlagSet) {
 	flags.BoolVar(&f.fault.UnknownSchema, "unknown-schema", false, "with fetch: replace the schema id in the values of records by one that the schema registry does not know")
 	flags.BoolVar(&f.fault.Redeliver, "redeliver", false, "with consumer: remove a member from its group when it commits, so that it gets the records since its last commit again")
 	flags.Var(human.NewDurationFlag(&f.failover, 0), "failover",
-		"with broker-N: time until its partitions get other leaders, as far as the clients can see (default: the session timeout of a local cluster, otherwise 9s)")
+		"with broker-N: time until its partitions get other leaders, as far as the clients can see "+
+			"(default: the session timeout of a local cluster, otherwise 9s)")
 	flags.BoolVar(&f.fault.After, "after", false, "let the broker process the request; only its response is lost or replaced")
 	flags.StringVar(&f.share, "share", "100%", "share of the requests to affect, such as 20%")
 	flags.IntVar(&f.fault.Times, "times", 0, "maximum number of requests to affect (default: no limit)")

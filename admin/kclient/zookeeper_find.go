@@ -12,7 +12,9 @@ import (
 	"syscall"
 	"time"
 
+	"kdrill/admin"
 	"kdrill/admin/zookeeper/ensemble"
+	"kdrill/internal/background"
 	"kdrill/internal/sleep"
 )
 
@@ -166,4 +168,28 @@ func (c *Client) announceFound(v *clusterView, address string) {
 // DescribeFound returns the notice about a ZooKeeper that the user has not named.
 func DescribeFound(address string) string {
 	return "reading the brokers' ZooKeeper at " + address + "; " + WithoutZooKeeperVariable + "=1 turns that off"
+}
+
+// AbsentFoundNodes returns the nodes of the brokers' ZooKeeper that do not serve, if another one does. A firewall can cause the same.
+func (c *Client) AbsentFoundNodes(ctx context.Context) []string {
+	found := c.FoundZooKeeper()
+	servers, _ := ensemble.Servers(found.Address)
+	if found.State != admin.FoundServing || len(servers) < 2 {
+		return nil
+	}
+
+	ctx, cancel := context.WithTimeout(ctx, 2*findTimeout)
+	defer cancel()
+	prober := c.cfg.Prober()
+	var probing background.Group
+	for i, address := range servers {
+		probing.Go(func() {
+			text, err := prober.Word(ctx, address, "srvr")
+			if server, _ := ensemble.ParseServer(text); mayServe(server, err) {
+				servers[i] = ""
+			}
+		})
+	}
+	probing.Wait()
+	return slices.DeleteFunc(servers, func(address string) bool { return address == "" })
 }

@@ -157,7 +157,7 @@ func lacksGroup(s *admin.Snapshot, id string) bool {
 func OmittedInCluster(s *admin.Snapshot) []Omission {
 	all := slices.Concat(OmittedTopics(s), OmittedGroups(s), OmittedInTopics(s, s.Topics...))
 	all = append(all, unreadOmissions(s, "metrics", "records in flight")...)
-	if !s.ConfigsSkipped { // otherwise the same request is missing
+	if !s.ConfigsSkipped || s.HasSilentZooKeeper() { // otherwise only the same request is missing
 		all = append(all, OmittedQuorum(s)...)
 	}
 	if s.ConfigsRefused != "" {

@@ -79,7 +79,8 @@ func inTarget(err error) error {
 // checkPartitions returns an error if a target has too few partitions to keep those of the source.
 func (o CopyRecords) checkPartitions(needed int, target string, has int) error {
 	if o.KeepPartitions && has > 0 && has < needed {
-		return fmt.Errorf("--keep-partitions needs %d partitions, but %s has %d: add partitions, or leave out the flag", needed, target, has)
+		const text = "--keep-partitions needs %d partitions, but %s has %d: add partitions, or leave out the flag"
+		return fmt.Errorf(text, needed, target, has)
 	}
 	return nil
 }

@@ -52,7 +52,7 @@ func (s *scene) fieldOf(value []byte) string {
 	s.must(err)
 	_, rest, _ := strings.Cut(schema.Schema, `"fields":[{"name":"`)
 	field, _, _ := strings.Cut(rest, `"`)
-	return fmt.Sprint(field, value[5:])
+	return fmt.Sprintf("%s%v", field, value[5:])
 }
 
 func TestACopyNamesItsSchemasInTheOtherRegistry(t *testing.T) {
@@ -69,7 +69,8 @@ func TestACopyNamesItsSchemasInTheOtherRegistry(t *testing.T) {
 		"taken-value in the target's registry has only other schemas":                      {To: "taken", Create: true},
 	} {
 		o.From, o.Context = "orders", "other"
-		if done, err := o.Copy(t.Context(), from.client, to.client, ignore, ignore); !strings.Contains(fmt.Sprint(err), want) || done.Count() > 0 {
+		done, err := o.Copy(t.Context(), from.client, to.client, ignore, ignore)
+		if !strings.Contains(fmt.Sprint(err), want) || done.Count() > 0 {
 			t.Errorf("copied %d records with the error %v, want none and %q", done.Count(), err, want)
 		}
 	}
@@ -87,7 +88,8 @@ func TestACopyNamesItsSchemasInTheOtherRegistry(t *testing.T) {
 	if got, want := to.fieldOf(copied[0])+" "+to.fieldOf(copied[1]), "cents[14] amount[14]"; got != want {
 		t.Errorf("the target reads %s, want %s", got, want)
 	}
-	if latest, err := to.registry().SchemaByVersion(t.Context(), "copied-value", -1); err != nil || !strings.Contains(latest.Schema.Schema, "cents") {
+	latest, err := to.registry().SchemaByVersion(t.Context(), "copied-value", -1)
+	if err != nil || !strings.Contains(latest.Schema.Schema, "cents") {
 		t.Errorf("the latest version is %s, %v", latest.Schema.Schema, err)
 	}
 }

@@ -224,7 +224,9 @@ func TestARefusalNamesEachHarmOnce(t *testing.T) {
 	lost, stopped := Consequence{Text: "A is lost.", Harm: LosesData}, Consequence{Text: "B stops.", Harm: StopsWork}
 	for want, harms := range map[string]HarmError{
 		"this can lose data and stop other work. B stops. A is lost. To accept that, add --yes": {stopped, lost, lost},
-		"a harm could not be ruled out. C is unknown. To accept that, add --yes":                {{Text: "C is unknown.", Harm: Unexamined}},
+		"a harm could not be ruled out. C is unknown. To accept that, add --yes": {
+			{Text: "C is unknown.", Harm: Unexamined},
+		},
 	} {
 		if harms.Error() != want {
 			t.Errorf("got %q, want %q", harms.Error(), want)

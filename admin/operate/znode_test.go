@@ -7,6 +7,7 @@ import (
 )
 
 func TestWhatAChangeOfAZnodeMeans(t *testing.T) {
+	const note = "A persistent znode with the ACL of its parent."
 	node := func(at, data string, children ...string) Znode {
 		return Znode{Node: &znodes.Node{Path: at, Data: []byte(data), Stat: znodes.Stat{Version: 3}, Children: children}, Chroot: "/kafka", Subtree: 1 + len(children), Whole: true}
 	}
@@ -17,9 +18,13 @@ func TestWhatAChangeOfAZnodeMeans(t *testing.T) {
 		change, err string
 		cost        string
 	}{
-		{"new", CreateZnode{Path: "/mine", Data: []byte("x")}, Znode{}, "/mine:  -> x", "", "A persistent znode with the ACL of its parent."},
+		{"new", CreateZnode{Path: "/mine", Data: []byte("x")}, Znode{}, "/mine:  -> x", "", note},
 		{"there already", CreateZnode{Path: "/mine"}, node("/mine", ""), "", "there is already a znode /mine", ""},
-		{"one more in a sequence", CreateZnode{Path: "/mine", Sequential: true}, node("/mine", ""), "/mine:  -> no data", "", "A persistent znode with the ACL of its parent."},
+		{
+			"one more in a sequence",
+			CreateZnode{Path: "/mine", Sequential: true},
+			node("/mine", ""), "/mine:  -> no data", "", note,
+		},
 		{
 			"data of the controller",
 			SetZnode{Path: "/kafka/controller", Data: []byte("b"), Version: 3},

@@ -122,7 +122,13 @@ func TestShownCommandLinesWorkInShell(t *testing.T) {
 		{operate.ElectAway{Broker: 2, Partitions: dashedPartition}, []string{dashed + "/1"}, map[string]string{"away-from": "broker-2"}},
 		{cluster.Order{Verb: cluster.Start, Nodes: []string{"a"}, EmptyDisk: true}, []string{"a"}, map[string]string{"empty-disk": "true"}},
 		{operate.RemoveMembers{Group: dashed, Members: []string{awkward, quoted}}, []string{dashed, awkward, quoted}, nil},
-		{operate.SkipRecord{Group: dashed, Position: admin.Position{TopicPartition: admin.TopicPartition{Topic: "orders", Partition: 4}, Offset: 42}}, []string{dashed, "orders/4", "42"}, map[string]string{"wait": "0"}},
+		{
+			operate.SkipRecord{
+				Group: dashed, Position: admin.Position{TopicPartition: admin.TopicPartition{Topic: "orders", Partition: 4}, Offset: 42},
+			},
+			[]string{dashed, "orders/4", "42"},
+			map[string]string{"wait": "0"},
+		},
 		{operate.SetPassword{User: dashed, Mechanisms: []string{"SCRAM-SHA-256"}, Iterations: 5000, Password: "hunter2"}, []string{dashed}, map[string]string{"mechanism": "[SCRAM-SHA-256]", "iterations": "5000"}},
 		{operate.DeleteUsers{Users: []string{dashed, "CN=Jo,O=shop"}}, []string{dashed, "CN=Jo,O=shop"}, nil},
 		{operate.AddACLs{Options: access.Options{Allowed: []string{person}, Operations: []string{"Read"}, Targets: access.Targets{Topics: []string{dashed}, Groups: []string{"a,b"}, Pattern: access.Prefixed}}}, nil, map[string]string{"allow-principal": people, "operation": "[Read]", "topic": "[-rf]", "group": `["a,b"]`, "resource-pattern-type": "prefixed"}},

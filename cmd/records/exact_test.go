@@ -372,7 +372,8 @@ func (f *filledTopic) checkRanges(t *testing.T) {
 func (f *filledTopic) checkCopies(t *testing.T) {
 	describe := func(all []*kgo.Record) (lines []string) {
 		for _, r := range all {
-			lines = append(lines, fmt.Sprint(r.Partition, r.Timestamp.UnixMilli(), r.Key, r.Value == nil, crc32.ChecksumIEEE(r.Value), r.Headers))
+			value := fmt.Sprint(r.Value == nil, crc32.ChecksumIEEE(r.Value))
+			lines = append(lines, fmt.Sprintf("%d %d %v %s %v", r.Partition, r.Timestamp.UnixMilli(), r.Key, value, r.Headers))
 		}
 		return lines
 	}

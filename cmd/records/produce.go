@@ -98,7 +98,8 @@ The field value_base64 contains the original bytes of a value; kdrill sends thes
 	flags.VarP(&f.partition, "partition", "p",
 		"partition for all records, such as 1 or orders/1 "+
 			"(default: chosen by the key; records without a key are spread over all partitions)")
-	flags.BoolVar(&f.spec.KeepPartitions, "keep-partitions", false, `with --input json, write each record to the partition that it names, whatever its key is`)
+	flags.BoolVar(&f.spec.KeepPartitions, "keep-partitions", false,
+		`with --input json, write each record to the partition that it names, whatever its key is`)
 	flags.BoolVarP(&f.yes, "yes", "y", false, "write even if the topic holds the state of a service, or would soon delete old records")
 	flags.StringVar(&f.acks, "acks", "all",
 		"acknowledgements that a record needs: all in-sync replicas (all), only the leader (1), or none (0)")
@@ -143,11 +144,6 @@ func produce(ctx context.Context, a *cli.App, client *kclient.Client, f produceF
 // write sends the records of the input, with further headers and with a time unless that is zero.
 func write(ctx context.Context, a *cli.App, client *kclient.Client, f produceFlags, headers []records.Header, at time.Time) error {
 	sample := recordio.NewSample(client, f.spec.Topic, min(recordio.SampleTimeout, max(f.spec.Timeout, time.Second)))
-	partitioner := sync.OnceValue(func() records.Partitioner { return sample.Partitioner(ctx) })
-	hasMovedKeys := sync.OnceValue(func() bool { return sample.HasMovedKeys(ctx) })
-	mayMiss := func(key []byte) bool {
-		return partitioner().Guesses(key) || (!partitioner().HasSeen(key) && hasMovedKeys())
-	}
 	restored := &restore{client: client, topic: f.spec.Topic, mustKeep: f.spec.KeepPartitions, checksTimes: !f.yes && at.IsZero()}
 	f.spec.PartitionerOf = func(context.Context, string) records.Partitioner { return restored.byKey }
 	f.spec.KeepPartitions, f.spec.CompressesLarge = f.input.Format == "json", f.input.Format == "json"
@@ -177,7 +173,8 @@ func write(ctx context.Context, a *cli.App, client *kclient.Client, f produceFla
 	defer linger(ctx, &a.Streams)()
 	f.input.Warn = func(problem string) { fmt.Fprintf(a.Err, "kdrill: %s\n", problem) }
 	hasEmptyValue := false
-	restored.partitions, restored.byKey = p.Partitions(f.spec.Topic), partitioner()
+	restored.partitions, restored.byKey = p.Partitions(f.spec.Topic), sample.Partitioner(ctx)
+	mayMiss := keyMisses(ctx, sample, restored.byKey)
 	if f.input.Format == "json" {
 		f.input.Begin = func(first []records.Record) error { return restored.begin(ctx, first) }
 	}
@@ -210,6 +207,12 @@ func write(ctx context.Context, a *cli.App, client *kclient.Client, f produceFla
 }
 
 func (f *produceFlags) hasKeys() bool { return f.input.Format == "json" || f.input.Separator != "" }
+
+// keyMisses returns a function that reports whether earlier records of a key may be in another partition than its next one.
+func keyMisses(ctx context.Context, sample *recordio.Sample, p records.Partitioner) func(key []byte) bool {
+	hasMovedKeys := sync.OnceValue(func() bool { return sample.HasMovedKeys(ctx) })
+	return func(key []byte) bool { return p.Guesses(key) || (!p.HasSeen(key) && hasMovedKeys()) }
+}
 
 // checkTombstone refuses a tombstone that would probably miss its key. A restored one follows the records of its key.
 func (f *produceFlags) checkTombstone(r *records.Record, mayMiss func(key []byte) bool) error {

@@ -111,16 +111,8 @@ func (f tailFlags) checkTopics(cmd *cobra.Command, topics []string) error {
 }
 
 func runTail(a *cli.App, cmd *cobra.Command, f tailFlags, args []string) error {
-	var starts []string
-	for _, flag := range []string{"from-beginning", "offset", "since", "last", "record"} {
-		if cli.IsChosen(cmd, flag) {
-			starts = append(starts, "--"+flag)
-		}
-	}
-	if len(starts) > 1 {
-		return cli.Usagef("%s exclude each other: give one of them", strings.Join(starts, " and "))
-	}
-	if err := cmp.Or(f.checkLatest(starts), f.checkUntil(), f.checkOutput(cmd, a.Output)); err != nil {
+	starts, err := chosenStart(cmd)
+	if err := cmp.Or(err, f.checkLatest(starts), f.checkUntil(), f.checkOutput(cmd, a.Output)); err != nil {
 		return err
 	}
 	args, partitions, err := f.partition.OfTopics(args)
@@ -161,6 +153,19 @@ func runTail(a *cli.App, cmd *cobra.Command, f tailFlags, args []string) error {
 		}
 		return err
 	})
+}
+
+// chosenStart returns the flags that choose where a tail starts, and an error if there are several.
+func chosenStart(cmd *cobra.Command) (flags []string, err error) {
+	for _, flag := range []string{"from-beginning", "offset", "since", "last", "record"} {
+		if cli.IsChosen(cmd, flag) {
+			flags = append(flags, "--"+flag)
+		}
+	}
+	if len(flags) > 1 {
+		err = cli.Usagef("%s exclude each other: give one of them", strings.Join(flags, " and "))
+	}
+	return flags, err
 }
 
 // emptyRangeNotice returns the sentence for a range of time in which no record was found, or "" if there is no such range.

@@ -159,8 +159,8 @@ func (s clusterStatus) result(strict strictness) error {
 }
 
 // conclude corrects the health by the findings and the omissions that are not muted.
-func (s *clusterStatus) conclude(mutes listing.Mutes) {
-	omissions := listing.OmittedInCluster(s.snapshot)
+func (s *clusterStatus) conclude(mutes listing.Mutes, more ...listing.Omission) {
+	omissions := append(listing.OmittedInCluster(s.snapshot), more...)
 	if s.Level == health.Unjudged && !s.snapshot.HasSilentZooKeeper() { // that has its own omission
 		omissions = append(omissions, listing.Omission{Subject: "replicas", Reason: s.Why})
 	}
@@ -256,7 +256,12 @@ func readStatus(ctx context.Context, a *cli.App, client *kclient.Client, f statu
 		ConfigsSkipped: s.ConfigsSkipped,
 		undecided:      SelectFindings(a, admin.Judgement{Findings: judgement.Undecided}, mutes, func(*admin.Finding) bool { return true }),
 	}
-	status.conclude(mutes)
+	var absent []listing.Omission
+	for _, address := range client.AbsentFoundNodes(ctx) {
+		reason := "the ZooKeeper node " + address + " does not serve, or is closed to kdrill; --zookeeper judges the nodes"
+		absent = append(absent, listing.Omission{Subject: "zookeeper-nodes", Reason: reason})
+	}
+	status.conclude(mutes, absent...)
 	status.CopyOf = originOf(a)
 	status.WriteSpeedUnchecked = mayMissSlowWrites(s)
 	if s.FoundZooKeeper.State == admin.FoundServing {

@@ -19,6 +19,7 @@ import (
 	"kdrill/admin/phrases"
 	"kdrill/cmd/cli"
 	"kdrill/internal/human"
+	"kdrill/internal/shell"
 )
 
 // zookeeperConfig returns the connection settings for ZooKeeper, from --zookeeper or the local cluster. It works without a running broker. The
@@ -56,8 +57,16 @@ func withZooKeeper(ctx context.Context, a *cli.App, do func(kclient.Config) erro
 		case s.Mode == admin.ModeKRaft:
 			return errNoEnsemble
 		}
-		return cli.Usagef("kdrill does not know the ZooKeeper of this cluster: name it with --zookeeper host:port")
+		return unnamedZooKeeper(s)
 	})
+}
+
+// unnamedZooKeeper returns the error for a cluster whose ZooKeeper the user has not named.
+func unnamedZooKeeper(s *admin.Snapshot) error {
+	if found := s.FoundZooKeeper.Address; found != "" {
+		return cli.Usagef("this command uses only a ZooKeeper that you name: add --zookeeper %s", shell.Quote(found))
+	}
+	return cli.Usagef("kdrill does not know the ZooKeeper of this cluster: name it with --zookeeper host:port")
 }
 
 var errNoEnsemble = errors.New("this cluster has no ZooKeeper: it runs in KRaft mode; kdrill coordinators lists its controllers")
@@ -87,7 +96,7 @@ func NewCoordinators(a *cli.App) *cobra.Command {
 				if silent = false; s.Mode == admin.ModeKRaft {
 					return PrintControllers(a, s)
 				}
-				return cli.Usagef("kdrill does not know the ZooKeeper of this cluster: name it with --zookeeper host:port")
+				return unnamedZooKeeper(s)
 			})
 			if silent && ctx.Err() == nil {
 				if s, failed := observe.Controllers(ctx, cfg); failed == nil {

@@ -79,7 +79,8 @@ func parseTime(text string, now time.Time) (typedTime, error) {
 	case notNumber == nil && n > 0:
 		return typedTime{Time: time.UnixMilli(n)}, nil
 	}
-	return typedTime{}, fmt.Errorf("%q is not a time: write 15:04, yesterday 15:04, 2006-01-02T15:04:05Z, or how long ago, such as 10m", text)
+	const advice = "write 15:04, yesterday 15:04, 2006-01-02T15:04:05Z, or how long ago, such as 10m"
+	return typedTime{}, fmt.Errorf("%q is not a time: %s", text, advice)
 }
 
 // withDate replaces a leading word for a day, such as yesterday or Mon, by its date.

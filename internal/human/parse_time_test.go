@@ -28,13 +28,15 @@ func TestTimesAsPeopleTypeThem(t *testing.T) {
 		"2027-01-04 00:00:00": {"20270104", "2027-01-04", "2027-1-4", "yesterday", "01-04", "Jan 4", "4 January 2027", "monday"},
 		"2027-01-04 14:00:00": {
 			"Yesterday 14:00", "01-04 14:00", "Jan 4 14:00", "4 January 2027, 14:00", "2027-01-04T14:00", "20270104-140000", "202701041400",
-			"20270104140000", "2027-01-04T13:00:00Z", "2027-01-04 13:00:00.000 UTC", "2027-01-04 08:00:00 -0500", "1799067600", "1799067600000",
+			"20270104140000", "2027-01-04T13:00:00Z", "2027-01-04 13:00:00.000 UTC", "2027-01-04 08:00:00 -0500",
+			"1799067600", "1799067600000",
 		},
 		"2026-07-01 14:00:00": {"07-01 14:00", "2026-07-01 14:00:00 CEST", "07-01 14:00 CEST"},
 		"2024-02-29 00:00:00": {"02-29"},
 		"1970-01-01 01:00:01": {"1000"},
 		"refused": {
-			"", "soon", "25:00", "2027-02-30", "13-01", "14:00 EST", "--5m", "-1", "yesterday 10m", "1 2m", "04.01.2027", "01/04", "2027-01-041400",
+			"", "soon", "25:00", "2027-02-30", "13-01", "14:00 EST", "--5m", "-1", "yesterday 10m", "1 2m",
+			"04.01.2027", "01/04", "2027-01-041400",
 		},
 	} {
 		for _, text := range texts {
@@ -104,8 +106,9 @@ func TestDurationsAsPeopleTypeThem(t *testing.T) {
 	for text, want := range map[string]time.Duration{
 		"7d": 7 * day, "1d12h": 36 * time.Hour, "1.5d": 36 * time.Hour, "90m": 90 * time.Minute, "-5m": -5 * time.Minute,
 		"P1DT2H30M": day + 150*time.Minute, "PT0.5S": time.Second / 2, "P2D": 2 * day, "2 hours": 2 * time.Hour,
-		Age(52 * time.Hour): 52 * time.Hour, Period(6 * day): 6 * day, Period(730 * day): 730 * day, Seconds(2 * time.Second): 2 * time.Second,
-		"d": refused, "1d x": refused, "-1d": refused, "1d-90h": refused, "99999999d": refused, "7": refused, "P": refused, "P1M": refused,
+		Age(52 * time.Hour): 52 * time.Hour, Period(6 * day): 6 * day, Period(730 * day): 730 * day,
+		Seconds(2 * time.Second): 2 * time.Second,
+		"d":                      refused, "1d x": refused, "-1d": refused, "1d-90h": refused, "99999999d": refused, "7": refused, "P": refused, "P1M": refused,
 		"1 2m": refused, "1.2.3d": refused,
 	} {
 		if got, err := ParseDuration(text); got != want || (err == nil) == (want == refused) {

@@ -76,7 +76,8 @@ func (c *Client) prepare(ctx context.Context, d Draft) (_ Draft, err error) {
 			d.config[key] = before[key]
 			d.keepsValues = true
 		default:
-			return Draft{}, fmt.Errorf("%s contains %s, but connector %s has no such value: write the secret itself there", key, Hidden, name)
+			const text = "%s contains %s, but connector %s has no such value: write the secret itself there"
+			return Draft{}, fmt.Errorf(text, key, Hidden, name)
 		}
 	}
 	if d.secrets, err = c.secrets(ctx, append(replaced.of(name), before, config)...); err != nil {

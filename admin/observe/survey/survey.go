@@ -70,7 +70,8 @@ type reader struct {
 
 // noteGap records that a subject cannot be judged, because a request has failed.
 func (r *reader) noteGap(kind admin.FindingKind, subject string, err error) {
-	r.addGap(admin.SurveyGap{Kind: kind, Subject: subject, Reason: kclient.Reason(err), IsFailure: !errors.Is(err, kerr.UnsupportedVersion)})
+	isFailure := !errors.Is(err, kerr.UnsupportedVersion)
+	r.addGap(admin.SurveyGap{Kind: kind, Subject: subject, Reason: kclient.Reason(err), IsFailure: isFailure})
 }
 
 // noteLimit records that a subject is beyond the budget of one reading.

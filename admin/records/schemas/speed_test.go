@@ -41,7 +41,8 @@ func BenchmarkAvro(b *testing.B) {
 	data := bytesOf(c.unmarshal(text))
 
 	benchmarkBoth(b, "read", func() []byte { return bytesOf(printAvro(c.root, data)) }, func() []byte { return bytesOf(c.marshal(data)) })
-	benchmarkBoth(b, "write", func() []byte { return bytesOf(writeAvro(c.root, text)) }, func() []byte { return bytesOf(c.unmarshal(text)) })
+	benchmarkBoth(b, "write",
+		func() []byte { return bytesOf(writeAvro(c.root, text)) }, func() []byte { return bytesOf(c.unmarshal(text)) })
 }
 
 func BenchmarkProtobuf(b *testing.B) {
