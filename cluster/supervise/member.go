@@ -41,8 +41,8 @@ type member struct {
 	// environment is the user's environment for a client that runs the user's program. If it is nil, the node inherits from the supervisor. A new
 	// supervisor does not know it.
 	environment []string
-	// isExitRecorded is true if the last supervisor has written the end of the process to the timeline, but not to run.json. On a full disk, a
-	// file can still fill its last block.
+	// isExitRecorded is true if the last supervisor has written the end of the process to the timeline, but not to run.json.
+	// On a full disk, a file can still fill its last block.
 	isExitRecorded bool
 
 	// For a node on another host:

@@ -108,7 +108,8 @@ func TestDurationsAsPeopleTypeThem(t *testing.T) {
 		"P1DT2H30M": day + 150*time.Minute, "PT0.5S": time.Second / 2, "P2D": 2 * day, "2 hours": 2 * time.Hour,
 		Age(52 * time.Hour): 52 * time.Hour, Period(6 * day): 6 * day, Period(730 * day): 730 * day,
 		Seconds(2 * time.Second): 2 * time.Second,
-		"d":                      refused, "1d x": refused, "-1d": refused, "1d-90h": refused, "99999999d": refused, "7": refused, "P": refused, "P1M": refused,
+
+		"d": refused, "1d x": refused, "-1d": refused, "1d-90h": refused, "99999999d": refused, "7": refused, "P": refused, "P1M": refused,
 		"1 2m": refused, "1.2.3d": refused,
 	} {
 		if got, err := ParseDuration(text); got != want || (err == nil) == (want == refused) {
