@@ -12,12 +12,12 @@ import (
 	"unicode/utf16"
 )
 
-// read lists the records of an input, a line each, and its error.
 const (
 	damagedUTF16 = "read the input: it begins as UTF-16, but is damaged: save it as UTF-8\n"
 	zeroByte     = "line 1: invalid character '\\x00' looking for beginning of value\n"
 )
 
+// read lists the records of an input, a line each, and its error.
 func (i Input) read(in io.Reader) string {
 	var out strings.Builder
 	text := func(data []byte) string {
