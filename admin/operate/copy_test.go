@@ -112,7 +112,8 @@ func TestACopyKeepsNoIDBesideAnUnknownRegistry(t *testing.T) {
 		"source": {withoutRegistry(from), to.client}, "target": {from.client, withoutRegistry(to)},
 	} {
 		o := CopyRecords{From: "orders", To: "orders", Context: "other"}
-		if _, err := o.Copy(t.Context(), ends[0], ends[1], ignore, ignore); !strings.Contains(fmt.Sprint(err), "the "+side+" is unknown") {
+		_, err := o.Copy(t.Context(), ends[0], ends[1], ignore, ignore)
+		if !strings.Contains(fmt.Sprint(err), "the "+side+" is unknown: give both contexts their --registry") {
 			t.Errorf("without the registry of the %s: got %v", side, err)
 		}
 		o.AcceptsHarm = true

@@ -190,6 +190,9 @@ func TestTargetsAreRead(t *testing.T) {
 	if got, _ := ReadTarget("20:00", noon.In(time.FixedZone("", 9*60*60))); got.flag() != "--to-datetime 2026-05-04T20:00:00+09:00" {
 		t.Errorf("a local time gives %s", got.flag())
 	}
+	if got, err := NewTarget(ByDuration, "-1h", noon); err == nil {
+		t.Errorf("a negative duration is %v", got.at)
+	}
 	for _, wrong := range []string{"", "P", "PT", "soon", "-", "P999999999D"} {
 		if got, err := ReadTarget(wrong, noon); err == nil {
 			t.Errorf("%q is %+v", wrong, got)

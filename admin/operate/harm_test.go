@@ -63,6 +63,7 @@ func configHarms() map[string]harmCase {
 	forever, compacted := configured(retentionMS, "-1"), configured(cleanupPolicy, "compact")
 	emptied := run(forever, event(func(s *scene) { s.snapshot.Topics[0].Partitions[0].End = 0 }))
 	unread := run(forever, event(func(s *scene) { s.snapshot.Topics[0].Configs, s.snapshot.Topics[0].Inherited = nil, nil }))
+	compactsOnly := event(func(s *scene) { s.snapshot.Topics[0].Configs = map[string]string{cleanupPolicy: "compact"} })
 	several := AlterTopics{Topics: justOrders, Unset: []string{retentionMS}}
 	const unclean = "unclean.leader.election.enable"
 	return map[string]harmCase{
@@ -77,6 +78,7 @@ func configHarms() map[string]harmCase {
 		"deletion beside compaction":        {set(cleanupPolicy, "compact,delete"), compacted, LosesData},
 		"deletion by a named retention":     {set(cleanupPolicy, "delete", retentionMS, "1d"), compacted, ""},
 		"deletion without a retention":      {unset(cleanupPolicy), configured(cleanupPolicy, "compact", retentionMS, "-1"), ""},
+		"deletion in an empty topic":        {set(cleanupPolicy, "compact,delete"), run(emptied, compactsOnly), ""},
 		"compaction was asked for":          {set(cleanupPolicy, "compact"), forever, ""},
 		"unclean elections by the default":  {unset(unclean), configured(unclean, "false"), LosesData},
 		"unclean elections were asked for":  {set(unclean, "true"), configured(unclean, "false"), ""},

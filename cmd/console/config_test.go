@@ -24,6 +24,7 @@ func TestSettingsFile(t *testing.T) {
 		{"setting of another release", "sound: off\ntheme: light\n", `line 1: "sound" is ignored`, 0},
 		{"wrong value", "theme: purple\n", "theme purple: must be a file, or one of dark, light", cli.ExitUsage},
 		{"no unit", "refresh: 2\n", `"2" is not a duration: write one such as`, cli.ExitUsage},
+		{"too often", "refresh: 10ms\n", "must be at least 100ms", cli.ExitUsage},
 		{"no boolean", "mouse: perhaps\n", "mouse: must be true or false", cli.ExitUsage},
 		{"newer file", "format: 99\ntheme: light\n", "newer version of kdrill", cli.ExitUsage},
 		{"changed keys", "keys:\n  kill: ctrl+k\n  down: [n, ctrl+n]\n  new: j\n", "n ctrl+n down", 0},

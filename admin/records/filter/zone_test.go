@@ -21,6 +21,7 @@ func TestATypedTimeIsLocal(t *testing.T) {
 		`$time > "2026-05"`: true, `$time < "2027"`: true,
 		`.zoned >= "2026-05-04 12:00"`: true, `.wall >= "2026-05-04 12:00"`: true, `.wall >= "2026-05-04 13:00"`: false,
 		`.wall >= "yesterday 12:00"`: true, `.wall >= "yesterday 13:00"`: false,
+		`.day != "yesterday"`: true, `$time != "2026-05-04 12:30"`: false,
 		`.day == "2026-05-04"`: true, `.day == "yesterday"`: false, `.day < "today"`: true, `.opens < "9:00"`: true,
 	} {
 		e, err := parseExpr(text, now)
