@@ -84,7 +84,7 @@ func (c *local) ranges(login string) {
 		}
 		return resp.(*kmsg.MetadataResponse).Topics[0].ErrorCode != kerr.TopicAuthorizationFailed.Code
 	}
-	added := c.Run("acl", "add", "--allow-principal", "ann", "--allow-host", "127.0.0.0/8", "--topic", "ranged")
+	_, added, _ := c.Try("acl", "add", "--allow-principal", "ann", "--allow-host", "127.0.0.0/8", "--topic", "ranged", "--yes")
 	eventually(c.T, "the broker has the range", func() bool { return strings.Contains(c.Run("acls"), "127.0.0.0/8") })
 	out, _, _ := c.Try("acl", "check", "--principal", "ann", "--host", "127.0.0.1", "--operation", "Describe", "--topic", "ranged")
 	judged := strings.HasPrefix(out, "yes")
@@ -92,7 +92,7 @@ func (c *local) ranges(login string) {
 		c.T.Errorf("%s%s", added, out)
 	}
 	eventually(c.T, "the broker agrees with "+out, func() bool { return sees() == judged })
-	c.Run("acl", "delete", "--principal", "ann")
+	c.Run("acl", "delete", "--principal", "ann", "--yes")
 	eventually(c.T, "the rules are deleted", func() bool { return c.Run("acls", "-o", "json") == "[]\n" })
 }
 
