@@ -132,3 +132,6 @@ func (e Event) Unmeasured() bool { return e.Kind == KindRecovered && e.New == ""
 func (e Event) HasSameTarget(other Event) bool {
 	return e.Subject == other.Subject && e.Scope == other.Scope
 }
+
+// Precedes reports whether something at a time can be an effect of the event. ZooKeeper and the controllers store whole milliseconds.
+func (e Event) Precedes(at time.Time) bool { return !at.Before(e.At.Truncate(time.Millisecond)) }

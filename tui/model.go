@@ -184,9 +184,6 @@ func (m *Model) routeData(msg tea.Msg) ui.Request {
 		return m.router.refresh()
 	case backend.RunMsg:
 		return m.router.showRun(play.Run(msg))
-	case feed.Rebuilt:
-		m.feed.AddRebuilt(msg)
-		return m.router.refresh()
 	case feed.RecordedCharts:
 		m.feed.AddRecordedCharts(msg)
 		return m.router.refresh()
@@ -435,8 +432,7 @@ func (m *Model) onSnapshot(s *admin.Snapshot) ui.Request {
 	}
 	m.feed.AddSnapshot(s)
 	m.changes.refreshFaultQuestion()
-	return ui.InOrder(m.router.refresh(), m.tasks.Moves().OnSnapshot(m.feed.Newest().Snapshot), m.playback.CatchUp(),
-		m.playback.ReadCharts())
+	return ui.InOrder(m.router.refresh(), m.tasks.Moves().OnSnapshot(m.feed.Newest().Snapshot), m.playback.ReadCharts())
 }
 
 func (m *Model) onStatus(s cluster.Status) ui.Request {
@@ -447,5 +443,5 @@ func (m *Model) onStatus(s cluster.Status) ui.Request {
 	finished := verbs.AnnounceFinished(m.feed.Newest().Status, &s)
 	m.feed.AddStatus(&s)
 	m.router.watch() // a fault changes what the charts need
-	return ui.InOrder(m.router.refresh(), m.playback.CatchUp(), finished)
+	return ui.InOrder(m.router.refresh(), finished)
 }

@@ -68,14 +68,9 @@ func (a Answer) Unaccounted() (worked, unobserved int) {
 	return rest, 0
 }
 
-// OfElections returns the answer for a fault of which only the elections are known.
-func OfElections(total, partitions int, longest time.Duration) Answer {
-	return Answer{Total: total, Worst: Share{Partitions: partitions, Longest: longest}, IsOfElections: true}
-}
-
-// Answer sums up the history of one fault, from [History.ByFault]. The total is the greatest number of partitions in a period, which
+// Answer sums up the history of one fault, from [History.OfFault]. The total is the greatest number of partitions in a period, which
 // overlapping faults share. Each partition is counted once.
-func (h History) Answer(f Fault, from, to time.Time) Answer {
+func (h History) Answer(f Cause, from, to time.Time) Answer {
 	const moment = time.Second
 	a := Answer{Total: h.sizeIn(from, to), IsPartial: f.IsLate || h.From.IsZero() || h.From.Sub(f.From) > moment}
 	var failed []stoppage
@@ -115,6 +110,7 @@ func (h History) Answer(f Fault, from, to time.Time) Answer {
 	a.IsBesideOutage = !a.HasOutage() && a.Already+a.ByOthers > 0
 	a.Total = max(a.Total, a.Stopped()+a.Already+a.ByOthers+a.Unknown)
 	a.PossibleLoss = h.possibleLoss(f)
+	a.IsOfElections = slices.ContainsFunc(h.Spans, func(s Span) bool { return s.IsOfElection })
 	h.doubtGaps(&a, f)
 	return a
 }
@@ -129,7 +125,7 @@ const (
 )
 
 // othersDuring returns the user's partitions that any span has in trouble during a fault.
-func (h History) othersDuring(f Fault) map[admin.TopicPartition]otherTrouble {
+func (h History) othersDuring(f Cause) map[admin.TopicPartition]otherTrouble {
 	all := map[admin.TopicPartition]otherTrouble{}
 	for i := range h.whole {
 		s := &h.whole[i]

@@ -10,7 +10,7 @@ import (
 
 // answer blames one fault for the whole history.
 func (h History) answer() string {
-	return h.Answer(Fault{From: h.From}, h.From, time.Time{}).Statements(h.To, false).String()
+	return h.Answer(Cause{From: h.From}, h.From, time.Time{}).Statements(h.To, false).String()
 }
 
 // span is a state of some partitions of "bills". It lasts if to is negative.
@@ -119,7 +119,7 @@ func TestAnAnswerAdmitsAnUnseenEnd(t *testing.T) {
 
 // A JVM that has just started can answer once, get its leaders back, and then stall.
 func TestSilenceRightAfterARecoveryMakesTheOutageALowerLimit(t *testing.T) {
-	f := Fault{Nodes: []string{"broker-1"}, From: start, To: after(40)}
+	f := Cause{Nodes: []string{"broker-1"}, From: start, To: after(40)}
 	for _, c := range []struct {
 		node     string
 		from, to int
@@ -133,7 +133,7 @@ func TestSilenceRightAfterARecoveryMakesTheOutageALowerLimit(t *testing.T) {
 	} {
 		silent := span(admin.ConditionUnknown, c.from, c.to, 0)
 		silent.Node = c.node
-		own := minuteOf(failover(0, 40, 0), silent).ByFault([]Fault{f})[0]
+		own := minuteOf(failover(0, 40, 0), silent).byFault([]Cause{f})[0]
 		if got := own.answer(); got != "1 of 4 partitions took no writes for "+c.want+lostLeader {
 			t.Errorf("%v: %s", c, got)
 		}
@@ -146,7 +146,7 @@ func TestAFaultThatIsNoticedLateHasTheOutagesJustBeforeIt(t *testing.T) {
 	elsewhere.Node = "broker-1"
 	h := minuteOf(span(admin.Leaderless, 0, 55, 0), span(admin.Leaderless, 38, 55, 1), elsewhere)
 	for isLate, want := range map[bool]int{true: 1, false: 0} {
-		own := h.ByFault([]Fault{{Nodes: []string{"broker-2"}, From: after(40), IsLate: isLate}})[0]
+		own := h.byFault([]Cause{{Nodes: []string{"broker-2"}, From: after(40), IsLate: isLate}})[0]
 		if got := own.Total().Partitions; got != want {
 			t.Errorf("late %v: %d partitions, want %d", isLate, got, want)
 		}
@@ -154,7 +154,7 @@ func TestAFaultThatIsNoticedLateHasTheOutagesJustBeforeIt(t *testing.T) {
 }
 
 func TestAnAnswerAdmitsAnUnseenBeginning(t *testing.T) {
-	earlier := Fault{From: after(-30)}
+	earlier := Cause{From: after(-30)}
 	for want, h := range map[string]History{
 		"its effect on partitions was not observed":                    minuteOf(),
 		"1 of 4 partitions took no writes for at least 5.0 s: offline": minuteOf(span(admin.Leaderless, 0, 5, 0)),
@@ -167,14 +167,14 @@ func TestAnAnswerAdmitsAnUnseenBeginning(t *testing.T) {
 
 // The first kill is a failover. The second stops two partitions, of which one then also loses its leader to a third fault.
 func TestEachOutageAndWaitBelongsToTheFaultThatCausedIt(t *testing.T) {
-	faults := []Fault{
+	faults := []Cause{
 		{Nodes: []string{"broker-1"}, From: after(0), To: after(40)},
 		{Nodes: []string{"broker-2"}, From: after(10), To: after(40)},
 		{Nodes: []string{"broker-3"}, From: after(20), To: after(40)},
 	}
 	h := minuteOf(failover(0, 2, 0), span(admin.TooFewInSync, 10, 30, 1), span(admin.TooFewInSync, 10, 20, 0),
 		span(admin.Leaderless, 20, 30, 0))
-	each := h.ByFault(faults)
+	each := h.byFault(faults)
 	for i, want := range []string{
 		"1 of 4 partitions took no writes for 2.0 s" + lostLeader,
 		"2 of 4 partitions took no writes for 20.0 s: 1 of them went offline",
@@ -221,8 +221,8 @@ func TestTheCountsOfAnAnswerAddUp(t *testing.T) {
 	} {
 		h := minuteOf(c.spans...)
 		h.Gaps = c.gaps
-		faults := []Fault{{From: after(20), To: after(40)}, {From: after(30), To: after(40)}}
-		a := h.ByFault(faults)[0].Answer(faults[0], start, after(40))
+		faults := []Cause{{From: after(20), To: after(40)}, {From: after(30), To: after(40)}}
+		a := h.byFault(faults)[0].Answer(faults[0], start, after(40))
 
 		worked, unobserved := a.Unaccounted()
 		got := counts{worked, a.Stopped(), a.Already + a.ByOthers, a.Unknown + unobserved}
@@ -256,19 +256,19 @@ func TestSilenceCountsOnceTheClusterConfirmsADeath(t *testing.T) {
 		for _, s := range []*admin.Snapshot{look(0, well, 2, 1, 2), look(5, silent, 2, 1, 2), last} {
 			h = h.With(s, health.TroublesOf(s), s.At)
 		}
-		faults := []Fault{{Nodes: []string{"broker-3"}, From: after(1)}, {Nodes: []string{"broker-2"}, From: after(18), IsLate: true}}
-		if got := h.ByFault(faults)[1].Answer(faults[1], start, time.Time{}).Statements(h.To, false).String(); got != want {
+		faults := []Cause{{Nodes: []string{"broker-3"}, From: after(1)}, {Nodes: []string{"broker-2"}, From: after(18), IsLate: true}}
+		if got := h.byFault(faults)[1].Answer(faults[1], start, time.Time{}).Statements(h.To, false).String(); got != want {
 			t.Errorf("got %q, want %q", got, want)
 		}
 	}
 }
 
 func TestAnOutageThatBeganAsAFailoverStaysWithItsFault(t *testing.T) {
-	faults := []Fault{
+	faults := []Cause{
 		{Nodes: []string{"broker-2"}, From: after(0), To: after(12)},
 		{Nodes: []string{"broker-3"}, From: after(1), To: after(12)},
 	}
-	each := minuteOf(failover(0, 3, 0), span(admin.TooFewInSync, 3, 9, 0), span(admin.TooFewInSync, 3, 9, 1)).ByFault(faults)
+	each := minuteOf(failover(0, 3, 0), span(admin.TooFewInSync, 3, 9, 0), span(admin.TooFewInSync, 3, 9, 1)).byFault(faults)
 	for i, want := range []string{
 		"1 of 4 partitions took no writes for 9.0 s: below min ISR",
 		"1 of 4 partitions took no writes for 6.0 s: below min ISR; 1 partition was failing already",
@@ -282,7 +282,7 @@ func TestAnOutageThatBeganAsAFailoverStaysWithItsFault(t *testing.T) {
 func TestACutOwnsTheWaitForAPeerWithAnEarlierFault(t *testing.T) {
 	wait := span(admin.AwaitsFollower, 10, 14, 0)
 	wait.Causes = []string{"broker-2"}
-	each := minuteOf(wait).ByFault([]Fault{
+	each := minuteOf(wait).byFault([]Cause{
 		{Nodes: []string{"broker-2"}, From: after(0)}, {Nodes: []string{"broker-3"}, Peers: []string{"broker-2"}, From: after(10)},
 	})
 	if len(each[0].Spans) != 0 || len(each[1].Spans) != 1 {

@@ -3,13 +3,15 @@ package outage
 import (
 	"cmp"
 	"slices"
+	"strconv"
+	"strings"
 	"time"
 
 	"kdrill/admin"
 )
 
-// Fault is a possible cause of spans.
-type Fault struct {
+// Cause is a fault as a possible cause of spans.
+type Cause struct {
 	Nodes    []string
 	Peers    []string  // at the other ends of the links that it has cut
 	From, To time.Time // To is zero until the cluster has recovered
@@ -21,8 +23,13 @@ type Fault struct {
 	Partitions   []string
 }
 
+// name tells a fault from all others, also before a timeline has given it an id.
+func (f Cause) name() string {
+	return strings.Join(f.Nodes, ",") + "@" + strconv.FormatInt(f.From.UnixMicro(), 10)
+}
+
 // reaches reports whether the fault can put a partition into a condition.
-func (f Fault) reaches(at admin.TopicPartition, c admin.Condition) bool {
+func (f Cause) reaches(at admin.TopicPartition, c admin.Condition) bool {
 	isNamed := len(f.Partitions) == 0 || at.Topic == "" || slices.Contains(f.Partitions, at.String())
 	return !f.IsOfFollower || (isNamed && !c.StopsReads())
 }
@@ -31,13 +38,13 @@ func (f Fault) reaches(at admin.TopicPartition, c admin.Condition) bool {
 const BeforeLeaving = 30 * time.Second
 
 // mayHaveBegun reports whether a span belongs to the time before a fault was noticed.
-func (f Fault) mayHaveBegun(s *Span) bool {
+func (f Cause) mayHaveBegun(s *Span) bool {
 	lasts := s.From.Before(f.From) && (s.IsOpen() || s.To.After(f.earliestEnd()))
 	return f.IsLate && lasts && f.From.Sub(s.From) < BeforeLeaving
 }
 
 // earliestEnd returns when an outage may have ended, although the fault was not noticed yet.
-func (f Fault) earliestEnd() time.Time {
+func (f Cause) earliestEnd() time.Time {
 	if f.IsOfFollower {
 		return f.From.Add(-Polled - 2*admin.StalledAfter) // followers outside of the ISR are compared less often
 	}
@@ -53,22 +60,22 @@ func (s *Span) mayBeSilentSince(at time.Time) bool {
 }
 
 // mayHaveLasted reports whether a span shows that a node did not answer at the moment of its recovery.
-func (f Fault) mayHaveLasted(s *Span) bool {
+func (f Cause) mayHaveLasted(s *Span) bool {
 	return slices.Contains(f.Nodes, s.Node) && s.mayBeSilentSince(f.To)
 }
 
 // Equal reports whether two faults are the same, and have reached the same step.
-func (f Fault) Equal(other Fault) bool {
+func (f Cause) Equal(other Cause) bool {
 	return f.From.Equal(other.From) && f.To.Equal(other.To) && slices.Equal(f.Nodes, other.Nodes)
 }
 
-func (f Fault) isOpenAt(at time.Time) bool {
+func (f Cause) isOpenAt(at time.Time) bool {
 	const clockError = 100 * time.Millisecond
 	return !f.From.After(at.Add(clockError)) && (f.To.IsZero() || f.To.After(at))
 }
 
 // outlasts reports whether the cluster had not recovered from the fault long before a span ended.
-func (f Fault) outlasts(s *Span) bool {
+func (f Cause) outlasts(s *Span) bool {
 	afterRecovery := 2 * time.Second
 	if f.IsReplaced {
 		afterRecovery = betweenReadings
@@ -76,24 +83,49 @@ func (f Fault) outlasts(s *Span) bool {
 	return f.To.IsZero() || !s.IsOpen() && s.To.Before(f.To.Add(afterRecovery))
 }
 
-// ByFault gives the time of each partition in each span to one of some faults, which are sorted by their beginning. It returns a
-// history for each fault. If a span outlasts the recovery from its fault, the rest belongs to a fault that is open then.
-func (h History) ByFault(faults []Fault) []History {
-	d := division{faults: faults, each: make([]History, len(faults)), latest: map[admin.TopicPartition]ownership{}}
-	for i := range d.each {
-		d.each[i] = History{From: h.From, To: h.To, Gaps: h.Gaps, whole: h.Spans, sizes: h.sizes, elections: h.elections}
-	}
+// Divided gives the time of each partition in each span to one of some faults, which are sorted by their beginning. If a span outlasts
+// the recovery from its fault, the rest belongs to a fault that is open then.
+func (h History) Divided(faults []Cause) History {
+	d := division{faults: faults, latest: map[admin.TopicPartition]ownership{}}
 	for _, s := range h.Spans {
+		s.Fault = ""
+		if s.IsOfElection {
+			continue // the events give it again
+		}
 		if len(faults) > 0 && (s.IsOpen() || !s.To.Before(faults[0].earliestEnd())) {
 			d.add(s, -1)
+		} else {
+			d.spans = append(d.spans, s)
 		}
 	}
-	return d.each
+	h.Spans = d.spans
+	return h
+}
+
+// WithElections adds to the result of [History.Divided] the times in which a fault has left partitions without a leader.
+func (h History) WithElections(f Cause, periods []Period) History {
+	slices.SortFunc(periods, func(a, b Period) int { return cmp.Or(a.To.Compare(b.To), a.Partition.Compare(b.Partition)) })
+	h.Spans = slices.Clip(h.Spans)
+	for _, p := range periods {
+		h.Spans = append(h.Spans, Span{
+			Condition: admin.AwaitsElection, From: p.From, To: p.To, Partitions: []admin.TopicPartition{p.Partition},
+			Fault: f.name(), IsPassing: true, IsOfElection: true,
+		})
+	}
+	return h
+}
+
+// OfFault returns a fault's share of the result of [History.Divided].
+func (h History) OfFault(f Cause) History {
+	name := f.name()
+	own := h.Where(func(s *Span) bool { return s.Fault == name })
+	own.whole = h.Spans
+	return own
 }
 
 type division struct {
-	faults []Fault
-	each   []History
+	faults []Cause
+	spans  []Span
 	latest map[admin.TopicPartition]ownership
 }
 
@@ -106,12 +138,14 @@ type ownership struct {
 // add divides a span among its owners. Partitions without one go to a fallback, which may be -1.
 func (d *division) add(s Span, fallback int) {
 	byFault := make([][]admin.TopicPartition, len(d.faults))
+	var unowned []admin.TopicPartition
 	for _, at := range s.Partitions {
 		fault := d.findOwner(&s, at)
 		if fault < 0 {
 			fault = fallback
 		}
 		if fault < 0 {
+			unowned = append(unowned, at)
 			continue
 		}
 
@@ -121,6 +155,10 @@ func (d *division) add(s Span, fallback int) {
 		}
 	}
 
+	if len(unowned) > 0 {
+		s.Partitions = unowned
+		d.spans = append(d.spans, s)
+	}
 	for fault, partitions := range byFault {
 		if len(partitions) > 0 {
 			s.Partitions = partitions
@@ -131,15 +169,16 @@ func (d *division) add(s Span, fallback int) {
 
 func (d *division) give(fault int, s Span) {
 	f := d.faults[fault]
-	isOpenAfter := func(other Fault) bool { return other.isOpenAt(f.To) }
+	s.Fault = f.name()
+	isOpenAfter := func(other Cause) bool { return other.isOpenAt(f.To) }
 	if f.outlasts(&s) || !f.To.After(s.From) || !slices.ContainsFunc(d.faults, isOpenAfter) {
-		d.each[fault].Spans = append(d.each[fault].Spans, s)
+		d.spans = append(d.spans, s)
 		return
 	}
 
 	rest := s
 	s.To, rest.From = f.To, f.To
-	d.each[fault].Spans = append(d.each[fault].Spans, s)
+	d.spans = append(d.spans, s)
 	d.add(rest, fault)
 }
 
@@ -172,7 +211,7 @@ func (d *division) findOwner(s *Span, at admin.TopicPartition) int {
 	if owner >= 0 {
 		return owner
 	}
-	return slices.IndexFunc(d.faults, func(f Fault) bool { return (causes[0] == "" && f.mayHaveBegun(s)) || f.mayHaveLasted(s) })
+	return slices.IndexFunc(d.faults, func(f Cause) bool { return (causes[0] == "" && f.mayHaveBegun(s)) || f.mayHaveLasted(s) })
 }
 
 // continued returns the fault of the outage that a span continues, or -1.
@@ -214,15 +253,15 @@ func (d *division) findOpen(s *Span, at admin.TopicPartition) int {
 	return shorter
 }
 
-func (f Fault) mayCause(s *Span, at admin.TopicPartition) bool {
+func (f Cause) mayCause(s *Span, at admin.TopicPartition) bool {
 	return f.isOpenAt(s.From) && f.reaches(at, s.Condition)
 }
 
-// CauseOfWait returns the index of the fault behind a client's wait, or -1. each is the result of [History.ByFault]. The partition may be
+// CauseOfWait returns the index of the fault behind a client's wait, or -1. each has the share of each fault. The partition may be
 // zero, and to is zero while the wait lasts.
 //
 // The cause is the fault whose outages overlap longest with the wait. Without any, it is the one that was open at the beginning.
-func CauseOfWait(at admin.TopicPartition, from, to time.Time, faults []Fault, each []History) int {
+func CauseOfWait(at admin.TopicPartition, from, to time.Time, faults []Cause, each []History) int {
 	const inFlight = 200 * time.Millisecond // a request may be older than the fault that stops it
 	d := division{faults: faults}
 	best := d.findOwner(&Span{Condition: admin.AwaitsFollower, From: from.Add(inFlight), To: to}, at)

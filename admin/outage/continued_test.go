@@ -9,7 +9,7 @@ import (
 )
 
 func TestAnOutageOfSeveralFaultsHasATotal(t *testing.T) {
-	faults := []Fault{
+	faults := []Cause{
 		{Nodes: []string{"broker-3"}, From: after(0)},
 		{Nodes: []string{"broker-1"}, From: after(1)},
 		{Nodes: []string{"broker-2"}, From: after(2)},
@@ -20,7 +20,7 @@ func TestAnOutageOfSeveralFaultsHasATotal(t *testing.T) {
 		h.Spans[i].Causes = faults[fault].Nodes
 	}
 
-	each := h.ByFault(faults)
+	each := h.byFault(faults)
 	const inParts = "bills/0 for 10.0 s including other faults (this fault: 5.0 s in all)"
 	for i, want := range []string{"", "bills/0 for 8.0 s including other faults", inParts, ""} {
 		words := each[i].Answer(faults[i], start, h.To).Statements(h.To, false)
@@ -31,7 +31,7 @@ func TestAnOutageOfSeveralFaultsHasATotal(t *testing.T) {
 }
 
 func TestTheTotalOfAnOutageEndsWhereALaterFaultTakesOver(t *testing.T) {
-	faults := []Fault{
+	faults := []Cause{
 		{Nodes: []string{"broker-3"}, From: after(0)},
 		{Nodes: []string{"broker-1"}, From: after(3), To: after(6), IsReplaced: true},
 		{Nodes: []string{"broker-1"}, From: after(6)},
@@ -40,7 +40,7 @@ func TestTheTotalOfAnOutageEndsWhereALaterFaultTakesOver(t *testing.T) {
 	h.Spans[0].Causes = faults[0].Nodes
 	h.Spans[1].Causes = faults[1].Nodes
 
-	each := h.ByFault(faults)
+	each := h.byFault(faults)
 	for i, want := range []string{"", "bills/0 for 6.0 s including other faults", "bills/0 for 20.0 s including other faults"} {
 		words := each[i].Answer(faults[i], start, h.To).Statements(h.To, false)
 		if strings.Join(words.Clauses(), "; ") != want {
@@ -50,7 +50,7 @@ func TestTheTotalOfAnOutageEndsWhereALaterFaultTakesOver(t *testing.T) {
 }
 
 func TestATopicThatIsCreatedAfterAnOutageIsNotCounted(t *testing.T) {
-	f := Fault{Nodes: []string{"broker-1"}, From: after(0)}
+	f := Cause{Nodes: []string{"broker-1"}, From: after(0)}
 	for created, want := range map[int]int{1: 14, 30: 4} {
 		h := minuteOf(failover(0, 2, 0, 1, 2, 3))
 		h.sizes = append(h.sizes, Step{after(created), 14})

@@ -17,10 +17,10 @@ func TestAGapMakesADurationALimit(t *testing.T) {
 	}{
 		"it hides the end":       {[]admin.Gap{gap(22, 30)}, "for at most 10.0 s"},
 		"it hides the beginning": {[]admin.Gap{gap(12, 20)}, "for at least 10.0 s"},
-		"it may hide another":    {[]admin.Gap{gap(40, 50)}, "for at least 10.0 s"},
+		"it follows the end":     {[]admin.Gap{gap(40, 50)}, "for 10.0 s"},
 		"it hides both":          {[]admin.Gap{gap(12, 30)}, "for an unknown time"},
 		"one for each":           {[]admin.Gap{gap(12, 20), gap(22, 30)}, "for an unknown time"},
-		"the end, and later":     {[]admin.Gap{gap(22, 30), gap(40, 50)}, "for an unknown time"},
+		"the end, and later":     {[]admin.Gap{gap(22, 30), gap(40, 50)}, "for at most 10.0 s"},
 	} {
 		h := minuteOf(span(admin.Leaderless, 20, 30, 0))
 		h.Gaps = test.gaps
@@ -31,9 +31,9 @@ func TestAGapMakesADurationALimit(t *testing.T) {
 }
 
 func TestPartitionsHaveWorkedOnlyIfTheWholeFaultWasObserved(t *testing.T) {
-	never := History{}.Answer(Fault{From: start}, start, time.Time{})
+	never := History{}.Answer(Cause{From: start}, start, time.Time{})
 	never.Total = 4
-	for _, a := range []Answer{{Total: 4, IsPartial: true}, {Total: 4, HasGap: true}, OfElections(4, 0, 0), never} {
+	for _, a := range []Answer{{Total: 4, IsPartial: true}, {Total: 4, HasGap: true}, {Total: 4, IsOfElections: true}, never} {
 		if worked, unobserved := a.Unaccounted(); worked != 0 || unobserved != 4 {
 			t.Errorf("%+v: %d worked and %d were not observed, want none and all", a, worked, unobserved)
 		}
@@ -47,7 +47,7 @@ func TestTheWordsOfRareAnswers(t *testing.T) {
 		mayBeSlow bool
 		want      string
 	}{
-		{OfElections(4, 2, 3*time.Second), false, "at least 2 partitions had no leader, the longest for 3.0 s"},
+		{Answer{Total: 4, Worst: two, IsOfElections: true}, false, "at least 2 partitions had no leader, the longest for 3.0 s"},
 		{Answer{}, false, "the cluster has no partitions of its own"},
 		{Answer{Total: 4}, true, "no outage was seen; only a client shows delays"},
 		{Answer{Total: 4, Worst: two, IsEndUnseen: true}, false, "took no writes for at most 3.0 s; the recording has a gap"},
@@ -67,7 +67,7 @@ func TestAnAnswerNamesTheMostFrequentReason(t *testing.T) {
 		admin.TooFewInSync: {admin.TooFewInSync, admin.Leaderless},
 	} {
 		h := minuteOf(span(conditions[0], 0, 9, 0, 1), span(conditions[1], 0, 9, 2))
-		if a := h.Answer(Fault{From: start}, start, time.Time{}); a.Reason != want || a.WithReason != 2 {
+		if a := h.Answer(Cause{From: start}, start, time.Time{}); a.Reason != want || a.WithReason != 2 {
 			t.Errorf("got %s for %d partitions, want %s for 2", a.Reason, a.WithReason, want)
 		}
 	}
@@ -87,9 +87,9 @@ func TestAHandoverAfterAWaitIsNoLostLeader(t *testing.T) {
 }
 
 func TestAnAnswerCountsOnlyTheOtherTroubleOfItsOwnTime(t *testing.T) {
-	recovered, open := Fault{From: after(20), To: after(30)}, Fault{From: after(20)}
+	recovered, open := Cause{From: after(20), To: after(30)}, Cause{From: after(20)}
 	for name, test := range map[string]struct {
-		fault             Fault
+		fault             Cause
 		other             Span
 		byOthers, unknown int
 	}{
@@ -115,48 +115,48 @@ func TestTheTotalGrowsWithANewTopicWhileTheOutcomeIsOpen(t *testing.T) {
 	} {
 		h := minuteOf(spans...)
 		h.sizes = append(h.sizes, Step{after(30), 14})
-		if got := h.Answer(Fault{From: start}, start, time.Time{}).Total; got != want {
+		if got := h.Answer(Cause{From: start}, start, time.Time{}).Total; got != want {
 			t.Errorf("got %d partitions, want %d", got, want)
 		}
 	}
 
 	h := minuteOf()
 	h.sizes = append(h.sizes, Step{after(30), 14})
-	if got := h.Answer(Fault{From: start}, start, after(20)).Total; got != 4 {
+	if got := h.Answer(Cause{From: start}, start, after(20)).Total; got != 4 {
 		t.Errorf("got %d partitions, want only the 4 that existed during the fault", got)
 	}
 }
 
 func TestAnOutageThatOutlastsItsFaultGoesToAnOpenOne(t *testing.T) {
-	first := Fault{Nodes: []string{"broker-1"}, From: after(0), To: after(10)}
-	open, replaced, ended := first, first, Fault{Nodes: []string{"broker-2"}, From: after(1), To: after(5)}
+	first := Cause{Nodes: []string{"broker-1"}, From: after(0), To: after(10)}
+	open, replaced, ended := first, first, Cause{Nodes: []string{"broker-2"}, From: after(1), To: after(5)}
 	open.To, replaced.IsReplaced = time.Time{}, true
-	second := Fault{Nodes: []string{"broker-2"}, From: after(1)}
+	second := Cause{Nodes: []string{"broker-2"}, From: after(1)}
 	for name, test := range map[string]struct {
-		faults []Fault
+		faults []Cause
 		end    int
 		want   string
 	}{
-		"by far":           {[]Fault{first, second}, 20, "refuses 0-10 | refuses 10-20"},
-		"it lasts":         {[]Fault{first, second}, -1, "refuses 0-10 | refuses 10-"},
-		"by a second":      {[]Fault{first, second}, 11, "refuses 0-11 | "},
-		"a replaced fault": {[]Fault{replaced, second}, 11, "refuses 0-10 | refuses 10-11"},
-		"no other is open": {[]Fault{first, ended}, 20, "refuses 0-20 | "},
-		"both are open":    {[]Fault{open, second}, -1, "refuses 0- | "},
+		"by far":           {[]Cause{first, second}, 20, "refuses 0-10 | refuses 10-20"},
+		"it lasts":         {[]Cause{first, second}, -1, "refuses 0-10 | refuses 10-"},
+		"by a second":      {[]Cause{first, second}, 11, "refuses 0-11 | "},
+		"a replaced fault": {[]Cause{replaced, second}, 11, "refuses 0-10 | refuses 10-11"},
+		"no other is open": {[]Cause{first, ended}, 20, "refuses 0-20 | "},
+		"both are open":    {[]Cause{open, second}, -1, "refuses 0- | "},
 	} {
-		each := minuteOf(causedBy(span(admin.TooFewInSync, 0, test.end, 0), "broker-1")).ByFault(test.faults)
+		each := minuteOf(causedBy(span(admin.TooFewInSync, 0, test.end, 0), "broker-1")).byFault(test.faults)
 		if got := spansOf(each[0]) + " | " + spansOf(each[1]); got != test.want {
 			t.Errorf("%s: got %q, want %q", name, got, test.want)
 		}
 	}
 
-	if each := minuteOf(failover(0, 2, 0)).ByFault(nil); len(each) > 0 {
+	if each := minuteOf(failover(0, 2, 0)).byFault(nil); len(each) > 0 {
 		t.Errorf("got %v without faults", each)
 	}
 }
 
 func TestOwnersOfUnusualSpans(t *testing.T) {
-	late := Fault{Nodes: []string{"broker-2"}, From: after(40), To: after(45), IsLate: true}
+	late := Cause{Nodes: []string{"broker-2"}, From: after(40), To: after(45), IsLate: true}
 	for name, test := range map[string]struct {
 		span Span
 		want int
@@ -169,28 +169,28 @@ func TestOwnersOfUnusualSpans(t *testing.T) {
 		}
 	}
 
-	pause := []Fault{{Nodes: []string{"broker-2"}, From: after(0), IsOfFollower: true, Partitions: []string{"bills/1"}}}
+	pause := []Cause{{Nodes: []string{"broker-2"}, From: after(0), IsOfFollower: true, Partitions: []string{"bills/1"}}}
 	if got := CauseOfWait(admin.TopicPartition{}, after(5), after(6), pause, nil); got != 0 {
 		t.Errorf("a wait in an unknown partition belongs to fault %d, want the pause", got)
 	}
 }
 
 func TestAnUnknownStateStaysWithTheOutageBeforeIt(t *testing.T) {
-	faults := []Fault{{Nodes: []string{"broker-1"}, From: after(0), To: after(30)}, {Nodes: []string{"broker-2"}, From: after(1)}}
+	faults := []Cause{{Nodes: []string{"broker-1"}, From: after(0), To: after(30)}, {Nodes: []string{"broker-2"}, From: after(1)}}
 	unknown := func(from, to int) Span { return causedBy(span(admin.ConditionUnknown, from, to, 0), "broker-2") }
 	for want, spans := range map[string][]Span{
 		"waits 0-4, unknown 4-6, unknown 6-8": {causedBy(deadFollower(0, 4, 0), "broker-1"), unknown(4, 6), unknown(6, 8)},
 		"waits 0-31":                          {causedBy(deadFollower(0, 31, 0), "broker-1"), unknown(31, 35)},
 		"":                                    {unknown(4, 6)},
 	} {
-		if got := spansOf(minuteOf(spans...).ByFault(faults)[0]); got != want {
+		if got := spansOf(minuteOf(spans...).byFault(faults)[0]); got != want {
 			t.Errorf("the first fault has %q, want %q", got, want)
 		}
 	}
 }
 
 func TestTheTotalOfSeveralFaultsIsALimitIfAPartIs(t *testing.T) {
-	faults := []Fault{{Nodes: []string{"broker-1"}, From: after(0)}, {Nodes: []string{"broker-2"}, From: after(1)}}
+	faults := []Cause{{Nodes: []string{"broker-1"}, From: after(0)}, {Nodes: []string{"broker-2"}, From: after(1)}}
 	first := func(s Span) Span { return causedBy(s, "broker-1") }
 	second := func(s Span) Span { return causedBy(s, "broker-2") }
 	shared := []Span{first(failover(10, 15, 0)), second(failover(15, 20, 0))}
@@ -204,7 +204,7 @@ func TestTheTotalOfSeveralFaultsIsALimitIfAPartIs(t *testing.T) {
 		{after: []Span{second(failover(15, 20, 1))}, want: "bills/0 for 10.0 s including other faults"},
 	} {
 		h := minuteOf(slices.Concat(test.before, shared, test.after)...)
-		if got := h.ByFault(faults)[1].Answer(faults[1], start, h.To).Statements(h.To, false).String(); !strings.HasSuffix(got, test.want) {
+		if got := h.byFault(faults)[1].Answer(faults[1], start, h.To).Statements(h.To, false).String(); !strings.HasSuffix(got, test.want) {
 			t.Errorf("got %q, want the end %q", got, test.want)
 		}
 	}
@@ -213,8 +213,8 @@ func TestTheTotalOfSeveralFaultsIsALimitIfAPartIs(t *testing.T) {
 func TestTheAnswerForAPartOfTheClusterLeavesOutTheRest(t *testing.T) {
 	both := span(admin.TooFewInSync, 10, 15, 0)
 	both.Partitions = append(both.Partitions, admin.TopicPartition{Topic: "other"})
-	f := Fault{From: after(10)}
-	own := minuteOf(span(admin.TooFewInSync, 1, 50, 1), both).ByFault([]Fault{f})[0]
+	f := Cause{From: after(10)}
+	own := minuteOf(span(admin.TooFewInSync, 1, 50, 1), both).byFault([]Cause{f})[0]
 
 	const want = "1 of 4 partitions took no writes for 5.0 s: below min ISR; 1 partition was failing already"
 	if got := own.OfTopics(map[string]bool{"bills": true}, 4).Answer(f, start, own.To).Statements(own.To, false).String(); got != want {

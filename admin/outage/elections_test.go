@@ -35,8 +35,8 @@ func replay(snapshots ...*admin.Snapshot) (h History) {
 }
 
 func possibleLossOfBroker1(h History) PossibleLoss {
-	f := Fault{Nodes: []string{"broker-1"}, From: start}
-	return h.ByFault([]Fault{f})[0].Answer(f, start, h.To).PossibleLoss
+	f := Cause{Nodes: []string{"broker-1"}, From: start}
+	return h.byFault([]Cause{f})[0].Answer(f, start, h.To).PossibleLoss
 }
 
 func TestAnElectionMayLoseRecordsOnlyIfTheNewLeaderWasSeenToLackThem(t *testing.T) {

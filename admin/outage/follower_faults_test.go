@@ -14,14 +14,14 @@ func causedBy(s Span, nodes ...string) Span {
 }
 
 // ownerOf returns the first fault that gets a span, or -1.
-func ownerOf(s Span, faults ...Fault) int {
-	return slices.IndexFunc(minuteOf(s).ByFault(faults), func(h History) bool { return len(h.Spans) > 0 })
+func ownerOf(s Span, faults ...Cause) int {
+	return slices.IndexFunc(minuteOf(s).byFault(faults), func(h History) bool { return len(h.Spans) > 0 })
 }
 
 func TestAPausedFollowerOwnsOnlyWaitsOfItsPartitions(t *testing.T) {
-	kill := Fault{Nodes: []string{"broker-3"}, From: after(0)}
-	first := Fault{Nodes: []string{"broker-2"}, From: after(1), IsOfFollower: true, Partitions: []string{"bills/0"}}
-	second := Fault{Nodes: []string{"broker-2"}, From: after(2), IsOfFollower: true, Partitions: []string{"bills/1", "bills/2"}}
+	kill := Cause{Nodes: []string{"broker-3"}, From: after(0)}
+	first := Cause{Nodes: []string{"broker-2"}, From: after(1), IsOfFollower: true, Partitions: []string{"bills/0"}}
+	second := Cause{Nodes: []string{"broker-2"}, From: after(2), IsOfFollower: true, Partitions: []string{"bills/1", "bills/2"}}
 	for name, tt := range map[string]struct {
 		span Span
 		want int
@@ -40,11 +40,11 @@ func TestAPausedFollowerOwnsOnlyWaitsOfItsPartitions(t *testing.T) {
 }
 
 func TestAFaultThatIsNoticedLateOwnsOnlyRecentOutagesOfItsBroker(t *testing.T) {
-	left := Fault{Nodes: []string{"broker-2"}, From: after(40), IsLate: true}
+	left := Cause{Nodes: []string{"broker-2"}, From: after(40), IsLate: true}
 	stuck, ordered := left, left
 	stuck.IsOfFollower, ordered.IsLate = true, false
 	for name, tt := range map[string]struct {
-		fault Fault
+		fault Cause
 		span  Span
 		want  int
 	}{
@@ -64,11 +64,11 @@ func TestAFaultThatIsNoticedLateOwnsOnlyRecentOutagesOfItsBroker(t *testing.T) {
 }
 
 func TestAClientsWaitBelongsToTheFaultWithTheLongestOutageDuringIt(t *testing.T) {
-	faults := []Fault{{Nodes: []string{"broker-1"}, From: after(0)}, {Nodes: []string{"broker-2"}, From: after(10)}}
+	faults := []Cause{{Nodes: []string{"broker-1"}, From: after(0)}, {Nodes: []string{"broker-2"}, From: after(10)}}
 	each := minuteOf(
 		causedBy(span(admin.TooFewInSync, 0, 20, 0), "broker-1"), causedBy(span(admin.ConditionUnknown, 12, 40, 2), "broker-1"),
 		causedBy(deadFollower(15, 30, 1), "broker-2"), causedBy(span(admin.TooFewInSync, 50, -1, 3), "broker-1"),
-	).ByFault(faults)
+	).byFault(faults)
 	bills := func(id int32) admin.TopicPartition { return admin.TopicPartition{Topic: "bills", Partition: id} }
 	for name, tt := range map[string]struct {
 		at       admin.TopicPartition

@@ -10,7 +10,9 @@ import (
 const (
 	// backlogTime is how long after a gap an observer may still learn of changes that happened in it.
 	backlogTime = 2 * time.Second
-	maxGaps     = 256
+	// briefGap is about as long as a takeover by a new supervisor, with the time since the last stored reading.
+	briefGap = 4 * time.Second
+	maxGaps  = 256
 )
 
 // WithGap returns the history with a time in which nothing was observed, unless it has a gap that ends with it.
@@ -35,8 +37,8 @@ func (h History) Covers(since time.Time) bool {
 }
 
 // doubtGaps marks an answer whose fault touches a gap. An outage that seems to end right after one may have ended much earlier. Any other
-// gap may hide a beginning, or a whole outage.
-func (h History) doubtGaps(a *Answer, f Fault) {
+// gap may hide a beginning, or a whole outage. Outages that were measured to their end before it stay exact.
+func (h History) doubtGaps(a *Answer, f Cause) {
 	var failures []Period
 	for _, gap := range h.Gaps {
 		if gap.To.Add(backlogTime).Before(f.From) || !f.To.IsZero() && gap.From.After(f.To) {
@@ -44,6 +46,11 @@ func (h History) doubtGaps(a *Answer, f Fault) {
 		}
 		if failures == nil {
 			failures = h.OfUsers().Where(func(s *Span) bool { return s.Condition.Fails() }).Periods()
+		}
+
+		if len(failures) > 0 && !slices.ContainsFunc(failures, func(p Period) bool { return p.To.IsZero() || p.To.After(gap.From) }) {
+			a.HasGap = a.HasGap || gap.To.Sub(gap.From) > briefGap
+			continue
 		}
 
 		hidesEnd := slices.ContainsFunc(failures, func(p Period) bool { return p.To.Sub(gap.To).Abs() < backlogTime })

@@ -1,15 +1,12 @@
 // Package outage records which partitions were in which condition, from when to when.
 //
-// [History.With] takes the snapshots of a cluster in their order, from an observer or from a recording. Every count and duration of an
-// outage is a query: narrow the history with methods such as [History.ByFault], and sum it up with [History.Answer].
-// A [Timeline] adds the failures that only events show. All other values are immutable.
+// [History.With] takes the snapshots of a cluster in their order. Every count and duration of an outage is a query: give the spans to
+// their faults with [History.Divided], and sum up a fault's share with [History.Answer]. All values are immutable.
 //
-// An outage is a span of time in which partitions did not work. The console, the supervisor and a drill each keep a history of them. A
-// console replaces its own spans with the recorded ones once these have settled. A history forgets its oldest outages beyond 16,384
-// changes, or 400,000 affected partitions.
+// An outage is a span of time in which partitions did not work. A history forgets its oldest outages beyond 16,384 changes, or 400,000
+// affected partitions.
 //
-// An answer is the cost of one command's fault: how many partitions took no writes, for how long, and why. Lost records come first,
-// unless only an unknown writer with acks=1 could miss them.
+// An answer is the cost of one command's fault: how many partitions took no writes, for how long, and why.
 package outage
 
 import (
@@ -41,21 +38,31 @@ type History struct {
 
 // Span has partitions that entered a condition together, and left it together.
 type Span struct {
-	Condition  admin.Condition
-	From, To   time.Time // To is zero while it lasts
-	Partitions []admin.TopicPartition
-	IsPassing  bool     // see [admin.PartitionState]
-	IsOfCut    bool     // the same
-	isOfPause  bool     // the same
-	isBusy     bool     // the partitions were written when that pause began
-	Node       string   // that caused the condition, if the state names one
-	Causes     []string // all brokers that it lacks or waits for; see [admin.States.Causes]
+	Condition  admin.Condition        `json:"state"`
+	From       time.Time              `json:"from"`
+	To         time.Time              `json:"to,omitzero"` // zero while it lasts
+	Partitions []admin.TopicPartition `json:"-"`
+	Fault      string                 `json:"fault,omitempty"`  // that has caused it; see [History.Divided]
+	Node       string                 `json:"node,omitempty"`   // that caused the condition, if the state names one
+	Causes     []string               `json:"causes,omitempty"` // all brokers that it lacks or waits for; see [admin.States.Causes]
 
-	ifDead admin.Condition // see [admin.PartitionState]
+	// These are those of [admin.PartitionState].
+	IsPassing bool            `json:"passing,omitempty"`
+	IsOfCut   bool            `json:"of_cut,omitempty"`
+	IsOfPause bool            `json:"of_pause,omitempty"`
+	IfDead    admin.Condition `json:"if_dead,omitempty"`
+
+	// IsOfElection reports that no reading has shown it, but only the event of the election that ended it.
+	IsOfElection bool `json:"of_election,omitempty"`
+
+	isBusy bool // the partitions were written when that pause began
 }
 
 // IsOpen reports whether the span lasts.
 func (s *Span) IsOpen() bool { return s.To.IsZero() }
+
+// Polled is the longest time until kdrill notices a new leader or ISR on a cluster that it did not start.
+const Polled = 2 * time.Second
 
 // The limits of a history. Beyond them, it forgets the oldest spans that have ended.
 const (
@@ -72,7 +79,7 @@ func (h History) With(s *admin.Snapshot, troubles health.Troubles, now time.Time
 		h = h.WithGap(s.Gap)
 	}
 	h.noteElections(s, now)
-	if !slices.EqualFunc(h.troubles, troubles, isSameTrouble) || h.lacksOtherReplicas(s, troubles) {
+	if h.last == nil || !slices.EqualFunc(h.troubles, troubles, isSameTrouble) || h.lacksOtherReplicas(s, troubles) {
 		h.Spans = newTransition(h, s, troubles, now).apply()
 		h.trim()
 	}
@@ -141,8 +148,8 @@ func (h *History) confirmSilences(s *admin.Snapshot) {
 		h.Spans = slices.Clone(h.Spans)
 		for n := range h.Spans {
 			span := &h.Spans[n]
-			if span.ifDead != "" && span.Node == admin.NodeName(b.ID) && span.To.After(b.History.FailingSince) {
-				span.Condition, span.IsPassing, span.ifDead = span.ifDead, true, ""
+			if span.IfDead != "" && span.Node == admin.NodeName(b.ID) && span.To.After(b.History.FailingSince) {
+				span.Condition, span.IsPassing, span.IfDead = span.IfDead, true, ""
 			}
 		}
 	}
@@ -232,7 +239,7 @@ func (h History) ContinuedBy(later History) History {
 	later.From, later.Spans = h.From, append(earlier.Spans, later.Spans...)
 	later.Gaps = append(earlierThan(h.Gaps, from, func(g admin.Gap) time.Time { return g.To }), later.Gaps...)
 	later.sizes = append(earlierThan(h.sizes, from, func(s Step) time.Time { return s.At }), later.sizes...)
-	later.elections = append(earlierThan(h.elections, from, func(e riskyElection) time.Time { return e.at }), later.elections...)
+	later.elections = append(earlierThan(h.elections, from, func(e riskyElection) time.Time { return e.At }), later.elections...)
 	return later
 }
 

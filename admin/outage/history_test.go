@@ -73,7 +73,7 @@ func TestARecoveryNamesOnlyAnUnknownStateThatLasts(t *testing.T) {
 	unknown := health.Troubles{{Condition: admin.ConditionUnknown, Partitions: []admin.TopicPartition{{Topic: "bills"}}}}
 	for seconds, want := range map[int]int{1: 0, 3: 1} {
 		h := History{}.With(&admin.Snapshot{}, unknown, start).With(&admin.Snapshot{}, unknown, after(seconds))
-		if got := h.AtRecovery().Answer(Fault{From: start}, start, time.Time{}).Unknown; got != want {
+		if got := h.AtRecovery().Answer(Cause{From: start}, start, time.Time{}).Unknown; got != want {
 			t.Errorf("after %d s: %d unknown, want %d", seconds, got, want)
 		}
 	}
@@ -95,7 +95,7 @@ func TestPartitionsThatFailLaterDoNotGetTheLongestOutage(t *testing.T) {
 }
 
 func TestTheBlameGoesToTheFaultThatCanExplainASpan(t *testing.T) {
-	faults := []Fault{
+	faults := []Cause{
 		{Nodes: []string{"broker-1"}, From: after(0), To: after(100)}, {Nodes: []string{"broker-2"}, From: after(10), To: after(20)},
 	}
 	for name, c := range map[string]struct {
@@ -232,12 +232,12 @@ func heapInUse() int64 {
 func TestTheLongestContinuedOutageIsNamedAlikeInEachRun(t *testing.T) {
 	first := causedBy(span(admin.Leaderless, 5, 20, 2, 1, 3), "broker-1")
 	h := minuteOf(first, causedBy(span(admin.TooFewInSync, 20, 25, 2, 1, 3), "broker-2"))
-	faults := []Fault{
+	faults := []Cause{
 		{Nodes: []string{"broker-1"}, From: after(5), To: after(20)},
 		{Nodes: []string{"broker-2"}, From: after(20), To: after(26)},
 	}
 	for range 20 {
-		if got := h.ByFault(faults)[1].Answer(faults[1], after(5), after(26)).Continued; got.Partition != "bills/1" {
+		if got := h.byFault(faults)[1].Answer(faults[1], after(5), after(26)).Continued; got.Partition != "bills/1" {
 			t.Fatalf("got %+v", got)
 		}
 	}
@@ -246,20 +246,18 @@ func TestTheLongestContinuedOutageIsNamedAlikeInEachRun(t *testing.T) {
 func TestAnAnswerIsBesideAnOutageOnlyWithoutOneOfItsOwn(t *testing.T) {
 	earlier := causedBy(span(admin.Leaderless, 1, -1, 0), "broker-3")
 	own := causedBy(span(admin.Leaderless, 20, 25, 1), "broker-2")
-	faults := []Fault{{Nodes: []string{"broker-3"}, From: after(1)}, {Nodes: []string{"broker-2"}, From: after(20), To: after(26)}}
+	faults := []Cause{{Nodes: []string{"broker-3"}, From: after(1)}, {Nodes: []string{"broker-2"}, From: after(20), To: after(26)}}
 	for want, h := range map[bool]History{true: minuteOf(earlier), false: minuteOf(earlier, own)} {
-		if got := h.ByFault(faults)[1].Answer(faults[1], after(1), time.Time{}); got.IsBesideOutage != want {
+		if got := h.byFault(faults)[1].Answer(faults[1], after(1), time.Time{}); got.IsBesideOutage != want {
 			t.Errorf("got %+v", got)
 		}
 	}
 }
 
-func TestAReplicaThatAMoveRemovesHasNotFailed(t *testing.T) {
-	for removed, want := range map[string]int{"": 1, "2": 0} {
-		var timeline Timeline
-		timeline.Add(&admin.Event{At: after(1), Kind: admin.KindISR, Subject: "bills/0", Old: "1,2,3", New: "1,3", Removed: removed})
-		if got := timeline.Of(admin.TopicPartition{Topic: "bills"}); len(got) != want {
-			t.Errorf("removed %q: got %d failures, want %d", removed, len(got), want)
-		}
+// byFault returns the share of each fault.
+func (h History) byFault(faults []Cause) (each []History) {
+	for _, f := range faults {
+		each = append(each, h.Divided(faults).OfFault(f))
 	}
+	return each
 }

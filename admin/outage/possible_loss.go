@@ -21,9 +21,9 @@ const (
 
 // riskyElection has replaced a node as the leader of any number of partitions.
 type riskyElection struct {
-	at   time.Time
-	node string
-	loss PossibleLoss
+	At   time.Time    `json:"at"`
+	Node string       `json:"node"`
+	Loss PossibleLoss `json:"loss"`
 }
 
 // lacksRecords reports whether a follower was behind for longer than the moment between a write and its fetch.
@@ -61,6 +61,9 @@ func (h *History) noteElections(s *admin.Snapshot, now time.Time) {
 }
 
 func (h *History) lossOf(at admin.TopicPartition, elected *admin.Partition) PossibleLoss {
+	if h.last == nil {
+		return LeaderWasBehind
+	}
 	if before, existed := h.last.Partition(at); existed && admin.ElectedOutsider(before, elected) {
 		return UncleanElection
 	}
@@ -75,10 +78,10 @@ func (h *History) addElection(at time.Time, node string, loss PossibleLoss) {
 }
 
 // possibleLoss returns the gravest evidence from the elections that have replaced a fault's nodes, or "".
-func (h History) possibleLoss(f Fault) (loss PossibleLoss) {
+func (h History) possibleLoss(f Cause) (loss PossibleLoss) {
 	for _, e := range h.elections {
-		if slices.Contains(f.Nodes, e.node) && f.isOpenAt(e.at) && loss != UncleanElection {
-			loss = e.loss
+		if slices.Contains(f.Nodes, e.Node) && f.isOpenAt(e.At) && loss != UncleanElection {
+			loss = e.Loss
 		}
 	}
 	return loss

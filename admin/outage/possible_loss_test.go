@@ -12,14 +12,14 @@ func TestAPossibleLossBelongsToTheFaultThatCausedTheElection(t *testing.T) {
 	h.addElection(elected, "broker-1", UncleanElection)
 
 	for name, tt := range map[string]struct {
-		fault Fault
+		fault Cause
 		want  PossibleLoss
 	}{
-		"an open fault":     {Fault{Nodes: []string{"broker-1"}, From: after(-5)}, UncleanElection},
-		"a recovered fault": {Fault{Nodes: []string{"broker-1"}, From: after(-5), To: after(5)}, UncleanElection},
-		"an earlier fault":  {Fault{Nodes: []string{"broker-1"}, From: after(-60), To: after(-30)}, ""},
-		"a later fault":     {Fault{Nodes: []string{"broker-1"}, From: after(30)}, ""},
-		"another broker":    {Fault{Nodes: []string{"broker-2"}, From: after(-5)}, ""},
+		"an open fault":     {Cause{Nodes: []string{"broker-1"}, From: after(-5)}, UncleanElection},
+		"a recovered fault": {Cause{Nodes: []string{"broker-1"}, From: after(-5), To: after(5)}, UncleanElection},
+		"an earlier fault":  {Cause{Nodes: []string{"broker-1"}, From: after(-60), To: after(-30)}, ""},
+		"a later fault":     {Cause{Nodes: []string{"broker-1"}, From: after(30)}, ""},
+		"another broker":    {Cause{Nodes: []string{"broker-2"}, From: after(-5)}, ""},
 	} {
 		if got := h.possibleLoss(tt.fault); got != tt.want {
 			t.Errorf("%s: got %q, want %q", name, got, tt.want)

@@ -30,6 +30,22 @@ func (h History) Since(at time.Time) History {
 	return h.Where(func(s *Span) bool { return s.IsOpen() || s.To.After(at) })
 }
 
+// After returns the history from a time on, with the whole of the spans that had not ended then.
+func (h History) After(at time.Time) History {
+	h = h.Since(at)
+	h.Gaps = slices.DeleteFunc(slices.Clone(h.Gaps), func(g admin.Gap) bool { return g.To.Add(backlogTime).Before(at) })
+	if !h.From.IsZero() && at.After(h.From) {
+		h.From = at
+	}
+	return h
+}
+
+// Keeping returns the history with only some of its spans. Unlike the result of [History.Where], it can take further snapshots.
+func (h History) Keeping(matches func(*Span) bool) History {
+	h.Spans = h.Where(matches).Spans
+	return h
+}
+
 // Open returns the spans that last.
 func (h History) Open() History { return h.Where((*Span).IsOpen) }
 
@@ -126,7 +142,7 @@ const NotablyUnknown = 2 * time.Second
 
 // notableAfter returns the length from which a span with an unknown state counts.
 func (s *Span) notableAfter() time.Duration {
-	if s.IsOfCut || s.isOfPause {
+	if s.IsOfCut || s.IsOfPause {
 		return betweenReadings
 	}
 	return NotablyUnknown
@@ -156,8 +172,8 @@ func (h History) Count(conditions ...admin.Condition) (partitions int) {
 
 // Step is a number of partitions from a time until the next step.
 type Step struct {
-	At         time.Time
-	Partitions int
+	At         time.Time `json:"at"`
+	Partitions int       `json:"partitions"`
 }
 
 // Steps returns the number of partitions in all spans over time, the oldest first.
@@ -200,25 +216,6 @@ func (h History) Periods() (all []Period) {
 }
 
 func (h History) lengthOf(s *Span) time.Duration { return max(cmp.Or(s.To, h.To).Sub(s.From), 0) }
-
-// WithWaitsOf shortens the waits for a follower that have ended in a period to a length. They keep their end.
-func (h History) WithWaitsOf(node string, from, to time.Time, length time.Duration) History {
-	isTooLong := func(s Span) bool {
-		isInPeriod := s.To.After(from) && (to.IsZero() || !s.To.After(to))
-		return s.Condition == admin.AwaitsFollower && s.Node == node && isInPeriod && s.To.Sub(s.From) > length+betweenReadings
-	}
-	if !slices.ContainsFunc(h.Spans, isTooLong) {
-		return h
-	}
-
-	h.Spans = slices.Clone(h.Spans)
-	for i, s := range h.Spans {
-		if isTooLong(s) {
-			h.Spans[i].From = s.To.Add(-length)
-		}
-	}
-	return h
-}
 
 // WithWaitsEndedAt dates the end of the waits for a follower by its resumption, which the next reading shows up to a poll later. A
 // wait that another span continues stays.

@@ -25,7 +25,7 @@ func TestTheStatedDurationHoldsForAllItsPartitions(t *testing.T) {
 }
 
 func TestTheTotalOfSeveralFaultsNamesTheLongestPartition(t *testing.T) {
-	faults := []Fault{{Nodes: []string{"broker-3"}, From: after(0)}, {Nodes: []string{"broker-1"}, From: after(4)}}
+	faults := []Cause{{Nodes: []string{"broker-3"}, From: after(0)}, {Nodes: []string{"broker-1"}, From: after(4)}}
 	for name, test := range map[string]struct {
 		spans []Span // the last one is of the second fault
 		want  Continued
@@ -42,7 +42,7 @@ func TestTheTotalOfSeveralFaultsNamesTheLongestPartition(t *testing.T) {
 		for i := range h.Spans {
 			h.Spans[i].Causes = faults[count(i == len(h.Spans)-1)].Nodes
 		}
-		if got := h.ByFault(faults)[1].Answer(faults[1], start, h.To).Continued; got != test.want {
+		if got := h.byFault(faults)[1].Answer(faults[1], start, h.To).Continued; got != test.want {
 			t.Errorf("%s: got %+v, want %+v", name, got, test.want)
 		}
 	}

@@ -10,7 +10,7 @@ import (
 // Statements returns what the answer states at a time. mayBeSlow is true for a fault that can delay writes while all states look well.
 func (a Answer) Statements(now time.Time, mayBeSlow bool) statement.Answer {
 	if a.IsOfElections {
-		subject, took := statement.Partitions(a.Worst.Partitions), statement.Exactly(a.Worst.Longest)
+		subject, took := statement.Partitions(a.Stopped()), statement.Exactly(a.Worst.Longest)
 		return statement.Only(statement.Statement{Condition: statement.HadNoLeader, Subject: subject, Duration: took})
 	}
 

@@ -88,7 +88,7 @@ func (t *transition) wasIdle(at admin.TopicPartition, broker int32, pausedAt tim
 func (e entry) continues(open *Span) bool {
 	remains := func(cause string) bool { return strings.Contains(e.causes, cause+" ") }
 	hasSameCause := e.causes == "" || len(open.Causes) == 0 || slices.ContainsFunc(open.Causes, remains)
-	return hasSameCause && e.condition == open.Condition && e.isPassing == open.IsPassing && e.ifDead == open.ifDead
+	return hasSameCause && e.condition == open.Condition && e.isPassing == open.IsPassing && e.ifDead == open.IfDead
 }
 
 // beginningOf returns the time of a cause, unless a later snapshot has shown that it had no such effect.
@@ -143,8 +143,8 @@ func (t *transition) split(open Span) (all []Span) {
 	}
 
 	for i := range all { // a pause can end before its replicas are compared
-		if s := &all[i]; s.isOfPause && s.isBusy && !s.IsOpen() {
-			s.Condition, s.isOfPause = admin.AwaitsFollower, false
+		if s := &all[i]; s.IsOfPause && s.isBusy && !s.IsOpen() {
+			s.Condition, s.IsOfPause = admin.AwaitsFollower, false
 		}
 	}
 	return compact(slices.DeleteFunc(all, func(s Span) bool { return s.To.Equal(s.From) }))
@@ -165,7 +165,7 @@ func (t *transition) endOf(open Span, at admin.TopicPartition) time.Time {
 	if !enters && t.isOnlyAssumed(open, at) && t.s.IsIdlePause(at, admin.ParseBroker(open.Node)) {
 		return open.From // no write has waited
 	}
-	if enters && open.isOfPause && next.condition == admin.AwaitsFollower && !next.from.After(open.From) {
+	if enters && open.IsOfPause && next.condition == admin.AwaitsFollower && !next.from.After(open.From) {
 		next.from = open.From // a comparison has shown that writes wait
 		t.entering[at] = next
 		return open.From
@@ -203,7 +203,10 @@ func (t *transition) lastSeen(open Span, at admin.TopicPartition) time.Time {
 // confirms the waiting records before the metadata shows the smaller ISR.
 func (t *transition) isOnlyAssumed(open Span, at admin.TopicPartition) bool {
 	if open.Condition != admin.AwaitsFollower {
-		return open.isOfPause
+		return open.IsOfPause
+	}
+	if t.before.last == nil { // an earlier supervisor has proved it
+		return false
 	}
 	p, existed := t.before.last.Partition(at)
 	wasCompared := existed && !t.before.last.Comparisons.Of(at, p.Leader).At.IsZero()
@@ -215,8 +218,11 @@ func (t *transition) isOnlyAssumed(open Span, at admin.TopicPartition) bool {
 func (t *transition) changedAt(at admin.TopicPartition) time.Time {
 	last := t.before.last
 	p, exists := t.s.Partition(at)
+	if last == nil || !exists {
+		return t.now
+	}
 	earlier, existed := last.Partition(at)
-	if !exists || !existed || !p.ChangedAt.After(earlier.ChangedAt) || !p.ChangedAt.Before(t.now) {
+	if !existed || !p.ChangedAt.After(earlier.ChangedAt) || !p.ChangedAt.Before(t.now) {
 		return t.now
 	}
 
@@ -243,8 +249,8 @@ func (t *transition) newSpans() (all []Span) {
 				i = len(all)
 				byEntry[e] = i
 				all = append(all, Span{
-					Condition: e.condition, From: e.from, IsPassing: e.isPassing, IsOfCut: e.isOfCut, Node: e.node, ifDead: e.ifDead,
-					Causes: strings.Fields(e.causes), isOfPause: e.isOfPause, isBusy: e.isBusy,
+					Condition: e.condition, From: e.from, IsPassing: e.isPassing, IsOfCut: e.isOfCut, Node: e.node, IfDead: e.ifDead,
+					Causes: strings.Fields(e.causes), IsOfPause: e.isOfPause, isBusy: e.isBusy,
 				})
 			}
 			all[i].Partitions = append(all[i].Partitions, at)

@@ -21,8 +21,6 @@ const (
 	InternalFailed
 	RecordingHasGap
 	MayHaveWaitedLonger
-	WaitedAnew
-	ElectionEndedWait
 
 	// What the absence of a broker means, if no clock has measured its fault.
 	LedByOthers
@@ -33,6 +31,7 @@ const (
 	CouldNotWrite
 	CouldNotWriteTo
 	CouldNotRead
+	StoodStill
 	OnlyStopped
 	AlsoWaited
 	ClientsCanHang
@@ -70,6 +69,7 @@ const (
 	Prolonged
 
 	// Answers without an outage.
+	NotKnownYet
 	StayedWritable
 	NoOutage
 	NoOutageSeen
@@ -81,8 +81,6 @@ const (
 	AwaitsWriteTo
 	NoBlockedWrite
 	LeadersMoved
-	OnlyClientsMeasured
-	OnlyInTimeline
 	Stored
 
 	// Lost records.
@@ -118,42 +116,17 @@ const (
 	NoFailover
 	InSyncAgain
 	Rebalanced
-	EndedByNextFault
-	NotBackByTheEnd
-
-	// The recap of a fault, which the timeline stores.
-	Replaced
-	Undated
-	MarkedLate
-	HealedInTime
-	OverInTime
-	ResumedInTime
-	AwaitsAnswer
-	AwaitsHandover
-	AwaitsSessionEnd
-	Electing
-	AwaitsNode
-	BackOutOfSync
-	BackInSync
-	Replicated
-	HealedOutOfSync
 	HealedInSync
-	AwaitsHealing
-	Healed
-	WasOut
-	DidNotLead
-	NoElection
-	AwaitsQuorumLeader
-	OtherQuorumLeader
-	UnreadInSession
+	Lasted
+	EndedByNextFault
+	RecoveryUnknown
 
-	// What the faults have done to the controller and the quorum.
-	ControllerMoved
-	ControllerMovedTo
+	// What the faults have done to the quorum.
+	LostQuorum
+	WithoutQuorum
+	PreventedFailover
 	QuorumElected
 	QuorumLacksLeader
-	LackedMajority
-	LacksMajority
 
 	// What fails now.
 	Failing

@@ -27,6 +27,7 @@
 package statement
 
 import (
+	"slices"
 	"time"
 
 	"kdrill/admin"
@@ -123,7 +124,7 @@ const (
 // Severity returns the severity of the condition. An outage that lasts is worse than one that has ended.
 func (s Statement) Severity() Severity {
 	switch {
-	case (s.Condition == NoWrites || s.IsOfClient()) && s.Duration.IsOpen:
+	case s.Duration.IsOpen && (s.IsOfClient() || slices.Contains([]Condition{NoWrites, StoodStill, LostQuorum}, s.Condition)):
 		return Harm
 	case catalogue[s.Condition].isOfState:
 		return SeverityOf(s.Cause.State)

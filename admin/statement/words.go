@@ -116,9 +116,6 @@ var placeholders = map[string]func(Statement) string{
 		}
 		return " (+" + human.Count(int64(s.Subject.Internal)) + " internal)"
 	},
-	"share": func(s Statement) string {
-		return strconv.Itoa(s.Subject.Count) + " of " + human.Plural(s.Subject.Total, "partition")
-	},
 
 	"for":     func(s Statement) string { return s.Duration.String() },
 	"time":    func(s Statement) string { return human.Seconds(s.Duration.Length) },

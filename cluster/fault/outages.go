@@ -13,9 +13,9 @@ import (
 	"kdrill/cluster/recording"
 )
 
-// Rebuild returns the outages between two times, and passes the status of each moment to a function. The history begins later if the
-// recording does, or if the time exceeds [recording.MaxRebuilt].
-func Rebuild(r recording.Source, from, to time.Time, visit func(*cluster.Status)) (outage.History, error) {
+// Rebuild returns the outages between two times. The history begins later if the recording does, or if the time exceeds
+// [recording.MaxRebuilt].
+func Rebuild(r recording.Source, from, to time.Time) (outage.History, error) {
 	if to.Sub(from) > recording.MaxRebuilt {
 		from = to.Add(-recording.MaxRebuilt)
 	}
@@ -25,7 +25,6 @@ func Rebuild(r recording.Source, from, to time.Time, visit func(*cluster.Status)
 		seen.Brokers = slices.Clone(seen.Brokers)
 		seen.Coordinators = slices.Clone(seen.Coordinators)
 		o.Add(&seen, seen.Without(MissingIn(&seen, m.Status)...), m.Status)
-		visit(m.Status)
 	})
 	return o.History, err
 }
@@ -39,7 +38,7 @@ func OutagesDuring(dir string, all []waits.Wait) outage.History {
 	r := recording.Of(dir)
 	defer r.Close()
 	from, to := waits.Extent(all)
-	h, err := Rebuild(r, from, to, func(*cluster.Status) {})
+	h, err := Rebuild(r, from, to)
 	if err != nil {
 		return outage.History{}
 	}

@@ -29,6 +29,7 @@ const (
 	whole   kind = 'W' // a moment as a difference to an empty one
 	change  kind = 'D' // a moment as a difference to the one before it
 	events  kind = 'E' // events as lines of JSON
+	story   kind = 'F' // the records of some faults, as JSON
 	begin   kind = 'B' // empty; promises an end, so that a file that was cut between two blocks is recognised
 	end     kind = 'Z' // empty
 )

@@ -199,6 +199,9 @@ func (r *Recording) Export(to io.Writer) error {
 	if _, err := to.Write(appendBlock([]byte(title), begin, r.moments[0].at, nil)); err != nil {
 		return err
 	}
+	if err := r.exportStories(to); err != nil {
+		return err
+	}
 	for i, f := range files {
 		if err := f.export(to, lines[i]); err != nil {
 			return err

@@ -18,6 +18,7 @@ type file struct {
 	path    string
 	end     int64 // of the intact part that was read
 	blocks  []block
+	stories [][]byte
 	decoder *delta.Decoder[Moment] // for the latest columns
 	format  int                    // of the latest title
 	damage  string                 // why the rest is not readable
@@ -139,6 +140,10 @@ func (f *file) add(h header, contents []byte) ([]byte, error) {
 		f.decoder = codec().Decoder(strings.Split(string(names), "\n"))
 	case events:
 		return f.unpackLines(contents)
+	case story:
+		text, err := f.unpackLines(contents)
+		f.stories = append(f.stories, text)
+		return nil, err
 	case begin, end:
 		if f.open && h.kind == begin { // another recording follows one that was cut
 			return nil, errCut

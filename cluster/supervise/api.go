@@ -137,6 +137,7 @@ func writeJSON(w http.ResponseWriter, value any) error {
 // currentStatus returns the status with the current memory and CPU time of the processes.
 func (s *Supervisor) currentStatus() cluster.Status {
 	status, _ := s.view.get()
+	status.Story = nil // it may be large, and commands read its file
 	return s.measure(status)
 }
 

@@ -56,7 +56,8 @@ type Supervisor struct {
 	purging             bool            // the files will be deleted, so nodes need no clean shutdown
 	links               []cluster.Link  // only links with faults
 	session             int64           // see Observes
-	faults              json.RawMessage // see ShowFaults
+	faults, story       json.RawMessage // see ShowFaults
+	faultsAt            time.Time
 	interrupted         bool
 	tracking            tracking // of the faults
 	down                bool     // everything is down: Run ends
@@ -372,6 +373,7 @@ func (s *Supervisor) status() cluster.Status {
 	status := cluster.Describe(&s.spec, s.dir, lives)
 	status.PID, status.Socket, status.API, status.At = s.self.PID, s.socket, cluster.APIVersion, time.Now()
 	status.ZooKeeperSession, status.Faults, status.Links = s.session, s.faults, s.links
+	status.Story, status.FaultsAt = s.story, s.faultsAt
 	status.StoppedWriters = s.stoppedWriters
 	if slices.ContainsFunc(s.local(), (*member).hasFailed) {
 		status.FullDisk = host.FullDisk(s.dir)

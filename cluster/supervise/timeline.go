@@ -27,6 +27,7 @@ type timeline struct {
 	file        *os.File
 	length      int // all events so far, also removed ones
 	firstNeeded int // the first event that a tracker needs: the first fault since the cluster was down
+	earlier     int // the events of earlier supervisors
 	// earlierExits has the time of the last exit of each node that earlier supervisors have recorded.
 	earlierExits map[string]time.Time
 
@@ -102,7 +103,7 @@ func (t *timeline) readFaults() error {
 		}
 	}
 	t.count = max(t.count, lines.Head().Faults)
-	t.length = lines.Number()
+	t.length, t.earlier = lines.Number(), lines.Number()
 	t.firstNeeded = min(firstFault, t.length)
 	return nil
 }
@@ -156,12 +157,12 @@ func (t *faultState) isOpen(id string) bool {
 // faultOf returns the open fault that an event belongs to. That is the fault of the event's subject or of its old value, for example the old leader. If there
 // is none, it is the newest fault before the event.
 func (t *timeline) faultOf(e cluster.Event) (openFault, bool) {
-	if i := t.indexOfTarget(e); i >= 0 && !e.At.Before(t.faults[i].At) {
+	if i := t.indexOfTarget(e); i >= 0 && t.faults[i].Precedes(e.At) {
 		return t.faults[i], true
 	}
 	for _, mine := range []bool{true, false} {
 		for _, f := range slices.Backward(t.faults) {
-			if !e.At.Before(f.At) && (!mine || f.Subject == e.Subject || f.Subject == e.Old) {
+			if f.Precedes(e.At) && (!mine || f.Subject == e.Subject || f.Subject == e.Old) {
 				return f, true
 			}
 		}
@@ -178,7 +179,7 @@ func (t *timeline) append(e cluster.Event) error {
 	if e.Kind == cluster.KindFault {
 		e.Fault, e.Since = fmt.Sprintf("f%d", t.count+1), 0
 	} else if f, ok := t.faultOf(e); ok {
-		e.Fault, e.Since = f.Fault, e.At.Sub(f.At)
+		e.Fault, e.Since = f.Fault, max(e.At.Sub(f.At), 0)
 	}
 	line, err := stored.EncodeJSON(e)
 	if err != nil {

@@ -15,19 +15,21 @@ type tracking struct {
 	included atomic.Int64 // the number of events that the faults include
 }
 
-// ShowFaults sets the faults in [cluster.Status]. They include the first events of the timeline, up to the given number.
-func (s *Supervisor) ShowFaults(faults json.RawMessage, events int) {
+// ShowFaults takes the faults of a status. They include the first events of the timeline, up to the given number.
+func (s *Supervisor) ShowFaults(faults, story json.RawMessage, at time.Time, events int) {
 	s.post(func() {
-		if !bytes.Equal(faults, s.faults) {
-			s.faults = faults
-			s.changed()
+		if !at.Equal(s.faultsAt) || !bytes.Equal(faults, s.faults) || !bytes.Equal(story, s.story) {
+			s.faults, s.story, s.faultsAt = faults, story, at
+			s.view.set(s.status())
 		}
 		s.tracking.included.Store(int64(events))
 	})
 }
 
-// FirstNeededEvent returns the number of the first event that a tracker has to read. Earlier ones affect no clock.
-func (s *Supervisor) FirstNeededEvent() int { return s.timeline.firstNeeded }
+// EarlierEvents returns the numbers of the events that earlier supervisors have recorded since their first fault.
+func (s *Supervisor) EarlierEvents() (first, end int) {
+	return s.timeline.firstNeeded, s.timeline.earlier
+}
 
 // awaitEarlierFaults makes a status wait until the tracker has read the faults of earlier supervisors. Until then, none would seem open.
 func (s *Supervisor) awaitEarlierFaults() {

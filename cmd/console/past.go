@@ -65,6 +65,15 @@ func (p *past) Moments(from, to time.Time, each func(recording.Moment)) error {
 	return r.Moments(from, to, each)
 }
 
+// Stories implements tui.Past.
+func (p *past) Stories() ([][]byte, error) {
+	r, err := p.open()
+	if err != nil {
+		return nil, err
+	}
+	return r.Stories()
+}
+
 func (p *past) open() (*recording.Recording, error) {
 	p.mu.Lock()
 	defer p.mu.Unlock()

@@ -58,7 +58,7 @@ starts the recording. There, each broker that leaves the cluster, stops answerin
 				}
 				return faultsSince(c.Context(), a, since, strings.Join(args, ""), reports)
 			}
-			all, err := faultHistory(c.Context(), a, file, strings.Join(args, ""))
+			all, err := faultHistory(c.Context(), a, file)
 			if _, partial := errors.AsType[damagedRecording](err); err != nil && !partial {
 				return err
 			}
@@ -78,9 +78,9 @@ starts the recording. There, each broker that leaves the cluster, stops answerin
 }
 
 // faultHistory returns the faults of the cluster, or those in a file with a recording.
-func faultHistory(ctx context.Context, a *cli.App, file, wanted string) ([]history.Fault, error) {
+func faultHistory(ctx context.Context, a *cli.App, file string) ([]history.Fault, error) {
 	if file != "" {
-		return recordedFaults(file, wanted)
+		return recordedFaults(file)
 	}
 	client, err := a.ResumedSupervisor(ctx)
 	if err != nil {
@@ -90,22 +90,20 @@ func faultHistory(ctx context.Context, a *cli.App, file, wanted string) ([]histo
 		unknown := errors.New("this cluster is not recorded, so its faults are unknown; --since 24h searches Kafka's logs for them")
 		return nil, cli.AdviseRecording(&a.Connection, unknown)
 	}
-	return historyOf(ctx, a, client, wanted, history.Source{})
+	return historyOf(ctx, a, client, history.Source{})
 }
 
 // historyOf returns the recorded faults of a cluster, with some incidents that may be nil.
-func historyOf(
-	ctx context.Context, a *cli.App, client *control.Client, wanted string, source history.Source,
-) (_ []history.Fault, err error) {
+func historyOf(ctx context.Context, a *cli.App, client *control.Client, source history.Source) (_ []history.Fault, err error) {
 	recorded := recording.Of(client.Directory())
 	defer recorded.Close()
 	source.Cluster, source.Now = client.Name(), time.Now()
-	source.Recording, source.Wanted = recorded, wanted
+	status, _ := client.Status(ctx) // a supervisor answers once its faults are stored, and the cluster may be down
 	if source.Events, err = timelineOf(ctx, client); err != nil {
 		return nil, a.Advise(err)
 	}
-	if status, err := client.Status(ctx); err == nil { // without a supervisor, there are no open clocks
-		source.Status, source.Clocks = &status, recovery.Clocks(&status)
+	if source.Stories, err = recovery.Load(recorded, source.Events, &status); err != nil {
+		return nil, err
 	}
 	source.Runs, err = savedRuns()
 	return history.Of(source), err
@@ -161,19 +159,19 @@ func printFault(w *cli.Streams, all []history.Fault, id string, reports []string
 type damagedRecording struct{ error }
 
 // recordedFaults returns the faults in a file with a recording.
-func recordedFaults(path, wanted string) ([]history.Fault, error) {
+func recordedFaults(path string) ([]history.Fault, error) {
 	r, latest, err := recording.OpenAtEnd(path)
 	if err != nil {
 		return nil, cli.Usagef("--recording %s: %w", path, err)
 	}
 	events, err := r.Events()
-	source := history.Source{Cluster: latest.ClusterName(path), Events: events, Now: latest.To, Recording: r, Wanted: wanted}
+	stories, unread := recovery.Load(r, events, nil)
+	source := history.Source{Cluster: latest.ClusterName(path), Events: events, Stories: stories, Now: latest.To}
 	if n := len(events); n > 0 && events[n-1].At.After(source.Now) { // the events of each hour are stored before its moments
 		source.Now = events[n-1].At.In(source.Now.Location())
 	}
 	if latest.Damage == "" {
-		source.Status, source.Clocks = latest.Status, recovery.Clocks(latest.Status)
-		return history.Of(source), err
+		return history.Of(source), errors.Join(err, unread)
 	}
 	problem := fmt.Sprintf("the recording is damaged (%s), so everything after %s is unknown",
 		latest.Damage, source.Now.Format(time.DateTime))

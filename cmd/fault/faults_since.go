@@ -38,7 +38,7 @@ func faultsSince(ctx context.Context, a *cli.App, typed, id string, reports []st
 	client, err := a.ResumedSupervisor(ctx)
 	isRecorded := err == nil && client.Recorded() // the logs also serve where no recording is possible
 	if isRecorded {
-		if all, err = historyOf(ctx, a, client, id, inferred); err != nil {
+		if all, err = historyOf(ctx, a, client, inferred); err != nil {
 			return err
 		}
 	}

@@ -55,14 +55,7 @@ func ps(ctx context.Context, a *cli.App) error {
 	for _, line := range fault.Links(status.Links, "") {
 		fmt.Fprintln(a.Out, line)
 	}
-	for _, c := range recovery.Clocks(&status) {
-		if c.Open() {
-			fmt.Fprintf(a.Out, "%s %s ago: %s\n", c.What(), human.Age(status.At.Sub(c.Fault.At)), a.Advice(c.Summary(status.At)))
-			for _, caveat := range c.Result(status.At).Clauses() {
-				fmt.Fprintln(a.Out, "  "+caveat)
-			}
-		}
-	}
+	printOpenFaults(a, status)
 	if text := UnfinishedRoll(status); text != "" {
 		fmt.Fprintln(a.Out, a.Advice(text))
 	}
@@ -146,4 +139,13 @@ func printNodes(out io.Writer, s cluster.Status) {
 		table.Add(n.Name, n.Role, n.ID, n.Engine, n.State, pid, n.Address, uptime, rss, cpu, n.Restarts, exit)
 	}
 	table.Print(out)
+}
+
+func printOpenFaults(a *cli.App, status cluster.Status) {
+	for _, r := range recovery.StoryOf(&status).Where(func(r *recovery.Record) bool { return r.Open() }).Records {
+		fmt.Fprintf(a.Out, "%s %s ago: %s\n", r.What(), human.Age(status.At.Sub(r.Fault.At)), a.Advice(r.Summary()))
+		for _, caveat := range r.Result().Clauses() {
+			fmt.Fprintln(a.Out, "  "+caveat)
+		}
+	}
 }

@@ -10,12 +10,13 @@ import (
 	"kdrill/admin"
 	"kdrill/cluster/drill/play"
 	"kdrill/cluster/fault/history"
+	"kdrill/cluster/fault/recovery"
 	"kdrill/tui/contract"
 )
 
 var errNoTimeline = errors.New("this cluster is not recorded")
 
-// ReadFaults reads the faults of a source that has its clocks, its time and the console's events, and returns [contract.Faults]. In the
+// ReadFaults reads the faults of a source that has the shown story, its time and its events, and returns [contract.Faults]. In the
 // past, they end at that time. It answers again after a search in the logs.
 func (b *Backend) ReadFaults(r contract.ReadFaults, source history.Source, past bool) tea.Cmd {
 	source.Cluster = b.with.Cluster
@@ -48,7 +49,6 @@ func (b *Backend) faults(source history.Source, readsRuns, past bool) ([]history
 		return source.Inferred(), err
 	}
 
-	source.Recording = b.with.Archive
 	runs, err := b.savedRuns(readsRuns)
 	source.Events, source.Runs = events, runs
 	if past {
@@ -56,7 +56,9 @@ func (b *Backend) faults(source history.Source, readsRuns, past bool) ([]history
 		source.Events = slices.DeleteFunc(slices.Clone(events), func(e admin.Event) bool { return !e.At.Before(until) })
 		source.Runs = slices.DeleteFunc(slices.Clone(runs), func(r play.Run) bool { return r.Ended.After(until) })
 	}
-	return history.Of(source), err
+	stories, unread := recovery.Load(b.with.Archive, source.Events, nil)
+	source.Stories = withShown(stories, source.Stories)
+	return history.Of(source), errors.Join(err, unread)
 }
 
 // savedRuns returns the saved runs of drills. It reads them again only on request, because they may be large.
@@ -69,4 +71,19 @@ func (b *Backend) savedRuns(again bool) ([]play.Run, error) {
 	p, err := b.with.Drills.Programme()
 	b.runs = p.Runs
 	return b.runs, err
+}
+
+// withShown replaces stored records by those on the screen, which are newer, or of the shown moment.
+func withShown(stored, shown []recovery.Story) (all []recovery.Story) {
+	isShown := map[string]bool{}
+	for i := range shown {
+		shown[i] = shown[i].Where(func(r *recovery.Record) bool { return r.ID() != "" })
+		for _, r := range shown[i].Records {
+			isShown[r.ID()] = true
+		}
+	}
+	for _, s := range stored {
+		all = append(all, s.Where(func(r *recovery.Record) bool { return !isShown[r.ID()] }))
+	}
+	return append(all, shown...)
 }

@@ -21,8 +21,8 @@ import (
 	"kdrill/cluster/drill/check"
 	"kdrill/cluster/drill/play"
 	"kdrill/cluster/fault"
+	"kdrill/cluster/fault/recovery"
 	"kdrill/cluster/measure"
-	"kdrill/cluster/recording"
 	"kdrill/tui/dialogs/clusters"
 )
 
@@ -184,7 +184,7 @@ type Mutes interface {
 
 // Archive has the recorded events and lags of the cluster.
 type Archive interface {
-	recording.Source
+	recovery.Archive
 	// Events returns all recorded events, the oldest first.
 	Events() ([]admin.Event, error)
 	// Lags returns the recorded lag of a group between two times, the oldest first.

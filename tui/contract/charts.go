@@ -1,11 +1,14 @@
 package contract
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
 	"kdrill/admin"
 	"kdrill/admin/apps/waits"
+	"kdrill/admin/outage"
+	"kdrill/cluster/fault/recovery"
 	"kdrill/tui/shared/failover"
 )
 
@@ -20,7 +23,20 @@ func (d *Data) FillStates(states *failover.States) {
 	if unseen := d.Facts.Unseen; len(unseen) > 0 && unseen[0].Since.Kind == admin.Inferred {
 		begin = unseen[0].Since.Earliest
 	}
-	states.Fill(d.Story.AsAnswered(d.Outages), begin)
+	states.Fill(d.shownOutages(), begin)
+}
+
+// shownOutages returns the states that the shown records have. The console's own readings only show trouble without a fault.
+func (d *Data) shownOutages() outage.History {
+	if d.Story != nil {
+		return d.Story.Outages
+	}
+	return d.Outages
+}
+
+// ChartBetween returns the chart of the faults that began in a period, or nil. to may be zero.
+func (d *Data) ChartBetween(from, to time.Time) *failover.Chart {
+	return failover.ChartOf(recovery.Between(d.Stories, from, to), d.Events, cmp.Or(to, d.Now))
 }
 
 func (d *Data) beginOfFailure() (begin time.Time) {
@@ -59,7 +75,7 @@ func (d *Data) IsLate(states *failover.States) bool {
 
 // AxisOf returns the time axis of the shown faults for one partition.
 func (d *Data) AxisOf(at admin.TopicPartition, width int) failover.Axis {
-	return d.Story.AxisOf(at, d.Outages, d.Now, width)
+	return d.Story.AxisOf(at, d.Now, width)
 }
 
 // Stop is a time in which a partition took no writes, or in which only a producer waited for it.
@@ -71,17 +87,17 @@ type Stop struct {
 
 // StopsIn returns the stops in a topic that had not ended at a time, the worst last.
 func (d *Data) StopsIn(topic string, since time.Time) (all []Stop) {
-	for _, w := range d.Story.WriteWaits() {
+	for _, w := range cmp.Or(d.Story, &failover.Story{}).AllWaits {
 		stop := Stop{Partition: w.Number, From: w.From, State: admin.Works}
 		if !w.Open {
 			stop.To = w.End()
 		}
-		if w.Topic == topic && (w.Open || stop.To.After(since)) {
+		if w.Does == waits.Write && w.Topic == topic && (w.Open || stop.To.After(since)) {
 			all = append(all, stop)
 		}
 	}
 
-	for _, span := range d.Outages.Since(since).WithoutHandovers().Spans {
+	for _, span := range d.shownOutages().Since(since).WithoutHandovers().Spans {
 		for _, at := range span.Partitions {
 			if at.Topic == topic && span.Condition.Fails() {
 				all = append(all, Stop{at.Partition, span.From, span.To, span.Condition})

@@ -39,7 +39,7 @@ func TestATopicShowsOnlyTheWaitsOfItsOwnProducers(t *testing.T) {
 		{Does: waits.Read, Partition: waits.PartitionNamed("orders/3")},
 	} {
 		w.From, w.Seconds = at, 5
-		d.Story.EndedWaits = append(d.Story.EndedWaits, w)
+		d.Story.AllWaits = append(d.Story.AllWaits, w)
 	}
 	if got := d.StopsIn("orders", at); len(got) != 1 || got[0].Partition != 1 {
 		t.Errorf("got %+v, want one stop in partition 1", got)

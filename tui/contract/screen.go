@@ -133,10 +133,10 @@ type Data struct {
 	Facts recovery.Conclusions
 
 	// The evidence, which only the feed and the charts read.
-	Troubles  health.Troubles  // of Counted
-	Story     *failover.Story  // the shown faults, or nil
-	Outages   outage.History   // the states of the partitions over time
-	Published recovery.Answers // the supervisor's answers, also to faults that are no longer shown
+	Troubles health.Troubles  // of Counted
+	Story    *failover.Story  // the shown faults, or nil
+	Outages  outage.History   // the states of the partitions over time
+	Stories  []recovery.Story // that the console has seen, the latest last
 
 	// Predicted is only set in a [Frame], while the question before a fault is open.
 	Predicted *Prediction

@@ -131,12 +131,12 @@ func (d *Data) HasFailed(g *admin.Group, m admin.Member) bool {
 
 // Conclude sets the facts. It follows each change of the evidence or of the time.
 func (d *Data) Conclude() {
-	e := d.Story.Evidence(d.Local(d.Now))
+	e := d.Story.View(d.Local(d.Now))
 	e.Status, e.Snapshot, e.Counted = d.Status, d.Snapshot, d.Counted
 	e.Health, e.Troubles = d.Health, d.Troubles
 	e.Outages = d.Outages
 	if step := d.Step(); step != nil {
-		e.Outages = d.Outages.Until(step.Settled)
+		e.Outages = d.shownOutages().Until(step.Settled)
 	}
 	d.Facts = recovery.Conclude(e)
 }

@@ -37,7 +37,6 @@ import (
 	"kdrill/tui"
 	"kdrill/tui/backend"
 	"kdrill/tui/contract"
-	"kdrill/tui/feed"
 	"kdrill/tui/screens"
 	"kdrill/tui/testkit/uitest"
 )
@@ -174,22 +173,35 @@ func (c *console) pass(d time.Duration) {
 func (c *console) data(d contract.Data) {
 	c.fake.snapshot = d.Snapshot
 	now := time.Since(uitest.Now) // from the fixture's time to the bubble's
-	if d.Status != nil {
-		c.send(backend.StatusMsg(laterStatus(*d.Status, now)))
+	events := slices.Clone(d.Events)
+	for i := range events {
+		events[i].At = events[i].At.Add(now)
+		if w := waits.Of(events[i]); len(events[i].Wait) > 0 {
+			w.From = w.From.Add(now)
+			events[i].Wait = w.Details()
+		}
 	}
+	var seen *admin.Snapshot
 	if d.Snapshot != nil {
-		s := laterSnapshot(*d.Snapshot, now)
-		c.send(tui.SnapshotMsg{Snapshot: &s})
-		c.send(feed.Rebuilt{Outages: uitest.Watched(c.status, uitest.Snapshot(), &s)})
+		seen = new(laterSnapshot(*d.Snapshot, now))
+	}
+	if d.Status != nil {
+		status := laterStatus(*d.Status, now)
+		outages := uitest.Watched(&status, uitest.Snapshot(), seen)
+		if seen != nil && len(status.Faults) > 0 {
+			watched := contract.Data{Outages: outages}
+			watched.Observe(seen.Without(fault.MissingIn(seen, &status)...), seen.At)
+			outages = watched.Outages
+		}
+		c.send(backend.StatusMsg(uitest.Supervise(&status, outages, events, time.Now())))
+	}
+	if seen != nil {
+		c.send(tui.SnapshotMsg{Snapshot: seen})
 	}
 	if d.Apps.Address != "" {
 		c.send(tui.AppsMsg(later(d.Apps, now)))
 	}
 	if len(d.Events) > 0 {
-		events := slices.Clone(d.Events)
-		for i := range events {
-			events[i].At = events[i].At.Add(now)
-		}
 		c.send(tui.EventsMsg(events))
 	}
 }

@@ -19,7 +19,6 @@ import (
 	"kdrill/tui"
 	"kdrill/tui/backend"
 	"kdrill/tui/contract"
-	"kdrill/tui/feed"
 	"kdrill/tui/testkit/uitest"
 )
 
@@ -76,6 +75,8 @@ func deadRack() contract.Data {
 	d.SetSnapshot(after)
 	uitest.Hurt(&d, clocks...)
 	d.Outages = uitest.Watched(d.Status, before, after)
+	d.Observe(after.Without(fault.Missing(d.Status)...), after.At)
+	d.Status = new(uitest.Supervise(d.Status, d.Outages, d.Events, after.At))
 	return d
 }
 
@@ -100,7 +101,6 @@ func showUnshifted(m *tui.Model, d contract.Data) {
 		backend.StatusMsg(*d.Status),
 		tui.SnapshotMsg{Snapshot: d.Snapshot},
 		tui.EventsMsg(d.Events),
-		feed.Rebuilt{Outages: d.Outages},
 	} {
 		m.Update(msg)
 	}

@@ -7,7 +7,6 @@ import (
 	"testing/synctest"
 	"time"
 
-	"kdrill/admin"
 	"kdrill/admin/outage"
 	"kdrill/cluster/fault"
 	"kdrill/cluster/fault/history"
@@ -52,9 +51,8 @@ func TestARecordingGivesTheSpansOfItsSupervisor(t *testing.T) {
 			watched.Add(m.Snapshot, m.Snapshot.Without(fault.MissingIn(m.Snapshot, m.Status)...), m.Status)
 		}
 
-		first := []recovery.Clock{{Fault: admin.Event{At: moments[1].At()}}}
-		rebuilt, err := recovery.Rebuild(openRecording(t, path), first, moments[len(moments)-1].At())
-		got, want := describeSpans(rebuilt.Outages, time.Time{}), describeSpans(watched.History, time.Time{})
+		rebuilt, err := fault.Rebuild(openRecording(t, path), moments[1].At(), moments[len(moments)-1].At())
+		got, want := describeSpans(rebuilt, time.Time{}), describeSpans(watched.History, time.Time{})
 		if err != nil || !slices.Equal(got, want) {
 			t.Errorf("%s: %v\nonly rebuilt: %q\nonly watched: %q", path, err, without(got, want), without(want, got))
 		}
@@ -131,7 +129,7 @@ func compareWithReplay(t *testing.T, live, replayed *contract.Data) {
 	if got, want := describeResults(live), describeResults(replayed); !slices.Equal(got, want) {
 		t.Errorf("at %s, the console says\n%q\nand the replay\n%q", live.Now, got, want)
 	}
-	got, want := describeSpans(live.Outages, live.Facts.Begin()), describeSpans(replayed.Outages, live.Facts.Begin())
+	got, want := describeSpans(live.Story.Outages, live.Facts.Begin()), describeSpans(replayed.Story.Outages, live.Facts.Begin())
 	if !slices.Equal(got, want) {
 		t.Errorf("at %s, only the console has\n%q\nand only the replay\n%q", live.Now, without(got, want), without(want, got))
 	}
@@ -139,9 +137,8 @@ func compareWithReplay(t *testing.T, live, replayed *contract.Data) {
 
 func compareWithList(t *testing.T, live *contract.Data, r *recording.Recording, m recording.Past) {
 	t.Helper()
-	listed := history.ByCommand(history.Of(history.Source{
-		Events: m.Events, Status: m.Status, Clocks: recovery.Clocks(m.Status), Now: live.Now, Recording: r,
-	}))
+	stories := []recovery.Story{recovery.StoryAt(r, m)}
+	listed := history.ByCommand(history.Of(history.Source{Events: m.Events, Stories: stories, Now: live.Now}))
 	for _, f := range live.Facts.Faults {
 		want, _ := history.Find(listed, f.ID)
 		if got := f.Answer.String(); got != want.Answer || !slices.Equal(f.Remarks(), want.Remarks) {

@@ -1,7 +1,6 @@
 package feed
 
 import (
-	"slices"
 	"time"
 
 	"kdrill/cluster/drill/play"
@@ -22,7 +21,7 @@ func (f *Feed) AddRun(run play.Run) bool {
 	})
 
 	if isHere && (isNew || len(run.Cases) > len(before.Cases) || !run.Ended.IsZero()) { // each case has the time axis for itself
-		f.stopwatch.dismiss(f.now)
+		f.dismiss(f.now)
 	}
 	return isHere && isNew
 }
@@ -37,7 +36,7 @@ func (f *Feed) followDrill() time.Time {
 	case run == nil:
 	case run.Pause == play.AfterResult:
 		return run.Last().Ended
-	case !f.Playing() && slices.ContainsFunc(f.stopwatch.clocks, func(c recovery.Clock) bool { return c.Fault.At.After(run.Ended) }):
+	case !f.Playing() && !recovery.Between(f.data.Stories, run.Ended, time.Time{}).IsZero():
 		f.CloseDrill()
 	}
 	return f.data.Now

@@ -26,17 +26,13 @@ type Feed struct {
 
 	seen      *admin.Snapshot // as the brokers describe the cluster
 	missing   []admin.Missing // nodes that do not run, from the supervisor
-	stopwatch stopwatch
 	meters    meters
-	outages   fault.Outages // its history is that of the newest data
-	// backlogUntil is the time until which a change may be older than its snapshot, because the console was held up.
-	backlogUntil time.Time
-	// unseenUntil is the end of the last time without snapshots, zero once the recording was asked for the outages in it.
-	unseenUntil time.Time
-	// spansChangedAt is when the console's own observer last changed the outages, zero once the recording was asked for them.
-	spansChangedAt time.Time
-	openedGroup    string          // the last one
-	actions        []contract.Done // the action log
+	outages   fault.Outages   // its history is that of the newest data
+	ledger    recovery.Ledger // without a supervisor
+	dismissed time.Time       // the user has dismissed the results from before
+
+	openedGroup string          // the last one
+	actions     []contract.Done // the action log
 	// firstStatus is the status at the console's start, or nil. The first snapshot may arrive before the next one.
 	firstStatus *cluster.Status
 	// endsMeasurement is true while the console stops the measuring clients. That is no fault.
@@ -116,15 +112,9 @@ func (f *Feed) IsPremature(s *admin.Snapshot) bool {
 func (f *Feed) AddSnapshot(s *admin.Snapshot) {
 	f.otherAnswers = s.Problem != "" && f.asksOther != nil && f.asksOther()
 
-	const longestPause = 10 * time.Second
-	if f.seen == nil || s.At.Sub(f.seen.At) > longestPause+f.data.Interval {
-		f.unseenUntil = s.At
-	}
-	if usual := f.data.Interval + time.Second; f.seen != nil && s.At.Sub(f.seen.At) > usual {
-		f.backlogUntil = s.At.Add(usual)
-	}
 	f.seen = s
 	f.combine()
+	f.observe(recovery.Evidence{Snapshot: s})
 	d := f.Newest()
 	analyse("the charts", func() {
 		f.meters.addRates(d, d.Snapshot)
@@ -141,15 +131,9 @@ func (f *Feed) AddSnapshot(s *admin.Snapshot) {
 
 // AddStatus takes a new status of the supervisor.
 func (f *Feed) AddStatus(s *cluster.Status) {
-	if f.Newest().Status == nil {
-		f.stopwatch.clocks = nil // they came from events, and the supervisor has the same faults
-	}
-	clocks := recovery.Clocks(s)
+	before := f.Newest().Status
 	f.Newest().Status = s
-	f.Newest().Published = f.Newest().Published.With(clocks)
-	if f.recorded() == nil {
-		f.stopwatch.clocks = recovery.Remember(f.stopwatch.clocks, clocks)
-	}
+	f.readStory(before, s)
 	if !slices.Equal(fault.MissingIn(f.seen, s), f.missing) {
 		f.combine()
 		if d := f.Newest(); d.Snapshot != nil { // the last reading may only have waited for a broker that is now known to be dead
@@ -165,15 +149,11 @@ func (f *Feed) combine() {
 	}
 	d := f.Newest()
 	f.missing = fault.MissingIn(f.seen, d.Status)
-	before := d.Outages
 	analyse("the history of outages", func() {
 		judge(d, f.seen, f.missing)
-		f.outages.History = before
+		f.outages.History = d.Outages
 		f.outages.AddJudged(f.seen, d.Counted, d.Troubles, d.Status, f.now)
 		d.Outages = f.outages.History
-		if d.Status == nil {
-			f.stopwatch.symptoms.Add(f.seen)
-		}
 	}, func() {
 		d.Outages = outage.History{}
 		d.Snapshot = f.seen
@@ -181,14 +161,6 @@ func (f *Feed) combine() {
 		d.Troubles = nil
 		d.Health = health.Health{Level: health.Unjudged, Why: StoppedByBug}
 	})
-	if d.Outages.HasSameSpans(before) {
-		return
-	}
-
-	f.spansChangedAt = f.now
-	if f.seen.At.Before(f.backlogUntil) {
-		f.unseenUntil = f.seen.At
-	}
 }
 
 // StoppedByBug is the reason for an unknown health after a panic.
@@ -243,6 +215,12 @@ func (f *Feed) AddEvents(events []admin.Event) {
 		all = append([]admin.Event(nil), all[len(all)-kept*4/5:]...)
 	}
 	d.Events = all
+
+	evidence := make([]recovery.Evidence, len(events))
+	for i := range events {
+		evidence[i].Event = &events[i]
+	}
+	f.observe(evidence...)
 }
 
 // MayLack reports whether the supervisor may have seen a new leader or ISR before the console. Without ZooKeeper, each of them polls.

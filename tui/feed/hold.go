@@ -82,9 +82,6 @@ func (f *Feed) holdAt(m moment) {
 // Release ends the hold. It returns the znodes that have arrived meanwhile, nil for none.
 func (f *Feed) Release() *contract.Znodes {
 	ended := f.hold
-	if r := f.recorded(); r != nil {
-		f.stopwatch = stopwatch{clocks: f.presentClocks(), dismissed: r.present.dismissed}
-	}
 	ended.newest.Now = f.now
 	ended.newest.Page = f.data.Page
 	ended.newest.Columns = f.data.Columns

@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"kdrill/admin/apps"
+	"kdrill/admin/outage"
 	"kdrill/cluster/fault"
 	"kdrill/cluster/fault/recovery"
 	"kdrill/cluster/recording"
@@ -18,30 +19,27 @@ type Recording interface {
 	// Look returns the last moment at or before a time, or a later or an earlier one if steps is not 0. The error says what to do if
 	// there is none.
 	Look(at time.Time, steps int) (recording.Past, error)
-	recording.Source
+	recovery.Archive
 }
 
 // recorded is a [moment] of the recording.
 type recorded struct {
 	recording.Past
-	isReplay bool      // there is no present to return to
-	present  stopwatch // of the present
+	isReplay bool // there is no present to return to
 }
 
 // showRecorded replaces the data of the screens with those of a recorded moment.
-func (f *Feed) showRecorded(past recording.Past, before Rebuilt, isReplay bool) {
-	shown := &recorded{Past: past, isReplay: isReplay, present: f.stopwatch}
-	if earlier := f.recorded(); earlier != nil {
-		shown.present = earlier.present
-	}
-	f.holdAt(shown)
+func (f *Feed) showRecorded(past recording.Past, story recovery.Story, isReplay bool) {
+	f.holdAt(&recorded{Past: past, isReplay: isReplay})
 	d := f.hold.newest
 	d.Page, d.Columns = f.data.Page, f.data.Columns
 	d.Snapshot, d.Names = past.Snapshot, nil
 	d.Status, d.Events, d.Now = past.Status, past.Events, past.At()
 	d.IsPast = true
 	judge(&d, d.Snapshot, fault.MissingIn(d.Snapshot, d.Status))
-	d.Outages = before.Outages.With(d.Counted, d.Troubles, d.Now)
+	d.Outages = outage.History{}.With(d.Counted, d.Troubles, d.Now)
+	d.Stories = nil
+	addStory(&d, story)
 	d.Apps, d.Rates = apps.View{}, map[string][]float64{}
 	d.RateTimes = nil
 	new(meters).addRates(&d, d.Snapshot)
@@ -51,7 +49,6 @@ func (f *Feed) showRecorded(past recording.Past, before Rebuilt, isReplay bool) 
 	}
 	d.Access = contract.Access{NoFaults: why, NoWrites: why}
 	f.data = d
-	f.stopwatch = stopwatch{clocks: recovery.Remember(before.Clocks, recovery.Clocks(d.Status))}
 	f.FollowFault()
 }
 

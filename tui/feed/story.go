@@ -20,10 +20,7 @@ import (
 func (f *Feed) FollowFault() {
 	d := &f.data
 	analyse("the story of a fault", func() {
-		if d.Status == nil {
-			f.stopwatch.observe(failover.Observed(d.Events, d.Snapshot), d.Now)
-		}
-		d.Story = d.Story.Next(f.stopwatch.visible(f.followDrill()), d.Events, d.Outages)
+		d.Story = d.Story.Next(f.visible(f.followDrill()), d.Events)
 	}, func() { d.Story = nil })
 	conclude(d)
 }
@@ -117,17 +114,8 @@ func resultFacts(f *recovery.Fault) (all []ui.Span) {
 	return all
 }
 
-// OpenFaults names the open faults: broker-2 killed, broker-3 paused. It is empty if there is none.
-func (f *Feed) OpenFaults() string { return f.stopwatch.what() }
-
-// IsCounting reports whether a time on the screen changes every tenth of a second.
-func (f *Feed) IsCounting() bool { return f.recorded() == nil && f.stopwatch.counting(f.data.Now) }
-
-// Dismiss hides the results of faults, and reports whether there were any.
-func (f *Feed) Dismiss() bool { return f.stopwatch.dismiss(f.data.Now) }
-
-// History returns the clocks, the console's events and the time for the list of faults.
+// History returns the present story, the console's events and the time for the list of faults.
 func (f *Feed) History() history.Source {
 	d := &f.data
-	return history.Source{Status: d.Status, Snapshot: d.Snapshot, Clocks: f.stopwatch.clocks, Events: d.Events, Now: d.Local(d.Now)}
+	return history.Source{Snapshot: d.Snapshot, Stories: []recovery.Story{storyOf(d)}, Events: d.Events, Now: d.Local(d.Now)}
 }

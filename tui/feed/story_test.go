@@ -12,7 +12,7 @@ func TestTheFooterHasTheResultsThatBelongToAFault(t *testing.T) {
 	hang := recovery.Caveats{Hang: statement.Statement{Condition: statement.ClientsCanHang}}
 	outage := statement.Only(statement.Statement{Condition: statement.NoWrites, Subject: statement.Partitions(2)})
 	waited := statement.Only(statement.Statement{Condition: statement.CouldNotWrite, Subject: statement.Named("writer-1")})
-	groups := []recovery.GroupCost{{Name: "billing", Moved: 1, HasRebalanced: true}}
+	groups := []recovery.GroupResult{{GroupCost: recovery.GroupCost{Name: "billing", Moved: 1, HasRebalanced: true}}}
 	for name, test := range map[string]struct {
 		fault recovery.Fault
 		want  []string

@@ -78,8 +78,9 @@ func (f *Feed) nextRepair() repair {
 
 // lastingFaults returns the faults that are not undone, the newest first, and then the harmed nodes, which may have no clock.
 func (f *Feed) lastingFaults() (all []repair) {
-	clocks := f.presentClocks()
-	for _, command := range slices.Backward(recovery.Join(clocks)) {
+	story := storyOf(f.Newest())
+	clocks := story.Clocks()
+	for _, command := range slices.Backward(story.Records) {
 		if r := f.repairOf(&command, clocks); len(r.nodes) > 0 {
 			all = append(all, r)
 		}
@@ -97,7 +98,7 @@ func (f *Feed) lastingFaults() (all []repair) {
 }
 
 // repairOf returns the part of a command that is not undone.
-func (f *Feed) repairOf(command *recovery.Joined, clocks []recovery.Clock) (r repair) {
+func (f *Feed) repairOf(command *recovery.Record, clocks []recovery.Clock) (r repair) {
 	mayEndOthers := false
 	for i := range clocks {
 		switch c := &clocks[i]; {
@@ -139,14 +140,6 @@ func withStoppedRoll(all []repair, changed []string) []repair {
 	}
 	all[i] = back
 	return all
-}
-
-// presentClocks returns the clocks of the present, also while the screens show a recorded moment.
-func (f *Feed) presentClocks() []recovery.Clock {
-	if shown := f.recorded(); shown != nil {
-		return recovery.Remember(shown.present.clocks, recovery.Clocks(f.Newest().Status))
-	}
-	return f.stopwatch.clocks
 }
 
 // lasts reports whether a fault is not undone. A group recovers while its consumer stays dead.

@@ -176,8 +176,8 @@ func TestUndoActsOnThePresentWhileAnotherTimeIsShown(t *testing.T) {
 		want ui.Request
 	}{
 		"a frozen display":  {func(f *Feed) { f.holdAt(nil) }, heal("broker-3")},
-		"a recorded moment": {func(f *Feed) { f.showRecorded(past, Rebuilt{}, false) }, heal("broker-3")},
-		"a replay":          {func(f *Feed) { f.showRecorded(past, Rebuilt{}, true) }, nil},
+		"a recorded moment": {func(f *Feed) { f.showRecorded(past, recovery.StoryOf(past.Status), false) }, heal("broker-3")},
+		"a replay":          {func(f *Feed) { f.showRecorded(past, recovery.StoryOf(past.Status), true) }, nil},
 		"no faults allowed": {func(f *Feed) { f.Shown().Access.NoFaults = "read-only" }, nil},
 	} {
 		f := newFeedWith(func(s *faultScene) { s.kill("broker-1") })

@@ -12,7 +12,7 @@ import (
 
 // History has the events that explain why the cluster made clients wait. Its zero value has none.
 type History struct {
-	timeline outage.Timeline
+	timeline failures
 	observed outage.History
 	faults   []period // for applications
 }
@@ -29,18 +29,23 @@ type period struct {
 func Past(events iter.Seq[admin.Event]) History {
 	var h History
 	for e := range events {
-		h.timeline.Add(&e)
-		switch {
-		case e.Kind == admin.KindFault && e.New == "fail":
-			part := Part{Cause: Injected, Why: "a fault was active: fail " + e.Extent}
-			h.faults = append(h.faults, period{from: e.At, seen: e.At, Part: part})
-		case e.Kind == admin.KindHealed && e.Subject == admin.Applications:
-			for i := range h.faults {
-				h.faults[i].to = cmp.Or(h.faults[i].to, e.At)
-			}
-		}
+		h.Add(&e)
 	}
 	return h
+}
+
+// Add takes the next event. Copies of the history share it.
+func (h *History) Add(e *admin.Event) {
+	h.timeline.add(e)
+	switch {
+	case e.Kind == admin.KindFault && e.New == "fail":
+		part := Part{Cause: Injected, Why: "a fault was active: fail " + e.Extent}
+		h.faults = append(h.faults, period{from: e.At, seen: e.At, Part: part})
+	case e.Kind == admin.KindHealed && e.Subject == admin.Applications:
+		for i := range h.faults {
+			h.faults[i].to = cmp.Or(h.faults[i].to, e.At)
+		}
+	}
 }
 
 // ExplainAll explains waits. Those of the cluster among them also explain the others.

@@ -46,7 +46,7 @@ func (h History) spansOf(all []Wait) map[Partition][]*outage.Span {
 
 // outages returns the periods in which a partition did not work, the observed ones first.
 func (h History) outages(at Partition, observed []*outage.Span) (all []period) {
-	failures := h.timeline.Of(admin.TopicPartition{Topic: at.Topic, Partition: at.Number})
+	failures := h.timeline.byPartition[admin.TopicPartition{Topic: at.Topic, Partition: at.Number}]
 	for _, s := range observed {
 		all = append(all, period{from: s.From, seen: s.From, to: s.To, Part: h.reasonOf(at, s, failures)})
 	}
@@ -61,20 +61,20 @@ func (h History) outages(at Partition, observed []*outage.Span) (all []period) {
 // isHandover reports whether a short wait began as its partition moved from one working leader to another.
 func (h History) isHandover(w Wait) bool {
 	const maxHandover = 3 * time.Second // followers and the client each retry within about a second
-	beginsWait := func(f *outage.Failure) bool { return f.IsHandover && f.Seen.Sub(w.From).Abs() < outage.Polled }
-	changes := h.timeline.Of(admin.TopicPartition{Topic: w.Topic, Partition: w.Number})
+	beginsWait := func(f *failure) bool { return f.IsHandover && f.Seen.Sub(w.From).Abs() < outage.Polled }
+	changes := h.timeline.byPartition[admin.TopicPartition{Topic: w.Topic, Partition: w.Number}]
 	return w.Took() < maxHandover && slices.ContainsFunc(changes, beginsWait)
 }
 
 // reasonOf returns why a partition did not work in a span.
-func (h History) reasonOf(at Partition, s *outage.Span, failures []*outage.Failure) Part {
+func (h History) reasonOf(at Partition, s *outage.Span, failures []*failure) Part {
 	switch s.Condition {
 	case admin.TooFewInSync:
 		part := partOf(TooFewInSync)
 		part.Settings = "min.insync.replicas of " + at.Topic
 		return part
 	case admin.AwaitsFollower:
-		return awaiting(h.timeline.HadExited(admin.ParseBroker(s.Node), s.From))
+		return awaiting(h.timeline.hadExited(admin.ParseBroker(s.Node), s.From))
 	}
 	for _, f := range failures {
 		if overlaps := (f.To.IsZero() || f.To.After(s.From)) && (s.IsOpen() || f.From.Before(s.To)); overlaps && f.IsOnlyReplica {
@@ -84,7 +84,7 @@ func (h History) reasonOf(at Partition, s *outage.Span, failures []*outage.Failu
 	return partOf(NoLeader)
 }
 
-func reasonOfFailure(f *outage.Failure) Part {
+func reasonOfFailure(f *failure) Part {
 	switch {
 	case f.IsOfFollower:
 		return awaiting(f.HasExited)

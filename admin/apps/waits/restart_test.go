@@ -50,3 +50,13 @@ func TestARestartBeforeTheFailover(t *testing.T) {
 		}
 	}
 }
+
+func TestAReplicaThatAMoveRemovesHasNotFailed(t *testing.T) {
+	for removed, want := range map[string]int{"": 1, "2": 0} {
+		var all failures
+		all.add(&admin.Event{At: at(1), Kind: admin.KindISR, Subject: "bills/0", Old: "1,2,3", New: "1,3", Removed: removed})
+		if got := all.byPartition[admin.TopicPartition{Topic: "bills"}]; len(got) != want {
+			t.Errorf("removed %q: got %d failures, want %d", removed, len(got), want)
+		}
+	}
+}

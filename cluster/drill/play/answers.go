@@ -17,34 +17,26 @@ type Answer struct {
 
 func (a Answer) String() string { return a.Fault + ": " + a.Text }
 
-// addAnswers reads the cost of the faults in the running case from the recording of the cluster.
+// addAnswers takes the records of the faults in the running case from the supervisor.
 func (p *Player) addAnswers(ctx context.Context) {
 	p.mu.Lock()
 	timeline := p.run.Last().Timeline
 	p.mu.Unlock()
-	clocks := recovery.ClocksOf(recovery.Incidents(timeline))
-	clocks = slices.DeleteFunc(clocks, func(c recovery.Clock) bool { return !c.IsOfCluster() })
-	if len(clocks) == 0 {
-		return
-	}
+
+	status, _ := p.Cluster.Status(ctx) // without it, the stored records may be a moment older
 	recorded := recording.Of(p.Cluster.Directory())
 	defer recorded.Close()
-	now := time.Now()
-	evidence := recovery.Evidence{Now: now, Events: timeline}
-	outages, published, _ := recovery.Recorded(recorded, clocks, now) // without them, each answer says that nothing was observed
-	if status, err := p.Cluster.Status(ctx); err == nil {             // the recording is a moment behind
-		published = published.With(recovery.Clocks(&status))
-		evidence.Status = &status
-	}
-	evidence.Faults = recovery.Accounts(clocks, outages)
-	published.Apply(evidence.Faults)
-	var answers []Answer
-	faults := recovery.Conclude(evidence).Faults
-	for _, f := range faults {
-		answers = append(answers, Answer{f.What, f.Answer.String()})
-	}
+	stories, _ := recovery.Load(recorded, timeline, &status) // without them, each answer says that nothing was observed
+	story := recovery.Between(stories, time.Time{}, time.Time{})
+
+	faults := recovery.Conclude(recovery.View{Now: story.AsOf, Faults: story.Records}).Faults
+	faults = slices.DeleteFunc(faults, func(f recovery.Fault) bool { return !f.IsOfCluster })
 	p.change(func(r *Run) {
-		r.Last().Answers, r.Last().Outages = answers, outages
+		c := r.Last()
+		c.Answers, c.Story = nil, story
+		for _, f := range faults {
+			c.Answers = append(c.Answers, Answer{f.What, f.Answer.String()})
+		}
 		for _, timeout := range recovery.DescribeTimeouts(faults) {
 			if !slices.Contains(r.Remarks, timeout) {
 				r.Remarks = append(slices.Clip(r.Remarks), timeout)

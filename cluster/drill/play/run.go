@@ -13,10 +13,10 @@ import (
 	"time"
 
 	"kdrill/admin"
-	"kdrill/admin/outage"
 	"kdrill/cluster/clone/fidelity"
 	"kdrill/cluster/drill/check"
 	"kdrill/cluster/drill/script"
+	"kdrill/cluster/fault/recovery"
 	"kdrill/cluster/measure"
 	"kdrill/internal/atomicfile"
 	"kdrill/internal/human"
@@ -91,9 +91,9 @@ type Case struct {
 	// Unexamined are the measures whose built-in limits could not be checked without one of kdrill's writers.
 	Unexamined []script.Measure `json:"unexamined,omitempty"`
 
-	// Answers has the cost of each fault. Older runs have none, and only a run that is not saved yet has its Outages.
+	// Answers has the cost of each fault, and Story their records. Older runs have no answers.
 	Answers []Answer       `json:"answers,omitempty"`
-	Outages outage.History `json:"-"`
+	Story   recovery.Story `json:"records_of_faults,omitzero"`
 
 	Steps    []Step        `json:"steps"`
 	Timeline []admin.Event `json:"timeline"`

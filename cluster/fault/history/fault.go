@@ -4,12 +4,9 @@ import (
 	"cmp"
 	"slices"
 	"strings"
-	"time"
 
 	"kdrill/admin"
 	"kdrill/admin/apps/waits"
-	"kdrill/admin/outage"
-	"kdrill/admin/phrases"
 	"kdrill/cluster"
 	"kdrill/cluster/drill/play"
 	"kdrill/cluster/fault/recovery"
@@ -18,111 +15,143 @@ import (
 )
 
 // faultsOf returns an entry for each node that the faults of a story have hit.
-func (s *Source) faultsOf(one story) (all []Fault) {
-	first := 0
-	for command := range one.accounts {
-		account := &one.accounts[command]
-		nodes := one.incidents[first : first+len(account.Nodes)]
-		whole := s.fault(recovery.JoinIncidents(nodes), one, command, account.Outages)
-		for n, i := range nodes {
-			f := whole
-			if len(nodes) > 1 {
-				f = s.fault(i, one, command, one.byNode[first+n])
-				f.Command = whole.ID
-				f.whole = &whole
-			}
+func (s *Source) faultsOf(story recovery.Story, events eventIndex) (all []Fault) {
+	results := recovery.Conclude(recovery.View{Now: story.AsOf, Faults: story.Records}).Faults
+	for i := range story.Records {
+		r := &story.Records[i]
+		if r.IsRenamed() {
+			continue
+		}
+
+		whole := s.fault(story, r, results[i], events.of(r))
+		if len(r.Nodes) == 1 {
+			all = append(all, whole)
+			continue
+		}
+		for n := range r.Nodes {
+			own := r.OfNode(n)
+			f := s.fault(story, &own, results[i], events.of(&own))
+			f.Command, f.whole = whole.ID, &whole
 			all = append(all, f)
 		}
-		first += len(nodes)
 	}
 	return all
 }
 
-// fault returns the entry of an incident that belongs to a command of a story. Its run has one case, without promises.
-func (s *Source) fault(i *recovery.Incident, one story, command int, observed outage.History) Fault {
+// fault returns the entry of a record, with the result of its whole command. Its run has one case, without promises.
+func (s *Source) fault(story recovery.Story, r *recovery.Record, result recovery.Fault, events []admin.Event) Fault {
 	f := Fault{
-		ID: i.IDs[0], At: i.Fault.At.In(s.Now.Location()), What: i.What(), By: i.Fault.By, State: Open, OverAt: i.OverAt,
-		Unobserved: i.Unobserved(), ids: i.IDs,
+		ID: r.ID(), At: r.Fault.At.In(s.Now.Location()), What: r.What(), By: r.Fault.By, OverAt: r.OverAt,
+		Answer: result.Answer.String(), Remarks: result.Remarks(), result: result, isEndUnseen: r.Answer.IsEndUnseen,
 	}
-	if i.Fault.New == cluster.KindExit {
+	isUnread := r.Outages.From.IsZero() && r.Open() && r.Detected == 0
+	f.Unobserved = isUnread || r.Abandoned != "" || r.Answer.HasGap || slices.ContainsFunc(events, isOfMissedEvents)
+	for i := range r.Clocks {
+		f.ids = append(f.ids, r.Clocks[i].IDs()...)
+	}
+	if r.Fault.New == cluster.KindExit {
 		f.By = cluster.Itself
 	}
-	if i.PausesFollower() {
-		f.briefly = i.WhatBriefly()
+	if r.PausesFollower() {
+		f.briefly = r.WhatBriefly()
 	}
-	end := s.Now
-	course := s.progress(i)
-	switch {
-	case i.IsReplaced && i.Abandoned == "":
-		f.State, f.EndedBy, end = Ended, i.EndedBy, i.OverAt
-		course = "Ended by " + i.EndedBy + " after " + human.Seconds(end.Sub(i.Fault.At)) + "."
-	case !i.Open() && i.Abandoned == "":
-		took := i.OverAt.Sub(i.Fault.At)
-		f.State, f.Took, end = Recovered, took.Milliseconds(), i.OverAt
-		f.isRebalance = i.IsRebalance
-		course = "Recovered after "
-		if i.IsRebalance {
-			course = "Group rebalanced after "
-		}
-		course += human.Seconds(took) + ": " + cmp.Or(i.Course, i.Recovery) + "."
-	case i.Abandoned != "":
-		f.State, end = Unknown, i.Events[len(i.Events)-1].At
-		course = "The recovery is unknown, because " + i.Abandoned + "." + returned(i)
-	}
-	var all []waits.Wait
-	if len(observed.Spans) > 0 {
-		all = f.addOutages(observed, end)
-	} else {
-		all = f.addElections(i, end)
-	}
-	ofClients := s.waits(i, one, command)
-	f.result = s.conclude(one, command, &f, i, ofClients)
-	f.Answer, f.Remarks = f.result.Answer.String(), f.result.Remarks()
-	f.isEndUnseen = one.accounts[command].Answer.IsEndUnseen || one.accounts[command].Answer.HasGap
-	f.Unobserved = f.Unobserved || f.isEndUnseen
-	all = append(all, ofClients...)
-	f.addWaits(ofClients)
-	f.Recovery = strings.TrimSuffix(course, ".") + "; " + strings.Join(append([]string{f.Answer}, describeWaits(ofClients)...), "; ") + "."
+
+	course := f.setState(r, events)
+	f.Recovery = strings.Join(slices.Concat([]string{course, f.Answer}, describeWaits(r.Waits)), "; ") + "."
+	all := append(f.addOutages(r.Outages, r.Answer.IsOfElections), r.Waits...)
+	f.addWaits(r.Waits)
+
+	end := cmp.Or(r.OverAt, r.AsOf)
 	for _, w := range all {
 		if w.End().After(end) {
 			end = w.End() // clients may wait longer than the cluster
 		}
 	}
 	played := play.Case{
-		Name: f.What, Began: f.At, Ended: end, Steps: orders(i), Timeline: timeline(i), Measured: measure.Seen(all, s.past.With(observed)),
-		Answers: []play.Answer{{Fault: one.accounts[command].What(), Text: f.Answer}}, Outages: observed,
+		Name: f.What, Began: f.At, Ended: end, Steps: orders(events), Answers: []play.Answer{{Fault: result.What, Text: f.Answer}},
+		Measured: measure.Seen(all, waits.Past(slices.Values(events)).With(r.Outages)),
+		Timeline: slices.DeleteFunc(events, admin.Event.Internal), Story: story.Only(r),
 	}
 	f.Run = play.Run{
-		ID: f.ID, Title: f.What, Recovery: f.Recovery, Course: course, Cluster: s.Cluster, Began: f.At, Ended: f.OverAt, Planned: 1,
+		ID: f.ID, Title: f.What, Recovery: f.Recovery, Course: course + ".", Cluster: s.Cluster, Began: f.At, Ended: f.OverAt, Planned: 1,
 		Cases: []play.Case{played}, Remarks: f.Remarks,
 	}
-	if i.Fault.Setup != nil {
-		f.Run.Setup = cluster.DescribeSetup(i.Fault.Setup)
+	if r.Fault.Setup != nil {
+		f.Run.Setup = cluster.DescribeSetup(r.Fault.Setup)
 	}
 	return f
 }
 
-// conclude returns the result of a command. Without a recording, the supervisor may know it, and the timeline shows the elections.
-func (s *Source) conclude(one story, command int, f *Fault, i *recovery.Incident, measured []waits.Wait) recovery.Fault {
-	accounts := slices.Clone(one.accounts)
-	own := &accounts[command]
-	switch c := s.clockOf(i); {
-	case c != nil && c.Group != "" && (c.Open() || own.Group == ""): // the timeline does not name the group of a consumer
-		own.Clock = *c
-	case one.isRecorded, own.IsPublished:
-	case c != nil && c.Answer != (outage.Answer{}):
-		own.Clock = *c
-	case f.Leaderless > 0:
-		own.Answer = outage.OfElections(0, f.Leaderless, time.Duration(f.Longest)*time.Millisecond)
-	}
+func isOfMissedEvents(e admin.Event) bool {
+	return e.Kind == admin.KindObserver && e.Note != admin.AnswersAgain && (e.Subject == admin.EventsMissed || e.Subject == "cluster")
+}
 
-	evidence := recovery.Evidence{Now: s.Now, Faults: accounts, Events: s.Events, Status: s.Status}
-	for _, w := range measured {
-		w.Unfinished = w.Unfinished || (w.Open && f.State != Open) // its end was never recorded
-		w.Open = w.Open && f.State == Open
-		evidence.Waits = append(evidence.Waits, w)
+// setState returns the course of the fault as a sentence without its period.
+func (f *Fault) setState(r *recovery.Record, events []admin.Event) string {
+	took := r.OverAt.Sub(r.Fault.At)
+	switch {
+	case r.Open():
+		f.State = Open
+		return "Not recovered yet, after " + human.Seconds(max(r.AsOf.Sub(r.Fault.At), 0)) + ": " + r.Pending(r.AsOf).Long()
+	case r.Abandoned != "":
+		f.State = Unknown
+	case r.IsReplaced && r.Marked(): // it may still have lasted
+		f.State = Unknown
+		return "The recovery is unknown, because " + r.Fault.Subject + " had another fault before"
+	case r.IsReplaced:
+		f.State, f.EndedBy = Ended, r.EndedBy
+		return "Ended by " + r.EndedBy + " after " + human.Seconds(took)
+	default:
+		f.State, f.Took = Recovered, took.Milliseconds()
+		f.isRebalance = slices.ContainsFunc(events, func(e admin.Event) bool { return e.Kind == admin.KindRecovered && e.Rebalance != "" })
+		if r.IsOfCluster() && !r.Late {
+			f.away = r.BackAfter()
+		}
+		return "Recovered: " + r.Course(r.AsOf).Long()
 	}
-	return recovery.Conclude(evidence).Faults[command]
+	return human.Capital(r.Course(r.AsOf).Long())
+}
+
+// eventIndex finds the events of a fault.
+type eventIndex struct {
+	byFault map[string][]admin.Event
+	byWait  map[waitKey][]admin.Event
+}
+
+type waitKey struct {
+	client, does string
+	at           waits.Partition
+	from         int64
+}
+
+func keyOf(w waits.Wait) waitKey { return waitKey{w.Client, w.Does, w.Partition, w.From.UnixMilli()} }
+
+func indexEvents(all []admin.Event) eventIndex {
+	x := eventIndex{map[string][]admin.Event{}, map[waitKey][]admin.Event{}}
+	for _, e := range all {
+		if e.Kind == admin.KindWriteStall || e.Kind == admin.KindReadStall {
+			key := keyOf(waits.Of(e))
+			x.byWait[key] = append(x.byWait[key], e)
+		} else if e.Fault != "" {
+			x.byFault[e.Fault] = append(x.byFault[e.Fault], e)
+		}
+	}
+	return x
+}
+
+// of returns the events that the timeline has assigned to a record, and those of its waits.
+func (x eventIndex) of(r *recovery.Record) (all []admin.Event) {
+	for i := range r.Clocks {
+		for _, id := range r.Clocks[i].IDs() {
+			all = append(all, x.byFault[id]...)
+		}
+	}
+	all = slices.DeleteFunc(all, func(e admin.Event) bool { return !r.MayCause(e) })
+	for _, w := range r.Waits {
+		all = append(all, x.byWait[keyOf(w)]...)
+	}
+	slices.SortStableFunc(all, func(a, b admin.Event) int { return cmp.Compare(a.At.UnixMilli(), b.At.UnixMilli()) })
+	return all
 }
 
 func (f *Fault) addWaits(all []waits.Wait) {
@@ -148,61 +177,9 @@ func describeWaits(all []waits.Wait) (clauses []string) {
 	return clauses
 }
 
-// returned says whether the node has not returned.
-func returned(i *recovery.Incident) string {
-	if i.Gone() {
-		return " " + i.Fault.Subject + " had not returned."
-	}
-	return ""
-}
-
-// progress describes the state of an open fault. The clock of the supervisor knows most about it.
-func (s *Source) progress(i *recovery.Incident) string {
-	c := s.clockOf(i)
-	if c == nil {
-		return "No recovery is recorded." + returned(i)
-	}
-	return "Not recovered yet, after " + human.Seconds(s.Now.Sub(i.Fault.At)) + ": " + c.Recap().String() + "."
-}
-
-// clockOf returns the supervisor's clock of an incident, or nil.
-func (s *Source) clockOf(i *recovery.Incident) *recovery.Clock {
-	if n := slices.IndexFunc(s.Clocks, func(c recovery.Clock) bool { return c.Fault.Fault == i.Fault.Fault }); n >= 0 {
-		return &s.Clocks[n]
-	}
-	return nil
-}
-
-// waits returns the times in which clients had to wait because of a command.
-func (s *Source) waits(i *recovery.Incident, one story, command int) (all []waits.Wait) {
-	for _, e := range i.Events {
-		if e.Kind != admin.KindWriteStall && e.Kind != admin.KindReadStall || e.New == "" && !lasts(i, e) {
-			continue
-		}
-		w := waits.Of(e)
-		if w.Open {
-			w.Seconds = phrases.Stalled(e).Seconds()
-		}
-		if w.Open && i.Open() && i.Abandoned == "" {
-			w.Seconds = s.Now.Sub(w.From).Seconds()
-		}
-		if cause := recovery.CauseOf(w, one.accounts); cause < 0 || cause == command {
-			all = append(all, w)
-		}
-	}
-	return all
-}
-
-// lasts reports whether a wait has begun, and no later event ends it.
-func lasts(i *recovery.Incident, begin admin.Event) bool {
-	return !slices.ContainsFunc(i.Events, func(e admin.Event) bool {
-		return e.Kind == begin.Kind && e.Subject == begin.Subject && e.By == begin.By && e.New != "" && !e.At.Before(begin.At)
-	})
-}
-
 // orders returns the faults as steps.
-func orders(i *recovery.Incident) (steps []play.Step) {
-	for _, e := range i.Events {
+func orders(events []admin.Event) (steps []play.Step) {
+	for _, e := range events {
 		if e.Kind == admin.KindFault {
 			steps = append(steps, play.Step{At: e.At, Text: order(e)})
 		}
@@ -223,9 +200,4 @@ func order(e admin.Event) string {
 		text += " (" + e.By + ")"
 	}
 	return text
-}
-
-// timeline returns the events, except those of single internal partitions.
-func timeline(i *recovery.Incident) []admin.Event {
-	return slices.DeleteFunc(slices.Clone(i.Events), admin.Event.Internal)
 }

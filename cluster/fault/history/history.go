@@ -1,6 +1,6 @@
 // Package history lists what happened to a cluster: faults that a user caused, faults that nobody ordered, and drills.
 //
-// [Of] reads the events of a timeline. So it works on a running cluster, after a restart of its supervisor, and on a recording. Each [Fault] has a
+// [Of] words the stored records of package recovery, on a running cluster and on a recording. Each [Fault] has a
 // [play.Run], from which package report writes its report. For a drill, this is the saved run with all measurements.
 package history
 
@@ -9,12 +9,9 @@ import (
 	"time"
 
 	"kdrill/admin"
-	"kdrill/admin/apps/waits"
-	"kdrill/cluster"
 	"kdrill/cluster/drill/play"
 	"kdrill/cluster/drill/report"
 	"kdrill/cluster/fault/recovery"
-	"kdrill/cluster/recording"
 )
 
 // State says whether the cluster has recovered from a fault.
@@ -66,6 +63,7 @@ type Fault struct {
 	Run   play.Run `json:"-"`
 
 	clientWait  time.Duration // the longest one
+	away        time.Duration // of a broker, until its return
 	isRebalance bool          // only the group of a consumer has recovered
 	isEndUnseen bool          // the durations may include a gap in the recording
 
@@ -80,29 +78,22 @@ type Fault struct {
 type Source struct {
 	Cluster string           // its name
 	Events  []admin.Event    // oldest first
-	Clocks  []recovery.Clock // of the open faults, from the status of the supervisor
-	Status  *cluster.Status  // may be nil
+	Stories []recovery.Story // the result of [recovery.Load]
 	Runs    []play.Run       // saved runs of drills on any cluster
 	Now     time.Time
-	// Recording has the states of the partitions, and may be nil. It is read for the latest faults, and for the one with the id Wanted.
-	Recording recording.Source
-	Wanted    string
 	// Incidents come from Kafka's logs, and may be nil. The events win for the time that they cover.
 	Incidents *admin.Incidents
 	Snapshot  *admin.Snapshot // has the partitions and groups for their reports; may be nil
-
-	past waits.History
 }
 
 // Of returns the faults and the drills of a cluster, the newest first.
 func Of(s Source) (all []Fault) {
-	s.past = waits.Past(slices.Values(s.Events))
-	incidents := recovery.Incidents(s.Events)
-	runs := s.runsWith(incidents)
+	runs := s.ownRuns()
 	drills := map[string]int{} // by run, the index in all
+	events := indexEvents(s.Events)
 	var faults []Fault
-	for _, one := range s.stories(incidents) {
-		faults = append(faults, s.faultsOf(one)...)
+	for _, story := range s.Stories {
+		faults = append(faults, s.faultsOf(story, events)...)
 	}
 	for _, f := range faults {
 		n := slices.IndexFunc(runs, func(r *play.Run) bool { return !f.At.Before(r.Began) && !f.At.After(r.Ended) })
@@ -144,15 +135,17 @@ func Find(all []Fault, id string) (Fault, bool) {
 	return all[i], true
 }
 
-// runsWith returns the runs that caused one of the faults. Others ran on another cluster.
-func (s *Source) runsWith(incidents []*recovery.Incident) (runs []*play.Run) {
+// ownRuns returns the runs that caused one of the faults. Others ran on another cluster.
+func (s *Source) ownRuns() (runs []*play.Run) {
 	type cause struct {
 		at   int64
 		node string
 	}
 	known := map[cause]bool{}
-	for _, i := range incidents {
-		known[cause{i.Fault.At.UnixNano(), i.Fault.Subject}] = true
+	for _, story := range s.Stories {
+		for _, c := range story.Clocks() {
+			known[cause{c.Fault.At.UnixNano(), c.Fault.Subject}] = true
+		}
 	}
 	for n := range s.Runs {
 		if slices.ContainsFunc(s.Runs[n].Cases, func(c play.Case) bool {

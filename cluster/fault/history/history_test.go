@@ -64,36 +64,36 @@ func TestFaults(t *testing.T) {
 		says   string
 	}{
 		"recovered": {
-			slices.Concat(killed, recovers(8, "f1", "broker-2")), "f1|broker-2 killed|console|8.0 s|writer-1|2.5 s",
-			"broker-2 killed: at least 1 partition had no leader, the longest for 2.1 s. Recovered after 8.0 s: away 7.9 s.",
+			slices.Concat(killed, recovers(8, "f1", "broker-2")), "f1|broker-2 killed|console|8.0 s (away 7.9 s)|writer-1|2.5 s",
+			"broker-2 killed: at least 1 partition had no leader, the longest for 2.1 s. Recovered: away for 7.9 s, in sync 100 ms later.",
 		},
-		"open": {killed, "f1|broker-2 killed|console|not yet|writer-1|2.5 s", "No recovery is recorded. broker-2 had not returned."},
+		"open": {killed, "f1|broker-2 killed|console|not yet|writer-1|2.5 s", "Not recovered yet"},
 		"taken down": {
 			append(killed, admin.Event{At: at(9), Kind: admin.KindDown, Subject: "cluster"}), "f1|broker-2 killed|console|?|writer-1|2.5 s",
-			"The recovery is unknown, because the cluster was taken down. broker-2 had not returned.",
+			"The recovery is unknown, because the cluster was taken down.",
 		},
 		"on its own": {
-			fault(0, "f1", "broker-2", cluster.KindExit, ""), "f1|broker-2 died|itself|not yet|?|", "No recovery is recorded.",
+			fault(0, "f1", "broker-2", cluster.KindExit, ""), "f1|broker-2 died|itself|not yet|?|", "Not recovered yet",
 		},
 		"nobody waited": {
 			slices.Concat(fault(0, "f1", "broker-2", cluster.Kill, "console"), recovers(8, "f1", "broker-2")),
-			"f1|broker-2 killed|console|8.0 s|none seen|", "",
+			"f1|broker-2 killed|console|8.0 s (away 7.9 s)|none seen|", "",
 		},
 		"a client waits longer than the cluster": {
 			slices.Concat(fault(0, "f1", "broker-2", cluster.Kill, "console"), recovers(8, "f1", "broker-2"), []admin.Event{
 				stall(9, admin.KindWriteStall, "billing", "proxy-1", "4s"), stall(20, admin.KindWriteStall, "mail", "proxy-1", "4s"),
 			}),
-			"f1|broker-2 killed|console|8.0 s|billing|4.0 s", "billing could not write for 4.0 s",
+			"f1|broker-2 killed|console|8.0 s (away 7.9 s)|billing|4.0 s", "billing could not write for 4.0 s",
 		},
 		"a partition still has no leader": {
-			killed[:3], "f1|broker-2 killed|console|not yet|none seen|30.0 s",
-			"orders/0 blocked acks=all writes for 30.0 s so far: the cluster had no leader",
+			killed[:3], "f1|broker-2 killed|console|not yet|none seen|2.0 s",
+			"orders/0 blocked acks=all writes for 2.0 s so far: the cluster had no leader",
 		},
 		"events were missed": {
 			slices.Concat(killed[:2], []admin.Event{
 				{At: at(2), Kind: admin.KindObserver, Subject: admin.EventsMissed, Fault: "f1"},
 			}, recovers(8, "f1", "broker-2")),
-			"f1|broker-2 killed|console|8.0 s|?|", "",
+			"f1|broker-2 killed|console|8.0 s (away 7.9 s)|?|", "",
 		},
 		"an application whose name has a slash, with the reason for its wait": {
 			slices.Concat(killed[:4], []admin.Event{{
@@ -108,7 +108,7 @@ func TestFaults(t *testing.T) {
 				"for 27.9 s, the client waited for a response of broker-2 (request.timeout.ms)",
 		},
 	} {
-		all := Of(Source{Cluster: "shop", Events: c.events, Now: at(30)})
+		all := ofEvents(Source{Cluster: "shop", Events: c.events, Now: at(30)})
 		if len(all) != 1 {
 			t.Errorf("%s: %d faults", name, len(all))
 			continue
@@ -148,8 +148,8 @@ func TestOpenFault(t *testing.T) {
 		Progress: recovery.Progress{ToLead: 3, LedAgain: 3},
 	}
 	clock.Answer = outage.Answer{Total: 9, Worst: outage.Share{Partitions: 3, Shortest: 2 * time.Second, Longest: 2 * time.Second}}
-	f := Of(Source{Events: events, Clocks: []recovery.Clock{clock}, Now: at(5)})[0]
-	const want = "Not recovered yet, after 5.0 s: waiting for broker-2; 3 of 9 partitions took no writes for 2.0 s."
+	f := Of(Source{Events: events, Stories: []recovery.Story{recovery.Tell([]recovery.Clock{clock}, outage.History{}, nil, at(5))}})[0]
+	const want = "Not recovered yet, after 5.0 s: failure detected after 2.0 s; 3 of 9 partitions took no writes for 2.0 s."
 	if f.Recovery != want || f.State != Open {
 		t.Errorf("%s: %q, want %q", f.State, f.Recovery, want)
 	}
@@ -189,14 +189,14 @@ func TestDrill(t *testing.T) {
 		Cases: []play.Case{{Timeline: []admin.Event{{At: at(0.5), Kind: admin.KindFault, Subject: "broker-1"}}}},
 	}
 	for saved, want := range map[bool]string{
-		true:  "f2 drill tutorial: held 21.0 s, f1 broker-1 killed 8.0 s",
-		false: "f3 broker-3 killed 8.0 s, f2 broker-2 killed 8.0 s, f1 broker-1 killed 8.0 s",
+		true:  "f2 drill tutorial: held 21.0 s, f1 broker-1 killed 8.0 s (away 7.9 s)",
+		false: "f3 broker-3 killed 8.0 s (away 7.9 s), f2 broker-2 killed 8.0 s (away 7.9 s), f1 broker-1 killed 8.0 s (away 7.9 s)",
 	} {
 		source := Source{Events: events, Runs: []play.Run{elsewhere}, Now: at(40)}
 		if saved {
 			source.Runs = append(source.Runs, run)
 		}
-		all := Of(source)
+		all := ofEvents(source)
 		var got []string
 		for i := range all {
 			got = append(got, fmt.Sprintf("%s %s %s", all[i].ID, all[i].What, all[i].Duration()))
@@ -218,7 +218,7 @@ func TestTheElectionsOfInternalPartitionsAreNotInAnAnswer(t *testing.T) {
 		events = append(events, admin.Event{At: at(2), Kind: admin.KindLeader, Subject: name, Old: "broker-2", New: "broker-1"})
 	}
 	const want = "at least 1 partition had no leader, the longest for 2.0 s"
-	if got := Of(Source{Events: events, Now: at(30)})[0]; got.Answer != want || got.Leaderless != 1 {
+	if got := ofEvents(Source{Events: events, Now: at(30)})[0]; got.Answer != want || got.Leaderless != 1 {
 		t.Errorf("got %q with %d partitions, want %q", got.Answer, got.Leaderless, want)
 	}
 }
@@ -234,7 +234,7 @@ func TestAnOlderTimelineLeavesNoFaultOpen(t *testing.T) {
 	if err := json.Unmarshal([]byte(stored), &events); err != nil {
 		t.Fatal(err)
 	}
-	if all := Of(Source{Events: events, Now: at(30)}); len(all) != 2 || all[0].State != Recovered || all[1].State != Unknown {
+	if all := ofEvents(Source{Events: events, Now: at(30)}); len(all) != 2 || all[0].State != Recovered || all[1].State != Unknown {
 		t.Errorf("got %+v", all)
 	}
 }
@@ -244,7 +244,7 @@ func TestTheLongestWaitWithoutClientsIsThatOfTheAnswer(t *testing.T) {
 	for isPartial, want := range map[bool]string{true: "7.0 s", false: "8.0 s"} {
 		worst := outage.Share{Partitions: 2, Shortest: 7 * time.Second, Longest: 8 * time.Second}
 		clock := recovery.Clock{Broker: 2, Fault: events[0], Answer: outage.Answer{Total: 3, Worst: worst, IsPartial: isPartial}}
-		f := Of(Source{Events: events, Clocks: []recovery.Clock{clock}, Now: at(30)})[0]
+		f := Of(Source{Events: events, Stories: []recovery.Story{recovery.Tell([]recovery.Clock{clock}, outage.History{}, nil, at(30))}})[0]
 		if f.Wait() != want || !strings.Contains(f.Answer, want) {
 			t.Errorf("got %q beside %q, want %s", f.Wait(), f.Answer, want)
 		}
@@ -262,10 +262,10 @@ func TestAKillEndsAPauseAndBothAreListed(t *testing.T) {
 		recovers(8, "f2", "broker-2"),
 	)
 	var got []string
-	for _, f := range Of(Source{Events: events, Now: at(30)}) {
+	for _, f := range ofEvents(Source{Events: events, Now: at(30)}) {
 		got = append(got, strings.Join([]string{f.ID, f.What, string(f.State), f.Duration(), f.Wait()}, "|"))
 	}
-	want := []string{"f2|broker-2 killed|recovered|5.0 s|4.0 s", "f1|broker-2 paused|ended|ended by f2|3.0 s"}
+	want := []string{"f2|broker-2 killed|recovered|5.0 s (away 4.9 s)|4.0 s", "f1|broker-2 paused|ended|ended by f2|3.0 s"}
 	if !slices.Equal(got, want) {
 		t.Errorf("got %q, want %q", got, want)
 	}
@@ -282,7 +282,7 @@ func TestTheWaitOfAClientIsNotTheOutageOfOtherPartitions(t *testing.T) {
 func TestEachReportOfAPauseSaysWhatWasNotMeasured(t *testing.T) {
 	events := slices.Concat(fault(0, "f1", "broker-2", cluster.Pause, "console")[:1], recovers(8, "f1", "broker-2"))
 	events[0].Setup = &admin.Setup{Engine: "apache-3.9.1", Version: "v1", Mode: "zookeeper", Timing: "brisk", Session: 2 * time.Second}
-	f := Of(Source{Cluster: "shop", Events: events, Now: at(30)})[0]
+	f := ofEvents(Source{Cluster: "shop", Events: events, Now: at(30)})[0]
 
 	const caveats = "connected clients can wait until their request timeout; session timeout 2 s; Apache's default is 18 s"
 	if f.Affected() != "not measured" || f.Caveats() != caveats {
@@ -303,4 +303,10 @@ func TestEachReportOfAPauseSaysWhatWasNotMeasured(t *testing.T) {
 			}
 		}
 	}
+}
+
+// ofEvents lists the faults that only a timeline has.
+func ofEvents(s Source) []Fault {
+	s.Stories = recovery.FromEvents(s.Events)
+	return Of(s)
 }

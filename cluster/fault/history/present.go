@@ -17,7 +17,7 @@ import (
 // Present returns the report of a cluster as it is: the brokers that are down with all that depends on them, and the findings. observed
 // are the faults whose costs a console has measured.
 func Present(cluster string, s *admin.Snapshot, now time.Time, observed ...recovery.Fault) play.Run {
-	e := recovery.Evidence{Now: now, Snapshot: s, Troubles: health.TroublesOf(s)}
+	e := recovery.View{Now: now, Snapshot: s, Troubles: health.TroublesOf(s)}
 	departures := e.Departures()
 	r := play.Run{ID: now.Format("20060102-150405"), Title: "Status of " + cluster, Cluster: cluster, Began: now, IsStatus: true}
 

@@ -39,6 +39,9 @@ func (f *Fault) Duration() string {
 		if f.isRebalance {
 			return "rebalance " + millis(f.Took)
 		}
+		if f.away > 0 { // the user has chosen that part
+			return millis(f.Took) + " (away " + human.Seconds(f.away) + ")"
+		}
 		return millis(f.Took)
 	}
 	return unknown

@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"kdrill/admin"
-	"kdrill/admin/apps/waits"
 	"kdrill/admin/statement"
 	"kdrill/cluster/fault/recovery"
 )
@@ -46,7 +45,7 @@ func TestTheColumnsOfAFault(t *testing.T) {
 }
 
 func TestTheCaveatsOfAFaultNameItsGroups(t *testing.T) {
-	f := Fault{result: recovery.Fault{Groups: []recovery.GroupCost{{Name: "billing"}}}}
+	f := Fault{result: recovery.Fault{Groups: []recovery.GroupResult{{GroupCost: recovery.GroupCost{Name: "billing"}}}}}
 	if got := f.Caveats(); !strings.HasPrefix(got, "group billing lost its coordinator") {
 		t.Error(got)
 	}
@@ -55,32 +54,5 @@ func TestTheCaveatsOfAFaultNameItsGroups(t *testing.T) {
 func TestUnreadGroupsMatterOnlyBesideAMissingBroker(t *testing.T) {
 	if got := describeGroups(&admin.Snapshot{}, nil, nil); len(got) > 0 {
 		t.Errorf("got %q", got)
-	}
-}
-
-func TestAWaitWithoutAnEndLastsOnlyAsLongAsItsFault(t *testing.T) {
-	noon := time.Date(2026, 3, 1, 12, 0, 0, 0, time.UTC)
-	s := &Source{Now: noon.Add(30 * time.Second)}
-	paused := recovery.Account{}
-	paused.Fault = admin.Event{At: noon, Kind: admin.KindFault, Subject: "broker-2", New: "pause", Setup: &admin.Setup{}}
-	paused.Broker, paused.Answer.Total = 2, 3
-	for _, test := range []struct {
-		state State
-		wait  waits.Wait
-		want  string
-	}{
-		{Open, waits.Wait{}, "could not write for 9.0 s"},
-		{Recovered, waits.Wait{}, "could not write for 9.0 s"},
-		{Open, waits.Wait{Open: true}, "has been unable to write for 30.0 s"},
-		{Recovered, waits.Wait{Open: true}, "could not write for at least 9.0 s"},
-		{Recovered, waits.Wait{Unfinished: true}, "could not write for at least 9.0 s"},
-	} {
-		w := test.wait
-		w.Client, w.Does, w.From, w.Seconds = "writer-1", waits.Write, noon, 9
-		one := story{accounts: []recovery.Account{paused}, isRecorded: true}
-		got := s.conclude(one, 0, &Fault{State: test.state}, &recovery.Incident{}, []waits.Wait{w}).Answer.String()
-		if !strings.Contains(got, test.want) {
-			t.Errorf("%s, %+v: got %q, want %q", test.state, test.wait, got, test.want)
-		}
 	}
 }

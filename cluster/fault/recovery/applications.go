@@ -50,15 +50,17 @@ func (f Felt) longest(now time.Time) time.Duration {
 	return max(f.Write.Longest, f.Read.Longest, now.Sub(cmp.Or(f.Write.Since, now)), now.Sub(cmp.Or(f.Read.Since, now)))
 }
 
-// Summary returns the answer, the recap, and what applications felt until now.
-func (c *Clock) Summary(now time.Time) string {
-	text := c.Recap().String()
-	isInRecap := c.forApplications() || (c.Group != "" && !c.IsReplaced)
+// Summary returns the answer, the course, and what applications felt.
+func (c *Record) Summary() string {
+	now := later(c.AsOf, c.OverAt)
+	text := c.Pending(now).Long()
 	isOutdated := !c.Open() && c.Answer.IsOpen() // another node of the command is still down
-	isKnown := c.Answer.Total > 0 && (!c.Late || c.Answer.HasOutage())
-	if isKnown && !isInRecap && !isOutdated {
-		text = c.Cost(now).String() + "; " + text
-	} else if loss := c.Loss(); !loss.IsZero() {
+	switch loss := c.Loss(); {
+	case c.needsNoRecovery(), c.Group != "" && !c.IsReplaced:
+		text = c.outages().String()
+	case c.Answer.Total > 0 && (!c.Late || c.Answer.HasOutage()) && !isOutdated:
+		text = c.Result().Answer.String() + "; " + text
+	case !loss.IsZero():
 		text = loss.String() + "; " + text
 	}
 

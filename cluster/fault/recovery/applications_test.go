@@ -57,15 +57,15 @@ func TestRecordWaitsUntilApplicationsWork(t *testing.T) {
 			s.onEvent(admin.Event{At: after(0), Kind: admin.KindFault, Subject: admin.Applications, New: "fail", Extent: "produce --error NOT_ENOUGH_REPLICAS --for 3s"})
 			stalled(2, "900ms", "")
 			s.event(3, admin.KindHealed, admin.Applications, "", "served")
-			if got := s.recovery(admin.Applications); got != "" || s.overdue == nil {
+			if got := s.recovery(admin.Applications); got != "" || s.Due().IsZero() {
 				t.Fatalf("recorded before the application writes again: %q", got)
 			}
 			if tt.report {
 				stalled(3.5, "", "2.4s")
 			} else {
-				s.recordRecoveries(awaitsReport)
+				s.settleAfter(reportTime)
 			}
-			if got := s.recovery(admin.Applications); got != tt.want || s.overdue != nil {
+			if got := s.recovery(admin.Applications); got != tt.want || !s.Due().IsZero() {
 				t.Errorf("%q, want %q", got, tt.want)
 			}
 		})

@@ -5,7 +5,6 @@ import (
 
 	"kdrill/admin"
 	"kdrill/cluster"
-	"kdrill/cluster/fault"
 	"kdrill/internal/background"
 )
 
@@ -15,17 +14,20 @@ func (t *Tracker) analyse(analysis func()) {
 	if background.Contain("the clock of a fault", analysis) == nil {
 		return
 	}
-	for _, c := range t.clocks {
+	const why = "not measured: a bug in kdrill stopped its clock"
+	for _, c := range t.ledger.clocks {
 		if c.Open() {
-			const why = "not measured: a bug in kdrill stopped its clock"
-			t.supervisor.Record(c.closingEvent(time.Now(), why))
+			t.supervisor.Record(cluster.Event(c.closingEvent(time.Now(), why)))
+			c.abandon(time.Now(), why)
 		}
 	}
-	t.clocks = nil
-	t.causes = nil
-	t.commits = nil
-	t.outages = fault.Outages{}
-	t.update()
+
+	broken := t.ledger
+	t.ledger = Ledger{}
+	_ = background.Contain("the record of a fault", func() { // the bug may lie in telling it
+		broken.endStory()
+		t.ledger.ended = broken.ended
+	})
 }
 
 // recordBugs puts the contained panics of the supervisor into its log and on the timeline.

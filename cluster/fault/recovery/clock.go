@@ -33,24 +33,34 @@ type Clock struct {
 	GapUntil time.Time `json:"gap_until,omitzero"`
 	// Answer is the cost of the whole command, which may have hit further nodes.
 	Answer outage.Answer `json:"answer,omitzero"`
-	// Published has the answers to the recent commands, even if their clocks are gone. Only the newest clock has them.
-	Published Answers `json:"published,omitempty"`
-	// IsReplaced is true if another fault of the same target has ended this one at OverAt, before its recovery. Older supervisors
-	// continued the clock with Then, or dropped it; see [Remember].
+	// IsReplaced is true if another fault of the same target has ended this one at OverAt, before its recovery. EndedBy is its id.
 	IsReplaced bool   `json:"replaced,omitempty"`
-	isDropped  bool   // by the supervisor
-	successor  *Clock // of the fault that has replaced it
+	EndedBy    string `json:"ended_by,omitempty"`
+	// Abandoned says why nothing has measured the recovery to its end. OverAt is then the end of the measurement.
+	Abandoned string `json:"abandoned,omitempty"`
+	// Earlier has the ids of the faults for applications that this one has continued.
+	Earlier []string `json:"earlier,omitempty"`
 
-	deposed map[string]time.Time // when the node lost the lead of each partition
-	lostBy  map[string]*Clock    // the faults of later leaders that have lost records, by partition
-	before  before
-	gaps    leaderGaps
-	halted  time.Duration // the process was paused
-	synced  time.Duration // a snapshot first showed the node in sync in all partitions
+	successor *Clock               // of the fault that has replaced it
+	deposed   map[string]time.Time // when the node lost the lead of each partition
+	lostBy    map[string]*Clock    // the faults of later leaders that have lost records, by partition
+	before    before
+	gaps      leaderGaps
+	halted    time.Duration // the process was paused
+	synced    time.Duration // a snapshot first showed the node in sync in all partitions
 
-	hasOtherFault bool      // that takes the node out of the cluster
-	isStarting    bool      // the broker may be in sync, but clients cannot use it yet
-	wellSince     time.Time // see [Clock.missed]
+	hasOtherFault  bool      // that takes the node out of the cluster
+	isStarting     bool      // the broker may be in sync, but clients cannot use it yet
+	isFinal        bool      // another process has measured the answer
+	wellSince      time.Time // see [Clock.missed]
+	recoveredSince time.Time // see [Clock.due]
+}
+
+// IDs returns the id of the fault, and of those that have continued it.
+func (c *Clock) IDs() []string { return append(slices.Clip(c.Earlier), c.Fault.Fault) }
+
+func (c *Clock) isSame(other Clock) bool {
+	return c.Fault.HasSameTarget(other.Fault) && c.Fault.At.Equal(other.Fault.At)
 }
 
 // Idleness reports that a paused follower has all records, so that nothing waits for it. WasIdle stays true.
@@ -105,7 +115,6 @@ type Progress struct {
 type before struct {
 	address     string
 	epoch       int64                         // of the broker's registration, 0 unknown
-	led         map[admin.TopicPartition]bool // partitions that the node led
 	member      map[admin.TopicPartition]bool // partitions with the node in their ISR, nil if unknown
 	isrs        map[admin.TopicPartition]int  // sizes of the ISRs of its partitions
 	comparisons admin.ReplicaComparisons
@@ -114,13 +123,13 @@ type before struct {
 // newClock starts a clock. s is the last snapshot before the fault, nil if there is none.
 func newClock(e admin.Event, s *admin.Snapshot, node cluster.NodeStatus) *Clock {
 	c := &Clock{Fault: e, Broker: e.Broker(), Session: node.Session}
-	c.before = before{address: node.Address, led: map[admin.TopicPartition]bool{}}
+	c.before = before{address: node.Address}
 	if e.New == string(cluster.Reset) {
 		c.Resumed = atOnce // it needs no healing
 	}
 	c.Group, c.Late = node.Group, unordered(e)
 	switch {
-	case c.forApplications():
+	case c.needsNoRecovery():
 		return c
 	case s == nil:
 		c.Unseen = true
@@ -143,7 +152,7 @@ func newClock(e admin.Event, s *admin.Snapshot, node cluster.NodeStatus) *Clock 
 	c.before.member, c.before.isrs = map[admin.TopicPartition]bool{}, map[admin.TopicPartition]int{}
 	for at, p := range s.Replicas(c.Broker) {
 		if p.Leader == c.Broker && !c.IsOfFollower() {
-			c.before.led[at] = true
+			c.noteLeader(at)
 		}
 		c.ToSync++
 		c.before.isrs[at] = len(p.ISR)
@@ -167,7 +176,7 @@ func (c *Clock) expectsChange() bool {
 	if c.Broker < 0 {
 		gone = c.LedQuorum && c.Quorum == 0
 	}
-	return c.Open() && (gone || back) && !c.forApplications() && !c.isStuckFollower()
+	return c.Open() && (gone || back) && !c.needsNoRecovery() && !c.isStuckFollower()
 }
 
 // mayDropPeer reports whether a cut that names a controller first can still make a broker leave. s may be nil.
@@ -175,7 +184,7 @@ func (c *Clock) mayDropPeer(s *admin.Snapshot) bool {
 	if s == nil || c.Broker >= 0 || c.Resumed > 0 || !c.Open() {
 		return false
 	}
-	peers := c.Period().Peers
+	peers := c.Cause().Peers
 	return slices.ContainsFunc(s.Brokers, func(b admin.Broker) bool { return b.Registered && slices.Contains(peers, admin.NodeName(b.ID)) })
 }
 

@@ -10,12 +10,10 @@ import (
 // onEvent updates the clock. It ignores events from before the fault.
 func (c *Clock) onEvent(e admin.Event) {
 	since := e.At.Sub(c.Fault.At)
-	if since == 0 && e.Kind == admin.KindExit { // the exit is the fault
-		since = atOnce
-	}
-	if since <= 0 {
+	if !c.Fault.Precedes(e.At) {
 		return
 	}
+	since = max(since, atOnce)
 	switch {
 	case e.Kind == admin.KindObserver && e.Subject == admin.RecordingInterrupted:
 		c.GapUntil = e.At
@@ -25,12 +23,10 @@ func (c *Clock) onEvent(e admin.Event) {
 			first(&c.Resumed, since)
 		}
 		return
-	case c.Group != "":
+	case c.Group != "", c.needsNoRecovery():
 		if e.Subject == c.Fault.Subject {
 			c.onNode(e, since)
 		}
-		return
-	case c.forApplications():
 		return
 	case c.course() == fault.KeepsMembership && c.Gone == 0 && (e.Kind != admin.KindSession || !c.mayEndSession()):
 		return // leaders move for another reason

@@ -60,8 +60,8 @@ func (c *Clock) onSnapshot(s *admin.Snapshot, node cluster.NodeStatus) {
 	c.ToSync = 0
 	for at, p := range s.Replicas(c.Broker) {
 		c.ToSync++
-		if p.Leader == c.Broker && c.away() { // perhaps no snapshot showed it before the fault
-			c.before.led[at] = true
+		if p.Leader == c.Broker && c.away() && !c.IsOfFollower() { // perhaps no snapshot showed it before the fault
+			c.noteLeader(at)
 		}
 	}
 	c.Unnoticed = c.Unnoticed || c.unharmed(s, b)

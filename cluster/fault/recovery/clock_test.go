@@ -365,7 +365,7 @@ func TestOnlyARegistrationAfterItsKillReturnsABrokerThatWasAway(t *testing.T) {
 }
 
 func TestAConsumersClockIgnoresOtherNodes(t *testing.T) {
-	c := faultAt(0, cluster.Pause, "consumer-1", func(a *Account) { a.Group = "billing" }).Clock
+	c := faultAt(0, cluster.Pause, "consumer-1", func(a *Record) { a.Group = "billing" }).Clock
 	c.onEvent(admin.Event{At: after(1), Kind: admin.KindExit, Subject: "consumer-2"})
 	c.onEvent(admin.Event{At: after(2), Kind: admin.KindResumed, Subject: "consumer-2"})
 	if c.Times != (Times{}) {
@@ -449,8 +449,8 @@ func TestWhatHindersARecoveryIsSaidFirst(t *testing.T) {
 	if c := s.clock(t, "broker-1"); c.Blocked != "no quorum, so no failover: only 1 of 3 ZooKeeper nodes run" {
 		t.Errorf("%q", c.Blocked)
 	}
-	if c := s.clock(t, "coordinator-1"); !c.Waits() || c.Blocked != "" {
-		t.Errorf("waits %v, blocked by %q", c.Waits(), c.Blocked)
+	if c := s.clock(t, "coordinator-1"); !c.AwaitsUser() || c.Blocked != "" {
+		t.Errorf("waits %v, blocked by %q", c.AwaitsUser(), c.Blocked)
 	}
 	s.node("coordinator-1", cluster.Serving, 4)
 	s.fault(5, "broker-2", cluster.Kill)
@@ -471,8 +471,8 @@ func TestWhatHindersARecoveryIsSaidFirst(t *testing.T) {
 			t.Errorf("%s: %q, want %q", node, c.Blocked, want)
 		}
 	}
-	if c := s.clock(t, "broker-3"); !c.Waits() || c.LastCopies != 3 {
-		t.Errorf("waits %v, with the last copies of %d partitions", c.Waits(), c.LastCopies)
+	if c := s.clock(t, "broker-3"); !c.AwaitsUser() || c.LastCopies != 3 {
+		t.Errorf("waits %v, with the last copies of %d partitions", c.AwaitsUser(), c.LastCopies)
 	}
 }
 

@@ -1,19 +1,16 @@
 package recovery
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
 	"kdrill/admin"
-	"kdrill/cluster"
 	"kdrill/cluster/fault"
 )
 
-// Kafka reports no time of a commit. So the tracker compares the offsets of a group whose coordinator has failed, and records when they
+// Kafka reports no time of a commit. So the ledger compares the offsets of a group whose coordinator has failed, and records when they
 // have changed. The first reading after the failover is no evidence: it may show a commit from just before the fault.
-
-// commitsWatchedFor is how long after a recovery the tracker still waits for a commit.
-const commitsWatchedFor = time.Minute
 
 // commitWatch waits for the first commit of a group after the fault of its coordinator.
 type commitWatch struct {
@@ -22,10 +19,9 @@ type commitWatch struct {
 	first []admin.GroupLag // of the first reading after the failover, nil until then
 }
 
-// watchCommits begins to watch the active groups of a broker. The latest snapshot may be a moment younger than the fault, but not
-// after a new supervisor has read an old one.
-func (t *Tracker) watchCommits(c *Clock) {
-	before := t.last
+// watchCommits begins to watch the active groups of a broker. The latest snapshot may be a moment younger than the fault.
+func (l *Ledger) watchCommits(c *Clock) {
+	before := l.last
 	if before == nil || before.At.Sub(c.Fault.At) > time.Second || c.Broker < 0 || c.course() == fault.KeepsMembership {
 		return
 	}
@@ -36,21 +32,21 @@ func (t *Tracker) watchCommits(c *Clock) {
 		if g.Coordinator != c.Broker || !hasWork {
 			continue
 		}
-		t.commits = slices.DeleteFunc(t.commits, func(w *commitWatch) bool { return w.group == g.ID })
-		t.commits = append(t.commits, &commitWatch{group: g.ID, clock: c})
-		t.supervisor.Record(cluster.Event{At: c.Fault.At, Kind: admin.KindCommit, Subject: g.ID, Old: c.Fault.Subject})
+		l.commits = slices.DeleteFunc(l.commits, func(w *commitWatch) bool { return w.group == g.ID })
+		l.commits = append(l.commits, &commitWatch{group: g.ID, clock: c})
+		l.report(admin.Event{At: c.Fault.At, Kind: admin.KindCommit, Subject: g.ID, Old: c.Fault.Subject})
 	}
 }
 
-func (t *Tracker) recordCommits(s *admin.Snapshot) {
-	t.commits = slices.DeleteFunc(t.commits, func(w *commitWatch) bool {
+func (l *Ledger) reportCommits(s *admin.Snapshot) {
+	l.commits = slices.DeleteFunc(l.commits, func(w *commitWatch) bool {
 		g, exists := s.Group(w.group)
 		if !exists || !w.hasCommitted(g) {
-			return !w.clock.Open() && s.At.Sub(w.clock.OverAt) > commitsWatchedFor
+			return !w.clock.Open() && s.At.Sub(w.clock.OverAt) > followedFor
 		}
 
 		took := g.At.Sub(w.clock.Fault.At).Round(time.Millisecond)
-		t.supervisor.Record(cluster.Event{At: g.At, Kind: admin.KindCommit, Subject: g.ID, Old: w.clock.Fault.Subject, New: took.String()})
+		l.report(admin.Event{At: g.At, Kind: admin.KindCommit, Subject: g.ID, Old: w.clock.Fault.Subject, New: took.String()})
 		return true
 	})
 }
@@ -73,4 +69,67 @@ func (w *commitWatch) hasCommitted(g *admin.Group) bool {
 		was, wasRead := first[admin.TopicPartition{Topic: l.Topic, Partition: l.Partition}]
 		return wasRead && l.Committed >= 0 && l.Committed != was
 	})
+}
+
+// GroupCost is what the fault of its coordinator has cost a group.
+type GroupCost struct {
+	Name  string        `json:"name"`
+	From  time.Time     `json:"from"`
+	Moved time.Duration `json:"moved,omitempty"` // until a reading showed another coordinator, 0 if none has
+	// IsWatched is false for an idle group. Otherwise CommittedAt is its next commit, unless there was none until WatchedUntil.
+	IsWatched     bool      `json:"watched,omitempty"`
+	CommittedAt   time.Time `json:"committed_at,omitzero"`
+	WatchedUntil  time.Time `json:"watched_until,omitzero"` // zero while the fault is open
+	HasRebalanced bool      `json:"rebalanced,omitempty"`
+}
+
+// rebalancingStates are those of classic groups, and then those of KIP-848.
+var rebalancingStates = []string{"PreparingRebalance", "CompletingRebalance", "Assigning", "Reconciling"}
+
+// groupsIn returns the groups that have lost their coordinator by the fault.
+func (r *Record) groupsIn(events []admin.Event) (all []GroupCost) {
+	if r.course() == fault.KeepsMembership && r.Gone == 0 { // coordinators move for another reason
+		return nil
+	}
+
+	isListed := map[string]bool{}
+	for i := range events {
+		e := &events[i]
+		isDuring := !e.At.Before(r.Fault.At) && (r.Open() || e.At.Before(r.Cause().To))
+		isLoss := slices.Contains(r.Nodes, e.Old) && (e.Kind == admin.KindGroup || e.Kind == admin.KindCommit && e.New == "")
+		if isDuring && isLoss && !isListed[e.Subject] {
+			isListed[e.Subject] = true
+			all = append(all, r.followGroup(events[i:]))
+		}
+	}
+	return all
+}
+
+// followGroup reads the events of a group, from the loss of its coordinator until its next commit.
+func (r *Record) followGroup(events []admin.Event) GroupCost {
+	g := GroupCost{Name: events[0].Subject, From: r.Fault.At, IsWatched: events[0].Kind == admin.KindCommit}
+	end := r.OverAt
+	if g.IsWatched {
+		g.From = events[0].At // a later node of the command
+	}
+	if g.IsWatched && !r.Open() {
+		end = end.Add(followedFor)
+	}
+
+	for i := range events {
+		switch e := &events[i]; {
+		case e.Subject != g.Name, !end.IsZero() && e.At.After(end):
+		case e.Kind == admin.KindCommit && e.New != "":
+			g.CommittedAt, end = e.At, e.At // the same reading may show a rebalance
+		case e.Kind == admin.KindCommit:
+		case slices.Contains(r.Nodes, e.Old):
+			g.Moved = cmp.Or(g.Moved, e.At.Sub(g.From))
+		case e.New == "gone" && g.IsWatched:
+			end = e.At
+		case e.Kind == admin.KindGroup && e.Rebalance != "", slices.Contains(rebalancingStates, e.New):
+			g.HasRebalanced = true
+		}
+	}
+	g.WatchedUntil = end
+	return g
 }

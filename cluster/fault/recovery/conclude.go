@@ -12,44 +12,28 @@ import (
 	"kdrill/cluster"
 )
 
-// Evidence is all that is known at one moment. A command that only reports costs sets Now, Faults, Events and Status.
-type Evidence struct {
+// View is what a reader knows at one moment: the records, and the present state. For the costs alone, Faults is enough.
+type View struct {
 	Now time.Time
 	// Step is an earlier moment of the faults, or zero. The snapshot, the outages and the waits are then those of that moment, while the
 	// answers stay final.
 	Step time.Time
 
-	Faults []Account // that overlap, the oldest first
-	Clocks []Clock   // of each node with one of these faults
+	Faults []Record // that overlap, the oldest first
 	// FormerLeaders has the leader before the faults of each partition that has changed since.
 	FormerLeaders map[admin.TopicPartition]int32
-	NewTopics     map[string]time.Time            // were created since the first fault
-	Events        []admin.Event                   // at least those since the first fault
-	Waits         []waits.Wait                    // all of the clients since the first fault, open or not
-	Waiting       []waits.Wait                    // one for each client that cannot write, or cannot read
-	Awaited       map[admin.TopicPartition]string // names a producer that waits for a partition
+	NewTopics     map[string]time.Time // were created since the first fault
 
 	Status   *cluster.Status // may be nil
 	Snapshot *admin.Snapshot // may be nil
 	Counted  *admin.Snapshot // see [outage.Counted]
 	Health   health.Health   // of Counted
 	Troubles health.Troubles // of Counted
-	Outages  outage.History
+	Outages  outage.History  // ends with the state of Counted
 
-	Excerpt *Excerpt // nil while the clocks are those of a supervisor or an observer
-
-	groupEvents []*admin.Event // since the first fault
-	waitsBy     [][]waits.Wait // the notable ones, by the fault that has caused them
+	clocks    []Clock
+	openWaits []waits.Wait // at the moment, each with its length then
 }
-
-// Excerpt says what the evidence lacks if its clocks come from a part of the timeline. Outages may then begin late, or be zero.
-type Excerpt struct {
-	IsMeasured bool          // clients have reported their waits, so it has ended
-	Saved      []SavedAnswer // by a drill that had the recording, the oldest first
-}
-
-// SavedAnswer is an answer of which only the words are left.
-type SavedAnswer struct{ Fault, Text string }
 
 // Conclusions has the statements about one moment. Those about some partitions are drawn on request, from the same evidence.
 type Conclusions struct {
@@ -67,7 +51,7 @@ type Conclusions struct {
 	// Meaning is what the state of the cluster means for its clients, and Danger whether acknowledged records can be lost.
 	Meaning, Danger statement.Meaning
 
-	evidence Evidence
+	view View
 }
 
 // Fault has the statements about the fault of one command.
@@ -84,7 +68,7 @@ type Fault struct {
 
 	Caveats
 	// Groups has the groups whose coordinator the fault has hit, the worst first.
-	Groups []GroupCost
+	Groups []GroupResult
 
 	Began, Ended time.Time // Ended is zero until the recovery
 	Broker       int32     // -1 for another node
@@ -101,10 +85,11 @@ type Fault struct {
 // IsOpen reports whether the cluster has not recovered yet.
 func (f *Fault) IsOpen() bool { return f.Ended.IsZero() }
 
-// Conclude returns what the evidence shows. It is the only place that decides this; package statement has an example.
-func Conclude(e Evidence) Conclusions {
-	e.groupEvents, e.waitsBy = e.eventsOfGroups(), e.waitsByFault()
-	c := Conclusions{evidence: e, Loss: e.loss(), Waiting: e.waiting()}
+// Conclude returns the statements about a view. It is the only place that chooses them; package statement has an example.
+func Conclude(e View) Conclusions {
+	story := Story{Records: e.Faults}
+	e.clocks, e.openWaits = story.Clocks(), waitingAt(story.AllWaits(), e.Step)
+	c := Conclusions{view: e, Loss: e.loss(), Waiting: e.waiting()}
 	for i := range e.Faults {
 		c.Faults = append(c.Faults, e.fault(i))
 	}
@@ -122,7 +107,7 @@ func (c *Conclusions) Shown() *Fault {
 	if len(c.Faults) == 0 {
 		return nil
 	}
-	return &c.Faults[IndexOfShown(c.evidence.Faults)]
+	return &c.Faults[IndexOfShown(c.view.Faults)]
 }
 
 // Caveats returns those of [Conclusions.Shown]. Where it has no timeout or no hanging clients, they have those of another fault.
@@ -142,7 +127,7 @@ func (c *Conclusions) Caveats() (caveats Caveats) {
 }
 
 // IndexOfShown returns the index of the newest open fault, or else of the newest one.
-func IndexOfShown(all []Account) int {
+func IndexOfShown(all []Record) int {
 	for i := range slices.Backward(all) {
 		if all[i].Open() {
 			return i
@@ -155,7 +140,7 @@ func IndexOfShown(all []Account) int {
 func (c *Conclusions) HasFaults() bool { return len(c.Faults) > 0 }
 
 // IsOfStep reports whether the statements are about an earlier step of the faults.
-func (c *Conclusions) IsOfStep() bool { return !c.evidence.Step.IsZero() }
+func (c *Conclusions) IsOfStep() bool { return !c.view.Step.IsZero() }
 
 // Begin returns when the first fault began, or zero.
 func (c *Conclusions) Begin() time.Time {
@@ -165,14 +150,14 @@ func (c *Conclusions) Begin() time.Time {
 	return c.Faults[0].Began
 }
 
-func (e *Evidence) fault(index int) Fault {
+func (e *View) fault(index int) Fault {
 	a := &e.Faults[index]
 	f := Fault{
-		ID: a.Fault.Fault, What: a.What(), Names: a.names(), Answer: e.answer(index), Course: e.course(a), Loss: lossOf(a.Losses),
+		ID: a.Fault.Fault, What: a.What(), Names: a.names(), Answer: e.answer(index), Course: a.Course(e.Now), Loss: lossOf(a.Losses),
 		Began: a.Fault.At, Ended: a.OverAt, Broker: a.Broker, Group: a.Group,
 		IsOfCluster: a.IsOfCluster(), PausesFollower: a.PausesFollower(), HasOutage: a.Answer.HasOutage(),
 	}
-	f.Caveats, f.Groups, f.IsAimedAtGroup = e.caveats(index), e.groupsOf(a), a.aimedGroup() != ""
+	f.Caveats, f.Groups, f.IsAimedAtGroup = a.caveats(), a.worstGroups(), a.aimedGroup() != ""
 	if a.Open() && a.Blocked != "" {
 		f.Hindrance = because(statement.Hindered, a.Blocked)
 	}
@@ -187,7 +172,7 @@ func (e *Evidence) fault(index int) Fault {
 }
 
 // shown returns the account of [Conclusions.Shown], or nil.
-func (e *Evidence) shown() *Account {
+func (e *View) shown() *Record {
 	if len(e.Faults) == 0 {
 		return nil
 	}

@@ -8,7 +8,6 @@ import (
 
 	"kdrill/admin"
 	"kdrill/admin/apps/library"
-	"kdrill/admin/apps/waits"
 	"kdrill/admin/statement"
 	"kdrill/cluster"
 	"kdrill/cluster/fault"
@@ -49,15 +48,14 @@ func DescribeTimeouts(faults []Fault) (all []string) {
 	return all
 }
 
-func (e *Evidence) caveats(index int) (c Caveats) {
-	a := &e.Faults[index]
+func (a *Record) caveats() (c Caveats) {
 	if a.hangs() && !a.Unnoticed {
 		c.Hang = because(statement.ClientsCanHang, fault.Unanswered())
-		c.Hang.Duration.Length = cmp.Or(a.Resumed, a.Exited, max(a.Period().To.Sub(a.Fault.At), 0))
+		c.Hang.Duration.Length = cmp.Or(a.Resumed, a.Exited, max(a.Cause().To.Sub(a.Fault.At), 0))
 		c.Hang.Duration.IsOpen = c.Hang.Duration.Length == 0
 	}
 
-	hasWaits := slices.ContainsFunc(e.Waits, func(w waits.Wait) bool { return CauseOf(w, e.Faults) == index })
+	hasWaits := len(a.Waits) > 0
 	if !hasWaits {
 		c.Coverage = a.coverage()
 	}
@@ -65,11 +63,7 @@ func (e *Evidence) caveats(index int) (c Caveats) {
 		c.Neighbours = said(statement.NeighboursCanWait)
 	}
 
-	setup := a.Fault.Setup
-	if setup == nil && e.Status != nil { // an earlier release has recorded the fault
-		setup = e.Status.SetupOf(a.Fault.Subject)
-	}
-	if setup != nil {
+	if setup := a.Fault.Setup; setup != nil && !a.lackedQuorum() { // without one, no timeout ends the outage
 		c.Timeout = a.timeout(setup)
 		c.Try = howToTry(c.Timeout, setup)
 	}
@@ -77,7 +71,7 @@ func (e *Evidence) caveats(index int) (c Caveats) {
 }
 
 // coverage returns whether any client could have reported a wait. It is zero if that is unknown.
-func (a *Account) coverage() statement.Statement {
+func (a *Record) coverage() statement.Statement {
 	setup := a.Fault.Setup
 	if setup == nil || !a.IsOfCluster() {
 		return statement.Statement{}
@@ -100,7 +94,7 @@ func (a *Account) coverage() statement.Statement {
 }
 
 // timeout returns the timeout that the cluster has to await after a fault. It is zero if there is none, or if it is unknown.
-func (a *Account) timeout(setup *admin.Setup) statement.Statement {
+func (a *Record) timeout(setup *admin.Setup) statement.Statement {
 	isSilentVoter := a.Fault.New == string(cluster.Pause) || a.fault().Verb == cluster.Cut
 	switch {
 	case a.course() == fault.Controlled, a.Unnoticed, a.WasAway:
@@ -117,9 +111,9 @@ func (a *Account) timeout(setup *admin.Setup) statement.Statement {
 	return statement.Statement{}
 }
 
-// isOfConsumer needs no group, which a clock from the timeline lacks: the faults of other clients are not recorded.
+// isOfConsumer needs no group, which a clock from the timeline lacks.
 func (c *Clock) isOfConsumer() bool {
-	return !c.IsOfCluster() && !c.forApplications()
+	return !c.IsOfCluster() && !c.needsNoRecovery()
 }
 
 func isShort(setup *admin.Setup) bool { return setup.Timing == string(cluster.Brisk) }

@@ -3,6 +3,7 @@ package recovery
 import (
 	"cmp"
 	"maps"
+	"math"
 	"slices"
 	"time"
 
@@ -17,35 +18,61 @@ import (
 // notableWait is the length from which a wait can change an answer. Clients need about as long to find a new leader.
 const notableWait = time.Second
 
-// waitsByFault gives each notable wait to its cause. An open one gets its length so far.
-func (e *Evidence) waitsByFault() [][]waits.Wait {
-	all := make([][]waits.Wait, len(e.Faults))
-	for _, w := range e.Waits {
-		if w.Open {
-			w.Seconds = e.Now.Sub(w.From).Seconds()
-		}
-		if w.Took() < notableWait {
-			continue
-		}
-		if cause := CauseOf(w, e.Faults); cause >= 0 {
-			all[cause] = append(all[cause], w)
-		}
-	}
-	return all
-}
-
 func everywhere(admin.TopicPartition) bool { return true }
 
-func partitionOf(w waits.Wait) admin.TopicPartition {
-	return admin.TopicPartition{Topic: w.Topic, Partition: w.Number}
+// waitingAt returns the waits that lasted at a step, or else the open ones.
+func waitingAt(all []waits.Wait, step time.Time) (open []waits.Wait) {
+	for _, w := range all {
+		if !step.IsZero() {
+			w.Open = !w.From.After(step) && (w.Open || w.End().After(step))
+			w.Seconds = step.Sub(w.From).Seconds()
+		}
+		if w.Open {
+			open = append(open, w)
+		}
+	}
+	return open
 }
 
-// withClients adds what clients have measured in some partitions, if they waited longer than these failed, or for more of them.
-func (e *Evidence) withClients(answer statement.Answer, index int, isShown func(admin.TopicPartition) bool) statement.Answer {
-	a := &e.Faults[index]
-	measured := slices.DeleteFunc(slices.Clone(e.waitsBy[index]), func(w waits.Wait) bool { return !isShown(partitionOf(w)) })
-	isOfEarlierRelease := a.Fault.Setup == nil // it keeps the answer that it had
-	if len(measured) == 0 || a.Broker < 0 || isOfEarlierRelease {
+// withClients adds what clients have measured in some partitions, or else what their end offsets show.
+func (a *Record) withClients(answer statement.Answer, isShown func(admin.TopicPartition) bool) statement.Answer {
+	if a.Broker < 0 {
+		return answer
+	}
+	if answer = a.withWaits(answer, isShown); slices.ContainsFunc(answer.All(), statement.Statement.IsOfClient) {
+		return answer
+	}
+	return a.withStandstills(answer, isShown)
+}
+
+// withStandstills begins an answer with the partitions that got no records for clearly longer than any partition failed.
+func (a *Record) withStandstills(answer statement.Answer, isShown func(admin.TopicPartition) bool) statement.Answer {
+	s := said(statement.StoodStill)
+	shortest := time.Duration(math.MaxInt64)
+	for _, still := range a.Standstills {
+		if length := still.To.Sub(still.From); isShown(still.Partition) && length > answer.LongestOutage()+notableWait {
+			s.Subject = statement.Subject{Name: still.Partition.String(), Count: s.Subject.Count + 1}
+			s.Duration.Length, s.Duration.IsOpen = max(s.Duration.Length, length), s.Duration.IsOpen || still.IsOpen
+			shortest = min(shortest, length)
+		}
+	}
+	if s.Subject.Count == 0 || a.Answer.IsOpen() {
+		return answer
+	}
+
+	if s.Subject.Count > 1 {
+		s.Subject.Name = ""
+	}
+	if s.Duration.Length-shortest > notableWait {
+		s.Duration.Bound = statement.AtMost
+	}
+	return ledByWait(answer, s)
+}
+
+// withWaits adds the waits of clients, if they were longer than the partitions failed, or for more of them.
+func (a *Record) withWaits(answer statement.Answer, isShown func(admin.TopicPartition) bool) statement.Answer {
+	measured := slices.DeleteFunc(slices.Clone(a.Waits), func(w waits.Wait) bool { return w.Took() < notableWait || !isShown(partitionOf(w)) })
+	if len(measured) == 0 {
 		return answer
 	}
 
@@ -82,7 +109,7 @@ func describeWait(w waits.Wait) statement.Statement {
 
 // withNeighbours adds the partitions that worked, but for which the client with the longest wait has waited, too. A broker answers the
 // requests of a connection in order, so one partition can hold up all others of its leader.
-func (a *Account) withNeighbours(answer statement.Answer, longest waits.Wait, all []waits.Wait) statement.Answer {
+func (a *Record) withNeighbours(answer statement.Answer, longest waits.Wait, all []waits.Wait) statement.Answer {
 	awaited := map[admin.TopicPartition]bool{}
 	share := outage.Share{Shortest: longest.Took(), Longest: longest.Took()}
 	for _, w := range all {

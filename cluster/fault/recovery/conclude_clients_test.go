@@ -16,12 +16,12 @@ func shortSetup(written ...string) *admin.Setup {
 }
 
 // stopping returns a fault of broker-1 that has stopped some of nine partitions of orders for 2 s, and has lasted 15 s.
-func stopping(verb cluster.Verb, partitions ...int32) Account {
+func stopping(verb cluster.Verb, partitions ...int32) Record {
 	span := outage.Span{Condition: admin.AwaitsFollower, From: start, To: after(2)}
 	for _, id := range partitions {
 		span.Partitions = append(span.Partitions, admin.TopicPartition{Topic: "orders", Partition: id})
 	}
-	return faultAt(0, verb, "broker-1", func(a *Account) {
+	return faultAt(0, verb, "broker-1", func(a *Record) {
 		a.Fault.Setup, a.Resumed, a.OverAt = shortSetup(), 15*time.Second, after(16)
 		a.Outages = outage.History{From: after(-60), To: after(20), Spans: []outage.Span{span}}
 		a.Answer.Total = 9
@@ -47,7 +47,7 @@ func TestAClientLeadsTheAnswerIfItWaitedLongerOrForMore(t *testing.T) {
 	follower.Fault.Extent = "orders/0"
 	long, neighbours := waitFor(0, 15), all{waitFor(0, 2.1), waitFor(3, 2)}
 	for name, test := range map[string]struct {
-		fault Account
+		fault Record
 		waits all
 		want  string
 	}{
@@ -56,29 +56,27 @@ func TestAClientLeadsTheAnswerIfItWaitedLongerOrForMore(t *testing.T) {
 		"about as long":   {pause, all{waitFor(0, 2.9)}, outage},
 		"a cut leader":    {stopping(cluster.Cut, 0), all{long}, "writer-1 could not write for 15.0 s; " + outage},
 		"a killed leader": {stopping(cluster.Kill, 0), all{long}, outage},
-		"a later wait":    {pause, all{changed(long, func(w *waits.Wait) { w.From = after(17) })}, outage},
 		"a reader": {
 			pause, all{changed(long, func(w *waits.Wait) { w.Does = waits.Read })}, "writer-1 could not read for 15.0 s; " + outage,
 		},
 		"an open wait": {
-			pause, all{changed(long, func(w *waits.Wait) { w.Open = true })}, "writer-1 has been unable to write for 20.0 s; " + outage,
+			pause, all{changed(long, func(w *waits.Wait) { w.Open = true })}, "writer-1 has been unable to write for 15.0 s; " + outage,
 		},
 		"an unfinished wait": {
 			pause,
 			all{changed(long, func(w *waits.Wait) { w.Unfinished = true })},
 			"writer-1 could not write for at least 15.0 s; " + outage,
 		},
-		"an earlier release": {changed(pause, func(a *Account) { a.Fault.Setup = nil }), all{long}, outage},
-		"a ZooKeeper node":   {changed(stopping(cluster.Cut, 0), func(a *Account) { a.Broker = -1 }), all{long}, outage},
+		"a ZooKeeper node": {changed(stopping(cluster.Cut, 0), func(a *Record) { a.Broker = -1 }), all{long}, outage},
 		"a silent broker": {
-			changed(pause, func(a *Account) { a.Fault.New, a.Fault.By, a.Fault.Note = "mark", byRecording, silentNote }),
+			changed(pause, func(a *Record) { a.Fault.New, a.Fault.By, a.Fault.Note = "mark", byRecording, silentNote }),
 			all{long},
 			"writer-1 could not write for 15.0 s; " + outage,
 		},
-		"a broker that has left": {changed(pause, func(a *Account) { a.Fault.New, a.Fault.By = "mark", byRecording }), all{long}, outage},
-		"a user's mark":          {changed(pause, func(a *Account) { a.Fault.New, a.Fault.Note = "mark", silentNote }), all{long}, outage},
+		"a broker that has left": {changed(pause, func(a *Record) { a.Fault.New, a.Fault.By = "mark", byRecording }), all{long}, outage},
+		"a user's mark":          {changed(pause, func(a *Record) { a.Fault.New, a.Fault.Note = "mark", silentNote }), all{long}, outage},
 		"lost records": {
-			changed(pause, func(a *Account) { a.Losses = map[string]admin.LostRecords{"orders/0": {Records: 3, IsCommitted: true}} }),
+			changed(pause, func(a *Record) { a.Losses = map[string]admin.LostRecords{"orders/0": {Records: 3, IsCommitted: true}} }),
 			all{long},
 			"3 records are lost; writer-1 could not write for 15.0 s; " + outage,
 		},
@@ -92,7 +90,7 @@ func TestAClientLeadsTheAnswerIfItWaitedLongerOrForMore(t *testing.T) {
 		"its wait to read":  {follower, all{waitFor(0, 2.1), changed(waitFor(3, 2), func(w *waits.Wait) { w.Does = waits.Read })}, outage},
 		"no partition":      {follower, all{waitFor(0, 2.1), changed(waitFor(3, 2), func(w *waits.Wait) { w.Topic = "" })}, outage},
 		"a longer read":     {follower, append(all{changed(long, func(w *waits.Wait) { w.Does = waits.Read })}, neighbours...), outage},
-		"unseen spans":      {changed(follower, func(a *Account) { a.Outages.From = after(1) }), neighbours, outage},
+		"unseen spans":      {changed(follower, func(a *Record) { a.Outages.From = after(1) }), neighbours, outage},
 		"no outage":         {stopping(cluster.PauseReplication), neighbours, "all 9 partitions stayed writable"},
 		"fewer than failed": {stopping(cluster.PauseReplication, 0, 1), neighbours, ofTwo + "; writer-1 also waited for orders/3"},
 		"two others": {
@@ -102,7 +100,7 @@ func TestAClientLeadsTheAnswerIfItWaitedLongerOrForMore(t *testing.T) {
 		},
 	} {
 		e := evidenceOf(20, test.fault)
-		e.Waits = test.waits
+		e.Faults[0].Waits = test.waits
 		if got := Conclude(e).Faults[0].Answer.String(); got != test.want {
 			t.Errorf("%s:\n got %q\nwant %q", name, got, test.want)
 		}
@@ -126,7 +124,7 @@ func TestATailCountsAllItsPartitionsThatWaited(t *testing.T) {
 		"writer-1 could not write for 15.0 s": {all, []waits.Wait{waitFor(0, 15)}},
 	} {
 		e := evidenceOf(20, stopping(cluster.Pause, 0, 1, 2))
-		e.Waits = test.waits
+		e.Faults[0].Waits = test.waits
 		if got := new(Conclude(e)).OfWorst("orders", test.shown, 0).Answer.Main.Long(); got != want {
 			t.Errorf("got %q, want %q", got, want)
 		}
@@ -137,7 +135,7 @@ func TestAResultNamesTheTimeoutThatItDependsOn(t *testing.T) {
 	const session, lag = "session timeout 2 s; Apache's default is 18 s", "replica.lag.time.max.ms 3 s; Apache's default is 30 s"
 	const consumer, try = "consumer's session timeout 2 s; Apache's default is 45 s", " --timing apache"
 	const zooKeeper = "ZooKeeper's tickTime and syncLimit are shorter than Apache's defaults"
-	of := func(verb cluster.Verb, node string, change func(*Account)) Account {
+	of := func(verb cluster.Verb, node string, change func(*Record)) Record {
 		a := stopping(verb, 0)
 		a.Fault.Subject, a.Broker = node, admin.ParseBroker(node)
 		if change != nil {
@@ -145,30 +143,27 @@ func TestAResultNamesTheTimeoutThatItDependsOn(t *testing.T) {
 		}
 		return a
 	}
-	inKRaft := func(a *Account) { a.Fault.Setup.Mode = "kraft" }
-	withApaches := func(a *Account) { a.Fault.Setup.Timing, a.Fault.Setup.Session = "apache", 18*time.Second }
+	inKRaft := func(a *Record) { a.Fault.Setup.Mode = "kraft" }
+	withApaches := func(a *Record) { a.Fault.Setup.Timing, a.Fault.Setup.Session = "apache", 18*time.Second }
 	for name, test := range map[string]struct {
-		fault Account
+		fault Record
 		want  string
 	}{
 		"a kill":           {of(cluster.Kill, "broker-1", nil), session + try},
 		"KRaft":            {of(cluster.Kill, "broker-1", inKRaft), "session timeout 2 s; Apache's default is 9 s" + try},
 		"Apache's timing":  {of(cluster.Kill, "broker-1", withApaches), "session timeout 18 s, Apache's default"},
-		"a user's setting": {of(cluster.Kill, "broker-1", func(a *Account) { a.Fault.Setup.Timing = "apache" }), session},
+		"a user's setting": {of(cluster.Kill, "broker-1", func(a *Record) { a.Fault.Setup.Timing = "apache" }), session},
 		"a longer setting": {
-			of(cluster.Kill, "broker-1", func(a *Account) { a.Fault.Setup.Session = 18 * time.Second }),
+			of(cluster.Kill, "broker-1", func(a *Record) { a.Fault.Setup.Session = 18 * time.Second }),
 			"session timeout 18 s, Apache's default",
 		},
-		"an unknown timeout": {of(cluster.Kill, "broker-1", func(a *Account) { a.Fault.Setup.Session = 0 }), ""},
-		"an earlier release": {
-			of(cluster.Kill, "broker-1", func(a *Account) { a.Fault.Setup = nil }), "session timeout 5 s; Apache's default is 18 s",
-		},
+		"an unknown timeout": {of(cluster.Kill, "broker-1", func(a *Record) { a.Fault.Setup.Session = 0 }), ""},
 		"a clean stop":       {of(cluster.Stop, "broker-1", nil), ""},
-		"a short pause":      {of(cluster.Pause, "broker-1", func(a *Account) { a.Unnoticed = true }), ""},
-		"a second fault":     {of(cluster.Kill, "broker-1", func(a *Account) { a.WasAway = true }), ""},
+		"a short pause":      {of(cluster.Pause, "broker-1", func(a *Record) { a.Unnoticed = true }), ""},
+		"a second fault":     {of(cluster.Kill, "broker-1", func(a *Record) { a.WasAway = true }), ""},
 		"a follower":         {of(cluster.PauseReplication, "broker-1", nil), lag + try},
 		"an idle follower":   {stopping(cluster.PauseReplication), ""},
-		"a lost session":     {of(cluster.Slow, "broker-1", func(a *Account) { a.Gone = time.Second }), session + try},
+		"a lost session":     {of(cluster.Slow, "broker-1", func(a *Record) { a.Gone = time.Second }), session + try},
 		"a consumer":         {of(cluster.Kill, "consumer-1", nil), consumer + " --like java"},
 		"applications":       {of(cluster.Hang, admin.Applications, nil), ""},
 		"a paused ZooKeeper": {of(cluster.Pause, "coordinator-1", nil), zooKeeper + try},
@@ -195,16 +190,16 @@ func TestAResultWarnsOfTheClientsOfAPausedBroker(t *testing.T) {
 	const warning = "Connected clients can wait until their request timeout"
 	pause := stopping(cluster.Pause, 0)
 	for name, test := range map[string]struct {
-		fault Account
+		fault Record
 		want  string
 	}{
 		"resumed":      {pause, warning + ", up to 15.0 s here."},
 		"still paused": {faultAt(0, cluster.Pause, "broker-1", nil), warning + "."},
 		"then killed": {
-			changed(pause, func(a *Account) { a.Resumed, a.IsReplaced, a.OverAt = 0, true, after(16).Add(atOnce) }),
+			changed(pause, func(a *Record) { a.Resumed, a.IsReplaced, a.OverAt = 0, true, after(16).Add(atOnce) }),
 			warning + ", up to 16.0 s here.",
 		},
-		"no failover":      {changed(pause, func(a *Account) { a.Unnoticed = true }), ""},
+		"no failover":      {changed(pause, func(a *Record) { a.Unnoticed = true }), ""},
 		"killed":           {stopping(cluster.Kill, 0), ""},
 		"a ZooKeeper node": {faultAt(0, cluster.Pause, "coordinator-1", nil), ""},
 	} {
@@ -215,21 +210,21 @@ func TestAResultWarnsOfTheClientsOfAPausedBroker(t *testing.T) {
 }
 
 func TestAResultSaysWhatWasNotMeasured(t *testing.T) {
-	with := func(a Account, setup *admin.Setup) Account {
+	with := func(a Record, setup *admin.Setup) Record {
 		a.Fault.Setup = setup
 		return a
 	}
 	kill, calm := stopping(cluster.Kill, 0), stopping(cluster.Stop)
 	for name, test := range map[string]struct {
-		fault Account
+		fault Record
 		waits []waits.Wait
 		want  string
 	}{
 		"no client":            {kill, nil, "not measured"},
 		"another topic":        {with(kill, shortSetup("pay")), nil, "not measured"},
 		"its topic":            {with(kill, shortSetup("orders")), nil, "none seen"},
-		"an open fault":        {changed(with(kill, shortSetup("orders")), func(a *Account) { a.OverAt = time.Time{} }), nil, ""},
-		"open, without client": {changed(kill, func(a *Account) { a.OverAt = time.Time{} }), nil, "not measured"},
+		"an open fault":        {changed(with(kill, shortSetup("orders")), func(a *Record) { a.OverAt = time.Time{} }), nil, ""},
+		"open, without client": {changed(kill, func(a *Record) { a.OverAt = time.Time{} }), nil, "not measured"},
 		"no outage":            {with(calm, shortSetup("pay")), nil, "none seen"},
 		"no outage, no client": {calm, nil, "not measured"},
 		"a proxy":              {with(kill, &admin.Setup{HasProxy: true}), nil, "none by proxy"},
@@ -238,7 +233,7 @@ func TestAResultSaysWhatWasNotMeasured(t *testing.T) {
 		"a consumer":           {with(faultAt(0, cluster.Kill, "consumer-1", nil), shortSetup()), nil, ""},
 	} {
 		e := evidenceOf(20, test.fault)
-		e.Waits = test.waits
+		e.Faults[0].Waits = test.waits
 		if got := Conclude(e).Faults[0].Coverage.Label(); got != test.want {
 			t.Errorf("%s: got %q, want %q", name, got, test.want)
 		}
@@ -248,17 +243,17 @@ func TestAResultSaysWhatWasNotMeasured(t *testing.T) {
 func TestAPausedFollowerCanHoldUpPartitionsThatNoClientMeasures(t *testing.T) {
 	one := stopping(cluster.PauseReplication, 0)
 	for name, test := range map[string]struct {
-		fault Account
+		fault Record
 		waits []waits.Wait
 	}{
 		"":               {one, nil},
 		"a client":       {one, []waits.Wait{waitFor(0, 2)}},
 		"a kill":         {stopping(cluster.Kill, 0), nil},
 		"no outage":      {stopping(cluster.PauseReplication), nil},
-		"all partitions": {changed(one, func(a *Account) { a.Answer.Total = 1 }), nil},
+		"all partitions": {changed(one, func(a *Record) { a.Answer.Total = 1 }), nil},
 	} {
 		e := evidenceOf(20, test.fault)
-		e.Waits = test.waits
+		e.Faults[0].Waits = test.waits
 		remarks := strings.Join(Conclude(e).Faults[0].Remarks(), " ")
 		if strings.Contains(remarks, "can also wait for the leader's other partitions") != (name == "") {
 			t.Errorf("%q: %s", name, remarks)
@@ -297,14 +292,14 @@ func TestAnyStoppedTopicThatATestClientWritesCountsAsMeasured(t *testing.T) {
 
 func TestTheCountOfPartitionsIsMarkedBesideTheGreaterOneOfAClient(t *testing.T) {
 	for name, test := range map[string]struct {
-		change func(*Account)
+		change func(*Record)
 		want   string
 	}{
-		"one share":  {func(*Account) {}, "; only 1 of 9 partitions failed, for 2.0 s"},
-		"two shares": {func(a *Account) { a.Answer.Others.Partitions = 1 }, "; 1 of 9 partitions took no"},
+		"one share":  {func(*Record) {}, "; only 1 of 9 partitions failed, for 2.0 s"},
+		"two shares": {func(a *Record) { a.Answer.Others.Partitions = 1 }, "; 1 of 9 partitions took no"},
 	} {
 		e := evidenceOf(20, changed(stopping(cluster.Kill, 0), test.change))
-		e.Waits = []waits.Wait{waitFor(0, 2), waitFor(1, 2), waitFor(2, 2)}
+		e.Faults[0].Waits = []waits.Wait{waitFor(0, 2), waitFor(1, 2), waitFor(2, 2)}
 		got := Conclude(e).Faults[0].Answer.String()
 		if !strings.HasPrefix(got, "for writer-1, 3 partitions took no writes") || !strings.Contains(got, test.want) {
 			t.Errorf("%s: got %q, want %q", name, got, test.want)

@@ -12,102 +12,30 @@ import (
 	"kdrill/cluster/fault"
 )
 
-// Result returns the statements of [Conclude] about a fault that overlaps with no other one.
-func (c *Clock) Result(now time.Time) Fault {
-	return Conclude(Evidence{Now: now, Faults: []Account{{Joined: Joined{Clock: *c}}}}).Faults[0]
-}
-
-// Cost returns the answer of [Clock.Result].
-func (c *Clock) Cost(now time.Time) statement.Answer { return c.Result(now).Answer }
+// Result returns the statements of [Conclude] about a record alone.
+func (a *Record) Result() Fault { return Conclude(View{Now: a.AsOf, Faults: []Record{*a}}).Faults[0] }
 
 // answer returns the cost of a fault among the others.
-func (e *Evidence) answer(index int) statement.Answer {
-	if known := e.answerInExcerpt(index); !known.IsZero() {
-		return statement.Only(known)
-	}
-
+func (e *View) answer(index int) statement.Answer {
 	a := e.Faults[index]
+	if a.Saved != "" {
+		return statement.Only(because(statement.Stored, a.Saved))
+	}
 	if len(e.Faults) > 1 && a.Answer.IsBesideOutage { // the other answers explain those partitions
 		a.Answer.ByOthers = 0
 	}
 
-	answer := a.outages(e.Now)
+	answer := e.withQuorum(a.outages(), &a)
 	if slices.ContainsFunc(e.Faults[index+1:], a.isContinuedBy) { // a short line has no notes, and must say that the outage did not end
 		answer.Notes = slices.Concat(answer.Reasons, answer.Notes)
 		answer.Reasons = []statement.Statement{said(statement.Prolonged)}
 	}
-	if election := e.electionDuring(&a, a.Outages); !election.IsZero() {
-		answer = answer.With(election)
-	}
-	return e.withClients(e.withLoss(answer, a.Losses, ""), index, everywhere)
-}
-
-// answerInExcerpt returns all that can be said about a fault whose outages an excerpt lacks. It is zero for other faults.
-func (e *Evidence) answerInExcerpt(index int) statement.Statement {
-	if e.Excerpt == nil {
-		return statement.Statement{}
-	}
-
-	a := &e.Faults[index]
-	isUnseen := a.Fault.At.Before(e.Outages.From) && a.Answer.IsPartial && !a.Answer.HasOutage()
-	switch saved := e.savedAnswer(index); {
-	case saved != "":
-		return because(statement.Stored, saved)
-	case isUnseen && a.Loss().IsZero():
-		return said(statement.OnlyInTimeline)
-	case e.Outages.From.IsZero() && a.IsOfCluster():
-		return said(statement.OnlyClientsMeasured)
-	}
-	return statement.Statement{}
-}
-
-// savedAnswer returns the words that a drill has saved for a fault, or "". A case may repeat a fault.
-func (e *Evidence) savedAnswer(index int) (text string) {
-	left := e.Excerpt.Saved
-	for i := range e.Faults[:index+1] {
-		text = ""
-		if n := slices.IndexFunc(left, func(s SavedAnswer) bool { return s.Fault == e.Faults[i].What() }); n >= 0 {
-			text, left = left[n].Text, left[n+1:]
-		}
-	}
-	return text
-}
-
-// electionDuring returns the first change of a leader that was waiting for a paused follower. A new leader starts its own wait.
-func (e *Evidence) electionDuring(a *Account, outages outage.History) statement.Statement {
-	const moment = 300 * time.Millisecond
-	if !a.PausesFollower() || !a.Answer.HasOutage() {
-		return statement.Statement{}
-	}
-
-	for i := range e.Events {
-		event := &e.Events[i]
-		isDuringPause := event.At.After(a.Fault.At) && (a.Resumed == 0 || event.At.Before(a.Fault.At.Add(a.Resumed)))
-		if event.Kind != admin.KindLeader || !isDuringPause {
-			continue
-		}
-
-		at, _ := admin.ParsePartition(event.Subject)
-		waitsAt := func(when time.Time) bool {
-			return slices.ContainsFunc(outages.Spans, func(s outage.Span) bool {
-				lasts := s.From.Before(when) && (s.IsOpen() || s.To.After(when))
-				return s.Condition == admin.AwaitsFollower && lasts && slices.Contains(s.Partitions, at)
-			})
-		}
-		switch {
-		case !waitsAt(event.At.Add(-moment)):
-		case waitsAt(event.At.Add(moment)):
-			return blaming(statement.WaitedAnew, event.New)
-		case event.New == a.Fault.Subject:
-			return blaming(statement.ElectionEndedWait, event.New)
-		}
-	}
-	return statement.Statement{}
+	return a.withClients(e.withLoss(answer, a.Losses, ""), everywhere)
 }
 
 // isContinuedBy reports whether an outage of a later fault begins where one of this fault ends. One partition stands for its span.
 // Observers may divide the spans differently, so the later answer, which they share, must not leave these partitions to this fault.
-func (a *Account) isContinuedBy(later Account) bool {
+func (a *Record) isContinuedBy(later Record) bool {
 	wereFailingAlready := later.Answer.Already >= a.Answer.Stopped() && later.Answer.Continued.Length == 0
 	if wereFailingAlready || !later.Answer.HasOutage() {
 		return false
@@ -126,21 +54,23 @@ func (a *Account) isContinuedBy(later Account) bool {
 }
 
 // outages returns the answer without lost records. A fault of clients leaves the partitions alone, so its answer is about these clients.
-func (c *Clock) outages(now time.Time) statement.Answer {
+func (c *Record) outages() statement.Answer {
 	switch {
 	case c.Group != "":
 		return c.costOfConsumer()
 	case c.forApplications(), !c.IsOfCluster():
 		return statement.Only(said(statement.BrokersUnaffected))
-	case c.awaitsWrite(now):
+	case c.awaitsWrite(c.AsOf):
 		return statement.Only(said(statement.AwaitsWrite))
 	case c.IsIdle && !c.Answer.HasOutage(): // a write may be waiting already
 		return statement.Only(said(statement.NoBlockedWrite))
+	case c.isUnjudged():
+		return statement.Only(said(statement.NotKnownYet))
 	}
 
 	measured := c.Answer
 	measured.Worst.IsAtLeast = measured.Worst.IsAtLeast || c.WasIdle // only a later reading has shown the first write
-	answer := c.withKeptLeaders(measured.Statements(now, c.mayDelayUnseen()))
+	answer := c.withKeptLeaders(measured.Statements(c.AsOf, c.mayDelayUnseen()))
 
 	wasReplacedUnawares := c.course() == fault.Isolated && c.Gone > 0 && c.ToLead > c.Internal && c.Answer.Stale == 0
 	isCalm := !c.Answer.HasOutage() && c.Answer.Unknown == 0 && !c.Answer.IsPartial
@@ -155,6 +85,14 @@ func (c *Clock) outages(now time.Time) statement.Answer {
 		answer = answer.WithFirst(said(doubt))
 	}
 	return answer
+}
+
+// isUnjudged reports whether it is too early for good news: the readings may be older than the fault, or the failover is still to come.
+func (c *Record) isUnjudged() bool {
+	const firstReadings = time.Second
+	awaitsFailover := c.Phase() == Unnoticed && c.Broker >= 0 && (c.course() == fault.Crash || c.course() == fault.Controlled)
+	isEarly := c.AsOf.Sub(c.Fault.At) < firstReadings || awaitsFailover && !c.Marked()
+	return isEarly && c.Open() && !c.Answer.HasOutage() && c.Answer.Unknown == 0
 }
 
 // withKeptLeaders corrects the reasons of an answer if the node has returned before any election.
@@ -205,7 +143,7 @@ func (c *Clock) costOfConsumer() statement.Answer {
 }
 
 // withLoss adds the lost records to an answer, if there are any. It names their partition or else their topic, unless that is "".
-func (e *Evidence) withLoss(answer statement.Answer, losses map[string]admin.LostRecords, topic string) statement.Answer {
+func (e *View) withLoss(answer statement.Answer, losses map[string]admin.LostRecords, topic string) statement.Answer {
 	loss := lossOf(losses)
 	if loss.IsZero() {
 		return answer
@@ -220,7 +158,7 @@ func (e *Evidence) withLoss(answer statement.Answer, losses map[string]admin.Los
 }
 
 // isHarmful reports whether records are lost that a writer takes for written. A writer with acks=all sends uncommitted ones again.
-func (e *Evidence) isHarmful(losses map[string]admin.LostRecords) bool {
+func (e *View) isHarmful(losses map[string]admin.LostRecords) bool {
 	for partition, loss := range losses {
 		at, _ := admin.ParsePartition(partition)
 		writesWeakly := func(n cluster.NodeStatus) bool { return n.Traffic.HasWeakAcks && slices.Contains(n.Writes, at.Topic) }
@@ -251,7 +189,7 @@ func lossOf(losses map[string]admin.LostRecords) (s statement.Statement) {
 }
 
 // loss returns the records that all faults have lost. It leaves out the topics that are known to be deleted.
-func (e *Evidence) loss() statement.Statement {
+func (e *View) loss() statement.Statement {
 	all := map[string]admin.LostRecords{}
 	for i := range e.Faults {
 		for partition, loss := range e.Faults[i].Losses {

@@ -13,7 +13,7 @@ import (
 func TestLossesAddUp(t *testing.T) {
 	type losses = map[string]admin.LostRecords
 	lost := func(records int64) admin.LostRecords { return admin.LostRecords{Records: records, IsCommitted: true} }
-	losing := func(l losses) Account { return faultAt(0, cluster.Kill, "broker-1", func(a *Account) { a.Losses = l }) }
+	losing := func(l losses) Record { return faultAt(0, cluster.Kill, "broker-1", func(a *Record) { a.Losses = l }) }
 	unreachable := func(s *admin.Snapshot) *admin.Snapshot { return &admin.Snapshot{Problem: "no answer"} }
 	two := losing(losses{"orders/0": lost(3), "orders/1": lost(4)})
 	if got := concludeFrom(two).Faults[0]; got.Answer.Main.Long() != "7 records are lost" || got.Loss.Loss.Records != 7 {
@@ -21,15 +21,15 @@ func TestLossesAddUp(t *testing.T) {
 	}
 
 	for name, test := range map[string]struct {
-		evidence Evidence
-		want     int64
+		view View
+		want int64
 	}{
 		"two partitions":          {seeing(nil, two), 7},
 		"two faults, a partition": {seeing(nil, losing(losses{"orders/0": lost(3)}), losing(losses{"orders/0": lost(5)})), 8},
 		"a deleted topic":         {seeing(nil, two, losing(losses{"pay/0": lost(5)})), 7},
 		"an unknown cluster":      {seeing(unreachable, two), 7},
 	} {
-		if got := Conclude(test.evidence).Loss.Loss.Records; got != test.want {
+		if got := Conclude(test.view).Loss.Loss.Records; got != test.want {
 			t.Errorf("%s: got %d records, want %d", name, got, test.want)
 		}
 	}
@@ -38,15 +38,15 @@ func TestLossesAddUp(t *testing.T) {
 func TestAnAnswerClaimsOnlyWhatTheStatesCanShow(t *testing.T) {
 	const calm, unseen = "all 9 partitions stayed writable", "no outage was seen; only a client shows delays"
 	const stopped, moved = "1 of 9 partitions took no writes for 2.0 s", "its leaders moved, but clients may have waited for the old ones"
-	isolated := func(a Account, change func(*Account)) Account {
+	isolated := func(a Record, change func(*Record)) Record {
 		a.Gone, a.ToLead, a.Internal = time.Second, 3, 2
 		return changed(a, change)
 	}
-	same := func(*Account) {}
+	same := func(*Record) {}
 	cut, follower := stopping(cluster.Cut), stopping(cluster.PauseReplication)
-	doubted := changed(stopping(cluster.Mark, 0), func(a *Account) { a.Answer.PossibleLoss = outage.LeaderWasBehind })
+	doubted := changed(stopping(cluster.Mark, 0), func(a *Record) { a.Answer.PossibleLoss = outage.LeaderWasBehind })
 	for name, test := range map[string]struct {
-		fault Account
+		fault Record
 		want  string
 	}{
 		"a clean stop": {stopping(cluster.Stop), calm},
@@ -54,40 +54,40 @@ func TestAnAnswerClaimsOnlyWhatTheStatesCanShow(t *testing.T) {
 		"a mark":       {stopping(cluster.Mark), unseen},
 		"a follower":   {follower, calm},
 		"an idle follower": {
-			changed(follower, func(a *Account) { a.Idleness = Idleness{true, true} }), "nothing happens until the next write",
+			changed(follower, func(a *Record) { a.Idleness = Idleness{true, true} }), "nothing happens until the next write",
 		},
-		"perhaps idle": {changed(follower, func(a *Account) { a.IsIdle = true }), "no blocked write seen"},
+		"perhaps idle": {changed(follower, func(a *Record) { a.IsIdle = true }), "no blocked write seen"},
 		"just paused": {
-			changed(follower, func(a *Account) { a.Idleness, a.Fault.At = Idleness{true, true}, after(19) }), "no blocked write seen",
+			changed(follower, func(a *Record) { a.Idleness, a.Fault.At = Idleness{true, true}, after(19) }), "no blocked write seen",
 		},
-		"idle before": {changed(follower, func(a *Account) { a.WasIdle = true }), unseen},
+		"idle before": {changed(follower, func(a *Record) { a.WasIdle = true }), unseen},
 		"idle after a wait": {
-			changed(stopping(cluster.PauseReplication, 0), func(a *Account) { a.Idleness = Idleness{true, true} }),
+			changed(stopping(cluster.PauseReplication, 0), func(a *Record) { a.Idleness = Idleness{true, true} }),
 			"1 of 9 partitions took no writes for at least 2.0 s",
 		},
 		"a cut-off leader":     {isolated(cut, same), moved},
-		"it is still a member": {isolated(cut, func(a *Account) { a.Gone = 0 }), unseen},
-		"only internal ones":   {isolated(cut, func(a *Account) { a.Internal = 3 }), unseen},
+		"it is still a member": {isolated(cut, func(a *Record) { a.Gone = 0 }), unseen},
+		"only internal ones":   {isolated(cut, func(a *Record) { a.Internal = 3 }), unseen},
 		"a killed leader":      {isolated(stopping(cluster.Kill), same), calm},
 		"an outage, too":       {isolated(stopping(cluster.Cut, 0), same), stopped + "; clients may have waited longer"},
-		"a stale leader":       {isolated(cut, func(a *Account) { a.Answer.Stale = 1 }), "1 of 9 partitions had only a cut-off leader"},
+		"a stale leader":       {isolated(cut, func(a *Record) { a.Answer.Stale = 1 }), "1 of 9 partitions had only a cut-off leader"},
 		"unjudged partitions": {
-			isolated(cut, func(a *Account) { a.Answer.Unknown = 1 }),
+			isolated(cut, func(a *Record) { a.Answer.Unknown = 1 }),
 			"1 of 9 partitions could not be judged; clients may have waited longer",
 		},
 		"a partial history": {
-			isolated(cut, func(a *Account) { a.Answer.IsPartial = true }),
+			isolated(cut, func(a *Record) { a.Answer.IsPartial = true }),
 			"its effect on partitions was not observed; clients may have waited longer",
 		},
 		"a possible loss":       {doubted, stopped + "; loss with acks=1 unknown"},
-		"kdrill reads the logs": {changed(doubted, func(a *Account) { a.Fault.New = "kill" }), stopped},
+		"kdrill reads the logs": {changed(doubted, func(a *Record) { a.Fault.New = "kill" }), stopped},
 		"a counted loss": {
-			changed(doubted, func(a *Account) { a.Losses = map[string]admin.LostRecords{"a/0": {Records: 3, IsCommitted: true}} }),
+			changed(doubted, func(a *Record) { a.Losses = map[string]admin.LostRecords{"a/0": {Records: 3, IsCommitted: true}} }),
 			"3 records are lost; " + stopped,
 		},
 		"a writer": {faultAt(0, cluster.Kill, "writer-1", nil), "the brokers are not affected"},
 		"a replaced consumer": {
-			faultAt(0, cluster.Pause, "consumer-1", func(a *Account) { a.Group, a.IsReplaced = "billing", true }),
+			faultAt(0, cluster.Pause, "consumer-1", func(a *Record) { a.Group, a.IsReplaced = "billing", true }),
 			"group billing got no records from its partitions until the next fault",
 		},
 	} {
@@ -97,42 +97,13 @@ func TestAnAnswerClaimsOnlyWhatTheStatesCanShow(t *testing.T) {
 	}
 }
 
-func TestAnElectionDuringTheWaitForAFollowerIsNamed(t *testing.T) {
-	election := admin.Event{At: after(1), Kind: admin.KindLeader, Subject: "orders/0", New: "broker-3"}
-	at := func(seconds float64, leader string) admin.Event {
-		return changed(election, func(e *admin.Event) { e.At, e.New = after(seconds), leader })
-	}
-	pause := stopping(cluster.PauseReplication, 0)
-	for name, test := range map[string]struct {
-		fault Account
-		event admin.Event
-		want  string
-	}{
-		"a new wait":         {pause, election, "broker-3 became the leader meanwhile, and the wait began again"},
-		"the follower leads": {pause, at(2, "broker-1"), "the wait ended when broker-1 became the leader"},
-		"another one leads":  {pause, at(2, "broker-3"), ""},
-		"after the wait":     {pause, at(9, "broker-1"), ""},
-		"after the pause":    {changed(pause, func(a *Account) { a.Resumed = time.Second / 2 }), election, ""},
-		"before the pause":   {changed(pause, func(a *Account) { a.Fault.At = after(1.5) }), election, ""},
-		"another partition":  {pause, changed(election, func(e *admin.Event) { e.Subject = "orders/1" }), ""},
-		"a new ISR":          {pause, changed(election, func(e *admin.Event) { e.Kind = admin.KindISR }), ""},
-		"a kill":             {stopping(cluster.Kill, 0), election, ""},
-	} {
-		e := evidenceOf(20, test.fault)
-		e.Events = []admin.Event{test.event}
-		if got := strings.Join(Conclude(e).Faults[0].Answer.Clauses(), "; "); got != test.want {
-			t.Errorf("%s: got %q, want %q", name, got, test.want)
-		}
-	}
-}
-
 func TestAFaultHasItsHindranceAndItsExitWhileItIsOpen(t *testing.T) {
-	crash := faultAt(0, cluster.KindExit, "broker-1", func(a *Account) { a.Blocked, a.Fault.Note = "no quorum", "no space left on device" })
+	crash := faultAt(0, cluster.KindExit, "broker-1", func(a *Record) { a.Blocked, a.Fault.Note = "no quorum", "no space left on device" })
 	if f := concludeFrom(crash).Faults[0]; f.Hindrance.Long() != "no quorum" || !strings.HasPrefix(f.Exit.Long(), "its disk is full") {
 		t.Errorf("got %q and %q", f.Hindrance.Long(), f.Exit.Long())
 	}
 	crash.OverAt = after(2)
-	for _, a := range []Account{crash, faultAt(0, cluster.Kill, "broker-1", nil)} {
+	for _, a := range []Record{crash, faultAt(0, cluster.Kill, "broker-1", nil)} {
 		if f := concludeFrom(a).Faults[0]; !f.Hindrance.IsZero() || !f.Exit.IsZero() {
 			t.Errorf("%s: got %+v and %+v", f.What, f.Hindrance, f.Exit)
 		}
@@ -142,17 +113,17 @@ func TestAFaultHasItsHindranceAndItsExitWhileItIsOpen(t *testing.T) {
 func TestAnAnswerStandsAloneUnlessItNeedsTheOtherFaults(t *testing.T) {
 	kill := stopping(cluster.Kill, 0)
 	for name, test := range map[string]struct {
-		fault Account
+		fault Record
 		want  bool
 	}{
 		"a kill":               {kill, true},
 		"a calm one":           {stopping(cluster.Stop), true},
 		"a consumer":           {faultAt(0, cluster.Kill, "consumer-1", nil), false},
-		"a part of an outage":  {changed(kill, func(a *Account) { a.Answer.Since, a.Answer.Already = start, 1 }), false},
-		"all of an outage":     {changed(kill, func(a *Account) { a.Answer.Since = start }), true},
-		"a part that is over":  {changed(kill, func(a *Account) { a.Answer.Already = 1 }), true},
-		"late, with an outage": {changed(kill, func(a *Account) { a.Late = true }), true},
-		"late, without one":    {changed(stopping(cluster.Mark), func(a *Account) { a.Late = true }), false},
+		"a part of an outage":  {changed(kill, func(a *Record) { a.Answer.Since, a.Answer.Already = start, 1 }), false},
+		"all of an outage":     {changed(kill, func(a *Record) { a.Answer.Since = start }), true},
+		"a part that is over":  {changed(kill, func(a *Record) { a.Answer.Already = 1 }), true},
+		"late, with an outage": {changed(kill, func(a *Record) { a.Late = true }), true},
+		"late, without one":    {changed(stopping(cluster.Mark), func(a *Record) { a.Late = true }), false},
 	} {
 		if got := concludeFrom(test.fault).Faults[0].StandsAlone; got != test.want {
 			t.Errorf("%s: got %v", name, got)
@@ -162,9 +133,9 @@ func TestAnAnswerStandsAloneUnlessItNeedsTheOtherFaults(t *testing.T) {
 
 func TestSomeTopicsGetTheirOwnAnswer(t *testing.T) {
 	kill := stopping(cluster.Kill, 0)
-	elsewhere := faultAt(0, cluster.Kill, "broker-2", func(a *Account) { a.Outages.From = after(-9) })
+	elsewhere := faultAt(0, cluster.Kill, "broker-2", func(a *Record) { a.Outages.From = after(-9) })
 	for name, test := range map[string]struct {
-		fault  Account
+		fault  Record
 		topics []string
 		want   string
 	}{
@@ -175,21 +146,21 @@ func TestSomeTopicsGetTheirOwnAnswer(t *testing.T) {
 		"a spared topic": {kill, []string{"clicks"}, "all 2 partitions stayed writable"},
 		"no replica":     {elsewhere, []string{"clicks"}, "hit no replica of the selection"},
 		"a voter": {
-			changed(elsewhere, func(a *Account) { a.Fault.Subject, a.Broker = "coordinator-1", -1 }),
+			changed(elsewhere, func(a *Record) { a.Fault.Subject, a.Broker = "coordinator-1", -1 }),
 			[]string{"clicks"},
 			"all 2 partitions stayed writable",
 		},
 		"an indirect hit": {
-			changed(kill, func(a *Account) { a.Nodes = []string{"broker-4"} }),
+			changed(kill, func(a *Record) { a.Nodes = []string{"broker-4"} }),
 			[]string{"orders"},
 			"1 of 3 partitions took no writes for 2.0 s",
 		},
 		"a partial answer": {
-			changed(kill, func(a *Account) { a.Answer.IsPartial = true }), []string{"clicks"}, "its effect on partitions was not observed",
+			changed(kill, func(a *Record) { a.Answer.IsPartial = true }), []string{"clicks"}, "its effect on partitions was not observed",
 		},
 		"no topic":       {kill, nil, ""},
 		"a consumer":     {faultAt(0, cluster.Kill, "consumer-1", nil), []string{"orders"}, ""},
-		"only elections": {changed(kill, func(a *Account) { a.Answer.IsOfElections = true }), []string{"orders"}, ""},
+		"only elections": {changed(kill, func(a *Record) { a.Answer.IsOfElections = true }), []string{"orders"}, ""},
 	} {
 		got := ""
 		e := seeing(both(withTopic("clicks", 2, 1), withTopic("__consumer_offsets", 1, 1)), test.fault)
@@ -203,11 +174,11 @@ func TestSomeTopicsGetTheirOwnAnswer(t *testing.T) {
 }
 
 func TestAPartitionKeepsTheOpenFaultThatHasHarmedIt(t *testing.T) {
-	open := func(a Account) Account { return changed(a, func(a *Account) { a.OverAt = time.Time{} }) }
+	open := func(a Record) Record { return changed(a, func(a *Record) { a.OverAt = time.Time{} }) }
 	harmless := faultAt(5, cluster.Stop, "broker-2", nil)
-	losing := changed(stopping(cluster.Kill), func(a *Account) { a.Losses = map[string]admin.LostRecords{"orders/0": {Records: 1}} })
+	losing := changed(stopping(cluster.Kill), func(a *Record) { a.Losses = map[string]admin.LostRecords{"orders/0": {Records: 1}} })
 	for name, test := range map[string]struct {
-		first, second Account
+		first, second Record
 		want          int32
 	}{
 		"an outage":  {open(stopping(cluster.Kill, 0)), harmless, 1},
@@ -215,7 +186,7 @@ func TestAPartitionKeepsTheOpenFaultThatHasHarmedIt(t *testing.T) {
 		"a recovery": {stopping(cluster.Kill, 0), harmless, 2},
 		"no harm":    {open(stopping(cluster.Kill)), harmless, 2},
 		"a second outage": {
-			open(stopping(cluster.Kill, 0)), changed(harmless, func(a *Account) { a.Outages = stopping(cluster.Kill, 0).Outages }), 2,
+			open(stopping(cluster.Kill, 0)), changed(harmless, func(a *Record) { a.Outages = stopping(cluster.Kill, 0).Outages }), 2,
 		},
 	} {
 		if got := concludeFrom(test.first, test.second).OfPartition("orders", firstPartition).Broker; got != test.want {
@@ -225,13 +196,13 @@ func TestAPartitionKeepsTheOpenFaultThatHasHarmedIt(t *testing.T) {
 }
 
 func TestASparedPartitionGetsTheDoubtsOfTheWholeAnswer(t *testing.T) {
-	for want, fault := range map[string]Account{
+	for want, fault := range map[string]Record{
 		"orders/0 stayed writable":                       stopping(cluster.Kill, 1),
 		"no outage was seen; only a client shows delays": stopping(cluster.Slow),
-		"no blocked write seen":                          changed(stopping(cluster.PauseReplication), func(a *Account) { a.IsIdle = true }),
+		"no blocked write seen":                          changed(stopping(cluster.PauseReplication), func(a *Record) { a.IsIdle = true }),
 
-		"at least 2 partitions had no leader, the longest for 1.0 s": changed(stopping(cluster.Kill), func(a *Account) {
-			a.Answer = outage.OfElections(9, 2, time.Second)
+		"at least 2 partitions had no leader, the longest for 1.0 s": changed(stopping(cluster.Kill), func(a *Record) {
+			a.Answer = outage.Answer{Total: 9, Worst: outage.Share{Partitions: 2, Longest: time.Second}, IsOfElections: true}
 		}),
 	} {
 		if got := concludeFrom(fault).OfPartition("orders", firstPartition).Answer.String(); got != want {
@@ -241,7 +212,7 @@ func TestASparedPartitionGetsTheDoubtsOfTheWholeAnswer(t *testing.T) {
 }
 
 func TestOtherFaultsExplainThePartitionsBesideACalmOne(t *testing.T) {
-	calm := changed(stopping(cluster.Stop), func(a *Account) { a.Answer.ByOthers, a.Answer.IsBesideOutage = 2, true })
+	calm := changed(stopping(cluster.Stop), func(a *Record) { a.Answer.ByOthers, a.Answer.IsBesideOutage = 2, true })
 	alone, beside := concludeFrom(calm).Faults[0].Answer.String(), concludeFrom(calm, stopping(cluster.Stop)).Faults[0].Answer.String()
 	if alone != "7 of 9 partitions stayed writable; 2 partitions failed for another reason" || beside != "caused no outage" {
 		t.Errorf("got %q alone, and %q beside another fault", alone, beside)

@@ -6,33 +6,22 @@ import (
 
 	"kdrill/admin/statement"
 	"kdrill/cluster"
+	"kdrill/cluster/fault"
 )
 
-// course returns how far the recovery from a fault is, as far as the evidence shows.
-func (e *Evidence) course(a *Account) statement.Statement {
-	switch {
-	case e.Excerpt == nil:
-	case a.Open() && a.Started > 0 && e.Excerpt.IsMeasured: // "restarting" would be read as the present
-		return said(statement.NotBackByTheEnd)
-	case a.Broker >= 0 && !a.Open() && !a.IsReplaced: // the timeline has only the end of the recovery
-		return timed(statement.InSyncAgain, a.OverAt.Sub(a.Fault.At))
-	case e.Outages.From.IsZero() && a.IsOfCluster():
-		return statement.Statement{}
-	}
-	return a.progress(e.Now)
-}
-
-// progress returns how far the recovery from a fault is.
-func (j *Joined) progress(now time.Time) statement.Statement {
+// Course returns how far the recovery from a fault is. Only the rest of a session timeout depends on now.
+func (j *Record) Course(now time.Time) statement.Statement {
 	back := j.BackAfter()
 	left := j.Left(now)
 	switch {
+	case j.Abandoned != "":
+		return because(statement.RecoveryUnknown, j.Abandoned)
 	case j.IsReplaced:
 		return said(statement.EndedByNextFault)
 	case j.Unnoticed:
 		return timed(statement.NoFailover, back)
-	case j.InSync > 0 && !j.Open():
-		return timed(statement.InSyncAgain, j.OverAt.Sub(j.Fault.At))
+	case j.Broker >= 0 && !j.Open():
+		return j.catchUpTook()
 	case j.HasRebalanced():
 		return timed(statement.Rebalanced, j.Returned)
 	case back > 0 && j.Open() && j.Broker >= 0:
@@ -57,6 +46,34 @@ func (c *Clock) BackAfter() time.Duration {
 	return cmp.Or(c.Resumed, c.Returned)
 }
 
+// catchUpTook divides the time of a broker's fault. Its absence is the user's choice, and only the rest is the cluster's recovery.
+func (c *Clock) catchUpTook() statement.Statement {
+	took, back := c.OverAt.Sub(c.Fault.At), c.BackAfter()
+	if back == 0 { // the timeline has only the end
+		return timed(statement.Lasted, took)
+	}
+
+	s := timed(statement.InSyncAgain, back)
+	s.Duration.Own = max(took-back, 0)
+	if c.fault().KeepsRunning {
+		s.Condition = statement.HealedInSync
+	} else if c.course() == fault.Controlled && c.Exited < back { // it served until it exited
+		s.Duration.Length -= c.Exited
+	}
+	if c.Late {
+		s.Duration.Bound = statement.AtLeast
+	}
+	return s
+}
+
+// Pending is [Record.Course], unless the cluster cannot recover by itself.
+func (j *Record) Pending(now time.Time) statement.Statement {
+	if j.Open() && j.Blocked != "" {
+		return because(statement.Hindered, j.Blocked)
+	}
+	return j.Course(now)
+}
+
 // catchUp returns the progress of a broker that is a member again. It may have rejoined while its fault lasts, for example because it
 // reaches the quorum, but no other broker.
 func (c *Clock) catchUp() statement.Statement {
@@ -70,7 +87,7 @@ func (c *Clock) catchUp() statement.Statement {
 }
 
 // detection returns how the cluster has noticed a fault whose node is still away.
-func (j *Joined) detection() statement.Statement {
+func (j *Record) detection() statement.Statement {
 	isTimed := j.Detected > 0 && !j.Late && !j.WasAway
 	wasLearntLater := j.Heard || j.Group != ""
 	switch {

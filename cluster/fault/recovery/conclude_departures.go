@@ -20,11 +20,11 @@ type Departure struct {
 }
 
 // Departures returns those of all brokers with replicas that are down, the oldest first. It needs Now, Snapshot and Troubles.
-func (e *Evidence) Departures() []Departure {
+func (e *View) Departures() []Departure {
 	return e.departuresOf(func(b *admin.Broker) bool { return !b.Registered && e.Snapshot.Loads()[b.ID].Replicas > 0 })
 }
 
-func (e *Evidence) departuresOf(isMeant func(*admin.Broker) bool) (all []Departure) {
+func (e *View) departuresOf(isMeant func(*admin.Broker) bool) (all []Departure) {
 	if e.Snapshot == nil || e.Snapshot.Problem != "" {
 		return nil
 	}
@@ -36,13 +36,13 @@ func (e *Evidence) departuresOf(isMeant func(*admin.Broker) bool) (all []Departu
 	}
 	slices.SortStableFunc(all, func(a, b Departure) int { return a.Since.At().Compare(b.Since.At()) })
 	for i := range all {
-		e.describe(&all[i])
+		e.describe(&all[i], all[i+1:])
 	}
 	return all
 }
 
 // withDeparture adds a broker to those that left at the same time, or else as a new departure.
-func (e *Evidence) withDeparture(all []Departure, b *admin.Broker) []Departure {
+func (e *View) withDeparture(all []Departure, b *admin.Broker) []Departure {
 	since := e.Snapshot.DepartureOf(b)
 	if since.Latest.IsZero() {
 		since.Latest = cmp.Or(e.Snapshot.Looks.Last(), e.Snapshot.At)
@@ -62,7 +62,7 @@ func (e *Evidence) withDeparture(all []Departure, b *admin.Broker) []Departure {
 	return append(all, d)
 }
 
-func (e *Evidence) describe(d *Departure) {
+func (e *View) describe(d *Departure, later []Departure) {
 	names := make([]string, len(d.Brokers))
 	for i, id := range d.Brokers {
 		names[i] = admin.NodeName(id)
@@ -75,11 +75,11 @@ func (e *Evidence) describe(d *Departure) {
 	d.What = human.And(names) + when
 	d.Names = []string{d.What, human.Some(names, 1) + when, human.Some(names, 1) + " down"}
 	d.Began, d.Broker, d.IsOfCluster = d.Since.At(), d.Brokers[0], true
-	d.Answer = e.answerTo(d)
+	d.Answer = e.answerTo(d, later)
 }
 
 // answerTo says what the absence of some brokers means now. Kafka does not remember for how long their failover took.
-func (e *Evidence) answerTo(d *Departure) statement.Answer {
+func (e *View) answerTo(d *Departure, later []Departure) statement.Answer {
 	var load admin.Load
 	for _, id := range d.Brokers {
 		own := e.Snapshot.Loads()[id]
@@ -87,7 +87,7 @@ func (e *Evidence) answerTo(d *Departure) statement.Answer {
 		load.Behind += own.Behind
 	}
 
-	all := e.failingWith(d.Brokers)
+	all := e.failingWith(d.Brokers, later)
 	if load.Ceded > 0 {
 		all = append(all, statement.Statement{Condition: statement.LedByOthers, Subject: statement.Partitions(load.Ceded)})
 	}
@@ -103,13 +103,17 @@ func (e *Evidence) answerTo(d *Departure) statement.Answer {
 	return statement.Answer{Main: all[0], Notes: all[1:]}
 }
 
-// failingWith counts the partitions in each failing state that have a replica on one of some brokers.
-func (e *Evidence) failingWith(brokers []int32) (all []statement.Statement) {
+// failingWith counts the partitions in each failing state that some brokers have stopped: they had the last replica that failed.
+func (e *View) failingWith(brokers []int32, later []Departure) (all []statement.Statement) {
 	isDown := func(id int32) bool { return slices.Contains(brokers, id) }
+	failedLater := func(id int32) bool {
+		return slices.ContainsFunc(later, func(d Departure) bool { return slices.Contains(d.Brokers, id) })
+	}
 	for _, t := range e.Troubles {
 		s := statement.Statement{Condition: statement.Failing, Cause: statement.Cause{State: t.Condition}}
 		for _, at := range t.Partitions {
-			if p, exists := e.Snapshot.Partition(at); exists && slices.ContainsFunc(p.Replicas, isDown) {
+			p, exists := e.Snapshot.Partition(at)
+			if exists && slices.ContainsFunc(p.Replicas, isDown) && !slices.ContainsFunc(p.Replicas, failedLater) {
 				s.Subject.Count++
 				s.Subject.Name = at.String()
 			}

@@ -83,7 +83,7 @@ func TestBrokersThatLeftUnseenGetAnAnswer(t *testing.T) {
 	} {
 		s := lateCluster(test.down...)
 		s.Failures = test.failures
-		got := Conclude(Evidence{Now: s.At, Snapshot: s, Troubles: health.TroublesOf(s)}).Unseen
+		got := Conclude(View{Now: s.At, Snapshot: s, Troubles: health.TroublesOf(s)}).Unseen
 		if len(got) != len(test.want) {
 			t.Errorf("%s: got %+v", name, got)
 			continue
@@ -98,7 +98,7 @@ func TestBrokersThatLeftUnseenGetAnAnswer(t *testing.T) {
 
 func TestADepartureLeavesOutTheTroubleOfADeletedTopic(t *testing.T) {
 	deleted := health.Troubles{{Condition: admin.Leaderless, Partitions: []admin.TopicPartition{{Topic: "deleted"}}}}
-	got := Conclude(Evidence{Now: after(310), Snapshot: lateCluster(2), Troubles: deleted}).Unseen
+	got := Conclude(View{Now: after(310), Snapshot: lateCluster(2), Troubles: deleted}).Unseen
 	if len(got) != 1 || strings.Contains(got[0].Answer.String(), "offline") {
 		t.Errorf("got %+v", got)
 	}
@@ -107,7 +107,7 @@ func TestADepartureLeavesOutTheTroubleOfADeletedTopic(t *testing.T) {
 func TestAnObservedDepartureIsOnlyInAReport(t *testing.T) {
 	s := lateCluster(2, 5)
 	s.Brokers[1].GoneAt = after(305)
-	e := Evidence{Now: s.At, Snapshot: s}
+	e := View{Now: s.At, Snapshot: s}
 	if got := Conclude(e).Unseen; len(got) > 0 {
 		t.Errorf("got %+v", got)
 	}
@@ -122,7 +122,7 @@ func TestAnObservedDepartureIsOnlyInAReport(t *testing.T) {
 }
 
 func TestDeparturesAreThoseOfMissingBrokersWithReplicas(t *testing.T) {
-	e := Evidence{Now: after(310), Snapshot: lateCluster(2, 5)}
+	e := View{Now: after(310), Snapshot: lateCluster(2, 5)}
 	if got := e.Departures(); len(got) != 1 || !slices.Equal(got[0].Brokers, []int32{2}) {
 		t.Errorf("got %+v, want only broker-2", got)
 	}
@@ -130,7 +130,7 @@ func TestDeparturesAreThoseOfMissingBrokersWithReplicas(t *testing.T) {
 
 func TestAnUnknownStateIsNoFailureOfADeparture(t *testing.T) {
 	unknown := health.Trouble{Condition: admin.ConditionUnknown, Partitions: []admin.TopicPartition{{Topic: "orders"}}}
-	e := Evidence{Now: after(310), Snapshot: lateCluster(2), Troubles: health.Troubles{unknown}}
+	e := View{Now: after(310), Snapshot: lateCluster(2), Troubles: health.Troubles{unknown}}
 	if got := e.Departures()[0].Answer.String(); strings.Contains(got, "unknown") {
 		t.Error(got)
 	}
@@ -139,7 +139,7 @@ func TestAnUnknownStateIsNoFailureOfADeparture(t *testing.T) {
 func TestBrokersLeaveTogetherOnlyOnTheSameEvidence(t *testing.T) {
 	at := time.Unix(1e9, 0)
 	for kind, want := range map[admin.BeginningKind]int{admin.Observed: 1, admin.Inferred: 2} {
-		e := Evidence{Snapshot: &admin.Snapshot{At: at}}
+		e := View{Snapshot: &admin.Snapshot{At: at}}
 		first := Departure{Brokers: []int32{1}, Since: admin.Beginning{Kind: kind, Earliest: at, Latest: at}}
 		if got := e.withDeparture([]Departure{first}, &admin.Broker{ID: 2, GoneAt: at}); len(got) != want {
 			t.Errorf("beside one that is %s: got %d departures, want %d", kind, len(got), want)

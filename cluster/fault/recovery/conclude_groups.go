@@ -6,33 +6,15 @@ import (
 	"strings"
 	"time"
 
-	"kdrill/admin"
 	"kdrill/admin/statement"
 	"kdrill/cluster"
-	"kdrill/cluster/fault"
 	"kdrill/internal/human"
 )
 
-// GroupCost is what the fault of its coordinator has cost a group.
-type GroupCost struct {
-	Name          string
-	From          time.Time
-	Moved         time.Duration       // until a reading showed another coordinator, 0 if none has
-	Commit        statement.Statement // NextCommit or NoCommit; zero if the group was idle, or was not watched
-	HasRebalanced bool
-}
-
-// rebalancingStates are those of classic groups, and then those of KIP-848.
-var rebalancingStates = []string{"PreparingRebalance", "CompletingRebalance", "Assigning", "Reconciling"}
-
-func (e *Evidence) eventsOfGroups() (all []*admin.Event) {
-	for i := 0; len(e.Faults) > 0 && i < len(e.Events); i++ {
-		event := &e.Events[i]
-		if (event.Kind == admin.KindGroup || event.Kind == admin.KindCommit) && !event.At.Before(e.Faults[0].Fault.At) {
-			all = append(all, event)
-		}
-	}
-	return all
+// GroupResult is the cost for a group with its statement.
+type GroupResult struct {
+	GroupCost
+	Commit statement.Statement // NextCommit or NoCommit; zero if the group was idle, or was not watched
 }
 
 // aimedGroup returns the group as whose coordinator the user has named the broker, or "".
@@ -43,58 +25,27 @@ func (c *Clock) aimedGroup() string {
 	return ""
 }
 
-// groupsOf returns the groups that have lost their coordinator by a fault: the one that the user has named, and then the worst.
-func (e *Evidence) groupsOf(a *Account) (all []GroupCost) {
-	if a.course() == fault.KeepsMembership && a.Gone == 0 { // coordinators move for another reason
-		return nil
-	}
-
-	isListed := map[string]bool{}
-	for i, event := range e.groupEvents {
-		isDuring := !event.At.Before(a.Fault.At) && (a.Open() || event.At.Before(a.Period().To))
-		isLoss := slices.Contains(a.Nodes, event.Old) && (event.Kind == admin.KindGroup || event.New == "")
-		if isDuring && isLoss && !isListed[event.Subject] {
-			isListed[event.Subject] = true
-			all = append(all, e.followGroup(a, e.groupEvents[i:]))
+// worstGroups returns the group that the user has named, and then the worst.
+func (a *Record) worstGroups() (all []GroupResult) {
+	for _, g := range a.Groups {
+		result := GroupResult{GroupCost: g}
+		switch {
+		case !g.CommittedAt.IsZero():
+			result.Commit = timed(statement.NextCommit, g.CommittedAt.Sub(g.From))
+		case g.IsWatched:
+			end := slices.MinFunc([]time.Time{cmp.Or(g.WatchedUntil, a.AsOf), a.AsOf}, time.Time.Compare)
+			result.Commit = timed(statement.NoCommit, max(end.Sub(g.From), 0))
 		}
+		all = append(all, result)
 	}
 
-	rank := func(g GroupCost) int {
+	rank := func(g GroupResult) int {
 		return slices.Index([]bool{g.Name == a.aimedGroup(), g.Commit.Condition == statement.NoCommit, true}, true)
 	}
-	slices.SortStableFunc(all, func(g, h GroupCost) int {
+	slices.SortStableFunc(all, func(g, h GroupResult) int {
 		return cmp.Or(rank(g)-rank(h), cmp.Compare(h.Commit.Duration.Length, g.Commit.Duration.Length))
 	})
 	return all
-}
-
-// followGroup reads the events of a group, from the loss of its coordinator until its next commit.
-func (e *Evidence) followGroup(a *Account, events []*admin.Event) GroupCost {
-	g := GroupCost{Name: events[0].Subject, From: a.Fault.At}
-	isWatched := events[0].Kind == admin.KindCommit
-	end := cmp.Or(a.OverAt, e.Now)
-	if isWatched {
-		g.From = events[0].At // a later node of the command
-		end = slices.MinFunc([]time.Time{end.Add(commitsWatchedFor), e.Now}, time.Time.Compare)
-		g.Commit = timed(statement.NoCommit, max(end.Sub(g.From), 0))
-	}
-
-	for _, event := range events {
-		since := event.At.Sub(g.From)
-		switch {
-		case event.Subject != g.Name, event.At.After(end):
-		case event.Kind == admin.KindCommit && event.New != "":
-			g.Commit, end = timed(statement.NextCommit, since), event.At // the same reading may show a rebalance
-		case event.Kind == admin.KindCommit:
-		case slices.Contains(a.Nodes, event.Old):
-			g.Moved = cmp.Or(g.Moved, since)
-		case event.New == "gone" && isWatched:
-			g.Commit, end = timed(statement.NoCommit, since), event.At
-		case event.Kind == admin.KindGroup && event.Rebalance != "", slices.Contains(rebalancingStates, event.New):
-			g.HasRebalanced = true
-		}
-	}
-	return g
 }
 
 // GroupsAnswer sums up [Fault.Groups] with the longest times. Its main statement is zero without groups.
@@ -144,7 +95,7 @@ func (f *Fault) DescribeGroups() string {
 type Reader struct {
 	Group     string
 	Consumers []string
-	Costs     []GroupCost // one for each fault of its coordinator
+	Costs     []GroupResult // one for each fault of its coordinator
 	Result    statement.Statement
 }
 
@@ -159,7 +110,7 @@ func (c *Conclusions) Readers() (all []Reader) {
 	}
 
 	hitsCluster := slices.ContainsFunc(c.Faults, func(f Fault) bool { return f.IsOfCluster })
-	for _, n := range cmp.Or(c.evidence.Status, &cluster.Status{}).Nodes {
+	for _, n := range cmp.Or(c.view.Status, &cluster.Status{}).Nodes {
 		hasSeenFaults := n.State == cluster.Serving && n.Started.Before(c.Begin())
 		if n.Group != "" && !n.Demo && hasSeenFaults && hitsCluster {
 			r := find(n.Group)

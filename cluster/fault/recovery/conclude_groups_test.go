@@ -31,7 +31,7 @@ func TestAResultNamesTheGroupsThatLostTheirCoordinator(t *testing.T) {
 	newMember := changed(groupEvent(5, "billing", "1 member", "1 member"), func(e *admin.Event) { e.Rebalance = "a left, b joined" })
 	two := events{begin, watched("mail"), moved, commit, groupEvent(6, "mail", "Stable", "PreparingRebalance"), committedAt(9, "mail")}
 	for name, test := range map[string]struct {
-		fault  Account
+		fault  Record
 		events events
 		want   string
 	}{
@@ -49,11 +49,11 @@ func TestAResultNamesTheGroupsThatLostTheirCoordinator(t *testing.T) {
 			kill, two, "Groups mail and billing lost their coordinator: next commit within 9.0 s, mail rebalanced.",
 		},
 		"a named group": {
-			changed(kill, func(a *Account) { a.Fault.Role = "group-coordinator:billing" }), two,
+			changed(kill, func(a *Record) { a.Fault.Role = "group-coordinator:billing" }), two,
 			"Groups billing and mail lost their coordinator: next commit within 9.0 s, mail rebalanced.",
 		},
 		"a named leader": {
-			changed(kill, func(a *Account) { a.Fault.Role = "leader:billing" }), two,
+			changed(kill, func(a *Record) { a.Fault.Role = "leader:billing" }), two,
 			"Groups mail and billing lost their coordinator: next commit within 9.0 s, mail rebalanced.",
 		},
 		"another broker":     {kill, events{groupEvent(2, "billing", "broker-3", "broker-2")}, ""},
@@ -63,13 +63,13 @@ func TestAResultNamesTheGroupsThatLostTheirCoordinator(t *testing.T) {
 		"a leader":           {kill, events{changed(moved, func(e *admin.Event) { e.Kind, e.New = admin.KindOffline, "" })}, ""},
 		"a paused follower":  {stopping(cluster.PauseReplication, 0), events{moved}, ""},
 		"a slow broker's end": {
-			changed(stopping(cluster.Slow, 0), func(a *Account) { a.Gone = time.Second }),
+			changed(stopping(cluster.Slow, 0), func(a *Record) { a.Gone = time.Second }),
 			events{moved},
 			lost + "new one within 2.0 s, " + calm,
 		},
 	} {
 		e := evidenceOf(100, faultAt(-9, cluster.Kill, "coordinator-1", nil), test.fault)
-		e.Events = test.events
+		e.Faults[1].Groups = e.Faults[1].groupsIn(test.events)
 		if got := Conclude(e).Faults[1].DescribeGroups(); got != test.want {
 			t.Errorf("%s:\n got %q\nwant %q", name, got, test.want)
 		}
@@ -97,7 +97,8 @@ func TestTestConsumersAndWatchedGroupsGetALane(t *testing.T) {
 	} {
 		e := evidenceOf(9, faultAt(0, cluster.Kill, test.fault, nil))
 		e.Status = &cluster.Status{Nodes: []cluster.NodeStatus{test.node}}
-		e.Events = []admin.Event{watched("billing"), groupEvent(2, "idle", "broker-1", "broker-2"), committedAt(5, "billing")}
+		events := []admin.Event{watched("billing"), groupEvent(2, "idle", "broker-1", "broker-2"), committedAt(5, "billing")}
+		e.Faults[0].Groups = e.Faults[0].groupsIn(events)
 
 		got := ""
 		for _, r := range new(Conclude(e)).Readers() {

@@ -1,17 +1,19 @@
 package recovery
 
 import (
+	"cmp"
 	"slices"
 	"strconv"
 
 	"kdrill/admin"
+	"kdrill/admin/apps/waits"
 	"kdrill/admin/health"
 	"kdrill/admin/statement"
 )
 
 // MeaningFor returns whether a partition takes writes now, and what one more failure would do. It is empty without a snapshot.
 func (c *Conclusions) MeaningFor(t *admin.Topic, p *admin.Partition) statement.Meaning {
-	e := &c.evidence
+	e := &c.view
 	if e.Snapshot == nil {
 		return nil
 	}
@@ -26,8 +28,9 @@ func (c *Conclusions) MeaningFor(t *admin.Topic, p *admin.Partition) statement.M
 
 	verdict := about(statement.PartitionWorks, strconv.Itoa(int(p.ID)))
 	isClusterWell := len(e.Troubles) == 0 && len(c.Waiting) == 0 && e.Health.Level != health.Broken
-	if producer := e.Awaited[at]; producer != "" { // for example, behind a write to another partition on the same connection
-		verdict.Condition, verdict.Cause.Name = statement.ProducerWaits, producer
+	isAwaited := func(w waits.Wait) bool { return w.Does == waits.Write && partitionOf(w) == at }
+	if i := slices.IndexFunc(e.openWaits, isAwaited); i >= 0 { // for example, behind a write to another partition on the same connection
+		verdict.Condition, verdict.Cause.Name = statement.ProducerWaits, cmp.Or(e.openWaits[i].Client, "a producer")
 	} else if isClusterWell {
 		verdict.Condition = statement.WritesWork
 	}
@@ -38,7 +41,7 @@ func (c *Conclusions) MeaningFor(t *admin.Topic, p *admin.Partition) statement.M
 	return statement.Meaning{verdict, e.missingReplicas(at, t, p), nextFailure(replicasOf(t, p))}
 }
 
-func (e *Evidence) failureOf(p *admin.Partition, state admin.PartitionState) statement.Statement {
+func (e *View) failureOf(p *admin.Partition, state admin.PartitionState) statement.Statement {
 	isRefusing := state.Condition == admin.TooFewInSync
 	first := e.Snapshot.Awaits(p)
 	switch {
@@ -59,7 +62,7 @@ func (e *Evidence) failureOf(p *admin.Partition, state admin.PartitionState) sta
 	return statement.Statement{Condition: statement.FailsBecause, Cause: statement.Cause{State: state.Condition, Why: state.Why()}}
 }
 
-func (e *Evidence) missingReplicas(at admin.TopicPartition, t *admin.Topic, p *admin.Partition) statement.Statement {
+func (e *View) missingReplicas(at admin.TopicPartition, t *admin.Topic, p *admin.Partition) statement.Statement {
 	out := p.Out()
 	s := blaming(statement.LeftISR, admin.NodeName(out[0]))
 	s.Replicas = replicasOf(t, p)
@@ -99,7 +102,7 @@ type Failure struct {
 // FailingTopics returns the topics with partitions that fail now, also in an ordinary failover.
 func (c *Conclusions) FailingTopics() map[string]Failure {
 	all := map[string]Failure{}
-	for _, t := range c.evidence.Troubles {
+	for _, t := range c.view.Troubles {
 		if !t.Condition.Fails() {
 			continue
 		}
@@ -113,9 +116,9 @@ func (c *Conclusions) FailingTopics() map[string]Failure {
 }
 
 // AllWork reports whether every partition is known to take writes.
-func (c *Conclusions) AllWork() bool { return len(c.evidence.Troubles) == 0 }
+func (c *Conclusions) AllWork() bool { return len(c.view.Troubles) == 0 }
 
 // IsFailingOver reports whether some partitions are in a step of an ordinary failover, before their ISRs have shrunk.
 func (c *Conclusions) IsFailingOver() bool {
-	return slices.ContainsFunc(c.evidence.Troubles, func(t health.Trouble) bool { return t.IsPassing })
+	return slices.ContainsFunc(c.view.Troubles, func(t health.Trouble) bool { return t.IsPassing })
 }

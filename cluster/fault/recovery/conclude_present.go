@@ -15,7 +15,7 @@ import (
 )
 
 // failing counts the partitions that fail now, unless an ordinary failover explains them all.
-func (e *Evidence) failing() (byState []statement.Statement, internal statement.Statement) {
+func (e *View) failing() (byState []statement.Statement, internal statement.Statement) {
 	if e.Health.Level != health.Broken && e.Troubles.Lasting() == nil {
 		return nil, internal
 	}
@@ -59,11 +59,12 @@ func onlyTopic(outages outage.History) (topic string) {
 	return topic
 }
 
-func (e *Evidence) waiting() (all []statement.Statement) {
-	for _, w := range e.Waiting {
+// waiting returns a statement for each client that cannot write, or cannot read.
+func (e *View) waiting() (all []statement.Statement) {
+	for _, w := range Worst(e.openWaits) {
 		s := about(statement.CannotRead, w.Client)
-		s.Duration = statement.Duration{Length: max(e.Now.Sub(w.From), 0), IsOpen: true}
-		if unread := UnreadPartitions(e.Clocks, w); unread > 0 {
+		s.Duration = statement.Duration{Length: w.Took(), IsOpen: true}
+		if unread := UnreadPartitions(e.clocks, w); unread > 0 {
 			s.Condition, s.Subject.Count = statement.CannotReadSome, unread
 		}
 		if w.Does == waits.Write {
@@ -88,17 +89,12 @@ func UnreadPartitions(clocks []Clock, w waits.Wait) int {
 }
 
 // stalledPlace names or counts the partitions that a client cannot write to now. It returns "" if they are unknown.
-func (e *Evidence) stalledPlace(client string) (place string) {
-	if !e.Step.IsZero() {
-		return ""
-	}
-
+func (e *View) stalledPlace(client string) (place string) {
 	partitions := map[string]bool{}
-	for i := range e.Clocks {
-		for _, stall := range e.Clocks[i].Stalled {
-			if stall.By == client {
-				partitions[stall.Of], place = true, stall.Of
-			}
+	for _, w := range e.openWaits {
+		if w.Client == client && w.Does == waits.Write && w.Topic != "" {
+			place = w.Partition.String()
+			partitions[place] = true
 		}
 	}
 	if len(partitions) > 1 {
@@ -109,7 +105,7 @@ func (e *Evidence) stalledPlace(client string) (place string) {
 
 // meaning returns what the state of the cluster means for its clients. It is empty without a fault while no partition fails, and during
 // an ordinary failover, which the answer explains.
-func (e *Evidence) meaning(waiting []statement.Statement) statement.Meaning {
+func (e *View) meaning(waiting []statement.Statement) statement.Meaning {
 	s, shown := e.Counted, e.shown()
 	switch {
 	case shown == nil, len(e.Troubles) > 0 && e.Troubles[0].Condition.Fails():
@@ -140,7 +136,7 @@ func (e *Evidence) meaning(waiting []statement.Statement) statement.Meaning {
 }
 
 // lastingFailure returns why partitions fail beyond a failover. It counts them unless an answer does.
-func (e *Evidence) lastingFailure() statement.Meaning {
+func (e *View) lastingFailure() statement.Meaning {
 	trouble := e.Troubles.Lasting()
 	if trouble == nil {
 		return nil
@@ -176,11 +172,11 @@ func nameFew(partitions []admin.TopicPartition) string {
 }
 
 // doubt returns why clients may suffer although no partition is known to fail.
-func (e *Evidence) doubt(shown *Account, waiting []statement.Statement) statement.Statement {
+func (e *View) doubt(shown *Record, waiting []statement.Statement) statement.Statement {
 	brokers := e.Counted.Brokers
 	cutOff := slices.IndexFunc(brokers, func(b admin.Broker) bool { return b.IsCutOff() })
 	hasSilentBroker := slices.ContainsFunc(brokers, func(b admin.Broker) bool { return b.Registered && b.Error != "" })
-	hasIdlePause := slices.ContainsFunc(e.Clocks, func(c Clock) bool { return c.IsIdle && c.Open() })
+	hasIdlePause := slices.ContainsFunc(e.clocks, func(c Clock) bool { return c.IsIdle && c.Open() })
 	switch {
 	case cutOff >= 0:
 		return e.oldLeader(brokers[cutOff].ID)
@@ -190,7 +186,7 @@ func (e *Evidence) doubt(shown *Account, waiting []statement.Statement) statemen
 		return statement.Statement{Condition: statement.ConsumerFailed, Subject: waiting[0].Subject}
 	case len(waiting) > 0:
 		return because(statement.ClientWaits, waiting[0].Long())
-	case hasSilentBroker, slices.ContainsFunc(e.Clocks, mayHarmUnseen):
+	case hasSilentBroker, slices.ContainsFunc(e.clocks, mayHarmUnseen):
 		return said(statement.MayBeDelayed)
 	case len(e.Troubles) > 0:
 		return said(statement.WritesUnknown)
@@ -201,7 +197,7 @@ func (e *Evidence) doubt(shown *Account, waiting []statement.Statement) statemen
 }
 
 // hasHappened reports whether a time of a clock has passed at the moment of the evidence.
-func (e *Evidence) hasHappened(a *Account, sinceFault time.Duration) bool {
+func (e *View) hasHappened(a *Record, sinceFault time.Duration) bool {
 	return sinceFault > 0 && (e.Step.IsZero() || !a.Fault.At.Add(sinceFault).After(e.Step))
 }
 
@@ -216,7 +212,7 @@ func (c *Clock) StopsProcess() bool {
 }
 
 // oldLeader names the partitions that a cut-off broker has lost without learning of it.
-func (e *Evidence) oldLeader(broker int32) statement.Statement {
+func (e *View) oldLeader(broker int32) statement.Statement {
 	const mostNames = 2
 	var names []string
 	for at, former := range e.FormerLeaders {
@@ -233,7 +229,7 @@ func (e *Evidence) oldLeader(broker int32) statement.Statement {
 	return s
 }
 
-func (e *Evidence) unreadGroup(a *Account) statement.Statement {
+func (e *View) unreadGroup(a *Record) statement.Statement {
 	s := about(statement.AwaitsSession, a.Group)
 	s.Cause.Name = a.Fault.Subject
 	if a.Empty {
@@ -244,8 +240,8 @@ func (e *Evidence) unreadGroup(a *Account) statement.Statement {
 	return s
 }
 
-func (e *Evidence) hasHangingBroker() bool {
-	return slices.ContainsFunc(e.Faults, func(a Account) bool {
+func (e *View) hasHangingBroker() bool {
+	return slices.ContainsFunc(e.Faults, func(a Record) bool {
 		return a.hangs() && !a.IsReplaced && !e.hasHappened(&a, cmp.Or(a.Resumed, a.Exited))
 	})
 }
@@ -297,7 +293,7 @@ func nextFailure(r statement.Replicas) statement.Statement {
 }
 
 // danger returns whether a broker may acknowledge records that it will lose.
-func (e *Evidence) danger() statement.Meaning {
+func (e *View) danger() statement.Meaning {
 	s := e.Snapshot
 	if len(e.Faults) == 0 || s == nil || s.Problem != "" {
 		return nil
@@ -312,7 +308,7 @@ func (e *Evidence) danger() statement.Meaning {
 	return nil
 }
 
-func (e *Evidence) hasLostLeaders(broker int32) bool {
+func (e *View) hasLostLeaders(broker int32) bool {
 	for _, former := range e.FormerLeaders {
 		if former == broker {
 			return true

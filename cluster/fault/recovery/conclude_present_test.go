@@ -15,7 +15,7 @@ import (
 )
 
 // seeing returns the evidence about the cluster of package three, as a console has it. change may be nil.
-func seeing(change func(*admin.Snapshot) *admin.Snapshot, faults ...Account) Evidence {
+func seeing(change func(*admin.Snapshot) *admin.Snapshot, faults ...Record) View {
 	_, whole := three.Cluster(after(10))
 	whole.Controller = 3
 	s := &whole
@@ -78,17 +78,17 @@ var (
 
 func TestTheMeaningOfTheClustersState(t *testing.T) {
 	kill, pause := faultAt(0, cluster.Kill, "broker-1", nil), faultAt(0, cluster.Pause, "broker-1", nil)
-	ended := func(a Account) Account {
-		return changed(a, func(a *Account) { a.Resumed, a.OverAt = 5*time.Second, after(6) })
+	ended := func(a Record) Record {
+		return changed(a, func(a *Record) { a.Resumed, a.OverAt = 5*time.Second, after(6) })
 	}
 	voter, follower := faultAt(0, cluster.Kill, "coordinator-1", nil), faultAt(0, cluster.PauseReplication, "broker-1", nil)
-	consumer := faultAt(0, cluster.Kill, "consumer-1", func(a *Account) { a.Group, a.Partitions = "billing", 2 })
-	rebalanced := changed(consumer, func(a *Account) { a.Detected, a.Returned, a.OverAt = 6*time.Second, 7*time.Second, after(7) })
-	waiting := func(e Evidence, client, does string) Evidence {
-		e.Waiting = []waits.Wait{{Client: client, Does: does}}
+	consumer := faultAt(0, cluster.Kill, "consumer-1", func(a *Record) { a.Group, a.Partitions = "billing", 2 })
+	rebalanced := changed(consumer, func(a *Record) { a.Detected, a.Returned, a.OverAt = 6*time.Second, 7*time.Second, after(7) })
+	waiting := func(e View, client, does string) View {
+		e.Faults[0].Waits = []waits.Wait{{Client: client, Does: does, Open: true}}
 		return e
 	}
-	atStep := func(e Evidence, at float64) Evidence { return changed(e, func(e *Evidence) { e.Step = after(at) }) }
+	atStep := func(e View, at float64) View { return changed(e, func(e *View) { e.Step = after(at) }) }
 	tolerant := both(leaving(1), func(s *admin.Snapshot) *admin.Snapshot {
 		s.Topics[0].MinISR = 1
 		return s
@@ -97,8 +97,8 @@ func TestTheMeaningOfTheClustersState(t *testing.T) {
 		return new(changed(*s, func(s *admin.Snapshot) { s.Problem = "no answer" }))
 	}
 	for name, test := range map[string]struct {
-		evidence Evidence
-		want     string // the beginning, or all that follows a space
+		view View
+		want string // the beginning, or all that follows a space
 	}{
 		"no fault":           {seeing(nil), ""},
 		"a failover":         {seeing(missing(deadBroker), kill), ""},
@@ -116,7 +116,7 @@ func TestTheMeaningOfTheClustersState(t *testing.T) {
 		"a resumed broker":  {seeing(tolerant, ended(pause)), "Writes work now:"},
 		"before it resumed": {atStep(seeing(tolerant, ended(pause)), 3), "The other brokers take writes:"},
 		"a pause, then a kill": {
-			seeing(tolerant, changed(pause, func(a *Account) { a.IsReplaced, a.OverAt = true, after(1) }), kill), "Writes work now:",
+			seeing(tolerant, changed(pause, func(a *Record) { a.IsReplaced, a.OverAt = true, after(1) }), kill), "Writes work now:",
 		},
 		"below min ISR":        {seeing(leaving(2), kill), "Below min ISR: "},
 		"without a fault":      {seeing(leaving(2)), "3 partitions below min ISR: "},
@@ -132,23 +132,23 @@ func TestTheMeaningOfTheClustersState(t *testing.T) {
 		},
 		"a freed disk":        {seeing(nil, ended(faultAt(0, cluster.Fill, "broker-1", nil))), "Writes work now."},
 		"a mark":              {seeing(nil, faultAt(0, cluster.Mark, "broker-1", nil)), "Writes work now."},
-		"an idle pause's end": {seeing(nil, changed(ended(follower), func(a *Account) { a.IsIdle = true })), "Writes work now."},
+		"an idle pause's end": {seeing(nil, changed(ended(follower), func(a *Record) { a.IsIdle = true })), "Writes work now."},
 		"a waiting writer": {
 			waiting(seeing(nil, kill), "shop", waits.Write), "shop cannot write, although every partition has a leader.",
 		},
 		"a dead consumer": {seeing(nil, consumer), "Records wait: group billing waits for the session timeout of consumer-1."},
 		"its last consumer": {
-			seeing(nil, changed(consumer, func(a *Account) { a.Empty = true })), "Records wait: group billing has no members.",
+			seeing(nil, changed(consumer, func(a *Record) { a.Empty = true })), "Records wait: group billing has no members.",
 		},
 		"a rebalance":         {atStep(seeing(nil, rebalanced), 6.5), "Records wait: group billing is rebalancing."},
 		"after the rebalance": {seeing(nil, rebalanced), "Reads work now. Group billing is stable again."},
 		"an earlier consumer": {
 			waiting(seeing(nil, consumer, kill), "billing", waits.Read), "billing cannot read 2 partitions: their consumer has failed.",
 		},
-		"another group":     {waiting(seeing(nil, consumer, kill), "mail", waits.Read), "mail cannot read, although"},
+		"another group":     {waiting(seeing(nil, consumer, kill), "audit", waits.Read), "audit cannot read, although"},
 		"a recovered group": {waiting(seeing(nil, rebalanced, kill), "billing", waits.Read), "billing cannot read, although"},
 	} {
-		got := Conclude(test.evidence).Meaning.String()
+		got := Conclude(test.view).Meaning.String()
 		if !strings.HasPrefix(got, test.want) || (got == "") != (test.want == "") {
 			t.Errorf("%s:\n got %q\nwant %q", name, got, test.want)
 		}
@@ -159,7 +159,7 @@ func TestInternalPartitionsAreCountedApart(t *testing.T) {
 	own, internal := withTopic("clicks", 2, -1), withTopic("__consumer_offsets", 3, -1)
 	kill := faultAt(0, cluster.Kill, "broker-1", nil)
 	for name, test := range map[string]struct {
-		evidence              Evidence
+		view                  View
 		meaning, named, count string
 	}{
 		"both": {
@@ -180,7 +180,7 @@ func TestInternalPartitionsAreCountedApart(t *testing.T) {
 			"2 partitions wait for a follower's ack in orders, 1 partition waits for a new leader in orders, ",
 		},
 	} {
-		facts, count := Conclude(test.evidence), ""
+		facts, count := Conclude(test.view), ""
 		for _, s := range facts.Failing {
 			count += s.Long() + " in " + s.Cause.Name + ", "
 		}
@@ -210,13 +210,16 @@ func TestTheMeaningOfAPartitionsState(t *testing.T) {
 		s.Comparisons[0].Followers = []admin.FollowerEnd{{Broker: 3, MovedAt: s.At}}
 		return s
 	}
-	awaited := changed(seeing(nil), func(e *Evidence) { e.Awaited = map[admin.TopicPartition]string{{Topic: "orders"}: "shop"} })
-	waiting := changed(seeing(nil), func(e *Evidence) { e.Waiting = []waits.Wait{{Client: "shop"}} })
+	withWait := func(w waits.Wait) View {
+		w.Client, w.Open = "shop", true
+		return changed(seeing(nil), func(e *View) { e.Faults = []Record{{Waits: []waits.Wait{w}}} })
+	}
+	awaited, waiting := withWait(waitFor(0, 1)), withWait(waits.Wait{})
 	elsewhere := partition(func(p *admin.Partition) { p.Replicas, p.ISR, p.Leader = []int32{2, 3}, []int32{2, 3}, 2 })
 	offline := partition(func(p *admin.Partition) { p.Leader, p.ISR = -1, []int32{1} })
 	for name, test := range map[string]struct {
-		evidence Evidence
-		want     string
+		view View
+		want string
 	}{
 		"healthy":         {seeing(nil), "Writes work now. All replicas are in sync."},
 		"another offline": {seeing(withTopic("clicks", 1, -1)), "Partition 0 takes writes now. All replicas are in sync."},
@@ -256,8 +259,8 @@ func TestTheMeaningOfAPartitionsState(t *testing.T) {
 			"Whether writes work is unknown: ",
 		},
 	} {
-		orders, _ := test.evidence.Snapshot.Topic("orders")
-		if got := new(Conclude(test.evidence)).MeaningFor(orders, &orders.Partitions[0]).String(); !strings.HasPrefix(got, test.want) {
+		orders, _ := test.view.Snapshot.Topic("orders")
+		if got := new(Conclude(test.view)).MeaningFor(orders, &orders.Partitions[0]).String(); !strings.HasPrefix(got, test.want) {
 			t.Errorf("%s:\n got %q\nwant %q", name, got, test.want)
 		}
 	}
@@ -316,11 +319,11 @@ func TestAnUnknownStateIsNoFailureAndNoGoodNews(t *testing.T) {
 }
 
 func TestWithoutEvidenceNothingIsConcluded(t *testing.T) {
-	facts := Conclude(Evidence{Events: []admin.Event{watched("billing")}})
+	facts := Conclude(View{})
 	if facts.HasFaults() || facts.Shown() != nil || !facts.Begin().IsZero() || facts.Meaning != nil || len(facts.Caveats().Clauses()) > 0 {
 		t.Errorf("got %+v", facts)
 	}
-	if facts.MeaningFor(nil, nil) != nil || facts.Quorum().Periods != nil || Accounts(nil, outage.History{}) != nil {
+	if facts.MeaningFor(nil, nil) != nil || recordsOf(nil, outage.History{}) != nil {
 		t.Error("a part of the cluster has statements")
 	}
 	if concludeFrom(stopping(cluster.Kill, 0)).OfTopics([]string{"orders"}) != nil ||
@@ -331,13 +334,13 @@ func TestWithoutEvidenceNothingIsConcluded(t *testing.T) {
 
 func TestOnlyAReplacedLeaderThatStillRunsCanLoseRecords(t *testing.T) {
 	apart := missing(admin.Missing{ID: 2, Broker: true, Apart: true, Peer: 3, HasPeer: true})
-	for name, change := range map[string]func(*Evidence){
-		"":                      func(*Evidence) {},
-		"it has kept its leads": func(e *Evidence) { e.FormerLeaders = nil },
-		"another was replaced":  func(e *Evidence) { e.FormerLeaders[admin.TopicPartition{Topic: "orders"}] = 1 },
-		"a healed link":         func(e *Evidence) { e.Snapshot = seeing(nil).Snapshot },
-		"no broker answers":     func(e *Evidence) { e.Snapshot.Problem = "no answer" },
-		"no fault":              func(e *Evidence) { e.Faults = nil },
+	for name, change := range map[string]func(*View){
+		"":                      func(*View) {},
+		"it has kept its leads": func(e *View) { e.FormerLeaders = nil },
+		"another was replaced":  func(e *View) { e.FormerLeaders[admin.TopicPartition{Topic: "orders"}] = 1 },
+		"a healed link":         func(e *View) { e.Snapshot = seeing(nil).Snapshot },
+		"no broker answers":     func(e *View) { e.Snapshot.Problem = "no answer" },
+		"no fault":              func(e *View) { e.Faults = nil },
 	} {
 		e := seeing(apart, faultAt(0, cluster.Cut, "broker-2", nil))
 		e.FormerLeaders = map[admin.TopicPartition]int32{{Topic: "orders"}: 2}
@@ -357,8 +360,8 @@ func TestTheMarginIsOfTheWeakestPartitionThatLacksAReplica(t *testing.T) {
 		"first": {weak, strong}, "last": {strong, weak}, "beside a single replica": {single, weak},
 	} {
 		topics := []*admin.Topic{{Name: "orders", MinISR: 1, Partitions: partitions}, {Name: admin.OffsetsTopic, Internal: true, MinISR: 2}}
-		facts := Conclude(Evidence{
-			Faults: []Account{accountOf(cluster.Kill, "broker-4", "")}, Counted: &admin.Snapshot{Topics: topics},
+		facts := Conclude(View{
+			Faults: []Record{accountOf(cluster.Kill, "broker-4", "")}, Counted: &admin.Snapshot{Topics: topics},
 			Health: health.Health{UnderReplicated: 2},
 		})
 		if got := facts.Meaning.Explanation(); got != "2 replicas in sync, min ISR 1. Writes survive one more failure." {

@@ -6,145 +6,77 @@ import (
 	"time"
 
 	"kdrill/admin"
+	"kdrill/admin/outage"
 	"kdrill/admin/statement"
 	"kdrill/cluster"
-	"kdrill/cluster/fault"
-	"kdrill/internal/majority"
+	"kdrill/internal/human"
 )
 
-// Lapse has the times in which the controller or the quorum did not work. Without any, there is nothing to say.
-type Lapse struct {
-	Periods []Period
-	Result  statement.Statement
-}
-
-// Period is a time. One that lasts ends at the moment of the evidence.
-type Period struct{ From, To time.Time }
-
-func (l *Lapse) add(from time.Time, length time.Duration) {
-	if length > 0 {
-		l.Periods = append(l.Periods, Period{from, from.Add(length)})
-	}
-}
-
-func (l *Lapse) lastsUntil(now time.Time) bool {
-	return slices.ContainsFunc(l.Periods, func(p Period) bool { return !p.To.Before(now) })
-}
-
-// Turns returns the clock of each fault. A rolling restart has one for each node, because these fail at different times.
-func Turns(faults []Account, clocks []Clock) (all []*Clock) {
-	for i := range faults {
-		a := &faults[i]
-		if a.Fault.Turn == 0 {
-			all = append(all, &a.Clock)
-			continue
-		}
-		for n := range clocks {
-			if a.Includes(&clocks[n]) {
-				all = append(all, &clocks[n])
+// withQuorum adds what a lost quorum has meant. It is the reason for the outage of a broker, and the cost of the fault that lost it.
+func (e *View) withQuorum(answer statement.Answer, a *Record) statement.Answer {
+	switch lost := a.lostQuorum(); {
+	case a.lackedQuorum():
+		answer.Reasons = []statement.Statement{a.withoutQuorum()}
+	case !lost.IsZero():
+		var harmed []string
+		for i := range e.Faults {
+			if other := &e.Faults[i]; other.lackedQuorum() {
+				harmed = append(harmed, other.Fault.Subject)
 			}
 		}
+		if len(harmed) > 0 && !answer.IsOfLoss() {
+			return statement.Answer{Main: lost, Notes: []statement.Statement{blaming(statement.PreventedFailover, human.Some(harmed, 2))}}
+		}
+		return answer.LedBy(lost)
+	case a.Broker < 0 && a.Quorum > 0:
+		return answer.With(timed(statement.QuorumElected, a.Quorum))
+	case a.Broker < 0 && a.LedQuorum && a.Open() && a.Returned == 0:
+		return answer.With(said(statement.QuorumLacksLeader))
 	}
-	return all
+	return answer
 }
 
-// Controller returns the times until another broker became the controller.
-func (c *Conclusions) Controller() (l Lapse) {
-	e := &c.evidence
-	for _, clock := range Turns(e.Faults, e.Clocks) {
-		if clock.Controller == 0 {
-			continue
+// lackedQuorum reports whether partitions of the fault had to wait for the quorum.
+func (a *Record) lackedQuorum() bool {
+	const notable = time.Second
+	for _, p := range a.NoQuorum {
+		waited := func(s outage.Span) bool {
+			shared := slices.MinFunc([]time.Time{cmp.Or(s.To, a.AsOf), cmp.Or(p.To, a.AsOf)}, time.Time.Compare).Sub(later(s.From, p.From))
+			return s.Condition.Fails() && (shared > notable || s.IsOpen() && p.To.IsZero())
 		}
-
-		l.add(clock.Fault.At, clock.Controller)
-		l.Result = timed(statement.ControllerMoved, clock.Controller)
-		if next := e.controllerAfter(clock); admin.ParseBroker(next) >= 0 {
-			l.Result.Condition, l.Result.Cause.Name = statement.ControllerMovedTo, next
+		if a.Answer.HasOutage() && slices.ContainsFunc(a.Outages.Spans, waited) {
+			return true
 		}
 	}
-	return l
+	return false
 }
 
-// controllerAfter returns the node that has last taken over from the node of a fault, or "".
-func (e *Evidence) controllerAfter(c *Clock) (next string) {
-	for i := range e.Events {
-		if event := &e.Events[i]; event.Kind == admin.KindController && event.Old == c.Fault.Subject && event.At.After(c.Fault.At) {
-			next = event.New
-		}
-	}
-	return next
+func (a *Record) withoutQuorum() statement.Statement {
+	s := blaming(statement.WithoutQuorum, a.quorumName())
+	s.Duration.IsOpen = a.NoQuorum[len(a.NoQuorum)-1].To.IsZero()
+	return s
 }
 
-// Quorum returns the times in which the quorum had no leader or no majority. It has none if the faults do not explain a lost quorum.
-func (c *Conclusions) Quorum() (l Lapse) {
-	e := &c.evidence
-	for _, clock := range Turns(e.Faults, e.Clocks) {
-		switch elected := cmp.Or(clock.Quorum, clock.Returned); {
-		case !clock.LedQuorum && clock.Quorum == 0:
-		case elected > 0:
-			l.add(clock.Fault.At, elected)
-			l.Result = timed(statement.QuorumElected, elected)
-		default:
-			l.add(clock.Fault.At, e.Now.Sub(clock.Fault.At))
-			l.Result = said(statement.QuorumLacksLeader)
-		}
+func (a *Record) quorumName() string {
+	switch setup := cmp.Or(a.Fault.Setup, &admin.Setup{}); cluster.Metadata(setup.Mode) {
+	case cluster.ZooKeeper:
+		return "ZooKeeper"
+	case cluster.KRaft:
+		return "KRaft"
 	}
-	if lost := e.minority(c.Begin()); len(lost.Periods) > 0 {
-		l = Lapse{append(l.Periods, lost.Periods...), lost.Result}
-	}
-
-	isLost := e.Snapshot != nil && e.Snapshot.Failover().State == admin.FailoverLost
-	if isLost && !l.lastsUntil(e.Now) {
-		return Lapse{}
-	}
-	return l
+	return "the cluster"
 }
 
-// minority returns the times in which the faults left too few voters. No single clock knows them.
-func (e *Evidence) minority(begin time.Time) (l Lapse) {
-	if e.Status == nil || e.Status.Attached != nil { // a targets file may lack voters
-		return l
+// lostQuorum returns for how long the quorum was lost during the fault of a voter. It is zero for other faults.
+func (a *Record) lostQuorum() (s statement.Statement) {
+	if a.Broker >= 0 || !a.IsOfCluster() || len(a.NoQuorum) == 0 {
+		return s
 	}
 
-	away := e.votersAway(begin)
-	var edges []time.Time
-	for _, p := range away {
-		edges = append(edges, p.From, p.To)
+	s = blaming(statement.LostQuorum, a.quorumName())
+	for _, p := range a.NoQuorum {
+		s.Duration.Length += max(cmp.Or(p.To, a.AsOf).Sub(p.From), 0)
+		s.Duration.IsOpen = p.To.IsZero()
 	}
-	slices.SortFunc(edges, time.Time.Compare)
-
-	_, size := fault.CountVoters(e.Status)
-	l.Result = said(statement.LackedMajority)
-	for i := 1; i < len(edges); i++ {
-		isBack := func(p Period) bool { return p.From.After(edges[i-1]) || p.To.Before(edges[i]) }
-		if running := size - len(slices.DeleteFunc(slices.Clone(away), isBack)); !majority.Holds(running, size) {
-			l.add(edges[i-1], edges[i].Sub(edges[i-1]))
-			l.Result.Duration.Length += edges[i].Sub(edges[i-1])
-		}
-	}
-	if l.lastsUntil(e.Now) {
-		l.Result.Condition = statement.LacksMajority
-	}
-	return l
-}
-
-// votersAway returns a period for each fault that ended or halted a voter, unless it was over before begin.
-func (e *Evidence) votersAway(begin time.Time) (all []Period) {
-	for i := range e.Clocks {
-		c := &e.Clocks[i]
-		n, _ := e.Status.Node(c.Fault.Subject)
-		isEarlier := c.Fault.At.Before(begin) && !c.Open()
-		if !fault.Votes(n) || !cluster.Verb(c.Fault.New).Harms() || isEarlier {
-			continue
-		}
-
-		away := Period{c.Fault.At, e.Now}
-		if back := cmp.Or(c.Resumed, c.Started, c.Returned); back > 0 {
-			away.To = c.Fault.At.Add(back)
-		} else if c.IsReplaced { // the next fault has a period of its own
-			away.To = c.Period().To
-		}
-		all = append(all, away)
-	}
-	return all
+	return s
 }

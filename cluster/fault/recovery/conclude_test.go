@@ -9,19 +9,18 @@ import (
 	"kdrill/admin/apps/waits"
 	"kdrill/admin/health"
 	"kdrill/admin/outage"
-	"kdrill/admin/statement"
 	"kdrill/cluster"
 )
 
-func accountOf(verb cluster.Verb, node, extent string, spans ...outage.Span) (a Account) {
+func accountOf(verb cluster.Verb, node, extent string, spans ...outage.Span) (a Record) {
 	a.Fault = admin.Event{At: start, Kind: admin.KindFault, Subject: node, New: string(verb), Extent: extent}
 	a.Broker, a.Nodes = admin.ParseBroker(node), []string{node}
-	a.Outages.Spans = spans
+	a.Outages.Spans, a.AsOf = spans, after(60)
 	return a
 }
 
-func concludeFrom(faults ...Account) *Conclusions {
-	return new(Conclude(Evidence{Now: after(3), Faults: faults}))
+func concludeFrom(faults ...Record) *Conclusions {
+	return new(Conclude(evidenceOf(3, faults...)))
 }
 
 var firstPartition = &admin.Partition{Replicas: []int32{1, 2}}
@@ -85,19 +84,19 @@ func TestATopicCountsTheLostRecordsOfAllShownPartitions(t *testing.T) {
 
 func TestATopicShowsTheLatestFaultOfItsOwnReplicas(t *testing.T) {
 	partitions := []admin.Partition{{ID: 0, Replicas: []int32{1, 2}}, {ID: 1, Replicas: []int32{2, 3}}}
-	kill := func(node string) Account { return accountOf(cluster.Kill, node, "") }
-	pause := func(partition string) Account {
+	kill := func(node string) Record { return accountOf(cluster.Kill, node, "") }
+	pause := func(partition string) Record {
 		return accountOf(cluster.PauseReplication, "broker-2", partition)
 	}
 	for name, test := range map[string]struct {
-		faults []Account
+		faults []Record
 		want   string
 	}{
-		"two replicas":             {[]Account{kill("broker-1"), kill("broker-3")}, "broker-3 orders/1"},
-		"no replica":               {[]Account{kill("broker-4")}, ""},
-		"a later unrelated broker": {[]Account{kill("broker-3"), kill("broker-4")}, "broker-3 orders/1"},
-		"one paused follower":      {[]Account{pause("orders/1")}, "broker-2 orders/1"},
-		"another topic's follower": {[]Account{kill("broker-1"), pause("pay/0")}, "broker-1 orders/0"},
+		"two replicas":             {[]Record{kill("broker-1"), kill("broker-3")}, "broker-3 orders/1"},
+		"no replica":               {[]Record{kill("broker-4")}, ""},
+		"a later unrelated broker": {[]Record{kill("broker-3"), kill("broker-4")}, "broker-3 orders/1"},
+		"one paused follower":      {[]Record{pause("orders/1")}, "broker-2 orders/1"},
+		"another topic's follower": {[]Record{kill("broker-1"), pause("pay/0")}, "broker-1 orders/0"},
 	} {
 		got := ""
 		if p := concludeFrom(test.faults...).OfWorst("orders", partitions, 0); p != nil {
@@ -114,7 +113,7 @@ func TestOnlyALaterCreationOfItsTopicHidesAFault(t *testing.T) {
 		"": {"orders": after(1)}, "earlier": {"orders": after(-1)}, "another topic": {"pay": after(1)},
 	} {
 		seen := &admin.Snapshot{Topics: []*admin.Topic{{Name: "orders", Partitions: []admin.Partition{*firstPartition}}}}
-		facts := Conclude(Evidence{Faults: []Account{accountOf(cluster.Kill, "broker-1", "")}, NewTopics: created, Snapshot: seen})
+		facts := Conclude(View{Faults: []Record{accountOf(cluster.Kill, "broker-1", "")}, NewTopics: created, Snapshot: seen})
 		if isHidden := facts.OfTopics([]string{"orders"}) == nil; isHidden != (name == "") {
 			t.Errorf("%q: hides the fault from a branch: %v", name, isHidden)
 		}
@@ -126,8 +125,8 @@ func TestOnlyALaterCreationOfItsTopicHidesAFault(t *testing.T) {
 
 func TestABranchCountsAYoungerTopicThatTheFaultStops(t *testing.T) {
 	offline := outage.Span{Condition: admin.Leaderless, From: after(2), To: after(5), Partitions: []admin.TopicPartition{{Topic: "orders"}}}
-	facts := Conclude(Evidence{
-		Faults:    []Account{accountOf(cluster.Kill, "broker-1", "", offline)},
+	facts := Conclude(View{
+		Faults:    []Record{accountOf(cluster.Kill, "broker-1", "", offline)},
 		NewTopics: map[string]time.Time{"orders": after(1)},
 		Snapshot:  &admin.Snapshot{Topics: []*admin.Topic{{Name: "orders", Partitions: []admin.Partition{*firstPartition}}}},
 	})
@@ -171,8 +170,8 @@ func TestOnlyAnOutageOfTheSamePartitionIsProlonged(t *testing.T) {
 func TestAnIdlePauseCountsAfterALaterFault(t *testing.T) {
 	pause, kill := accountOf(cluster.PauseReplication, "broker-2", ""), accountOf(cluster.Kill, "broker-3", "")
 	pause.IsIdle = true
-	facts := Conclude(Evidence{
-		Faults: []Account{pause, kill}, Clocks: []Clock{pause.Clock, kill.Clock},
+	facts := Conclude(View{
+		Faults:  evidenceOf(3, pause, kill).Faults,
 		Counted: &admin.Snapshot{}, Health: health.Health{UnderReplicated: 1},
 	})
 	if got := facts.Meaning.String(); got != "The next write will wait for the follower." {
@@ -184,11 +183,13 @@ func TestAWaitNamesThePartitionsThatItIsFor(t *testing.T) {
 	for want, stalled := range map[string][]string{
 		"writer-1 cannot write": nil, "writer-1 cannot write to a/1": {"a/1"}, "writer-1 cannot write to 2 partitions": {"a/1", "a/2"},
 	} {
-		var c Clock
+		kill := accountOf(cluster.Kill, "broker-1", "")
+		kill.Waits = []waits.Wait{{Client: "writer-1", Does: waits.Write, Open: true}}
 		for _, at := range stalled {
-			c.Stalled = append(c.Stalled, Stall{Of: at, By: "writer-1"}, Stall{Of: "b/0", By: "writer-2"})
+			own := waits.Wait{Client: "writer-1", Does: waits.Write, Partition: waits.PartitionNamed(at), Open: true}
+			kill.Waits = append(kill.Waits, own, waits.Wait{Client: "writer-2", Does: waits.Write, Partition: waits.PartitionNamed("b/0"), Open: true})
 		}
-		facts := Conclude(Evidence{Clocks: []Clock{c}, Waiting: []waits.Wait{{Client: "writer-1", Does: waits.Write}}})
+		facts := concludeFrom(kill)
 		if got := facts.Waiting[0].Long(); got != want {
 			t.Errorf("got %q, want %q", got, want)
 		}
@@ -202,8 +203,8 @@ func TestAPartitionGetsNoVerdictThatWasNotObserved(t *testing.T) {
 	} {
 		span.Partitions = []admin.TopicPartition{{Topic: "orders"}}
 		seen := outage.History{From: start.Add(-time.Hour), To: after(5), Spans: []outage.Span{span}}
-		faults := Accounts([]Clock{accountOf(cluster.PauseReplication, "broker-2", "").Clock}, seen)
-		facts := Conclude(Evidence{Now: after(5), Faults: faults, Outages: seen})
+		faults := recordsOf([]Clock{accountOf(cluster.PauseReplication, "broker-2", "").Clock}, seen)
+		facts := Conclude(View{Now: after(5), Faults: faults, Outages: seen})
 		if got := facts.OfPartition("orders", firstPartition).Answer.String(); got != want {
 			t.Errorf("got %q, want %q", got, want)
 		}
@@ -213,7 +214,7 @@ func TestAPartitionGetsNoVerdictThatWasNotObserved(t *testing.T) {
 func TestAnIdlePauseNamesThePartitionThatGetsNoWrite(t *testing.T) {
 	pause := accountOf(cluster.PauseReplication, "broker-2", "")
 	pause.Idleness = Idleness{IsIdle: true, WasIdle: true}
-	facts := Conclude(Evidence{Now: after(60), Faults: []Account{pause}})
+	facts := Conclude(View{Now: after(60), Faults: []Record{pause}})
 	if got := facts.OfPartition("orders", firstPartition).Answer.String(); got != "nothing happens until the next write to orders/0" {
 		t.Error(got)
 	}
@@ -223,8 +224,8 @@ func TestTheMarginNamesItsTopicIfOthersDiffer(t *testing.T) {
 	short := []admin.Partition{{Leader: 1, Replicas: []int32{1, 2, 3}, ISR: []int32{1, 2}}}
 	for minISR, want := range map[int]string{1: "min ISR 2 in topic orders.", 2: "min ISR 2."} {
 		topics := []*admin.Topic{{Name: "clicks", MinISR: minISR, Partitions: short}, {Name: "orders", MinISR: 2, Partitions: short}}
-		facts := Conclude(Evidence{
-			Faults: []Account{accountOf(cluster.Kill, "broker-3", "")}, Counted: &admin.Snapshot{Topics: topics},
+		facts := Conclude(View{
+			Faults: []Record{accountOf(cluster.Kill, "broker-3", "")}, Counted: &admin.Snapshot{Topics: topics},
 			Health: health.Health{UnderReplicated: 2},
 		})
 		if got := facts.Meaning.Explanation(); got != "2 replicas in sync, "+want+" If one more replica fails, acks=all is refused." {
@@ -240,7 +241,7 @@ func TestABrokerThatOnlyReachesZooKeeperAgainCanStillLoseRecords(t *testing.T) {
 	whole := &admin.Snapshot{Mode: admin.ModeZooKeeper, Controller: 1, Brokers: brokers}
 	describe := func(s *admin.Snapshot) string {
 		former := map[admin.TopicPartition]int32{{Topic: "bills", Partition: 1}: 2}
-		facts := Conclude(Evidence{Faults: []Account{cut}, FormerLeaders: former, Snapshot: s})
+		facts := Conclude(View{Faults: []Record{cut}, FormerLeaders: former, Snapshot: s})
 		return facts.Danger.Verdict().Long() + facts.Shown().Course.Long()
 	}
 
@@ -271,7 +272,7 @@ func TestAPossibleLossLeadsOnlyBesideAWriterWithWeakAcks(t *testing.T) {
 	} {
 		kill := accountOf(cluster.Kill, "broker-2", "")
 		kill.Losses = map[string]admin.LostRecords{"orders/0": {Records: 5, IsCommitted: test.isCommitted}}
-		facts := Conclude(Evidence{Now: after(3), Faults: []Account{kill}, Status: test.status})
+		facts := Conclude(View{Now: after(3), Faults: []Record{kill}, Status: test.status})
 
 		answer := facts.Faults[0].Answer
 		if answer.IsOfLoss() != test.leads || facts.Loss.IsZero() == test.leads || !strings.Contains(answer.String(), "5 records") {
@@ -362,41 +363,20 @@ func TestAPartitionNamesAFailureThatTheFaultHasNotCaused(t *testing.T) {
 		"orders/0 could not be judged":       {Condition: admin.ConditionUnknown, From: start, To: after(20), Partitions: own},
 	} {
 		seen := outage.History{From: start.Add(-time.Hour), To: after(30), Spans: []outage.Span{span}}
-		faults := Accounts([]Clock{accountOf(cluster.PauseReplication, "broker-2", "").Clock}, seen)
-		facts := Conclude(Evidence{Now: after(30), Faults: faults, Outages: seen})
+		faults := recordsOf([]Clock{accountOf(cluster.PauseReplication, "broker-2", "").Clock}, seen)
+		facts := Conclude(View{Now: after(30), Faults: faults, Outages: seen})
 		if got := facts.OfPartition("orders", firstPartition).Answer.String(); got != want {
 			t.Errorf("got %q, want %q", got, want)
 		}
 	}
 }
 
-func TestAnEarlierStepDoesNotNameTodaysStalledPartitions(t *testing.T) {
-	c := Clock{Interruptions: Interruptions{Stalled: []Stall{{Of: "a/1", By: "writer-1"}}}}
-	facts := Conclude(Evidence{Step: after(1), Clocks: []Clock{c}, Waiting: []waits.Wait{{Client: "writer-1", Does: waits.Write}}})
-	if got := facts.Waiting[0].Long(); got != "writer-1 cannot write" {
-		t.Error(got)
-	}
-}
-
-func TestAnElectionMattersOnlyDuringAWaitForThePausedFollower(t *testing.T) {
-	own := []admin.TopicPartition{{Topic: "orders"}}
-	for name, test := range map[string]struct {
-		span     outage.Span
-		isStated bool
-	}{
-		"the wait lasts":   {outage.Span{Condition: admin.AwaitsFollower, From: start, Partitions: own}, true},
-		"a later wait":     {outage.Span{Condition: admin.AwaitsFollower, From: after(2.5), Partitions: own}, false},
-		"too few replicas": {outage.Span{Condition: admin.TooFewInSync, From: start, Partitions: own}, false},
-	} {
-		pause := accountOf(cluster.PauseReplication, "broker-2", "", test.span)
-		pause.Outages.To, pause.Answer = after(5), outage.Answer{Total: 1, Worst: outage.Share{Partitions: 1, Longest: time.Second}}
-		election := admin.Event{At: after(2), Kind: admin.KindLeader, Subject: "orders/0", Old: "broker-1", New: "broker-3"}
-		facts := Conclude(Evidence{Now: after(5), Faults: []Account{pause}, Events: []admin.Event{election}})
-		for _, answer := range []statement.Answer{facts.Faults[0].Answer, facts.OfPartition("orders", firstPartition).Answer} {
-			if got := strings.Contains(answer.String(), "broker-3 became the leader meanwhile"); got != test.isStated {
-				t.Errorf("%s: got %q", name, answer)
-			}
-		}
+func TestAnEarlierStepHasTheWaitsOfItsTime(t *testing.T) {
+	kill := accountOf(cluster.Kill, "broker-1", "")
+	kill.Waits = []waits.Wait{waitFor(1, 2), changed(waitFor(2, 1), func(w *waits.Wait) { w.From, w.Open = after(5), true })}
+	facts := Conclude(View{Step: after(1), Faults: []Record{kill}})
+	if got := facts.Waiting; len(got) != 1 || got[0].Long() != "writer-1 cannot write to orders/1" || got[0].Duration.Length != time.Second {
+		t.Errorf("got %+v", got)
 	}
 }
 

@@ -25,8 +25,8 @@ func (c *Conclusions) OfPartition(topic string, p *admin.Partition) *PartitionFa
 // OfWorst is [Conclusions.OfPartition] for the one of some partitions that the latest fault among them has hit hardest. Among equals, it
 // prefers one. It counts the lost records of them all, and all that have failed or were waited for.
 func (c *Conclusions) OfWorst(topic string, partitions []admin.Partition, preferred int32) *PartitionFault {
-	for i := range slices.Backward(c.evidence.Faults) {
-		a := &c.evidence.Faults[i]
+	for i := range slices.Backward(c.view.Faults) {
+		a := &c.view.Faults[i]
 		harm := a.harmIn(topic, partitions)
 		harm[preferred]++
 
@@ -45,7 +45,7 @@ func (c *Conclusions) OfWorst(topic string, partitions []admin.Partition, prefer
 }
 
 func (c *Conclusions) ofPartition(topic string, p *admin.Partition, shown []admin.Partition) *PartitionFault {
-	e := &c.evidence
+	e := &c.view
 	at := admin.TopicPartition{Topic: topic, Partition: p.ID}
 	latest := -1
 	for i := range e.Faults {
@@ -68,23 +68,23 @@ func (c *Conclusions) ofPartition(topic string, p *admin.Partition, shown []admi
 
 	answer := e.outagesOf(at, a)
 	if all := a.answerFor(a.Outages.OfSome(isShown, len(shown))); all.Stopped() > 1 {
-		answer = a.withKeptLeaders(all.Statements(e.Now, false))
+		answer = a.withKeptLeaders(all.Statements(a.AsOf, false))
 	}
-	f.Answer = e.withClients(e.withLoss(answer, a.lossesIn(topic, shown), topic), latest, isShown)
+	f.Answer = a.withClients(e.withLoss(answer, a.lossesIn(topic, shown), topic), isShown)
 	return f
 }
 
 // wasCreatedDuring reports whether a topic is younger than a fault, which then says nothing about it.
-func (e *Evidence) wasCreatedDuring(topic string, a *Account) bool {
+func (e *View) wasCreatedDuring(topic string, a *Record) bool {
 	created, isNew := e.NewTopics[topic]
 	return isNew && !created.Before(a.Fault.At)
 }
 
 // outagesOf returns the answer for one partition, without lost records.
-func (e *Evidence) outagesOf(at admin.TopicPartition, a *Account) statement.Answer {
+func (e *View) outagesOf(at admin.TopicPartition, a *Record) statement.Answer {
 	own, name := a.answerFor(a.Outages.Of(at)), at.String()
 	isStillUnknown := own.Unknown > 0 && e.Outages.Of(at).Count(admin.ConditionUnknown) > 0
-	lacksEvidence := a.Answer.IsOfElections || a.mayDelayUnseen() || a.IsIdle // only the answer for all partitions has it
+	lacksEvidence := a.Answer.IsOfElections || a.mayDelayUnseen() || a.IsIdle || a.isUnjudged() // only the answer for all partitions has it
 	switch {
 	case own.HasOutage():
 	case own.Already > 0:
@@ -93,23 +93,19 @@ func (e *Evidence) outagesOf(at admin.TopicPartition, a *Account) statement.Answ
 		return statement.Only(about(statement.FailedOtherwise, name))
 	case isStillUnknown:
 		return statement.Only(about(statement.NotJudgedYet, name))
-	case a.awaitsWrite(e.Now): // the topic's other partitions may be busy
+	case a.awaitsWrite(a.AsOf): // the topic's other partitions may be busy
 		return statement.Only(about(statement.AwaitsWriteTo, name))
 	case lacksEvidence:
-		return a.outages(e.Now)
+		return a.outages()
 	}
 
-	answer := a.withKeptLeaders(own.StatementsOf(name, e.Now))
-	if election := e.electionDuring(a, a.Outages.Of(at)); !election.IsZero() {
-		return answer.With(election)
-	}
-	return answer
+	return a.withKeptLeaders(own.StatementsOf(name, a.AsOf))
 }
 
 // answerFor returns the cost for some partitions. It has the doubts of the whole answer, and its duration if that is the same for all.
-func (a *Account) answerFor(some outage.History) outage.Answer {
+func (a *Record) answerFor(some outage.History) outage.Answer {
 	whole := &a.Answer
-	own := some.Answer(a.Period(), a.Fault.At, a.OverAt)
+	own := some.Answer(a.Cause(), a.Fault.At, a.OverAt)
 	own.IsPartial, own.IsEndUnseen, own.HasGap = whole.IsPartial, whole.IsEndUnseen, whole.HasGap
 
 	hasEnded := !own.IsOpen() && own.Worst.Partitions > 0
@@ -123,18 +119,18 @@ func (a *Account) answerFor(some outage.History) outage.Answer {
 }
 
 // harms reports whether a fault has stopped a partition, or lost its records.
-func (a *Account) harms(at admin.TopicPartition) bool {
-	return a.Outages.Of(at).Answer(a.Period(), a.Fault.At, a.OverAt).HasOutage() || !a.Losses[at.String()].IsZero()
+func (a *Record) harms(at admin.TopicPartition) bool {
+	return a.Outages.Of(at).Answer(a.Cause(), a.Fault.At, a.OverAt).HasOutage() || !a.Losses[at.String()].IsZero()
 }
 
-func (a *Account) hits(topic string, p *admin.Partition) bool {
+func (a *Record) hits(topic string, p *admin.Partition) bool {
 	hitsReplica := slices.ContainsFunc(p.Replicas, func(id int32) bool { return slices.Contains(a.Nodes, admin.NodeName(id)) })
 	named := fault.ExtentOf(a.Fault).Partitions
 	return hitsReplica && (len(named) == 0 || slices.Contains(named, admin.TopicPartition{Topic: topic, Partition: p.ID}.String()))
 }
 
 // lossesIn returns the records that a fault has cost some partitions of a topic.
-func (a *Account) lossesIn(topic string, partitions []admin.Partition) map[string]admin.LostRecords {
+func (a *Record) lossesIn(topic string, partitions []admin.Partition) map[string]admin.LostRecords {
 	losses := maps.Clone(a.Losses)
 	maps.DeleteFunc(losses, func(name string, _ admin.LostRecords) bool {
 		at, _ := admin.ParsePartition(name)
@@ -144,7 +140,7 @@ func (a *Account) lossesIn(topic string, partitions []admin.Partition) map[strin
 }
 
 // harmIn ranks the partitions of a topic. The lowest bit stays free for a preference.
-func (a *Account) harmIn(topic string, partitions []admin.Partition) map[int32]int {
+func (a *Record) harmIn(topic string, partitions []admin.Partition) map[int32]int {
 	const failed, lostLeader, stillFails, lostRecords = 2, 4, 8, 16
 	harm := map[int32]int{}
 	for name := range a.lossesIn(topic, partitions) {
@@ -176,7 +172,7 @@ func (a *Account) harmIn(topic string, partitions []admin.Partition) map[int32]i
 // OfTopics returns the latest fault with the answer for some topics, or nil if that is unknown. A younger topic counts only if the
 // fault has harmed it.
 func (c *Conclusions) OfTopics(names []string) *Fault {
-	e := &c.evidence
+	e := &c.view
 	if len(e.Faults) == 0 || e.Snapshot == nil {
 		return nil
 	}
@@ -200,7 +196,7 @@ func (c *Conclusions) OfTopics(names []string) *Fault {
 	own := latest.ofTopics(included, partitions)
 	f := c.Faults[len(c.Faults)-1]
 	isIncluded := func(at admin.TopicPartition) bool { return included[at.Topic] }
-	f.Answer = e.withClients(e.withLoss(own.outages(e.Now), own.Losses, ""), len(c.Faults)-1, isIncluded)
+	f.Answer = latest.withClients(e.withLoss(e.withQuorum(own.outages(), &own), own.Losses, ""), isIncluded)
 	if !isHit && latest.Broker >= 0 && !own.Answer.HasOutage() {
 		f.Answer = statement.Only(said(statement.NoReplicaHit))
 	}
@@ -208,10 +204,10 @@ func (c *Conclusions) OfTopics(names []string) *Fault {
 }
 
 // ofTopics returns the account for some topics, which have a number of partitions.
-func (a *Account) ofTopics(topics map[string]bool, partitions int) Account {
+func (a *Record) ofTopics(topics map[string]bool, partitions int) Record {
 	own := *a
 	own.Outages = a.Outages.OfTopics(topics, partitions)
-	own.Answer = own.Outages.Answer(a.Period(), a.Fault.At, a.OverAt)
+	own.Answer = own.Outages.Answer(a.Cause(), a.Fault.At, a.OverAt)
 	own.Answer.IsPartial = own.Answer.IsPartial || a.Answer.IsPartial
 	own.Answer.IsEndUnseen = a.Answer.IsEndUnseen
 	own.Answer.HasGap = a.Answer.HasGap

@@ -13,16 +13,16 @@ import (
 // The supervisor has measured 2.3 s for the whole fault, and the console 2.0 s for orders/0.
 func TestAPartitionHasTheDurationOfTheFaultOnlyIfAllShareIt(t *testing.T) {
 	for name, test := range map[string]struct {
-		change func(*Account)
+		change func(*Record)
 		want   string
 	}{
-		"one duration":        {func(*Account) {}, "for 2.3 s"},
-		"different durations": {func(a *Account) { a.Answer.Worst.Shortest = time.Second }, "for 2.0 s"},
-		"shorter outages":     {func(a *Account) { a.Answer.Others.Partitions = 1 }, "for 2.0 s"},
-		"only elections":      {func(a *Account) { a.Answer.IsOfElections = true }, "for 2.0 s"},
-		"no outage in all":    {func(a *Account) { a.Answer.Worst = outage.Share{} }, "for 2.0 s"},
-		"it still fails":      {func(a *Account) { a.OverAt, a.Outages.Spans[0].To = time.Time{}, time.Time{} }, "for 20.0 s"},
-		"an idle beginning":   {func(a *Account) { a.WasIdle = true }, "for at least 2.3 s"},
+		"one duration":        {func(*Record) {}, "for 2.3 s"},
+		"different durations": {func(a *Record) { a.Answer.Worst.Shortest = time.Second }, "for 2.0 s"},
+		"shorter outages":     {func(a *Record) { a.Answer.Others.Partitions = 1 }, "for 2.0 s"},
+		"only elections":      {func(a *Record) { a.Answer.IsOfElections = true }, "for 2.0 s"},
+		"no outage in all":    {func(a *Record) { a.Answer.Worst = outage.Share{} }, "for 2.0 s"},
+		"it still fails":      {func(a *Record) { a.OverAt, a.Outages.Spans[0].To = time.Time{}, time.Time{} }, "for 20.0 s"},
+		"an idle beginning":   {func(a *Record) { a.WasIdle = true }, "for at least 2.3 s"},
 	} {
 		kill := stopping(cluster.Kill, 0, 1)
 		kill.Answer.Worst.Shortest, kill.Answer.Worst.Longest = 2300*time.Millisecond, 2300*time.Millisecond
@@ -35,11 +35,11 @@ func TestAPartitionHasTheDurationOfTheFaultOnlyIfAllShareIt(t *testing.T) {
 }
 
 func TestAHarmlessFaultHidesNoOpenOneWithACost(t *testing.T) {
-	open := func(a *Account) { a.OverAt = time.Time{} }
-	loses := func(a *Account) { a.Losses = map[string]admin.LostRecords{"orders/0": {Records: 5}} }
+	open := func(a *Record) { a.OverAt = time.Time{} }
+	loses := func(a *Record) { a.Losses = map[string]admin.LostRecords{"orders/0": {Records: 5}} }
 	harmless := faultAt(17, cluster.Kill, "broker-2", nil)
 	for name, test := range map[string]struct {
-		first, second Account
+		first, second Record
 		want          int32
 	}{
 		"an open outage":     {changed(stopping(cluster.Kill, 0), open), harmless, 1},
@@ -58,11 +58,11 @@ func TestAHarmlessFaultHidesNoOpenOneWithACost(t *testing.T) {
 func TestABranchHasTheAnswerForItsOwnTopics(t *testing.T) {
 	topics := both(withTopic("clicks", 2, 1), withTopic(admin.OffsetsTopic, 5, 1))
 	kill := stopping(cluster.Kill, 0)
-	other := changed(stopping(cluster.Kill), func(a *Account) { a.Broker, a.Nodes = 2, []string{"broker-2"} })
+	other := changed(stopping(cluster.Kill), func(a *Record) { a.Broker, a.Nodes = 2, []string{"broker-2"} })
 	lossy := kill
 	lossy.Losses = map[string]admin.LostRecords{"orders/0": {Records: 5}, "clicks/0": {Records: 30}}
 	for name, test := range map[string]struct {
-		fault        Account
+		fault        Record
 		topics, want string // want is "" for no answer
 	}{
 		"one topic":              {kill, "orders", "1 of 3 partitions took no writes for 2.0 s"},
@@ -74,9 +74,9 @@ func TestABranchHasTheAnswerForItsOwnTopics(t *testing.T) {
 		"no replica there":       {other, "clicks", "replica"},
 		"a replica of the first": {other, "orders clicks", "stayed writable"},
 		"a consumer":             {faultAt(0, cluster.Kill, "consumer-1", nil), "orders", ""},
-		"only elections":         {changed(kill, func(a *Account) { a.Answer.IsOfElections = true }), "orders", ""},
-		"a late history":         {changed(kill, func(a *Account) { a.Outages.From = after(5) }), "orders", "at least"},
-		"a late observer":        {changed(kill, func(a *Account) { a.Answer.IsPartial = true }), "orders", "at least"},
+		"only elections":         {changed(kill, func(a *Record) { a.Answer.IsOfElections = true }), "orders", ""},
+		"a late history":         {changed(kill, func(a *Record) { a.Outages.From = after(5) }), "orders", "at least"},
+		"a late observer":        {changed(kill, func(a *Record) { a.Answer.IsPartial = true }), "orders", "at least"},
 	} {
 		got := ""
 		if f := new(Conclude(seeing(topics, test.fault))).OfTopics(strings.Fields(test.topics)); f != nil {

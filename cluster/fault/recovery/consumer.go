@@ -50,7 +50,7 @@ func (c *Clock) checkGroup(s *admin.Snapshot, node cluster.NodeStatus, since tim
 }
 
 // unreadEvent returns the wait of the consumer's partitions, unless a client has reported it. A paused client cannot measure its own.
-func (c *Clock) unreadEvent() (e cluster.Event, isMissing bool) {
+func (c *Clock) unreadEvent() (e admin.Event, isMissing bool) {
 	wait := c.Returned
 	if c.Detected == 0 { // it has kept its partitions
 		wait = c.Resumed
@@ -59,7 +59,7 @@ func (c *Clock) unreadEvent() (e cluster.Event, isMissing bool) {
 		return e, false
 	}
 
-	e = cluster.Event{At: c.Fault.At.Add(wait), Kind: admin.KindReadStall, Subject: c.Group, By: c.Group}
+	e = admin.Event{At: c.Fault.At.Add(wait), Kind: admin.KindReadStall, Subject: c.Group, By: c.Group}
 	e.New = wait.Round(time.Millisecond).String()
 	e.Wait = waits.Wait{From: c.Fault.At, Seconds: wait.Seconds(), Cause: waits.SessionTimeout}.Details()
 	return e, true

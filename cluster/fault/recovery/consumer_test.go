@@ -36,15 +36,12 @@ func TestAKilledConsumerKeepsItsPartitions(t *testing.T) {
 	s.event(0.9, admin.KindReadStall, "billing", "900ms", "")
 	s.group(10, "Stable", "reader-1", "reader-2")
 	c := s.clock(t, "reader-1")
-	if got := c.Recap().String(); got != "group billing gets no records from 2 partitions until the session of reader-1 ends" {
+	c.Answer.Total = 3
+	if got := summaryOf(c, 10); got != "group billing gets no records from 2 partitions: the session of reader-1 has not timed out yet" {
 		t.Error(got)
 	}
-	c.Answer.Total = 3
-	if got := c.Summary(after(10)); got != c.Recap().String() {
-		t.Errorf("the summary repeats itself: %s", got)
-	}
-	if left := c.Left(after(10)); left != 35*time.Second || c.Waits() {
-		t.Errorf("%v left, waits %v", left, c.Waits())
+	if left := c.Left(after(10)); left != 35*time.Second || c.AwaitsUser() {
+		t.Errorf("%v left, waits %v", left, c.AwaitsUser())
 	}
 	s.group(46, "PreparingRebalance", "reader-2")
 	if c := s.clock(t, "reader-1"); c.Detected != 46*time.Second || !c.Open() {
@@ -64,8 +61,8 @@ func TestAGroupWithoutMembersWaitsForOne(t *testing.T) {
 	s.fault(0, "reader-1", cluster.Kill)
 	s.group(45, "Empty")
 	c := s.clock(t, "reader-1")
-	if c.Recap().String() != "group billing has no members" || !c.Waits() {
-		t.Errorf("%q, waits %v", c.Recap().String(), c.Waits())
+	if summaryOf(c, 45) != "group billing has no members" || !c.AwaitsUser() {
+		t.Errorf("%q, waits %v", summaryOf(c, 45), c.AwaitsUser())
 	}
 	s.look(50, func() { s.now.Groups = nil; s.now.GroupsAt = after(50) }) // its clients are removed
 	if s.recovery("reader-1") == "" {

@@ -20,9 +20,9 @@ func TestABrokerThatIsCutOffFromAnotherFailsOverNothing(t *testing.T) {
 	s.event(2, admin.KindLeader, "orders/0", "broker-1", "broker-3") // as a person asked
 	s.look(3.1, func() { s.partition(0, 3, 1, 1, 3) })
 	c := s.clock(t, "broker-1")
-	const want = "2 of 3 partitions replicated as before; kdrill heal undoes it"
-	if c.What() != "broker-1 cut off from broker-2" || c.Recap().String() != want || c.Left(after(1)) != 0 {
-		t.Errorf("%s: %s, left %s", c.What(), c.Recap().String(), c.Left(after(1)))
+	const want = "fault still active"
+	if c.What() != "broker-1 cut off from broker-2" || c.state() != want || c.Synced != 2 || c.Left(after(1)) != 0 {
+		t.Errorf("%s: %s, left %s", c.What(), c.state(), c.Left(after(1)))
 	}
 	s.event(5, admin.KindHealed, "broker-1", "", "reaches all others")
 	s.look(5.1, func() {})
@@ -30,7 +30,7 @@ func TestABrokerThatIsCutOffFromAnotherFailsOverNothing(t *testing.T) {
 		t.Errorf("recovered while a replica is missing: %s", s.recovery("broker-1"))
 	}
 	s.look(5.6, func() { s.partition(0, 5.2, 1, 1, 3, 2) })
-	if want := "5.2 s: " + unseen + "healed after 5.0 s, then 200 ms to catch up"; s.recovery("broker-1") != want {
+	if want := "5.2 s: " + unseen + "healed after 5.0 s, in sync 200 ms later"; s.recovery("broker-1") != want {
 		t.Errorf("%q, want %q", s.recovery("broker-1"), want)
 	}
 }
@@ -58,7 +58,7 @@ func TestABrokerThatIsCutOffFromItsCoordinatorsIsGivenUpWhileItRuns(t *testing.T
 		t.Errorf("its session is not counted down: %s left", c.Left(after(0.5)))
 	}
 	s.event(2, admin.KindSession, "broker-1", "", "")
-	elected := s.addOutage(admin.Event{At: after(2.1), Kind: admin.KindLeader, Subject: "orders/0", Old: "broker-1", New: "broker-2"})
+	elected := s.withOutage(admin.Event{At: after(2.1), Kind: admin.KindLeader, Subject: "orders/0", Old: "broker-1", New: "broker-2"})
 	if elected.Note != "" {
 		t.Errorf("its clients still reached it, but the election says %q", elected.Note)
 	}
@@ -70,8 +70,8 @@ func TestABrokerThatIsCutOffFromItsCoordinatorsIsGivenUpWhileItRuns(t *testing.T
 		s.partition(2, 2.1, 3, 3, 2)
 	})
 	c := s.clock(t, "broker-1")
-	if c.Recap().String() != "waiting for broker-1" || !c.Open() || c.Resumed != 0 {
-		t.Errorf("%q, open %v", c.Recap().String(), c.Open())
+	if c.state() != "failure detected after 2.0 s" || !c.Open() || c.Resumed != 0 {
+		t.Errorf("%q, open %v", c.state(), c.Open())
 	}
 	if fault.Missing(&s.status) != nil {
 		t.Errorf("a broker that runs is missing: %v", fault.Missing(&s.status))
@@ -79,7 +79,7 @@ func TestABrokerThatIsCutOffFromItsCoordinatorsIsGivenUpWhileItRuns(t *testing.T
 	s.event(5, admin.KindHealed, "broker-1", "", "reaches all others")
 	s.returns()
 	const moved = "its leaders moved, but clients may have waited for the old ones; "
-	if !strings.HasPrefix(s.recovery("broker-1"), "5.6 s: "+moved+"broker-1 was away for 5.2 s, and caught up in 400 ms") {
+	if !strings.HasPrefix(s.recovery("broker-1"), "5.6 s: "+moved+"healed after 5.0 s, in sync 600 ms later") {
 		t.Errorf("%q", s.recovery("broker-1"))
 	}
 }
@@ -88,8 +88,8 @@ func TestACoordinatorThatBrokersDoNotReachLeadsOn(t *testing.T) {
 	s := newStage()
 	s.suffers("coordinator-2", cluster.Cut, "brokers")
 	s.look(1, func() {})
-	if c := s.clock(t, "coordinator-2"); c.Recap().String() != "no election; kdrill heal undoes it" {
-		t.Errorf("%q", c.Recap().String())
+	if c := s.clock(t, "coordinator-2"); c.state() != "fault still active" || c.LedQuorum {
+		t.Errorf("%q", c.state())
 	}
 	s.event(3, admin.KindHealed, "coordinator-2", "", "reaches all others")
 	s.look(3.2, func() {
@@ -97,7 +97,7 @@ func TestACoordinatorThatBrokersDoNotReachLeadsOn(t *testing.T) {
 			s.now.Coordinators[i].Answered = after(3.1)
 		}
 	})
-	if want := "3.0 s: " + unseen + "no election; healed after 3.0 s"; s.recovery("coordinator-2") != want {
+	if want := "3.0 s: " + unseen + "running again after 3.0 s"; s.recovery("coordinator-2") != want {
 		t.Errorf("%q, want %q", s.recovery("coordinator-2"), want)
 	}
 }

@@ -1,6 +1,7 @@
 package recovery
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 
@@ -9,22 +10,14 @@ import (
 	"kdrill/cluster/fault"
 )
 
-// continueClock gives a further fault to an open clock, if it needs none of its own, and returns that index or -1. One action undoes all
-// faults for applications. A reset is over at once, and only older timelines give it the target of a lasting fault.
-func continueClock(clocks []*Clock, e admin.Event) int {
-	isOldReset := e.New == string(cluster.Reset) && e.Scope == ""
-	i := slices.IndexFunc(clocks, func(c *Clock) bool {
-		return c.Open() && c.Fault.HasSameTarget(e) && (c.forApplications() || isOldReset)
-	})
-	if i < 0 {
-		return i
+// continueClock gives a further fault for applications to the open one, because one action undoes them all.
+func continueClock(clocks []*Clock, e admin.Event) bool {
+	i := slices.IndexFunc(clocks, func(c *Clock) bool { return c.Open() && c.Fault.HasSameTarget(e) && c.forApplications() })
+	if i >= 0 {
+		clocks[i].Earlier = clocks[i].IDs()
+		clocks[i].Fault.Fault, clocks[i].Fault.Extent = e.Fault, e.Extent
 	}
-
-	clocks[i].Fault.Fault = e.Fault
-	if !isOldReset {
-		clocks[i].Fault.Extent = e.Extent
-	}
-	return i
+	return i >= 0
 }
 
 // noteFault takes a later fault. One with the same target replaces this one, as a kill ends a pause.
@@ -42,13 +35,14 @@ func (c *Clock) noteFault(next *Clock) {
 	}
 
 	c.IsReplaced, c.Then, c.successor = true, cluster.Verb(next.Fault.New), next
+	c.EndedBy = next.Fault.Fault
 	c.OverAt = later(c.Fault.At, next.Fault.At).Add(atOnce) // so that they overlap
 	next.lostBy = maps.Clone(c.lostBy)
 	for at, gap := range c.gaps {
 		if gap.To.IsZero() {
-			gap.To = c.OverAt
+			gap.From, gap.To = cmp.Or(gap.From, c.OverAt), c.OverAt
 			c.gaps[at] = gap
-			next.before.led[at] = true
+			next.noteLeader(at)
 		}
 	}
 }

@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"kdrill/admin"
-	"kdrill/admin/outage"
 	"kdrill/cluster"
 	"kdrill/cluster/fault"
 )
@@ -20,7 +19,7 @@ func (s *stage) shownClocks() []Clock {
 func (s *stage) answers() string {
 	var all []string
 	for _, c := range s.shownClocks() {
-		all = append(all, c.What()+": "+c.Cost(s.now.At).String())
+		all = append(all, c.What()+": "+c.result(s.now.At).Answer.String())
 	}
 	return strings.Join(all, "\n")
 }
@@ -73,10 +72,10 @@ func TestAKillTakesOverTheOutageOfAPause(t *testing.T) {
 		t.Errorf("the session ends in %s, want 500ms", left)
 	}
 
-	elected := s.addOutage(admin.Event{At: after(2.1), Kind: admin.KindLeader, Subject: "orders/0", Old: "broker-1", New: "broker-2"})
+	elected := s.withOutage(admin.Event{At: after(2.1), Kind: admin.KindLeader, Subject: "orders/0", Old: "broker-1", New: "broker-2"})
 	s.look(2.2, s.replaceBroker1)
 	clocks := s.shownClocks()
-	pause, kill := clocks[0].Cost(s.now.At), clocks[1].Cost(s.now.At)
+	pause, kill := clocks[0].result(s.now.At).Answer, clocks[1].result(s.now.At).Answer
 	if !strings.HasSuffix(pause.Main.Long(), "for 1.2 s") || !strings.HasSuffix(kill.Main.Long(), "for 900 ms") {
 		t.Errorf("got %q and %q, want 1.2 s and 900 ms", pause, kill)
 	}
@@ -108,15 +107,5 @@ func TestTheLossOfAPauseIsCountedAfterTheKill(t *testing.T) {
 	clocks := s.shownClocks()
 	if pause, kill := clocks[0].Loss(), clocks[1].Loss(); pause.String() != "122 records are lost" || !kill.IsZero() {
 		t.Errorf("the pause has lost %+v, and the kill %+v", pause, kill)
-	}
-}
-
-func TestAnOlderAnswerForTwoFaultsIsNotGivenToTheFirst(t *testing.T) {
-	pause := Clock{Fault: admin.Event{At: start, Subject: "broker-1", New: "pause"}, Broker: 1, OverAt: after(3), IsReplaced: true}
-	accounts := Accounts([]Clock{pause}, outage.History{})
-	both := outage.Answer{Total: 3, Worst: outage.Share{Partitions: 1, Longest: 20 * time.Second}}
-	Answers{{FaultAt: start, AsOf: after(25), Answer: both}}.Apply(accounts)
-	if accounts[0].IsPublished {
-		t.Errorf("a pause of 3 s has the answer %+v", accounts[0].Answer)
 	}
 }

@@ -48,7 +48,7 @@ func TestNoAnswerThatTouchesAGapIsExactOrCalm(t *testing.T) {
 			elect(s, 8, 8)
 			heldUp(s, 10, 18)
 			s.look(18, func() {})
-		}, stopped + "an unknown time" + why + gap},
+		}, stopped + "at most 8.0 s" + why + gap},
 		"the broker has died in a gap": {func(s *stage) {
 			heldUp(s, -0.4, 8)
 			elect(s, 8, 2.1)
@@ -58,7 +58,7 @@ func TestNoAnswerThatTouchesAGapIsExactOrCalm(t *testing.T) {
 	} {
 		s := newStage()
 		c.play(s)
-		if got := new(s.clock(t, "broker-1")).Cost(after(20)).String(); got != c.want {
+		if got := new(s.clock(t, "broker-1")).result(after(20)).Answer.String(); got != c.want {
 			t.Errorf("%s: got %q, want %q", name, got, c.want)
 		}
 	}

@@ -50,18 +50,17 @@ func TestAFaultKeepsWhatClientsFeltOfIt(t *testing.T) {
 	}
 }
 
-// A fault of a client does not affect the cluster.
-func TestAFaultOfAClientHasNoClock(t *testing.T) {
-	s := newStage()
-	s.onEvent(admin.Event{At: after(1), Kind: admin.KindFault, Subject: "writer-1", New: string(cluster.Starve)})
-	s.fault(2, "coordinator-1", cluster.Starve)
-	if len(s.clocks) != 1 || s.clocks[0].Fault.Subject != "coordinator-1" {
-		t.Errorf("%+v", s.clocks)
-	}
-	for at, marked := range []string{"rack", "switch-3", "writer-1"} {
-		s.onEvent(admin.Event{At: after(float64(3 + at)), Kind: admin.KindFault, Subject: marked, New: string(cluster.Mark)})
-		if last := s.clocks[len(s.clocks)-1]; last.Fault.Subject != marked {
-			t.Errorf("%s was marked and has no clock: the newest is that of %s", marked, last.Fault.Subject)
+func TestAFaultOfAWriterIsOverWhenItIsUndoneOrTheWriterExits(t *testing.T) {
+	for _, end := range []admin.Kind{admin.KindHealed, admin.KindExit} {
+		s := newStage()
+		s.event(1, admin.KindFault, "writer-1", "", string(cluster.Starve))
+		s.look(2, nothing)
+		if got := s.recovery("writer-1"); got != "" {
+			t.Errorf("before its end: %q", got)
+		}
+		s.event(4, end, "writer-1", "", "")
+		if got := s.recovery("writer-1"); got != "3.0 s: the brokers are not affected" {
+			t.Errorf("%s: got %q", end, got)
 		}
 	}
 }

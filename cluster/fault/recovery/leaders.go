@@ -7,52 +7,95 @@ import (
 
 	"kdrill/admin"
 	"kdrill/admin/outage"
+	"kdrill/cluster"
 	"kdrill/cluster/fault"
 	"kdrill/internal/human"
 )
 
-// leaderGaps has the time without a leader of each partition that a node has led. It is empty for a handover.
+// leaderGaps has the time without a leader of each partition that a node has led. From is zero until the cluster reacts, unless the
+// node has crashed.
 type leaderGaps map[admin.TopicPartition]outage.Period
 
-// Follow returns the clock of a fault that only events have shown.
-func Follow(fault admin.Event, events []admin.Event) Clock {
-	c := &Clock{Fault: fault, Broker: fault.Broker()}
-	var timeline outage.Timeline
-	for i := range events {
-		if events[i].At.After(fault.At) {
-			c.onEvent(events[i])
-			timeline.Add(&events[i])
-		}
-		if e := &events[i]; e.Kind == admin.KindLost && c.isLastLeader(&timeline, e.Subject) {
-			addLoss([]*Clock{c}, *e)
-		}
-	}
-	c.countLeaders(&timeline, outage.History{})
-	return *c
-}
-
-// isLastLeader reports whether the latest leader that a partition has lost is the node.
-func (c *Clock) isLastLeader(timeline *outage.Timeline, partition string) bool {
-	at, _ := admin.ParsePartition(partition)
-	for _, f := range slices.Backward(timeline.Of(at)) {
-		if !f.IsOfFollower {
-			return f.Broker == c.Broker
-		}
-	}
-	return false
-}
-
-// countLeaders sets the numbers and times of the node's leaders. The history decides wherever it has seen a partition without a leader.
-// The timeline adds handovers, internal topics, and failures that looked like a working partition.
-func (c *Clock) countLeaders(timeline *outage.Timeline, h outage.History) {
-	if c.Broker < 0 {
+// noteLeader adds a partition that the node leads.
+func (c *Clock) noteLeader(at admin.TopicPartition) {
+	if _, isKnown := c.gaps[at]; isKnown {
 		return
 	}
-	c.gaps = c.findGaps(timeline, h)
-	c.ToLead = len(c.gaps)
-	c.Internal = 0
-	c.Led = 0
-	c.Outage = 0
+	if c.gaps == nil {
+		c.gaps = leaderGaps{}
+	}
+
+	gap := outage.Period{Partition: at}
+	if c.course() == fault.Crash {
+		gap.From = c.Fault.At
+	}
+	c.gaps[at] = gap
+}
+
+// followLeader takes an election. One of a broker that is dead, too, ends no gap.
+func (c *Clock) followLeader(e admin.Event, isDown func(int32) bool) {
+	at, isPartition := admin.ParsePartition(e.Subject)
+	movesOtherwise := c.course() == fault.KeepsMembership && c.Gone == 0
+	if e.Kind != admin.KindLeader && e.Kind != admin.KindOffline || !isPartition || c.Broker < 0 || movesOtherwise || !c.Fault.Precedes(e.At) {
+		return
+	}
+
+	former, next := e.Leaders()
+	_, wasLed := c.gaps[at]
+	if former == c.Broker && c.Returned == 0 {
+		c.noteLeader(at)
+	} else if next == c.Broker && !wasLed && isDown(next) { // its session has not ended yet
+		c.noteLeader(at)
+		c.gaps[at] = outage.Period{Partition: at, From: e.At}
+	}
+	c.moveLeader(at, e.At, next >= 0 && !isDown(next))
+}
+
+// moveLeader notes that the cluster has taken a partition from the node. Unless the node crashed, it led until then, or until it exited.
+func (c *Clock) moveLeader(at admin.TopicPartition, when time.Time, hasLeader bool) {
+	gap, wasLed := c.gaps[at]
+	if !wasLed || !gap.To.IsZero() {
+		return
+	}
+
+	when = later(when, c.Fault.At)
+	if exited := c.Fault.At.Add(c.Exited); gap.From.IsZero() && c.Exited > 0 && exited.Before(when) {
+		gap.From = exited
+	}
+	gap.From = cmp.Or(gap.From, when)
+	if hasLeader {
+		gap.To = when
+		first(&c.Detected, max(when.Sub(c.Fault.At), atOnce))
+	}
+	c.gaps[at] = gap
+}
+
+// checkLeaders ends the gaps that no event has ended: the node leads again, the partition is deleted, or the event was missed.
+func (c *Clock) checkLeaders(s *admin.Snapshot) {
+	if c.Detected == 0 || s.Problem != "" || !s.At.After(c.Fault.At) {
+		return
+	}
+
+	for at, gap := range c.gaps {
+		switch p, exists := s.Partition(at); {
+		case !gap.To.IsZero():
+		case !exists:
+			c.moveLeader(at, s.At, true)
+		case p.Leader == c.Broker && c.Returned > 0:
+			c.moveLeader(at, later(c.Fault.At.Add(c.Returned), p.ChangedAt), true)
+		case p.Leader != c.Broker && p.Leader >= 0:
+			c.moveLeader(at, c.Fault.At.Add(c.timeOf(p.ChangedAt, s.At.Sub(c.Fault.At))), true)
+		}
+	}
+}
+
+// countLeaders sums up the gaps.
+func (c *Clock) countLeaders() {
+	if c.gaps == nil || c.Broker < 0 {
+		return
+	}
+
+	c.ToLead, c.Internal, c.Led, c.Outage = len(c.gaps), 0, 0, 0
 	var lengths []time.Duration
 	var last time.Duration
 	for at, gap := range c.gaps {
@@ -60,9 +103,7 @@ func (c *Clock) countLeaders(timeline *outage.Timeline, h outage.History) {
 			c.Internal++
 		}
 		if !gap.To.IsZero() {
-			since := max(gap.To.Sub(c.Fault.At), atOnce)
-			first(&c.Detected, since)
-			last = max(last, since)
+			last = max(last, gap.To.Sub(c.Fault.At), atOnce)
 			lengths = append(lengths, gap.To.Sub(gap.From))
 			c.Outage = max(c.Outage, gap.To.Sub(gap.From))
 		}
@@ -72,67 +113,6 @@ func (c *Clock) countLeaders(timeline *outage.Timeline, h outage.History) {
 		c.Led = last
 		c.Sooner, c.Shorter = sooner(lengths)
 	}
-}
-
-func (c *Clock) findGaps(timeline *outage.Timeline, h outage.History) leaderGaps {
-	failures := c.failuresIn(timeline)
-	var returned time.Time
-	if c.Returned > 0 && c.Detected > 0 {
-		returned = c.Fault.At.Add(c.Returned)
-	}
-	gaps := make(leaderGaps, len(c.before.led))
-	for at := range c.before.led { // unless another replica takes over, the node leads again when it returns
-		gaps[at] = c.gap(&outage.Failure{Partition: at, Seen: returned, To: returned})
-	}
-	for at, f := range failures {
-		gaps[at] = c.gap(f)
-	}
-	if c.Detected == 0 { // a pause that the cluster does not notice has no failover
-		return gaps
-	}
-	for _, seen := range slices.Backward(h.Since(c.Fault.At).In(outage.WithoutLeader...).Periods()) {
-		_, wasLed := gaps[seen.Partition]
-		f := failures[seen.Partition]
-		if wasLed && (f == nil || f.To.IsZero() || f.IsEndUnknown || seen.From.Before(f.To)) {
-			seen.From = later(seen.From, c.Fault.At)
-			gaps[seen.Partition] = seen
-		}
-	}
-	return gaps
-}
-
-// failuresIn returns the first failure of each partition that the node led at the fault, or until its return.
-func (c *Clock) failuresIn(timeline *outage.Timeline) map[admin.TopicPartition]*outage.Failure {
-	all := map[admin.TopicPartition]*outage.Failure{}
-	if c.course() == fault.KeepsMembership && c.Gone == 0 { // leaders move for another reason
-		return all
-	}
-	for _, f := range slices.Backward(timeline.OfLeader(c.Broker)) {
-		since := f.Seen.Sub(c.Fault.At)
-		wasAway := c.Returned == 0 && c.Open() || since <= c.Returned
-		lasted := f.To.IsZero() || f.To.After(c.Fault.At) // it may have begun with a fault that this one has replaced
-		if (since > 0 && wasAway) || (lasted && c.before.led[f.Partition]) {
-			all[f.Partition] = f
-		}
-	}
-	return all
-}
-
-// gap dates a failure by the fault. Unless the node crashed, it led until it exited, or until the cluster reacted.
-func (c *Clock) gap(f *outage.Failure) outage.Period {
-	gap := outage.Period{Partition: f.Partition, From: f.Seen, To: f.To}
-	exited := c.Fault.At.Add(c.Exited)
-	switch {
-	case f.WasElected:
-	case c.course() == fault.Crash:
-		gap.From = c.Fault.At
-	case c.Exited > 0 && (f.Seen.IsZero() || exited.Before(f.Seen)):
-		gap.From = exited
-	}
-	if !gap.From.IsZero() {
-		gap.From = later(gap.From, c.Fault.At)
-	}
-	return gap
 }
 
 // sooner divides outages at their greatest difference, if that is a second or more. It returns the number of the shorter ones, and
@@ -148,16 +128,17 @@ func sooner(outages []time.Duration) (n int, longest time.Duration) {
 	return n, longest
 }
 
-func (t *Tracker) countLeaders() {
-	for _, c := range t.clocks {
-		if c.Open() {
-			c.countLeaders(&t.timeline, t.outages.History)
-		}
+// Explain returns the events for the timeline that stand for one of the observer. It changes nothing.
+func (l *Ledger) Explain(e admin.Event, status *cluster.Status) (all []admin.Event) {
+	status = cmp.Or(status, unsupervised)
+	if left, isUnordered := l.leaves(e, status); isUnordered {
+		all = append(all, left)
 	}
+	return slices.Concat(all, []admin.Event{l.withOutage(e)}, l.unreplicated(e, status))
 }
 
-// addOutage adds to an election how long the partition had no leader. This time begins with the fault, not with its detection.
-func (t *Tracker) addOutage(e admin.Event) admin.Event {
+// withOutage adds to an election how long the partition had no leader. This time begins with the fault, not with its detection.
+func (l *Ledger) withOutage(e admin.Event) admin.Event {
 	const rounding = 100 * time.Millisecond // the snapshot of the election may have come first
 	if e.Kind != admin.KindLeader || e.Note != "" {
 		return e
@@ -165,7 +146,7 @@ func (t *Tracker) addOutage(e admin.Event) admin.Event {
 	at, _ := admin.ParsePartition(e.Subject)
 	former, _ := e.Leaders()
 	from := e.At
-	for _, c := range slices.Backward(t.clocks) { // a gap may continue that of a replaced fault
+	for _, c := range slices.Backward(l.clocks) { // a gap may continue that of a replaced fault
 		if e.Note == "" && former >= 0 && former != c.Broker { // another broker led until this election
 			continue
 		}

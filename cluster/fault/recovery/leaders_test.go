@@ -29,7 +29,7 @@ func TestAnElectionNamesTheTimeWithoutALeader(t *testing.T) {
 		s := newStage()
 		s.clocks = test.clocks
 		election := admin.Event{At: after(5), Kind: admin.KindLeader, Subject: "orders/0", Old: "broker-1", New: "broker-3"}
-		if got := s.addOutage(election).Note; got != test.want {
+		if got := s.withOutage(election).Note; got != test.want {
 			t.Errorf("%s: got %q, want %q", name, got, test.want)
 		}
 	}
@@ -40,7 +40,7 @@ func TestLostLeadersOfInternalTopicsAreCountedApart(t *testing.T) {
 	for _, partition := range []string{"orders/0", "__consumer_offsets/3", "__consumer_offsets/4"} {
 		events = append(events, admin.Event{At: after(2), Kind: admin.KindLeader, Subject: partition, Old: "broker-1", New: "broker-2"})
 	}
-	if c := Follow(killedAt(1, 0, 0).Fault, events); c.ToLead != 3 || c.Internal != 2 {
+	if c := clockOf(killedAt(1, 0, 0).Fault, events...); c.ToLead != 3 || c.Internal != 2 {
 		t.Errorf("%d partitions lost their leader, %d of them internal", c.ToLead, c.Internal)
 	}
 }

@@ -127,25 +127,27 @@ func (c *Clock) mergeLosses(more map[string]admin.LostRecords) {
 	c.Losses = all
 }
 
-// recordUnreplicated records the loss when a paused follower takes over. The former leader truncates its log only when it returns.
-func (t *Tracker) recordUnreplicated(e admin.Event) {
+// unreplicated returns the loss when a paused follower takes over. The former leader truncates its log only when it returns.
+func (l *Ledger) unreplicated(e admin.Event, status *cluster.Status) (all []admin.Event) {
 	if e.Kind != admin.KindLeader {
-		return
+		return nil
 	}
 	at, _ := admin.ParsePartition(e.Subject)
 	_, next := e.Leaders()
-	for _, c := range t.clocks {
+	for _, c := range l.clocks {
 		before := c.before.comparisons.Of(at, c.Broker)
 		f, isCompared := before.Follower(next)
-		isNews := c.Open() && c.away() && c.before.led[at] && c.Losses[e.Subject].IsZero()
+		_, wasLed := c.gaps[at]
+		isNews := c.Open() && c.away() && wasLed && c.Losses[e.Subject].IsZero()
 		if !isNews || !isCompared || f.End >= before.LeaderEnd {
 			continue
 		}
-		if node, _ := new(t.supervisor.Status()).Node(e.New); node.PausesFollower(e.Subject) {
-			t.supervisor.Record(cluster.Event{
+		if node, _ := status.Node(e.New); node.PausesFollower(e.Subject) {
+			all = append(all, admin.Event{
 				At: e.At, Kind: admin.KindTruncated, Subject: e.Subject, By: c.Fault.Subject,
 				New: admin.AtLeast + human.Plural(int(before.LeaderEnd-f.End), "record"), Note: e.New + " became the leader without them",
 			})
 		}
 	}
+	return all
 }

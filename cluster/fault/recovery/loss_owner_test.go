@@ -12,7 +12,7 @@ import (
 
 // killedAt returns the clock of a broker that lost the lead of orders/0 at a second, or did not lead it if that is 0.
 func killedAt(broker int32, at, deposed float64) *Clock {
-	c := &Clock{Broker: broker, Fault: admin.Event{At: after(at), Subject: admin.NodeName(broker), New: string(cluster.Kill)}}
+	c := &Clock{Broker: broker, Fault: admin.Event{At: after(at), Kind: admin.KindFault, Subject: admin.NodeName(broker), New: string(cluster.Kill)}}
 	if deposed > 0 {
 		c.noteDeposed(admin.Event{At: after(deposed), Subject: "orders/0"})
 	}
@@ -125,8 +125,7 @@ func TestOnlySomeFaultsContinueAnOpenClock(t *testing.T) {
 		"after their heal": {admin.Applications, start, fault(admin.Applications, "fail", ""), "f1 old"},
 		"another target":   {admin.Applications, time.Time{}, fault("broker-1", cluster.Kill, ""), "f1 old"},
 		"a kill":           {"broker-1", time.Time{}, fault("broker-1", cluster.Kill, ""), "f1 old"},
-		"an older reset":   {"broker-1", time.Time{}, fault("broker-1", cluster.Reset, ""), "f2 old"},
-		"a reset of today": {"broker-1", time.Time{}, fault("broker-1", cluster.Reset, "links"), "f1 old"},
+		"a reset":          {"broker-1", time.Time{}, fault("broker-1", cluster.Reset, "links"), "f1 old"},
 	} {
 		c := &Clock{Fault: admin.Event{Fault: "f1", Subject: test.subject, Scope: test.next.Scope, Extent: "old"}, OverAt: test.overAt}
 		continueClock([]*Clock{c}, test.next)
@@ -209,25 +208,6 @@ func TestTheTruncationOfAnotherBrokerCountsOnlyIfTheFaultCanExplainIt(t *testing
 	}
 }
 
-func TestAFollowedFaultLosesOnlyWhatItsNodeLed(t *testing.T) {
-	kill := killedAt(1, 0, 0).Fault
-	elected := func(at float64, from, to string) admin.Event {
-		return admin.Event{At: after(at), Kind: admin.KindLeader, Subject: "orders/0", Old: from, New: to}
-	}
-	lost := admin.Event{At: after(6), Kind: admin.KindLost, Subject: "orders/0", New: "7 acknowledged records"}
-	for want, events := range map[int64][]admin.Event{
-		7: {elected(2, "broker-1", "broker-2"), lost},
-		0: {elected(2, "broker-1", "broker-2"), elected(5, "broker-2", "broker-3"), lost},
-	} {
-		if got := new(Follow(kill, events)).Loss().Records; got != want {
-			t.Errorf("got %d lost records, want %d", got, want)
-		}
-	}
-	if got := Follow(kill, []admin.Event{elected(2, "broker-1", "broker-2")}).Losses; len(got) > 0 {
-		t.Errorf("an election alone has lost %v", got)
-	}
-}
-
 func TestAnElectedPausedFollowerLosesWhatItLacked(t *testing.T) {
 	for name, test := range map[string]struct {
 		change func(*Clock)
@@ -236,13 +216,13 @@ func TestAnElectedPausedFollowerLosesWhatItLacked(t *testing.T) {
 		"it lacks records":         {func(*Clock) {}, "at least 30 records"},
 		"the leader has returned":  {func(c *Clock) { c.Returned = time.Second }, ""},
 		"the fault is over":        {func(c *Clock) { c.OverAt = after(1) }, ""},
-		"another broker has led":   {func(c *Clock) { c.before.led = nil }, ""},
+		"another broker has led":   {func(c *Clock) { c.gaps = nil }, ""},
 		"its log was not compared": {func(c *Clock) { c.before.comparisons[0].Followers = nil }, ""},
 	} {
 		s, at := newStage(), admin.TopicPartition{Topic: "orders"}
 		s.status.Nodes[2].PausedFollowers = []cluster.ReplicationPause{{}}
 		kill := killedAt(1, 0, 0)
-		kill.before.led = map[admin.TopicPartition]bool{at: true}
+		kill.noteLeader(at)
 		kill.before.comparisons = admin.ReplicaComparisons{
 			{TopicPartition: at, Leader: 1, LeaderEnd: 100, Followers: []admin.FollowerEnd{{Broker: 2, End: 70}}},
 		}

@@ -15,7 +15,7 @@ func (s *stage) truncate(at float64, partition, records, by string) {
 // expectNote checks a loss that does not lead its answer, because no writer with acks=1 is known.
 func (s *stage) expectNote(t *testing.T, node, want string) {
 	t.Helper()
-	if got := new(s.clock(t, node)).Cost(s.now.At).String(); !strings.Contains(got, "; "+want) {
+	if got := new(s.clock(t, node)).result(s.now.At).Answer.String(); !strings.Contains(got, "; "+want) {
 		t.Errorf("%s: got %q, want the note %q", node, got, want)
 	}
 }
@@ -60,7 +60,7 @@ func TestLossesAreNamedByTheirPartitions(t *testing.T) {
 		"possible loss with acks=1": {"pay/0": truncated},
 		"2 partitions lost records": {"pay/0": truncated, "pay/1": lost},
 	} {
-		evidence := Evidence{Faults: []Account{{Joined: Joined{Clock: Clock{Losses: losses}}}, {}}, Status: withWriter("pay", true)}
+		evidence := View{Faults: []Record{{Clock: Clock{Losses: losses}}, {}}, Status: withWriter("pay", true)}
 		if got := Conclude(evidence).Loss.Label(); got != want {
 			t.Errorf("got %q, want %q", got, want)
 		}

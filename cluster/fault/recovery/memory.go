@@ -9,11 +9,13 @@ import (
 	"kdrill/cluster/recording"
 	"kdrill/internal/background"
 	"kdrill/internal/human"
+	"kdrill/internal/stored"
 )
 
 // memory records the cluster. A disk that is full does not stop the tracker.
 type memory struct {
 	log    *slog.Logger
+	dir    string            // of the cluster, empty before the tracker runs
 	writer *recording.Writer // nil before the tracker runs
 	fails  bool
 }
@@ -34,6 +36,17 @@ func (m *memory) add(moment recording.Moment) {
 			m.log.Info("the state of the cluster is recorded again")
 		}
 	}
+}
+
+func (m *memory) save(s Story) error {
+	if m.dir == "" {
+		return nil
+	}
+	contents, err := stored.EncodeJSON(storedStory{s})
+	if err != nil {
+		return err
+	}
+	return recording.SaveStory(m.dir, s.Records[0].ID(), contents)
 }
 
 func (m *memory) noteChange(at time.Time) {

@@ -81,7 +81,7 @@ func TestAFaultIsClosedIfItsEndWasNotObserved(t *testing.T) {
 			s.answer(105)
 			s.answer(106)
 			want := map[bool]string{false: ": kdrill did not observe how " + tt.node + " returned"}[tt.open]
-			if got := s.recovery(tt.node); got != want || (len(s.clocks) > 0) != tt.open || len(s.recorded) > 1 {
+			if got := s.recovery(tt.node); got != want || (len(s.shownClocks()) > 0) != tt.open || len(s.recorded) > 1 {
 				t.Errorf("recorded %+v with %d clocks, want %q", s.recorded, len(s.clocks), want)
 			}
 		})
@@ -99,7 +99,7 @@ func TestAFaultOfARemovedBrokerIsClosed(t *testing.T) {
 		t.Errorf("after 30 s: %+v", s.recorded)
 	}
 	s.look(61, nothing)
-	if len(s.clocks) != 1 || s.clocks[0].Broker != 3 || !strings.Contains(s.recovery("broker-4"), "removed") {
+	if all := s.shownClocks(); len(all) != 1 || all[0].Broker != 3 || !strings.Contains(s.recovery("broker-4"), "removed") {
 		t.Errorf("after 61 s: %+v", s.recorded)
 	}
 }
@@ -113,7 +113,7 @@ func TestAnUnmeasuredRecoveryHasNoTime(t *testing.T) {
 	for _, e := range events {
 		s.onEvent(e)
 	}
-	if i := Incidents(events)[0]; len(s.clocks) > 0 || i.Open() || i.Abandoned != "nothing observed it" {
+	if i := s.Story().Records[0]; len(s.shownClocks()) > 0 || i.Open() || i.Abandoned != "nothing observed it" {
 		t.Errorf("%d clocks, %+v", len(s.clocks), i)
 	}
 }
@@ -125,7 +125,7 @@ func TestAZooKeeperNodeThatDiedRecovers(t *testing.T) {
 	s.event(0, admin.KindExit, "coordinator-1", "", "signal 9")
 	s.node("coordinator-1", cluster.Serving, 4)
 	s.answer(5)
-	const want = "4.0 s: all 3 partitions stayed writable; it did not lead: no election; out for 4.0 s"
+	const want = "4.0 s: all 3 partitions stayed writable; running again after 4.0 s"
 	if got := s.recovery("coordinator-1"); got != want {
 		t.Errorf("%q, want %q", got, want)
 	}

@@ -9,39 +9,9 @@ import (
 	"kdrill/admin"
 	"kdrill/admin/outage"
 	"kdrill/cluster"
+	"kdrill/cluster/fault"
 	"kdrill/cluster/recording"
 )
-
-func TestAFaultIsRememberedWhileAnOverlappingOneIsShown(t *testing.T) {
-	clock := func(node string, at, over float64) Clock {
-		c := Clock{Fault: admin.Event{Subject: node, At: after(at)}}
-		if over > 0 {
-			c.OverAt = after(over)
-		}
-		return c
-	}
-	var known []Clock
-	for _, step := range []struct {
-		current []Clock
-		want    string
-	}{
-		{[]Clock{clock("a", 0, 0), clock("b", 10, 20)}, "a b"},
-		{[]Clock{clock("a", 0, 0), clock("c", 30, 0)}, "a b c"},
-		{[]Clock{clock("c", 30, 0), clock("a", 40, 0)}, "a! b c a"},
-		{[]Clock{clock("c", 30, 50), clock("a", 40, 50)}, "a! b c a"},
-		{[]Clock{clock("d", 60, 0)}, "d"},
-		{nil, ""},
-	} {
-		known = Remember(known, step.current)
-		var got []string
-		for _, c := range known {
-			got = append(got, c.Fault.Subject+map[bool]string{true: "!"}[c.IsReplaced])
-		}
-		if strings.Join(got, " ") != step.want {
-			t.Errorf("%q, want %q", got, step.want)
-		}
-	}
-}
 
 // replaceBroker1 ends the session of broker-1, and gives its partitions to the others after 2.1 s.
 func (s *stage) replaceBroker1() {
@@ -82,8 +52,7 @@ func TestARecordingRebuildsTheOutagesThatTheTrackerSaw(t *testing.T) {
 	s.look(0.5, func() {})
 	s.look(2.5, s.replaceBroker1)
 	s.memory.writer.Close()
-	past, err := Rebuild(recording.Of(dir), []Clock{{Fault: admin.Event{At: start}}}, after(3))
-	rebuilt := past.Outages
+	rebuilt, err := fault.Rebuild(recording.Of(dir), start, after(3))
 	const want = "1 for 2.1s"
 	tracked := leaderless(s.outages.History)
 	if err != nil || leaderless(rebuilt) != tracked || tracked != want || rebuilt.Total().Longest() != 2100*time.Millisecond {
@@ -132,8 +101,7 @@ func TestATrackerThatWasHeldUpStillFindsTheFailover(t *testing.T) {
 		s.look(-0.2, func() {})
 		c.play(s)
 		s.memory.writer.Close()
-		past, err := Rebuild(recording.Of(dir), []Clock{{Fault: admin.Event{At: start}}}, after(5))
-		rebuilt := past.Outages
+		rebuilt, err := fault.Rebuild(recording.Of(dir), start, after(5))
 		if tracked := leaderless(s.outages.History); err != nil || tracked != c.want || leaderless(rebuilt) != tracked {
 			t.Errorf("%s: %v: tracked %q, rebuilt %q", name, err, tracked, leaderless(rebuilt))
 		}
@@ -184,4 +152,29 @@ func TestAnOutageLastsWhileARestartedBrokerWaitsForItsOldSession(t *testing.T) {
 	if got := leaderless(s.outages.History); got != "1 for 2.1s" {
 		t.Error(got)
 	}
+}
+
+func TestSilenceRightAfterARecoveryRevisesTheAnswer(t *testing.T) {
+	s := newStage()
+	before := s.loseAndRegainBroker1(t).Answer
+	s.look(9.8, func() { s.now.Brokers[0].Error = "does not answer" })
+	s.look(11, func() { s.now.Brokers[0].Error = "" })
+	if now := s.clock(t, "broker-1").Answer; before.Worst.IsAtLeast || !now.Worst.IsAtLeast {
+		t.Errorf("first %+v, then %+v", before, now)
+	}
+}
+
+func (s *stage) loseAndRegainBroker1(t *testing.T) Clock {
+	s.fault(0, "broker-1", cluster.Kill)
+	s.look(0.1, func() {})
+	s.look(2.2, func() {
+		s.replaceBroker1()
+		s.partition(0, 2.1, -1, 1)
+	})
+	s.node("broker-1", cluster.Serving, 8)
+	s.look(9.1, s.restoreBroker1)
+	if s.recovery("broker-1") == "" {
+		t.Fatal("no recovery")
+	}
+	return s.clock(t, "broker-1")
 }

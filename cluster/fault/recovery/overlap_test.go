@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"slices"
-	"strings"
 	"testing"
 	"time"
 
@@ -84,7 +83,8 @@ func (o *overlap) react(at float64) {
 			o.partition(id, at, candidates[0], slices.DeleteFunc(slices.Clone(p.Replicas), isOut)...)
 		}
 	})
-	o.recordRecoveries(finished)
+	o.settleAfter(0)
+	o.settleAfter(settleTime)
 }
 
 func (o *overlap) choose(random *rand.Rand) playedFault {
@@ -131,8 +131,7 @@ func (o *overlap) checkClocks() error {
 
 // checkOwners examines each partition before and after the cluster's reaction to a step.
 func (o *overlap) checkOwners(step float64) (err error) {
-	o.rememberCauses()
-	accounts := Accounts(o.causes, o.outages.History)
+	accounts := o.Story().Records
 	for id := range int32(3) {
 		at := admin.TopicPartition{Topic: "orders", Partition: id}
 		err = errors.Join(err, o.checkOwner(accounts, at, step, step+1), o.checkOwner(accounts, at, step, step+5))
@@ -140,12 +139,12 @@ func (o *overlap) checkOwners(step float64) (err error) {
 	return err
 }
 
-func (o *overlap) checkOwner(accounts []Account, at admin.TopicPartition, step, moment float64) error {
+func (o *overlap) checkOwner(accounts []Record, at admin.TopicPartition, step, moment float64) error {
 	spansAt := func(h outage.History, moment float64) []outage.Span {
 		return h.Of(at).Until(after(moment)).Open().Spans
 	}
 	before, spans := spansAt(o.outages.History, step-1), spansAt(o.outages.History, moment)
-	owners := slices.DeleteFunc(slices.Clone(accounts), func(a Account) bool { return len(spansAt(a.Outages, moment)) == 0 })
+	owners := slices.DeleteFunc(slices.Clone(accounts), func(a Record) bool { return len(spansAt(a.Outages, moment)) == 0 })
 	if len(owners) != len(spans) || len(spans) > 1 {
 		return fmt.Errorf("%s has %d owners for %+v at %v s", at, len(owners), spans, moment)
 	}
@@ -174,7 +173,7 @@ func (s *stage) compare(at float64, leaderEnd int64, behindSince time.Time) {
 
 func (s *stage) expectAnswer(t *testing.T, node, want string) {
 	t.Helper()
-	if got := new(s.clock(t, node)).Cost(s.now.At).Main.Long(); got != want {
+	if got := new(s.clock(t, node)).result(s.now.At).Answer.Main.Long(); got != want {
 		t.Errorf("%s: got %q, want %q", node, got, want)
 	}
 }
@@ -216,43 +215,34 @@ func TestTheAnswerOfAKillHasOneCountOfItsLoss(t *testing.T) {
 
 func TestAStuckFollowerAndASilentBrokerGetClocks(t *testing.T) {
 	s := newStage()
-	var all Symptoms
+	var all Ledger
 	s.compare(1, 50, after(0))
 	s.look(2, func() { s.partition(0, 2, 1, 1, 3) })
 	s.compare(3, 90, after(0))
-	all.Add(s.last)
+	all.Observe(Evidence{Snapshot: s.last, Now: s.last.At})
 	s.look(20, func() {
 		s.now.Brokers[2].Error = "did not answer"
 		s.now.Brokers[2].History = admin.BrokerHistory{AcceptsConnections: true, FailingSince: after(10)}
 	})
-	all.Add(s.last)
-	if len(all) != 2 || all[0].What() != "broker-2: stopped fetching" || all[1].What() != "broker-3: does not answer" {
-		t.Fatalf("got %+v", all)
+	all.Observe(Evidence{Snapshot: s.last, Now: s.last.At})
+	if len(all.clocks) != 2 || all.clocks[0].What() != "broker-2: stopped fetching" || all.clocks[1].What() != "broker-3: does not answer" {
+		t.Fatalf("got %+v", all.clocks)
 	}
 	const want = "1 of 3 partitions took no writes for at least 2.0 s"
-	if got := Accounts([]Clock{*all[0], *all[1]}, s.outages.History)[0].Cost(s.now.At).Main.Long(); got != want {
+	if got := recordsOf([]Clock{*all.clocks[0], *all.clocks[1]}, s.outages.History)[0].Result().Answer.Main.Long(); got != want {
 		t.Errorf("got %q, want %q", got, want)
 	}
 
-	for at := 30.0; at < 33; at++ {
+	for at := 30.0; at < 34; at++ {
 		s.look(at, func() {
 			s.now.Comparisons = nil
 			s.now.Brokers[2] = admin.Broker{ID: 3, Registered: true, Epoch: 30, Answered: after(at)}
 			s.partition(0, 30, 1, 1, 2, 3)
 		})
-		all.Add(s.last)
+		all.Observe(Evidence{Snapshot: s.last, Now: s.last.At})
 	}
-	if slices.ContainsFunc(all, (*Clock).Open) {
-		t.Errorf("after the repair: %+v, %+v", all[0].Times, all[1].Times)
-	}
-}
-
-func TestTheFallbackAnswerCountsNoInternalPartitions(t *testing.T) {
-	c := Clock{Broker: 1, Fault: admin.Event{At: start, Subject: "broker-1", New: "kill"}}
-	c.ToLead, c.Internal, c.Outage = 19, 17, 2*time.Second
-	const want = "at least 2 partitions had no leader, the longest for 2.0 s"
-	if got := Accounts([]Clock{c}, outage.History{})[0].Cost(start).Main.Long(); got != want {
-		t.Errorf("got %q, want %q", got, want)
+	if slices.ContainsFunc(all.clocks, (*Clock).Open) {
+		t.Errorf("after the repair: %+v, %+v", all.clocks[0].Times, all.clocks[1].Times)
 	}
 }
 
@@ -262,7 +252,8 @@ func TestADeadConsumerHasNotRecovered(t *testing.T) {
 		Broker: -1, Fault: admin.Event{At: start, Subject: "consumer-1", New: "kill"}, Consumer: Consumer{Group: "billing"},
 		Times: Times{Detected: 6 * time.Second, Returned: 6300 * time.Millisecond},
 	}}
-	s.recordRecoveries(finished)
+	s.settleAfter(0)
+	s.settleAfter(settleTime)
 	if _, _, got, _ := phrases.EventColumns(admin.Event(s.recorded[0])); got != "group rebalanced after 6.3 s" {
 		t.Errorf("got %q", got)
 	}
@@ -323,19 +314,19 @@ func TestAReplicaThatReturnsLateDoesNotCountALossAgain(t *testing.T) {
 
 func TestAStuckFollowerStaysAFaultUnderANewLeader(t *testing.T) {
 	s := newStage()
-	var all Symptoms
+	var all Ledger
 	s.look(2, func() { s.partition(0, 2, 1, 1, 3) })
 	s.compare(3, 90, after(0))
-	all.Add(s.last)
+	all.Observe(Evidence{Snapshot: s.last, Now: s.last.At})
 	for at := 5.0; at < 10; at++ {
 		s.look(at, func() {
 			s.now.Comparisons = nil
 			s.partition(0, 5, 3, 3)
 		})
-		all.Add(s.last)
+		all.Observe(Evidence{Snapshot: s.last, Now: s.last.At})
 	}
-	if !all[0].Open() {
-		t.Errorf("recovered outside of the ISR: %+v", all[0].Times)
+	if !all.clocks[0].Open() {
+		t.Errorf("recovered outside of the ISR: %+v", all.clocks[0].Times)
 	}
 }
 
@@ -409,9 +400,9 @@ func TestTheFaultOfAStuckFollowerBeginsWithTheStandstill(t *testing.T) {
 	s.look(4, func() { s.partition(0, 3.5, 1, 1, 3) })
 	s.compare(5, 90, after(1))
 	s.now.Comparisons[0].Standstill = admin.Standstill{From: after(0), To: after(3)}
-	var all Symptoms
-	all.Add(s.last)
-	if got := all[0].Fault.At; !got.Equal(after(0)) {
+	var all Ledger
+	all.Observe(Evidence{Snapshot: s.last, Now: s.last.At})
+	if got := all.clocks[0].Fault.At; !got.Equal(after(0)) {
 		t.Errorf("the console dates it at %v", got.Sub(start))
 	}
 
@@ -431,7 +422,7 @@ func TestAWaitEndsWithItsPauseAndNotWithTheNextReading(t *testing.T) {
 	o.expectAnswer(t, "broker-2", "1 of 3 partitions took no writes for 2.0 s")
 }
 
-func TestTheAnswerToAPauseCoversAndNamesAnElection(t *testing.T) {
+func TestTheAnswerToAPauseCoversAnElection(t *testing.T) {
 	o := &overlap{stage: newStage()}
 	o.look(-0.1, func() { o.now.Topics[0].Partitions[0].PerSecond = 50 })
 	o.toggle(0, playedFault{2, "orders/0"})
@@ -440,10 +431,5 @@ func TestTheAnswerToAPauseCoversAndNamesAnElection(t *testing.T) {
 	o.look(2.6, nothing)
 	o.react(6)
 
-	election := admin.Event{At: after(2), Kind: admin.KindLeader, Subject: "orders/0", Old: "broker-1", New: "broker-3"}
-	evidence := Evidence{Now: after(7), Faults: Accounts([]Clock{*o.clocks[0]}, o.outages.History), Events: []admin.Event{election}}
-	got := Conclude(evidence).Faults[0].Answer.String()
-	if !strings.Contains(got, "took no writes for 6.0 s") || !strings.Contains(got, "broker-3 became the leader meanwhile") {
-		t.Errorf("got %q", got)
-	}
+	o.expectAnswer(t, "broker-2", "1 of 3 partitions took no writes for 6.0 s")
 }

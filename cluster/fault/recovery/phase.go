@@ -1,6 +1,9 @@
 package recovery
 
-import "time"
+import (
+	"cmp"
+	"time"
+)
 
 // Phase is the step that the node of a fault has reached. It follows from the times of its clock, so clocks in old recordings have one,
 // too.
@@ -37,8 +40,10 @@ func (c *Clock) Phase() Phase {
 func (c *Clock) Took() time.Duration {
 	took := c.InSync
 	switch {
-	case c.Unnoticed, c.forApplications():
+	case c.Unnoticed:
 		return c.Resumed
+	case c.needsNoRecovery():
+		return cmp.Or(c.Resumed, c.Exited)
 	case c.Broker < 0:
 		took = c.Returned
 	}

@@ -62,15 +62,6 @@ func TestAPausedBrokerPassesAllPhases(t *testing.T) {
 	}
 }
 
-func TestAResetDoesNotEndTheClockOfALastingFault(t *testing.T) {
-	s := newStage()
-	s.event(0, admin.KindFault, "broker-2", "", string(cluster.PauseReplication))
-	s.event(4, admin.KindFault, "broker-2", "", string(cluster.Reset))
-	if c := s.clock(t, "broker-2"); !c.Open() || !c.Fault.At.Equal(after(0)) || c.Fault.New != string(cluster.PauseReplication) {
-		t.Errorf("the clock is for %s at %s, and open: %v", c.Fault.New, c.Fault.At, c.Open())
-	}
-}
-
 func TestACutLastsUntilItIsHealed(t *testing.T) {
 	cut := Clock{Fault: admin.Event{Subject: "broker-1", New: string(cluster.Cut), Scope: "cut"}, Broker: 1}
 	cut.InSync = 3 * time.Second

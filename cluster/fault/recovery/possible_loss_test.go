@@ -54,7 +54,7 @@ func TestAnAttachedConsoleNamesALossThatItCannotSee(t *testing.T) {
 				{At: after(7), Kind: admin.KindLost, Subject: "orders/0", New: tt.lost},
 			}
 		}
-		got := Accounts([]Clock{Follow(mark, events)}, s.outages.History)[0].Cost(after(7)).String()
+		got := recordsOf([]Clock{clockOf(mark, events...)}, s.outages.History)[0].Result().Answer.String()
 		if !strings.Contains(got, tt.want) || tt.want == "" && strings.Contains(got, "loss") {
 			t.Errorf("%s: got %q, want %q", name, got, tt.want)
 		}

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"kdrill/admin"
+	"kdrill/admin/outage"
 	"kdrill/cluster"
 	"kdrill/cluster/testkit/three"
 )
@@ -24,28 +25,30 @@ func after(seconds float64) time.Time {
 // stage is a cluster of three brokers and three ZooKeeper nodes, and its supervisor.
 type stage struct {
 	*Tracker
+	*Ledger
 	status   cluster.Status
 	now      admin.Snapshot
 	recorded []cluster.Event
 	sessions []int64
 	shown    json.RawMessage
+	settled  time.Duration
 	phases   map[*Clock]Phase // at the last check
 }
 
 func newStage() *stage {
 	s := &stage{phases: map[*Clock]Phase{}}
 	s.status, s.now = three.Cluster(start)
-	s.Tracker = NewTracker(s, slog.New(slog.DiscardHandler))
+	s.restart()
 	s.look(-0.5, func() {})
 	return s
 }
 
-func (s *stage) Status() cluster.Status                { return s.status }
-func (s *stage) Observes(session int64)                { s.sessions = append(s.sessions, session) }
-func (s *stage) Record(e cluster.Event)                { s.recorded = append(s.recorded, e) }
-func (s *stage) FirstNeededEvent() int                 { return 0 }
-func (s *stage) Interrupted() bool                     { return false }
-func (s *stage) ShowFaults(now json.RawMessage, _ int) { s.shown = now }
+func (s *stage) Status() cluster.Status                                { return s.status }
+func (s *stage) Observes(session int64)                                { s.sessions = append(s.sessions, session) }
+func (s *stage) Record(e cluster.Event)                                { s.recorded = append(s.recorded, e) }
+func (s *stage) EarlierEvents() (first, end int)                       { return 0, 0 }
+func (s *stage) Interrupted() bool                                     { return false }
+func (s *stage) ShowFaults(now, _ json.RawMessage, _ time.Time, _ int) { s.shown = now }
 func (s *stage) Events(context.Context, int) iter.Seq2[cluster.Event, error] {
 	return func(func(cluster.Event, error) bool) {}
 }
@@ -53,6 +56,35 @@ func (s *stage) Events(context.Context, int) iter.Seq2[cluster.Event, error] {
 func (s *stage) Log(context.Context, string, int, bool) iter.Seq2[string, error] {
 	return func(func(string, error) bool) {}
 }
+
+// restart gives the stage a tracker that has seen nothing. Its recoveries settle only on request.
+func (s *stage) restart() {
+	s.Tracker = NewTracker(s, slog.New(slog.DiscardHandler))
+	s.Ledger = &s.ledger
+	s.settleAfter(0)
+}
+
+func (s *stage) settleAfter(d time.Duration) {
+	s.settled += d
+	s.Tracker.now = func() time.Time { return start.Add(s.settled) }
+	s.update(Evidence{})
+}
+
+func (s *stage) onEvent(e admin.Event) { s.update(Evidence{Event: &e}) }
+
+// clockOf returns the clock of a fault that only events have shown.
+func clockOf(fault admin.Event, events ...admin.Event) Clock {
+	return FromEvents(append([]admin.Event{fault}, events...))[0].Clocks()[0]
+}
+
+// recordsOf returns the records of some clocks, with their shares of some outages.
+func recordsOf(clocks []Clock, h outage.History) []Record { return Tell(clocks, h, nil, h.To).Records }
+
+// result returns the statements about a clock alone.
+func (c Clock) result(now time.Time) Fault { return (&Record{Clock: c, AsOf: now}).Result() }
+
+// state returns what an open fault waits for, half a second after the first fault.
+func (c Clock) state() string { return (&Record{Clock: c}).Pending(after(0.5)).Long() }
 
 // node changes the status of a node.
 func (s *stage) node(name string, state cluster.State, since float64) {
@@ -101,16 +133,19 @@ func (s *stage) event(at float64, kind admin.Kind, subject, from, to string) {
 
 // recovery returns the record of a node's recovery, empty if there is none.
 func (s *stage) recovery(node string) string {
-	if s.settled != nil {
-		s.settled = nil
-		s.recordRecoveries(finished)
-	}
+	s.settleAfter(settleTime)
 	for _, e := range s.recorded {
 		if e.Kind == cluster.KindRecovered && e.Subject == node {
 			return e.New + ": " + e.Note
 		}
 	}
 	return ""
+}
+
+func (s *stage) recordUnreplicated(e admin.Event) {
+	for _, loss := range s.unreplicated(e, &s.status) {
+		s.Record(cluster.Event(loss))
+	}
 }
 
 func (s *stage) clock(t *testing.T, node string) Clock {

@@ -66,20 +66,15 @@ func TestTheFaultOfAStuckFollowerIsNotDatedIntoEarlierFaults(t *testing.T) {
 }
 
 func TestASymptomIsRecordedOnceAndOnlyOnAnAttachedCluster(t *testing.T) {
-	s := newStage()
-	s.recorded = nil
-	s.recordSymptoms(withSymptoms(), &cluster.Status{})
-	if len(s.recorded) > 0 {
-		t.Fatalf("on a local cluster: %+v", s.recorded)
+	if news := new(Ledger).Update(Evidence{Snapshot: withSymptoms(), Status: &cluster.Status{}}); len(news) > 0 {
+		t.Fatalf("on a local cluster: %+v", news)
 	}
 
-	attached := &cluster.Status{Attached: new(cluster.Attached)}
+	var l Ledger
 	soon := withSymptoms()
 	soon.At = soon.At.Add(200 * time.Millisecond)
-	s.recordSymptoms(withSymptoms(), attached)
-	s.recordSymptoms(soon, attached)
-	if len(s.recorded) != 2 {
-		t.Errorf("got %+v, want one fault for each broker", s.recorded)
+	if news := append(l.Update(Evidence{Snapshot: withSymptoms()}), l.Update(Evidence{Snapshot: soon})...); len(news) != 2 {
+		t.Errorf("got %+v, want one fault for each broker", news)
 	}
 }
 
@@ -99,7 +94,7 @@ func TestOnlyAnOpenFaultOfTheWholeBrokerExplainsThatItLeaves(t *testing.T) {
 		s.clocks = []*Clock{killedAt(1, 0, 0)}
 		e := admin.Event{At: after(10), Kind: admin.KindSession, Subject: "broker-1"}
 		tt.change(s.clocks[0], &e)
-		if _, got := s.leaves(e); got != tt.want {
+		if _, got := s.leaves(e, &s.status); got != tt.want {
 			t.Errorf("%s: a new fault: %v, want %v", name, got, tt.want)
 		}
 	}
@@ -122,20 +117,21 @@ func TestOnlyAnAnswerEndsASilenceThatKdrillHasFound(t *testing.T) {
 	}
 }
 
-func TestAnObserverKeepsOneClockForASymptomUntilTheBrokerLeaves(t *testing.T) {
-	var all Symptoms
+func TestAnObserverKeepsOneClockForASymptomUntilTheBrokerIsBack(t *testing.T) {
+	var l Ledger
 	for i, step := range []struct {
 		change func(*admin.Snapshot)
 		want   []string
 	}{
 		{func(*admin.Snapshot) {}, []string{"broker-2", "broker-1"}},
 		{func(*admin.Snapshot) {}, []string{"broker-2", "broker-1"}},
-		{func(s *admin.Snapshot) { s.Brokers[0].Registered = false }, []string{"broker-2"}},
+		{func(s *admin.Snapshot) { s.Brokers[0].Registered, s.Brokers[0].GoneAt = false, s.At }, []string{"broker-2", "broker-1"}},
 	} {
 		s := withSymptoms()
 		s.At, s.Brokers[0].Error = after(float64(20+i)), "did not answer"
 		step.change(s)
-		all.Add(s)
+		l.Observe(Evidence{Snapshot: s})
+		all := l.clocks
 
 		var open []string
 		for _, c := range all {
@@ -145,6 +141,23 @@ func TestAnObserverKeepsOneClockForASymptomUntilTheBrokerLeaves(t *testing.T) {
 		}
 		if !slices.Equal(open, step.want) || len(all) != len(open) {
 			t.Errorf("step %d: %v of %d clocks are open, want %v", i, open, len(all), step.want)
+		}
+	}
+}
+
+func TestBrokersThatLeaveTogetherAreOneFault(t *testing.T) {
+	for apart, want := range map[float64]string{1: "2 brokers: left the cluster;", 60: "broker-2: left the cluster;broker-1: left the cluster;"} {
+		var l Ledger
+		for i, node := range []string{"broker-2", "broker-1"} {
+			l.Observe(Evidence{Event: &admin.Event{At: after(float64(i) * apart), Kind: admin.KindSession, Subject: node}})
+		}
+
+		got := ""
+		for _, r := range l.Story().Records {
+			got += r.What() + ";"
+		}
+		if got != want {
+			t.Errorf("got %q, want %q", got, want)
 		}
 	}
 }

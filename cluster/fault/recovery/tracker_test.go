@@ -47,7 +47,7 @@ func TestAHandoverToADeadBrokerEndsNoOutage(t *testing.T) {
 	s.fault(0, "broker-1", cluster.Kill)
 	s.look(1.1, func() { s.partition(1, 1.1, 1, 2, 3, 1) })
 
-	elected := s.addOutage(admin.Event{At: after(1.1), Kind: admin.KindLeader, Subject: "orders/1", Old: "broker-2", New: "broker-1"})
+	elected := s.withOutage(admin.Event{At: after(1.1), Kind: admin.KindLeader, Subject: "orders/1", Old: "broker-2", New: "broker-1"})
 	if elected.Note != "" {
 		t.Errorf("the election says %q, but broker-2 led until then", elected.Note)
 	}
@@ -57,21 +57,21 @@ func TestAnOutageIsDatedFromTheFault(t *testing.T) {
 	s := newStage()
 	s.fault(0, "broker-1", cluster.Kill)
 	c := s.clock(t, "broker-1")
-	if c.Left(after(0.5)).Seconds() != 1.5 || c.Recap().String() != "waiting for the session of broker-1 to end" ||
-		c.ToLead != 1 || c.Waits() {
-		t.Errorf("%+v %q", c, c.Recap().String())
+	if c.Left(after(0.5)).Seconds() != 1.5 || c.state() != "session timeout in 1.5 s" ||
+		c.ToLead != 1 || c.AwaitsUser() {
+		t.Errorf("%+v %q", c, c.state())
 	}
-	elected := s.addOutage(admin.Event{At: after(2.104), Kind: admin.KindLeader, Subject: "orders/0", Old: "none", New: "broker-2"})
+	elected := s.withOutage(admin.Event{At: after(2.104), Kind: admin.KindLeader, Subject: "orders/0", Old: "none", New: "broker-2"})
 	if elected.Note != "2.1 s without a leader" {
 		t.Errorf("the election says %q", elected.Note)
 	}
 	s.failsOver()
-	if c = s.clock(t, "broker-1"); c.Recap().String() != "waiting for broker-1" ||
-		!c.Waits() || s.recovery("broker-1") != "" {
-		t.Errorf("%q, waits %v, over %q", c.Recap().String(), c.Waits(), s.recovery("broker-1"))
+	if c = s.clock(t, "broker-1"); c.state() != "failure detected after 2.0 s" ||
+		!c.AwaitsUser() || s.recovery("broker-1") != "" {
+		t.Errorf("%q, waits %v, over %q", c.state(), c.AwaitsUser(), s.recovery("broker-1"))
 	}
 	s.returns()
-	const want = "5.6 s: at least 1 partition had no leader, the longest for 2.1 s; broker-1 was away for 5.2 s, and caught up in 400 ms"
+	const want = "5.6 s: at least 1 partition had no leader, the longest for 2.1 s; away for 5.2 s, in sync 400 ms later"
 	if s.recovery("broker-1") != want {
 		t.Errorf("%q, want %q", s.recovery("broker-1"), want)
 	}
@@ -87,7 +87,7 @@ func TestAFaultGoesOnAfterTheDeathOfTheSupervisor(t *testing.T) {
 	whole.returns()
 	for gap, want := range map[string]string{
 		"while the session lasts": "5.6 s: all 3 partitions took no writes for 2.1 s" + why +
-			"; broker-1 was away for 5.2 s, and caught up in 400 ms",
+			"; away for 5.2 s, in sync 400 ms later",
 		"after the election": whole.recovery("broker-1"),
 	} {
 		s := newStage()
@@ -120,12 +120,12 @@ func TestHalfOfAnEvenEnsembleIsNoQuorum(t *testing.T) {
 	s.status.Nodes = append(s.status.Nodes, cluster.NodeStatus{Name: "coordinator-4", Role: cluster.Coordinator, ID: 4, Address: "z4", State: cluster.Serving, Since: after(-60)})
 	s.fault(0, "broker-1", cluster.Kill)
 	for at, want := range []string{
-		"waiting for the session of broker-1 to end", "no quorum, so no failover: only 2 of 4 ZooKeeper nodes run",
+		"session timeout in 1.5 s", "no quorum, so no failover: only 2 of 4 ZooKeeper nodes run",
 	} {
 		s.fault(float64(at)/10+0.1, fmt.Sprintf("coordinator-%d", at+3), cluster.Kill)
 		s.look(0.5, func() {})
-		if c := s.clock(t, "broker-1"); c.Recap().String() != want {
-			t.Errorf("%d of 4 were killed: %q, want %q", at+1, c.Recap().String(), want)
+		if c := s.clock(t, "broker-1"); c.state() != want {
+			t.Errorf("%d of 4 were killed: %q, want %q", at+1, c.state(), want)
 		}
 	}
 }
@@ -133,7 +133,7 @@ func TestHalfOfAnEvenEnsembleIsNoQuorum(t *testing.T) {
 // Nothing observed the cluster during the failover: the broker leads no partitions now, but it may have led some.
 func TestWhatABrokerLedIsNotKnownIfNothingLooked(t *testing.T) {
 	s := newStage()
-	s.Tracker = NewTracker(s, s.log)
+	s.restart()
 	s.fault(0, "broker-1", cluster.Kill)
 	s.event(5, admin.KindStarted, "broker-1", "", "4711")
 	s.look(6, func() {
@@ -149,7 +149,7 @@ func TestWhatABrokerLedIsNotKnownIfNothingLooked(t *testing.T) {
 			s.partition(id, 7.5, 2, 2, 3, 1)
 		}
 	})
-	const want = "7.5 s: its effect on partitions was not observed; broker-1 was away for 7.0 s, and caught up in 500 ms"
+	const want = "7.5 s: its effect on partitions was not observed; away for 7.0 s, in sync 500 ms later"
 	if got := s.recovery("broker-1"); got != want {
 		t.Errorf("%q, want %q", got, want)
 	}
@@ -160,7 +160,7 @@ func TestCoordinatorsThatWereJustFoundAreNotSaidToBeDown(t *testing.T) {
 	s := newStage()
 	s.fault(0, "broker-1", cluster.Kill)
 	for sure, want := range map[bool]string{
-		false: "waiting for the session of broker-1 to end", true: "no quorum, so no failover: only 0 of 3 ZooKeeper nodes run",
+		false: "session timeout in 1.5 s", true: "no quorum, so no failover: only 0 of 3 ZooKeeper nodes run",
 	} {
 		for i, n := range s.status.Nodes {
 			if n.Role == cluster.Coordinator {
@@ -171,8 +171,8 @@ func TestCoordinatorsThatWereJustFoundAreNotSaidToBeDown(t *testing.T) {
 			}
 		}
 		s.look(1, func() {})
-		if c := s.clock(t, "broker-1"); c.Recap().String() != want {
-			t.Errorf("sure %v: %q, want %q", sure, c.Recap().String(), want)
+		if c := s.clock(t, "broker-1"); c.state() != want {
+			t.Errorf("sure %v: %q, want %q", sure, c.state(), want)
 		}
 	}
 }
@@ -205,7 +205,7 @@ func TestTwoFaultsAreOverEachAtItsTime(t *testing.T) {
 			s.partition(id, 6.4, 3, 3, 2)
 		}
 	})
-	const second = "3.4 s: all 3 partitions took no writes for 3.4 s: below min ISR; broker-2 was away for 3.0 s, and caught up in 400 ms"
+	const second = "3.4 s: all 3 partitions took no writes for 3.4 s: below min ISR; away for 3.0 s, in sync 400 ms later"
 	if got, other := s.recovery("broker-2"), s.recovery("broker-1"); got != second || other != "" {
 		t.Errorf("%q; broker-1 %q", got, other)
 	}
@@ -217,7 +217,7 @@ func TestTwoFaultsAreOverEachAtItsTime(t *testing.T) {
 			s.partition(id, 8.4, 3, 3, 2, 1)
 		}
 	})
-	const first = "8.4 s: at least 1 partition had no leader, the longest for 2.1 s; broker-1 was away for 8.0 s, and caught up in 400 ms"
+	const first = "8.4 s: at least 1 partition had no leader, the longest for 2.1 s; away for 8.0 s, in sync 400 ms later"
 	if got := s.recovery("broker-1"); got != first {
 		t.Errorf("%q", got)
 	}
@@ -246,7 +246,7 @@ func TestAFaultWithoutFailoverSaysHowLongItTook(t *testing.T) {
 		want := ""
 		if what == "" {
 			want = "1.3 s: all 3 partitions took no writes for 1.3 s: 1 partition waited for its leader, 2 waited for a follower's ack; " +
-				"no failover: paused for 1.3 s"
+				"no failover: back after 1.3 s"
 		}
 		if got := s.recovery("broker-1"); got != want {
 			t.Errorf("%q: %q", what, got)
@@ -264,7 +264,7 @@ func TestAFaultWithoutFailoverSaysHowLongItTook(t *testing.T) {
 	s.event(0, admin.KindFault, "broker-1", "", string(cluster.Mark))
 	s.event(8.3, admin.KindResumed, "broker-1", "", "")
 	s.look(9.5, func() { s.now.Brokers[0].Answered = after(9.4) })
-	if got := s.recovery("broker-1"); got != "8.3 s: no outage was seen; only a client shows delays; no failover: over after 8.3 s" {
+	if got := s.recovery("broker-1"); got != "8.3 s: no outage was seen; only a client shows delays; no failover: back after 8.3 s" {
 		t.Errorf("marked: %q", got)
 	}
 }
@@ -289,7 +289,7 @@ func TestAStopThatHandsOverLeavesNothingWithoutALeader(t *testing.T) {
 	s.event(0.3, admin.KindSession, "broker-1", "", "")
 	s.event(0.5, admin.KindJoined, "broker-1", "", "")
 	s.look(0.8, func() { s.now.Brokers[0].Epoch = 99; s.partition(0, 0.7, 2, 2, 3, 1) })
-	const want = "700 ms: all 3 partitions stayed writable; broker-1 was away for 200 ms, and caught up in 200 ms"
+	const want = "700 ms: all 3 partitions stayed writable; away for 200 ms, in sync 200 ms later"
 	if got := s.recovery("broker-1"); got != want {
 		t.Errorf("%q", got)
 	}
@@ -297,8 +297,8 @@ func TestAStopThatHandsOverLeavesNothingWithoutALeader(t *testing.T) {
 
 func TestACoordinatorIsBackWhenItServes(t *testing.T) {
 	for node, want := range map[string]string{
-		"coordinator-1": "4.0 s: all 3 partitions stayed writable; it did not lead: no election; out for 4.0 s",
-		"coordinator-2": "4.0 s: all 3 partitions stayed writable; another leader after 300 ms; out for 4.0 s",
+		"coordinator-1": "4.0 s: all 3 partitions stayed writable; running again after 4.0 s",
+		"coordinator-2": "4.0 s: all 3 partitions stayed writable; new leader of the quorum after 300 ms; running again after 4.0 s",
 	} {
 		s := newStage()
 		s.fault(0, node, cluster.Kill)
@@ -358,7 +358,7 @@ func TestBrokerLeavesAttachedCluster(t *testing.T) {
 		s.status.Attached, s.status.Nodes = &cluster.Attached{}, nil
 		c.change(s)
 		gone := admin.Event{At: after(0), Kind: admin.KindSession, Subject: "broker-1"}
-		fault, got := s.leaves(gone)
+		fault, got := s.leaves(gone, &s.status)
 		if got != c.want {
 			t.Errorf("%s: fault %v, want %v", name, got, c.want)
 		}
@@ -376,7 +376,7 @@ func TestBrokerLeavesAttachedCluster(t *testing.T) {
 			s.partition(2, 30.9, 3, 3, 2, 1)
 		})
 		const want = "30.9 s: when it failed is unknown, and so is the waiting time of clients; " +
-			"broker-1 was away for 30.0 s, and caught up in 900 ms"
+			"away for 30.0 s, in sync 900 ms later"
 		if s.recovery("broker-1") != want {
 			t.Errorf("%q, want %q", s.recovery("broker-1"), want)
 		}

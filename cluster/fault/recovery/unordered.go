@@ -28,14 +28,13 @@ func unordered(fault admin.Event) bool {
 func (c *Clock) isStuckFollower() bool { return c.Fault.Scope == stuckScope }
 
 // leaves returns a fault for a broker that leaves, unless one explains that. It comes before the event, so that this belongs to it.
-func (t *Tracker) leaves(e admin.Event) (fault cluster.Event, unordered bool) {
+func (l *Ledger) leaves(e admin.Event, status *cluster.Status) (fault admin.Event, unordered bool) {
 	if e.Kind != admin.KindSession {
 		return fault, false
 	}
-	status := t.supervisor.Status()
 	_, known := status.Node(e.Subject)
-	isExplained := slices.ContainsFunc(t.clocks, func(c *Clock) bool { return c.Open() && c.Fault.HasSameTarget(e) })
-	return cluster.Event(unorderedFault(e.At, e.Subject, "left the cluster")), status.Attached != nil && !known && !isExplained
+	isExplained := slices.ContainsFunc(l.clocks, func(c *Clock) bool { return c.Open() && c.Fault.HasSameTarget(e) })
+	return unorderedFault(e.At, e.Subject, LeftCluster), status.Attached != nil && !known && !isExplained
 }
 
 // findSymptoms returns a fault for each silent broker and each stuck follower without an open one.
@@ -79,32 +78,25 @@ func (c *Clock) checkSymptom(s *admin.Snapshot, b *admin.Broker, since time.Dura
 	}
 }
 
-func (t *Tracker) recordSymptoms(s *admin.Snapshot, status *cluster.Status) {
-	if status.Attached == nil || s.At.Sub(t.symptomAt) < time.Second { // a clock starts when its event returns from the timeline
+func (l *Ledger) reportSymptoms(s *admin.Snapshot, status *cluster.Status) {
+	if status.Attached == nil || s.At.Sub(l.symptomAt) < time.Second { // a clock starts when its event returns from the timeline
 		return
 	}
-	for _, e := range findSymptoms(s, t.clocks) {
-		t.symptomAt = s.At
-		t.supervisor.Record(cluster.Event(e))
+	for _, e := range findSymptoms(s, l.clocks) {
+		l.symptomAt = s.At
+		l.report(e)
 	}
 }
 
-// Symptoms has the clocks of silent brokers and stuck followers, for an observer without a supervisor.
-type Symptoms []*Clock
-
-// Add takes the next snapshot. It drops the clock of a broker that has left, which [Follow] continues from the events.
-func (all *Symptoms) Add(s *admin.Snapshot) {
-	for _, c := range *all {
-		if c.Open() {
-			c.onSnapshot(s, cluster.NodeStatus{})
-		}
-		if finished(c) {
-			c.OverAt = c.Fault.At.Add(c.Took())
-		}
+// Observe is [Ledger.Update] for an observer without a timeline: the events that follow from the evidence come back at once.
+func (l *Ledger) Observe(e Evidence) {
+	var pending []admin.Event
+	if e.Event != nil {
+		pending = l.Explain(*e.Event, e.Status)
+	} else {
+		pending = l.Update(e)
 	}
-
-	*all = slices.DeleteFunc(*all, func(c *Clock) bool { return c.Gone > 0 || (!c.Open() && len(*all) > maxRemembered) })
-	for _, e := range findSymptoms(s, *all) {
-		*all = append(*all, newClock(e, s, cluster.NodeStatus{}))
+	for ; len(pending) > 0; pending = pending[1:] {
+		pending = append(pending, l.Update(Evidence{Event: &pending[0], Status: e.Status, Now: e.Now})...)
 	}
 }

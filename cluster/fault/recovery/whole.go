@@ -73,7 +73,7 @@ func notHealthy(ctx context.Context, status cluster.Status) error {
 	for _, c := range Clocks(&status) {
 		switch {
 		case c.Open() && !c.isHarmlessMark():
-			return fmt.Errorf("%s: %s", c.What(), c.Recap())
+			return fmt.Errorf("%s: %s", c.What(), (&Record{Clock: c}).Pending(status.At).Long())
 		case len(c.Stalled) > 0:
 			return fmt.Errorf("%s still cannot write to %s", c.Stalled[0].By, c.Stalled[0].Of)
 		}

@@ -17,9 +17,6 @@ func (c *Clock) What() string {
 		return c.Fault.Subject + ": " + c.Fault.Note
 	}
 	what := c.Fault.Subject + " " + c.fault().Became(fault.Reach(c.Fault.Subject, fault.ExtentOf(c.Fault)))
-	if c.Then != "" && !c.IsReplaced { // the clock of an older supervisor covers both faults
-		what += ", then " + fault.Of(c.Then).Past
-	}
 	isStoppedClient := !c.IsOfCluster() && c.Exited > 0 && !c.IsReplaced // such a stop is no fault of its own
 	if isStoppedClient && c.Fault.New == string(cluster.Pause) {
 		what += ", then " + fault.Of(cluster.Stop).Past
@@ -38,7 +35,7 @@ func (c *Clock) WhatBriefly() string {
 	return c.What()
 }
 
-// LeftCluster is the note of a fault that a console has only observed.
+// LeftCluster is the note of a fault that only the end of a session has shown.
 const LeftCluster = "left the cluster"
 
 // names returns the names of a fault, the longest first.
@@ -65,10 +62,10 @@ func (c *Clock) PausesFollower() bool { return c.Fault.New == string(cluster.Pau
 // IsOfFollower reports whether a broker only fails to fetch, because it is paused or stuck.
 func (c *Clock) IsOfFollower() bool { return c.PausesFollower() || c.isStuckFollower() }
 
-// Waits reports whether the user has to do something: the cluster has done everything that it can.
-func (c *Clock) Waits() bool {
+// AwaitsUser reports whether the user has to do something: the cluster has done everything that it can.
+func (c *Clock) AwaitsUser() bool {
 	switch {
-	case c.forApplications():
+	case c.needsNoRecovery():
 		return true
 	case c.Group != "": // other members take over
 		return c.Empty

@@ -11,9 +11,9 @@ import (
 )
 
 func TestTheNamesOfAFault(t *testing.T) {
-	noted := func(note string) func(*Account) { return func(a *Account) { a.Fault.Note = note } }
-	exited := func(a *Account) { a.Exited = time.Second }
-	for want, fault := range map[string]Account{
+	noted := func(note string) func(*Record) { return func(a *Record) { a.Fault.Note = note } }
+	exited := func(a *Record) { a.Exited = time.Second }
+	for want, fault := range map[string]Record{
 		"broker-1 killed|broker-1 killed":                   faultAt(0, cluster.Kill, "broker-1", noted(LeftCluster)),
 		"broker-1: a cable|broker-1":                        faultAt(0, cluster.Mark, "broker-1", noted("a cable")),
 		"broker-1: left the cluster|broker-1 left":          faultAt(0, cluster.Mark, "broker-1", noted(LeftCluster)),
@@ -25,10 +25,7 @@ func TestTheNamesOfAFault(t *testing.T) {
 
 		"ZooKeeper node coordinator-1 killed|coordinator-1 killed": faultAt(0, cluster.Kill, "coordinator-1", nil),
 
-		"broker-2 paused, then killed|broker-2 paused, then killed": faultAt(0, cluster.Pause, "broker-2", func(a *Account) {
-			a.Then = cluster.Kill
-		}),
-		"reader-2 paused|reader-2 paused": faultAt(0, cluster.Pause, "reader-2", func(a *Account) {
+		"reader-2 paused|reader-2 paused": faultAt(0, cluster.Pause, "reader-2", func(a *Record) {
 			a.Then, a.IsReplaced, a.Exited = cluster.Kill, true, time.Second
 		}),
 	} {
@@ -62,10 +59,10 @@ func TestASummaryNamesTheLongestWaitsOfApplications(t *testing.T) {
 	stall(20, admin.KindReadStall, "slow", "19s")
 	stall(5, admin.KindWriteStall, "stuck", "")
 
-	const recap = "broker-1 was away for 15.0 s, and caught up in 1.0 s"
+	const recap = "away for 15.0 s, in sync 1.0 s later"
 	const felt = "; stuck has not been able to write for 35.0 s; slow could not read for 19.0 s; " +
 		"shop could not write for 3.0 s, could not read for 2.0 s; 1 more application waited less"
-	if got, want := c.Summary(after(40)), "1 of 9 partitions took no writes for 2.0 s; "+recap+felt; got != want {
+	if got, want := summaryOf(c, 40), "1 of 9 partitions took no writes for 2.0 s; "+recap+felt; got != want {
 		t.Errorf("got  %q\nwant %q", got, want)
 	}
 
@@ -75,7 +72,7 @@ func TestASummaryNamesTheLongestWaitsOfApplications(t *testing.T) {
 		"another node is down": func(c *Clock) { c.Answer.Since = start },
 		"a late mark":          func(c *Clock) { c.Late, c.Answer.Worst.Partitions = true, 0 },
 	} {
-		got := new(changed(c, change)).Summary(after(40))
+		got := summaryOf(changed(c, change), 40)
 		if !strings.HasPrefix(got, "3 records are lost; ") || strings.Contains(got, "9") {
 			t.Errorf("%s: got %q, want only the loss and the recap", name, got)
 		}
@@ -83,20 +80,20 @@ func TestASummaryNamesTheLongestWaitsOfApplications(t *testing.T) {
 }
 
 func TestACommandIsReplacedOnlyWhenAllItsNodesHaveEnded(t *testing.T) {
-	node := func(name string, change func(*Account)) Clock {
+	node := func(name string, change func(*Record)) Clock {
 		c := faultAt(0, cluster.Pause, name, change).Clock
 		c.Fault.AllNodes = "rack:a"
 		return c
 	}
-	replaced := func(a *Account) { a.IsReplaced, a.Then, a.OverAt = true, cluster.Kill, after(2) }
+	replaced := func(a *Record) { a.IsReplaced, a.Then, a.OverAt = true, cluster.Kill, after(2) }
 	if j := Join([]Clock{node("broker-1", replaced), node("broker-2", nil)})[0]; j.IsReplaced || j.Then != "" || !j.Open() {
 		t.Errorf("one node is still paused: %+v", j.Clock)
 	}
-	ended := func(a *Account) { a.OverAt = after(5) }
+	ended := func(a *Record) { a.OverAt = after(5) }
 	if j := Join([]Clock{node("broker-1", ended), node("broker-2", replaced)})[0]; !j.IsReplaced || !j.OverAt.Equal(after(5)) {
 		t.Errorf("both have ended: %+v", j.Clock)
 	}
-	if j := Join([]Clock{node("broker-1", func(a *Account) { a.Then = cluster.Kill }), node("broker-2", nil)})[0]; j.Then != cluster.Kill {
+	if j := Join([]Clock{node("broker-1", func(a *Record) { a.Then = cluster.Kill }), node("broker-2", nil)})[0]; j.Then != cluster.Kill {
 		t.Errorf("an older supervisor's clock has lost its second fault: %+v", j.Clock)
 	}
 }
@@ -127,8 +124,8 @@ func TestWhenOnlyTheUserCanEndAFault(t *testing.T) {
 		"a replaced broker":   {"broker-1", Times{Detected: time.Second}, true},
 		"it catches up":       {"broker-1", Times{Detected: time.Second, Returned: time.Minute}, false},
 	} {
-		a := faultAt(0, cluster.Kill, test.node, func(a *Account) { a.Times = test.times })
-		if got := a.Waits(); got != test.want {
+		a := faultAt(0, cluster.Kill, test.node, func(a *Record) { a.Times = test.times })
+		if got := a.AwaitsUser(); got != test.want {
 			t.Errorf("%s: got %v", name, got)
 		}
 	}
@@ -137,18 +134,20 @@ func TestWhenOnlyTheUserCanEndAFault(t *testing.T) {
 func TestASummaryStatesOnlyAKnownCost(t *testing.T) {
 	failover := outage.Answer{Total: 3, Worst: outage.Share{Partitions: 1, Shortest: time.Second, Longest: time.Second}}
 	for name, test := range map[string]struct {
-		change func(*Account)
+		change func(*Record)
 		begins string
 	}{
-		"no answer yet":              {func(*Account) {}, "waiting for the session"},
-		"a late mark with an outage": {func(a *Account) { a.Late, a.Answer = true, failover }, "1 of 3 partitions took no writes"},
+		"no answer yet":              {func(*Record) {}, "fault still active"},
+		"a late mark with an outage": {func(a *Record) { a.Late, a.Answer = true, failover }, "1 of 3 partitions took no writes"},
 		"a replaced consumer": {
-			func(a *Account) { a.Group, a.Partitions, a.IsReplaced, a.Answer.Total = "billing", 2, true, 3 },
+			func(a *Record) { a.Group, a.Partitions, a.IsReplaced, a.Answer.Total = "billing", 2, true, 3 },
 			"group billing got no records from 2 partitions until the next fault",
 		},
 	} {
-		if got := new(faultAt(0, cluster.Kill, "broker-1", test.change)).Summary(after(1)); !strings.HasPrefix(got, test.begins) {
+		if got := summaryOf(faultAt(0, cluster.Kill, "broker-1", test.change).Clock, 1); !strings.HasPrefix(got, test.begins) {
 			t.Errorf("%s: got %q, want %q", name, got, test.begins)
 		}
 	}
 }
+
+func summaryOf(c Clock, now float64) string { return (&Record{Clock: c, AsOf: after(now)}).Summary() }

@@ -19,7 +19,7 @@ func watched(d contract.Data) contract.Data {
 		d.Outages = uitest.Watched(d.Status, uitest.Snapshot(), d.Snapshot)
 		d.Observe(d.Snapshot, d.Now)
 	}
-	d.Story = d.Story.Next(recovery.Clocks(d.Status), d.Events, d.Outages)
+	d.Story = d.Story.Next(recovery.Tell(recovery.Clocks(d.Status), d.Outages, d.Events, d.Now), d.Events)
 	d.Conclude()
 	return d
 }

@@ -46,7 +46,7 @@ func twoFaults() contract.Data {
 		c.Returned = c.InSync - time.Second
 		clocks = append(clocks, c)
 	}
-	d.Story = d.Story.Next(clocks, nil, d.Outages)
+	d.Story = d.Story.Next(recovery.Tell(clocks, d.Outages, nil, d.Now), nil)
 	d.Conclude()
 	return d
 }

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"kdrill/admin"
+	"kdrill/admin/apps/waits"
 	"kdrill/admin/outage"
 	"kdrill/admin/records"
 	"kdrill/cluster/fault/recovery"
@@ -97,10 +98,13 @@ func TestAWorkingPartitionIsNotIdleWhileAProducerWaitsForIt(t *testing.T) {
 	cell := func(n int) time.Time { return noon.Add(time.Duration(n) * cellTime) }
 	c := newTailScene("orders")
 	c.orders.Partitions = uitest.Topic("orders", 6, 3, false).Partitions
-	pause := recovery.Clock{Fault: admin.Event{At: noon, Subject: "broker-2"}}
-	pause.Stalled = []recovery.Stall{{Of: "orders/3", Since: cell(2), By: "writer-1"}, {Of: "pay/2", Since: cell(0), By: "writer-1"}}
-	ended := admin.Event{At: cell(3), Kind: admin.KindWriteStall, Subject: "orders/1", New: (2 * cellTime).String(), By: "writer-1"}
-	c.d.Story = (*failover.Story)(nil).Next([]recovery.Clock{pause}, []admin.Event{ended}, outage.History{})
+	wait := func(partition string, from int, isOpen bool) waits.Wait {
+		at := waits.PartitionNamed(partition)
+		return waits.Wait{Client: "writer-1", Does: waits.Write, Partition: at, From: cell(from), Seconds: 2 * cellTime.Seconds(), Open: isOpen}
+	}
+	told := recovery.Tell([]recovery.Clock{{Fault: admin.Event{At: noon, Subject: "broker-2"}}}, outage.History{}, nil, c.d.Now)
+	told.Records[0].Waits = []waits.Wait{wait("orders/3", 2, true), wait("pay/2", 0, true), wait("orders/1", 1, false)}
+	c.d.Story = (*failover.Story)(nil).Next(told, nil)
 	c.d.Conclude()
 	c.Update(c.d)
 

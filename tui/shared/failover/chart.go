@@ -24,22 +24,20 @@ type Chart struct {
 	Lags    []admin.LagPoint // of the group whose consumer has failed; they replace the traffic
 	Now     time.Time
 
-	Readers            []recovery.Reader
-	Quorum, Controller recovery.Lapse
-	Selected           string // the id of an answer or a state
+	Readers  []recovery.Reader
+	Selected string // the id of an answer or a state
 
 	// Warning is about lost records, and always gets a line. Meaning describes the present state, if there is room.
 	Warning, Meaning ui.Line
 
-	lacksReasons bool  // so the states stay folded
-	late         *Late // see [Chart.WithLate]
+	late *Late // see [Chart.WithLate]
 }
 
 // NewChart returns the chart of some conclusions, without the traffic.
 func NewChart(story *Story, states *States, facts *recovery.Conclusions, now time.Time) Chart {
 	return Chart{
 		Story: story, States: states, Answers: facts.Faults, Now: now,
-		Readers: facts.Readers(), Quorum: facts.Quorum(), Controller: facts.Controller(),
+		Readers: facts.Readers(),
 	}
 }
 
@@ -61,9 +59,8 @@ type plan struct {
 	warning, meaning int
 	nodes, scale     int
 	states, traffic  int
-	quorum, clients  int
+	clients          int
 	groups, readers  int
-	controller       int
 	gap              int // between the text and the axis
 
 	stateHeight, trafficHeight int // of one lane
@@ -118,7 +115,6 @@ func (c *Chart) planEssentials(free *budget) (p plan) {
 
 func (c *Chart) planDetails(p *plan, free *budget, width int, answers answerRows) {
 	const tallTraffic, widthForStates = 4, 70 // a narrower chart would cut their names
-	p.quorum = free.take(len(c.quorumLanes()))
 	p.rests = free.take(answers.countLatestSplit())
 	p.meaning = free.take(min(len(c.Meaning), 1))
 	p.groups += free.take(len(c.groupLines(width)) - p.groups)
@@ -134,7 +130,6 @@ func (c *Chart) planDetails(p *plan, free *budget, width int, answers answerRows
 	if c.Story != nil {
 		p.clients += free.take(len(c.Story.Waits) - p.clients)
 	}
-	p.controller = free.take(len(c.controllerLanes()))
 	p.readers += free.take(len(c.readerLanes()) - p.readers)
 	p.gap = free.take(min(p.answers+p.meaning, 1))
 	p.stateHeight, p.trafficHeight = 1, 1+free.take(p.traffic)
@@ -183,7 +178,7 @@ func (c *Chart) rateTime() time.Time {
 }
 
 func (c *Chart) stateLanes(areFolded bool) []lane {
-	all := c.States.lanes(c.Now, c.shown(), areFolded || c.lacksReasons)
+	all := c.States.lanes(c.Now, c.shown(), areFolded)
 	if c.Story != nil {
 		all = append(all, c.Story.unseenLanes(c.States.outages.From)...)
 	}
@@ -243,7 +238,7 @@ func (c *Chart) drawLanes(p plan, width int) (lines []ui.Line) {
 	now := max(c.Now.Sub(c.States.begin), 1)
 	lanes := c.stateLanes(p.areStatesFolded)[:p.states]
 	scaleColumns(lanes, c.Story)
-	lanes = slices.Concat(lanes, c.trafficLanes()[:p.traffic], c.quorumLanes()[:p.quorum], c.controllerLanes()[:p.controller])
+	lanes = slices.Concat(lanes, c.trafficLanes()[:p.traffic])
 	if c.Story != nil {
 		lanes = append(lanes, c.Story.clientLanes(p.clients, now)...)
 	}

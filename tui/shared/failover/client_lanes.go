@@ -18,7 +18,7 @@ func (s *Story) clientLane(w waits.Wait, now time.Duration) lane {
 		l.key = stopped
 		from := w.From.Sub(s.Begin)
 		l.add(from, now, stopped)
-		l.result = append(timed(themes.Bad, "unable to "+w.Does+" for", max(now-from, 0)), plain(themes.Bad, "cannot "+w.Does)...)
+		l.result = append(timed(themes.Bad, "unable to "+w.Does+" for", w.Took()), plain(themes.Bad, "cannot "+w.Does)...)
 		if unread := recovery.UnreadPartitions(s.All, w); unread > 0 && s.Group == w.Client {
 			l.causes = []string{s.Fault.Subject + "'s " + human.Plural(unread, "partition")}
 		}
@@ -29,8 +29,8 @@ func (s *Story) clientLane(w waits.Wait, now time.Duration) lane {
 	if w.Unfinished && !w.Open { // the proxy has lost sight of the client
 		l.result = append(timed(themes.Text, "waited at least", w.Took()), timed(themes.Text, "at least", w.Took())...)
 	}
-	for _, other := range s.EndedWaits {
-		if other.Client == w.Client && other.Does == w.Does && s.Covers(other) {
+	for _, other := range s.AllWaits {
+		if other.Client == w.Client && other.Does == w.Does && !other.Open {
 			l.add(other.From.Sub(s.Begin), other.End().Sub(s.Begin), waiting)
 		}
 	}
@@ -48,7 +48,7 @@ func (s *Story) clientLanes(n int, now time.Duration) (all []lane) {
 	own := s.Waits
 	var rest []waits.Wait
 	if len(own) > n && n > 0 {
-		worst := slices.SortedStableFunc(slices.Values(own), worseFirst)
+		worst := slices.SortedStableFunc(slices.Values(own), recovery.WorseFirst)
 		own, rest = worst[:n-1], worst[n-1:]
 	}
 	for _, w := range own[:min(len(own), n)] {

@@ -132,15 +132,15 @@ func TestAGroupHasOneLane(t *testing.T) {
 
 func TestAClientWaitsAtAStepOnlyBetweenTheEndsOfItsWait(t *testing.T) {
 	from := func(d time.Duration) time.Time { return lookedAt.Add(d * time.Second) }
-	s := &Story{Cursor: &Step{At: lookedAt}, Waits: []waits.Wait{
+	s := &Story{Cursor: &Step{At: lookedAt}, Together: []recovery.Record{{Waits: []waits.Wait{
 		{Client: "ended", From: from(-9), Seconds: 2},
 		{Client: "during", From: from(-1), Seconds: 2},
 		{Client: "open", From: from(-1), Open: true},
 		{Client: "later", From: from(1), Open: true},
-	}}
-	e := s.Evidence(from(60))
-	if len(e.Waiting) != 2 || e.Waiting[0].Client != "during" || e.Waiting[1].Client != "open" || !e.Step.Equal(lookedAt) {
-		t.Errorf("at %s, these wait: %+v; want during and open", e.Step, e.Waiting)
+	}}}}
+	got := recovery.Conclude(s.View(from(60))).Waiting
+	if len(got) != 2 || got[0].Subject.Name != "during" || got[1].Subject.Name != "open" {
+		t.Errorf("these wait: %+v; want during and open", got)
 	}
 }
 
@@ -152,25 +152,5 @@ func TestOnlyApachesTimingIsAdvisedBesideATimeout(t *testing.T) {
 	c.Try.Condition = statement.TryApacheTiming
 	if all := timeoutLines(c); !strings.Contains(all[0].String(), c.Try.Short()) || all[len(all)-1].String() != c.Try.Label() {
 		t.Errorf("got %v, want the advice in the longest and the shortest form", all)
-	}
-}
-
-func TestAWaitThatBeganBeforeAFaultCountsOnceWhileTheFaultLasts(t *testing.T) {
-	var stalled recovery.Clock
-	stalled.Stalled = []recovery.Stall{{By: "writer-1", Of: "orders/0", Since: lookedAt}}
-	for name, test := range map[string]struct {
-		clock   recovery.Clock
-		earlier string
-		want    int
-	}{
-		"the same client":   {stalled, "writer-1", 1},
-		"another client":    {stalled, "writer-2", 2},
-		"the fault is over": {recovery.Clock{OverAt: lookedAt}, "writer-2", 0},
-	} {
-		s := &Story{All: []recovery.Clock{test.clock}}
-		s.Clock, s.openWaits = test.clock, []waits.Wait{{Client: test.earlier, Does: waits.Write, Open: true}}
-		if got := s.Evidence(lookedAt).Waiting; len(got) != test.want {
-			t.Errorf("%s: got %+v, want %d waits", name, got, test.want)
-		}
 	}
 }

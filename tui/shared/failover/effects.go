@@ -5,8 +5,6 @@ import (
 	"time"
 
 	"kdrill/admin"
-	"kdrill/admin/apps/waits"
-	"kdrill/admin/outage"
 )
 
 // effects are the facts of a story that come from events. A dead rack has an event for each partition, so stories share them.
@@ -14,21 +12,19 @@ type effects struct {
 	Begin time.Time // of the first fault
 	// FormerLeaders has the leader before the faults of each partition that has changed since.
 	FormerLeaders map[admin.TopicPartition]int32
-	EndedWaits    []waits.Wait // with their causes
 	// Exits has the time at which each node has last exited, unless it has started again.
 	Exits map[string]time.Time
 
 	newTopics map[string]time.Time // with the time of their creation
-	openWaits []waits.Wait
-	later     map[eventKey]bool // while the events are read
-	events    []admin.Event     // all that the console knows
+	later     map[eventKey]bool    // while the events are read
+	events    []admin.Event        // all that the console knows
 }
 
 // eventKey is the same for an event and the later one that overrides it.
-type eventKey struct{ kind, subject, by string }
+type eventKey struct{ kind, subject string }
 
 // read replaces the effects with those since begin.
-func (e *effects) read(events []admin.Event, begin time.Time, outages outage.History) {
+func (e *effects) read(events []admin.Event, begin time.Time) {
 	isSame := len(events) == len(e.events) && len(events) > 0 && &events[0] == &e.events[0]
 	if isSame && begin.Equal(e.Begin) {
 		return
@@ -42,9 +38,7 @@ func (e *effects) read(events []admin.Event, begin time.Time, outages outage.His
 			e.addEarlier(&events[i])
 		}
 	}
-	slices.Reverse(e.EndedWaits)
 	e.later = nil
-	e.explainWaits(outages)
 }
 
 func (e *effects) addEarlier(event *admin.Event) {
@@ -52,14 +46,6 @@ func (e *effects) addEarlier(event *admin.Event) {
 	case admin.KindLeader, admin.KindOffline:
 		if at, ok := admin.ParsePartition(event.Subject); ok {
 			e.FormerLeaders[at], _ = event.Leaders()
-		}
-	case admin.KindWriteStall, admin.KindReadStall:
-		w := waits.Of(*event)
-		isLatest := e.isLatest(eventKey{event.Kind, event.Subject, event.By})
-		if !w.Open {
-			e.EndedWaits = append(e.EndedWaits, w)
-		} else if isLatest && !e.later[eventKey{subject: event.By}] && w.Does == waits.Write {
-			e.openWaits = append(e.openWaits, w)
 		}
 	case admin.KindTopicCreated:
 		if e.isLatest(eventKey{kind: event.Kind, subject: event.Subject}) {
@@ -78,32 +64,9 @@ func (e *effects) isLatest(of eventKey) bool {
 	return !hasLater
 }
 
-func (e *effects) explainWaits(outages outage.History) {
-	if len(e.EndedWaits) == 0 {
-		return
-	}
-	awaited := map[string]bool{}
-	for _, w := range e.EndedWaits {
-		awaited[w.Partition.String()] = true
-	}
-	explaining := e.selectEvents(func(event *admin.Event) bool {
-		isOfPartition := event.Kind == admin.KindISR || event.Kind == admin.KindLeader
-		return !isOfPartition || awaited[event.Subject]
-	})
-	e.EndedWaits = waits.Past(slices.Values(explaining)).With(outages).ExplainAll(e.EndedWaits)
-}
-
+// eventsByTime returns the events of the story, the oldest first.
 func (e *effects) eventsByTime() []admin.Event {
-	return e.selectEvents(func(*admin.Event) bool { return true })
-}
-
-// selectEvents returns some events of the story, the oldest first.
-func (e *effects) selectEvents(matches func(*admin.Event) bool) (chosen []admin.Event) {
-	for i := range e.events {
-		if event := &e.events[i]; !event.At.Before(e.Begin) && matches(event) {
-			chosen = append(chosen, *event)
-		}
-	}
-	slices.SortStableFunc(chosen, func(a, b admin.Event) int { return a.At.Compare(b.At) })
-	return chosen
+	all := slices.DeleteFunc(slices.Clone(e.events), func(event admin.Event) bool { return event.At.Before(e.Begin) })
+	slices.SortStableFunc(all, func(a, b admin.Event) int { return a.At.Compare(b.At) })
+	return all
 }

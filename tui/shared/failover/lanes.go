@@ -110,8 +110,10 @@ func (s *Story) nodesLane(now time.Duration) lane {
 
 // writeMarks adds the mark of each fault to the cells of [Story.nodesLane], with its number if there are several.
 func (s *Story) writeMarks(cells ui.Lane, a axis) {
-	for _, c := range recovery.Turns(s.Together, s.All) {
-		cells[a.cellOf(c.Fault.At.Sub(s.Begin))] = mark
+	for i := range s.All {
+		if c := &s.All[i]; c.Fault.Turn > 0 { // the nodes of a rolling restart fail at different times
+			cells[a.cellOf(c.Fault.At.Sub(s.Begin))] = mark
+		}
 	}
 	for i := range s.Together {
 		x := a.cellOf(s.Together[i].Fault.At.Sub(s.Begin))
@@ -134,13 +136,13 @@ func letterOf(index int) string {
 // legendsOf explains the strokes of [Story.nodesLane], the longest variant first.
 func (s *Story) legendsOf(rows []ui.Lane) []ui.Line {
 	away := ui.Line{down, down, down}.Dim(" down")
-	if slices.ContainsFunc(s.Together, func(a recovery.Account) bool { return !isDownAfter(&a) }) {
+	if slices.ContainsFunc(s.Together, func(a recovery.Record) bool { return !isDownAfter(&a) }) {
 		away = ui.Line{down, down, down}.Dim(" during a fault")
 	}
 	return []ui.Line{ui.Legend(rows, away, ui.Line{catching}.Dim(" catch-up")), ui.Legend(rows, away)}
 }
 
-func isDownAfter(a *recovery.Account) bool {
+func isDownAfter(a *recovery.Record) bool {
 	verb := cluster.Verb(a.Fault.New)
 	return verb == cluster.Kill || verb == cluster.Stop || verb == cluster.Restart
 }
@@ -149,7 +151,7 @@ func isDownAfter(a *recovery.Account) bool {
 func (s *Story) unseenLanes(observedFrom time.Time) []lane {
 	const moment = time.Second
 	unseen := observedFrom.Sub(s.Begin)
-	mayHideOutage := func(a recovery.Account) bool {
+	mayHideOutage := func(a recovery.Record) bool {
 		return a.Answer.HasOutage() || a.Answer.IsPartial || a.Answer.Unknown > 0
 	}
 	if !s.Late && (unseen < moment || !slices.ContainsFunc(s.Together, mayHideOutage)) { // the supervisor has seen a calm fault whole

@@ -20,8 +20,8 @@ type Axis struct {
 }
 
 // AxisOf returns an axis for the faults and for the outages of a partition.
-func (s *Story) AxisOf(at admin.TopicPartition, outages outage.History, now time.Time, width int) Axis {
-	a := Axis{begin: s.Begin, outages: s.AsAnswered(outages.Since(s.Begin).Of(at))}
+func (s *Story) AxisOf(at admin.TopicPartition, now time.Time, width int) Axis {
+	a := Axis{begin: s.Begin, outages: s.Outages.Since(s.Begin).Of(at)}
 	a.stills = standstills(a.outages.In(stoppedKind.conditions...).Steps(), 1, s.Begin)
 
 	length := max(now.Sub(s.Begin), 1)

@@ -29,7 +29,7 @@ func (s *Story) Steps() []Step {
 		all = append(all, Step{At: j.Fault.At, Text: j.What(), Node: j.Nodes[0]})
 	}
 	for _, e := range s.eventsByTime() {
-		mayCause := func(a recovery.Account) bool { return !a.Fault.At.After(e.At) && a.MayCause(e) }
+		mayCause := func(a recovery.Record) bool { return !a.Fault.At.After(e.At) && a.MayCause(e) }
 		if text := describe(e); text != "" && slices.ContainsFunc(s.Together, mayCause) {
 			all = append(all, Step{At: e.At, Text: text, Node: NodeOf(e)})
 		}

@@ -45,7 +45,7 @@ func (k killedLeader) chart(pace, offset time.Duration) *Chart {
 	}
 	history := outage.History{From: k.begin.Add(-time.Minute), To: c.Now, Spans: []outage.Span{stopped}}
 	fault := admin.Event{At: k.begin, Kind: admin.KindFault, Subject: "broker-1", New: string(cluster.Kill)}
-	c.Story = new(Story).Next([]recovery.Clock{{Fault: fault, Broker: 1}}, nil, history)
+	c.Story = new(Story).Next(recovery.Tell([]recovery.Clock{{Fault: fault, Broker: 1}}, history, nil, c.Now), nil)
 	c.States.Fill(history, k.begin)
 	return c
 }

@@ -26,11 +26,11 @@ func (d *Detail) caseChart(title string, c play.Case, hasAnswers bool) {
 	if last := len(c.Steps) - 1; c.Ended.IsZero() && last >= 0 {
 		pane.Note = ui.Styled(themes.Dim, c.Steps[last].Text)
 	}
-	outages := c.Outages
-	if c.Ended.IsZero() {
-		outages = d.Outages
+	began, until := c.Span(d.Now)
+	chart := failover.ChartOf(c.Story, c.Timeline, until)
+	if chart == nil && !c.Began.IsZero() { // it gets its records at its end
+		chart = d.ChartBetween(began, c.Ended)
 	}
-	chart := failover.ChartOfCase(c, outages, d.Published, d.Now)
 	if chart == nil {
 		d.Chart(pane, WidePane, 1, func(p *Sheet) { p.Note(themes.Dim, "No fault has happened.") })
 		return

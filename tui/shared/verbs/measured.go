@@ -3,8 +3,8 @@ package verbs
 import (
 	"cmp"
 	"slices"
+	"time"
 
-	"kdrill/admin"
 	"kdrill/admin/apps/waits"
 	"kdrill/cluster/fault/recovery"
 	"kdrill/cluster/measure"
@@ -112,9 +112,7 @@ func chartOf(v *measure.Verdict, d *contract.Data) *failover.Chart {
 	if len(v.Writes) < 2 {
 		return nil
 	}
-	from := v.Writes[0].At
-	events := slices.DeleteFunc(slices.Clone(d.Events), func(e admin.Event) bool { return e.At.Before(from) })
-	chart := failover.ChartOf(events, d.Outages, d.Published, v.Stalls, d.Now)
+	chart := d.ChartBetween(v.Writes[0].At, time.Time{})
 	if chart != nil {
 		chart.Traffic = d.Traffic
 	}

@@ -71,7 +71,14 @@ func Failed() contract.Data {
 	return d
 }
 
-// Watched returns the history that a console has after it has watched the first fault in a status, until its election. before is the
+// Supervise adds to the clocks in a status the records that a supervisor has for them.
+func Supervise(status *cluster.Status, outages outage.History, events []admin.Event, now time.Time) cluster.Status {
+	told := *status
+	_ = recovery.Tell(recovery.Clocks(status), outages, events, now).Publish(&told) // it has only plain values
+	return told
+}
+
+// Watched returns the history that a supervisor has after it has watched the first fault in a status, until its election. before is the
 // cluster before that fault.
 func Watched(status *cluster.Status, before, after *admin.Snapshot) outage.History {
 	clocks := recovery.Clocks(status)

@@ -28,13 +28,13 @@ func TestOneCommandIsOneFault(t *testing.T) {
 	})
 	var got []string
 	for _, j := range all {
-		got = append(got, j.What()+": "+j.Recap().String())
+		got = append(got, j.What()+": "+j.Pending(after(0.5)).Long())
 	}
 	want := []string{
-		"rack c killed: waiting for rack c",
-		"2 brokers killed: waiting for the session of 2 brokers to end",
-		"broker-3 killed: waiting for broker-3",
-		"broker-4 killed: waiting for broker-4",
+		"rack c killed: all detected after 3.1 s",
+		"2 brokers killed: fault still active",
+		"broker-3 killed: failure detected after 1.0 s",
+		"broker-4 killed: failure detected after 1.0 s",
 	}
 	if !slices.Equal(got, want) {
 		t.Fatalf("got %q", got)
@@ -54,8 +54,8 @@ func TestAHostIsOneFaultWithTheStepsOfItsBroker(t *testing.T) {
 	voter.Fault.Subject, broker.Fault.Subject = "coordinator-2", "broker-2"
 	broker.Progress = Progress{ToLead: 2, LedAgain: 2}
 	all := Join([]Clock{voter, broker})
-	const want = "host 2 killed: waiting for host 2"
-	got := all[0].What() + ": " + all[0].Recap().String()
+	const want = "host 2 killed: all detected after 3.0 s"
+	got := all[0].What() + ": " + all[0].Pending(after(0.5)).Long()
 	if len(all) != 1 || got != want || all[0].Quorum != time.Second || all[0].ToLead != 2 {
 		t.Errorf("%s: %+v", got, all)
 	}

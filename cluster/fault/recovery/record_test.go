@@ -8,34 +8,16 @@ import (
 	"kdrill/admin/apps/waits"
 	"kdrill/admin/outage"
 	"kdrill/cluster"
-	"kdrill/cluster/recording"
 )
-
-func TestElectionsContradictACalmAnswer(t *testing.T) {
-	for name, change := range map[string]func(*Clock){
-		"":                    func(*Clock) {},
-		"internal partitions": func(c *Clock) { c.Internal = 2 },
-		"handed over":         func(c *Clock) { c.Sooner = 2 },
-		"a quick handover":    func(c *Clock) { c.Outage = 100 * time.Millisecond },
-		"a late mark":         func(c *Clock) { c.Late = true },
-		"a gap":               func(c *Clock) { c.GapUntil = after(1) },
-	} {
-		c := faultAt(0, cluster.Kill, "broker-1", func(a *Account) { a.ToLead, a.Outage = 2, 2*time.Second }).Clock
-		change(&c)
-		if got := Accounts([]Clock{c}, outage.History{From: after(-9), To: after(9)})[0].Answer; got.IsOfElections != (name == "") {
-			t.Errorf("%q: got %+v", name, got)
-		}
-	}
-}
 
 func TestOnlyAResumedFollowerEndsTheWaitForIt(t *testing.T) {
 	wait := outage.Span{
 		Condition: admin.AwaitsFollower, Node: "broker-1", From: start, To: after(4), Partitions: []admin.TopicPartition{{Topic: "orders"}},
 	}
 	for verb, want := range map[cluster.Verb]time.Duration{cluster.PauseReplication: 3 * time.Second, cluster.Pause: 4 * time.Second} {
-		c := faultAt(0, verb, "broker-1", func(a *Account) { a.Resumed = 3 * time.Second }).Clock
+		c := faultAt(0, verb, "broker-1", func(a *Record) { a.Resumed = 3 * time.Second }).Clock
 		seen := outage.History{From: after(-9), To: after(9), Spans: []outage.Span{wait}}
-		if got := Accounts([]Clock{c}, seen)[0].Answer.Worst.Longest; got != want {
+		if got := recordsOf([]Clock{c}, seen)[0].Answer.Worst.Longest; got != want {
 			t.Errorf("%s: got %v, want %v", verb, got, want)
 		}
 	}
@@ -61,7 +43,7 @@ func TestACommandIsIdleOnlyIfAllItsFollowersAre(t *testing.T) {
 
 func TestOnlyTheReadersOfAFailedConsumerWaitForItsPartitions(t *testing.T) {
 	consumer := func(partitions int) Clock {
-		return faultAt(0, cluster.Kill, "consumer-1", func(a *Account) { a.Group, a.Partitions = "billing", partitions }).Clock
+		return faultAt(0, cluster.Kill, "consumer-1", func(a *Record) { a.Group, a.Partitions = "billing", partitions }).Clock
 	}
 	for does, want := range map[string]int{waits.Read: 2, waits.Write: 0} {
 		if got := UnreadPartitions([]Clock{consumer(2), consumer(0)}, waits.Wait{Client: "billing", Does: does}); got != want {
@@ -82,23 +64,6 @@ func TestALowerLimitStaysOneInEveryAnswer(t *testing.T) {
 	}
 }
 
-type readFrom struct{ from time.Time }
-
-func (r *readFrom) Moments(from, _ time.Time, _ func(recording.Moment)) error {
-	r.from = from
-	return nil
-}
-
-func TestTheRecordingOfALateFaultIsReadFromBeforeIt(t *testing.T) {
-	for isLate, want := range map[bool]time.Time{false: start, true: start.Add(-outage.BeforeLeaving)} {
-		var r readFrom
-		mark := faultAt(0, cluster.Mark, "broker-1", func(a *Account) { a.Late = isLate })
-		if _, _, isWhole := Recorded(&r, []Clock{mark.Clock}, after(9)); isWhole || !r.from.Equal(want) {
-			t.Errorf("late: %v; read from %v, and is whole without a moment: %v", isLate, r.from, isWhole)
-		}
-	}
-}
-
 func TestOnlyABrokerThatLeavesAnAttachedClusterIsAFault(t *testing.T) {
 	left := admin.Event{At: start, Kind: admin.KindSession, Subject: "broker-7"}
 	for name, change := range map[string]func(*stage, *admin.Event){
@@ -111,7 +76,7 @@ func TestOnlyABrokerThatLeavesAnAttachedClusterIsAFault(t *testing.T) {
 		s, e := newStage(), left
 		s.status.Attached = &cluster.Attached{}
 		change(s, &e)
-		if _, isFault := s.leaves(e); isFault != (name == "") {
+		if _, isFault := s.leaves(e, &s.status); isFault != (name == "") {
 			t.Errorf("%q: is a fault: %v", name, isFault)
 		}
 	}

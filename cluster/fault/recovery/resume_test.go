@@ -6,18 +6,22 @@ import (
 	"time"
 
 	"kdrill/admin"
-	"kdrill/admin/outage"
 	"kdrill/cluster"
 )
 
-// takeOver returns the stage of a supervisor that reads a timeline before it has seen the cluster.
+// takeOver returns the stage of a supervisor that has read a timeline and the stored clocks, and has not seen the cluster yet.
 func (s *stage) takeOver(recorded json.RawMessage, timeline ...admin.Event) *stage {
-	next := &stage{phases: map[*Clock]Phase{}, status: s.status, now: s.now}
-	next.Tracker = NewTracker(next, s.log)
-	next.inherited = Clocks(&cluster.Status{Faults: recorded})
-	for _, e := range timeline {
-		next.onEvent(e)
+	story := StoryOf(&cluster.Status{Faults: recorded})
+	if story.IsZero() {
+		story = FromEvents(timeline)[0]
 	}
+	return s.resumeWith(story, timeline...)
+}
+
+func (s *stage) resumeWith(story Story, timeline ...admin.Event) *stage {
+	next := &stage{phases: map[*Clock]Phase{}, status: s.status, now: s.now}
+	next.restart()
+	next.Resume(story, timeline, &next.status)
 	return next
 }
 
@@ -59,7 +63,7 @@ func TestTheNextSupervisorKeepsTheAnswerToAConsumersKill(t *testing.T) {
 		"the recording has been deleted": {nil, "group billing got no records from its partitions for 47.0 s"},
 	} {
 		clock := ended.takeOver(c.recorded, timeline...).clock(t, "reader-1")
-		if got := clock.Cost(after(100)).String(); got != c.want || !clock.HasRebalanced() {
+		if got := clock.result(after(100)).Answer.String(); got != c.want || !clock.HasRebalanced() {
 			t.Errorf("%s: got %q, rebalanced %v; want %q", name, got, clock.HasRebalanced(), c.want)
 		}
 	}
@@ -100,28 +104,6 @@ func TestTheNextSupervisorKnowsWhenABrokerWasInSync(t *testing.T) {
 	}
 }
 
-// The supervisor of release 6af11c9b recorded such clocks after it had taken over.
-func TestARecordedConsumerKeepsItsAnswer(t *testing.T) {
-	s, timeline := recoveredReader()
-	whole := Clocks(&cluster.Status{Faults: s.shown})
-	rebuilt := Clock{Fault: whole[0].Fault, Broker: -1, OverAt: whole[0].OverAt, Published: whole[0].Published}
-	rebuilt.Group, rebuilt.ReadStall = "billing", whole[0].ReadStall
-	recorded, _ := json.Marshal([]Clock{rebuilt})
-	forgetful := Clocks(&cluster.Status{Faults: recorded})
-
-	for want, answers := range map[string]Answers{
-		"group billing got no records from 2 partitions for 47.0 s":   Answers{}.With(whole).With(forgetful),
-		"group billing got no records from its partitions for 47.0 s": Answers{}.With(forgetful),
-		"the brokers are not affected":                                {},
-	} {
-		accounts := Accounts(ClocksOf(Incidents(timeline)), outage.History{})
-		answers.Apply(accounts)
-		if got := Conclude(Evidence{Now: after(100), Faults: accounts}).Faults[0].Answer.String(); got != want {
-			t.Errorf("got %q, want %q", got, want)
-		}
-	}
-}
-
 func TestWhichClocksReturnWithTheirRecordedEnd(t *testing.T) {
 	for name, test := range map[string]struct {
 		node   string
@@ -135,16 +117,8 @@ func TestWhichClocksReturnWithTheirRecordedEnd(t *testing.T) {
 		"applications":           {admin.Applications, func(*Clock) {}, 0},
 	} {
 		c := changed(accountOf(cluster.Kill, test.node, "").Clock, test.change)
-		unfinished := &Clock{Times: Times{Returned: time.Second}}
-		if c.endAsRecorded(after(9), unfinished); c.Returned != test.want {
+		if c.endAsRecorded(admin.Event{At: after(9), Subject: test.node}); c.Returned != test.want {
 			t.Errorf("%s: returned after %v, want %v", name, c.Returned, test.want)
 		}
-	}
-}
-
-func TestAFormerClockThatKnewNoGroupIsNotInherited(t *testing.T) {
-	c := Clock{Consumer: Consumer{Group: "billing", Partitions: 2}}
-	if c.inheritConsumer(&Clock{}); c.Group != "billing" || c.Partitions != 2 {
-		t.Errorf("got %+v", c.Consumer)
 	}
 }

@@ -11,7 +11,7 @@ func TestATimelineGivesEachKillItsOwnLosses(t *testing.T) {
 	kill := func(id string, at float64, node string) admin.Event {
 		return admin.Event{At: after(at), Kind: admin.KindFault, Fault: id, Subject: node, New: string(cluster.Kill)}
 	}
-	all := Incidents([]admin.Event{
+	all := FromEvents([]admin.Event{
 		kill("f1", 0, "broker-1"),
 		{At: after(2), Kind: admin.KindLeader, Subject: "orders/0", Old: "broker-1", New: "broker-3"},
 		kill("f2", 4, "broker-2"),
@@ -19,11 +19,11 @@ func TestATimelineGivesEachKillItsOwnLosses(t *testing.T) {
 		{At: after(7), Kind: admin.KindLost, Subject: "orders/0", New: "5 acknowledged records"},
 		{At: after(8), Kind: admin.KindLost, Subject: "orders/1", New: "3 acknowledged records"},
 		truncationBy("broker-1", 20, ""),
-	})
-	if got := describeLosses([]*Clock{all[0].Clock, all[1].Clock}); got != "7 3+" {
+	})[0].Clocks()
+	if got := describeLosses([]*Clock{&all[0], &all[1]}); got != "7 3+" {
 		t.Errorf("the losses are %s, want 7 3+", got)
 	}
-	if got := JoinIncidents(all).Loss(); got.Records != 10 || !got.IsAtLeast || got.Acknowledged != 8 {
+	if got := new(join(all)).Loss(); got.Records != 10 || !got.IsAtLeast || got.Acknowledged != 8 {
 		t.Errorf("together: got %#v", got)
 	}
 }
@@ -72,8 +72,7 @@ func TestTheReturnOfAPreferredLeaderIsNoLossOfAFailover(t *testing.T) {
 		"the killed broker":                 {[]admin.Event{noticed, deposed, recovered, truncationBy("broker-1", 11, "")}, "7"},
 		"committed records":                 {[]admin.Event{noticed, deposed, recovered, truncationBy("broker-2", 11, committed)}, "7+"},
 	} {
-		all := Incidents(append([]admin.Event{kill}, test.events...))
-		if got := describeLosses([]*Clock{all[0].Clock}); got != test.want {
+		if got := describeLosses([]*Clock{new(clockOf(kill, test.events...))}); got != test.want {
 			t.Errorf("%s: the losses are %s, want %s", name, got, test.want)
 		}
 	}

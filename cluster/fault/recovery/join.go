@@ -6,64 +6,66 @@ import (
 	"strings"
 	"time"
 
-	"kdrill/admin/outage"
+	"kdrill/admin"
 	"kdrill/admin/selector"
 	"kdrill/cluster"
 	"kdrill/internal/human"
 )
 
-// Joined is the fault of one command, which may have hit several nodes. Its clock has the times at which all of them had reached a step.
-type Joined struct {
-	Clock
-	Nodes []string
-
-	latest time.Time // of the fault of its last node
-}
-
-// Includes reports whether a clock is one of the command's.
-func (j *Joined) Includes(c *Clock) bool {
-	return slices.Contains(j.Nodes, c.Fault.Subject) && !c.Fault.At.Before(j.Fault.At) && !c.Fault.At.After(j.latest)
-}
-
 const (
 	// nextNodeWithin is the longest time between the effect of an order on one node and the order for the next one.
 	nextNodeWithin = 5 * time.Second
+	// togetherWithin is the longest time between brokers that leave together, as those of a rack do.
+	togetherWithin = 3 * time.Second
 	// nextTurnWithin is the longest time between the end of one restart and the next one of the same rolling restart.
 	nextTurnWithin = 5 * time.Minute
 )
 
-// Join returns one fault for each command, the newest last.
-func Join(clocks []Clock) (all []Joined) {
+// Join returns a record for each command, the newest last. They have only their clocks.
+func Join(clocks []Clock) (all []Record) {
 	for len(clocks) > 0 {
-		n := 1
-		for n < len(clocks) && isSameCommand(&clocks[n-1], &clocks[n]) {
-			n++
+		command := Record{Clocks: clocks[:1]}
+		for n := 1; n < len(clocks) && command.isContinuedIn(&clocks[n]); n++ {
+			command.Clocks = clocks[:n+1]
 		}
-		all = append(all, join(clocks[:n]))
-		clocks = clocks[n:]
+		all = append(all, join(command.Clocks))
+		clocks = clocks[len(command.Clocks):]
 	}
 	return all
 }
 
-// isSameCommand reports whether the second clock continues the order of the first.
-func isSameCommand(a, b *Clock) bool {
+// isContinuedIn reports whether a clock is for the next node of the record's command. No command hits a node twice.
+func (r *Record) isContinuedIn(b *Clock) bool {
+	a := &r.Clocks[len(r.Clocks)-1]
+	hasLeft := func(c *Clock) bool { return unordered(c.Fault) && c.Fault.Note == LeftCluster }
 	switch {
 	case a.Group != "", b.Group != "", a.Fault.AllNodes != b.Fault.AllNodes:
 		return false
 	case b.Fault.Turn > 0:
 		isNextTurn := a.Fault.Turn > 0 && b.Fault.Turn > a.Fault.Turn
 		return isNextTurn && (a.Open() || b.Fault.At.Sub(a.OverAt) < nextTurnWithin)
+	case a.Fault.Turn > 0, slices.ContainsFunc(r.Clocks, func(c Clock) bool { return c.Fault.Subject == b.Fault.Subject }):
+		return false
+	case hasLeft(a) && hasLeft(b):
+		return b.Fault.At.Sub(a.Fault.At) < min(togetherWithin, cmp.Or(a.Returned, togetherWithin))
 	}
-	isSameOrder := a.Fault.AllNodes != "" && a.Fault.New == b.Fault.New
-	return isSameOrder && a.Fault.Subject != b.Fault.Subject && b.Fault.At.Sub(a.Fault.At) < a.Exited+nextNodeWithin
+	return a.Fault.AllNodes != "" && a.Fault.New == b.Fault.New && b.Fault.At.Sub(a.Fault.At) < a.Exited+nextNodeWithin
 }
 
-func join(clocks []Clock) Joined {
-	first, latest := clocks[0].Fault.At, clocks[len(clocks)-1].Fault.At
+func join(clocks []Clock) Record {
+	first := clocks[0].Fault.At
+	j := Record{Clocks: slices.Clone(clocks), Began: admin.Beginning{Kind: admin.Observed, Earliest: first, Latest: first}}
+	for i := range clocks {
+		j.Nodes = append(j.Nodes, clocks[i].Fault.Subject)
+	}
+	if clocks[0].Late {
+		j.Began = admin.BeganBefore(first)
+	}
+
 	if i := slices.IndexFunc(clocks, func(c Clock) bool { return c.Broker >= 0 }); i > 0 { // a host has the steps of its broker
 		clocks = slices.Concat(clocks[i:], clocks[:i])
 	}
-	j := Joined{Clock: *countFrom(clocks[0], first), Nodes: []string{clocks[0].Fault.Subject}, latest: latest}
+	j.Clock = *countFrom(clocks[0], first)
 	for _, c := range clocks[1:] {
 		j.add(countFrom(c, first))
 	}
@@ -95,7 +97,7 @@ func countFrom(c Clock, begin time.Time) *Clock {
 }
 
 // add takes the clock of a further node, with the same beginning.
-func (j *Joined) add(c *Clock) {
+func (j *Record) add(c *Clock) {
 	last := func(own *time.Duration, other time.Duration) {
 		if *own == 0 || other == 0 {
 			*own = 0
@@ -134,10 +136,11 @@ func (j *Joined) add(c *Clock) {
 	if c.Open() || !j.Open() && c.OverAt.After(j.OverAt) {
 		j.OverAt = c.OverAt
 	}
-	j.Nodes = append(j.Nodes, c.Fault.Subject)
+	j.Abandoned, j.EndedBy = cmp.Or(j.Abandoned, c.Abandoned), cmp.Or(j.EndedBy, c.EndedBy)
+	j.isFinal = j.isFinal && c.isFinal
 }
 
-func (j *Joined) addProgress(c *Clock) {
+func (j *Record) addProgress(c *Clock) {
 	j.ToLead += c.ToLead
 	j.Internal += c.Internal
 	j.LedAgain += c.LedAgain
@@ -160,11 +163,4 @@ func Name(nodes []string) string {
 		role = "ZooKeeper node"
 	}
 	return human.Plural(len(nodes), role)
-}
-
-// Period returns the fault as a possible cause of outages.
-func (j *Joined) Period() outage.Fault {
-	f := j.Clock.Period()
-	f.Nodes = j.Nodes
-	return f
 }

@@ -1,13 +1,11 @@
-package outage
+package waits
 
 import (
 	"time"
 
 	"kdrill/admin"
+	"kdrill/admin/outage"
 )
-
-// Polled is the longest time until kdrill notices a new leader or ISR on a cluster that it did not start.
-const Polled = 2 * time.Second
 
 // absence is a time in which a broker cannot serve.
 type absence struct {
@@ -19,7 +17,7 @@ type absence struct {
 }
 
 // covers reports whether an effect at a time may belong to the absence. Effects can be reported shortly after its end.
-func (a absence) covers(at time.Time) bool { return a.to.IsZero() || at.Sub(a.to) <= Polled }
+func (a absence) covers(at time.Time) bool { return a.to.IsZero() || at.Sub(a.to) <= outage.Polled }
 
 // absences are those of one broker, the oldest first.
 type absences []absence
