@@ -8,8 +8,6 @@ import (
 	"strings"
 	"testing"
 	"testing/iotest"
-
-	"kdrill/internal/jsonscan"
 )
 
 func encodeDigits(r *Record) error {
@@ -60,20 +58,4 @@ func TestALongLineIsRefusedBeforeItTakesMuchMemory(t *testing.T) {
 			t.Errorf("%s: got %v after %d MB, want a refusal within %d MB", format, err, got, want)
 		}
 	}
-}
-
-func FuzzScannerAcceptsOnlyJSON(f *testing.F) {
-	for _, text := range []string{`{"a":[1,-0.5e+3,true,null,{}]}`, `"a long \"text\" \ud83d\ude00"`, `[1,]`, `[[]1]`, `01`, "\"a\tb\""} {
-		f.Add([]byte(text))
-	}
-	f.Fuzz(func(t *testing.T, text []byte) {
-		value, quoted := jsonscan.New(text), jsonscan.New(text)
-		if value.Value(); value.IsDone() && !json.Valid(text) {
-			t.Errorf("%q is accepted", text)
-		}
-		var want string
-		if got := quoted.Text(); quoted.IsDone() && (json.Unmarshal(text, &want) != nil || string(got) != want) {
-			t.Errorf("%q: got %q, want %q", text, got, want)
-		}
-	})
 }

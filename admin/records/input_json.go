@@ -5,8 +5,6 @@ import (
 	"bytes"
 	"errors"
 	"io"
-
-	"kdrill/internal/jsonscan"
 )
 
 // jsonValues finds the values in a stream of JSON: one per line, over several lines, or in an array.
@@ -75,14 +73,6 @@ func (v *jsonValues) setAside() {
 	}
 }
 
-// next returns the position of the next byte that can change the state.
-func (v *jsonValues) next(chunk []byte, i int) int {
-	if v.text && !v.escape {
-		i += jsonscan.UsualLength(chunk[i+1:])
-	}
-	return i + 1
-}
-
 // read consumes bytes up to the end of a value. It returns their number, and whether the value is complete.
 func (v *jsonValues) read(chunk []byte) (n int, whole bool) {
 	from := 0
@@ -91,7 +81,7 @@ func (v *jsonValues) read(chunk []byte) (n int, whole bool) {
 			return from, false
 		}
 	}
-	for i := from; i < len(chunk); i = v.next(chunk, i) {
+	for i := from; i < len(chunk); i++ {
 		c := chunk[i]
 		switch {
 		case c == '\n' && (v.text || v.depth == 0): // neither a string nor a bare word continues on the next line

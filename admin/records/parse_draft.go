@@ -13,11 +13,11 @@ import (
 	"unicode/utf16"
 	"unicode/utf8"
 
-	"kdrill/internal/jsonscan"
+	"github.com/tidwall/gjson"
 )
 
 // given holds the fields of a record in JSON, by lower-case name.
-type given map[string]json.RawMessage
+type given map[string]gjson.Result
 
 // origin lists the fields that say where a record was read. They are ignored when it is written.
 var origin = func() map[string]bool {
@@ -40,22 +40,21 @@ func IsPrintedField(name string) bool {
 // with it; the bytes that were read, as base64, may be included. Transaction is set if the record was not committed when
 // it was read.
 func ParseDraft(data []byte) (Record, error) {
-	r, _, err := parseDraft(bytes.Clone(data))
+	r, _, err := parseDraft(data)
 	return r, err
 }
 
-// parseDraft is [ParseDraft], and also returns the partition from which the record was read, or -1. The record
-// may share the memory of data.
+// parseDraft is [ParseDraft], and also returns the partition from which the record was read, or -1.
 func parseDraft(data []byte) (r Record, partition int32, err error) {
 	g, err := parseGiven(data)
 	if err != nil {
 		return r, -1, err
 	}
 	partition = -1
-	if n, err := strconv.ParseUint(strings.Trim(string(g["partition"]), `"`), 10, 31); err == nil { // some tools quote numbers
+	if n, err := strconv.ParseUint(strings.Trim(g["partition"].Raw, `"`), 10, 31); err == nil { // some tools quote numbers
 		partition = int32(n)
 	}
-	count, _ := strconv.ParseUint(string(g["partitions"]), 10, 31) // 0 if it is missing
+	count, _ := strconv.ParseUint(g["partitions"].Raw, 10, 31) // 0 if it is missing
 	delete(g, "partition")
 	delete(g, "partitions")
 	r, err = g.record()
@@ -71,13 +70,13 @@ func (g given) record() (r Record, err error) {
 	} else if cut != (Cut{}) {
 		return r, errors.New(`this record was shortened when it was printed (field "cut"): use kdrill copy to send it whole`)
 	}
-	noKey := string(g["key"]) == "null" // only with an explicit null may a record have neither a key nor a value
+	noKey := g["key"].Raw == "null" // only with an explicit null may a record have neither a key nor a value
 	if r.Key, r.KeyAs, err = g.content("key", "key"); err != nil {
 		return r, err
 	}
 	value := "value"
-	if g["payload"] != nil { // kcat's name for it
-		if value = "payload"; g["value"] != nil || g["value_base64"] != nil {
+	if g["payload"].Exists() { // kcat's name for it
+		if value = "payload"; g["value"].Exists() || g["value_base64"].Exists() {
 			return r, errors.New(`it has both "value" and "payload": leave one of them out`)
 		}
 	}
@@ -91,7 +90,7 @@ func (g given) record() (r Record, err error) {
 		return r, err
 	}
 	for _, state := range []string{Aborted, Pending} {
-		if string(g["transaction"]) == strconv.Quote(state) {
+		if g["transaction"].Raw == strconv.Quote(state) {
 			r.Transaction = state
 		}
 	}
@@ -105,44 +104,30 @@ func (g given) record() (r Record, err error) {
 	return r, nil
 }
 
-// scanGiven is [parseGiven] for a valid object. The fields are parts of data.
-func scanGiven(data []byte) (_ given, ok bool) {
-	g := given{}
-	in := jsonscan.New(data)
-	for in.Open('{'); in.More('}'); {
-		name, value := in.Name(), in.Value()
-		if isIgnored := origin[string(name)] && !written[string(name)]; !isIgnored {
-			g.add(string(name), value)
-		}
-	}
-	return g, in.IsDone()
-}
-
-func (g given) add(name string, value []byte) {
-	if name = strings.ToLower(name); !origin[name] || written[name] {
-		g[name] = value
-	}
-}
-
 func parseGiven(data []byte) (given, error) {
-	if g, ok := scanGiven(data); ok {
-		return g, nil
-	}
 	if !utf8.Valid(data) && bytes.Contains(data, []byte(`"payload":`)) { // kcat prints bytes as they are: iconv would change them
 		return nil, errors.New("it is not UTF-8: if kcat -J printed it, use kdrill copy or kdrill tail --output json instead")
 	} else if !utf8.Valid(data) {
 		return nil, errors.New("it is not UTF-8: convert the file, for example with iconv -f latin1 -t utf-8")
 	}
-	var fields map[string]json.RawMessage
-	err := json.Unmarshal(data, &fields)
-	if wrong, ok := errors.AsType[*json.UnmarshalTypeError](err); ok {
-		err = fmt.Errorf(`a %s is not a record: write {"key": "k", "value": "v"}`, wrong.Value)
+	if !IsJSON(data) {
+		return nil, json.Unmarshal(data, new(json.RawMessage))
 	}
+	fields := gjson.ParseBytes(data)
+	if !fields.IsObject() {
+		if wrong, ok := errors.AsType[*json.UnmarshalTypeError](json.Unmarshal(data, new(struct{}))); ok {
+			return nil, fmt.Errorf(`a %s is not a record: write {"key": "k", "value": "v"}`, wrong.Value)
+		}
+		return given{}, nil // null has no fields
+	}
+
 	g := given{}
-	for name, value := range fields {
-		g.add(name, value)
+	for key, value := range fields.ForEach {
+		if name := strings.ToLower(key.Str); !origin[name] || written[name] {
+			g[name] = value
+		}
 	}
-	return g, err
+	return g, nil
 }
 
 // written lists the fields of [jsonRecord] that affect the written record.
@@ -158,7 +143,7 @@ func (g given) take(to any, name string) error {
 		return nil
 	}
 	delete(g, name)
-	err := json.Unmarshal(data, to)
+	err := json.Unmarshal([]byte(data.Raw), to)
 	if wrong, ok := errors.AsType[*json.UnmarshalTypeError](err); ok {
 		return fmt.Errorf("its %s cannot be a %s", name, wrong.Value)
 	}
@@ -180,13 +165,15 @@ func (g given) content(field, name string) (data []byte, as Decoded, err error) 
 		return raw, as, nil
 	case raw != nil && schema == "":
 		return nil, as, fmt.Errorf("the %s is given twice, as text and as base64: remove one of them", name)
-	case string(value) == "null":
+	case value.Type == gjson.Null:
 		return nil, as, nil
-	case value[0] == '"':
-		data, err = unquote(value)
+	case value.Type == gjson.String:
+		if data = []byte(value.Str); bytes.Contains(data, []byte("\ufffd")) {
+			err = CheckSurrogates([]byte(value.Raw))
+		}
 	default:
 		var compact bytes.Buffer
-		err = json.Compact(&compact, value)
+		err = json.Compact(&compact, []byte(value.Raw))
 		data = compact.Bytes()
 	}
 	if err != nil {
@@ -200,7 +187,7 @@ func (g given) content(field, name string) (data []byte, as Decoded, err error) 
 
 // encoding reads the bytes and the schema of the key or the value. Most records have neither, and need no allocation.
 func (g given) encoding(name string) ([]byte, string, error) {
-	if g[name+"_base64"] == nil && g[name+"_schema"] == nil {
+	if !g[name+"_base64"].Exists() && !g[name+"_schema"].Exists() {
 		return nil, "", nil
 	}
 	var raw []byte
@@ -209,27 +196,16 @@ func (g given) encoding(name string) ([]byte, string, error) {
 	return raw, schema, err
 }
 
-// unquote returns the content of a string, which may be a part of it.
-func unquote(quoted []byte) ([]byte, error) {
-	in := jsonscan.New(quoted)
-	if text := in.Text(); in.IsDone() {
-		return text, nil
-	}
-	var text exactText
-	err := json.Unmarshal(quoted, &text)
-	return []byte(text), err
-}
-
 // headers reads [{"key": "k", "value": "v"}], kcat's ["k", "v"], or {"k": "v"}, which kcat's help shows.
 func (g given) headers(r *Record) error {
-	if g["headers"] == nil {
+	if !g["headers"].Exists() {
 		return nil
 	}
-	if bytes.HasPrefix(g["headers"], []byte("{")) {
+	if g["headers"].IsObject() {
 		return g.headersByName(r)
 	}
 	var pairs []*exactText
-	if json.Unmarshal(g["headers"], &pairs) == nil && len(pairs)%2 == 0 {
+	if json.Unmarshal([]byte(g["headers"].Raw), &pairs) == nil && len(pairs)%2 == 0 {
 		delete(g, "headers")
 		for pair := range slices.Chunk(pairs, 2) {
 			if pair[0] == nil {
@@ -259,20 +235,14 @@ func (g given) headers(r *Record) error {
 
 // headersByName reads the headers from an object. Unlike a map, it keeps their order and repeated names.
 func (g given) headersByName(r *Record) error {
-	members := json.NewDecoder(bytes.NewReader(g["headers"]))
-	delete(g, "headers")
-	_, _ = members.Token() // the brace; the whole record is valid JSON
-	for members.More() {
-		name, err := members.Token()
-		if err != nil {
-			return err
-		}
+	for name, member := range g["headers"].ForEach {
 		var value *exactText
-		if err := members.Decode(&value); err != nil {
-			return fmt.Errorf("the header %q must be a text or null", name)
+		if err := json.Unmarshal([]byte(member.Raw), &value); err != nil {
+			return fmt.Errorf("the header %q must be a text or null", name.Str)
 		}
-		r.Headers = append(r.Headers, Header{fmt.Sprint(name), value.bytes()})
+		r.Headers = append(r.Headers, Header{name.Str, value.bytes()})
 	}
+	delete(g, "headers")
 	return nil
 }
 
@@ -280,11 +250,11 @@ func (g given) headersByName(r *Record) error {
 func (g given) time(r *Record) error {
 	for _, name := range []string{"time", "ts", "timestamp"} {
 		text := g[name]
-		if delete(g, name); text == nil || string(text) == "null" {
+		if delete(g, name); text.Type == gjson.Null {
 			continue
 		}
 		var t jsonTime
-		if err := t.UnmarshalJSON(text); err != nil {
+		if err := t.UnmarshalJSON([]byte(text.Raw)); err != nil {
 			return err
 		}
 		if r.Dated() && !r.Time.Equal(t.Time) {
@@ -310,7 +280,12 @@ func (t *exactText) UnmarshalJSON(data []byte) error {
 	if err := json.Unmarshal(data, (*string)(t)); err != nil || !strings.ContainsRune(string(*t), utf8.RuneError) {
 		return err
 	}
-	if halfPair(data) {
+	return CheckSurrogates(data)
+}
+
+// CheckSurrogates returns an error if JSON has an escape that is no character. Parsers would replace it by U+FFFD.
+func CheckSurrogates(text []byte) error {
+	if bytes.Contains(text, []byte(`\u`)) && halfPair(text) {
 		return errors.New(`a text has half of a surrogate pair, such as \ud800, which is not a character: write it as base64`)
 	}
 	return nil

@@ -79,7 +79,7 @@ func IsObject(data []byte) bool {
 // IsJSON is a faster [json.Valid]. gjson does not limit its recursion, so it only gets data that is too short to be too deep.
 func IsJSON(data []byte) bool {
 	const depthLimit = 10_000
-	if len(data) > 2*depthLimit {
+	if len(data) > 2*depthLimit && bytes.Count(data, []byte("["))+bytes.Count(data, []byte("{")) > depthLimit {
 		return json.Valid(data)
 	}
 	return gjson.ValidBytes(data)

@@ -3,6 +3,7 @@ package plain
 import (
 	"bytes"
 	"fmt"
+	"slices"
 	"strings"
 	"unicode/utf8"
 )
@@ -10,7 +11,8 @@ import (
 // EscapeJSON replaces terminal control characters in JSON by equivalent escapes.
 func EscapeJSON(data []byte) []byte {
 	obeyed := func(r rune) bool { return r > ' ' && Obeyed(r) } // lower ones only occur between values
-	if !bytes.ContainsFunc(data, obeyed) {
+	first := slices.IndexFunc(data, func(b byte) bool { return b > '~' })
+	if first < 0 || !bytes.ContainsFunc(data[first:], obeyed) {
 		return data
 	}
 	out := make([]byte, 0, len(data)+64)

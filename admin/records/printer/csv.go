@@ -2,6 +2,7 @@ package printer
 
 import (
 	"cmp"
+	"encoding/json"
 	"slices"
 	"strconv"
 	"strings"
@@ -12,6 +13,7 @@ import (
 	"github.com/tidwall/gjson"
 
 	"kdrill/admin/records"
+	"kdrill/internal/plain"
 )
 
 // CSV prints the columns of [records.CSVTitles], followed by one for each field of the values in the first chunk. The titles cannot
@@ -166,7 +168,8 @@ func (c *csvRows) collect(parent *field, object gjson.Result, depth int) {
 		case f != nil && f.column != noColumn:
 			c.cells[f.column] = value
 		default:
-			c.others = appendQuoted(append(c.others, ','), []byte(parent.path+records.PathStep(name.Str)))
+			path, _ := json.Marshal(parent.path + records.PathStep(name.Str)) // a text never fails
+			c.others = append(append(c.others, ','), plain.EscapeJSON(path)...)
 			c.others = append(append(c.others, ':'), value.Raw...)
 		}
 		return true

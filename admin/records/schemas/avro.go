@@ -9,7 +9,6 @@ import (
 	"fmt"
 	"math"
 	"math/big"
-	"reflect"
 	"strconv"
 	"strings"
 	"time"
@@ -21,9 +20,11 @@ import (
 	"kdrill/internal/lazy"
 )
 
-// avroCodec has two versions of a schema: the one for writing accepts values in the form that [readable] returns.
+// maxAvroDepth limits the nesting of records, arrays and maps in a value.
+const maxAvroDepth = 1000
+
+// avroCodec converts the values of a schema with an [avroPrinter] and an [avroWriter].
 type avroCodec struct {
-	read, write *avro.Schema
 	// bare reports whether a value consists only of bytes. Confluent's serializers write those without a length.
 	bare bool
 
@@ -35,20 +36,19 @@ type avroCodec struct {
 }
 
 func newAvroCodec(text string, references []Reference) (c avroCodec, err error) {
-	if c.read, err = ParseAvro(text, references, false, readableOutput()...); err != nil {
-		return c, err
-	}
-	c.bare = c.read.Root().Type == "bytes"
-	if c.write, err = ParseAvro(text, references, true, readableInput()); err != nil {
-		c.write, err = ParseAvro(text, references, false, readableInput())
+	schema, err := ParseAvro(text, references, true)
+	if err != nil {
+		schema, err = ParseAvro(text, references, false)
 	}
 	if err != nil {
 		return c, err
 	}
-	c.root, c.hasChoice, c.hasTwins = linkAvro(c.write.Root())
-	c.hasBytes = bytes.Contains(c.read.Canonical(), []byte(`"bytes"`))
+
+	c.root, c.hasChoice, c.hasTwins = linkAvro(schema.Root())
+	c.bare = c.hasBytesRoot()
+	c.hasBytes = bytes.Contains(schema.Canonical(), []byte(`"bytes"`))
 	rabin := avro.NewRabin()
-	rabin.Write(c.read.Canonical())
+	rabin.Write(schema.Canonical())
 	c.fingerprint = binary.LittleEndian.AppendUint64(nil, rabin.Sum64())
 	return c, nil
 }
@@ -83,73 +83,27 @@ func localTimes() (opts []avro.SchemaOpt) {
 }
 
 func (c avroCodec) decode(data []byte) ([]byte, string, error) {
-	if c.root != nil && !c.bare {
-		if text, ok := printAvro(c.root, data); ok {
-			return text, "", nil
-		}
-	}
-	text, err := c.marshal(data)
+	text, err := c.print(data, markedUnions)
 	return text, "", err
 }
 
-// marshal converts any value to JSON, or describes why it is invalid.
-func (c avroCodec) marshal(data []byte) ([]byte, error) {
-	if c.hasTwins {
-		value, err := c.value(data, avro.TaggedUnions())
-		if err != nil {
-			return nil, err
-		}
-		return json.Marshal(markTwins(c.root, readable(value)))
-	}
-	value, err := c.value(data)
-	if err != nil {
-		return nil, err
-	}
-	return json.Marshal(readable(value))
-}
-
-func (c avroCodec) value(data []byte, opts ...avro.Opt) (value any, err error) {
+func (c avroCodec) print(data []byte, style unionStyle) ([]byte, error) {
 	if c.bare {
 		data = append(binary.AppendVarint(nil, int64(len(data))), data...)
 	}
-	rest, err := c.read.Decode(data, &value, opts...)
-	if err == nil && len(rest) > 0 {
-		err = errors.New("there are more bytes than it describes")
-	}
-	return value, err
+	return printAvro(c.root, data, style)
 }
 
 func (c avroCodec) encode(text []byte, _ string) ([]byte, error) {
-	if !c.bare {
-		if data, ok := writeAvro(c.root, text); ok {
-			return data, nil
-		}
-	}
-	return c.unmarshal(text)
-}
-
-// unmarshal encodes any JSON, or describes why it does not fit.
-func (c avroCodec) unmarshal(text []byte) ([]byte, error) {
-	value, err := parse(text)
+	w, err := writeAvro(c.root, text)
 	if err != nil {
 		return nil, err
-	}
-	var data []byte
-	tagged, err := newBranchChooser(len(text)).tag(c.root, value)
-	if err == nil {
-		data, err = c.write.Encode(tagged)
-	}
-	if errors.Is(err, errTooManyChoices) {
-		return nil, err
-	}
-	if err != nil {
-		return nil, newBranchChooser(len(text)).misfit(c.root, value).or(err)
 	}
 	if c.bare {
-		_, length := binary.Varint(data)
-		data = data[length:]
+		_, length := binary.Varint(w.data)
+		return w.data[length:], nil
 	}
-	return data, nil
+	return w.data, nil
 }
 
 // typed implements [typedCodec].
@@ -157,27 +111,22 @@ func (c avroCodec) typed(data []byte) (text []byte, ambiguous string) {
 	if !c.hasChoice {
 		return nil, ""
 	}
-	value, err := c.value(data, avro.TaggedUnions())
+	text, err := c.print(data, taggedUnions)
 	if err != nil {
 		return nil, ""
 	}
-	// The chooser expects the types of parsed JSON.
-	if text, err = json.Marshal(readable(value)); err == nil {
-		value, err = parse(text)
-	}
-	if err != nil {
-		return nil, ""
-	}
-	keeper := typeKeeper{chooser: newBranchChooser(len(text))}
+
+	value, _ := parse(text) // the printer writes valid JSON
+	keeper := typeKeeper{writer: newAvroWriter(len(text))}
 	text, _ = json.Marshal(keeper.untag(c.root, value))
 	return text, keeper.ambiguous
 }
 
 // same also distinguishes the branches of unions, which JSON does not.
 func (c avroCodec) same(a, b []byte) bool {
-	one, err := c.value(a, avro.TaggedUnions(), avro.TagLogicalTypes())
-	two, failed := c.value(b, avro.TaggedUnions(), avro.TagLogicalTypes())
-	return err == nil && failed == nil && reflect.DeepEqual(readable(one), readable(two)) // as a float, NaN differs from itself
+	one, err := c.print(a, taggedUnions)
+	two, failed := c.print(b, taggedUnions)
+	return err == nil && failed == nil && bytes.Equal(one, two)
 }
 
 // unplain reverses [readable], for types that the library does not convert itself.
@@ -208,12 +157,6 @@ func unplain(value any, node *avro.SchemaNode) (any, error) {
 		return parseTime(text + "Z")
 	case node.LogicalType == "date" || strings.Contains(node.LogicalType, "timestamp-"):
 		return parseTime(text)
-	case node.Type == "float" || node.Type == "double":
-		number, err := strconv.ParseFloat(text, 64)
-		if math.IsNaN(number) {
-			return usualNaN(), nil
-		}
-		return number, err
 	}
 	return nil, avro.ErrSkipCustomType
 }
@@ -251,16 +194,12 @@ func uuidText(id [16]byte) string {
 // binaryRune reports whether a rune never occurs in text.
 func binaryRune(r rune) bool { return unicode.IsControl(r) && !unicode.IsSpace(r) }
 
-// readable converts a decoded value for JSON, with readable times and decimals.
+// readable converts a single decoded value for JSON, with readable times and decimals.
 func readable(value any) any {
 	switch v := value.(type) {
-	case map[string]any:
+	case map[string]any: // a VariableScaleDecimal that is no number
 		for key := range v {
 			v[key] = readable(v[key])
-		}
-	case []any:
-		for i := range v {
-			v[i] = readable(v[i])
 		}
 	case time.Time:
 		return v.Format(time.RFC3339Nano)

@@ -154,7 +154,7 @@ func printedValue(t *testing.T, c avroCodec, data []byte) (text []byte, ambiguou
 	t.Helper()
 	text, _, err := c.decode(data)
 	if err != nil {
-		t.Fatalf("%s: %x: %v", c.read, data, err)
+		t.Fatalf("%s: %x: %v", c.root.name, data, err)
 	}
 	if typed, ambiguous := c.typed(data); typed != nil {
 		return typed, ambiguous
@@ -283,10 +283,8 @@ func TestLocalTimestampsHaveNoZone(t *testing.T) {
 		if text, _ := printedValue(t, codec, []byte("\x02\x04")); string(text) != `"`+want+`"` {
 			t.Errorf("%s: %s, want %s", unit, text, want)
 		}
-		for _, input := range []string{want, want + "Z"} {
-			if data, err := codec.encode([]byte(`"`+input+`"`), ""); string(data) != "\x02\x04" {
-				t.Errorf("%s: %x, %v", input, data, err)
-			}
+		if data, err := codec.encode([]byte(`"`+want+`"`), ""); string(data) != "\x02\x04" {
+			t.Errorf("%s: %x, %v", want, data, err)
 		}
 	}
 }

@@ -2,8 +2,6 @@ package schemas
 
 import (
 	"bytes"
-	"maps"
-	"slices"
 	"strings"
 	"unicode"
 	"unicode/utf8"
@@ -47,29 +45,9 @@ func (d *Decoder) warnOfBytes(of codec, text []byte) {
 		return
 	}
 
-	value, _ := parse(text) // the encoder reports both errors
-	tagged, _ := newBranchChooser(len(text)).tag(c.root, value)
-	if hasAmbiguousBytes(c.root, tagged) && !d.hasWarnedOfBytes.Swap(true) {
+	w, err := writeAvro(c.root, text) // the encoder reports the error
+	if err == nil && w.hasAmbiguousBytes && !d.hasWarnedOfBytes.Swap(true) {
 		d.Warn(`text in a field of bytes is written as UTF-8, so é becomes c3 a9, but Avro's JSON encoding means e9: ` +
 			`to choose the bytes, write hex, such as "0xe9"`)
 	}
-}
-
-func hasAmbiguousBytes(t *avroType, tagged any) bool {
-	if t == nil {
-		return false
-	}
-	if branch, content := t.namedBranch(tagged); branch != nil {
-		return hasAmbiguousBytes(branch, content)
-	}
-	switch v := tagged.(type) {
-	case string:
-		return t.kind() == "bytes" && differsInStandard(v) && !isStandardBytes(v, t.node)
-	case []any:
-		return slices.ContainsFunc(v, func(item any) bool { return hasAmbiguousBytes(t.item, item) })
-	case map[string]any:
-		names := slices.Collect(maps.Keys(v))
-		return slices.ContainsFunc(names, func(name string) bool { return hasAmbiguousBytes(t.member(name), v[name]) })
-	}
-	return false
 }

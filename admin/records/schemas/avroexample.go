@@ -5,6 +5,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/tidwall/gjson"
+
 	"kdrill/internal/human"
 )
 
@@ -78,7 +80,7 @@ func (e *avroExample) ofUnion(union *avroType) string {
 
 // isScalar reports whether JSON has a single value for the type.
 func (t *avroType) isScalar() bool {
-	return t.isVariableScale || !slices.Contains([]string{"record", "error", "union", "array", "map"}, t.kind())
+	return t.isVariableScale || (t.fields == nil && t.item == nil && t.kind() != "union")
 }
 
 // describeScalar returns the values of a type in words, and one of them.
@@ -150,15 +152,27 @@ func describeDecimal(precision, scale int) (words, example string) {
 	return fmt.Sprintf("a decimal with at most %s before the point and %d after it", human.Plural(before, "digit"), scale), example
 }
 
-func (t *avroType) accepts(text string) bool {
-	value, err := parse([]byte(text))
-	return err == nil && t.encodes(value)
-}
+func (t *avroType) accepts(text string) bool { return new(avroWriter).scalar(t, gjson.Parse(text)) }
 
-func (t *avroType) encodes(tagged any) bool {
-	c, err := t.alone()
-	if err == nil {
-		_, err = c.write.Encode(tagged)
+// describe returns the values of any type in words.
+func (t *avroType) describe() string {
+	switch {
+	case t.isScalar():
+		words, _ := t.describeScalar()
+		return words
+	case t.kind() == "array":
+		return "a list in [ ]"
+	case t.kind() != "union":
+		return "an object in { }"
 	}
-	return err == nil
+
+	var words []string
+	for _, branch := range t.branches {
+		if branch.kind() == "enum" {
+			words = append(words, branch.node.Symbols...)
+		} else {
+			words = append(words, branch.describe())
+		}
+	}
+	return alternatives(slices.Compact(words))
 }

@@ -2,9 +2,7 @@ package schemas
 
 import (
 	"bytes"
-	"maps"
 	"slices"
-	"strings"
 )
 
 // Two records of a union may have the same fields, and two enums the same symbol. Such twins would look the same as JSON, so they get
@@ -65,19 +63,13 @@ func beforeEdit(c codec, data, text, edited []byte) []byte {
 	if !isAvro || !avro.hasTwins || bytes.Contains(edited, []byte(typeKey+`"`)) {
 		return text
 	}
-	avro.hasTwins = false
-	if unmarked, err := avro.marshal(data); err == nil {
+	if unmarked, err := avro.print(data, plainUnions); err == nil {
 		return unmarked
 	}
 	return text
 }
 
 func (t *avroType) hasTwinRecord(branch *avroType) bool { return t.twinRecords[branch] }
-
-func (t *avroType) hasTwinSymbol(branch *avroType, value any) bool {
-	symbol, _ := value.(string)
-	return branch.kind() == "enum" && t.twinSymbols[symbol]
-}
 
 // markRecord adds the mark to the value of a branch that needs it.
 func (t *avroType) markRecord(branch *avroType, value any) any {
@@ -87,79 +79,9 @@ func (t *avroType) markRecord(branch *avroType, value any) any {
 	return value
 }
 
-// markTwins replaces the tags of a readable value with tagged unions by marks, or by nothing.
-func markTwins(t *avroType, value any) any {
-	if branch, content := t.namedBranch(value); branch != nil {
-		return t.markRecord(branch, markTwins(branch, content))
-	}
-	switch v := value.(type) {
-	case []any:
-		for i := range v {
-			v[i] = markTwins(t.item, v[i])
-		}
-	case map[string]any:
-		markMembers(t, v)
-	}
-	return value
-}
-
-func markMembers(t *avroType, members map[string]any) {
-	for _, name := range slices.Collect(maps.Keys(members)) {
-		member := t.member(name)
-		if member == nil {
-			continue
-		}
-		branch, content := member.namedBranch(members[name])
-		if branch != nil && t.kind() == "record" && member.hasTwinSymbol(branch, content) {
-			members[name+typeKey] = branch.name
-		}
-		members[name] = markTwins(member, members[name])
-	}
-}
-
-// markOf returns the name in the mark of an object. Where the union has a map, only the name of a record is a mark.
-func (t *avroType) markOf(members map[string]any) (name string, isMarked bool) {
-	name, isMarked = members[typeKey].(string)
+// isMark reports whether a member with the name [typeKey] is a mark. named is the branch that it names, or nil. Where the union has a
+// map, only the name of a twin is a mark.
+func (t *avroType) isMark(named *avroType) bool {
 	mayBeEntry := slices.ContainsFunc(t.branches, func(branch *avroType) bool { return branch.member(typeKey) != nil })
-	if branch := t.branchNamed(name); mayBeEntry && (branch == nil || !t.hasTwinRecord(branch)) {
-		return "", false
-	}
-	return name, isMarked
-}
-
-// markedBranch returns the branch that an object names, and the object without its mark. The branch is nil if it names none.
-func (t *avroType) markedBranch(value any) (*avroType, any) {
-	members, _ := value.(map[string]any)
-	name, isMarked := t.markOf(members)
-	if !isMarked {
-		return nil, nil
-	}
-	content := maps.Clone(members)
-	delete(content, typeKey)
-	return t.branchNamed(name), content
-}
-
-// withoutMarks converts the marks beside the fields of a record to the form {"TYPE": VALUE}.
-func (t *avroType) withoutMarks(members map[string]any) (map[string]any, *Misfit) {
-	converted := members
-	for key, mark := range members {
-		name, isMark := strings.CutSuffix(key, typeKey)
-		if !isMark || t.fields[name] == nil || t.fields[key] != nil {
-			continue
-		}
-		if len(converted) == len(members) {
-			converted = maps.Clone(members)
-		}
-		delete(converted, key)
-
-		named, _ := mark.(string)
-		branch := t.fields[name].branchNamed(named)
-		if branch == nil {
-			return converted, misfit("must name a branch of a union: %s", alternatives(t.fields[name].branchNames())).within(key)
-		}
-		if value := members[name]; value != nil {
-			converted[name] = map[string]any{branch.name: value}
-		}
-	}
-	return converted, nil
+	return !mayBeEntry || t.hasTwinRecord(named)
 }

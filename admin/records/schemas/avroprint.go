@@ -1,27 +1,43 @@
 package schemas
 
 import (
+	"bytes"
 	"cmp"
 	"encoding/binary"
 	"encoding/json"
+	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"strconv"
 	"unicode/utf8"
 )
 
-// avroPrinter converts Avro's binary encoding straight to JSON. Building maps and marshalling them would take most of the time of a search.
+// avroPrinter converts Avro's binary encoding straight to JSON. With the library's maps, a search takes more than twice as long.
 //
-// Its text is that of [avroCodec.marshal]. It reads the structure and the plain scalars itself, and passes other types to the library.
-// Its methods report whether they succeeded: the library gets each value that is invalid or extreme, and describes the error.
+// The library decodes single values of floats, bytes and logical types. The methods report whether they succeeded, and set err otherwise.
 type avroPrinter struct {
 	data     []byte // not read yet
 	text     []byte
 	starts   []int // of the fields of the open records, in text
 	maxBytes int   // of text; types that take no bytes can make it huge
+	style    unionStyle
+	err      error
 }
 
-const maxPrintedDepth = 32
+// unionStyle is how JSON names the branch of a union.
+type unionStyle int
+
+const (
+	plainUnions  unionStyle = iota // not at all
+	markedUnions                   // only for twins, see [typeKey]
+	taggedUnions                   // as {"TYPE": VALUE}, except null
+)
+
+var (
+	errEndsEarly = errors.New("it ends before the schema does")
+	errTooDeep   = errors.New("it is nested too deeply")
+)
 
 // avroField is a field of a record, in the order of the schema.
 type avroField struct {
@@ -44,49 +60,60 @@ func (t *avroType) listFields() {
 	slices.SortFunc(t.sorted, func(a, b int) int { return cmp.Compare(all[a].Name, all[b].Name) })
 }
 
-// printAvro returns a value as JSON.
-func printAvro(t *avroType, data []byte) (text []byte, ok bool) {
-	p := avroPrinter{data: data, text: make([]byte, 0, 4*len(data)+64), starts: make([]int, 0, 32), maxBytes: 64*len(data) + 64<<10}
-	if !p.value(t, 0) || len(p.data) > 0 {
-		return nil, false
+// printAvro returns a value as JSON, with the members of each object sorted by name.
+func printAvro(t *avroType, data []byte, style unionStyle) ([]byte, error) {
+	p := avroPrinter{data: data, text: make([]byte, 0, 4*len(data)+64), starts: make([]int, 0, 32), style: style}
+	p.maxBytes = 1<<20 + 1024*len(data)
+	if !p.value(t, 0) {
+		return nil, p.err
 	}
-	return slices.Clone(p.text), true // a record that is kept must not hold the spare room
+	if len(p.data) > 0 {
+		return nil, errors.New("there are more bytes than it describes")
+	}
+	return slices.Clone(p.text), nil // a record that is kept must not hold the spare room
+}
+
+func (p *avroPrinter) fail(err error) bool {
+	p.err = err
+	return false
 }
 
 func (p *avroPrinter) value(t *avroType, depth int) bool {
-	if depth > maxPrintedDepth || len(p.text) > p.maxBytes {
-		return false
-	}
-	if t.node.LogicalType != "" {
-		return p.byLibrary(t)
-	}
-	switch t.kind() {
-	case "null":
+	switch kind := t.kind(); {
+	case depth > maxAvroDepth:
+		return p.fail(errTooDeep)
+	case len(p.text) > p.maxBytes:
+		return p.fail(errors.New("it has too many empty values"))
+	case kind == "union":
+		return p.union(t, depth)
+	case kind == "array":
+		return p.array(t, depth)
+	case kind == "map":
+		return p.entries(t, depth)
+	case !t.isScalar():
+		return p.record(t, depth)
+	case t.node.LogicalType != "":
+	case kind == "null":
 		p.text = append(p.text, "null"...)
 		return true
-	case "boolean":
+	case kind == "boolean":
 		return p.boolean()
-	case "int", "long":
-		n, ok := p.varint()
+	case kind == "int", kind == "long":
+		n, ok := p.varint(t.bits())
 		p.text = strconv.AppendInt(p.text, n, 10)
-		return ok && (t.kind() == "long" || n == int64(int32(n)))
-	case "string":
-		return p.string()
-	case "enum":
-		i, ok := p.below(len(t.node.Symbols))
-		return ok && p.quote([]byte(t.node.Symbols[i]))
-	case "union":
-		return p.union(t, depth)
-	case "array":
-		return p.array(t, depth)
-	case "record":
-		return p.record(t, depth)
+		return ok
+	case kind == "string":
+		text, ok := p.string()
+		p.text, _ = appendQuoted(p.text, text)
+		return ok
+	case kind == "enum":
+		return p.symbol(t)
 	}
 	return p.byLibrary(t)
 }
 
 func (p *avroPrinter) union(t *avroType, depth int) bool {
-	i, ok := p.below(len(t.branches))
+	i, ok := p.index(len(t.branches), "union")
 	if !ok {
 		return false
 	}
@@ -94,7 +121,11 @@ func (p *avroPrinter) union(t *avroType, depth int) bool {
 	if !p.value(branch, depth) {
 		return false
 	}
-	if len(t.twinRecords) > 0 && t.hasTwinRecord(branch) {
+
+	switch {
+	case p.style == taggedUnions && !branch.isNull():
+		p.text = append(slices.Insert(p.text, begin, []byte("{"+member(branch.name, ""))...), '}')
+	case p.style == markedUnions && len(t.twinRecords) > 0 && t.hasTwinRecord(branch):
 		mark := member(typeKey, jsonText(branch.name))
 		if len(branch.listed) > 0 {
 			mark += ","
@@ -105,52 +136,68 @@ func (p *avroPrinter) union(t *avroType, depth int) bool {
 }
 
 func (p *avroPrinter) byLibrary(t *avroType) bool {
-	c, err := t.alone()
+	alone, err := t.alone()
 	if err != nil {
-		return false
+		return p.fail(err)
 	}
 	var value any
-	if p.data, err = c.read.Decode(p.data, &value); err != nil {
-		return false
+	if p.data, err = alone.read.Decode(p.data, &value); err != nil {
+		return p.fail(err)
 	}
 	text, err := json.Marshal(readable(value))
 	p.text = append(p.text, text...)
-	return err == nil
+	return err == nil || p.fail(err)
 }
 
-// varint accepts only the shortest encoding of a number, which is the one that writers use.
-func (p *avroPrinter) varint() (n int64, ok bool) {
+func (p *avroPrinter) varint(bits int) (n int64, ok bool) {
 	n, size := binary.Varint(p.data)
-	if size <= 0 || size > 1 && p.data[size-1] == 0 {
-		return 0, false
+	switch {
+	case size == 0:
+		return 0, p.fail(errEndsEarly)
+	case size < 0, bits == 32 && n != int64(int32(n)):
+		return 0, p.fail(fmt.Errorf("a number has more than %d bits", bits))
 	}
 	p.data = p.data[size:]
 	return n, true
 }
 
-// below reads an index or a length.
-func (p *avroPrinter) below(limit int) (_ int, ok bool) {
-	n, ok := p.varint()
-	return int(n), ok && n >= 0 && n < int64(limit)
+// index reads the number of a branch or of a symbol.
+func (p *avroPrinter) index(count int, of string) (_ int, ok bool) {
+	n, ok := p.varint(32)
+	if ok && (n < 0 || n >= int64(count)) {
+		return 0, p.fail(fmt.Errorf("it has a value that its %s lacks", of))
+	}
+	return int(n), ok
 }
 
+func (p *avroPrinter) symbol(t *avroType) bool {
+	i, ok := p.index(len(t.node.Symbols), "enum")
+	if ok {
+		p.text, _ = appendQuoted(p.text, []byte(t.node.Symbols[i]))
+	}
+	return ok
+}
+
+// boolean takes only 1 as true, like Java's BinaryDecoder.
 func (p *avroPrinter) boolean() bool {
-	if len(p.data) == 0 || p.data[0] > 1 {
-		return false
+	if len(p.data) == 0 {
+		return p.fail(errEndsEarly)
 	}
 	p.text = strconv.AppendBool(p.text, p.data[0] == 1)
 	p.data = p.data[1:]
 	return true
 }
 
-func (p *avroPrinter) string() bool {
-	length, ok := p.below(len(p.data))
-	if !ok || length > len(p.data) {
-		return false
+func (p *avroPrinter) string() (text []byte, ok bool) {
+	length, ok := p.varint(64)
+	switch {
+	case length < 0:
+		return nil, p.fail(errors.New("a text has a negative length"))
+	case length > int64(len(p.data)):
+		return nil, p.fail(errEndsEarly)
 	}
-	text := p.data[:length]
-	p.data = p.data[length:]
-	return p.quote(text)
+	text, p.data = p.data[:length], p.data[length:]
+	return text, ok
 }
 
 // needsNoEscape has the bytes that package json writes as they are.
@@ -160,11 +207,6 @@ var needsNoEscape = func() (table [256]bool) {
 	}
 	return table
 }()
-
-func (p *avroPrinter) quote(text []byte) (ok bool) {
-	p.text, ok = appendQuoted(p.text, text)
-	return ok
-}
 
 // appendQuoted appends a string as package json does, and reports whether it is UTF-8.
 func appendQuoted(out, text []byte) (_ []byte, ok bool) {
@@ -177,25 +219,59 @@ func appendQuoted(out, text []byte) (_ []byte, ok bool) {
 	return append(append(append(out, '"'), text...), '"'), true
 }
 
-// array leaves blocks with a negative count to the library. They state their size, which few writers do.
-func (p *avroPrinter) array(t *avroType, depth int) bool {
-	p.text = append(p.text, '[')
-	first := len(p.text)
+// blocks reads each item of an array or a map with a function. A block with a negative count also states its size.
+func (p *avroPrinter) blocks(item func() bool) bool {
 	for {
-		count, ok := p.below(len(p.data))
+		count, ok := p.varint(32)
+		if ok && count < 0 {
+			_, ok = p.varint(64)
+		}
 		if !ok || count == 0 {
-			p.text = append(p.text, ']')
 			return ok
 		}
-		for range count {
-			if len(p.text) > first {
-				p.text = append(p.text, ',')
-			}
-			if !p.value(t.item, depth+1) {
+		for range max(count, -count) {
+			if !item() {
 				return false
 			}
 		}
 	}
+}
+
+func (p *avroPrinter) array(t *avroType, depth int) bool {
+	p.text = append(p.text, '[')
+	ok := p.blocks(func() bool {
+		ok := p.value(t.item, depth+1)
+		p.text = append(p.text, ',')
+		return ok
+	})
+	p.text = closeWith(p.text, ']')
+	return ok
+}
+
+// entries prints a map. Of a repeated key, the last value counts.
+func (p *avroPrinter) entries(t *avroType, depth int) bool {
+	begin, values := len(p.text), map[string][]byte{}
+	ok := p.blocks(func() bool {
+		key, ok := p.string()
+		from := len(p.text)
+		ok = ok && p.value(t.item, depth+1)
+		values[string(key)] = p.text[from:]
+		return ok
+	})
+
+	end := len(p.text)
+	p.text = append(p.text, '{')
+	for _, key := range slices.Sorted(maps.Keys(values)) {
+		p.text, _ = appendQuoted(p.text, []byte(key))
+		p.text = append(append(append(p.text, ':'), values[key]...), ',')
+	}
+	p.text = append(p.text[:begin], closeWith(p.text, '}')[end:]...)
+	return ok
+}
+
+// closeWith replaces the last comma, if there is one, by a bracket.
+func closeWith(text []byte, bracket byte) []byte {
+	return append(bytes.TrimSuffix(text, []byte(",")), bracket)
 }
 
 // markSymbol adds the mark of a field if its value is a twin symbol. data begins with that value, which is valid.
@@ -210,9 +286,6 @@ func (p *avroPrinter) markSymbol(field avroField, data []byte) {
 
 // record prints the fields in the order of the data, and then sorts them by name.
 func (p *avroPrinter) record(t *avroType, depth int) bool {
-	if t.isVariableScale {
-		return p.byLibrary(t)
-	}
 	begin, outer := len(p.text), len(p.starts)
 	for _, field := range t.listed {
 		p.starts = append(p.starts, len(p.text))
@@ -221,7 +294,7 @@ func (p *avroPrinter) record(t *avroType, depth int) bool {
 		if !p.value(field.avroType, depth+1) {
 			return false
 		}
-		if len(field.twinSymbols) > 0 {
+		if p.style == markedUnions && len(field.twinSymbols) > 0 {
 			p.markSymbol(field, data)
 		}
 	}

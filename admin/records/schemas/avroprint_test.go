@@ -3,12 +3,10 @@ package schemas
 import (
 	"bytes"
 	"fmt"
-	"math/rand/v2"
 	"strings"
 	"testing"
 
 	"kdrill/admin/records"
-	"kdrill/internal/testkit/seed"
 )
 
 // wideRecord has several fields, whose names are not sorted.
@@ -33,33 +31,10 @@ func (g *avroSamples) wideRecord(depth int) avroSample {
 	return avroSample{name, fmt.Sprintf(`{"type":"record","name":%q,"fields":[%s]}`, name, strings.Join(fields, ",")), false, add}
 }
 
-func TestThePrinterAgreesWithTheLibrary(t *testing.T) {
-	g := avroSamples{Rand: rand.New(rand.NewPCG(seed.New(t), 0))}
-	for range 150 {
-		sample := g.wideRecord(2)
-		c, err := newAvroCodec(sample.schema, nil)
-		if err != nil {
-			t.Fatalf("%s: %v", sample.schema, err)
-		}
-		for i := range 30 {
-			data := sample.add(nil)
-			isDamaged := i >= 10 && len(data) > 0
-			if isDamaged {
-				data[g.IntN(len(data))] = byte(g.Uint32())
-				data = data[:len(data)-g.IntN(2)]
-			}
-			got, ok := printAvro(c.root, data)
-			want, err := c.marshal(data)
-			if !ok && !isDamaged || ok && (err != nil || !bytes.Equal(got, want)) {
-				t.Fatalf("%s\n%x is printed as %s (%t), want %s, %v", sample.schema, data, got, ok, want, err)
-			}
-		}
-	}
-}
-
-func TestThePrinterKnowsReferencesAndLeavesExtremeValues(t *testing.T) {
+func TestThePrinterTakesUnusualValuesAndRefusesWrongOnes(t *testing.T) {
 	const list = `{"type":"record","name":"L","fields":[{"name":"next","type":["null","L"]}]}`
 	const nulls = `{"type":"record","name":"N","fields":[{"name":"a","type":{"type":"array","items":"null"}}]}`
+	const twins = `[{"type":"record","name":"On","fields":[]},{"type":"record","name":"Off","fields":[]}]`
 	const decimal = `{"type":"record","name":"` + records.VariableScaleDecimal +
 		`","fields":[{"name":"scale","type":"int"},{"name":"value","type":"bytes"}]}`
 	for _, tt := range []struct {
@@ -68,16 +43,29 @@ func TestThePrinterKnowsReferencesAndLeavesExtremeValues(t *testing.T) {
 		want   string
 	}{
 		{list, []byte{2, 0}, `{"next":{"next":null}}`},
-		{list, append(bytes.Repeat([]byte{2}, maxPrintedDepth+1), 0), ""},
+		{list, append(bytes.Repeat([]byte{2}, maxAvroDepth+1), 0), "it is nested too deeply"},
 		{nulls, []byte{2, 2, 0}, `{"a":[null,null]}`},
-		{nulls, []byte{0xfe, 0xff, 0xff, 0xff, 0x0f, 0}, ""},
+		{nulls, []byte{0xfe, 0xff, 0xff, 0xff, 0x0f, 0}, "it has too many empty values"},
+		{nulls, []byte{3, 0, 0x82, 0, 0}, `{"a":[null,null,null]}`},
+		{list, []byte{2}, "it ends before the schema does"},
+		{list, []byte{4}, "it has a value that its union lacks"},
+		{list, []byte{0, 0}, "there are more bytes than it describes"},
+		{`"int"`, []byte{0x80, 0x80, 0x80, 0x80, 0x10}, "a number has more than 32 bits"},
+		{`"string"`, []byte{1}, "a text has a negative length"},
+		{`"string"`, []byte{4, 'a'}, "it ends before the schema does"},
+		{`{"type":"map","values":"int"}`, []byte("\x06\x02b\x02\x02a\x04\x02b\x06\x00"), `{"a":2,"b":3}`},
+		{`{"type":"map","values":` + twins + `}`, []byte("\x02\x02k\x02\x00"), `{"k":{"@type":"Off"}}`},
 		{decimal, []byte{2, 2, 15}, "1.5"},
 	} {
 		c, err := newAvroCodec(tt.schema, nil)
 		if err != nil {
 			t.Fatal(err)
 		}
-		if got, _ := printAvro(c.root, tt.data); string(got) != tt.want {
+		got, _, err := c.decode(tt.data)
+		if err != nil {
+			got = []byte(err.Error())
+		}
+		if string(got) != tt.want {
 			t.Errorf("%s: %x is printed as %q, want %q", tt.schema, tt.data, got, tt.want)
 		}
 	}

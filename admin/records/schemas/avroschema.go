@@ -11,11 +11,10 @@ import (
 // defaults, because registries accepted them for years. An invalid decimal is treated as bytes.
 //
 // Defaults are not needed for reading. When a value is written, the valid ones fill in missing fields.
-func ParseAvro(text string, references []Reference, defaults bool, opts ...avro.SchemaOpt) (s *avro.Schema, err error) {
-	opts = append(opts, anyNames())
+func ParseAvro(text string, references []Reference, defaults bool) (s *avro.Schema, err error) {
 	var types avro.SchemaCache
 	for _, r := range append(references[:len(references):len(references)], Reference{Text: text}) {
-		if s, err = types.Parse(lenient(r.Text, defaults), opts...); err != nil {
+		if s, err = types.Parse(lenient(r.Text, defaults), anyNames()); err != nil {
 			return nil, err
 		}
 	}

@@ -15,16 +15,20 @@ type avroType struct {
 	fields   map[string]*avroType // of a record
 	item     *avroType            // of an array or a map
 	branches []*avroType          // of a union
-	alone    func() (avroCodec, error)
+	alone    func() (avroSchemas, error)
 
 	listed          []avroField    // of a record
 	sorted          []int          // the indexes of listed, by name
 	positions       map[string]int // in listed
 	isVariableScale bool
 
+	hasChoice   bool               // a union has several branches besides null
 	twinRecords map[*avroType]bool // of a union, see [typeKey]
 	twinSymbols map[string]bool
 }
+
+// avroSchemas has a type for the library. The version for writing accepts values in the form that [readable] returns.
+type avroSchemas struct{ read, write *avro.Schema }
 
 // avroLinker builds the types of a schema.
 type avroLinker struct {
@@ -75,7 +79,7 @@ func (l *avroLinker) declare(node *avro.SchemaNode) {
 }
 
 func newAvroType(node *avro.SchemaNode, name string) *avroType {
-	compile := func() (c avroCodec, err error) {
+	compile := func() (c avroSchemas, err error) {
 		if c.read, err = node.Schema(append(readableOutput(), anyNames())...); err == nil {
 			c.write, err = node.Schema(anyNames(), readableInput())
 		}
@@ -94,10 +98,14 @@ func (l *avroLinker) link(node *avro.SchemaNode, namespace string) *avroType {
 		for i := range node.Branches {
 			t.branches = append(t.branches, l.link(&node.Branches[i], namespace))
 		}
-		l.hasChoice = l.hasChoice || len(t.choices()) > 1
+		t.hasChoice = len(t.choices()) > 1
+		l.hasChoice = l.hasChoice || t.hasChoice
 		l.hasTwins = t.findTwins() || l.hasTwins
 	case "record", "error", "enum", "fixed":
 		t = l.named[fullName(node.Name, node.Namespace)]
+		if node.Type == "enum" || node.Type == "fixed" {
+			break
+		}
 		t.fields = map[string]*avroType{}
 		for i := range node.Fields {
 			t.fields[node.Fields[i].Name] = l.link(&node.Fields[i].Type, namespaceOf(t.name))
@@ -111,10 +119,12 @@ func (l *avroLinker) link(node *avro.SchemaNode, namespace string) *avroType {
 
 func (t *avroType) kind() string { return t.node.Type }
 
+func (t *avroType) isNull() bool { return t.kind() == "null" }
+
 // choices returns the branches of a union besides null.
 func (t *avroType) choices() (all []*avroType) {
 	for _, branch := range t.branches {
-		if branch.kind() != "null" {
+		if !branch.isNull() {
 			all = append(all, branch)
 		}
 	}
@@ -149,4 +159,19 @@ func (t *avroType) member(name string) *avroType {
 		return t.item
 	}
 	return t.fields[name]
+}
+
+func (t *avroType) branchNames() (names []string) {
+	for _, branch := range t.choices() {
+		names = append(names, branch.name)
+	}
+	return names
+}
+
+// bits returns the size of a number.
+func (t *avroType) bits() int {
+	if t.kind() == "int" || t.kind() == "float" {
+		return 32
+	}
+	return 64
 }

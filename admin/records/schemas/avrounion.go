@@ -1,138 +1,154 @@
 package schemas
 
 import (
-	"bytes"
 	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
-	"maps"
 	"slices"
 	"strings"
+
+	"github.com/tidwall/gjson"
 )
 
 // The JSON of a union's value does not name its branch, so that filters can use it like any other field. The way back
-// has to choose the branch. The library would take the first one that accepts the value, and string accepts every text.
-
-// branchChooser converts values to the form {"TYPE": VALUE} wherever the schema has a union.
-type branchChooser struct {
-	steps int // left: trying the branches of nested unions could take exponential time
-}
-
-func newBranchChooser(size int) *branchChooser { return &branchChooser{steps: 1<<16 + 16*size} }
+// has to choose the branch. The first one that accepts the value would be wrong, because string accepts every text.
 
 var errTooManyChoices = errors.New(`its unions allow too many readings: name their branches, as in {"TYPE": VALUE}`)
 
-// tag returns a copy of a value with its branches named. It refuses unknown fields, which the library would drop.
-func (c *branchChooser) tag(t *avroType, value any) (_ any, err error) {
-	if c.steps--; c.steps < 0 {
-		return nil, errTooManyChoices
+// union writes a value, and returns its branch.
+func (w *avroWriter) union(union *avroType, v gjson.Result) (*avroType, *Misfit) {
+	if null := slices.IndexFunc(union.branches, (*avroType).isNull); null >= 0 && v.Type == gjson.Null {
+		w.varint(null)
+		return union.branches[null], nil
 	}
-	if t.kind() == "union" && value != nil {
-		branch, tagged, err := c.choose(t, value)
-		if err != nil {
-			return nil, err
+	if !v.IsObject() {
+		return w.bestBranch(union, v)
+	}
+
+	first, content, mark, count := surveyObject(v)
+	if marked := union.branchNamed(mark.Str); mark.Type == gjson.String && union.isMark(marked) {
+		if marked == nil {
+			return nil, misfit("must be %s", alternatives(union.branchNames())).within(typeKey)
 		}
-		return map[string]any{branch.name: tagged}, nil
+		_, rest := cutMember(v, typeKey)
+		return marked, w.branch(union, marked, rest)
 	}
-	if items, ok := value.([]any); ok && t.kind() == "array" {
-		tagged := make([]any, len(items))
-		for i := range items {
-			if tagged[i], err = c.tag(t.item, items[i]); err != nil {
-				return nil, err
-			}
-		}
-		return tagged, nil
+
+	named := union.branchNamed(first)
+	if named == nil || count != 1 {
+		return w.bestBranch(union, v)
 	}
-	if members, ok := value.(map[string]any); ok && (t.kind() == "record" || t.kind() == "map") {
-		return c.tagMembers(t, members)
+
+	// It looks like {"TYPE": VALUE}, but may also be a map or a record with such a member.
+	before := *w
+	wrong := w.branch(union, named, content)
+	if wrong == nil {
+		return named, nil
 	}
-	return value, nil
+	w.undo(before)
+	if other, _ := w.bestBranch(union, v); other != nil {
+		return other, nil
+	}
+	return nil, wrong.within(first)
 }
 
-func (c *branchChooser) tagMembers(t *avroType, members map[string]any) (_ any, err error) {
-	members, wrong := t.withoutMarks(members)
-	if wrong != nil {
-		return nil, wrong
-	}
-	names := slices.Sorted(maps.Keys(members))
-	for _, name := range names {
-		if t.member(name) == nil {
-			return nil, fmt.Errorf(`it has no field %s; if it has several types to choose from, write {"TYPE": VALUE}`, name)
+// surveyObject returns the first member of an object, its mark, and the number of its members besides the marks of fields.
+func surveyObject(v gjson.Result) (first string, content, mark gjson.Result, count int) {
+	for key, value := range v.ForEach {
+		if !content.Exists() {
+			first, content = key.Str, value
+		}
+		if key.Str == typeKey {
+			mark = value
+		}
+		if key.Str == typeKey || !strings.HasSuffix(key.Str, typeKey) {
+			count++
 		}
 	}
-	tagged := make(map[string]any, len(members))
-	for _, name := range names {
-		if tagged[name], err = c.tag(t.member(name), members[name]); err != nil {
-			return nil, err
-		}
-	}
-	return tagged, nil
+	return first, content, mark, count
 }
 
-// choose returns the branch of a union for a value, and the value with its own unions tagged.
-func (c *branchChooser) choose(union *avroType, value any) (best *avroType, tagged any, failed error) {
-	if marked, content := union.markedBranch(value); marked != nil {
-		tagged, failed = c.tag(marked, content)
-		return marked, tagged, failed
-	}
-	choices := union.choices()
-	if named, content := union.namedBranch(value); named != nil {
-		tagged, failed = c.tag(named, content)
-		mayBeMember := slices.ContainsFunc(choices, func(t *avroType) bool { return t.member(onlyKey(value)) != nil })
-		if failed == nil && (!mayBeMember || fitOf(named, tagged) > noFit) {
-			return named, tagged, nil
-		}
-	}
-	bestFit := noFit
-	for _, branch := range choices {
-		candidate, err := c.tag(branch, value)
-		if err != nil {
-			failed = cmp.Or(failed, err)
+// undo forgets what was written since a copy of the writer was made. The steps stay spent.
+func (w *avroWriter) undo(before avroWriter) {
+	w.data, w.hasAmbiguousBytes = w.data[:len(before.data)], before.hasAmbiguousBytes
+}
+
+func (w *avroWriter) branch(union, branch *avroType, v gjson.Result) *Misfit {
+	w.varint(slices.Index(union.branches, branch))
+	return w.value(branch, v)
+}
+
+// bestBranch writes a value as each branch, and keeps the one with the best [fit].
+func (w *avroWriter) bestBranch(union *avroType, v gjson.Result) (best *avroType, wrong *Misfit) {
+	before, bestFit := *w, noFit
+	closest := union.closestBranch(v)
+	var kept avroWriter
+	for i, branch := range union.branches {
+		if branch.isNull() {
 			continue
 		}
-		if len(choices) == 1 {
-			return branch, candidate, nil
+
+		w.varint(i)
+		from := len(w.data)
+		failed := w.value(branch, v)
+		if failed == nil && !union.hasChoice {
+			return branch, nil
 		}
-		if fit := fitOf(branch, candidate); fit > bestFit {
-			best = branch
-			bestFit = fit
-			tagged = candidate
+		if branch == closest {
+			wrong = failed
 		}
+		if failed == nil {
+			if fit := fitOf(branch, v, w.data[from:]); fit > bestFit {
+				best, bestFit = branch, fit
+				kept = avroWriter{data: slices.Clone(w.data[len(before.data):]), hasAmbiguousBytes: w.hasAmbiguousBytes}
+			}
+		}
+		w.undo(before)
 	}
+
 	switch {
-	case c.steps < 0:
-		return nil, nil, errTooManyChoices
-	case best == nil:
-		return nil, nil, cmp.Or(failed, union.noBranchError(value))
+	case best != nil:
+		w.data, w.hasAmbiguousBytes = append(w.data, kept.data...), kept.hasAmbiguousBytes
+		return best, nil
+	case wrong != nil:
+		return nil, wrong
 	}
-	return best, tagged, nil
+	return nil, misfit("must be %s", union.describe())
 }
 
-func (t *avroType) noBranchError(value any) error {
-	var names []string
+// closestBranch returns the branch that an object or a list was most likely meant for, or nil. That is the one with the most of its fields.
+func (t *avroType) closestBranch(v gjson.Result) (closest *avroType) {
+	most := -1
 	for _, branch := range t.branches {
-		names = append(names, cmp.Or(branch.node.LogicalType, branch.name))
+		if !branch.hasShapeOf(v) {
+			continue
+		}
+		if !t.hasChoice {
+			return branch
+		}
+
+		shared := 0
+		for key := range v.ForEach {
+			if branch.fields[key.Str] != nil {
+				shared++
+			}
+		}
+		if shared > most {
+			closest, most = branch, shared
+		}
 	}
-	text, _ := json.Marshal(value)
-	return fmt.Errorf("%.60s fits none of the types %s", text, strings.Join(names, ", "))
+	return closest
 }
 
 // namedBranch returns the parts of {"TYPE": VALUE}, or nil if the value does not name a branch of the union.
 func (t *avroType) namedBranch(value any) (*avroType, any) {
-	members, _ := value.(map[string]any)
-	if len(members) != 1 {
-		return nil, nil
+	if members, _ := value.(map[string]any); len(members) == 1 {
+		for name, content := range members {
+			return t.branchNamed(name), content
+		}
 	}
-	name := onlyKey(value)
-	return t.branchNamed(name), members[name]
-}
-
-func onlyKey(object any) string {
-	for key := range object.(map[string]any) {
-		return key
-	}
-	return ""
+	return nil, nil
 }
 
 // fit ranks the branches that a value could belong to. Among equal ones, the first applies.
@@ -146,52 +162,40 @@ const (
 	specificFit     // the type would show it in the same way, and few other values look like it: a time, hex, a symbol
 )
 
-func fitOf(t *avroType, tagged any) fit {
-	codec, err := t.alone()
-	if err != nil {
-		return noFit
+// fitOf ranks a branch that has written a value as data.
+func fitOf(t *avroType, v gjson.Result, data []byte) fit {
+	if t.kind() == "record" && v.IsObject() {
+		if _, _, _, count := surveyObject(v); count == len(t.fields) {
+			return specificFit
+		}
 	}
-	data, err := codec.write.Encode(tagged)
-	switch {
-	case err != nil:
-		return noFit
-	case t.kind() == "record" && hasAllFields(t, tagged):
-		return specificFit
-	case t.kind() == "record" || t.item != nil:
+	if t.kind() == "record" || t.item != nil {
 		return exactFit
 	}
-	shown, _, err := codec.decode(data)
-	given, _ := json.Marshal(tagged)
+
+	shown, err := printAvro(t, data, plainUnions)
+	given := jsonText(parsed(v))
 	isFraction := t.kind() == "float" || t.kind() == "double" || strings.HasSuffix(t.node.LogicalType, "decimal")
 	isBytes := t.node.LogicalType == "" && (t.kind() == "bytes" || t.kind() == "fixed")
-	_, isNumber := tagged.(json.Number)
-	if strings.HasPrefix(t.node.LogicalType, "local-timestamp-") { // earlier releases printed it with Z
-		given = bytes.Replace(given, []byte(`Z"`), []byte(`"`), 1)
-	}
 	switch {
-	case isFraction && string(given) == string(shown)+".0":
+	case isFraction && given == string(shown)+".0":
 		return exactFit
-	case err != nil || string(given) != string(shown):
+	case err != nil || given != string(shown):
 		return looseFit
 	case t.kind() == "string":
 		return stringFit
-	case isFraction && isNumber, isBytes && !strings.HasPrefix(string(given), `"0x`):
+	case isFraction && v.Type == gjson.Number, isBytes && !strings.HasPrefix(given, `"0x`):
 		return exactFit
 	}
 	return specificFit
 }
 
-func hasAllFields(record *avroType, value any) bool {
-	members, _ := value.(map[string]any)
-	return len(members) == len(record.fields)
-}
-
-// typeKeeper converts a readable value with tagged unions to JSON that a [branchChooser] reads back.
+// typeKeeper converts a readable value with tagged unions to JSON that an [avroWriter] reads back.
 //
 // A text that would get another branch keeps its tag, and a whole number gets ".0" if that helps. Other numbers and
 // objects stay plain, because programs compute with them. They are reported as ambiguous instead.
 type typeKeeper struct {
-	chooser   *branchChooser
+	writer    *avroWriter
 	ambiguous string
 }
 
@@ -215,10 +219,10 @@ func (k *typeKeeper) untag(t *avroType, value any) any {
 }
 
 func (k *typeKeeper) untagBranch(union, branch *avroType, value any) any {
-	if len(union.choices()) == 1 {
+	if !union.hasChoice {
 		return value
 	}
-	chosen, _, _ := k.chooser.choose(union, value)
+	chosen := k.choose(union, value)
 	if chosen == branch {
 		return value
 	}
@@ -226,10 +230,8 @@ func (k *typeKeeper) untagBranch(union, branch *avroType, value any) any {
 	case string:
 		return map[string]any{branch.name: v}
 	case json.Number:
-		if !strings.ContainsAny(string(v), ".eE") {
-			if withFraction, _, _ := k.chooser.choose(union, v+".0"); withFraction == branch {
-				return v + ".0"
-			}
+		if !strings.ContainsAny(string(v), ".eE") && k.choose(union, v+".0") == branch {
+			return v + ".0"
 		}
 	}
 	other := "another type"
@@ -238,4 +240,11 @@ func (k *typeKeeper) untagBranch(union, branch *avroType, value any) any {
 	}
 	k.ambiguous = cmp.Or(k.ambiguous, fmt.Sprintf("a value of the type %s would be written back as %s", branch.name, other))
 	return value
+}
+
+// choose returns the branch as which a value would be written, or nil.
+func (k *typeKeeper) choose(union *avroType, value any) *avroType {
+	k.writer.data = k.writer.data[:0]
+	branch, _ := k.writer.union(union, gjson.Parse(jsonText(value)))
+	return branch
 }

@@ -2,135 +2,225 @@ package schemas
 
 import (
 	"encoding/binary"
-	"math"
+	"encoding/json"
 	"slices"
+	"strconv"
 	"strings"
+
+	"github.com/tidwall/gjson"
 )
 
-// avroWriter is the [transcoder] for Avro. Its bytes are those of [avroCodec.unmarshal].
+// avroWriter converts JSON to Avro's binary encoding. The library encodes single values of bytes and of logical types, and defaults.
 type avroWriter struct {
-	*transcoder
-	chooser *branchChooser
+	data  []byte
+	depth int
+	steps int // left: trying the branches of nested unions could take exponential time
+
+	hasAmbiguousBytes bool // see [differsInStandard]
 }
 
-func writeAvro(root *avroType, text []byte) (data []byte, ok bool) {
-	return transcode(nil, text, func(t *transcoder) { avroWriter{t, newBranchChooser(len(text))}.value(root) })
+func newAvroWriter(size int) *avroWriter {
+	return &avroWriter{data: make([]byte, 0, size), steps: 1<<16 + 16*size}
 }
 
-func (w avroWriter) value(t *avroType) {
-	isNumber := w.Peek() != '"'
-	isPlain := t.node.LogicalType == "" || (isNumber && strings.HasPrefix(t.node.LogicalType, "timestamp-"))
-	switch kind := t.kind(); {
-	case !isPlain || t.isVariableScale:
-		w.byLibrary(t)
-	case kind == "string":
-		text := w.Text()
-		w.varint(int64(len(text)))
-		w.data = append(w.data, text...)
-	case kind == "int":
-		w.varint(w.signed(w.Number(), 32))
-	case kind == "long":
-		w.varint(w.signed(w.Number(), 64))
-	case kind == "double" && isNumber:
-		w.data = binary.LittleEndian.AppendUint64(w.data, math.Float64bits(w.float(64)))
-	case kind == "boolean":
-		w.data = append(w.data, w.Bit())
-	case kind == "enum":
-		w.index(slices.Index(t.node.Symbols, string(w.Text())))
-	case kind == "union":
-		w.union(t)
-	case kind == "array":
-		w.array(t)
-	case kind == "record":
-		w.record(t)
-	default:
-		w.byLibrary(t)
+func writeAvro(root *avroType, text []byte) (*avroWriter, error) {
+	value, err := parseExact(text)
+	if err != nil {
+		return nil, err
 	}
+
+	w := newAvroWriter(len(text))
+	wrong := w.value(root, value)
+	if w.steps < 0 {
+		return nil, errTooManyChoices
+	}
+	return w, wrong.or(nil)
 }
 
-func (w avroWriter) varint(n int64) { w.data = binary.AppendVarint(w.data, n) }
+// value appends a value, or returns the first part of it that the type refuses.
+func (w *avroWriter) value(t *avroType, v gjson.Result) *Misfit {
+	const bytesInStep = 64
+	if w.steps -= 1 + len(v.Raw)/bytesInStep; w.steps < 0 || w.depth > maxAvroDepth {
+		return tooDeep()
+	}
 
-func (w avroWriter) index(i int) {
-	w.Require(i >= 0)
-	w.varint(int64(i))
-}
-
-func (w avroWriter) byLibrary(t *avroType) {
-	c, err := t.alone()
-	var value any
 	switch {
-	case err != nil:
-	case w.Peek() == '"':
-		value = string(w.Text())
-	default:
-		value, err = parse(w.Value())
+	case t.isScalar():
+		if !w.scalar(t, v) {
+			return misfit("must be %s", t.describe())
+		}
+		return nil
+	case t.kind() == "union":
+		_, wrong := w.union(t, v)
+		return wrong
+	case !t.hasShapeOf(v):
+		return misfit("must be %s", t.describe())
 	}
 
-	if err == nil {
-		value, err = w.chooser.tag(t, value)
+	w.depth++
+	defer func() { w.depth-- }()
+	if t.item != nil {
+		return w.items(t, v)
 	}
-	if w.Require(err == nil) {
-		data, err := c.write.Encode(value)
-		w.Require(err == nil)
-		w.data = append(w.data, data...)
-	}
+	return w.record(t, v)
 }
 
-func (t *avroType) nullBranch() int {
-	return slices.IndexFunc(t.branches, func(branch *avroType) bool { return branch.kind() == "null" })
-}
-
-func (w avroWriter) union(t *avroType) {
-	switch null := t.nullBranch(); {
-	case w.Take("null"):
-		w.index(null)
-	case null >= 0 && len(t.branches) == 2 && !w.mayNameBranch(t, t.branches[1-null]):
-		w.index(1 - null)
-		w.value(t.branches[1-null])
-	default:
-		w.byLibrary(t)
+// hasShapeOf reports whether a value is a list for an array, or an object for a record or a map.
+func (t *avroType) hasShapeOf(v gjson.Result) bool {
+	if t.kind() == "array" {
+		return v.IsArray()
 	}
+	return v.IsObject() && !t.isScalar()
 }
 
-// mayNameBranch reports whether the next value may have the form {"TYPE": VALUE}, or a mark.
-func (w avroWriter) mayNameBranch(union, branch *avroType) bool {
-	if w.Peek() != '{' {
+func (w *avroWriter) varint(n int) { w.data = binary.AppendVarint(w.data, int64(n)) }
+
+func (w *avroWriter) string(text string) {
+	w.varint(len(text))
+	w.data = append(w.data, text...)
+}
+
+// scalar reports whether the type accepts the value.
+func (w *avroWriter) scalar(t *avroType, v gjson.Result) bool {
+	switch kind := t.kind(); {
+	case kind == "null":
+		return v.Type == gjson.Null
+	case kind == "boolean":
+		w.data = append(w.data, byte(v.Int()))
+		return v.IsBool()
+	case kind == "enum":
+		i := slices.Index(t.node.Symbols, v.Str)
+		w.varint(i)
+		return v.Type == gjson.String && i >= 0
+	case kind == "float", kind == "double":
+		return w.float(t, v)
+	case t.node.LogicalType != "":
+	case kind == "string":
+		w.string(v.Str)
+		return v.Type == gjson.String
+	case kind == "int", kind == "long":
+		n, ok := parseSigned(v.Raw, t.bits())
+		w.data = binary.AppendVarint(w.data, n)
+		return ok
+	}
+	return w.byLibrary(t, v)
+}
+
+// float also accepts a text, such as "NaN".
+func (w *avroWriter) float(t *avroType, v gjson.Result) bool {
+	bits, ok := floatBits(unquoted(v), t.bits())
+	end := len(w.data) + t.bits()/8
+	w.data = binary.LittleEndian.AppendUint64(w.data, bits)[:end]
+	return ok
+}
+
+// unquoted returns the content of a string, and the text of any other value.
+func unquoted(v gjson.Result) string {
+	if v.Type == gjson.String {
+		return v.Str
+	}
+	return v.Raw
+}
+
+func (w *avroWriter) byLibrary(t *avroType, v gjson.Result) bool {
+	if t.kind() == "bytes" && differsInStandard(v.Str) && !isStandardBytes(v.Str, t.node) {
+		w.hasAmbiguousBytes = true
+	}
+	return w.native(t, parsed(v))
+}
+
+// parsed is [parse] for a valid value.
+func parsed(v gjson.Result) any {
+	switch v.Type {
+	case gjson.String:
+		return v.Str
+	case gjson.Number:
+		return json.Number(v.Raw)
+	}
+	value, _ := parse([]byte(v.Raw))
+	return value
+}
+
+func (w *avroWriter) native(t *avroType, value any) bool {
+	alone, err := t.alone()
+	if err != nil {
 		return false
 	}
-	ahead := w.Scanner
-	ahead.Open('{')
-	return branch.kind() != "record" || branch.fields[typeKey] != nil || union.branchNamed(string(ahead.Name())) != nil
+	data, err := alone.write.Encode(value)
+	w.data = append(w.data, data...)
+	return err == nil
 }
 
-func (w avroWriter) array(t *avroType) {
-	from, count := len(w.data), int64(0)
-	for w.Open('['); w.More(']'); count++ {
-		w.value(t.item)
+// items writes an array or a map as one block.
+func (w *avroWriter) items(t *avroType, v gjson.Result) *Misfit {
+	from, count := len(w.data), 0
+	for key, item := range v.ForEach {
+		if t.kind() == "map" {
+			w.string(key.Str)
+		}
+		if wrong := w.value(t.item, item); wrong != nil {
+			return wrong.within(stepOf(key))
+		}
+		count++
 	}
+
 	if count > 0 {
-		w.Require(len(w.data) > from) // the library limits the number of empty items
 		var head [binary.MaxVarintLen64]byte
-		w.data = slices.Insert(w.data, from, binary.AppendVarint(head[:0], count)...)
+		w.data = slices.Insert(w.data, from, binary.AppendVarint(head[:0], int64(count))...)
 	}
 	w.varint(0)
+	return nil
 }
 
-func (w avroWriter) record(t *avroType) {
-	begin, first := len(w.data), w.openFields(len(t.listed))
-	for w.More('}') {
-		i, isKnown := t.positions[string(w.Name())]
-		if from := len(w.data); w.Require(isKnown) {
-			w.value(t.listed[i].avroType)
-			w.endField(first+i, from)
+// stepOf returns a key of [gjson.Result.ForEach] as a step in the path of a [Misfit].
+func stepOf(key gjson.Result) string {
+	if key.Type == gjson.Number {
+		return strconv.Itoa(int(key.Num))
+	}
+	return key.Str
+}
+
+func (w *avroWriter) record(t *avroType, v gjson.Result) *Misfit {
+	values := make([]gjson.Result, len(t.listed))
+	var marks map[int]*avroType
+	for key, value := range v.ForEach {
+		if i, isField := t.positions[key.Str]; isField {
+			values[i] = value
+			continue
+		}
+
+		i, isMark := t.positions[strings.TrimSuffix(key.Str, typeKey)]
+		if !isMark {
+			return unknownField(key.Str, t.fieldNames())
+		}
+		if marks == nil {
+			marks = map[int]*avroType{}
+		}
+		if marks[i] = t.listed[i].branchNamed(value.Str); marks[i] == nil {
+			return misfit("must name a branch of a union: %s", alternatives(t.listed[i].branchNames())).within(key.Str)
 		}
 	}
 
-	for i := range t.listed {
-		if from, field := len(w.data), &t.node.Fields[i]; !w.spans[first+i].isSet {
-			w.Require(field.HasDefault && field.Default == nil)
-			w.index(t.listed[i].nullBranch())
-			w.endField(first+i, from)
+	for i, value := range values {
+		if wrong := w.field(t, i, value, marks[i]); wrong != nil {
+			return wrong.within(t.node.Fields[i].Name)
 		}
 	}
-	w.closeFields(first, begin)
+	return nil
+}
+
+// field writes a field of a record, or its default. marked is the branch that a mark beside it names, or nil.
+func (w *avroWriter) field(record *avroType, i int, v gjson.Result, marked *avroType) *Misfit {
+	t, declared := record.listed[i].avroType, &record.node.Fields[i]
+	switch {
+	case marked != nil && v.Type != gjson.Null:
+		return w.branch(t, marked, v)
+	case v.Exists():
+		return w.value(t, v)
+	case declared.HasDefault && declared.Default == nil:
+		return w.value(t, gjson.Parse("null"))
+	case !declared.HasDefault || !w.native(t, declared.Default):
+		return misfit("is missing")
+	}
+	return nil
 }

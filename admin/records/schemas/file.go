@@ -16,7 +16,6 @@ import (
 	"google.golang.org/protobuf/reflect/protodesc"
 	"google.golang.org/protobuf/reflect/protoreflect"
 	"google.golang.org/protobuf/types/descriptorpb"
-	"google.golang.org/protobuf/types/dynamicpb"
 
 	"kdrill/internal/userfile"
 )
@@ -47,7 +46,7 @@ func loadFile(ctx context.Context, path, message, messageFlag string) (*layout, 
 	if err != nil {
 		return nil, fmt.Errorf("%s %w", path, err)
 	}
-	return messageLayout(name+", Protobuf", codecOfFile(kind.ParentFile(), types), string(kind.FullName()))
+	return messageLayout(name+", Protobuf", protobufCodec{kind.ParentFile(), types}, string(kind.FullName()))
 }
 
 // messageLayout returns the layout of one message of a schema, without an index in front.
@@ -67,7 +66,7 @@ func messageLayout(schema string, of protobufCodec, message string) (*layout, er
 }
 
 // loadProto compiles a file. Imports are relative to a root that the file does not name, so they are searched in its folder and those above.
-func loadProto(ctx context.Context, path string) ([]protoreflect.FileDescriptor, *dynamicpb.Types, error) {
+func loadProto(ctx context.Context, path string) ([]protoreflect.FileDescriptor, *protoTypes, error) {
 	full, err := filepath.Abs(path)
 	if err != nil {
 		return nil, nil, err
@@ -103,7 +102,7 @@ func loadProto(ctx context.Context, path string) ([]protoreflect.FileDescriptor,
 	return []protoreflect.FileDescriptor{compiled}, typesOf(compiled), nil
 }
 
-func loadDescriptors(_ context.Context, path string) (all []protoreflect.FileDescriptor, _ *dynamicpb.Types, _ error) {
+func loadDescriptors(_ context.Context, path string) (all []protoreflect.FileDescriptor, _ *protoTypes, _ error) {
 	data, err := userfile.Bytes(path)
 	if err != nil {
 		return nil, nil, err
@@ -121,7 +120,7 @@ func loadDescriptors(_ context.Context, path string) (all []protoreflect.FileDes
 			all = append(all, file)
 		}
 	}
-	return all, dynamicpb.NewTypes(files), nil
+	return all, newProtoTypes(files), nil
 }
 
 // chooseMessage returns the only message that a name can mean. Nested messages must be named.
@@ -171,21 +170,11 @@ type messageCodec struct {
 
 // decode refuses values that look like another message, because most of those would parse without an error.
 func (c messageCodec) decode(data []byte) ([]byte, string, error) {
-	if text, _ := c.print(c.kind, data); text != nil {
-		return text, "", nil
-	}
-	message, err := c.unmarshal(c.kind, data, deepest)
-	if err != nil {
+	printed, err := c.print(c.kind, data)
+	if err := cmp.Or(err, printed.misfit); err != nil {
 		return nil, "", err
 	}
-	text, misfit, err := c.toJSON(message, len(data))
-	if err := cmp.Or(err, misfit); err != nil {
-		return nil, "", err
-	}
-	if hasOnlyUnknownFields(message) {
-		return nil, "", errors.New("it has only fields that the message lacks; --schema protobuf shows them")
-	}
-	return text, "", nil
+	return printed.text, "", nil
 }
 
 func (c messageCodec) encode(text []byte, _ string) ([]byte, error) {

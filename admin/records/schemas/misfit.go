@@ -6,7 +6,6 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"maps"
 	"slices"
 	"strconv"
 	"strings"
@@ -77,29 +76,7 @@ func alternatives(words []string) string {
 	return strings.Join(words[:len(words)-1], ", ") + " or " + words[len(words)-1]
 }
 
-// firstInMembers returns the first misfit of an object's members, by name.
-func firstInMembers(members map[string]any, check func(name string, value any) *Misfit) *Misfit {
-	for _, name := range slices.Sorted(maps.Keys(members)) {
-		if m := check(name, members[name]); m != nil {
-			return m
-		}
-	}
-	return nil
-}
-
-// firstInItems returns the first misfit of a value that must be a list.
-func firstInItems(value any, check func(item any) *Misfit) *Misfit {
-	items, isList := value.([]any)
-	if !isList {
-		return misfit("must be a list in [ ]")
-	}
-	for i, item := range items {
-		if m := check(item); m != nil {
-			return m.within(strconv.Itoa(i))
-		}
-	}
-	return nil
-}
+func tooDeep() *Misfit { return misfit("is nested too deeply") }
 
 func notAnObject() *Misfit { return misfit("must be an object in { }") }
 

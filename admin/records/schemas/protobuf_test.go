@@ -188,7 +188,7 @@ func TestUnusualVarintsAreReadAndKeepTheirBytes(t *testing.T) {
 		lists := "\x10" + c.varint + "\x12" + withLength(c.varint) + "\x1a" + withLength("\x0a\x01k\x10"+c.varint)
 		want := fmt.Sprintf(`{"by":{"k":%[1]s},"list":[%[1]s,%[1]s],"one":%[1]s}`, c.want)
 
-		// The library decodes a value in which a field overwrites another one.
+		// In the second value, a field overwrites another one.
 		for _, data := range []string{"\x08" + c.varint + lists, "\x08\x00\x08" + c.varint + lists} {
 			r := records.Record{Value: []byte(data)}
 			d.Decode(t.Context(), &r)

@@ -53,11 +53,11 @@ func (c protobufCodec) declaredAt(index []int) (kind protoreflect.MessageDescrip
 }
 
 func (c protobufCodec) countMisfits(kind protoreflect.MessageDescriptor, content []byte) int {
-	text, err := c.decodeAs(kind, content)
+	printed, err := c.print(kind, content)
 	if err != nil {
 		return math.MaxInt
 	}
-	return countUnknown(text)
+	return countUnknown(printed.text)
 }
 
 // A header names its message by a position in the registered schema, and the user's file may have another order or

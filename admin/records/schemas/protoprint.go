@@ -2,28 +2,36 @@ package schemas
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/base64"
+	"errors"
+	"fmt"
 	"math"
 	"slices"
 	"strconv"
-	"strings"
 	"sync"
-	"time"
 
 	"google.golang.org/protobuf/encoding/protowire"
 	"google.golang.org/protobuf/reflect/protoreflect"
 )
 
-// protoPrinter converts Protobuf's wire format straight to JSON. It uses protowire, and no faster parser of messages such as hyperpb:
-// it needs no message at all, and records are untrusted input that should not meet unsafe code.
+// protoPrinter converts Protobuf's wire format straight to JSON. With protojson, printing or searching takes seven times as long. It
+// uses no faster parser such as hyperpb, because records are untrusted input that should not meet unsafe code.
 //
-// Its text is that of [protobufCodec.toJSON]. Its methods report whether they succeeded. The library gets each value that is invalid
-// or unusual: one with unknown fields, extensions or groups, or with a field that overwrites another one.
+// Its JSON is that of protobuf.dev/programming-guides/json, with default values and the names of the schema. But members are sorted,
+// integers of 64 bits are numbers, and unknown fields are shown. The methods report whether they succeeded, and set err otherwise.
 type protoPrinter struct {
-	codec       protobufCodec
-	text        []byte
-	values      []wireValue // of the open messages: the first one of each field, then the further ones
-	usedLibrary bool
+	printedMessage
+	types   *protoTypes
+	values  []wireValue // of the open messages: the first one of each field, then the further ones
+	isInAny bool        // required fields may be missing there
+	err     error
+}
+
+type printedMessage struct {
+	text            []byte
+	misfit          error // the bytes are probably those of another message
+	hasChangedValue bool  // a google.protobuf.Value was empty, NaN or infinite, which its JSON cannot express
 }
 
 // wireValue is one occurrence of a field.
@@ -37,41 +45,66 @@ type wireValue struct {
 
 var protoPrinters = sync.Pool{New: func() any { return new(protoPrinter) }}
 
-// print returns a message as JSON, or nil. usedLibrary is set if it has a well-known type such as Struct or Any.
-func (c protobufCodec) print(kind protoreflect.MessageDescriptor, data []byte) (text []byte, usedLibrary bool) {
+// maxPooledBytes keeps the buffer of a large value out of the pool.
+const maxPooledBytes = 1 << 20
+
+func (c protobufCodec) print(kind protoreflect.MessageDescriptor, data []byte) (printed printedMessage, err error) {
 	p := protoPrinters.Get().(*protoPrinter)
-	*p = protoPrinter{codec: c, text: p.text[:0], values: p.values[:0]}
-	if p.message(c.linked.of(kind), data, 0) {
-		text, usedLibrary = slices.Clone(p.text), p.usedLibrary
+	*p = protoPrinter{types: c.types, printedMessage: printedMessage{text: p.text[:0]}, values: p.values[:0]}
+	if p.message(c.types.of(kind), data, 0) {
+		printed = p.printedMessage
+		printed.text = slices.Clone(p.text)
 	}
+
+	err = p.err
 	if max(cap(p.text), len(data)) <= maxPooledBytes {
 		protoPrinters.Put(p)
 	}
-	return text, usedLibrary
+	return printed, err
 }
 
-// split appends the values of a message, and returns the index for its first field.
-func (p *protoPrinter) split(t *protoType, data []byte) (first int, ok bool) {
+func (p *protoPrinter) fail(err error) bool {
+	p.err = err
+	return false
+}
+
+// split appends the values of a message, and returns the index for its first field. A field with another type than in the schema is
+// unknown, too. No newer producer causes that, so it is also a mismatch.
+func (p *protoPrinter) split(t *protoType, data []byte) (first int, unknown []byte, mismatch error, ok bool) {
 	first = len(p.values)
 	p.values = append(p.values, make([]wireValue, len(t.fields))...)
-	var oneofs uint64
 	for len(data) > 0 {
 		number, wireType, n := protowire.ConsumeTag(data)
-		f := t.fieldAt(number)
-		if n < 0 || f == nil || oneofs&f.oneof != 0 {
-			return first, false
+		if n < 0 || number > protowire.MaxValidNumber {
+			return first, nil, nil, p.fail(errNotProtobuf)
 		}
-		oneofs |= f.oneof
+		value := wireValue{isSet: true}
+		size := value.read(data[n:], number, wireType)
+		if size < 0 {
+			return first, nil, nil, p.fail(errNotProtobuf)
+		}
 
-		value := wireValue{isSet: true, isPacked: wireType != f.wireType}
-		size := value.read(data[n:], wireType)
-		fits := !value.isPacked || (f.isList && wireType == protowire.BytesType && f.kind != protoreflect.GroupKind)
-		if size < 0 || !fits || !p.add(first+f.index, f, &value) {
-			return first, false
+		f := t.fieldAt(number)
+		if f != nil && (wireType == f.wireType || (wireType == protowire.BytesType && f.mayBePacked())) {
+			value.isPacked = wireType != f.wireType
+			p.add(first, f, &value)
+		} else {
+			unknown = append(unknown, data[:n+size]...)
+			mismatch = cmp.Or(mismatch, f.mismatch())
 		}
 		data = data[n+size:]
 	}
-	return first, true
+	return first, unknown, mismatch, true
+}
+
+func (f *protoField) mayBePacked() bool { return f.isList && f.kind != protoreflect.GroupKind }
+
+// mismatch returns the error for a value of another type, or nil if the field is nil.
+func (f *protoField) mismatch() error {
+	if f == nil {
+		return nil
+	}
+	return fmt.Errorf("its field %d does not have the type of %s", f.number, f.descriptor.Name())
 }
 
 func (t *protoType) fieldAt(number protowire.Number) *protoField {
@@ -82,12 +115,14 @@ func (t *protoType) fieldAt(number protowire.Number) *protoField {
 }
 
 // read returns the size of the value, or a negative number.
-func (v *wireValue) read(data []byte, wireType protowire.Type) (size int) {
+func (v *wireValue) read(data []byte, number protowire.Number, wireType protowire.Type) (size int) {
 	switch wireType {
 	case protowire.VarintType:
 		v.bits, size = protowire.ConsumeVarint(data)
 	case protowire.BytesType:
 		v.content, size = protowire.ConsumeBytes(data)
+	case protowire.StartGroupType:
+		v.content, size = protowire.ConsumeGroup(number, data)
 	case protowire.Fixed64Type:
 		v.bits, size = protowire.ConsumeFixed64(data)
 	case protowire.Fixed32Type:
@@ -96,73 +131,106 @@ func (v *wireValue) read(data []byte, wireType protowire.Type) (size int) {
 	default:
 		return -1
 	}
+	v.content = slices.Clip(v.content) // merging appends to it
 	return size
 }
 
-func (p *protoPrinter) add(at int, f *protoField, value *wireValue) bool {
-	head := &p.values[at]
-	if !head.isSet {
-		*head = *value
-		head.last = int32(at)
-		return true
+// add notes a value. A list grows, a message is merged with the earlier one, and any other value replaces it.
+func (p *protoPrinter) add(first int, f *protoField, value *wireValue) {
+	for _, rival := range f.rivals {
+		p.values[first+rival] = wireValue{}
 	}
-	p.values[head.last].next = int32(len(p.values))
-	head.last = int32(len(p.values))
-	p.values = append(p.values, *value)
-	return f.isList || f.isMap
+
+	switch head := &p.values[first+f.index]; {
+	case head.isSet && (f.isList || f.isMap):
+		p.values[head.last].next = int32(len(p.values))
+		head.last = int32(len(p.values))
+		p.values = append(p.values, *value)
+	case head.isSet && f.message != nil:
+		head.content = append(head.content, value.content...)
+	default:
+		*head = *value
+		head.last = int32(first + f.index)
+	}
 }
 
 func (p *protoPrinter) message(t *protoType, data []byte, depth int) bool {
-	first, ok := p.split(t, data)
-	switch {
-	case !ok || depth > maxPrintedDepth:
-		return false
-	case t.ownForm == "":
-		ok = p.fields(t, first, depth)
-	case t.ownForm == "Timestamp" && len(t.fields) == 2:
-		ok = p.timestamp(int64(p.values[first].bits), p.values[first+1].bits)
-	case strings.HasSuffix(string(t.ownForm), "Value") && len(t.fields) == 1 && !t.fields[0].isList: // a wrapper
-		ok = p.value(t.fields[0], p.values[first], depth)
-	default:
-		ok = p.byLibrary(t, data, depth)
+	if depth >= deepest {
+		return p.fail(errTooDeep)
 	}
-	p.values = p.values[:first]
+	first, unknown, mismatch, ok := p.split(t, data)
+	if !ok {
+		return false
+	}
+	defer func() { p.values = p.values[:first] }()
+
+	if t.ownForm != "" {
+		if len(unknown) > 0 { // these types get no new fields
+			p.misfit = fmt.Errorf("a field of the type %s has another type", t.ownForm)
+		}
+		return p.ownForm(t, first, data, depth)
+	}
+
+	p.text = append(p.text, '{')
+	if len(unknown) > 0 {
+		p.unknown(unknown, mismatch)
+	}
+	ok = p.fields(t, first, depth)
+	p.text = closeWith(p.text, '}')
+	if depth == 0 && len(unknown) > 0 && !p.hasKnownField(t, first) {
+		p.misfit = cmp.Or(p.misfit, errors.New("it has only fields that the message lacks; --schema protobuf shows them"))
+	}
 	return ok
 }
 
+// unknown prints the fields that the schema lacks, by their numbers.
+func (p *protoPrinter) unknown(data []byte, mismatch error) {
+	var shown any
+	shown, err := byNumbers(data, mostNested)
+	if err != nil {
+		shown = hexText(data)
+	}
+	p.misfit = cmp.Or(err, mismatch, p.misfit)
+	p.text = append(p.text, member(unknownKey, jsonText(shown))+","...)
+}
+
+// hasKnownField reports whether anything suggests that the bytes belong to a message. A oneof does, because a new alternative may be
+// the only content.
+func (p *protoPrinter) hasKnownField(t *protoType, first int) bool {
+	return slices.ContainsFunc(t.fields, func(f *protoField) bool {
+		value := p.values[first+f.index]
+		isDefault := value.bits == 0 && len(value.content) == 0 && !f.hasPresence && !f.isList && !f.isMap
+		return groupOf(f.descriptor) >= 0 || (value.isSet && !isDefault)
+	})
+}
+
 func (p *protoPrinter) fields(t *protoType, first, depth int) bool {
-	p.text = append(p.text, '{')
 	for _, f := range t.sorted {
 		value := p.values[first+f.index]
-		if !value.isSet && f.hasPresence && !f.isRequired {
+		if !value.isSet && f.isRequired && !p.isInAny {
+			return p.fail(fmt.Errorf("the required field %s is missing", f.descriptor.FullName()))
+		}
+		if !value.isSet && (f.hasPresence || f.isExtension) {
 			continue
 		}
 
 		p.text = append(p.text, f.key...)
-		ok := false
-		switch {
-		case f.isList:
-			ok = p.list(f, value, depth)
-		case f.isMap:
-			ok = p.entries(f.message, value, depth)
-		case value.isSet || !f.isRequired:
-			ok = p.value(f, value, depth)
-		}
-		if !ok {
+		if !p.field(f, value, depth) {
 			return false
 		}
 		p.text = append(p.text, ',')
 	}
-	p.closeWith('}')
 	return true
 }
 
-// closeWith replaces the last comma, if there is one, by a bracket.
-func (p *protoPrinter) closeWith(bracket byte) {
-	if last := len(p.text) - 1; p.text[last] == ',' {
-		p.text = p.text[:last]
+func (p *protoPrinter) field(f *protoField, value wireValue, depth int) bool {
+	switch {
+	case f.isList:
+		return p.list(f, value, depth)
+	case f.isMap:
+		return p.entries(f, value, depth)
 	}
-	p.text = append(p.text, bracket)
+	return p.value(f, value, depth)
 }
 
 func (p *protoPrinter) after(value wireValue) wireValue {
@@ -180,14 +248,17 @@ func (p *protoPrinter) list(f *protoField, value wireValue, depth int) bool {
 		}
 		for packed := value.content; value.isPacked && len(packed) > 0; {
 			var item wireValue
-			size := item.read(packed, f.wireType)
-			if size < 0 || !p.item(f, item, depth) {
+			size := item.read(packed, f.number, f.wireType)
+			if size < 0 {
+				return p.fail(errNotProtobuf)
+			}
+			if !p.item(f, item, depth) {
 				return false
 			}
 			packed = packed[size:]
 		}
 	}
-	p.closeWith(']')
+	p.text = closeWith(p.text, ']')
 	return true
 }
 
@@ -202,67 +273,90 @@ type mapEntry struct {
 	value wireValue
 }
 
-func (p *protoPrinter) entries(t *protoType, value wireValue, depth int) bool {
+// entries prints a map. Of a repeated key, the last value counts.
+func (p *protoPrinter) entries(f *protoField, value wireValue, depth int) bool {
 	all := make([]mapEntry, 0, 8)
 	for ; value.isSet; value = p.after(value) {
-		entry, ok := p.entry(t, value.content)
+		entry, ok := p.entry(f, value.content)
 		if !ok {
 			return false
 		}
 		all = append(all, entry)
 	}
-	slices.SortFunc(all, func(a, b mapEntry) int { return bytes.Compare(a.key, b.key) })
+	slices.SortStableFunc(all, func(a, b mapEntry) int { return bytes.Compare(a.key, b.key) })
 
 	p.text = append(p.text, '{')
 	for i, entry := range all {
-		text, ok := appendQuoted(p.text, entry.key)
-		p.text = append(text, ':')
-		isRepeated := i > 0 && bytes.Equal(entry.key, all[i-1].key)
-		if !ok || isRepeated || !p.item(t.fields[1], entry.value, depth) {
+		if i+1 < len(all) && bytes.Equal(entry.key, all[i+1].key) {
+			continue
+		}
+		if !p.string(f, entry.key) {
+			return false
+		}
+		if p.text = append(p.text, ':'); !p.item(f.message.fields[1], entry.value, depth) {
 			return false
 		}
 	}
-	p.closeWith('}')
+	p.text = closeWith(p.text, '}')
 	return true
 }
 
-func (p *protoPrinter) entry(t *protoType, data []byte) (entry mapEntry, ok bool) {
-	first, ok := p.split(t, data)
+func (p *protoPrinter) entry(f *protoField, data []byte) (entry mapEntry, ok bool) {
+	first, _, mismatch, ok := p.split(f.message, data)
 	key, value := p.values[first], p.values[first+1]
 	p.values = p.values[:first]
-	ok = ok && (value.isSet || t.fields[1].symbols == nil) // the default of an enum need not be 0
-	if !ok || t.fields[0].kind == protoreflect.StringKind {
-		return mapEntry{key.content, value}, ok
+	if !ok || mismatch != nil {
+		return entry, p.fail(cmp.Or(p.err, f.mismatch()))
 	}
-	text, ok := appendScalar(nil, t.fields[0].kind, key.bits)
-	return mapEntry{text, value}, ok
+
+	keyField := f.message.fields[0]
+	if keyField.kind == protoreflect.StringKind {
+		return mapEntry{key.content, value}, true
+	}
+	text, ok := appendScalar(nil, keyField.kind, key.bits)
+	return mapEntry{text, value}, ok || p.fail(keyField.outOfRange())
+}
+
+func (p *protoPrinter) string(f *protoField, text []byte) (ok bool) {
+	p.text, ok = appendQuoted(p.text, text)
+	return ok || p.fail(fmt.Errorf("the text of %s is not UTF-8", f.descriptor.FullName()))
 }
 
 func (p *protoPrinter) value(f *protoField, value wireValue, depth int) (ok bool) {
 	switch f.kind {
-	case protoreflect.MessageKind:
+	case protoreflect.MessageKind, protoreflect.GroupKind:
 		return p.message(f.message, value.content, depth+1)
 	case protoreflect.StringKind:
-		p.text, ok = appendQuoted(p.text, value.content)
-		return ok
+		return p.string(f, value.content)
 	case protoreflect.BytesKind:
 		p.text = append(base64.StdEncoding.AppendEncode(append(p.text, '"'), value.content), '"')
 		return true
 	case protoreflect.EnumKind:
-		if f.isNull {
+		if f.isNull && fits32Bits(value.bits) {
 			p.text = append(p.text, "null"...)
-			return value.bits == 0
+			return true
 		}
-		if symbol := f.symbols.ByNumber(protoreflect.EnumNumber(value.bits)); symbol != nil {
+		if symbol := f.symbols.ByNumber(protoreflect.EnumNumber(value.bits)); symbol != nil && fits32Bits(value.bits) {
 			p.text = append(append(append(p.text, '"'), symbol.Name()...), '"')
-			return fits32Bits(value.bits)
+			return true
 		}
 	}
 	p.text, ok = appendScalar(p.text, f.kind, value.bits)
-	return ok
+	return ok || p.fail(f.outOfRange())
 }
 
-// appendScalar reports whether the value is in the range of its kind, see [checkRanges].
+// outOfRange is the error after a producer has widened int32 to int64. It omits the value, because each different text is reported.
+func (f *protoField) outOfRange() error {
+	return fmt.Errorf("the value of %s is out of range for %s: use the producer's schema", f.descriptor.FullName(), f.kind)
+}
+
+// fits32Bits reports whether the upper half of a varint is zero, or only repeats the sign. Encoders differ in this: some write an int32
+// of -1 in five bytes, or a large uint32 in ten. Parsers read the lower half, which then has the whole value.
+func fits32Bits(varint uint64) bool {
+	return int64(varint) >= math.MinInt32 && int64(varint) <= math.MaxUint32
+}
+
+// appendScalar reports whether the value is in the range of its kind.
 func appendScalar(text []byte, kind protoreflect.Kind, bits uint64) (_ []byte, ok bool) {
 	switch kind {
 	case protoreflect.BoolKind:
@@ -299,26 +393,4 @@ func appendFloat[F float32 | float64](text []byte, n F, bits int) []byte {
 		return append(text, `"-Infinity"`...)
 	}
 	return append(text, jsonText(n)...)
-}
-
-// timestamp prints the fraction with 0, 3, 6 or 9 digits.
-func (p *protoPrinter) timestamp(seconds int64, nanos uint64) bool {
-	const firstSecond, lastSecond = -62135596800, 253402300799 // of the years 1 to 9999
-	p.text = time.Unix(seconds, int64(nanos)).UTC().AppendFormat(p.text, `"2006-01-02T15:04:05.000000000`)
-	for _, zeros := range []string{"000", "000", ".000"} {
-		p.text = bytes.TrimSuffix(p.text, []byte(zeros))
-	}
-	p.text = append(p.text, `Z"`...)
-	return seconds >= firstSecond && seconds <= lastSecond && nanos < 1e9
-}
-
-func (p *protoPrinter) byLibrary(t *protoType, data []byte, depth int) bool {
-	p.usedLibrary = true
-	message, err := p.codec.unmarshal(t.descriptor, data, deepest-2*depth) // the entry of a map is a level, too
-	if err != nil {
-		return false
-	}
-	text, misfit, err := p.codec.toJSON(message, len(data))
-	p.text = append(p.text, text...)
-	return err == nil && misfit == nil
 }

@@ -1,136 +1,244 @@
 package schemas
 
 import (
-	"bytes"
+	"cmp"
 	"encoding/base64"
 	"encoding/binary"
-	"math"
 	"slices"
 	"strconv"
+	"strings"
 
+	"github.com/tidwall/gjson"
 	"google.golang.org/protobuf/encoding/protowire"
 	"google.golang.org/protobuf/reflect/protoreflect"
-
-	"kdrill/internal/jsonscan"
 )
 
-// protoWriter is the [transcoder] for Protobuf. Its bytes are those of [protobufCodec.fromJSON].
+// protoWriter converts JSON to Protobuf's wire format, as protobuf.dev/programming-guides/json defines it. Equal values get equal
+// bytes. Its methods return the first part of a value that the type refuses.
 type protoWriter struct {
-	*transcoder
-	codec *protobufCodec
+	types   *protoTypes
+	data    []byte
+	depth   int
+	isInAny bool // required fields may be missing there
 }
 
-func (c protobufCodec) write(head []byte, kind protoreflect.MessageDescriptor, text []byte) (data []byte, ok bool) {
-	return transcode(head, text, func(t *transcoder) { protoWriter{t, &c}.message(c.linked.of(kind)) })
-}
-
-func (w protoWriter) message(t *protoType) {
-	if t.ownForm != "" {
-		data, err := w.codec.fromJSON(nil, t.descriptor, w.Value())
-		w.Require(err == nil)
-		w.data = append(w.data, data...)
-		return
+func (w *protoWriter) message(t *protoType, v gjson.Result) *Misfit {
+	w.depth++
+	defer func() { w.depth-- }()
+	switch {
+	case w.depth > deepest:
+		return tooDeep()
+	case t.ownForm != "":
+		return w.ownForm(t, v)
+	case !v.IsObject():
+		return notAnObject()
 	}
 
-	begin, first := len(w.data), w.openFields(len(t.fields))
-	var oneofs uint64
-	for w.More('}') {
-		f := t.byName[string(w.Name())]
-		if from := len(w.data); w.Require(f != nil && oneofs&f.oneof == 0) {
-			oneofs |= f.oneof
-			w.field(f)
-			w.endField(first+f.index, from)
-		}
+	given := make([]jsonMember, len(t.fields))
+	if wrong := t.assign(v, given); wrong != nil {
+		return wrong
 	}
 	for i, f := range t.fields {
-		w.Require(!f.isRequired || w.spans[first+i].to > w.spans[first+i].from)
+		if given[i].value.Exists() {
+			if wrong := w.field(f, given[i].value); wrong != nil {
+				return wrong.within(given[i].name)
+			}
+		} else if f.isRequired && !w.isInAny {
+			return missingField(f.descriptor.TextName())
+		}
 	}
-	w.closeFields(first, begin)
+	return nil
 }
 
-func (w protoWriter) field(f *protoField) {
-	isNullAValue := f.isNull || (f.message != nil && f.message.ownForm == "Value")
-	switch from := len(w.data); {
-	case !isNullAValue && w.Take("null"):
+type jsonMember struct {
+	name  string
+	value gjson.Result
+}
+
+// assign puts the members of an object at the indexes of their fields.
+func (t *protoType) assign(v gjson.Result, given []jsonMember) *Misfit {
+	for key, value := range v.ForEach {
+		f := t.byName[key.Str]
+		if f == nil {
+			return t.unknownMember(key.Str)
+		}
+		if value.Type == gjson.Null && !f.hasNullValue() {
+			continue
+		}
+
+		other := given[f.index].name
+		for _, rival := range f.rivals {
+			other = cmp.Or(other, given[rival].name)
+		}
+		if other != "" {
+			return misfit("and %s exclude each other: remove one", other).within(key.Str)
+		}
+		given[f.index] = jsonMember{key.Str, value}
+	}
+	return nil
+}
+
+func (t *protoType) unknownMember(name string) *Misfit {
+	if name == unknownKey {
+		return misfit("has fields that the schema lacks: use the producer's schema, or remove it").within(strconv.Quote(name))
+	}
+	var known []string
+	for _, f := range t.fields {
+		known = append(known, f.descriptor.TextName())
+	}
+	return unknownField(name, known)
+}
+
+// hasNullValue reports whether null is a value of the field. Otherwise it leaves the field unset.
+func (f *protoField) hasNullValue() bool {
+	return !f.isList && (f.isNull || (f.message != nil && f.message.ownForm == "Value"))
+}
+
+func (w *protoWriter) field(f *protoField, v gjson.Result) *Misfit {
+	switch {
 	case f.isMap:
-		w.entries(f)
-	case f.isPacked:
-		w.packed(f)
+		return w.entries(f, v)
 	case f.isList:
-		for w.Open('['); w.More(']'); {
-			w.tagged(f)
-		}
-	default:
-		if isZero := w.tagged(f); isZero && !f.hasPresence {
-			w.data = w.data[:from]
-		}
+		return w.list(f, v)
 	}
+
+	from := len(w.data)
+	isZero, wrong := w.tagged(f, v)
+	if isZero && !f.hasPresence {
+		w.data = w.data[:from]
+	}
+	return wrong
 }
 
-func (w protoWriter) packed(f *protoField) {
-	from := len(w.data)
-	for w.Open('['); w.More(']'); {
-		w.number(f)
+func (w *protoWriter) list(f *protoField, v gjson.Result) (wrong *Misfit) {
+	if !v.IsArray() {
+		return misfit("must be a list in [ ]")
 	}
-	if len(w.data) > from {
+
+	from := len(w.data)
+	for key, item := range v.ForEach {
+		if f.isPacked {
+			_, wrong = w.number(f, item)
+		} else {
+			_, wrong = w.tagged(f, item)
+		}
+		if wrong != nil {
+			return wrong.within(stepOf(key))
+		}
+	}
+	if f.isPacked && len(w.data) > from {
 		w.enclose(f, from)
 	}
+	return nil
 }
 
 // enclose puts the tag of a field and a length before the data from a position on.
-func (w protoWriter) enclose(f *protoField, from int) {
+func (w *protoWriter) enclose(f *protoField, from int) {
 	head := protowire.AppendTag(make([]byte, 0, 2*binary.MaxVarintLen64), f.number, protowire.BytesType)
 	w.data = slices.Insert(w.data, from, protowire.AppendVarint(head, uint64(len(w.data)-from))...)
 }
 
-// entries writes a map in the order of its keys, which must be strings.
-func (w protoWriter) entries(f *protoField) {
-	type entry struct {
-		key []byte
-		span
-	}
-	var all []entry
-	begin, key, value := len(w.data), f.message.fields[0], f.message.fields[1]
-	for w.Open('{'); w.More('}') && w.Require(key.kind == protoreflect.StringKind); {
-		from, name := len(w.data), w.Name()
-		w.data = protowire.AppendBytes(protowire.AppendTag(w.data, key.number, key.wireType), name)
-		w.tagged(value)
-		w.enclose(f, from)
-		all = append(all, entry{name, span{from, len(w.data), true}})
+// entries writes a map in the order of its keys.
+func (w *protoWriter) entries(f *protoField, v gjson.Result) *Misfit {
+	if !v.IsObject() {
+		return notAnObject()
 	}
 
-	slices.SortFunc(all, func(a, b entry) int { return bytes.Compare(a.key, b.key) })
-	first := len(w.spans)
-	for i, e := range all {
-		w.Require(i == 0 || !bytes.Equal(e.key, all[i-1].key))
-		w.spans = append(w.spans, e.span)
+	keyField, valueField := f.message.fields[0], f.message.fields[1]
+	var all [][2]gjson.Result
+	for key, value := range v.ForEach {
+		if keyField.kind != protoreflect.StringKind {
+			key = gjson.Result{Type: gjson.Parse(key.Str).Type, Raw: key.Str, Str: key.Str}
+		}
+		all = append(all, [2]gjson.Result{key, value})
 	}
-	w.closeFields(first, begin)
+	slices.SortFunc(all, func(a, b [2]gjson.Result) int { return compareKeys(a[0], b[0]) })
+
+	for i, entry := range all {
+		key, from := entry[0], len(w.data)
+		if _, wrong := w.tagged(keyField, key); wrong != nil {
+			return misfit("is no key here: it %s", wrong.Problem).within(key.Str)
+		}
+		if i > 0 && compareKeys(key, all[i-1][0]) == 0 {
+			return misfit("is given twice: remove one").within(key.Str)
+		}
+		if _, wrong := w.tagged(valueField, entry[1]); wrong != nil {
+			return wrong.within(key.Str)
+		}
+		w.enclose(f, from)
+	}
+	return nil
+}
+
+// compareKeys orders whole numbers of any size by their values, and other keys as texts.
+func compareKeys(a, b gjson.Result) int {
+	if a.Type != gjson.Number || b.Type != gjson.Number {
+		return strings.Compare(a.Str, b.Str)
+	}
+
+	x, y := plainDigits(a.Raw), plainDigits(b.Raw)
+	order := cmp.Or(len(x)-len(y), strings.Compare(x, y))
+	switch xIsNegative, yIsNegative := x[0] == '-', y[0] == '-'; {
+	case xIsNegative && yIsNegative:
+		return -order
+	case xIsNegative || yIsNegative:
+		return strings.Compare(x, y) // the sign precedes all digits
+	}
+	return order
 }
 
 // tagged writes one value with its tag.
-func (w protoWriter) tagged(f *protoField) (isZero bool) {
-	if from := len(w.data); f.kind == protoreflect.MessageKind {
-		w.message(f.message)
+func (w *protoWriter) tagged(f *protoField, v gjson.Result) (isZero bool, wrong *Misfit) {
+	from := len(w.data)
+	switch f.kind {
+	case protoreflect.MessageKind:
+		wrong = w.message(f.message, v)
 		w.enclose(f, from)
-		return false
+		return false, wrong
+	case protoreflect.GroupKind:
+		w.data = protowire.AppendTag(w.data, f.number, protowire.StartGroupType)
+		wrong = w.message(f.message, v)
+		w.data = protowire.AppendTag(w.data, f.number, protowire.EndGroupType)
+		return false, wrong
+	case protoreflect.StringKind:
+		w.data = appendString(w.data, f, v.Str)
+		return v.Str == "", f.misfitUnless(v.Type == gjson.String)
+	case protoreflect.BytesKind:
+		content, err := decodeBase64(v.Str)
+		w.data = appendString(w.data, f, string(content))
+		return len(content) == 0, f.misfitUnless(v.Type == gjson.String && err == nil)
 	}
-	if w.data = protowire.AppendTag(w.data, f.number, f.wireType); f.wireType != protowire.BytesType {
-		return w.number(f) == 0
-	}
-
-	content := w.Text()
-	if f.kind == protoreflect.BytesKind {
-		decoded, err := base64.StdEncoding.AppendDecode(nil, content)
-		w.Require(err == nil && len(content)%4 == 0)
-		content = decoded
-	}
-	w.data = protowire.AppendBytes(w.data, content)
-	return len(content) == 0
+	w.data = protowire.AppendTag(w.data, f.number, f.wireType)
+	return w.number(f, v)
 }
 
-func (w protoWriter) number(f *protoField) (bits uint64) {
-	switch bits = w.bits(f); f.wireType {
+func appendString(data []byte, f *protoField, text string) []byte {
+	return protowire.AppendString(protowire.AppendTag(data, f.number, protowire.BytesType), text)
+}
+
+// decodeBase64 accepts both alphabets, with or without padding.
+func decodeBase64(text string) ([]byte, error) {
+	encoding := base64.StdEncoding
+	if strings.ContainsAny(text, "-_") {
+		encoding = base64.URLEncoding
+	}
+	if len(text)%4 != 0 {
+		encoding = encoding.WithPadding(base64.NoPadding)
+	}
+	return encoding.DecodeString(text)
+}
+
+func (f *protoField) misfitUnless(fits bool) *Misfit {
+	if fits {
+		return nil
+	}
+	words, _ := describeProto(f.descriptor)
+	return misfit("must be %s", words)
+}
+
+func (w *protoWriter) number(f *protoField, v gjson.Result) (isZero bool, wrong *Misfit) {
+	bits, ok := f.bitsOf(v)
+	switch f.wireType {
 	case protowire.Fixed32Type:
 		w.data = protowire.AppendFixed32(w.data, uint32(bits))
 	case protowire.Fixed64Type:
@@ -138,57 +246,40 @@ func (w protoWriter) number(f *protoField) (bits uint64) {
 	default:
 		w.data = protowire.AppendVarint(w.data, bits)
 	}
-	return bits
+	return bits == 0, f.misfitUnless(ok)
 }
 
-func (w protoWriter) bits(f *protoField) uint64 {
+// bitsOf converts a number, a bool or a symbol. A number may be in quotes, as other programs write those with 64 bits.
+func (f *protoField) bitsOf(v gjson.Result) (uint64, bool) {
+	text, size := unquoted(v), 64
+	if strings.HasSuffix(f.kind.String(), "32") || f.kind == protoreflect.FloatKind {
+		size = 32
+	}
+
 	switch f.kind {
 	case protoreflect.BoolKind:
-		return uint64(w.Bit())
-	case protoreflect.Int32Kind, protoreflect.Sfixed32Kind:
-		return uint64(w.signed(w.digits(), 32))
-	case protoreflect.Int64Kind, protoreflect.Sfixed64Kind:
-		return uint64(w.signed(w.digits(), 64))
-	case protoreflect.Sint32Kind:
-		return protowire.EncodeZigZag(w.signed(w.digits(), 32))
-	case protoreflect.Sint64Kind:
-		return protowire.EncodeZigZag(w.signed(w.digits(), 64))
-	case protoreflect.Uint32Kind, protoreflect.Fixed32Kind:
-		return w.unsigned(32)
-	case protoreflect.Uint64Kind, protoreflect.Fixed64Kind:
-		return w.unsigned(64)
-	case protoreflect.FloatKind:
-		return uint64(math.Float32bits(float32(w.float(32))))
-	case protoreflect.DoubleKind:
-		return math.Float64bits(w.float(64))
+		return protowire.EncodeBool(v.Raw == "true"), v.Raw == "true" || v.Raw == "false"
 	case protoreflect.EnumKind:
-		if f.isNull && w.Take("null") {
-			return 0
-		}
-		if w.Peek() != '"' {
-			return uint64(w.signed(w.Number(), 32))
-		}
-		if symbol := f.symbols.ByName(protoreflect.Name(w.Text())); symbol != nil {
-			return uint64(symbol.Number())
-		}
+		return f.symbolOf(v)
+	case protoreflect.FloatKind, protoreflect.DoubleKind:
+		bits, ok := floatBits(text, size)
+		return bits, ok && (isNumber(text) || text == "NaN" || text == "Infinity" || text == "-Infinity")
+	case protoreflect.Uint32Kind, protoreflect.Fixed32Kind, protoreflect.Uint64Kind, protoreflect.Fixed64Kind:
+		n, err := strconv.ParseUint(plainDigits(text), 10, size)
+		return n, err == nil && isNumber(text)
 	}
-	w.Require(false)
-	return 0
+
+	n, ok := parseSigned(text, size)
+	if f.kind == protoreflect.Sint32Kind || f.kind == protoreflect.Sint64Kind {
+		return protowire.EncodeZigZag(n), ok && isNumber(text)
+	}
+	return uint64(n), ok && isNumber(text)
 }
 
-// digits reads a number that may be in quotes, as other programs write those with 64 bits.
-func (w protoWriter) digits() []byte {
-	if w.Peek() != '"' {
-		return w.Number()
+func (f *protoField) symbolOf(v gjson.Result) (uint64, bool) {
+	if symbol := f.symbols.ByName(protoreflect.Name(v.Str)); symbol != nil {
+		return uint64(symbol.Number()), true
 	}
-	text := w.Text()
-	quoted := jsonscan.New(text)
-	w.Require(len(quoted.Number()) == len(text))
-	return text
-}
-
-func (w protoWriter) unsigned(bits int) uint64 {
-	n, err := strconv.ParseUint(string(w.digits()), 10, bits)
-	w.Require(err == nil)
-	return n
+	n, ok := parseSigned(v.Raw, 32)
+	return uint64(n), ok || (f.isNull && v.Type == gjson.Null)
 }

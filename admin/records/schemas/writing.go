@@ -1,0 +1,78 @@
+package schemas
+
+import (
+	"errors"
+	"math"
+	"math/big"
+	"strconv"
+	"strings"
+	"unicode/utf8"
+
+	"github.com/tidwall/gjson"
+
+	"kdrill/admin/records"
+)
+
+// This file has what the writers of Avro and Protobuf share. They convert JSON straight to bytes, because with the maps or messages of
+// the libraries, kdrill produce takes three to four times as long.
+
+// parseExact refuses a text that is not JSON, or whose strings would change.
+func parseExact(text []byte) (gjson.Result, error) {
+	switch {
+	case !utf8.Valid(text):
+		return gjson.Result{}, errors.New("it is not UTF-8")
+	case !records.IsJSON(text):
+		return gjson.Result{}, syntaxError(text)
+	}
+	return gjson.ParseBytes(text), records.CheckSurrogates(text)
+}
+
+// cutMember returns a member of an object, and the object without it.
+func cutMember(of gjson.Result, name string) (found, rest gjson.Result) {
+	var others []string
+	for key, value := range of.ForEach {
+		if key.Str == name {
+			found = value
+		} else {
+			others = append(others, key.Raw+":"+value.Raw)
+		}
+	}
+	return found, gjson.Parse(object(others...))
+}
+
+// isNumber reports whether a text is one number of JSON.
+func isNumber(text string) bool {
+	number := gjson.Parse(text)
+	return number.Type == gjson.Number && number.Raw == text && gjson.Valid(text)
+}
+
+// plainDigits writes a whole number of JSON without a fraction and an exponent: 1.5e3 becomes 1500. Other numbers are unchanged.
+func plainDigits(number string) string {
+	const maxLength = 64 // with the exponent below, it limits the work
+	at := strings.IndexAny(number, "eE")
+	isPlain := at < 0 && !strings.Contains(number, ".") && number != "-0"
+	if isPlain || len(number) > maxLength || (at >= 0 && len(number)-at > len("e+100")) {
+		return number
+	}
+	if exact, ok := new(big.Rat).SetString(number); ok && exact.IsInt() {
+		return exact.Num().String()
+	}
+	return number
+}
+
+func parseSigned(number string, bits int) (int64, bool) {
+	n, err := strconv.ParseInt(plainDigits(number), 10, bits)
+	return n, err == nil
+}
+
+// floatBits returns a float of 32 or 64 bits. NaN is the one that Java, Python and C write: Go's differs in the last bit.
+func floatBits(number string, bits int) (uint64, bool) {
+	n, err := strconv.ParseFloat(number, bits)
+	if math.IsNaN(n) {
+		n = math.Float64frombits(0x7ff8 << 48)
+	}
+	if bits == 32 {
+		return uint64(math.Float32bits(float32(n))), err == nil
+	}
+	return math.Float64bits(n), err == nil
+}
