@@ -147,8 +147,11 @@ func (w *protoWriter) entries(f *protoField, v gjson.Result) *Misfit {
 	keyField, valueField := f.message.fields[0], f.message.fields[1]
 	var all [][2]gjson.Result
 	for key, value := range v.ForEach {
-		if keyField.kind != protoreflect.StringKind {
-			key = gjson.Result{Type: gjson.Parse(key.Str).Type, Raw: key.Str, Str: key.Str}
+		switch {
+		case keyField.kind == protoreflect.BoolKind:
+			key.Raw = key.Str
+		case keyField.kind != protoreflect.StringKind && isNumber(key):
+			key.Type, key.Raw = gjson.Number, key.Str
 		}
 		all = append(all, [2]gjson.Result{key, value})
 	}
@@ -263,17 +266,17 @@ func (f *protoField) bitsOf(v gjson.Result) (uint64, bool) {
 		return f.symbolOf(v)
 	case protoreflect.FloatKind, protoreflect.DoubleKind:
 		bits, ok := floatBits(text, size)
-		return bits, ok && (isNumber(text) || text == "NaN" || text == "Infinity" || text == "-Infinity")
+		return bits, ok && (isNumber(v) || text == "NaN" || text == "Infinity" || text == "-Infinity")
 	case protoreflect.Uint32Kind, protoreflect.Fixed32Kind, protoreflect.Uint64Kind, protoreflect.Fixed64Kind:
 		n, err := strconv.ParseUint(plainDigits(text), 10, size)
-		return n, err == nil && isNumber(text)
+		return n, err == nil && isNumber(v)
 	}
 
 	n, ok := parseSigned(text, size)
 	if f.kind == protoreflect.Sint32Kind || f.kind == protoreflect.Sint64Kind {
-		return protowire.EncodeZigZag(n), ok && isNumber(text)
+		return protowire.EncodeZigZag(n), ok && isNumber(v)
 	}
-	return uint64(n), ok && isNumber(text)
+	return uint64(n), ok && isNumber(v)
 }
 
 func (f *protoField) symbolOf(v gjson.Result) (uint64, bool) {

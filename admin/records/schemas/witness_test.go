@@ -28,7 +28,8 @@ import (
 func everyKind(t testing.TB) (all []protobufCodec) {
 	kinds := strings.Fields("bool int32 sint32 uint32 fixed32 sfixed32 int64 sint64 uint64 fixed64 sfixed64 string bytes float double " +
 		"All Colour Part")
-	for name := range strings.FieldsSeq("Timestamp Duration FieldMask Empty Struct Value ListValue NullValue Any Int64Value StringValue FloatValue") {
+	const known = "Timestamp Duration FieldMask Empty Struct Value ListValue NullValue Any Int64Value StringValue FloatValue"
+	for name := range strings.FieldsSeq(known) {
 		kinds = append(kinds, "google.protobuf."+name)
 	}
 	for _, syntax := range [][3]string{{"proto3", "", ""}, {"proto2", "optional", "required"}} {
@@ -44,7 +45,8 @@ func everyKind(t testing.TB) (all []protobufCodec) {
 			choices += fmt.Sprintf("%s one%d = %[2]d4;", kind, i+1)
 		}
 		if syntax[0] == "proto2" {
-			fields += "optional group G = 900 { optional int32 n = 1; } repeated group H = 901 { optional All all = 1; } extensions 1000 to 1001;"
+			fields += "optional group G = 900 { optional int32 n = 1; } repeated group H = 901 { optional All all = 1; }"
+			fields += "extensions 1000 to 1001;"
 			text += "extend All { optional sint32 more = 1000; repeated Part parts = 1001; }"
 		}
 		text += "message All { oneof choice {" + choices + "}" + fields + "} enum Colour { RED = 0; BLUE = 1; DARK = -1; }" +
@@ -84,7 +86,8 @@ func randomValue(random *rand.Rand, field protoreflect.FieldDescriptor, depth in
 	case field.Message() != nil:
 		return randomMessage(random, field.Message(), depth-1)
 	case wireType == protowire.BytesType:
-		return []byte(pick(random, "", "a", "x/Part", "x/google.protobuf.Int64Value", "\x08\x07", "a longer text,", "<ä\u2028😀>", "\"\\\n\x01\x7f"))
+		const url, content = "x/google.protobuf.Int64Value", "\x08\x07" // of an Any
+		return []byte(pick(random, "", "a", "x/Part", url, content, "a longer text,", "<ä\u2028😀>", "\"\\\n\x01\x7f"))
 	case wireType == protowire.Fixed32Type:
 		return protowire.AppendFixed32(nil, math.Float32bits(float32(float)))
 	case wireType == protowire.Fixed64Type:
@@ -253,7 +256,8 @@ func TestAvroAgreesWithTheLibrary(t *testing.T) {
 func TestDefaultsOfAvroAgreeWithTheLibrary(t *testing.T) {
 	for _, field := range []string{
 		`"int","default":-3`, `"float","default":0.1`, `"bytes","default":"0x\u00ff"`, `"string","default":"0xff"`,
-		`["null","int"],"default":null`, `["long","null"],"default":7`, `["bytes","string"],"default":"a"`, `["null","string"],"default":"a"`,
+		`["null","int"],"default":null`, `["long","null"],"default":7`, `["bytes","string"],"default":"a"`,
+		`["null","string"],"default":"a"`,
 		`{"type":"fixed","name":"F","size":1},"default":"\u00ff"`, `{"type":"enum","name":"E","symbols":["A","B"]},"default":"B"`,
 		`{"type":"bytes","logicalType":"decimal","precision":4,"scale":2},"default":"12"`,
 		`{"type":"long","logicalType":"timestamp-millis"},"default":5`, `{"type":"string","logicalType":"uuid"},"default":""`,

@@ -14,7 +14,7 @@ import (
 )
 
 // This file has what the writers of Avro and Protobuf share. They convert JSON straight to bytes, because with the maps or messages of
-// the libraries, kdrill produce takes three to four times as long.
+// the libraries, kdrill produce takes more than twice as long.
 
 // parseExact refuses a text that is not JSON, or whose strings would change.
 func parseExact(text []byte) (gjson.Result, error) {
@@ -40,10 +40,13 @@ func cutMember(of gjson.Result, name string) (found, rest gjson.Result) {
 	return found, gjson.Parse(object(others...))
 }
 
-// isNumber reports whether a text is one number of JSON.
-func isNumber(text string) bool {
-	number := gjson.Parse(text)
-	return number.Type == gjson.Number && number.Raw == text && gjson.Valid(text)
+// isNumber reports whether a value is a number of JSON, with or without quotes.
+func isNumber(v gjson.Result) bool {
+	if v.Type != gjson.String {
+		return v.Type == gjson.Number
+	}
+	number := gjson.Parse(v.Str)
+	return number.Type == gjson.Number && number.Raw == v.Str && gjson.Valid(v.Str)
 }
 
 // plainDigits writes a whole number of JSON without a fraction and an exponent: 1.5e3 becomes 1500. Other numbers are unchanged.
