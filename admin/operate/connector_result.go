@@ -51,16 +51,18 @@ func awaitOutcome(
 		now, err = awaitFirstRecords(now, again, func() (int, error) { return countReaders(ctx, c, now.SinkGroup()) })
 	}
 
-	// A task's failure with a former configuration is no result of the change, and neither is one in a connector at rest.
-	hasFailed := func(t connect.Task) bool {
+	return connectorOutcome{
+		text: describeResult(name, expected, now, err), hasFailed: changeHasFailed(expected, now), isUnconfirmed: err != nil || !now.IsSettled,
+	}
+}
+
+// changeHasFailed reports whether a connector or a task has failed. A task's failure with a former configuration is no result of the
+// change, and neither is one in a connector at rest.
+func changeHasFailed(expected connect.Expectation, now connect.Result) bool {
+	return now.State == connect.Failed || slices.ContainsFunc(now.Tasks, func(t connect.Task) bool {
 		isFormer := expected.Reconfigures && slices.Contains(now.Stale, t.ID)
 		return t.State == connect.Failed && !isFormer && now.State == connect.Running
-	}
-	return connectorOutcome{
-		text:          describeResult(name, expected, now, err),
-		hasFailed:     now.State == connect.Failed || slices.ContainsFunc(now.Tasks, hasFailed),
-		isUnconfirmed: err != nil || !now.IsSettled,
-	}
+	})
 }
 
 // joinOutcomes returns the text for some outcomes, and a [ConnectorResultError] unless all are successes.

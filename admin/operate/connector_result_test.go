@@ -150,3 +150,24 @@ func TestASinkCountsAsRunningOnlyAfterItHasRead(t *testing.T) {
 		}
 	}
 }
+
+func TestAFailureWithTheFormerConfigIsNoResultOfAChange(t *testing.T) {
+	for _, c := range []struct {
+		reconfigures bool
+		stale        int
+		state        string
+		want         bool
+	}{
+		{true, 1, connect.Running, false},
+		{true, 0, connect.Running, true},
+		{false, 1, connect.Running, true},
+		{false, 0, connect.Paused, false},
+		{true, 1, connect.Failed, true},
+	} {
+		connector := connect.Connector{State: c.state, Tasks: []connect.Task{{ID: 1, State: connect.Failed}}}
+		now := connect.Result{Connector: connector, Stale: []int{c.stale}}
+		if got := changeHasFailed(connect.Expectation{Reconfigures: c.reconfigures}, now); got != c.want {
+			t.Errorf("got %v for %+v", got, c)
+		}
+	}
+}

@@ -12,8 +12,8 @@ import (
 // MuteFileVariable names a file of mutes for all commands.
 const MuteFileVariable = "KDRILL_MUTE_FILE"
 
-// mostSharedMutes limits the patterns of a file, because each one is compared with each finding.
-const mostSharedMutes = 1000
+// maxSharedMutes limits the patterns of a file, because each one is compared with each finding.
+const maxSharedMutes = 1000
 
 var lineEnds = strings.NewReplacer("\r\n", "\n", "\r", "\n")
 
@@ -43,8 +43,8 @@ func ReadMuteFile(path string) (mutes listing.Mutes, warnings []string, err erro
 		} else if why := mutecheck.WhyNeverMatched(pattern); why != "" {
 			warnings = append(warnings, fmt.Sprintf("%s:%d: the line mutes nothing: %s", path, number, why))
 		}
-		if mutes = append(mutes, pattern); len(mutes) > mostSharedMutes {
-			return nil, nil, Usagef("%s has more than %d mutes: join some with *, such as unread:test-*", path, mostSharedMutes)
+		if mutes = append(mutes, pattern); len(mutes) > maxSharedMutes {
+			return nil, nil, Usagef("%s has more than %d mutes: join some with *, such as unread:test-*", path, maxSharedMutes)
 		}
 	}
 	return mutes, warnings, nil

@@ -128,7 +128,7 @@ func runTail(a *cli.App, cmd *cobra.Command, f tailFlags, args []string) error {
 	if err != nil {
 		return err
 	}
-	spec.Most, spec.Whole = out.maxBytes, out.maxBytes == mostPassedOn
+	spec.Most, spec.Whole = out.maxBytes, out.maxBytes == maxPassedOn
 	spec.Committed = f.committed || out.isCommitted
 	spec.AwaitsTransactions = !f.committed && (out.isCommitted || f.latest)
 	return a.WithClient(cmd.Context(), func(client *kclient.Client) error {
@@ -205,9 +205,9 @@ const searchHeapGrowth = 50
 
 // Larger keys, values and headers are shortened, so that one record cannot use all memory.
 const (
-	mostPrinted    = 64 << 10  // as text on a terminal
-	mostOnTerminal = 8 << 20   // in other outputs
-	mostPassedOn   = 256 << 20 // to a pipe or a file; a record that is larger makes the result incomplete
+	maxPrinted    = 64 << 10  // as text on a terminal
+	maxOnTerminal = 8 << 20   // in other outputs
+	maxPassedOn   = 256 << 20 // to a pipe or a file; a record that is larger makes the result incomplete
 )
 
 func (f tailFlags) checkLatest(starts []string) error {
@@ -358,7 +358,7 @@ func tail(ctx context.Context, w *cli.Streams, t *records.Tail, f tailFlags, out
 	}
 	missing = append(missing, last.Unexamined()...)
 	if shortened > 0 {
-		missing = append(missing, fmt.Sprintf("shortened %s of more than %s", human.Plural(shortened, "record"), human.Bytes(mostPassedOn)))
+		missing = append(missing, fmt.Sprintf("shortened %s of more than %s", human.Plural(shortened, "record"), human.Bytes(maxPassedOn)))
 	}
 	return found, resultOfTail(err, missing)
 }

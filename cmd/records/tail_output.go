@@ -50,7 +50,7 @@ func (f tailFlags) checkOutput(cmd *cobra.Command, kind string) error {
 }
 
 func (f tailFlags) output(w *cli.Streams, spec records.Spec) (output, error) {
-	out := output{prepare: func(*records.Record) {}, maxBytes: mostOnTerminal, hasSeveralTopics: spec.Topic == ""}
+	out := output{prepare: func(*records.Record) {}, maxBytes: maxOnTerminal, hasSeveralTopics: spec.Topic == ""}
 	out.isCommitted = f.record == "" // the user has named that record
 	switch {
 	case f.format != "":
@@ -72,11 +72,11 @@ func (f tailFlags) output(w *cli.Streams, spec records.Spec) (output, error) {
 		out.prepare = schemaHider(w)
 		out.isCommitted = false
 		if f.record == "" {
-			out.maxBytes = mostPrinted
+			out.maxBytes = maxPrinted
 		}
 	}
 	if !cli.IsTerminal(w.Out) {
-		out.maxBytes = mostPassedOn
+		out.maxBytes = maxPassedOn
 	}
 	return out, nil
 }

@@ -84,7 +84,7 @@ func TestOnlyATerminalGetsShortenedValues(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for out, want := range map[io.Writer]int{terminal: mostPrinted, io.Discard: mostPassedOn} {
+	for out, want := range map[io.Writer]int{terminal: maxPrinted, io.Discard: maxPassedOn} {
 		if got, err := (tailFlags{}).output(&cli.Streams{Out: out}, records.Spec{Topic: "a"}); err != nil || got.maxBytes != want {
 			t.Errorf("%T: got %d bytes, %v, want %d", out, got.maxBytes, err, want)
 		}
