@@ -76,7 +76,7 @@ func (g *Group) JudgePartitions() {
 	}
 }
 
-// OverdueOf returns whether the commit of a partition is overdue. It judges those of older recordings when it is called.
+// OverdueOf returns whether the commit of a partition is overdue. It judges a partition that has no result yet.
 func (g *Group) OverdueOf(p *GroupLag) Overdue {
 	if p.Overdue != notJudged {
 		return p.Overdue

@@ -146,8 +146,8 @@ type LagPoint struct {
 	Lag int64
 }
 
-// Delay returns how long the oldest unread record has waited, or -1 if that is unknown. Recordings of older releases
-// have 0 for every lag.
+// Delay returns how long the oldest unread record has waited, or -1 if that is unknown. A row that has only its offsets
+// has 0 for every lag.
 func (p *GroupLag) Delay() time.Duration {
 	if p.BehindMS < 0 || p.BehindMS == 0 && p.Lag != 0 && p.Next.State != NextNone {
 		return -1

@@ -89,15 +89,12 @@ type Rollback struct {
 	Change `yaml:",inline"`
 	// IsDue is set when a node of the roll has failed. Healing then applies the change.
 	IsDue bool `yaml:"due,omitempty"`
-	// Nodes has all nodes of the roll. It is empty if an earlier release began the roll.
+	// Nodes has all nodes of the roll.
 	Nodes []string `yaml:"nodes,omitempty,flow"`
 }
 
-// RollOf returns the nodes of a node's unfinished roll that still exist. If they are not stored, it returns the nodes with the same role.
+// RollOf returns the nodes of a node's unfinished roll that still exist.
 func (s *Spec) RollOf(n Node) []Node {
-	if len(n.Rollback.Nodes) == 0 {
-		return s.Role(n.Role)
-	}
 	return slices.DeleteFunc(slices.Clone(s.Nodes), func(other Node) bool { return !slices.Contains(n.Rollback.Nodes, other.Name) })
 }
 

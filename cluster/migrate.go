@@ -5,12 +5,31 @@ import (
 	"strings"
 
 	"kdrill/admin"
+	"kdrill/admin/apps/waits"
+	"kdrill/admin/phrases"
 	"kdrill/internal/stored"
 )
+
+var specMigrations = []stored.Migration[Spec]{
+	{To: 12, Apply: (*Spec).addRollNodes},
+}
+
+// addRollNodes lets an unfinished roll without a list of nodes have all nodes with the same role.
+func (s *Spec) addRollNodes() {
+	for _, n := range s.Nodes {
+		if n.Rollback == nil || len(n.Rollback.Nodes) > 0 {
+			continue
+		}
+		for _, other := range s.Role(n.Role) {
+			n.Rollback.Nodes = append(n.Rollback.Nodes, other.Name)
+		}
+	}
+}
 
 // EventMigrations apply to each stored event. Before format 12, an event has no number.
 var EventMigrations = []stored.Migration[Event]{
 	{To: 6, Apply: (*Event).parseNote},
+	{To: 6, Apply: (*Event).addWait},
 }
 
 // parseNote adds the values that only the note has. It expects the texts of the releases, whatever kdrill writes today.
@@ -23,5 +42,13 @@ func (e *Event) parseNote() {
 		if names, _, isRemoved := strings.Cut(e.Note, "no longer a replica"); isRemoved && e.Removed == "" {
 			e.Removed = strings.Join(strings.FieldsFunc(names, func(r rune) bool { return r < '0' || r > '9' }), ",")
 		}
+	}
+}
+
+// addWait gives a stall the wait that follows from its length.
+func (e *Event) addWait() {
+	if isStall := e.Kind == admin.KindWriteStall || e.Kind == admin.KindReadStall; isStall && len(e.Wait) == 0 {
+		length := phrases.Stalled(admin.Event(*e))
+		e.Wait = waits.Wait{From: e.At.Add(-length), Seconds: length.Seconds()}.Details()
 	}
 }

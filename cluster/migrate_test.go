@@ -1,6 +1,13 @@
 package cluster
 
-import "testing"
+import (
+	"testing"
+	"time"
+
+	"kdrill/admin"
+	"kdrill/admin/apps/waits"
+	"kdrill/internal/stored"
+)
 
 func TestEventsOfFormat5GetTheValuesOfTheirNotes(t *testing.T) {
 	for line, want := range map[string]string{
@@ -15,5 +22,21 @@ func TestEventsOfFormat5GetTheValuesOfTheirNotes(t *testing.T) {
 		if e, err := EventLine(line).Event(); err != nil || e.Removed+"|"+e.Rebalance != want {
 			t.Errorf("%s: got %+v, want %s: %v", line, e, want, err)
 		}
+	}
+}
+
+func TestAStallWithoutDetailsGetsItsWait(t *testing.T) {
+	e, err := EventLine(`{"at":"2026-01-01T00:00:05Z","kind":"` + admin.KindReadStall + `","subject":"billing","new":"2s"}`).Event()
+	if w := waits.Of(admin.Event(e)); err != nil || w.Took() != 2*time.Second || w.From.Second() != 3 {
+		t.Errorf("got %+v, %v, want 2 s from second 3 on", w, err)
+	}
+}
+
+func TestARollWithoutItsNodesHasThoseOfItsRole(t *testing.T) {
+	s := NewSpec("shop", 2, 2, Brisk)
+	s.Nodes[0].Rollback, s.Nodes[1].Rollback = new(Rollback), &Rollback{Nodes: []string{s.Nodes[1].Name}}
+	stored.Migrate(11, &s, specMigrations...)
+	if unlisted, listed := s.RollOf(s.Nodes[0]), s.RollOf(s.Nodes[1]); len(unlisted) != 2 || len(listed) != 1 {
+		t.Errorf("got the rolls %v and %v, want two nodes and one", unlisted, listed)
 	}
 }

@@ -106,9 +106,6 @@ const disksHaveRoom = "each disk has room for the moves"
 
 // freeSpace adds up the log directories of a broker. Those with the same numbers count as one file system.
 func freeSpace(b admin.Broker) (bytes float64, isKnown bool) {
-	if len(b.Dirs) == 0 { // as in recordings of older releases
-		return float64(b.Volume.Usable), b.Volume.Total > 0
-	}
 	for i, dir := range b.Dirs {
 		if dir.Total > 0 && !slices.Contains(b.Dirs[:i], dir) {
 			bytes += float64(dir.Usable)

@@ -191,8 +191,6 @@ func TestAWayBackEndsWhenAllNodesOfTheRollHaveTheChange(t *testing.T) {
 		{"a node lacks it", []string{first, second, third}, []string{first, second}, cluster.Serving, false},
 		{"a node outside the roll lacks it", []string{first, second}, []string{first, second}, cluster.Serving, true},
 		{"the changed node has exited", []string{first, second}, []string{first, second}, cluster.Exited, false},
-		{"an earlier release, and a node lacks it", nil, []string{first, second}, cluster.Serving, false},
-		{"an earlier release, and all have it", nil, []string{first, second, third}, cluster.Serving, true},
 	} {
 		s := cluster.NewSpec("shop", 3, 1, cluster.Brisk)
 		s.Engine = cluster.Embedded

@@ -66,14 +66,13 @@ type Stall struct {
 	Length    time.Duration `json:"length,omitempty"`  // until its response; 0 during the stall
 	Cluster   bool          `json:"cluster,omitempty"` // the probe could not write either
 	Steps     []waits.Step  `json:"steps,omitempty"`
-	Cause     waits.Cause   `json:"cause,omitempty"` // older releases wrote it instead of steps
 }
 
 // Wait returns the wait of the client with a name.
 func (s Stall) Wait(client string) waits.Wait {
 	return waits.Wait{
 		Client: client, Software: waits.OwnClient, Does: waits.Write, Partition: waits.PartitionNamed(s.Partition), From: s.Since, Seconds: s.Length.Seconds(),
-		Steps: s.Steps, Cluster: s.Cluster, Cause: s.Cause,
+		Steps: s.Steps, Cluster: s.Cluster,
 	}
 }
 

@@ -10,13 +10,12 @@ const valueFormat = "test record %d (run %d)"
 
 func testValue(run, number int64) []byte { return fmt.Appendf(nil, valueFormat, number, run) }
 
-// ParseValue returns the run and the number in the value of a writer's record. The writers of older releases wrote only these numbers.
+// ParseValue returns the run and the number in the value of a writer's record.
 func ParseValue(value []byte) (run, number int64, ok bool) {
 	if _, err := fmt.Fscanf(bytes.NewReader(value), valueFormat, &number, &run); err == nil {
 		return run, number, true
 	}
-	_, err := fmt.Fscanf(bytes.NewReader(value), "%d %d", &run, &number)
-	return run, number, err == nil
+	return parseBareNumbers(value)
 }
 
 // IsTestValue reports whether a value looks like that of a writer's test record.

@@ -232,7 +232,11 @@ func TestWaitsInEvents(t *testing.T) {
 		"writer-1 could not write team/7 for 3.0 s": {Kind: admin.KindWriteStall, Subject: "team/7", By: "writer-1"},
 	} {
 		e.At, e.New = at(3), "3s"
-		if got := Fold([]Wait{Of(e)})[0]; got.Headline() != want || !got.From.Equal(began) || (e.Wait != nil) != (len(got.Steps) == 1) {
+		hasSteps := e.Wait != nil
+		if !hasSteps {
+			e.Wait = Wait{From: began, Seconds: 3}.Details()
+		}
+		if got := Fold([]Wait{Of(e)})[0]; got.Headline() != want || !got.From.Equal(began) || hasSteps != (len(got.Steps) == 1) {
 			t.Errorf("%s, want %s: %+v", got.Headline(), want, got)
 		}
 	}

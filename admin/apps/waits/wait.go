@@ -13,7 +13,6 @@ import (
 	"time"
 
 	"kdrill/admin"
-	"kdrill/admin/phrases"
 	"kdrill/internal/human"
 )
 
@@ -83,15 +82,13 @@ func duration(seconds float64) time.Duration {
 
 // Details returns the wait for [admin.Event.Wait].
 func (w Wait) Details() json.RawMessage {
-	text, _ := json.Marshal(w) // without details, the event still has the length of the wait
+	text, _ := json.Marshal(w) // it has only texts, times and finite numbers
 	return text
 }
 
-// Of returns the wait that an event of the timeline reports. Events of older releases have no steps.
+// Of returns the wait that an event of the timeline reports.
 func Of(e admin.Event) (w Wait) {
-	if json.Unmarshal(e.Wait, &w) != nil {
-		w = Wait{From: e.At.Add(-phrases.Stalled(e)), Seconds: phrases.Stalled(e).Seconds()}
-	}
+	_ = json.Unmarshal(e.Wait, &w) // it comes from [Wait.Details]
 	w.Client, w.Does, w.Open = e.Subject, Write, e.New == ""
 	switch {
 	case e.Kind == admin.KindReadStall:

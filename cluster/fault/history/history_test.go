@@ -49,7 +49,9 @@ func recovers(seconds float64, id, node string) []admin.Event {
 }
 
 func stall(seconds float64, kind admin.Kind, subject, by, took string) admin.Event {
-	return admin.Event{At: at(seconds), Kind: kind, Subject: subject, By: by, New: took}
+	length, _ := time.ParseDuration(took)
+	w := waits.Wait{From: at(seconds).Add(-length), Seconds: length.Seconds()}
+	return admin.Event{At: at(seconds), Kind: kind, Subject: subject, By: by, New: took, Wait: w.Details()}
 }
 
 func TestFaults(t *testing.T) {

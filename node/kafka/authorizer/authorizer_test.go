@@ -201,14 +201,6 @@ func TestZnodesAreApaches(t *testing.T) {
 			t.Errorf("%s became %v %v", notice, got, err)
 		}
 	}
-	for old, want := range map[string]Resource{ // the spelling of kdrill's first releases
-		"Topic:t": {topic, "t", literal}, "TransactionalId:a:b": {kmsg.ACLResourceTypeTransactionalId, "a:b", literal},
-		"DelegationToken:x": {kmsg.ACLResourceTypeDelegationToken, "x", literal},
-	} {
-		if got, err := ParseNotice([]byte(old)); err != nil || got != want {
-			t.Errorf("%s became %v %v", old, got, err)
-		}
-	}
 	for _, wrong := range []string{"", "Topic", "Topic:", "Nothing:x", "{", `{"resourceType":"TOPIC","name":"x","patternType":"LITERAL"}`} {
 		if on, err := ParseNotice([]byte(wrong)); err == nil {
 			t.Errorf("%q became %v", wrong, on)

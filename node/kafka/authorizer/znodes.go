@@ -88,7 +88,7 @@ var changeTypes = map[kmsg.ACLResourceType]string{
 	kmsg.ACLResourceTypeTransactionalId: "TRANSACTIONAL_ID", kmsg.ACLResourceTypeDelegationToken: "DELEGATION_TOKEN", kmsg.ACLResourceTypeUser: "USER",
 }
 
-// ParseNotice decodes the data of [Resource.Notice]. The first releases of kdrill spelled the types as in paths.
+// ParseNotice decodes the data of [Resource.Notice].
 func ParseNotice(data []byte) (Resource, error) {
 	kind, name, literal := strings.Cut(string(data), ":")
 	pattern := kmsg.ACLResourcePatternTypeLiteral
@@ -103,7 +103,7 @@ func ParseNotice(data []byte) (Resource, error) {
 		kind, name, pattern = change.ResourceType, change.Name, kmsg.ACLResourcePatternTypePrefixed
 	}
 	for t, spelled := range changeTypes {
-		if name != "" && (strings.EqualFold(spelled, kind) || strings.EqualFold(types[t], kind)) {
+		if name != "" && strings.EqualFold(spelled, kind) {
 			return Resource{t, name, pattern}, nil
 		}
 	}

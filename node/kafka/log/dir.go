@@ -96,7 +96,7 @@ func (d *Dir) within(path string) string {
 	return name
 }
 
-// acquire takes two kinds of locks. Apache's brokers lock the file with fcntl, and earlier releases of kdrill only with flock.
+// acquire takes two kinds of locks. Apache's brokers lock the file with fcntl. Only flock excludes this process on every system.
 func (d *Dir) acquire() error {
 	path := filepath.Join(d.path, lockFile)
 	f, err := os.OpenFile(path, os.O_RDWR|os.O_CREATE, 0o644)

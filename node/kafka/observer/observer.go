@@ -246,14 +246,3 @@ func (o *Observer) request(version int16) *kmsg.FetchRequest {
 func (o *Observer) Ask(ctx context.Context, r kmsg.Request) (kmsg.Response, error) {
 	return o.active.Ask(ctx, r)
 }
-
-// Leader returns the ID of the active controller, -1 while it is unknown, and its epoch.
-func (o *Observer) Leader() (id, epoch int32) {
-	a := o.active
-	a.mu.Lock()
-	defer a.mu.Unlock()
-	if a.at == "" {
-		return -1, a.term
-	}
-	return a.id, a.term
-}
