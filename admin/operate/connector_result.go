@@ -52,7 +52,9 @@ func awaitOutcome(
 	}
 
 	return connectorOutcome{
-		text: describeResult(name, expected, now, err), hasFailed: changeHasFailed(expected, now), isUnconfirmed: err != nil || !now.IsSettled,
+		text:          describeResult(name, expected, now, err),
+		hasFailed:     changeHasFailed(expected, now),
+		isUnconfirmed: err != nil || !now.IsSettled,
 	}
 }
 

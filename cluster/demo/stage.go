@@ -55,6 +55,9 @@ func NewStage(ctx context.Context, cfg Config) *Stage {
 	return s
 }
 
+// Context returns the context that ends with the stage.
+func (s *Stage) Context() context.Context { return s.ctx }
+
 // Close ends all steps.
 func (s *Stage) Close() { s.cancel(nil) }
 

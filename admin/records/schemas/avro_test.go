@@ -288,3 +288,15 @@ func TestLocalTimestampsHaveNoZone(t *testing.T) {
 		}
 	}
 }
+
+func TestAvroRefusesAValueThatItWouldChange(t *testing.T) {
+	for schema, text := range map[string]string{`"float"`: "1e300", `"string"`: `"\ud800"`, `"int"`: "1 2"} {
+		codec, err := newAvroCodec(schema, nil)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if data, err := codec.encode([]byte(text), ""); err == nil {
+			t.Errorf("%s is written as the %s %x", text, schema, data)
+		}
+	}
+}

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"kdrill/admin"
+	"kdrill/admin/apps/waits"
 	"kdrill/admin/outage"
 	"kdrill/admin/records"
 	"kdrill/cluster/fault/recovery"
@@ -100,6 +101,7 @@ func TestAWorkingPartitionIsNotIdleWhileAProducerWaitsForIt(t *testing.T) {
 	pause := recovery.Clock{Fault: admin.Event{At: noon, Subject: "broker-2"}}
 	pause.Stalled = []recovery.Stall{{Of: "orders/3", Since: cell(2), By: "writer-1"}, {Of: "pay/2", Since: cell(0), By: "writer-1"}}
 	ended := admin.Event{At: cell(3), Kind: admin.KindWriteStall, Subject: "orders/1", New: (2 * cellTime).String(), By: "writer-1"}
+	ended.Wait = waits.Wait{From: cell(1), Seconds: (2 * cellTime).Seconds()}.Details()
 	c.d.Story = (*failover.Story)(nil).Next([]recovery.Clock{pause}, []admin.Event{ended}, outage.History{})
 	c.d.Conclude()
 	c.Update(c.d)
