@@ -52,7 +52,7 @@ type Finding struct {
 	IsExcused bool `json:"-"`
 	// IsOfPause reports that kdrill has paused the replication of the subject.
 	IsOfPause bool `json:"-"`
-	// Harm ranks the groups that are behind. It grows by one when the wait of their records doubles.
+	// Harm ranks the groups that are behind. It grows by one when the wait of their records doubles. It is -1 for an unused topic.
 	Harm int `json:"-"`
 	// OutdatedAt is the first judgement that could not check the finding again, or zero.
 	OutdatedAt time.Time `json:"-"`

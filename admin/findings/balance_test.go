@@ -61,3 +61,21 @@ func TestReplicasThatHaveMovedInAreNoTrend(t *testing.T) {
 		}
 	}
 }
+
+func TestRisksOfUnusedTopicsComeLast(t *testing.T) {
+	s := with(with(clusterOf("", "", ""), "a-loadtest", 1, 1, 1, 3), "orders", 1, 1, 1, 3)
+	unused, _ := s.Topic("a-loadtest")
+	used, _ := s.Topic("orders")
+	unused.PerSecond, used.PerSecond = 0, 5
+
+	found := Judge(s, admin.Judgement{}).Findings
+	found = append(found, admin.Finding{Kind: admin.Hot, Subject: "clicks"})
+	rank(found, s.At)
+	var got []string
+	for _, f := range found {
+		got = append(got, f.Key())
+	}
+	if want := "fragile:orders hot:clicks fragile:a-loadtest"; strings.Join(got, " ") != want {
+		t.Errorf("got %q, want %s", got, want)
+	}
+}

@@ -13,6 +13,7 @@ package findings
 import (
 	"cmp"
 	"slices"
+	"sync"
 	"time"
 
 	"kdrill/admin"
@@ -40,6 +41,7 @@ func judge(s *admin.Snapshot, before admin.Judgement) admin.Judgement {
 	relate(s, signals, before.At)
 	j := admin.Judgement{At: s.At, Unchecked: unchecked, Undecided: report.Undecided, Bugs: report.Bugs}
 	j.Findings = slices.Grow(j.Findings, len(signals))
+	readers := sync.OnceValue(s.TopicLags)
 	isOutage := s.Failover().IsOutage()
 	cut := slices.IndexFunc(s.Brokers, func(b admin.Broker) bool { return s.IsCutFromController(b.ID) })
 	for _, signal := range signals {
@@ -47,7 +49,7 @@ func judge(s *admin.Snapshot, before admin.Judgement) admin.Judgement {
 		if !f.Kind.OfGroup() && f.Groups == nil {
 			f.Groups = signal.Reach.Groups
 		}
-		f.Harm = harmOf(s, &f)
+		f.Harm = harmOf(s, &f, readers)
 		if isOutage {
 			withholdUnsafeAdvice(s, &f)
 		} else if cut >= 0 && slices.Contains(remediesThatNeedFailover, f.Remedy) {

@@ -12,7 +12,7 @@ import (
 // ageSteps separate recent trouble from older one. They are coarse, so that rows rarely change their places.
 var ageSteps = []time.Duration{time.Hour, 6 * time.Hour, 24 * time.Hour}
 
-// rank sorts findings: urgent ones first, then recent incidents, lasting conditions, and abandoned groups.
+// rank sorts findings: urgent ones first, then recent incidents, lasting conditions, those of unused topics, and abandoned groups.
 func rank(all []admin.Finding, now time.Time) {
 	slices.SortFunc(all, func(a, b admin.Finding) int {
 		order := classOf(&a) - classOf(&b)
@@ -58,7 +58,7 @@ func isOlderOfApplication(f *admin.Finding, than time.Time) bool {
 }
 
 func classOf(f *admin.Finding) int {
-	const urgent, effect, risk, abandoned = 0, 1, 2, 3
+	const urgent, effect, risk, unused, abandoned = 0, 1, 2, 3, 4
 	switch {
 	case f.Urgent && f.CausedBy == "":
 		return urgent
@@ -66,6 +66,8 @@ func classOf(f *admin.Finding) int {
 		return effect
 	case f.Alias == admin.AbandonedGroups:
 		return abandoned
+	case f.Harm < 0:
+		return unused
 	}
 	return risk
 }
@@ -90,7 +92,19 @@ func certaintyOf(f *admin.Finding) int {
 	return stopped
 }
 
-func harmOf(s *admin.Snapshot, f *admin.Finding) int {
+// isOfUnusedTopic reports whether a lasting condition is about a topic in which no writer and no running group was seen.
+func isOfUnusedTopic(s *admin.Snapshot, f *admin.Finding, readers func() map[string]admin.TopicLag) bool {
+	if f.Kind.IsIncident() || f.Kind == admin.Hot || f.Kind.Subject() != admin.OfTopic {
+		return false
+	}
+	t, exists := s.Topic(f.Subject)
+	return exists && !t.Internal && t.PerSecond <= 0 && readers()[t.Name].Running == 0
+}
+
+func harmOf(s *admin.Snapshot, f *admin.Finding, readers func() map[string]admin.TopicLag) int {
+	if isOfUnusedTopic(s, f, readers) {
+		return -1
+	}
 	if f.Kind != admin.Behind {
 		return 0
 	}

@@ -34,7 +34,7 @@ func warnOfStandalone(s *admin.Snapshot, name string) Consequence {
 		return Consequence{
 			Text:   "Group " + name + " has never had members, and too little is known about its commits.",
 			Detail: "If a consumer commits for it without members, as Flink does, it overwrites this change: stop it first.",
-			Kind:   "groups have never had members", Names: []string{name},
+			Kind:   "groups may have a consumer that commits without members", Names: []string{name},
 		}
 	}
 	return Consequence{}

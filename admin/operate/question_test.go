@@ -358,3 +358,10 @@ func TestAConfirmedResetDoesNotGoBelowTheOffsetsThatWereShown(t *testing.T) {
 		t.Errorf("the log was cut to 100 records: got %v, want another question", err)
 	}
 }
+
+func TestACountOfDoubtfulGroupsSaysWhatItCounts(t *testing.T) {
+	s := ordersWith(neverJoined(stoppedAt("billing", 5, "orders")))
+	if got, want := warnOfStandalone(s, "billing").Kind, "groups may have a consumer that commits without members"; got != want {
+		t.Errorf("got %q, want %q: other groups that never had members are not counted", got, want)
+	}
+}

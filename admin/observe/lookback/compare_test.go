@@ -76,6 +76,7 @@ func TestAChangeHasItsRatesTimeAndContrast(t *testing.T) {
 		{change{usual, six{20, 4, 20, 4, 20, 4}}, "only in the 3 partitions led by broker-2", true, ""},
 		{change{usual, six{4, 20, 20, 4, 20, 20}}, "in 2 of 6 partitions, such as clicks/0", true, ""},
 		{change{six{10, 10, 10, 10, 90, 10}, quick}, "10/s -> 90/s at about 11:58:30, in clicks/4 only, read by app-2", true, "clicks/4"},
+		{change{six{20, 500, 20, 20, 20, 20}, six{900, 900, 900, 900, 900, 900}}, "with 83 % of the writes in partition 1", false, ""},
 		{change{six{}, quick}, "writes   60/s -> 0/s at about 11:58:30", false, ""},
 	} {
 		r, g := c.play()

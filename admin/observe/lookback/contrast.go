@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"kdrill/admin"
 )
@@ -63,7 +64,7 @@ func (r *Result) contrast(g *admin.Group, changed, all flows) string {
 	case len(all) == 1:
 		return ""
 	case len(changed) == len(all):
-		return fmt.Sprintf("in all %d partitions alike", len(all))
+		return r.describeSpread(all)
 	case len(changed) == 1:
 		return strings.TrimSuffix(fmt.Sprintf("in %s only, %s", changed[0].TopicPartition, member.separates(changed, changed)), ", ")
 	}
@@ -73,4 +74,32 @@ func (r *Result) contrast(g *admin.Group, changed, all flows) string {
 		return fmt.Sprintf("in %d of %d partitions, such as %s", len(changed), len(all), changed[0].TopicPartition)
 	}
 	return fmt.Sprintf("only in the %d partitions %s", len(changed), strings.Join(shared, " and "))
+}
+
+// describeSpread returns the words for a change in all partitions. They are only alike if their present writes are.
+func (r *Result) describeSpread(all flows) string {
+	const unevenTimes, hotTimes = 2, 5
+	lately := span{latest(r.At.Add(-time.Minute), all.writesFrom()), r.At}
+	rate := func(f *flow) float64 { return flows{f}.written(lately) }
+	byRate := func(a, b *flow) int { return cmp.Compare(rate(a), rate(b)) }
+	busiest := slices.MaxFunc(all, byRate)
+	most, least, sum := rate(busiest), rate(slices.MinFunc(all, byRate)), all.written(lately)
+
+	switch {
+	case sum < 0:
+		return fmt.Sprintf("in all %d partitions", len(all))
+	case most*float64(len(all)-1) > hotTimes*(sum-most):
+		return fmt.Sprintf("with %.0f %% of the writes in partition %s", 100*most/sum, nameAmong(busiest, all))
+	case most > unevenTimes*least:
+		return fmt.Sprintf("in %d unevenly written partitions", len(all))
+	}
+	return fmt.Sprintf("in all %d partitions alike", len(all))
+}
+
+// nameAmong returns the number of a partition, with its topic if the others have several.
+func nameAmong(f *flow, all flows) string {
+	if slices.ContainsFunc(all, func(other *flow) bool { return other.Topic != f.Topic }) {
+		return f.TopicPartition.String()
+	}
+	return fmt.Sprint(f.Partition)
 }
