@@ -185,7 +185,7 @@ func (b Broker) verdicts() (state, restart Cell) {
 	switch {
 	case b.isCutOff:
 		state = Cell{Text: "cut off", State: Bad}
-		restart = Cell{Text: "no: restore its connection first", State: Bad}
+		restart = Cell{Text: "no: heal its connection first", State: Bad}
 	case b.isSilent:
 		state = Cell{Text: "silent", State: Bad}
 		restart = Cell{Text: "check it: it may still run", State: Faint}

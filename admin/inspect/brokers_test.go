@@ -74,7 +74,7 @@ func TestRestartNowNeedsAWorkingQuorum(t *testing.T) {
 func TestOnlyABrokerThatHasLeftIsToBeStarted(t *testing.T) {
 	s := &admin.Snapshot{Brokers: []admin.Broker{{ID: 1, Registered: true, Error: "did not answer within 4s"}, {ID: 2}}}
 	s.Brokers = append(s.Brokers, admin.Broker{ID: 3, Error: admin.CutOff})
-	for i, want := range []string{"check it: it may still run", "start it", "no: restore its connection first"} {
+	for i, want := range []string{"check it: it may still run", "start it", "no: heal its connection first"} {
 		b := brokersOf(s)[i]
 		if cells := b.row().Cells; b.Serves || cells[len(cells)-1].Text != want {
 			t.Errorf("%+v, want %q", cells, want)

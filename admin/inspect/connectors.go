@@ -95,7 +95,7 @@ func (p Connectors) List(all []Connector) *List {
 		name, kind, {Title: "state"}, {Title: "tasks"}, {Title: "worker"}, {Title: "problem"}, {Title: "verdict"}, lag,
 	}}
 	if p.IsBrief {
-		tasks := Column{Title: "tasks", Kind: tabular.Figure, Priority: 2}
+		tasks := Column{Title: "tasks", Kind: tabular.Figure, Unit: tabular.Rank, Priority: 2}
 		problem := Column{Title: "problem", Kind: tabular.Text, Min: 16, Fill: true}
 		list.Columns = []Column{name, kind, {Title: "state", Kind: tabular.Verdict}, tasks, lag, problem}
 	}

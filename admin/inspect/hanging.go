@@ -32,7 +32,7 @@ func (h Hanging) Read(ctx context.Context, c *kclient.Client) (*List, error) {
 	list := &List{Columns: []Column{
 		{Title: "partition", Kind: tabular.Name, Fill: true},
 		{Title: "start offset", Kind: tabular.Figure},
-		{Title: "last write", Kind: tabular.Figure},
+		{Title: "last write", Kind: tabular.Figure, Unit: tabular.Seconds},
 		{Title: "producer id", Kind: tabular.Figure, Priority: 1},
 		{Title: "epoch", Kind: tabular.Figure, Priority: 2},
 		{Title: "transactional id", Kind: tabular.Name, Priority: 3},

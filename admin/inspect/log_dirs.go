@@ -113,7 +113,7 @@ func (p LogDirs) Read(ctx context.Context, c *kclient.Client) (*List, error) {
 			{Title: "directory", Kind: tabular.Name},
 			{Title: "topic", Kind: tabular.Name, Fill: true},
 			{Title: "replicas", Kind: tabular.Figure},
-			{Title: "size", Kind: tabular.Figure},
+			{Title: "size", Kind: tabular.Figure, Unit: tabular.Bytes},
 		}
 		for _, d := range dirs {
 			if d.Error != "" {
@@ -131,9 +131,9 @@ func (p LogDirs) Read(ctx context.Context, c *kclient.Client) (*List, error) {
 		{Title: "directory", Kind: tabular.Name, Fill: true},
 		{Title: "state", Kind: tabular.Verdict},
 		{Title: "replicas", Kind: tabular.Figure, Priority: 2},
-		{Title: "size", Kind: tabular.Figure},
-		{Title: "usable", Kind: tabular.Figure},
-		{Title: "of", Kind: tabular.Figure, Priority: 1},
+		{Title: "size", Kind: tabular.Figure, Unit: tabular.Bytes},
+		{Title: "usable", Kind: tabular.Figure, Unit: tabular.Bytes},
+		{Title: "of", Kind: tabular.Figure, Unit: tabular.Bytes, Priority: 1},
 		{Title: "moving here", Kind: tabular.Figure, Priority: 3},
 	}
 	for _, d := range dirs {

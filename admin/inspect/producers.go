@@ -57,7 +57,7 @@ func (p Producers) Read(ctx context.Context, c *kclient.Client) (*List, error) {
 		{Title: "producer id", Kind: tabular.Figure},
 		{Title: "epoch", Kind: tabular.Figure, Priority: 3},
 		{Title: "last sequence", Kind: tabular.Figure, Priority: 2},
-		{Title: "last write", Kind: tabular.Figure},
+		{Title: "last write", Kind: tabular.Figure, Unit: tabular.Seconds},
 		{Title: "transaction"},
 		{Title: "transactional id", Kind: tabular.Name, Fill: true, Priority: 1},
 	}}

@@ -23,9 +23,12 @@ type Column struct {
 	Title string // in lower case
 
 	Kind Kind
+	Unit Unit // of a figure
 	Min  int  // the least width
 	Max  int  // the greatest width while another column lacks room, 0 for no limit
 	Fill bool // the column gets the free space
+	// Whole lets a name take the room of all optional columns before it loses a word.
+	Whole bool
 	// Priority decides which columns are left out on a narrow terminal: the highest first. Columns with 0 always stay.
 	Priority int
 	// Ranked marks a verdict whose cells have their rank as their order: the worst is first in ascending order, whatever its colour.

@@ -6,8 +6,9 @@
 //	                …eu-west-1.payments.card-authorization…v2
 //
 // Words end at separators, and at a change of case. Of all forms that fit, the best one could stand for the fewest rivals, which are the
-// other names in view. Among those, it keeps the words that say the most, has its gaps at the ends of parts, and differs from its
-// neighbours in the family if that costs little. Only a word that is wider than the room is divided.
+// other names in view, and then for the fewest twins, which differ in one word. Among those, it keeps the words that say the most, has
+// its gaps at the ends of parts, and differs from the rest of its family if that costs little.
+// Only a word that is wider than the room is divided.
 //
 // The package holds pure functions.
 package abbrev
@@ -40,15 +41,19 @@ func Shorten(name string, family, rivals []string, width int) string {
 	s := search{name: name, words: split(name, width-marks), width: width}
 	weigh(name, s.words, family)
 	form := s.best()
-	relatives := neighbours(name, family)
 	isAlike := func(other string) bool { return other != name && CouldMean(form, other) }
-	if !slices.ContainsFunc(rivals, isAlike) && !slices.ContainsFunc(relatives, isAlike) {
+	alike := slices.IndexFunc(family, isAlike)
+	if alike < 0 && !slices.ContainsFunc(rivals, isAlike) {
 		return form
 	}
 
-	s.compareWith(rivals)
-	s.inView = 1<<len(s.rivals) - 1
-	s.compareWith(relatives)
+	// Twins get their bits first, because a high list has more rows in view than there are bits.
+	s.twins = s.compareWith(twinsOf(name, family))
+	s.inView = s.compareWith(rivals)
+	s.compareWith(neighbours(name, family))
+	if alike >= 0 {
+		s.compareWith(family[alike : alike+1])
+	}
 	return s.best()
 }
 
@@ -94,16 +99,21 @@ type search struct {
 	width  int
 	rivals []string
 	inView uint64 // the bits of the rivals that are on the screen
+	twins  uint64
 }
 
-// compareWith takes as many rivals as a set of bits has room for.
-func (s *search) compareWith(rivals []string) {
+// compareWith takes as many rivals as a set of bits has room for, and returns their bits.
+func (s *search) compareWith(rivals []string) (set uint64) {
 	const maxRivals = 64
 	for _, rival := range rivals {
 		if rival != s.name && len(s.rivals) < maxRivals && !slices.Contains(s.rivals, rival) {
 			s.rivals = append(s.rivals, rival)
 		}
+		if i := slices.Index(s.rivals, rival); i >= 0 {
+			set |= 1 << i
+		}
 	}
+	return set
 }
 
 // choice is a form with its rank.
@@ -113,7 +123,7 @@ type choice struct {
 }
 
 func (s *search) best() string {
-	const gapCost, pieceCost, rivalCost = 0.05, 0.12, 100
+	const gapCost, pieceCost, twinCost, rivalCost = 0.05, 0.12, 10, 100
 	const relativeCost = 0.7 // each time that their number doubles
 	heads, middles, tails := s.runs()
 	best := choice{value: math.Inf(-1)}
@@ -122,7 +132,8 @@ func (s *search) best() string {
 		pieces := min(head.width, 1) + min(middle.width, 1) + min(tail.width, 1)
 		alike := head.rivals & middle.rivals & tail.rivals
 		value := head.value + middle.value + tail.value - gapCost*float64(gaps) - pieceCost*float64(pieces) -
-			rivalCost*float64(bits.OnesCount64(alike&s.inView)) - relativeCost*float64(bits.Len(uint(bits.OnesCount64(alike))))
+			rivalCost*float64(bits.OnesCount64(alike&s.inView)) - twinCost*float64(bits.OnesCount64(alike&s.twins)) -
+			relativeCost*float64(bits.Len(uint(bits.OnesCount64(alike))))
 		if kept > 0 && kept+gaps <= s.width && value > best.value {
 			best = choice{head, middle, tail, value}
 		}

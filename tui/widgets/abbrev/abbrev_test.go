@@ -1,6 +1,7 @@
 package abbrev
 
 import (
+	"fmt"
 	"math/rand/v2"
 	"slices"
 	"strings"
@@ -33,8 +34,8 @@ func TestANameLosesWholeWords(t *testing.T) {
 		want  string
 	}{
 		{"com.example.prod.eu-west-1.payments.chargeback.events.v2", 56, "com.example.prod.eu-west-1.payments.chargeback.events.v2"},
-		{"com.example.prod.eu-west-1.payments.chargeback.events.v2", 42, "…eu-west-1.payments.chargeback.events.v2"},
-		{"com.example.prod.eu-west-1.payments.chargeback.events.v2.dlq", 34, "…payments.chargeback.events.v2.dlq"},
+		{"com.example.prod.eu-west-1.payments.chargeback.events.v2", 42, "com…prod.eu…payments.chargeback.events.v2"},
+		{"com.example.prod.eu-west-1.payments.chargeback.events.v2.dlq", 34, "…eu-west-1.payments.chargeback…dlq"},
 		{"billing-app-KSTREAM-AGGREGATE-STATE-STORE-0000000011-changelog", 34, "billing…STORE-0000000011-changelog"},
 		{"InvoiceCorrectionRejectedInternalEvent", 24, "…RejectedInternalEvent"},
 		{"tenant_7f150524-34b9-45df-9e77-69b10f4205b4_audit_log", 30, "tenant_7f150524…audit_log"},
@@ -99,5 +100,25 @@ func TestWhatAFormCouldMean(t *testing.T) {
 		if got := CouldMean(form, name); got != want {
 			t.Errorf("%s could mean %s: %t, want %t", form, name, got, want)
 		}
+	}
+}
+
+func TestTheWordThatTellsTwinsApartStays(t *testing.T) {
+	var family []string
+	for _, stage := range []string{"dev", "preprod", "prod"} {
+		for i := range 40 { // so no twin is a neighbour
+			family = append(family, fmt.Sprintf("%s-risk-scoring-streams-KSTREAM-JOINTHIS-%010d-store-changelog", stage, i))
+			family = append(family, fmt.Sprintf("com.example.%s.payments.merchant-%d.settlement-batch.events.v2", stage, i))
+		}
+	}
+	slices.Sort(family)
+
+	owners := map[string]string{}
+	for _, name := range family {
+		form := Shorten(name, family, nil, 36)
+		if other, isTaken := owners[form]; isTaken || !strings.Contains(form, "dev") && !strings.Contains(form, "prod") {
+			t.Errorf("%s is %s, which lacks its stage, or also stands for %q", name, form, other)
+		}
+		owners[form] = name
 	}
 }

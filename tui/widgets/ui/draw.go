@@ -1,11 +1,13 @@
 package ui
 
 import (
+	"slices"
 	"strings"
 
 	"kdrill/internal/human"
 	"kdrill/internal/tabular"
 	"kdrill/themes"
+	"kdrill/tui/widgets/abbrev"
 )
 
 // View draws the titles, and the rows around the cursor.
@@ -13,7 +15,7 @@ func (t *Table) View(f Area) string {
 	if len(t.shown) == 0 {
 		sentence := t.Empty
 		if len(t.rows) > 0 {
-			sentence = "No row matches " + t.filter.String() + ". Press esc to see all " + human.Count(int64(len(t.rows))) + "."
+			sentence = t.explainNoMatch()
 		}
 		return Note(f, themes.Dim, sentence)
 	}
@@ -79,6 +81,13 @@ func (t *Table) Cut(width int) (cells [][2]string) {
 		}
 	}
 	return cells
+}
+
+// Hides reports whether a width leaves out the column with a title, or cuts its cell in the selected row.
+func (t *Table) Hides(title string, width int) bool {
+	column := slices.IndexFunc(t.Columns, func(c Column) bool { return c.Title == title })
+	row, exists := t.SelectedRow()
+	return exists && column >= 0 && t.layout(width - Indent - edge)[column] < Width(row.Cells[column].Text)
 }
 
 func (t *Table) titles(columns spacing) Line {
@@ -207,6 +216,9 @@ func (t *Table) beside(b *strings.Builder, theme themes.Theme, role themes.Role,
 	text = Cut(text, width, true)
 	left := width - Width(text)
 	hadValue := old != "" && old != "-" && old != human.Unknown
+	if stem := strings.LastIndexByte(old, '-') + 1; stem > 0 && left < Width(old)+3 && strings.HasPrefix(text, old[:stem]) {
+		old = abbrev.Mark + old[stem:] // the new value has the rest: …3 → billing-2
+	}
 	if text != "" && hadValue && left >= Width(old)+3 { // alone, the old value would look like the present one
 		theme.PaintTo(b, themes.Faint, old+" "+themes.Arrow+" ")
 		left -= Width(old) + 3

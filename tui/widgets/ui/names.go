@@ -44,7 +44,10 @@ type formKey struct {
 
 type form struct {
 	text  string
-	alike []string // the names that it could not be told from, when it was chosen
+	alike []string // the names in view that it could not be told from, when it was chosen
+
+	familySize int  // a new name may be a twin
+	fitsOthers bool // it could stand for another name of its family
 }
 
 // NewNames returns names that have no short form yet.
@@ -169,7 +172,7 @@ func (n *Names) Short(name string, width int) string {
 	return Clean(short)
 }
 
-// shorten also reports whether the form could be taken for another name in view.
+// shorten also reports whether the form could be taken for another name, in view or not.
 func (n *Names) shorten(text string, width int) (short string, isAmbiguous bool) {
 	if Width(text) <= width {
 		return text, false
@@ -221,26 +224,37 @@ func (g *givenForms) note(short, text string) {
 	}
 }
 
-// formOf returns the earlier form of a name, unless a name has come into view that it could be taken for.
+// formOf returns the earlier form of a name, unless a name has appeared that it could be taken for.
 func (n *Names) formOf(key formKey) (text string, isAmbiguous bool) {
+	family := n.family(key.name)
+	fitsOthers := func(form string) bool {
+		return slices.ContainsFunc(family, func(other string) bool { return other != key.name && abbrev.CouldMean(form, other) })
+	}
 	g := n.given
 	g.Lock()
 	defer g.Unlock()
-	if given, isGiven := g.forms[key]; isGiven {
+
+	given, isKept := g.forms[key]
+	if isKept && len(family) > given.familySize {
+		isKept = given.fitsOthers || !fitsOthers(given.text)
+		given.familySize = len(family)
+		g.forms[key] = given
+	}
+	if isKept {
 		alike := n.alike(given.text, key.name)
 		if !slices.ContainsFunc(alike, func(name string) bool { return !slices.Contains(given.alike, name) }) {
-			return given.text, len(alike) > 0
+			return given.text, len(alike) > 0 || given.fitsOthers
 		}
 	}
 
-	family := n.family(key.name)
+	relatives := family
 	if family == nil {
-		family = n.inView
+		relatives = n.inView
 	}
-	text = abbrev.Shorten(key.name, family, n.inView, key.width)
-	alike := n.alike(text, key.name)
-	g.forms[key] = form{text, alike}
-	return text, len(alike) > 0
+	text = abbrev.Shorten(key.name, relatives, n.inView, key.width)
+	chosen := form{text: text, alike: n.alike(text, key.name), familySize: len(family), fitsOthers: fitsOthers(text)}
+	g.forms[key] = chosen
+	return text, len(chosen.alike) > 0 || chosen.fitsOthers
 }
 
 // alike returns the other names in view that a form could stand for.

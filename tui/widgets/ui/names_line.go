@@ -3,6 +3,8 @@ package ui
 import (
 	"slices"
 	"strings"
+
+	"kdrill/themes"
 )
 
 // MinNameWidth is the room that a name keeps in a line. Shorter names are never shortened there.
@@ -51,6 +53,27 @@ func (n *Names) Shorten(l Line, width int) Line {
 	tight := n.limit(l, mentions, least)
 	leftOut := tight.Width() - tight.Shorten(width).Width()
 	return n.limit(l, mentions, max(roomOfEach(l, mentions, width+leftOut), least)).Shorten(width)
+}
+
+// Abridge is [Names.Shorten] with a mark for the phrases that are left out.
+func (n *Names) Abridge(l Line, width int) Line {
+	short := n.Shorten(l, width)
+	if words := len(strings.Fields(l.String())); len(strings.Fields(short.String())) >= words || hasMark(short) {
+		return short
+	}
+
+	if width-short.Width() > maxWasted { // the next phrase is long, so its first words use the room
+		if filled := cutAfterWord(n.limit(l, n.mentions(l), listedNameWidth), width); !isCut(filled.String()) {
+			return filled
+		}
+	}
+	if short.Width()+Width(omitted) > width {
+		short = n.Shorten(l, width-Width(omitted))
+	}
+	if hasMark(short) {
+		return short
+	}
+	return slices.Concat(short, Styled(themes.Dim, omitted))
 }
 
 // FirstFitting is [FirstFitting] for lines with names, which give way to the longer line.
@@ -145,3 +168,5 @@ func (n *Names) nameAtStart(word string) string {
 	}
 	return ""
 }
+
+func hasMark(l Line) bool { return isCut(l.String()) || strings.HasSuffix(l.String(), moreItems) }

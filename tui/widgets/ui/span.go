@@ -257,8 +257,8 @@ func Wrap(role themes.Role, text string, width int) []Line {
 // Cut returns at most width cells of the line.
 func (l Line) Cut(width int) Line {
 	for i, s := range l {
-		if Width(s.Text) > width {
-			return append(l[:i:i], Span{s.Role, Cut(s.Text, width, true)})
+		if own := Width(s.Text); own > width || (own == width && hasText(l[i+1:])) {
+			return append(l[:i:i], Span{s.Role, Cut(s.Text+" ", width, true)})
 		}
 		width -= Width(s.Text)
 	}

@@ -5,7 +5,6 @@ import (
 	"iter"
 	"maps"
 	"slices"
-	"strings"
 	"time"
 
 	"kdrill/internal/human"
@@ -20,7 +19,9 @@ type Column = tabular.Column
 type Cell struct {
 	Text string
 	Role themes.Role
-	// Order sorts numbers; cells with the same Order are sorted by Text.
+	// IsLowerLimit marks a figure that may be greater than its Order.
+	IsLowerLimit bool
+	// Order sorts numbers; cells with the same Order are sorted by Text. In a figure, it is the value in the unit of its column.
 	Order float64
 }
 
@@ -90,7 +91,10 @@ type Table struct {
 	descending bool
 	pending    string // the restored order of a table that has no columns yet
 	filter     Filter
-	pass       []bool          // whether each row matches the filter, nil until it is needed
+	query      query
+	matches    []match         // of each row, nil until they are needed
+	unknown    int             // rows that lack a figure for the filter
+	names      *NameList       // of all rows, nil until it is needed
 	marked     map[string]bool // by ID
 	changed    map[cellKey]change
 	set        time.Time // when the rows were last set
@@ -117,8 +121,8 @@ func (t *Table) SetRows(rows []Row, now time.Time, page int) {
 		t.rows, t.mayPin = rows, true
 		return
 	}
-	if !aligned || len(t.pass) != len(rows) {
-		t.pass = nil
+	if !aligned {
+		t.matches, t.names = nil, nil
 	}
 	if recent {
 		t.note(rows, changed, aligned, now)
@@ -128,8 +132,8 @@ func (t *Table) SetRows(rows []Row, now time.Time, page int) {
 	}
 	t.rows = rows
 	for _, i := range changed {
-		if t.pass != nil {
-			t.pass[i] = t.passes(i)
+		if t.matches != nil {
+			t.matches[i] = t.matchRow(&rows[i])
 		}
 	}
 	if !aligned {
@@ -215,18 +219,7 @@ func (t *Table) arrange() {
 	if len(t.widest) == len(t.Columns) {
 		t.measure() // the title of the sorted column is wider
 	}
-	if t.filter.Active() && t.pass == nil {
-		t.pass = make([]bool, len(t.rows))
-		for i := range t.rows {
-			t.pass[i] = t.passes(i)
-		}
-	}
-	t.shown = t.shown[:0]
-	for i := range t.rows {
-		if !t.filter.Active() || t.pass[i] {
-			t.shown = append(t.shown, i)
-		}
-	}
+	t.applyFilter()
 	if t.sort >= 0 {
 		t.sortSiblings(t.shown)
 	}
@@ -241,21 +234,6 @@ func (t *Table) arrange() {
 		t.at = 0
 	}
 	t.Move(0)
-}
-
-// passes reports whether a row matches the filter.
-func (t *Table) passes(i int) bool {
-	if !t.filter.Active() {
-		return true
-	}
-	if text, isInverse := strings.CutPrefix(strings.TrimSpace(t.filter.text), "!"); t.Related != nil && t.Related(t.rows[i].ID, text) {
-		return !isInverse
-	}
-	texts := make([]string, 0, 16) // it stays on the stack
-	for _, c := range t.rows[i].Cells {
-		texts = append(texts, c.Text)
-	}
-	return t.filter.matchRow(texts[t.NameColumn], texts)
 }
 
 // mark marks or unmarks the selected row, and moves to the next one.
@@ -312,7 +290,7 @@ func (t *Table) HiddenMarks() (ids []string) {
 		return nil
 	}
 	for i, r := range t.rows {
-		if t.marked[r.ID] && !t.pass[i] {
+		if t.marked[r.ID] && t.matches[i] != isMatch {
 			ids = append(ids, r.ID)
 		}
 	}
@@ -354,14 +332,21 @@ func (t *Table) First() bool { return t.at == 0 }
 // Last reports whether the cursor is on the last row.
 func (t *Table) Last() bool { return t.at >= len(t.shown)-1 }
 
-// Shown yields the IDs of the visible rows in order.
-func (t *Table) Shown() iter.Seq[string] {
-	return func(yield func(string) bool) {
+// ShownRows yields all rows that pass the filter, in order. Their cells are whole, and have the titles in Columns.
+func (t *Table) ShownRows() iter.Seq[Row] {
+	return func(yield func(Row) bool) {
 		for _, i := range t.shown {
-			if !yield(t.rows[i].ID) {
+			if !yield(t.rows[i]) {
 				return
 			}
 		}
+	}
+}
+
+// Shown yields the IDs of [Table.ShownRows].
+func (t *Table) Shown() iter.Seq[string] {
+	return func(yield func(string) bool) {
+		t.ShownRows()(func(r Row) bool { return yield(r.ID) })
 	}
 }
 
@@ -386,9 +371,9 @@ func (t *Table) Sorted() bool { return t.sort >= 0 }
 // Filter returns the current filter.
 func (t *Table) Filter() string { return t.filter.String() }
 
-// SetFilter shows only rows that match.
+// SetFilter shows only rows that match. Beside its text, a filter may compare figures: orders rate>10.
 func (t *Table) SetFilter(text string) {
-	t.filter, t.pass, t.needed = ParseFilter(text), nil, nil
+	t.filter, t.query, t.matches, t.needed = ParseFilter(text), query{}, nil, nil
 	t.arrange()
 	if text != "" {
 		t.Select(text) // retention.ms, and not delete.retention.ms
@@ -412,8 +397,11 @@ func (t *Table) Heading(name string) Line {
 		return t.headMarks(line.Dim("[" + human.Count(int64(all)) + "]"))
 	}
 	line = line.Add(themes.Accent, "(/"+t.filter.String()+")").Dim("[" + human.Count(int64(shown)) + " of " + human.Count(int64(all)) + "]")
-	if t.filter.Problem() != "" {
-		line = line.Add(themes.Warn, "  "+t.filter.Problem())
+	if t.unknown > 0 {
+		line = line.Add(themes.Warn, "  "+human.Count(int64(t.unknown))+" unknown")
+	}
+	if problem := t.query.text.Problem(); problem != "" {
+		line = line.Add(themes.Warn, "  "+problem)
 	}
 	return t.headMarks(line)
 }

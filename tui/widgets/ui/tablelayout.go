@@ -40,6 +40,7 @@ func (t *Table) claim(column, width int) int {
 	c := &t.Columns[column]
 	share := t.widths[column]
 	switch {
+	case c.Whole:
 	case c.Kind == tabular.Name && c.Fill:
 		share = width / 2
 	case c.Kind == tabular.Name:
@@ -55,11 +56,12 @@ func (t *Table) claim(column, width int) int {
 // least returns the width below which a column only shrinks if nothing else can.
 func (t *Table) least(column int) int { return max(t.Columns[column].Min, Width(t.title(column))) }
 
-// drop removes the least important column that does not order the rows. Of equally important ones, it removes the one on the right.
+// drop removes the least important column that neither orders nor filters the rows.
+// Of equally important ones, it removes the one on the right.
 func (t *Table) drop(widths []int) bool {
 	worst := -1
 	for i, c := range t.Columns {
-		if widths[i] > 0 && c.IsOptional() && i != t.sort && (worst < 0 || c.Priority >= t.Columns[worst].Priority) {
+		if widths[i] > 0 && c.IsOptional() && i != t.sort && !t.Compares(i) && (worst < 0 || c.Priority >= t.Columns[worst].Priority) {
 			worst = i
 		}
 	}

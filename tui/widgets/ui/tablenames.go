@@ -8,12 +8,27 @@ import (
 
 // namesAmong returns for each column the names that tell its cells in some rows apart. The rows are positions.
 func (t *Table) namesAmong(known *Names, positions []int) []*Names {
+	if rows, column := t.rows, t.NameColumn; t.names == nil {
+		t.names = ListNames(func() []string { return namesIn(rows, column) })
+	}
+
 	names := make([]*Names, len(t.Columns))
 	for i, c := range t.Columns {
 		names[i] = known
 		if c.Kind == tabular.Name && t.widest[i] > 0 {
-			names[i] = AmongRows(known, positions, func(at int) string { return t.rows[t.shown[at]].Cells[i].Text })
+			if i == t.NameColumn { // a twin may be on another page
+				names[i] = known.With(t.names)
+			}
+			names[i] = AmongRows(names[i], positions, func(at int) string { return t.rows[t.shown[at]].Cells[i].Text })
 		}
+	}
+	return names
+}
+
+func namesIn(rows []Row, column int) []string {
+	names := make([]string, len(rows))
+	for i := range rows {
+		names[i], _ = withoutNumber(rows[i].Cells[column].Text)
 	}
 	return names
 }
@@ -83,8 +98,12 @@ func fitCell(kind tabular.Kind, names *Names, text string, width int) string {
 		return names.Label(text, width)
 	}
 
-	if short := names.Shorten(Plain(text), width).String(); !isCut(short) {
-		return short
+	short := names.Shorten(Plain(text), width)
+	if kind == tabular.Text {
+		short = names.Abridge(Plain(text), width)
+	}
+	if !isCut(short.String()) {
+		return short.String()
 	}
 	return names.Fit(Plain(text), width).CutOldValue(width).String()
 }

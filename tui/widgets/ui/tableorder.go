@@ -51,7 +51,7 @@ func (t *Table) ChangeColumns(columns []Column) {
 	}
 	t.pending = t.Order()
 	t.sort = -1
-	t.rows, t.shown, t.pass, t.changed, t.needed = nil, nil, nil, nil, nil
+	t.rows, t.shown, t.matches, t.changed, t.needed = nil, nil, nil, nil, nil
 	t.SetColumns(columns)
 }
 

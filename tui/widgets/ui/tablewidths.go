@@ -1,6 +1,10 @@
 package ui
 
-import "slices"
+import (
+	"slices"
+
+	"kdrill/internal/tabular"
+)
 
 // widest returns the width of the widest cell in each column.
 func widest(rows []Row, columns int) []int {
@@ -76,8 +80,13 @@ func (t *Table) spread(columns spacing) spacing {
 		gaps += min(width, 1)
 	}
 	kept := max(leastKept, (t.whole[fill]/keptStep+1)*keptStep)
+	limit := widths[fill]
+	if c := &t.Columns[fill]; c.Kind == tabular.Verdict && c.Max > 0 { // a few words need no more, and the rest stays free at the right
+		kept = max(c.Max, t.whole[fill])
+		limit = kept
+	}
 	added := min(max(widths[fill]-kept, 0)/max(gaps, 1), mostAdded)
-	widths[fill] -= added * gaps
+	widths[fill] = min(widths[fill]-added*gaps, limit)
 	columns.gap += added
 	return columns
 }

@@ -1,0 +1,112 @@
+package ui
+
+import (
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"kdrill/internal/tabular"
+)
+
+func tableOfFigures() *Table {
+	table := NewTable(
+		Column{Title: "topic", Kind: tabular.Name},
+		Column{Title: "lag", Kind: tabular.Figure},
+		Column{Title: "replica size", Kind: tabular.Figure, Unit: tabular.Bytes},
+		Column{Title: "inactive for", Kind: tabular.Figure, Unit: tabular.Seconds},
+		Column{Title: "disk used", Kind: tabular.Figure, Unit: tabular.Share, Priority: 1},
+		Column{Title: "note"},
+	)
+	const day = 86400
+	none, unknown := Cell{Order: -1}, Cell{Text: "?", Order: -1}
+	figure := func(text string, value float64) Cell { return Cell{Text: text, Order: value} }
+	row := func(name, note string, figures ...Cell) Row {
+		return Row{ID: name, Cells: slices.Concat([]Cell{{Text: name}}, figures, []Cell{{Text: note}})}
+	}
+	table.SetRows([]Row{
+		row("orders", "acks=1", figure("1,500", 1500), figure("2.0 GB", 2e9), none, figure("90 %", 0.9)),
+		row("orders.dlq", "lag=77 was seen", figure("0", 0), figure("1.0 GB", 1e9), figure("8d00h", 8*day), figure("10 %", 0.1)),
+		row("clicks", "", unknown, figure("5 B", 5), Cell{Text: "1d00h+", Order: day, IsLowerLimit: true}, none),
+	}, time.Time{}, 10)
+	return &table
+}
+
+func TestAFilterComparesFigures(t *testing.T) {
+	for _, test := range []struct{ filter, want, heading string }{
+		{"lag>0", "orders", "1 unknown"},
+		{"LAG = 0", "orders.dlq", "1 unknown"},
+		{"lag!=0", "orders", "1 unknown"},
+		{"!lag>0", "orders.dlq", "1 unknown"},
+		{"lag>=1,500", "orders", "1 unknown"},
+		{"lag<1.5k", "orders.dlq", "1 unknown"},
+		{"size>1GB", "orders", ""},
+		{"replica size >= 1 GB dlq", "orders.dlq", ""},
+		{"replica_size<1kb", "clicks", ""},
+		{"inactive>7d", "orders.dlq", "1 unknown"},
+		{"inactive for>2 hours", "orders.dlq clicks", ""},
+		{"inactive<2d", "", "1 unknown"},
+		{"inactive<1h", "", ""},
+		{"disk>80%", "orders", ""},
+		{"^orders lag<9 size>0", "orders.dlq", ""},
+		{"!dlq size>0", "orders clicks", ""},
+		{"-f odq size>0", "orders.dlq", ""},
+
+		{"acks=1", "orders", ""},
+		{"lag=77", "orders.dlq", ""},
+		{`lag=\d+`, "orders.dlq", ""},
+		{"(?P<name>clicks)", "clicks", ""},
+	} {
+		table := tableOfFigures()
+		table.SetFilter(test.filter)
+		got := strings.Join(slices.Collect(table.Shown()), " ")
+		_, heading, _ := strings.Cut(table.Heading("").String(), " of 3]")
+		if got != test.want || strings.TrimSpace(heading) != test.heading {
+			t.Errorf("%s shows %q with %q, want %q with %q", test.filter, got, heading, test.want, test.heading)
+		}
+	}
+}
+
+func TestAWrongComparisonIsExplained(t *testing.T) {
+	for filter, want := range map[string]string{
+		"lagg>0":     "this list has lag, replica size, inactive for and disk used",
+		"size>big":   `"big" is not a size`,
+		"inactive>7": `"7" is not a duration`,
+		"lag>1,5":    `"1,5" is not a number`,
+		"lag>9k":     "unknown in 1 row",
+	} {
+		table := tableOfFigures()
+		table.SetFilter(filter)
+		if got := strings.Join(drawLines(table, nil, 200, 5), "\n"); !strings.Contains(got, want) {
+			t.Errorf("%s: want %q in\n%s", filter, want, got)
+		}
+	}
+}
+
+func TestAFilterFollowsChangedFigures(t *testing.T) {
+	table := tableOfFigures()
+	table.SetFilter("lag>0")
+	rows := slices.Clone(table.Rows())
+	rows[2].Cells = slices.Clone(rows[2].Cells)
+	rows[2].Cells[1] = Cell{Text: "3", Order: 3}
+	table.SetRows(rows, time.Time{}, 10)
+
+	if got := table.Heading("").String(); got != "(/lag>0)[2 of 3]" {
+		t.Errorf("the heading is %q", got)
+	}
+}
+
+func TestACutLineUsesItsRoomAndHasAMark(t *testing.T) {
+	for text, want := range map[string]string{
+		`offset 7  key  {"id":1,"amount":"NaN","customer":"a-long-one"}`: `offset 7  key  {"id":1,"amount":"NaN","~`,
+		"Its followers lag in 12 partitions, and three groups wait":      "Its followers lag in 12 partitions, …",
+		"It fits": "It fits",
+	} {
+		if got := Plain(text).WrapCut(40, 1); len(got) != 1 || got[0].String() != want {
+			t.Errorf("got %v, want %s", got, want)
+		}
+	}
+	if got := fitCell(tabular.Text, nil, "stuck: at offset 7 of orders/3", 12); got != "stuck …" {
+		t.Errorf("a text that lost a phrase is %q", got)
+	}
+}
