@@ -39,12 +39,14 @@ func TestLayoutsOfFormat11GetTodaysNames(t *testing.T) {
 	dir := t.TempDir()
 	writeConfig(t, dir, layoutsName, `{"format": 2, "layouts": [
 		{"screen": "findings", "muted": ["skewed:broker-2", "skewed:broker-*", "skewed:*"]},
+		{"screen": "nodes", "sort": ["-on disk"]},
 		{"screen": "topics", "sort": ["-size"], "filter": "size"},
 		{"screen": "topic", "sort": ["read by", "", "read by"]},
 		{"screen": "group", "sort": ["end", "-reading"]}]}`)
 	layouts := load(t, dir)
 	for screen, want := range map[string]Layout{
 		"findings": {Muted: []string{"full:broker-2", "full:broker-*", "skewed:*"}},
+		"nodes":    {Sort: []string{"-size"}},
 		"topics":   {Sort: []string{"-replica size"}, Filter: "size"},
 		"topic":    {Sort: []string{"consumer", "", "read by"}},
 		"group":    {Sort: []string{"end", "-read rate"}},

@@ -16,12 +16,12 @@ var layoutsMigrations = []stored.Migration[layoutsFile]{
 
 // renamedColumns has the former and the present titles by screen.
 var renamedColumns = map[string]map[string]string{
-	"nodes":    {"rss": "mem"},
+	"nodes":    {"rss": "mem", "on disk": "size"},
 	"topics":   {"size": "replica size"},
 	"groups":   {"reading": "read rate"},
 	"group":    {"reading": "read rate"},
 	"timeline": {"recovered after": "fault lasted", "longest wait": "client's wait"},
-	"topic":    {"read by": "consumer", "end": "watermark", "size": "replica size", "start": "first offset", "reading": "read rate"},
+	"topic":    {"read by": "consumer", "end": "watermark", "start": "first offset", "reading": "read rate"},
 }
 
 func (f *layoutsFile) renameColumns() {

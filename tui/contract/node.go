@@ -166,7 +166,7 @@ func supervised(d Data, s cluster.NodeStatus, held map[int32]admin.Load) Node {
 			}
 		}
 	} else {
-		n.State, n.Look = "serving", themes.Text
+		n.State, n.Look = "running", themes.Text
 		if d.Snapshot != nil {
 			if b, ok := d.Snapshot.Broker(n.ID); ok {
 				n.fromBroker(d, b, held)

@@ -15,7 +15,7 @@ func TestAGroupDoesNotKeepUpWithAPartitionBelowMinISR(t *testing.T) {
 		Brokers: []admin.Broker{{ID: 1, Registered: true}},
 		Topics:  []*admin.Topic{{Name: "logs", MinISR: 1, Partitions: short}, {Name: "orders", MinISR: 2, Partitions: short}},
 	}}
-	for topic, want := range map[string]string{"logs": "keeps up", "orders": "lag uncertain"} {
+	for topic, want := range map[string]string{"logs": "keeps up", "orders": "lag unknown"} {
 		g := &admin.Group{ID: "billing", Partitions: []admin.GroupLag{{Topic: topic, Member: "m"}}}
 		if got := d.Progress(g, ui.Cell{Text: "keeps up", Role: themes.Dim}).Text; got != want {
 			t.Errorf("%s: %s", topic, got)

@@ -8,6 +8,7 @@ const (
 	OverviewScreen     ui.ScreenName = "overview"
 	PartitionsScreen   ui.ScreenName = "partitions"
 	NodesScreen        ui.ScreenName = "nodes"
+	ReplicasScreen     ui.ScreenName = "replicas"
 	LogScreen          ui.ScreenName = "log"
 	PlacementScreen    ui.ScreenName = "placement"
 	TopicsScreen       ui.ScreenName = "topics"

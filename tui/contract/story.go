@@ -70,7 +70,7 @@ func (d *Data) Progress(g *admin.Group, byCommits ui.Cell) ui.Cell {
 	case !hasReader:
 		return withoutReader
 	case d.Health.Level == health.Broken && byCommits.Role == themes.Dim && slices.ContainsFunc(g.Partitions, mayHideEnd):
-		return ui.Cell{Text: "lag uncertain", Role: themes.Warn}
+		return ui.Cell{Text: "lag unknown", Role: themes.Warn}
 	}
 	return byCommits
 }

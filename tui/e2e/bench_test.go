@@ -203,3 +203,29 @@ func BenchmarkView(b *testing.B) {
 		})
 	}
 }
+
+// BenchmarkFilterKinds is the last key of a filter over 100,000 partitions until the new screen is drawn.
+func BenchmarkFilterKinds(b *testing.B) {
+	s := withTopics(uitest.Now, 16_667)
+	for _, place := range []screens.Place{{Screen: "partitions"}, {Screen: "replicas", Arg: "broker-1"}, {Screen: "topics"}} {
+		for _, filter := range []string{"topic-0", "size>0", "topic-0 size>0"} {
+			b.Run(string(place.Screen)+"/"+filter, func(b *testing.B) {
+				m := tui.New(tui.Config{Theme: themes.Dark})
+				m.Update(tea.WindowSizeMsg{Width: 120, Height: 40})
+				m.Update(tui.TickMsg(uitest.Now))
+				m.GoTo(place)
+				m.Update(tui.SnapshotMsg{Snapshot: s})
+				for _, key := range "/" + filter {
+					m.Update(tea.KeyPressMsg{Code: key, Text: string(key)})
+				}
+
+				for b.Loop() {
+					for _, key := range []tea.KeyPressMsg{{Code: '1', Text: "1"}, {Code: tea.KeyBackspace}} {
+						m.Update(key)
+						m.Draw()
+					}
+				}
+			})
+		}
+	}
+}

@@ -327,6 +327,6 @@ func TestNoVerdictOnGroupsThatWereNotRead(t *testing.T) {
 
 		c.diedAt = time.Now()
 		c.watch(5)
-		c.sees("No other problems found so far. The groups are not checked yet")
+		c.sees("The groups are not checked yet")
 	})
 }

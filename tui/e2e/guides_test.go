@@ -17,7 +17,7 @@ import (
 func TestEachScreenTeachesItsJobAt80x24(t *testing.T) {
 	hints := map[screens.Place]string{
 		{Screen: "overview"}:               "K kill broker-1  P pause  R restart  enter open  W clients",
-		{Screen: "nodes"}:                  "K kill broker-1  P pause  R restart  l log  v show replicas",
+		{Screen: "nodes"}:                  "K kill broker-1  P pause  R restart  enter open  l log",
 		{Screen: "topics"}:                 "enter open  t tail  p produce  n new topic  / filter",
 		{Screen: "topic", Arg: "orders"}:   "K kill broker-1  P pause  R restart  t tail  p produce",
 		{Screen: "groups"}:                 "enter open  e reset offsets  K kill its coordinator  / filter",

@@ -26,7 +26,7 @@ import (
 var meanings = map[string]string{
 	"details": "details|^open|^show|^explain", "view": "^switch (to|between)", "raw": "^raw|as JSON, text or hex", "tail": "^tail",
 	"log": "^show the log", "follow": "^follow", "problems": "^show only", "internal": "internal topics",
-	"findings": "list of findings", "mute": "^mute", "muted": "muted findings", "faults": "^list .* faults", "what-if": "^what if",
+	"findings": "list of problems", "mute": "^mute", "muted": "muted problems", "faults": "^list .* faults", "what-if": "^what if",
 	"balance": "^plan a (balance|reassignment)", "search": "^search .* topics", "jump": "^jump", "time": "(the|a) time",
 	"latest":     "the latest value",
 	"count-keys": "^count .* by key", "count-values": "^count the values|the counts", "origin": "the original|when the fault began",

@@ -24,7 +24,7 @@ func TestWhichBrokerIsHotAndWhy(t *testing.T) {
 		c.watch(8)
 		c.keys("2")
 		c.seesEach(`broker-3 +b +in sync +48 +146 +36/s +333 GB +33 %`)
-		c.lacks("! ", "Largest replicas")
+		c.lacks("! ")
 
 		c.change = func(s *admin.Snapshot) {
 			topic, _ := s.Topic(uitest.CompanyTopic)
@@ -35,15 +35,14 @@ func TestWhichBrokerIsHotAndWhy(t *testing.T) {
 		}
 		c.watch(1)
 		c.command("sort writes")
-		c.seesEach(`> broker-4 .* ! 936/s +333 GB +33 %`, `! writes +936/s, median 36/s`, `refund-request.*/\d +908/s +97 %`)
-		c.lacks("Largest replicas")
+		c.seesEach(`> broker-4 .* ! 936/s +333 GB +33 %`, `! writes +median of the brokers 36/s`)
 		c.send(tea.WindowSizeMsg{Width: 80, Height: 24})
 		c.seesEach(`busiest .*refund-request.*/\d +908/s`)
 		c.send(tea.WindowSizeMsg{Width: 120, Height: 36})
 
 		c.command("sort disk")
 		c.lacks("busiest")
-		c.seesEach(`> broker-2 .* 36/s +! 900 GB +! 90 %`, `! disk +90 %, median 33 %`, "Largest replicas")
+		c.seesEach(`> broker-2 .* 36/s +! 900 GB +! 90 %`, `! disk +median of the brokers 33 %`)
 
 		c.kill()
 		c.seesEach(`broker-5 .* ! 96 +146 +! 72/s`, `broker-1 .* sync +50 +146 +36/s`)

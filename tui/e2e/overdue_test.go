@@ -49,8 +49,8 @@ func TestOnlyAGroupWithAFindingIsInTrouble(t *testing.T) {
 		c.data(d)
 		c.keys("1")
 		c.sees("rising")
-		if got := c.screen(); strings.Contains(got, "in trouble") {
-			t.Errorf("Attention has no finding:\n%s", got)
+		if got := c.screen(); strings.Contains(got, "with a problem") {
+			t.Errorf("no problem is listed:\n%s", got)
 		}
 	})
 }

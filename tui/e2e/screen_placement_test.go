@@ -76,11 +76,11 @@ func TestThePreviewOfALossCountsTheTroublesThatItDoesNotTouch(t *testing.T) {
 	refusing := admin.Partition{Leader: 1, Replicas: []int32{1, 2}, ISR: []int32{1}}
 	silent := admin.Partition{Leader: 2, Replicas: []int32{2}, ISR: []int32{2}}
 	for want, c := range map[string]struct{ own, internal admin.Partition }{
-		"all partitions are writable":                            {sound, sound},
-		"1 partition takes no acks=all writes now. ":             {refusing, sound},
-		"1 partition takes no acks=all writes now (+1 internal)": {refusing, refusing},
-		"1 internal partition takes no acks=all writes now":      {sound, refusing},
-		"The state of 1 partition is unknown":                    {silent, sound},
+		"all partitions are writable":                                        {sound, sound},
+		"1 partition takes no acks=all writes now. ":                         {refusing, sound},
+		"1 partition takes no acks=all writes now, and 1 of internal topics": {refusing, refusing},
+		"1 internal partition takes no acks=all writes now":                  {sound, refusing},
+		"The state of 1 partition is unknown":                                {silent, sound},
 	} {
 		d := uitest.Empty()
 		d.Snapshot = &admin.Snapshot{At: d.Now, TopicsAt: d.Now, Controller: 1}

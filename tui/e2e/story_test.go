@@ -60,7 +60,7 @@ func TestTheBadgeNamesALossWhileItsAnswerIsShown(t *testing.T) {
 		healed.Status.Nodes = append(healed.Status.Nodes, writer)
 		healed.Snapshot.Judgement.At = uitest.Now
 		c.data(healed)
-		c.sees("failover truncated 122 records (lost if acks=1)", "possible loss with acks=1. No other problems found")
+		c.sees("failover truncated 122 records (lost if acks=1)", "possible loss with acks=1")
 		if header, _, _ := strings.Cut(c.screen(), "\n"); strings.Contains(header, "healthy") {
 			t.Errorf("the header contradicts the answer: %s", header)
 		}

@@ -63,7 +63,7 @@ var overviewGuide = guide{
 }
 
 var nodesGuide = guide{
-	Hints: "K P R l v I e /",
+	Hints: "K P R enter l v I e /",
 	Page: []Section{
 		{"Fail the node", []Entry{
 			{"K", "kill it"},
@@ -72,6 +72,7 @@ var nodesGuide = guide{
 			{"R", "start or restart it"},
 		}},
 		{"Look", []Entry{
+			{"enter", "its replicas"},
 			{"l", "its log"},
 			{"e", "its configs"},
 			{"v", "partitions by broker"},

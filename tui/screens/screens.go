@@ -44,6 +44,10 @@ var All = append([]Row{
 		},
 	},
 	{
+		Name: contract.ReplicasScreen, Parent: contract.NodesScreen, Title: "A broker", Create: withSubject(partitions.OfBroker),
+		Example: "broker-1",
+	},
+	{
 		Name: contract.LogScreen, Parent: contract.NodesScreen, Title: "Log of a node", Create: withSubject(nodelog.New),
 		Example:    "broker-1",
 		Guide:      logGuide,

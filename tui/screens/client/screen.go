@@ -40,7 +40,7 @@ func id(g *waits.Group) string {
 func New(of string) *Screen {
 	return &Screen{of: of, table: ui.NewTable(
 		ui.Column{Title: "at", Min: 12},
-		ui.Column{Title: "waited", Kind: tabular.Figure, Min: 7},
+		ui.Column{Title: "waited", Kind: tabular.Figure, Unit: tabular.Seconds, Min: 7},
 		ui.Column{Title: "to", Min: 16, Max: 40},
 		ui.Column{Title: "mostly because", Kind: tabular.Text, Min: 24, Fill: true},
 		ui.Column{Title: "decided by", Priority: 1},

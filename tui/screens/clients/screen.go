@@ -45,7 +45,7 @@ func New() *Screen {
 		ui.Column{Title: "group", Kind: tabular.Name, Max: 20, Priority: 3},
 		ui.Column{Title: "does", Kind: tabular.Text, Min: 20, Fill: true},
 		ui.Column{Title: "rate", Kind: tabular.Figure, Min: 6, Priority: 1},
-		ui.Column{Title: "p99", Kind: tabular.Figure, Priority: 2},
+		ui.Column{Title: "p99", Kind: tabular.Figure, Unit: tabular.Seconds, Priority: 2},
 		ui.Column{Title: "errors", Kind: tabular.Figure, Priority: 2},
 		ui.Column{Title: "now", Kind: tabular.Verdict, Ranked: true, Min: 19},
 	)}
@@ -136,9 +136,9 @@ func (s *Screen) row(order int, c *apps.Client) ui.Row {
 // latency returns the time that nearly all writes took.
 func latency(c *apps.Client) ui.Cell {
 	if c.WriteP99 == 0 {
-		return ui.Cell{Text: "-", Role: themes.Faint}
+		return ui.Cell{Text: "-", Role: themes.Faint, Order: -1}
 	}
-	return ui.Cell{Text: human.Seconds(time.Duration(c.WriteP99 * float64(time.Millisecond))), Order: c.WriteP99}
+	return ui.Cell{Text: human.Seconds(time.Duration(c.WriteP99 * float64(time.Millisecond))), Order: c.WriteP99 / 1000}
 }
 
 // name returns the client id, after the name of the application if it is known.

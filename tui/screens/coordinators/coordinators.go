@@ -333,7 +333,9 @@ func (s *Screen) about(d *panes.Detail) {
 	}
 	name := s.name(c)
 	d.Text(panes.Named(name, c.Address), panes.MediumPane, func(p *panes.Sheet) { s.addFacts(p, c) })
-	d.VoterLosses(&s.losses, name, c)
+	if losses := d.VoterLosses(&s.losses, name, c); losses != nil {
+		d.Text(ui.Titled("Predicted impact"), panes.MediumPane, func(p *panes.Sheet) { p.Facts(losses) })
+	}
 	addSessions(d, c)
 	d.Latest(func(e admin.Event) bool {
 		return e.Subject == name || e.Kind == admin.KindZooKeeperLeader || e.Kind == admin.KindQuorum

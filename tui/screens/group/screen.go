@@ -76,8 +76,8 @@ func New(id string) *Screen {
 		ui.Column{Title: "committed", Kind: tabular.Figure, Min: 9, Priority: 3},
 		ui.Column{Title: "end", Kind: tabular.Figure, Min: 7, Priority: 7},
 		ui.Column{Title: "lag", Kind: tabular.Figure, Min: 7},
-		ui.Column{Title: "behind", Kind: tabular.Figure, Min: 6},
-		ui.Column{Title: "retention left", Kind: tabular.Figure, Priority: 2},
+		ui.Column{Title: "behind", Kind: tabular.Figure, Unit: tabular.Seconds, Min: 6},
+		ui.Column{Title: "retention left", Kind: tabular.Figure, Unit: tabular.Seconds, Priority: 2},
 		ui.Column{Title: "trend", Kind: tabular.Verdict, Min: 22, Max: 22},
 		ui.Column{Title: "read rate", Kind: tabular.Figure, Priority: 6},
 		ui.Column{Title: "member", Kind: tabular.Name, Watch: true, Min: 16, Max: 16, Priority: 4},
@@ -191,7 +191,7 @@ func (s *Screen) lagRows(g *admin.Group, d contract.Data) []ui.Row {
 			{Text: name, Role: themes.Strong, Order: float64(position(g, p))},
 			committed,
 			{Text: human.Count(p.End), Role: themes.Dim, Order: float64(p.End)},
-			{Text: phrases.PartitionBehind(*p), Order: float64(p.Lag)},
+			{Text: phrases.PartitionBehind(*p), Order: lagOrder(p), IsLowerLimit: p.MaybeUnread > 0},
 			wording.Delay(p.Delay()),
 			deleted,
 			d.ProgressIn(g, []admin.GroupLag{*p}, wording.Trend(predict.OutlookOfPartition(g, p))),
@@ -290,10 +290,12 @@ func (s *Screen) detail(d *panes.Detail) {
 	if s.tab == membersTab {
 		s.addRebalances(d)
 	} else if line := s.nextLine(); line != nil {
-		d.Text(ui.Titled("Next record"), panes.WidePane, func(p *panes.Sheet) { p.Indented(line) })
+		d.Text(ui.Titled("Next record"), panes.WidePane, func(p *panes.Sheet) {
+			p.Indented(line.WrapCut(p.Width-2*ui.Indent, d.Height/10)...)
+		})
 	}
 	s.addPast(d)
-	pane := panes.Named("Total lag (peaks)", "records")
+	pane := panes.Named("Total lag", "records")
 	d.Plot(pane, panes.WidePane, d.Height/3, func(p *panes.Sheet) { s.drawChart(p, max(p.Height-1, 1)) })
 	if d.Height >= eventsFromHeight {
 		d.Latest(func(e admin.Event) bool { return e.Subject == s.id })
@@ -535,4 +537,12 @@ func retentionLeft(d contract.Data, p *admin.GroupLag) ui.Cell {
 		cell.Text += " (retention.bytes)"
 	}
 	return cell
+}
+
+// lagOrder returns the records that a partition is known to have unread, also without a commit.
+func lagOrder(p *admin.GroupLag) float64 {
+	if p.Uncommitted+p.MaybeUnread > 0 {
+		return float64(p.Uncommitted)
+	}
+	return float64(p.Lag)
 }

@@ -21,37 +21,41 @@ func (s *Screen) detail(d *panes.Detail) {
 		return
 	}
 	g = d.Snapshot.WithAllPartitions(g)
-	found := d.FindingsOfGroup(g.ID)
-	d.Text(ui.Titled(g.ID), panes.MediumPane, func(p *panes.Sheet) {
-		notes := phrases.ExplainFigures(d.Snapshot, g, d.Local)
-		addFacts(p, g, found, append(notes, phrases.Note{Label: "inactive since", Text: s.inactive.describe(g, &d.Data)}))
-	})
+	s.addNotes(d, g)
 	d.Table("Lag by partition", len(g.Partitions), partitionRows(d, g), partitionColumns...)
 	d.Table("Members", len(g.Members), memberRows(g.Members[:min(len(g.Members), d.Height)]), memberColumns...)
 	const chartFromHeight = 30
 	if period := d.LagPeriod(g.ID); period > 0 && d.Height >= chartFromHeight {
-		pane := panes.Named("Total lag (peaks)", "last "+human.SteadyAge(period))
+		pane := panes.Named("Total lag", "last "+human.SteadyAge(period))
 		d.Plot(pane, panes.WidePane, d.Height/4, func(p *panes.Sheet) { p.PlotLag(g.ID) })
 	}
 	d.Latest(func(e admin.Event) bool { return e.Subject == g.ID })
 }
 
-func addFacts(p *panes.Sheet, g *admin.Group, found []*admin.Finding, notes []phrases.Note) {
-	p.Note(themes.Warn, g.Error)
-	for _, f := range found {
-		kind := wording.FindingKind(f)
-		p.Note(kind.Role, kind.Text+": "+f.Summary)
+// addNotes adds a pane with the problems of a group, and with the explanations of its figures. Most groups have none.
+func (s *Screen) addNotes(d *panes.Detail, g *admin.Group) {
+	found := d.FindingsOfGroup(g.ID)
+	notes := phrases.ExplainFigures(d.Snapshot, g, d.Local)
+	if since := s.inactive.describe(g, &d.Data); since != "" {
+		notes = append(notes, phrases.Note{Label: "inactive since", Text: since})
 	}
-	for _, note := range notes {
-		p.Fact(note.Label, note.Text, themes.Text)
-	}
-	p.Fact("state", g.State, themes.Text)
-	p.Fact("type", strings.TrimSpace(g.Type+" "+phrases.Epochs(g)), themes.Text)
 	if g.IdleMembers()+len(g.AwayMembers()) > 0 {
-		p.Fact("members", phrases.DescribeMembers(g), themes.Text)
+		notes = append(notes, phrases.Note{Label: "members", Text: phrases.DescribeMembers(g)})
 	}
-	p.Fact("assignor", g.Protocol, themes.Text)
-	p.Fact("coordinator", admin.NodeName(g.Coordinator), themes.Text)
+	if g.Error == "" && len(found)+len(notes) == 0 {
+		return
+	}
+
+	d.Text(ui.Titled(g.ID), panes.WidePane, func(p *panes.Sheet) {
+		p.Note(themes.Warn, g.Error)
+		for _, f := range found {
+			kind := wording.FindingKind(f)
+			p.Note(kind.Role, kind.Text+": "+f.Summary)
+		}
+		for _, note := range notes {
+			p.Fact(note.Label, note.Text, themes.Text)
+		}
+	})
 }
 
 var partitionColumns = []ui.Column{

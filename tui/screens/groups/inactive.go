@@ -98,7 +98,8 @@ func (in *inactivity) cell(g *admin.Group, now time.Time) ui.Cell {
 		before = "about "
 	}
 	age := max(now.Sub(at), 0)
-	return ui.Cell{Text: before + human.SteadyAge(age) + after, Role: themes.Dim, Order: float64(now.Unix() - at.Unix())}
+	text := before + human.SteadyAge(age) + after
+	return ui.Cell{Text: text, Role: themes.Dim, Order: float64(now.Unix() - at.Unix()), IsLowerLimit: since.Kind == admin.Before}
 }
 
 // describe returns the time of the last activity, and what it means.

@@ -12,96 +12,76 @@ import (
 	"kdrill/tui/shared/wording"
 )
 
-// detail shows the facts about the selected node that do not fit into its row, the busiest partitions that it leads, and its latest events.
+// detail shows what the row of the selected node lacks, its writes, and its latest events. Each pane has the same place for all nodes.
 func (s *Screen) detail(d *panes.Detail) {
 	n, ok := s.selected()
 	if !ok {
 		return
 	}
-	where := n.Address
-	if n.PID > 0 {
+
+	where := ""
+	if d.Hides("address") {
+		where = n.Address
+	}
+	if d.Hides("pid") {
 		where += fmt.Sprintf("  pid %d", n.PID)
 	}
-	width := panes.MediumPane
-	if n.Look != themes.Text { // problems are long
-		width = panes.WidePane
-	}
-	d.Text(panes.Named(n.Name, where), width, func(p *panes.Sheet) { s.addFacts(p, n) })
-	if d.Snapshot != nil {
-		s.addWork(d, n)
-	}
-	d.Latest(func(e admin.Event) bool {
-		return !e.Internal() && (e.Subject == n.Name || e.Old == n.Name || e.New == n.Name)
+	losses := s.predictLosses(d, n)
+	d.Text(panes.Named(n.Name, where), panes.MediumPane, func(p *panes.Sheet) {
+		p.Fact("problem", n.Problem, themes.Warn)
+		s.addOutliers(p, n)
+		if restart := s.restartCell(n); d.Hides(restartTitle) {
+			p.Fact(restartTitle, restart.Text, restart.Role)
+		}
+		addState(p, n)
+		p.Facts(losses)
+		if n.Session > 0 {
+			p.Fact("session timeout", human.Seconds(n.Session), themes.Text)
+		}
 	})
+
+	isOwn := func(e admin.Event) bool {
+		return !e.Internal() && (e.Subject == n.Name || e.Old == n.Name || e.New == n.Name)
+	}
+	const minWide, eventLines = 160, 8
+	isWide := d.Width >= minWide // the two texts stand side by side, and the chart gets the rest
+	chartWidth := panes.MediumPane
+	if isWide {
+		d.LatestIn(panes.MediumPane, eventLines, isOwn)
+		chartWidth = panes.WidePane
+	}
+	if !n.Coordinator {
+		d.RateChart("Writes", chartWidth, d.Rates[contract.RatesOf(n.ID)], n.In)
+	}
+	if !isWide {
+		d.Latest(isOwn)
+	}
 }
 
-// addWork adds what depends on a node.
-func (s *Screen) addWork(d *panes.Detail, n contract.Node) {
+func (s *Screen) predictLosses(d *panes.Detail, n contract.Node) []panes.Fact {
+	if d.Snapshot == nil {
+		return nil
+	}
+	if !n.Coordinator && d.Snapshot.Serves(n.ID) {
+		return d.Losses(&s.losses, n.Name, admin.Missing{ID: n.ID, Broker: true})
+	}
 	for _, c := range d.Snapshot.Coordinators {
 		if n.Coordinator && (c.Address == n.Address || d.Snapshot.NameOf(c.ID) == n.Name) {
-			d.VoterLosses(&s.losses, n.Name, c)
+			return d.VoterLosses(&s.losses, n.Name, c)
 		}
 	}
-	if n.Coordinator {
-		return
-	}
-	isHot := s.standsOut(n, writes) || s.standsOut(n, logBytes) || s.standsOut(n, diskShare)
-	if isHot {
-		s.addPartitions(d, n)
-	}
-	if d.Snapshot.Serves(n.ID) {
-		d.Losses(&s.losses, n.Name, admin.Missing{ID: n.ID, Broker: true})
-	}
-	if !isHot {
-		s.addPartitions(d, n)
-	}
-	d.RateChart("Writes", panes.MediumPane, d.Rates[contract.RatesOf(n.ID)], n.In)
+	return nil
 }
 
-func (s *Screen) addFacts(p *panes.Sheet, n contract.Node) {
-	p.Fact("problem", n.Problem, themes.Warn)
-	if !n.Coordinator {
-		s.addOutliers(p, n)
-	}
-	if p.Snapshot != nil {
-		if b, ok := p.Snapshot.Broker(n.ID); ok {
-			p.Fact("rack", b.Rack, themes.Text)
-		}
-	}
-	restart := s.restartCell(n)
-	p.Fact("safe to restart", restart.Text, restart.Role)
+func addState(p *panes.Sheet, n contract.Node) {
 	p.Fact("quorum member", n.Quorum, themes.Text)
 	if status, ok := p.Node(n.Name); ok {
 		for _, line := range fault.Links(p.Status.Links, n.Name) {
 			p.Fact("links", line, themes.Warn)
 		}
 		p.Fact("last exit", wording.Exit(status.Exit), themes.Text)
-		p.Fact("log", status.Log, themes.Dim)
-	}
-	if n.Session > 0 {
-		p.Fact("session timeout", human.Seconds(n.Session), themes.Text)
 	}
 	if age := p.Stale(n.Answered); age > 0 {
 		p.Fact("last response", human.Ago(age), themes.Warn)
 	}
-	if !n.Coordinator {
-		p.Fact("on disk", describeDisk(n), themes.Text)
-	}
-	if internal := s.internal[n.ID]; !n.Coordinator && internal.Replicas > 0 {
-		followers := max(internal.Replicas-internal.Leads, 0)
-		p.Fact("internal topics", human.Plural(internal.Leads, "leader")+", "+human.Plural(followers, "follower"), themes.Dim)
-	}
-	if share := s.cpu.cell(n.PID).Text; share != "" {
-		p.Fact("cpu", share+" of one core", themes.Text)
-	}
-	if n.Restarts > 0 {
-		p.Fact("restarts", human.Count(int64(n.Restarts)), themes.Text)
-	}
-}
-
-func describeDisk(n contract.Node) string {
-	if n.DiskShare == 0 {
-		return human.Bytes(n.LogBytes)
-	}
-	return human.Bytes(n.LogBytes) + ", disk " + loads[diskShare].format(n.DiskShare) + " full"
 }

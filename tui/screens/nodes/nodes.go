@@ -34,12 +34,11 @@ type Screen struct {
 	faulty bool
 	// hasVersions is set while the nodes run several versions of Kafka.
 	hasVersions bool
-	internal    map[int32]admin.Load // the partitions of internal topics, which the counts leave out as on the Overview
+	internal    map[int32]admin.Load // the partitions of internal topics, which the writes leave out
 	cpu         cpuMeter
 	restarts    restarts
 	losses      panes.LossCache
 	medians     [loadCount]float64 // of the brokers, -1 unknown
-	largest     rankings
 }
 
 var _ interface {
@@ -143,7 +142,8 @@ func (s *Screen) Keys() []ui.Key {
 	keys = append(append(keys, verbs.BalanceKey(s.data)), verbs.RetireKeys(s.data, chosen...)...)
 	keys = append(keys,
 		verbs.AddNodeKey(s.data, ""),
-		ui.Key{Keys: "l enter", Does: "show the log of the node", Hint: "log", Not: verbs.NoNode(s.data, node), Act: log},
+		s.openKey(),
+		ui.Key{Keys: "l", Does: "show the log of the node", Hint: "log", Not: verbs.NoNode(s.data, node), Act: log},
 		ui.Key{
 			Keys: "v", Does: "switch to the placement: partitions by broker and rack", Hint: "show replicas",
 			Act: func() []ui.Request { return []ui.Request{ui.Open{Screen: contract.PlacementScreen}} },
@@ -182,6 +182,22 @@ func (s *Screen) Keys() []ui.Key {
 		},
 	)
 	return s.table.With(slices.Concat(keys, s.repairKeys(one, several), ask.ChangeKeys(s.data, chosen, "there is no node yet")))
+}
+
+// openKey opens the page of a broker. Other nodes only have their log, or their row in the quorum.
+func (s *Screen) openKey() ui.Key {
+	n, exists := s.selected()
+	page := ui.Open{Screen: contract.ReplicasScreen, Arg: n.Name}
+	key := ui.Key{Keys: "enter", Does: "open the node", Hint: "open", Act: func() []ui.Request { return []ui.Request{page} }}
+	switch {
+	case !exists:
+		key.Not = "no node is selected"
+	case n.Coordinator && verbs.NoNode(s.data, n.Name) == "":
+		page.Screen = contract.LogScreen
+	case n.Coordinator:
+		page = ui.Open{Screen: contract.CoordinatorsScreen}
+	}
+	return key
 }
 
 // repairKeys returns the actions for one node that only the menu offers. several is the reason if there is no single node.

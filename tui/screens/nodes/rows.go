@@ -18,6 +18,8 @@ import (
 	"kdrill/tui/widgets/ui"
 )
 
+const restartTitle = "safe to restart"
+
 func columns(hasVersions bool) []ui.Column {
 	all := []ui.Column{
 		{Title: "node", Min: 14},
@@ -26,16 +28,16 @@ func columns(hasVersions bool) []ui.Column {
 		{Title: "state", Kind: tabular.Verdict, Min: 12, Max: 26, Watch: true, Fill: true},
 		{Title: "role", Min: 10, Priority: 1, Watch: true},
 		{Title: "pid", Kind: tabular.Figure, Priority: 9},
-		{Title: "up", Kind: tabular.Figure, Priority: 4, Min: 6},
-		{Title: "mem", Kind: tabular.Figure, Priority: 8, Min: 4},
-		{Title: "cpu", Kind: tabular.Figure, Priority: 6, Min: 4},
+		{Title: "up", Kind: tabular.Figure, Unit: tabular.Seconds, Priority: 4, Min: 6},
+		{Title: "mem", Kind: tabular.Figure, Unit: tabular.Bytes, Priority: 8, Min: 4},
+		{Title: "cpu", Kind: tabular.Figure, Unit: tabular.Share, Priority: 6, Min: 4},
 		{Title: "restarts", Kind: tabular.Figure, Priority: 10},
 		{Title: "leads", Kind: tabular.Figure, Priority: 1},
 		{Title: "replicas", Kind: tabular.Figure, Priority: 3},
 		{Title: "writes", Kind: tabular.Figure, Priority: 2, Min: 7},
-		{Title: "on disk", Kind: tabular.Figure, Priority: 6, Min: 7},
-		{Title: "disk", Kind: tabular.Figure, Priority: 2},
-		{Title: "safe to restart", Kind: tabular.Text, Priority: 5, Max: 24},
+		{Title: "size", Kind: tabular.Figure, Unit: tabular.Bytes, Priority: 6, Min: 7},
+		{Title: "disk", Kind: tabular.Figure, Unit: tabular.Share, Priority: 2},
+		{Title: restartTitle, Kind: tabular.Text, Priority: 5, Max: 24},
 	}
 	if hasVersions {
 		return slices.Insert(all, 1, ui.Column{Title: "version"})
@@ -97,7 +99,7 @@ func (s *Screen) cells(n contract.Node) []ui.Cell {
 	}
 	some := func(shown bool, text string, order float64) ui.Cell {
 		if !shown {
-			return ui.Cell{Order: order}
+			return ui.Cell{Order: -1}
 		}
 		return ui.Cell{Text: text, Order: order}
 	}
@@ -107,7 +109,6 @@ func (s *Screen) cells(n contract.Node) []ui.Cell {
 	}
 
 	broker := !n.Coordinator
-	holds := max(n.Holds-s.internal[n.ID].Replicas, 0)
 	return []ui.Cell{
 		{Text: n.Name},
 		{Text: n.Address, Role: themes.Dim},
@@ -120,7 +121,7 @@ func (s *Screen) cells(n contract.Node) []ui.Cell {
 		s.cpu.cell(n.PID),
 		some(n.PID > 0 || n.Restarts > 0, fmt.Sprint(n.Restarts), float64(n.Restarts)),
 		s.loadCell(n, leaders),
-		some(broker, fmt.Sprint(holds), float64(holds)),
+		some(broker, fmt.Sprint(n.Holds), float64(n.Holds)),
 		s.loadCell(n, writes),
 		s.loadCell(n, logBytes),
 		s.loadCell(n, diskShare),

@@ -230,14 +230,14 @@ func (s *Screen) drawFindings(f contract.Frame) string {
 	if f.Height == 1 {
 		return s.drawFindingLine(f)
 	}
-	pane := ui.Titled("Attention")
+	pane := ui.Titled("Problems")
 	pane.Focused = s.focus() == findingsPane
 	pane.Note = a.remarks()
 	if more := a.length() - 1; more > 0 && f.Height == leastPane { // the list has no line for this
 		pane.Footer = countOthers(more)
 	}
 	if a.fillsScreen() {
-		pane.Title = a.table.Heading("All findings")
+		pane.Title = a.table.Heading("All problems")
 		if found := f.Findings(); len(found.Shown) > len(found.Folded) && a.table.Filter() == "" {
 			pane.Title = pane.Title.Dim(" grouped into " + human.Count(int64(len(found.Folded))) + " on the Overview")
 		}
@@ -245,7 +245,7 @@ func (s *Screen) drawFindings(f contract.Frame) string {
 	return s.drawPane(f, pane, findingsPane, func(p *panes.Sheet) {
 		switch _, all := a.table.Counts(); {
 		case all > 0 && a.length() == 0:
-			addSentence(p, themes.Dim, "No finding matches. Press esc to see all.")
+			addSentence(p, themes.Dim, "No problem matches. Press esc to see all.")
 		case a.unexplained != "" && (p.Left() > 1 || all == 0):
 			addSentence(p, themes.Bad, a.unexplained)
 		case a.isEmpty():
@@ -308,7 +308,7 @@ func (s *Screen) findingLine(f contract.Frame, id string, width int) ui.Line {
 	}
 
 	width -= len(severity.Text) + 2*ui.Indent
-	words := f.Names.Shorten(ui.Plain(ui.Clean(text)), width-min(ui.Width(subject), f.Width/3))
+	words := f.Names.Abridge(ui.Plain(ui.Clean(text)), width-min(ui.Width(subject), f.Width/3))
 	name := ui.Span{Role: themes.Strong, Text: f.Names.Short(subject, width-words.Width())}
 	if isFocused {
 		f.Selected.Note(subject, name.Text)
@@ -326,31 +326,29 @@ func describeNoFindings(d *contract.Data) string {
 		return "Problems: not checked yet"
 	}
 
-	const maxReason = 48
-	switch why, waiting := ui.Clean(d.Health.Why), d.Facts.Waiting; {
-	case len(waiting) > 0 && why != "" && ui.Width(why) <= maxReason:
-		return why + "; " + ui.Clean(waiting[0].Subject.Name) + " is waiting"
+	unchecked := describeUnchecked(d)
+	switch waiting := d.Facts.Waiting; {
 	case len(waiting) > 0:
 		return ui.Clean(waiting[0].Subject.Name) + " is waiting"
 	case !d.Health.Impaired() && !d.Facts.Loss.IsZero():
-		return ui.Clean(d.Facts.Loss.Label()) + ". No other problems found" + describeUnchecked(d)
-	case !d.Health.Impaired():
-		return "No problems found" + describeUnchecked(d)
-	case ui.Width(why) <= maxReason:
-		return why + ". No other problems found" + describeUnchecked(d)
+		return ui.Clean(d.Facts.Loss.Label())
+	case d.Health.Impaired(): // the header has the reason
+		return unchecked
+	case unchecked != "":
+		return "No problems found so far. " + unchecked
 	}
-	return "No other problems found" + describeUnchecked(d)
+	return "No problems found"
 }
 
-// describeUnchecked limits a verdict to what was seen.
+// describeUnchecked names what no check has seen, or is empty.
 func describeUnchecked(d *contract.Data) string {
 	switch s := d.Snapshot; {
 	case s.GroupsAt.IsZero():
-		return " so far. The groups are not checked yet"
+		return "The groups are not checked yet"
 	case d.Services.Connect != "" && s.Survey.Connect.At.IsZero():
-		return " so far. The connectors are not checked yet"
+		return "The connectors are not checked yet"
 	case len(s.Hidden) > 0:
-		return " in the " + human.And(s.Hidden) + " that this login may see"
+		return "Only the " + human.And(s.Hidden) + " that this login may see are checked"
 	}
 	return ""
 }

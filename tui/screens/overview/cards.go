@@ -12,6 +12,7 @@ import (
 	"kdrill/themes"
 	"kdrill/tui/contract"
 	"kdrill/tui/shared/panes"
+	"kdrill/tui/shared/wording"
 	"kdrill/tui/widgets/ui"
 )
 
@@ -89,7 +90,7 @@ func (s *Screen) drawCard(f contract.Frame, n contract.Node, width int, hasSumma
 	}
 	if !hasSummaryLine {
 		if len(pane.Footer) == 0 {
-			pane.Footer = s.leaders[n.ID].line()
+			pane.Footer = s.cardLeaders[n.ID].line()
 		}
 		return pane.Lines(f.Area(), s.replicaLines(f, n.ID, width-ui.Margin, f.Height-ui.Border)...)
 	}
@@ -201,10 +202,10 @@ func (s *Screen) summary(f contract.Frame, n contract.Node) ui.Line {
 	if len(s.cardTopics) == 0 {
 		return ui.Styled(themes.Faint, n.Address)
 	}
-	line := s.leaders[n.ID].line()
+	line := s.cardLeaders[n.ID].line()
 	isPresent := !f.Facts.IsOfStep()
-	if rates := f.Rates[contract.RatesOf(n.ID)]; len(rates) > 0 && slices.Max(rates) > 0 && s.leaders[n.ID].now > 0 && isPresent {
-		const leadsWidth, rateWidth = 15, 7
+	if rates := f.Rates[contract.RatesOf(n.ID)]; len(rates) > 0 && slices.Max(rates) > 0 && s.cardLeaders[n.ID].now > 0 && isPresent {
+		const leadsWidth, rateWidth = 15, 8
 		width := f.Width - ui.Margin
 		rate := n.In                              // as in Traffic, which shows the sum
 		if rate < 0 || len(s.states.Open()) > 0 { // an average would hide the outage
@@ -212,15 +213,23 @@ func (s *Screen) summary(f contract.Frame, n contract.Node) ui.Line {
 		}
 		var trend ui.Line
 		if cells := min(width-leadsWidth-rateWidth-1, 60); cells >= leastTrend {
-			trend = ui.Styled(themes.Accent, ui.Trend(rates, 2*rate, cells))
+			trend = ui.Styled(themes.Accent, ui.Trend(rates, max(2*rate, s.cardTop(&f.Data, cells)), cells))
 		}
-		figure := human.Rate(rate)
+		figure := wording.Rate(rate, s.hot.Brokers[n.ID])
 		if len(s.states.Open()) > 0 && precedesFault(&f.Data) {
-			figure = ""
+			figure.Text = ""
 		}
-		return ui.Justify(line, trend.Text(ui.Fit(figure, rateWidth, true)), width)
+		return ui.Justify(line, trend.Add(figure.Role, ui.Fit(figure.Text, rateWidth, true)), width)
 	}
 	return line
+}
+
+// cardTop returns the scale that the charts of all cards share.
+func (s *Screen) cardTop(d *contract.Data, cells int) (top float64) {
+	for _, n := range s.brokers {
+		top = max(top, chartTop(d.Rates[contract.RatesOf(n.ID)], n.In, cells))
+	}
+	return top
 }
 
 // precedesFault reports whether the interval of the latest rates began before the shown fault.
@@ -246,7 +255,7 @@ func chooseCardTopics(all []*admin.Topic) []*admin.Topic {
 func repairHint(status *cluster.Status, node string) ui.Line {
 	if status != nil {
 		if n, _ := status.Node(node); n.IsRollbackDue {
-			return ui.Hint("U", "go back")
+			return ui.Hint("U", "heal")
 		}
 	}
 	return ui.Hint("R", "restart")

@@ -50,7 +50,7 @@ func (e explanation) height() int {
 }
 
 // fit returns at most height lines, and whether some were left out. The evidence is cut first, but never whole.
-func (e explanation) fit(height int) (lines []ui.Line, cut bool) {
+func (e explanation) fit(width, height int) (lines []ui.Line, cut bool) {
 	if e.height()+2 <= height {
 		return slices.Concat(e.summary, []ui.Line{nil}, e.evidence, []ui.Line{nil}, e.advice, e.remedy), false
 	}
@@ -61,7 +61,7 @@ func (e explanation) fit(height int) (lines []ui.Line, cut bool) {
 	shorten := func(part *[]ui.Line, least int) {
 		keep := max(len(*part)-(e.height()-height), least)
 		if keep < len(*part) {
-			*part = firstPhrases(*part, keep)
+			*part = ui.CutLines(*part, width-ui.Margin, keep)
 		}
 	}
 	shorten(&e.evidence, max(height/2, 1))
@@ -69,14 +69,6 @@ func (e explanation) fit(height int) (lines []ui.Line, cut bool) {
 	shorten(&e.summary, 1)
 	shorten(&e.evidence, 1)
 	return slices.Concat(e.summary, e.evidence, e.advice, e.remedy), cut
-}
-
-// firstPhrases returns the first lines of a wrapped text. The last one loses a phrase that continues in the next line.
-func firstPhrases(lines []ui.Line, n int) []ui.Line {
-	if last := lines[n-1]; !strings.HasSuffix(last.String(), ".") {
-		lines[n-1] = slices.Concat(last.Gap(1), lines[n]).Shorten(last.Width())
-	}
-	return lines[:n]
 }
 
 // drawEvidence draws the pane about the selected row of the findings.
@@ -90,7 +82,7 @@ func (s *Screen) drawEvidence(f contract.Frame) string {
 	if record := s.attention.record; record.line != nil && record.at == s.stuckAt() {
 		e.evidence = append(wrap(record.line, f.Width), e.evidence...)
 	}
-	lines, cut := e.fit(f.Height - ui.Border)
+	lines, cut := e.fit(f.Width, f.Height-ui.Border)
 	note := ui.Styled(themes.Dim, phrases.Since(worst.Beginning(), f.Local(f.Now)))
 	if cut {
 		note = note.Gap(3).Add(themes.Key, ui.KeyFor("d")).Dim(" more")

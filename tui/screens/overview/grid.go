@@ -8,6 +8,7 @@ import (
 	"kdrill/internal/human"
 	"kdrill/themes"
 	"kdrill/tui/contract"
+	"kdrill/tui/shared/wording"
 	"kdrill/tui/widgets/ui"
 )
 
@@ -110,7 +111,8 @@ func (s *Screen) brokerCell(d *contract.Data, n contract.Node, g grid, mostLeads
 		return append(line, ui.FirstFitting(room, slices.Concat(ui.Line{state}.Gap(2), load.line()), ui.Line{state})...)
 	}
 
-	rate := ui.Plain(ui.Fit(human.Rate(n.In), max(rateWidth, len(human.Rate(n.In))+1), true))
+	writes := wording.Rate(n.In, s.hot.Brokers[n.ID])
+	rate := ui.Styled(writes.Role, ui.Fit(writes.Text, max(rateWidth, len(writes.Text)+1), true))
 	spare := room - leadersWidth - changeWidth - rateWidth
 	if state.Text != "" && spare >= roleWidth {
 		rate = rate.Gap(1).Add(themes.Accent, state.Text)
@@ -124,7 +126,7 @@ func (s *Screen) brokerCell(d *contract.Data, n contract.Node, g grid, mostLeads
 	}
 	load.hidesChange = true
 	aligned := slices.Concat(counts, ui.Line{}.Gap(leadersWidth+changeWidth-1-counts.Width()))
-	fitting := ui.FirstFitting(room, slices.Concat(aligned, rate), slices.Concat(counts, rate), slices.Concat(load.line(), rate))
+	fitting := ui.FirstFitting(room, slices.Concat(aligned, rate), slices.Concat(counts, rate), slices.Concat(load.line(), rate), rate)
 	return append(line, fitting...)
 }
 

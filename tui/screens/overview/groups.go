@@ -25,7 +25,7 @@ func rowLimit(d contract.Data) int { return max(mostRows, d.Page/3) }
 
 func newGroups() list {
 	return list{table: ui.NewTable(
-		ui.Column{Kind: tabular.Name, Min: 6},
+		ui.Column{Kind: tabular.Name, Min: 6, Whole: true},
 		ui.Column{Priority: 2},                       // trend
 		ui.Column{Kind: tabular.Figure, Min: 4},      // lag
 		ui.Column{Kind: tabular.Figure, Priority: 3}, // lag in time
@@ -38,7 +38,10 @@ func (s *Screen) fillGroups(d contract.Data) {
 	if d.Snapshot != nil {
 		all = d.Snapshot.Groups
 	}
-	s.hasLongGroups = slices.ContainsFunc(ui.Pointers(all), func(g *admin.Group) bool { return len(g.ID) > longName })
+	s.longestGroup = 0
+	for i := range all {
+		s.longestGroup = max(s.longestGroup, len(all[i].ID))
+	}
 	found := d.Findings().ByGroup
 	s.groups.trouble = map[string]themes.Role{}
 	active := s.countGroups(&d, all)
@@ -53,10 +56,14 @@ func (s *Screen) fillGroups(d contract.Data) {
 		const otherCells = 29
 		trendWidth = max(min(trendWidth, d.Columns*2/5-otherCells-ui.Width(g.ID)), leastTrend)
 	}
+	top := float64(panes.UsualLag) // the charts share their scale
+	for _, g := range shown {
+		top = max(top, 5*g.PerSecond, slices.Max(panes.LagsUntil(d.Lags[g.ID], d.ShownTime(), lagCell, trendWidth)))
+	}
 	var rows []ui.Row
 	for _, g := range shown {
 		f := contract.Worst(found[g.ID])
-		rows = append(rows, groupRow(d, g, f, trendWidth))
+		rows = append(rows, groupRow(d, g, f, top, trendWidth))
 		if f != nil {
 			s.groups.trouble[g.ID] = severityOf(f).Role
 		}
@@ -99,7 +106,10 @@ func (s *Screen) countGroups(d *contract.Data, all []admin.Group) (active []*adm
 
 // describe returns the counts for a line. The least important ones give way.
 func (c groupCounts) describe(width int) ui.Line {
-	keepUp := "keep up"
+	inTrouble, keepUp := "with problems", "keep up"
+	if c.inTrouble == 1 {
+		inTrouble = "with a problem"
+	}
 	if c.keepUp == 1 {
 		keepUp = "keeps up"
 	}
@@ -108,7 +118,7 @@ func (c groupCounts) describe(width int) ui.Line {
 		role  themes.Role
 		state string
 	}{
-		{c.inTrouble, themes.Warn, "in trouble"},
+		{c.inTrouble, themes.Warn, inTrouble},
 		{c.overdue, themes.Faint, "overdue"},
 		{c.paused, themes.Faint, "paused"},
 		{c.keepUp, themes.Faint, keepUp},
@@ -131,14 +141,14 @@ func (c groupCounts) describe(width int) ui.Line {
 	return line
 }
 
-func groupRow(d contract.Data, g *admin.Group, f *admin.Finding, trendWidth int) ui.Row {
+func groupRow(d contract.Data, g *admin.Group, f *admin.Finding, top float64, trendWidth int) ui.Row {
 	state := wording.ShortTrend(predict.OutlookOfGroup(g))
 	switch {
 	case f != nil:
 		state = wording.FindingKind(f)
 	case g.Error != "":
 		state = ui.Cell{Text: "unknown", Role: themes.Warn}
-	case state.Text == wording.Measuring:
+	case state.Text == human.Unknown: // no title explains it here
 		state.Text = ""
 	}
 	behind := ""
@@ -156,7 +166,7 @@ func groupRow(d contract.Data, g *admin.Group, f *admin.Finding, trendWidth int)
 		state = d.Progress(g, state)
 	}
 	lags := panes.LagsUntil(d.Lags[g.ID], at, lagCell, trendWidth)
-	trend := ui.Cell{Text: ui.Trend(lags, max(panes.UsualLag, 5*g.PerSecond), trendWidth), Role: themes.Accent}
+	trend := ui.Cell{Text: ui.Trend(lags, top, trendWidth), Role: themes.Accent}
 	if state.Role == themes.Warn || state.Role == themes.Bad {
 		trend.Role = themes.Warn
 	}
@@ -172,8 +182,6 @@ func (s *Screen) drawGroups(f contract.Frame) string {
 	if f.Snapshot.MayHide(admin.HiddenGroups) {
 		pane = ui.Titled("Lag of visible groups")
 	}
-	note := func(text string) ui.Line { return ui.Styled(themes.Faint, text) }
-	pane.Note = ui.FirstFitting(f.Width-12, note("records"), note("since commit"))
 	pane.Focused = s.focus() == groupsPane
 	if s.groups.needsFooter(f.Area().Inside().Height) {
 		pane.Footer = s.readers.describe(f.Width - 6)
@@ -183,7 +191,6 @@ func (s *Screen) drawGroups(f contract.Frame) string {
 			p.Note(themes.Faint, explainNoGroups(f.Snapshot, s.readers.inactive))
 		}
 		s.groups.draw(p, pane.Focused, func(int, int) ui.Line { return s.readers.describe(p.Width - ui.Indent) })
-		p.AddLag(s.groups.table.Selection())
 	})
 }
 

@@ -175,13 +175,13 @@ func repairable(findings []*admin.Finding) *admin.Finding {
 
 // findingKeys returns the keys for the selected finding. They have hints only while the cursor is on one.
 func (s *Screen) findingKeys() []ui.Key {
-	evidence := ui.Key{Keys: "d", Does: "show the evidence of the finding, and advice"}
-	repair := ui.Key{Keys: "e", Does: "repair the finding: skip the record, end the transaction, or elect leaders", Task: ui.Changing}
-	mute := ui.Key{Keys: "h", Does: "mute the finding for this cluster, or unmute it"}
+	evidence := ui.Key{Keys: "d", Does: "show the evidence of the problem, and advice"}
+	repair := ui.Key{Keys: "e", Does: "repair the problem: skip the record, end the transaction, or elect leaders", Task: ui.Changing}
+	mute := ui.Key{Keys: "h", Does: "mute the problem for this cluster, or unmute it"}
 	if len(s.attention.selected()) == 0 {
 		keys := []ui.Key{evidence, repair, mute}
 		for i := range keys {
-			keys[i].Not = "first select a finding"
+			keys[i].Not = "first select a problem"
 		}
 		return keys
 	}
@@ -197,7 +197,7 @@ func (s *Screen) findingKeys() []ui.Key {
 	if f == nil { // the pane of the evidence names d and e, wherever the cursor is
 		evidence.Hint = ""
 		repair.Hint = ""
-		mute.Not = "first select a finding"
+		mute.Not = "first select a problem"
 		return []ui.Key{evidence, repair, mute}
 	}
 	own := s.data.Muted.Match(f)
@@ -234,16 +234,16 @@ func (s *Screen) askMute(mute contract.Mute, f *admin.Finding) []ui.Request {
 // listKeys returns the keys that choose which findings are listed.
 func (s *Screen) listKeys() []ui.Key {
 	a := &s.attention
-	all := ui.Key{Keys: "A", Does: "show the full list of findings, or the overview", Act: s.toggleFullList}
+	all := ui.Key{Keys: "A", Does: "show the full list of problems, or the overview", Act: s.toggleFullList}
 	switch {
 	case a.fillsScreen():
 		all.Hint = "overview"
 	case a.length() > 0:
-		all.Hint = "all findings"
+		all.Hint = "all problems"
 	}
 	return []ui.Key{
 		all,
-		{Keys: "H", Does: "show or hide muted findings", Act: func() []ui.Request {
+		{Keys: "H", Does: "show or hide muted problems", Act: func() []ui.Request {
 			a.showMuted = !a.showMuted
 			s.choose(findingsPane)
 			a.fill(s.data)

@@ -97,7 +97,7 @@ func TestTheOverviewClaimsOnlyWhatItHasSeen(t *testing.T) {
 		{withConnect(time.Time{}), "The connectors are not checked yet", ""},
 		{withConnect(uitest.Now), "No problems found", "so far"},
 		{seen(func(s *admin.Snapshot) { s.GroupsAt = time.Time{} }), "The groups are not checked yet", ""},
-		{seen(hidden), "in the topics that this login may see", ""},
+		{seen(hidden), "Only the topics that this login may see", ""},
 		{seen(func(s *admin.Snapshot) { s.Unread = map[string]string{"configs": "denied"} }), "configs: denied", ""},
 		{seen(func(s *admin.Snapshot) { s.Problem = "no broker answers" }), "no broker answers", "are in sync"},
 
@@ -123,12 +123,12 @@ func TestTheOverviewClaimsOnlyWhatItHasSeen(t *testing.T) {
 
 		{seen(hiddenGroups), "Lag of visible groups", ""},
 		{seen(func(s *admin.Snapshot) { s.Groups = []admin.Group{{ID: "a"}, {ID: "b"}} }), "2 inactive groups.", ""},
-		{seen(manyGroups, found(admin.Stuck, "g00")), "1 in trouble, 27 keep up, 1 running, 1 inactive", ""},
-		{seen(manyGroups, func(s *admin.Snapshot) { s.Groups[0].Error = "busy" }), "1 inactive, 1 unknown", "in trouble"},
+		{seen(manyGroups, found(admin.Stuck, "g00")), "1 with a problem, 27 keep up, 1 running, 1 inactive", ""},
+		{seen(manyGroups, func(s *admin.Snapshot) { s.Groups[0].Error = "busy" }), "1 inactive, 1 unknown", "with a problem"},
 
 		{seen(withBrokers(18)), "18 of 18 up", ""},
 		{seen(withBrokers(18), lastGone), "broker-18 down", ""},
-		{seen(withBrokers(18), func(s *admin.Snapshot) { s.Brokers[17].Error = "no answer" }), "broker-18 no answer", ""},
+		{seen(withBrokers(18), func(s *admin.Snapshot) { s.Brokers[17].Error = "no answer" }), "broker-18 does not answer", ""},
 		{seen(withBrokers(18), func(s *admin.Snapshot) { s.Coordinators[2].Error = "no answer" }), "coordinator-3 does not answer", ""},
 		{seen(withBrokers(200)), "200 of 200 up", "broker-150"},
 		{seen(withBrokers(18)), ">■ broker-1 ", ">■ broker-2"},

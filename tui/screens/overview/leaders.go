@@ -16,14 +16,21 @@ type leaders struct {
 	hidesChange bool // after several faults, "(-1)" would look like the effect of the latest one
 }
 
-// leadersByBroker leaves out internal topics, as the cards do.
 type leadersByBroker map[int32]leaders
 
 func (by leadersByBroker) add(broker int32, before, now int) {
 	by[broker] = leaders{before: by[broker].before + before, now: by[broker].now + now}
 }
 
-func countLeaders(d *contract.Data) leadersByBroker {
+// countLeaders counts all topics, as Nodes and "kdrill brokers" do. A card counts the signs that it draws, and has no internal topics.
+func (s *Screen) countLeaders(d *contract.Data) {
+	s.leaders = countLeaders(d, true)
+	if s.ownTopics <= mostCardTopics {
+		s.cardLeaders = countLeaders(d, false)
+	}
+}
+
+func countLeaders(d *contract.Data, withInternal bool) leadersByBroker {
 	by := leadersByBroker{}
 	if d.Snapshot == nil {
 		return by
@@ -31,26 +38,15 @@ func countLeaders(d *contract.Data) leadersByBroker {
 	for id, load := range d.Snapshot.Loads() {
 		by.add(id, load.Leads, load.Leads)
 	}
-	for id, load := range failover.InternalTotals(d.Snapshot).By {
-		by.add(id, -load.Leads, -load.Leads)
+	if !withInternal {
+		for id, load := range failover.InternalTotals(d.Snapshot).By {
+			by.add(id, -load.Leads, -load.Leads)
+		}
 	}
 	if !d.Facts.HasFaults() && d.Predicted == nil {
 		return by
 	}
-	type move struct{ counted, former, present int32 }
-	moves := map[move]int{}
-	for _, t := range d.Snapshot.Topics {
-		if t.Internal {
-			continue
-		}
-		for i := range t.Partitions {
-			p := &t.Partitions[i]
-			if former, present := d.Leaders(t, p); former != present {
-				moves[move{p.Leader, former, present}]++
-			}
-		}
-	}
-	for m, n := range moves {
+	for m, n := range countMoves(d, withInternal) {
 		by.add(m.counted, -n, -n)
 		by.add(m.former, n, 0)
 		by.add(m.present, 0, n)
@@ -60,6 +56,22 @@ func countLeaders(d *contract.Data) leadersByBroker {
 		by[id] = l
 	}
 	return by
+}
+
+// leaderMove has the leader of a partition in the snapshot, before a fault, and after it.
+type leaderMove struct{ counted, former, present int32 }
+
+func countMoves(d *contract.Data, withInternal bool) map[leaderMove]int {
+	moves := map[leaderMove]int{}
+	for _, t := range d.Snapshot.Topics {
+		for i := 0; i < len(t.Partitions) && (withInternal || !t.Internal); i++ {
+			p := &t.Partitions[i]
+			if former, present := d.Leaders(t, p); former != present {
+				moves[leaderMove{p.Leader, former, present}]++
+			}
+		}
+	}
+	return moves
 }
 
 func (by leadersByBroker) of(brokers []contract.Node) (all leaders) {

@@ -10,6 +10,7 @@ import (
 	"kdrill/internal/tabular"
 	"kdrill/themes"
 	"kdrill/tui/contract"
+	"kdrill/tui/shared/wording"
 	"kdrill/tui/widgets/ui"
 )
 
@@ -52,7 +53,7 @@ func (s *Screen) fillNodes(d contract.Data) {
 		if n.Look == themes.Warn || n.Look == themes.Bad {
 			s.nodes.trouble[n.Name] = n.Look
 		}
-		rows = append(rows, nodeRow(n, s.leaders[n.ID], mostLeads))
+		rows = append(rows, nodeRow(n, s.leaders[n.ID], mostLeads, s.hot.Brokers[n.ID]))
 	}
 	s.nodes.table.SetRows(rows, d.Now, d.Page)
 	s.usage = usage(nodes, d.Snapshot)
@@ -70,19 +71,20 @@ func withFinding(n contract.Node, f *admin.Finding) contract.Node {
 // barWidth is the longest bar, for the broker that leads the most partitions.
 const barWidth = 12
 
-func nodeRow(n contract.Node, led leaders, mostLeads int) ui.Row {
+func nodeRow(n contract.Node, led leaders, mostLeads int, isHot bool) ui.Row {
 	role := themes.Dim
 	if n.Role == "controller" || n.Role == "leader" {
 		role = themes.Accent
 	}
-	var up, leads, bar, in, disk string
+	var up, leads, bar, disk string
+	var in ui.Cell
 	if n.Up > 0 {
 		up = "up " + human.SteadyAge(n.Up)
 	}
 	if !n.Coordinator {
 		leads = ui.Spaces(len(human.Count(int64(mostLeads)))-len(human.Count(int64(led.now)))) + led.line().String()
 		bar = strings.Repeat(themes.Filled, (led.now*barWidth+mostLeads-1)/mostLeads)
-		in = human.Rate(n.In)
+		in = wording.Rate(n.In, isHot)
 		disk = human.Bytes(n.LogBytes)
 	}
 	return ui.Row{ID: n.Name, Cells: []ui.Cell{
@@ -91,7 +93,7 @@ func nodeRow(n contract.Node, led leaders, mostLeads int) ui.Row {
 		{Text: n.Role, Role: role},
 		{Text: leads},
 		{Text: bar, Role: themes.Accent},
-		{Text: in},
+		in,
 		{Text: disk, Role: themes.Dim},
 		{Text: up, Role: themes.Dim},
 		{Text: n.Port(), Role: themes.Dim},

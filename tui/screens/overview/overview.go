@@ -12,6 +12,7 @@ import (
 	"kdrill/tui/contract"
 	"kdrill/tui/shared/failover"
 	"kdrill/tui/shared/panes"
+	"kdrill/tui/shared/wording"
 	"kdrill/tui/widgets/ui"
 )
 
@@ -46,13 +47,15 @@ type Screen struct {
 	traffic       topicCounts
 	readers       groupCounts
 	hasLongTopics bool
-	hasLongGroups bool
+	longestGroup  int
 	cardTopics    []*admin.Topic
 	writeRate     float64 // the sum of the topics' rates, which stand below it
 	readRate      string  // it lasts as long as snapshots share their groups
 	canElect      bool    // an election would undo the moves of leaders in the story
 	states        failover.States
 	leaders       leadersByBroker
+	cardLeaders   leadersByBroker
+	hot           wording.HotSpots
 	changes       []failover.Change
 	waves         []failover.Wave // the same changes, folded
 	folding       failover.Waves
@@ -170,11 +173,12 @@ func (s *Screen) Update(msg any) []ui.Request {
 	if d.Drill != s.data.Drill {
 		s.choice = 0
 	}
+	s.hot = wording.FindHotSpots(&d)
 	s.attention.fill(d)
 	s.fillGroups(d)
 	s.fillTopics(d)
 	if d.Snapshot != s.data.Snapshot || !panes.SameEvents(s.data.Events, d.Events) || !showSameMoment(&d, &s.data) {
-		s.leaders = countLeaders(&d)
+		s.countLeaders(&d)
 	}
 	s.fillNodes(d)
 	if !panes.SameEvents(s.data.Events, d.Events) {

@@ -165,6 +165,9 @@ func healthOf(d contract.Data, n contract.Node) ui.Span {
 
 func (s *Screen) cell(d contract.Data, n contract.Node) ui.Span {
 	cell := healthOf(d, n)
+	if cell.Role == themes.Good && s.hot.Brokers[n.ID] {
+		cell = ui.Span{Role: themes.Warn, Text: "!"}
+	}
 	if s.isSelected(n.Name) {
 		cell.Role = themes.Flash
 	}

@@ -53,7 +53,7 @@ func twoFaults() contract.Data {
 
 func TestTheCardOfAFailedRollOffersTheWayBack(t *testing.T) {
 	status := &cluster.Status{Nodes: []cluster.NodeStatus{{Name: "broker-1", IsRollbackDue: true}, {Name: "broker-2"}}}
-	for node, want := range map[string]string{"broker-1": "U go back", "broker-2": "R restart"} {
+	for node, want := range map[string]string{"broker-1": "U heal", "broker-2": "R restart"} {
 		if got := repairHint(status, node).String(); got != want {
 			t.Errorf("%s: %s", node, got)
 		}

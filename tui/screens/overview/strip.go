@@ -1,6 +1,7 @@
 package overview
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 
@@ -23,10 +24,10 @@ func (s *Screen) stripSlot(f contract.Frame, hiddenTopics int) ui.Slot {
 	}
 	return ui.Slot{Least: height, Draw: func(a ui.Area) string {
 		spare := describeSpare(f.Data)
-		if isGoodNews := len(spare) > 0 && spare[0].Role == themes.Dim; isGoodNews && !f.Wide() { // the legend matters more
+		if isGoodNews := len(spare) > 0 && spare[0].Role == themes.Dim; isGoodNews && len(s.voters) > 0 { // their signs show it
 			spare = nil
 		}
-		quorum := s.drawChips(f, quorumName(f.Snapshot), s.voters, spare, legends(f.Data, hiddenTopics, s.hasGaps(f.Snapshot)))
+		quorum := s.drawChips(f, quorumName(f.Snapshot), s.voters, spare, s.legends(&f.Data, hiddenTopics))
 		isOnClient := slices.ContainsFunc(s.clients, func(n contract.Node) bool { return s.isSelected(n.Name) })
 		p := &panes.Sheet{Frame: f.In(a)}
 		switch {
@@ -49,37 +50,30 @@ func quorumName(s *admin.Snapshot) string {
 	return "ZooKeeper"
 }
 
-// legends returns the explanations of the glyphs, the longest first.
-func legends(d contract.Data, hiddenTopics int, hasGaps bool) []ui.Line {
-	whole := wording.Legend(contract.Leads, contract.LeadsSinceFailover, contract.InSync, contract.CatchingUp, contract.Out)
-	short := wording.Legend(contract.Leads, contract.InSync)
-	if d.Facts.HasFaults() || d.Predicted != nil {
-		short = wording.Legend(contract.Leads, contract.LeadsSinceFailover, contract.InSync, contract.Out)
+// legends returns the explanations of the glyphs on the cards, the longest first.
+func (s *Screen) legends(d *contract.Data, hiddenTopics int) []ui.Line {
+	signs := wording.Signs{}
+	for _, t := range s.cardTopics[:max(len(s.cardTopics)-max(hiddenTopics, 0), 0)] {
+		for i := range t.Partitions {
+			for _, n := range s.brokers {
+				signs.Add(d.Replica(t, &t.Partitions[i], n.ID))
+			}
+		}
 	}
-	shortest := wording.Legend(contract.Leads, contract.InSync)
-	if d.Facts.HasFaults() || d.Predicted != nil {
-		shortest = wording.Legend(contract.Leads, contract.LeadsSinceFailover, contract.Out)
-	}
-	all := []ui.Line{whole, short, shortest, short[:5], nil}
-	if hasGaps {
-		absent := append(ui.Line{}.Gap(2), contract.NoReplica.Glyph()).Dim(" no replica")
-		all = slices.Insert(all, 0, slices.Concat(whole, absent), slices.Concat(short, absent))
+
+	whole, short := signs.Legend(), signs.Legend(contract.InSync)
+	all := []ui.Line{whole, short, signs.Legend(contract.InSync, contract.CatchingUp, contract.Leads), nil}
+	if absent := contract.NoReplica.Glyph(); signs[absent.Text] {
+		all = slices.Insert(all, 0, slices.Concat(whole, ui.Line{}.Gap(2), ui.Line{absent}.Dim(" no replica")))
 	}
 	if hiddenTopics > 0 {
 		more := ui.Styled(themes.Faint, human.Plural(hiddenTopics, "more topic")+"   ")
-		return append([]ui.Line{slices.Concat(more, whole), slices.Concat(more, short), slices.Concat(more, shortest)}, all...)
+		return append([]ui.Line{slices.Concat(more, whole), slices.Concat(more, short)}, all...)
 	}
 	return all
 }
 
-// hasGaps reports whether the cards show a partition that a broker has no replica of. The first one of a topic decides.
-func (s *Screen) hasGaps(snapshot *admin.Snapshot) bool {
-	return snapshot != nil && slices.ContainsFunc(s.cardTopics, func(t *admin.Topic) bool {
-		return len(t.Partitions) > 0 && len(t.Partitions[0].Replicas) < len(snapshot.Brokers)
-	})
-}
-
-// describeSpare returns how many more nodes of the quorum may fail.
+// describeSpare returns the state of the quorum.
 func describeSpare(d contract.Data) ui.Line {
 	if d.Snapshot == nil {
 		return nil
@@ -96,11 +90,9 @@ func describeSpare(d contract.Data) ui.Line {
 	case q == nil: // its nodes are unknown
 		return ui.Styled(themes.Dim, "works")
 	case q.Serving == q.Needed && q.Serving < q.Size:
-		return ui.Styled(themes.Warn, "survives no more failures")
-	case q.Serving == q.Needed:
-		return ui.Styled(themes.Dim, "survives no failure")
+		return ui.Styled(themes.Warn, "next failure stops it")
 	default:
-		return ui.Styled(themes.Dim, "survives "+human.Plural(q.Serving-q.Needed, "failure"))
+		return ui.Styled(themes.Dim, fmt.Sprintf("%d of %d up", q.Serving, q.Size))
 	}
 }
 

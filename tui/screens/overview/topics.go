@@ -54,7 +54,6 @@ func (s *Screen) fillTopics(d contract.Data) {
 		s.traffic.add(t.PerSecond)
 		return t.PerSecond
 	}
-	var rows []ui.Row
 	shown := ui.Greatest(all, rowLimit(d), rate)
 	s.defaultTopic = cmp.Or(firstOfUser(d.Snapshot, shown), firstOfUser(d.Snapshot, all))
 	if own > mostRows { // so many are a count, unless they are written
@@ -67,13 +66,7 @@ func (s *Screen) fillTopics(d contract.Data) {
 		nameWidth := max(ui.Width(t.Name), leastTopicWidth)
 		trendWidth = max(min(trendWidth, s.topicsWidth(d.Columns)-otherCells-nameWidth), leastTrend)
 	}
-	for _, t := range shown {
-		rows = append(rows, ui.Row{ID: t.Name, Cells: []ui.Cell{
-			{Text: t.Name},
-			{Text: ui.Trend(d.History(t), 2*t.PerSecond, trendWidth), Role: themes.Accent},
-			{Text: human.Rate(t.PerSecond)},
-		}})
-	}
+	rows := s.topicRows(&d, shown, trendWidth)
 	s.ownTopics = own
 	s.cardTopics = nil
 	if own <= mostCardTopics {
@@ -81,6 +74,31 @@ func (s *Screen) fillTopics(d contract.Data) {
 	}
 	s.topics.unlisted = own - len(rows)
 	s.topics.table.SetRows(rows, d.Now, d.Page)
+}
+
+// topicRows draws all charts on one scale.
+func (s *Screen) topicRows(d *contract.Data, topics []*admin.Topic, trendWidth int) (rows []ui.Row) {
+	var top float64
+	for _, t := range topics {
+		top = max(top, chartTop(d.History(t), t.PerSecond, trendWidth))
+	}
+	for _, t := range topics {
+		rows = append(rows, ui.Row{ID: t.Name, Cells: []ui.Cell{
+			{Text: t.Name},
+			{Text: ui.Trend(d.History(t), top, trendWidth), Role: themes.Accent},
+			wording.Rate(t.PerSecond, s.hot.Topics[t.Name]),
+		}})
+	}
+	return rows
+}
+
+// chartTop returns the scale that the latest rates need in a chart of some cells. A steady rate gets half of its height.
+func chartTop(rates []float64, present float64, cells int) float64 {
+	top := 2 * present
+	for _, rate := range rates[max(len(rates)-cells, 0):] {
+		top = max(top, rate)
+	}
+	return top
 }
 
 // firstOfUser returns the first topic that does not belong to Kafka, a registry or a framework, or "".

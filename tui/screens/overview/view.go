@@ -77,7 +77,7 @@ func (s *Screen) View(f contract.Frame) string {
 	}
 	if f.Predicted != nil {
 		predicted := *s
-		predicted.leaders = countLeaders(&f.Data)
+		predicted.countLeaders(&f.Data)
 		s = &predicted
 	}
 	brokers := s.brokersSlot(f)
@@ -129,11 +129,13 @@ func (s *Screen) changesSlot(f contract.Frame, p places) ui.Slot {
 	}
 
 	changes, lag := ui.Slot{Grow: 1, Draw: f.Draws(left)}, ui.Slot{Grow: 1, Draw: f.Draws(s.drawGroups)}
-	switch {
-	case s.hasLongGroups:
-		changes = ui.Slot{Least: max(f.Width*2/5, len("| 1,000 leaders moved from broker-3 |")), Draw: changes.Draw}
-	case f.Height < fivePlacesHeight:
+	if f.Height < fivePlacesHeight {
 		changes.Grow, lag.Grow = 3, 2
+	}
+	usual := f.Width * changes.Grow / (changes.Grow + lag.Grow)
+	besideNames := f.Width - s.longestGroup - len("|>   9,999  keeps up |")
+	if least := max(f.Width*2/5, len("| 1,000 leaders moved from broker-3 |"), besideNames); least < usual {
+		changes = ui.Slot{Least: least, Draw: changes.Draw}
 	}
 	return place(f, p.changes, func(f contract.Frame) string {
 		return ui.Columns(f.Area(), changes, lag)

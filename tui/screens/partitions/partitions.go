@@ -1,4 +1,5 @@
 // Package partitions lists the partitions of all topics with their states, the worst first, or those behind one row of the Overview.
+// The page of a broker is the same list for its replicas.
 //
 // Like all screens, it runs on the root model's goroutine.
 package partitions
@@ -11,6 +12,7 @@ import (
 
 	"kdrill/admin"
 	"kdrill/admin/health"
+	"kdrill/admin/interests"
 	"kdrill/admin/statement"
 	"kdrill/internal/human"
 	"kdrill/internal/tabular"
@@ -27,6 +29,8 @@ type Screen struct {
 	only  string // conditions with commas between them, or "" for all partitions
 	table ui.Table
 
+	broker string // whose replicas are listed, or ""
+
 	internal int // rows; the Overview counts without them
 }
 
@@ -36,6 +40,8 @@ var _ interface {
 	contract.Filterable
 	contract.Selector
 	contract.Rawer
+	contract.Interested
+	contract.Carrier
 } = (*Screen)(nil)
 
 // New returns the screen for the partitions in a condition, or for all if only is empty.
@@ -47,6 +53,8 @@ func New(only string) *Screen {
 		ui.Column{Title: "leader", Priority: 2},
 		ui.Column{Title: "replicas", Priority: 4},
 		ui.Column{Title: "ISR", Priority: 1},
+		ui.Column{Title: "writes", Kind: tabular.Figure, Priority: 5},
+		ui.Column{Title: "size", Kind: tabular.Figure, Unit: tabular.Bytes, Priority: 6},
 		ui.Column{Title: "why", Kind: tabular.Text, Min: 20, Fill: true},
 	)}
 	s.table.Empty = "The partitions are not known yet."
@@ -61,7 +69,10 @@ func (s *Screen) Update(msg any) []ui.Request {
 	}
 	isNew := d.Snapshot != nil && d.Snapshot != s.data.Snapshot
 	s.data = d
-	if isNew {
+	switch {
+	case isNew && s.broker != "":
+		s.fillBroker()
+	case isNew:
 		s.fill()
 	}
 	return nil
@@ -130,6 +141,8 @@ func (s *Screen) row(t *admin.Topic, p *admin.Partition, state admin.PartitionSt
 		{Text: admin.NodeName(p.Leader)},
 		{Text: admin.IDs(p.Replicas), Role: themes.Dim},
 		isr,
+		wording.Rate(p.PerSecond, false),
+		sizeCell(p.Size),
 		{Text: why, Role: themes.Dim},
 	}}
 }
@@ -142,6 +155,18 @@ func (s *Screen) SetFilter(text string) { s.table.SetFilter(text) }
 
 // Selection implements contract.Selector.
 func (s *Screen) Selection() string { return s.table.Selection() }
+
+// Selected implements contract.Carrier.
+func (s *Screen) Selected() contract.Selection {
+	chosen := contract.SelectPartition(s.Selection())
+	chosen.Node = s.broker
+	return chosen
+}
+
+// Interest implements contract.Interested. It needs the rates and the sizes of all partitions.
+func (*Screen) Interest() interests.Interest {
+	return interests.Interest{AllOffsets: true, LogDirs: true}
+}
 
 // selected returns nil without a row.
 func (s *Screen) selected() (*admin.Topic, *admin.Partition) {
@@ -164,16 +189,35 @@ func (s *Screen) Raw() any {
 
 // Keys implements contract.Screen.
 func (s *Screen) Keys() []ui.Key {
-	open := ui.Key{Keys: "enter", Does: "open the topic of the partition", Hint: "open topic", Not: "no partition is selected"}
-	if t, _ := s.selected(); t != nil {
-		open.Not = ""
-		open.Act = func() []ui.Request { return contract.SelectPartition(s.Selection()).Open(contract.TopicScreen, t.Name) }
+	t, p := s.selected()
+	none := ""
+	if p == nil {
+		none = "no partition is selected"
 	}
-	return s.table.With([]ui.Key{open})
+	noTail := none
+	if p != nil && p.Offline() {
+		noTail = s.Selection() + " has no leader"
+	}
+
+	keys := []ui.Key{
+		{Keys: "enter", Does: "open the topic of the partition", Hint: "open topic", Not: none, Act: func() []ui.Request {
+			return s.Selected().Open(contract.TopicScreen, t.Name)
+		}},
+		{Keys: "t", Does: "tail the partition", Hint: "tail", Not: noTail, Act: func() []ui.Request {
+			return s.Selected().Open(contract.RecordsScreen, s.Selection())
+		}},
+	}
+	if s.broker != "" {
+		keys = append(keys, s.brokerKeys()...)
+	}
+	return s.table.With(keys)
 }
 
 // Title implements contract.Screen.
 func (s *Screen) Title(contract.Frame) (left, right ui.Line) {
+	if s.broker != "" {
+		return s.brokerTitle()
+	}
 	left = s.table.Heading("Partitions")
 	if s.internal > 0 && s.Filter() == "" {
 		left = left.Dim(" incl. " + human.Count(int64(s.internal)) + " internal")
@@ -186,7 +230,11 @@ func (*Screen) DrawsPanes() {}
 
 // View implements contract.Screen.
 func (s *Screen) View(f contract.Frame) string {
-	return panes.List{Pane: panes.MainPane(f, s), Table: &s.table, Detail: s.addSelected, Reserved: f.Height / 3}.Draw(f)
+	list := panes.List{Pane: panes.MainPane(f, s), Table: &s.table, Detail: s.addSelected, Reserved: f.Height / 3}
+	if s.broker != "" && f.Snapshot != nil {
+		list.Above, list.Reserved = wording.PartialList(f.Snapshot, admin.HiddenTopics), 0
+	}
+	return list.Draw(f)
 }
 
 func (s *Screen) addSelected(d *panes.Detail) {

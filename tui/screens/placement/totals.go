@@ -31,7 +31,7 @@ func (s *Screen) totals(g grid) []ui.Line {
 	return []ui.Line{
 		s.total(g, "leaders", human.Count, themes.Text, internal, func(c column) int64 { return int64(loads[c.id].Leads) }),
 		s.total(g, "preferred", human.Count, themes.Dim, preferred, func(c column) int64 { return int64(c.preferred) }),
-		s.total(g, "disk", human.Memory, themes.Text, nil, func(c column) int64 {
+		s.total(g, "size", human.Memory, themes.Text, nil, func(c column) int64 {
 			if b, ok := snapshot.Broker(c.id); ok {
 				return b.LogBytes
 			}

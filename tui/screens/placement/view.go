@@ -120,14 +120,19 @@ func (s *Screen) View(f contract.Frame) string {
 		return panes.Notice(f, s, themes.Bad, wording.Trouble(snapshot))
 	}
 	pane := panes.MainPane(f, s)
-	pane.Footer = wording.Legend(contract.Leads, contract.LeadsSinceFailover, contract.InSync, contract.CatchingUp, contract.Out)
-	if s.byTopic {
-		pane.Footer = ui.Line{}.Dim("leaders of each topic   " + themes.InSync + " only followers")
-	}
-	return s.drawWithDetail(f, f.Draws(func(f contract.Frame) string { return panes.Fill(f, pane, s.addMap) }))
+	return s.drawWithDetail(f, f.Draws(func(f contract.Frame) string {
+		sheet := &panes.Sheet{Frame: f.In(f.Area().Inside())}
+		pane.Footer = s.addMap(sheet).Legend()
+		if s.byTopic {
+			pane.Footer = ui.Line{}.Dim("leaders of each topic   " + themes.InSync + " only followers")
+		}
+		return pane.Around(f.Area(), sheet.String())
+	}))
 }
 
-func (s *Screen) addMap(p *panes.Sheet) {
+// addMap returns the glyphs that it has drawn.
+func (s *Screen) addMap(p *panes.Sheet) wording.Signs {
+	signs := wording.Signs{}
 	f := p.Frame
 	g := s.grid(f.Width)
 	for _, sentence := range s.summary() {
@@ -148,7 +153,11 @@ func (s *Screen) addMap(p *panes.Sheet) {
 		if i == s.at {
 			theme, sign = theme.Selected(), "> "
 		}
-		p.Draw(s.row(&f, g, &loss, s.rows[i], sign).Render(theme, f.Width))
+		line := s.row(&f, g, &loss, s.rows[i], sign)
+		for _, span := range line {
+			signs[strings.TrimSpace(span.Text)] = true
+		}
+		p.Draw(line.Render(theme, f.Width))
 	}
 	if len(s.rows) == 0 {
 		p.Lines(label("There are no partitions to show."))
@@ -157,6 +166,7 @@ func (s *Screen) addMap(p *panes.Sheet) {
 		p.Gap()
 	}
 	p.Lines(totals...)
+	return signs
 }
 
 // summary returns the answer for the chosen loss, or else the most expensive loss.
@@ -215,7 +225,7 @@ func (n troubles) describe() (text string) {
 	}
 	switch {
 	case n.failing > 0 && n.failingInternal > 0:
-		text = takeNoWrites(n.failing, "partition") + " (+" + human.Count(int64(n.failingInternal)) + " internal). "
+		text = takeNoWrites(n.failing, "partition") + ", and " + human.Count(int64(n.failingInternal)) + " of internal topics. "
 	case n.failing > 0:
 		text = takeNoWrites(n.failing, "partition") + ". "
 	case n.failingInternal > 0:
@@ -238,7 +248,7 @@ func describeHarm(c predict.Cost) string {
 func verdict(c predict.Cost, already troubles, remark string) (line ui.Line) {
 	switch {
 	case c.Harms() && c.Internal > 0:
-		line = line.Add(themes.Warn, describeHarm(c)+" ("+human.Count(int64(c.Internal))+" internal). ")
+		line = line.Add(themes.Warn, describeHarm(c)+" ("+human.Count(int64(c.Internal))+" of internal topics). ")
 	case c.Harms():
 		line = line.Add(themes.Warn, describeHarm(c)+". ")
 	case c.Unknown == 0 && already == troubles{}:

@@ -83,7 +83,7 @@ func draftColumns() []ui.Column {
 		{Title: "partition", Kind: tabular.Name, Min: 9, Fill: true},
 		{Title: "from", Priority: 1},
 		{Title: "to"},
-		{Title: "copy", Kind: tabular.Figure},
+		{Title: "copy", Kind: tabular.Figure, Unit: tabular.Bytes},
 	}
 }
 

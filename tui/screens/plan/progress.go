@@ -24,8 +24,8 @@ func progressColumns() []ui.Column {
 		{Title: "partition", Kind: tabular.Name, Min: 9, Fill: true},
 		{Title: "brokers", Priority: 1},
 		{Title: "state", Kind: tabular.Verdict, Min: leastBar},
-		{Title: "left", Kind: tabular.Figure, Min: 6},
-		{Title: "time", Kind: tabular.Figure, Min: 6, Priority: 2},
+		{Title: "left", Kind: tabular.Figure, Unit: tabular.Bytes, Min: 6},
+		{Title: "time", Kind: tabular.Figure, Unit: tabular.Seconds, Min: 6, Priority: 2},
 	}
 }
 

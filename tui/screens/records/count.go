@@ -49,9 +49,9 @@ func NewKeys(scope string) *Keys {
 	return &Keys{newest: readNewest(contract.KeysScreen, scope), table: ui.NewTable(
 		ui.Column{Title: "key", Kind: tabular.Name, Min: 14, Max: 48},
 		ui.Column{Title: "records", Kind: tabular.Figure},
-		ui.Column{Title: "share", Kind: tabular.Figure},
+		ui.Column{Title: "share", Kind: tabular.Figure, Unit: tabular.Share},
 		ui.Column{Title: "", Priority: 3},
-		ui.Column{Title: "bytes", Kind: tabular.Figure, Priority: 2},
+		ui.Column{Title: "bytes", Kind: tabular.Figure, Unit: tabular.Bytes, Priority: 2},
 		ui.Column{Title: "in", Kind: tabular.Text, Min: 12, Fill: true},
 	)}
 }

@@ -52,7 +52,7 @@ func (s *Screen) countValues(path string) {
 	if path != s.values.path {
 		s.values = distribution{path: path, table: ui.NewTable(
 			ui.Column{Title: "records", Kind: tabular.Figure},
-			ui.Column{Title: "share", Kind: tabular.Figure, Priority: 2},
+			ui.Column{Title: "share", Kind: tabular.Figure, Unit: tabular.Share, Priority: 2},
 			ui.Column{Title: "", Priority: 4},
 			ui.Column{Title: titleOf(path), Kind: tabular.Name, Min: 20, Fill: true},
 			ui.Column{Title: "first", Priority: 3},

@@ -126,7 +126,7 @@ func (s *Screen) records(p *panes.Sheet) {
 	shown := s.latest.records[max(0, len(s.latest.records)-p.Left()):]
 	keys, width := make([]string, len(shown)), 0
 	for i, r := range shown {
-		keys[i] = ui.Cut(ui.Clean(r.KeyAs.Text(r.Key)), 14, true)
+		keys[i] = ui.Cut(ui.Clean(r.KeyAs.Text(r.Key)), max(14, p.Width/3), true)
 		width = max(width, ui.Width(keys[i]))
 	}
 	for i, r := range shown {

@@ -64,7 +64,7 @@ func (s *Screen) columns() []ui.Column {
 		}
 		all = append(all, c)
 	}
-	const name, move, roomForMove = len("x consumer-1"), len("consumer-1 > consumer-2"), 120
+	const name, move, roomForMove = len("x consumer-1"), len("consumer-1 > consumer-2"), 128
 	width := max(name, move-max(roomForMove-s.data.Columns, 0)) // it grows cell by cell, so that it displaces no column
 	reader := ui.Column{Title: "consumer", Priority: 2, Min: width, Max: width}
 	reader.Watch = len(s.laggards()) == 0 // a change from a member to a group is no reassignment
@@ -74,12 +74,12 @@ func (s *Screen) columns() []ui.Column {
 	}
 	return append(all,
 		ui.Column{Title: "ISR", Priority: 3, Min: 5},
-		ui.Column{Title: "watermark", Kind: tabular.Figure, Priority: 4},
+		ui.Column{Title: "watermark", Kind: tabular.Figure, Priority: 7},
 		ui.Column{Title: "writes", Priority: 5},
-		ui.Column{Title: "rate", Kind: tabular.Figure, Priority: 7, Min: 6},
+		ui.Column{Title: "rate", Kind: tabular.Figure, Priority: 4, Min: 7},
 		ui.Column{Title: lag, Kind: tabular.Figure, Priority: 1, Min: 5},
 		reader,
-		ui.Column{Title: "replica size", Kind: tabular.Figure, Priority: 6, Min: 7},
+		ui.Column{Title: "size", Kind: tabular.Figure, Unit: tabular.Bytes, Priority: 6, Min: 6},
 		ui.Column{Title: "first offset", Kind: tabular.Figure, Priority: 8},
 		ui.Column{Title: "leader", Priority: 9},
 		ui.Column{Title: "epoch", Kind: tabular.Figure, Priority: 10},
@@ -91,6 +91,7 @@ func (s *Screen) rows(d *contract.Data, t *admin.Topic) []ui.Row {
 	lags := s.lags()
 	members := s.membersByPartition()
 	states := d.Snapshot.States()
+	median := wording.MedianWrites(t)
 	rows := make([]ui.Row, len(t.Partitions))
 	for i := range t.Partitions {
 		p := &t.Partitions[i]
@@ -103,7 +104,7 @@ func (s *Screen) rows(d *contract.Data, t *admin.Topic) []ui.Row {
 			isrCell(d, p, condition),
 			number(p.End, themes.Text),
 			s.writes.cell(p, d.Facts.WriteIn(condition)),
-			ui.Cell{Text: human.Rate(p.PerSecond), Role: themes.Dim, Order: p.PerSecond},
+			wording.Rate(p.PerSecond, wording.HotPartition.StandsOut(p.PerSecond, median)),
 			lags[p.ID],
 			members[p.ID],
 			ui.Cell{Text: human.Bytes(p.Size), Role: themes.Dim, Order: float64(p.Size)},

@@ -163,7 +163,7 @@ func (s *Screen) drawMembers(f contract.Frame) string {
 func (s *Screen) groupLines(g *admin.Group, width int) []ui.Line {
 	part, _ := g.In(s.name)
 	progress := wording.ProgressInTopic(&s.data, g, s.name)
-	if progress.Text == human.Unknown || progress.Text == wording.Measuring { // no header explains them here
+	if progress.Text == human.Unknown { // no header explains it here
 		progress.Text = ""
 	}
 	lag := ui.Styled(themes.Dim, "lag ").Add(s.groupRole(g, themes.Text), wording.Lag(part.Lag, part.MaybeUnread == 0))

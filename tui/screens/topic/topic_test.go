@@ -93,7 +93,7 @@ func TestAPartitionMovesBetweenMembers(t *testing.T) {
 	g, _ := d.Snapshot.Group("billing")
 	g.Members = g.Members[:2]
 	g.Members[1].Assigned["orders"] = []int32{1, 2}
-	expectTexts(t, s, d, "billing-2 partitions · 1 2", "billing-3 → billing-2")
+	expectTexts(t, s, d, "billing-2 partitions · 1 2", "…3 → billing-2")
 }
 
 func TestAStoppedGroupDoesNotCountBesideARunningOne(t *testing.T) {
@@ -161,5 +161,22 @@ func TestAChangeOfAGroupShowsItsNewStateWhole(t *testing.T) {
 	e := admin.Event{Kind: admin.KindGroup, Subject: "billing", Old: "PreparingRebalance", New: "Stable"}
 	if got := describe(e, nil, 20).String(); got != "billing  Stable" {
 		t.Errorf("got %q", got)
+	}
+}
+
+func TestTheChartsOfPartitionsShareAScale(t *testing.T) {
+	s, start := New("orders"), uitest.Healthy()
+	for second := range int64(3) {
+		d := uitest.Healthy()
+		d.Snapshot.At = start.Snapshot.At.Add(time.Duration(second) * time.Second)
+		orders, _ := d.Snapshot.Topic("orders")
+		orders.Partitions[0].End += 200 * second
+		orders.Partitions[1].End += second
+		orders.Partitions[0].PerSecond, orders.Partitions[1].PerSecond = 200, 1
+		s.Update(d)
+	}
+
+	if hot, calm := s.writes.trend(0), s.writes.trend(1); hot == calm || !strings.HasSuffix(calm, "▁") {
+		t.Errorf("200/s is %q, and 1/s is %q", hot, calm)
 	}
 }

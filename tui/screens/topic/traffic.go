@@ -22,6 +22,7 @@ type writes struct {
 	last    *admin.Snapshot
 	samples map[int32][]traffic.Sample
 	step    time.Duration // of a cell in a row's chart
+	top     float64       // the greatest rate in the charts of all rows, which share their scale
 }
 
 func (w *writes) sample(d *contract.Data, shown []admin.TopicPartition) {
@@ -46,7 +47,10 @@ func (w *writes) sample(d *contract.Data, shown []admin.TopicPartition) {
 			next[p.ID] = traffic.Append(w.samples[p.ID], i.Sample(i.OfPartition(t, p)), keptSamples)
 		}
 	}
-	w.samples = next
+	w.samples, w.top = next, 0
+	for partition := range next {
+		w.top = max(w.top, slices.Max(w.rates(partition)))
+	}
 }
 
 func (w *writes) cell(p *admin.Partition, write statement.Statement) ui.Cell {
@@ -57,16 +61,20 @@ func (w *writes) cell(p *admin.Partition, write statement.Statement) ui.Cell {
 }
 
 func (w *writes) trend(partition int32) string {
-	samples := w.samples[partition]
-	if len(samples) == 0 {
+	if len(w.samples[partition]) == 0 {
 		return ui.Spaces(trendWidth)
 	}
+	return ui.Trend(w.rates(partition), 1.4*w.top, trendWidth) // lower bars keep the rows apart
+}
 
+// rates returns a value for each cell of a chart. The partition must have a sample.
+func (w *writes) rates(partition int32) []float64 {
+	samples := w.samples[partition]
 	end := samples[len(samples)-1].At
 	rates := make([]float64, trendWidth)
 	for i := range rates {
 		to := end.Add(-w.step * time.Duration(trendWidth-1-i))
 		rates[i] = traffic.Mean(samples, to.Add(-w.step), to)
 	}
-	return ui.Trend(rates, 1.4*slices.Max(rates), trendWidth) // lower bars keep the rows apart
+	return rates
 }

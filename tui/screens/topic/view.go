@@ -25,9 +25,8 @@ func (s *Screen) DrawsPrediction() bool { return s.tab == onPartitions }
 // Title implements contract.Screen.
 func (s *Screen) Title(f contract.Frame) (left, right ui.Line) {
 	left = ui.Line{}.Dim("Topics > ").Strong(s.name)
-	if text := s.Filter(); text != "" {
-		shown, all := s.table().Counts()
-		left = left.Add(themes.Accent, "  (/"+text+")").Dim(fmt.Sprintf("[%d of %d]", shown, all))
+	if s.Filter() != "" {
+		left = append(ui.Line{}.Dim("Topics > "), s.table().Heading(s.name)...)
 	}
 	if f.Predicted != nil {
 		return left, ui.Styled(themes.Bad, "if "+human.And(f.Predicted.Nodes)+" is "+f.Predicted.Became)
@@ -74,7 +73,7 @@ func (s *Screen) drawTab(f contract.Frame) string {
 	pane.Title, pane.Note = s.Title(f)
 	if t := s.topic(); t != nil {
 		more := s.describeHidden(f.Height - ui.Border - 1)
-		pane.Footer = append(more, s.sums(t, f.Width-ui.Margin-1-more.Width())...)
+		pane.Footer = append(more, s.sums(&f.Data, t, f.Width-ui.Margin-1-more.Width())...)
 		if s.tab == onConfigs && s.err == nil {
 			return panes.List{Pane: pane, Table: &s.configs, Detail: s.meaning, Reserved: 6}.Draw(f)
 		}
@@ -108,7 +107,20 @@ func (s *Screen) describeHidden(rows int) ui.Line {
 	return nil
 }
 
-func (s *Screen) sums(t *admin.Topic, width int) ui.Line {
+// signs returns the glyphs in the rows around the cursor.
+func (s *Screen) signs(d *contract.Data, t *admin.Topic) wording.Signs {
+	signs := wording.Signs{}
+	for _, id := range s.partitions.InView() {
+		if p := s.partition(id); p != nil {
+			for _, broker := range p.Replicas {
+				signs.Add(d.Replica(t, p, broker))
+			}
+		}
+	}
+	return signs
+}
+
+func (s *Screen) sums(d *contract.Data, t *admin.Topic, width int) ui.Line {
 	sum := t.Totals()
 	minimum := human.Unknown
 	if t.MinISR > 0 {
@@ -128,7 +140,7 @@ func (s *Screen) sums(t *admin.Topic, width int) ui.Line {
 	case s.tab != onPartitions:
 		return ui.FirstFitting(width, sized, uncounted, all, shape)
 	case !s.grid.hasWords:
-		help = wording.Legend(contract.Leads, contract.LeadsSinceFailover, contract.InSync, contract.CatchingUp, contract.Out)
+		help = s.signs(d, t).Legend()
 		help = help.Dim("  [ ] selected")
 		return ui.FirstFitting(width, slices.Concat(help.Gap(3), all), slices.Concat(help.Gap(3), shape), help, shape)
 	}

@@ -19,7 +19,7 @@ func treeColumns() []ui.Column {
 		{Title: "topics", Kind: tabular.Figure, Priority: 2},
 		{Title: "partitions", Kind: tabular.Figure, Priority: 3},
 		{Title: "state", Kind: tabular.Verdict, Ranked: true, Min: 12},
-		{Title: "replica size", Kind: tabular.Figure, Priority: 4, Min: 7},
+		{Title: "replica size", Kind: tabular.Figure, Unit: tabular.Bytes, Priority: 4, Min: 7},
 		{Title: "rate", Kind: tabular.Figure, Priority: 1, Min: 7},
 		{Title: "lag", Kind: tabular.Figure, Priority: 1, Min: 5},
 	}
@@ -32,6 +32,8 @@ const (
 	rateColumn       = 7
 	lagColumn        = 10
 )
+
+const retentionColumn = 11
 
 // leafCells returns the cells of a topic in a branch with some prefix.
 func (m *made) leafCells(prefix string) []ui.Cell {
@@ -73,6 +75,7 @@ func branchCells(label string, topics []*made) []ui.Cell {
 		size, rate sum
 		readers    = use{shown: topics[0].use.shown, whole: topics[0].use.whole}
 		partitions int
+		isHot      bool
 	)
 	for _, one := range topics {
 		own := totalsOf(one.topic)
@@ -84,19 +87,35 @@ func branchCells(label string, topics []*made) []ui.Cell {
 		size.add(float64(own.Size))
 		rate.add(one.topic.PerSecond)
 
-		readers.Groups += one.use.Groups
-		readers.Lag += one.use.Lag
-		readers.IsPartial = readers.IsPartial || one.use.IsPartial
+		readers.add(one.use.TopicLag)
+		isHot = isHot || one.isHot
 	}
 
+	writes := rate.cell(human.Rate, themes.Text)
+	if isHot {
+		writes = wording.MarkOutlier(writes)
+	}
 	return []ui.Cell{
 		{Text: label, Role: themes.Strong},
 		number(int64(len(topics))),
 		number(int64(partitions)),
 		state(all, worst),
 		size.cell(func(bytes float64) string { return human.Bytes(int64(bytes)) }, themes.Dim),
-		rate.cell(human.Rate, themes.Text),
+		writes,
 		readers.lagCell(),
+	}
+}
+
+// add sums the lags of topics. Those without a running group only count while no topic has one.
+func (u *use) add(topic admin.TopicLag) {
+	u.Groups += topic.Groups
+	u.Unknown += topic.Unknown
+	if topic.Running > 0 && u.Running == 0 {
+		u.Lag, u.IsPartial = 0, false
+	}
+	if u.Running += topic.Running; topic.Running > 0 || u.Running == 0 {
+		u.Lag += topic.Lag
+		u.IsPartial = u.IsPartial || topic.IsPartial
 	}
 }
 

@@ -54,10 +54,10 @@ const (
 	configDelay = 2 * time.Second
 )
 
-// showsCleanup reports whether the user has asked for the columns, or sorts by one.
+// showsCleanup reports whether the user has asked for the columns, or sorts or filters by one.
 func (s *Screen) showsCleanup() bool {
 	order := strings.TrimPrefix(s.table.Order(), "-")
-	isAsked := s.cleanups.isWanted || order == retentionTitle || order == policyTitle
+	isAsked := s.cleanups.isWanted || order == retentionTitle || order == policyTitle || s.table.Compares(retentionColumn)
 	return isAsked && s.tree == nil && s.data.Snapshot != nil && !s.data.IsPast
 }
 
@@ -168,7 +168,7 @@ func describeCleanup(t kclient.TopicEntries) cleanup {
 		return c
 	}
 
-	c.retention = ui.Cell{Text: phrases.ConfigWords(retentionTimeConfig, t.Value(retentionTimeConfig)), Order: limit}
+	c.retention = ui.Cell{Text: phrases.ConfigWords(retentionTimeConfig, t.Value(retentionTimeConfig)), Order: limit / 1000}
 	if limit < 0 {
 		c.retention.Order = math.MaxFloat64
 	}

@@ -26,7 +26,7 @@ func (s *Screen) detail(d *panes.Detail) {
 	}
 	addPartitions(d, t)
 	chartLines := max(4, d.Height/4)
-	d.Plot(panes.Named("Writes", human.Rate(t.PerSecond)), chartWidth, chartLines, func(p *panes.Sheet) { s.addWrites(p, t) })
+	d.Plot(panes.Named("Writes", human.Rate(t.PerSecond)), chartWidth, chartLines, func(p *panes.Sheet) { s.addWrites(p, t, d.Hides) })
 	if !d.Snapshot.Large() {
 		addReaders(d, t)
 	}
@@ -50,16 +50,15 @@ func addConfigs(d *panes.Detail, t *admin.Topic) {
 // chartWidth fits beside the partitions in 80 columns.
 const chartWidth = 26
 
-func (s *Screen) addWrites(p *panes.Sheet, t *admin.Topic) {
-	content := t.Holds()
+// addWrites draws the chart, below the figures that a narrow list leaves out.
+func (s *Screen) addWrites(p *panes.Sheet, t *admin.Topic, hides func(column string) bool) {
+	if size := t.Totals().Size; size > 0 && hides("replica size") {
+		p.Note(themes.Text, human.Bytes(size)+" per replica")
+	}
 	if t.IsCompacted() {
-		content = human.Counted(int(t.Totals().Records), "record") + " before compaction"
+		p.Note(themes.Dim, "records are counted before compaction")
 	}
-	if size := t.Totals().Size; size > 0 { // a narrow list has no room for it
-		content = human.Bytes(size) + " per replica, " + content
-	}
-	p.Note(themes.Text, content)
-	if s.showsUsage() {
+	if s.showsUsage() && t.PerSecond <= 0 && (s.tree != nil || hides("last write")) {
 		written, _ := s.usage.of(t, s.data.Now).cells()
 		p.Indented(ui.Line{}.Dim("last write ").Add(written.Role, written.Text))
 	}
@@ -101,7 +100,9 @@ func addPartitions(d *panes.Detail, t *admin.Topic) {
 	}
 
 	var rows []ui.Row
-	for _, p := range ui.Greatest(ui.Pointers(t.Partitions), d.Height, trouble) {
+	median := wording.MedianWrites(t)
+	isHot := func(p *admin.Partition) bool { return wording.HotPartition.StandsOut(p.PerSecond, median) }
+	for _, p := range ui.Greatest(ui.Pointers(t.Partitions), d.Height, func(p *admin.Partition) float64 { return trouble(p, isHot(p)) }) {
 		cells := []ui.Cell{{Text: strconv.Itoa(int(p.ID))}, {Text: admin.NodeName(p.Leader)}}
 		if p.Offline() {
 			cells[1].Role = themes.Bad
@@ -111,7 +112,7 @@ func addPartitions(d *panes.Detail, t *admin.Topic) {
 			records = p.End - p.Start
 		}
 		cells = append(cells, replicaCells(d, t, p, hasDots)...)
-		cells = append(cells, ui.Cell{Text: human.Count(records)}, ui.Cell{Text: human.Rate(p.PerSecond), Role: themes.Dim})
+		cells = append(cells, ui.Cell{Text: human.Count(records)}, wording.Rate(p.PerSecond, isHot(p)))
 		rows = append(rows, ui.Row{Cells: cells})
 	}
 	columns = append(
@@ -139,11 +140,13 @@ func replicaCells(d *panes.Detail, t *admin.Topic, p *admin.Partition, hasDots b
 }
 
 // trouble returns a greater number for a worse problem.
-func trouble(p *admin.Partition) float64 {
+func trouble(p *admin.Partition, isHot bool) float64 {
 	switch {
 	case p.Offline():
-		return 2
+		return 3
 	case p.UnderReplicated():
+		return 2
+	case isHot:
 		return 1
 	}
 	return 0

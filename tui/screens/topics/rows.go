@@ -10,6 +10,7 @@ import (
 	"kdrill/internal/human"
 	"kdrill/themes"
 	"kdrill/tui/contract"
+	"kdrill/tui/shared/wording"
 	"kdrill/tui/widgets/ui"
 )
 
@@ -19,13 +20,15 @@ type made struct {
 	use      use
 	failure  failure
 	cleanup  cleanup
+	isHot    bool
 	row      ui.Row
 	isListed bool      // it is neither internal nor hidden for its health; the filter may still hide it
 	leaf     []ui.Cell // its cells in the tree, nil until they are needed
 }
 
 func (m made) hasFactsOf(other made) bool {
-	return m.topic == other.topic && m.use == other.use && m.failure == other.failure && m.cleanup == other.cleanup
+	return m.topic == other.topic && m.use == other.use && m.failure == other.failure && m.cleanup == other.cleanup &&
+		m.isHot == other.isHot
 }
 
 // spare keeps the memory of older lists for reuse.
@@ -47,6 +50,7 @@ func (s *Screen) fill() {
 	s.hidden = 0
 	s.cleanups.isShown = s.showsCleanup()
 	failing := failures(&s.data)
+	s.hot = wording.FindHotSpots(&s.data).Topics
 	used := s.showsUsage()
 	if used {
 		s.usage.count(s.data.Snapshot)
@@ -56,14 +60,14 @@ func (s *Screen) fill() {
 		for len(before) > 0 && before[0].topic.Name < t.Name {
 			before = before[1:]
 		}
-		one := made{topic: t, failure: failing[t.Name], cleanup: s.cleanups.of(t.Name)}
+		one := made{topic: t, failure: failing[t.Name], cleanup: s.cleanups.of(t.Name), isHot: s.hot[t.Name]}
 		if used {
 			one.use = s.usage.of(t, s.data.Now)
 		}
 		if len(before) > 0 && before[0].hasFactsOf(one) {
 			one.row, one.leaf = before[0].row, before[0].leaf
 		} else {
-			one.row = row(t, one.use, one.failure, one.cleanup)
+			one.row = one.newRow()
 		}
 		switch {
 		case t.Internal && !s.internal && !s.faults:
@@ -87,7 +91,8 @@ func (s *Screen) fill() {
 // stateColumn is the index of the state. Its order is negative for a problem.
 const stateColumn = 4
 
-func row(t *admin.Topic, u use, f failure, c cleanup) ui.Row {
+func (m *made) newRow() ui.Row {
+	t, u, f, c := m.topic, m.use, m.failure, m.cleanup
 	written, read := u.cells()
 	sum := totalsOf(t)
 	name := ui.Cell{Text: t.Name}
@@ -102,7 +107,7 @@ func row(t *admin.Topic, u use, f failure, c cleanup) ui.Row {
 		state(sum, f),
 		number(sum.Records),
 		{Text: human.Bytes(sum.Size), Role: themes.Dim, Order: float64(sum.Size)},
-		{Text: human.Rate(t.PerSecond), Order: t.PerSecond},
+		wording.Rate(t.PerSecond, m.isHot),
 		written,
 		read,
 		u.lagCell(),

@@ -8,6 +8,7 @@ package topics
 
 import (
 	"errors"
+	"maps"
 	"slices"
 
 	"kdrill/admin"
@@ -30,6 +31,7 @@ type Screen struct {
 	rows     []made
 	spare    spare
 	usage    usage
+	hot      map[string]bool
 	cleanups cleanups
 	hidden   int    // the number of internal topics that are not shown
 	internal bool   // internal topics are shown
@@ -75,12 +77,12 @@ func New() *Screen {
 		ui.Column{Title: "min ISR", Kind: tabular.Figure, Priority: 7},
 		ui.Column{Title: "state", Kind: tabular.Verdict, Ranked: true, Min: 12, Watch: true},
 		ui.Column{Title: "records", Kind: tabular.Figure, Priority: 4, Min: 9},
-		ui.Column{Title: "replica size", Kind: tabular.Figure, Priority: 6, Min: 7},
+		ui.Column{Title: "replica size", Kind: tabular.Figure, Unit: tabular.Bytes, Priority: 6, Min: 7},
 		ui.Column{Title: "rate", Kind: tabular.Figure, Priority: 2, Min: 7},
-		ui.Column{Title: "last write", Kind: tabular.Figure, Priority: usagePriority},
-		ui.Column{Title: "read by", Kind: tabular.Figure, Min: 8, Priority: usagePriority},
+		ui.Column{Title: "last write", Kind: tabular.Figure, Unit: tabular.Seconds, Priority: usagePriority},
+		ui.Column{Title: "read by", Kind: tabular.Figure, Unit: tabular.Rank, Min: 8, Priority: usagePriority},
 		ui.Column{Title: "lag", Kind: tabular.Figure, Min: 5, Priority: 2},
-		ui.Column{Title: retentionTitle, Kind: tabular.Figure, Priority: 1},
+		ui.Column{Title: retentionTitle, Kind: tabular.Figure, Unit: tabular.Seconds, Priority: 1},
 		ui.Column{Title: policyTitle, Priority: 1},
 	)}
 	s.table.Marks, s.table.Ranked = true, true
@@ -277,6 +279,7 @@ func (s *Screen) onData(d contract.Data) []ui.Request {
 	showed := s.showsUsage()
 	s.data = d
 	same = same && s.cleanups.isShown == s.showsCleanup()
+	same = same && maps.Equal(s.hot, wording.FindHotSpots(&s.data).Topics)
 	if same && len(s.rows) > 0 && !showed && !s.showsUsage() {
 		s.shown().SetRows(s.shown().Rows(), d.Now, d.Page)
 		return nil

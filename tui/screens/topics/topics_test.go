@@ -207,7 +207,7 @@ func TestARowIsRenewedWithItsTopicAndItsReaders(t *testing.T) {
 	read := *s
 	read.Groups = []admin.Group{{ID: "g", Partitions: []admin.GroupLag{{Topic: "b", Committed: 40100, End: 40112, Lag: 12}}}}
 	u.sees(&read)
-	u.shows("0/s ? 1 group 12")
+	u.shows("0/s ? 1 group idle? 12")
 
 	grown := read
 	grown.Topics = []*admin.Topic{uitest.Topic("b", 2, 3, false)}
@@ -217,13 +217,13 @@ func TestARowIsRenewedWithItsTopicAndItsReaders(t *testing.T) {
 
 func TestReadersAndTheirLagAreNotClaimedWithoutEvidence(t *testing.T) {
 	for want, u := range map[string]use{
-		"none -":       {whole: true},
-		"? ?":          {},
-		"2 groups 7":   {whole: true, TopicLag: admin.TopicLag{Groups: 2, Running: 1, Lag: 7}},
-		"2 groups 7+":  {whole: true, TopicLag: admin.TopicLag{Groups: 2, Running: 1, Lag: 7, IsPartial: true}},
-		"1 group 7+":   {TopicLag: admin.TopicLag{Groups: 1, Unknown: 1, Lag: 7}},
-		"1 stopped ?":  {TopicLag: admin.TopicLag{Groups: 1}},
-		"2 stopped 70": {whole: true, TopicLag: admin.TopicLag{Groups: 2, Lag: 70}},
+		"none -":            {whole: true},
+		"? ?":               {},
+		"2 groups 7":        {whole: true, TopicLag: admin.TopicLag{Groups: 2, Running: 1, Lag: 7}},
+		"2 groups 7+":       {whole: true, TopicLag: admin.TopicLag{Groups: 2, Running: 1, Lag: 7, IsPartial: true}},
+		"1 group idle? 7+":  {TopicLag: admin.TopicLag{Groups: 1, Unknown: 1, Lag: 7}},
+		"1 stopped ?":       {TopicLag: admin.TopicLag{Groups: 1}},
+		"2 stopped idle 70": {whole: true, TopicLag: admin.TopicLag{Groups: 2, Lag: 70}},
 	} {
 		u.shown = true
 		if _, read := u.cells(); read.Text+" "+u.lagCell().Text != want {
@@ -389,7 +389,7 @@ func TestABranchSumsUpItsTopics(t *testing.T) {
 	}
 	u := opens(t, New(), s)
 	u.presses("v")
-	u.shows("a. 4 4 2 below min ISR 25 MB 12/s 9", "b. 2 2 1 offline 12 MB 3.0/s+ 70", "c. 2 2 in sync 12 MB ? 8+")
+	u.shows("a. 4 4 2 below min ISR 25 MB 12/s idle? 9", "b. 2 2 1 offline 12 MB 3.0/s+ idle? 70", "c. 2 2 in sync 12 MB ? idle? 8+")
 	u.shows("a.2 7.0/s", "billing 9")
 	u.lacks("elsewhere")
 	u.lacks("a.3")
@@ -450,7 +450,7 @@ func TestTheListFollowsItsTopics(t *testing.T) {
 
 func TestUnknownFiguresAreNotZero(t *testing.T) {
 	topic := &admin.Topic{Name: "orders", Partitions: []admin.Partition{{Leader: 1, Replicas: []int32{1}, ISR: []int32{1}, End: 50}}}
-	cells := row(topic, use{}, failure{}, cleanup{}).Cells
+	cells := (&made{topic: topic}).newRow().Cells
 	const minISRColumn = 3
 	if minISR := cells[minISRColumn]; minISR.Text != human.Unknown || minISR.Role != themes.Faint {
 		t.Errorf("min ISR: %+v", minISR)

@@ -42,7 +42,8 @@ const (
 // showsUsage reports whether the screen reads the usage. In a large cluster, that costs the brokers too much to do it
 // unasked.
 func (s *Screen) showsUsage() bool {
-	return s.data.Snapshot != nil && !s.data.IsPast && (s.usage.wanted || !s.data.Snapshot.Large())
+	isAsked := s.usage.wanted || s.table.Compares(lagColumn) || s.table.Compares(readersColumn-1)
+	return s.data.Snapshot != nil && !s.data.IsPast && (isAsked || !s.data.Snapshot.Large())
 }
 
 // askUsage requests the last writes if they are due.
@@ -182,7 +183,7 @@ func (u use) cells() (written, read ui.Cell) {
 	return written, read
 }
 
-// lagCell returns the lag of the slowest running reader, or else of the slowest group. It may be a lower limit.
+// lagCell returns the lag of the slowest running reader. Without one, it marks the lag of the slowest group. It may be a lower limit.
 func (u use) lagCell() ui.Cell {
 	isExact := u.whole && !u.IsPartial
 	switch {
@@ -190,12 +191,19 @@ func (u use) lagCell() ui.Cell {
 		return ui.Cell{}
 	case u.Groups == 0 && isExact:
 		return ui.Cell{Text: "-", Role: themes.Faint, Order: -1}
-	case isExact:
-		return ui.Cell{Text: human.Count(u.Lag), Order: float64(u.Lag)}
-	case u.Lag > 0:
-		return ui.Cell{Text: human.Count(u.Lag) + "+", Order: float64(u.Lag)}
+	case u.Lag <= 0 && !isExact:
+		return ui.Cell{Text: human.Unknown, Role: themes.Faint, Order: -1}
 	}
-	return ui.Cell{Text: human.Unknown, Role: themes.Faint, Order: -1}
+
+	cell := ui.Cell{Text: human.AtLeast(u.Lag, isExact), Order: float64(u.Lag), IsLowerLimit: !isExact}
+	switch {
+	case u.Running > 0, u.Lag == 0:
+	case u.Unknown > 0:
+		cell.Text, cell.Role = "idle? "+cell.Text, themes.Dim
+	default:
+		cell.Text, cell.Role = "idle "+cell.Text, themes.Dim
+	}
+	return cell
 }
 
 // readersColumn is the index of the readers.

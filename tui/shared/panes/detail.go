@@ -14,7 +14,8 @@ import (
 // down, like words. Those without room are left out. Its frame is the whole screen.
 type Detail struct {
 	contract.Frame
-	Cut      [][2]string // titles and whole values of the cells that are cut in the selected row
+	Cut      [][2]string             // titles and whole values of the cells that are cut in the selected row
+	Hides    func(title string) bool // whether the selected row lacks a column's value, or a part of it
 	sections []section
 }
 

@@ -7,6 +7,7 @@ import (
 	"kdrill/internal/human"
 	"kdrill/themes"
 	"kdrill/tui/shared/wording"
+	"kdrill/tui/widgets/abbrev"
 	"kdrill/tui/widgets/ui"
 )
 
@@ -46,7 +47,12 @@ func SameEvents(a, b []admin.Event) bool {
 // Latest adds a pane with the recent events that match, the newest first.
 func (d *Detail) Latest(meant func(admin.Event) bool) {
 	const usualLines = 4
-	d.Chart(ui.Titled("Latest events"), WidePane, usualLines, func(p *Sheet) {
+	d.LatestIn(WidePane, usualLines, meant)
+}
+
+// LatestIn is [Detail.Latest] for a pane that needs some width, and asks for some lines.
+func (d *Detail) LatestIn(width, lines int, meant func(admin.Event) bool) {
+	d.Chart(ui.Titled("Latest events"), width, lines, func(p *Sheet) {
 		p.LatestLines("No events seen.", RecentOf(p.Events, meant))
 	})
 }
@@ -90,6 +96,9 @@ func (p *Sheet) LatestLines(none string, r Recent) {
 			room := p.Width - line.Width() - len(" 100 older events ")
 			if note, fits := human.FirstClauses(t.Note, func(text string) bool { return ui.Width(text) <= room }); fits {
 				line = line.Add(themes.Faint, note)
+				if note != t.Note {
+					line = line.Add(themes.Faint, " "+abbrev.Mark)
+				}
 			}
 		}
 		if p.Left() == 1 && i > 0 {

@@ -44,6 +44,7 @@ func (l List) Draw(f contract.Frame) string {
 		return l.drawTable(f)
 	}
 	detail := &Detail{Frame: f, Cut: l.Table.Cut(width - ui.Border)}
+	detail.Hides = func(title string) bool { return l.Table.Hides(title, width-ui.Border) }
 	l.Detail(detail)
 	if len(detail.sections) == 0 {
 		return l.drawTable(f)

@@ -31,53 +31,41 @@ func (c *LossCache) describe(s *admin.Snapshot, nodes ...admin.Missing) []ui.Spa
 	return effects
 }
 
-// Losses adds a pane with the effect of losing a serving node, its host and its rack.
-func (d *Detail) Losses(cache *LossCache, name string, node admin.Missing) {
+// Losses returns the impact of losing a node that works, its host and its rack. A low screen has no room for it.
+func (d *Detail) Losses(cache *LossCache, name string, node admin.Missing) (facts []Fact) {
 	s := d.Snapshot
 	isKnown := s != nil && s.Problem == "" && len(s.WhyUnread(admin.UnreadTopics)) == 0
 	if !isKnown || !d.IsTall() {
-		return
+		return nil
 	}
-	names := []string{name}
-	effects := [][]ui.Span{cache.describe(s, node)}
+
+	add := func(label string, nodes ...admin.Missing) {
+		for _, effect := range cache.describe(s, nodes...) {
+			facts = append(facts, Fact{label, effect})
+			label = ""
+		}
+	}
+	add("if it fails", node)
 	for _, domain := range slices.Backward(d.DomainsOf(name)) {
 		isDown := func(m admin.Missing) bool { return m.Broker && !s.Serves(m.ID) }
 		if nodes := slices.DeleteFunc(domain.Nodes(), isDown); len(nodes) > 1 {
-			names = append(names, d.nameLoss(domain, name))
-			effects = append(effects, cache.describe(s, nodes...))
+			kind, _, _ := strings.Cut(domain.String(), " ")
+			add("if "+kind+" fails", nodes...)
 		}
 	}
-	if len(names) > 1 {
-		names[0] += " alone"
-	}
-	pane := ui.Titled("If it fails now")
 	if slices.Contains(s.Hidden, admin.HiddenTopics) {
-		pane.Note = ui.Styled(themes.Dim, "without hidden topics")
+		facts = append(facts, Fact{Value: ui.Span{Role: themes.Dim, Text: "without hidden topics"}})
 	}
-	d.Text(pane, MediumPane, func(p *Sheet) {
-		const maxName = 30
-		width := min(ui.Width(slices.MaxFunc(names, func(a, b string) int { return len(a) - len(b) })), maxName)
-		for i, label := range names {
-			for _, effect := range effects[i] {
-				p.Fact(ui.Fit(label, width, false), effect.Text, effect.Role)
-				label = ""
-			}
-		}
-	})
+	return facts
 }
 
 func describeLoss(s *admin.Snapshot, nodes ...admin.Missing) (effects []ui.Span) {
 	add := func(role themes.Role, text string) { effects = append(effects, ui.Span{Role: role, Text: text}) }
 	loss := predict.Lose(s, nodes...)
 	var cost predict.Cost
-	ownMoves := 0 // the lists of nodes count no internal topics
 	for _, t := range s.Topics {
-		before := cost.Moves
 		for i := range t.Partitions {
 			cost.Add(t, &t.Partitions[i], loss.Effect(t, &t.Partitions[i]))
-		}
-		if !t.Internal {
-			ownMoves += cost.Moves - before
 		}
 	}
 	switch {
@@ -86,7 +74,7 @@ func describeLoss(s *admin.Snapshot, nodes ...admin.Missing) (effects []ui.Span)
 	case cost.Unknown > 0:
 		add(themes.Warn, "unknown for "+human.Plural(cost.Unknown, "partition"))
 	case len(loss.Brokers) > 0:
-		add(themes.Text, human.Plural(ownMoves, "leader change")+"; no partition goes offline")
+		add(themes.Text, human.Plural(cost.Moves, "leader change")+", nothing offline")
 	}
 	switch q := loss.Quorum; {
 	case q == nil && len(nodes) > len(loss.Brokers):
@@ -101,22 +89,12 @@ func describeLoss(s *admin.Snapshot, nodes ...admin.Missing) (effects []ui.Span)
 }
 
 // VoterLosses is [Detail.Losses] for a ZooKeeper node or a member of a KRaft quorum.
-func (d *Detail) VoterLosses(cache *LossCache, name string, c admin.Coordinator) {
+func (d *Detail) VoterLosses(cache *LossCache, name string, c admin.Coordinator) []Fact {
 	switch {
 	case c.Role == "" || c.Error != "":
+		return nil
 	case d.Snapshot.Mode == admin.ModeKRaft:
-		d.Losses(cache, name, admin.Missing{ID: c.ID})
-	default:
-		d.Losses(cache, name, admin.Missing{ID: -1, Address: c.Address})
+		return d.Losses(cache, name, admin.Missing{ID: c.ID})
 	}
-}
-
-// nameLoss names the host or rack of a node. All hosts of a local cluster have one address, so it names their other node.
-func (d *Detail) nameLoss(domain predict.Domain, node string) string {
-	kind, _, _ := strings.Cut(domain.String(), " ")
-	others := slices.DeleteFunc(domain.Names(), func(name string) bool { return name == node })
-	if kind == "host" && d.IsLocal() && len(others) == 1 {
-		return "together with " + others[0]
-	}
-	return "with its whole " + kind
+	return d.Losses(cache, name, admin.Missing{ID: -1, Address: c.Address})
 }

@@ -86,7 +86,7 @@ const UsualLag = 20
 func (p *Sheet) AddLag(group string) {
 	const leastLines = 4
 	if period := p.LagPeriod(group); period > 0 && p.Left() >= leastLines {
-		p.Head(ui.Styled(themes.Faint, "peak lag of "+group))
+		p.Head(ui.Styled(themes.Faint, "lag of "+group))
 		p.PlotLag(group)
 	}
 }

@@ -53,12 +53,30 @@ func (p *Sheet) Head(title ui.Line) {
 	p.Lines(append(ui.Line{}.Gap(ui.Indent), title...))
 }
 
+// FactIndent is the number of cells in a line of [Sheet.Fact] that its value cannot use, unless its name is long.
+const FactIndent = factName + ui.Indent + 1
+
+const factName = 17
+
 // Fact adds a value with its name, unless the value is empty.
 func (p *Sheet) Fact(name, value string, role themes.Role) {
-	width := max(17, ui.Width(name)+2)
+	width := max(factName, ui.Width(name)+2)
 	for _, l := range ui.Wrap(role, value, max(p.Width-width-ui.Indent-1, 12)) {
 		p.Lines(append(ui.Line{}.Gap(ui.Indent).Dim(ui.Fit(name, width, false)), l...))
 		name = ""
+	}
+}
+
+// Fact is a value with its name.
+type Fact struct {
+	Name  string // empty for a further value of the fact before
+	Value ui.Span
+}
+
+// Facts adds values with their names.
+func (p *Sheet) Facts(all []Fact) {
+	for _, f := range all {
+		p.Fact(f.Name, f.Value.Text, f.Value.Role)
 	}
 }
 

@@ -49,7 +49,7 @@ func ReaderColumns() []ui.Column {
 		{Title: "state", Min: StateWidth, Priority: 3, Watch: true},
 		{Title: "members", Kind: tabular.Figure, Priority: 4},
 		{Title: "lag", Kind: tabular.Figure, Min: 7},
-		{Title: "trend", Kind: tabular.Verdict, Min: len(Measuring)},
+		{Title: "trend", Kind: tabular.Verdict, Min: len("no traffic")},
 		{Title: "read rate", Kind: tabular.Figure, Priority: 1},
 	}
 }
@@ -102,7 +102,7 @@ func MemberNames(g *admin.Group) map[string]string {
 // Trend returns a cell that describes how a lag changes.
 func Trend(o predict.Outlook) ui.Cell {
 	words, isWorse := o.Words()
-	return trendCell(o.Trend, o.Lag, words, isWorse)
+	return trendCell(o.Trend, words, isWorse)
 }
 
 // ShortTrend is [Trend] for a narrow column.
@@ -111,17 +111,11 @@ func ShortTrend(o predict.Outlook) ui.Cell {
 	if word == predict.BlockedLag {
 		word = "open txn"
 	}
-	return trendCell(o.Trend, o.Lag, word, isWorse)
+	return trendCell(o.Trend, word, isWorse)
 }
 
-// Measuring is the trend of a known lag that was observed too briefly.
-const Measuring = "measuring"
-
-func trendCell(t admin.Trend, lag int64, words string, isWorse bool) ui.Cell {
-	switch {
-	case words == human.Unknown && lag >= 0:
-		words = Measuring
-	case words == predict.SteadyLag: // beside "keeps up", it would sound as good
+func trendCell(t admin.Trend, words string, isWorse bool) ui.Cell {
+	if words == predict.SteadyLag { // beside "keeps up", it would sound as good
 		words = "stays behind"
 	}
 	c := ui.Cell{Text: words, Role: themes.Dim, Order: t.Change}

@@ -18,7 +18,7 @@ func RecordAt(at admin.Position) records.Spec {
 
 // RecordLine returns the offset, the key and the beginning of the value of a record.
 func RecordLine(r *records.Record) ui.Line {
-	const mostKey, mostValue = 40, 300
+	const mostKey, mostValue = 80, 600
 	shown := func(text string, cells int) string {
 		return ui.Cut(ui.Clean(text[:min(len(text), 8*cells)]), cells, true)
 	}

@@ -18,9 +18,9 @@ func logDirs() *inspect.List {
 			{Title: "directory", Kind: tabular.Name, Fill: true},
 			{Title: "state"},
 			{Title: "replicas", Kind: tabular.Figure, Priority: 2},
-			{Title: "size", Kind: tabular.Figure},
-			{Title: "usable", Kind: tabular.Figure},
-			{Title: "of", Kind: tabular.Figure, Priority: 1},
+			{Title: "size", Kind: tabular.Figure, Unit: tabular.Bytes},
+			{Title: "usable", Kind: tabular.Figure, Unit: tabular.Bytes},
+			{Title: "of", Kind: tabular.Figure, Unit: tabular.Bytes, Priority: 1},
 			{Title: "moving here", Kind: tabular.Figure, Priority: 3},
 		},
 		Rows: []inspect.Row{

@@ -94,7 +94,7 @@ var (
 	badHealth    = regexp.MustCompile(`\b(degraded|broken|unreachable|login refused|another cluster answers)\b.*`)
 	urgentCount  = regexp.MustCompile(`\d+ urgent.*`)
 	findingLine  = regexp.MustCompile(`[┃│|#][ >]+(URGENT|risk) +(\S+) +(?:([A-Za-z]+): )?([^┃│|#]*?)(?:  |[┃│|#])`)
-	overviewPane = regexp.MustCompile(`(?m)^\S+ (Attention|All findings)`)
+	overviewPane = regexp.MustCompile(`(?m)^\S+ (Problems|All problems)`)
 )
 
 // readClaims returns the claims on a screen of the console about the named cluster.
