@@ -12,6 +12,7 @@ import (
 
 	tea "charm.land/bubbletea/v2"
 
+	"kdrill/cluster/fault/recovery"
 	"kdrill/cluster/recording"
 	"kdrill/tui"
 	"kdrill/tui/backend"
@@ -185,5 +186,22 @@ func recordedMoments(t *testing.T, path string) (all []recording.Past) {
 		t.Fatal(err)
 	}
 	slices.Reverse(all)
+
+	var supervisor recovery.Ledger // of today, whose status has the records
+	sent := 0
+	for i := range all {
+		m := &all[i]
+		if m.Status == nil {
+			continue
+		}
+		for ; sent < len(m.Events); sent++ {
+			supervisor.Update(recovery.Evidence{Event: &m.Events[sent], Status: m.Status})
+		}
+		supervisor.Update(recovery.Evidence{Snapshot: m.Snapshot, Status: m.Status})
+		m.Status = new(*m.Status)
+		if err := supervisor.Story().Publish(m.Status); err != nil {
+			t.Fatal(err)
+		}
+	}
 	return all
 }

@@ -44,3 +44,20 @@ func (p *Player) addAnswers(ctx context.Context) {
 		}
 	})
 }
+
+// Faults returns the records of the case. Until it has those of the supervisor, they are what its timeline and its answers show.
+func (c *Case) Faults() recovery.Story {
+	if !c.Story.IsZero() {
+		return c.Story
+	}
+
+	story := recovery.Between(recovery.FromEvents(c.Timeline), time.Time{}, time.Time{})
+	left := c.Answers // a case may repeat a fault
+	for i := range story.Records {
+		r := &story.Records[i]
+		if at := slices.IndexFunc(left, func(a Answer) bool { return a.Fault == r.What() }); at >= 0 {
+			r.Saved, left = left[at].Text, left[at+1:]
+		}
+	}
+	return story
+}

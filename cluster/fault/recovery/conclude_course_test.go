@@ -61,7 +61,7 @@ func TestTheCourseOfAFault(t *testing.T) {
 		},
 		"in sync": {
 			of(cluster.Stop, "broker-1", Times{Exited: s, Detected: s, Returned: 5 * s, InSync: 9 * s}, ended),
-			"away for 5.0 s, in sync 4.0 s later",
+			"away for 4.0 s, in sync 4.0 s later",
 		},
 		"a short pause": {
 			broker(cluster.Pause, Times{Resumed: s, Unnoticed: true}), "no failover: back after 1.0 s",

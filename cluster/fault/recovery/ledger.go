@@ -37,8 +37,11 @@ type Ledger struct {
 	commits     []*commitWatch
 	groupEvents []admin.Event
 	noQuorum    []Period
-	told        Story // by the last call of [Ledger.Story]
-	isFinished  bool  // it follows the cluster no longer
+	isFinished  bool // it follows the cluster no longer
+
+	told         Story          // by the last call of [Ledger.Story]
+	shared       outage.History // from which its shares are
+	hasNewEvents bool
 
 	ended []Story       // see [Ledger.Ended]
 	news  []admin.Event // of the running update
@@ -92,6 +95,7 @@ func (l *Ledger) report(e admin.Event) { l.news = append(l.news, e) }
 func (l *Ledger) hasOpenFault() bool { return slices.ContainsFunc(l.clocks, (*Clock).Open) }
 
 func (l *Ledger) addEvent(e admin.Event, status *cluster.Status) {
+	l.hasNewEvents = true
 	if l.last == nil {
 		l.asOf = later(l.asOf, e.At)
 	}

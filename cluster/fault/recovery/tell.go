@@ -41,35 +41,57 @@ func Tell(clocks []Clock, outages outage.History, events []admin.Event, asOf tim
 
 // tell gives each command its share of all that has happened. In the last version of a story, nothing stays open.
 func (l *Ledger) tell(isLast bool) Story {
-	s := Story{Records: l.records()}
-	s.Outages = l.divide(s.Records)
-	var cutShort []bool
-	if isLast {
+	s := Story{Records: l.records(), Outages: l.told.Outages}
+	if !isLast && l.hasSameShares(s.Records) { // a dead rack has many partitions
 		for i := range s.Records {
-			cutShort = append(cutShort, len(s.Records[i].shareOf(s.Outages).Open().Spans) > 0)
+			r, before := &s.Records[i], &l.told.Records[i]
+			r.Answer, r.Waits, r.Groups = before.Answer, before.Waits, before.Groups
 		}
+	} else {
+		l.share(&s, isLast)
+	}
+
+	for i := range s.Records {
+		r := &s.Records[i]
+		r.NoQuorum = slices.DeleteFunc(slices.Clone(l.noQuorum), func(p Period) bool { return !p.overlaps(r.Fault.At, r.OverAt) })
+		for n := range r.Clocks {
+			r.Clocks[n].Answer = r.Answer
+		}
+	}
+	s.giveStandstills(l.flows.standstills, isLast)
+	return s.KnownUntil(l.asOf)
+}
+
+// hasSameShares reports whether the outages, waits and groups of the last story still hold for some records.
+func (l *Ledger) hasSameShares(records []Record) bool {
+	isSame := func(r, before Record) bool {
+		isRevised := !before.Open() && before.AsOf.Sub(before.OverAt) < RevisedFor
+		return !isRevised && r.Cause().Equal(before.Cause()) && r.Times == before.Times && r.Idleness == before.Idleness
+	}
+	return !l.hasNewEvents && l.outages.HasSameAnswers(l.shared) && slices.EqualFunc(records, l.told.Records, isSame)
+}
+
+// share divides the outages, the waits and the costs for groups among the records.
+func (l *Ledger) share(s *Story, isLast bool) {
+	l.shared, l.hasNewEvents = l.outages.History, false
+	s.Outages = l.divide(s.Records)
+	if isLast && !slices.ContainsFunc(s.Records, func(r Record) bool { return r.Abandoned != "" }) {
+		s.Outages = s.Outages.AtRecovery()
+	}
+	cutShort := s.Outages.Where(func(span *outage.Span) bool { return isLast && span.IsOpen() })
+	if isLast {
 		s.Outages = s.Outages.EndedAt(l.asOf)
 	}
 
 	for i := range s.Records {
 		r := &s.Records[i]
-		r.Outages = r.shareOf(s.Outages)
-		r.Groups = r.groupsIn(l.groupEvents)
-		r.NoQuorum = slices.DeleteFunc(slices.Clone(l.noQuorum), func(p Period) bool { return !p.overlaps(r.Fault.At, r.OverAt) })
-	}
-	for i := range s.Records {
-		r := &s.Records[i]
+		r.Outages, r.Groups = r.shareOf(s.Outages), r.groupsIn(l.groupEvents)
 		if !r.isFinal {
 			r.Answer = s.answerTo(r)
-			r.Answer.Worst.IsAtLeast = r.Answer.Worst.IsAtLeast || isLast && cutShort[i] && r.Answer.HasOutage()
-		}
-		for n := range r.Clocks {
-			r.Clocks[n].Answer = r.Answer
+			r.Answer.Worst.IsAtLeast = r.Answer.Worst.IsAtLeast || r.Answer.HasOutage() && len(cutShort.OfFault(r.Cause()).Spans) > 0
 		}
 	}
 	s.giveWaits(l.waits.explained(s.Outages, l.asOf, isLast))
-	s.giveStandstills(l.flows.standstills, isLast)
-	return s.KnownUntil(l.asOf)
 }
 
 // divide returns the outages since the first fault, each with its cause.

@@ -375,8 +375,7 @@ func TestBrokerLeavesAttachedCluster(t *testing.T) {
 			s.partition(1, 30.9, 2, 2, 3, 1)
 			s.partition(2, 30.9, 3, 3, 2, 1)
 		})
-		const want = "30.9 s: when it failed is unknown, and so is the waiting time of clients; " +
-			"away for 30.0 s, in sync 900 ms later"
+		const want = "30.9 s: away for at least 30.0 s, in sync 900 ms later"
 		if s.recovery("broker-1") != want {
 			t.Errorf("%q, want %q", s.recovery("broker-1"), want)
 		}

@@ -26,7 +26,7 @@ func ChartOf(told recovery.Story, events []admin.Event, until time.Time) *Chart 
 func ReportChart(c play.Case, now time.Time) (lines [][]report.Cells) {
 	const maxLines = 24
 	_, until := c.Span(now)
-	chart := ChartOf(c.Story, c.Timeline, until)
+	chart := ChartOf(c.Faults(), c.Timeline, until)
 	if chart == nil {
 		return nil
 	}

@@ -27,9 +27,12 @@ func (d *Detail) caseChart(title string, c play.Case, hasAnswers bool) {
 		pane.Note = ui.Styled(themes.Dim, c.Steps[last].Text)
 	}
 	began, until := c.Span(d.Now)
-	chart := failover.ChartOf(c.Story, c.Timeline, until)
-	if chart == nil && !c.Began.IsZero() { // it gets its records at its end
+	var chart *failover.Chart
+	if c.Story.IsZero() && d.ShowsDrill && !c.Began.IsZero() { // it runs on this cluster
 		chart = d.ChartBetween(began, c.Ended)
+	}
+	if chart == nil {
+		chart = failover.ChartOf(c.Faults(), c.Timeline, until)
 	}
 	if chart == nil {
 		d.Chart(pane, WidePane, 1, func(p *Sheet) { p.Note(themes.Dim, "No fault has happened.") })
