@@ -25,6 +25,8 @@ type TruncateTopics struct {
 	Topics []string
 
 	ends map[string]map[int32]int64 // by topic and partition: only records before these offsets are deleted
+	// compacted has the topics that are only compacted, each with its own values of [deletable].
+	compacted map[string]map[string]string
 }
 
 // Line implements Operation.
@@ -60,6 +62,7 @@ func (o TruncateTopics) Plan(s *admin.Snapshot) (Plan, error) {
 	if len(emptied) > 0 {
 		plan.describeLosses(s, emptied, "This permanently deletes the records, even if consumer groups have not read them yet.")
 	}
+	o.describeCompacted(&plan)
 	plan.basis.bound = o
 	plan.basis.whenBusy = "Records are still being written: those that arrive from now on stay."
 	return plan, nil
@@ -78,22 +81,6 @@ func endsOf(t *admin.Topic) map[int32]int64 {
 
 var errCompacted = errors.New("the topic is compacted, and Kafka can only truncate topics with cleanup.policy=delete")
 
-// CheckNow implements Checked. A user who may not read the configs learns of a compacted topic from its leaders.
-func (o TruncateTopics) CheckNow(ctx context.Context, c *kclient.Client) error {
-	resp, err := c.DescribeConfigs(ctx, o.Topics, cleanupPolicy)
-	if err != nil {
-		return nil
-	}
-	for _, r := range resp.Resources {
-		for _, config := range r.Configs {
-			if config.Name == cleanupPolicy && config.Value != nil && *config.Value == "compact" {
-				return fmt.Errorf("truncate topic %s: %w", r.ResourceName, errCompacted)
-			}
-		}
-	}
-	return nil
-}
-
 // keptRecords reports whether a topic may have records that arrived after the plan was made.
 func (o TruncateTopics) keptRecords(ctx context.Context, c *kclient.Client) bool {
 	s, err := observe.Once(ctx, c, interestInTopics(o.Topics))
@@ -102,7 +89,12 @@ func (o TruncateTopics) keptRecords(ctx context.Context, c *kclient.Client) bool
 
 // Do implements Operation.
 func (o TruncateTopics) Do(ctx context.Context, c *kclient.Client) (string, error) {
-	if err := each(o.Topics, func(name string) error { return truncate(ctx, c, name, o.ends[name]) }); err != nil {
+	if o.ends == nil { // no plan has bound it
+		if err := o.findCompacted(ctx, c); err != nil {
+			return "", err
+		}
+	}
+	if err := each(o.Topics, func(name string) error { return o.empty(ctx, c, name) }); err != nil {
 		return "", err
 	}
 	if o.ends != nil && o.keptRecords(ctx, c) {
@@ -121,15 +113,17 @@ type truncation struct {
 	topic string
 	ends  map[int32]int64 // by partition: all records before this offset are deleted
 	empty map[int32]bool  // finished partitions
+
+	hasNewPolicy bool // a leader may not know yet that it may delete records
 }
 
 // leaderTimeout is how long a leader waits for its followers. It is short, because Apache's brokers wait for the whole
 // time even after they have lost the leadership.
 const leaderTimeout = 3 * time.Second
 
-func truncate(ctx context.Context, c *kclient.Client, topic string, ends map[int32]int64) error {
-	t := &truncation{c: c, topic: topic, ends: map[int32]int64{}, empty: map[int32]bool{}}
-	maps.Copy(t.ends, ends)
+func (o TruncateTopics) truncate(ctx context.Context, c *kclient.Client, topic string) error {
+	t := &truncation{c: c, topic: topic, ends: map[int32]int64{}, empty: map[int32]bool{}, hasNewPolicy: o.compacted[topic] != nil}
+	maps.Copy(t.ends, o.ends[topic])
 	again := time.NewTicker(100 * time.Millisecond)
 	defer again.Stop()
 	for begun := time.Now(); ; {
@@ -247,6 +241,8 @@ func (t *truncation) judge(p kmsg.DeleteRecordsResponseTopicPartition) error {
 		return nil
 	case errors.Is(code, kerr.RequestTimedOut):
 		return passingError{fmt.Errorf("the leader of %s/%d deleted the records, but some replicas have not done so yet", t.topic, p.Partition)}
+	case errors.Is(code, kerr.PolicyViolation) && t.hasNewPolicy:
+		return passingError{errCompacted}
 	case errors.Is(code, kerr.PolicyViolation):
 		return errCompacted
 	case errors.Is(code, kerr.OffsetOutOfRange): // the new leader has fewer records: read its end again

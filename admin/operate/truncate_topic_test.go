@@ -1,6 +1,8 @@
 package operate
 
 import (
+	"cmp"
+	"maps"
 	"slices"
 	"strings"
 	"testing"
@@ -10,6 +12,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"kdrill/admin/records"
 	"kdrill/internal/testkit/parallel"
 )
 
@@ -75,5 +78,44 @@ func TestACompactedTopicIsNotTruncated(t *testing.T) {
 	_, err := TruncateTopics{Topics: []string{"orders"}}.Do(t.Context(), c)
 	if err == nil || !strings.Contains(err.Error(), "the topic is compacted") || !strings.Contains(err.Error(), "0 partitions emptied") {
 		t.Error(err)
+	}
+}
+
+func TestACompactedTopicIsEmptiedAndGetsItsConfigsBack(t *testing.T) {
+	for _, refusal := range []*kerr.Error{kerr.PolicyViolation, kerr.TopicAuthorizationFailed} { // a slow leader, and a failure
+		f, c := dial(t)
+		own := map[string]string{cleanupPolicy: "compact", retentionMS: "60000"}
+		if _, err := (CreateTopic{Topic: "prices", Partitions: 1, ReplicationFactor: 1, Configs: own}).Do(t.Context(), c); err != nil {
+			t.Fatal(err)
+		}
+		if _, err := (Produce{Topic: "prices", Record: records.Record{Key: []byte("k"), Value: []byte("v")}}).Do(t.Context(), c); err != nil {
+			t.Fatal(err)
+		}
+		var changes []string
+		f.ControlKey(int16(kmsg.IncrementalAlterConfigs), func(r kmsg.Request) (kmsg.Response, error, bool) {
+			if req := r.(*kmsg.IncrementalAlterConfigsRequest); !req.ValidateOnly {
+				for _, config := range req.Resources[0].Configs {
+					changes = append(changes, config.Name+"="+*cmp.Or(config.Value, new(string)))
+				}
+			}
+			return nil, nil, false
+		})
+		f.ControlKey(int16(kmsg.DeleteRecords), func(r kmsg.Request) (kmsg.Response, error, bool) {
+			resp := r.ResponseKind().(*kmsg.DeleteRecordsResponse)
+			refused := []kmsg.DeleteRecordsResponseTopicPartition{{ErrorCode: refusal.Code}}
+			resp.Topics = []kmsg.DeleteRecordsResponseTopic{{Topic: "prices", Partitions: refused}}
+			return resp, nil, true
+		})
+
+		done, err := TruncateTopics{Topics: []string{"prices"}}.Do(t.Context(), c)
+		if (done == "Topic prices is now empty.") != (refusal == kerr.PolicyViolation) {
+			t.Errorf("after %v: %q, %v", refusal, done, err)
+		}
+		if !slices.Contains(changes, "cleanup.policy=compact,delete") || !slices.Contains(changes, "retention.ms=-1") {
+			t.Errorf("the changes are %v", changes)
+		}
+		if after := readCompacted(t.Context(), c, []string{"prices"})["prices"]; !maps.Equal(after, own) {
+			t.Errorf("after %v, the configs are %v", refusal, after)
+		}
 	}
 }

@@ -54,7 +54,7 @@ func TestChangesThatCannotWork(t *testing.T) {
 		{AlterConfigs{Topic: "orders", Set: map[string]string{"max.message.bytes": "20"}}, "reject all writes with max.message.bytes 20"},
 		{AlterConfigs{Topic: "orders", Set: map[string]string{minInSync: "4"}}, "the partitions have only 1 replica"},
 		{CreateTopic{Topic: "thin", ReplicationFactor: 1, Configs: map[string]string{minInSync: "2"}}, "min.insync.replicas 2 acts as 1"},
-		{TruncateTopics{Topics: []string{"prices"}}, "the topic is compacted"},
+		{TruncateTopics{Topics: []string{"prices"}}, "Topic prices is compacted: kdrill sets cleanup.policy"},
 		{RemoveMembers{Group: "billing", Members: []string{""}}, "has no member"},
 		{DeleteZnode{Path: "/a", Version: 7, Recursive: true}, "has changed since"},
 	} {
