@@ -72,6 +72,9 @@ func (s Misses) correctCondition(text string, fields []records.Field) string {
 			return correctComparison(field, parts[2], parts[3], fields)
 		}
 	}
+	if meant := correctSize(text); meant != "" { // the values have no such field
+		return meant
+	}
 	if parts := inElements().FindStringSubmatch(text); parts != nil && prefix == "" {
 		if array, ok := findField(fields, "."+parts[1]); ok {
 			element := records.Field{Path: array.Path + parts[2], IsNumber: json.Valid([]byte(parts[4]))}

@@ -20,7 +20,7 @@ import (
 )
 
 // Expr is a jq expression that is applied to the value of a record. The variables $key, $headers, $topic, $partition,
-// $offset, $time, $tombstone and $aborted are available, too, and $cause and $origin for a dead letter.
+// $offset, $time, $size, $tombstone and $aborted are available, too, and $cause and $origin for a dead letter.
 type Expr struct {
 	text         string
 	code         *gojq.Code
@@ -38,13 +38,15 @@ type Expr struct {
 	mismatches atomic.Int64
 }
 
-var variables = []string{"$key", "$headers", "$topic", "$partition", "$offset", "$time", "$cause", "$origin", "$tombstone", "$aborted"}
+var variables = []string{
+	"$key", "$headers", "$topic", "$partition", "$offset", "$time", "$cause", "$origin", "$tombstone", "$aborted", SizeVariable,
+}
 
 // ParseExpr parses an expression. Its error contains the position of the mistake.
 func ParseExpr(text string) (*Expr, error) { return parseExpr(text, time.Now()) }
 
 func parseExpr(text string, now time.Time) (*Expr, error) {
-	query, err := gojq.Parse(text)
+	query, err := parseQuery(text)
 	if err != nil {
 		if at, ok := errors.AsType[*gojq.ParseError](err); ok {
 			before := text[:min(max(at.Offset-len(at.Token), 0), len(text))]
@@ -266,7 +268,7 @@ func variablesOf(r *records.Record) []any {
 		origin = letter.Topic
 	}
 	isAborted := r.Transaction == records.Aborted
-	return []any{key, headers, r.Topic, int(r.Partition), int(r.Offset), at, cause, origin, r.Value == nil, isAborted}
+	return []any{key, headers, r.Topic, int(r.Partition), int(r.Offset), at, cause, origin, r.Value == nil, isAborted, int(r.Size())}
 }
 
 // parseJSON parses one JSON value. Numbers keep their digits.

@@ -45,7 +45,7 @@ func syntaxOf(text string, inverse bool) syntax {
 	if _, err := ParseExpr(text); err != nil {
 		return syntax{isAmbiguous: jqStart().MatchString(text) || jqPart().MatchString(text), whyNoJQ: err}
 	}
-	query, _ := gojq.Parse(text) // ParseExpr has accepted it
+	query, _ := parseQuery(text) // ParseExpr has accepted it
 	var parts queryParts
 	visit(reflect.ValueOf(query), parts.add)
 	if err := checkFilterExpr(text); err != nil && !parts.hasComparison {

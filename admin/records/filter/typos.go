@@ -20,7 +20,7 @@ var errAssignment = errors.New("= assigns a value, so every record would match: 
 
 // checkFilterExpr returns an error if an expression has a condition that cannot be false.
 func checkFilterExpr(text string) error {
-	query, err := gojq.Parse(text)
+	query, err := parseQuery(text)
 	if err != nil {
 		return err
 	}
