@@ -13,9 +13,10 @@ import (
 const shortHelp = `A terminal console for Kafka that is at its best when a broker dies.
 Usage: kdrill [COMMAND] [FLAGS]; without a command, it opens the console
 
-Explain a cluster:     kdrill status --bootstrap-server HOST:9092
-Rehearse failures:     kdrill drill run tutorial
-Check an application:  kdrill check --sample order.json -- ./my-app
+Explore a cluster:  kdrill --bootstrap-server HOST:9092
+Fail a broker:      kdrill kill broker-2, then kdrill faults and kdrill heal
+Create and tail:    kdrill topic create orders, then kdrill tail orders -f
+  in the console:   kdrill --command "tail orders"
 
 Commands:
   up        Start a local cluster; "kdrill demo" adds a small shop to explore
@@ -27,10 +28,9 @@ Commands:
   tail      Print the last records of a topic
   produce   Send records from standard input
   kill      Kill nodes; other faults are stop, pause, hang, cut and slow
-  heal      Undo all faults
-  drill     Run failure tests from a file
-  check     Find out whether your application loses or duplicates records
-  proxy     Start a proxy that shows how faults affect your applications
+  faults    List the faults, each with its impact
+  heal      Heal all faults
+  drill     Run failure tests from a file; "kdrill check" tests an application
 
 More: "kdrill help all" lists all commands, "kdrill help COMMAND" explains one.
 `

@@ -85,9 +85,17 @@ func Main(args []string) int {
 	if _, isUsage := errors.AsType[cli.UsageError](err); isUsage {
 		err = habits.Advise(Commands, args, hasInput(), err)
 	}
-	fmt.Fprintf(a.Err, "kdrill: %s\n", cli.DescribeError(a, err))
+	fmt.Fprintf(a.Err, "kdrill: %s\n", withoutProgram(root, args, cli.DescribeError(a, err)))
 	cli.PrintIncomplete(a, err)
 	return status
+}
+
+// withoutProgram removes the program's name from a message that begins with its command, because each message follows that name.
+func withoutProgram(root *cobra.Command, args []string, message string) string {
+	if c, _, _ := root.Find(args); c != nil && c != root && strings.HasPrefix(message, c.CommandPath()) {
+		return strings.TrimPrefix(message, root.Name()+" ")
+	}
+	return message
 }
 
 // hasInput reports whether standard input is a pipe or a file.

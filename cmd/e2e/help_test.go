@@ -35,7 +35,7 @@ func TestHelpFitsOneScreen(t *testing.T) {
 			}
 		}
 		jobs, commands, _ := strings.Cut(text, "Commands:")
-		for _, job := range []string{"kdrill status ", "kdrill drill run ", "kdrill check "} {
+		for _, job := range []string{"kdrill --bootstrap-server ", "kdrill kill ", "kdrill topic create ", `kdrill --command "tail `} {
 			if !strings.Contains(jobs, job) {
 				t.Errorf("kdrill %s does not begin with an example of %s", word, job)
 			}
@@ -90,4 +90,12 @@ func TestAllHelpFitsEightyColumns(t *testing.T) {
 		}
 	}
 	visit(cmd.Commands())
+}
+
+func TestHelpOfTailBeginsWithItsCommonFlags(t *testing.T) {
+	t.Parallel()
+	_, flags, _ := strings.Cut(helpText(t, "tail", "--help"), "Flags:\n")
+	if !strings.HasPrefix(flags, "  -f, --follow") {
+		t.Errorf("the flags are:\n%s", flags)
+	}
 }

@@ -49,13 +49,11 @@ func NewTail(a *cli.App) *cobra.Command {
 	c := &cobra.Command{
 		Use:   "tail TOPIC…",
 		Short: "Print the last records of topics, or search them; with -f, also print new ones",
-		Long: "Print the last 10 records of a topic. To start elsewhere, use -n, --from-beginning, --offset or --since. " +
-			"--until ends a range. With -f, also print new records.\n\n" +
-			"--output csv has a column for each field of the first records, and a last one for other fields.\n\n" +
-			"The records of several topics, or of --all-topics, are merged by time, and each line begins with its topic.\n\n" +
-			"Text and JSON mark records of aborted and open transactions, and --committed hides them. Other outputs have only committed " +
-			"records. If an open transaction hides later ones, or a filter cannot examine a record, the status is 4.\n\n" +
-			filterHelp,
+		Long: "Print the last 10 records of a topic, or of several, merged by time. -f also prints new records.\n\n" +
+			"--filter takes any form below, and may be repeated. --key, --value and --header are short for their forms. " +
+			"--match is REGEX, and is never read as jq.\n\n" + filterHelp + "\n\n" +
+			"Text and JSON mark records of aborted and open transactions, and other outputs leave them out. " +
+			"If an open transaction hides later ones, or a filter cannot examine a record, the status is 4.",
 		Example: "  kdrill tail orders -f\n  kdrill tail orders payments --since 10m\n  kdrill tail --all-topics --filter ORD-10100\n" +
 			"  kdrill tail orders --since 13:00 --until 14:00 -o csv\n  kdrill tail orders --format '%o %k %h %s\\n'",
 		Annotations: map[string]string{cli.ScopeKey: string(cli.Brokers), cli.ExtraOutput: csvOutput},
@@ -63,31 +61,29 @@ func NewTail(a *cli.App) *cobra.Command {
 		RunE:        func(cmd *cobra.Command, args []string) error { return runTail(a, cmd, f, args) },
 	}
 	flags := c.Flags()
+	flags.SortFlags = false // the common ones come first
 	flags.BoolVarP(&f.follow, "follow", "f", false, "also print new records until interrupted")
-	flags.BoolVar(&f.allTopics, "all-topics", false, "read all topics, except the internal ones of Kafka")
+	flags.IntVarP(&f.last, "last", "n", 10, "number of last records; with -f, 0 prints only new ones")
 	flags.BoolVar(&f.beginning, "from-beginning", false, "start at the first record")
-	flags.IntVarP(&f.last, "last", "n", 10, "number of last records to print; with -f, 0 prints new records only")
-	flags.StringVar(&f.since, "since", "",
-		"print the records since a time, such as 2006-01-02T15:04:05Z or milliseconds since 1970, or from a recent period, such as 10m")
-	flags.StringVar(&f.until, "until", "", "print only records before a time, in the forms of --since")
-	flags.VarP(&f.partition, "partition", "p", "print only these partitions, such as 1 or orders/1")
-	flags.Int64Var(&f.offset, "offset", 0, "start at this offset of one partition: kdrill tail orders/1 --offset 40")
-	flags.StringArrayVar(&f.filters, "filter", nil,
-		"print only matching records: REGEX, key:REGEX, value:REGEX, header:NAME=REGEX or a jq expression; may be repeated")
+	flags.StringVar(&f.since, "since", "", "start at a time: 10m ago, 13:00, 2006-01-02T15:04:05Z or milliseconds since 1970")
+	flags.StringVar(&f.until, "until", "", "end before a time, in the forms of --since")
+	flags.StringArrayVar(&f.filters, "filter", nil, "print only the records that match a filter")
 	for _, flag := range []struct{ name, field, usage string }{
-		{"match", "", "print only records whose key, value or a header matches this regular expression"},
-		{"key", "key", "print only records whose key matches; the same as --filter key:REGEX"},
-		{"value", "value", "print only records whose value matches; the same as --filter value:REGEX"},
-		{"header", "header", "print only records with a matching header, NAME=REGEX; the same as --filter header:NAME=REGEX"},
+		{"key", "key", "the same as --filter key:REGEX"},
+		{"value", "value", "the same as --filter value:REGEX"},
+		{"header", "header", "the same as --filter header:NAME=REGEX"},
+		{"match", "", "a REGEX for the key, the value or a header"},
 	} {
 		f.patterns = append(f.patterns, fieldPatterns{flag.field, flags.StringArray(flag.name, nil, flag.usage)})
 	}
-	flags.BoolVar(&f.committed, "committed", false,
-		"hide records of aborted and open transactions, as a consumer with isolation.level=read_committed does")
-	flags.BoolVar(&f.latest, "latest", false, "read the whole topic, and print only the latest value of each key that is not deleted")
-	flags.IntVar(&f.max, "max", 0, "stop after this number of records")
-	flags.BoolVar(&f.values, "values", false, "print only the values: decoded if they have a schema, otherwise unchanged")
+	flags.BoolVar(&f.values, "values", false, "print only the values, decoded by their schema")
 	flags.BoolVar(&f.headers, "headers", false, "also print the headers, as NAME=VALUE,NAME=VALUE")
+	flags.VarP(&f.partition, "partition", "p", "read only these partitions, such as 1 or orders/1")
+	flags.Int64Var(&f.offset, "offset", 0, "start at this offset of one partition")
+	flags.BoolVar(&f.allTopics, "all-topics", false, "read all topics, except Kafka's internal ones")
+	flags.BoolVar(&f.latest, "latest", false, "print the latest value of each remaining key")
+	flags.IntVar(&f.max, "max", 0, "stop after this number of records")
+	flags.BoolVar(&f.committed, "committed", false, "hide records of aborted and open transactions")
 	flags.StringVar(&f.format, "format", "", "print each record by a template, as kcat -f does: "+printer.FormatHelp)
 	flags.StringVar(&f.record, "record", "",
 		"print only the value of the record at PARTITION/OFFSET, complete even if it is large; only a terminal gets it decoded")
@@ -294,6 +290,7 @@ const filterHelp = `A filter has one of these forms. A leading ! selects the rec
   key:REGEX               the key matches; value:REGEX works the same way
   header:NAME=REGEX       the beginning of a header's value matches
   .amount > 900           a jq expression on the value is true; it can use $key, $headers, $partition, $offset and $time
+  $size > 1MB             the key, the value and the headers are larger together
   $origin == "orders"     a dead letter is from this topic; $cause is its root cause
   !$aborted               its transaction was not aborted; $tombstone selects the records without a value
 
