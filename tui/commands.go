@@ -75,6 +75,7 @@ func (c *commandLine) others() []palette.Command {
 	readOnly := func(string) ui.Request { return c.lock.key().Press() }
 	leave := func(string) ui.Request { return ui.InOrder(ui.Open{Screen: contract.OverviewScreen}, c.exit.ask()) }
 	return []palette.Command{
+		{Names: "find search", Does: "search the records of all topics: find ORD-10100", Args: nil, Run: screens.FindRecords},
 		{Names: "logs log", Does: "the log of a node", Args: c.suggest(screens.NodesAndRoles), Run: c.openLog},
 		{
 			Names: "ctx context clusters", Does: "list the clusters, or open one by its name or HOST:PORT", Args: c.clusters.names,

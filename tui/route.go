@@ -78,9 +78,12 @@ func (r *router) open(p screens.Place) ui.Request {
 	return ui.InOrder(leave, r.Enter())
 }
 
-// clearFilter shows a topic or group whole when it is opened again. Only going back keeps its filter.
+// clearFilter shows a topic, a group or a choice whole when it is opened again. Only going back keeps its filter.
 func (r *router) clearFilter(p screens.Place) {
 	kept, hasTables := r.kept[p].(contract.Tabular)
+	if list, isPicker := kept.(contract.Picker); isPicker && list.StartsName("a") {
+		list.SetFilter("")
+	}
 	if !hasTables || p.Screen != contract.TopicScreen && p.Screen != contract.GroupScreen {
 		return
 	}
@@ -90,7 +93,7 @@ func (r *router) clearFilter(p screens.Place) {
 	r.send(p, contract.Reopened{})
 }
 
-// withSelectedTopic gives the tab Records the topic that the user has looked at last, if it still exists.
+// withSelectedTopic gives the tab Records the topics that the user has looked at last, if they still exist.
 func (r *router) withSelectedTopic(p screens.Place) screens.Place {
 	snapshot := r.feed.Shown().Snapshot
 	if p != (screens.Place{Screen: contract.RecordsScreen}) || snapshot == nil {
@@ -103,8 +106,12 @@ func (r *router) withSelectedTopic(p screens.Place) screens.Place {
 		} else if visited.Screen != contract.TopicScreen && visited.Screen != contract.RecordsScreen {
 			continue
 		}
+		isGone := func(topic string) bool { _, exists := snapshot.Topic(topic); return !exists }
+		if topics := contract.ParseScope(subject).Topics; len(topics) > 1 && !slices.ContainsFunc(topics, isGone) {
+			return screens.Place{Screen: contract.RecordsScreen, Arg: subject}
+		}
 		topic, _, _ := strings.Cut(subject, "/")
-		if _, exists := snapshot.Topic(topic); exists {
+		if !isGone(topic) {
 			return screens.Place{Screen: contract.RecordsScreen, Arg: topic}
 		}
 	}

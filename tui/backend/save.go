@@ -80,7 +80,7 @@ func (e *export) write(w io.Writer) (err error) {
 	defer e.backend.Cancel(SaveJob)
 	var format printer.Printer = printer.JSON{}
 	if e.CSV {
-		format = &printer.Table{Columns: e.Columns}
+		format = &printer.Table{Columns: e.Columns, Topics: e.HasTopics}
 	}
 	e.out = printer.NewStream(w, format, func() {})
 

@@ -16,11 +16,13 @@ import (
 // SaveRecords writes records to such a file, as lines of JSON or as CSV. It reads a listed record again only if the screen has
 // a part of it: the screen may have the last copy of a lost one.
 type SaveRecords struct {
-	Name    string
-	Spec    records.Spec     // for all matching records
-	Only    []records.Record // only these records, if there are any
-	CSV     bool
-	Columns []records.Expr
+	Name string
+	Spec records.Spec     // for all matching records
+	Only []records.Record // only these records, if there are any
+	CSV  bool
+	// HasTopics adds a column for the topic to CSV.
+	HasTopics bool
+	Columns   []records.Expr
 }
 
 // SaveValue writes the complete value of a record to such a file. Without Whole, it reads the record again.

@@ -25,6 +25,9 @@ func ParseScope(text string) Scope {
 	return Scope{Topics: strings.FieldsFunc(names, func(r rune) bool { return r == ',' || r == ' ' || r == '*' }), Filter: filter}
 }
 
+// IsScope reports whether the subject of the screen of records is more than a topic, a partition or a position.
+func IsScope(subject string) bool { return strings.ContainsAny(subject, ", *") }
+
 func (s Scope) String() string {
 	text := "*"
 	if len(s.Topics) > 0 {
@@ -63,14 +66,17 @@ func (s Scope) Spec(last int) (records.Spec, error) {
 
 // Search opens the records of the scope.
 func (s Scope) Search() []ui.Request {
-	return []ui.Request{ui.Open{Screen: SearchScreen, Arg: s.String()}}
+	return []ui.Request{ui.Open{Screen: RecordsScreen, Arg: s.String()}}
 }
 
 // CountKey returns the key that counts the newest records of the scope by key. not says why there are none.
 func (s Scope) CountKey(not string) ui.Key {
-	return ui.Key{Keys: "#", Does: "count the newest records by key, to find hot keys", Not: not, Act: func() []ui.Request {
-		return []ui.Request{ui.Open{Screen: KeysScreen, Arg: s.String()}}
-	}}
+	return ui.Key{
+		Keys: "#", Does: "count the newest records by key, to find hot keys",
+		Label: "count records by key", Not: not, Act: func() []ui.Request {
+			return []ui.Request{ui.Open{Screen: KeysScreen, Arg: s.String()}}
+		},
+	}
 }
 
 // AskFilter opens the line for the filter of the open screen.

@@ -16,7 +16,6 @@ const (
 	GroupScreen        ui.ScreenName = "group"
 	RecordsScreen      ui.ScreenName = "records"
 	TopicChoiceScreen  ui.ScreenName = "choose-topic"
-	SearchScreen       ui.ScreenName = "search"
 	KeysScreen         ui.ScreenName = "keys"
 	TimelineScreen     ui.ScreenName = "timeline"
 	CoordinatorsScreen ui.ScreenName = "coordinators"

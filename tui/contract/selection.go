@@ -14,6 +14,7 @@ type Selection struct {
 	Node      string
 	Connector string
 	At        time.Time
+	IsInList  bool // the record that the screen's subject names is selected, and not opened
 }
 
 // SelectPartition returns the selection for a name such as orders/3. It is empty for other names.

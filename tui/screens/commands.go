@@ -2,6 +2,8 @@ package screens
 
 import (
 	"path"
+	"slices"
+	"strings"
 
 	"kdrill/admin/reassign"
 	"kdrill/tui/contract"
@@ -11,6 +13,21 @@ import (
 )
 
 func showNode(name string) ui.Request { return contract.ShowNode{Name: name} }
+
+// tailTopics opens the records of the topics that the user has typed.
+func tailTopics(arg string) ui.Request {
+	if !contract.IsScope(arg) {
+		return ui.Open{Screen: contract.RecordsScreen, Arg: arg}
+	}
+	scope := contract.ParseScope(arg)
+	scope.Topics = slices.Compact(slices.Sorted(slices.Values(scope.Topics)))
+	for _, name := range scope.Topics {
+		if len(scope.Topics) > 1 && strings.ContainsAny(name, "/@") {
+			return ui.Warning(ui.Clean(name) + " is not the name of a topic: a tail of several topics reads all their partitions.")
+		}
+	}
+	return scope.Search()
+}
 
 func FindRecords(filter string) ui.Request {
 	if filter == "" {

@@ -2,6 +2,7 @@ package screens
 
 import (
 	"cmp"
+	"slices"
 
 	tea "charm.land/bubbletea/v2"
 
@@ -56,6 +57,9 @@ func (l *Layouts) placeOf(p Place) contexts.Place {
 		at.Topic = p.Arg
 		if one, ok := admin.ParsePartition(p.Arg); ok {
 			at.Topic = one.Topic
+		}
+		if contract.IsScope(p.Arg) { // whatever the filter, and the order of the names
+			at.Topic = contract.Scope{Topics: slices.Sorted(slices.Values(contract.ParseScope(p.Arg).Topics))}.String()
 		}
 	}
 	return at

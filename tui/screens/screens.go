@@ -80,22 +80,17 @@ var All = append([]Row{
 	},
 	{
 		Name: contract.RecordsScreen, Tab: "Records", Title: "Records without a topic", Create: withoutSubject(topics.LastWritten),
-		ChoosesSubject: true, LayoutOf: contract.TopicsScreen, Guide: topicsGuide,
-		Command: Command{Names: "records tail", Does: "new records of a topic", Args: TopicNames},
+		ChoosesSubject: true, LayoutOf: contract.TopicsScreen, Guide: pickGuide,
+		Command: Command{Names: "records tail", Does: "new records of a topic, or of several", Args: TopicNames, Run: tailTopics},
 	},
 	{
-		Name: contract.RecordsScreen, Parent: contract.RecordsScreen, Title: "Records of a topic", InHelp: "Records",
+		Name: contract.RecordsScreen, Parent: contract.RecordsScreen, Title: "Records of topics", InHelp: "Records",
 		Create: withSubject(records.New), Example: "orders", HasTopicLayout: true, Unrecorded: recordsUnrecorded, Guide: recordsGuide,
 	},
 	{
 		Name: contract.TopicChoiceScreen, Parent: contract.RecordsScreen, Title: "Records: choose a topic",
 		Create:   withoutSubject(topics.Pick),
-		LayoutOf: contract.TopicsScreen, Guide: topicsGuide,
-	},
-	{
-		Name: contract.SearchScreen, Parent: contract.RecordsScreen, Title: "Records of several topics",
-		Create: withSubject(records.NewSearch), Example: "*", Unrecorded: recordsUnrecorded,
-		Command: Command{Names: "find search", Does: "search the records of all topics: find ORD-10100", Run: FindRecords},
+		LayoutOf: contract.TopicsScreen, Guide: pickGuide,
 	},
 	{
 		Name: contract.KeysScreen, Parent: contract.RecordsScreen, Title: "Records by key",
@@ -140,7 +135,7 @@ var All = append([]Row{
 		Create: withSubject(client.New), Example: "checkout-1", Unrecorded: clientsUnrecorded,
 	},
 	{
-		Name: contract.ManageScreen, Tab: "Manage",
+		Name: contract.ManageScreen, Tab: manage.MoreTitle,
 		Create:  func(string, []contract.Done) contract.Screen { return manage.NewMenu(hiddenTabs) },
 		Command: Command{Names: "manage admin", Does: "access, disks, schemas and more"},
 	},

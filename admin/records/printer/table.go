@@ -5,6 +5,7 @@ import "kdrill/admin/records"
 // Table prints CSV with the columns of [records.CSVTitles], followed by those that the user has chosen.
 type Table struct {
 	Columns []records.Expr
+	Topics  bool // the first column has the topic
 
 	hasBegun bool
 }
@@ -14,6 +15,9 @@ func (t *Table) Next(list []records.Record) func([]byte) []byte {
 	var rows []byte
 	if !t.hasBegun {
 		t.hasBegun = true
+		if t.Topics {
+			rows = append(rows, "topic,"...)
+		}
 		rows = append(rows, records.CSVTitles...)
 		for _, column := range t.Columns {
 			rows = appendEscaped(append(rows, ','), "", column.String())
@@ -22,6 +26,9 @@ func (t *Table) Next(list []records.Record) func([]byte) []byte {
 	}
 
 	for i := range list {
+		if t.Topics {
+			rows = append(appendCell(rows, list[i].Topic), ',')
+		}
 		rows = appendUsualCells(rows, &list[i])
 		for _, column := range t.Columns {
 			rows = appendCell(append(rows, ','), column.Cell(&list[i]))

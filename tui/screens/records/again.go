@@ -24,7 +24,7 @@ func (s *Screen) notEdited() string {
 		return ui.Keyed("it is a tombstone: {D} writes one")
 	case r.Cut != (records.Cut{}) || len(r.Value) > mostShown:
 		return "it is too large for the editor: use kdrill copy to send it whole"
-	case strings.HasPrefix(s.topic, "__"):
+	case strings.HasPrefix(s.topicOf(r), "__"):
 		return "this is an internal topic of Kafka"
 	}
 	return ""
@@ -51,7 +51,7 @@ func inLine(text []byte) bool { return ui.Clean(string(text)) == string(text) }
 func (s *Screen) another() operate.Produce {
 	r := s.selected()
 	return operate.Produce{
-		Topic:    s.topic,
+		Topic:    s.topicOf(r),
 		Record:   records.Record{Key: r.Key, Value: r.Value, Headers: r.Headers, KeyAs: r.KeyAs, ValueAs: r.ValueAs},
 		Original: s.original(),
 	}
@@ -60,14 +60,16 @@ func (s *Screen) another() operate.Produce {
 // original returns the key and the position of the selected record.
 func (s *Screen) original() *records.Record {
 	r := s.selected()
-	return &records.Record{Partition: r.Partition, Offset: r.Offset, LeaderEpoch: r.LeaderEpoch, Time: r.Time, Key: r.Key, KeyAs: r.KeyAs}
+	return &records.Record{
+		Topic: r.Topic, Partition: r.Partition, Offset: r.Offset, LeaderEpoch: r.LeaderEpoch, Time: r.Time, Key: r.Key, KeyAs: r.KeyAs,
+	}
 }
 
 // again opens a form with the selected record. If the record does not fit, it offers to send it unchanged.
 func (s *Screen) again() []ui.Request {
 	r := s.selected()
 	o := s.another()
-	title := fmt.Sprintf("Send %s/%d offset %d again", s.topic, r.Partition, r.Offset)
+	title := fmt.Sprintf("Send %s/%d offset %d again", o.Topic, r.Partition, r.Offset)
 	if fitsForm(r) {
 		return s.askProduce(title, o)
 	}
@@ -95,7 +97,7 @@ func (s *Screen) notTombstone() string {
 func (s *Screen) tombstone() []ui.Request {
 	r := s.selected()
 	ofKey, _, _ := schemas.SchemaHeaders(*r) // without them, the key would get its id in front, and be another key
-	o := operate.Produce{Topic: s.topic, Record: records.Record{Key: r.Key, KeyAs: r.KeyAs, Headers: ofKey}, Original: s.original()}
+	o := operate.Produce{Topic: s.topicOf(r), Record: records.Record{Key: r.Key, KeyAs: r.KeyAs, Headers: ofKey}, Original: s.original()}
 	return verbs.AskIfPermitted(o, &ui.Confirm{
 		Title: "Write a tombstone for the key " + records.Text(records.Head(o.Record.Key, 40)), Same: s.data.Line(o),
 		Body: []ui.Line{

@@ -49,6 +49,11 @@ func (s *Screen) askColumns() []ui.Request {
 	})}}
 }
 
+func (s *Screen) toggleSizes() []ui.Request {
+	s.showsSizes = !s.showsSizes
+	return nil
+}
+
 // explainEmpty finds out why the columns of a record are empty.
 func (s *Screen) explainEmpty(r *records.Record) {
 	for _, c := range s.columns {
@@ -57,6 +62,9 @@ func (s *Screen) explainEmpty(r *records.Record) {
 		}
 	}
 }
+
+// mostInCell limits the bytes of a field in a row.
+const mostInCell = 300
 
 // mostCells limits how many records have cached columns.
 const mostCells = 1000

@@ -46,7 +46,8 @@ const sampleSize = 5000
 
 // NewKeys returns the screen for the text of a [contract.Scope].
 func NewKeys(scope string) *Keys {
-	return &Keys{newest: readNewest(contract.KeysScreen, scope), table: ui.NewTable(
+	sample := newest{name: string(contract.KeysScreen) + " " + scope, scope: contract.ParseScope(scope)}
+	return &Keys{newest: sample, table: ui.NewTable(
 		ui.Column{Title: "key", Kind: tabular.Name, Min: 14, Max: 48},
 		ui.Column{Title: "records", Kind: tabular.Figure},
 		ui.Column{Title: "share", Kind: tabular.Figure},
@@ -58,23 +59,23 @@ func NewKeys(scope string) *Keys {
 
 // Enter implements contract.Visited. It takes a new sample.
 func (s *Keys) Enter() []ui.Request {
-	if s.hidden = false; s.running {
+	if s.running {
 		return nil
 	}
 	return s.Refresh()
 }
 
 // Refresh implements contract.Refreshable.
-func (s *Keys) Refresh() []ui.Request { return s.start(sampleSize, mostInRow, false) }
+func (s *Keys) Refresh() []ui.Request { return s.start(sampleSize) }
 
 // Update implements contract.Screen.
 func (s *Keys) Update(msg any) []ui.Request {
-	_, requests := s.update(msg)
+	s.update(msg)
 	if b, ok := msg.(contract.Batch); ok && b.Name == s.name && b.Live {
 		// A part of the sample would favour the partitions that answered first.
 		s.fill()
 	}
-	return requests
+	return nil
 }
 
 // shareWidth is the length of the bar of a key that all records have.

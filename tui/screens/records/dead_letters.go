@@ -68,7 +68,8 @@ func (s *Screen) openWanted() {
 	if s.wanted == nil || len(s.rows) == 0 && !s.progress.Live {
 		return
 	}
-	if s.open = len(s.rows) > 0 && s.rows[0].Offset == *s.wanted; !s.open {
+	exists := len(s.rows) > 0 && s.rows[0].Offset == *s.wanted
+	if s.open = exists && !s.isInList; !exists {
 		const text = "%s/%d has no record at offset %d: it may have been deleted or compacted."
 		s.startNote = fmt.Sprintf(text, s.topic, s.partitions[0], *s.wanted)
 	}

@@ -1,4 +1,5 @@
-// Package records is the screen that reads a topic. It lists the records from any position, with a filter, and shows single records.
+// Package records is the screen that reads a topic, or several. It lists the records from any position, with a filter, and shows
+// single records.
 //
 // The screen has a window: all matching records between two positions of the topic. A tail extends the window at its end while new records arrive,
 // or when the user scrolls there. At its beginning, a tail reads backwards. If the window gets too large, it drops records at the other end and
@@ -8,12 +9,13 @@
 // The columns and the counted values are derived from the window. The chart over time comes from a second tail, which reads no records.
 // New records extend it.
 //
-// While the list follows, lanes above it show the leader and the arrivals of each partition, and the events of the topic are drawn
+// During a fault, lanes above a list that follows show the leader and the arrivals of each partition, and the events of the topic are drawn
 // between the records. Records that a new leader has lost leave the window, but stay in the list.
 //
 // Records that the topic no longer has leave the list. Pending records get their final state from a third tail: see [transactions].
 //
-// Two more screens read several topics at once: [Search] keeps the newest matches, and [Keys] counts them by key.
+// Several topics, or a range of time, have no positions to continue from. Their tail delivers the newest matches as a whole, which then are
+// the window: see [Screen.addNewest]. The screen [Keys] counts such records by key.
 //
 // Everything runs on the root model's goroutine.
 package records

@@ -151,7 +151,7 @@ func (s *Screen) countBefore(all []moments.Moment, l listLine) int {
 
 // momentsFrom returns the moments after a row, and those that the user has watched before the first row.
 func (s *Screen) momentsFrom(row int) []moments.Moment {
-	if s.latest {
+	if s.latest || s.readsNewest() {
 		return nil
 	}
 	from := s.events.opened

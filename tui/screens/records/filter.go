@@ -22,7 +22,7 @@ func (s *Screen) SetFilter(text string) {
 		s.filterError = err.Error()
 		return
 	}
-	s.filter = f
+	s.filter, s.excerpts = f, nil
 	s.lost.isOnly = false
 	s.show()
 }
@@ -32,7 +32,7 @@ func (s *Screen) Search() ([]ui.Request, bool) {
 	if s.filterError != "" {
 		return nil, false
 	}
-	if s.text == s.searchedFilter {
+	if s.text == s.searchedFilter && !s.readsNewest() && s.several.since+s.several.until == "" {
 		return nil, true
 	}
 	return s.restart(s.chosenStart()), true
@@ -59,7 +59,8 @@ func (s *Screen) chosenStart() records.Start {
 func (s *Screen) unfilter() []ui.Request {
 	r, follow, start := s.selected(), s.follow, s.chosenStart()
 	s.SetFilter("")
-	if r == nil || follow || s.latest {
+	s.several.since, s.several.until = "", ""
+	if r == nil || follow || s.latest || s.topic == "" {
 		return s.restart(start)
 	}
 	requests := s.restart(records.Start{Kind: records.StartTime, Time: r.Time})

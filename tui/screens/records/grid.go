@@ -6,6 +6,7 @@ import "slices"
 type gridKey struct {
 	width, field, order int
 	isRaw, hasValue     bool
+	hasSizes, hasWaits  bool
 }
 
 func withGap(width int) int {
@@ -18,6 +19,7 @@ func withGap(width int) int {
 // room returns the width for the fields, each with the gap after it.
 func (g *grid) room() int {
 	room := g.of.width - 1 - withGap(g.time) - withGap(g.key) - withGap(g.kind) - withGap(g.transaction)
+	room -= withGap(g.topic) + withGap(g.size) + withGap(g.wait)
 	if g.offset > 0 {
 		room -= partitionWidth + g.offset + 2*columnGap
 	}
@@ -41,6 +43,7 @@ func (g grid) grown(wanted grid) grid {
 	g.widths = slices.Clone(g.widths)
 	g.time = max(g.time, wanted.time)
 	g.key = max(g.key, wanted.key)
+	g.topic = max(g.topic, wanted.topic)
 	g.kind = max(g.kind, wanted.kind)
 	g.transaction = max(g.transaction, wanted.transaction)
 	if g.offset > 0 {

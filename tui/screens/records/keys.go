@@ -2,9 +2,7 @@ package records
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
-	"strings"
 
 	"kdrill/tui/contract"
 	"kdrill/tui/shared/ask"
@@ -12,8 +10,12 @@ import (
 	"kdrill/tui/widgets/ui"
 )
 
+const noRecord = "no record is selected"
+
 // Keys implements contract.Screen.
-func (s *Screen) Keys() []ui.Key {
+func (s *Screen) Keys() []ui.Key { return s.limitToScope(s.allKeys()) }
+
+func (s *Screen) allKeys() []ui.Key {
 	if s.focus == onValues {
 		return s.valueKeys()
 	}
@@ -42,52 +44,67 @@ func (s *Screen) Keys() []ui.Key {
 			ui.Key{Keys: "w", Does: "save the value to a file, however large", Hint: "save", Act: s.saveValue},
 		)
 		keys = slices.Concat(keys, s.deadLetterKeys(s.selected()), ui.WithoutHints(s.faultKeys()))
-		return append(append(keys, followKey(s.selected()), s.writerKey()), s.actions()...)
+		return append(append(keys, followKey(s.selected()), s.topicKey(), s.writerKey()), s.actions()...)
 	}
-	if s.searching() && s.restored == "" {
-		keys = append(keys, ui.Key{Keys: "esc", Does: "stop the search", Hint: "stop", Act: s.stop})
-	} else if s.text != "" {
+	return slices.Concat(keys, s.escapeKeys(), s.listKeys())
+}
+
+// escapeKeys returns nothing while esc has its usual meaning.
+func (s *Screen) escapeKeys() []ui.Key {
+	switch {
+	case s.searching() && s.restored == "":
+		return []ui.Key{{Keys: "esc", Does: "stop the search", Hint: "stop", Act: s.stop}}
+	case s.isSearch() && s.text != "" && len(s.marks) == 0:
+		return []ui.Key{{Keys: "esc", Does: "go back", Task: ui.Navigating, Act: func() []ui.Request { return ui.InOrder(ui.Back{}) }}}
+	case s.isSearch():
+	case s.text != "" || s.several.since+s.several.until != "":
 		const does = "show all records around the selected one"
-		keys = append(keys, ui.Key{Keys: "esc", Does: does, Hint: "clear search", Act: s.unfilter})
+		return []ui.Key{{Keys: "esc", Does: does, Label: "clear the search", Hint: "clear search", Act: s.unfilter}}
 	}
-	keys = append(keys, s.pauseKey(), s.lostKey())
+	return nil
+}
+
+func (s *Screen) listKeys() []ui.Key {
+	r := s.selected()
 	open := ui.Key{Keys: "enter d", Does: "open the record", Hint: "open", Act: s.enter}
-	if r := s.selected(); r != nil && traceKey(r).Keys != "" {
+	mark := ui.Key{Keys: "space", Does: "mark the record, to compare, copy, save or send back several", Hint: "mark", Act: s.mark}
+	produce := ui.Key{Keys: "p", Does: "produce one record", Task: ui.Changing, Hint: "produce", Not: s.data.Access.NoWrites, Act: s.produce}
+	if r != nil && traceKey(r).Keys != "" {
 		open.Keys = "enter"
 	}
-	keys = append(keys,
-		ui.Key{Keys: "end G", Does: "newest record, and follow", Task: ui.Navigating, Act: s.newest},
-		open,
-	)
-	keys = append(append(keys, s.viewKeys()...),
-		ui.Key{Keys: "space", Does: "mark the record and pause, to copy, save or send back several", Hint: "mark", Act: s.mark},
-		s.markAllKey(),
-	)
+	if r == nil {
+		mark.Not = noRecord
+	}
+	if r == nil && s.topic == "" {
+		produce.Not = cmp.Or(produce.Not, noRecord)
+	}
+
+	keys := []ui.Key{s.pauseKey(), s.lostKey(), {Keys: "end G", Does: "newest record, and follow", Task: ui.Navigating, Act: s.newest}, open}
+	keys = append(append(keys, s.viewKeys()...), mark, s.markAllKey(), s.compareKey())
 	return append(slices.Concat(keys, s.actions(), s.faultKeys()),
 		s.writerKey(),
 		verbs.MeasureKey(s.data, s.topic, ""),
-		ui.Key{Keys: "w", Does: "save the marked records, or all that match, as JSON or CSV", Hint: "save", Act: s.save},
+		ui.Key{Keys: "w", Does: "save the marked records, or all that match, as JSON or CSV", Label: "save records", Hint: "save", Act: s.save},
 		s.copyToTopicKey(),
 		ui.Key{Keys: "J", Does: "jump to a time, an offset or one partition", Hint: "jump", Act: s.askStart},
-		ui.Key{Keys: "t", Does: "tail another topic", Hint: "change topic", Act: chooseTopic},
-		ui.Key{
-			Keys: "p", Does: "produce one record", Task: ui.Changing, Hint: "produce",
-			Not: s.data.Access.NoWrites, Act: s.produce,
-		},
+		s.topicKey(),
+		produce,
 		ui.Key{
 			Keys: "n", Does: "create a topic", Task: ui.Changing, Not: s.data.Access.NoWrites,
 			Act: func() []ui.Request { return ask.NewTopic(s.data) },
 		},
 		ui.Key{Does: "choose columns", Act: s.askColumns},
-		ui.Key{Does: "choose a schema file for the values", Act: s.askSchema},
-		followKey(s.selected()),
+		ui.Key{Does: "show or hide sizes", Act: s.toggleSizes},
+		ui.Key{Does: "choose a schema file for the values", Label: "choose a schema file", Not: s.notWholeTopic(), Act: s.askSchema},
+		followKey(r),
 		s.scope().CountKey(""),
 	)
 }
 
 // copyToTopicKey copies the marked records, or else those that match. The copy reads them again, by their offsets.
 func (s *Screen) copyToTopicKey() ui.Key {
-	k := ui.Key{Does: "copy the records to another topic, or those that match", Task: ui.Changing, Not: s.data.Access.NoWrites}
+	k := ui.Key{Does: "copy the records to another topic, or those that match", Label: "copy to another topic", Task: ui.Changing}
+	k.Not = cmp.Or(s.data.Access.NoWrites, s.notWholeTopic())
 	k.Act = func() []ui.Request { return ask.CopyRecords(s.data, s.topic, s.text) }
 	if len(s.marks) == 0 {
 		return k
@@ -105,7 +122,7 @@ func (s *Screen) copyToTopicKey() ui.Key {
 
 // pauseKey returns the key that pauses the list, or follows again.
 func (s *Screen) pauseKey() ui.Key {
-	k := ui.Key{Keys: "f", Does: "follow new records, or freeze the list", Hint: "follow", Act: s.toggleFollow}
+	k := ui.Key{Keys: "f", Does: "follow new records, or freeze the list", Label: "freeze or follow", Hint: "follow", Act: s.toggleFollow}
 	if s.follow {
 		k.Hint = "freeze"
 	}
@@ -113,14 +130,6 @@ func (s *Screen) pauseKey() ui.Key {
 }
 
 func chooseTopic() []ui.Request { return []ui.Request{ui.Open{Screen: contract.TopicChoiceScreen}} }
-
-// scope returns the topic or its partition, with the filter.
-func (s *Screen) scope() contract.Scope {
-	if len(s.partitions) == 1 {
-		return contract.Scope{Topics: []string{fmt.Sprintf("%s/%d", s.topic, s.partitions[0])}, Filter: s.searchedFilter}
-	}
-	return contract.Scope{Topics: []string{s.topic}, Filter: s.searchedFilter}
-}
 
 func (s *Screen) fieldKeys() []ui.Key {
 	return []ui.Key{
@@ -131,7 +140,7 @@ func (s *Screen) fieldKeys() []ui.Key {
 
 // viewKeys returns the keys that show the records in another way.
 func (s *Screen) viewKeys() []ui.Key {
-	count := ui.Key{Keys: "%", Does: "count the values of the selected field", Hint: "count", Act: s.openValues}
+	count := ui.Key{Keys: "%", Does: "count the values of the selected field", Label: "count values", Hint: "count", Act: s.openValues}
 	var keys []ui.Key
 	if r := s.selected(); r != nil {
 		keys = s.deadLetterKeys(r)
@@ -140,18 +149,18 @@ func (s *Screen) viewKeys() []ui.Key {
 	}
 	return slices.Concat(keys, s.fieldKeys(), []ui.Key{
 		count,
-		{Keys: "T", Does: "choose a time in the chart", Hint: "time", Act: s.openStrip},
+		{Keys: "T", Does: "choose a time in the chart", Label: "choose a time", Hint: "time", Act: s.openStrip},
 		{Keys: "V", Does: "raw values or fields", Hint: "raw", Act: func() []ui.Request {
 			s.rawRows = !s.rawRows
 			return nil
 		}},
-		{Keys: "L", Does: "only the latest value of each key, or all records", Hint: "latest", Act: s.toggleLatest},
+		{Keys: "L", Does: "only the latest value of each key, or all records", Label: "latest of each key", Hint: "latest", Act: s.toggleLatest},
 	})
 }
 
 // closeRecord returns to the list, or from an original to its dead letter.
 func (s *Screen) closeRecord() []ui.Request {
-	if strings.HasSuffix(s.name, fmt.Sprint("@", s.chosen.offset)) {
+	if s.named != nil && *s.named == s.chosen.offset && !s.isInList {
 		return []ui.Request{ui.Back{}}
 	}
 	s.open = false
@@ -165,9 +174,9 @@ func (s *Screen) actions() []ui.Key {
 	}
 	keys := []ui.Key{
 		{Keys: "a", Does: "send the record again, edited", Task: ui.Changing, Hint: "send again", Not: s.notEdited(), Act: s.again},
-		{Keys: "c", Does: "copy the value, the key, the headers, all", Hint: "copy", Act: s.copy},
-		{Keys: "e", Does: "edit it in $EDITOR and send it again", Task: ui.Changing, Not: s.notEdited(), Act: s.edit},
-		{Keys: "D", Does: "write a tombstone for its key", Task: ui.Changing, Not: s.notTombstone(), Act: s.tombstone},
+		{Keys: "c", Does: "copy the value, the key, the headers, all", Label: "copy the record", Hint: "copy", Act: s.copy},
+		{Keys: "e", Does: "edit it in $EDITOR, and send it again", Task: ui.Changing, Not: s.notEdited(), Act: s.edit},
+		{Keys: "D", Does: "write a tombstone, which deletes its key", Task: ui.Changing, Not: s.notTombstone(), Act: s.tombstone},
 	}
 	for i := range keys {
 		if keys[i].Task == ui.Changing {
@@ -185,5 +194,5 @@ func (s *Screen) notMarked() string {
 	case s.hasDeadLetters:
 		return ui.Keyed("records are marked: press {O} to send them back, {w} to save them, esc to clear the marks")
 	}
-	return ui.Keyed("marked records can only be saved or copied: press {w} or {c}, esc to clear the marks")
+	return ui.Keyed("marked records can only be saved, copied or compared: press {w}, {c} or {=}, esc to clear the marks")
 }

@@ -31,6 +31,9 @@ type laneState struct {
 	isMixed         bool // the lane has all partitions that found no room
 }
 
+// calmRank is the rank of a lane without a problem.
+const calmRank = 5
+
 // rank is lower for the lanes that a fault has hit harder.
 func (l laneState) rank() int {
 	worstFirst := []bool{
@@ -120,8 +123,22 @@ func (l lane) lastLabel() ui.Line {
 	return ui.Line{l.margin}
 }
 
-// lanesSlot depends only on the terminal and the number of partitions, so that a fault moves no frame.
+// needsLanes reports whether a partition has a fault or a problem. Until then, the records get the room.
+func (s *Screen) needsLanes() bool {
+	topic, partitions := s.described(), s.shownPartitions()
+	for i := range partitions {
+		if s.laneStateOf(topic, &partitions[i]).rank() < calmRank {
+			return true
+		}
+	}
+	return s.hasFault()
+}
+
+// lanesSlot has a size that depends only on the terminal and the number of partitions, so that no frame moves during a fault.
 func (s *Screen) lanesSlot(f contract.Frame) ui.Slot {
+	if s.readsNewest() || !s.needsLanes() {
+		return ui.Slot{}
+	}
 	const minRows, pageShare = 3, 4
 	rows := min(max(len(s.shownPartitions()), 1), max(minRows, (f.Page-minRows)/pageShare))
 	return ui.Slot{Least: ui.Border + 1, Wanted: ui.Border + rows, Rank: 1, Draw: f.Draws(s.drawLanes)}
@@ -163,35 +180,7 @@ func (s *Screen) drawLanes(f contract.Frame) string {
 			pane.Note = ui.Styled(themes.Warn, worst.Hang.Label())
 		}
 	}
-	if mean, since := s.meanRate(lanes, from, cells); mean > 0 && !s.hasFault() { // an answer needs the room
-		pane.Note = pane.Note.Dim(", average ").Text(human.Rate(mean))
-		if since.After(from) {
-			pane.Note = pane.Note.Dim(" since " + f.Local(since).Format(time.TimeOnly))
-		}
-	}
 	return pane.Lines(f.Area(), lines...)
-}
-
-// meanRate returns the records per second in all lanes since their last gap, or 0 if that is too recent, or a partition cannot be read.
-func (s *Screen) meanRate(lanes []lane, from time.Time, cells int) (mean float64, since time.Time) {
-	const minObserved = 5 * time.Second
-	var partitions []int32
-	for _, l := range lanes {
-		partitions = append(partitions, l.partitions...)
-	}
-
-	sum, observed := 0.0, time.Duration(0)
-	for _, records := range slices.Backward(s.arrivals.sums(partitions, from, cells)) {
-		if records < 0 {
-			break
-		}
-		sum += records
-		observed += cellTime
-	}
-	if isBlind := s.problem != "" || s.progress.Problem != ""; isBlind || observed < minObserved {
-		return 0, time.Time{}
-	}
-	return sum / observed.Seconds(), from.Add(time.Duration(cells)*cellTime - observed)
 }
 
 // drawArrivals draws all lanes on one scale. A cell without arrivals shows the outage of its partitions, or else a producer's wait.
@@ -263,7 +252,9 @@ func paintPeriod(l ui.Lane, origin, from, to time.Time, look ui.Span) {
 }
 
 // ShowsAnswer implements contract.Answering.
-func (s *Screen) ShowsAnswer() bool { return s.follow && s.focus == onList && s.hasFault() }
+func (s *Screen) ShowsAnswer() bool {
+	return s.follow && s.focus == onList && !s.readsNewest() && s.hasFault()
+}
 
 // hasFault reports whether a shown fault has hit one of the partitions.
 func (s *Screen) hasFault() bool {

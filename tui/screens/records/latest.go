@@ -49,7 +49,7 @@ func (s *Screen) addLatest(b contract.Batch) {
 
 // updateLatest reads the latest values again after the user has changed the topic. A failed change may have written records, too.
 func (s *Screen) updateLatest(done contract.Done) []ui.Request {
-	if !s.latest || !changesRecords(done, s.topic) {
+	if !s.latest || !s.isChangedBy(done) {
 		return nil
 	}
 	if s.hidden {
@@ -64,6 +64,17 @@ func (s *Screen) readLatestAgain() []ui.Request {
 		s.chosenKey = r.Key
 	}
 	return s.restart(s.start)
+}
+
+// isChangedBy reports whether an action has changed a topic of the list.
+func (s *Screen) isChangedBy(done contract.Done) bool {
+	topics := append([]string{s.topic}, s.several.scope.Topics...)
+	if s.readsAllTopics() {
+		for _, r := range s.rows {
+			topics = append(topics, r.Topic)
+		}
+	}
+	return slices.ContainsFunc(topics, func(topic string) bool { return changesRecords(done, topic) })
 }
 
 func changesRecords(done contract.Done, topic string) bool {

@@ -6,9 +6,18 @@ import (
 	"kdrill/tui/widgets/ui"
 )
 
+// sizesView is the list with a column for sizes, in a stored layout.
+const sizesView = "sizes"
+
 // Layout implements contract.Arranged.
 func (s *Screen) Layout() contract.Layout {
 	l := contract.Layout{Filter: s.text}
+	if s.isSearch() {
+		l.Filter = s.several.storedFilter
+	}
+	if s.showsSizes {
+		l.View = sizesView
+	}
 	for _, c := range s.columns {
 		l.Columns = append(l.Columns, c.String())
 	}
@@ -20,7 +29,8 @@ func (s *Screen) Arrange(l contract.Layout) {
 	if s.wanted != nil { // a filter could hide that record
 		return
 	}
-	if _, err := filter.Parse(l.Filter); err == nil && ui.Clean(l.Filter) == l.Filter {
+	s.showsSizes, s.several.storedFilter = l.View == sizesView, l.Filter
+	if _, err := filter.Parse(l.Filter); err == nil && ui.Clean(l.Filter) == l.Filter && !s.isSearch() {
 		s.SetFilter(l.Filter)
 		s.restored = l.Filter
 	}

@@ -7,6 +7,8 @@ import (
 	"strings"
 
 	"kdrill/admin/records"
+	"kdrill/admin/records/filter"
+	"kdrill/internal/human"
 	"kdrill/themes"
 	"kdrill/tui/contract"
 	"kdrill/tui/widgets/ui"
@@ -19,6 +21,7 @@ const mostInRow = 1024
 type grid struct {
 	of                gridKey
 	offset, time, key int
+	topic, size, wait int // wait is the time since the previous match
 	kind, transaction int // the type of the value, and the word for an uncommitted or lost record
 	columns           []*column
 	widths            []int
@@ -40,6 +43,7 @@ func (s *Screen) arrange(f contract.Frame, rows []*records.Record) grid {
 	g := grid{key: s.keyRoom(f), kind: s.shape.typeWidth(), columns: s.shownColumns()}
 	g.hasValue = len(s.columns) > 0 || !slices.ContainsFunc(g.columns, func(c *column) bool { return c.path != causePath })
 	g.of = gridKey{width: f.Width, field: s.field, order: s.shape.order, isRaw: s.rawRows, hasValue: g.hasValue}
+	s.addOptionalColumns(&g, f)
 	g.offset = max(s.offsetWidth, len("offset"))
 	for _, r := range rows {
 		if state := s.stateOf(r); state != "" {
@@ -54,7 +58,7 @@ func (s *Screen) arrange(f contract.Frame, rows []*records.Record) grid {
 		g = s.grid.grown(g)
 	} else {
 		position := partitionWidth + g.offset + 2*columnGap
-		if room := g.room(); s.wantedWidth(f, room+position) > room {
+		if room := g.room(); s.wantedWidth(f, room+position) > room || (g.topic > 0 && !f.Wide()) {
 			g.offset = 0
 		}
 		g.fit(g.room(), min(s.field, len(g.columns)))
@@ -64,6 +68,19 @@ func (s *Screen) arrange(f contract.Frame, rows []*records.Record) grid {
 	}
 	s.grid = g
 	return g
+}
+
+// addOptionalColumns adds the topics of several, the waits between their matches, and the sizes if the user looks at them.
+func (s *Screen) addOptionalColumns(g *grid, f contract.Frame) {
+	if s.topic == "" {
+		g.topic = max(min(s.topicWidth, f.Width/4), len("topic"))
+	}
+	if g.of.hasWaits = s.topic == "" && s.searchedFilter != "" && f.Wide(); g.of.hasWaits {
+		g.wait = len("+999 ms")
+	}
+	if g.of.hasSizes = s.showsSizes || strings.Contains(s.searchedFilter, filter.SizeVariable); g.of.hasSizes {
+		g.size = len("999.9 kB")
+	}
 }
 
 // narrowRoom returns the room for the columns in a terminal of 80 cells.
@@ -165,7 +182,11 @@ func (s *Screen) list(f contract.Frame) (drawn string, hidden int) {
 
 	cursor := s.cursor()
 	g := s.arrange(f, rows)
-	lines := []string{s.titles(g, rows, timeTitle(f, rows)).Render(f.Theme, f.Width)}
+	if g.topic > 0 {
+		f.Names = f.Names.Among(topicsOf(rows)...)
+	}
+	hasFields := len(rows) == 0 || g.hasValue
+	lines := []string{""} // the titles depend on the rows
 	for _, l := range visible {
 		if l.row < 0 {
 			lines = append(lines, drawEvent(&f, l, f.Width).Render(f.Theme, f.Width))
@@ -175,12 +196,23 @@ func (s *Screen) list(f contract.Frame) (drawn string, hidden int) {
 		if l.row == cursor {
 			theme = theme.Selected()
 		}
-		lines = append(lines, f.Area().Clickable(s.row(s.rows[l.row], f, g).Render(theme, f.Width), func() []ui.Request {
+		row, isInColumns := s.row(l.row, &f, g)
+		hasFields = hasFields || isInColumns
+		lines = append(lines, f.Area().Clickable(row.Render(theme, f.Width), func() []ui.Request {
 			s.focusList()
 			return s.choose(l.row)
 		}))
 	}
+	lines[0] = s.titles(g, hasFields, timeTitle(f, rows)).Render(f.Theme, f.Width)
 	return strings.Join(lines, "\n"), g.hidden
+}
+
+func topicsOf(rows []*records.Record) (topics []string) {
+	for _, r := range rows {
+		topics = append(topics, r.Topic)
+	}
+	slices.Sort(topics)
+	return slices.Compact(topics)
 }
 
 // A column of more than mostColumn cells may be cut to cutColumn.
@@ -201,6 +233,7 @@ func (s *Screen) measure(read []records.Record, isNew bool) {
 		if !isNew { // drawing measures the new records that it shows
 			s.measureKey(r)
 		}
+		s.topicWidth = max(s.topicWidth, ui.Width(r.Topic))
 		s.offsetWidth = max(s.offsetWidth, len(strconv.FormatInt(r.Offset, 10)))
 		if !isNew && r.ValueAs.JSON == nil {
 			s.lineWidth = max(s.lineWidth, len(r.Value))
@@ -226,16 +259,37 @@ func key(r *records.Record) string {
 	return ui.Clean(head(r.KeyAs.WithoutSchema(r.Key).Shown(), r.Key))
 }
 
+// leading has the texts of the cells before the key.
+type leading struct{ topic, partition, offset, time, wait, size string }
+
 // begin returns the cells before the key.
-func (g grid) begin(mark ui.Line, partition, offset, time string) ui.Line {
+func (g grid) begin(mark ui.Line, cells leading, topicRole themes.Role) ui.Line {
 	line := mark
+	add := func(role themes.Role, text string, width int, isRight bool) {
+		if width > 0 {
+			line = line.Add(role, ui.Fit(text, width, isRight)).Gap(columnGap)
+		}
+	}
+	add(topicRole, cells.topic, g.topic, false)
 	if g.offset > 0 {
-		line = line.Dim(fmt.Sprintf("%*s%*s", partitionWidth, partition, g.offset+columnGap, offset)).Gap(columnGap)
+		line = line.Dim(fmt.Sprintf("%*s%*s", partitionWidth, cells.partition, g.offset+columnGap, cells.offset)).Gap(columnGap)
 	}
-	if g.time > 0 {
-		line = line.Dim(ui.Fit(time, g.time+columnGap, false))
-	}
+	add(themes.Dim, cells.time, g.time, false)
+	add(themes.Dim, cells.wait, g.wait, true)
+	add(themes.Dim, cells.size, g.size, true)
 	return line
+}
+
+func (s *Screen) leadingCells(row int, f *contract.Frame, g grid) leading {
+	r := s.rows[row]
+	cells := leading{partition: fmt.Sprint(r.Partition), offset: fmt.Sprint(r.Offset), time: f.Moment(r.At()), size: human.Bytes(r.Size())}
+	if g.topic > 0 {
+		cells.topic = f.Names.Short(r.Topic, g.topic)
+	}
+	if g.wait > 0 && row > 0 && r.Dated() && s.rows[row-1].Dated() && !r.Time.Before(s.rows[row-1].Time) {
+		cells.wait = "+" + gap(r.Time.Sub(s.rows[row-1].Time))
+	}
+	return cells
 }
 
 // timeTitle names the zone of the shown times, unless the clocks have changed between them.
@@ -254,9 +308,10 @@ func timeTitle(f contract.Frame, rows []*records.Record) string {
 // stateTitle stands above the words for lost records and transactions.
 const stateTitle = "state"
 
-// titles names the columns of some rows. If none of them has a field, their values stand where the fields would.
-func (s *Screen) titles(g grid, rows []*records.Record, timeTitle string) ui.Line {
-	line := g.begin(ui.Plain(" "), "p", "offset", timeTitle)
+// titles names the columns. If no row shows a field, the values stand where the fields would.
+func (s *Screen) titles(g grid, hasFields bool, timeTitle string) ui.Line {
+	own := leading{"topic", "p", "offset", timeTitle, "after", "size"}
+	line := g.begin(ui.Plain(" "), own, themes.Dim)
 	titles := ui.NewNames(ui.ListNames(func() (headings []string) {
 		for _, c := range g.columns {
 			headings = append(headings, c.heading)
@@ -277,11 +332,7 @@ func (s *Screen) titles(g grid, rows []*records.Record, timeTitle string) ui.Lin
 	if g.transaction > 0 {
 		line = line.Dim(ui.Fit(stateTitle, g.transaction, false)).Gap(columnGap)
 	}
-	hasFields := func(r *records.Record) bool {
-		_, has := g.cells(s.fields(r))
-		return has || r.Value == nil
-	}
-	if !g.hasValue && len(rows) > 0 && !slices.ContainsFunc(rows, hasFields) {
+	if !hasFields {
 		return line.Dim("value")
 	}
 	for i, c := range g.columns {
@@ -293,7 +344,9 @@ func (s *Screen) titles(g grid, rows []*records.Record, timeTitle string) ui.Lin
 	return line
 }
 
-func (s *Screen) row(r *records.Record, f contract.Frame, g grid) ui.Line {
+// row also reports whether the record has fields in the columns, or no value.
+func (s *Screen) row(at int, f *contract.Frame, g grid) (_ ui.Line, isInColumns bool) {
+	r := s.rows[at]
 	mark, stateRole := ui.Plain(" "), themes.Warn
 	if s.isLost(r) {
 		mark, stateRole = ui.Styled(themes.Bad, themes.Out), themes.Bad
@@ -301,7 +354,7 @@ func (s *Screen) row(r *records.Record, f contract.Frame, g grid) ui.Line {
 	if s.marks[identify(r)] {
 		mark = ui.Styled(themes.Accent, "*")
 	}
-	line := g.begin(mark, fmt.Sprint(r.Partition), fmt.Sprint(r.Offset), f.Moment(r.At()))
+	line := g.begin(mark, s.leadingCells(at, f, g), themes.Text)
 	line = line.Add(themes.Accent, ui.Fit(key(r), g.key, false)).Gap(columnGap)
 	if g.kind > 0 {
 		line = line.Text(ui.Fit(typeName(r), g.kind, false)).Gap(columnGap)
@@ -309,27 +362,35 @@ func (s *Screen) row(r *records.Record, f contract.Frame, g grid) ui.Line {
 	if g.transaction > 0 {
 		line = line.Add(stateRole, ui.Fit(s.stateOf(r), g.transaction, false)).Gap(columnGap)
 	}
+
+	content, isInColumns := s.content(r, g, f.Width-line.Width())
+	content, isExcerpt := s.withMatch(r, content, f.Width-line.Width())
+	return append(line, content...), isInColumns && !isExcerpt
+}
+
+// content returns the fields or the value of a row.
+func (s *Screen) content(r *records.Record, g grid, width int) (line ui.Line, isInColumns bool) {
 	cells, hasFields := g.cells(s.fields(r))
-	line = append(line, highlight(cells, "value", s.filter)...)
+	line = highlight(cells, "value", s.filter)
 	switch {
 	case r.Value == nil:
-		return line.Add(themes.Faint, "tombstone")
+		return line.Add(themes.Faint, "tombstone"), true
 	case hasFields && !g.hasValue:
-		rare := s.rareFields(r, f.Width-line.Width())
-		if last := &line[len(line)-1]; len(rare) > 0 && line.Width() >= f.Width { // their ~ takes the gap
+		rare := s.rareFields(r, width-line.Width())
+		if last := &line[len(line)-1]; len(rare) > 0 && line.Width() >= width { // their ~ takes the gap
 			last.Text = strings.TrimSuffix(last.Text, " ")
 		}
-		return append(line, highlight(rare, "value", s.filter)...)
+		return append(line, highlight(rare, "value", s.filter)...), true
 	}
 	as := r.ValueAs
 	if !s.rawRows {
 		as = as.Shown()
 	}
 	value := head(as, r.Value)
-	if !s.rawRows && line.Width()+ui.Width(value) > f.Width {
+	if !s.rawRows && line.Width()+ui.Width(value) > width {
 		value = shortenLogLine(value)
 	}
-	return append(line, highlight(ui.Plain(ui.Clean(value)), "value", s.filter)...)
+	return append(line, highlight(ui.Plain(ui.Clean(value)), "value", s.filter)...), hasFields
 }
 
 // rareFields returns the fields of a record that have no column, such as the error of a single one, as far as they fit into a width.

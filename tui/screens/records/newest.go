@@ -2,7 +2,6 @@ package records
 
 import (
 	"fmt"
-	"slices"
 
 	"kdrill/admin/records"
 	"kdrill/internal/human"
@@ -11,35 +10,27 @@ import (
 	"kdrill/tui/widgets/ui"
 )
 
-// newest reads the newest matching records of a scope, for the screens [Search] and [Keys].
+// newest reads the newest matching records of a scope, for the screen [Keys].
 type newest struct {
 	name  string // of its tail
 	scope contract.Scope
 	data  contract.Data
 
-	started, running, follows bool
-	hidden                    bool             // another screen is open
-	found                     []records.Record // the oldest first
-	delivered                 []records.Record // the same, with the states in which the tail has read them
-	transactions              transactions
-	progress                  records.Progress
-	problem                   string // why reading ended
+	running  bool
+	found    []records.Record // the oldest first
+	progress records.Progress
+	problem  string // why reading ended
 }
 
-func readNewest(screen ui.ScreenName, scope string) newest {
-	return newest{name: string(screen) + " " + scope, scope: contract.ParseScope(scope)}
-}
-
-// start reads the last records again. most limits the bytes of each key and value, 0 for the usual limit.
-func (r *newest) start(last, most int, follow bool) []ui.Request {
-	r.started, r.running, r.follows, r.found, r.progress, r.problem = true, false, follow, nil, records.Progress{}, ""
-	r.delivered = nil
+// start reads the last records again, with the beginnings of their keys and values.
+func (r *newest) start(last int) []ui.Request {
+	r.running, r.found, r.progress, r.problem = false, nil, records.Progress{}, ""
 	spec, err := r.scope.Spec(last)
 	if err != nil {
 		r.problem = err.Error()
 		return r.stop()
 	}
-	r.running, spec.Follow, spec.Most = true, follow, most
+	r.running, spec.Most = true, mostInRow
 	return []ui.Request{contract.Tail{Name: r.name, Spec: spec}}
 }
 
@@ -55,55 +46,24 @@ func (r *newest) stopKey() ui.Key {
 // searching reports whether existing records are still being read.
 func (r *newest) searching() bool { return r.running && !r.progress.Live }
 
-// Leave implements contract.Visited. A search continues until it has read the existing records.
-func (r *newest) Leave() []ui.Request {
-	if r.hidden = true; r.running && !r.searching() {
-		return append(r.stop(), r.transactions.stop()...)
-	}
-	return r.transactions.stop()
-}
+// Leave implements contract.Visited. The sample is read to its end.
+func (r *newest) Leave() []ui.Request { return nil }
 
-// update handles a message, and reports whether the records have changed.
-func (r *newest) update(msg any) (changed bool, requests []ui.Request) {
+func (r *newest) update(msg any) {
 	switch msg := msg.(type) {
 	case contract.Data:
 		r.data = msg
 	case contract.Batch:
 		switch {
 		case msg.Name != r.name:
-			r.transactions.take(msg, r.data.Now)
 		case msg.Ended:
 			if r.running = false; msg.Err != nil {
 				r.problem = msg.Err.Error()
 			}
 		default:
-			changed = r.take(msg.Batch)
-			if r.hidden && msg.Live {
-				requests = r.stop()
-			}
+			r.progress, r.found = msg.Progress, msg.Records
 		}
 	}
-	if r.hidden {
-		return changed, requests
-	}
-
-	for i := range r.found {
-		changed = r.transactions.settle(&r.found[i]) || changed
-	}
-	return changed, append(requests, r.transactions.watch(r.name, r.found, r.data.Now)...)
-}
-
-// take replaces the records by those of a batch, and reports whether they have changed.
-func (r *newest) take(b records.Batch) bool {
-	r.progress = b.Progress
-	if len(b.Records) == len(r.delivered) && (len(b.Records) == 0 || &b.Records[0] == &r.delivered[0]) {
-		return false
-	}
-	r.found, r.delivered = b.Records, b.Records
-	if slices.ContainsFunc(r.found, isPending) {
-		r.found = slices.Clone(r.found) // the tail still has them
-	}
-	return true
 }
 
 // heading returns the topics and the filter within a width.
@@ -121,12 +81,10 @@ func (r *newest) heading(names *ui.Names, screen, filter string, width int) ui.L
 func (r *newest) state() ui.Line {
 	p := r.progress
 	switch {
-	case !r.started:
+	case !r.running && p.Of == 0 && r.problem == "" && !p.Live:
 		return nil
 	case r.problem != "":
 		return ui.Styled(themes.Bad, "failed")
-	case p.Live && r.running && r.follows:
-		return ui.Line{}.Dim(human.Plural(p.Topics, "topic")+" searched, ").Add(themes.Good, "following")
 	case p.Live:
 		return ui.Line{}.Dim(human.Plural(p.Topics, "topic") + " searched")
 	case !r.running:

@@ -3,7 +3,6 @@ package records
 import (
 	"cmp"
 	"fmt"
-	"math"
 	"slices"
 	"strings"
 	"testing"
@@ -162,33 +161,6 @@ func TestOnlyTheTargetOfPossibleFaultsIsMarked(t *testing.T) {
 	}
 }
 
-func TestBurstsBesideASteadyWriterHaveASteadyAverage(t *testing.T) {
-	const cells, burstEvery = 60, 8
-	c := newTailScene("orders/0")
-	c.arrivals = arrivals{}
-	reach := func(at time.Time, end int64) {
-		b := records.Batch{At: at}
-		b.To = records.Place{0: end}
-		c.arrivals.add(&b, end > 0)
-	}
-	reach(noon, 0)
-
-	end := int64(0)
-	for n := range 3 * cells {
-		end += 5
-		if n%burstEvery == 0 {
-			end += 400
-		}
-		now := noon.Add(time.Duration(n+1) * cellTime)
-		reach(now.Add(-time.Millisecond), end)
-
-		got, _ := c.meanRate(c.lanes(3), now.Add(-cells*cellTime), cells)
-		if n < 5 && got != 0 || n >= cells && (got < 100 || got > 120) {
-			t.Fatalf("after %v: %.1f, want 0 at first, and about 110 later", now.Sub(noon), got)
-		}
-	}
-}
-
 func TestAnInterruptedTailCountsEachArrivalOrLeavesAGap(t *testing.T) {
 	for pause, want := range map[time.Duration]struct {
 		sum   float64
@@ -212,38 +184,14 @@ func TestAnInterruptedTailCountsEachArrivalOrLeavesAGap(t *testing.T) {
 		reach(25*time.Second, 616, true)
 
 		const length = 30 * time.Second
-		mean, since := c.meanRate(c.lanes(3), noon, int(length/cellTime))
-		if got := mean * (length - want.since).Seconds(); math.Abs(got-want.sum) > 0.01 || since.Sub(noon) != want.since {
-			t.Errorf("a pause of %v: %.1f records since %v, want %+v", pause, got, since.Sub(noon), want)
+		got, since := 0.0, time.Duration(0)
+		for cell, n := range c.arrivals.sums([]int32{0}, noon, int(length/cellTime)) {
+			if got += n; n < 0 {
+				got, since = 0, time.Duration(cell+1)*cellTime
+			}
 		}
-	}
-}
-
-func TestTheAverageBeginsAgainWithOtherPartitions(t *testing.T) {
-	c := newTailScene("orders/0")
-	from := c.d.Now
-	for range 10 {
-		c.receive(0, "paid")
-	}
-	c.setPartitions(nil)
-	c.restart(lastOnes(100))
-	c.receive(1, "paid")
-
-	if mean, since := c.meanRate(c.lanes(3), from, int(c.d.Now.Sub(from)/cellTime)); mean != 0 {
-		t.Errorf("%.1f records a second since %v, although most partitions were not read", mean, since)
-	}
-}
-
-func TestATailThatCannotReadHasNoAverage(t *testing.T) {
-	for problem, want := range map[string]bool{"": true, "partition 0 has no leader": false} {
-		c := newTailScene("orders/0")
-		from := c.d.Now
-		for range 10 {
-			c.receive(0, "paid")
-		}
-		c.progress.Problem = problem
-		if mean, _ := c.meanRate(c.lanes(3), from, int(c.d.Now.Sub(from)/cellTime)); (mean > 0) != want {
-			t.Errorf("%q: %.1f records a second", problem, mean)
+		if got != want.sum || since != want.since {
+			t.Errorf("a pause of %v: %.1f records since %v, want %+v", pause, got, since, want)
 		}
 	}
 }
@@ -263,5 +211,13 @@ func TestAMixedLaneHasTheSameTimeAxis(t *testing.T) {
 	}
 	if mixed, other := column("leaders vary"), column("0, 3"); mixed != other || mixed >= 80 {
 		t.Errorf("one outage begins in the columns %d and %d:\n%s", mixed, other, screen)
+	}
+}
+
+func TestACalmTailHasNoLanes(t *testing.T) {
+	c := newTailScene("orders")
+	c.receive(0, "paid")
+	if got := see(c.Screen, 120, 36); strings.Contains(got, "Leader and writes") {
+		t.Error(got)
 	}
 }

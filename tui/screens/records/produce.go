@@ -15,6 +15,9 @@ import (
 
 // produce writes to the only partition that is shown, or to the target of a fault. Otherwise the key chooses the partition.
 func (s *Screen) produce() []ui.Request {
+	if s.topic == "" {
+		return ask.NewRecord(s.data, s.selected().Topic)
+	}
 	at := s.at(s.targetID())
 	if len(s.partitions) != 1 && (!s.data.IsImpaired(at) || s.failAlike()) {
 		return s.askProduce("", operate.Produce{Topic: s.topic})

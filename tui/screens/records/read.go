@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"kdrill/admin/records"
+	"kdrill/internal/human"
 	"kdrill/tui/contract"
 	"kdrill/tui/widgets/ui"
 )
@@ -25,6 +26,9 @@ const pageful = 1000
 func (s *Screen) Enter() []ui.Request {
 	away := s.hidden
 	s.hidden = false
+	if s.readsNewest() {
+		return s.enterNewest()
+	}
 	wasLeftEarly := s.searchedFilter == "" && len(s.window.records) == 0 && !s.progress.Live // before its first records came
 	switch {
 	case wasLeftEarly, s.window.to == nil && (!away || s.restored != "" || s.latest):
@@ -61,8 +65,14 @@ func (s *Screen) restart(start records.Start) []ui.Request {
 	s.skipped = records.Skipped{}
 	s.correction = ""
 	s.sampled = false
+	s.several.keepsRows = false
+	scope := &s.several.scope
+	scope.Since, scope.Until, _ = human.ParseRange(s.several.since, s.several.until, s.data.Local(s.data.Now)) // SetRange has checked them
+	if s.readsNewest() && !s.latest {
+		s.start, s.follow = lastOnes(100), true
+	}
 	s.focusList()
-	return s.read(newer, start)
+	return s.read(newer, s.start)
 }
 
 func (s *Screen) readOlder() []ui.Request {
@@ -80,6 +90,10 @@ func (s *Screen) read(what stream, start records.Start) []ui.Request {
 	s.leaveEnd()
 	s.continues = start.Kind == records.StartPlace && s.window.from != nil
 	spec := records.Spec{Topic: s.topic, Partitions: s.partitions, Start: start, Follow: what == newer, Filters: s.filter, Partial: true}
+	if s.readsNewest() {
+		spec = s.newestSpec()
+	}
+	s.several.hasStarted, s.several.follows = true, spec.Follow
 	if s.schemaChosen {
 		spec.Schema, s.schemaChosen = new(s.schema), false
 	}
@@ -95,7 +109,7 @@ func (s *Screen) read(what stream, start records.Start) []ui.Request {
 // more reads further records if the selected one is near an end of the window.
 func (s *Screen) more() []ui.Request {
 	switch at := s.cursor(); {
-	case s.latest, s.lost.isOnly:
+	case s.latest, s.lost.isOnly, s.readsNewest():
 	case at < s.page && !s.window.begins && s.stream != older:
 		return s.readOlder()
 	case at >= len(s.rows)-s.page && s.stream == still:
@@ -124,7 +138,8 @@ func (s *Screen) newest() []ui.Request {
 		return s.choose(len(s.rows) - 1)
 	}
 	s.waiting = 0
-	if s.stream == newer && s.progress.Live {
+	isComplete := s.readsNewest() && !s.several.follows
+	if (s.stream == newer || isComplete) && s.progress.Live {
 		s.follow = true
 		s.lost.isOnly = false
 		s.show()

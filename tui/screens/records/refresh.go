@@ -16,7 +16,7 @@ func (s *Screen) Refresh() []ui.Request {
 		return s.readLatestAgain()
 	case s.searching() && !slices.ContainsFunc(s.window.records, isUndecoded):
 		return nil
-	case s.window.to == nil, s.follow && s.start.Kind == records.StartLast:
+	case s.window.to == nil, s.readsNewest(), s.follow && s.start.Kind == records.StartLast:
 		return s.restart(s.start)
 	}
 	s.rewind()

@@ -2,6 +2,7 @@ package records
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"maps"
@@ -18,9 +19,6 @@ import (
 // mark marks or unmarks the selected record. It pauses the list, in which the record would otherwise scroll away.
 func (s *Screen) mark() []ui.Request {
 	r := s.selected()
-	if r == nil {
-		return nil
-	}
 	s.setMark(r, !s.marks[identify(r)])
 	return s.choose(min(s.cursor()+1, len(s.rows)-1))
 }
@@ -65,8 +63,13 @@ func (s *Screen) save() []ui.Request {
 	if len(s.rows) == 0 {
 		return []ui.Request{ui.Toast{Text: "There are no records to save yet."}}
 	}
-	request := contract.SaveRecords{Name: s.topic + ".jsonl", Columns: s.columns}
+	name := cmp.Or(s.topic, "records")
+	request := contract.SaveRecords{Name: name + ".jsonl", Columns: s.columns, HasTopics: s.topic == ""}
 	request.Spec = records.Spec{Topic: s.topic, Partitions: s.partitions, Start: s.start, Filters: s.filter, Latest: s.latest}
+	if s.readsNewest() && s.latest {
+		request.Spec = s.newestSpec()
+		request.Spec.Latest = true
+	}
 	what := "all matching records, " + s.from()
 	switch {
 	case len(s.marks) > 0:
@@ -89,7 +92,7 @@ func (s *Screen) save() []ui.Request {
 	}
 
 	table := request
-	table.CSV, table.Name = true, s.topic+".csv"
+	table.CSV, table.Name = true, name+".csv"
 	return []ui.Request{ui.Ask{Overlay: ui.NewMenu("Save "+what, []ui.Key{
 		{Keys: "w", Does: "as JSON lines", Act: func() []ui.Request { return []ui.Request{request} }},
 		{Keys: "c", Does: "as CSV", Act: func() []ui.Request { return []ui.Request{table} }},
@@ -104,7 +107,7 @@ func (s *Screen) exceedsList() bool {
 
 func (s *Screen) saveValue() []ui.Request {
 	r := s.selected()
-	request := contract.SaveValue{Topic: s.topic, Partition: r.Partition, Offset: r.Offset}
+	request := contract.SaveValue{Topic: s.topicOf(r), Partition: r.Partition, Offset: r.Offset}
 	if r.Cut.Value == 0 {
 		request.Whole = append([]byte{}, r.Value...)
 	} else if s.isLost(r) { // another record may have its offset

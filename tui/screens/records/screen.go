@@ -15,10 +15,11 @@ import (
 	"kdrill/tui/widgets/ui"
 )
 
-// Screen reads one topic.
+// Screen reads one topic, or several.
 type Screen struct {
-	name       string // the topic, or topic/partition
-	topic      string
+	name       string // the subject: see [New]
+	topic      string // empty for several
+	several    several
 	partitions []int32 // the partition, nil for all
 	data       contract.Data
 	start      records.Start
@@ -52,6 +53,7 @@ type Screen struct {
 	chosen         identity // the selected record while follow is off
 	waiting        int      // new rows since follow was switched off
 
+	topicWidth      int
 	keyWidth        int // the widest key in cells
 	numericKeyWidth int
 	offsetWidth     int
@@ -64,17 +66,19 @@ type Screen struct {
 	marked         map[identity]records.Record // they may have left the window
 	columns        []records.Expr
 	cells          map[identity][]records.Column // cached columns
+	excerpts       map[identity]ui.Line          // cached matches of the filter
 	columnsProblem string                        // why some columns are empty
 
-	shape     shape
-	grid      grid   // of the last frame
-	field     int    // the selected column, 0 for the key
-	rawRows   bool   // the list shows values instead of fields
-	latest    bool   // the list has the latest value of each key
-	chosenKey []byte // is selected when the latest values have been read again
-	focus     focus
-	values    distribution
-	strip     strip
+	shape      shape
+	grid       grid // of the last frame
+	field      int  // the selected column, 0 for the key
+	rawRows    bool // the list shows values instead of fields
+	showsSizes bool
+	latest     bool   // the list has the latest value of each key
+	chosenKey  []byte // is selected when the latest values have been read again
+	focus      focus
+	values     distribution
+	strip      strip
 
 	pausedAt   records.Place   // the end of the window when follow was switched off
 	skipped    records.Skipped // by a search without a match
@@ -86,6 +90,8 @@ type Screen struct {
 	sentNote       string
 	sentAt         string // the time of the last run, empty before the first one
 	wanted         *int64 // the offset to open as soon as it is read
+	named          *int64 // the offset in the name
+	isInList       bool   // that record is only selected
 
 	open         bool // the selected record is open
 	scroll       int  // its first line
@@ -106,6 +112,7 @@ var _ interface {
 	contract.Carrier
 	contract.Filterable
 	contract.Searcher
+	contract.Ranged
 	contract.Refreshable
 	contract.Interested
 	contract.Selector
@@ -124,14 +131,18 @@ const (
 	onStrip
 )
 
-// New returns the screen of "topic" or "topic/partition", which starts with the latest records, or of "topic/partition@offset".
+// New returns the screen of "topic" or "topic/partition", which starts with the latest records, of "topic/partition@offset", or of the text
+// of a [contract.Scope].
 func New(name string) *Screen {
+	if contract.IsScope(name) {
+		return newForScope(name)
+	}
 	place, position, _ := strings.Cut(name, "@")
 	s := newTail(place)
 	s.name = name
 	if offset, err := strconv.ParseInt(position, 10, 64); err == nil && s.partitions != nil {
 		s.start = records.Start{Kind: records.StartOffset, Offset: offset}
-		s.wanted = &offset
+		s.wanted, s.named = &offset, &offset
 	}
 	return s
 }
@@ -158,6 +169,7 @@ func (s *Screen) Update(msg any) []ui.Request {
 		return append(s.readStripOnce(), s.settleTransactions()...)
 	case contract.Selection:
 		s.takeSelection(msg)
+		return s.selectNamed(msg)
 	case contract.Done:
 		s.noteSent(msg)
 		s.noteResent(msg)
@@ -171,6 +183,8 @@ func (s *Screen) Update(msg any) []ui.Request {
 			return s.settleTransactions()
 		case s.latest:
 			s.addLatest(msg)
+		case s.readsNewest():
+			return append(s.addNewest(msg), s.settleTransactions()...)
 		case msg.Epochs.IsOfOtherTopic(s.epochs):
 			s.epochs = msg.Epochs
 			return s.readNewTopic()
@@ -245,7 +259,7 @@ func (s *Screen) choose(to int) []ui.Request {
 		switch {
 		case s.stream != still || !s.unfinished():
 			return nil
-		case s.window.to == nil:
+		case s.window.to == nil, s.readsNewest():
 			return s.restart(s.start)
 		}
 		return s.readNewer() // the search was stopped before it found anything
@@ -317,4 +331,9 @@ func (s *Screen) Raw() any {
 }
 
 // Interest implements contract.Interested. The title shows the topic's write rate.
-func (s *Screen) Interest() interests.Interest { return interests.Interest{Offsets: []string{s.topic}} }
+func (s *Screen) Interest() interests.Interest {
+	if s.topic == "" {
+		return interests.Interest{}
+	}
+	return interests.Interest{Offsets: []string{s.topic}}
+}

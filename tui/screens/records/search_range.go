@@ -11,14 +11,14 @@ import (
 )
 
 // Range implements contract.Ranged.
-func (s *Search) Range() (since, until string) { return s.since, s.until }
+func (s *Screen) Range() (since, until string) { return s.several.since, s.several.until }
 
 // SetRange implements contract.Ranged. The range applies when the user starts the search.
-func (s *Search) SetRange(since, until string) error {
+func (s *Screen) SetRange(since, until string) error {
 	since, until = strings.TrimSpace(since), strings.TrimSpace(until)
 	_, _, err := human.ParseRange(since, until, s.data.Local(s.data.Now))
 	if err == nil {
-		s.since, s.until = since, until
+		s.several.since, s.several.until = since, until
 	}
 	return err
 }

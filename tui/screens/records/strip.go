@@ -50,7 +50,7 @@ func (s *Screen) searchRisk() string {
 // readStripOnce reads the strip without a key, unless that is costly or a broker of the topic may be in trouble.
 func (s *Screen) readStripOnce() []ui.Request {
 	const mostPartitions = 32
-	isDue := s.strip.until.IsZero() && s.progress.Live && !s.hidden
+	isDue := s.strip.until.IsZero() && s.progress.Live && !s.hidden && !s.readsNewest()
 	if !isDue || s.searchRisk() != "" {
 		return nil
 	}
@@ -126,7 +126,7 @@ func (s *Screen) openStrip() []ui.Request {
 			return s.openStrip()
 		}
 		return []ui.Request{ui.Ask{Overlay: ui.NewMenu(risk, []ui.Key{
-			{Keys: "n", Does: "do not search it by time"},
+			{Keys: "n", Does: "do not search it by time", Label: "do not search"},
 			{Keys: "y", Does: "search up to " + human.Count(records.MostTimeSearches) + " times; it may be slow and billed", Act: allow},
 		})}}
 	}
@@ -167,6 +167,9 @@ func (s *Screen) stripKeys() []ui.Key {
 }
 
 func (s *Screen) stripSlot(f contract.Frame) ui.Slot {
+	if s.readsNewest() {
+		return ui.Slot{}
+	}
 	slot := ui.Slot{Least: ui.Border + 2 + f.Height/32, Rank: 3, Draw: f.Draws(s.drawStrip)}
 	if s.focus == onStrip {
 		slot.Rank = -1

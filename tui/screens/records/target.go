@@ -32,7 +32,7 @@ func (s *Screen) at(partition int32) admin.TopicPartition {
 
 // takeSelection takes the selection of the previous screen. For a broker alone, the target is a partition that it leads.
 func (s *Screen) takeSelection(chosen contract.Selection) {
-	if chosen.Partition.Topic == s.topic {
+	if s.topic != "" && chosen.Partition.Topic == s.topic {
 		s.target = chosen.Partition.Partition
 		s.chosenNode = chosen.Node
 		if p := s.targetPartition(); p != nil && admin.NodeName(p.LastLeader()) == chosen.Node { // a cursor begins on the leader
@@ -53,6 +53,9 @@ func (s *Screen) takeSelection(chosen contract.Selection) {
 
 // Selected implements contract.Carrier.
 func (s *Screen) Selected() contract.Selection {
+	if r := s.selected(); s.topic == "" && r != nil {
+		return contract.Selection{Partition: admin.TopicPartition{Topic: r.Topic, Partition: r.Partition}}
+	}
 	chosen := contract.Selection{Partition: s.at(s.targetID())}
 	if p := s.targetPartition(); p != nil && p.LastLeader() >= 0 {
 		chosen.Node = admin.NodeName(p.LastLeader())
@@ -155,6 +158,9 @@ func (s *Screen) offersWriter() bool {
 
 // IsLoading implements contract.Loader.
 func (s *Screen) IsLoading(key string) bool {
+	if s.topic == "" && slices.Contains(needsOneTopic, key) {
+		return false
+	}
 	switch key {
 	case "W":
 		return verbs.MayBeEmpty(&s.data, s.topic)

@@ -15,12 +15,7 @@ import (
 // others that it passes are committed.
 type transactions struct {
 	byTopic map[string]*outcomeTail
-	ended   map[topicRecord]string // the final states, because a search delivers its matches again and again
-}
-
-type topicRecord struct {
-	topic string
-	identity
+	ended   map[identity]string // the final states, because a search delivers its matches again and again
 }
 
 // outcomeTail is the state of one such tail.
@@ -61,7 +56,7 @@ func (t *transactions) settle(r *records.Record) bool {
 	if r.Transaction != records.Pending {
 		return false
 	}
-	id := topicRecord{r.Topic, identify(r)}
+	id := identify(r)
 	if state, hasEnded := t.ended[id]; hasEnded {
 		r.Transaction = state
 		return true
@@ -72,11 +67,11 @@ func (t *transactions) settle(r *records.Record) bool {
 	}
 
 	r.Transaction = ""
-	if o.aborted[id.identity] {
+	if o.aborted[id] {
 		r.Transaction = records.Aborted
 	}
 	if t.ended == nil || len(t.ended) > 2*capacity {
-		t.ended = map[topicRecord]string{}
+		t.ended = map[identity]string{}
 	}
 	t.ended[id] = r.Transaction
 	return true

@@ -136,7 +136,7 @@ func TestPendingRecordsGetTheirFinalState(t *testing.T) {
 		afterAbort string
 	}{
 		"a topic":  {New("orders"), "aborted"},
-		"a search": {NewSearch("orders"), "aborted"},
+		"a search": {New("* /key:kept|dropped"), "aborted"},
 		"a filter": {filtered, "!Bonn"},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -107,7 +107,7 @@ func (s *Screen) openValues() []ui.Request {
 // loadSample reads older records, because the first few say little about shares.
 func (s *Screen) loadSample() []ui.Request {
 	isSmall := !s.window.begins && len(s.rows) < pageful
-	if isSmall && s.progress.Live && s.searchedFilter == "" {
+	if isSmall && s.progress.Live && s.searchedFilter == "" && !s.readsNewest() {
 		return s.readOlder()
 	}
 	return nil

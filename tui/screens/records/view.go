@@ -14,9 +14,13 @@ import (
 
 // Title implements contract.Screen.
 func (s *Screen) Title(f contract.Frame) (left, right ui.Line) {
-	left = ui.Line{}.Dim("Records > ").Strong(s.topic)
+	left = ui.Line{}.Dim("Records > ")
 	if r := s.selected(); s.open && r != nil {
-		return left.Dim(fmt.Sprintf("/%d offset %d", r.Partition, r.Offset)), s.lostNote(r)
+		return left.Strong(s.topicOf(r)).Dim(fmt.Sprintf("/%d offset %d", r.Partition, r.Offset)), s.lostNote(r)
+	}
+	left = left.Strong(cmp.Or(s.topic, s.several.scope.Title()))
+	if s.readsAllTopics() && !s.several.hasStarted {
+		return left, nil
 	}
 	if from := s.from(); from != "" {
 		left = left.Gap(2).Dim(from)
@@ -29,6 +33,7 @@ func (s *Screen) Title(f contract.Frame) (left, right ui.Line) {
 		left = append(left.Gap(2), s.searched()...)
 	case s.problem != "":
 		left = left.Gap(2).Add(themes.Bad, "ended")
+	case s.readsNewest() && !s.several.follows && !s.latest:
 	case s.follow:
 		left = left.Gap(2).Add(themes.Good, "following")
 	case s.latest:
@@ -49,17 +54,29 @@ func (s *Screen) Title(f contract.Frame) (left, right ui.Line) {
 		right = right.Text(human.Rate(per)).Dim(" now").Gap(2)
 	}
 	if s.searchedFilter != "" && !s.unfinished() {
-		right = right.Text(human.Count(s.countFound())).Dim(" found")
-		if s.start.Kind == records.StartLast && !s.window.begins {
-			right = right.Dim(", older ones above")
-		}
-		return left, right
+		return left, append(right, s.describeFound()...)
 	}
 	right = right.Text(human.Count(int64(len(s.rows))))
 	if s.text != "" {
 		return left, right.Dim(" matching")
 	}
 	return left, right.Dim(" loaded")
+}
+
+// describeFound describes the result of a search.
+func (s *Screen) describeFound() ui.Line {
+	line := ui.Plain(human.Count(s.countFound())).Dim(" found")
+	if s.topic == "" && s.progress.Topics > 0 {
+		line = line.Dim(", " + human.Plural(s.progress.Topics, "topic") + " searched")
+	}
+	switch {
+	case s.start.Kind != records.StartLast || s.window.begins:
+	case !s.readsNewest():
+		return line.Dim(", older ones above")
+	case s.found > 0:
+		return append(ui.Styled(themes.Dim, "newest "), line...)
+	}
+	return line
 }
 
 func (s *Screen) lostNote(r *records.Record) ui.Line {
@@ -77,8 +94,14 @@ func (s *Screen) searched() ui.Line {
 		line = ui.Line{}.Add(themes.Warn, fmt.Sprintf("searched %d %%", passed*100/of))
 	}
 	line = line.Gap(2).Text(human.Count(s.countFound())).Dim(" found")
+	if s.stream == still && s.readsNewest() {
+		return line.Dim(ui.Keyed(", stopped: {r} searches again"))
+	}
 	if s.stream == still {
 		return line.Dim(ui.Keyed(", stopped: {G} searches the rest"))
+	}
+	if s.topic == "" && of > 0 {
+		return line.Dim(fmt.Sprintf(" in %d of %s", s.progress.TopicsRead, human.Plural(s.progress.Topics, "topic")))
 	}
 	if of > 0 {
 		line = line.Dim(fmt.Sprintf(" in %s of %s", human.Count(passed), human.Count(of)))
@@ -134,7 +157,8 @@ func (s *Screen) View(f contract.Frame) string {
 		top = s.lanesSlot(f)
 	}
 	const wideEnough, previewWidth, tallEnough = 160, 40, 32
-	if s.follow && f.Width < wideEnough && f.Page < tallEnough && !s.hasDeadLetters {
+	hasFewMatches := s.searchedFilter != "" && len(s.rows) < f.Height/2
+	if s.follow && !hasFewMatches && f.Width < wideEnough && f.Page < tallEnough && !s.hasDeadLetters {
 		preview.Draw = nil
 	}
 	if f.Width < wideEnough {
@@ -165,6 +189,9 @@ func (s *Screen) drawPreview(f contract.Frame) string {
 	pane := ui.Titled(fmt.Sprintf("Partition %d, offset %d", r.Partition, r.Offset))
 	lines := s.detail(f)
 	pane.Note = s.cachedLayout.note
+	if s.topic == "" {
+		pane.Title = ui.Styled(themes.Strong, r.Topic).Dim(fmt.Sprintf("/%d offset %d", r.Partition, r.Offset))
+	}
 	if s.isLost(r) {
 		pane.Note = s.lostNote(r)
 	}
@@ -178,6 +205,9 @@ func (s *Screen) drawList(f contract.Frame) string {
 	pane := ui.Pane{Focused: s.focus == onList}
 	pane.Title, pane.Note = s.Title(f)
 	var notes []ui.Line
+	if limits := describeRange(f.Data, s.several.scope); limits != nil {
+		notes = append(notes, limits)
+	}
 	unreadable := cmp.Or(s.progress.Problem, s.columnsProblem)
 	if s.progress.Problem != "" && ui.Width(unreadable) < f.Width*3/5 { // in the border, a failover moves no row
 		pane.Footer = ui.Styled(themes.Warn, ui.Clean(unreadable))
@@ -215,8 +245,32 @@ func (s *Screen) drawList(f contract.Frame) string {
 	return pane.Around(f.Area(), above.String()+list)
 }
 
+// emptyNewest explains an empty list of several topics or of a range, or returns "" if the usual text applies.
+func (s *Screen) emptyNewest() string {
+	switch {
+	case !s.several.hasStarted && s.readsAllTopics():
+		return ui.Keyed("Press {/} and type what you are looking for, such as the id of an order. ") +
+			"Enter searches all topics, the newest records first."
+	case s.problem != "":
+		return ui.Keyed("Reading has stopped. Press {r} to try again.")
+	case s.latest || s.text != s.searchedFilter || s.hiddenProbes > 0:
+		return ""
+	case s.unfinished() && s.stream == still:
+		return ui.Keyed("No match before the search was stopped. Press {r} to start it again.")
+	case !s.progress.Live:
+		return ""
+	case s.stream == still || !s.several.follows || s.correction != "":
+		return describeMiss(s.skipped, s.correction)
+	case s.searchedFilter == "":
+		return "No records yet. New ones appear here."
+	}
+	return describeMiss(s.skipped, "") + " New matches will appear here."
+}
+
 func (s *Screen) empty() string {
 	switch {
+	case s.readsNewest() && s.emptyNewest() != "":
+		return s.emptyNewest()
 	case s.problem != "":
 		return ui.Keyed("Reading has stopped. Press {J} to start at another place.")
 	case strings.HasPrefix(s.text, "partition:"):

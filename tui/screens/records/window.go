@@ -14,8 +14,9 @@ const (
 	mostBytes = 32 << 20
 )
 
-// identity identifies a record of a topic. Its offset is used again after a loss, and in a topic that was created again.
+// identity identifies a record. Its offset is used again after a loss, and in a topic that was created again.
 type identity struct {
+	topic     string
 	partition int32
 	offset    int64
 	epoch     int32
@@ -23,11 +24,13 @@ type identity struct {
 }
 
 func identify(r *records.Record) identity {
-	return identity{r.Partition, r.Offset, r.LeaderEpoch, r.Time.UnixMilli()}
+	return identity{r.Topic, r.Partition, r.Offset, r.LeaderEpoch, r.Time.UnixMilli()}
 }
 
 func (a identity) compare(b identity) int {
-	return cmp.Or(cmp.Compare(a.partition, b.partition), cmp.Compare(a.epoch, b.epoch), cmp.Compare(a.offset, b.offset))
+	return cmp.Or(
+		cmp.Compare(a.topic, b.topic), cmp.Compare(a.partition, b.partition), cmp.Compare(a.epoch, b.epoch), cmp.Compare(a.offset, b.offset),
+	)
 }
 
 // window is a part of a topic: all matching records between two positions, the oldest first.
