@@ -160,7 +160,7 @@ func (c *changes) faultOption(o cluster.Order, plan fault.ChangePlan, question f
 
 func (c *changes) showFacts(option *faultOption, question fault.Question) {
 	option.shown = question
-	option.Body = factLines(fault.CostFirst(question.Facts), c.factsWidth())
+	option.Body = factLines(fault.CostFirst(question.Effects()), c.factsWidth())
 	option.predicted = predictionOf(option.order, c.feed.Newest())
 }
 

@@ -64,7 +64,11 @@ func (m *Model) consoleHints(keys []ui.Key) ui.Line {
 	if menu.Not != "" {
 		menu.Hint = ""
 	}
-	always := append(ui.Hint("x", cmp.Or(menu.Hint, "more")).Gap(3), ui.Hint("?", "help")...)
+	always := ui.Hint("x", cmp.Or(menu.Hint, "more"))
+	if m.router.typesName(ui.KeyFor("x")) {
+		always = ui.Hint("a-z", "filter")
+	}
+	always = append(always.Gap(3), ui.Hint("?", "help")...)
 	if m.router.isEnlarged {
 		always = append(ui.Hint("_", "all panes").Gap(3), always...)
 	}
@@ -74,7 +78,7 @@ func (m *Model) consoleHints(keys []ui.Key) ui.Line {
 // optionalHints returns the keys of the console for a wide footer, unless the screen has taken them.
 func (m *Model) optionalHints(keys []ui.Key) (optional []ui.Key) {
 	for _, k := range []ui.Key{m.rehearse.key(), m.commandKey(), m.quitKey()} {
-		if _, isTaken := ui.Find(keys, k.Keys); !isTaken {
+		if _, isTaken := ui.Find(keys, k.Keys); !isTaken && !m.router.typesName(k.Shown()) {
 			optional = append(optional, k)
 		}
 	}

@@ -50,17 +50,31 @@ func (m *Model) pressed(k tea.KeyPressMsg) ui.Request {
 	if m.dialogs.Top() != nil {
 		return m.dialogs.Press(k)
 	}
+	if m.router.typesName(k.Text) {
+		return ui.Ask{Overlay: prompt.Pick(m.router.screen().(contract.Picker), k.Text)}
+	}
 	m.lock.pressed = name
 	if key, ok := ui.Find(m.router.screen().Keys(), name); ok && (name != "x" || key.Not == "") { // else the footer offers the menu
-		return key.Press()
+		return m.pressOrExplain(key, name)
 	}
 	if key, ok := ui.Find(m.keys(), name); ok {
 		return key.Press()
 	}
-	if action, isKnown := ui.ActionOf(name); isKnown && (action.Task == ui.Changing || action.Task == ui.Rehearsing) {
-		return ui.Toast{Text: ui.KeyFor(name) + ui.Keyed(" does not act on this screen: {x} lists what does.")}
+	return ui.Unbound(k, append(m.router.screen().Keys(), m.keys()...))
+}
+
+// pressOrExplain presses a key of the screen, and reports if it has no effect, such as a sort of an empty list. A cursor at the end of its
+// list needs no words, and its keys must stay fast.
+func (m *Model) pressOrExplain(key ui.Key, name string) []ui.Request {
+	if ui.IsMove(name) {
+		return key.Press()
 	}
-	return nil
+	before := m.drawContained()
+	requests := key.Press()
+	if len(requests) > 0 || m.drawContained() != before {
+		return requests
+	}
+	return ui.InOrder(ui.Toast{Text: ui.KeyFor(name) + " (" + key.Brief() + ") changes nothing on the screen now.", Refusal: ui.NoEffect})
 }
 
 // keys returns the keys of the console itself.
@@ -74,7 +88,7 @@ func (m *Model) keys() []ui.Key {
 	help := func() []ui.Request { return ui.InOrder(m.router.help(m.keys())) }
 	menu := func() []ui.Request {
 		keys := append(m.router.screen().Keys(), m.filterKey(), m.lock.key())
-		return []ui.Request{ui.Ask{Overlay: ui.ScreenMenu(m.router.chosenName(), keys)}}
+		return []ui.Request{ui.Ask{Overlay: ui.ScreenMenu(m.router.chosenName(), keys, m.router.here().Row().Guide.Menu)}}
 	}
 	freeze := func() []ui.Request { return ui.InOrder(m.playback.ToggleFreeze()) }
 	keys := []ui.Key{

@@ -41,7 +41,7 @@ func (cfg *Config) take(p contexts.Permission) {
 func (l *lock) key() ui.Key {
 	k := ui.Key{Keys: "ctrl+o", Does: "make the cluster read-only", Task: ui.Handling, Act: l.askForbid}
 	if l.cfg.ReadOnly {
-		k.Does = "allow changes on this read-only cluster"
+		k.Does, k.Label = "allow changes on this read-only cluster", "allow changes"
 		k.Act = func() []ui.Request { return ui.InOrder(l.ask("")) }
 	}
 	switch {

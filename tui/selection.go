@@ -23,6 +23,12 @@ func (r *router) notFilterable() string {
 	return ""
 }
 
+// typesName reports whether a typed text begins the filter of a list to choose from.
+func (r *router) typesName(text string) bool {
+	list, isPicker := r.screen().(contract.Picker)
+	return isPicker && list.StartsName(text)
+}
+
 func (r *router) notSelected() string {
 	if s, ok := r.screen().(contract.Selector); !ok || s.Selection() == "" {
 		return "nothing is selected here"

@@ -221,7 +221,7 @@ func shortages(b predict.Blast) (facts []Fact) {
 	case len(b.BelowMinISR) > 0:
 		facts = append(facts, Fact{"below min ISR", belowMinISR(b.BelowMinISR) + ": writes with acks=all fail", Warn})
 	case len(b.Unknown) == 0 && b.Failover.State == admin.FailoverWorks:
-		facts = append(facts, Fact{"below min ISR", "none", Plain})
+		facts = append(facts, noneBelowMinISR)
 	}
 	if len(b.Unknown) > 0 {
 		why := "the brokers did not report their ISR or min.insync.replicas"

@@ -57,7 +57,14 @@ func CostFirst(facts []Fact) []Fact {
 var (
 	noLeaderChanges = Fact{"leader changes", "none", Plain}
 	noneOffline     = Fact{"offline", "none", Plain}
+	noneBelowMinISR = Fact{"below min ISR", "none", Plain}
 )
+
+// Effects returns the facts without those about what does not happen. A question shows these, and a dry run all.
+func (q Question) Effects() []Fact {
+	isNone := func(f Fact) bool { return f == noLeaderChanges || f == noneOffline || f == noneBelowMinISR }
+	return slices.DeleteFunc(slices.Clone(q.Facts), isNone)
+}
 
 // Ask returns the question about an order. s is the current state of the cluster, nil if it is unknown.
 func Ask(o cluster.Order, status *cluster.Status, s *admin.Snapshot) (Question, error) {

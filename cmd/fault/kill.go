@@ -266,7 +266,7 @@ func confirmFault(ctx context.Context, a *cli.App, client *control.Client, o clu
 
 // askFault asks for confirmation. After warnings, the user has to type the name of the cluster.
 func askFault(ctx context.Context, a *cli.App, question fault.Question, name string) error {
-	printFacts(a, a.Err, question.Facts)
+	printFacts(a, a.Err, question.Effects())
 	if !question.Warned {
 		return a.Confirm(ctx, false, question.Title+" of cluster "+name+"?")
 	}

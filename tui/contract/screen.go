@@ -51,6 +51,15 @@ type Filterable interface {
 	SetFilter(text string)
 }
 
+// Picker is a screen that may be a list of names to choose from. Typing then filters it, so that no letter of a name acts as a key.
+type Picker interface {
+	Filterable
+	// StartsName reports whether the text of a key begins the filter.
+	StartsName(text string) bool
+	// SelectName moves the cursor to the row with exactly this name, if there is one.
+	SelectName(name string)
+}
+
 // Searcher is a screen that can search for more rows than it has loaded. Search returns false if the filter is wrong, so that the
 // user can correct
 // it.

@@ -1,7 +1,9 @@
 package e2e
 
 import (
+	"fmt"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 	"testing/synctest"
@@ -11,6 +13,7 @@ import (
 	"kdrill/tui/contract"
 	"kdrill/tui/screens"
 	"kdrill/tui/testkit/uitest"
+	"kdrill/tui/widgets/ui"
 )
 
 // newCluster has brokers, but neither topics nor groups.
@@ -27,15 +30,17 @@ var footerKey = regexp.MustCompile(`(?:^ |  )(\S+) \S`)
 func footerKeys(c *console) (keys []string) {
 	screen := c.screen()
 	for _, hint := range footerKey.FindAllStringSubmatch(screen[strings.LastIndexByte(screen, '\n')+1:], -1) {
-		if key := strings.Replace(hint[1], "<right>", "right", 1); !strings.Contains("?:q", key) {
+		if key := strings.Replace(hint[1], "<right>", "right", 1); !strings.Contains("?:q", key) && key != "a-z" {
 			keys = append(keys, key)
 		}
 	}
 	return keys
 }
 
-// noRefusal matches results, and what the stand-ins answer: they have no plans for services, and one group to skip in.
-var noRefusal = regexp.MustCompile(`^(Saved to|Applications reach|Nothing would change|there is no group billing)`)
+// noRefusal matches results, and what the stand-ins answer: they have no plans for services, no znodes or features, and one group to
+// skip in.
+var noRefusal = regexp.MustCompile(`^(Saved to|Applications reach|Nothing would change|there is no group billing|` +
+	`enter \(open or close the znode\) changes nothing|e \(change the level\) changes nothing)`)
 
 func TestNoKeyOfAFooterIsRefused(t *testing.T) {
 	t.Chdir(t.TempDir()) // some keys save a file
@@ -71,4 +76,55 @@ func onScreen(t *testing.T, data contract.Data, p screens.Place, story func(*con
 		c.settle()
 		story(c)
 	})
+}
+
+// strayKeys have a meaning in other programs, but in no action.
+var strayKeys = strings.Fields("ctrl+k ctrl+n ctrl+p ctrl+w delete Q Y Z ,")
+
+// A key of the console itself does the same on every screen, and a cursor may already be where a key would move it.
+func TestNoKeyIsSilent(t *testing.T) {
+	t.Chdir(t.TempDir()) // some keys save a file
+	names := slices.Clone(strayKeys)
+	for _, a := range ui.Actions {
+		names = append(names, slices.DeleteFunc(a.DefaultKeys(), func(name string) bool { return name == "home" || name == "end" })...)
+	}
+	var silent []string
+	press := func(c *console, p screens.Place, key string) {
+		before := c.model.Draw()
+		if c.keys(key); c.model.Draw() == before {
+			silent = append(silent, fmt.Sprint(p, key))
+		}
+	}
+
+	for _, p := range everyScreen {
+		var own []string
+		onScreen(t, fixture("measured"), p, func(c *console) {
+			c.records(3)
+			for _, name := range names {
+				_, isOwn := ui.Find(c.model.State().Screen.Keys(), name)
+				_, isOfConsole := ui.Find(c.model.State().Keys, name)
+				switch {
+				case isOwn && !ui.IsMove(name) && !opensEditor(p, name):
+					own = append(own, name)
+				case !isOwn && !isOfConsole:
+					press(c, p, name)
+					c.closeDialogs()
+				}
+			}
+		})
+		for _, name := range own {
+			onScreen(t, fixture("measured"), p, func(c *console) {
+				c.records(3)
+				press(c, p, name)
+			})
+		}
+	}
+	if silent != nil {
+		t.Errorf("these keys change nothing on the screen: %q", silent)
+	}
+}
+
+// opensEditor reports whether a key leaves the terminal to another program.
+func opensEditor(p screens.Place, key string) bool {
+	return p.Screen == contract.RecordsScreen && key == "e"
 }

@@ -16,13 +16,13 @@ import (
 
 func TestEachScreenTeachesItsJobAt80x24(t *testing.T) {
 	hints := map[screens.Place]string{
-		{Screen: "overview"}:               "K kill broker-1  P pause  R restart  enter open  W clients",
-		{Screen: "nodes"}:                  "K kill broker-1  P pause  R restart  l log  v show replicas",
+		{Screen: "overview"}:               "K kill broker-1  P pause  X stop  enter open  n new topic",
+		{Screen: "nodes"}:                  "K kill broker-1  P pause  X stop  l log  v show replicas",
 		{Screen: "topics"}:                 "enter open  t tail  p produce  n new topic  / filter",
-		{Screen: "topic", Arg: "orders"}:   "K kill broker-1  P pause  R restart  t tail  p produce",
-		{Screen: "groups"}:                 "enter open  e reset offsets  K kill its coordinator  / filter",
+		{Screen: "topic", Arg: "orders"}:   "K kill broker-1  P pause  X stop  t tail  p produce",
+		{Screen: "groups"}:                 "enter open  e reset offsets  K kill broker-2  / filter",
 		{Screen: "records", Arg: "orders"}: "f freeze  / search  enter open  p produce  K kill broker-1",
-		{Screen: "coordinators"}:           "K kill coordinator-1  P pause  R restart  l log  v znodes",
+		{Screen: "coordinators"}:           "K kill coordinator-1  P pause  X stop  l log  v znodes",
 	}
 	for _, p := range everyScreen {
 		synctest.Test(t, func(t *testing.T) {
@@ -51,7 +51,7 @@ func TestEachScreenTeachesItsJobAt80x24(t *testing.T) {
 }
 
 func TestAGuideNamesOnlyKeysOfItsScreen(t *testing.T) {
-	inOtherStates := map[ui.ScreenName]string{"overview": "N", "topic": "u", "timeline": "right o ="}
+	inOtherStates := map[ui.ScreenName]string{"overview": "N", "topic": "u", "timeline": "right o =", "records": "n", "choose-topic": "n"}
 	console, tables := tui.Keys(uitest.Healthy())
 	for i, row := range screens.All {
 		names := row.Guide.Hints

@@ -330,5 +330,9 @@ func (c *console) found(what string) {
 	case "half":
 		b.Records, b.Live, b.Searched, b.TopicsRead = b.Records[:1], false, b.Of/2, 1
 	}
-	c.send(contract.Batch{Name: string(c.model.State().Place.Screen) + " " + c.model.State().Place.Arg, Batch: b})
+	name := c.model.State().Place.Arg
+	if c.model.State().Place.Screen == contract.KeysScreen {
+		name = "keys " + name
+	}
+	c.send(contract.Batch{Name: name, Batch: b})
 }

@@ -153,10 +153,10 @@ func TestEscapeReturnsFromAListToItsMenu(t *testing.T) {
 		c := open(t, nil)
 		c.data(uitest.Healthy())
 		c.send(tea.WindowSizeMsg{Width: 120, Height: 36})
-		c.keys("0", "enter")
+		c.keys("0", "j", "j", "enter")
 		c.sees(" Log directories")
 		c.keys("esc")
-		c.sees(" Manage[", "Access rules")
+		c.sees(" More[", "Access rules")
 	})
 }
 

@@ -144,7 +144,7 @@ func TestOffsetsAreCopiedOnlyToANewGroup(t *testing.T) {
 		c.sees("there is already a group reports")
 
 		c.typed("-v2")
-		c.keys("enter", "enter")
+		c.keys("enter")
 		c.sees("Group reports-v2 is new.", "Group billing still has 3 members", "orders/2")
 		c.keys("y", "enter")
 		c.wantsAction("kdrill group reset reports-v2 --to-group billing --only-new")

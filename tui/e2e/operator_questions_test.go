@@ -194,9 +194,9 @@ func TestAFormIsAsHighAsItsFields(t *testing.T) {
 			c := open(t, nil)
 			c.send(tea.WindowSizeMsg{Width: 120, Height: height})
 			c.data(uitest.Healthy())
-			c.keys("3", "e")
+			c.keys("3", "space", "space", "e")
 			box := c.model.State().Dialog().Box(uitest.Frame(uitest.Healthy(), 120, height).Area()).Drawn
-			if len(box) > 10 || !strings.Contains(box[len(box)-1], "preview") {
+			if len(box) > 10 || !strings.Contains(box[len(box)-1], "next field") {
 				t.Errorf("%d rows have this form of two fields:\n%s", height, c.screen())
 			}
 		})

@@ -48,7 +48,8 @@ func TestAnOpenQuestionFollowsTheClusterAndAsksAgainAboutNewHarm(t *testing.T) {
 		c := open(t, nil)
 		c.data(fixture("healthy"))
 		c.keys("K")
-		c.sees("below min ISR     none")
+		c.sees("Kill broker-1")
+		c.lacks("below min ISR")
 
 		c.data(fixture("failed"))
 		c.sees("Kill broker-1")

@@ -10,7 +10,9 @@ type guide struct {
 	// Hints has default keys in the order of the footer, which shows the first [tui.maxHints] that can act. So the list also has the keys
 	// of other selections, and those that step in where a cluster allows no faults.
 	Hints string
-	Page  []Section // the help, two sections side by side
+	// Menu has the keys that lead the menu, if the screen needs them more often than others do.
+	Menu string
+	Page []Section // the help, two sections side by side
 }
 
 // Section is a group of keys on a page of help.
@@ -22,6 +24,15 @@ type Section struct {
 // Entry is a line of help. Its text fits into half of 80 columns.
 type Entry struct{ Keys, Text string }
 
+// nodeFaults lead the menu wherever the selection is a node.
+const nodeFaults = "K P X R"
+
+// The two steps of a measurement.
+var (
+	startTraffic = Entry{"+", "1. start test traffic"}
+	checkLosses  = Entry{"W", "2. stop it, check losses"}
+)
+
 var Everywhere = Section{"Everywhere", []Entry{
 	{"1", "tabs"},
 	{"x", "all actions, as a menu"},
@@ -32,7 +43,8 @@ var Everywhere = Section{"Everywhere", []Entry{
 }}
 
 var overviewGuide = guide{
-	Hints: "K P R F enter e d h N W n l A / q",
+	Hints: "K P X R F enter e d h N W n + l A / q",
+	Menu:  nodeFaults,
 	Page: []Section{
 		{"Fail the node", []Entry{
 			{"K", "kill it"},
@@ -49,8 +61,8 @@ var overviewGuide = guide{
 		}},
 		{"Try", []Entry{
 			{"n", "create a topic"},
-			{"W", "start or stop test clients"},
-			{"+", "add a consumer or a writer"},
+			startTraffic,
+			checkLosses,
 			{"B", "the tutorial"},
 		}},
 		{"Problems", []Entry{
@@ -63,7 +75,8 @@ var overviewGuide = guide{
 }
 
 var nodesGuide = guide{
-	Hints: "K P R l v I e /",
+	Hints: "K P X R l v I e /",
+	Menu:  nodeFaults,
 	Page: []Section{
 		{"Fail the node", []Entry{
 			{"K", "kill it"},
@@ -93,7 +106,7 @@ var nodesGuide = guide{
 }
 
 var logGuide = guide{
-	Hints: "f / w K R",
+	Hints: "f / K P X R w",
 	Page: []Section{
 		{"Read", []Entry{
 			{"f", "freeze, or follow"},
@@ -110,7 +123,8 @@ var logGuide = guide{
 }
 
 var placementGuide = guide{
-	Hints: "right K enter v i /",
+	Hints: "right K P X enter v i /",
+	Menu:  nodeFaults,
 	Page: []Section{
 		{"What if it dies?", []Entry{
 			{"right left", "choose a broker or a rack"},
@@ -161,13 +175,13 @@ var topicsGuide = guide{
 		{"Change", []Entry{
 			{"n", "create a topic"},
 			{"p", "write a record"},
-			{"e", "change a config"},
+			{"e", "its configs"},
 			{"m", "move its replicas"},
 			{"D", "delete it"},
 		}},
 		{"Try", []Entry{
-			{"+", "add a consumer or a writer"},
-			{"W", "start or stop test clients"},
+			startTraffic,
+			checkLosses,
 			{"E", "elect the preferred leaders"},
 		}},
 		{"Find", []Entry{
@@ -179,8 +193,19 @@ var topicsGuide = guide{
 	},
 }
 
+var pickGuide = guide{
+	Hints: "enter space * n",
+	Page: []Section{{"Choose", []Entry{
+		{"/", "filter; or just type a name"},
+		{"enter", "tail the topic"},
+		{"space", "mark several"},
+		{"*", "search all topics"},
+	}}},
+}
+
 var topicGuide = guide{
-	Hints: "K P R enter e u t p v + /",
+	Hints: "K P X R enter e u t p v + /",
+	Menu:  nodeFaults,
 	Page: []Section{
 		{"Fail a replica", []Entry{
 			{"left right", "choose the replica"},
@@ -197,13 +222,14 @@ var topicGuide = guide{
 		}},
 		{"Change", []Entry{
 			{"p", "write a record"},
-			{"e", "change a config"},
+			{"e", "its configs"},
 			{"m", "move replicas"},
 			{"D", "delete the topic"},
 		}},
 		{"Try", []Entry{
-			{"+ -", "start or stop a client"},
-			{"W", "start or stop test clients"},
+			startTraffic,
+			checkLosses,
+			{"-", "stop one client"},
 		}},
 	},
 }
@@ -228,8 +254,8 @@ var groupsGuide = guide{
 			{"R", "start or restart it"},
 		}},
 		{"Try", []Entry{
-			{"+", "start a test consumer"},
-			{"W", "start or stop test clients"},
+			startTraffic,
+			checkLosses,
 		}},
 	},
 }
@@ -250,8 +276,8 @@ var groupGuide = guide{
 			{"D", "delete the group"},
 		}},
 		{"Fail a member, or its broker", []Entry{
-			{"+", "start a test consumer"},
-			{"W", "start or stop test clients"},
+			startTraffic,
+			checkLosses,
 			{"K X P", "kill, stop or pause it"},
 			{"R", "start or restart it"},
 		}},
@@ -259,7 +285,8 @@ var groupGuide = guide{
 }
 
 var recordsGuide = guide{
-	Hints: "esc f F / enter o O p K P J t left right c a",
+	Hints: "esc = f F / enter o O p K P J t left right c a",
+	Menu:  "= O o",
 	Page: []Section{
 		{"Read", []Entry{
 			{"f", "freeze, or follow"},
@@ -280,14 +307,14 @@ var recordsGuide = guide{
 			{"P", "pause a follower"},
 			{"R", "start a dead replica"},
 			{"F", "list the lost records"},
-			{"+", "start a writer"},
+			{"+ W", "start traffic; check losses"},
 		}},
 		{"Write or save", []Entry{
 			{"p", "a new record"},
 			{"a", "this record again"},
-			{"D", "a tombstone for its key"},
+			{"e", "again, from your editor"},
 			{"c w", "copy, or save to a file"},
-			{"space", "mark several"},
+			{"space =", "mark several; compare two"},
 		}},
 	},
 }
@@ -319,7 +346,8 @@ var timelineGuide = guide{
 }
 
 var quorumGuide = guide{
-	Hints: "K P R l v /",
+	Hints: "K P X R l v /",
+	Menu:  nodeFaults,
 	Page: []Section{
 		{"Fail the node", []Entry{
 			{"K", "kill it"},

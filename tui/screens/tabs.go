@@ -11,27 +11,26 @@ import (
 	"kdrill/tui/widgets/ui"
 )
 
-// countLeadingTabs returns how many tabs fit before the last one. If they do not all fit, the last place has room for any title.
+// maxLeadingTabs leaves the drills and the clients to the last tab at every width, because most users need the others.
+const maxLeadingTabs = 7
+
+// countLeadingTabs returns how many tabs stand before the last place, which has room for any title.
 func countLeadingTabs(width int) int {
-	widths, total := make([]int, len(Tabs)), 0
+	widths := make([]int, len(Tabs))
 	for i := range Tabs {
 		widths[i] = tabLabel(i, Tabs[i].Tab, false).Width()
-		total += widths[i]
-	}
-	if total <= width {
-		return len(Tabs) - 1
 	}
 
 	room := width - slices.Max(widths)
-	for i, w := range widths {
+	for i, w := range widths[:maxLeadingTabs] {
 		if room -= w; room < 0 {
 			return i
 		}
 	}
-	return len(Tabs) - 1
+	return maxLeadingTabs
 }
 
-// hiddenTabs returns the tabs without room, for the list of the last tab.
+// hiddenTabs returns the tabs that the bar leaves out, for the list of the last tab.
 func hiddenTabs(d *contract.Data) (hidden []manage.Tab) {
 	for i := countLeadingTabs(d.Columns); i < len(Tabs)-1; i++ {
 		t := &Tabs[i]
@@ -40,7 +39,7 @@ func hiddenTabs(d *contract.Data) (hidden []manage.Tab) {
 	return hidden
 }
 
-// DrawTabs draws the tabs that fit. The last place leads to the others, or shows the one of them that is open.
+// DrawTabs draws the leading tabs, the open one, and the last one if it still fits.
 func DrawTabs(cluster *admin.Snapshot, a ui.Area, open ui.ScreenName) string {
 	var b strings.Builder
 	width := 0
@@ -55,13 +54,11 @@ func DrawTabs(cluster *admin.Snapshot, a ui.Area, open ui.ScreenName) string {
 	for i := range leading {
 		draw(i, Tabs[i].TabTitle(cluster))
 	}
-	switch at := slices.IndexFunc(Tabs, func(t Row) bool { return t.Name == open }); {
-	case leading == last:
-		draw(last, Tabs[last].Tab)
-	case leading <= at && at < last:
+	if at := slices.IndexFunc(Tabs, func(t Row) bool { return t.Name == open }); leading <= at && at < last {
 		draw(at, Tabs[at].TabTitle(cluster))
-	default:
-		draw(last, manage.MoreTitle)
+	}
+	if width+tabLabel(last, Tabs[last].Tab, false).Width() <= a.Width {
+		draw(last, Tabs[last].Tab)
 	}
 	return b.String() + ui.Line{}.Render(a.Theme, a.Width-width)
 }

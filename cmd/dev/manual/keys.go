@@ -85,7 +85,7 @@ const typing = `## Questions and forms
 | | ` + "`enter`" + ` | confirm the chosen answer |
 | | ` + "`esc` `q` `n`" + ` | change nothing |
 | a form | ` + "`tab` `down`, `shift+tab` `up`" + ` | next field, previous field |
-| | ` + "`enter`" + ` | next field; on the last one, submit; in a value with several lines, a new line |
+| | ` + "`enter`" + ` | submit, or go to the next required field; in a value with several lines, a new line |
 | | ` + "`ctrl+s`" + ` | submit |
 | | ` + "`ctrl+r`" + ` | send a record, and keep its form open |
 | | ` + "`esc`" + ` | leave without a change |

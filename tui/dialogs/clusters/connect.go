@@ -70,7 +70,7 @@ func AskPassword(e Entry) ui.Request {
 	var fields []form.Field
 	for _, p := range e.Missing {
 		help := "The password of " + p.Of + ". It stays in memory until you quit."
-		fields = append(fields, form.Field{Name: settingFields[p.Key], Secret: true, Help: help})
+		fields = append(fields, form.Field{Name: settingFields[p.Key], Secret: true, Required: true, Help: help})
 		if p.Key == security.LoginPassword {
 			user = p.Of
 			title += " as " + user
@@ -124,8 +124,8 @@ func connectFields(address string, known []Entry) []form.Field {
 			Name: loginField, Value: none, Choices: append([]string{none}, mechanisms...),
 			Help: "For OAuth, IAM or Kerberos, use a client.properties file, or kdrill context add with --token-command.",
 		},
-		{Name: userField, Width: path},
-		{Name: passwordField, Beside: true, Secret: true},
+		{Name: userField, Width: path, Required: true},
+		{Name: passwordField, Beside: true, Secret: true, Required: true},
 		{Name: RegistryField, Placeholder: none, Help: "The URL of a schema registry, such as http://registry:8081."},
 		{
 			Name: mapField, Placeholder: none, Check: optional(checkMap),

@@ -18,7 +18,7 @@ type helpView int
 
 const (
 	jobKeys     helpView = iota // one page about the screen's job
-	screenKeys                  // all keys of the screen and of the console, by task
+	screenKeys                  // the keys of the screen and of the console that act now, by task
 	settingKeys                 // all keys with their names in the settings
 	helpViews
 )
@@ -33,7 +33,6 @@ type help struct {
 	view     helpView
 	sections []screens.Section // of the screen's guide
 	ofScreen int               // the number of keys at the front that belong to the screen
-	access   contract.Access
 }
 
 // New returns the help for the open screen.
@@ -43,7 +42,7 @@ func New(here screens.Place, open contract.Screen, console []ui.Key, access cont
 	if here.Arg != "" {
 		title += " > " + here.Arg
 	}
-	h := &help{access: access, sections: row.Guide.Page}
+	h := &help{sections: row.Guide.Page}
 	var moves []ui.Key // most users know them
 	for _, k := range open.Keys() {
 		switch {
@@ -54,8 +53,10 @@ func New(here screens.Place, open contract.Screen, console []ui.Key, access cont
 		}
 	}
 	h.ofScreen = len(h.keys)
+	list, isPicker := open.(contract.Picker)
 	for _, k := range console {
-		if _, replaced := ui.Find(open.Keys(), k.Keys); !replaced {
+		isTyped := isPicker && list.StartsName(k.Shown())
+		if _, replaced := ui.Find(open.Keys(), k.Keys); !replaced && !isTyped {
 			h.keys = append(h.keys, k)
 		}
 	}
@@ -127,7 +128,7 @@ func (h *help) Keys() []ui.Key {
 	if h.typing {
 		return []ui.Key{{Keys: "enter", Hint: "read", Own: true}, {Keys: "esc", Hint: "end the search", Own: true}}
 	}
-	next := ui.Key{Keys: "tab", Hint: [helpViews]string{"all keys", "their names in the settings", "the first page"}[h.view], Own: true}
+	next := ui.Key{Keys: "tab", Hint: [helpViews]string{"all keys here", "names in the settings", "the first page"}[h.view], Own: true}
 	keys := []ui.Key{next, {Keys: "/", Hint: "search"}}
 	if h.view == jobKeys {
 		return append(keys, ui.Key{Keys: "esc", Hint: "close"})
@@ -216,8 +217,12 @@ func (h *help) tasks() []ui.Task {
 	return []ui.Task{ui.Looking, ui.Changing, ui.Rehearsing, ui.Navigating, ui.Switching, ui.Handling}
 }
 
-// matches reports whether a key has all words of the search.
+// matches reports whether a key has all words of the search. Without one, the list has the keys that act now, except those of the tabs,
+// which the bar shows.
 func (h *help) matches(k ui.Key) bool {
+	if h.wanted.Value() == "" {
+		return k.Not == "" && k.Task != ui.Switching
+	}
 	text := strings.ToLower(ui.KeyFor(k.Keys) + " " + k.Hint + " " + k.Does + " " + k.Task.String())
 	for word := range strings.FieldsSeq(strings.ToLower(h.wanted.Value())) {
 		if !strings.Contains(text, word) {

@@ -69,17 +69,21 @@ func (h *help) sideBySide(band []screens.Section) (lines []ui.Line) {
 
 var arrows = strings.NewReplacer("left", "←", "right", "→")
 
-// entryLine draws an entry. It is faint if this cluster does not allow it.
+// entryLine draws an entry. It is faint if none of its keys can act now.
 func (h *help) entryLine(e screens.Entry) ui.Line {
 	keys := arrows.Replace(ui.KeyFor(e.Keys))
 	if e.Keys == screens.TabKey(0) {
 		keys += " to " + ui.KeyFor(screens.TabKey(len(screens.Tabs)-1))
 	}
 
-	role := themes.Text
-	first, _, _ := strings.Cut(e.Keys, " ")
-	if k, _ := ui.Find(h.keys, first); k.Not != "" && (k.Not == h.access.NoFaults || k.Not == h.access.NoWrites) {
-		role = themes.Faint
+	keyRole, role := themes.Key, themes.Text
+	if !slices.ContainsFunc(strings.Fields(e.Keys), h.canAct) {
+		keyRole, role = themes.Faint, themes.Faint
 	}
-	return ui.Styled(themes.Key, keys).Gap(max(pageKeyWidth-ui.Width(keys), 1)).Add(role, e.Text)
+	return ui.Styled(keyRole, keys).Gap(max(pageKeyWidth-ui.Width(keys), 1)).Add(role, e.Text)
+}
+
+func (h *help) canAct(name string) bool {
+	k, exists := ui.Find(h.keys, name)
+	return exists && k.Not == ""
 }

@@ -34,6 +34,50 @@ func New(target contract.Filterable, in *recall.Lists) *prompt {
 	return &prompt{input: ui.NewProposal(before), before: before, target: target, kind: kind, history: history, times: rangeOf(target)}
 }
 
+// picking is the prompt of a list to choose from. The keys that move, mark and choose act on the list.
+type picking struct {
+	*prompt
+	list contract.Picker
+}
+
+// Pick returns the prompt for a name whose first letter the user has typed.
+func Pick(list contract.Picker, typed string) ui.Overlay {
+	p := picking{&prompt{input: ui.NewInput(typed), before: list.Filter(), target: list}, list}
+	p.apply()
+	return p
+}
+
+func (p picking) apply() {
+	p.list.SetFilter(p.input.Value())
+	p.list.SelectName(p.input.Value()) // orders must win against backorders
+}
+
+// Press implements ui.Overlay.
+func (p picking) Press(k tea.KeyPressMsg) (bool, []ui.Request) {
+	switch name := k.String(); name {
+	case "esc":
+		return p.prompt.Press(k)
+	case "enter", "up", "down":
+		return name == "enter", ui.InOrder(ui.Press{Key: name})
+	case "space": // the next letters begin another name
+		p.input = ui.NewProposal(p.input.Value())
+		return false, ui.InOrder(ui.Press{Key: name})
+	}
+	if p.input.Key(k) {
+		p.apply()
+	}
+	return false, nil
+}
+
+// Box implements ui.Overlay.
+func (p picking) Box(f ui.Area) ui.Box {
+	line := append(ui.Line{}.Gap(1).Add(themes.Accent, "/"), p.input.Line(themes.Text, max(10, f.Width-50), true)...)
+	hints := ui.Hints([]ui.Key{
+		{Keys: "enter", Hint: "choose", Own: true}, {Keys: "space", Hint: "mark", Own: true}, {Keys: "esc", Hint: "clear", Own: true},
+	}, f.Width-line.Width()-2)
+	return ui.Box{Lines: []ui.Line{append(line.Gap(2), hints...)}, Bottom: true}
+}
+
 // recall shows an earlier or a later filter.
 func (p *prompt) recall(steps int) {
 	p.history.Move(&p.input, steps)
@@ -106,7 +150,7 @@ func (p *prompt) Box(f ui.Area) ui.Box {
 // filterExamples are examples of filters for records.
 func filterExamples() ui.Line {
 	line := ui.Line{}.Gap(1).Dim("examples:")
-	for _, example := range []string{`.status == "fraud"`, "key:42", "header:web", "!error"} {
+	for _, example := range []string{`.status == "fraud"`, "key:42", "header:web", "!error", "$size > 1MB"} {
 		line = line.Gap(2).Text(example)
 	}
 	return line

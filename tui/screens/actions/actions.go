@@ -115,7 +115,7 @@ func (s *Screen) Keys() []ui.Key {
 	}
 	keys := []ui.Key{
 		{Keys: "enter", Does: "copy the command line", Hint: "copy", Not: none, Act: func() []ui.Request { return []ui.Request{ui.Copy{Text: s.Selection()}} }},
-		{Keys: "w", Does: "save the listed actions as a drill", Hint: save, Not: none, Act: s.saveDrill},
+		{Keys: "w", Does: "save the listed actions as a drill", Label: "save as a drill", Hint: save, Not: none, Act: s.saveDrill},
 	}
 	return s.table.With(keys)
 }

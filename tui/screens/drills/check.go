@@ -21,9 +21,12 @@ func checkKey(data contract.Data, kept play.Store) ui.Key {
 	if not == "" && data.IsPlaying() {
 		not = ui.Keyed("a drill is running: press {X} to stop it")
 	}
-	return ui.Key{Keys: "n", Does: "check whether your application loses records", Task: ui.Rehearsing, Hint: "check", Not: not, Act: func() []ui.Request {
-		return []ui.Request{ui.Ask{Overlay: checkForm(kept)}}
-	}}
+	return ui.Key{
+		Keys: "n", Does: "check whether your application loses records",
+		Label: "check your application", Task: ui.Rehearsing, Hint: "check", Not: not, Act: func() []ui.Request {
+			return []ui.Request{ui.Ask{Overlay: checkForm(kept)}}
+		},
+	}
 }
 
 func checkForm(kept play.Store) *form.Form {

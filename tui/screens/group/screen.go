@@ -431,10 +431,13 @@ func (s *Screen) Keys() []ui.Key {
 				return verbs.AskSkip(s.id, at)
 			},
 		},
-		ui.Key{Keys: "T", Does: "choose the time in the chart: half an hour, or three hours", Act: func() []ui.Request {
-			s.chart.period = (s.chart.period + 1) % len(periods)
-			return []ui.Request{s.readLags(), ui.Toast{Text: "The chart shows up to " + human.Age(periods[s.chart.period]) + "."}}
-		}},
+		ui.Key{
+			Keys: "T", Does: "choose the time in the chart: half an hour, or three hours",
+			Label: "change the chart's time", Act: func() []ui.Request {
+				s.chart.period = (s.chart.period + 1) % len(periods)
+				return []ui.Request{s.readLags(), ui.Toast{Text: "The chart shows up to " + human.Age(periods[s.chart.period]) + "."}}
+			},
+		},
 		ui.Key{Keys: "v right left", Does: "switch between lag and members", Hint: hint, Task: ui.Navigating, Act: func() []ui.Request {
 			s.tab = (s.tab + 1) % tabs
 			return nil

@@ -236,11 +236,14 @@ func (s *Screen) Keys() []ui.Key {
 			Keys: "D", Does: "delete the group, or the marked groups", Task: ui.Changing, Hint: s.deleteHint(chosen), Not: writes,
 			Act: func() []ui.Request { return verbs.DropGroups(chosen) },
 		},
-		ui.Key{Keys: "F", Does: "show only groups with lag or without consumers, or all", Act: func() []ui.Request {
-			s.faulty = !s.faulty
-			s.fill()
-			return nil
-		}},
+		ui.Key{
+			Keys: "F", Does: "show only groups with lag or without consumers, or all",
+			Label: "show only groups with problems", Act: func() []ui.Request {
+				s.faulty = !s.faulty
+				s.fill()
+				return nil
+			},
+		},
 	)
 	keys = append(keys, ask.CopyOffsetsKey(s.data, one, several))
 	keys = append(keys, verbs.CoordinatorKeys(s.data, one, several)...)

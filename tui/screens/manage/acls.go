@@ -76,9 +76,12 @@ func ruleKeys(s Selection) []ui.Key {
 		notDeleted = "these rules differ in several ways: mark rules that differ only in their principal, their operation or their name"
 	}
 	return []ui.Key{
-		{Keys: "enter", Does: "show what this principal may do", Hint: "what it may do", Not: s.None, Act: func() []ui.Request {
-			return []ui.Request{ui.Open{Screen: contract.AccessScreen, Arg: principal}}
-		}},
+		{
+			Keys: "enter", Does: "show what this principal may do",
+			Label: "show its permissions", Hint: "what it may do", Not: s.None, Act: func() []ui.Request {
+				return []ui.Request{ui.Open{Screen: contract.AccessScreen, Arg: principal}}
+			},
+		},
 		{
 			Keys: "n", Does: "add a rule", Hint: "new", Task: ui.Changing, Not: s.Data.Access.NoWrites,
 			Act: func() []ui.Request { return newRule(s.Data, principal, on) },
@@ -87,7 +90,8 @@ func ruleKeys(s Selection) []ui.Key {
 			return []ui.Request{contract.Preview{Title: "Delete access rules", Verb: "Delete", Of: operate.DeleteACLs{Exactly: exactly}}}
 		}},
 		{
-			Does: "delete all rules of this principal", Destroys: true, Task: ui.Changing, Not: cmp.Or(s.Data.Access.NoWrites, s.None),
+			Does:  "delete all rules of this principal",
+			Label: "delete this principal's rules", Destroys: true, Task: ui.Changing, Not: cmp.Or(s.Data.Access.NoWrites, s.None),
 			Act: func() []ui.Request {
 				filter := access.Filter{Principals: []string{principal}, Targets: access.Targets{Pattern: access.Literal}}
 				o := operate.DeleteACLs{Matching: filter}
@@ -95,8 +99,8 @@ func ruleKeys(s Selection) []ui.Key {
 			},
 		},
 		{
-			Does: "ask whether a principal may do something",
-			Act:  func() []ui.Request { return askAccess(s.Data, principal) },
+			Does: "ask whether a principal may do something", Label: "check a permission",
+			Act: func() []ui.Request { return askAccess(s.Data, principal) },
 		},
 	}
 }
@@ -118,8 +122,8 @@ var principalAccess = Kind{
 		principal, _, _ := strings.Cut(s.Arg, " on ")
 		return []ui.Key{
 			{
-				Does: "ask whether a principal may do something",
-				Act:  func() []ui.Request { return askAccess(s.Data, principal) },
+				Does: "ask whether a principal may do something", Label: "check a permission",
+				Act: func() []ui.Request { return askAccess(s.Data, principal) },
 			},
 			{
 				Keys: "n", Does: "add a rule", Hint: "new rule", Task: ui.Changing, Not: s.Data.Access.NoWrites,

@@ -54,7 +54,7 @@ func brokerConfigKeys(s Selection) []ui.Key {
 			Act: func() []ui.Request { return verbs.UnsetConfigs(of, []string{e.Name}) },
 		},
 		{
-			Keys: "n", Does: "add a config by its name", Task: ui.Changing, Hint: "new", Not: writes,
+			Keys: "n", Does: "add a config by its name", Label: "add a config", Task: ui.Changing, Hint: "new", Not: writes,
 			Act: func() []ui.Request { return newBrokerConfig(s.Data, of) },
 		},
 	}
@@ -77,7 +77,7 @@ func newBrokerConfig(d contract.Data, of operate.AlterConfigs) []ui.Request {
 				}
 				return nil
 			}},
-			{Name: "value", Help: "with a unit, such as 7d or 1GiB, if the config has one"},
+			{Name: "value", Required: true, Help: "with a unit, such as 7d or 1GiB, if the config has one"},
 		},
 		OnChange: func(f *form.Form, _ string) []ui.Request {
 			name := f.Values().Get("config")

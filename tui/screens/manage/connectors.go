@@ -117,7 +117,10 @@ func connectorViewKeys(s Selection, c *inspect.Connector) []ui.Key {
 	unknown := cmp.Or(s.None, "its topics are unknown")
 	return []ui.Key{
 		traces,
-		choose(ui.Key{Keys: "v", Does: "switch to its group or to one of its topics", Hint: "group, topics"}, "Open", pages, unknown),
+		choose(ui.Key{
+			Keys: "v", Does: "switch to its group or to one of its topics",
+			Label: "open its group or topic", Hint: "group, topics",
+		}, "Open", pages, unknown),
 		choose(ui.Key{Keys: "t", Does: "tail one of its topics", Hint: "tail"}, "Tail", tails, unknown),
 		whole,
 	}

@@ -9,13 +9,13 @@ import (
 	"kdrill/tui/widgets/ui"
 )
 
-// MoreTitle is the title of the menu while it also leads to tabs.
+// MoreTitle is the title of the menu, and of its tab.
 const MoreTitle = "More"
 
 // clustersRow leads to a dialog, and not to a screen.
 const clustersRow = "clusters"
 
-// Tab is a tab for which the terminal is too narrow.
+// Tab is a tab that the bar leaves out.
 type Tab struct {
 	Screen           ui.ScreenName
 	Key, Title, Does string
@@ -122,10 +122,7 @@ func (m *Menu) Keys() []ui.Key {
 
 // Title implements contract.Screen.
 func (m *Menu) Title(contract.Frame) (left, right ui.Line) {
-	if len(m.hidden(&m.data)) > 0 {
-		return m.table.Heading(MoreTitle), nil
-	}
-	return m.table.Heading("Manage"), nil
+	return m.table.Heading(MoreTitle), nil
 }
 
 // View implements contract.Screen.

@@ -34,7 +34,7 @@ var subjects = Kind{
 				Act: open(contract.SubjectScreen, name),
 			},
 			{
-				Does: "list the topics that use the subject", Not: s.None,
+				Does: "list the topics that use the subject", Label: "list its topics", Not: s.None,
 				Act: open(contract.SchemaTopicsScreen, name),
 			},
 			{
@@ -73,7 +73,7 @@ var versions = Kind{
 				Keys: "=", Does: "compare two marked versions, or one with the one before", Hint: "compare", Not: cmp.Or(s.None, tooMany),
 				Act: open(contract.SchemaDiffScreen, s.Arg+" "+joinVersions(chosen, "-")),
 			},
-			{Does: "list the topics that use the subject", Act: open(contract.SchemaTopicsScreen, s.Arg)},
+			{Does: "list the topics that use the subject", Label: "list its topics", Act: open(contract.SchemaTopicsScreen, s.Arg)},
 			{
 				Keys: "n", Does: "register a new version from a file", Task: ui.Changing, Hint: "register", Not: s.Data.Access.NoWrites,
 				Act: func() []ui.Request { return registerSchema(s.Data, s.Arg) },
@@ -207,8 +207,11 @@ func registerSchema(d contract.Data, subject string) []ui.Request {
 		Title: "Register a schema",
 		Verb:  "preview",
 		Fields: []form.Field{
-			{Name: "subject", Value: subject, Proposed: true, Help: "TOPIC-value or TOPIC-key with the default settings of producers"},
-			{Name: "file", Help: "a schema of Avro, Protobuf or JSON Schema"},
+			{
+				Name: "subject", Value: subject, Proposed: true, Required: subject == "",
+				Help: "TOPIC-value or TOPIC-key with the default settings of producers",
+			},
+			{Name: "file", Required: true, Help: "a schema of Avro, Protobuf or JSON Schema"},
 			{
 				Name: "references",
 				Help: "NAME=SUBJECT:VERSION, separated by spaces; default: those of the last version",

@@ -52,8 +52,11 @@ func abortKeys(s Selection) []ui.Key {
 			not = cmp.Or(not, "it has no open transaction")
 		}
 	}
-	return []ui.Key{{Keys: "D", Does: "abort the open transaction in this partition", Task: ui.Changing, Hint: "abort", Not: not, Act: func() []ui.Request {
-		o := operate.AbortTransaction{TopicPartition: p.TopicPartition, StartOffset: p.OpenSince}
-		return []ui.Request{contract.Preview{Title: "Abort a transaction", Verb: "Abort", Of: o}}
-	}}}
+	return []ui.Key{{
+		Keys: "D", Does: "abort the open transaction in this partition",
+		Label: "abort the transaction", Task: ui.Changing, Hint: "abort", Not: not, Act: func() []ui.Request {
+			o := operate.AbortTransaction{TopicPartition: p.TopicPartition, StartOffset: p.OpenSince}
+			return []ui.Request{contract.Preview{Title: "Abort a transaction", Verb: "Abort", Of: o}}
+		},
+	}}
 }

@@ -29,9 +29,12 @@ var users = Kind{
 			user = s.Row.ID
 		}
 		return []ui.Key{
-			{Keys: "enter", Does: "show what this user may do", Hint: "what it may do", Not: s.None, Act: func() []ui.Request {
-				return []ui.Request{ui.Open{Screen: contract.AccessScreen, Arg: "User:" + user}}
-			}},
+			{
+				Keys: "enter", Does: "show what this user may do",
+				Label: "show its permissions", Hint: "what it may do", Not: s.None, Act: func() []ui.Request {
+					return []ui.Request{ui.Open{Screen: contract.AccessScreen, Arg: "User:" + user}}
+				},
+			},
 			{
 				Keys: "n", Does: "create a user", Hint: "new", Task: ui.Changing, Not: s.Data.Access.NoWrites,
 				Act: func() []ui.Request { return setPassword(s.Data, "") },
@@ -74,9 +77,9 @@ func setPassword(d contract.Data, user string) []ui.Request {
 	dialog = form.New(form.Form{
 		Title: title, Verb: "preview",
 		Fields: []form.Field{
-			{Name: "user", Value: user, Help: "without \"User:\""},
-			{Name: "password", Secret: true},
-			{Name: "repeat", Secret: true},
+			{Name: "user", Value: user, Required: true, Help: "without \"User:\""},
+			{Name: "password", Secret: true, Required: true},
+			{Name: "repeat", Secret: true, Required: true},
 			{
 				Name: "mechanisms", Value: strings.Join(access.Mechanisms[1:], " "), Proposed: true, Completions: access.Mechanisms[1:],
 				Help: "the brokers must enable them (sasl.enabled.mechanisms)",

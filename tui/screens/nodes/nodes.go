@@ -175,7 +175,7 @@ func (s *Screen) Keys() []ui.Key {
 			Act: func() []ui.Request { return []ui.Request{ui.Open{Screen: contract.BrokerScreen, Arg: one}} },
 		},
 		ui.Key{
-			Does: "show and change the configs for all brokers", Task: ui.Changing,
+			Does: "show and change the configs for all brokers", Label: "configs for all brokers", Task: ui.Changing,
 			Act: func() []ui.Request {
 				return []ui.Request{ui.Open{Screen: contract.BrokerScreen, Arg: kclient.AllBrokers}}
 			},
@@ -202,7 +202,8 @@ func (s *Screen) repairKeys(node, several string) []ui.Key {
 			},
 		},
 		{
-			Does: "start the node with an empty disk", Task: ui.Rehearsing, Not: cmp.Or(s.data.Access.NoFaults, several, noEmptyStart),
+			Does:  "start the node with an empty disk",
+			Label: "start with an empty disk", Task: ui.Rehearsing, Not: cmp.Or(s.data.Access.NoFaults, several, noEmptyStart),
 			Act: func() []ui.Request {
 				return []ui.Request{cluster.Order{Verb: cluster.Start, Nodes: []string{node}, EmptyDisk: true}}
 			},

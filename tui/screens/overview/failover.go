@@ -95,7 +95,7 @@ func (s *Screen) meaningLine(d *contract.Data) ui.Line {
 	case d.Facts.IsOfStep(): // the answers above it stay final
 		return append(ui.Styled(themes.Dim, "(at this step) "), line...)
 	case verdict.Condition == statement.NextWriteWaits:
-		return line.Text(ui.Keyed(" {W} starts a writer."))
+		return line.Text(ui.Keyed(" {+} starts a writer."))
 	case verdict.Severity() == statement.Good && mayElect:
 		return append(line.Gap(1), ui.Hint("E", "moves the leaders back.")...)
 	}

@@ -51,7 +51,7 @@ func (s *Screen) open() []ui.Request {
 
 func (s *Screen) clusterKeys() []ui.Key {
 	topic, noTopic := s.measuredTopic()
-	troubled := ui.Key{Keys: "F", Does: "show only the partitions, those with problems first"}
+	troubled := ui.Key{Keys: "F", Does: "show only the partitions, those with problems first", Label: "list the partitions"}
 	troubled.Act = func() []ui.Request { return open(contract.PartitionsScreen, "") }
 	if s.data.Health.Impaired() {
 		troubled.Hint = "list partitions"
@@ -234,7 +234,7 @@ func (s *Screen) askMute(mute contract.Mute, f *admin.Finding) []ui.Request {
 // listKeys returns the keys that choose which findings are listed.
 func (s *Screen) listKeys() []ui.Key {
 	a := &s.attention
-	all := ui.Key{Keys: "A", Does: "show the full list of findings, or the overview", Act: s.toggleFullList}
+	all := ui.Key{Keys: "A", Does: "show the full list of findings, or the overview", Label: "list all problems", Act: s.toggleFullList}
 	switch {
 	case a.fillsScreen():
 		all.Hint = "overview"
@@ -249,7 +249,7 @@ func (s *Screen) listKeys() []ui.Key {
 			a.fill(s.data)
 			return nil
 		}},
-		{Does: "list the health checks without a result", Act: s.showUnjudged},
+		{Does: "list the health checks without a result", Label: "list checks without a result", Act: s.showUnjudged},
 	}
 }
 

@@ -220,7 +220,7 @@ func TestTheMeaningOffersOnlyAKeyThatWorks(t *testing.T) {
 		"leaders have moved": {func(*contract.Data) {}, "moves the leaders back."},
 		"it is read-only":    {func(d *contract.Data) { d.Access.NoWrites = "read-only" }, ""},
 		"a drill is shown":   {func(d *contract.Data) { d.Drill, d.ShowsDrill = &play.Run{}, true }, ""},
-		"an idle pause":      {func(d *contract.Data) { d.Facts.Meaning[0].Condition = statement.NextWriteWaits }, "W starts a writer."},
+		"an idle pause":      {func(d *contract.Data) { d.Facts.Meaning[0].Condition = statement.NextWriteWaits }, "+ starts a writer."},
 	} {
 		d := uitest.Healthy()
 		d.Facts.Meaning = statement.Meaning{{Condition: statement.WritesWork}}

@@ -28,18 +28,24 @@ func (s *Screen) Keys() []ui.Key {
 	page := max(s.data.Page-framing, 1)
 	keys := []ui.Key{
 		{
-			Keys: "right", Does: "what if the next rack, broker or host dies? Nothing is changed", Hint: "preview failure",
+			Keys: "right", Does: "what if the next rack, broker or host dies? Nothing is changed", Label: "next loss", Hint: "preview failure",
 			Act: func() []ui.Request { return s.turn(1) },
 		},
-		{Keys: "left", Does: "what if the previous one dies?", Act: func() []ui.Request { return s.turn(-1) }},
+		{Keys: "left", Does: "what if the previous one dies?", Label: "previous loss", Act: func() []ui.Request { return s.turn(-1) }},
 	}
 	return append(append(keys, s.faultKeys()...),
 		ui.Key{Keys: "enter", Does: "open the topic", Hint: "open", Not: none, Act: func() []ui.Request {
 			s.returns = true
 			return s.selection().Open(contract.TopicScreen, s.topic(s.rows[s.at]).Name)
 		}},
-		ui.Key{Keys: "v", Does: "switch between a row for each topic and for each partition", Hint: "by topic", Act: toggle(&s.byTopic)},
-		ui.Key{Keys: "i", Does: "show all internal topics, or only those with a problem", Act: toggle(&s.internal)},
+		ui.Key{
+			Keys: "v", Does: "switch between a row for each topic and for each partition",
+			Label: "by topic or partition", Hint: "by topic", Act: toggle(&s.byTopic),
+		},
+		ui.Key{
+			Keys: "i", Does: "show all internal topics, or only those with a problem",
+			Label: "show or hide internal topics", Act: toggle(&s.internal),
+		},
 		ui.Key{
 			Keys: "E", Does: "elect the preferred leaders of all partitions", Task: ui.Rehearsing, Not: s.data.Access.NoWrites,
 			Act: func() []ui.Request { return verbs.AskElect(nil) },

@@ -49,7 +49,10 @@ func (s *Screen) draftKeys() []ui.Key {
 	notStarting := cmp.Or(notReady, s.data.Access.NoWrites)
 	return []ui.Key{
 		{Keys: "enter", Does: "start the plan", Hint: "start", Task: ui.Changing, Not: notStarting, Act: s.start},
-		{Keys: "space", Does: "leave the move out of the plan, or take it back", Hint: "leave out", Not: fixed, Act: s.leaveOut},
+		{
+			Keys: "space", Does: "leave the move out of the plan, or take it back",
+			Label: "leave the move out", Hint: "leave out", Not: fixed, Act: s.leaveOut,
+		},
 	}
 }
 
@@ -75,7 +78,7 @@ func (s *Screen) limitKeys() []ui.Key {
 	notFaster := cmp.Or(not, unless(s.options().Throttle > 0, "there is no throttle"))
 	raise := ui.Key{Keys: "+", Does: "raise the throttle's rate", Task: ui.Changing, Not: notFaster, Act: throttle(faster)}
 	lower := ui.Key{Keys: "-", Does: "lower the throttle's rate", Task: ui.Changing, Not: not, Act: throttle(slower)}
-	edit := ui.Key{Keys: "e", Does: "edit the throttle and the disk limit", Task: ui.Changing, Act: s.edit}
+	edit := ui.Key{Keys: "e", Does: "edit the throttle and the disk limit", Label: "edit the limits", Task: ui.Changing, Act: s.edit}
 	edit.Not = cmp.Or(not, s.data.Access.NoWrites)
 	switch {
 	case s.draft == nil || edit.Not != "":
@@ -101,7 +104,10 @@ func (s *Screen) askThrottle(rate int64) []ui.Request {
 
 func (s *Screen) runKeys() []ui.Key {
 	m := s.data.Move
-	pause := ui.Key{Keys: "P", Does: "pause after this batch, or continue", Hint: "continue", Task: ui.Changing, Act: s.pauseOrContinue}
+	pause := ui.Key{
+		Keys: "P", Does: "pause after this batch, or continue",
+		Label: "pause or continue", Hint: "continue", Task: ui.Changing, Act: s.pauseOrContinue,
+	}
 	pause.Not = s.notSteerable()
 	if pause.Not == "" && m.State == reassign.PlanRunning {
 		pause.Hint = "pause"
@@ -114,7 +120,7 @@ func (s *Screen) runKeys() []ui.Key {
 			Act: func() []ui.Request { return verbs.CancelMoves(m) },
 		},
 		{
-			Keys: "u", Does: "revert: plan the way back to the old placement", Hint: "revert", Task: ui.Changing,
+			Keys: "u", Does: "revert: plan the way back to the old placement", Label: "plan the way back", Hint: "revert", Task: ui.Changing,
 			Not: s.noWayBack(),
 			Act: func() []ui.Request { return verbs.PlanMoves(reassign.Request{Back: true}) },
 		},
@@ -143,7 +149,10 @@ func (s *Screen) lookKeys() []ui.Key {
 		notSaving = cmp.Or(s.draft.notReady(), unless(len(s.draft.all) > 0, "there is no move"))
 	}
 	return []ui.Key{
-		{Keys: "w", Does: "save the plan and its way back for kafka-reassign-partitions", Hint: "save", Not: notSaving, Act: s.save},
+		{
+			Keys: "w", Does: "save the plan and its way back for kafka-reassign-partitions",
+			Label: "save the plan", Hint: "save", Not: notSaving, Act: s.save,
+		},
 		balance,
 		{Keys: "d", Does: "show all checks and notes", Not: none, Act: func() []ui.Request {
 			return []ui.Request{ui.Ask{Overlay: &ui.Pager{Title: "Checks and notes", Lines: s.facts}}}

@@ -199,11 +199,14 @@ func (s *Screen) Keys() []ui.Key {
 		ui.Key{Keys: "enter", Does: "show the first ephemeral znode of the session", Hint: "znode", Not: none, Act: func() []ui.Request {
 			return []ui.Request{ui.Open{Screen: contract.ZnodesScreen, Arg: one.Ephemerals[0]}}
 		}},
-		ui.Key{Keys: "F", Does: "show only sessions with a silent client, or all", Hint: hint, Act: func() []ui.Request {
-			s.silent = !s.silent
-			s.fill()
-			return nil
-		}},
+		ui.Key{
+			Keys: "F", Does: "show only sessions with a silent client, or all",
+			Label: "show only silent clients", Hint: hint, Act: func() []ui.Request {
+				s.silent = !s.silent
+				s.fill()
+				return nil
+			},
+		},
 	)
 	owner, why := "", "the owner of this session is not a known broker"
 	if strings.HasPrefix(one.Owner, "broker-") {

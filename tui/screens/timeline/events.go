@@ -170,7 +170,10 @@ func (s *eventList) keys(isRecorded bool) []ui.Key {
 	}
 	notOne := cmp.Or(none, notTheOnlyMark(&s.table))
 	return s.table.With([]ui.Key{
-		{Keys: "enter", Does: "show the cluster at the moment of the event", Hint: moment, Not: notOne, Act: s.showMoment},
+		{
+			Keys: "enter", Does: "show the cluster at the moment of the event",
+			Label: "show the cluster then", Hint: moment, Not: notOne, Act: s.showMoment,
+		},
 		{Keys: "d", Does: "show details of the event", Hint: "details", Not: notOne, Act: s.open},
 		{Keys: "w", Does: "save these events to a file", Hint: "save", Not: none, Act: s.export},
 		s.logKey(),
@@ -222,8 +225,11 @@ func (s *eventList) choiceKeys() []ui.Key {
 		fold = "fold events"
 	}
 	return []ui.Key{
-		{Keys: "i", Does: "show or hide partitions of internal topics", Act: toggle(&s.internal)},
-		{Keys: "v", Does: "switch between every event and one line for similar ones", Hint: fold, Act: toggle(&s.unfolded)},
+		{Keys: "i", Does: "show or hide partitions of internal topics", Label: "show or hide internal topics", Act: toggle(&s.internal)},
+		{
+			Keys: "v", Does: "switch between every event and one line for similar ones",
+			Label: "fold or unfold similar events", Hint: fold, Act: toggle(&s.unfolded),
+		},
 	}
 }
 

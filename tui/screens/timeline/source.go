@@ -116,7 +116,7 @@ func (s *source) missing(f contract.Frame, screen contract.Screen) string {
 func keys(f history.Fault, none string) []ui.Key {
 	view := ui.Key{
 		Keys: "o",
-		Does: "show the cluster when the fault began",
+		Does: "show the cluster when the fault began", Label: "show the cluster then",
 		Hint: "view at this time",
 		Not:  none,
 		Act: func() []ui.Request {

@@ -130,7 +130,10 @@ func (s *Screen) Keys() []ui.Key {
 		none = "no fault is listed"
 	}
 
-	scope := ui.Key{Keys: "F", Does: "show only the events of the selected fault, or all", Hint: "all events", Not: none}
+	scope := ui.Key{
+		Keys: "F", Does: "show only the events of the selected fault, or all",
+		Label: "this fault's events, or all", Hint: "all events", Not: none,
+	}
 	scope.Act = set(&s.showsAll, !s.showsAll)
 	if s.showsAll {
 		scope.Hint = "this fault only"

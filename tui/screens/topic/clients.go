@@ -26,7 +26,10 @@ func (s *Screen) clients() (all []cluster.NodeStatus) {
 
 func (s *Screen) clientKeys() []ui.Key {
 	items, not := s.stopItems(), verbs.NoClients(&s.data)
-	stop := ui.Key{Keys: "-", Does: "stop or kill a consumer or a writer", Hint: "stop one", Task: ui.Rehearsing, Not: not}
+	stop := ui.Key{
+		Keys: "-", Does: "stop or kill a consumer or a writer",
+		Label: "stop one client", Hint: "stop one", Task: ui.Rehearsing, Not: not,
+	}
 	stop.Act = func() []ui.Request { return []ui.Request{ui.Ask{Overlay: ui.NewMenu("Stop a client", items)}} }
 	if len(items) == 0 {
 		stop.Hint = ""

@@ -273,7 +273,7 @@ func (s *Screen) meaning(d *panes.Detail) {
 func (s *Screen) Keys() []ui.Key {
 	next := func() []ui.Request { return s.turn(1) }
 	keys := []ui.Key{
-		{Keys: "v right", Does: "switch between partitions, configs and groups", Act: next},
+		{Keys: "v right", Does: "switch between partitions, configs and groups", Label: "partitions, configs or groups", Act: next},
 		{
 			Keys: "left", Does: "show groups, configs or partitions", Task: ui.Navigating,
 			Act: func() []ui.Request { return s.turn(tabs - 1) },
@@ -303,8 +303,8 @@ func (s *Screen) Keys() []ui.Key {
 		},
 		ui.Key{Keys: "n", Does: "create a topic", Task: ui.Changing, Not: writes, Act: func() []ui.Request { return ask.NewTopic(s.data) }},
 		ui.Key{
-			Does: "show who writes to it: producers and open transactions",
-			Act:  func() []ui.Request { return []ui.Request{ui.Open{Screen: contract.ProducersScreen, Arg: s.name}} },
+			Does: "show who writes to it: producers and open transactions", Label: "show its producers",
+			Act: func() []ui.Request { return []ui.Request{ui.Open{Screen: contract.ProducersScreen, Arg: s.name}} },
 		},
 		ui.Key{
 			Does: "show its access rules",
@@ -363,7 +363,7 @@ func (s *Screen) partitionKeys() []ui.Key {
 			Act: func() []ui.Request { return verbs.AskElect(s.chosen()) },
 		},
 		{
-			Does: "elect a leader that is not in sync; this loses records", Task: ui.Rehearsing, Not: writes,
+			Does: "elect a leader that is not in sync; this loses records", Label: "elect an unclean leader", Task: ui.Rehearsing, Not: writes,
 			Act: func() []ui.Request { return verbs.AskElectUnclean(s.chosen()) },
 		},
 		{Keys: "m", Does: "move replicas to other brokers", Task: ui.Rehearsing, Not: writes, Act: s.move},

@@ -29,6 +29,10 @@ func (s *Screen) Keys() []ui.Key {
 		chosen = s.Chosen()
 	}
 	one, several := ui.Only(chosen, "topic")
+	configs := writes
+	if several == "" { // they can be read everywhere
+		configs = none
+	}
 	open := func(screen ui.ScreenName) func() []ui.Request {
 		return func() []ui.Request { return []ui.Request{ui.Open{Screen: screen, Arg: topic}} }
 	}
@@ -55,7 +59,8 @@ func (s *Screen) Keys() []ui.Key {
 			Not: s.data.Access.NoWrites, Act: func() []ui.Request { return ask.NewTopic(s.data) },
 		},
 		{
-			Keys: "e", Does: "change a config of the topic, or of the marked topics", Task: ui.Changing, Not: writes,
+			Keys: "e", Does: "show and change its configs, or change one of the marked topics",
+			Label: "show and change configs", Task: ui.Changing, Not: configs,
 			Act: func() []ui.Request { return ask.ConfigureTopics(s.data, chosen) },
 		},
 		{Does: "add partitions", Task: ui.Changing, Not: cmp.Or(writes, several), Act: func() []ui.Request {
@@ -95,9 +100,9 @@ func (s *Screen) Keys() []ui.Key {
 	keys = append(keys, ask.TopicKeys(s.data, chosen)...)
 	keys = append(keys, s.viewKey())
 	if s.tree != nil {
-		return s.withTreeKeys(keys)
+		return s.withoutLetters(s.withTreeKeys(keys))
 	}
-	return s.table.With(keys)
+	return s.withoutLetters(s.table.With(keys))
 }
 
 // find opens the search, and the line for its filter.

@@ -313,6 +313,9 @@ func (s *Screen) Title(f contract.Frame) (left, right ui.Line) {
 		right = ui.Styled(themes.Faint, human.Plural(s.hidden, "internal topic")+" hidden")
 	}
 
+	if s.pick { // v types a name there
+		return left, right
+	}
 	views := panes.Views(0, "List", "Tree")
 	if s.tree != nil {
 		views = panes.Views(1, "List", "Tree")

@@ -13,10 +13,13 @@ func (s *Screen) viewKey() ui.Key {
 	if s.tree != nil {
 		hint = "list"
 	}
-	return ui.Key{Keys: "v", Does: "switch between the list and a tree of the names' parts", Hint: hint, Act: func() []ui.Request {
-		s.switchView()
-		return nil
-	}}
+	return ui.Key{
+		Keys: "v", Does: "switch between the list and a tree of the names' parts",
+		Label: "list or tree", Hint: hint, Act: func() []ui.Request {
+			s.switchView()
+			return nil
+		},
+	}
 }
 
 // switchView keeps the order, and a topic that the user has selected.

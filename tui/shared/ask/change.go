@@ -40,7 +40,7 @@ func ChangeKeys(d contract.Data, nodes []string, none string) []ui.Key {
 func settingForm(d contract.Data, nodes []string) *form.Form {
 	fields := []form.Field{
 		{Name: "setting", Help: "its name in the node's file, such as message.max.bytes"},
-		{Name: "value", Placeholder: "remove the setting", Help: "the new value; empty: remove the setting"},
+		{Name: "value", Required: true, Placeholder: "remove the setting", Help: "the new value; empty: remove the setting"},
 	}
 	hideSecret := func(f *form.Form, _ string) []ui.Request {
 		f.Field("value").Secret = secret.IsName(f.Field("setting").Text())

@@ -16,7 +16,8 @@ import (
 // CopyOffsetsKey creates a group with the offsets of another one. none is the reason if no single group is chosen.
 func CopyOffsetsKey(d contract.Data, source, none string) ui.Key {
 	return ui.Key{
-		Keys: "n", Does: "create a group with a copy of its offsets", Task: ui.Changing, Not: cmp.Or(d.Access.NoWrites, none),
+		Keys: "n", Does: "create a group with a copy of its offsets",
+		Label: "copy to a new group", Task: ui.Changing, Not: cmp.Or(d.Access.NoWrites, none),
 		Act: func() []ui.Request { return []ui.Request{ui.Ask{Overlay: copyOffsetsForm(d, source)}} },
 	}
 }

@@ -17,7 +17,7 @@ import (
 
 // MarkKey records a fault of a node, or its end while the fault is open. none is the reason if there is no node here.
 func MarkKey(d contract.Data, node, none string) ui.Key {
-	k := ui.Key{Keys: "M", Does: "record a fault caused outside kdrill", Task: ui.Rehearsing}
+	k := ui.Key{Keys: "M", Does: "record a fault caused outside kdrill", Label: "record an outside fault", Task: ui.Rehearsing}
 	k.Act = func() []ui.Request { return []ui.Request{ui.Ask{Overlay: markForm(node)}} }
 	if node == "" {
 		k.Not = none

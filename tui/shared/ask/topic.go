@@ -26,8 +26,8 @@ func TopicKeys(d contract.Data, topics []string) []ui.Key {
 	clone := func() []ui.Request { return Clone(d, topic) }
 	return []ui.Key{
 		{Does: truncate, Destroys: true, Task: ui.Changing, Not: some, Act: func() []ui.Request { return verbs.Truncate(topics) }},
-		{Does: "copy its records to another topic", Task: ui.Changing, Not: one, Act: copyRecords},
-		{Does: "clone: create a topic with the same settings", Task: ui.Changing, Not: one, Act: clone},
+		{Does: "copy its records to another topic", Label: "copy to another topic", Task: ui.Changing, Not: one, Act: copyRecords},
+		{Does: "clone: create a topic with the same settings", Label: "clone the topic", Task: ui.Changing, Not: one, Act: clone},
 	}
 }
 

@@ -13,18 +13,21 @@ import (
 	"kdrill/tui/widgets/ui"
 )
 
-// ConfigureTopics opens a form to set or revert one config of some topics.
+// ConfigureTopics opens the configs of one topic with their values, or a form to set or revert one config of several.
 func ConfigureTopics(d contract.Data, topics []string) []ui.Request {
-	owner := topics[0]
-	if len(topics) > 1 {
-		owner = human.Plural(len(topics), "topic")
+	if len(topics) == 1 {
+		return ui.InOrder(ui.Open{Screen: contract.TopicScreen, Arg: topics[0]}, ui.Press{Key: "v"})
 	}
 
+	owner := human.Plural(len(topics), "topic")
 	dialog := form.New(form.Form{
 		Title: "Config of " + owner, Verb: "preview",
 		Fields: []form.Field{
 			{Name: "config", Completions: kclient.TopicConfigNames(), Help: "its name, such as retention.ms", Check: checkConfigName},
-			{Name: "value", Placeholder: "revert to the broker's value", Help: "Times and sizes take a unit, such as 7d or 1GiB."},
+			{
+				Name: "value", Required: true, Placeholder: "revert to the broker's value",
+				Help: "Times and sizes take a unit, such as 7d or 1GiB.",
+			},
 		},
 		OnChange: func(f *form.Form, _ string) []ui.Request {
 			name, value := f.Values().Get("config"), f.Field("value")
@@ -34,7 +37,10 @@ func ConfigureTopics(d contract.Data, topics []string) []ui.Request {
 			return nil
 		},
 		Line: func(v form.Values) string {
-			return d.Line(alterTopics(topics, cmp.Or(v.Get("config"), "NAME"), v.Get("value")))
+			if v.Get("config") == "" {
+				return d.Line(alterTopics(topics, "NAME", cmp.Or(v.Get("value"), "VALUE")))
+			}
+			return d.Line(alterTopics(topics, v.Get("config"), v.Get("value")))
 		},
 	})
 	dialog.Submit = func(v form.Values) ([]ui.Request, error) {
@@ -48,14 +54,10 @@ func ConfigureTopics(d contract.Data, topics []string) []ui.Request {
 
 // alterTopics returns the operation that sets a config, or reverts it for an empty value.
 func alterTopics(topics []string, name, value string) operate.Operation {
-	o := operate.AlterTopics{Topics: topics, Unset: []string{name}}
-	if value != "" {
-		o = operate.AlterTopics{Topics: topics, Set: map[string]string{name: value}}
+	if value == "" {
+		return operate.AlterTopics{Topics: topics, Unset: []string{name}}
 	}
-	if len(topics) == 1 {
-		return operate.AlterConfigs{Topic: topics[0], Set: o.Set, Unset: o.Unset}
-	}
-	return o
+	return operate.AlterTopics{Topics: topics, Set: map[string]string{name: value}}
 }
 
 func checkConfigName(text string) error {

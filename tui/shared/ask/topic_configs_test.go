@@ -6,7 +6,6 @@ import (
 
 	tea "charm.land/bubbletea/v2"
 
-	"kdrill/admin/operate"
 	"kdrill/themes"
 	"kdrill/tui/contract"
 	"kdrill/tui/testkit/uitest"
@@ -16,10 +15,10 @@ import (
 
 func TestAConfigIsSetOrRevertedInAllTopics(t *testing.T) {
 	for _, test := range []struct{ topics, config, value, want string }{
-		{"a", "retention.ms", "1h", "Change retention.ms of a: kdrill topic alter a --config retention.ms=1h"},
+		{"a b", "retention.ms", "1h", "Change retention.ms of 2 topics: kdrill topic alter a b --config retention.ms=1h"},
 		{"a b", "retention.ms", "", "Change retention.ms of 2 topics: kdrill topic alter a b --delete-config retention.ms"},
-		{"a", "", "1h", "name the config"},
-		{"a", "retention.ms=1h", "", "type only the name here"},
+		{"a b", "", "1h", "name the config"},
+		{"a b", "retention.ms=1h", "", "type only the name here"},
 	} {
 		f := ConfigureTopics(uitest.Healthy(), strings.Fields(test.topics))[0].(ui.Ask).Overlay.(*form.Form)
 		f.Paste(test.config)
@@ -42,11 +41,5 @@ func TestOffsetsAreCopiedOnlyToAnUnusedName(t *testing.T) {
 		if err := checkNewGroup(uitest.Healthy(), name); (err == nil) != isValid {
 			t.Errorf("%q: got %v", name, err)
 		}
-	}
-}
-
-func TestOneTopicGetsThePlanOfASingleTopic(t *testing.T) {
-	if _, isSingle := alterTopics([]string{"orders"}, "retention.ms", "1d").(operate.AlterConfigs); !isSingle {
-		t.Error("it gets the plan of several")
 	}
 }

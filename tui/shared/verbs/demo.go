@@ -12,7 +12,7 @@ import (
 
 // DemoKey returns the action that starts the demo, or removes it, after a question.
 func DemoKey(d contract.Data) ui.Key {
-	k := ui.Key{Does: "start a small shop with a problem to find, or remove it", Task: ui.Changing}
+	k := ui.Key{Does: "start a small shop with a problem to find, or remove it", Label: "start or remove the demo", Task: ui.Changing}
 	if d.Status == nil || d.Status.Attached != nil {
 		k.Not = "the demo runs only on clusters that kdrill started"
 	}

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
-	"strings"
 
 	"kdrill/admin"
 	"kdrill/cluster"
@@ -44,18 +43,28 @@ func FaultKeysFor(d contract.Data, what, node, role, none string) []ui.Key {
 	const room = 16 // for these keys, and for those that a screen appends
 	keys := make([]ui.Key, 0, room)
 	for _, f := range offered(status.State == cluster.Paused || len(status.PausedFollowers) > 0) {
-		k := faultKey(f, what, order)
+		k := nodeFaultKey(f, what, order, status)
 		if k.Not = why(cmp.Or(running, forbidden(d, status, f.Verb))); f.Verb == cluster.Restart {
 			k.Not = why(forbidden(d, status, f.Verb))
-		}
-		if f.Verb == cluster.Resume && status.State != cluster.Paused {
-			k.Does = "resume the replication of " + what
 		}
 		keys = append(keys, k)
 	}
 	nameTarget(keys, node)
 	keys = append(keys, moreFaults(d, status, why))
 	return d.Access.HintFaults(append(keys, domainKeys(d, node, why(""))...))
+}
+
+// nodeFaultKey is [faultKey] for one node, whose name may be empty.
+func nodeFaultKey(f fault.Fault, what string, o cluster.Order, status cluster.NodeStatus) ui.Key {
+	k := faultKey(f, what, o)
+	k.Label = string(f.Verb) + " " + cmp.Or(o.Nodes[0], "the node")
+	if f.Verb == cluster.Resume && status.State != cluster.Paused {
+		k.Does = "resume the replication of " + what
+	}
+	if f.Verb == cluster.Restart && status.PID != 0 { // the footer needs its room for the three faults
+		k.Hint = ""
+	}
+	return k
 }
 
 // nameTarget adds the target of the fault keys to the first hint that a footer shows.
@@ -78,6 +87,7 @@ func PauseReplica(d contract.Data, keys []ui.Key, node string, at admin.TopicPar
 	if status.PausesFollower(at.String()) {
 		o.Verb = cluster.Resume
 		keys[i].Does = "resume the follower"
+		keys[i].Label = ""
 		if keys[i].Hint != "" {
 			keys[i].Hint = "resume follower"
 		}
@@ -85,6 +95,7 @@ func PauseReplica(d contract.Data, keys []ui.Key, node string, at admin.TopicPar
 	}
 
 	keys[i].Does = "pause the follower, or its whole broker"
+	keys[i].Label = ""
 	if keys[i].Hint != "" {
 		keys[i].Hint = "pause follower"
 	}
@@ -144,7 +155,7 @@ func FaultsKeys(d contract.Data, nodes []string) []ui.Key {
 	nameTarget(keys, human.Plural(len(nodes), "node"))
 	_, not := ui.Only(nodes, "node")
 	not = cmp.Or(d.Access.NoFaults, not, "the node is marked: esc removes the mark")
-	keys = append(keys, ui.Key{Does: describeMoreFaults(d), Task: ui.Rehearsing, Not: not})
+	keys = append(keys, ui.Key{Does: describeMoreFaults(d), Label: moreFaultsLabel, Task: ui.Rehearsing, Not: not})
 	return d.Access.HintFaults(append(keys, domainKeys(d, "", not)...))
 }
 
@@ -159,8 +170,8 @@ func CoordinatorKeys(d contract.Data, group, none string) []ui.Key {
 	}
 	keys := FaultKeysFor(d, "the broker that coordinates the group", coordinator, "group-coordinator:"+group, none)
 	for i := range keys {
-		if keys[i].Hint != "" { // a name would not show why it is this broker, and a verb alone would seem to act on the group
-			keys[i].Hint = strings.TrimSuffix(keys[i].Hint, " "+coordinator) + " its coordinator"
+		if keys[i].Hint != "" { // a verb alone would seem to act on the group
+			keys[i].Hint = keys[i].Label
 		}
 	}
 	return keys

@@ -10,6 +10,8 @@ import (
 	"kdrill/tui/widgets/ui"
 )
 
+const moreFaultsLabel = "other faults"
+
 // describeMoreFaults offers faults of the network only where they are possible.
 func describeMoreFaults(d contract.Data) string {
 	if d.Status != nil && !hasLinks(d) {
@@ -20,53 +22,54 @@ func describeMoreFaults(d contract.Data) string {
 
 // moreFaults opens a menu of the faults that do not end the process. They have no keys of their own.
 func moreFaults(d contract.Data, status cluster.NodeStatus, why func(string) string) ui.Key {
-	return ui.Key{Does: describeMoreFaults(d), Task: ui.Rehearsing, Not: why(""), Act: func() []ui.Request {
+	return ui.Key{Does: describeMoreFaults(d), Label: moreFaultsLabel, Task: ui.Rehearsing, Not: why(""), Act: func() []ui.Request {
 		return []ui.Request{ui.Ask{Overlay: &ui.Menu{Title: status.Name, Items: faultMenu(d, status)}}}
 	}}
 }
 
 // menuEntry offers a fault that has no key of its own.
-type menuEntry struct{ key, does string }
+type menuEntry struct{ key, object, does string }
 
 var menuEntries = map[cluster.Verb]menuEntry{
-	cluster.Cut:      {key: "c", does: "cut its connection to others"},
-	cluster.Slow:     {key: "s", does: "delay its traffic with others"},
-	cluster.Throttle: {key: "t", does: "limit its traffic with others"},
-	cluster.Reset:    {key: "r", does: "reset its connections to others"},
-	cluster.Starve:   {key: "v", does: "slow it down to a share of the CPU"},
-	cluster.Hang:     {key: "g", does: "let it hang: it accepts no new connections either"},
-	cluster.Fill:     {key: "f", does: "make its disk look full"},
-	cluster.Start:    {key: "a", does: "start it again"},
+	cluster.Cut:      {"c", "its connections", "cut its connection to others"},
+	cluster.Slow:     {"s", "its traffic", "delay its traffic with others"},
+	cluster.Throttle: {"t", "its traffic", "limit its traffic with others"},
+	cluster.Reset:    {"r", "its connections", "reset its connections to others"},
+	cluster.Starve:   {"v", "it of CPU", "slow it down to a share of the CPU"},
+	cluster.Hang:     {"g", "it", "let it hang: it accepts no new connections either"},
+	cluster.Fill:     {"f", "its disk", "make its disk look full"},
+	cluster.Start:    {"a", "it again", "start it again"},
 }
 
-// faultMenu offers each fault without a key, by the name of its command.
+// faultMenu offers each fault without a key, by the name of its command. The possible ones come first.
 func faultMenu(d contract.Data, n cluster.NodeStatus) (items []ui.Key) {
-	const verbWidth = 10
-	label := func(verb, does string) string { return ui.Fit(verb, verbWidth, false) + does }
+	var refused []ui.Key
 	for _, f := range fault.Commands() {
 		if f.Key != "" {
 			continue
 		}
 		entry := menuEntries[f.Verb]
-		if f.Links() && !hasLinks(d) {
-			entry.does += " (needs links)"
-		}
 		act := func() []ui.Request {
 			if f.Takes == "" {
 				return []ui.Request{cluster.Order{Verb: f.Verb, Nodes: []string{n.Name}}}
 			}
 			return []ui.Request{contract.AskExtent{Node: n.Name, Verb: f.Verb}}
 		}
-		not := cmp.Or(forbidden(d, n, f.Verb), impossible(d, n, f))
-		items = append(items, ui.Key{Keys: entry.key, Does: label(string(f.Verb), entry.does), Not: not, Act: act})
+		item := ui.Key{Keys: entry.key, Label: string(f.Verb) + " " + entry.object, Does: entry.does, Act: act}
+		if item.Not = cmp.Or(forbidden(d, n, f.Verb), impossible(d, n, f)); item.Not == "" {
+			items = append(items, item)
+		} else {
+			refused = append(refused, item)
+		}
 	}
 	heal := func() []ui.Request { return []ui.Request{contract.Heal{Nodes: []string{n.Name}}} }
-	items = append(items, ui.Key{Keys: "h", Does: label("heal", "heal it"), Act: heal})
+	items = append(items, ui.Key{Keys: "h", Does: "heal it", Act: heal})
 	if !hasLinks(d) {
 		start := func() []ui.Request { return []ui.Request{contract.AskCluster{Links: true}} }
-		items = append(items, ui.Key{Keys: "n", Does: label("up", "start another cluster, with links for network faults"), Act: start})
+		const does = "start another cluster, with links for network faults"
+		items = append(items, ui.Key{Keys: "n", Label: "start a cluster with links", Does: does, Act: start})
 	}
-	return items
+	return append(items, refused...)
 }
 
 func hasLinks(d contract.Data) bool {

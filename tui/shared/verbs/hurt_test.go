@@ -17,15 +17,15 @@ func TestEveryFaultHasAKeyOrIsInTheMenu(t *testing.T) {
 		t.Error(clashes)
 	}
 	for _, f := range fault.Commands() {
-		at := slices.IndexFunc(menu, func(k ui.Key) bool { return k.Keys != "" && strings.HasPrefix(k.Does, string(f.Verb)+" ") })
+		at := slices.IndexFunc(menu, func(k ui.Key) bool { return k.Keys != "" && strings.HasPrefix(k.Brief(), string(f.Verb)+" ") })
 		switch {
 		case f.Key != "":
 		case at < 0:
 			t.Errorf("%s is missing in menuEntries", f.Verb)
 		case f.Links() != strings.Contains(menu[at].Not, "--links"):
 			t.Errorf("%s without links: %q", f.Verb, menu[at].Not)
-		case f.Links() != strings.Contains(menu[at].Does, "needs links"):
-			t.Errorf("%s is offered without links as %q", f.Verb, menu[at].Does)
+		case f.Links() && slices.ContainsFunc(menu[at:], func(k ui.Key) bool { return k.Not == "" }):
+			t.Errorf("%s needs links, but precedes a possible fault", f.Verb)
 		}
 	}
 }

@@ -22,19 +22,16 @@ func IsMeasuring(d contract.Data) bool {
 		slices.ContainsFunc(d.Status.Nodes, func(n cluster.NodeStatus) bool { return n.Role == cluster.Measuring && !n.Demo })
 }
 
-// MeasureKey starts clients that measure, or stops them. not says why there is no single topic.
+// MeasureKey is the second step of a measurement: it stops the test traffic, and checks for losses. Without such traffic, it starts a
+// writer and a reader, which no footer offers. not says why there is no single topic.
 func MeasureKey(d contract.Data, topic, not string) ui.Key {
 	k := ui.Key{
-		Keys: "W", Does: "measure waits and losses with test clients", Hint: "clients",
+		Keys: "W", Does: "measure waits and losses with a test writer and a reader", Label: "start a writer and reader",
 		Task: ui.Rehearsing, Not: cmp.Or(d.Access.NoWrites, not),
 	}
-	const roomForHint = 100
-	if d.Columns >= roomForHint {
-		k.Hint = "start clients"
-	}
 	if IsMeasuring(d) {
-		k.Does = "stop the test clients, and check for lost records"
-		k.Hint, k.Not = "stop clients", d.Access.NoWrites
+		k.Does, k.Label = "stop the test clients, and check for lost records", "stop traffic, check losses"
+		k.Hint, k.Not = "check losses", d.Access.NoWrites
 	}
 	k.Act = func() []ui.Request { return AskMeasure(d, topic) }
 	return k

@@ -23,7 +23,7 @@ func ZooKeeperKeys(d contract.Data, here ui.ScreenName) []ui.Key {
 	var keys []ui.Key
 	for _, v := range slices.Concat(views[at+1:], views[:at]) {
 		keys = append(keys, ui.Key{
-			Does: "switch to " + v.what, Hint: v.hint, Not: v.not,
+			Does: "switch to " + v.what, Label: "show the " + v.hint, Hint: v.hint, Not: v.not,
 			Act: func() []ui.Request { return []ui.Request{ui.Open{Screen: v.screen}} },
 		})
 	}

@@ -33,7 +33,8 @@ type Field struct {
 	Beside    bool // it shares the row of the field before it
 	Hidden    bool // it is neither shown nor checked
 	KeepsRoom bool // the form has a row for it also while it is hidden, so that nothing below the fields moves
-	Aside     bool // tab and enter skip it, because it rarely needs a change
+	Aside     bool // tab skips it, because it rarely needs a change
+	Required  bool // enter leads to it while it is empty; only ctrl+s submits the form without it
 	Secret    bool // only the length of the value is shown
 	Verbatim  bool // pasted text keeps its line breaks and tabs
 	Multiline bool // it takes the free rows of the form, and is verbatim
@@ -104,7 +105,10 @@ func (f *Field) paste(text string) bool {
 	return true
 }
 
-// takesEnter reports whether enter begins a line. In a value that is complete in one line, it leads to the next field.
+// isMissing reports whether the form still needs a value here.
+func (f *Field) isMissing() bool { return !f.Hidden && f.Text() == "" && (f.Required || f.err != nil) }
+
+// takesEnter reports whether enter begins a line. In a value that is complete in one line, it submits the form.
 func (f *Field) takesEnter() bool {
 	if !f.Multiline {
 		return false

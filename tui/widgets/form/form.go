@@ -227,23 +227,43 @@ func (f *Form) focus(i int) {
 	f.at = i
 }
 
+// enter submits the form as soon as its required fields are filled.
 func (f *Form) enter(k tea.KeyPressMsg) (bool, []ui.Request) {
-	field := f.focused()
-	if field.takesEnter() {
+	switch field, next := f.focused(), f.nextRequired(); {
+	case field.takesEnter():
 		return false, f.edit(k)
-	}
-	if next := f.neighbour(1, true); next > f.at && field.err == nil {
+	case field.err != nil:
+	case field.isMissing():
+		f.refusal = "Type the " + strings.TrimSpace(cmp.Or(field.Label, field.Name)) + ", or leave it empty with ctrl+s."
+		return false, nil
+	case next >= 0:
 		f.focus(next)
 		return false, nil
 	}
 	return f.submit()
 }
 
+// nextRequired returns the next other field that needs the user, or -1. A required field below the focus does so while it has only a
+// proposal, such as the example of a schema.
+func (f *Form) nextRequired() int {
+	for by := 1; by < len(f.Fields); by++ {
+		i := (f.at + by) % len(f.Fields)
+		field := &f.Fields[i]
+		isUnseen := i > f.at && field.Required && !field.Hidden && field.input.IsProposal()
+		if isUnseen || field.isMissing() {
+			return i
+		}
+	}
+	return -1
+}
+
 // FrameKeys returns the keys in the frame. The first is the easiest that submits the form from the focused field.
 func (f *Form) FrameKeys() []ui.Key {
 	key := ui.Key{Keys: "enter", Hint: cmp.Or(f.Verb, "submit"), Own: true}
-	if f.focused().takesEnter() || f.neighbour(1, true) > f.at {
+	if f.focused().takesEnter() {
 		key.Keys = "ctrl+s"
+	} else if f.nextRequired() >= 0 {
+		key.Hint = "next field"
 	}
 	return []ui.Key{key, f.Next}
 }

@@ -136,8 +136,10 @@ func TestAValueHasSeveralLines(t *testing.T) {
 	sees(t, f, "> cleanup")
 
 	f = sample()
-	press(f, "tab", "tab", "tab", `{"a":1}`, "enter")
-	sees(t, f, "> partition")
+	press(f, "tab", "tab", "tab", `{"a":1}`)
+	if done, _ := f.Press(tea.KeyPressMsg{Code: tea.KeyEnter}); !done {
+		t.Error("enter does not submit a value that is complete in one line")
+	}
 }
 
 func TestAClickFocusesAndChooses(t *testing.T) {

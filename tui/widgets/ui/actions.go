@@ -41,7 +41,7 @@ var Actions = []Action{
 	{"count-keys", "#", "", Looking, "count records by key"},
 	{"count-values", "%", "", Looking, "count the values of a field"},
 	{"origin", "o", "", Looking, "open the origin: a dead letter's original, or the moment when a fault began"},
-	{"compare", "=", "", Looking, "compare the marked rows, or a run or a schema with an earlier one"},
+	{"compare", "=", "", Looking, "compare the marked rows or records, or a run or a schema with an earlier one"},
 	{"copy", "c", "", Looking, "copy to the clipboard"},
 	{"json", "y", "", Looking, "show the selection as JSON"},
 	{"save", "w", "", Looking, "save to a file"},
@@ -64,8 +64,8 @@ var Actions = []Action{
 	{"undo", "U", "", Rehearsing, "undo the latest fault"},
 	{"repeat", ".", "", Rehearsing, "repeat the last fault"},
 	{"mark-fault", "M", "", Rehearsing, "record a fault that kdrill did not cause"},
-	{"measure", "W", "", Rehearsing, "start test clients, or stop them and see the verdict"},
-	{"more", "+", "", Rehearsing, "more traffic: start a client, or raise a plan's throttle"},
+	{"measure", "W", "", Rehearsing, "stop the test traffic, and check for losses; without any, start a writer and a reader"},
+	{"more", "+", "", Rehearsing, "start test traffic, or raise a plan's throttle"},
 	{"less", "-", "", Rehearsing, "less traffic: stop a client, or lower a plan's throttle"},
 	{"elect", "E", "", Rehearsing, "elect the preferred leaders"},
 	{"lesson", "B", "", Rehearsing, "begin a lesson: a drill, step by step"},
@@ -119,7 +119,7 @@ var Actions = []Action{
 	{"quorum", "7", "", Switching, "ZooKeeper, or the controllers of KRaft"},
 	{"drills", "8", "", Switching, "Drills"},
 	{"clients", "9", "", Switching, "Clients"},
-	{"manage", "0", "", Switching, "Manage"},
+	{"manage", "0", "", Switching, "More: drills, clients and administration"},
 }
 
 // laterDefaults are the default keys that earlier releases left free. If the user's settings give one to another action, they win.

@@ -2,8 +2,10 @@ package ui
 
 import (
 	"cmp"
+	"slices"
 	"strings"
 
+	"kdrill/internal/lazy"
 	"kdrill/themes"
 )
 
@@ -11,10 +13,12 @@ import (
 type Key struct {
 	Keys string // default keys from [Actions], separated by spaces; hints show the first one. Without any, only the menu has it
 	Does string // the text in help: "kill the node"
-	Hint string // the text in the footer: "kill"; empty for none
-	Not  string // why the key has no effect now, empty if it works
-	Task Task
-	Own  bool // the keys belong to a dialog, so the settings do not change them
+	// Label is the text in a menu, if the beginning of Does says too little.
+	Label string
+	Hint  string // the text in the footer: "kill"; empty for none
+	Not   string // why the key has no effect now, empty if it works
+	Task  Task
+	Own   bool // the keys belong to a dialog, so the settings do not change them
 	// Destroys keeps a menu from preselecting an action without the key D.
 	Destroys bool
 	SortsBy  string // the title of a column, if the key orders a list by it
@@ -48,6 +52,26 @@ func (k Key) Has(pressed string) bool {
 		}
 	}
 	return false
+}
+
+// MaxLabelWords is the length of an entry in a menu.
+const MaxLabelWords = 5
+
+// clauseEnd matches the end of the first clause of a description.
+var clauseEnd = lazy.Regexp(`[,:;?] | \(`)
+
+// Brief returns the text in a menu: the label, or else the first clause of the description without the details that have no room.
+func (k Key) Brief() string {
+	if k.Label != "" || len(strings.Fields(k.Does)) <= MaxLabelWords {
+		return cmp.Or(k.Label, k.Does)
+	}
+	words := strings.Fields(clauseEnd().Split(k.Does, 2)[0])
+	for end := MaxLabelWords; end > 1 && len(words) > MaxLabelWords; end-- {
+		if slices.Contains([]string{"of", "to", "for", "from", "into", "with"}, words[end]) {
+			words = words[:end]
+		}
+	}
+	return strings.Join(words, " ")
 }
 
 // IsNamed reports whether name is the first key, which hints show.

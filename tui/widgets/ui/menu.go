@@ -3,6 +3,7 @@ package ui
 import (
 	"cmp"
 	"slices"
+	"strings"
 	"unicode"
 
 	tea "charm.land/bubbletea/v2"
@@ -19,6 +20,8 @@ type Menu struct {
 	OnDigit func(digit string) []Request
 
 	at         int
+	typed      string // in a list of names
+	all        []Key  // that list without its filter
 	isOfScreen bool
 	hidden     []Key // the actions of the screen that cannot act now, and its filter
 }
@@ -26,9 +29,27 @@ type Menu struct {
 // NewMenu returns a menu of choices. It also lists those that are not possible, with the reason.
 func NewMenu(title string, choices []Key) *Menu { return &Menu{Title: title, Items: choices} }
 
-// ScreenMenu returns the menu of the actions of a screen that are possible now, grouped by task. In each group, those without a key
-// come first, since the others need no menu.
-func ScreenMenu(title string, keys []Key) *Menu {
+// byNeed has the keys in the order of how often their actions are needed. noKey stands for the actions that only the menu has.
+var byNeed = strings.Fields("enter t p n a e c f + l v d A * J L w space = F " + noKey + " K P X R I m E W")
+
+const noKey = "(menu)"
+
+// need returns the place of an action in a menu. The keys of first precede all others, and what destroys comes last.
+func need(k Key, first []string) int {
+	order := slices.Concat(first, byNeed)
+	switch at := slices.Index(order, cmp.Or(k.first(), noKey)); {
+	case k.Destroys || k.Has("D"):
+		return len(order) + 1
+	case at < 0:
+		return len(order)
+	default:
+		return at
+	}
+}
+
+// ScreenMenu returns the menu of the actions of a screen that are possible now, the most needed ones first. first has the keys that
+// this screen needs more often than others do, separated by spaces.
+func ScreenMenu(title string, keys []Key, first string) *Menu {
 	m := &Menu{Title: title, isOfScreen: true}
 	for _, k := range keys {
 		switch {
@@ -41,19 +62,46 @@ func ScreenMenu(title string, keys []Key) *Menu {
 			m.Items = append(m.Items, k)
 		}
 	}
-	order := []Task{Looking, Changing, Rehearsing, Handling}
-	if slices.ContainsFunc(m.Items, func(k Key) bool { return k.Has("R") }) { // the selection is a node
-		order = []Task{Rehearsing, Looking, Changing, Handling}
-	}
-	slices.SortStableFunc(m.Items, func(a, b Key) int {
-		return cmp.Or(slices.Index(order, a.Task)-slices.Index(order, b.Task), min(len(a.Keys), 1)-min(len(b.Keys), 1))
-	})
+	leading := strings.Fields(first)
+	slices.SortStableFunc(m.Items, func(a, b Key) int { return need(a, leading) - need(b, leading) })
 	m.at = slices.IndexFunc(m.Items, func(k Key) bool { return !k.Destroys && !k.Has("D") })
 	return m
 }
 
 // Press implements Overlay. The key of an item chooses it, too.
 func (m *Menu) Press(k tea.KeyPressMsg) (bool, []Request) {
+	if m.filter(k) {
+		return false, nil
+	}
+	return m.choose(k)
+}
+
+// listsNames reports whether no item has a key. Typing then filters them.
+func (m *Menu) listsNames() bool {
+	return !m.isOfScreen && !slices.ContainsFunc(m.Items, func(k Key) bool { return k.Keys != "" })
+}
+
+// filter reports whether a key belongs to a typed name. It ignores a letter that would leave no item.
+func (m *Menu) filter(k tea.KeyPressMsg) bool {
+	typed := m.typed + k.Text
+	if k.Code == tea.KeyBackspace {
+		typed = ""
+	}
+	if !m.listsNames() || typed == m.typed {
+		return false
+	}
+
+	if m.all == nil {
+		m.all = m.Items
+	}
+	lacks := func(item Key) bool { return !strings.Contains(strings.ToLower(item.Does), strings.ToLower(typed)) }
+	if matches := slices.DeleteFunc(slices.Clone(m.all), lacks); len(matches) > 0 {
+		m.Items, m.typed, m.at = matches, typed, 0
+	}
+	return true
+}
+
+func (m *Menu) choose(k tea.KeyPressMsg) (bool, []Request) {
 	if item, ok := Find(m.Items, KeyName(k)); ok && !m.isOfScreen {
 		return true, m.own(item).Press()
 	}
@@ -99,14 +147,17 @@ func (m *Menu) own(item Key) Key {
 
 // Box implements Overlay.
 func (m *Menu) Box(f Area) Box {
-	const minRows = 16
+	const minRows = 13
 	const around = Border + 1 // with the footer
-	notes := m.reason(f)
-	lines, selected := m.lines()
+	notes := m.explanation(f)
+	lines, selected := m.lines(), max(m.at, 0)
 	room := max(1, min(f.Height-around-len(notes), max(f.Height*3/5, minRows)))
 	from := max(0, min(selected-room+1, len(lines)-room))
 
 	title := Styled(themes.Strong, m.Title)
+	if m.typed != "" {
+		title = title.Add(themes.Accent, "  /"+Clean(m.typed))
+	}
 	if below := len(lines) - from - room; below > 0 {
 		title = title.Dim("  " + human.More(below, "") + " below")
 	}
@@ -116,44 +167,38 @@ func (m *Menu) Box(f Area) Box {
 	return Box{Title: title, Lines: slices.Concat(shown, notes)}
 }
 
-// lines returns the items with the headings of their groups, and the index of the selected line.
-func (m *Menu) lines() (lines []Line, selected int) {
+func (m *Menu) lines() (lines []Line) {
 	if len(m.Items) == 0 {
-		return []Line{Styled(themes.Faint, "  No action is possible here.")}, 0
+		return []Line{Styled(themes.Faint, "  No action is possible here.")}
 	}
 	width := 7
 	for _, item := range m.Items {
 		width = max(width, Width(m.own(item).Shown())+1)
 	}
 
-	hasGroups := m.isOfScreen && m.Items[0].Task != m.Items[len(m.Items)-1].Task
 	for i, item := range m.Items {
-		if hasGroups && (i == 0 || item.Task != m.Items[i-1].Task) {
-			lines = append(lines, Styled(themes.Accent, item.Task.String()))
-		}
 		line, role := Line{}.Text("  "), themes.Text
 		if i == m.at {
-			line, role, selected = Line{}.Add(themes.Accent, "> "), themes.Strong, len(lines)
+			line, role = Line{}.Add(themes.Accent, "> "), themes.Strong
 		}
 		if item.Not != "" {
 			role = themes.Faint
 		}
-		lines = append(lines, line.Add(themes.Key, Fit(m.own(item).Shown(), width, false)).Add(role, item.Does))
+		lines = append(lines, line.Add(themes.Key, Fit(m.own(item).Shown(), width, false)).Add(role, item.Brief()))
 	}
-	return lines, selected
+	return lines
 }
 
-// reason returns why the selected item has no effect. Its size is the same for all items, so that the menu stays in place.
-func (m *Menu) reason(f Area) []Line {
-	const leastWidth, keyWidth = 50, 9
-	width := leastWidth
-	for _, item := range m.Items {
-		width = max(width, keyWidth+Width(item.Does))
-	}
-	width = min(width, f.Width-2*boxMargin)
-	var lines []Line
+// explanation returns what the selected item does, or why it has no effect. Its size is the same for all items, so that the menu stays
+// in place.
+func (m *Menu) explanation(f Area) (lines []Line) {
+	const usualWidth = 50
+	width := min(usualWidth, f.Width-BoxMargins)
 	for i, item := range m.Items {
 		wrapped := Wrap(themes.Warn, item.Not, width)
+		if item.Not == "" && (m.isOfScreen || item.Does != item.Brief()) {
+			wrapped = Wrap(themes.Dim, item.Does, width)
+		}
 		for len(lines) < len(wrapped) {
 			lines = append(lines, Line{}.Gap(width))
 		}
@@ -161,7 +206,10 @@ func (m *Menu) reason(f Area) []Line {
 			lines[y] = wrapped[y].Gap(width - wrapped[y].Width())
 		}
 	}
-	return lines
+	if lines == nil {
+		return nil
+	}
+	return append([]Line{Styled(themes.Faint, strings.Repeat(themes.Rule, width))}, lines...)
 }
 
 // Keys implements Overlay.
@@ -171,7 +219,7 @@ func (m *Menu) Keys() []Key {
 
 // moveHint names the arrow if the user's key for it chooses an item here.
 func (m *Menu) moveHint(key, arrow string) Key {
-	if _, isTaken := Find(m.Items, KeyFor(key)); isTaken && !m.isOfScreen {
+	if _, isTaken := Find(m.Items, KeyFor(key)); (isTaken && !m.isOfScreen) || m.listsNames() {
 		key = arrow
 	}
 	return Key{Keys: key, Hint: arrow}

@@ -16,7 +16,7 @@ func TestEnterInAFreshMenuDeletesNothing(t *testing.T) {
 	}
 	for want, keys := range map[string][]Key{"edit": {key("delete", true), key("edit", false)}, "": {key("delete", true)}} {
 		done = ""
-		if ScreenMenu("topic", keys).Press(tea.KeyPressMsg{Code: tea.KeyEnter}); done != want {
+		if ScreenMenu("topic", keys, "").Press(tea.KeyPressMsg{Code: tea.KeyEnter}); done != want {
 			t.Errorf("enter did %q, want %q", done, want)
 		}
 	}
@@ -31,5 +31,21 @@ func TestEndAndHomeReachBothEndsOfAMenu(t *testing.T) {
 		if menu.Press(tea.KeyPressMsg{Code: step.key}); menu.at != step.want {
 			t.Errorf("the cursor is on item %d, want %d", menu.at, step.want)
 		}
+	}
+}
+
+func TestTypingFiltersAMenuOfNames(t *testing.T) {
+	chosen := ""
+	m := NewMenu("Open", nil)
+	for _, name := range []string{"orders", "xq.jobs", "xq.keys"} {
+		m.Items = append(m.Items, Key{Does: name, Act: func() []Request { chosen = name; return nil }})
+	}
+	for _, letter := range "xq.k" {
+		if done, _ := m.Press(tea.KeyPressMsg{Code: letter, Text: string(letter)}); done {
+			t.Fatalf("%c closes the menu", letter)
+		}
+	}
+	if m.Press(tea.KeyPressMsg{Code: tea.KeyEnter}); chosen != "xq.keys" {
+		t.Errorf("enter chooses %q", chosen)
 	}
 }

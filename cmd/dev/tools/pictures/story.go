@@ -103,7 +103,7 @@ func tailFailsOver(s *studio) {
 	s.press("+y"+enter, `writer-1 writes`)
 	s.hold(15 * time.Second)
 	s.record("broker-dies", func() {
-		s.caption.Store("A tail of three partitions, each with its leader")
+		s.caption.Store("A tail of a topic with three partitions")
 		s.hold(2 * time.Second)
 		s.caption.Store("K kills a leader, after a question with the cost")
 		s.press("K", `\[ Cancel \]`)
