@@ -193,7 +193,10 @@ func (c *console) data(d contract.Data) {
 			watched.Observe(seen.Without(fault.MissingIn(seen, &status)...), seen.At)
 			outages = watched.Outages
 		}
-		c.send(backend.StatusMsg(uitest.Supervise(&status, outages, events, time.Now())))
+		if len(recovery.Clocks(&status)) > 0 {
+			status = uitest.Supervise(&status, outages, events, time.Now())
+		}
+		c.send(backend.StatusMsg(status))
 	}
 	if seen != nil {
 		c.send(tui.SnapshotMsg{Snapshot: seen})

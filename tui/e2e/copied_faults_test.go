@@ -6,7 +6,6 @@ import (
 	"strings"
 	"testing"
 	"testing/synctest"
-	"time"
 
 	tea "charm.land/bubbletea/v2"
 
@@ -114,11 +113,11 @@ func TestTheGroupsScreenShowsWhatTheFaultOfACoordinatorCost(t *testing.T) {
 			d, pause := uitest.Failed(), uitest.Killed()
 			pause.Fault.Role, pause.Fault.New, pause.Exited = role, "pause", 0
 			uitest.Hurt(&d, pause)
+			d.Events = append(d.Events, admin.Event{At: d.Now, Kind: admin.KindGroup, Subject: "billing", Old: "broker-2", New: "broker-1"})
 
 			c := open(t, nil)
 			c.send(tea.WindowSizeMsg{Width: 180, Height: 40})
 			c.data(d)
-			c.send(tui.EventsMsg{{At: time.Now(), Kind: admin.KindGroup, Subject: "billing", Old: "broker-2", New: "broker-1"}})
 			c.keys("4")
 			c.sees(want)
 			c.command("tail orders")

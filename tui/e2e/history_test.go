@@ -16,8 +16,7 @@ func TestFaultsInTheConsole(t *testing.T) {
 		c.keys("6", "!")
 		c.sees("Faults", "broker-2 killed")
 		c.keys("enter")
-		c.sees("Fault  broker-2 killed", "all 9 partitions took no writes for 2.1 s", "No recovery is recorded.",
-			"broker-2 had not", "returned.")
+		c.sees("Fault  broker-2 killed", "all 9 partitions took no writes for 2.1 s", "Not recovered yet")
 		c.keys("w")
 		c.sees("fault-f1.html")
 		c.keys("o")

@@ -29,9 +29,15 @@ func TestAFaultOfAnotherClusterIsFollowedByItsEvents(t *testing.T) {
 		c.send(tui.EventsMsg(uitest.Fault()[2:]))
 		c.sees("broker-2: left the cluster  its effect", "outage unknown", "leader 2 → 3")
 		c.send(tui.EventsMsg{{At: uitest.Now, Kind: admin.KindJoined, Subject: "broker-2"}})
+		poll := func(s admin.Snapshot, after time.Duration) {
+			s.At = uitest.Now.Add(after)
+			c.send(tui.SnapshotMsg{Snapshot: &s})
+		}
+		poll(*d.Snapshot, time.Second)
 		c.sees("catching up: 0 of 26 in sync")
-		c.send(tui.SnapshotMsg{Snapshot: uitest.Snapshot()})
-		c.sees("in sync again after", "all replicas are in sync")
+		poll(*uitest.Snapshot(), 2*time.Second)
+		poll(*uitest.Snapshot(), 3*time.Second)
+		c.sees("away for at least", "all replicas are in sync")
 	})
 }
 

@@ -187,20 +187,13 @@ func recordedMoments(t *testing.T, path string) (all []recording.Past) {
 	}
 	slices.Reverse(all)
 
-	var supervisor recovery.Ledger // of today, whose status has the records
-	sent := 0
-	for i := range all {
-		m := &all[i]
-		if m.Status == nil {
-			continue
-		}
-		for ; sent < len(m.Events); sent++ {
-			supervisor.Update(recovery.Evidence{Event: &m.Events[sent], Status: m.Status})
-		}
-		supervisor.Update(recovery.Evidence{Snapshot: m.Snapshot, Status: m.Status})
-		m.Status = new(*m.Status)
-		if err := supervisor.Story().Publish(m.Status); err != nil {
-			t.Fatal(err)
+	for i := range all { // the status of today's supervisor has the records
+		if m := &all[i]; m.Status != nil {
+			story := recovery.StoryAt(r, *m)
+			m.Status = new(*m.Status)
+			if err := story.Publish(m.Status); err != nil {
+				t.Fatal(err)
+			}
 		}
 	}
 	return all

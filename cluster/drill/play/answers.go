@@ -52,6 +52,10 @@ func (c *Case) Faults() recovery.Story {
 	}
 
 	story := recovery.Between(recovery.FromEvents(c.Timeline), time.Time{}, time.Time{})
+	if c.Measured != nil {
+		story = story.WithWaits(c.Stalls)
+	}
+
 	left := c.Answers // a case may repeat a fault
 	for i := range story.Records {
 		r := &story.Records[i]

@@ -82,6 +82,8 @@ func (c *Clock) catchUp() statement.Statement {
 		s.Condition = statement.StillFaulty
 	} else if c.Synced > 0 && c.Synced == c.ToSync {
 		s.Condition = statement.CaughtUp
+	} else if c.Unseen && c.ToSync == 0 { // no reading has counted its replicas
+		return timed(statement.RunningAgain, c.Returned)
 	}
 	return s
 }

@@ -108,6 +108,16 @@ func (s Story) giveWaits(all []waits.Wait) {
 	}
 }
 
+// WithWaits returns the story with the waits that clients have measured, instead of those on the timeline.
+func (s Story) WithWaits(all []waits.Wait) Story {
+	s.Records = slices.Clone(s.Records)
+	for i := range s.Records {
+		s.Records[i].Waits = nil
+	}
+	s.giveWaits(slices.DeleteFunc(slices.Clone(all), func(w waits.Wait) bool { return w.Cluster }))
+	return s
+}
+
 func partitionOf(w waits.Wait) admin.TopicPartition {
 	return admin.TopicPartition{Topic: w.Topic, Partition: w.Number}
 }

@@ -19,7 +19,14 @@ func watched(d contract.Data) contract.Data {
 		d.Outages = uitest.Watched(d.Status, uitest.Snapshot(), d.Snapshot)
 		d.Observe(d.Snapshot, d.Now)
 	}
-	d.Story = d.Story.Next(recovery.Tell(recovery.Clocks(d.Status), d.Outages, d.Events, d.Now), d.Events)
+	return told(d)
+}
+
+// told adds the records that a supervisor has for the outages and the events.
+func told(d contract.Data) contract.Data {
+	if d.Status != nil {
+		d.Story = d.Story.Next(recovery.StoryOf(new(uitest.Supervise(d.Status, d.Outages, d.Events, d.Now))), d.Events)
+	}
 	d.Conclude()
 	return d
 }

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"kdrill/admin"
+	"kdrill/admin/apps/waits"
 	"kdrill/admin/health"
 	"kdrill/admin/statement"
 	"kdrill/cluster"
@@ -109,7 +110,7 @@ func TestNoRowClaimsAnythingWhileAllBrokersAreSilent(t *testing.T) {
 	silent.Problem = "no broker answers"
 	d.Observe(&silent, d.Now)
 	d.Now = d.Now.Add(5 * time.Second)
-	screen := draw(d, 120, 32)
+	screen := draw(told(d), 120, 32)
 	if !regexp.MustCompile(`unknown +\S+ +9 partitions now`).MatchString(screen) || strings.Contains(screen, "work") {
 		t.Error(screen)
 	}
@@ -168,8 +169,9 @@ func TestTheLagListsTheLargestOfManySmallLags(t *testing.T) {
 func TestAClientThatWaitsIsNotGreen(t *testing.T) {
 	d := uitest.Failed()
 	killed := uitest.Killed()
-	killed.Stalled = []recovery.Stall{{Of: "orders/0", Since: killed.Fault.At, By: "writer-1"}}
-	killed.Unread = []recovery.Stall{{Of: "billing", Since: killed.Fault.At}}
+	since := waits.Wait{From: killed.Fault.At}.Details()
+	d.Events = append(d.Events, admin.Event{At: d.Now, Kind: admin.KindWriteStall, Subject: "orders/0", By: "writer-1", Wait: since},
+		admin.Event{At: d.Now, Kind: admin.KindReadStall, Subject: "billing", Wait: since})
 	d.Status.Nodes = append(d.Status.Nodes, cluster.NodeStatus{Name: "reader-1", Group: "billing"},
 		cluster.NodeStatus{Name: "reader-2", Group: "reports"})
 	uitest.Hurt(&d, killed)

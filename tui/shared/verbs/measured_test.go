@@ -8,6 +8,7 @@ import (
 	"kdrill/admin"
 	"kdrill/admin/apps/waits"
 	"kdrill/cluster"
+	"kdrill/cluster/fault/recovery"
 	"kdrill/cluster/measure"
 	"kdrill/tui/contract"
 	"kdrill/tui/widgets/ui"
@@ -18,6 +19,7 @@ func TestTheResultOfAMeasurementClaimsOnlyWhatWasMeasured(t *testing.T) {
 	wait := waits.Wait{Client: "writer-1", Does: waits.Write, Partition: waits.Partition{Topic: "bills"}, From: start, Seconds: 2.5}
 	writes := []measure.Answered{{At: start}, {At: start.Add(time.Minute)}}
 	killed := []admin.Event{{At: start, Kind: admin.KindFault, Subject: "broker-1", New: "kill", Fault: "f1"}}
+	stories := []recovery.Story{recovery.FromEvents(killed)[0].WithWaits([]waits.Wait{wait})}
 	for wanted, v := range map[string]measure.Verdict{
 		"No acknowledged record was lost.|acknowledged 900   consumed 900   lost 0|slowest write 2.5 s|broker-1 killed|waited 2.5 s": {
 			Verdict: measure.Held, Acknowledged: 900, Read: 900, Stalls: measure.Stalls{wait}, Writes: writes,
@@ -27,7 +29,7 @@ func TestTheResultOfAMeasurementClaimsOnlyWhatWasMeasured(t *testing.T) {
 		"Not everything could be checked. It was paused.":            {Verdict: measure.Inconclusive, Doubts: []string{"it was paused"}},
 	} {
 		text := ""
-		for _, line := range MeasuredPager(&v, &contract.Data{Events: killed, Now: start.Add(time.Minute)}).Lines(80) {
+		for _, line := range MeasuredPager(&v, &contract.Data{Stories: stories, Now: start.Add(time.Minute)}).Lines(80) {
 			text += line.String() + "\n"
 		}
 		for want := range strings.SplitSeq(wanted, "|") {

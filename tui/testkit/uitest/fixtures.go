@@ -1,6 +1,7 @@
 package uitest
 
 import (
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"math"
@@ -73,8 +74,11 @@ func Failed() contract.Data {
 
 // Supervise adds to the clocks in a status the records that a supervisor has for them.
 func Supervise(status *cluster.Status, outages outage.History, events []admin.Event, now time.Time) cluster.Status {
-	told := *status
-	_ = recovery.Tell(recovery.Clocks(status), outages, events, now).Publish(&told) // it has only plain values
+	told, clocks := *status, recovery.Clocks(status)
+	for i := range clocks {
+		clocks[i].Fault.Setup = cmp.Or(clocks[i].Fault.Setup, status.SetupOf(clocks[i].Fault.Subject))
+	}
+	_ = recovery.Tell(clocks, outages, events, now).Publish(&told) // it has only plain values
 	return told
 }
 
