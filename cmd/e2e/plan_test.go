@@ -165,7 +165,7 @@ func changeWithoutQuestion(t *testing.T, c *localCluster) {
 		d.await(step.want)
 	}
 	for _, step := range []struct{ line, want string }{
-		{"topic truncate plain compacted --yes", "the topic is compacted"},
+		{"topic truncate plain missing --yes", "there is no topic missing"},
 		{"topic delete plain missing --yes", "there is no topic missing"},
 		{"topic alter plain --config retention.ms=1h --partitions 1 --yes", "partitions cannot be removed"},
 		{"group reset late --topic plain --to-offset 0 --yes", ""}, // a truncated topic would have no offset 0

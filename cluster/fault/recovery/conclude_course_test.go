@@ -19,7 +19,7 @@ func TestTheCourseOfAFault(t *testing.T) {
 	synced := func(n int) func(*Record) { return func(a *Record) { a.Synced, a.ToSync = n, 3 } }
 	ended := func(a *Record) { a.OverAt = after(9) }
 	inGroup := func(a *Record) { a.Group = "billing" }
-	const away, voter = "waiting for broker-1", "coordinator-1"
+	const voter = "coordinator-1"
 	for name, test := range map[string]struct {
 		fault  Record
 		course string
