@@ -79,6 +79,21 @@ func (o Outlook) KeepsUp() bool {
 	return word == keepsUp || word == noTraffic
 }
 
+// LacksCommit reports whether records have waited for clearly longer than the usual pause between two commits.
+func (o Outlook) LacksCommit() bool {
+	word, _ := o.Word()
+	return word == noCommit
+}
+
+// usualPause returns the least time without a commit that deserves words. A group whose rhythm was seen needs less.
+func (o Outlook) usualPause() time.Duration {
+	const margin = 1500 * time.Millisecond
+	if o.Longest > 0 {
+		return admin.CommitsWithin + margin
+	}
+	return admin.TrendOver
+}
+
 // describe returns the short description of a lag, and the words that the long one has before and after it. The figures choose the
 // words, but only [Outlook.IsOverdue] makes a missing commit a warning.
 func (o Outlook) describe() (before, word, after string, worse bool) {
@@ -113,7 +128,7 @@ func (o Outlook) describeFigures() (before, word, after string, worse bool) {
 		return "", BlockedLag, "", true
 	case o.Lag < 0 || o.Over == 0:
 		return "", human.Unknown, "", false
-	case o.Still >= max(admin.TrendOver, 2*o.Longest, 2*o.CommitWait):
+	case o.Still >= max(o.usualPause(), 2*o.Longest, 2*o.CommitWait):
 		return "", noCommit, " for " + human.Age(o.Still), true
 	case o.Still >= admin.TrendOver && !isRare:
 		return "", commitsRarely, "", false

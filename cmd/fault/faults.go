@@ -165,7 +165,7 @@ func recordedFaults(path string) ([]history.Fault, error) {
 		return nil, cli.Usagef("--recording %s: %w", path, err)
 	}
 	events, err := r.Events()
-	stories, unread := recovery.Load(r, events, nil)
+	stories, unread := recovery.Load(r, events, latest.Status)
 	source := history.Source{Cluster: latest.ClusterName(path), Events: events, Stories: stories, Now: latest.To}
 	if n := len(events); n > 0 && events[n-1].At.After(source.Now) { // the events of each hour are stored before its moments
 		source.Now = events[n-1].At.In(source.Now.Location())

@@ -10,6 +10,7 @@ import (
 
 	"kdrill/admin"
 	"kdrill/cluster"
+	"kdrill/cluster/fault/recovery"
 	"kdrill/themes"
 	"kdrill/tui/contract"
 	"kdrill/tui/screens/group"
@@ -46,7 +47,14 @@ func pressInGroup(s *group.Screen, key string) []ui.Request {
 }
 
 func TestAMemberRowShowsItsState(t *testing.T) {
-	kill := func(d *contract.Data) { d.Events = []admin.Event{eventOfMember("b", 0.5, admin.KindFault, "kill")} }
+	kill := func(d *contract.Data) {
+		d.Stories = recovery.FromEvents([]admin.Event{eventOfMember("b", 0.5, admin.KindFault, "kill")})
+	}
+	silent := func(d *contract.Data) {
+		p := &d.Snapshot.Groups[0].Partitions[1]
+		p.Member, p.Lag = d.Snapshot.Groups[0].Members[1].ID, 5
+		p.Trend = admin.Trend{Over: time.Minute, Longest: time.Second, Still: 8 * time.Second}
+	}
 	for name, test := range map[string]struct {
 		readings string
 		change   func(*contract.Data)
@@ -55,7 +63,7 @@ func TestAMemberRowShowsItsState(t *testing.T) {
 		"a reader":           {"A0 B1", nil, "assigned"},
 		"no partitions":      {"A01 B", nil, "idle"},
 		"a rebalance":        {"A0 B1,a b~", nil, "rebalancing"},
-		"no commits":         {"A0 B1,A0 B1,A0 b1,A0 b1,A0 b1", nil, "no commit"},
+		"no commits":         {"A0 B1,A0 B1,A0 b1,A0 b1,A0 b1", silent, "no commit for 8s"},
 		"a kill":             {"A0 B1,A0 b1", kill, "killed"},
 		"a kill long ago":    {"A0 B1,A01", func(d *contract.Data) { kill(d); d.Now = d.Now.Add(11 * time.Minute) }, ""},
 		"a recorded moment":  {"A0 B1,A01", func(d *contract.Data) { d.IsPast = true }, ""},

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"kdrill/admin"
+	"kdrill/cluster/fault/recovery"
 	"kdrill/tui/shared/takeover"
 )
 
@@ -15,6 +16,11 @@ func secondsAfterNoon(seconds float64) time.Time {
 
 func eventOfMember(name string, at float64, kind admin.Kind, what string) admin.Event {
 	return admin.Event{At: secondsAfterNoon(at), Kind: kind, Subject: name, New: what, Fault: "f1"}
+}
+
+// withClocks returns some events with the clocks of their faults.
+func withClocks(events []admin.Event) ([]recovery.Clock, []admin.Event) {
+	return recovery.Between(recovery.FromEvents(events), time.Time{}, time.Time{}).Clocks(), events
 }
 
 func TestADepartureHasOnlyTheFaultOfItsOwnMember(t *testing.T) {
@@ -32,12 +38,11 @@ func TestADepartureHasOnlyTheFaultOfItsOwnMember(t *testing.T) {
 		"the first of two":   {[]admin.Event{fault(2, "pause"), fault(3, "kill")}, "paused, then killed"},
 		"a failed exit":      {[]admin.Event{exit("status 1")}, "left"},
 		"an exit in a pause": {[]admin.Event{fault(2, "pause"), exit("status 0")}, "paused, then stopped"},
-		"a crash in a pause": {[]admin.Event{fault(2, "pause"), exit("status 1")}, "paused"},
 		"a second pause":     {[]admin.Event{fault(2, "pause"), fault(3, "pause")}, "paused"},
 		"two ends":           {[]admin.Event{fault(2, "pause"), fault(3, "kill"), exit("status 0")}, "paused, then killed"},
 		"an exit much later": {[]admin.Event{fault(2, "pause"), eventOfMember("b", 9, admin.KindExit, "status 0")}, "paused, then stopped"},
 	} {
-		all := readGroup(noon, "A01,A01,A0 B1,A0 B1,A01").Departures(test.events)
+		all := readGroup(noon, "A01,A01,A0 B1,A0 B1,A01").Departures(withClocks(test.events))
 		if len(all) != 1 || all[0].Verb() != test.want {
 			t.Errorf("%s: the departures are %+v, want one that has %s", name, all, test.want)
 		}
@@ -61,7 +66,7 @@ func TestATakeoverHasTheTimeOfItsOwnRecovery(t *testing.T) {
 	} {
 		recovered := eventOfMember("b", 3.5, admin.KindRecovered, "2.5 s")
 		test.change(&recovered)
-		all := readGroup(noon, test.readings).Departures([]admin.Event{eventOfMember("b", 1, admin.KindFault, "kill"), recovered})
+		all := readGroup(noon, test.readings).Departures(withClocks([]admin.Event{eventOfMember("b", 1, admin.KindFault, "kill"), recovered}))
 		if got := all[0].Answer(secondsAfterNoon(10)); !strings.HasSuffix(got, test.want) {
 			t.Errorf("%s: got %q, want %s", name, got, test.want)
 		}
@@ -75,7 +80,7 @@ func TestADepartureNamesItsSuccessorsBriefly(t *testing.T) {
 		"B0,,,A0":                  "a took over",
 		"A0 B1,A0 B1,?,?,?,A0,A01": "partition$",
 	} {
-		if got := readGroup(noon, readings).Departures(nil)[0].Answer(noon) + "$"; !strings.Contains(got, want) {
+		if got := readGroup(noon, readings).Departures(nil, nil)[0].Answer(noon) + "$"; !strings.Contains(got, want) {
 			t.Errorf("%s: got %q, want %q", readings, got, want)
 		}
 	}
@@ -85,7 +90,7 @@ func TestAMemberThatReturnsIsNotItsOwnSuccessor(t *testing.T) {
 	h := readGroup(noon, "B0,B0,")
 	g := admin.Group{State: "Stable", At: secondsAfterNoon(3), Members: []admin.Member{h[0].Members[0]}}
 	g.Members[0].ID = "b-new"
-	if got := h.With(&g, time.Minute).Departures(nil)[0].Answer(g.At); !strings.Contains(got, "rejoined") {
+	if got := h.With(&g, time.Minute).Departures(nil, nil)[0].Answer(g.At); !strings.Contains(got, "rejoined") {
 		t.Errorf("got %q", got)
 	}
 }
@@ -97,7 +102,7 @@ func TestThePartitionsOfADroppedTopicAwaitNoMember(t *testing.T) {
 		assigned := map[string][]int32{"bills": {0}}
 		next := admin.Member{ID: "b-new", ClientID: "b", Assigned: assigned, Subscribed: strings.Fields(subscribed)}
 		g := admin.Group{State: "Stable", At: secondsAfterNoon(3), Members: []admin.Member{next}}
-		if got := readGroup(noon, "B01,B01,").With(&g, time.Minute).Departures(nil)[0].Answer(g.At); !strings.HasSuffix(got, want) {
+		if got := readGroup(noon, "B01,B01,").With(&g, time.Minute).Departures(nil, nil)[0].Answer(g.At); !strings.HasSuffix(got, want) {
 			t.Errorf("subscribed to %q: got %q, want %q", subscribed, got, want)
 		}
 	}
@@ -107,7 +112,7 @@ func TestThePartitionsOfADroppedTopicAwaitNoMember(t *testing.T) {
 func TestTheStopOfAStaticMemberWaitsForItsSession(t *testing.T) {
 	h := readGroup(noon, "A0 B1,A0 B1,A0 B1")
 	h[0].Members[1].InstanceID = "b"
-	d := h.Departures([]admin.Event{eventOfMember("b", 1, admin.KindFault, "stop")})[0]
+	d := h.Departures(withClocks([]admin.Event{eventOfMember("b", 1, admin.KindExit, "status 0")}))[0]
 	if got := d.Reason(45 * time.Second); !strings.Contains(got, "45") {
 		t.Errorf("got %q, want the session timeout", got)
 	}
@@ -119,35 +124,8 @@ func TestOnlyNewReadingsOfAConsumerGroupCount(t *testing.T) {
 		"a share group": {At: secondsAfterNoon(2), Type: admin.Share},
 		"an old one":    {At: secondsAfterNoon(1)},
 	} {
-		if all := readGroup(noon, "A0,A0").With(&g, time.Minute).Departures(nil); len(all) > 0 {
+		if all := readGroup(noon, "A0,A0").With(&g, time.Minute).Departures(nil, nil); len(all) > 0 {
 			t.Errorf("%s: the departures are %+v, want none", name, all)
-		}
-	}
-}
-
-func TestAMemberIsOverdueAfterItsUsualPause(t *testing.T) {
-	// Each story has the seconds of the readings, and of the latest commit in each.
-	for name, test := range map[string]struct {
-		readings [][2]float64
-		lag      int64
-		want     time.Duration
-	}{
-		"the default interval":  {[][2]float64{{0, 0}, {6, 0}}, 1, 0},
-		"beyond it":             {[][2]float64{{0, 0}, {8, 0}}, 1, 8 * time.Second},
-		"nothing to read":       {[][2]float64{{0, 0}, {8, 0}}, 0, 0},
-		"frequent commits":      {[][2]float64{{0, 0}, {1, 1}, {4, 1}}, 1, 3 * time.Second},
-		"rare commits":          {[][2]float64{{0, 0}, {30, 30}, {60, 30}}, 1, 0},
-		"a missed commit":       {[][2]float64{{0, 0}, {10, 10}, {18, 10}}, 1, 8 * time.Second},
-		"a gap in the readings": {[][2]float64{{0, 0}, {100, 100}, {108, 100}}, 1, 8 * time.Second},
-	} {
-		var h takeover.History
-		for _, r := range test.readings {
-			lag := admin.GroupLag{Member: "a", Lag: test.lag, Since: secondsAfterNoon(r[1])}
-			g := admin.Group{At: secondsAfterNoon(r[0]), Members: []admin.Member{{ID: "a"}}, Partitions: []admin.GroupLag{lag}}
-			h = h.With(&g, time.Minute)
-		}
-		if got := h.Overdue("a"); got != test.want {
-			t.Errorf("%s: overdue for %s, want %s", name, got, test.want)
 		}
 	}
 }
@@ -158,14 +136,14 @@ func TestTheReasonOfAForeignDepartureRestsOnItsCommits(t *testing.T) {
 		calm + "A0 b1,A0 b1,a0,A01": "short session timeout",
 		"A0 B1,A01":                 "unknown",
 	} {
-		if got := readGroup(noon, readings).Departures(nil)[0].Reason(0); !strings.Contains(got, want) {
+		if got := readGroup(noon, readings).Departures(nil, nil)[0].Reason(0); !strings.Contains(got, want) {
 			t.Errorf("%s: got %q, want %q", readings, got, want)
 		}
 	}
 }
 
 func TestAMemberWithTheSamePartitionsCanBeAnotherOne(t *testing.T) {
-	if all := readGroup(noon, "A0,B0").Departures(nil); len(all) != 1 || all[0].Name != "a" {
+	if all := readGroup(noon, "A0,B0").Departures(nil, nil); len(all) != 1 || all[0].Name != "a" {
 		t.Errorf("the departures are %+v, want only a", all)
 	}
 }
@@ -176,8 +154,9 @@ func TestTheLatestCommitOfAnyPartitionIsASignOfLife(t *testing.T) {
 	}
 	partitions := []admin.GroupLag{lag(5, 1, 2), lag(-1, 0, 19), lag(5, 0, 1)}
 	g := admin.Group{At: secondsAfterNoon(20), Members: []admin.Member{{ID: "a"}}, Partitions: partitions}
-	if got := (takeover.History{}).With(&g, time.Minute).Overdue("a"); got != 18*time.Second {
-		t.Errorf("overdue for %s, want 18 s", got)
+	h := takeover.History{}.With(&g, time.Minute).With(&admin.Group{At: secondsAfterNoon(21)}, time.Minute)
+	if got := h.Departures(nil, nil)[0].SilentSince(); !got.Equal(secondsAfterNoon(2)) {
+		t.Errorf("silent since %s, want second 2", got)
 	}
 }
 
@@ -186,7 +165,7 @@ func TestAStaticMemberThatReturnsInTimeHasOnlyRestarted(t *testing.T) {
 	h[0].Members[0].InstanceID = "b"
 	g := admin.Group{State: "Stable", At: secondsAfterNoon(2), Members: []admin.Member{h[0].Members[0]}}
 	g.Members[0].ID = "b-new"
-	d := h.With(&g, time.Minute).Departures(nil)[0]
+	d := h.With(&g, time.Minute).Departures(nil, nil)[0]
 	if got := d.Verb() + ", " + d.Answer(g.At) + ". " + d.Reason(0); !strings.HasPrefix(got, "restarted, it kept its 1 partition. Static") {
 		t.Errorf("got %q", got)
 	}

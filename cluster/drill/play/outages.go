@@ -9,7 +9,6 @@ import (
 
 	"kdrill/admin"
 	"kdrill/admin/health"
-	"kdrill/admin/outage"
 	"kdrill/cluster/drill/script"
 	"kdrill/internal/human"
 )
@@ -104,11 +103,11 @@ func (p *Partitions) violations(limits []script.Limit) (lines []string) {
 	return lines
 }
 
-// outageLog tells lasting outages from failovers in a series of snapshots.
+// outageLog decides which partitions count for the limits of a case: those whose state no failover ends. It measures no outage.
 type outageLog struct {
 	timeout time.Duration // of a failover
 
-	history          outage.History
+	troubledSince    map[admin.TopicPartition]troubled
 	undecided        int // partitions of the last snapshot that neither work nor have a verdict
 	failingOver      int // those of them in an ordinary failover
 	lasting, unknown map[admin.TopicPartition]admin.PartitionState
@@ -140,13 +139,11 @@ func (l *outageLog) add(s *admin.Snapshot, missing []admin.Missing, now time.Tim
 		l.harmed[m.ID] = true
 	}
 	l.examined = max(l.examined, s.PartitionCount())
-	l.history = l.history.With(s, health.TroublesOf(s), now)
+	l.follow(health.TroublesOf(s), now)
 	l.undecided = 0
 	l.failingOver = 0
-	inTrouble := openPeriods(l.history)
-	failing := firstFailures(l.history, inTrouble)
 	states := s.States()
-	for at, since := range inTrouble {
+	for at, first := range l.troubledSince {
 		t, _ := s.Topic(at.Topic)
 		p, _ := s.Partition(at)
 		state := states.AfterShrink(t, p)
@@ -155,35 +152,30 @@ func (l *outageLog) add(s *admin.Snapshot, missing []admin.Missing, now time.Tim
 			isCertain = false
 			l.unexplained[at] = state
 		}
+		since := first.trouble
 		if state.Condition.Fails() {
-			since = failing[at]
+			since = first.failure
 		}
 		l.judge(at, state, isCertain || now.Sub(since) > l.timeout)
 	}
 }
 
-// openPeriods returns since when each partition has been in a history without a gap.
-func openPeriods(h outage.History) map[admin.TopicPartition]time.Time {
-	since := map[admin.TopicPartition]time.Time{}
-	for _, p := range h.Periods() {
-		if p.To.IsZero() {
-			since[p.Partition] = p.From
-		}
-	}
-	return since
-}
+// troubled has the first readings in which a partition did not work, and in which it failed. Its state may have been unknown since.
+type troubled struct{ trouble, failure time.Time }
 
-// firstFailures returns when partitions were first known to fail since some times. Their state may have been unknown in between.
-func firstFailures(h outage.History, since map[admin.TopicPartition]time.Time) map[admin.TopicPartition]time.Time {
-	first := map[admin.TopicPartition]time.Time{}
-	for _, s := range slices.Backward(h.Spans) {
-		for _, at := range s.Partitions {
-			if s.Condition.Fails() && !s.From.Before(since[at]) {
-				first[at] = s.From
+func (l *outageLog) follow(troubles health.Troubles, now time.Time) {
+	before := l.troubledSince
+	l.troubledSince = map[admin.TopicPartition]troubled{}
+	for _, t := range troubles {
+		for _, at := range t.Partitions {
+			since := before[at]
+			since.trouble = cmp.Or(since.trouble, now)
+			if t.Condition.Fails() {
+				since.failure = cmp.Or(since.failure, now)
 			}
+			l.troubledSince[at] = since
 		}
 	}
-	return first
 }
 
 // judge records the verdict of a partition. isDecided means that no failover can end its state, or that none has ended it in time.

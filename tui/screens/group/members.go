@@ -7,7 +7,9 @@ import (
 	"time"
 
 	"kdrill/admin"
+	"kdrill/admin/predict"
 	"kdrill/cluster"
+	"kdrill/cluster/fault/recovery"
 	"kdrill/internal/human"
 	"kdrill/internal/tabular"
 	"kdrill/themes"
@@ -46,7 +48,9 @@ func (s *Screen) followMembers() {
 			events = append(events, *e)
 		}
 	}
-	s.departures = slices.DeleteFunc(s.history.Departures(events), func(d takeover.Departure) bool {
+	isOwn := func(r *recovery.Record) bool { return slices.Contains(own, r.Fault.Subject) }
+	clocks := recovery.Between(s.data.Stories, time.Time{}, time.Time{}).Where(isOwn).Clocks()
+	s.departures = slices.DeleteFunc(s.history.Departures(clocks, events), func(d takeover.Departure) bool {
 		return s.data.Now.Sub(d.At()) > departuresShownFor
 	})
 }
@@ -116,8 +120,8 @@ func (s *Screen) memberRows() (rows []ui.Row) {
 			reads = ui.Cell{Text: "had " + wording.Assignment(d.Member.Assigned), Role: themes.Dim}
 		case m.IsAway(), s.group.Rebalancing():
 			state.Role = themes.Warn
-		case s.history.Overdue(m.ID) > 0:
-			state = ui.Cell{Text: "no commit for " + human.Age(s.history.Overdue(m.ID)), Role: themes.Warn}
+		default:
+			state = s.commitCell(partitions[m.ID], state)
 		}
 
 		var lag ui.Cell
@@ -132,6 +136,28 @@ func (s *Screen) memberRows() (rows []ui.Row) {
 		rows = append(rows, ui.Row{ID: m.ID, Old: s.data.StaleGroup(s.group) > 0, Cells: cells})
 	}
 	return rows
+}
+
+// commitCell replaces the state of a member that commits in none of the partitions in which records wait.
+func (s *Screen) commitCell(partitions []admin.GroupLag, state ui.Cell) ui.Cell {
+	var silent *predict.Outlook
+	for i := range partitions {
+		switch o := predict.OutlookOfPartition(s.group, &partitions[i]); {
+		case o.LacksCommit() && (silent == nil || o.Still < silent.Still):
+			silent = &o
+		case !o.LacksCommit() && o.Lag > 0:
+			return state
+		}
+	}
+	if silent == nil {
+		return state
+	}
+
+	words, isWorse := silent.Words()
+	if state = (ui.Cell{Text: words}); isWorse {
+		state.Role = themes.Warn
+	}
+	return state
 }
 
 func departureRole(d *takeover.Departure) themes.Role {

@@ -7,6 +7,7 @@ import (
 
 	"kdrill/admin"
 	"kdrill/cluster"
+	"kdrill/cluster/fault/recovery"
 )
 
 // Departure is a member that has failed or left, and the fate of its partitions.
@@ -26,6 +27,7 @@ type Departure struct {
 	IsLast     bool         // the group has no members now
 	HasGap     bool         // readings are missing, so the durations are unknown
 
+	recoveredAt time.Time // by the record of its fault
 	joinedAfter time.Time // the last reading without it
 	lastPhase   int
 	commits     commits
@@ -35,15 +37,16 @@ type Departure struct {
 // maxDepartures limits the work for a group that restarts hundreds of members.
 const maxDepartures = 20
 
-// Departures returns the latest members that have left, or that a fault has hit, the oldest first. events are those of the group's own
-// nodes, whose names are their client ids.
-func (h History) Departures(events []admin.Event) (all []Departure) {
+// Departures returns the latest members that have left, or that a fault has hit, the oldest first. The clocks are those of the records.
+// They and the events name kdrill's own nodes, whose names are their client ids.
+func (h History) Departures(clocks []recovery.Clock, events []admin.Event) (all []Departure) {
 	for _, d := range h.members() {
 		if next := d.lastPhase + 1; next < len(h) {
 			d.LeftAt = h[next].From
 			d.hasClosed = h[next].closed[d.Member.ID]
 		}
-		d.findFault(events)
+		d.findStop(events)
+		d.findFault(clocks)
 		if !d.LeftAt.IsZero() || d.IsOwn() {
 			all = append(all, *d)
 		}
@@ -55,7 +58,9 @@ func (h History) Departures(events []admin.Event) (all []Departure) {
 	for i := range all {
 		all[i].Name = names[all[i].Member.ID]
 		all[i].findSuccessors(h, names)
-		all[i].adoptClock(events)
+		if d := &all[i]; !d.recoveredAt.IsZero() && !d.TakenAt.IsZero() { // the supervisor reads the group more often
+			d.TakenAt, d.HasGap = d.recoveredAt, false
+		}
 	}
 	return all
 }
@@ -81,25 +86,39 @@ func (h History) members() map[string]*Departure {
 	return all
 }
 
-func (d *Departure) findFault(events []admin.Event) {
-	ends := []cluster.Verb{cluster.Kill, cluster.Stop, cluster.Pause, cluster.Hang}
+func (d *Departure) wasMemberAt(at time.Time) bool {
+	return at.After(d.joinedAfter) && (d.LeftAt.IsZero() || at.Before(d.LeftAt))
+}
+
+// findStop finds the clean stop of a client, which is no fault and has no record.
+func (d *Departure) findStop(events []admin.Event) {
 	for _, e := range events {
-		isMember := e.At.After(d.joinedAfter) && (d.LeftAt.IsZero() || e.At.Before(d.LeftAt))
-		isStillPaused := d.Fault.New == string(cluster.Pause) && d.then == ""
-		switch {
-		case e.Subject != d.Member.ClientID:
-		case isStillPaused && e.Kind == admin.KindExit && e.New == "status 0":
-			d.then = cluster.Stop
-		case isStillPaused && e.Kind == admin.KindFault && e.New == string(cluster.Kill):
-			d.then = cluster.Kill
-		case !isMember:
-		case e.Kind == admin.KindFault && !d.IsOwn() && slices.Contains(ends, cluster.Verb(e.New)):
-			d.Fault = e
-		case e.Kind == admin.KindExit && e.New == "status 0" && !d.IsOwn(): // the stop of a client is not recorded as a fault
+		if e.Subject == d.Member.ClientID && e.Kind == admin.KindExit && e.New == "status 0" && d.wasMemberAt(e.At) {
 			d.Fault = admin.Event{At: e.At, Kind: admin.KindFault, Subject: e.Subject, New: string(cluster.Stop)}
-		case e.Kind == admin.KindResumed:
-			d.Fault = admin.Event{}
 		}
+	}
+}
+
+// findFault takes the first fault that has silenced the member for good.
+func (d *Departure) findFault(clocks []recovery.Clock) {
+	i := slices.IndexFunc(clocks, func(c recovery.Clock) bool {
+		hasResumed := c.Resumed > 0 && d.wasMemberAt(c.Fault.At.Add(c.Resumed))
+		return c.Fault.Subject == d.Member.ClientID && cluster.Verb(c.Fault.New).Silences() && d.wasMemberAt(c.Fault.At) && !hasResumed
+	})
+	if i < 0 {
+		return
+	}
+
+	c := &clocks[i]
+	d.Fault = c.Fault
+	switch isPause := c.Fault.New == string(cluster.Pause); {
+	case isPause && c.Then == cluster.Kill:
+		d.then = cluster.Kill
+	case isPause && c.Exited > 0:
+		d.then = cluster.Stop
+	}
+	if !c.IsReplaced && c.Abandoned == "" {
+		d.recoveredAt = c.OverAt
 	}
 }
 
@@ -130,17 +149,6 @@ func (d *Departure) findSuccessors(h History, names map[string]string) {
 	}
 }
 
-// adoptClock takes the time from the supervisor's clock of the fault, which reads the group more often.
-func (d *Departure) adoptClock(events []admin.Event) {
-	for _, e := range events {
-		isOfFault := d.IsOwn() && e.Kind == admin.KindRecovered && e.Fault == d.Fault.Fault && e.Subject == d.Fault.Subject
-		if isOfFault && !e.Unmeasured() && !d.TakenAt.IsZero() {
-			d.TakenAt = e.At
-			d.HasGap = false
-		}
-	}
-}
-
 // IsOwn reports whether kdrill has caused the departure.
 func (d *Departure) IsOwn() bool { return !d.Fault.At.IsZero() }
 
@@ -154,7 +162,7 @@ func (d *Departure) SilentSince() time.Time {
 	if d.IsOwn() {
 		return d.Fault.At
 	}
-	if d.commits.isOverdue(d.LastSeen) {
+	if d.commits.haveStopped(d.LastSeen) {
 		return d.commits.last
 	}
 	return time.Time{}

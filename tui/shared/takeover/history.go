@@ -77,24 +77,15 @@ func (p *Phase) committersIn(g *admin.Group) map[string]bool {
 	return ids
 }
 
-// isOverdue reports whether records wait, and the pause is clearly longer than the member's usual one. Slow readings can double the
-// usual pause of a client with the default interval.
-func (c commits) isOverdue(at time.Time) bool {
+// haveStopped reports whether a member that has left had fallen silent: records waited, and its pause was clearly longer than usual.
+// Slow readings can double the usual pause of a client with the default interval.
+func (c commits) haveStopped(at time.Time) bool {
 	const margin = 1500 * time.Millisecond
 	usual := cmp.Or(c.longestPause, admin.CommitsWithin)
 	if usual < 2*admin.CommitsWithin {
 		usual = min(usual, admin.CommitsWithin)
 	}
 	return c.hasLag && at.Sub(c.last) > usual+margin
-}
-
-// Overdue returns how long a present member has not committed, or 0 if that is usual for it.
-func (h History) Overdue(id string) time.Duration {
-	last := h[len(h)-1]
-	if c := last.commits[id]; c.isOverdue(last.To) {
-		return last.To.Sub(c.last)
-	}
-	return 0
 }
 
 func haveSamePartitions(a, b admin.Member) bool {
