@@ -78,8 +78,8 @@ func TestPartitionsThatStandStillBeyondTheFailoverLead(t *testing.T) {
 			s.write(-1, 0, 0, 1, 2)
 		}, nil, failover},
 		"the producer had ended": {func(s *stage) {
-			s.write(-9, -4, 0, 1, 2)
-			s.write(-4, 0)
+			s.write(-9, -1, 0, 1, 2)
+			s.write(-1, 0)
 		}, nil, failover},
 		"kdrill has stopped it": {func(s *stage) {
 			s.write(-5, 0, 0, 1, 2)
@@ -96,7 +96,9 @@ func TestPartitionsThatStandStillBeyondTheFailoverLead(t *testing.T) {
 			s.replaceBroker1()
 			s.now.Topics[0].Partitions[0].End += 3 // the old leader had confirmed them
 		})
-		s.write(2.25, 9, test.written...)
+		s.write(2.25, 2.5, test.written...)
+		s.write(2.5, 2.75, 0) // the new leader confirms what it had fetched
+		s.write(2.75, 9, test.written...)
 		s.write(9, 10, 0, 1, 2)
 		if got := s.mainOfLast(); got != test.want {
 			t.Errorf("%s: got %q, want %q", name, got, test.want)

@@ -14,7 +14,8 @@ import (
 // that, but the end offsets do. A partition counts as written steadily if its end has grown for some seconds without a pause. If it
 // then stands still from the beginning of a fault of one of its replicas, the fault is the likely cause.
 //
-// Growth across an election proves nothing, because the old leader may have confirmed those records before it failed.
+// Growth across an election proves nothing, and neither does the first one after it: the new leader confirms the records that it has
+// fetched before.
 
 // Standstill is a time in which a steadily written partition got no record. To is its last reading without one.
 type Standstill struct {
@@ -39,19 +40,26 @@ type flows struct {
 }
 
 type flow struct {
-	leader              int32
-	end                 int64
-	readAt              time.Time
-	steadySince, grewAt time.Time
-	stillUntil          time.Time // the last reading without growth
+	leader                int32
+	end                   int64
+	readAt                time.Time
+	steadySince, grewAt   time.Time
+	stillFrom, stillUntil time.Time // the first and the last reading without growth
+	electedAt             time.Time // zero after the first growth
 }
 
 // next takes a reading of the partition's leader.
 func (f flow) next(p *admin.Partition, at time.Time) flow {
 	switch {
-	case f.readAt.IsZero(), p.Leader != f.leader:
+	case f.readAt.IsZero():
+	case p.Leader != f.leader:
+		f.electedAt = at
+	case p.End <= f.end && f.stillFrom.Before(f.grewAt):
+		f.stillFrom, f.stillUntil = at, at
 	case p.End <= f.end:
 		f.stillUntil = at
+	case at.Sub(f.electedAt) < steadyPause:
+		f.electedAt = time.Time{}
 	case f.grewAt.IsZero() || f.isStill():
 		f.steadySince, f.grewAt = at, at
 	default:
@@ -95,7 +103,7 @@ func (w *flows) follow(at admin.TopicPartition, p *admin.Partition, f flow, writ
 		w.standstills[i].IsOpen = false
 	case isStill:
 		for _, c := range slices.Backward(clocks) {
-			if slices.Contains(p.Replicas, c.Broker) && c.mayStopWritesAt(f.grewAt) {
+			if slices.Contains(p.Replicas, c.Broker) && c.mayHaveStopped(f) {
 				w.standstills = append(w.standstills, Standstill{at, f.grewAt, f.stillUntil, true, c})
 				return
 			}
@@ -103,13 +111,14 @@ func (w *flows) follow(at admin.TopicPartition, p *admin.Partition, f flow, writ
 	}
 }
 
-// mayStopWritesAt reports whether a time lies between the fault and the end of its failover.
-func (c *Clock) mayStopWritesAt(at time.Time) bool {
-	since, before := at.Sub(c.Fault.At), outage.Polled
+// mayHaveStopped reports whether a flow has lasted until the fault, and has ended by the end of its failover.
+func (c *Clock) mayHaveStopped(f flow) bool {
+	begin := c.Fault.At
 	if c.Late {
-		before = outage.BeforeLeaving
+		begin = begin.Add(-outage.BeforeLeaving)
 	}
-	return since > -before && since < cmp.Or(c.Detected, c.Session)+outage.Polled && (c.Open() || at.Before(c.OverAt))
+	isInFailover := f.grewAt.Sub(c.Fault.At) < cmp.Or(c.Detected, c.Session)+outage.Polled && (c.Open() || f.grewAt.Before(c.OverAt))
+	return f.stillFrom.After(begin) && begin.Sub(f.grewAt) < 2*outage.Polled && isInFailover
 }
 
 func (s Story) giveStandstills(all []Standstill, isLast bool) {

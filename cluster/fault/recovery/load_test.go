@@ -1,0 +1,111 @@
+package recovery
+
+import (
+	"bytes"
+	"errors"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"kdrill/admin"
+	"kdrill/cluster"
+	"kdrill/cluster/recording"
+	"kdrill/internal/stored"
+)
+
+// storedKills plays two kills of broker-1 on a stage that stores them. The second one still stops the writes.
+func storedKills(t *testing.T) (s *stage, events []admin.Event) {
+	s = newStage()
+	dir := t.TempDir()
+	s.memory = memory{log: s.log, dir: dir, writer: recording.NewWriter(filepath.Join(dir, recording.Folder))}
+	t.Cleanup(s.memory.writer.Close)
+	add := func(at float64, id string, kind admin.Kind, what string) {
+		events = append(events, admin.Event{At: after(at), Kind: kind, Subject: "broker-1", New: what, Fault: id})
+		s.onEvent(events[len(events)-1])
+	}
+
+	add(0, "f1", admin.KindFault, "kill")
+	s.node("broker-1", cluster.Exited, 0)
+	s.look(0.1, nothing)
+	s.look(2.2, s.replaceBroker1)
+	s.node("broker-1", cluster.Serving, 8.9)
+	s.look(9, s.restoreBroker1)
+	add(9, "f1", admin.KindRecovered, "9.0 s")
+
+	add(20, "f2", admin.KindFault, "kill")
+	s.node("broker-1", cluster.Exited, 20)
+	s.look(20.5, nothing)
+	s.show()
+	s.look(21.5, nothing)
+	s.show()
+	return s, events
+}
+
+func describeStories(all []Story) (text string) {
+	for _, s := range all {
+		for _, r := range s.Records {
+			text += r.ID() + " " + r.Result().Answer.Main.Short() + "; "
+		}
+	}
+	return text
+}
+
+func TestStoredRecordsAreReadAndNotComputedAgain(t *testing.T) {
+	const first = "f1 3 partitions: no writes for 2.1 s; "
+	s, events := storedKills(t)
+	if err := os.RemoveAll(filepath.Join(s.memory.dir, recording.Folder)); err != nil {
+		t.Fatal(err)
+	}
+	otherCluster := cluster.Status{FaultsAt: after(99)}
+
+	for name, test := range map[string]struct {
+		events []admin.Event
+		status *cluster.Status
+		want   string
+	}{
+		"with the supervisor":  {events, &s.Tracker.shown, first + "f2 3 partitions: no writes for 1.5 s; "},
+		"without it":           {events, nil, first + "f2 3 partitions: no writes for 500 ms; "},
+		"with another's clock": {events, &otherCluster, first + "f2 3 partitions: no writes for 500 ms; "},
+		"an earlier time":      {events[:2], nil, first},
+	} {
+		if all, err := Load(recording.Of(s.memory.dir), test.events, test.status); err != nil || describeStories(all) != test.want {
+			t.Errorf("%s: got %q, %v; want %q", name, describeStories(all), err, test.want)
+		}
+	}
+	if got := latest(recording.Of(s.memory.dir), events); got.Records[0].ID() != "f2" || len(got.Outages.Spans) == 0 {
+		t.Errorf("the next supervisor continues %+v", got)
+	}
+}
+
+func TestAnExportHasTheRecords(t *testing.T) {
+	s, events := storedKills(t)
+	path := filepath.Join(t.TempDir(), "day.kdrill")
+	var exported bytes.Buffer
+	if err := errors.Join(os.WriteFile(filepath.Join(s.memory.dir, cluster.TimelineFile), nil, 0o600),
+		recording.Of(s.memory.dir).Export(&exported), os.WriteFile(path, exported.Bytes(), 0o600)); err != nil {
+		t.Fatal(err)
+	}
+
+	r, err := recording.Open(path)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer r.Close()
+	if all, _ := storedStories(r); len(all) != 2 || all[1].Records[0].ID() != events[0].Fault {
+		t.Errorf("got %q", describeStories(all))
+	}
+}
+
+func TestADamagedRecordIsWrittenAgainAndANewerOneIsRefused(t *testing.T) {
+	s, events := storedKills(t)
+	for contents, isNewer := range map[string]bool{`{"story": {"rec`: false, `{"format": 9999}`: true} {
+		if err := recording.SaveStory(s.memory.dir, "f1", []byte(contents)); err != nil {
+			t.Fatal(err)
+		}
+		all, err := Load(recording.Of(s.memory.dir), events, nil)
+		if stored.IsNewer(err) != isNewer || !strings.HasPrefix(describeStories(all), "f1 3 partitions: no writes for 2.1 s; f2") {
+			t.Errorf("%s: got %q, %v", contents, describeStories(all), err)
+		}
+	}
+}
