@@ -149,8 +149,9 @@ func (a *attempt) awaitInSync(ctx context.Context, status cluster.Status, n clus
 		doubt:        "if " + n.Name + " has caught up",
 		blamesChange: true,
 		still: func(behind string) string {
-			if a.Changes() {
-				return fmt.Sprintf("%s is not in sync after %s, in %s: %s", n.Name, a.Timeout, behind, a.citeLog(n))
+			if a.Changes() { // it serves, so no line of its log need be about this
+				const where = "see its log and those of the leaders, which decide on the ISR, with kdrill logs"
+				return fmt.Sprintf("%s is not in sync after %s, in %s: %s", n.Name, a.Timeout, behind, where)
 			}
 			return fmt.Sprintf("%s has not caught up after %s, it is not in sync in %s: see kdrill logs %s; continue when kdrill topics shows no under-replicated partitions", n.Name, a.Timeout, behind, n.Name)
 		},

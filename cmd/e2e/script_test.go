@@ -102,6 +102,7 @@ func prepareStory(env *testscript.Env) error {
 	env.Defer(func() {
 		if t, ok := env.T().(testing.TB); ok && t.Failed() {
 			t.Log(kdrillOf(env, "events", "-n", "60"), kdrillOf(env, "logs", "-n", "25"))
+			stage.KeepLogs(t, filepath.Join(env.Getenv("XDG_STATE_HOME"), "kdrill"))
 		}
 		for _, name := range localClusters(env) {
 			kdrillOf(env, "down", "--purge", "--yes", "--cluster", name)

@@ -29,8 +29,8 @@ type Cluster struct {
 	UsesOwnSessions bool
 }
 
-// New prepares a cluster, and takes it down at the end of the test. If the test has failed, it prints the logs of the
-// nodes.
+// New prepares a cluster, and takes it down at the end of the test. If the test has failed, it prints the ends of the
+// logs, and keeps them whole.
 func New(t testing.TB, env ...string) *Cluster {
 	t.Helper()
 	home := filepath.Join(t.TempDir(), "zoë's #1 home") // nodes must work with special characters in the path
@@ -42,6 +42,7 @@ func New(t testing.TB, env ...string) *Cluster {
 	t.Cleanup(func() {
 		if t.Failed() {
 			c.report()
+			KeepLogs(t, c.State)
 		}
 		if _, errText, err := c.Try("down", "--purge", "--yes"); err != nil {
 			t.Errorf("kdrill down: %v\n%s", err, errText)
