@@ -3,6 +3,8 @@ package human
 import (
 	"errors"
 	"fmt"
+	"os"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -47,7 +49,7 @@ func ParseRange(since, until string, now time.Time) (from, to time.Time, err err
 // typedTime is a time, with the parts that its text has named.
 type typedTime struct {
 	time.Time
-	hasDay, hasClock bool
+	hasDay, hasClock, hasZone bool
 }
 
 // The layouts of a time's parts. A second may have a fraction.
@@ -72,6 +74,8 @@ func parseTime(text string, now time.Time) (typedTime, error) {
 	t, err := parseCalendar(withDate(typed, now), now)
 	isDate := notNumber != nil || (len(typed)%2 == 0 && t.Year() >= 1970 && t.Year() < 2100)
 	switch {
+	case err == nil && isDate && !t.hasZone && now.Location() == time.Local:
+		return t, checkZone(os.Getenv("TZ"), time.Local)
 	case err == nil && isDate:
 		return t, nil
 	case notNumber == nil && n >= 1e9 && n < 1e10: // the years 2001 to 2286; as milliseconds, they would be in 1970
@@ -81,6 +85,14 @@ func parseTime(text string, now time.Time) (typedTime, error) {
 	}
 	const advice = "write 15:04, yesterday 15:04, 2006-01-02T15:04:05Z, or how long ago, such as 10m"
 	return typedTime{}, fmt.Errorf("%q is not a time: %s", text, advice)
+}
+
+// checkZone fails if Go has replaced the zone of TZ by UTC, as it does for POSIX's JST-9 and for a name without a file.
+func checkZone(tz string, local *time.Location) error {
+	if local.String() != "UTC" || slices.Contains([]string{"", "UTC", "GMT", "Etc/UTC"}, strings.Trim(tz, ":0")) {
+		return nil
+	}
+	return fmt.Errorf("the time zone TZ=%q is unknown: set a name such as Asia/Tokyo, or end the time with an offset such as +09:00", tz)
 }
 
 // withDate replaces a leading word for a day, such as yesterday or Mon, by its date.
@@ -107,8 +119,10 @@ func parseCalendar(text string, now time.Time) (typedTime, error) {
 			if (day == "" && !strings.HasPrefix(clock, " 15:")) || (isCompact && day != "20060102") {
 				continue
 			}
-			if at, ok := parseZoned(strings.TrimSpace(day+clock), text, now); ok {
-				return typedTime{at, day != "", clock != ""}, nil
+			layout := strings.TrimSpace(day + clock)
+			if at, ok := parseZoned(layout, text, now); ok {
+				_, hasMore := time.Parse(layout, text)
+				return typedTime{at, day != "", clock != "", hasMore != nil}, nil
 			}
 		}
 	}

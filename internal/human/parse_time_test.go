@@ -127,3 +127,11 @@ func FuzzParseTime(f *testing.F) {
 		}
 	})
 }
+
+func TestATimeIsNotReadInAZoneThatReplacesTheUsers(t *testing.T) {
+	for tz, isKnown := range map[string]bool{"": true, "UTC0": true, ":UTC": true, "JST-9": false, "UTC+10": false, "Asia/Tokio": false} {
+		if err := checkZone(tz, time.UTC); (err == nil) != isKnown {
+			t.Errorf("TZ=%s: %v", tz, err)
+		}
+	}
+}

@@ -289,8 +289,9 @@ func TestLocalTimestampsHaveNoZone(t *testing.T) {
 	}
 }
 
-func TestAvroRefusesAValueThatItWouldChange(t *testing.T) {
-	for schema, text := range map[string]string{`"float"`: "1e300", `"string"`: `"\ud800"`, `"int"`: "1 2"} {
+func TestAvroRefusesAValueThatConsumersWouldNotGet(t *testing.T) {
+	const uuid = `{"type":"string","logicalType":"uuid"}`
+	for schema, text := range map[string]string{`"float"`: "1e300", `"string"`: `"\ud800"`, `"int"`: "1 2", uuid: `"nope"`} {
 		codec, err := newAvroCodec(schema, nil)
 		if err != nil {
 			t.Fatal(err)

@@ -3,6 +3,7 @@ package schemas
 import (
 	"encoding/binary"
 	"encoding/json"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -80,6 +81,8 @@ func (w *avroWriter) string(text string) {
 	w.data = append(w.data, text...)
 }
 
+var uuidForm = regexp.MustCompile(`^[[:xdigit:]]{8}(-[[:xdigit:]]{4}){3}-[[:xdigit:]]{12}$`)
+
 // scalar reports whether the type accepts the value.
 func (w *avroWriter) scalar(t *avroType, v gjson.Result) bool {
 	switch kind := t.kind(); {
@@ -94,6 +97,8 @@ func (w *avroWriter) scalar(t *avroType, v gjson.Result) bool {
 		return v.Type == gjson.String && i >= 0
 	case kind == "float", kind == "double":
 		return w.float(t, v)
+	case t.node.LogicalType == "uuid" && kind == "string" && !uuidForm.MatchString(v.Str): // the library takes any text, and consumers do not
+		return false
 	case t.node.LogicalType != "":
 	case kind == "string":
 		w.string(v.Str)

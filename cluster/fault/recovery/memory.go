@@ -60,7 +60,7 @@ func (t *Tracker) recordGap(gap admin.Gap, why string) {
 	t.gap = gap
 	note := "was interrupted"
 	if !gap.From.IsZero() && gap.From.Before(gap.To) {
-		note += " for up to " + human.Age(gap.To.Sub(gap.From))
+		note += " for up to " + human.Age(max(gap.To.Sub(gap.From), time.Second))
 	}
 	t.supervisor.Record(cluster.Event{At: gap.To, Kind: admin.KindObserver, Subject: admin.RecordingInterrupted, Note: note + ": " + why})
 }
