@@ -17,8 +17,8 @@ import (
 var sentenceReaders = map[string][]string{
 	"messages of other software": {
 		"admin/kclient/connect", "admin/doctor/visit.go", "admin/zookeeper/ensemble", "admin/kclient/answer.go", "admin/kclient/ask.go",
-		"admin/kclient/unsupported.go", "admin/operate/create_topic.go", "admin/records/schemas/avrofiles.go",
-		"admin/records/schemas/protofile.go", "admin/records/schemas/subjects.go",
+		"admin/kclient/unsupported.go", "admin/operate/create_topic.go", "admin/records/schemas/avro/avrofiles.go",
+		"admin/records/schemas/protobuf/protofile.go", "admin/records/schemas/subjects.go",
 		"admin/security/awssdk", "admin/security/krb5", "cluster/host", "cluster/fault/recovery/words.go",
 		"internal/certs", "internal/route", "internal/stored", "internal/strict", "themes/parse.go",
 	},

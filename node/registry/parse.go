@@ -8,7 +8,8 @@ import (
 
 	"github.com/twmb/franz-go/pkg/sr"
 
-	"kdrill/admin/records/schemas"
+	"kdrill/admin/records/schemas/codecs"
+	"kdrill/admin/records/schemas/protobuf"
 	"kdrill/node/registry/compat"
 )
 
@@ -23,7 +24,7 @@ var errTooSlow = fmt.Errorf("kdrill could not parse it within %s: split it into 
 
 // source collects the references of a schema, each after its own ones.
 type source struct {
-	references []schemas.Reference
+	references []codecs.Reference
 	bytes      int
 	seen       map[sr.SchemaReference]bool
 }
@@ -48,14 +49,14 @@ func (s *source) addReferences(from *state, v *version) error {
 		if err := s.addReferences(from, target); err != nil {
 			return err
 		}
-		s.references = append(s.references, schemas.Reference{Name: reference.Name, Text: target.Schema})
+		s.references = append(s.references, codecs.Reference{Name: reference.Name, Text: target.Schema})
 	}
 	return nil
 }
 
 // parse parses the schema of a version, and notes its identity. The caller must not hold the lock.
 func (r *registry) parse(ctx context.Context, v *version) (parsed *compat.Schema, err error) {
-	err = r.withSource(ctx, v, r.parsingLarge, func(ctx context.Context, references []schemas.Reference) (err error) {
+	err = r.withSource(ctx, v, r.parsingLarge, func(ctx context.Context, references []codecs.Reference) (err error) {
 		parsed, err = compat.Parse(ctx, v.Type, v.Schema, references)
 		return err
 	})
@@ -68,14 +69,14 @@ func (r *registry) parse(ctx context.Context, v *version) (parsed *compat.Schema
 
 // convertProtobuf returns a Protobuf schema as a descriptor in base64, or as text. The caller must not hold the lock.
 func (r *registry) convertProtobuf(ctx context.Context, v *version, wantsDescriptor bool) (string, error) {
-	if _, isDescriptor := schemas.DecodeDescriptor(v.Schema); isDescriptor == wantsDescriptor {
+	if _, isDescriptor := protobuf.DecodeDescriptor(v.Schema); isDescriptor == wantsDescriptor {
 		return v.Schema, nil
 	}
 	if known := v.hashes.converted.Load(); known != nil {
 		return *known, nil
 	}
 	var converted string
-	err := r.withSource(ctx, v, r.convertingLarge, func(ctx context.Context, references []schemas.Reference) error {
+	err := r.withSource(ctx, v, r.convertingLarge, func(ctx context.Context, references []codecs.Reference) error {
 		parsed, err := compat.Parse(ctx, v.Type, v.Schema, references)
 		switch {
 		case err != nil:
@@ -97,7 +98,7 @@ func (r *registry) convertProtobuf(ctx context.Context, v *version, wantsDescrip
 
 // withSource calls a parser with the references of a version and with a deadline. For a large source, it first takes a semaphore.
 func (r *registry) withSource(
-	ctx context.Context, v *version, large chan struct{}, parse func(context.Context, []schemas.Reference) error,
+	ctx context.Context, v *version, large chan struct{}, parse func(context.Context, []codecs.Reference) error,
 ) error {
 	from := source{seen: map[sr.SchemaReference]bool{}}
 	r.mu.Lock()

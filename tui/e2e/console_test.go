@@ -27,6 +27,7 @@ import (
 	"kdrill/admin/reassign"
 	"kdrill/admin/records"
 	"kdrill/admin/records/schemas"
+	"kdrill/admin/records/schemas/codecs"
 	"kdrill/admin/zookeeper/znodes"
 	"kdrill/cluster"
 	"kdrill/cluster/drill/script"
@@ -681,7 +682,7 @@ func (f fakeKafka) Schema(_ context.Context, name string) schemas.Offer {
 		Example: func() []byte { return []byte(`{"id":"text","amount":12.50}`) },
 		Parse: func(typed []byte) ([]byte, error) {
 			if json.Unmarshal(typed, &struct{ Amount float64 }{}) != nil {
-				return nil, &schemas.Misfit{Path: []string{"amount"}, Problem: "must be a number"}
+				return nil, &codecs.Misfit{Path: []string{"amount"}, Problem: "must be a number"}
 			}
 			return typed, nil
 		},

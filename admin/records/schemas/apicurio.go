@@ -19,6 +19,10 @@ import (
 	"google.golang.org/protobuf/encoding/protowire"
 	"google.golang.org/protobuf/reflect/protoreflect"
 
+	"kdrill/admin/records/schemas/avro"
+	"kdrill/admin/records/schemas/codecs"
+	"kdrill/admin/records/schemas/jsonschema"
+	"kdrill/admin/records/schemas/protobuf"
 	"kdrill/internal/userfile"
 )
 
@@ -38,15 +42,15 @@ func (d *Decoder) apicurio(ctx context.Context, p part) *layout {
 			return d.apicurioLayout(ctx, p, kind, binary.BigEndian.Uint64(id), 0)
 		}
 	}
-	if !d.registry.isApicurio() || len(data) < idBytes || data[0] != 0 {
+	if !d.registry.isApicurio() || len(data) < codecs.IDBytes || data[0] != 0 {
 		return nil
 	}
 	if id := binary.BigEndian.Uint32(data[1:]); id != 0 {
 		s := d.schema(ctx, origin{id: int(id), subject: p.subject()})
-		if c, ok := s.codec.(protobufCodec); ok && s.err == nil {
-			if name, n := typeReference(data[idBytes:]); n > 0 {
+		if c, ok := s.Codec.(protobuf.ProtobufCodec); ok && s.err == nil {
+			if name, n := typeReference(data[codecs.IDBytes:]); n > 0 {
 				if l, err := messageLayout(s.name, c, name); err == nil {
-					l.prefix = idBytes + n
+					l.prefix = codecs.IDBytes + n
 					l.registered = s
 					return l
 				}
@@ -81,18 +85,18 @@ func (p part) apicurioHeader(name string) []byte {
 
 func (d *Decoder) apicurioLayout(ctx context.Context, p part, kind string, id uint64, prefix int) *layout {
 	s := d.schema(ctx, origin{id: int(min(id, math.MaxInt64)), apicurio: kind})
-	l := &layout{name: s.name, codec: s.codec, prefix: prefix, err: s.err, registered: s}
+	l := &layout{name: s.name, Codec: s.Codec, prefix: prefix, err: s.err, registered: s}
 	if s.err != nil {
 		return l
 	}
-	switch c := s.codec.(type) {
-	case avroCodec:
-		if c.bare = false; string(p.apicurioHeader("encoding")) == "JSON" {
-			l.codec = jsonCodec{}
+	switch c := s.Codec.(type) {
+	case avro.AvroCodec:
+		if string(p.apicurioHeader("encoding")) == "JSON" {
+			l.Codec = jsonschema.JSONCodec{}
 		} else {
-			l.codec = c
+			l.Codec = c.WithLength()
 		}
-	case protobufCodec:
+	case protobuf.ProtobufCodec:
 		name, n := typeReference((*p.data)[prefix:])
 		if named, err := messageLayout(s.name, c, name); n > 0 && err == nil {
 			named.prefix = prefix + n
@@ -104,7 +108,7 @@ func (d *Decoder) apicurioLayout(ctx context.Context, p part, kind string, id ui
 		if err != nil {
 			return &layout{name: s.name, err: fmt.Errorf("%s %w", s.name, err)}
 		}
-		l.name, l.codec = named.name, named.codec
+		l.name, l.Codec = named.name, named.Codec
 	}
 	return l
 }
@@ -125,7 +129,7 @@ func typeReference(data []byte) (name string, n int) {
 func (g *Registry) isApicurio() bool { return g != nil && strings.Contains(g.urls[0].Path, "/apis/") }
 
 // findApicurio returns a schema and the ones that it refers to, by Apicurio's own API.
-func (g *Registry) findApicurio(ctx context.Context, o origin) (found sr.SubjectSchema, references []Reference, err error) {
+func (g *Registry) findApicurio(ctx context.Context, o origin) (found sr.SubjectSchema, references []codecs.Reference, err error) {
 	api, content := "v3", "/content"
 	at := fmt.Sprintf("/ids/%ss/%d", o.apicurio, o.id)
 	text, err := g.getApicurio(ctx, api, at)
@@ -164,7 +168,7 @@ func (g *Registry) findApicurio(ctx context.Context, o origin) (found sr.Subject
 			if err != nil {
 				return fmt.Errorf("it refers to %s: %v", r.ArtifactID, err)
 			}
-			references = append(references, Reference{r.Name, string(text)})
+			references = append(references, codecs.Reference{Name: r.Name, Text: string(text)})
 		}
 		return err
 	}

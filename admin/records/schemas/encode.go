@@ -3,13 +3,14 @@ package schemas
 import (
 	"bytes"
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"reflect"
 	"strconv"
 
 	"kdrill/admin/records"
+	"kdrill/admin/records/schemas/avro"
+	"kdrill/admin/records/schemas/codecs"
 	"kdrill/internal/lazy"
 )
 
@@ -62,9 +63,9 @@ func (d *Decoder) encodePart(ctx context.Context, f Format, p part) error {
 	l := d.layoutOf(ctx, f, p)
 	switch {
 	case l != nil:
-		d.warnUnchecked(l.name, l.codec)
+		d.warnUnchecked(l.name, l.Codec)
 		if p.as.JSON == nil {
-			d.warnOfBytes(l.codec, *p.data)
+			d.warnOfBytes(l.Codec, *p.data)
 		}
 		return l.write(ctx, p)
 	case p.as.JSON != nil:
@@ -91,21 +92,21 @@ func (d *Decoder) encode(ctx context.Context, p part) error {
 		return err
 	}
 	if _, was, ok := p.unwrap(); ok && len(*p.data) > 0 {
-		if text, kind, err := s.decode(was); err != nil {
+		if text, kind, err := s.Decode(was); err != nil {
 			// The previous value had another schema.
-		} else if text = beforeEdit(s.codec, was, text, p.as.JSON); kind == message && equal(text, p.as.JSON) {
+		} else if text = avro.BeforeEdit(s.Codec, was, text, p.as.JSON); kind == message && equal(text, p.as.JSON) {
 			return p.wrap(s, was)
-		} else if again, err := s.encode(text, kind); err != nil || !s.same(was, again) {
+		} else if again, err := s.Encode(text, kind); err != nil || !s.Same(was, again) {
 			return errIncomplete
 		}
 	}
-	d.warnUnchecked(s.name, s.codec)
+	d.warnUnchecked(s.name, s.Codec)
 	if *p.data == nil {
-		d.warnOfBytes(s.codec, p.as.JSON)
+		d.warnOfBytes(s.Codec, p.as.JSON)
 	}
-	data, err := s.encode(p.as.JSON, message)
+	data, err := s.Encode(p.as.JSON, message)
 	if err == nil && !p.as.SkipsValidation {
-		err = validate(s.codec, p.as.JSON)
+		err = validate(s.Codec, p.as.JSON)
 	}
 	if err != nil {
 		return fmt.Errorf("it does not fit %s: %w", s.name, err)
@@ -120,8 +121,8 @@ func equal(a, b []byte) bool {
 	if bytes.Equal(a, b) {
 		return records.IsJSON(a)
 	}
-	one, err := parse(a)
-	two, failed := parse(b)
+	one, err := codecs.Parse(a)
+	two, failed := codecs.Parse(b)
 	return err == nil && failed == nil && reflect.DeepEqual(one, two)
 }
 
@@ -189,9 +190,3 @@ func (d *Decoder) find(ctx context.Context, name, subject string) (s *schema, me
 }
 
 // parse parses JSON and keeps all digits of numbers.
-func parse(text []byte) (value any, err error) {
-	in := json.NewDecoder(bytes.NewReader(text))
-	in.UseNumber()
-	err = in.Decode(&value)
-	return value, err
-}

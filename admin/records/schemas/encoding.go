@@ -6,6 +6,9 @@ import (
 	"fmt"
 
 	"github.com/twmb/franz-go/pkg/sr"
+
+	"kdrill/admin/records/schemas/codecs"
+	"kdrill/admin/records/schemas/protobuf"
 )
 
 // Encoding has all that is needed to encode keys or values like those of a topic. So another process can write them without the
@@ -14,11 +17,11 @@ type Encoding struct {
 	Name string `json:"name"` // orders-value v3, Avro
 
 	// It has the schema of a registry, the path of a schema's file, or the size of Java's number.
-	Type        sr.SchemaType `json:"type,omitempty"`
-	Schema      string        `json:"schema,omitempty"`
-	References  []Reference   `json:"references,omitempty"`
-	File        string        `json:"file,omitempty"`
-	NumberBytes int           `json:"number_bytes,omitempty"`
+	Type        sr.SchemaType      `json:"type,omitempty"`
+	Schema      string             `json:"schema,omitempty"`
+	References  []codecs.Reference `json:"references,omitempty"`
+	File        string             `json:"file,omitempty"`
+	NumberBytes int                `json:"number_bytes,omitempty"`
 
 	Message string `json:"message,omitempty"` // of Protobuf
 	Prefix  []byte `json:"prefix,omitempty"`  // such as the id of the schema
@@ -31,8 +34,8 @@ func (s *schema) encoding(message string) *Encoding {
 // encoding returns nil if the schema is neither in a registry nor in the file of the format.
 func (l *layout) encoding(f Format) *Encoding {
 	if l.registered != nil {
-		message, _ := l.codec.(messageCodec)
-		return l.registered.encoding(message.name)
+		message, _ := l.Codec.(protobuf.MessageCodec)
+		return l.registered.encoding(message.Name)
 	}
 	if f.IsFile() {
 		return &Encoding{File: f.Schema, Message: f.Message}
@@ -64,7 +67,7 @@ func (t Template) Encoding(ctx context.Context, typed, data []byte) (*Encoding, 
 	if prefix < 0 {
 		return nil, nil
 	}
-	if !bytes.Equal(data[prefix:], own) && !c.same(data[prefix:], own) { // the entries of a map have no order
+	if !bytes.Equal(data[prefix:], own) && !c.Same(data[prefix:], own) { // the entries of a map have no order
 		return nil, nil
 	}
 	e.Prefix = data[:prefix]
@@ -72,29 +75,29 @@ func (t Template) Encoding(ctx context.Context, typed, data []byte) (*Encoding, 
 }
 
 // compile returns a codec that writes no index of a message, because that belongs to the prefix.
-func (e Encoding) compile(ctx context.Context) (codec, error) {
+func (e Encoding) compile(ctx context.Context) (codecs.Codec, error) {
 	if e.File != "" {
 		l, err := loadFile(ctx, e.File, e.Message, "--message")
 		if err != nil {
 			return nil, err
 		}
-		return l.codec, nil
+		return l.Codec, nil
 	}
 
 	c, err := newCodec(ctx, sr.Schema{Schema: e.Schema, Type: e.Type}, e.References)
-	protobuf, isProtobuf := c.(protobufCodec)
+	file, isProtobuf := c.(protobuf.ProtobufCodec)
 	if err != nil || !isProtobuf {
 		return c, err
 	}
-	kind, _ := protobuf.find(protobuf.Messages(), e.Message)
+	kind, _ := file.Find(file.Messages(), e.Message)
 	if kind == nil {
 		return nil, fmt.Errorf("%s has no message %s", e.Name, e.Message)
 	}
-	l, err := messageLayout(e.Name, protobuf, string(kind.FullName()))
+	l, err := messageLayout(e.Name, file, string(kind.FullName()))
 	if err != nil {
 		return nil, err
 	}
-	return l.codec, nil
+	return l.Codec, nil
 }
 
 // Encoder returns a function that encodes typed texts. It sends no request.

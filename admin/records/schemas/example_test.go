@@ -7,29 +7,17 @@ import (
 	"strings"
 	"testing"
 
+	"kdrill/admin/records/schemas/avro"
+	"kdrill/admin/records/schemas/codecs"
+	"kdrill/admin/records/schemas/jsonschema"
 	"kdrill/internal/testkit/seed"
 )
 
-func checkExample(t *testing.T, c codec, message, schema string) {
+func checkExample(t *testing.T, c codecs.Codec, message, schema string) {
 	t.Helper()
 	text := example(c, message)
 	if _, _, err := encodeTyped(c, message, text, false); text == nil || err != nil {
 		t.Fatalf("%s\nhas the example %s: %v", schema, text, cmp.Or(err, unchecked(c)))
-	}
-}
-
-func TestExamplesOfRandomAvroSchemasAreValid(t *testing.T) {
-	g := avroSamples{Rand: rand.New(rand.NewPCG(seed.New(t), 0))}
-	schemas := []string{list, `{"type":"bytes","logicalType":"decimal","precision":2,"scale":2}`}
-	for range 100 {
-		schemas = append(schemas, g.wideRecord(2).schema)
-	}
-	for _, schema := range schemas {
-		c, err := newAvroCodec(schema, nil)
-		if err != nil {
-			t.Fatalf("%s: %v", schema, err)
-		}
-		checkExample(t, c, "", schema)
 	}
 }
 
@@ -62,7 +50,7 @@ func TestExamplesOfRandomProtobufSchemasAreValid(t *testing.T) {
 	for range 30 {
 		schema := randomProto(r)
 		c := protobufOf(t, schema)
-		for _, message := range c.topLevelNames() {
+		for _, message := range c.TopLevelNames() {
 			checkExample(t, c, message, schema)
 		}
 	}
@@ -88,11 +76,11 @@ func randomJSONSchema(r *rand.Rand, depth int) string {
 func TestExamplesOfRandomJSONSchemasAreValid(t *testing.T) {
 	const tree = `{"type":"object","properties":{"children":{"type":"array","items":{"$ref":"#/definitions/tree"}}},
 		"required":["children"]}`
-	address := Reference{"address.json", `{"type":"object","properties":{"city":{"type":"string"}},"required":["city"]}`}
+	address := codecs.Reference{Name: "address.json", Text: `{"type":"object","properties":{"city":{"type":"string"}},"required":["city"]}`}
 	r := rand.New(rand.NewPCG(seed.New(t), 0))
 	for range 200 {
 		schema := fmt.Sprintf(`{"definitions":{"tree":%s},"allOf":[%s]}`, tree, randomJSONSchema(r, 3))
-		checkExample(t, newJSONCodec(schema, []Reference{address}), "", schema)
+		checkExample(t, jsonschema.NewJSONCodec(schema, []codecs.Reference{address}), "", schema)
 	}
 }
 
@@ -103,7 +91,7 @@ func TestExamplesOfHugeSchemasEnd(t *testing.T) {
 		doubling = fmt.Sprintf(twice, i, doubling, i-1)
 	}
 	for _, schema := range []string{endless, doubling} {
-		c, err := newAvroCodec(schema, nil)
+		c, err := avro.NewAvroCodec(schema, nil)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -114,7 +102,7 @@ func TestExamplesOfHugeSchemasEnd(t *testing.T) {
 }
 
 func TestAMisfitNamesItsField(t *testing.T) {
-	avro, err := newAvroCodec(record(`
+	avro, err := avro.NewAvroCodec(record(`
 		{"name":"amount","type":{"type":"bytes","logicalType":"decimal","precision":9,"scale":2},"default":""},
 		{"name":"items","type":{"type":"array","items":["null",
 			{"type":"record","name":"Item","fields":[{"name":"count","type":"int"}]}]},"default":[]},
@@ -126,12 +114,12 @@ func TestAMisfitNamesItsField(t *testing.T) {
 		message Order { repeated Item items = 1; google.protobuf.Timestamp at = 2; oneof pay { string card = 3; string cash = 4; }
 			map<int32, bool> flags = 5; }
 		message Item { int32 count = 1; }`)
-	asJSON := newJSONCodec(`{"type":"object","required":["id"],"additionalProperties":false,"properties":{
+	asJSON := jsonschema.NewJSONCodec(`{"type":"object","required":["id"],"additionalProperties":false,"properties":{
 		"id":{"type":"integer","minimum":1},
 		"items":{"type":"array","items":{"oneOf":[{"type":"null"},{"type":"object","properties":{"count":{"type":"integer"}}}]}}}}`, nil)
 
 	for _, c := range []struct {
-		codec      codec
+		codec      codecs.Codec
 		text, want string
 	}{
 		{avro, `{"amount":"twelve"}`, "amount must be a decimal with at most 7 digits before the point and 2 after it, such as 12.50"},
@@ -157,4 +145,8 @@ func TestAMisfitNamesItsField(t *testing.T) {
 			t.Errorf("%s:\ngot  %v\nwant %s", c.text, err, c.want)
 		}
 	}
+}
+
+func record(fields string, more ...string) string {
+	return `{"type":"record","name":"Meter","fields":[` + fields + `]` + strings.Join(more, "") + `}`
 }

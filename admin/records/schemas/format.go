@@ -3,12 +3,16 @@ package schemas
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"path"
+	"path/filepath"
 	"slices"
 	"strings"
 
 	"kdrill/admin/kclient/topicformat"
+	"kdrill/admin/records/schemas/avro"
+	"kdrill/admin/records/schemas/protobuf"
 )
 
 // Format describes the keys and values of topics that were written without a registry.
@@ -82,7 +86,7 @@ func (d *Decoder) loadLayout(ctx context.Context, f Format) *layout {
 	if l := d.layouts[f]; l != nil {
 		return l
 	}
-	l := &layout{name: "Protobuf by field numbers", codec: numbersCodec{}}
+	l := &layout{name: "Protobuf by field numbers", Codec: protobuf.NumbersCodec{}}
 	var err error
 	switch {
 	case f.Decoder != "":
@@ -104,14 +108,34 @@ func (d *Decoder) layoutOf(ctx context.Context, f Format, p part) *layout {
 	case f.Schema == NoFormat:
 		return d.apicurio(ctx, p)
 	case !f.HasValues():
-		return cmp.Or(d.apicurio(ctx, p), d.containers.layoutOf(*p.data))
+		return cmp.Or(d.apicurio(ctx, p), d.containerLayout(*p.data))
 	}
 	l := d.loadLayout(ctx, f)
 	switch {
 	case l.glue != nil:
 		return glueLayout(ctx, l.glue, *p.data)
-	case l.codec == nil:
+	case l.Codec == nil:
 		return l
 	}
 	return d.framedLayout(ctx, l, p)
+}
+
+func loadFile(ctx context.Context, path, message, messageFlag string) (*layout, error) {
+	name := filepath.Base(path)
+	switch strings.ToLower(filepath.Ext(path)) {
+	case ".avsc", ".json":
+		if message != "" {
+			return nil, errors.New(messageFlag + " is only for Protobuf: remove it")
+		}
+		c, err := avro.LoadAvro(path)
+		if err != nil {
+			return nil, err
+		}
+		return &layout{name: name + ", Avro", Codec: c}, nil
+	}
+	c, err := protobuf.LoadMessage(ctx, path, message, messageFlag)
+	if err != nil {
+		return nil, err
+	}
+	return &layout{name: name + ", Protobuf " + c.Name, Codec: c}, nil
 }

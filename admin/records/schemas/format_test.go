@@ -11,6 +11,7 @@ import (
 	"testing"
 
 	"kdrill/admin/records"
+	"kdrill/admin/records/schemas/protobuf"
 	"kdrill/admin/security"
 )
 
@@ -144,8 +145,35 @@ func TestIdsOfApicurio(t *testing.T) {
 func FuzzProtobufByNumbers(f *testing.F) {
 	f.Add([]byte(sevenCents + "\x12\x02hi"))
 	f.Fuzz(func(t *testing.T, data []byte) {
-		if text, _, err := (numbersCodec{}).decode(data); err == nil && !equal(text, text) {
+		if text, _, err := (protobuf.NumbersCodec{}).Decode(data); err == nil && !equal(text, text) {
 			t.Errorf("%x is shown as %s, which is not JSON", data, text)
 		}
 	})
+}
+
+func TestAvroTypesInOtherFiles(t *testing.T) {
+	recordOf := func(name, fieldType string) string {
+		return `{"type":"record","name":"` + name + `","fields":[{"name":"a","type":` + fieldType + `}]}`
+	}
+	dir := writeFiles(t, map[string]string{
+		"avro/trips/trip.avsc": `{"type":"record","name":"rail.Trip",
+			"fields":[{"name":"from","type":"Stop"},{"name":"to","type":"rail.Stop"}]}`,
+		"avro/trips/stop.avsc":     "// ours\n" + recordOf("rail.Stop", `["null","Trip",{"type":"array","items":"geo.Zone"}]`),
+		"avro/common/types.avsc":   `[{"type":"enum","name":"Zone","namespace":"geo","symbols":["A","B"]}]`,
+		"avro/trips/broken.avsc":   "{",
+		"avro/trips/missing.avsc":  recordOf("Lost", `"Nowhere"`),
+		"avro/trips/conflict.avsc": recordOf("Fare", `"Price"`),
+		"avro/trips/price1.avsc":   recordOf("Price", `"int"`),
+		"avro/trips/price2.avsc":   recordOf("Price", `"string"`),
+	})
+	for name, want := range map[string]string{
+		"trip.avsc":     `{"from":{"a":["B"]},"to":{"a":null}}`,
+		"missing.avsc":  "the type Nowhere is not defined",
+		"conflict.avsc": "the type Price differs in",
+	} {
+		d := decoderOf(t, "", Format{Topic: "*", Schema: filepath.Join(dir, "avro/trips", name)})
+		if got := shown(t, d, &records.Record{Value: []byte("\x04\x02\x02\x00\x00")}); !strings.Contains(got, want) {
+			t.Errorf("%s: %s, want %s", name, got, want)
+		}
+	}
 }

@@ -13,10 +13,11 @@ import (
 	"sync/atomic"
 	"testing"
 
-	"github.com/twmb/avro"
+	library "github.com/twmb/avro"
 	"github.com/twmb/avro/ocf"
 
 	"kdrill/admin/records"
+	"kdrill/admin/records/schemas/avro"
 	"kdrill/admin/security"
 )
 
@@ -41,7 +42,7 @@ func zlibOf(data string) string {
 // containerOf returns a file from the library's writer, with a block for each object.
 func containerOf(t testing.TB, codec ocf.Codec, minutes ...int) string {
 	var file bytes.Buffer
-	writer, err := ocf.NewWriter(&file, avro.MustParse(stopAvro), ocf.WithCodec(codec), ocf.WithBlockCount(1))
+	writer, err := ocf.NewWriter(&file, library.MustParse(stopAvro), ocf.WithCodec(codec), ocf.WithBlockCount(1))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -58,8 +59,8 @@ func containerOf(t testing.TB, codec ocf.Codec, minutes ...int) string {
 
 // rawContainer returns a file with one block.
 func rawContainer(schema, compression string, count int64, block []byte) string {
-	sync := strings.Repeat("s", syncBytes)
-	file := []byte(containerMagic + "\x04")
+	sync := strings.Repeat("s", avro.SyncBytes)
+	file := []byte(avro.ContainerMagic + "\x04")
 	for _, text := range []string{"avro.schema", schema, "avro.codec", compression} {
 		file = appendAvroBytes(file, []byte(text))
 	}
@@ -95,7 +96,7 @@ func TestHeadersBeforeValuesWithALocalSchema(t *testing.T) {
 	d := decoderOf(t, "",
 		Format{Topic: "avro", Schema: filepath.Join(dir, "stop.avsc")},
 		Format{Topic: "proto", Schema: filepath.Join(dir, "stop.proto"), Message: "Stop"})
-	single, err := avro.MustParse(stopAvro).AppendSingleObject(nil, map[string]any{"minutes": 4})
+	single, err := library.MustParse(stopAvro).AppendSingleObject(nil, map[string]any{"minutes": 4})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -110,7 +111,7 @@ func TestHeadersBeforeValuesWithALocalSchema(t *testing.T) {
 		{"avro", "\x03\x00" + glueID(1) + "\x08", stopJSON},
 		{"avro", "\x03\x05" + glueID(1) + zlibOf("\x08"), stopJSON},
 		{"proto", "\x03\x05" + glueID(1) + zlibOf("\x02\x08\x04"), stopJSON},
-		{"avro", "\x03\x05" + glueID(1) + zlibOf(strings.Repeat("\x00", mostUnpacked+1)), "!it unpacks to more than 8 MB"},
+		{"avro", "\x03\x05" + glueID(1) + zlibOf(strings.Repeat("\x00", avro.MostUnpacked+1)), "!it unpacks to more than 8 MB"},
 		{"other", "\x03\x00" + glueID(1) + "\x08", "!if 11111111-2222-4333-8444-555555555501 is the id of a schema in AWS Glue"},
 		{"avro", containerOf(t, nil, 4), stopJSON},
 	} {
@@ -123,7 +124,7 @@ func TestContainerFilesNeedNoSchema(t *testing.T) {
 	for _, codec := range []ocf.Codec{nil, ocf.DeflateCodec(1), ocf.SnappyCodec(), ocf.MustZstdCodec(nil, nil)} {
 		checkValue(t, d, "files", containerOf(t, codec, 4), stopJSON)
 	}
-	bomb, err := ocf.DeflateCodec(1).Compress(make([]byte, mostUnpacked+1))
+	bomb, err := ocf.DeflateCodec(1).Compress(make([]byte, avro.MostUnpacked+1))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -276,4 +277,8 @@ func FuzzHeadersAndContainers(f *testing.F) {
 			}
 		}
 	})
+}
+
+func appendAvroBytes(to, data []byte) []byte {
+	return append(binary.AppendVarint(to, int64(len(data))), data...)
 }

@@ -10,7 +10,10 @@ import (
 	"strings"
 
 	"google.golang.org/protobuf/encoding/protowire"
-	"google.golang.org/protobuf/reflect/protoreflect"
+
+	"kdrill/admin/records/schemas/avro"
+	"kdrill/admin/records/schemas/codecs"
+	"kdrill/admin/records/schemas/protobuf"
 )
 
 // The serializers of the AWS Glue Schema Registry write 3, a byte for the compression, and the UUID of the schema's
@@ -42,28 +45,28 @@ func (f glueFrame) hasRandomID() bool { return f.id[6]>>4 == 4 && f.id[8]>>6 == 
 
 // localLayout returns the layout of the frame for the user's schema.
 func (f glueFrame) localLayout(plain *layout) *layout {
-	framed := f.layoutWith(plain.name, plain.codec)
-	message, isMessage := plain.codec.(messageCodec)
+	framed := f.layoutWith(plain.name, plain.Codec)
+	message, isMessage := plain.Codec.(protobuf.MessageCodec)
 	if !isMessage || framed.err != nil {
 		return framed
 	}
 	data, _ := glueCodec{compressed: f.compressed}.unpack(f.content) // layoutWith has checked the data and its index
 	index, n := protowire.ConsumeVarint(data)
-	return framed.unless(message.checkGlueIndex(index, data[n:]))
+	return framed.unless(message.CheckGlueIndex(index, data[n:]))
 }
 
 // layoutWith returns the layout of the frame for a schema. It skips the index of a Protobuf message.
-func (f glueFrame) layoutWith(name string, content codec) *layout {
+func (f glueFrame) layoutWith(name string, content codecs.Codec) *layout {
 	c := glueCodec{content: content, compressed: f.compressed}
 	switch content.(type) {
-	case messageCodec, numbersCodec:
+	case protobuf.MessageCodec, protobuf.NumbersCodec:
 		index, err := f.messageIndex()
 		if err != nil {
 			return &layout{name: name, err: err}
 		}
 		c.index = protowire.AppendVarint(nil, index)
 	}
-	return &layout{name: name, codec: c, prefix: glueHeaderBytes}
+	return &layout{name: name, Codec: c, prefix: glueHeaderBytes}
 }
 
 func (f glueFrame) messageIndex() (uint64, error) {
@@ -84,19 +87,19 @@ func glueLayout(ctx context.Context, registry *glueRegistry, data []byte) *layou
 	if !ok {
 		return nil
 	}
-	s := registry.schema(ctx, uuidText(f.id))
+	s := registry.schema(ctx, codecs.UUIDText(f.id))
 	if s.err != nil {
 		return &layout{name: s.name, err: s.err}
 	}
-	file, isProtobuf := s.codec.(protobufCodec)
+	file, isProtobuf := s.Codec.(protobuf.ProtobufCodec)
 	if !isProtobuf {
-		return f.layoutWith(s.name, s.codec)
+		return f.layoutWith(s.name, s.Codec)
 	}
 	index, err := f.messageIndex()
 	if err != nil {
 		return &layout{name: s.name, err: err}
 	}
-	names := messageNames(file.Messages())
+	names := protobuf.MessageNames(file.Messages())
 	slices.SortFunc(names, strings.Compare)
 	if index >= uint64(len(names)) {
 		return &layout{name: s.name, err: fmt.Errorf("%s has no message with the index %d", s.name, index)}
@@ -105,21 +108,14 @@ func glueLayout(ctx context.Context, registry *glueRegistry, data []byte) *layou
 	if err != nil {
 		return &layout{name: s.name, err: fmt.Errorf("%s %w", s.name, err)}
 	}
-	return f.layoutWith(message.name, message.codec)
+	return f.layoutWith(message.name, message.Codec)
 }
 
 // messageNames returns the full names of all messages, including nested ones and the entries of maps.
-func messageNames(messages protoreflect.MessageDescriptors) (names []string) {
-	for i := range messages.Len() {
-		names = append(names, string(messages.Get(i).FullName()))
-		names = append(names, messageNames(messages.Get(i).Messages())...)
-	}
-	return names
-}
 
 // glueCodec is the codec of the data after Glue's header.
 type glueCodec struct {
-	content    codec
+	content    codecs.Codec
 	compressed bool
 	index      []byte // of a Protobuf message
 }
@@ -128,7 +124,7 @@ func (c glueCodec) unpack(data []byte) ([]byte, error) {
 	if c.compressed {
 		reader, err := zlib.NewReader(bytes.NewReader(data))
 		if err == nil {
-			data, err = readUnpacked(reader)
+			data, err = avro.ReadUnpacked(reader)
 		}
 		if err != nil {
 			return nil, fmt.Errorf("the compressed data after Glue's header: %w", err)
@@ -137,16 +133,16 @@ func (c glueCodec) unpack(data []byte) ([]byte, error) {
 	return bytes.TrimPrefix(data, c.index), nil
 }
 
-func (c glueCodec) decode(data []byte) ([]byte, string, error) {
+func (c glueCodec) Decode(data []byte) ([]byte, string, error) {
 	data, err := c.unpack(data)
 	if err != nil {
 		return nil, "", err
 	}
-	return c.content.decode(data)
+	return c.content.Decode(data)
 }
 
-func (c glueCodec) encode(text []byte, message string) ([]byte, error) {
-	data, err := c.content.encode(text, message)
+func (c glueCodec) Encode(text []byte, message string) ([]byte, error) {
+	data, err := c.content.Encode(text, message)
 	data = slices.Concat(c.index, data)
 	if err != nil || !c.compressed {
 		return data, err
@@ -158,20 +154,20 @@ func (c glueCodec) encode(text []byte, message string) ([]byte, error) {
 	return packed.Bytes(), err
 }
 
-func (c glueCodec) same(a, b []byte) bool {
+func (c glueCodec) Same(a, b []byte) bool {
 	one, err := c.unpack(a)
 	two, failed := c.unpack(b)
-	return err == nil && failed == nil && c.content.same(one, two)
+	return err == nil && failed == nil && c.content.Same(one, two)
 }
 
-// typed implements [typedCodec].
-func (c glueCodec) typed(data []byte) (text []byte, ambiguous string) {
-	content, isTyped := c.content.(typedCodec)
+// typed implements [codecs.TypedCodec].
+func (c glueCodec) Typed(data []byte) (text []byte, ambiguous string) {
+	content, isTyped := c.content.(codecs.TypedCodec)
 	if !isTyped {
 		return nil, ""
 	}
 	if data, err := c.unpack(data); err == nil {
-		return content.typed(data)
+		return content.Typed(data)
 	}
 	return nil, ""
 }

@@ -16,6 +16,8 @@ import (
 
 	"github.com/twmb/franz-go/pkg/sr"
 
+	"kdrill/admin/records/schemas/avro"
+	"kdrill/admin/records/schemas/codecs"
 	"kdrill/admin/security"
 )
 
@@ -73,7 +75,7 @@ func (g *glueRegistry) schema(ctx context.Context, id string) *schema {
 	if err == nil {
 		name := found.SchemaArn[strings.LastIndexByte(found.SchemaArn, '/')+1:]
 		s.name = fmt.Sprintf("%s v%d in Glue, %s", name, found.VersionNumber, TypeName(found.DataFormat))
-		s.codec, err = found.compile(ctx)
+		s.Codec, err = found.compile(ctx)
 	}
 	if err != nil {
 		s.err = fmt.Errorf("schema %s in AWS Glue: %w", id, err)
@@ -92,11 +94,10 @@ func (g *glueRegistry) schema(ctx context.Context, id string) *schema {
 	return s
 }
 
-func (v glueVersionResponse) compile(ctx context.Context) (codec, error) {
+func (v glueVersionResponse) compile(ctx context.Context) (codecs.Codec, error) {
 	c, err := newCodec(ctx, sr.Schema{Schema: v.SchemaDefinition, Type: v.DataFormat}, nil)
-	if avro, ok := c.(avroCodec); ok {
-		avro.bare = false // only Confluent's serializers omit the length
-		return avro, err
+	if c, ok := c.(avro.AvroCodec); ok {
+		return c.WithLength(), err
 	}
 	return c, err
 }

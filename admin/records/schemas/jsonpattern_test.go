@@ -3,6 +3,8 @@ package schemas
 import (
 	"strings"
 	"testing"
+
+	"kdrill/admin/records/schemas/jsonschema"
 )
 
 func TestAnUncheckedPatternRefusesNoValue(t *testing.T) {
@@ -17,7 +19,7 @@ func TestAnUncheckedPatternRefusesNoValue(t *testing.T) {
 		`{"patternProperties":{"^(?=x)":{"const":1}}}`:   `{"a":2,"x":1}`,
 		`{"not":{"patternProperties":{"^(?=x)":false}}}`: `{"x":1}`,
 	} {
-		c := newJSONCodec(`{"$schema":"https://json-schema.org/draft/2020-12/schema","$defs":{"x":`+ahead+`},`+
+		c := jsonschema.NewJSONCodec(`{"$schema":"https://json-schema.org/draft/2020-12/schema","$defs":{"x":`+ahead+`},`+
 			`"required":["id"],"properties":{"v":`+rule+`}}`, nil)
 		if err := validate(c, []byte(`{"id":1,"v":`+value+`}`)); err != nil {
 			t.Errorf("%s refuses %s: %v", rule, value, err)
@@ -38,7 +40,7 @@ func TestAnUncheckedPatternRefusesNoValue(t *testing.T) {
 
 func TestARepeatedIDIsValidated(t *testing.T) {
 	const user = `{"$id":"/user/1","definitions":{"n":{"type":"integer"}},"properties":{"id":{"$ref":"#/definitions/n"}}}`
-	c := newJSONCodec(`{"properties":{"a":`+user+`,"b":`+user+`,"c":{"$ref":"/user/1"}}}`, nil)
+	c := jsonschema.NewJSONCodec(`{"properties":{"a":`+user+`,"b":`+user+`,"c":{"$ref":"/user/1"}}}`, nil)
 	for _, name := range []string{"a", "b", "c"} {
 		if validate(c, []byte(`{"`+name+`":{"id":"x"}}`)) == nil || validate(c, []byte(`{"`+name+`":{"id":1}}`)) != nil {
 			t.Errorf("%s is not validated: %v", name, unchecked(c))

@@ -7,13 +7,16 @@ import (
 	"fmt"
 
 	"kdrill/admin/records"
+	"kdrill/admin/records/schemas/avro"
+	"kdrill/admin/records/schemas/codecs"
+	"kdrill/admin/records/schemas/protobuf"
 	"kdrill/internal/lazy"
 )
 
 // layout is the way in which one key or value is encoded, if that is not Confluent's.
 type layout struct {
 	name string // order.proto, Protobuf shop.Order
-	codec
+	codecs.Codec
 	prefix int           // number of bytes before the data of the codec
 	err    error         // why there is no codec
 	ask    *program      // replaces the codec if it is not nil
@@ -38,11 +41,11 @@ func (l *layout) read(ctx context.Context, p part, cut int64) (as records.Decode
 		as.JSON, err = l.ask.decode(ctx, p.record)
 	default:
 		data := (*p.data)[l.prefix:]
-		if as.JSON, _, err = l.decode(data); err != nil {
+		if as.JSON, _, err = l.Decode(data); err != nil {
 			err = fmt.Errorf("it does not fit %s: %w", l.name, err)
 		} else {
-			as.Typed = typedForm(l.codec, data)
-			as.Display = displayOf(l.codec, "", data)
+			as.Typed = typedForm(l.Codec, data)
+			as.Display = displayOf(l.Codec, "", data)
 		}
 	}
 	if err != nil {
@@ -52,11 +55,11 @@ func (l *layout) read(ctx context.Context, p part, cut int64) (as records.Decode
 }
 
 func (l *layout) isReadOnly() bool {
-	content := l.codec
+	content := l.Codec
 	if glue, ok := content.(glueCodec); ok {
 		content = glue.content
 	}
-	_, byNumbers := content.(numbersCodec)
+	_, byNumbers := content.(protobuf.NumbersCodec)
 	return byNumbers || l.ask != nil
 }
 
@@ -94,12 +97,12 @@ func (l *layout) write(ctx context.Context, p part) error {
 			return l.checkEncoded(ctx, p)
 		}
 	case len(old) > 0:
-		was := beforeEdit(l.codec, old[l.prefix:], l.read(ctx, p, 0).JSON, text)
+		was := avro.BeforeEdit(l.Codec, old[l.prefix:], l.read(ctx, p, 0).JSON, text)
 		if was != nil && equal(was, text) {
 			return nil
 		}
 		if was != nil && !readOnly {
-			if again, err := l.encode(was, ""); err != nil || !l.same(old[l.prefix:], again) {
+			if again, err := l.Encode(was, ""); err != nil || !l.Same(old[l.prefix:], again) {
 				return errIncomplete
 			}
 		}
@@ -107,13 +110,21 @@ func (l *layout) write(ctx context.Context, p part) error {
 	if readOnly {
 		return errors.New("kdrill can only read this format: name a schema file with --schema to change it")
 	}
-	data, err := l.encode(text, "")
+	data, err := l.Encode(text, "")
 	if err == nil && !p.as.SkipsValidation {
-		err = validate(l.codec, text)
+		err = validate(l.Codec, text)
 	}
 	if err != nil {
 		return fmt.Errorf("it does not fit %s: %w", l.name, err)
 	}
 	*p.data = append(append([]byte{}, old[:l.prefix]...), data...) // an empty message is not a tombstone
 	return nil
+}
+
+func messageLayout(schema string, of protobuf.ProtobufCodec, message string) (*layout, error) {
+	c, err := of.MessageCodec(message)
+	if err != nil {
+		return nil, err
+	}
+	return &layout{name: schema + " " + c.Name, Codec: c}, nil
 }

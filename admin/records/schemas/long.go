@@ -9,6 +9,7 @@ import (
 	"sync"
 
 	"kdrill/admin/records"
+	"kdrill/admin/records/schemas/codecs"
 )
 
 // A number from Java's LongSerializer has 8 bytes, and usually begins with a zero. So it looks like the id of a schema and 3 bytes of data.
@@ -51,7 +52,7 @@ func (l *longs) areUsual(subject string) bool {
 // isLong reports whether a key or value that begins like the id of a schema is a number. It is if the registry lacks that id, or if the
 // schema belongs to another subject and does not fit. Without an answer, only an unlikely id is a number.
 func (d *Decoder) isLong(ctx context.Context, p part, from origin, data []byte) bool {
-	if len(*p.data) != longBytes || len(data) != longBytes-idBytes {
+	if len(*p.data) != longBytes || len(data) != longBytes-codecs.IDBytes {
 		return false
 	}
 	_, isUnlikelyID := records.Integer(*p.data)
@@ -72,7 +73,7 @@ func (d *Decoder) isLong(ctx context.Context, p part, from origin, data []byte) 
 	if unqualified(SubjectOf(s.name)) == from.subject {
 		return false
 	}
-	_, _, err := s.decode(data)
+	_, _, err := s.Decode(data)
 	return err != nil
 }
 

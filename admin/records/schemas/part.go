@@ -7,6 +7,7 @@ import (
 	"github.com/twmb/franz-go/pkg/sr"
 
 	"kdrill/admin/records"
+	"kdrill/admin/records/schemas/protobuf"
 )
 
 // part is the key or the value of a record.
@@ -63,8 +64,8 @@ func (p part) wrap(s *schema, data []byte) (err error) {
 		return err
 	}
 	var index []int
-	if _, ok := s.codec.(protobufCodec); ok {
-		if index, data, err = header.DecodeIndex(data, mostNested); err != nil {
+	if _, ok := s.Codec.(protobuf.ProtobufCodec); ok {
+		if index, data, err = header.DecodeIndex(data, protobuf.MostNested); err != nil {
 			return err
 		}
 	}

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"kdrill/admin/records"
+	"kdrill/admin/records/schemas/avro"
 )
 
 // isPlain reports whether a record obviously has no schema. Trying each layout would take a tenth of the time of printing it.
@@ -20,7 +21,7 @@ func (d *Decoder) isPlain(r *records.Record) bool {
 
 // beginsAsText excludes the frames of all registries, which begin with a control character, and container files.
 func beginsAsText(data []byte) bool {
-	return len(data) == 0 || (data[0] >= ' ' && !bytes.HasPrefix(data, []byte(containerMagic)))
+	return len(data) == 0 || (data[0] >= ' ' && !bytes.HasPrefix(data, []byte(avro.ContainerMagic)))
 }
 
 func mayNameSchema(h records.Header) bool {

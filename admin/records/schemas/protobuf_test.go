@@ -8,6 +8,8 @@ import (
 	"testing"
 
 	"kdrill/admin/records"
+	"kdrill/admin/records/schemas/avro"
+	"kdrill/admin/records/schemas/protobuf"
 )
 
 // writeFiles writes files into a new folder, and returns its path.
@@ -39,30 +41,6 @@ const wellKnownProto = `syntax = "proto2";
 		extensions 100;
 	}
 	extend All { optional fixed64 more = 100; }`
-
-func TestLargeIntegersOfProtobufAreNumbersEverywhere(t *testing.T) {
-	codec, err := newProtobufCodec(t.Context(), wellKnownProto, nil)
-	if err != nil {
-		t.Fatal(err)
-	}
-	for _, want := range []string{
-		`{"by":{},"list":[],"signed":-9007199254740993}`,
-		`{"by":{"-3":5},"list":[18446744073709551615,0]}`,
-		`{"box":{"@type":"x/google.protobuf.Int64Value","value":5},"by":{},"list":[]}`,
-		`{"box":{"@type":"x/google.protobuf.Any","value":{"@type":"x/All","by":{},"list":[5]}},"by":{},"list":[]}`,
-		`{"box":{"@type":"x/google.type.Money","currency_code":"EUR","nanos":0,"units":5},"by":{},"list":[]}`,
-		`{"by":{},"free":{"signed":"5"},"list":[],"text":"5"}`,
-		`{"Part":{"n":-5},"[more]":5,"by":{},"list":[]}`,
-	} {
-		data, err := codec.encode([]byte(want), "")
-		if err != nil {
-			t.Fatalf("%s: %v", want, err)
-		}
-		if got, _, err := codec.decode(data); string(got) != want {
-			t.Errorf("%s, %v, want %s", got, err, want)
-		}
-	}
-}
 
 func TestFieldsOfANewerProducerAreMarked(t *testing.T) {
 	dir := writeFiles(t, map[string]string{"trip.proto": `syntax = "proto3";
@@ -108,50 +86,8 @@ func TestMistakeInProtoFileIsNamedWithItsPlace(t *testing.T) {
 			t.Errorf("%s: %v, want %s", name, err, want)
 		}
 	}
-	if _, err := CompileProto(t.Context(), typo, nil); !strings.Contains(fmt.Sprint(err), "schema:3:34") {
+	if _, err := protobuf.CompileProto(t.Context(), typo, nil); !strings.Contains(fmt.Sprint(err), "schema:3:34") {
 		t.Errorf("in a registry: %v", err)
-	}
-}
-
-func TestValuesThatExceedTheirFieldsAreReported(t *testing.T) {
-	const schema = `syntax = "proto2"; import "google/protobuf/any.proto"; import "google/protobuf/wrappers.proto";
-		message M {
-			optional %[1]s one = 1; repeated %[1]s list = 2; repeated %[1]s packed = 3 [packed = true]; optional M inner = 4;
-			map<string, %[1]s> by = 5; optional group G = 6 { optional %[1]s n = 1; } optional google.protobuf.Any box = 7;
-			extensions 100;
-		}
-		extend M { optional %[1]s more = 100; }
-		enum E { A = 0; }`
-	places := []string{
-		`{"one":%s}`, `{"list":[0,%s]}`, `{"packed":[0,%s]}`, `{"inner":{"inner":{"one":%s}}}`, `{"by":{"k":%s}}`, `{"G":{"n":%s}}`,
-		`{"box":{"@type":"x/M","one":%s}}`, `{"[more]":%s}`,
-	}
-	for _, c := range []struct{ writer, reader, fits, exceeds string }{
-		{"int64", "int32", "2147483647", "4294967296"},
-		{"int64", "int32", "-2147483648", "-2147483649"},
-		{"uint64", "uint32", "4294967295", "4294967296"},
-		{"int64", "uint32", "0", "-2147483649"},
-		{"sint64", "sint32", "-2147483648", "2147483648"},
-		{"int64", "E", "-7", "4294967296"},
-	} {
-		writer := protobufOf(t, fmt.Sprintf(schema, c.writer))
-		reader := protobufOf(t, fmt.Sprintf(schema, c.reader))
-		read := func(place, value string) error {
-			data, err := writer.encode(fmt.Appendf(nil, place, value), "")
-			if err != nil {
-				t.Fatal(err)
-			}
-			_, _, err = reader.decode(data)
-			return err
-		}
-		for _, place := range places {
-			if err := read(place, c.fits); err != nil {
-				t.Errorf("%s as %s in %s: %v", c.fits, c.reader, place, err)
-			}
-			if err := read(place, c.exceeds); !strings.Contains(fmt.Sprint(err), "out of range") {
-				t.Errorf("%s as %s in %s: %v", c.exceeds, c.reader, place, err)
-			}
-		}
 	}
 }
 
@@ -208,9 +144,9 @@ func TestUnusualVarintsAreReadAndKeepTheirBytes(t *testing.T) {
 	}
 }
 
-func protobufOf(t *testing.T, schema string) protobufCodec {
+func protobufOf(t *testing.T, schema string) protobuf.ProtobufCodec {
 	t.Helper()
-	codec, err := newProtobufCodec(t.Context(), schema, nil)
+	codec, err := protobuf.NewProtobufCodec(t.Context(), schema, nil)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -262,36 +198,18 @@ func TestPrintedLinesWithoutJSONBecomeNoRecords(t *testing.T) {
 
 const nanBytes = "\x00\x00\x00\x00\x00\x00\xf8\x7f"
 
-func TestNaNInAStructIsShown(t *testing.T) {
-	codec := protobufOf(t, wellKnownProto)
-	const fields = "\x0a\x0e\x0a\x01x\x12\x09\x11" + nanBytes
-	for data, want := range map[string]string{
-		"\x00\x2a\x10" + fields: `"free":{"x":"NaN"}`,
-		"\x00\x22\x2c\x0a\x18x/google.protobuf.Struct\x12\x10" + fields: `"value":{"x":"NaN"}`,
-		"\x00\x2a\x07\x0a\x05\x0a\x01x\x12\x00":                         `"free":{"x":null}`,
-	} {
-		text, _, err := codec.decode([]byte(data))
-		if !strings.Contains(string(text), want) {
-			t.Errorf("%x: %s, %v, want %s", data, text, err, want)
-		}
-		if _, ambiguous := codec.typed([]byte(data)); ambiguous == "" {
-			t.Errorf("%x changes its type without a warning", data)
-		}
-	}
-}
-
 func TestNaNIsWrittenAsInJava(t *testing.T) {
 	codec := protobufOf(t, `syntax = "proto3"; import "google/protobuf/any.proto";
 		message M { double one = 1; repeated double list = 2; map<string, double> by = 3; google.protobuf.Any box = 4; }`)
-	data, err := codec.encode([]byte(`{"one":"NaN","list":["NaN"],"by":{"k":"NaN"},"box":{"@type":"x/M","one":"NaN"}}`), "")
+	data, err := codec.Encode([]byte(`{"one":"NaN","list":["NaN"],"by":{"k":"NaN"},"box":{"@type":"x/M","one":"NaN"}}`), "")
 	if strings.Count(string(data), nanBytes) != 4 {
 		t.Errorf("Protobuf: %x, %v", data, err)
 	}
-	double, err := newAvroCodec(`"double"`, nil)
+	double, err := avro.NewAvroCodec(`"double"`, nil)
 	if err != nil {
 		t.Fatal(err)
 	}
-	if data, err := double.encode([]byte(`"NaN"`), ""); string(data) != nanBytes {
+	if data, err := double.Encode([]byte(`"NaN"`), ""); string(data) != nanBytes {
 		t.Errorf("Avro: %x, %v", data, err)
 	}
 }

@@ -15,6 +15,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/sr"
 
+	"kdrill/admin/records/schemas/codecs"
 	"kdrill/admin/security"
 )
 
@@ -224,13 +225,12 @@ func contextOf(subject string) string {
 }
 
 // Reference is a schema to which others refer by name.
-type Reference struct{ Name, Text string }
 
 const mostReferences = 200
 
 // references returns all schemas that a schema needs, ordered so that each follows the ones that it refers to.
-func (g *Registry) references(ctx context.Context, of sr.SubjectSchema) ([]Reference, error) {
-	var all []Reference
+func (g *Registry) references(ctx context.Context, of sr.SubjectSchema) ([]codecs.Reference, error) {
+	var all []codecs.Reference
 	seen := map[sr.SchemaReference]bool{}
 	var add func([]sr.SchemaReference) error
 	add = func(list []sr.SchemaReference) error {
@@ -252,7 +252,7 @@ func (g *Registry) references(ctx context.Context, of sr.SubjectSchema) ([]Refer
 			if err := add(found.References); err != nil {
 				return err
 			}
-			all = append(all, Reference{r.Name, found.Schema.Schema})
+			all = append(all, codecs.Reference{Name: r.Name, Text: found.Schema.Schema})
 		}
 		return nil
 	}

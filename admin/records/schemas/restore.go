@@ -3,6 +3,8 @@ package schemas
 import (
 	"context"
 	"fmt"
+
+	"kdrill/admin/records/schemas/avro"
 )
 
 // restore gives a printed key or value the id that its schema has in this registry, and reports whether that is done. Otherwise it was
@@ -16,8 +18,8 @@ func (d *Decoder) restore(ctx context.Context, p part) (isDone bool, err error) 
 	}
 	message := RefOf(p.as.Schema).Message
 	reads := func(s *schema) bool {
-		text, kind, err := s.decode(was)
-		return err == nil && kind == message && equal(beforeEdit(s.codec, was, text, p.as.JSON), p.as.JSON)
+		text, kind, err := s.Decode(was)
+		return err == nil && kind == message && equal(avro.BeforeEdit(s.Codec, was, text, p.as.JSON), p.as.JSON)
 	}
 	named, _, notFound := d.find(ctx, p.as.Schema, p.subject())
 	if notFound == nil && reads(named) {
@@ -42,7 +44,7 @@ func (d *Decoder) restore(ctx context.Context, p part) (isDone bool, err error) 
 	if notFound != nil {
 		return false, notFound
 	}
-	if _, _, err := named.decode(was); err != nil {
+	if _, _, err := named.Decode(was); err != nil {
 		return false, fmt.Errorf("its bytes do not fit %s: %s; to encode it again, remove %s_base64", named.name, advice, p.kind)
 	}
 	return false, nil

@@ -28,6 +28,10 @@ import (
 	"github.com/twmb/franz-go/pkg/sr"
 
 	"kdrill/admin/records"
+	"kdrill/admin/records/schemas/avro"
+	"kdrill/admin/records/schemas/codecs"
+	"kdrill/admin/records/schemas/jsonschema"
+	"kdrill/admin/records/schemas/protobuf"
 	"kdrill/admin/security"
 )
 
@@ -37,7 +41,7 @@ type Decoder struct {
 	Warn func(string)
 
 	registry   *Registry // nil without a registry
-	containers containerSchemas
+	containers avro.ContainerSchemas
 	longs      longs
 
 	hasWarnedOfBytes atomic.Bool
@@ -59,10 +63,10 @@ type schema struct {
 	id     int
 	guid   string // empty if the registry has none
 	source string
-	codec
+	codecs.Codec
 
 	kind       sr.SchemaType
-	references []Reference
+	references []codecs.Reference
 
 	err   error // the reason if it is unavailable
 	until time.Time
@@ -82,22 +86,12 @@ func (s *schema) isPaused() bool {
 
 // codec converts between JSON and the data after a schema's id. If a schema has several messages, all but the first are
 // selected by name.
-type codec interface {
-	decode(data []byte) (text []byte, message string, err error)
-	encode(text []byte, message string) ([]byte, error)
-	// same reports whether both encode the same value.
-	same(a, b []byte) bool
-}
 
 // typedCodec is a codec whose JSON may hide the types of values.
-type typedCodec interface {
-	// typed is [records.Decoded.Typed] for the data.
-	typed(data []byte) (text []byte, ambiguous string)
-}
 
-func typedForm(c codec, data []byte) func() ([]byte, string) {
-	if c, ok := c.(typedCodec); ok {
-		return func() ([]byte, string) { return c.typed(data) }
+func typedForm(c codecs.Codec, data []byte) func() ([]byte, string) {
+	if c, ok := c.(codecs.TypedCodec); ok {
+		return func() ([]byte, string) { return c.Typed(data) }
 	}
 	return nil
 }
@@ -136,7 +130,7 @@ func (d *Decoder) value(ctx context.Context, p part, cut int64) (as records.Deco
 	}
 	if glue, ok := parseGlueHeader(*p.data); ok && glue.hasRandomID() && !format.HasValues() {
 		const advice = "if %s is the id of a schema in AWS Glue, add %s glue, or name its file"
-		as.Problem = fmt.Sprintf(advice, uuidText(glue.id), p.schemaFlag())
+		as.Problem = fmt.Sprintf(advice, codecs.UUIDText(glue.id), p.schemaFlag())
 		return as
 	}
 	from, data, ok := p.unwrap()
@@ -156,12 +150,12 @@ func (d *Decoder) value(ctx context.Context, p part, cut int64) (as records.Deco
 		as.Problem = s.err.Error()
 	} else if cut > 0 {
 		as.Problem = "it is too large to be decoded here"
-	} else if text, message, err := s.decode(data); err != nil {
+	} else if text, message, err := s.Decode(data); err != nil {
 		as.Problem = fmt.Sprintf("it does not fit its schema: %v", err)
 	} else {
 		as.JSON, as.Schema = text, strings.TrimSpace(s.name+" "+message)
-		as.Typed = typedForm(s.codec, data)
-		as.Display = displayOf(s.codec, message, data)
+		as.Typed = typedForm(s.Codec, data)
+		as.Display = displayOf(s.Codec, message, data)
 	}
 	return as
 }
@@ -181,7 +175,7 @@ func (d *Decoder) schema(ctx context.Context, from origin) *schema {
 	defer stop()
 	s := &schema{}
 	var found sr.SubjectSchema
-	var references []Reference
+	var references []codecs.Reference
 	var err error
 	if from.apicurio != "" {
 		found, references, err = d.registry.findApicurio(asking, from)
@@ -210,7 +204,7 @@ func (d *Decoder) schema(ctx context.Context, from origin) *schema {
 }
 
 // compile creates the codec of a schema, with the references that it names and the given ones. On an error, the returned schema still has its name.
-func (d *Decoder) compile(ctx context.Context, name string, found sr.SubjectSchema, given ...Reference) (s *schema, err error) {
+func (d *Decoder) compile(ctx context.Context, name string, found sr.SubjectSchema, given ...codecs.Reference) (s *schema, err error) {
 	s = &schema{name: name, id: found.ID, guid: found.GUID, source: found.Schema.Schema}
 	if found.Subject != "" {
 		s.name = fmt.Sprintf("%s v%d", found.Subject, found.Version)
@@ -222,18 +216,18 @@ func (d *Decoder) compile(ctx context.Context, name string, found sr.SubjectSche
 	}
 	s.kind = found.Type
 	s.references = append(references, given...)
-	s.codec, err = newCodec(ctx, found.Schema, s.references)
+	s.Codec, err = newCodec(ctx, found.Schema, s.references)
 	return s, err
 }
 
-func newCodec(ctx context.Context, s sr.Schema, references []Reference) (codec, error) {
+func newCodec(ctx context.Context, s sr.Schema, references []codecs.Reference) (codecs.Codec, error) {
 	switch s.Type {
 	case sr.TypeAvro:
-		return newAvroCodec(s.Schema, references)
+		return avro.NewAvroCodec(s.Schema, references)
 	case sr.TypeProtobuf:
-		return newProtobufCodec(ctx, s.Schema, references)
+		return protobuf.NewProtobufCodec(ctx, s.Schema, references)
 	case sr.TypeJSON:
-		return newJSONCodec(s.Schema, references), nil
+		return jsonschema.NewJSONCodec(s.Schema, references), nil
 	}
 	return nil, fmt.Errorf("its type %s is not known", s.Type)
 }

@@ -6,9 +6,9 @@ import (
 	"fmt"
 	"slices"
 
-	"google.golang.org/protobuf/reflect/protoreflect"
-
 	"kdrill/admin/records"
+	"kdrill/admin/records/schemas/codecs"
+	"kdrill/admin/records/schemas/protobuf"
 	"kdrill/internal/background"
 )
 
@@ -156,12 +156,12 @@ func (d *Decoder) OfferOf(ctx context.Context, name string) Offer {
 	}
 
 	messages := []string{""}
-	if c, isProtobuf := s.codec.(protobufCodec); isProtobuf {
-		messages = c.writableNames(c.Messages())
+	if c, isProtobuf := s.Codec.(protobuf.ProtobufCodec); isProtobuf {
+		messages = c.WritableNames(c.Messages())
 	}
 	var offer Offer
 	for _, message := range messages {
-		t := newTemplate(s.name, s.codec, message)
+		t := newTemplate(s.name, s.Codec, message)
 		t.encoding = s.encoding(message)
 		t.Subject = SubjectRef{Name: name}
 		if len(messages) > 1 {
@@ -176,14 +176,6 @@ func (d *Decoder) OfferOf(ctx context.Context, name string) Offer {
 }
 
 // writableNames returns the messages in the order of the schema, each followed by those within it.
-func (c protobufCodec) writableNames(in protoreflect.MessageDescriptors) (names []string) {
-	for i := range in.Len() {
-		if kind := in.Get(i); !kind.IsMapEntry() {
-			names = append(append(names, string(kind.FullName())), c.writableNames(kind.Messages())...)
-		}
-	}
-	return names
-}
 
 // offerLike returns the schema of a key or value. A new one is written like an edit of it, which keeps every kind of frame.
 func (d *Decoder) offerLike(ctx context.Context, p part) Offer {
@@ -198,14 +190,14 @@ func (d *Decoder) offerLike(ctx context.Context, p part) Offer {
 		if err != nil {
 			return Offer{Unknown: err}
 		}
-		t = newTemplate(p.as.Schema, s.codec, message)
+		t = newTemplate(p.as.Schema, s.Codec, message)
 		t.encoding = s.encoding(message)
 	} else if l == nil || l.isReadOnly() {
 		return Offer{}
 	} else if l.err != nil {
 		return Offer{Unknown: l.err}
 	} else {
-		t = newTemplate(l.name, l.codec, "")
+		t = newTemplate(l.name, l.Codec, "")
 		t.encoding = l.encoding(format)
 	}
 
@@ -215,7 +207,7 @@ func (d *Decoder) offerLike(ctx context.Context, p part) Offer {
 	return Offer{Templates: []Template{t}, IsFixed: format.HasValues() && format.Schema != NoFormat}
 }
 
-func newTemplate(name string, c codec, message string) Template {
+func newTemplate(name string, c codecs.Codec, message string) Template {
 	return Template{
 		Name: name, Message: message, Unchecked: unchecked(c),
 		Example: func() []byte { return example(c, message) },

@@ -114,7 +114,7 @@ func (t *Translator) targetOf(ctx context.Context, key translation, source *sche
 
 	var target *schema
 	if same.ID > 0 {
-		target = &schema{id: same.ID, guid: same.GUID, codec: source.codec}
+		target = &schema{id: same.ID, guid: same.GUID, Codec: source.Codec}
 	}
 	if t.targets == nil {
 		t.targets = map[translation]*schema{}

@@ -14,6 +14,8 @@ import (
 	"google.golang.org/protobuf/reflect/protoreflect"
 
 	"kdrill/admin/records"
+	"kdrill/admin/records/schemas/codecs"
+	"kdrill/admin/records/schemas/protobuf"
 	"kdrill/internal/spelling"
 )
 
@@ -104,31 +106,24 @@ func (d *Decoder) noSubject(ctx context.Context, name string) error {
 
 // chooseMessage returns the full name of the message that a name means. Without a name it warns if the first message is not the only one.
 func (w *partWriter) chooseMessage(s *schema, name string, p part) (string, error) {
-	c, isProtobuf := s.codec.(protobufCodec)
+	c, isProtobuf := s.Codec.(protobuf.ProtobufCodec)
 	switch {
 	case !isProtobuf && name != "":
 		return "", fmt.Errorf("%s is only for Protobuf, not for %s: remove it", p.flag("message"), s.name)
 	case !isProtobuf:
 		return "", nil
 	case name != "":
-		kind, err := chooseMessage([]protoreflect.FileDescriptor{c.FileDescriptor}, name, p.flag("message"))
+		kind, err := protobuf.ChooseMessage([]protoreflect.FileDescriptor{c.FileDescriptor}, name, p.flag("message"))
 		if err != nil {
 			return "", fmt.Errorf("%s %w", s.name, err)
 		}
 		return string(kind.FullName()), nil
 	}
-	if all := c.topLevelNames(); len(all) > 1 {
+	if all := c.TopLevelNames(); len(all) > 1 {
 		const text = "%s has several messages, and %ss are written as the first one, %s: choose %s with %s"
-		w.warn(fmt.Sprintf(text, s.name, p.kind, all[0], alternatives(all[1:]), p.flag("message")))
+		w.warn(fmt.Sprintf(text, s.name, p.kind, all[0], codecs.Alternatives(all[1:]), p.flag("message")))
 	}
 	return "", nil
-}
-
-func (c protobufCodec) topLevelNames() (names []string) {
-	for i := range c.Messages().Len() {
-		names = append(names, string(c.Messages().Get(i).FullName()))
-	}
-	return names
 }
 
 // Encodes reports whether the text of keys and of values may be changed, and so has to fit a schema.
@@ -204,9 +199,9 @@ func (w *partWriter) encodeText(p part) error {
 	if len(bytes.TrimSpace(*p.data)) == 0 {
 		return fmt.Errorf("it is empty: write JSON that fits %s, or null with --null-marker", w.schema.name)
 	}
-	w.decoder.warnUnchecked(w.schema.name, w.schema.codec)
-	w.decoder.warnOfBytes(w.schema.codec, *p.data)
-	_, data, err := encodeTyped(w.schema.codec, w.message, *p.data, p.as.SkipsValidation)
+	w.decoder.warnUnchecked(w.schema.name, w.schema.Codec)
+	w.decoder.warnOfBytes(w.schema.Codec, *p.data)
+	_, data, err := encodeTyped(w.schema.Codec, w.message, *p.data, p.as.SkipsValidation)
 	if err != nil {
 		return fmt.Errorf("it does not fit %s: %w", strings.TrimSpace(w.schema.name+" "+w.message), err)
 	}
@@ -214,9 +209,9 @@ func (w *partWriter) encodeText(p part) error {
 }
 
 // encodeTyped encodes what a user has typed, and also returns it as JSON. If the schema is for texts, these need no quotes.
-func encodeTyped(c codec, message string, typed []byte, skipsValidation bool) (text, data []byte, err error) {
+func encodeTyped(c codecs.Codec, message string, typed []byte, skipsValidation bool) (text, data []byte, err error) {
 	encode := func(text []byte) ([]byte, error) {
-		data, err := c.encode(text, message)
+		data, err := c.Encode(text, message)
 		if err == nil && !skipsValidation {
 			err = validate(c, text)
 		}
@@ -227,7 +222,7 @@ func encodeTyped(c codec, message string, typed []byte, skipsValidation bool) (t
 		return nil, nil, errors.New("it is not UTF-8")
 	}
 	if !records.IsJSON(typed) {
-		err = syntaxError(typed)
+		err = codecs.SyntaxError(typed)
 	} else if data, err = encode(typed); err == nil {
 		return typed, data, nil
 	}
@@ -237,7 +232,7 @@ func encodeTyped(c codec, message string, typed []byte, skipsValidation bool) (t
 	if len(trimmed) > 0 && bytes.ContainsAny(trimmed[:1], `{["`) {
 		return nil, nil, err
 	}
-	text = []byte(jsonText(string(typed)))
+	text = []byte(codecs.JSONText(string(typed)))
 	data, asText := encode(text)
 	if asText == nil && skipsValidation {
 		asText = validate(c, text)

@@ -9,6 +9,9 @@ import (
 	"github.com/twmb/franz-go/pkg/sr"
 
 	"kdrill/admin/records"
+	"kdrill/admin/records/schemas/avro"
+	"kdrill/admin/records/schemas/jsonschema"
+	"kdrill/admin/records/schemas/protobuf"
 )
 
 // frame is the way in which the records of a topic name their schema. The zero value puts Confluent's id before the data.
@@ -84,14 +87,14 @@ func (l *layout) isFor(s *schema, message string) bool {
 	if own := l.registered.source; own != s.source && !equal([]byte(own), []byte(s.source)) {
 		return false
 	}
-	switch c := l.codec.(type) {
-	case messageCodec:
-		kind, _ := c.find(c.Messages(), message)
-		return kind != nil && string(kind.FullName()) == c.name
-	case avroCodec:
-		return !c.hasBytesRoot()
+	switch c := l.Codec.(type) {
+	case protobuf.MessageCodec:
+		kind, _ := c.Find(c.Messages(), message)
+		return kind != nil && string(kind.FullName()) == c.Name
+	case avro.AvroCodec:
+		return !c.HasBytesRoot()
 	}
-	_, isJSON := s.codec.(jsonCodec) // Avro's JSON encoding is not written
+	_, isJSON := s.Codec.(jsonschema.JSONCodec) // Avro's JSON encoding is not written
 	return isJSON
 }
 
@@ -105,8 +108,8 @@ func (f frame) wrap(p part, s *schema, data []byte) (err error) {
 		return p.wrap(s, data)
 	}
 
-	if _, isProtobuf := s.codec.(protobufCodec); isProtobuf {
-		_, data, err = new(sr.ConfluentHeader).DecodeIndex(data, mostNested)
+	if _, isProtobuf := s.Codec.(protobuf.ProtobufCodec); isProtobuf {
+		_, data, err = new(sr.ConfluentHeader).DecodeIndex(data, protobuf.MostNested)
 	}
 	*p.data = append(append([]byte{}, f.prefix...), data...) // an empty message is not a tombstone
 	return err

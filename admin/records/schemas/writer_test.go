@@ -17,6 +17,9 @@ import (
 	"github.com/twmb/franz-go/pkg/sr/srfake"
 
 	"kdrill/admin/records"
+	"kdrill/admin/records/schemas/avro"
+	"kdrill/admin/records/schemas/codecs"
+	"kdrill/admin/records/schemas/jsonschema"
 )
 
 const (
@@ -170,13 +173,14 @@ func TestAJSONSchemaReadsNoURLAndNoFile(t *testing.T) {
 	defer server.Close()
 	file := "file://" + writeFiles(t, map[string]string{"strict.json": strict}) + "/strict.json"
 	for _, schema := range []string{`{"$ref":"` + server.URL + `/a.json"}`, `{"$ref":"` + file + `"}`, `{"$schema":"` + server.URL + `"}`} {
-		if err := unchecked(newJSONCodec(schema, nil)); err == nil || requests.Load() > 0 {
+		if err := unchecked(jsonschema.NewJSONCodec(schema, nil)); err == nil || requests.Load() > 0 {
 			t.Errorf("%s: got %v after %d requests", schema, err, requests.Load())
 		}
 	}
 
 	for _, name := range []string{"parts/strict.json", server.URL + "/parts/strict.json"} {
-		c := newJSONCodec(`{"$id":"`+server.URL+`/order.json","allOf":[{"$ref":"parts/strict.json"}]}`, []Reference{{name, strict}})
+		c := jsonschema.NewJSONCodec(`{"$id":"`+server.URL+`/order.json","allOf":[{"$ref":"parts/strict.json"}]}`,
+			[]codecs.Reference{{Name: name, Text: strict}})
 		if err := validate(c, []byte(`{}`)); err == nil || requests.Load() > 0 {
 			t.Errorf("the reference %s: got %v, %v after %d requests", name, err, unchecked(c), requests.Load())
 		}
@@ -188,34 +192,8 @@ func TestAJSONSchemaCannotTakeForever(t *testing.T) {
 	for i := 1; i < 60; i++ {
 		definitions += fmt.Sprintf(`,"d%d":{"allOf":[{"$ref":"#/definitions/d%d"},{"$ref":"#/definitions/d%[2]d"}]}`, i, i-1)
 	}
-	if unchecked(newJSONCodec(`{"definitions":{`+definitions+`},"properties":{"a":{"$ref":"#/definitions/d59"}}}`, nil)) == nil {
+	if unchecked(jsonschema.NewJSONCodec(`{"definitions":{`+definitions+`},"properties":{"a":{"$ref":"#/definitions/d59"}}}`, nil)) == nil {
 		t.Error("a schema with 2^59 steps would be used")
-	}
-}
-
-func TestTwinsOfAUnionAreMarked(t *testing.T) {
-	c, err := newAvroCodec(record(`{"name":"state","type":[{"type":"enum","name":"Shop","symbols":["OPEN","SOLD"]},
-		{"type":"enum","name":"Door","symbols":["OPEN"]}]},
-		{"name":"event","type":[{"type":"record","name":"On","fields":[]},{"type":"record","name":"a.Off","fields":[]}]}`), nil)
-	if err != nil {
-		t.Fatal(err)
-	}
-	for data, want := range map[string]string{
-		"\x00\x02\x00": `{"event":{"@type":"On"},"state":"SOLD"}`,
-		"\x02\x00\x02": `{"event":{"@type":"a.Off"},"state":"OPEN","state@type":"Door"}`,
-	} {
-		text, _, _ := c.decode([]byte(data))
-		if again, err := c.encode(text, ""); string(text) != want || string(again) != data {
-			t.Errorf("%q is shown as %s, want %s; it is written as %q, %v", data, text, want, again, err)
-		}
-	}
-	const shown = `{"state":"SOLD","event":{"@type":"On"}}`
-	if got := c.root.Show([]byte(`{"event":{"@type":"On"},"state":"SOLD"}`)); string(got) != shown {
-		t.Errorf("got %s, want %s", got, shown)
-	}
-	_, err = c.encode([]byte(`{"event":{"@type":"Of"},"state":"SOLD"}`), "")
-	if err == nil || err.Error() != "event.@type must be On or a.Off" {
-		t.Errorf("got %v", err)
 	}
 }
 
@@ -279,5 +257,29 @@ func TestACopyOnlyRefusesAnEditThatBreaksAValidValue(t *testing.T) {
 	}
 	if err := edit(encode, `{"n":1}`); err == nil || !strings.Contains(err.Error(), "--skip-validation") {
 		t.Errorf("got %v, want a refusal with the flag", err)
+	}
+}
+
+func TestBytesInAvrosJSONEncoding(t *testing.T) {
+	for _, tt := range []struct {
+		schema, text, want string
+		warns              bool
+	}{
+		{`["null","bytes"]`, `{"bytes":"\u00ff\u0001"}`, "\x02\x04\xff\x01", false},
+		{`{"type":"fixed","name":"F","size":2}`, `"ÿé"`, "\xff\xe9", false},
+		{`{"type":"fixed","name":"F","size":2}`, `"é"`, "é", false},
+		{`["null",{"type":"bytes","logicalType":"decimal","precision":4,"scale":2}]`, `{"bytes":"\u0004Ò"}`, "\x02\x04\x04\xd2", false},
+		{`["null","bytes"]`, `"é"`, "\x02\x04é", true},
+		{`["string","bytes"]`, `"é"`, "\x00\x04é", false},
+	} {
+		c, err := avro.NewAvroCodec(tt.schema, nil)
+		if err != nil {
+			t.Fatal(err)
+		}
+		warns := false
+		(&Decoder{Warn: func(string) { warns = true }}).warnOfBytes(c, []byte(tt.text))
+		if got, err := c.Encode([]byte(tt.text), ""); string(got) != tt.want || warns != tt.warns {
+			t.Errorf("got %x, %v, a warning: %v; want %+v", got, err, warns, tt)
+		}
 	}
 }

@@ -12,7 +12,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/sr"
 
-	"kdrill/admin/records/schemas"
+	"kdrill/admin/records/schemas/codecs"
 )
 
 // avroType is a type in an Avro schema. All uses of a named type share one value.
@@ -64,7 +64,7 @@ type avroParser struct {
 	fields   []*avroField
 }
 
-func (s *Schema) parseAvro(ctx context.Context, references []schemas.Reference) error {
+func (s *Schema) parseAvro(ctx context.Context, references []codecs.Reference) error {
 	imported, err := s.readAvro(ctx, references)
 	if err == nil && s.Invalid == nil {
 		s.rewriteAvro(ctx, references, imported)
@@ -73,10 +73,10 @@ func (s *Schema) parseAvro(ctx context.Context, references []schemas.Reference) 
 }
 
 // readAvro builds the model of the text, and returns the named types that its references define.
-func (s *Schema) readAvro(ctx context.Context, references []schemas.Reference) (map[*avroType]bool, error) {
+func (s *Schema) readAvro(ctx context.Context, references []codecs.Reference) (map[*avroType]bool, error) {
 	p := avroParser{work: &budget{ctx: ctx}, named: map[string]*avroType{}}
 	imported := map[*avroType]bool{}
-	for i, file := range append(slices.Clip(references), schemas.Reference{Text: s.Text}) {
+	for i, file := range append(slices.Clip(references), codecs.Reference{Text: s.Text}) {
 		tree, compacted, err := decode(file.Text, sr.TypeAvro)
 		if err := cmp.Or(err, ctx.Err()); err != nil {
 			return nil, err

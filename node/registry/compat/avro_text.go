@@ -6,12 +6,12 @@ import (
 	"encoding/json"
 	"slices"
 
-	"kdrill/admin/records/schemas"
+	"kdrill/admin/records/schemas/codecs"
 )
 
 // rewriteAvro replaces the text of a valid schema with the one that Java prints, because Confluent's registry returns that.
 // The text stays if Java's has another meaning, as for an alias without a namespace.
-func (s *Schema) rewriteAvro(ctx context.Context, references []schemas.Reference, imported map[*avroType]bool) {
+func (s *Schema) rewriteAvro(ctx context.Context, references []codecs.Reference, imported map[*avroType]bool) {
 	w := avroWriter{known: imported}
 	var text textWriter
 	text.write(w.describe(s.avro, ""))

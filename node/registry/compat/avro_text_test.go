@@ -6,11 +6,11 @@ import (
 
 	"github.com/twmb/franz-go/pkg/sr"
 
-	"kdrill/admin/records/schemas"
+	"kdrill/admin/records/schemas/codecs"
 )
 
 func TestAvroTextIsJavas(t *testing.T) {
-	money := schemas.Reference{Text: `{"type":"fixed","name":"shop.Money","size":8}`}
+	money := codecs.Reference{Text: `{"type":"fixed","name":"shop.Money","size":8}`}
 	for _, c := range []struct{ name, sent, want string }{
 		{"primitive", `{"type": "string"}`, `"string"`},
 		{"logical type", `{"logicalType":"date","type":"int"}`, `{"type":"int","logicalType":"date"}`},

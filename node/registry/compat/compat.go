@@ -17,6 +17,7 @@ import (
 	"google.golang.org/protobuf/reflect/protoreflect"
 
 	"kdrill/admin/records/schemas"
+	"kdrill/admin/records/schemas/codecs"
 )
 
 // Schema is a parsed schema. It is immutable.
@@ -33,11 +34,11 @@ type Schema struct {
 	proto protoreflect.FileDescriptor
 	json  *jsonSchema
 
-	references []schemas.Reference
+	references []codecs.Reference
 }
 
 // Parse parses a schema. Each reference must follow those that it refers to.
-func Parse(ctx context.Context, kind sr.SchemaType, text string, references []schemas.Reference) (*Schema, error) {
+func Parse(ctx context.Context, kind sr.SchemaType, text string, references []codecs.Reference) (*Schema, error) {
 	s := &Schema{Type: kind, Text: text, references: references}
 	var err error
 	switch kind {

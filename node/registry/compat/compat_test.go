@@ -8,10 +8,10 @@ import (
 
 	"github.com/twmb/franz-go/pkg/sr"
 
-	"kdrill/admin/records/schemas"
+	"kdrill/admin/records/schemas/codecs"
 )
 
-func parse(t *testing.T, kind sr.SchemaType, text string, references ...schemas.Reference) *Schema {
+func parse(t *testing.T, kind sr.SchemaType, text string, references ...codecs.Reference) *Schema {
 	t.Helper()
 	s, err := Parse(t.Context(), kind, text, references)
 	if err != nil {
@@ -210,7 +210,7 @@ func TestChangesInReferencesCount(t *testing.T) {
 		{sr.TypeJSON, `{"items":{"$ref":"l.json"}}`, "l.json", `{"type":"%s"}`, "integer"},
 	} {
 		with := func(kind string) *Schema {
-			return parse(t, c.kind, c.text, schemas.Reference{Name: c.name, Text: fmt.Sprintf(c.used, kind)})
+			return parse(t, c.kind, c.text, codecs.Reference{Name: c.name, Text: fmt.Sprintf(c.used, kind)})
 		}
 		same := Problems(t.Context(), with(c.a), with(c.a))
 		other := Problems(t.Context(), with("string"), with(c.a))

@@ -9,7 +9,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/sr"
 
-	"kdrill/admin/records/schemas"
+	"kdrill/admin/records/schemas/codecs"
 )
 
 // The drafts of JSON Schema that are read in different ways.
@@ -50,7 +50,7 @@ type jsonRef struct {
 	from   *object
 }
 
-func (s *Schema) parseJSON(ctx context.Context, references []schemas.Reference) error {
+func (s *Schema) parseJSON(ctx context.Context, references []codecs.Reference) error {
 	root, compacted, err := decode(s.Text, sr.TypeJSON)
 	if err != nil {
 		return err

@@ -15,20 +15,21 @@ import (
 	"google.golang.org/protobuf/reflect/protoreflect"
 	"google.golang.org/protobuf/types/descriptorpb"
 
-	"kdrill/admin/records/schemas"
+	"kdrill/admin/records/schemas/codecs"
+	"kdrill/admin/records/schemas/protobuf"
 )
 
-func (s *Schema) parseProtobuf(ctx context.Context, references []schemas.Reference) (err error) {
+func (s *Schema) parseProtobuf(ctx context.Context, references []codecs.Reference) (err error) {
 	if nesting(s.Text) > mostDepth {
 		return errTooDeep
 	}
-	s.proto, err = schemas.CompileProto(ctx, s.Text, references)
+	s.proto, err = protobuf.CompileProto(ctx, s.Text, references)
 	if err != nil {
 		return err
 	}
 	var form protobufForm
 	form.addFile(protodesc.ToFileDescriptorProto(s.proto))
-	_, s.Identity.descriptor = schemas.DecodeDescriptor(s.Text)
+	_, s.Identity.descriptor = protobuf.DecodeDescriptor(s.Text)
 	if !s.Identity.descriptor {
 		form.options = customOptions(s.Text)
 	}
@@ -198,7 +199,7 @@ func declaredName(node ast.Node) string {
 
 // outlineProtobuf hashes the package, the top-level messages and the names of their fields.
 func outlineProtobuf(text string) Digest {
-	file, isDescriptor := schemas.DecodeDescriptor(text)
+	file, isDescriptor := protobuf.DecodeDescriptor(text)
 	if !isDescriptor {
 		errs := reporter.NewHandler(nil)
 		tree, err := parser.Parse("", strings.NewReader(text), errs)

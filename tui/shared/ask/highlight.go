@@ -8,7 +8,7 @@ import (
 	"strconv"
 	"strings"
 
-	"kdrill/admin/records/schemas"
+	"kdrill/admin/records/schemas/codecs"
 	"kdrill/themes"
 )
 
@@ -30,7 +30,7 @@ func highlightJSON(text string, err error) []themes.Role {
 	}
 	h := highlighter{in: json.NewDecoder(strings.NewReader(text)), text: text, roles: make([]themes.Role, len(text))}
 	h.in.UseNumber()
-	if misfit, ok := errors.AsType[*schemas.Misfit](err); ok {
+	if misfit, ok := errors.AsType[*codecs.Misfit](err); ok {
 		h.wrong = misfit.Path
 	}
 	h.value(nil)
