@@ -13,7 +13,7 @@ import (
 
 	"kdrill/admin"
 	"kdrill/admin/kclient"
-	"kdrill/admin/observe"
+	"kdrill/admin/observe/discovery"
 	"kdrill/admin/operate"
 	"kdrill/admin/records"
 	"kdrill/admin/records/recordio"
@@ -55,7 +55,7 @@ func (x *exam) coordinators(ctx context.Context) (answers bool) {
 func (x *exam) checkChroot(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(ctx, x.patience)
 	defer cancel()
-	if brokers, err := observe.Registered(ctx, x.cfg); err != nil || len(brokers) > 0 {
+	if brokers, err := discovery.Registered(ctx, x.cfg); err != nil || len(brokers) > 0 {
 		return
 	}
 	_, chroot := ensemble.Servers(x.cfg.ZooKeeper)

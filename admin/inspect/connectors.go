@@ -13,6 +13,7 @@ import (
 	"kdrill/admin/kclient/connect"
 	"kdrill/admin/listing"
 	"kdrill/admin/observe"
+	"kdrill/admin/observe/connectors"
 	"kdrill/internal/human"
 	"kdrill/internal/plain"
 	"kdrill/internal/tabular"
@@ -37,11 +38,11 @@ type Connector struct {
 
 // Read implements Page.
 func (p Connectors) Read(ctx context.Context, c *kclient.Client) (*List, error) {
-	query := observe.ConnectQuery{Only: p.Only, Cluster: p.Cluster}
+	query := connectors.ConnectQuery{Only: p.Only, Cluster: p.Cluster}
 	if p.Cluster != nil {
 		query.Before = p.Cluster.Survey.Connect
 	}
-	r, err := observe.ReadConnectors(ctx, c, query)
+	r, err := connectors.ReadConnectors(ctx, c, observe.Once, query)
 	if err != nil {
 		return nil, err
 	}

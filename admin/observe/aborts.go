@@ -7,6 +7,7 @@ import (
 
 	"kdrill/admin"
 	"kdrill/admin/kclient"
+	"kdrill/admin/observe/connectors"
 	"kdrill/admin/observe/history"
 	"kdrill/admin/observe/survey"
 	"kdrill/internal/background"
@@ -18,7 +19,7 @@ func takeSurvey(ctx context.Context, c *kclient.Client, s *admin.Snapshot, befor
 	var connect admin.Connect
 	var parts background.Group
 	parts.Go(func() { next = survey.Take(ctx, c, s, before) })
-	parts.Go(func() { connect = surveyConnectors(ctx, c, s, before.Connect) })
+	parts.Go(func() { connect = connectors.SurveyConnectors(ctx, c, Once, s, before.Connect) })
 	parts.Wait()
 
 	next.Connect = connect

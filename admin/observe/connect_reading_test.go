@@ -13,6 +13,7 @@ import (
 	"kdrill/admin"
 	"kdrill/admin/interests"
 	"kdrill/admin/kclient"
+	"kdrill/admin/observe/connectors"
 )
 
 // serveSink starts a worker with the sink s3 of the group billing. Its task is on the next of some workers in each list.
@@ -61,7 +62,7 @@ func TestAMissingTaskIsConfirmedByASecondReading(t *testing.T) {
 			}
 			defer client.Close()
 
-			r, err := ReadConnectors(t.Context(), client, ConnectQuery{Before: c.before})
+			r, err := connectors.ReadConnectors(t.Context(), client, Once, connectors.ConnectQuery{Before: c.before})
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -69,21 +70,6 @@ func TestAMissingTaskIsConfirmedByASecondReading(t *testing.T) {
 				t.Errorf("%s with a lag of %d after %d lists, want %s after %d", got, got.Lag, lists.Load(), c.want, c.lists)
 			}
 		})
-	}
-}
-
-func TestTheLastConnectorsAreKeptForATime(t *testing.T) {
-	url, _ := serveSink(t)
-	client, err := kclient.Open(kclient.Config{Connect: url})
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer client.Close()
-	for age, want := range map[time.Duration]int{connectorsKept - time.Minute: 1, connectorsKept: 0} {
-		before := admin.Connect{ReadAt: time.Now().Add(-age), Connectors: []admin.Connector{{Name: "s3"}}}
-		if got := surveyConnectors(t.Context(), client, nil, before); len(got.Connectors) != want || got.Error == "" || got.IsMixed {
-			t.Errorf("after %s: %+v, want an error and %d connectors", age, got, want)
-		}
 	}
 }
 
@@ -122,12 +108,5 @@ func TestConnectorsAreReadBetweenSurveysOnlyIfNeeded(t *testing.T) {
 		if got := o.busy[askConnectors]; got != want {
 			t.Errorf("%s: they are read: %t, want %t", facts, got, want)
 		}
-	}
-}
-
-func TestOnlySinksHaveGroupsToRead(t *testing.T) {
-	r := ConnectReading{Connect: admin.Connect{Connectors: []admin.Connector{{Name: "jdbc"}, {Name: "s3", Group: "connect-s3"}}}}
-	if got := r.sinkGroups(func(*admin.Connector) bool { return true }); len(got) != 1 || got[0] != "connect-s3" {
-		t.Errorf("got %q", got)
 	}
 }

@@ -11,6 +11,7 @@ import (
 	"kdrill/admin/diff"
 	"kdrill/admin/findings"
 	"kdrill/admin/kclient"
+	"kdrill/admin/observe/groupoffsets"
 	"kdrill/admin/predict"
 )
 
@@ -65,7 +66,7 @@ func (d *day) play(seconds int, step func(*day)) {
 func (d *day) read() {
 	w := d.w
 	g := admin.Group{ID: "billing", Type: admin.Classic, State: "Empty", IsStandalone: d.isStandalone}
-	offsets := commits{offsets: map[admin.TopicPartition]int64{}}
+	offsets := groupoffsets.Commits{Offsets: map[admin.TopicPartition]int64{}}
 	for i, id := range slices.Sorted(slices.Values(d.members)) {
 		client, _, _ := strings.Cut(id, ":")
 		g.State, g.Members = "Stable", append(g.Members, admin.Member{ID: id, ClientID: client})
@@ -75,10 +76,10 @@ func (d *day) read() {
 	}
 	for i, offset := range d.committed {
 		if offset >= 0 {
-			offsets.offsets[admin.TopicPartition{Topic: "orders", Partition: int32(i)}] = offset
+			offsets.Offsets[admin.TopicPartition{Topic: "orders", Partition: int32(i)}] = offset
 		}
 	}
-	g.Partitions = lagOf(offsets, g.Members)
+	g.Partitions = groupoffsets.LagOf(offsets, g.Members)
 	w.groupHistory.Apply(1, []admin.Group{g}, true, d.now)
 	for i := range int32(3) {
 		w.applyOffset("orders", i, latest, d.end[i], d.now)

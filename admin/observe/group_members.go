@@ -15,6 +15,7 @@ import (
 
 	"kdrill/admin"
 	"kdrill/admin/kclient"
+	"kdrill/admin/observe/groupoffsets"
 )
 
 // describedGroup is a group from the answer to one of the requests, or the error.
@@ -84,22 +85,22 @@ func describeType(ctx context.Context, c *kclient.Client, addr, kind string, nam
 }
 
 // addOffsets adds the committed offsets of groups.
-func addOffsets(ctx context.Context, c *kclient.Client, addr string, groups []admin.Group, filter commitFilter) error {
-	only := namedPartitions{}
+func addOffsets(ctx context.Context, c *kclient.Client, addr string, groups []admin.Group, filter groupoffsets.CommitFilter) error {
+	only := groupoffsets.NamedPartitions{}
 	var readers, sharers []string
 	for _, g := range groups {
 		if g.Type == admin.Share {
 			sharers = append(sharers, g.ID)
 		} else {
 			readers = append(readers, g.ID)
-			only[g.ID] = filter.partitionsOf(&g)
+			only[g.ID] = filter.PartitionsOf(&g)
 		}
 	}
-	committed, err := fetchCommits(ctx, c, addr, readers, only)
+	committed, err := groupoffsets.FetchCommits(ctx, c, addr, readers, only)
 	if err != nil {
 		return err
 	}
-	shared, err := fetchShareOffsets(ctx, c, addr, sharers)
+	shared, err := groupoffsets.FetchShareOffsets(ctx, c, addr, sharers)
 	if err != nil {
 		return err
 	}
@@ -109,11 +110,11 @@ func addOffsets(ctx context.Context, c *kclient.Client, addr string, groups []ad
 		if g.Type == admin.Share {
 			offsets = shared[g.ID]
 		}
-		filter.note(g, offsets, only[g.ID] == nil)
-		if offsets.err != nil {
-			g.Error = "committed offsets: " + kclient.Plain(offsets.err)
+		filter.Note(g, offsets, only[g.ID] == nil)
+		if offsets.Err != nil {
+			g.Error = "committed offsets: " + kclient.Plain(offsets.Err)
 		} else {
-			g.Partitions = lagOf(offsets, g.Members)
+			g.Partitions = groupoffsets.LagOf(offsets, g.Members)
 		}
 	}
 	return nil

@@ -9,6 +9,7 @@ import (
 	"kdrill/admin/health"
 	"kdrill/admin/interests"
 	"kdrill/admin/kclient"
+	"kdrill/admin/observe/connectors"
 )
 
 // Judge adds findings to the snapshots. The observer then reads all groups, offsets and sizes every few seconds, whatever
@@ -143,7 +144,7 @@ func readAndJudge(
 	if interest.AllOffsets {
 		failed.attempt("the survey", func() { s.Survey = takeSurvey(ctx, c, s, lastSurvey) })
 	} else if interest.Group != "" {
-		failed.attempt("the connectors", func() { s.Survey.Connect = surveyConnectors(ctx, c, s, lastSurvey.Connect) })
+		failed.attempt("the connectors", func() { s.Survey.Connect = connectors.SurveyConnectors(ctx, c, Once, s, lastSurvey.Connect) })
 	}
 	s.FailedReads = c.FailedReads() // now with those of the survey
 	s.Bugs = failed.lines(s.At)

@@ -11,6 +11,8 @@ import (
 	"kdrill/admin/diff"
 	"kdrill/admin/interests"
 	"kdrill/admin/kclient"
+	"kdrill/admin/observe/groupoffsets"
+	"kdrill/admin/observe/metrics"
 	"kdrill/admin/zookeeper/ensemble"
 	"kdrill/admin/zookeeper/watch"
 	"kdrill/internal/background"
@@ -177,7 +179,7 @@ func (o *Observer) observe(ctx context.Context, client *kclient.Client, failed f
 		Observer: o, client: client, prober: o.cfg.Prober(), world: newWorld(o.cfg), failures: failed,
 		answers: make(chan func(*world), 64), busy: map[string]bool{}, due: map[string]time.Time{},
 	}
-	run.metrics = newMetricsReader(o.cfg)
+	run.metrics = metrics.NewMetricsReader(o.cfg)
 	run.world.groupHistory.Former.DeletedByKdrill = client.DeletedGroups
 	run.world.groupHistory.ResetByKdrill = client.ResetTimes
 	run.started = time.Now()
@@ -211,7 +213,7 @@ type observation struct {
 	client  *kclient.Client
 	prober  *ensemble.Prober
 	watcher *watch.Watcher // nil without ZooKeeper
-	metrics *metricsReader
+	metrics *metrics.MetricsReader
 	world   *world
 	tasks   background.Tasks
 	answers chan func(*world)
@@ -226,7 +228,7 @@ type observation struct {
 	topics rare // schedule for reading all topics
 	quiet  quietState
 
-	commitScopes commitScopes
+	commitScopes groupoffsets.CommitScopes
 
 	started     time.Time
 	awakeAt     time.Time

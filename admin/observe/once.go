@@ -12,6 +12,7 @@ import (
 	"kdrill/admin"
 	"kdrill/admin/interests"
 	"kdrill/admin/kclient"
+	"kdrill/admin/observe/metrics"
 	"kdrill/internal/background"
 )
 
@@ -48,7 +49,7 @@ func once(ctx context.Context, c *kclient.Client, interest interests.Interest, m
 	wanted := look.world.offsetsWanted(interest, nil)
 	zooKeeperNodes := slices.Clone(look.world.quorum.coordinators) // before readQuorum puts the KRaft controllers there
 	if urls := look.world.metricsURLs(interest.Group, c.Config().Metrics); len(urls) > 0 {
-		look.ask(func() { readInFlight(ctx, newMetricsReader(c.Config()), interest.Group, urls, look.post) })
+		look.ask(func() { readInFlight(ctx, metrics.NewMetricsReader(c.Config()), interest.Group, urls, look.post) })
 	}
 	look.ask(func() {
 		readMode(ctx, c, look.post)

@@ -11,6 +11,7 @@ import (
 	"kdrill/admin"
 	"kdrill/admin/interests"
 	"kdrill/admin/kclient"
+	"kdrill/admin/observe/groupoffsets"
 )
 
 func TestWhichGroupsNeedTheirCommitsRead(t *testing.T) {
@@ -56,7 +57,7 @@ func TestAGroupIsStandaloneIfNoMemberHasEverJoined(t *testing.T) {
 }
 
 func TestThePartitionsOfAClosedStaticMemberAreMarked(t *testing.T) {
-	rows := lagOf(commits{}, []admin.Member{
+	rows := groupoffsets.LagOf(groupoffsets.Commits{}, []admin.Member{
 		{ID: "away", Epoch: -2, Assigned: map[string][]int32{"orders": {0}}},
 		{ID: "present", Epoch: 4, Assigned: map[string][]int32{"orders": {1}}},
 	})

@@ -14,6 +14,7 @@ import (
 	"kdrill/admin"
 	"kdrill/admin/interests"
 	"kdrill/admin/kclient"
+	"kdrill/admin/observe/metrics"
 	"kdrill/admin/security"
 	"kdrill/internal/background"
 )
@@ -158,7 +159,7 @@ func (o *observation) askDetails(ctx context.Context) {
 	o.failures.attempt("the connectors", func() { o.askConnectors(ctx, interest, now) })
 	if urls := o.world.metricsURLs(interest.Group, o.cfg.Metrics); len(urls) == 0 {
 		o.world.groupHistory.InFlight = nil // it would be outdated when it is shown again
-	} else if o.isDue(askInFlight, inFlightEvery, now) {
+	} else if o.isDue(askInFlight, metrics.InFlightEvery, now) {
 		o.start(ctx, askInFlight, func(ctx context.Context, post func(func(*world))) {
 			readInFlight(ctx, o.metrics, interest.Group, urls, post)
 		})
@@ -262,7 +263,7 @@ func (o *observation) metadata(ctx context.Context, now time.Time) {
 		if now.Sub(o.started) > backgroundEvery { // the user may have repaired what the recording shows
 			o.world.trusted = time.Time{}
 		}
-		o.commitScopes.forgetUntil(now)
+		o.commitScopes.ForgetUntil(now)
 		o.topics = rare{}
 		o.connectorsDemandedAt = now
 		delete(o.due, askGroups)
@@ -374,7 +375,7 @@ func (o *observation) explain(ctx context.Context, err error) {
 func roundKey(broker int32) string { return strconv.Itoa(int(broker)) }
 
 func (o *observation) startRound(ctx context.Context, r round) {
-	r.commits = o.commitScopes.filterFor(o.last)
+	r.commits = o.commitScopes.FilterFor(o.last)
 	o.start(ctx, roundKey(r.broker), func(ctx context.Context, post func(func(*world))) { r.run(ctx, o.client, post) })
 }
 

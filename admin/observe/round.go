@@ -16,6 +16,7 @@ import (
 	"kdrill/admin"
 	"kdrill/admin/kclient"
 	"kdrill/admin/kclient/listoffsets"
+	"kdrill/admin/observe/groupoffsets"
 	"kdrill/admin/observe/history"
 	"kdrill/admin/security"
 	"kdrill/internal/route"
@@ -33,7 +34,7 @@ type round struct {
 	sizes   history.PartitionList // read the sizes of these partitions only
 	groups  bool
 	group   string // read only this group
-	commits commitFilter
+	commits groupoffsets.CommitFilter
 
 	hasAllEnds bool // offsets has all partitions that the broker leads, in one request
 }

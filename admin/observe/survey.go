@@ -6,6 +6,8 @@ import (
 	"time"
 
 	"kdrill/admin"
+	"kdrill/admin/interests"
+	"kdrill/admin/observe/connectors"
 	"kdrill/admin/observe/history"
 	"kdrill/admin/observe/survey"
 )
@@ -56,4 +58,24 @@ func (w *world) currentSurvey(now time.Time) admin.Survey {
 		return admin.Survey{}
 	}
 	return last
+}
+
+const askConnectors = "connectors"
+
+const connectorsEvery = 10 * time.Second
+
+func (o *observation) askConnectors(ctx context.Context, interest interests.Interest, now time.Time) {
+	s, before := o.last, o.world.survey.Connect
+	if s == nil || s.Problem != "" || before.At.IsZero() || o.busy[askSurvey] || o.busy[askConnectors] {
+		return
+	}
+	isDemanded := o.connectorsDemandedAt.After(before.At)
+	isDue := now.Sub(before.At) >= connectorsEvery && (interest.Connectors || !s.IsConnectCalm())
+	if !isDemanded && !isDue {
+		return
+	}
+	o.start(ctx, askConnectors, func(ctx context.Context, post func(func(*world))) {
+		next := connectors.SurveyConnectors(ctx, o.client, Once, s, before)
+		post(func(w *world) { w.survey.Connect = next })
+	})
 }

@@ -9,6 +9,7 @@ import (
 
 	"kdrill/admin"
 	"kdrill/admin/kclient"
+	"kdrill/admin/observe/groupoffsets"
 )
 
 // Some services, such as Event Hubs, do not list idle groups. So a group is only missing if it has no offsets either.
@@ -80,13 +81,13 @@ func readUnlisted(ctx context.Context, c *kclient.Client, broker int32, names []
 }
 
 func readSomeUnlisted(ctx context.Context, c *kclient.Client, broker int32, names []string, post func(func(*world))) error {
-	committed, err := fetchCommits(ctx, c, c.Addr(broker), names, nil)
+	committed, err := groupoffsets.FetchCommits(ctx, c, c.Addr(broker), names, nil)
 	if err != nil {
 		return err
 	}
 	var existing []kmsg.ListGroupsResponseGroup
 	for _, name := range names {
-		if found := committed[name]; found.err == nil && len(found.offsets) > 0 {
+		if found := committed[name]; found.Err == nil && len(found.Offsets) > 0 {
 			existing = append(existing, kmsg.ListGroupsResponseGroup{Group: name})
 		}
 	}
@@ -98,7 +99,7 @@ func readSomeUnlisted(ctx context.Context, c *kclient.Client, broker int32, name
 		if !slices.ContainsFunc(groups, func(g admin.Group) bool { return g.ID == idle.Group }) {
 			groups = append(groups, admin.Group{
 				ID: idle.Group, Type: admin.Classic, State: "Empty", Coordinator: broker, Lag: -1, PerSecond: -1,
-				Partitions: lagOf(committed[idle.Group], nil),
+				Partitions: groupoffsets.LagOf(committed[idle.Group], nil),
 			})
 		}
 	}

@@ -20,6 +20,7 @@ import (
 	"kdrill/admin/health"
 	"kdrill/admin/interests"
 	"kdrill/admin/kclient"
+	"kdrill/admin/observe/discovery"
 	"kdrill/internal/layout"
 	"kdrill/internal/testkit/freeport"
 	"kdrill/internal/testkit/parallel"
@@ -275,7 +276,8 @@ func TestZooKeeperAloneIsObserved(t *testing.T) {
 	}
 	write(t, conn, layout.Broker(1), layout.Encode(registration), zk.FlagEphemeral)
 	await(t, o, "a broker that registers", func(s *admin.Snapshot) bool { return !s.Bare && len(s.Brokers) == 1 && s.Brokers[0].Registered })
-	if found, err := Registered(t.Context(), kclient.Config{ZooKeeper: address}); err != nil || !slices.Equal(found, []string{"h:9092"}) {
+	if found, err := discovery.Registered(t.Context(), kclient.Config{ZooKeeper: address}); err != nil ||
+		!slices.Equal(found, []string{"h:9092"}) {
 		t.Errorf("%v, %v", found, err)
 	}
 	secure := filepath.Join(t.TempDir(), "client.properties")
@@ -283,7 +285,8 @@ func TestZooKeeperAloneIsObserved(t *testing.T) {
 	if err := os.WriteFile(secure, []byte(properties), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	if found, err := Registered(t.Context(), kclient.Config{ZooKeeper: address, Properties: secure}); err != nil || !slices.Equal(found, []string{"h:9093"}) {
+	if found, err := discovery.Registered(t.Context(), kclient.Config{ZooKeeper: address, Properties: secure}); err != nil ||
+		!slices.Equal(found, []string{"h:9093"}) {
 		t.Errorf("%v, %v", found, err)
 	}
 }

@@ -15,7 +15,7 @@ import (
 	"kdrill/admin/doctor"
 	"kdrill/admin/inspect"
 	"kdrill/admin/kclient"
-	"kdrill/admin/observe"
+	"kdrill/admin/observe/discovery"
 	"kdrill/admin/records/schemas"
 	"kdrill/admin/security"
 	"kdrill/admin/zookeeper/ensemble"
@@ -200,7 +200,7 @@ func foreignConfig(ctx context.Context, a *App, cfg kclient.Config) (_ kclient.C
 	if len(cfg.Bootstrap) == 0 {
 		looking, cancel := context.WithTimeout(ctx, zookeeperPatience)
 		defer cancel()
-		if cfg.Bootstrap, err = observe.Registered(looking, cfg); err != nil {
+		if cfg.Bootstrap, err = discovery.Registered(looking, cfg); err != nil {
 			return cfg, UnregisteredError{err}
 		}
 	}

@@ -1,4 +1,5 @@
-package observe
+// Package metrics reads the records in flight of share groups from the Prometheus metrics of brokers.
+package metrics
 
 import (
 	"context"
@@ -36,20 +37,20 @@ type scrapedRecords struct {
 }
 
 // metricsReader rations scrapes. One goroutine uses it at a time.
-type metricsReader struct {
+type MetricsReader struct {
 	cfg  kclient.Config
 	last map[string]*memo.Memo[lastScrape] // by URL
 }
 
-func newMetricsReader(cfg kclient.Config) *metricsReader {
-	return &metricsReader{cfg: cfg, last: map[string]*memo.Memo[lastScrape]{}}
+func NewMetricsReader(cfg kclient.Config) *MetricsReader {
+	return &MetricsReader{cfg: cfg, last: map[string]*memo.Memo[lastScrape]{}}
 }
 
 // read scrapes a URL if that is due, and otherwise returns the last result.
-func (r *metricsReader) read(ctx context.Context, url string) (history.InFlight, error) {
+func (r *MetricsReader) Read(ctx context.Context, url string) (history.InFlight, error) {
 	timeout := scrapeTimeout
 	if r.cfg.Local {
-		timeout = inFlightEvery
+		timeout = InFlightEvery
 	}
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()

@@ -1,4 +1,5 @@
-package observe
+// Package connectors reads the connectors of Kafka Connect, and compares the tasks of sinks with their groups.
+package connectors
 
 import (
 	"cmp"
@@ -39,6 +40,9 @@ type ConnectReading struct {
 	kafkaClusterID string // of the workers
 }
 
+// ClusterReader reads the parts of a cluster that an interest names.
+type ClusterReader func(context.Context, *kclient.Client, interests.Interest) (*admin.Snapshot, error)
+
 // ConnectQuery selects what [ReadConnectors] reads.
 type ConnectQuery struct {
 	Only    string          // one connector; empty for all
@@ -48,13 +52,13 @@ type ConnectQuery struct {
 }
 
 // ReadConnectors reads the connectors. If a running task is newly missing from its group, it reads both again after a few seconds.
-func ReadConnectors(ctx context.Context, c *kclient.Client, q ConnectQuery) (ConnectReading, error) {
+func ReadConnectors(ctx context.Context, c *kclient.Client, read ClusterReader, q ConnectQuery) (ConnectReading, error) {
 	first, err := q.readWorkers(ctx, c)
 	if err != nil {
 		return first, err
 	}
 	if first.Cluster == nil {
-		first.Cluster, first.Unread = readSinkGroups(ctx, c, first.sinkGroups(func(*admin.Connector) bool { return true }))
+		first.Cluster, first.Unread = readSinkGroups(ctx, c, read, first.sinkGroups(func(*admin.Connector) bool { return true }))
 	}
 	first.placeGroups()
 
@@ -65,7 +69,7 @@ func ReadConnectors(ctx context.Context, c *kclient.Client, q ConnectQuery) (Con
 	}
 
 	// The groups come first: a task that has left by then no longer counts as RUNNING afterwards.
-	groups, unread := readSinkGroups(ctx, c, suspects)
+	groups, unread := readSinkGroups(ctx, c, read, suspects)
 	second, err := q.readWorkers(ctx, c)
 	if unread != nil || err != nil {
 		return first, nil // its verdicts are unconfirmed
@@ -111,7 +115,7 @@ func (r *ConnectReading) sinkGroups(matches func(*admin.Connector) bool) (groups
 	return groups
 }
 
-func readSinkGroups(ctx context.Context, c *kclient.Client, groups []string) (*admin.Snapshot, error) {
+func readSinkGroups(ctx context.Context, c *kclient.Client, read ClusterReader, groups []string) (*admin.Snapshot, error) {
 	if len(groups) == 0 {
 		return nil, nil
 	}
@@ -125,7 +129,7 @@ func readSinkGroups(ctx context.Context, c *kclient.Client, groups []string) (*a
 
 	ctx, cancel := context.WithTimeout(ctx, groupsTimeout)
 	defer cancel()
-	s, err := Once(ctx, c, interest)
+	s, err := read(ctx, c, interest)
 	if err != nil {
 		return nil, err
 	}
@@ -244,8 +248,10 @@ func exceptionIn(trace string) string {
 }
 
 // surveyConnectors returns the part of a survey about Kafka Connect. If no worker answers, the last known connectors remain for a time.
-func surveyConnectors(ctx context.Context, c *kclient.Client, s *admin.Snapshot, before admin.Connect) admin.Connect {
-	r, err := ReadConnectors(ctx, c, ConnectQuery{Cluster: s, Before: before, Timeout: workersTimeout})
+func SurveyConnectors(
+	ctx context.Context, c *kclient.Client, read ClusterReader, s *admin.Snapshot, before admin.Connect,
+) admin.Connect {
+	r, err := ReadConnectors(ctx, c, read, ConnectQuery{Cluster: s, Before: before, Timeout: workersTimeout})
 	if _, isUnset := errors.AsType[optional.UnsetError](err); err == nil || isUnset {
 		return r.Connect
 	}
@@ -258,24 +264,6 @@ func surveyConnectors(ctx context.Context, c *kclient.Client, s *admin.Snapshot,
 	return failed
 }
 
-const askConnectors = "connectors"
-
 // connectorsEvery is the time between two readings of connectors that need attention, or are on the screen.
-const connectorsEvery = 10 * time.Second
 
 // askConnectors reads Kafka Connect between two surveys, unless all is calm there.
-func (o *observation) askConnectors(ctx context.Context, interest interests.Interest, now time.Time) {
-	s, before := o.last, o.world.survey.Connect
-	if s == nil || s.Problem != "" || before.At.IsZero() || o.busy[askSurvey] || o.busy[askConnectors] {
-		return
-	}
-	isDemanded := o.connectorsDemandedAt.After(before.At)
-	isDue := now.Sub(before.At) >= connectorsEvery && (interest.Connectors || !s.IsConnectCalm())
-	if !isDemanded && !isDue {
-		return
-	}
-	o.start(ctx, askConnectors, func(ctx context.Context, post func(func(*world))) {
-		next := surveyConnectors(ctx, o.client, s, before)
-		post(func(w *world) { w.survey.Connect = next })
-	})
-}

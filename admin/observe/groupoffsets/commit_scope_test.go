@@ -1,4 +1,4 @@
-package observe
+package groupoffsets
 
 import (
 	"fmt"
@@ -18,8 +18,8 @@ func TestALimitedLoginRarelyRequestsAllOffsets(t *testing.T) {
 		s := &admin.Snapshot{Hidden: []string{admin.HiddenTopics}}
 		s.Topics = []*admin.Topic{{Name: "bills", Partitions: two}, {Name: "orders", Partitions: two}, {Name: "other", Partitions: two}}
 		g := &admin.Group{ID: "g", Members: []admin.Member{{ID: "a", Assigned: map[string][]int32{"bills": {1}, "secret": {0}}}}}
-		response := commits{offsets: map[admin.TopicPartition]int64{{Topic: "orders"}: 7}}
-		var scopes commitScopes
+		response := Commits{Offsets: map[admin.TopicPartition]int64{{Topic: "orders"}: 7}}
+		var scopes CommitScopes
 		const all, known = "map[]", "map[bills:[0 1] orders:[0 1]]"
 		for _, step := range []struct {
 			name   string
@@ -30,14 +30,14 @@ func TestALimitedLoginRarelyRequestsAllOffsets(t *testing.T) {
 			{"after 59 s", func() { time.Sleep(59 * time.Second) }, known},
 			{"after a minute", func() { time.Sleep(time.Second) }, all},
 			{"another member", func() { g.Members[0].ID = "b" }, all},
-			{"denied", func() { response.err = kerr.TopicAuthorizationFailed }, known},
-			{"after a denial", func() { response.err = nil }, all},
+			{"denied", func() { response.Err = kerr.TopicAuthorizationFailed }, known},
+			{"after a denial", func() { response.Err = nil }, all},
 			{"nothing is hidden", func() { s.Hidden = nil }, all},
 		} {
 			step.change()
-			filter := scopes.filterFor(s)
-			named := filter.partitionsOf(g)
-			filter.note(g, response, named == nil)
+			filter := scopes.FilterFor(s)
+			named := filter.PartitionsOf(g)
+			filter.Note(g, response, named == nil)
 			if got := fmt.Sprint(named); got != step.want {
 				t.Errorf("%s: %s, want %s", step.name, got, step.want)
 			}
@@ -46,7 +46,7 @@ func TestALimitedLoginRarelyRequestsAllOffsets(t *testing.T) {
 }
 
 func TestARequestForNoOffsetsIsNotOneForAll(t *testing.T) {
-	only := namedPartitions{"none": {}, "some": {"orders": {0}}}
+	only := NamedPartitions{"none": {}, "some": {"orders": {0}}}
 	for group, topics := range only {
 		req := only.request(group, "all")
 		req.Version = 8

@@ -1,4 +1,5 @@
-package observe
+// Package discovery finds the brokers of a cluster through its ZooKeeper.
+package discovery
 
 import (
 	"cmp"

@@ -1,4 +1,4 @@
-package observe
+package groupoffsets
 
 import (
 	"maps"
@@ -14,7 +14,7 @@ import (
 const allCommitsEvery = time.Minute
 
 // commitScopes remembers in which partitions groups have offsets. The rounds of all brokers share it.
-type commitScopes struct {
+type CommitScopes struct {
 	mu     sync.Mutex
 	groups map[string]commitScope
 }
@@ -26,29 +26,29 @@ type commitScope struct {
 }
 
 // forgetUntil makes the next request cover all topics, for groups whose last such request was not after a time.
-func (s *commitScopes) forgetUntil(at time.Time) {
+func (s *CommitScopes) ForgetUntil(at time.Time) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	maps.DeleteFunc(s.groups, func(_ string, scope commitScope) bool { return !scope.readAt.After(at) })
 }
 
 // filterFor returns the filter for a round. last is the latest snapshot, or nil.
-func (s *commitScopes) filterFor(last *admin.Snapshot) commitFilter {
+func (s *CommitScopes) FilterFor(last *admin.Snapshot) CommitFilter {
 	if last == nil || !slices.Contains(last.Hidden, admin.HiddenTopics) {
-		return commitFilter{}
+		return CommitFilter{}
 	}
-	s.forgetUntil(time.Now().Add(-allCommitsEvery))
-	return commitFilter{s, last}
+	s.ForgetUntil(time.Now().Add(-allCommitsEvery))
+	return CommitFilter{s, last}
 }
 
 // commitFilter limits the requests for committed offsets to visible topics. The zero value limits nothing.
-type commitFilter struct {
-	scopes  *commitScopes
+type CommitFilter struct {
+	scopes  *CommitScopes
 	visible *admin.Snapshot
 }
 
 // partitionsOf returns the partitions to request for a group, by topic. It returns nil for all topics.
-func (f commitFilter) partitionsOf(g *admin.Group) map[string][]int32 {
+func (f CommitFilter) PartitionsOf(g *admin.Group) map[string][]int32 {
 	if f.scopes == nil {
 		return nil
 	}
@@ -74,7 +74,7 @@ func (f commitFilter) partitionsOf(g *admin.Group) map[string][]int32 {
 }
 
 // addVisible adds all partitions of a topic, unless it is hidden.
-func (f commitFilter) addVisible(named map[string][]int32, topic string) {
+func (f CommitFilter) addVisible(named map[string][]int32, topic string) {
 	t, isVisible := f.visible.Topic(topic)
 	if !isVisible || len(named[topic]) >= len(t.Partitions) {
 		return
@@ -87,13 +87,13 @@ func (f commitFilter) addVisible(named map[string][]int32, topic string) {
 }
 
 // note remembers a response. After an error, such as a revoked permission, the next request covers all topics.
-func (f commitFilter) note(g *admin.Group, response commits, hasAllTopics bool) {
+func (f CommitFilter) Note(g *admin.Group, response Commits, hasAllTopics bool) {
 	if f.scopes == nil {
 		return
 	}
 	f.scopes.mu.Lock()
 	defer f.scopes.mu.Unlock()
-	if response.err != nil {
+	if response.Err != nil {
 		delete(f.scopes.groups, g.ID)
 		return
 	}
@@ -104,7 +104,7 @@ func (f commitFilter) note(g *admin.Group, response commits, hasAllTopics bool) 
 	if hasAllTopics {
 		readAt = time.Now()
 	}
-	f.scopes.groups[g.ID] = commitScope{readAt, listMemberIDs(g), slices.Collect(maps.Keys(response.offsets))}
+	f.scopes.groups[g.ID] = commitScope{readAt, listMemberIDs(g), slices.Collect(maps.Keys(response.Offsets))}
 }
 
 func listMemberIDs(g *admin.Group) (ids []string) {

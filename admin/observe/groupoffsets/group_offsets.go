@@ -1,4 +1,5 @@
-package observe
+// Package groupoffsets fetches the committed offsets of groups, and chooses the partitions to ask for.
+package groupoffsets
 
 import (
 	"context"
@@ -13,14 +14,14 @@ import (
 )
 
 // commits holds the committed offsets of one group, or the error.
-type commits struct {
-	offsets map[admin.TopicPartition]int64
+type Commits struct {
+	Offsets map[admin.TopicPartition]int64
 	lags    map[admin.TopicPartition]int64 // lags reported by the broker, for share groups
 	epochs  map[admin.TopicPartition]int32 // the leader epochs that clients have committed with their offsets
-	err     error
+	Err     error
 }
 
-func (c *commits) takeEpoch(topic string, partition, epoch int32) {
+func (c *Commits) takeEpoch(topic string, partition, epoch int32) {
 	if epoch < 0 {
 		return
 	}
@@ -31,26 +32,26 @@ func (c *commits) takeEpoch(topic string, partition, epoch int32) {
 }
 
 // epochOf returns the leader epoch of a commit, or -1.
-func (c *commits) epochOf(at admin.TopicPartition) int32 {
+func (c *Commits) epochOf(at admin.TopicPartition) int32 {
 	if epoch, found := c.epochs[at]; found {
 		return epoch
 	}
 	return -1
 }
 
-func (c *commits) take(topic string, partition int32, offset int64, code int16) {
+func (c *Commits) take(topic string, partition int32, offset int64, code int16) {
 	if err := kclient.Permission(kclient.ProtocolError(code, nil), int16(kmsg.OffsetFetch), topic); err != nil {
-		c.err = fmt.Errorf("%s: %w", admin.TopicPartition{Topic: topic, Partition: partition}, err)
+		c.Err = fmt.Errorf("%s: %w", admin.TopicPartition{Topic: topic, Partition: partition}, err)
 	} else if offset >= 0 {
-		c.offsets[admin.TopicPartition{Topic: topic, Partition: partition}] = offset
+		c.Offsets[admin.TopicPartition{Topic: topic, Partition: partition}] = offset
 	}
 }
 
 // namedPartitions has partitions by group and topic. A group without a value stands for all its topics.
-type namedPartitions map[string]map[string][]int32
+type NamedPartitions map[string]map[string][]int32
 
 // request returns a request for the offsets of groups. Its old versions have only the first group.
-func (n namedPartitions) request(groups ...string) *kmsg.OffsetFetchRequest {
+func (n NamedPartitions) request(groups ...string) *kmsg.OffsetFetchRequest {
 	req := kmsg.NewPtrOffsetFetchRequest()
 	for _, name := range groups {
 		g := kmsg.NewOffsetFetchRequestGroup()
@@ -74,17 +75,17 @@ func (n namedPartitions) request(groups ...string) *kmsg.OffsetFetchRequest {
 }
 
 // fetchCommits reads the offsets of all groups with one request. Brokers before Kafka 3.0 need one request per group.
-func fetchCommits(ctx context.Context, c *kclient.Client, addr string, names []string, only namedPartitions) (map[string]commits, error) {
+func FetchCommits(ctx context.Context, c *kclient.Client, addr string, names []string, only NamedPartitions) (map[string]Commits, error) {
 	if len(names) == 0 {
 		return nil, nil
 	}
 	req := only.request(names...)
-	all := map[string]commits{}
+	all := map[string]Commits{}
 	for i, name := range names {
 		answer, err := c.Ask(ctx, addr, req)
 		switch {
 		case kclient.Refused(err):
-			all[name] = commits{err: err}
+			all[name] = Commits{Err: err}
 		case err != nil:
 			return nil, err
 		case answer.GetVersion() >= 8:
@@ -102,13 +103,13 @@ func fetchCommits(ctx context.Context, c *kclient.Client, addr string, names []s
 	return all, nil
 }
 
-func commitsOf(g kmsg.OffsetFetchResponseGroup) commits {
+func commitsOf(g kmsg.OffsetFetchResponseGroup) Commits {
 	partitions := 0
 	for _, t := range g.Topics {
 		partitions += len(t.Partitions)
 	}
-	c := commits{offsets: make(map[admin.TopicPartition]int64, partitions)}
-	c.err = kclient.Permission(kclient.ProtocolError(g.ErrorCode, nil), int16(kmsg.OffsetFetch), g.Group)
+	c := Commits{Offsets: make(map[admin.TopicPartition]int64, partitions)}
+	c.Err = kclient.Permission(kclient.ProtocolError(g.ErrorCode, nil), int16(kmsg.OffsetFetch), g.Group)
 	for _, t := range g.Topics {
 		for _, q := range t.Partitions {
 			c.take(t.Topic, q.Partition, q.Offset, q.ErrorCode)
@@ -118,8 +119,8 @@ func commitsOf(g kmsg.OffsetFetchResponseGroup) commits {
 	return c
 }
 
-func oldCommits(resp *kmsg.OffsetFetchResponse) commits {
-	c := commits{offsets: map[admin.TopicPartition]int64{}}
+func oldCommits(resp *kmsg.OffsetFetchResponse) Commits {
+	c := Commits{Offsets: map[admin.TopicPartition]int64{}}
 	for _, t := range resp.Topics {
 		for _, q := range t.Partitions {
 			c.take(t.Topic, q.Partition, q.Offset, q.ErrorCode)
@@ -131,7 +132,7 @@ func oldCommits(resp *kmsg.OffsetFetchResponse) commits {
 
 // fetchShareOffsets reads the positions of share groups: for each partition the first unfinished record, and the number
 // of unfinished records.
-func fetchShareOffsets(ctx context.Context, c *kclient.Client, addr string, names []string) (map[string]commits, error) {
+func FetchShareOffsets(ctx context.Context, c *kclient.Client, addr string, names []string) (map[string]Commits, error) {
 	if len(names) == 0 {
 		return nil, nil
 	}
@@ -145,9 +146,12 @@ func fetchShareOffsets(ctx context.Context, c *kclient.Client, addr string, name
 	if err != nil {
 		return nil, err
 	}
-	all := map[string]commits{}
+	all := map[string]Commits{}
 	for _, g := range resp.(*kmsg.DescribeShareGroupOffsetsResponse).Groups {
-		c := commits{offsets: map[admin.TopicPartition]int64{}, lags: map[admin.TopicPartition]int64{}, err: kclient.Permission(kclient.ProtocolError(g.ErrorCode, g.ErrorMessage), int16(kmsg.OffsetFetch), g.GroupID)}
+		c := Commits{
+			Offsets: map[admin.TopicPartition]int64{}, lags: map[admin.TopicPartition]int64{},
+			Err: kclient.Permission(kclient.ProtocolError(g.ErrorCode, g.ErrorMessage), int16(kmsg.OffsetFetch), g.GroupID),
+		}
 		for _, t := range g.Topics {
 			for _, p := range t.Partitions {
 				c.take(t.Topic, p.Partition, p.StartOffset, p.ErrorCode)
@@ -161,9 +165,9 @@ func fetchShareOffsets(ctx context.Context, c *kclient.Client, addr string, name
 
 // lagOf lists the partitions that a group has committed or is assigned, by topic and partition. Their ends are not
 // known yet.
-func lagOf(committed commits, members []admin.Member) []admin.GroupLag {
-	readers := make(map[admin.TopicPartition]string, len(committed.offsets))
-	for at := range committed.offsets {
+func LagOf(committed Commits, members []admin.Member) []admin.GroupLag {
+	readers := make(map[admin.TopicPartition]string, len(committed.Offsets))
+	for at := range committed.Offsets {
 		readers[at] = ""
 	}
 	isAway := map[string]bool{}
@@ -182,7 +186,7 @@ func lagOf(committed commits, members []admin.Member) []admin.GroupLag {
 		member := readers[at]
 		row := admin.GroupLag{Topic: at.Topic, Partition: at.Partition, Member: member, Committed: -1, End: -1, Lag: -1, PerSecond: -1}
 		row.IsMemberAway = isAway[member]
-		if offset, ok := committed.offsets[at]; ok {
+		if offset, ok := committed.Offsets[at]; ok {
 			row.Committed = offset
 			row.LeaderEpoch = committed.epochOf(at)
 			if lag, ok := committed.lags[at]; ok {

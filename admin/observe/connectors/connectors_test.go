@@ -1,12 +1,17 @@
-package observe
+package connectors
 
 import (
 	"fmt"
+	"io"
+	"net/http"
+	"net/http/httptest"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
 	"kdrill/admin"
+	"kdrill/admin/kclient"
 	"kdrill/admin/kclient/connect"
 )
 
@@ -98,5 +103,48 @@ func TestALongExceptionIsShortened(t *testing.T) {
 		if got := exceptionIn(trace); got != want {
 			t.Errorf("%s\nwant %s", got, want)
 		}
+	}
+}
+
+func serveSink(t *testing.T, workers ...string) (url string, lists *atomic.Int32) {
+	t.Helper()
+	lists = &atomic.Int32{}
+	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		const format = `{"s3":{"info":{"type":"sink","config":{"consumer.override.group.id":"billing"}},
+			"status":{"connector":{"state":"RUNNING"},"tasks":[{"state":"RUNNING","worker_id":%q}]}}}`
+		body := `["s3"]`
+		if r.URL.RawQuery != "" {
+			n := int(lists.Add(1))
+			if n > len(workers) {
+				http.Error(w, "{}", http.StatusInternalServerError)
+				return
+			}
+			body = fmt.Sprintf(format, workers[n-1])
+		}
+		_, _ = io.WriteString(w, body) // the client reports a lost response
+	}))
+	t.Cleanup(server.Close)
+	return server.URL, lists
+}
+
+func TestTheLastConnectorsAreKeptForATime(t *testing.T) {
+	url, _ := serveSink(t)
+	client, err := kclient.Open(kclient.Config{Connect: url})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer client.Close()
+	for age, want := range map[time.Duration]int{connectorsKept - time.Minute: 1, connectorsKept: 0} {
+		before := admin.Connect{ReadAt: time.Now().Add(-age), Connectors: []admin.Connector{{Name: "s3"}}}
+		if got := SurveyConnectors(t.Context(), client, nil, nil, before); len(got.Connectors) != want || got.Error == "" || got.IsMixed {
+			t.Errorf("after %s: %+v, want an error and %d connectors", age, got, want)
+		}
+	}
+}
+
+func TestOnlySinksHaveGroupsToRead(t *testing.T) {
+	r := ConnectReading{Connect: admin.Connect{Connectors: []admin.Connector{{Name: "jdbc"}, {Name: "s3", Group: "connect-s3"}}}}
+	if got := r.sinkGroups(func(*admin.Connector) bool { return true }); len(got) != 1 || got[0] != "connect-s3" {
+		t.Errorf("got %q", got)
 	}
 }

@@ -1,4 +1,4 @@
-package observe
+package metrics
 
 import (
 	"fmt"
@@ -21,7 +21,7 @@ func TestCommandsShareOneScrape(t *testing.T) {
 	defer exporter.Close()
 	cfg := kclient.Config{Memos: t.TempDir()}
 	for range 3 {
-		found, err := newMetricsReader(cfg).read(t.Context(), exporter.URL)
+		found, err := NewMetricsReader(cfg).Read(t.Context(), exporter.URL)
 		at := admin.TopicPartition{Topic: "jobs", Partition: 2}
 		if err != nil || found[history.SharePartition{Group: "workers", TopicPartition: at}] != 7 {
 			t.Errorf("got %v, %v", found, err)
