@@ -184,3 +184,12 @@ func (s *Snapshot) isPausedAtEnd(at TopicPartition, broker int32) bool {
 func (s *Snapshot) LacksRecords(topic string, p *Partition, broker int32) bool {
 	return s.IsNotFetching(topic, p, broker) && !s.isPausedAtEnd(TopicPartition{topic, p.ID}, broker)
 }
+
+// ReplicaEnd is the end of one replica's log, as its own broker has reported it. It may be above the high watermark.
+type ReplicaEnd struct {
+	Offset int64
+	At     time.Time
+}
+
+// ReplicaEnds has the last known ends by broker. A broker that does not answer keeps its values.
+type ReplicaEnds map[int32]map[TopicPartition]ReplicaEnd

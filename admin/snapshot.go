@@ -6,6 +6,9 @@ import (
 	"slices"
 	"sort"
 	"time"
+
+	"kdrill/admin/values/configset"
+	"kdrill/admin/values/zkstate"
 )
 
 // Snapshot is a consistent state of a cluster at one time. It is immutable and safe to share.
@@ -25,10 +28,10 @@ type Snapshot struct {
 	GroupsAt        time.Time `json:"groups_at"`
 	// Coordinators are the ZooKeeper nodes, in the order of the connect string, or in KRaft mode the controllers, by
 	// id.
-	Coordinators []Coordinator `json:"coordinators,omitempty"`
-	Chroot       string        `json:"chroot,omitempty"` // root of the cluster's znodes in ZooKeeper, or ""
-	OwnSession   int64         `json:"-"`                // ZooKeeper session of the observer, 0 while there is none
-	Sessions     Sessions      `json:"-"`                // ZooKeeper's sessions, while a screen shows them
+	Coordinators []Coordinator    `json:"coordinators,omitempty"`
+	Chroot       string           `json:"chroot,omitempty"` // root of the cluster's znodes in ZooKeeper, or ""
+	OwnSession   int64            `json:"-"`                // ZooKeeper session of the observer, 0 while there is none
+	Sessions     zkstate.Sessions `json:"-"`                // ZooKeeper's sessions, while a screen shows them
 	// Observers are the nodes that follow the KRaft controllers without a vote, by id: brokers, and controllers that
 	// have none yet.
 	Observers []Coordinator `json:"observers,omitempty"`
@@ -101,15 +104,15 @@ type Snapshot struct {
 	ConfigsSkipped bool `json:"-"`
 
 	// The history of partitions, brokers and configs.
-	Truncations     []Truncation       `json:"-"` // of the last [TruncationsKept], oldest first
-	FormerEnds      []FormerEnd        `json:"-"` // those that no later leader has confirmed yet
-	LostCommits     []LostCommit       `json:"-"` // by group and partition
-	ReplicaEnds     ReplicaEnds        `json:"-"` // of the partitions in [interests.Interest.Replicas]
-	Comparisons     ReplicaComparisons `json:"-"`
-	FollowersHidden bool               `json:"-"` // followers do not report the ends of their logs
-	ConfigSets      []ConfigSet        `json:"-"` // by name; only read for findings
-	ConfigChanges   []ConfigChange     `json:"-"` // oldest first
-	ConfigsRefused  string             `json:"-"` // why some configs cannot be read, or ""
+	Truncations     []Truncation             `json:"-"` // of the last [TruncationsKept], oldest first
+	FormerEnds      []FormerEnd              `json:"-"` // those that no later leader has confirmed yet
+	LostCommits     []LostCommit             `json:"-"` // by group and partition
+	ReplicaEnds     ReplicaEnds              `json:"-"` // of the partitions in [interests.Interest.Replicas]
+	Comparisons     ReplicaComparisons       `json:"-"`
+	FollowersHidden bool                     `json:"-"` // followers do not report the ends of their logs
+	ConfigSets      []configset.ConfigSet    `json:"-"` // by name; only read for findings
+	ConfigChanges   []configset.ConfigChange `json:"-"` // oldest first
+	ConfigsRefused  string                   `json:"-"` // why some configs cannot be read, or ""
 
 	voters, stoppedVoters int // see [Missing.Voters]
 
@@ -424,4 +427,32 @@ func MustBroker(s *Snapshot, id int32) Broker {
 		return *b
 	}
 	return Broker{ID: id}
+}
+
+func (s *Snapshot) Session(id int64) (zkstate.Session, bool) {
+	for _, one := range s.Sessions.List {
+		if int64(one.ID) == id {
+			return one, true
+		}
+	}
+	return zkstate.Session{}, false
+}
+
+// Retirement is the stage of a broker on its way out of the cluster. It is empty for a broker that stays.
+type Retirement string
+
+// The stages of a retirement.
+const (
+	Leaving Retirement = "leaving" // it has begun, and is neither finished nor cancelled
+	Retired Retirement = "retired"
+)
+
+// IsCordoned reports whether all log directories of the broker are known to be cordoned.
+func (b *Broker) IsCordoned() bool {
+	return len(b.Dirs) > 0 && !slices.ContainsFunc(b.Dirs, func(d LogDir) bool { return !d.Cordoned })
+}
+
+// TakesReplicas reports whether the broker is a member that is neither leaving nor cordoned.
+func (b *Broker) TakesReplicas() bool {
+	return b.Registered && b.Retirement != Leaving && !b.IsCordoned()
 }

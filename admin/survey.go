@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"slices"
 	"time"
+
+	"kdrill/admin/values/connectstate"
 )
 
 // Survey has the facts about a cluster that change slowly and need requests of their own. Package survey reads them about once a
@@ -14,8 +16,8 @@ type Survey struct {
 	Copies       []Copy
 	Throttles    []Throttle
 	Oversized    []OversizedReplica
-	Writes       []Writes // by topic
-	Connect      Connect  // an observer reads it more often while a connector needs attention
+	Writes       []Writes             // by topic
+	Connect      connectstate.Connect // an observer reads it more often while a connector needs attention
 
 	Rerouted []string // the brokers that only answer at a bootstrap address, such as "broker-1 at A instead of B"
 

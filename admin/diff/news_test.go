@@ -7,6 +7,7 @@ import (
 
 	"kdrill/admin"
 	"kdrill/admin/internal/sample"
+	"kdrill/admin/values/configset"
 )
 
 type change = func(*admin.Snapshot)
@@ -163,7 +164,7 @@ func TestALossOrAChangedConfigIsReportedOnce(t *testing.T) {
 	}
 	configured := func(before, after string, at int) change {
 		return func(s *admin.Snapshot) {
-			s.ConfigChanges = []admin.ConfigChange{{Config: "retention.ms", Old: before, New: after, At: sample.At(at)}}
+			s.ConfigChanges = []configset.ConfigChange{{Config: "retention.ms", Old: before, New: after, At: sample.At(at)}}
 		}
 	}
 	elected := func(s *admin.Snapshot) {

@@ -8,6 +8,7 @@ import (
 
 	"kdrill/admin"
 	"kdrill/admin/phrases"
+	"kdrill/admin/values/configset"
 	"kdrill/internal/human"
 )
 
@@ -79,7 +80,7 @@ func describeChanges(s *admin.Snapshot, f *admin.Finding) []string {
 }
 
 // describeTimeOf returns when a change happened, as precisely as the two readings allow.
-func describeTimeOf(s *admin.Snapshot, c admin.ConfigChange) string {
+func describeTimeOf(s *admin.Snapshot, c configset.ConfigChange) string {
 	latest := s.At.Sub(c.At)
 	earliest := human.Age(s.At.Sub(c.After))
 	if latest < time.Minute {
@@ -88,7 +89,7 @@ func describeTimeOf(s *admin.Snapshot, c admin.ConfigChange) string {
 	return human.Age(latest) + " to " + earliest + " ago"
 }
 
-func isRelevant(s *admin.Snapshot, c admin.ConfigChange, f *admin.Finding) bool {
+func isRelevant(s *admin.Snapshot, c configset.ConfigChange, f *admin.Finding) bool {
 	isInName := func(part string) bool { return strings.Contains(c.Config, part) }
 	if !slices.ContainsFunc(strings.Fields(possibleCauses[f.Kind]), isInName) {
 		return false
@@ -99,7 +100,7 @@ func isRelevant(s *admin.Snapshot, c admin.ConfigChange, f *admin.Finding) bool 
 	case isAboutBroker && c.IsTopic:
 		return hasReplica(s, c.Name, s.Brokers[broker].ID)
 	case isAboutBroker:
-		return c.Name == f.Subject || c.Name == admin.AllBrokers
+		return c.Name == f.Subject || c.Name == configset.AllBrokers
 	case c.IsTopic:
 		return concernsTopic(s, f, c.Name)
 	}

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"kdrill/admin"
+	"kdrill/admin/values/configset"
 )
 
 func TestAFindingOnlyNamesChangesThatCanCauseIt(t *testing.T) {
@@ -25,10 +26,10 @@ func TestAFindingOnlyNamesChangesThatCanCauseIt(t *testing.T) {
 		{admin.Refused, "orders", "min.insync.replicas", true},
 		{admin.Hot, "orders", "segment.bytes", false},
 	} {
-		change := admin.ConfigChange{At: noon.Add(-time.Minute), After: noon.Add(-2 * time.Minute)}
+		change := configset.ConfigChange{At: noon.Add(-time.Minute), After: noon.Add(-2 * time.Minute)}
 		change.Name, change.IsTopic = "orders", true
 		change.Config = tt.config
-		s.ConfigChanges = []admin.ConfigChange{change}
+		s.ConfigChanges = []configset.ConfigChange{change}
 		lines := describeChanges(s, &admin.Finding{Kind: tt.kind, Subject: tt.subject, Since: noon, Record: record})
 		if len(lines) > 0 != tt.isNamed {
 			t.Errorf("%s after a change of %s: %q", tt.kind, tt.config, lines)

@@ -11,6 +11,7 @@ import (
 	"kdrill/admin/diff"
 	"kdrill/admin/findings/rules"
 	"kdrill/admin/listing"
+	"kdrill/admin/values/connectstate"
 )
 
 // shown returns the keys of the lines that a user with some mutes sees.
@@ -48,18 +49,18 @@ func TestMutesComeBeforeTheFold(t *testing.T) {
 }
 
 // sinkWith returns a running sink s3 with tasks in some states.
-func sinkWith(group string, states ...string) admin.Connect {
-	sink := admin.Connector{Name: "s3", IsSink: true, State: admin.ConnectRunning, Group: group}
+func sinkWith(group string, states ...string) connectstate.Connect {
+	sink := connectstate.Connector{Name: "s3", IsSink: true, State: connectstate.ConnectRunning, Group: group}
 	for id, state := range states {
-		sink.Tasks = append(sink.Tasks, admin.ConnectorTask{ID: id, State: state, Worker: "w:8083"})
+		sink.Tasks = append(sink.Tasks, connectstate.ConnectorTask{ID: id, State: state, Worker: "w:8083"})
 	}
-	return admin.Connect{At: noon, ReadAt: noon, Connectors: []admin.Connector{sink}}
+	return connectstate.Connect{At: noon, ReadAt: noon, Connectors: []connectstate.Connector{sink}}
 }
 
 func TestAMutedCauseHidesNoEffect(t *testing.T) {
 	s := shopWith("connect-s3")
 	stop(&s.Groups[0].Partitions[1])
-	s.Survey.Connect = sinkWith("connect-s3", admin.ConnectRunning, admin.ConnectUnassigned)
+	s.Survey.Connect = sinkWith("connect-s3", connectstate.ConnectRunning, connectstate.ConnectUnassigned)
 	j := Judge(s, admin.Judgement{})
 	if got := summarize(j); got != "idle:s3 urgent=true remedy= 1 of 2 tasks UNASSIGNED" {
 		t.Errorf("without mutes: %s", got)
@@ -72,7 +73,7 @@ func TestAMutedCauseHidesNoEffect(t *testing.T) {
 func TestAFindingAgesAtAnyInterval(t *testing.T) {
 	for _, every := range []time.Duration{5 * time.Second, 3 * time.Minute, 24 * time.Hour} {
 		s := clusterOf("")
-		s.Survey.Connect = sinkWith("", admin.ConnectUnassigned)
+		s.Survey.Connect = sinkWith("", connectstate.ConnectUnassigned)
 		var j admin.Judgement
 		for age := time.Duration(0); age < 6*time.Minute+every; age += every {
 			s.At = noon.Add(age)

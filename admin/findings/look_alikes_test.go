@@ -7,6 +7,7 @@ import (
 
 	"kdrill/admin"
 	"kdrill/admin/listing"
+	"kdrill/admin/values/configset"
 )
 
 // giveEachPartitionAMember replaces the member of a group from shopWith by a, b and c.
@@ -105,7 +106,7 @@ var lookAlikes = map[string]struct {
 	}, "!unread:shop"},
 	"the login may not see internal topics": {func(s *admin.Snapshot, _ *admin.Group) {
 		s.Hidden = []string{admin.HiddenTopics}
-		s.ConfigSets = []admin.ConfigSet{{InternalReplicas: map[string]int{"__transaction_state": 3}}}
+		s.ConfigSets = []configset.ConfigSet{{InternalReplicas: map[string]int{"__transaction_state": 3}}}
 	}, ""},
 	"retention nears the records of a dead service": {func(_ *admin.Snapshot, g *admin.Group) {
 		end(g)

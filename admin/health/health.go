@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"kdrill/admin"
+	"kdrill/admin/values/connectstate"
 	"kdrill/internal/human"
 )
 
@@ -171,7 +172,7 @@ func neededBrokers(s *admin.Snapshot, offline int) string {
 func (h Health) With(f *admin.Finding) Health {
 	kind := f.Kind.Subject()
 	isOfCluster := kind == admin.OfCluster || kind == admin.OfBroker || f.Kind == admin.Uncreatable
-	if h.Impaired() || !f.Urgent || !isOfCluster || f.Subject == admin.Login || f.Subject == admin.ConnectSubject {
+	if h.Impaired() || !f.Urgent || !isOfCluster || f.Subject == admin.Login || f.Subject == connectstate.ConnectSubject {
 		return h
 	}
 

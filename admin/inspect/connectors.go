@@ -14,6 +14,8 @@ import (
 	"kdrill/admin/listing"
 	"kdrill/admin/observe"
 	"kdrill/admin/observe/connectors"
+	"kdrill/admin/values/connectstate"
+	"kdrill/admin/verdict"
 	"kdrill/internal/human"
 	"kdrill/internal/plain"
 	"kdrill/internal/tabular"
@@ -32,7 +34,7 @@ type Connectors struct {
 // Connector is the value of a row of [Connectors].
 type Connector struct {
 	connect.Connector
-	admin.Verdict
+	verdict.Verdict
 	Topics []string `json:"topics,omitempty"`
 }
 
@@ -50,7 +52,7 @@ func (p Connectors) Read(ctx context.Context, c *kclient.Client) (*List, error) 
 	all := make([]Connector, len(r.Connectors))
 	for i := range r.Connectors {
 		one := &r.Connectors[i]
-		all[i] = Connector{Connector: r.Details[i], Verdict: r.Cluster.Verdict(one), Topics: r.Cluster.TopicsOf(one)}
+		all[i] = Connector{Connector: r.Details[i], Verdict: verdict.Of(r.Cluster, one), Topics: verdict.TopicsOf(r.Cluster, one)}
 		if len(all[i].Topics) == 0 && p.Only != "" {
 			all[i].Topics = readActiveTopics(ctx, c, one.Name)
 		}
@@ -75,7 +77,7 @@ func readActiveTopics(ctx context.Context, c *kclient.Client, name string) []str
 	return workers.ActiveTopics(ctx, name)
 }
 
-func (l *List) noteWorkers(workers []admin.ConnectWorker) {
+func (l *List) noteWorkers(workers []connectstate.ConnectWorker) {
 	answering := len(workers)
 	for _, w := range workers {
 		if w.Error != "" {
@@ -128,8 +130,8 @@ func (c *Connector) cells() []Cell {
 
 func (c *Connector) briefCells() []Cell {
 	state := VerdictCell(c.Verdict.State)
-	tasks := Cell{Text: c.countRunning(), Order: float64(len(c.In(admin.ConnectorRunning)) - len(c.Verdict.Tasks))}
-	if len(c.Verdict.Tasks) == 0 || c.Verdict.State == admin.ConnectorPaused {
+	tasks := Cell{Text: c.countRunning(), Order: float64(len(c.In(verdict.ConnectorRunning)) - len(c.Verdict.Tasks))}
+	if len(c.Verdict.Tasks) == 0 || c.Verdict.State == verdict.ConnectorPaused {
 		tasks = Cell{Text: "-", State: Faint}
 	}
 	return []Cell{{Text: c.Name, State: Strong}, {Text: c.Type, State: Faint}, state, tasks, c.LagCell(c.Lag), c.problemCell()}
@@ -137,7 +139,7 @@ func (c *Connector) briefCells() []Cell {
 
 // countRunning returns how many tasks work: 2 of 3.
 func (c *Connector) countRunning() string {
-	return fmt.Sprintf("%d of %d", len(c.In(admin.ConnectorRunning)), len(c.Verdict.Tasks))
+	return fmt.Sprintf("%d of %d", len(c.In(verdict.ConnectorRunning)), len(c.Verdict.Tasks))
 }
 
 // problemCell returns the problem, or what could not be checked.
@@ -157,21 +159,21 @@ func (c *Connector) LagCell(lag int64) Cell {
 }
 
 // VerdictCell returns the state of a connector or a task. The worst one has the greatest order.
-func VerdictCell(state admin.ConnectorState) Cell {
+func VerdictCell(state verdict.ConnectorState) Cell {
 	level := Warn
 	switch state {
-	case admin.ConnectorRunning:
+	case verdict.ConnectorRunning:
 		level = Good
-	case admin.ConnectorPaused, admin.ConnectorStopped:
+	case verdict.ConnectorPaused, verdict.ConnectorStopped:
 		level = Faint
-	case admin.ConnectorFailed, admin.ConnectorTaskFailed, admin.ConnectorNotReading, admin.ConnectorStuck:
+	case verdict.ConnectorFailed, verdict.ConnectorTaskFailed, verdict.ConnectorNotReading, verdict.ConnectorStuck:
 		level = Bad
 	}
 	return Cell{Text: string(state), State: level, Order: float64(level)}
 }
 
 // DescribePartitions lists the partitions of a task by topic: orders/0,3 refunds/1.
-func DescribePartitions(t admin.TaskVerdict) string {
+func DescribePartitions(t verdict.TaskVerdict) string {
 	var text strings.Builder
 	for i, p := range t.Partitions {
 		if i > 0 && t.Partitions[i-1].Topic == p.Topic {

@@ -4,6 +4,8 @@ import (
 	"slices"
 
 	"kdrill/admin"
+	"kdrill/admin/values/connectstate"
+	"kdrill/admin/verdict"
 	"kdrill/internal/human"
 )
 
@@ -134,11 +136,11 @@ func OmittedInGroup(g *admin.Group) []Omission {
 
 // OmittedInVerdict returns an omission if nothing could confirm that the tasks of a connector run, as its workers report. A sink
 // whose group is known not to be in this cluster is none. s may be nil.
-func OmittedInVerdict(s *admin.Snapshot, c *admin.Connector, v *admin.Verdict) []Omission {
+func OmittedInVerdict(s *admin.Snapshot, c *connectstate.Connector, v *verdict.Verdict) []Omission {
 	switch {
 	case v.Unchecked != "" && c.Group != "" && !lacksGroup(s, c.Group):
 		return []Omission{{Subject: "sinks", Reason: "connector " + c.Name + ": " + v.Unchecked, IsInJudgement: true}}
-	case v.State == admin.ConnectorUnconfirmed && c.HasWorkerInDoubt():
+	case v.State == verdict.ConnectorUnconfirmed && c.HasWorkerInDoubt():
 		return []Omission{{Subject: "connect", Reason: "connector " + c.Name + ": " + v.Problem, IsInJudgement: true}}
 	}
 	return nil
@@ -179,7 +181,7 @@ func OmittedInCluster(s *admin.Snapshot) []Omission {
 	}
 	for i := range connect.Connectors {
 		c := &connect.Connectors[i]
-		all = append(all, OmittedInVerdict(s, c, new(s.Verdict(c)))...)
+		all = append(all, OmittedInVerdict(s, c, new(verdict.Of(s, c)))...)
 	}
 	return all
 }

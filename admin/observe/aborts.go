@@ -10,13 +10,14 @@ import (
 	"kdrill/admin/observe/connectors"
 	"kdrill/admin/observe/history"
 	"kdrill/admin/observe/survey"
+	"kdrill/admin/values/connectstate"
 	"kdrill/internal/background"
 )
 
 // takeSurvey is [survey.Take] with the facts for which records must be fetched, and with the connectors.
 func takeSurvey(ctx context.Context, c *kclient.Client, s *admin.Snapshot, before admin.Survey) admin.Survey {
 	var next admin.Survey
-	var connect admin.Connect
+	var connect connectstate.Connect
 	var parts background.Group
 	parts.Go(func() { next = survey.Take(ctx, c, s, before) })
 	parts.Go(func() { connect = connectors.SurveyConnectors(ctx, c, Once, s, before.Connect) })

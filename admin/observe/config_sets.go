@@ -10,9 +10,9 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"kdrill/admin"
 	"kdrill/admin/kclient"
 	"kdrill/admin/observe/history"
+	"kdrill/admin/values/configset"
 	"kdrill/internal/lazy"
 	"kdrill/internal/secret"
 )
@@ -137,7 +137,7 @@ func (w *world) applyTopicConfigs(resp *kmsg.DescribeConfigsResponse, err error,
 		if t := w.Topics[r.ResourceName]; t != nil && w.acceptConfigResource(r, t.Name) {
 			w.noteConfigsAnswered(at)
 			values := valuesFrom(r.Configs, kmsg.ConfigSourceDynamicTopicConfig)
-			h.Apply(admin.ConfigSet{ConfigOwner: history.TopicOwner(t.Name), TopicID: t.ID, Values: values, ReadAt: at})
+			h.Apply(configset.ConfigSet{ConfigOwner: history.TopicOwner(t.Name), TopicID: t.ID, Values: values, ReadAt: at})
 		}
 	}
 }
@@ -154,8 +154,8 @@ func (w *world) applyBrokerConfigs(id int32, withShared bool, resp *kmsg.Describ
 }
 
 // BrokerConfigSets returns the configs of a broker and of all brokers, from a response with synonyms.
-func BrokerConfigSets(id int32, configs []kmsg.DescribeConfigsResponseResourceConfig, at time.Time) (own, shared admin.ConfigSet) {
-	own = admin.ConfigSet{
+func BrokerConfigSets(id int32, configs []kmsg.DescribeConfigsResponseResourceConfig, at time.Time) (own, shared configset.ConfigSet) {
+	own = configset.ConfigSet{
 		ConfigOwner: history.BrokerOwner(id), Values: valuesFrom(configs, kmsg.ConfigSourceStaticBrokerConfig), ReadAt: at,
 		InternalReplicas: internalReplicas(configs), Replaced: map[string]string{}, HasLayers: true,
 		OffsetsRetention: offsetsRetention(configs),
@@ -165,13 +165,13 @@ func BrokerConfigSets(id int32, configs []kmsg.DescribeConfigsResponseResourceCo
 		own.Values[name] = value
 	}
 	defaults := valuesFrom(configs, kmsg.ConfigSourceDynamicDefaultBrokerConfig)
-	return own, admin.ConfigSet{ConfigOwner: admin.ConfigOwner{Name: admin.AllBrokers}, Values: defaults, ReadAt: at}
+	return own, configset.ConfigSet{ConfigOwner: configset.ConfigOwner{Name: configset.AllBrokers}, Values: defaults, ReadAt: at}
 }
 
-// internalReplicas returns [admin.ConfigSet.InternalReplicas].
+// internalReplicas returns [configset.ConfigSet.InternalReplicas].
 func internalReplicas(configs []kmsg.DescribeConfigsResponseResourceConfig) map[string]int {
 	factors := map[string]int{}
-	for topic, name := range admin.InternalTopicFactors {
+	for topic, name := range configset.InternalTopicFactors {
 		for _, c := range configs {
 			if c.Name == name {
 				factors[topic], _ = strconv.Atoi(orEmpty(c.Value)) // 0 for a hidden value
@@ -181,7 +181,7 @@ func internalReplicas(configs []kmsg.DescribeConfigsResponseResourceConfig) map[
 	return factors
 }
 
-// offsetsRetention returns [admin.ConfigSet.OffsetsRetention].
+// offsetsRetention returns [configset.ConfigSet.OffsetsRetention].
 func offsetsRetention(configs []kmsg.DescribeConfigsResponseResourceConfig) time.Duration {
 	const century = 100 * 365 * 24 * 60
 	for _, c := range configs {
@@ -214,15 +214,15 @@ var (
 	ordinaryValue = lazy.Regexp(`^(-?\d+|true|false)$`)
 )
 
-// storedValue returns a value as in [admin.ConfigSet.Values]. A secret gets no digest, which would help to guess it.
+// storedValue returns a value as in [configset.ConfigSet.Values]. A secret gets no digest, which would help to guess it.
 func storedValue(name, value string, sensitive bool) string {
 	switch {
 	case sensitive, !ordinaryValue().MatchString(value) && secret.IsName(name):
-		return admin.HiddenValue
+		return configset.HiddenValue
 	case value == "":
 		return `""`
 	case plainValue().MatchString(value):
 		return value
 	}
-	return fmt.Sprintf("%s%04x", admin.DigestPrefix, uint16(crc32.ChecksumIEEE([]byte(secret.Hide(value)))))
+	return fmt.Sprintf("%s%04x", configset.DigestPrefix, uint16(crc32.ChecksumIEEE([]byte(secret.Hide(value)))))
 }

@@ -14,6 +14,8 @@ import (
 	"kdrill/admin/interests"
 	"kdrill/admin/kclient"
 	"kdrill/admin/observe/connectors"
+	"kdrill/admin/values/connectstate"
+	"kdrill/admin/verdict"
 )
 
 // serveSink starts a worker with the sink s3 of the group billing. Its task is on the next of some workers in each list.
@@ -40,17 +42,20 @@ func serveSink(t *testing.T, workers ...string) (url string, lists *atomic.Int32
 
 func TestAMissingTaskIsConfirmedByASecondReading(t *testing.T) {
 	t.Parallel()
-	absent := admin.Connect{Connectors: []admin.Connector{{Name: "s3", Tasks: []admin.ConnectorTask{{IsAbsent: true}}}}}
+	absent := connectstate.Connect{Connectors: []connectstate.Connector{{
+		Name:  "s3",
+		Tasks: []connectstate.ConnectorTask{{IsAbsent: true}},
+	}}}
 	for name, c := range map[string]struct {
 		workers []string
-		before  admin.Connect
-		want    admin.ConnectorState
+		before  connectstate.Connect
+		want    verdict.ConnectorState
 		lists   int32
 	}{
-		"it stays missing":         {[]string{"a", "a"}, admin.Connect{}, admin.ConnectorNotReading, 2},
-		"it has moved":             {[]string{"a", "b"}, admin.Connect{}, admin.ConnectorUnconfirmed, 2},
-		"the second reading fails": {[]string{"a"}, admin.Connect{}, admin.ConnectorUnconfirmed, 2},
-		"it was absent before":     {[]string{"a"}, absent, admin.ConnectorNotReading, 1},
+		"it stays missing":         {[]string{"a", "a"}, connectstate.Connect{}, verdict.ConnectorNotReading, 2},
+		"it has moved":             {[]string{"a", "b"}, connectstate.Connect{}, verdict.ConnectorUnconfirmed, 2},
+		"the second reading fails": {[]string{"a"}, connectstate.Connect{}, verdict.ConnectorUnconfirmed, 2},
+		"it was absent before":     {[]string{"a"}, absent, verdict.ConnectorNotReading, 1},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -66,7 +71,7 @@ func TestAMissingTaskIsConfirmedByASecondReading(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			if got := r.Cluster.Verdict(r.Find("s3")); got.State != c.want || got.Lag != 2 || lists.Load() != c.lists {
+			if got := verdict.Of(r.Cluster, r.Find("s3")); got.State != c.want || got.Lag != 2 || lists.Load() != c.lists {
 				t.Errorf("%s with a lag of %d after %d lists, want %s after %d", got, got.Lag, lists.Load(), c.want, c.lists)
 			}
 		})
@@ -95,7 +100,7 @@ func TestConnectorsAreReadBetweenSurveysOnlyIfNeeded(t *testing.T) {
 			o.world.survey.Connect.At = time.Time{}
 		}
 		if is("failed") {
-			o.last.Survey.Connect.Connectors = []admin.Connector{{State: admin.ConnectFailed}}
+			o.last.Survey.Connect.Connectors = []connectstate.Connector{{State: connectstate.ConnectFailed}}
 		}
 		if is("unreachable") {
 			o.last.Problem = "no broker answers"

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"slices"
 
+	"kdrill/admin/values/zkstate"
 	"kdrill/admin/zookeeper/znodes"
 	"kdrill/internal/layout"
 
@@ -31,7 +32,7 @@ func ReadCoordinators(ctx context.Context, cfg kclient.Config) []admin.Coordinat
 
 // ReadSessions reads the ZooKeeper sessions once. If no ZooKeeper node lists them, it returns the sessions that own
 // ephemeral znodes. No broker is needed.
-func ReadSessions(ctx context.Context, cfg kclient.Config) (admin.Sessions, error) {
+func ReadSessions(ctx context.Context, cfg kclient.Config) (zkstate.Sessions, error) {
 	cfg = cfg.WithDefaults()
 	w := newWorld(cfg)
 	servers := ReadCoordinators(ctx, cfg)

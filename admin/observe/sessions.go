@@ -9,6 +9,7 @@ import (
 	"sync"
 	"time"
 
+	"kdrill/admin/values/zkstate"
 	"kdrill/admin/zookeeper/ensemble"
 	"kdrill/internal/layout"
 
@@ -114,20 +115,20 @@ func (w *world) applySessions(a sessionsAnswer) {
 			w.sessions.Hidden += ". " + a.partly
 		}
 	}
-	known := map[int64]*admin.Session{}
+	known := map[int64]*zkstate.Session{}
 	for _, s := range w.sessions.List {
 		known[int64(s.ID)] = &s
 	}
-	next := map[int64]*admin.Session{}
-	session := func(id int64) *admin.Session {
+	next := map[int64]*zkstate.Session{}
+	session := func(id int64) *zkstate.Session {
 		if s, ok := next[id]; ok {
 			return s
 		}
 		s, ok := known[id]
 		if !ok {
-			s = &admin.Session{ID: admin.SessionID(id), Received: -1}
+			s = &zkstate.Session{ID: zkstate.SessionID(id), Received: -1}
 		}
-		s.Connected = admin.ConnectedUnknown
+		s.Connected = zkstate.ConnectedUnknown
 		next[id] = s
 		return s
 	}
@@ -147,8 +148,8 @@ func (w *world) applySessions(a sessionsAnswer) {
 	a.connected(session)
 	w.sessions.List = w.sessions.List[:0:0]
 	for _, s := range next {
-		if s.Connected == admin.ConnectedUnknown && len(a.silent) == 0 && a.dump != nil {
-			s.Connected = admin.ConnectedNo
+		if s.Connected == zkstate.ConnectedUnknown && len(a.silent) == 0 && a.dump != nil {
+			s.Connected = zkstate.ConnectedNo
 			if s.HeardAt.IsZero() {
 				s.HeardAt = a.at // the last sign of life cannot be later
 			}
@@ -159,7 +160,7 @@ func (w *world) applySessions(a sessionsAnswer) {
 }
 
 // connected records the server of each client, and which clients gave a sign of life since the previous reading.
-func (a *sessionsAnswer) connected(session func(id int64) *admin.Session) {
+func (a *sessionsAnswer) connected(session func(id int64) *zkstate.Session) {
 	for server, list := range a.connections {
 		for _, c := range list {
 			if c.Session == 0 {
@@ -169,7 +170,7 @@ func (a *sessionsAnswer) connected(session func(id int64) *admin.Session) {
 			if s.Received != c.Received || s.Client != c.Client {
 				s.HeardAt = a.at
 			}
-			s.Client, s.Server, s.Connected, s.Received = c.Client, server, admin.ConnectedYes, c.Received
+			s.Client, s.Server, s.Connected, s.Received = c.Client, server, zkstate.ConnectedYes, c.Received
 			s.Timeout = cmp.Or(c.Timeout, s.Timeout)
 		}
 	}
@@ -182,23 +183,23 @@ func sorted(paths []string) []string {
 }
 
 // namedSessions returns the sessions with the names of their owners.
-func (w *world) namedSessions() admin.Sessions {
+func (w *world) namedSessions() zkstate.Sessions {
 	all := w.sessions
 	all.List = slices.Clone(all.List)
 	for i := range all.List {
 		s := &all.List[i]
 		s.Owner = w.ownerOf(s)
 	}
-	slices.SortFunc(all.List, func(a, b admin.Session) int {
+	slices.SortFunc(all.List, func(a, b zkstate.Session) int {
 		return cmp.Or(cmp.Compare(ownerRank(a.Owner), ownerRank(b.Owner)), cmp.Compare(a.Owner, b.Owner), cmp.Compare(uint64(a.ID), uint64(b.ID)))
 	})
 	return all
 }
 
 // ownerOf returns the name of a session's owner. Brokers are identified by their registration.
-func (w *world) ownerOf(s *admin.Session) string {
+func (w *world) ownerOf(s *zkstate.Session) string {
 	if s.ID != 0 && (int64(s.ID) == w.zookeeper.session || w.zookeeper.companion != nil && int64(s.ID) == w.zookeeper.companion.Load()) {
-		return admin.Own
+		return zkstate.Own
 	}
 	for id, b := range w.Brokers {
 		if b.SessionID == int64(s.ID) && b.Registered {
@@ -218,7 +219,7 @@ func ownerRank(owner string) int {
 	switch owner {
 	case "":
 		return 2
-	case admin.Own:
+	case zkstate.Own:
 		return 1
 	}
 	return 0

@@ -9,10 +9,10 @@ import (
 
 	"github.com/go-zookeeper/zk"
 
+	"kdrill/admin/values/zkstate"
 	"kdrill/admin/zookeeper/ensemble"
 	"kdrill/internal/testkit/parallel"
 
-	"kdrill/admin"
 	"kdrill/admin/kclient"
 )
 
@@ -21,12 +21,15 @@ func TestSessionsAreReadAsFarAsTheirCoordinatorTells(t *testing.T) {
 	parallel.InShortRun(t)
 	for words, want := range map[string]struct {
 		timeout   time.Duration
-		connected admin.Connected
+		connected zkstate.Connected
 		hidden    string
 	}{
-		"srvr, cons, dump": {20 * time.Second, admin.ConnectedYes, ""},
-		"srvr, dump":       {20 * time.Second, admin.ConnectedUnknown, "a ZooKeeper node does not allow cons: add it to 4lw.commands.whitelist"},
-		"srvr":             {0, admin.ConnectedUnknown, "Shown are the owners of ephemeral znodes"},
+		"srvr, cons, dump": {20 * time.Second, zkstate.ConnectedYes, ""},
+		"srvr, dump": {
+			20 * time.Second, zkstate.ConnectedUnknown,
+			"a ZooKeeper node does not allow cons: add it to 4lw.commands.whitelist",
+		},
+		"srvr": {0, zkstate.ConnectedUnknown, "Shown are the owners of ephemeral znodes"},
 	} {
 		address := serveZooKeeper(t, "tickTime=1000", "4lw.commands.whitelist="+words)
 		conn := openSession(t, address, 20*time.Second)
@@ -37,7 +40,7 @@ func TestSessionsAreReadAsFarAsTheirCoordinatorTells(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		var mine admin.Session
+		var mine zkstate.Session
 		for _, s := range all.List {
 			if s.Owner == "broker-7" {
 				mine = s
@@ -56,7 +59,7 @@ func TestSessionsAreReadAsFarAsTheirCoordinatorTells(t *testing.T) {
 func TestASilentSessionIsHeardNoMore(t *testing.T) {
 	w := newWorld(kclient.Config{ZooKeeper: "a:1"})
 	at := time.Date(2026, 3, 14, 12, 0, 0, 0, time.UTC)
-	read := func(after time.Duration, received int64) admin.Session {
+	read := func(after time.Duration, received int64) zkstate.Session {
 		a := sessionsAnswer{at: at.Add(after), dump: &ensemble.Dump{Sessions: map[int64]time.Duration{5: 6 * time.Second}}, connections: map[string][]ensemble.Connection{"a:1": nil}}
 		if received > 0 {
 			a.connections["a:1"] = []ensemble.Connection{{Client: "c:1", Session: 5, Timeout: 6 * time.Second, Received: received}}
@@ -67,7 +70,7 @@ func TestASilentSessionIsHeardNoMore(t *testing.T) {
 		}
 		return w.sessions.List[0]
 	}
-	if s := read(0, 10); s.Silent(at) || s.Connected != admin.ConnectedYes || s.Left(at) != 6*time.Second {
+	if s := read(0, 10); s.Silent(at) || s.Connected != zkstate.ConnectedYes || s.Left(at) != 6*time.Second {
 		t.Errorf("%+v", s)
 	}
 	if s := read(time.Second, 11); s.Silent(at.Add(time.Second)) {
@@ -80,7 +83,8 @@ func TestASilentSessionIsHeardNoMore(t *testing.T) {
 		t.Errorf("%+v", s)
 	}
 	s := read(7*time.Second, 0)
-	if s.Connected != admin.ConnectedNo || !s.Silent(at.Add(7*time.Second)) || s.Left(at.Add(7*time.Second)) != 5*time.Second || s.Client != "c:1" {
+	if s.Connected != zkstate.ConnectedNo || !s.Silent(at.Add(7*time.Second)) || s.Left(at.Add(7*time.Second)) != 5*time.Second ||
+		s.Client != "c:1" {
 		t.Errorf("%+v", s)
 	}
 	w.applySessions(sessionsAnswer{at: at.Add(8 * time.Second), err: errors.New("nobody answers")})

@@ -10,6 +10,7 @@ import (
 	"kdrill/admin/observe/connectors"
 	"kdrill/admin/observe/history"
 	"kdrill/admin/observe/survey"
+	"kdrill/admin/verdict"
 )
 
 const askSurvey = "survey"
@@ -70,7 +71,7 @@ func (o *observation) askConnectors(ctx context.Context, interest interests.Inte
 		return
 	}
 	isDemanded := o.connectorsDemandedAt.After(before.At)
-	isDue := now.Sub(before.At) >= connectorsEvery && (interest.Connectors || !s.IsConnectCalm())
+	isDue := now.Sub(before.At) >= connectorsEvery && (interest.Connectors || !verdict.IsConnectCalm(s))
 	if !isDemanded && !isDue {
 		return
 	}

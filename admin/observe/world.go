@@ -10,6 +10,7 @@ import (
 	"kdrill/admin/kclient"
 	"kdrill/admin/observe/history"
 	"kdrill/admin/security"
+	"kdrill/admin/values/zkstate"
 	"kdrill/admin/zookeeper/ensemble"
 	"kdrill/internal/layout"
 )
@@ -30,7 +31,7 @@ type world struct {
 	wasWeak   bool // a partition was below min.insync.replicas
 	clamps    bool // a broker reported that it is not strict
 	quorum    quorumState
-	sessions  admin.Sessions
+	sessions  zkstate.Sessions
 	survey    admin.Survey
 
 	draft admin.Partition

@@ -12,6 +12,7 @@ import (
 	"kdrill/admin"
 	"kdrill/admin/kclient"
 	"kdrill/admin/kclient/connect"
+	"kdrill/admin/values/connectstate"
 )
 
 func TestResultsOfConnectors(t *testing.T) {
@@ -94,7 +95,7 @@ func TestARefusedResetNamesTheConnector(t *testing.T) {
 		{"archiver", 0, "stop them first"},
 	} {
 		s := &admin.Snapshot{Groups: []admin.Group{{ID: "g", Members: []admin.Member{{ClientID: c.clientID}}}}}
-		s.Survey.Connect.Connectors = []admin.Connector{{Name: "s3", Group: "g", Tasks: make([]admin.ConnectorTask, c.tasks)}}
+		s.Survey.Connect.Connectors = []connectstate.Connector{{Name: "s3", Group: "g", Tasks: make([]connectstate.ConnectorTask, c.tasks)}}
 		if _, err := stopped(s, "g"); !strings.HasSuffix(fmt.Sprint(err), c.want) {
 			t.Errorf("%v\nwant %s", err, c.want)
 		}

@@ -8,6 +8,7 @@ import (
 	"kdrill/admin/interests"
 	"kdrill/admin/kclient"
 	"kdrill/admin/observe"
+	"kdrill/admin/verdict"
 	"kdrill/internal/shell"
 )
 
@@ -66,7 +67,7 @@ func sinksIn(s *admin.Snapshot, g *admin.Group) (names []string) {
 		names = append(names, sink.Name)
 	}
 	for i := range g.Members {
-		if name, _, isSink := g.Members[i].SinkTask(); isSink && !g.Members[i].IsAway() {
+		if name, _, isSink := verdict.SinkTask(&g.Members[i]); isSink && !g.Members[i].IsAway() {
 			names = append(names, name)
 		}
 	}

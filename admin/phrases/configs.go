@@ -9,7 +9,7 @@ import (
 	"strings"
 	"time"
 
-	"kdrill/admin"
+	"kdrill/admin/values/configset"
 )
 
 // unit is a unit of time or size.
@@ -137,12 +137,12 @@ func ParseConfig(config, text string) (string, error) {
 }
 
 // ChangedValues returns both values for readers.
-func ChangedValues(c admin.ConfigChange) (before, after string) {
+func ChangedValues(c configset.ConfigChange) (before, after string) {
 	return describeValue(c, c.Old, "a value"), describeValue(c, c.New, "a new value")
 }
 
-func describeValue(c admin.ConfigChange, value, unnamed string) string {
-	if strings.HasPrefix(value, admin.DigestPrefix) {
+func describeValue(c configset.ConfigChange, value, unnamed string) string {
+	if strings.HasPrefix(value, configset.DigestPrefix) {
 		return unnamed
 	}
 	if value == "" {

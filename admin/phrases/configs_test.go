@@ -3,7 +3,7 @@ package phrases
 import (
 	"testing"
 
-	"kdrill/admin"
+	"kdrill/admin/values/configset"
 )
 
 func TestConfigsAreWrittenAndReadInUnits(t *testing.T) {
@@ -53,8 +53,8 @@ func TestConfigsAreWrittenAndReadInUnits(t *testing.T) {
 }
 
 func TestAChangedValueIsNamedUnlessOnlyItsDigestIsKnown(t *testing.T) {
-	for value, want := range map[string]string{"compact": "compact", "": "default", admin.DigestPrefix + "4f2a": "another value"} {
-		if got := describeValue(admin.ConfigChange{Config: "cleanup.policy"}, value, "another value"); got != want {
+	for value, want := range map[string]string{"compact": "compact", "": "default", configset.DigestPrefix + "4f2a": "another value"} {
+		if got := describeValue(configset.ConfigChange{Config: "cleanup.policy"}, value, "another value"); got != want {
 			t.Errorf("%q: got %q, want %q", value, got, want)
 		}
 	}

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"kdrill/admin"
+	"kdrill/admin/values/configset"
 	"kdrill/cluster/clone/fidelity"
 	"kdrill/internal/human"
 	"kdrill/internal/plain"
@@ -44,7 +45,7 @@ func (s *Shape) noteOtherListeners(from *admin.Snapshot, all brokerValues) {
 	areKnown := len(all) > 0
 	for id, values := range all {
 		advertised := cmp.Or(values[advertisedListeners], values[listeners])
-		areKnown = areKnown && !strings.HasPrefix(advertised, admin.DigestPrefix)
+		areKnown = areKnown && !strings.HasPrefix(advertised, configset.DigestPrefix)
 		ofQuorum := settings.List(strings.ToUpper(values[controllerListeners]))
 		b := brokerOf(from, id)
 		for name, address := range addressesIn(map[string]string{advertisedListeners: advertised}) {

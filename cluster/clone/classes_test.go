@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"kdrill/admin"
+	"kdrill/admin/values/configset"
 	"kdrill/cluster"
 	"kdrill/cluster/clone/fidelity"
 	"kdrill/internal/testkit/need"
@@ -93,7 +94,7 @@ func TestBrokersAreComparedByEffect(t *testing.T) {
 		"a missing listener":     {two, values{listeners: "IN://c:1"}, uneven},
 		"it is not advertised":   {two, values{advertisedListeners: "IN://c:1"}, uneven},
 		"another protocol":       {two, values{listenerProtocols: "IN:SSL,APPS:PLAINTEXT"}, uneven},
-		"a login of a listener":  {two, values{"listener.name.apps.plain.sasl.jaas.config": admin.HiddenValue}, uneven},
+		"a login of a listener":  {two, values{"listener.name.apps.plain.sasl.jaas.config": configset.HiddenValue}, uneven},
 		"a copied address":       {values{advertisedListeners: "IN://a:1"}, values{advertisedListeners: "IN://c:1"}, uneven},
 		"a local address":        {values{advertisedListeners: "IN://:1,TOOLS://localhost:2"}, nil, ""},
 		"one for replication":    {values{advertisedListeners: "IN://localhost:1", interBrokerListener: "IN"}, nil, uneven},

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"kdrill/admin"
+	"kdrill/admin/values/configset"
 	"kdrill/cluster"
 	"kdrill/cluster/clone/fidelity"
 	"kdrill/internal/lazy"
@@ -50,7 +51,7 @@ var partitionCounts = map[string]string{
 	internaltopic.ShareGroups:  "share.coordinator.state.topic.num.partitions",
 }
 
-type configSets map[admin.ConfigOwner]admin.ConfigSet
+type configSets map[configset.ConfigOwner]configset.ConfigSet
 
 // allowed returns the named configs. Later layers override earlier ones.
 func allowed(names []string, layers ...map[string]string) map[string]string {
@@ -121,7 +122,7 @@ func levelOf(s *admin.Snapshot, feature string) int16 {
 }
 
 // splitLayers returns the configs in a broker's file, and those that were set for it while it runs.
-func splitLayers(set admin.ConfigSet) (file, dynamic map[string]string) {
+func splitLayers(set configset.ConfigSet) (file, dynamic map[string]string) {
 	file, dynamic = maps.Clone(set.Values), map[string]string{}
 	for name, value := range set.Replaced {
 		if _, isSet := file[name]; isSet {
@@ -133,11 +134,11 @@ func splitLayers(set admin.ConfigSet) (file, dynamic map[string]string) {
 
 func (s *Shape) addBrokerConfigs(sets configSets, names []string, o Options) {
 	s.Configs = map[string]string{}
-	shared, hasShared := sets[admin.ConfigOwner{Name: admin.AllBrokers}]
+	shared, hasShared := sets[configset.ConfigOwner{Name: configset.AllBrokers}]
 	s.Defaults = allowed(dynamicConfigs, shared.Values)
 	var unread, down, merged []string
 	for i, b := range s.Brokers {
-		set, isRead := sets[admin.ConfigOwner{Name: admin.NodeName(b.ID)}]
+		set, isRead := sets[configset.ConfigOwner{Name: admin.NodeName(b.ID)}]
 		switch {
 		case !isRead && slices.Contains(s.Down, b.ID):
 			down = append(down, admin.NodeName(b.ID))
@@ -199,7 +200,7 @@ func (s *Shape) addTopicConfigs(from *admin.Snapshot, sets configSets, o Options
 	for i := range s.Topics {
 		t := &s.Topics[i]
 		original, _ := from.Topic(t.Name)
-		set, isRead := sets[admin.ConfigOwner{Name: t.Name, IsTopic: true}]
+		set, isRead := sets[configset.ConfigOwner{Name: t.Name, IsTopic: true}]
 		t.Configs = allowed(topicConfigs, set.Values)
 		reported := strconv.Itoa(original.MinISR)
 		mayInherit := t.Configs[minISR] == "" && slices.Contains(inherited, reported)

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"kdrill/admin"
+	"kdrill/admin/values/configset"
 	"kdrill/cluster/clone/fidelity"
 	"kdrill/internal/lazy"
 )
@@ -259,7 +260,7 @@ func (d *description) snapshot(at time.Time) (s *admin.Snapshot, incomplete []st
 		}
 		s.Topics = append(s.Topics, t)
 		s.ConfigSets = append(s.ConfigSets,
-			admin.ConfigSet{ConfigOwner: admin.ConfigOwner{Name: name, IsTopic: true}, Values: described.configs})
+			configset.ConfigSet{ConfigOwner: configset.ConfigOwner{Name: name, IsTopic: true}, Values: described.configs})
 	}
 	d.addBrokers(s)
 	return s, incomplete

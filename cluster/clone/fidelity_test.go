@@ -10,6 +10,7 @@ import (
 
 	"kdrill/admin"
 	"kdrill/admin/predict"
+	"kdrill/admin/values/configset"
 	"kdrill/cluster"
 	"kdrill/cluster/clone/fidelity"
 )
@@ -17,16 +18,16 @@ import (
 // zoned is healthy and fully readable. It has a broker in each rack, and three controllers whose racks are unknown.
 func zoned(racks ...string) *admin.Snapshot {
 	s := &admin.Snapshot{Mode: admin.ModeKRaft, Features: []admin.Feature{{Name: quorumFeature, Level: 1}}}
-	s.ConfigSets = []admin.ConfigSet{
-		{ConfigOwner: admin.ConfigOwner{Name: "orders", IsTopic: true}},
-		{ConfigOwner: admin.ConfigOwner{Name: admin.AllBrokers}, Values: map[string]string{}},
+	s.ConfigSets = []configset.ConfigSet{
+		{ConfigOwner: configset.ConfigOwner{Name: "orders", IsTopic: true}},
+		{ConfigOwner: configset.ConfigOwner{Name: configset.AllBrokers}, Values: map[string]string{}},
 	}
 	for i, rack := range racks {
 		id := int32(i + 1)
 		s.Brokers = append(s.Brokers, admin.Broker{ID: id, Host: fmt.Sprint("kafka", id), Rack: rack, Registered: true})
 		s.Coordinators = append(s.Coordinators, admin.Coordinator{ID: 100 + id, Role: "follower", Address: fmt.Sprintf("meta%d:9093", id)})
-		s.ConfigSets = append(s.ConfigSets, admin.ConfigSet{
-			ConfigOwner: admin.ConfigOwner{Name: admin.NodeName(id)}, Values: map[string]string{minISR: "2"}, HasLayers: true,
+		s.ConfigSets = append(s.ConfigSets, configset.ConfigSet{
+			ConfigOwner: configset.ConfigOwner{Name: admin.NodeName(id)}, Values: map[string]string{minISR: "2"}, HasLayers: true,
 		})
 	}
 	all := []int32{1, 2, 3}

@@ -17,6 +17,7 @@ import (
 	"kdrill/admin/kclient"
 	"kdrill/admin/observe"
 	"kdrill/admin/observe/survey"
+	"kdrill/admin/values/configset"
 	"kdrill/admin/zookeeper/ensemble"
 	"kdrill/internal/background"
 	"kdrill/internal/sleep"
@@ -117,7 +118,7 @@ func readBrokerConfigs(ctx context.Context, c *kclient.Client, s *admin.Snapshot
 
 func addBrokerSets(s *admin.Snapshot, id int32, configs []kmsg.DescribeConfigsResponseResourceConfig) {
 	own, shared := observe.BrokerConfigSets(id, configs, s.At)
-	defaults := admin.ConfigSet{ConfigOwner: brokerDefaults, Values: map[string]string{}}
+	defaults := configset.ConfigSet{ConfigOwner: brokerDefaults, Values: map[string]string{}}
 	for _, config := range configs {
 		_, isSet := own.Values[config.Name]
 		isDefault := !isSet && shared.Values[config.Name] == ""                   // those of other services differ from Apache's
@@ -247,8 +248,8 @@ func readTopicConfigs(ctx context.Context, c *kclient.Client, s *admin.Snapshot)
 	}
 }
 
-func topicSet(r kmsg.DescribeConfigsResponseResource, withInherited bool) admin.ConfigSet {
-	set := admin.ConfigSet{ConfigOwner: admin.ConfigOwner{Name: r.ResourceName, IsTopic: true}, Values: map[string]string{}}
+func topicSet(r kmsg.DescribeConfigsResponseResource, withInherited bool) configset.ConfigSet {
+	set := configset.ConfigSet{ConfigOwner: configset.ConfigOwner{Name: r.ResourceName, IsTopic: true}, Values: map[string]string{}}
 	for _, c := range r.Configs {
 		isWanted := withInherited || c.Source == kmsg.ConfigSourceDynamicTopicConfig
 		if isWanted && c.Value != nil {

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"kdrill/admin"
+	"kdrill/admin/values/configset"
 	"kdrill/cluster"
 	"kdrill/cluster/measure"
 )
@@ -35,11 +36,11 @@ func shop() *admin.Snapshot {
 		Groups: []admin.Group{{ID: "billing", Partitions: []admin.GroupLag{
 			{Topic: "orders", Committed: 400, Lag: 100}, {Topic: "orders", Partition: 9}, {Topic: "deleted"},
 		}}},
-		ConfigSets: []admin.ConfigSet{
-			{ConfigOwner: admin.ConfigOwner{Name: "broker-0"}, Values: map[string]string{
+		ConfigSets: []configset.ConfigSet{
+			{ConfigOwner: configset.ConfigOwner{Name: "broker-0"}, Values: map[string]string{
 				minISR: "2", "listeners": "private:9092", "num.partitions": "1\nlog.dirs=private", "replica.lag.time.max.ms": "12000",
 			}},
-			{ConfigOwner: admin.ConfigOwner{Name: "orders", IsTopic: true}, Values: map[string]string{
+			{ConfigOwner: configset.ConfigOwner{Name: "orders", IsTopic: true}, Values: map[string]string{
 				uncleanElection: "true", "x": "private",
 			}},
 		},

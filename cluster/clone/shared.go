@@ -8,7 +8,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"kdrill/admin"
+	"kdrill/admin/values/configset"
 	"kdrill/cluster/clone/fidelity"
 	"kdrill/internal/plain"
 	"kdrill/node/kafka/settings"
@@ -19,7 +19,7 @@ import (
 // failovers. A restart with a change takes over the portable ones: plain values that need nothing outside the broker's process.
 
 // brokerDefaults owns the values that the running brokers report without a setting. They differ between versions and vendors.
-var brokerDefaults = admin.ConfigOwner{Name: "defaults of brokers"}
+var brokerDefaults = configset.ConfigOwner{Name: "defaults of brokers"}
 
 var (
 	// unportablePrefixes has the settings that need the original's security, storage or network, and those that would stop a drill

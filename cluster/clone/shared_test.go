@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"kdrill/admin"
+	"kdrill/admin/values/configset"
 	"kdrill/cluster/clone/fidelity"
 )
 
@@ -17,7 +18,7 @@ func TestAChangeTakesOverThePortableSettingsAndNamesTheOthers(t *testing.T) {
 		"authorizer.class.name": "acme.Authorizer", "ssl.protocol": "TLSv1.2",
 	}, map[string]string{"log.retention.hours": "48"})
 	original.ConfigSets = append(original.ConfigSets,
-		admin.ConfigSet{ConfigOwner: brokerDefaults, Values: map[string]string{"ssl.protocol": "TLSv1.2"}})
+		configset.ConfigSet{ConfigOwner: brokerDefaults, Values: map[string]string{"ssl.protocol": "TLSv1.2"}})
 	s := mustShape(t, original, Options{})
 
 	expect(t, "taken over", s.Record().Shared, map[string]string{

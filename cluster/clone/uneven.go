@@ -8,6 +8,7 @@ import (
 	"sync"
 
 	"kdrill/admin"
+	"kdrill/admin/values/configset"
 	"kdrill/cluster"
 	"kdrill/cluster/clone/fidelity"
 	"kdrill/internal/human"
@@ -41,10 +42,10 @@ type brokerValues map[int32]map[string]string
 
 // valuesOf merges the layers of each broker.
 func (s *Shape) valuesOf(sets configSets) brokerValues {
-	shared := sets[admin.ConfigOwner{Name: admin.AllBrokers}]
+	shared := sets[configset.ConfigOwner{Name: configset.AllBrokers}]
 	all := brokerValues{}
 	for _, b := range s.Brokers {
-		set, isRead := sets[admin.ConfigOwner{Name: admin.NodeName(b.ID)}]
+		set, isRead := sets[configset.ConfigOwner{Name: admin.NodeName(b.ID)}]
 		if !isRead {
 			continue
 		}
@@ -124,7 +125,7 @@ func (all brokerValues) reduceListeners() (areKnown bool) {
 	areKnown = true
 	for _, values := range all {
 		areKnown = areKnown && !slices.ContainsFunc([]string{listeners, advertisedListeners, listenerProtocols}, func(name string) bool {
-			return strings.HasPrefix(values[name], admin.DigestPrefix)
+			return strings.HasPrefix(values[name], configset.DigestPrefix)
 		})
 	}
 	for _, values := range all {

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"kdrill/admin"
+	"kdrill/admin/values/zkstate"
 	"kdrill/cluster"
 	"kdrill/internal/testkit/need"
 )
@@ -370,7 +371,7 @@ func TestNoSecrets(t *testing.T) {
 	m := s.moment()
 	m.Status.Nodes[0].Reason, m.Status.Nodes[0].Log = "password=xyzzy", "/home/xyzzy/log"
 	m.Status.Attached = &cluster.Attached{Name: "shop", Flags: "--command-config xyzzy", Properties: "xyzzy"}
-	m.Snapshot.Sessions = admin.Sessions{List: []admin.Session{{Owner: "xyzzy"}}}
+	m.Snapshot.Sessions = zkstate.Sessions{List: []zkstate.Session{{Owner: "xyzzy"}}}
 	if diff := codec().Diff(&Moment{}, &m); bytes.Contains(diff, []byte("xyzzy")) || !bytes.Contains(diff, []byte("shop")) {
 		t.Errorf("recorded: %q", diff)
 	}

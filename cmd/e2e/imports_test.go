@@ -27,8 +27,9 @@ var layers = []string{
 	"internal",
 	"themes",
 	"tui/widgets/abbrev", "tui/widgets/ui", "tui/widgets/form", "tui/widgets/recall",
-	"admin",
+	"admin/values", "admin",
 	"admin/interests", "admin/optional", "admin/selector", // what callers ask for
+	"admin/verdict",                                                                                   // about connectors
 	"admin/internal", "admin/phrases", "admin/listing", "admin/health", "admin/predict", "admin/diff", // about snapshots alone
 	"admin/statement", "admin/outage", "admin/apps", "admin/security/access", "admin/findings", // conclusions from values
 	"admin/security", "admin/zookeeper", "admin/kclient", "admin/contexts", // connections

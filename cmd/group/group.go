@@ -18,6 +18,7 @@ import (
 	"kdrill/admin/listing"
 	"kdrill/admin/operate"
 	"kdrill/admin/phrases"
+	"kdrill/admin/verdict"
 	"kdrill/cmd/cli"
 	"kdrill/cmd/status"
 	"kdrill/internal/human"
@@ -108,18 +109,18 @@ The rows below the tables compare writes and reads before and now. They come fro
 // sink is the connector that reads with a group.
 type sink struct {
 	Name string `json:"name"`
-	admin.Verdict
+	verdict.Verdict
 }
 
 func sinkOf(s *admin.Snapshot, g *admin.Group) *sink {
 	if c := s.Survey.Connect.SinkOf(g.ID); c != nil {
-		return &sink{c.Name, s.Verdict(c)}
+		return &sink{c.Name, verdict.Of(s, c)}
 	}
 	return nil
 }
 
 func printSink(w *cli.Streams, s *admin.Snapshot, g *admin.Group) {
-	if text := s.DescribeSink(g.ID); text != "" {
+	if text := verdict.DescribeSink(s, g.ID); text != "" {
 		fmt.Fprintln(w.Out, "\nconnector: "+plain.Line(text))
 	}
 }

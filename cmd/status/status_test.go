@@ -15,6 +15,7 @@ import (
 	"kdrill/admin/contexts"
 	"kdrill/admin/health"
 	"kdrill/admin/listing"
+	"kdrill/admin/values/connectstate"
 	"kdrill/cmd/cli"
 )
 
@@ -162,7 +163,7 @@ func TestTheExitStatusFollowsFindingsAndGaps(t *testing.T) {
 		"nothing":             {nil, nil, nil, health.Healthy, 0},
 		"a risk":              {found(admin.Fragile, "orders", false, false), nil, nil, health.Healthy, 0},
 		"a stuck group":       {found(admin.Stuck, "billing", true, false), nil, nil, health.Healthy, 1},
-		"no Connect worker":   {found(admin.Unreachable, admin.ConnectSubject, true, false), nil, nil, health.Healthy, 1},
+		"no Connect worker":   {found(admin.Unreachable, connectstate.ConnectSubject, true, false), nil, nil, health.Healthy, 1},
 		"no group can read":   {found(admin.Uncreatable, admin.OffsetsTopic, true, false), nil, nil, health.Broken, 1},
 		"a full disk":         {found(admin.Full, "broker-1", true, false), nil, nil, health.Degraded, 1},
 		"a muted full disk":   {found(admin.Full, "broker-1", true, true), nil, nil, health.Healthy, 0},

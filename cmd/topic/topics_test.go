@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"kdrill/admin"
+	"kdrill/admin/values/zkstate"
 )
 
 func TestAStoppedReplicaStaysInTheISRWithoutAQuorum(t *testing.T) {
@@ -28,7 +29,7 @@ func TestUnknownTimesAreNull(t *testing.T) {
 		newTopicJSON(&admin.Snapshot{}, topic),
 		admin.Coordinator{},
 		admin.Group{},
-		admin.Sessions{},
+		zkstate.Sessions{},
 	} {
 		if out, err := json.Marshal(value); err != nil || strings.Contains(string(out), "0001-01-01") {
 			t.Errorf("%T: %s, %v", value, out, err)

@@ -10,6 +10,7 @@ import (
 	"kdrill/admin/health"
 	"kdrill/admin/predict"
 	"kdrill/admin/statement"
+	"kdrill/admin/verdict"
 	"kdrill/cluster"
 	"kdrill/cluster/fault/recovery"
 	"kdrill/internal/human"
@@ -53,7 +54,7 @@ func (d *Data) Progress(g *admin.Group, byCommits ui.Cell) ui.Cell {
 	lacksLeader := func(l admin.GroupLag) bool { return d.conditionOf(l).StopsReads() }
 	mayHideEnd := func(l admin.GroupLag) bool { return d.conditionOf(l) == admin.TooFewInSync } // a new leader then reports none
 	withoutReader, hasReader := describeReader(g, byCommits)
-	resting := d.Snapshot.RestingSinkOf(g.ID)
+	resting := verdict.RestingSinkOf(d.Snapshot, g.ID)
 	switch {
 	case slices.ContainsFunc(d.Facts.Waiting, isWaiting):
 		return d.describeUnread(g)

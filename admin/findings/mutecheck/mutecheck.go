@@ -15,6 +15,7 @@ import (
 
 	"kdrill/admin"
 	"kdrill/admin/listing"
+	"kdrill/admin/values/configset"
 )
 
 // fixedSubjects has the subjects of findings and aliases that are words, and not names.
@@ -106,7 +107,7 @@ func FindIdle(texts []string, s *admin.Snapshot) (lines []string) {
 type subjectNames map[admin.SubjectType][]string
 
 func subjectsOf(s *admin.Snapshot) subjectNames {
-	names := subjectNames{admin.OfGroup: nil, admin.OfTopic: slices.Collect(maps.Keys(admin.InternalTopicFactors))}
+	names := subjectNames{admin.OfGroup: nil, admin.OfTopic: slices.Collect(maps.Keys(configset.InternalTopicFactors))}
 	for i := range s.Brokers {
 		names[admin.OfBroker] = append(names[admin.OfBroker], admin.NodeName(s.Brokers[i].ID))
 	}

@@ -7,28 +7,29 @@ import (
 	"time"
 
 	"kdrill/admin"
+	"kdrill/admin/values/connectstate"
 )
 
 // orphanedSink returns a snapshot in which the only task of s3 has left its group.
-func orphanedSink() (*admin.Snapshot, *admin.Connector) {
+func orphanedSink() (*admin.Snapshot, *connectstate.Connector) {
 	now := time.Unix(1e9, 0)
 	s := &admin.Snapshot{At: now, Groups: []admin.Group{{ID: "connect-s3", Lag: 500}}}
-	s.Survey = admin.Survey{At: now, Connect: admin.Connect{At: now, ReadAt: now, Connectors: []admin.Connector{{
-		Name: "s3", IsSink: true, State: admin.ConnectRunning, Worker: "w1", Group: "connect-s3",
-		Tasks: []admin.ConnectorTask{{State: admin.ConnectRunning, Worker: "w2", IsAbsent: true}},
+	s.Survey = admin.Survey{At: now, Connect: connectstate.Connect{At: now, ReadAt: now, Connectors: []connectstate.Connector{{
+		Name: "s3", IsSink: true, State: connectstate.ConnectRunning, Worker: "w1", Group: "connect-s3",
+		Tasks: []connectstate.ConnectorTask{{State: connectstate.ConnectRunning, Worker: "w2", IsAbsent: true}},
 	}}}}
 	return s, &s.Survey.Connect.Connectors[0]
 }
 
 func TestAnOrphanedSink(t *testing.T) {
 	for name, c := range map[string]struct {
-		change             func(*admin.Snapshot, *admin.Connector)
+		change             func(*admin.Snapshot, *connectstate.Connector)
 		canMove, escalates bool
 	}{
-		"records wait":             {func(*admin.Snapshot, *admin.Connector) {}, true, true},
-		"no record waits":          {func(s *admin.Snapshot, _ *admin.Connector) { s.Groups[0].Lag = 0 }, true, false},
-		"the connector died, too":  {func(_ *admin.Snapshot, c *admin.Connector) { c.Worker = "w2" }, false, true},
-		"its own worker is silent": {func(_ *admin.Snapshot, c *admin.Connector) { c.IsWorkerSilent = true }, false, true},
+		"records wait":             {func(*admin.Snapshot, *connectstate.Connector) {}, true, true},
+		"no record waits":          {func(s *admin.Snapshot, _ *connectstate.Connector) { s.Groups[0].Lag = 0 }, true, false},
+		"the connector died, too":  {func(_ *admin.Snapshot, c *connectstate.Connector) { c.Worker = "w2" }, false, true},
+		"its own worker is silent": {func(_ *admin.Snapshot, c *connectstate.Connector) { c.IsWorkerSilent = true }, false, true},
 	} {
 		s, sink := orphanedSink()
 		c.change(s, sink)
@@ -66,7 +67,10 @@ func TestALackOfTasksIsNotHarmlessOnASilentWorker(t *testing.T) {
 
 func TestAFailureThatCannotBeReadAgainShowsItsAge(t *testing.T) {
 	s, sink := orphanedSink()
-	sink.Tasks = []admin.ConnectorTask{{State: admin.ConnectRunning}, {ID: 1, State: admin.ConnectFailed, Worker: "w2", Exception: "full"}}
+	sink.Tasks = []connectstate.ConnectorTask{
+		{State: connectstate.ConnectRunning},
+		{ID: 1, State: connectstate.ConnectFailed, Worker: "w2", Exception: "full"},
+	}
 	s.Survey.Connect.Error, s.At = "timeout", s.At.Add(3*time.Minute)
 	out := &Report{}
 	findFailedConnectors(out, s)
@@ -92,11 +96,11 @@ func TestTheLagOfARestingSinkIsExpected(t *testing.T) {
 		resumed      time.Duration
 		want         bool
 	}{
-		{"connect-s3", admin.ConnectPaused, time.Hour, true},
-		{"connect-s3", admin.ConnectStopped, time.Hour, true},
-		{"connect-s3", admin.ConnectRunning, time.Minute, true},
-		{"connect-s3", admin.ConnectRunning, 3 * time.Minute, false},
-		{"billing", admin.ConnectPaused, time.Minute, false},
+		{"connect-s3", connectstate.ConnectPaused, time.Hour, true},
+		{"connect-s3", connectstate.ConnectStopped, time.Hour, true},
+		{"connect-s3", connectstate.ConnectRunning, time.Minute, true},
+		{"connect-s3", connectstate.ConnectRunning, 3 * time.Minute, false},
+		{"billing", connectstate.ConnectPaused, time.Minute, false},
 	} {
 		s, sink := orphanedSink()
 		sink.State, sink.ResumedAt = c.state, s.At.Add(-c.resumed)

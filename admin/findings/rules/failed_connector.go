@@ -5,6 +5,8 @@ import (
 	"strings"
 
 	"kdrill/admin"
+	"kdrill/admin/values/connectstate"
+	"kdrill/admin/verdict"
 	"kdrill/internal/human"
 	"kdrill/internal/shell"
 )
@@ -18,25 +20,25 @@ var failedConnector = Rule{
 func findFailedConnectors(out *Report, s *admin.Snapshot) {
 	for i := range s.Survey.Connect.Connectors {
 		c := &s.Survey.Connect.Connectors[i]
-		v := s.Verdict(c)
-		if v.State != admin.ConnectorFailed && v.State != admin.ConnectorTaskFailed {
+		v := verdict.Of(s, c)
+		if v.State != verdict.ConnectorFailed && v.State != verdict.ConnectorTaskFailed {
 			continue
 		}
 
 		summary := "the connector has failed"
-		if v.State == admin.ConnectorTaskFailed {
-			summary = fmt.Sprintf("%d of %s failed", len(v.In(admin.ConnectorFailed)), human.Plural(len(c.Tasks), "task"))
+		if v.State == verdict.ConnectorTaskFailed {
+			summary = fmt.Sprintf("%d of %s failed", len(v.In(verdict.ConnectorFailed)), human.Plural(len(c.Tasks), "task"))
 		}
 		signal := addForConnector(out, s, c, admin.Failed, strings.TrimSuffix(summary+": "+v.Problem, ": "))
 		signal.Urgent = true
 		signal.Advice = "Kafka Connect does not restart it. Remove the cause, and run " +
 			shell.Command("kdrill connector restart", c.Name).Add("--tasks", "--only-failed").String()
 
-		if c.State == admin.ConnectFailed {
+		if c.State == connectstate.ConnectFailed {
 			signal.Evidence = append(signal.Evidence, failureWords("The connector", c.Worker, c.Exception))
 		}
 		for _, t := range c.Tasks {
-			if t.State == admin.ConnectFailed {
+			if t.State == connectstate.ConnectFailed {
 				signal.Evidence = append(signal.Evidence, failureWords(fmt.Sprint("Task ", t.ID), t.Worker, t.Exception))
 			}
 		}
@@ -51,7 +53,7 @@ func failureWords(what, worker, exception string) string {
 }
 
 // addForConnector adds a signal that explains the trouble of a connector's group.
-func addForConnector(out *Report, s *admin.Snapshot, c *admin.Connector, kind admin.FindingKind, summary string) *Signal {
+func addForConnector(out *Report, s *admin.Snapshot, c *connectstate.Connector, kind admin.FindingKind, summary string) *Signal {
 	signal := out.add(admin.Finding{Kind: kind, Subject: c.Name, Summary: s.Survey.Connect.DescribeAge(s.At) + summary})
 	signal.Reach.Groups = []string{c.Group}
 	return signal

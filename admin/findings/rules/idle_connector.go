@@ -6,6 +6,8 @@ import (
 	"time"
 
 	"kdrill/admin"
+	"kdrill/admin/values/connectstate"
+	"kdrill/admin/verdict"
 	"kdrill/internal/human"
 	"kdrill/internal/shell"
 )
@@ -25,22 +27,22 @@ var idleConnector = Rule{
 func findIdleConnectors(out *Report, s *admin.Snapshot) {
 	for i := range s.Survey.Connect.Connectors {
 		c := &s.Survey.Connect.Connectors[i]
-		v := s.Verdict(c)
+		v := verdict.Of(s, c)
 		add := func() *Signal { return addForConnector(out, s, c, admin.Idle, v.Problem) }
 
 		switch v.State {
-		case admin.ConnectorWithoutTasks:
-			describeLackOfTasks(add(), c, s.GroupOf(c))
-		case admin.ConnectorUnassigned:
+		case verdict.ConnectorWithoutTasks:
+			describeLackOfTasks(add(), c, verdict.GroupOf(s, c))
+		case verdict.ConnectorUnassigned:
 			signal := add()
 			signal.Stopped = true
 			signal.Evidence = []string{"No worker runs it. By default, Kafka Connect waits five minutes for a worker that has left."}
 			signal.Advice = "Check that all workers run and reach each other. Then run " +
 				shell.Command("kdrill connector restart", c.Name).Add("--tasks").String()
 			signal.UrgentAfter = reassignedWithin
-		case admin.ConnectorNotReading, admin.ConnectorTaskMissing, admin.ConnectorWorkerSilent:
-			describeLostTasks(add(), c, &v, s.GroupOf(c))
-		case admin.ConnectorUnconfirmed:
+		case verdict.ConnectorNotReading, verdict.ConnectorTaskMissing, verdict.ConnectorWorkerSilent:
+			describeLostTasks(add(), c, &v, verdict.GroupOf(s, c))
+		case verdict.ConnectorUnconfirmed:
 			reason := v.Problem
 			if !c.HasWorkerInDoubt() {
 				reason += ", and may be starting or stopping"
@@ -54,7 +56,7 @@ func findIdleConnectors(out *Report, s *admin.Snapshot) {
 }
 
 // describeLackOfTasks completes the signal for a connector without tasks. The group may be nil.
-func describeLackOfTasks(signal *Signal, c *admin.Connector, g *admin.Group) {
+func describeLackOfTasks(signal *Signal, c *connectstate.Connector, g *admin.Group) {
 	signal.Stopped = true
 	if !c.IsWorkerSilent {
 		signal.Excuse = "harmless if it has just started, or has nothing to copy"
@@ -81,9 +83,9 @@ func describeUnread(signal *Signal, g *admin.Group) {
 
 // describeLostTasks completes the signal for tasks that only Kafka Connect calls RUNNING. Neither a restart nor the return of their
 // worker ends the delay of a reassignment. It does not apply to new tasks, but only the connector's own worker creates those.
-func describeLostTasks(signal *Signal, c *admin.Connector, v *admin.Verdict, g *admin.Group) {
+func describeLostTasks(signal *Signal, c *connectstate.Connector, v *verdict.Verdict, g *admin.Group) {
 	var workers []string
-	for _, t := range v.In(admin.ConnectorNotReading, admin.ConnectorWorkerSilent) {
+	for _, t := range v.In(verdict.ConnectorNotReading, verdict.ConnectorWorkerSilent) {
 		signal.Evidence = append(signal.Evidence, fmt.Sprintf("Task %d on %s: %s.", t.ID, t.Worker, t.State))
 		if !slices.Contains(workers, t.Worker) {
 			workers = append(workers, t.Worker)
@@ -97,11 +99,11 @@ func describeLostTasks(signal *Signal, c *admin.Connector, v *admin.Verdict, g *
 	}
 
 	switch v.State {
-	case admin.ConnectorWorkerSilent:
+	case verdict.ConnectorWorkerSilent:
 		signal.Excuse = "harmless if only its port is unreachable"
-	case admin.ConnectorTaskMissing:
+	case verdict.ConnectorTaskMissing:
 		signal.Caveat = "The other members of group " + g.ID + " read its partitions."
-	case admin.ConnectorNotReading:
+	case verdict.ConnectorNotReading:
 		signal.Stopped = true
 		describeUnread(signal, g)
 	}

@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"kdrill/admin"
+	"kdrill/admin/values/connectstate"
 	"kdrill/internal/human"
 )
 
@@ -21,7 +22,7 @@ func findNoWorker(out *Report, s *admin.Snapshot) {
 		return
 	}
 	signal := out.add(admin.Finding{
-		Kind: admin.Unreachable, Subject: admin.ConnectSubject, Stopped: true, Summary: "no worker of Kafka Connect can be read",
+		Kind: admin.Unreachable, Subject: connectstate.ConnectSubject, Stopped: true, Summary: "no worker of Kafka Connect can be read",
 		Evidence: []string{human.Sentence(s.Survey.Connect.Error)},
 		Advice:   "Check whether the workers run, and the address and the login of --connect.",
 	})

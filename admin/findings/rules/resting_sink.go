@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"kdrill/admin"
+	"kdrill/admin/values/connectstate"
 )
 
 // resumedSinkCommitsWithin is twice the default of offset.flush.interval.ms.
@@ -33,7 +34,7 @@ func noteRestingSink(out *Report, s *admin.Snapshot, g *admin.Group) bool {
 // noteUnknownConnectors notes the parts of Kafka Connect that could not be read.
 func noteUnknownConnectors(out *Report, s *admin.Snapshot) {
 	connect := &s.Survey.Connect
-	isOfSink := func(g admin.Group) bool { return strings.HasPrefix(g.ID, admin.SinkGroupPrefix) }
+	isOfSink := func(g admin.Group) bool { return strings.HasPrefix(g.ID, connectstate.SinkGroupPrefix) }
 	switch {
 	case connect.Error != "":
 		out.doubtBecause(admin.Failed, "connectors", connect.Error)

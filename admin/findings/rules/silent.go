@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"kdrill/admin"
+	"kdrill/admin/values/configset"
 	"kdrill/internal/human"
 )
 
@@ -92,7 +93,7 @@ func findSilentPartitions(out *Report, s *admin.Snapshot, t *admin.Topic, w *adm
 }
 
 func isCompacted(s *admin.Snapshot, topic string) bool {
-	return slices.ContainsFunc(s.ConfigSets, func(set admin.ConfigSet) bool {
+	return slices.ContainsFunc(s.ConfigSets, func(set configset.ConfigSet) bool {
 		return set.IsTopic && set.Name == topic && strings.Contains(set.Values["cleanup.policy"], "compact")
 	})
 }

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"kdrill/admin"
+	"kdrill/admin/values/configset"
 	"kdrill/internal/human"
 )
 
@@ -15,7 +16,7 @@ var uncreatable = Rule{
 }
 
 func findUncreatable(out *Report, s *admin.Snapshot) {
-	i := slices.IndexFunc(s.ConfigSets, func(set admin.ConfigSet) bool { return len(set.InternalReplicas) > 0 })
+	i := slices.IndexFunc(s.ConfigSets, func(set configset.ConfigSet) bool { return len(set.InternalReplicas) > 0 })
 	if i < 0 || slices.Contains(s.Hidden, admin.HiddenTopics) {
 		return
 	}
@@ -23,7 +24,7 @@ func findUncreatable(out *Report, s *admin.Snapshot) {
 		if _, exists := s.Topic(topic); exists || replicas <= len(s.Brokers) || topic == offsetsTopic && len(s.Groups) > 0 {
 			continue
 		}
-		config := admin.InternalTopicFactors[topic]
+		config := configset.InternalTopicFactors[topic]
 		signal := out.add(admin.Finding{
 			Kind: admin.Uncreatable, Subject: topic, Urgent: topic == offsetsTopic, Summary: "no group can read",
 			Evidence: []string{fmt.Sprintf("%s is %d, but the cluster has %s.", config, replicas, human.Plural(len(s.Brokers), "broker"))},

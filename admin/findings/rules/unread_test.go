@@ -7,6 +7,7 @@ import (
 
 	"kdrill/admin"
 	"kdrill/admin/predict"
+	"kdrill/admin/values/connectstate"
 )
 
 func TestAGroupThatNoLongerReads(t *testing.T) {
@@ -175,7 +176,10 @@ func TestNoOtherGroupReplacesASink(t *testing.T) {
 		g := endedGroup(rows{stuckRow(0)}, asService)
 		g.Substitute = admin.Substitute{Successor: "connect-other", IsCertain: isCertain}
 		s := observing(g)
-		s.Survey.Connect.Connectors = []admin.Connector{{Name: "ledger", IsSink: true, State: admin.ConnectRunning, Group: g.ID}}
+		s.Survey.Connect.Connectors = []connectstate.Connector{{
+			Name: "ledger", IsSink: true, State: connectstate.ConnectRunning,
+			Group: g.ID,
+		}}
 
 		var out Report
 		findUnread(&out, s, g)

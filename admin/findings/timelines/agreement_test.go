@@ -7,6 +7,7 @@ import (
 	"kdrill/admin"
 	"kdrill/admin/listing"
 	"kdrill/admin/predict"
+	"kdrill/admin/verdict"
 )
 
 // findContradictions returns where the findings, the reader states and the trends of a snapshot disagree.
@@ -40,7 +41,7 @@ func compareFindings(s *admin.Snapshot, g *admin.Group) (contradictions []string
 		}
 	}
 
-	isExplained := isNamed || s.RestingSinkOf(g.ID) != nil // the screens show "sink paused" instead of a finding
+	isExplained := isNamed || verdict.RestingSinkOf(s, g.ID) != nil // the screens show "sink paused" instead of a finding
 	if g.Activity() == admin.GroupInTrouble && !isExplained {
 		contradictions = append(contradictions, fmt.Sprintf("its reader is %s without a finding", g.ReaderState()))
 	}

@@ -16,6 +16,8 @@ import (
 	"kdrill/admin/kclient"
 	"kdrill/admin/kclient/connect"
 	"kdrill/admin/optional"
+	"kdrill/admin/values/connectstate"
+	"kdrill/admin/verdict"
 	"kdrill/internal/properties"
 	"kdrill/internal/sleep"
 )
@@ -32,7 +34,7 @@ const (
 
 // ConnectReading has the connectors of Kafka Connect with their groups.
 type ConnectReading struct {
-	admin.Connect
+	connectstate.Connect
 	Details []connect.Connector // in the order of the connectors
 	Cluster *admin.Snapshot     // with the groups of the sinks; nil if these are unknown
 	Unread  error               // why they are unknown
@@ -45,10 +47,10 @@ type ClusterReader func(context.Context, *kclient.Client, interests.Interest) (*
 
 // ConnectQuery selects what [ReadConnectors] reads.
 type ConnectQuery struct {
-	Only    string          // one connector; empty for all
-	Cluster *admin.Snapshot // has the groups; without it, they are read
-	Before  admin.Connect   // the reading that this one continues, or zero
-	Timeout time.Duration   // for the workers; 0 for that of each request
+	Only    string               // one connector; empty for all
+	Cluster *admin.Snapshot      // has the groups; without it, they are read
+	Before  connectstate.Connect // the reading that this one continues, or zero
+	Timeout time.Duration        // for the workers; 0 for that of each request
 }
 
 // ReadConnectors reads the connectors. If a running task is newly missing from its group, it reads both again after a few seconds.
@@ -58,11 +60,11 @@ func ReadConnectors(ctx context.Context, c *kclient.Client, read ClusterReader, 
 		return first, err
 	}
 	if first.Cluster == nil {
-		first.Cluster, first.Unread = readSinkGroups(ctx, c, read, first.sinkGroups(func(*admin.Connector) bool { return true }))
+		first.Cluster, first.Unread = readSinkGroups(ctx, c, read, first.sinkGroups(func(*connectstate.Connector) bool { return true }))
 	}
 	first.placeGroups()
 
-	isConfirmed := func(name string, t *admin.ConnectorTask) bool { return taskIn(&q.Before, name, t.ID).IsAbsent }
+	isConfirmed := func(name string, t *connectstate.ConnectorTask) bool { return taskIn(&q.Before, name, t.ID).IsAbsent }
 	suspects := first.markAbsent(isConfirmed)
 	if len(suspects) == 0 || sleep.For(ctx, taskJoinsWithin) != nil {
 		return first, nil
@@ -76,28 +78,28 @@ func ReadConnectors(ctx context.Context, c *kclient.Client, read ClusterReader, 
 	}
 	second.Cluster = withGroups(first.Cluster, groups, suspects)
 	second.placeGroups()
-	second.markAbsent(func(name string, t *admin.ConnectorTask) bool {
+	second.markAbsent(func(name string, t *connectstate.ConnectorTask) bool {
 		was := taskIn(&first.Connect, name, t.ID)
-		return was.Worker == t.Worker && first.Find(name).Lacks(&was, first.Cluster.GroupOf(first.Find(name)))
+		return was.Worker == t.Worker && verdict.Lacks(first.Find(name), &was, verdict.GroupOf(first.Cluster, first.Find(name)))
 	})
 	return second, nil
 }
 
 // taskIn returns a task of a reading, or the zero value.
-func taskIn(reading *admin.Connect, connector string, id int) admin.ConnectorTask {
+func taskIn(reading *connectstate.Connect, connector string, id int) connectstate.ConnectorTask {
 	if c := reading.Find(connector); c != nil {
-		if i := slices.IndexFunc(c.Tasks, func(t admin.ConnectorTask) bool { return t.ID == id }); i >= 0 {
+		if i := slices.IndexFunc(c.Tasks, func(t connectstate.ConnectorTask) bool { return t.ID == id }); i >= 0 {
 			return c.Tasks[i]
 		}
 	}
-	return admin.ConnectorTask{}
+	return connectstate.ConnectorTask{}
 }
 
 // markAbsent marks the tasks that their groups lack, if they were missing before, too. It returns the groups that lack others.
-func (r *ConnectReading) markAbsent(wasMissing func(connector string, t *admin.ConnectorTask) bool) (suspects []string) {
-	return r.sinkGroups(func(c *admin.Connector) (isSuspect bool) {
+func (r *ConnectReading) markAbsent(wasMissing func(connector string, t *connectstate.ConnectorTask) bool) (suspects []string) {
+	return r.sinkGroups(func(c *connectstate.Connector) (isSuspect bool) {
 		for i := range c.Tasks {
-			if t := &c.Tasks[i]; c.Lacks(t, r.Cluster.GroupOf(c)) {
+			if t := &c.Tasks[i]; verdict.Lacks(c, t, verdict.GroupOf(r.Cluster, c)) {
 				t.IsAbsent = wasMissing(c.Name, t)
 				isSuspect = isSuspect || !t.IsAbsent
 			}
@@ -106,7 +108,7 @@ func (r *ConnectReading) markAbsent(wasMissing func(connector string, t *admin.C
 	})
 }
 
-func (r *ConnectReading) sinkGroups(matches func(*admin.Connector) bool) (groups []string) {
+func (r *ConnectReading) sinkGroups(matches func(*connectstate.Connector) bool) (groups []string) {
 	for i := range r.Connectors {
 		if c := &r.Connectors[i]; c.Group != "" && matches(c) {
 			groups = append(groups, c.Group)
@@ -190,7 +192,7 @@ func (q ConnectQuery) readWorkers(ctx context.Context, c *kclient.Client) (r Con
 		r.Details[0], err = workers.Connector(ctx, q.Only)
 	}
 	for _, w := range workers.Workers() {
-		r.Workers = append(r.Workers, admin.ConnectWorker(w))
+		r.Workers = append(r.Workers, connectstate.ConnectWorker(w))
 	}
 	if err != nil {
 		return r, err
@@ -212,9 +214,11 @@ func (q ConnectQuery) readWorkers(ctx context.Context, c *kclient.Client) (r Con
 }
 
 // summarize returns what a snapshot keeps of a connector. before may be nil.
-func (r *ConnectReading) summarize(c connect.Connector, before *admin.Connector, presenceOf func(string) connect.Presence) admin.Connector {
+func (r *ConnectReading) summarize(c connect.Connector, before *connectstate.Connector,
+	presenceOf func(string) connect.Presence,
+) connectstate.Connector {
 	isSilent := func(worker string) bool { return presenceOf(worker) == connect.Silent }
-	summary := admin.Connector{
+	summary := connectstate.Connector{
 		Name: c.Name, IsSink: c.Type == "sink", State: c.State, Worker: c.Worker, Exception: exceptionIn(c.Trace),
 		Topics: properties.List(cmp.Or(c.Config["topics"], c.Config["topic"], c.Config["kafka.topic"])), IsWorkerSilent: isSilent(c.Worker),
 	}
@@ -229,7 +233,7 @@ func (r *ConnectReading) summarize(c connect.Connector, before *admin.Connector,
 	}
 
 	for _, t := range c.Tasks {
-		summary.Tasks = append(summary.Tasks, admin.ConnectorTask{
+		summary.Tasks = append(summary.Tasks, connectstate.ConnectorTask{
 			ID: t.ID, State: t.State, Worker: t.Worker, Exception: exceptionIn(t.Trace), IsWorkerSilent: isSilent(t.Worker),
 			IsWorkerInDoubt: presenceOf(t.Worker) == connect.InDoubt,
 		})
@@ -249,14 +253,14 @@ func exceptionIn(trace string) string {
 
 // surveyConnectors returns the part of a survey about Kafka Connect. If no worker answers, the last known connectors remain for a time.
 func SurveyConnectors(
-	ctx context.Context, c *kclient.Client, read ClusterReader, s *admin.Snapshot, before admin.Connect,
-) admin.Connect {
+	ctx context.Context, c *kclient.Client, read ClusterReader, s *admin.Snapshot, before connectstate.Connect,
+) connectstate.Connect {
 	r, err := ReadConnectors(ctx, c, read, ConnectQuery{Cluster: s, Before: before, Timeout: workersTimeout})
 	if _, isUnset := errors.AsType[optional.UnsetError](err); err == nil || isUnset {
 		return r.Connect
 	}
 
-	failed := admin.Connect{At: time.Now(), Error: kclient.Reason(err), Workers: r.Workers}
+	failed := connectstate.Connect{At: time.Now(), Error: kclient.Reason(err), Workers: r.Workers}
 	_, failed.IsMixed = errors.AsType[*connect.TwoClustersError](err)
 	if failed.At.Sub(before.ReadAt) < connectorsKept {
 		failed.ReadAt, failed.Connectors = before.ReadAt, before.Connectors

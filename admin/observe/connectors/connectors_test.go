@@ -13,11 +13,15 @@ import (
 	"kdrill/admin"
 	"kdrill/admin/kclient"
 	"kdrill/admin/kclient/connect"
+	"kdrill/admin/values/connectstate"
 )
 
 func TestASummaryOfAConnector(t *testing.T) {
 	now := time.Unix(1000, 0)
-	r := ConnectReading{Connect: admin.Connect{At: now, Workers: []admin.ConnectWorker{{Address: "a"}, {Address: "b", Error: "refused"}}}}
+	r := ConnectReading{Connect: connectstate.Connect{
+		At:      now,
+		Workers: []connectstate.ConnectWorker{{Address: "a"}, {Address: "b", Error: "refused"}},
+	}}
 	sink := connect.Connector{
 		Name: "s3", Type: "sink", State: connect.Running, Worker: "b", Config: map[string]string{"topics": "x, y"},
 		Tasks: []connect.Task{{Worker: "a"}, {ID: 1, Worker: "b"}, {ID: 2, Worker: "unnamed"}},
@@ -25,7 +29,7 @@ func TestASummaryOfAConnector(t *testing.T) {
 	presenceOf := func(id string) connect.Presence {
 		return map[string]connect.Presence{"a": connect.Answers, "b": connect.Silent, "unnamed": connect.InDoubt}[id]
 	}
-	c := r.summarize(sink, &admin.Connector{State: admin.ConnectPaused}, presenceOf)
+	c := r.summarize(sink, &connectstate.Connector{State: connectstate.ConnectPaused}, presenceOf)
 	got := fmt.Sprint(c.Group, c.Topics, c.IsWorkerSilent, c.Tasks[0].IsWorkerSilent, c.Tasks[1].IsWorkerSilent, c.Tasks[2].IsWorkerSilent)
 	if got != "connect-s3[x y] true false true false" || !c.Tasks[2].IsWorkerInDoubt || !c.ResumedAt.Equal(now) {
 		t.Error(got, c.ResumedAt)
@@ -36,7 +40,7 @@ func TestASummaryOfAConnector(t *testing.T) {
 		t.Error("a running sink was resumed at", later.ResumedAt)
 	}
 	sink.Type, sink.State = "source", connect.Paused
-	source := r.summarize(sink, &admin.Connector{State: admin.ConnectPaused}, presenceOf)
+	source := r.summarize(sink, &connectstate.Connector{State: connectstate.ConnectPaused}, presenceOf)
 	if source.Group != "" || !source.ResumedAt.IsZero() {
 		t.Errorf("a paused source: %+v", source)
 	}
@@ -55,7 +59,7 @@ func TestGroupsOfOtherClustersAreForgotten(t *testing.T) {
 		{"other", "k", "x:1,SSL://kafka:9092", true},
 	} {
 		r := ConnectReading{
-			Connect: admin.Connect{Connectors: []admin.Connector{{Group: "connect-s3"}}}, kafkaClusterID: c.workers,
+			Connect: connectstate.Connect{Connectors: []connectstate.Connector{{Group: "connect-s3"}}}, kafkaClusterID: c.workers,
 			Details: []connect.Connector{{Config: map[string]string{"consumer.override.bootstrap.servers": c.override}}},
 			Cluster: &admin.Snapshot{ClusterID: c.brokers, Brokers: []admin.Broker{{Host: "kafka", Port: 9092}}},
 		}
@@ -66,12 +70,18 @@ func TestGroupsOfOtherClustersAreForgotten(t *testing.T) {
 }
 
 func TestATaskIsAbsentWhenItIsMissingTwice(t *testing.T) {
-	sink := func(name string, wasAbsent bool) admin.Connector {
-		return admin.Connector{Name: name, Group: name, Tasks: []admin.ConnectorTask{{State: admin.ConnectRunning, IsAbsent: wasAbsent}}}
+	sink := func(name string, wasAbsent bool) connectstate.Connector {
+		return connectstate.Connector{
+			Name: name, Group: name,
+			Tasks: []connectstate.ConnectorTask{{State: connectstate.ConnectRunning, IsAbsent: wasAbsent}},
+		}
 	}
-	before := admin.Connect{Connectors: []admin.Connector{sink("dead", true), sink("returned", true)}}
+	before := connectstate.Connect{Connectors: []connectstate.Connector{sink("dead", true), sink("returned", true)}}
 	r := ConnectReading{
-		Connect: admin.Connect{Connectors: []admin.Connector{sink("dead", false), sink("new", false), sink("returned", false)}},
+		Connect: connectstate.Connect{Connectors: []connectstate.Connector{
+			sink("dead", false), sink("new", false),
+			sink("returned", false),
+		}},
 		Cluster: &admin.Snapshot{Groups: []admin.Group{
 			{
 				ID: "dead",
@@ -80,7 +90,7 @@ func TestATaskIsAbsentWhenItIsMissingTwice(t *testing.T) {
 			{ID: "returned", State: "Stable", Members: []admin.Member{{ClientID: "connector-consumer-returned-0"}}},
 		}},
 	}
-	suspects := r.markAbsent(func(name string, t *admin.ConnectorTask) bool { return taskIn(&before, name, t.ID).IsAbsent })
+	suspects := r.markAbsent(func(name string, t *connectstate.ConnectorTask) bool { return taskIn(&before, name, t.ID).IsAbsent })
 	isAbsent := func(name string) bool { return r.Find(name).Tasks[0].IsAbsent }
 	if got := fmt.Sprint(suspects, isAbsent("dead"), isAbsent("new"), isAbsent("returned")); got != "[new] true false false" {
 		t.Error(got)
@@ -135,7 +145,7 @@ func TestTheLastConnectorsAreKeptForATime(t *testing.T) {
 	}
 	defer client.Close()
 	for age, want := range map[time.Duration]int{connectorsKept - time.Minute: 1, connectorsKept: 0} {
-		before := admin.Connect{ReadAt: time.Now().Add(-age), Connectors: []admin.Connector{{Name: "s3"}}}
+		before := connectstate.Connect{ReadAt: time.Now().Add(-age), Connectors: []connectstate.Connector{{Name: "s3"}}}
 		if got := SurveyConnectors(t.Context(), client, nil, nil, before); len(got.Connectors) != want || got.Error == "" || got.IsMixed {
 			t.Errorf("after %s: %+v, want an error and %d connectors", age, got, want)
 		}
@@ -143,8 +153,11 @@ func TestTheLastConnectorsAreKeptForATime(t *testing.T) {
 }
 
 func TestOnlySinksHaveGroupsToRead(t *testing.T) {
-	r := ConnectReading{Connect: admin.Connect{Connectors: []admin.Connector{{Name: "jdbc"}, {Name: "s3", Group: "connect-s3"}}}}
-	if got := r.sinkGroups(func(*admin.Connector) bool { return true }); len(got) != 1 || got[0] != "connect-s3" {
+	r := ConnectReading{Connect: connectstate.Connect{Connectors: []connectstate.Connector{
+		{Name: "jdbc"},
+		{Name: "s3", Group: "connect-s3"},
+	}}}
+	if got := r.sinkGroups(func(*connectstate.Connector) bool { return true }); len(got) != 1 || got[0] != "connect-s3" {
 		t.Errorf("got %q", got)
 	}
 }

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"kdrill/admin"
+	"kdrill/admin/values/configset"
 )
 
 // Configs has the configs of topics and brokers, and their changes. Kafka keeps neither earlier values nor the time
@@ -15,11 +16,11 @@ import (
 type Configs struct {
 	cluster *Cluster
 
-	sets    map[admin.ConfigOwner]admin.ConfigSet
-	listed  []admin.ConfigSet               // of the last snapshot; nil after a change
-	AskedAt map[admin.ConfigOwner]time.Time // also of those that were refused
-	changes []admin.ConfigChange            // oldest first; snapshots share the list
-	Refusal string                          // why the latest request for some configs was refused
+	sets    map[configset.ConfigOwner]configset.ConfigSet
+	listed  []configset.ConfigSet               // of the last snapshot; nil after a change
+	AskedAt map[configset.ConfigOwner]time.Time // also of those that were refused
+	changes []configset.ConfigChange            // oldest first; snapshots share the list
+	Refusal string                              // why the latest request for some configs was refused
 }
 
 // The limits of the list of changes.
@@ -29,12 +30,16 @@ const (
 )
 
 func NewConfigs(cluster *Cluster) Configs {
-	return Configs{cluster: cluster, sets: map[admin.ConfigOwner]admin.ConfigSet{}, AskedAt: map[admin.ConfigOwner]time.Time{}}
+	return Configs{cluster: cluster, sets: map[configset.ConfigOwner]configset.ConfigSet{}, AskedAt: map[configset.ConfigOwner]time.Time{}}
 }
 
-func TopicOwner(name string) admin.ConfigOwner { return admin.ConfigOwner{Name: name, IsTopic: true} }
+func TopicOwner(name string) configset.ConfigOwner {
+	return configset.ConfigOwner{Name: name, IsTopic: true}
+}
 
-func BrokerOwner(id int32) admin.ConfigOwner { return admin.ConfigOwner{Name: admin.NodeName(id)} }
+func BrokerOwner(id int32) configset.ConfigOwner {
+	return configset.ConfigOwner{Name: admin.NodeName(id)}
+}
 
 // Forget removes the configs of a deleted topic.
 func (h *Configs) Forget(topic string) {
@@ -42,13 +47,13 @@ func (h *Configs) Forget(topic string) {
 	delete(h.sets, owner)
 	delete(h.AskedAt, owner)
 	h.listed = nil
-	h.changes = withoutFunc(h.changes, func(c admin.ConfigChange) bool { return c.ConfigOwner == owner })
+	h.changes = withoutFunc(h.changes, func(c configset.ConfigChange) bool { return c.ConfigOwner == owner })
 }
 
 // AddTo adds the history to a snapshot.
 func (h *Configs) AddTo(s *admin.Snapshot) {
 	if h.listed == nil {
-		h.listed = slices.SortedFunc(maps.Values(h.sets), func(a, b admin.ConfigSet) int {
+		h.listed = slices.SortedFunc(maps.Values(h.sets), func(a, b configset.ConfigSet) int {
 			return cmp.Or(cmp.Compare(a.Name, b.Name), cmp.Compare(strconv.FormatBool(a.IsTopic), strconv.FormatBool(b.IsTopic)))
 		})
 	}
@@ -58,7 +63,7 @@ func (h *Configs) AddTo(s *admin.Snapshot) {
 }
 
 // Apply stores a reading, and records its differences from the one before.
-func (h *Configs) Apply(set admin.ConfigSet) {
+func (h *Configs) Apply(set configset.ConfigSet) {
 	before, known := h.sets[set.ConfigOwner]
 	h.sets[set.ConfigOwner] = set
 	h.listed = nil
@@ -72,15 +77,15 @@ func (h *Configs) Apply(set admin.ConfigSet) {
 		if before.Values[name] == set.Values[name] {
 			continue
 		}
-		h.changes = append(slices.Clip(h.changes[max(0, len(h.changes)+1-mostConfigChanges):]), admin.ConfigChange{
+		h.changes = append(slices.Clip(h.changes[max(0, len(h.changes)+1-mostConfigChanges):]), configset.ConfigChange{
 			ConfigOwner: set.ConfigOwner, Config: name, Old: before.Values[name], New: set.Values[name],
 			After: before.ReadAt, At: set.ReadAt,
 		})
 	}
-	h.changes = withoutFunc(h.changes, func(c admin.ConfigChange) bool { return set.ReadAt.Sub(c.At) > configChangesKept })
+	h.changes = withoutFunc(h.changes, func(c configset.ConfigChange) bool { return set.ReadAt.Sub(c.At) > configChangesKept })
 }
 
-func (h *Configs) noteOffsetsRetention(set admin.ConfigSet) {
+func (h *Configs) noteOffsetsRetention(set configset.ConfigSet) {
 	if set.OffsetsRetention == 0 {
 		return
 	}
@@ -93,16 +98,16 @@ func (h *Configs) noteOffsetsRetention(set admin.ConfigSet) {
 // Resume compares the configs with those of a recorded moment of any age.
 func (h *Configs) Resume(r *admin.Snapshot) {
 	own := h.sets
-	isGone := func(owner admin.ConfigOwner) bool {
+	isGone := func(owner configset.ConfigOwner) bool {
 		if !owner.IsTopic {
 			return false
 		}
 		recorded, found := r.Topic(owner.Name)
 		return !found || h.cluster.Topics[owner.Name] == nil || h.cluster.Topics[owner.Name].ID != recorded.ID
 	}
-	h.sets = map[admin.ConfigOwner]admin.ConfigSet{}
+	h.sets = map[configset.ConfigOwner]configset.ConfigSet{}
 	h.listed = nil
-	h.changes = withoutFunc(r.ConfigChanges, func(c admin.ConfigChange) bool { return isGone(c.ConfigOwner) })
+	h.changes = withoutFunc(r.ConfigChanges, func(c configset.ConfigChange) bool { return isGone(c.ConfigOwner) })
 	for _, set := range r.ConfigSets {
 		if !isGone(set.ConfigOwner) {
 			h.sets[set.ConfigOwner] = set
@@ -115,7 +120,7 @@ func (h *Configs) Resume(r *admin.Snapshot) {
 }
 
 // lastAsked returns when the configs of an owner were last requested, by this observer or the one before.
-func (h *Configs) lastAsked(owner admin.ConfigOwner) time.Time {
+func (h *Configs) lastAsked(owner configset.ConfigOwner) time.Time {
 	return cmp.Or(h.AskedAt[owner], h.sets[owner].ReadAt)
 }
 

@@ -13,6 +13,8 @@ import (
 
 	"kdrill/admin"
 	"kdrill/admin/inspect"
+	"kdrill/admin/values/connectstate"
+	"kdrill/admin/verdict"
 	"kdrill/cluster/testkit/stage"
 )
 
@@ -108,14 +110,14 @@ func (s *sinks) createOrphan() string {
 func (s *sinks) isOnSecond(worker string) bool { return s.urls[1] == "http://"+worker }
 
 // compare waits for the verdict of one sink, and writes a record. Exactly the sinks that kdrill calls running must copy it.
-func (s *sinks) compare(name string, want admin.ConnectorState) {
+func (s *sinks) compare(name string, want verdict.ConnectorState) {
 	s.T.Helper()
 	var all []inspect.Connector
 	eventually(s.T, name+" is "+string(want), func() bool {
 		all = s.list()
 		isChanging := func(c inspect.Connector) bool {
 			state := c.Verdict.State
-			return c.Name == name && state != want || state == admin.ConnectorStarting || state == admin.ConnectorUnconfirmed
+			return c.Name == name && state != want || state == verdict.ConnectorStarting || state == verdict.ConnectorUnconfirmed
 		}
 		return !slices.ContainsFunc(all, isChanging)
 	})
@@ -134,12 +136,13 @@ func (s *sinks) compare(name string, want admin.ConnectorState) {
 	eventually(s.T, "the running sinks copy and commit "+record, func() bool {
 		all = s.list()
 		isLate := func(c inspect.Connector) bool {
-			return c.Verdict.State == admin.ConnectorRunning && (!hasCopied(c) || c.Lag != 0)
+			return c.Verdict.State == verdict.ConnectorRunning && (!hasCopied(c) || c.Lag != 0)
 		}
 		return !slices.ContainsFunc(all, isLate)
 	})
 	for _, c := range all {
-		if isRunning := c.Verdict.State == admin.ConnectorRunning; hasCopied(c) != isRunning || c.Name == name && c.Verdict.State != want {
+		if isRunning := c.Verdict.State == verdict.ConnectorRunning; hasCopied(c) != isRunning || c.Name == name &&
+			c.Verdict.State != want {
 			s.T.Errorf("%s is %s, and has copied the record: %t", c.Name, c.Verdict, hasCopied(c))
 		}
 	}
@@ -153,7 +156,7 @@ func (s *sinks) findings(name string) (kinds []admin.FindingKind) {
 		s.T.Fatal(err)
 	}
 	for _, f := range status.Findings {
-		if strings.TrimPrefix(f.Subject, admin.SinkGroupPrefix) == name {
+		if strings.TrimPrefix(f.Subject, connectstate.SinkGroupPrefix) == name {
 			kinds = append(kinds, f.Kind)
 		}
 	}
@@ -179,47 +182,47 @@ func TestVerdictsAgreeWithWhatSinksWrite(t *testing.T) {
 	s := startSinks(t)
 	s.create("witness")
 	sink := s.createOrphan()
-	s.compare(sink, admin.ConnectorRunning)
+	s.compare(sink, verdict.ConnectorRunning)
 
 	t.Log("the sink is paused")
 	s.expect("is PAUSED", "connector", "pause", sink)
-	s.compare(sink, admin.ConnectorPaused)
+	s.compare(sink, verdict.ConnectorPaused)
 	s.expectFindings(sink)
 	s.expect("is RUNNING with 1 task", "connector", "resume", sink)
-	s.compare(sink, admin.ConnectorRunning)
+	s.compare(sink, verdict.ConnectorRunning)
 
 	t.Log("a change breaks it, and another one repairs it")
 	broken := "file=" + filepath.Join(s.dir, "missing", "secret-two")
 	s.expect("task 0 is FAILED", "connector", "alter", sink, "--config", broken, "--config", "db.password=secret-two")
-	s.compare(sink, admin.ConnectorTaskFailed)
+	s.compare(sink, verdict.ConnectorTaskFailed)
 	s.expectFindings(sink, admin.Failed)
 	s.expect("is RUNNING with 1 task", "connector", "alter", sink, "--config", "file="+s.file(sink), "--config", "db.password=secret-three")
-	s.compare(sink, admin.ConnectorRunning)
+	s.compare(sink, verdict.ConnectorRunning)
 	s.expectFindings(sink)
 
 	t.Log("a wrong converter fails only on the first record")
 	s.expect("is STOPPED", "connector", "stop", sink)
-	s.compare(sink, admin.ConnectorStopped)
+	s.compare(sink, verdict.ConnectorStopped)
 	s.run("connector", "alter", sink, "--config", "value.converter=org.apache.kafka.connect.json.JsonConverter")
 	s.expect("task 0 is FAILED", "connector", "resume", sink)
 	if out := s.run("connector", "restart", sink, "--tasks"); !strings.Contains(out, "task 0 is FAILED") {
 		t.Errorf("the restart prints %s", out)
 	}
 	s.expect("is RUNNING with 1 task", "connector", "alter", sink, "--delete-config", "value.converter")
-	s.compare(sink, admin.ConnectorRunning)
+	s.compare(sink, verdict.ConnectorRunning)
 
 	t.Log("its worker hangs, and is named first")
 	slices.Reverse(s.urls)
 	s.signalSecond(syscall.SIGSTOP)
-	s.compare(sink, admin.ConnectorNotReading)
+	s.compare(sink, verdict.ConnectorNotReading)
 	s.signalSecond(syscall.SIGCONT)
 	slices.Reverse(s.urls)
-	s.compare(sink, admin.ConnectorRunning)
+	s.compare(sink, verdict.ConnectorRunning)
 
 	t.Log("its worker dies, and only the other one is named")
 	s.signalSecond(syscall.SIGKILL)
 	s.urls = s.urls[:1]
-	s.compare(sink, admin.ConnectorNotReading)
+	s.compare(sink, verdict.ConnectorNotReading)
 	s.expectFindings(sink, admin.Idle)
 	s.expect("kdrill --connect "+s.urls[0]+" connector stop "+sink, "status")
 
@@ -228,7 +231,7 @@ func TestVerdictsAgreeWithWhatSinksWrite(t *testing.T) {
 	s.expect("lines/0", "connector", "offsets", sink)
 	s.expect("are reset", "connector", "reset", sink)
 	s.expect("is RUNNING with 1 task", "connector", "resume", sink)
-	s.compare(sink, admin.ConnectorRunning)
+	s.compare(sink, verdict.ConnectorRunning)
 	if text, err := os.ReadFile(s.file(sink)); err != nil || strings.Count(string(text), "record-1\n") != 2 {
 		t.Errorf("after the reset, it has written %q, %v", text, err)
 	}

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"kdrill/admin"
+	"kdrill/admin/values/zkstate"
 	"kdrill/internal/human"
 	"kdrill/internal/tabular"
 	"kdrill/themes"
@@ -30,9 +31,9 @@ func addSessions(d *panes.Detail, selected admin.Coordinator) {
 	for _, s := range sessions.List {
 		server := ui.Cell{Text: human.Unknown, Role: themes.Dim}
 		switch s.Connected {
-		case admin.ConnectedYes:
+		case zkstate.ConnectedYes:
 			server.Text = wording.CoordinatorName(d.Data, s.Server)
-		case admin.ConnectedNo:
+		case zkstate.ConnectedNo:
 			server = ui.Cell{Text: "not connected", Role: themes.Warn}
 		}
 		timeout := human.Unknown
@@ -40,7 +41,7 @@ func addSessions(d *panes.Detail, selected admin.Coordinator) {
 			timeout = human.Seconds(s.Timeout)
 		}
 		list := &others
-		if s.Server == selected.Address && s.Connected == admin.ConnectedYes {
+		if s.Server == selected.Address && s.Connected == zkstate.ConnectedYes {
 			server.Role = themes.Accent
 			list = &own
 		}

@@ -13,6 +13,7 @@ import (
 	"kdrill/admin/operate"
 	"kdrill/admin/phrases"
 	"kdrill/admin/predict"
+	"kdrill/admin/verdict"
 	"kdrill/internal/human"
 	"kdrill/internal/tabular"
 	"kdrill/themes"
@@ -253,7 +254,7 @@ func (s *Screen) draw(f contract.Frame) string {
 
 // sinkNotes returns the verdict of the group's connector, unless a finding has it.
 func (s *Screen) sinkNotes() []phrases.Note {
-	sink := s.data.Snapshot.DescribeSink(s.id)
+	sink := verdict.DescribeSink(s.data.Snapshot, s.id)
 	if sink == "" || slices.ContainsFunc(s.findings, func(f *admin.Finding) bool { return f.Kind.Subject() == admin.OfConnector }) {
 		return nil
 	}

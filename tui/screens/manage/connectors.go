@@ -10,6 +10,7 @@ import (
 	"kdrill/admin/interests"
 	"kdrill/admin/kclient/connect"
 	"kdrill/admin/operate"
+	"kdrill/admin/verdict"
 	"kdrill/internal/human"
 	"kdrill/tui/contract"
 	"kdrill/tui/widgets/ui"
@@ -51,7 +52,8 @@ func connectorKeys(s Selection) []ui.Key {
 	}
 	only, several := ui.Only(names, "connector")
 	restart, stop := "restart", ""
-	if isOrphan := len(c.In(admin.ConnectorNotReading, admin.ConnectorWorkerSilent)) > 0; isOrphan { // only a stop moves its tasks at once
+	if isOrphan := len(c.In(verdict.ConnectorNotReading,
+		verdict.ConnectorWorkerSilent)) > 0; isOrphan { // only a stop moves its tasks at once
 		restart, stop = "", "stop, then resume"
 	}
 

@@ -8,6 +8,7 @@ import (
 
 	"kdrill/admin"
 	"kdrill/admin/predict"
+	"kdrill/admin/verdict"
 	"kdrill/internal/human"
 	"kdrill/internal/tabular"
 	"kdrill/themes"
@@ -88,7 +89,7 @@ func (s *Screen) countGroups(d *contract.Data, all []admin.Group) (active []*adm
 			continue
 		case f != nil:
 			s.readers.inTrouble++
-		case d.Snapshot.RestingSinkOf(g.ID) != nil:
+		case verdict.RestingSinkOf(d.Snapshot, g.ID) != nil:
 			s.readers.paused++
 		case activity == admin.GroupInTrouble: // its finding is muted, or follows in a moment
 			s.readers.overdue++

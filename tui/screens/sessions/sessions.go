@@ -13,6 +13,7 @@ import (
 
 	"kdrill/admin"
 	"kdrill/admin/interests"
+	"kdrill/admin/values/zkstate"
 	"kdrill/admin/zookeeper/znodes"
 	"kdrill/internal/human"
 	"kdrill/internal/tabular"
@@ -80,7 +81,7 @@ func (s *Screen) Raw() any {
 	return nil
 }
 
-func (s *Screen) selected() (admin.Session, bool) {
+func (s *Screen) selected() (zkstate.Session, bool) {
 	if s.data.Snapshot != nil {
 		for _, one := range s.data.Snapshot.Sessions.List {
 			if one.ID.String() == s.table.Selection() {
@@ -88,7 +89,7 @@ func (s *Screen) selected() (admin.Session, bool) {
 			}
 		}
 	}
-	return admin.Session{}, false
+	return zkstate.Session{}, false
 }
 
 // Update implements contract.Screen.
@@ -118,14 +119,14 @@ func (s *Screen) fill() {
 }
 
 // isSilent reports whether the client was silent when the sessions were last read.
-func (s *Screen) isSilent(one admin.Session) bool { return one.Silent(s.data.Snapshot.Sessions.At) }
+func (s *Screen) isSilent(one zkstate.Session) bool { return one.Silent(s.data.Snapshot.Sessions.At) }
 
-func (s *Screen) row(i int, one admin.Session) ui.Row {
+func (s *Screen) row(i int, one zkstate.Session) ui.Row {
 	owner := ui.Cell{Text: wording.OwnerName(one), Role: themes.Strong, Order: float64(i)}
 	switch one.Owner {
 	case "":
 		owner = ui.Cell{Text: "a client", Role: themes.Dim, Order: float64(i)}
-	case admin.Own:
+	case zkstate.Own:
 		owner.Role = themes.Text
 	}
 	timeout := ui.Cell{Text: human.Unknown, Order: -1, Role: themes.Faint}
@@ -150,10 +151,10 @@ func (s *Screen) row(i int, one admin.Session) ui.Row {
 }
 
 // state returns the state of a session, and how long it lasts if the client stays silent.
-func (s *Screen) state(one admin.Session) (state, left ui.Cell) {
+func (s *Screen) state(one zkstate.Session) (state, left ui.Cell) {
 	if s.isSilent(one) {
 		state = ui.Cell{Text: "silent", Role: themes.Warn}
-		if one.Connected == admin.ConnectedNo {
+		if one.Connected == zkstate.ConnectedNo {
 			state = ui.Cell{Text: "disconnected", Role: themes.Bad}
 		}
 		if one.Timeout > 0 && !one.HeardAt.IsZero() {
@@ -162,7 +163,7 @@ func (s *Screen) state(one admin.Session) (state, left ui.Cell) {
 		}
 		return state, left
 	}
-	if one.Connected == admin.ConnectedYes {
+	if one.Connected == zkstate.ConnectedYes {
 		return ui.Cell{Text: "connected"}, left
 	}
 	return ui.Cell{Text: "unknown", Role: themes.Faint}, left
@@ -283,7 +284,7 @@ func (s *Screen) about(d *panes.Detail) {
 	}
 }
 
-func (s *Screen) addFacts(p *panes.Sheet, one admin.Session) {
+func (s *Screen) addFacts(p *panes.Sheet, one zkstate.Session) {
 	if left := one.Left(p.Now); s.isSilent(one) && one.Timeout > 0 && !one.HeardAt.IsZero() {
 		bar := ui.Line{}.Gap(2).Dim("ends within  ")
 		bar = append(bar, ui.Bar(max(10, min(p.Width-40, 48)), 1-left.Seconds()/one.Timeout.Seconds())...)

@@ -14,6 +14,7 @@ import (
 	"kdrill/admin"
 	"kdrill/admin/interests"
 	"kdrill/admin/kclient"
+	"kdrill/admin/verdict"
 	"kdrill/cluster/measure"
 	"kdrill/internal/tabular"
 	"kdrill/themes"
@@ -319,7 +320,7 @@ func (s *Screen) Keys() []ui.Key {
 		},
 	)
 	if s.data.Snapshot != nil {
-		keys = append(keys, verbs.ConnectorKeys(s.data, s.data.Snapshot.ConnectorsOf(s.name)...)...)
+		keys = append(keys, verbs.ConnectorKeys(s.data, verdict.ConnectorsOf(s.data.Snapshot, s.name)...)...)
 	}
 	keys = s.table().With(append(keys, ask.TopicKeys(s.data, []string{s.name})...))
 	if s.topic() == nil {

@@ -3,7 +3,7 @@ package wording
 import (
 	"fmt"
 
-	"kdrill/admin"
+	"kdrill/admin/values/zkstate"
 	"kdrill/tui/contract"
 )
 
@@ -27,8 +27,8 @@ func CoordinatorName(d contract.Data, address string) string {
 }
 
 // OwnerName returns the owner of a session.
-func OwnerName(s admin.Session) string {
-	if s.Owner == admin.Own {
+func OwnerName(s zkstate.Session) string {
+	if s.Owner == zkstate.Own {
 		return "this console"
 	}
 	return s.Owner

@@ -4,6 +4,7 @@ import (
 	"kdrill/admin"
 	"kdrill/admin/inspect"
 	"kdrill/admin/kclient/connect"
+	"kdrill/admin/verdict"
 )
 
 func connectors(p inspect.Connectors) *inspect.List {
@@ -17,8 +18,8 @@ func connectors(p inspect.Connectors) *inspect.List {
 				"connection.password": connect.Hidden, "topics": "orders",
 			},
 		},
-		Verdict: admin.Verdict{State: admin.ConnectorPaused, Group: "connect-archive", Lag: 8410, Tasks: []admin.TaskVerdict{{
-			State: admin.ConnectorPaused, Worker: first, Lag: 8410,
+		Verdict: verdict.Verdict{State: verdict.ConnectorPaused, Group: "connect-archive", Lag: 8410, Tasks: []verdict.TaskVerdict{{
+			State: verdict.ConnectorPaused, Worker: first, Lag: 8410,
 			Partitions: []admin.TopicPartition{{Topic: "orders"}, {Topic: "orders", Partition: 1}},
 		}}},
 		Topics: []string{"orders"},
@@ -34,8 +35,8 @@ func connectors(p inspect.Connectors) *inspect.List {
 				"database.password": "${file:/etc/db.properties:password}", "tasks.max": "2",
 			},
 		},
-		Verdict: admin.Verdict{State: admin.ConnectorTaskFailed, Problem: problem, Lag: -1, Tasks: []admin.TaskVerdict{
-			{State: admin.ConnectorRunning, Worker: first, Lag: -1}, {ID: 1, State: admin.ConnectorFailed, Worker: second, Lag: -1},
+		Verdict: verdict.Verdict{State: verdict.ConnectorTaskFailed, Problem: problem, Lag: -1, Tasks: []verdict.TaskVerdict{
+			{State: verdict.ConnectorRunning, Worker: first, Lag: -1}, {ID: 1, State: verdict.ConnectorFailed, Worker: second, Lag: -1},
 		}},
 	}
 	return p.List([]inspect.Connector{archive, inventory})

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"kdrill/admin"
+	"kdrill/admin/values/zkstate"
 	"kdrill/admin/zookeeper/znodes"
 	"kdrill/tui/contract"
 )
@@ -15,18 +16,19 @@ import (
 func sessionOf(broker int32) int64 { return 0x1a21365865c0000 + int64(broker) }
 
 // Sessions are the sessions of three brokers, of the console and of another client.
-func Sessions() admin.Sessions {
-	all := admin.Sessions{At: Now}
+func Sessions() zkstate.Sessions {
+	all := zkstate.Sessions{At: Now}
 	add := func(id int64, owner string, timeout time.Duration, ephemerals ...string) {
-		all.List = append(all.List, admin.Session{
-			ID: admin.SessionID(id), Owner: owner, Timeout: timeout, Client: fmt.Sprintf("127.0.0.1:%d", 40000+id%100), Connected: admin.ConnectedYes,
-			Server: "127.0.0.1:2182", HeardAt: Now, Ephemerals: ephemerals,
+		all.List = append(all.List, zkstate.Session{
+			ID: zkstate.SessionID(id), Owner: owner, Timeout: timeout, Client: fmt.Sprintf("127.0.0.1:%d", 40000+id%100),
+			Connected: zkstate.ConnectedYes,
+			Server:    "127.0.0.1:2182", HeardAt: Now, Ephemerals: ephemerals,
 		})
 	}
 	add(sessionOf(1), "broker-1", 2*time.Second, "/brokers/ids/1")
 	add(sessionOf(2), "broker-2", 2*time.Second, "/brokers/ids/2", "/controller")
 	add(sessionOf(3), "broker-3", 2*time.Second, "/brokers/ids/3")
-	add(sessionOf(40), admin.Own, 2*time.Second)
+	add(sessionOf(40), zkstate.Own, 2*time.Second)
 	add(sessionOf(41), "", 30*time.Second, "/lock/n-0000000007", "/lock/주문")
 	return all
 }
@@ -38,7 +40,7 @@ func Quiet() contract.Data {
 	s.Sessions = Sessions()
 	s.Sessions.Hidden = "a ZooKeeper node does not allow dump: add it to 4lw.commands.whitelist in its zoo.cfg, or open its admin server (admin.enableServer, admin.serverPort)"
 	s.Sessions.List[1].HeardAt = Now.Add(-1300 * time.Millisecond)
-	s.Sessions.List[4].Connected, s.Sessions.List[4].HeardAt = admin.ConnectedNo, Now.Add(-12*time.Second)
+	s.Sessions.List[4].Connected, s.Sessions.List[4].HeardAt = zkstate.ConnectedNo, Now.Add(-12*time.Second)
 	s.Coordinators = append([]admin.Coordinator(nil), s.Coordinators...)
 	c := &s.Coordinators[2]
 	c.Role, c.Error, c.Answered = "", "has not answered for 500 ms", Now.Add(-12*time.Second)
@@ -51,7 +53,7 @@ func Quiet() contract.Data {
 func KRaft() contract.Data {
 	d := Healthy()
 	s := *d.Snapshot
-	s.Mode, s.Controller, s.Sessions = admin.ModeKRaft, 101, admin.Sessions{}
+	s.Mode, s.Controller, s.Sessions = admin.ModeKRaft, 101, zkstate.Sessions{}
 	s.Coordinators = nil
 	for i := range int32(3) {
 		c := admin.Coordinator{ID: 101 + i, Address: fmt.Sprintf("127.0.0.1:%d", 9191+i), Role: "follower", Zxid: 4711 - int64(i), Lag: int64(i), Answered: s.At}

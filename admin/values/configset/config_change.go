@@ -1,4 +1,5 @@
-package admin
+// Package configset has the configs that are set for topics and brokers, and their changes.
+package configset
 
 import "time"
 

@@ -1,15 +1,14 @@
-package admin
+// Package connectstate has what the workers of Kafka Connect report about their connectors.
+package connectstate
 
 import (
 	"slices"
-	"strconv"
-	"strings"
 	"time"
 
 	"kdrill/internal/human"
 )
 
-// Connect is what the workers of Kafka Connect report. It is immutable. [Snapshot.Verdict] joins a connector with its group.
+// Connect is what the workers of Kafka Connect report. It is immutable. Package verdict joins a connector with its group.
 type Connect struct {
 	At         time.Time // of the last attempt; zero if there was none, or if no worker is named
 	ReadAt     time.Time // of the connectors; earlier than At if there is an error
@@ -94,37 +93,10 @@ func (c *Connect) SinkOf(group string) (sink *Connector) {
 }
 
 // RestingSinkOf returns the sink of a group if it is paused or stopped, or else nil. The snapshot may be nil.
-func (s *Snapshot) RestingSinkOf(group string) *Connector {
-	if s == nil {
-		return nil
-	}
-	if sink := s.Survey.Connect.SinkOf(group); sink != nil && sink.IsAtRest() {
-		return sink
-	}
-	return nil
-}
 
 // ConnectorsOf returns the names of the connectors that name a topic, or whose groups read it.
-func (s *Snapshot) ConnectorsOf(topic string) (names []string) {
-	for i := range s.Survey.Connect.Connectors {
-		if c := &s.Survey.Connect.Connectors[i]; slices.Contains(s.TopicsOf(c), topic) {
-			names = append(names, c.Name)
-		}
-	}
-	return names
-}
 
 // TopicsOf returns the topics that a connector names, or else those of its group, as for topics.regex. The snapshot may be nil.
-func (s *Snapshot) TopicsOf(c *Connector) (topics []string) {
-	g := s.GroupOf(c)
-	if g == nil || len(c.Topics) > 0 {
-		return c.Topics
-	}
-	for rows := range g.ByTopic {
-		topics = append(topics, rows[0].Topic)
-	}
-	return topics
-}
 
 // DescribeAge returns the beginning of a sentence about connectors that cannot be read now, or "".
 func (c *Connect) DescribeAge(now time.Time) string {
@@ -138,45 +110,11 @@ func (c *Connect) DescribeAge(now time.Time) string {
 const SinkGroupPrefix = "connect-"
 
 // sinkClientPrefix begins the default client id of a sink's task. The name of the connector and the id of the task follow.
-const sinkClientPrefix = "connector-consumer-"
 
 // SinkTask returns the connector and the task behind a member, if it has the default client id of a sink.
-func (m *Member) SinkTask() (connector string, task int, isSink bool) {
-	rest, hasPrefix := strings.CutPrefix(m.ClientID, sinkClientPrefix)
-	dash := strings.LastIndexByte(rest, '-')
-	task, err := strconv.Atoi(rest[dash+1:])
-	if !hasPrefix || dash <= 0 || err != nil {
-		return "", 0, false
-	}
-	return rest[:dash], task, true
-}
 
 // MemberOf returns the member of a task in the sink's group, or nil.
-func (c *Connector) MemberOf(task int, g *Group) *Member {
-	for i := range g.Members {
-		if name, id, _ := g.Members[i].SinkTask(); name == c.Name && id == task {
-			return &g.Members[i]
-		}
-	}
-	return nil
-}
 
 // GroupOf returns the group of a sink, or nil if its members are unknown. The snapshot may be nil.
-func (s *Snapshot) GroupOf(c *Connector) *Group {
-	if s == nil || s.Problem != "" || c.Group == "" {
-		return nil
-	}
-	if g, exists := s.Group(c.Group); exists && g.Error == "" {
-		return g
-	}
-	return nil
-}
 
 // Lacks reports whether a task should be a member of the sink's group, and is known to be none. The group may be nil.
-func (c *Connector) Lacks(t *ConnectorTask, g *Group) bool {
-	if g == nil || t.State != ConnectRunning || g.Rebalancing() {
-		return false
-	}
-	mayBeTask := func(m Member) bool { _, _, isNamed := m.SinkTask(); return !isNamed }
-	return c.MemberOf(t.ID, g) == nil && !slices.ContainsFunc(g.Members, mayBeTask)
-}

@@ -1,10 +1,13 @@
-package admin
+// Package verdict joins what the workers of Kafka Connect report with the groups of the sinks.
+package verdict
 
 import (
 	"fmt"
 	"slices"
 	"strings"
 
+	"kdrill/admin"
+	"kdrill/admin/values/connectstate"
 	"kdrill/internal/human"
 )
 
@@ -47,11 +50,11 @@ type Verdict struct {
 
 // TaskVerdict is the conclusion about a task.
 type TaskVerdict struct {
-	ID         int              `json:"id"`
-	State      ConnectorState   `json:"verdict"`
-	Worker     string           `json:"worker"`
-	Partitions []TopicPartition `json:"partitions,omitempty"`
-	Lag        int64            `json:"lag"` // -1 unknown
+	ID         int                    `json:"id"`
+	State      ConnectorState         `json:"verdict"`
+	Worker     string                 `json:"worker"`
+	Partitions []admin.TopicPartition `json:"partitions,omitempty"`
+	Lag        int64                  `json:"lag"` // -1 unknown
 }
 
 // In returns the tasks that have one of some states.
@@ -64,17 +67,17 @@ func (v Verdict) String() string {
 	return strings.TrimSuffix(string(v.State)+": "+v.Problem, ": ")
 }
 
-// Verdict joins what the workers report about a connector with its group. The snapshot may be nil.
-func (s *Snapshot) Verdict(c *Connector) Verdict {
-	g := s.GroupOf(c)
+// Of joins what the workers report about a connector with its group. The snapshot may be nil.
+func Of(s *admin.Snapshot, c *connectstate.Connector) Verdict {
+	g := GroupOf(s, c)
 	v := Verdict{Group: c.Group, Lag: -1, Tasks: make([]TaskVerdict, len(c.Tasks))}
 	if g != nil {
 		v.Lag = g.Lag
 	}
 	for i := range c.Tasks {
-		v.Tasks[i] = c.judgeTask(&c.Tasks[i], g)
+		v.Tasks[i] = judgeTask(c, &c.Tasks[i], g)
 	}
-	v.State, v.Problem = c.judge(&v, g)
+	v.State, v.Problem = judge(c, &v, g)
 	if v.State != ConnectorRunning || !c.IsSink {
 		return v
 	}
@@ -85,36 +88,36 @@ func (s *Snapshot) Verdict(c *Connector) Verdict {
 	case g == nil:
 		v.Unchecked = "group " + c.Group + " is missing or cannot be read"
 	default:
-		if f := s.Judgement.Find(Stuck, g.ID); f != nil && f.Urgent {
+		if f := s.Judgement.Find(admin.Stuck, g.ID); f != nil && f.Urgent {
 			v.State, v.Problem = ConnectorStuck, f.Summary
 		}
 	}
 	return v
 }
 
-func (c *Connector) judgeTask(t *ConnectorTask, g *Group) TaskVerdict {
+func judgeTask(c *connectstate.Connector, t *connectstate.ConnectorTask, g *admin.Group) TaskVerdict {
 	v := TaskVerdict{ID: t.ID, State: ConnectorState(strings.ToLower(t.State)), Worker: t.Worker, Lag: -1}
-	isLacking := c.Lacks(t, g)
+	isLacking := Lacks(c, t, g)
 	switch {
-	case t.State == ConnectRestarting:
+	case t.State == connectstate.ConnectRestarting:
 		v.State = ConnectorStarting
 	case isLacking && t.IsAbsent:
 		v.State = ConnectorNotReading
-	case t.State == ConnectRunning && t.IsWorkerSilent:
+	case t.State == connectstate.ConnectRunning && t.IsWorkerSilent:
 		v.State = ConnectorWorkerSilent
-	case isLacking, t.State == ConnectRunning && t.IsWorkerInDoubt:
+	case isLacking, t.State == connectstate.ConnectRunning && t.IsWorkerInDoubt:
 		v.State = ConnectorUnconfirmed
 	}
 	if g == nil {
 		return v
 	}
 
-	if m := c.MemberOf(t.ID, g); m != nil {
-		rows := slices.DeleteFunc(slices.Clone(g.Partitions), func(p GroupLag) bool { return p.Member != m.ID })
+	if m := MemberOf(c, t.ID, g); m != nil {
+		rows := slices.DeleteFunc(slices.Clone(g.Partitions), func(p admin.GroupLag) bool { return p.Member != m.ID })
 		for i := range rows {
 			v.Partitions = append(v.Partitions, rows[i].At())
 		}
-		v.Lag, _ = LagOf(rows)
+		v.Lag, _ = admin.LagOf(rows)
 	}
 	return v
 }
@@ -122,23 +125,23 @@ func (c *Connector) judgeTask(t *ConnectorTask, g *Group) TaskVerdict {
 // despiteWorkers ends a problem, so that a short line keeps the fact.
 const despiteWorkers = ", although Connect says RUNNING"
 
-func (c *Connector) judge(v *Verdict, g *Group) (state ConnectorState, problem string) {
+func judge(c *connectstate.Connector, v *Verdict, g *admin.Group) (state ConnectorState, problem string) {
 	count := func(tasks []TaskVerdict) string {
 		return fmt.Sprintf("%d of %s", len(tasks), human.Plural(len(c.Tasks), "task"))
 	}
-	failed := slices.IndexFunc(c.Tasks, func(t ConnectorTask) bool { return t.State == ConnectFailed })
+	failed := slices.IndexFunc(c.Tasks, func(t connectstate.ConnectorTask) bool { return t.State == connectstate.ConnectFailed })
 	unassigned, absent, silent := v.In(ConnectorUnassigned), v.In(ConnectorNotReading), v.In(ConnectorWorkerSilent)
 
 	switch {
-	case c.State == ConnectFailed:
+	case c.State == connectstate.ConnectFailed:
 		return ConnectorFailed, c.Exception
 	case failed >= 0:
 		return ConnectorTaskFailed, c.Tasks[failed].Exception
 	case c.IsAtRest():
 		return ConnectorState(strings.ToLower(c.State)), ""
-	case c.State == "", c.State == ConnectRestarting:
+	case c.State == "", c.State == connectstate.ConnectRestarting:
 		return ConnectorStarting, ""
-	case len(c.Tasks) == 0 && c.State == ConnectUnassigned: // also a stopped one, after its worker has shut down
+	case len(c.Tasks) == 0 && c.State == connectstate.ConnectUnassigned: // also a stopped one, after its worker has shut down
 		return ConnectorUnassigned, "the connector is UNASSIGNED"
 	case len(c.Tasks) == 0 && c.IsWorkerSilent:
 		return ConnectorWithoutTasks, "the connector has no tasks, and its worker " + c.Worker + " does not answer"
@@ -163,18 +166,18 @@ func (c *Connector) judge(v *Verdict, g *Group) (state ConnectorState, problem s
 }
 
 // IsConnectCalm reports whether the workers can be read, and all connectors are calm.
-func (s *Snapshot) IsConnectCalm() bool {
+func IsConnectCalm(s *admin.Snapshot) bool {
 	connect := &s.Survey.Connect
-	isRestless := func(c Connector) bool { return !s.Verdict(&c).State.IsCalm() }
+	isRestless := func(c connectstate.Connector) bool { return !Of(s, &c).State.IsCalm() }
 	return connect.Error == "" && !slices.ContainsFunc(connect.Connectors, isRestless)
 }
 
 // DescribeSink returns the name and the verdict of the sink that reads with a group, or "".
-func (s *Snapshot) DescribeSink(group string) string {
+func DescribeSink(s *admin.Snapshot, group string) string {
 	connect := &s.Survey.Connect
 	sink := connect.SinkOf(group)
 	if sink == nil {
 		return ""
 	}
-	return sink.Name + ", " + connect.DescribeAge(s.At) + s.Verdict(sink).String()
+	return sink.Name + ", " + connect.DescribeAge(s.At) + Of(s, sink).String()
 }

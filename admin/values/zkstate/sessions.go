@@ -1,4 +1,5 @@
-package admin
+// Package zkstate has the sessions of ZooKeeper, as a snapshot knows them.
+package zkstate
 
 import (
 	"strconv"
@@ -69,14 +70,6 @@ func (s Session) Left(now time.Time) time.Duration {
 }
 
 // Session returns a session by its id.
-func (s *Snapshot) Session(id int64) (Session, bool) {
-	for _, one := range s.Sessions.List {
-		if int64(one.ID) == id {
-			return one, true
-		}
-	}
-	return Session{}, false
-}
 
 // Own is the owner of this program's own sessions, and of the supervisor's.
 const Own = "kdrill"
