@@ -2,6 +2,7 @@ package measure
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"maps"
 	"os"
@@ -31,8 +32,8 @@ func (t Team) moveToCopy(status cluster.Status, clients []Client) ([]Client, err
 		var warnings []string
 		if clients[i].Run == "" {
 			warnings = clients[i].useCopy(&spec)
-		} else {
-			warnings = clients[i].findOriginal(&spec, os.Environ())
+		} else if warnings, err = clients[i].findOriginal(&spec, os.Environ()); err != nil {
+			return nil, err
 		}
 		for _, text := range warnings {
 			if t.Warn != nil {
@@ -63,29 +64,33 @@ func (c *Client) useCopy(spec *cluster.Spec) (warnings []string) {
 	return []string{text}
 }
 
-// findOriginal returns a warning for each place in which the user's program may find the original. kdrill cannot redirect the program.
-func (c *Client) findOriginal(spec *cluster.Spec, environment []string) (warnings []string) {
-	examine := func(place, text string) {
-		if found := spec.FindOriginal(text); found != "" {
-			const format = "%s may use the original, %s: %s names %s; the copy's address is in BOOTSTRAP_SERVERS"
-			warnings = append(warnings, fmt.Sprintf(format, c.Name, spec.CopyOf.Name, place, found))
-		}
-	}
-	examine("its command", c.Run)
+// findOriginal fails if the user's program is given the original, because kdrill cannot redirect it. [usualSettingsFiles] only get a
+// warning: they name the original in most projects, and the variables of the copy override them.
+func (c *Client) findOriginal(spec *cluster.Spec, environment []string) (warnings []string, err error) {
 	variables := inheritedValues(spec, environment)
+	given, usual := readProgramFiles(os.Expand(c.Run, func(name string) string { return variables[name] }))
+	given["its command"] = c.Run
 	for _, name := range slices.Sorted(maps.Keys(variables)) {
-		examine("the variable "+name, variables[name])
-		isRegistry := strings.HasSuffix(name, "SCHEMA_REGISTRY_URL") && variables[name] != ""
-		if isRegistry && spec.FindOriginal(variables[name]) == "" {
+		given["the variable "+name] = variables[name]
+		if strings.HasSuffix(name, "SCHEMA_REGISTRY_URL") && variables[name] != "" {
 			warnings = append(warnings, fmt.Sprintf("%s may use another cluster's registry, from the variable %s: "+
 				"--schemas gives a copy its own", c.Name, name))
 		}
 	}
-	files := readProgramFiles(os.Expand(c.Run, func(name string) string { return variables[name] }))
-	for _, path := range slices.Sorted(maps.Keys(files)) {
-		examine(path, files[path])
+
+	describe := func(texts map[string]string) (uses []string) {
+		for _, place := range slices.Sorted(maps.Keys(texts)) {
+			if found := spec.FindOriginal(texts[place]); found != "" {
+				const format = "%s may use the original, %s: %s names %s; the copy's address is in BOOTSTRAP_SERVERS"
+				uses = append(uses, fmt.Sprintf(format, c.Name, spec.CopyOf.Name, place, found))
+			}
+		}
+		return uses
 	}
-	return warnings
+	if uses := describe(given); len(uses) > 0 {
+		return nil, errors.New(plain.Line(uses[0]) + ". Nothing was started: remove the original there")
+	}
+	return append(warnings, describe(usual)...), nil
 }
 
 // inheritedValues returns the variables that the copy does not replace.
@@ -107,13 +112,13 @@ const (
 	maxProgramFileSize = 1 << 20
 )
 
-// readProgramFiles returns the texts of the files that a command names, of those that these files name, and of [usualSettingsFiles].
-func readProgramFiles(command string) map[string]string {
-	texts := map[string]string{}
-	read := func(paths []string) {
+// readProgramFiles returns the texts of the files that a command names and of those that these name, and then of [usualSettingsFiles].
+func readProgramFiles(command string) (named, usual map[string]string) {
+	named, usual = map[string]string{}, map[string]string{}
+	read := func(texts map[string]string, paths []string) {
 		for _, path := range paths {
 			path = filepath.Clean(path)
-			if _, isRead := texts[path]; isRead || len(texts) >= maxProgramFiles {
+			if _, isRead := named[path]; isRead || len(texts) >= maxProgramFiles {
 				continue
 			}
 			if text, ok := readSmallText(path); ok {
@@ -121,15 +126,15 @@ func readProgramFiles(command string) map[string]string {
 			}
 		}
 	}
-	read(splitPaths(command))
-	for _, text := range slices.Sorted(maps.Values(texts)) {
-		read(splitPaths(text))
+	read(named, splitPaths(command))
+	for _, text := range slices.Sorted(maps.Values(named)) {
+		read(named, splitPaths(text))
 	}
 	for _, pattern := range usualSettingsFiles {
 		paths, _ := filepath.Glob(pattern) // the patterns are valid
-		read(paths)
+		read(usual, paths)
 	}
-	return texts
+	return named, usual
 }
 
 // splitPaths returns the words of a text that could be paths, also from forms such as --config=FILE, @FILE and file:FILE.

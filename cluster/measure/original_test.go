@@ -55,7 +55,7 @@ func TestACopyReplacesTheAddressesOfOtherClusters(t *testing.T) {
 	}
 }
 
-func TestAProgramThatNamesTheOriginalGetsAWarning(t *testing.T) {
+func TestAProgramThatNamesTheOriginalIsRefused(t *testing.T) {
 	const usual = "src/main/resources/application.yml"
 	for _, c := range []struct{ run, variable, file, text, want string }{
 		{run: "./app --brokers KAFKA1.example:9094", want: "its command names KAFKA1.example:9094"},
@@ -80,7 +80,13 @@ func TestAProgramThatNamesTheOriginalGetsAWarning(t *testing.T) {
 			writeFile(t, c.file, c.text)
 		}
 		program := Client{Name: "billing", Run: c.run}
-		warnings := program.findOriginal(copyOfProd(), []string{c.variable})
+		warnings, err := program.findOriginal(copyOfProd(), []string{c.variable})
+		if isOnlyADoubt := c.want == "" || c.file == usual || strings.Contains(c.want, "registry"); (err == nil) != isOnlyADoubt {
+			t.Errorf("%+v: refused with %v", c, err)
+		}
+		if err != nil {
+			warnings = append(warnings, err.Error())
+		}
 		if len(warnings) != min(1, len(c.want)) || !strings.Contains(fmt.Sprint(warnings), c.want) {
 			t.Errorf("%+v: %q", c, warnings)
 		}

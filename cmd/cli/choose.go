@@ -101,13 +101,7 @@ func useContext(conn *Connection, file *contexts.File, name string) error {
 			conn.warnOf(file.Path() + ": " + key.String())
 		}
 	}
-	if err := conn.Choose(file, name); err != nil {
-		return err
-	}
-	if warning := conn.Destination().Warning(); warning != "" && conn.warnOf != nil {
-		conn.warnOf(warning)
-	}
-	return nil
+	return conn.Choose(file, name)
 }
 
 // Choose sets the connection flags to those of a named cluster.
@@ -139,7 +133,10 @@ func (conn *Connection) Choose(file *contexts.File, name string) error {
 		conn.Route.Kube = c.Destination.Kube
 	}
 	conn.TargetsPath = userfile.Expand(c.Targets)
-	return conn.ReadTargets()
+	if err := conn.ReadTargets(); err != nil {
+		return err
+	}
+	return conn.Destination().CheckBound()
 }
 
 // shownCluster has the ids with which a cluster first answered this process.

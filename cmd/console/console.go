@@ -277,7 +277,6 @@ func openConsole(ctx context.Context, a *cli.App, f consoleFlags, debug io.Write
 	if len(target.Bootstrap) > 0 {
 		a.Settings().Login.AskUser(ctx, target.Bootstrap[0])
 	}
-	cfg.Notice = cmp.Or(cfg.Notice, a.Destination().Warning())
 	cfg.OtherAnswers = func() bool { return len(target.Identity.Others()) > 0 }
 	if !a.Foreign() {
 		cfg.Recreated = func() bool { return destination.WasRecreated(target.Identity, client.Directory()) }

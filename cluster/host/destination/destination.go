@@ -61,7 +61,7 @@ func Store(ctx context.Context, name string, c *contexts.Context, given route.Sp
 	case c.Destination.Pending:
 		notice = fmt.Sprintf("kubectl has no current context: %s will keep the one of its first use", name)
 	case kube.Context == "":
-		notice = unboundWarning(name)
+		notice = describeUnbound(name)
 	default:
 		notice = boundNotice(name, kube)
 	}
@@ -96,9 +96,9 @@ func boundNotice(name string, kube route.Kube) string {
 	return fmt.Sprintf("%s leads to kubectl's context %s, %s; --kube-context changes that", name, kube.Context, kube.Server)
 }
 
-func unboundWarning(name string) string {
+func describeUnbound(name string) string {
 	bind := shell.Command("kdrill context add", name).Add("--kube-context", "NAME")
-	return fmt.Sprintf("%s follows kubectl's current context, which may be another cluster: bind it with %s", name, bind)
+	return fmt.Sprintf("%s would follow kubectl's current context, which may be another cluster: bind it with %s", name, bind)
 }
 
 // Choice is the cluster that a command uses.
@@ -109,12 +109,12 @@ type Choice struct {
 	Targets *targets.File     // may be nil
 }
 
-// Warning returns a warning if the chosen context follows kubectl's current context, and otherwise "".
-func (c Choice) Warning() string {
-	if c.Context == nil || c.Route.Kube.Context != "" || !usesKubectl(c.Context.Route, c.Targets) {
-		return ""
+// CheckBound returns an error if the chosen context would follow kubectl's current context.
+func (c Choice) CheckBound() error {
+	if c.Context == nil || c.Context.Destination.Pending || c.Route.Kube.Context != "" || !usesKubectl(c.Context.Route, c.Targets) {
+		return nil
 	}
-	return unboundWarning(c.Name)
+	return errors.New(describeUnbound(c.Name))
 }
 
 // CheckKubeContext returns an error if a given --kube-context cannot apply to the chosen cluster.
