@@ -3,6 +3,7 @@ package main
 import (
 	"os"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 	"time"
@@ -16,10 +17,8 @@ func TestTheManualShowsTheResults(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for path, table := range map[string]string{
-		"README.md":                      all.table(),
-		"../../../../docs/scoreboard.md": strings.Join(all.totals(), "\n"),
-	} {
+	embedded := regexp.MustCompile(`(?m)[^|]*\|$`).ReplaceAllString(strings.Join(all.totals(), "\n"), "")
+	for path, table := range map[string]string{"README.md": all.table(), "../../../../docs/figures.md": embedded} {
 		page, err := os.ReadFile(path)
 		if err != nil {
 			t.Fatal(err)
