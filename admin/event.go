@@ -28,7 +28,7 @@ const (
 	KindBelowMinISR     Kind = "below-min-isr" // subject topic/partition; New "1 of 2"
 	KindTruncated       Kind = "cut"           // subject topic/partition; New how many records a follower truncated from its log, such as "50 records"
 	KindLost            Kind = "lost"          // subject topic/partition; New what its leader lacks, such as "50 acknowledged records"
-	KindConfig          Kind = "config"        // subject topic, broker or [AllBrokers]; Old, New values for readers; Note the config
+	KindConfig          Kind = "config"        // subject topic, broker or all brokers; Old, New values for readers; Note the config
 	KindWriteStall      Kind = "stall"         // subject topic/partition; New how long a client could not write, such as 2.104s; Old the time so far, if it still cannot; By the client
 	KindReadStall       Kind = "unread"        // subject group; New how long it received none of the available records, such as 2.104s; Old the time so far, if it still receives none
 	KindGroup           Kind = "group"         // subject group; Old, New states or member counts

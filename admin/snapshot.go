@@ -429,6 +429,7 @@ func MustBroker(s *Snapshot, id int32) Broker {
 	return Broker{ID: id}
 }
 
+// Session returns a session by its id.
 func (s *Snapshot) Session(id int64) (zkstate.Session, bool) {
 	for _, one := range s.Sessions.List {
 		if int64(one.ID) == id {

@@ -15,8 +15,6 @@ import (
 // askInFlight is the name of this query in observation.busy and due.
 const askInFlight = "in-flight"
 
-// inFlightEvery is the interval for reading metrics while a share group is on screen. See also [metrics.scrapeEvery].
-
 // readInFlight reads the records in flight of a group from the metrics of all brokers. Each broker reports the
 // partitions that it leads.
 func readInFlight(ctx context.Context, reader *metrics.MetricsReader, group string, urls []string, post func(func(*world))) {
@@ -60,11 +58,3 @@ func (w *world) metricsURLs(group string, patterns []string) (urls []string) {
 }
 
 const hostOfEach = "{host}"
-
-// scrape reads the records in flight from the Prometheus metrics of one broker. Errors contain the URL without its
-// login.
-
-// mostMetrics is more than the metrics of a broker with 100,000 partitions.
-
-// parseInFlight finds the metric by its JMX name. Depending on the exporter, it is in the metric's name or in a label,
-// in upper or lower case.

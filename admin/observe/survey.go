@@ -61,8 +61,10 @@ func (w *world) currentSurvey(now time.Time) admin.Survey {
 	return last
 }
 
+// askConnectors reads Kafka Connect between two surveys, unless all is calm there.
 const askConnectors = "connectors"
 
+// connectorsEvery is the time between two readings of connectors that need attention, or are on the screen.
 const connectorsEvery = 10 * time.Second
 
 func (o *observation) askConnectors(ctx context.Context, interest interests.Interest, now time.Time) {

@@ -112,3 +112,9 @@ func (d *Data) StopsIn(topic string, since time.Time) (all []Stop) {
 func (d *Data) Explain(all []waits.Wait) []waits.Wait {
 	return waits.Past(slices.Values(d.Events)).With(d.Outages).ExplainAll(all)
 }
+
+// ClocksOf returns the faults of some nodes, from all stories that the console has seen.
+func (d *Data) ClocksOf(nodes []string) []recovery.Clock {
+	hasHit := func(r *recovery.Record) bool { return slices.Contains(nodes, r.Fault.Subject) }
+	return recovery.Between(d.Stories, time.Time{}, time.Time{}).Where(hasHit).Clocks()
+}

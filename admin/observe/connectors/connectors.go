@@ -251,7 +251,7 @@ func exceptionIn(trace string) string {
 	return string(letters)
 }
 
-// surveyConnectors returns the part of a survey about Kafka Connect. If no worker answers, the last known connectors remain for a time.
+// SurveyConnectors returns the part of a survey about Kafka Connect. If no worker answers, the last known connectors remain for a time.
 func SurveyConnectors(
 	ctx context.Context, c *kclient.Client, read ClusterReader, s *admin.Snapshot, before connectstate.Connect,
 ) connectstate.Connect {
@@ -267,7 +267,3 @@ func SurveyConnectors(
 	}
 	return failed
 }
-
-// connectorsEvery is the time between two readings of connectors that need attention, or are on the screen.
-
-// askConnectors reads Kafka Connect between two surveys, unless all is calm there.

@@ -13,7 +13,7 @@ import (
 // for each hidden topic of such a request.
 const allCommitsEvery = time.Minute
 
-// commitScopes remembers in which partitions groups have offsets. The rounds of all brokers share it.
+// CommitScopes remembers in which partitions groups have offsets. The rounds of all brokers share it.
 type CommitScopes struct {
 	mu     sync.Mutex
 	groups map[string]commitScope
@@ -25,14 +25,14 @@ type commitScope struct {
 	committed []admin.TopicPartition
 }
 
-// forgetUntil makes the next request cover all topics, for groups whose last such request was not after a time.
+// ForgetUntil makes the next request cover all topics, for groups whose last such request was not after a time.
 func (s *CommitScopes) ForgetUntil(at time.Time) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	maps.DeleteFunc(s.groups, func(_ string, scope commitScope) bool { return !scope.readAt.After(at) })
 }
 
-// filterFor returns the filter for a round. last is the latest snapshot, or nil.
+// FilterFor returns the filter for a round. last is the latest snapshot, or nil.
 func (s *CommitScopes) FilterFor(last *admin.Snapshot) CommitFilter {
 	if last == nil || !slices.Contains(last.Hidden, admin.HiddenTopics) {
 		return CommitFilter{}
@@ -41,13 +41,13 @@ func (s *CommitScopes) FilterFor(last *admin.Snapshot) CommitFilter {
 	return CommitFilter{s, last}
 }
 
-// commitFilter limits the requests for committed offsets to visible topics. The zero value limits nothing.
+// CommitFilter limits the requests for committed offsets to visible topics. The zero value limits nothing.
 type CommitFilter struct {
 	scopes  *CommitScopes
 	visible *admin.Snapshot
 }
 
-// partitionsOf returns the partitions to request for a group, by topic. It returns nil for all topics.
+// PartitionsOf returns the partitions to request for a group, by topic. It returns nil for all topics.
 func (f CommitFilter) PartitionsOf(g *admin.Group) map[string][]int32 {
 	if f.scopes == nil {
 		return nil
@@ -86,7 +86,7 @@ func (f CommitFilter) addVisible(named map[string][]int32, topic string) {
 	named[topic] = ids
 }
 
-// note remembers a response. After an error, such as a revoked permission, the next request covers all topics.
+// Note remembers a response. After an error, such as a revoked permission, the next request covers all topics.
 func (f CommitFilter) Note(g *admin.Group, response Commits, hasAllTopics bool) {
 	if f.scopes == nil {
 		return

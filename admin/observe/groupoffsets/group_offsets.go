@@ -13,7 +13,7 @@ import (
 	"kdrill/admin/kclient"
 )
 
-// commits holds the committed offsets of one group, or the error.
+// Commits holds the committed offsets of one group, or the error.
 type Commits struct {
 	Offsets map[admin.TopicPartition]int64
 	lags    map[admin.TopicPartition]int64 // lags reported by the broker, for share groups
@@ -47,7 +47,7 @@ func (c *Commits) take(topic string, partition int32, offset int64, code int16) 
 	}
 }
 
-// namedPartitions has partitions by group and topic. A group without a value stands for all its topics.
+// NamedPartitions has partitions by group and topic. A group without a value stands for all its topics.
 type NamedPartitions map[string]map[string][]int32
 
 // request returns a request for the offsets of groups. Its old versions have only the first group.
@@ -74,7 +74,7 @@ func (n NamedPartitions) request(groups ...string) *kmsg.OffsetFetchRequest {
 	return req
 }
 
-// fetchCommits reads the offsets of all groups with one request. Brokers before Kafka 3.0 need one request per group.
+// FetchCommits reads the offsets of all groups with one request. Brokers before Kafka 3.0 need one request per group.
 func FetchCommits(ctx context.Context, c *kclient.Client, addr string, names []string, only NamedPartitions) (map[string]Commits, error) {
 	if len(names) == 0 {
 		return nil, nil
@@ -130,7 +130,7 @@ func oldCommits(resp *kmsg.OffsetFetchResponse) Commits {
 	return c
 }
 
-// fetchShareOffsets reads the positions of share groups: for each partition the first unfinished record, and the number
+// FetchShareOffsets reads the positions of share groups: for each partition the first unfinished record, and the number
 // of unfinished records.
 func FetchShareOffsets(ctx context.Context, c *kclient.Client, addr string, names []string) (map[string]Commits, error) {
 	if len(names) == 0 {
@@ -163,7 +163,7 @@ func FetchShareOffsets(ctx context.Context, c *kclient.Client, addr string, name
 	return all, nil
 }
 
-// lagOf lists the partitions that a group has committed or is assigned, by topic and partition. Their ends are not
+// LagOf lists the partitions that a group has committed or is assigned, by topic and partition. Their ends are not
 // known yet.
 func LagOf(committed Commits, members []admin.Member) []admin.GroupLag {
 	readers := make(map[admin.TopicPartition]string, len(committed.Offsets))

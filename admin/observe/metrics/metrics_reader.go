@@ -36,7 +36,7 @@ type scrapedRecords struct {
 	Count     int64  `json:"count"`
 }
 
-// metricsReader rations scrapes. One goroutine uses it at a time.
+// MetricsReader rations scrapes. One goroutine uses it at a time.
 type MetricsReader struct {
 	cfg  kclient.Config
 	last map[string]*memo.Memo[lastScrape] // by URL
@@ -46,7 +46,7 @@ func NewMetricsReader(cfg kclient.Config) *MetricsReader {
 	return &MetricsReader{cfg: cfg, last: map[string]*memo.Memo[lastScrape]{}}
 }
 
-// read scrapes a URL if that is due, and otherwise returns the last result.
+// Read scrapes a URL if that is due, and otherwise returns the last result.
 func (r *MetricsReader) Read(ctx context.Context, url string) (history.InFlight, error) {
 	timeout := scrapeTimeout
 	if r.cfg.Local {

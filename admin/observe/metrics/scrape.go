@@ -22,10 +22,13 @@ import (
 	"kdrill/internal/route"
 )
 
+// InFlightEvery is the interval for reading metrics while a share group is on screen. See also [metrics.scrapeEvery].
 const InFlightEvery = 5 * time.Second
 
 var errLoginRefused = errors.New("401 Unauthorized")
 
+// scrape reads the records in flight from the Prometheus metrics of one broker. Errors contain the URL without its
+// login.
 func scrape(ctx context.Context, over *route.Route, url string) (found history.InFlight, err error) {
 	defer func() {
 		if err != nil {
@@ -52,8 +55,11 @@ func scrape(ctx context.Context, over *route.Route, url string) (found history.I
 	return parseInFlight(response.Body)
 }
 
+// mostMetrics is more than the metrics of a broker with 100,000 partitions.
 const mostMetrics = 1 << 30
 
+// parseInFlight finds the metric by its JMX name. Depending on the exporter, it is in the metric's name or in a label,
+// in upper or lower case.
 func parseInFlight(from io.Reader) (history.InFlight, error) {
 	var metrics bytes.Buffer
 	lines := bufio.NewScanner(io.LimitReader(from, mostMetrics))

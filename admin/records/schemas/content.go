@@ -8,6 +8,7 @@ import (
 	"kdrill/admin/records/schemas/protobuf"
 )
 
+// displayOf returns the [records.Display] for data that a codec has decoded, or nil. message is the name that it has returned.
 func displayOf(c codecs.Codec, message string, data []byte) records.Display {
 	switch c := c.(type) {
 	case avro.AvroCodec:
@@ -24,6 +25,7 @@ func displayOf(c codecs.Codec, message string, data []byte) records.Display {
 	return nil
 }
 
+// example returns JSON that fits a codec, or nil.
 func example(c codecs.Codec, message string) []byte {
 	var text string
 	switch c := contentOf(c).(type) {
@@ -42,6 +44,7 @@ func example(c codecs.Codec, message string) []byte {
 	return []byte(text)
 }
 
+// contentOf returns the codec within one that only adds a frame.
 func contentOf(c codecs.Codec) codecs.Codec {
 	switch c := c.(type) {
 	case glueCodec:

@@ -188,5 +188,3 @@ func (d *Decoder) find(ctx context.Context, name, subject string) (s *schema, me
 	d.named[name] = s
 	return s, message, nil
 }
-
-// parse parses JSON and keeps all digits of numbers.

@@ -111,8 +111,6 @@ func glueLayout(ctx context.Context, registry *glueRegistry, data []byte) *layou
 	return f.layoutWith(message.name, message.Codec)
 }
 
-// messageNames returns the full names of all messages, including nested ones and the entries of maps.
-
 // glueCodec is the codec of the data after Glue's header.
 type glueCodec struct {
 	content    codecs.Codec
@@ -160,7 +158,7 @@ func (c glueCodec) Same(a, b []byte) bool {
 	return err == nil && failed == nil && c.content.Same(one, two)
 }
 
-// typed implements [codecs.TypedCodec].
+// Typed implements [codecs.TypedCodec].
 func (c glueCodec) Typed(data []byte) (text []byte, ambiguous string) {
 	content, isTyped := c.content.(codecs.TypedCodec)
 	if !isTyped {

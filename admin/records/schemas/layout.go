@@ -121,6 +121,7 @@ func (l *layout) write(ctx context.Context, p part) error {
 	return nil
 }
 
+// messageLayout returns the layout of one message of a schema, without an index in front.
 func messageLayout(schema string, of protobuf.ProtobufCodec, message string) (*layout, error) {
 	c, err := of.MessageCodec(message)
 	if err != nil {

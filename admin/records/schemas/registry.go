@@ -224,8 +224,6 @@ func contextOf(subject string) string {
 	return ""
 }
 
-// Reference is a schema to which others refer by name.
-
 const mostReferences = 200
 
 // references returns all schemas that a schema needs, ordered so that each follows the ones that it refers to.

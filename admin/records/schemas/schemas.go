@@ -84,11 +84,6 @@ func (s *schema) isPaused() bool {
 	return time.Now().Before(s.until) && s.retries == security.Retries()
 }
 
-// codec converts between JSON and the data after a schema's id. If a schema has several messages, all but the first are
-// selected by name.
-
-// typedCodec is a codec whose JSON may hide the types of values.
-
 func typedForm(c codecs.Codec, data []byte) func() ([]byte, string) {
 	if c, ok := c.(codecs.TypedCodec); ok {
 		return func() ([]byte, string) { return c.Typed(data) }

@@ -175,8 +175,6 @@ func (d *Decoder) OfferOf(ctx context.Context, name string) Offer {
 	return offer
 }
 
-// writableNames returns the messages in the order of the schema, each followed by those within it.
-
 // offerLike returns the schema of a key or value. A new one is written like an edit of it, which keeps every kind of frame.
 func (d *Decoder) offerLike(ctx context.Context, p part) Offer {
 	format := d.formatOf(p.record.Topic, p.kind)

@@ -6,6 +6,7 @@ import (
 	"kdrill/admin/records/schemas/jsonschema"
 )
 
+// warnOfBytes warns once if typed JSON has bytes with two readings.
 func (d *Decoder) warnOfBytes(of codecs.Codec, text []byte) {
 	c, isAvro := contentOf(of).(avro.AvroCodec)
 	if !isAvro || d.Warn == nil || d.hasWarnedOfBytes.Load() {
@@ -18,6 +19,7 @@ func (d *Decoder) warnOfBytes(of codecs.Codec, text []byte) {
 	}
 }
 
+// InvalidError marks JSON that breaks its JSON Schema. Unlike other misfits, it could be written.
 type InvalidError struct {
 	*codecs.Misfit
 	codec codecs.Codec
@@ -25,6 +27,7 @@ type InvalidError struct {
 
 func (e InvalidError) Unwrap() error { return e.Misfit }
 
+// unchecked returns why a codec's JSON Schema cannot validate values, nil if it can or has none.
 func unchecked(c codecs.Codec) error {
 	if content, isJSON := contentOf(c).(jsonschema.JSONCodec); isJSON {
 		return content.Unchecked()
@@ -32,6 +35,7 @@ func unchecked(c codecs.Codec) error {
 	return nil
 }
 
+// validate returns an error if JSON breaks the JSON Schema of a codec. Other codecs cannot encode what does not fit.
 func validate(c codecs.Codec, text []byte) error {
 	content, isJSON := contentOf(c).(jsonschema.JSONCodec)
 	if !isJSON {
@@ -44,6 +48,7 @@ func validate(c codecs.Codec, text []byte) error {
 	return err
 }
 
+// warnUnchecked warns once for each JSON Schema that cannot validate values completely.
 func (d *Decoder) warnUnchecked(name string, c codecs.Codec) {
 	if content, isJSON := contentOf(c).(jsonschema.JSONCodec); isJSON && d.Warn != nil {
 		content.WarnUnchecked(name, d.Warn)

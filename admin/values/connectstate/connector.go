@@ -92,12 +92,6 @@ func (c *Connect) SinkOf(group string) (sink *Connector) {
 	return sink
 }
 
-// RestingSinkOf returns the sink of a group if it is paused or stopped, or else nil. The snapshot may be nil.
-
-// ConnectorsOf returns the names of the connectors that name a topic, or whose groups read it.
-
-// TopicsOf returns the topics that a connector names, or else those of its group, as for topics.regex. The snapshot may be nil.
-
 // DescribeAge returns the beginning of a sentence about connectors that cannot be read now, or "".
 func (c *Connect) DescribeAge(now time.Time) string {
 	if c.Error == "" {
@@ -108,13 +102,3 @@ func (c *Connect) DescribeAge(now time.Time) string {
 
 // SinkGroupPrefix begins the default name of the group of a sink.
 const SinkGroupPrefix = "connect-"
-
-// sinkClientPrefix begins the default client id of a sink's task. The name of the connector and the id of the task follow.
-
-// SinkTask returns the connector and the task behind a member, if it has the default client id of a sink.
-
-// MemberOf returns the member of a task in the sink's group, or nil.
-
-// GroupOf returns the group of a sink, or nil if its members are unknown. The snapshot may be nil.
-
-// Lacks reports whether a task should be a member of the sink's group, and is known to be none. The group may be nil.

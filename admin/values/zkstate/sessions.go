@@ -69,7 +69,5 @@ func (s Session) Left(now time.Time) time.Duration {
 	return max(0, s.Timeout-now.Sub(s.HeardAt))
 }
 
-// Session returns a session by its id.
-
 // Own is the owner of this program's own sessions, and of the supervisor's.
 const Own = "kdrill"

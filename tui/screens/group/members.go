@@ -9,7 +9,6 @@ import (
 	"kdrill/admin"
 	"kdrill/admin/predict"
 	"kdrill/cluster"
-	"kdrill/cluster/fault/recovery"
 	"kdrill/internal/human"
 	"kdrill/internal/tabular"
 	"kdrill/themes"
@@ -48,9 +47,7 @@ func (s *Screen) followMembers() {
 			events = append(events, *e)
 		}
 	}
-	isOwn := func(r *recovery.Record) bool { return slices.Contains(own, r.Fault.Subject) }
-	clocks := recovery.Between(s.data.Stories, time.Time{}, time.Time{}).Where(isOwn).Clocks()
-	s.departures = slices.DeleteFunc(s.history.Departures(clocks, events), func(d takeover.Departure) bool {
+	s.departures = slices.DeleteFunc(s.history.Departures(s.data.ClocksOf(own), events), func(d takeover.Departure) bool {
 		return s.data.Now.Sub(d.At()) > departuresShownFor
 	})
 }

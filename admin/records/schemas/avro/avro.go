@@ -136,7 +136,7 @@ func (c avroCodec) Encode(text []byte, _ string) ([]byte, error) {
 	return w.data, nil
 }
 
-// typed implements [codecs.TypedCodec].
+// Typed implements [codecs.TypedCodec].
 func (c avroCodec) Typed(data []byte) (text []byte, ambiguous string) {
 	if !c.hasChoice {
 		return nil, ""
@@ -152,7 +152,7 @@ func (c avroCodec) Typed(data []byte) (text []byte, ambiguous string) {
 	return text, keeper.ambiguous
 }
 
-// same also distinguishes the branches of unions, which JSON does not.
+// Same also distinguishes the branches of unions, which JSON does not.
 func (c avroCodec) Same(a, b []byte) bool {
 	one, err := c.print(a, taggedUnions)
 	two, failed := c.print(b, taggedUnions)
@@ -216,7 +216,3 @@ func parseTime(text string) (time.Time, error) {
 }
 
 func native(any, *avro.SchemaNode) (any, error) { return nil, avro.ErrSkipCustomType }
-
-// binaryRune reports whether a rune never occurs in text.
-
-// readable converts a single decoded value for JSON, with readable times and decimals.

@@ -45,5 +45,3 @@ func (c avroCodec) HasAmbiguousBytes(text []byte) bool {
 	w, err := writeAvro(c.root, text) // the encoder reports the error
 	return err == nil && w.hasAmbiguousBytes
 }
-
-// warnOfBytes warns once if typed JSON has bytes with two readings.

@@ -27,7 +27,7 @@ var avroKinds = []string{
 	"null", "boolean", "int", "long", "float", "double", "bytes", "string", "record", "error", "enum", "fixed", "array", "map",
 }
 
-// loadAvro returns the codec for a schema file, with the types that it needs from other files.
+// LoadAvro returns the codec for a schema file, with the types that it needs from other files.
 func LoadAvro(path string) (AvroCodec, error) {
 	text, err := readJSONFile(path)
 	if err != nil {

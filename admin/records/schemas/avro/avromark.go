@@ -58,7 +58,7 @@ func looksDifferent(a, b *avroType) bool {
 	return false
 }
 
-// beforeEdit returns the JSON of data in the form from which an edit has started. A program may drop the marks, and
+// BeforeEdit returns the JSON of data in the form from which an edit has started. A program may drop the marks, and
 // the edit must not change the branch silently then.
 func BeforeEdit(c codecs.Codec, data, text, edited []byte) []byte {
 	avro, isAvro := c.(avroCodec)

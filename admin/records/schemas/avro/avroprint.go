@@ -197,10 +197,6 @@ func (p *avroPrinter) string() (text []byte, ok bool) {
 	return text, ok
 }
 
-// needsNoEscape has the bytes that package json writes as they are.
-
-// appendQuoted appends a string as package json does, and reports whether it is UTF-8.
-
 // blocks reads each item of an array or a map with a function. A block with a negative count also states its size.
 func (p *avroPrinter) blocks(item func() bool) bool {
 	for {
@@ -250,8 +246,6 @@ func (p *avroPrinter) entries(t *avroType, depth int) bool {
 	p.text = append(p.text[:begin], codecs.CloseWith(p.text, '}')[end:]...)
 	return ok
 }
-
-// closeWith replaces the last comma, if there is one, by a bracket.
 
 // markSymbol adds the mark of a field if its value is a twin symbol. data begins with that value, which is valid.
 func (p *avroPrinter) markSymbol(field avroField, data []byte) {

@@ -120,8 +120,6 @@ func (w *avroWriter) float(t *avroType, v gjson.Result) bool {
 	return ok
 }
 
-// unquoted returns the content of a string, and the text of any other value.
-
 func (w *avroWriter) byLibrary(t *avroType, v gjson.Result) bool {
 	if t.kind() == "bytes" && differsInStandard(v.Str) && !isStandardBytes(v.Str, t.node) {
 		w.hasAmbiguousBytes = true
@@ -171,8 +169,6 @@ func (w *avroWriter) items(t *avroType, v gjson.Result) *codecs.Misfit {
 	w.varint(0)
 	return nil
 }
-
-// stepOf returns a key of [gjson.Result.ForEach] as a step in the path of a [codecs.Misfit].
 
 func (w *avroWriter) record(t *avroType, v gjson.Result) *codecs.Misfit {
 	values := make([]gjson.Result, len(t.listed))

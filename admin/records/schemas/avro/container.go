@@ -175,7 +175,7 @@ type containerCodec struct {
 	isArray     bool // the JSON to write is an array of objects
 }
 
-// containerSchemas caches compiled schemas by their text, because the records of a topic repeat a few of them.
+// ContainerSchemas caches compiled schemas by their text, because the records of a topic repeat a few of them.
 type ContainerSchemas struct {
 	mu     sync.Mutex
 	codecs map[string]codecs.Codec
@@ -342,7 +342,7 @@ func (c containerCodec) Encode(text []byte, _ string) ([]byte, error) {
 	return slices.Concat(c.header, counts, block, c.sync()), nil
 }
 
-// typed implements [codecs.TypedCodec] for a file with one object.
+// Typed implements [codecs.TypedCodec] for a file with one object.
 func (c containerCodec) Typed(file []byte) (text []byte, ambiguous string) {
 	if !c.objects.hasChoice || c.isArray {
 		return nil, ""
@@ -394,7 +394,7 @@ func newPacker(compression string) (packer, error) {
 	return packer{codec.Compress, unpack, func() { codec.Close() }}, nil
 }
 
-// readUnpacked reads a decompressor, up to the limit.
+// ReadUnpacked reads a decompressor, up to the limit.
 func ReadUnpacked(from io.Reader) ([]byte, error) {
 	data, err := io.ReadAll(io.LimitReader(from, MostUnpacked+1))
 	if len(data) > MostUnpacked {

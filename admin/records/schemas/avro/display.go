@@ -13,12 +13,7 @@ import (
 	"kdrill/admin/records/schemas/codecs"
 )
 
-// displayOf returns the [records.Display] for data that a codec has decoded, or nil. message is the name that it has returned.
-
-// maxDisplayDepth limits the recursion, because each level reads its content again. Deeper values are shown unchanged.
-
-// appendObject appends the members of an object by their rank. appendValue appends the value of one.
-
+// Display returns the display for a message.
 func (c avroCodec) Display(data []byte) records.Display {
 	if c.root == nil {
 		return nil
@@ -125,13 +120,3 @@ func (t *avroType) mayLookLike(value gjson.Result) bool {
 		return (isText || logical != "") && logical != "decimal"
 	}
 }
-
-// Display returns the display for a message.
-
-// protobufDisplay shows one message of a file.
-
-// TypeName implements [records.Display].
-
-// Show implements [records.Display].
-
-// appendMessage appends a message, or a list or a map of them. kind is nil for other values.

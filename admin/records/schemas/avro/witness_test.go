@@ -24,6 +24,7 @@ func damage(random *rand.Rand, data []byte) []byte {
 	return slices.Concat(data[:at], []byte(piece), data[min(at+random.IntN(3), len(data)):])
 }
 
+// libraryAvro returns a value as Go's library decodes it, in the form of [avro.taggedUnions].
 func libraryAvro(schema *avro.Schema, data []byte) (value any, err error) {
 	rest, err := schema.Decode(data, &value, avro.TaggedUnions())
 	if err != nil || len(rest) > 0 {

@@ -22,13 +22,13 @@ const (
 	ExampleUUID = `"123e4567-e89b-42d3-a456-426614174000"`
 )
 
-// exampleBudget has the state of one example. T is the type of the schema's parts.
+// ExampleBudget has the state of one example. T is the type of the schema's parts.
 type ExampleBudget[T comparable] struct {
 	Steps int
 	open  []T // the types around the current value
 }
 
-// enter reports whether a type may get a value here. If so, the caller must call leave.
+// Enter reports whether a type may get a value here. If so, the caller must call leave.
 func (b *ExampleBudget[T]) Enter(t T) bool {
 	if b.Steps++; b.Steps > MaxSteps || len(b.open) >= Deepest || slices.Contains(b.open, t) {
 		return false
@@ -41,7 +41,7 @@ func (b *ExampleBudget[T]) Leave() { b.open = b.open[:len(b.open)-1] }
 
 func (b *ExampleBudget[T]) AllowsOptional() bool { return b.Steps < fullSteps }
 
-// jsonText returns JSON for a value that came from JSON or from a schema.
+// JSONText returns JSON for a value that came from JSON or from a schema.
 func JSONText(value any) string {
 	text, _ := json.Marshal(value)
 	return string(text)
@@ -50,7 +50,3 @@ func JSONText(value any) string {
 func Member(name, value string) string { return JSONText(name) + ":" + value }
 
 func Object(members ...string) string { return "{" + strings.Join(members, ",") + "}" }
-
-// example returns JSON that fits a codec, or nil.
-
-// contentOf returns the codec within one that only adds a frame.

@@ -39,7 +39,7 @@ func Misfitf(format string, args ...any) *Misfit {
 	return &Misfit{Problem: fmt.Sprintf(format, args...)}
 }
 
-// within returns the misfit of a member as one of the value around it. m may be nil.
+// Within returns the misfit of a member as one of the value around it. m may be nil.
 func (m *Misfit) Within(step string) *Misfit {
 	if m == nil {
 		return nil
@@ -47,7 +47,7 @@ func (m *Misfit) Within(step string) *Misfit {
 	return &Misfit{Path: append([]string{step}, m.Path...), Problem: m.Problem}
 }
 
-// or returns err if there is no misfit.
+// Or returns err if there is no misfit.
 func (m *Misfit) Or(err error) error {
 	if m == nil {
 		return err
@@ -64,7 +64,7 @@ func UnknownField(name string, known []string) *Misfit {
 	return Misfitf("is not a field of the schema: remove it").Within(name)
 }
 
-// alternatives returns "a, b or c", and shortens a long list.
+// Alternatives returns "a, b or c", and shortens a long list.
 func Alternatives(words []string) string {
 	const maxListed = 8
 	if len(words) > maxListed {
@@ -80,7 +80,7 @@ func TooDeep() *Misfit { return Misfitf("is nested too deeply") }
 
 func NotAnObject() *Misfit { return Misfitf("must be an object in { }") }
 
-// syntaxError describes the first mistake in a text that is not JSON.
+// SyntaxError describes the first mistake in a text that is not JSON.
 func SyntaxError(text []byte) error {
 	err := json.NewDecoder(bytes.NewReader(text)).Decode(new(json.RawMessage))
 	wrong, isWrong := errors.AsType[*json.SyntaxError](err)

@@ -20,8 +20,10 @@ func UUIDText(id [16]byte) string {
 	return fmt.Sprintf("%x-%x-%x-%x-%x", id[:4], id[4:6], id[6:8], id[8:10], id[10:])
 }
 
+// BinaryRune reports whether a rune never occurs in text.
 func BinaryRune(r rune) bool { return unicode.IsControl(r) && !unicode.IsSpace(r) }
 
+// Readable converts a single decoded value for JSON, with readable times and decimals.
 func Readable(value any) any {
 	switch v := value.(type) {
 	case map[string]any: // a VariableScaleDecimal that is no number
@@ -56,6 +58,7 @@ func Readable(value any) any {
 	return value
 }
 
+// needsNoEscape has the bytes that package json writes as they are.
 var needsNoEscape = func() (table [256]bool) {
 	for b := ' '; b <= '~'; b++ {
 		table[b] = b != '"' && b != '\\' && b != '<' && b != '>' && b != '&'
@@ -63,6 +66,7 @@ var needsNoEscape = func() (table [256]bool) {
 	return table
 }()
 
+// AppendQuoted appends a string as package json does, and reports whether it is UTF-8.
 func AppendQuoted(out, text []byte) (_ []byte, ok bool) {
 	for _, b := range text {
 		if !needsNoEscape[b] {
@@ -73,12 +77,15 @@ func AppendQuoted(out, text []byte) (_ []byte, ok bool) {
 	return append(append(append(out, '"'), text...), '"'), true
 }
 
+// CloseWith replaces the last comma, if there is one, by a bracket.
 func CloseWith(text []byte, bracket byte) []byte {
 	return append(bytes.TrimSuffix(text, []byte(",")), bracket)
 }
 
+// MaxDisplayDepth limits the recursion, because each level reads its content again. Deeper values are shown unchanged.
 const MaxDisplayDepth = 16
 
+// AppendObject appends the members of an object by their rank. appendValue appends the value of one.
 func AppendObject(
 	out []byte, object gjson.Result, rank func(name string) int, appendValue func(out []byte, name string, value gjson.Result) []byte,
 ) []byte {

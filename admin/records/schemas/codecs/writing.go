@@ -18,7 +18,7 @@ import (
 // This file has what the writers of Avro and Protobuf share. They convert JSON straight to bytes, because with the maps or messages of
 // the libraries, kdrill produce takes more than twice as long.
 
-// parseExact refuses a text that is not JSON, or whose strings would change.
+// ParseExact refuses a text that is not JSON, or whose strings would change.
 func ParseExact(text []byte) (gjson.Result, error) {
 	switch {
 	case !utf8.Valid(text):
@@ -29,7 +29,7 @@ func ParseExact(text []byte) (gjson.Result, error) {
 	return gjson.ParseBytes(text), records.CheckSurrogates(text)
 }
 
-// cutMember returns a member of an object, and the object without it.
+// CutMember returns a member of an object, and the object without it.
 func CutMember(of gjson.Result, name string) (found, rest gjson.Result) {
 	var others []string
 	for key, value := range of.ForEach {
@@ -42,7 +42,7 @@ func CutMember(of gjson.Result, name string) (found, rest gjson.Result) {
 	return found, gjson.Parse(Object(others...))
 }
 
-// isNumber reports whether a value is a number of JSON, with or without quotes.
+// IsNumber reports whether a value is a number of JSON, with or without quotes.
 func IsNumber(v gjson.Result) bool {
 	if v.Type != gjson.String {
 		return v.Type == gjson.Number
@@ -51,7 +51,7 @@ func IsNumber(v gjson.Result) bool {
 	return number.Type == gjson.Number && number.Raw == v.Str && gjson.Valid(v.Str)
 }
 
-// plainDigits writes a whole number of JSON without a fraction and an exponent: 1.5e3 becomes 1500. Other numbers are unchanged.
+// PlainDigits writes a whole number of JSON without a fraction and an exponent: 1.5e3 becomes 1500. Other numbers are unchanged.
 func PlainDigits(number string) string {
 	const maxLength = 64 // with the exponent below, it limits the work
 	at := strings.IndexAny(number, "eE")
@@ -70,7 +70,7 @@ func ParseSigned(number string, bits int) (int64, bool) {
 	return n, err == nil
 }
 
-// floatBits returns a float of 32 or 64 bits. NaN is the one that Java, Python and C write: Go's differs in the last bit.
+// FloatBits returns a float of 32 or 64 bits. NaN is the one that Java, Python and C write: Go's differs in the last bit.
 func FloatBits(number string, bits int) (uint64, bool) {
 	n, err := strconv.ParseFloat(number, bits)
 	if math.IsNaN(n) {
@@ -82,6 +82,7 @@ func FloatBits(number string, bits int) (uint64, bool) {
 	return math.Float64bits(n), err == nil
 }
 
+// Unquoted returns the content of a string, and the text of any other value.
 func Unquoted(v gjson.Result) string {
 	if v.Type == gjson.String {
 		return v.Str
@@ -89,6 +90,7 @@ func Unquoted(v gjson.Result) string {
 	return v.Raw
 }
 
+// StepOf returns a key of [gjson.Result.ForEach] as a step in the path of a [codecs.Misfit].
 func StepOf(key gjson.Result) string {
 	if key.Type == gjson.Number {
 		return strconv.Itoa(int(key.Num))
@@ -96,6 +98,7 @@ func StepOf(key gjson.Result) string {
 	return key.Str
 }
 
+// Parse parses JSON and keeps all digits of numbers.
 func Parse(text []byte) (value any, err error) {
 	in := json.NewDecoder(bytes.NewReader(text))
 	in.UseNumber()

@@ -17,7 +17,7 @@ import (
 	"kdrill/admin/records/schemas/codecs"
 )
 
-// jsonCodec is the codec for JSON Schema, whose data is already JSON. Only new values are validated: see [JSONCodec.Validate].
+// JSONCodec is the codec for JSON Schema, whose data is already JSON. Only new values are validated: see [JSONCodec.Validate].
 type JSONCodec struct {
 	schema *jsonSchema // nil if there is none
 }
@@ -165,8 +165,6 @@ func subschemas(keyword any) []*jsonschema.Schema {
 	return several
 }
 
-// InvalidError marks JSON that breaks its JSON Schema. Unlike other misfits, it could be written.
-
 // Unchecked returns why the schema cannot validate values, nil if it can or if there is none.
 func (c JSONCodec) Unchecked() error {
 	if c.schema == nil {
@@ -206,9 +204,3 @@ func (c JSONCodec) WarnUnchecked(name string, warn func(string)) {
 		}
 	})
 }
-
-// unchecked returns why a codec's JSON Schema cannot validate values, nil if it can or has none.
-
-// validate returns an error if JSON breaks the JSON Schema of a codec. Other codecs cannot encode what does not fit.
-
-// warnUnchecked warns once for each JSON Schema that cannot validate values completely.

@@ -12,11 +12,13 @@ import (
 
 func (c ProtobufCodec) Display(message string) records.Display { return protobufDisplay{c, message} }
 
+// protobufDisplay shows one message of a file.
 type protobufDisplay struct {
 	codec   ProtobufCodec
 	message string
 }
 
+// TypeName implements [records.Display].
 func (d protobufDisplay) TypeName() string {
 	if kind, _ := d.codec.Find(d.codec.Messages(), d.message); kind != nil {
 		return string(kind.Name())
@@ -24,11 +26,13 @@ func (d protobufDisplay) TypeName() string {
 	return ""
 }
 
+// Show implements [records.Display].
 func (d protobufDisplay) Show(text []byte) []byte {
 	kind, _ := d.codec.Find(d.codec.Messages(), d.message)
 	return appendMessage(nil, kind, gjson.ParseBytes(text), codecs.MaxDisplayDepth)
 }
 
+// appendMessage appends a message, or a list or a map of them. kind is nil for other values.
 func appendMessage(out []byte, kind protoreflect.MessageDescriptor, value gjson.Result, depth int) []byte {
 	switch {
 	case kind == nil || depth == 0 || hasOwnForm(kind) || value.Type != gjson.JSON:

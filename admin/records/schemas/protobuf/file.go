@@ -21,11 +21,6 @@ import (
 	"kdrill/internal/userfile"
 )
 
-// loadFile reads an .avsc file, a .proto file with its imports, or a descriptor set. message selects a Protobuf message by its full name or the end
-// of it, and may be empty if there is only one.
-
-// messageLayout returns the layout of one message of a schema, without an index in front.
-
 // LoadMessage returns the codec of a message in a .proto file or a descriptor set.
 func LoadMessage(ctx context.Context, path, message, messageFlag string) (MessageCodec, error) {
 	load := loadDescriptors
@@ -116,7 +111,7 @@ func loadDescriptors(_ context.Context, path string) (all []protoreflect.FileDes
 	return all, newProtoTypes(files), nil
 }
 
-// chooseMessage returns the only message that a name can mean. Nested messages must be named.
+// ChooseMessage returns the only message that a name can mean. Nested messages must be named.
 func ChooseMessage(files []protoreflect.FileDescriptor, name, flag string) (protoreflect.MessageDescriptor, error) {
 	var all, matching []string
 	var exact, last protoreflect.MessageDescriptor
@@ -153,7 +148,7 @@ func ChooseMessage(files []protoreflect.FileDescriptor, name, flag string) (prot
 	return nil, fmt.Errorf("has several messages: choose one of %s with %s", strings.Join(matching, ", "), flag)
 }
 
-// messageCodec is the codec of one Protobuf message, whose values have no index in front.
+// MessageCodec is the codec of one Protobuf message, whose values have no index in front.
 type MessageCodec struct {
 	ProtobufCodec
 	kind  protoreflect.MessageDescriptor
@@ -161,7 +156,7 @@ type MessageCodec struct {
 	index []byte
 }
 
-// decode refuses values that look like another message, because most of those would parse without an error.
+// Decode refuses values that look like another message, because most of those would parse without an error.
 func (c MessageCodec) Decode(data []byte) ([]byte, string, error) {
 	printed, err := c.print(c.kind, data)
 	if err := cmp.Or(err, printed.misfit); err != nil {
@@ -178,7 +173,7 @@ func (c MessageCodec) Encode(text []byte, _ string) ([]byte, error) {
 	return data[len(c.index):], nil
 }
 
-// typed implements [codecs.TypedCodec].
+// Typed implements [codecs.TypedCodec].
 func (c MessageCodec) Typed(data []byte) (text []byte, ambiguous string) {
 	return c.ProtobufCodec.Typed(append(c.index, data...))
 }

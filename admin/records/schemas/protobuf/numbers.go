@@ -11,7 +11,7 @@ import (
 	"google.golang.org/protobuf/encoding/protowire"
 )
 
-// numbersCodec shows Protobuf without a schema, with the numbers of fields as their names. The data does not have the types: integers are shown as
+// NumbersCodec shows Protobuf without a schema, with the numbers of fields as their names. The data does not have the types: integers are shown as
 // int64, floats by their bits, and bytes as text, a message or hex, whichever fits first.
 type NumbersCodec struct{}
 

@@ -15,17 +15,13 @@ import (
 	"kdrill/admin/records/schemas/codecs"
 )
 
-// mostNested limits the nesting of message types.
+// MostNested limits the nesting of message types.
 const MostNested = 32
-
-// idBytes is the size of the id that the library writes before an index.
-
-// deepest limits the nesting of messages in a value, as in Java's clients.
 
 // unknownKey marks the fields of a message that its schema lacks. No field can have this name.
 const unknownKey = "@unknown"
 
-// protobufCodec has the messages of a schema. Each value is preceded by the index of its message.
+// ProtobufCodec has the messages of a schema. Each value is preceded by the index of its message.
 type ProtobufCodec struct {
 	protoreflect.FileDescriptor
 	types *protoTypes
@@ -67,7 +63,7 @@ func (c ProtobufCodec) Decode(data []byte) ([]byte, string, error) {
 	return printed.text, name, err
 }
 
-// typed implements [codecs.TypedCodec].
+// Typed implements [codecs.TypedCodec].
 func (c ProtobufCodec) Typed(data []byte) (text []byte, ambiguous string) {
 	if !c.types.mayHaveValues {
 		return nil, ""
@@ -103,7 +99,7 @@ func (c ProtobufCodec) Encode(text []byte, name string) ([]byte, error) {
 	return w.data, nil
 }
 
-// find returns a message by its full name, and its position. An empty name means the first one.
+// Find returns a message by its full name, and its position. An empty name means the first one.
 func (c ProtobufCodec) Find(in protoreflect.MessageDescriptors, name string) (protoreflect.MessageDescriptor, []int) {
 	for i := range in.Len() {
 		kind := in.Get(i)
@@ -117,7 +113,7 @@ func (c ProtobufCodec) Find(in protoreflect.MessageDescriptors, name string) (pr
 	return nil, nil
 }
 
-// same also compares unknown fields.
+// Same also compares unknown fields.
 func (c ProtobufCodec) Same(a, b []byte) bool {
 	one, err := c.message(a)
 	two, failed := c.message(b)
@@ -140,6 +136,7 @@ func (c ProtobufCodec) message(data []byte) (_ *dynamicpb.Message, err error) {
 	return message, proto.UnmarshalOptions{Resolver: c.types, RecursionLimit: 2 * codecs.Deepest}.Unmarshal(content, message)
 }
 
+// WritableNames returns the messages in the order of the schema, each followed by those within it.
 func (c ProtobufCodec) WritableNames(in protoreflect.MessageDescriptors) (names []string) {
 	for i := range in.Len() {
 		if kind := in.Get(i); !kind.IsMapEntry() {

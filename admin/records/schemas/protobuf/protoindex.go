@@ -63,7 +63,7 @@ func (c ProtobufCodec) countMisfits(kind protoreflect.MessageDescriptor, content
 // A header names its message by a position in the registered schema, and the user's file may have another order or
 // fewer messages. So the position counts only if the file has another message there, and the value fits that one too.
 
-// checkIndex returns an error if data, which begins with Confluent's index, may be another message of the file.
+// CheckIndex returns an error if data, which begins with Confluent's index, may be another message of the file.
 func (c MessageCodec) CheckIndex(data []byte) error {
 	index, content, err := new(sr.ConfluentHeader).DecodeIndex(data, MostNested)
 	if err != nil {
@@ -80,7 +80,7 @@ func (c MessageCodec) CheckIndex(data []byte) error {
 	return nil
 }
 
-// checkGlueIndex is [MessageCodec.checkIndex] for Glue, which counts the messages in the order of their names.
+// CheckGlueIndex is [MessageCodec.checkIndex] for Glue, which counts the messages in the order of their names.
 func (c MessageCodec) CheckGlueIndex(index uint64, content []byte) error {
 	names := MessageNames(c.Messages())
 	slices.Sort(names)
@@ -92,7 +92,7 @@ func (c MessageCodec) CheckGlueIndex(index uint64, content []byte) error {
 	return nil
 }
 
-// checkName returns an error if Apicurio's header names another message.
+// CheckName returns an error if Apicurio's header names another message.
 func (c MessageCodec) CheckName(name string) error {
 	if strings.HasSuffix("."+c.Name, "."+name) {
 		return nil
@@ -120,6 +120,7 @@ func (c MessageCodec) mayBe(name string, content []byte) bool {
 // countUnknown returns the number of messages with unknown fields in their JSON.
 func countUnknown(text []byte) int { return bytes.Count(text, []byte(`"`+unknownKey+`":`)) }
 
+// MessageNames returns the full names of all messages, including nested ones and the entries of maps.
 func MessageNames(messages protoreflect.MessageDescriptors) (names []string) {
 	for i := range messages.Len() {
 		names = append(names, string(messages.Get(i).FullName()))

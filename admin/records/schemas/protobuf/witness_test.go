@@ -191,8 +191,6 @@ func TestUnusualJSONForProtobuf(t *testing.T) {
 	}
 }
 
-// libraryAvro returns a value as Go's library decodes it, in the form of [avro.taggedUnions].
-
 func FuzzProtobuf(f *testing.F) {
 	f.Add([]byte("\x50\x01\xa0\x01\x07\xc2\x07\x01a"))
 	f.Add([]byte(`{"f7":"-7","list2":[1,2],"map12":{"b":"\u00e4","a":""},"one16":{"f_17":"BLUE","f_15":1e-7,"f_13":"/w==","f_1":null}}`))
