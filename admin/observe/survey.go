@@ -61,12 +61,12 @@ func (w *world) currentSurvey(now time.Time) admin.Survey {
 	return last
 }
 
-// askConnectors reads Kafka Connect between two surveys, unless all is calm there.
 const askConnectors = "connectors"
 
 // connectorsEvery is the time between two readings of connectors that need attention, or are on the screen.
 const connectorsEvery = 10 * time.Second
 
+// askConnectors reads Kafka Connect between two surveys, unless all is calm there.
 func (o *observation) askConnectors(ctx context.Context, interest interests.Interest, now time.Time) {
 	s, before := o.last, o.world.survey.Connect
 	if s == nil || s.Problem != "" || before.At.IsZero() || o.busy[askSurvey] || o.busy[askConnectors] {

@@ -13,7 +13,6 @@ import (
 	"kdrill/admin/records/schemas/codecs"
 )
 
-// Display returns the display for a message.
 func (c avroCodec) Display(data []byte) records.Display {
 	if c.root == nil {
 		return nil

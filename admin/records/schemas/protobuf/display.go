@@ -10,6 +10,7 @@ import (
 	"kdrill/admin/records/schemas/codecs"
 )
 
+// Display returns the display for a message.
 func (c ProtobufCodec) Display(message string) records.Display { return protobufDisplay{c, message} }
 
 // protobufDisplay shows one message of a file.
