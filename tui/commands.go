@@ -83,7 +83,7 @@ func (c *commandLine) others() []palette.Command {
 		},
 		{Names: "up", Does: "start another local cluster, and switch to it", Args: nil, Run: up},
 		{Names: "add", Does: "add a node to the local cluster", Args: c.suggest(verbs.AddableRoles), Run: c.addNode},
-		{Names: "heal", Does: "undo all faults, or the faults of a node", Args: c.suggest(screens.NodesAndRoles), Run: c.heal},
+		{Names: "heal", Does: "heal all faults, or the faults of a node", Args: c.suggest(screens.NodesAndRoles), Run: c.heal},
 		{Names: "elect", Does: "elect the preferred leaders of all partitions", Args: nil, Run: elect},
 		{
 			Names: "balance", Does: "plan a balance of the brokers, with all topics or some", Args: c.suggest(screens.TopicNames),

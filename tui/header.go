@@ -233,12 +233,9 @@ func countFailing(d *contract.Data, width int) string {
 		return ""
 	}
 
-	cause, internal := "", ""
+	cause := ""
 	if d.Snapshot.Failover().State == admin.FailoverLost {
 		cause = d.Snapshot.LostQuorum() + ", "
-	}
-	if !d.Facts.Internal.IsZero() {
-		internal = ", " + d.Facts.Internal.Long()
 	}
 
 	text := failing[0].Long()
@@ -252,7 +249,7 @@ func countFailing(d *contract.Data, width int) string {
 	}
 
 	addIfItFits := func(more string) {
-		if ui.Width(cause+text+more+internal) <= width {
+		if ui.Width(cause+text+more) <= width {
 			text += more
 		}
 	}
@@ -262,7 +259,7 @@ func countFailing(d *contract.Data, width int) string {
 	if len(failing) == 1 && failing[0].Cause.State == admin.TooFewInSync {
 		addIfItFits(", so acks=all fails")
 	}
-	return cause + text + internal
+	return cause + text
 }
 
 // freshness returns the age of the data, unless it is current, or that the screen shows a prediction.

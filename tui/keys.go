@@ -114,7 +114,7 @@ func (m *Model) keys() []ui.Key {
 		},
 		{Keys: "z", Does: "freeze or continue the display", Task: ui.Handling, Act: freeze},
 		m.router.enlargeKey(),
-		{Keys: "c", Does: "copy the selected names, or the report of a fault", Not: m.router.notSelected(), Act: m.router.copySelection},
+		{Keys: "c", Does: "copy the selected names, or the result of a fault", Not: m.router.notSelected(), Act: m.router.copySelection},
 		{Keys: "x", Does: "menu of the actions that are possible now", Task: ui.Handling, Act: menu},
 		{Keys: "y", Does: "show the selection as JSON", Not: m.router.notRaw(), Act: m.router.showRaw},
 		{Keys: "ctrl+s", Does: "save this screen to a file", Task: ui.Handling, Act: m.saveScreen},

@@ -338,6 +338,8 @@ func (m *Model) dispatch(r ui.Request) ui.Request {
 			m.notice.isOfPresent = !m.feed.IsEarlier()
 		}
 		return nil
+	case ui.SaveList:
+		return ask.SaveList(r.Table, string(m.router.here().Screen)+".csv")
 	case ui.Copy:
 		return terminal.Copy(r.Text)
 	case contract.ListClusters, clusters.Open, clusters.Connected, clusters.AskConnect:

@@ -288,8 +288,8 @@ func TestEventsReadAsATimeline(t *testing.T) {
 		"join|broker-2|registered|after 9.4 s outside the cluster": {
 			Kind: admin.KindJoined, Subject: "broker-2", Note: "after 9.4 s outside the cluster",
 		},
-		"topic|orders|created, 3 partitions|": {Kind: admin.KindTopicCreated, Subject: "orders", New: "3 partitions"},
-		"done|broker-2|recovered in 11.8 s|":  {Kind: admin.KindRecovered, Subject: "broker-2", New: "11.8 s"},
+		"topic|orders|created, 3 partitions|":    {Kind: admin.KindTopicCreated, Subject: "orders", New: "3 partitions"},
+		"done|broker-2|the fault lasted 11.8 s|": {Kind: admin.KindRecovered, Subject: "broker-2", New: "11.8 s"},
 	} {
 		tag, subject, change, note := phrases.EventColumns(e)
 		if got := tag + "|" + subject + "|" + change + "|" + note; got != want {

@@ -119,7 +119,7 @@ func explain(cause, effect *rules.Signal) {
 		effect.Excuse = ""
 		effect.Gap = ""
 	}
-	effect.Advice = "Treat its cause, " + cause.Key() + "."
+	effect.Advice = "First fix its cause, the problem of " + cause.Subject + "."
 	effect.RepeatsCause = effect.Subject == cause.Subject && !effect.Urgent
 }
 

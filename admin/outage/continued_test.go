@@ -24,7 +24,7 @@ func TestAnOutageOfSeveralFaultsHasATotal(t *testing.T) {
 	const inParts = "bills/0 for 10.0 s including other faults (this fault: 5.0 s in all)"
 	for i, want := range []string{"", "bills/0 for 8.0 s including other faults", inParts, ""} {
 		words := each[i].Answer(faults[i], start, h.To).Statements(h.To, false)
-		if strings.Join(words.Clauses(), "; ") != want {
+		if _, notes, _ := strings.Cut(words.String(), "; "); notes != want {
 			t.Errorf("fault %d: got %q, want the note %q", i, words, want)
 		}
 	}
@@ -43,7 +43,7 @@ func TestTheTotalOfAnOutageEndsWhereALaterFaultTakesOver(t *testing.T) {
 	each := h.byFault(faults)
 	for i, want := range []string{"", "bills/0 for 6.0 s including other faults", "bills/0 for 20.0 s including other faults"} {
 		words := each[i].Answer(faults[i], start, h.To).Statements(h.To, false)
-		if strings.Join(words.Clauses(), "; ") != want {
+		if _, notes, _ := strings.Cut(words.String(), "; "); notes != want {
 			t.Errorf("fault %d: got %q, want the note %q", i, words, want)
 		}
 	}

@@ -130,8 +130,10 @@ func (a Answer) durationOf(s Share) statement.Duration {
 		return statement.Duration{Bound: statement.Unknown}
 	case isAtLeast:
 		return statement.Duration{Length: s.Shortest, Bound: statement.AtLeast}
-	case a.IsEndUnseen, !s.IsUniform():
+	case a.IsEndUnseen:
 		return statement.Duration{Length: s.Longest, Bound: statement.AtMost}
+	case !s.IsUniform():
+		return statement.Duration{Length: s.Longest, Bound: statement.AtMost, Shortest: s.Shortest}
 	}
 	return statement.Exactly(s.Longest)
 }

@@ -13,7 +13,8 @@ func TestALowerLimitHoldsForEveryPartitionThatItNames(t *testing.T) {
 		"partly observed":  {Total: 4, Worst: differing, IsPartial: true},
 		"unknown for long": {Total: 4, Worst: unsure},
 	} {
-		if got, want := a.Statements(time.Time{}, false).Main.Long(), "2 of 4 partitions took no writes for at least 31.0 s"; got != want {
+		const want = "writes stopped for at least 31.0 s on 2 of 4 partitions"
+		if got := a.Statements(time.Time{}, false).Main.Long(); got != want {
 			t.Errorf("%s: %q, want %q", name, got, want)
 		}
 	}

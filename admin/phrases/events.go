@@ -112,7 +112,7 @@ func describeRecovery(e admin.Event) string {
 	case e.Rebalance != "": // the consumer may still be dead
 		return "group rebalanced after " + e.New
 	}
-	return "recovered in " + e.New
+	return "the fault lasted " + e.New
 }
 
 // describeTruncation gives a lower limit, because an event has one replica's share of a loss. Only the answer to a fault knows all of it.

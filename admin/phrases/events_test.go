@@ -46,7 +46,7 @@ func TestTheChangeAndTheNoteOfAnEvent(t *testing.T) {
 		"session ended, before this time|":      {Kind: admin.KindSession, AtKind: admin.Before},
 		"fault of its coordinator broker-2|":    {Kind: admin.KindCommit, Old: "broker-2"},
 		"committed again within 2.5 s|":         {Kind: admin.KindCommit, Old: "broker-2", New: "2.5s"},
-		"recovered in 3.0 s|":                   {Kind: admin.KindRecovered, New: "3.0 s"},
+		"the fault lasted 3.0 s|":               {Kind: admin.KindRecovered, New: "3.0 s"},
 		"group rebalanced after 3.0 s|":         {Kind: admin.KindRecovered, New: "3.0 s", Rebalance: "email-3 left"},
 		"the fault is over|nothing observed it": {Kind: admin.KindRecovered, Note: "nothing observed it"},
 		"cannot write|":                         {Kind: admin.KindWriteStall, Subject: "orders/0"},

@@ -8,9 +8,9 @@ import (
 
 // Answer is the cost of a fault. A short line has only Main.
 type Answer struct {
-	Main    Statement   // 12 of 18 partitions took no writes for 17.3 s
+	Main    Statement   // writes stopped for 17.3 s on 12 of 18 partitions
 	Reasons []Statement // below min ISR
-	Notes   []Statement // 6 other partitions took no writes for 1.9 s
+	Notes   []Statement // writes stopped for 1.9 s on 6 other partitions
 }
 
 // Only returns an answer without reasons and notes.
@@ -60,30 +60,33 @@ func (a Answer) Troubled() (partitions int) {
 }
 
 // Reason words the reasons, or returns "".
-func (a Answer) Reason() string { return strings.Join(clausesOf(a.Reasons), ", ") }
-
-// Clauses words the notes.
-func (a Answer) Clauses() []string { return clausesOf(a.Notes) }
+func (a Answer) Reason() string { return strings.Join(clausesOf(a.Reasons, Statement.Long), ", ") }
 
 // clausesOf joins the two reasons of an ordinary failover into one clause.
-func clausesOf(all []Statement) (clauses []string) {
+func clausesOf(all []Statement, word func(Statement) string) (clauses []string) {
 	for i, s := range all {
 		followsLeaders := i > 0 && (all[i-1].Condition == LostLeader || all[i-1].Condition == AwaitedOwnLeader)
 		if s.Condition == AwaitedFollower && followsLeaders {
 			clauses[len(clauses)-1] += ", " + s.Short()
 			continue
 		}
-		clauses = append(clauses, s.Long())
+		clauses = append(clauses, word(s))
 	}
 	return clauses
 }
 
-func (a Answer) String() string {
-	text := a.Main.Long()
+// Words returns all statements for a reader.
+func (a Answer) Words() string { return a.join(Statement.Long, "; ") }
+
+// String returns all statements for scripts, which search these words.
+func (a Answer) String() string { return a.join(Statement.released, ": ") }
+
+func (a Answer) join(word func(Statement) string, beforeReasons string) string {
+	text := word(a.Main)
 	if len(a.Reasons) > 0 {
-		text += ": " + a.Reason()
+		text += beforeReasons + a.Reason()
 	}
-	return strings.Join(append([]string{text}, a.Clauses()...), "; ")
+	return strings.Join(append([]string{text}, clausesOf(a.Notes, word)...), "; ")
 }
 
 // Meaning is what a state means for clients: a verdict, and statements that explain it. Each is a sentence.

@@ -6,6 +6,8 @@ type entry struct {
 	lasting, shortLasting string // replace them while the duration is open
 	label                 string
 	reason                string // continues a long text that is a verdict
+	// released and releasedLasting are the earlier words of an answer, which scripts search.
+	released, releasedLasting string
 
 	severity  Severity
 	isOfState bool // the severity is that of the partitions' state
@@ -15,21 +17,30 @@ type entry struct {
 var catalogue = [conditions]entry{
 	// What a fault has cost partitions.
 	NoWrites: {
-		long:    "{subject} took no writes {for}",
-		lasting: "{subject} {has|have} taken no writes {for}",
-		short:   "{subject}: no writes {for}",
-		label:   "no writes",
+		long:            "writes stopped {for} on {subject}",
+		lasting:         "writes stopped {for} so far on {subject}",
+		short:           "no writes {for} on {subject}",
+		shortLasting:    "no writes {for} so far on {subject}",
+		released:        "{subject} took no writes {for}",
+		releasedLasting: "{subject} {has|have} taken no writes {for}",
 	},
-	OthersTookNoWrites:  {long: "{n} other {partition|partitions} took no writes {for}"},
-	HadNoLeader:         {long: "at least {subject} had no leader, the longest {for}"},
-	HadCutOffLeader:     {long: "{subject} had only a cut-off leader"},
-	Unjudged:            {long: "{subject} could not be judged"},
-	NotJudgedYet:        {long: "its effect on {name} is not known yet"},
-	FailingAlready:      {long: "{subject} {was|were} failing already"},
-	FailedOtherwise:     {long: "{subject} failed for another reason"},
-	Continued:           {long: "{name} {for} including other faults"},
-	ContinuedInParts:    {long: "{name} {for} including other faults (this fault: {own} in all)"},
-	InternalFailed:      {long: "+{n} internal"},
+	OthersTookNoWrites: {
+		long:     "writes stopped {for} on {n} other {partition|partitions}",
+		released: "{n} other {partition|partitions} took no writes {for}",
+	},
+	OwnOutage:       {long: "the cluster itself failed only {for}, on {subject}"},
+	HadNoLeader:     {long: "at least {subject} had no leader, the longest {for}"},
+	HadCutOffLeader: {long: "{subject} had only a cut-off leader"},
+	Unjudged:        {long: "{subject} could not be judged"},
+	NotJudgedYet:    {long: "its effect on {name} is not known yet"},
+	FailingAlready:  {long: "{subject} {was|were} failing already"},
+	FailedOtherwise: {long: "{subject} failed for another reason"},
+	Continued:       {long: "with other faults, {name} failed {for}", released: "{name} {for} including other faults"},
+	ContinuedInParts: {
+		long:     "with other faults, {name} failed {for} (this fault: {own} in all)",
+		released: "{name} {for} including other faults (this fault: {own} in all)",
+	},
+	InternalFailed:      {long: "{n} internal {partition|partitions} failed, too", released: "+{n} internal"},
 	RecordingHasGap:     {long: "the recording has a gap"},
 	MayHaveWaitedLonger: {long: "clients may have waited longer"},
 
@@ -41,14 +52,17 @@ var catalogue = [conditions]entry{
 	// What a fault has cost clients.
 	CouldNotWrite: {long: "{name} could not write {for}", lasting: "{name} has been unable to write {for}"},
 	CouldNotWriteTo: {
-		long:    "for {name}, {partitions} took no writes {for}",
-		lasting: "for {name}, {partitions} have taken no writes {for}",
-		short:   "{name}, {partitions}: no writes {for}",
+		long:            "{name} could not write to {partitions} {for}",
+		lasting:         "{name} has been unable to write to {partitions} {for}",
+		short:           "{name}, {partitions}: no writes {for}",
+		released:        "for {name}, {partitions} took no writes {for}",
+		releasedLasting: "for {name}, {partitions} have taken no writes {for}",
 	},
-	CouldNotRead: {long: "{name} could not read {for}", lasting: "{name} has been unable to read {for}"},
-	StoodStill:   {long: "{subject} got no records {for}", lasting: "{subject} {has|have} got no records {for}"},
-	OnlyStopped:  {long: "only {subject} failed, {for}", lasting: "only {subject} {has|have} failed, {for}"},
-	AlsoWaited:   {long: "{name} also waited for {cause}"},
+	WaitedBecause: {long: "main cause: {why}"},
+	CouldNotRead:  {long: "{name} could not read {for}", lasting: "{name} has been unable to read {for}"},
+	StoodStill:    {long: "{subject} got no records {for}", lasting: "{subject} {has|have} got no records {for}"},
+	OnlyStopped:   {long: "only {subject} failed, {for}", lasting: "only {subject} {has|have} failed, {for}"},
+	AlsoWaited:    {long: "{name} also waited for {cause}"},
 	ClientsCanHang: {
 		long:     "Connected clients can wait until their request timeout, up to {time} here.",
 		lasting:  "Connected clients can wait until their request timeout.",
@@ -63,13 +77,17 @@ var catalogue = [conditions]entry{
 	NoWaitSeen:        {long: "No test client waited.", label: "none seen"},
 
 	// What the fault of its coordinator has cost a group.
-	LostCoordinator: {long: "{group|groups} {name} lost {its|their} coordinator", short: "{name} lost {its|their} coordinator"},
+	LostCoordinator: {long: "{group|groups} {name} lost {its|their} coordinator"},
 	NewCoordinator:  {long: "new one within {time}"},
-	NextCommit:      {long: "next commit within {time}", short: "commit in {time}"},
-	NoCommit:        {long: "no commit seen for {time}", short: "no commit {time}", severity: Risk},
+	NextCommit:      {long: "next commit within {time}"},
+	NoCommit:        {long: "no commit seen for {time}"},
 	GroupRebalanced: {long: "{subject} rebalanced"},
 	NoRebalance:     {long: "no rebalance seen"},
-	NoReadWait:      {long: "no wait seen"},
+	CommittedAgain: {
+		long:    "group {name} lost its coordinator, and committed again after {time}",
+		lasting: "group {name} lost its coordinator, and made no commit for {time}",
+		short:   "group {name}: no commit for {time}",
+	},
 
 	// The timeouts on which a duration depends.
 	SessionTimeout: {
@@ -86,12 +104,8 @@ var catalogue = [conditions]entry{
 		short:  "session timeout {timeout}",
 		reason: "The group needs about this timeout to notice a silent consumer.",
 	},
-	QuorumTimeouts: {long: "ZooKeeper's tickTime and syncLimit are shorter than Apache's defaults"},
-	TryApacheTiming: {
-		long:  "To try Apache's defaults, start another cluster: kdrill up --cluster apache --timing apache",
-		short: "--timing apache",
-		label: "short timeouts",
-	},
+	QuorumTimeouts:    {long: "ZooKeeper's tickTime and syncLimit are shorter than Apache's defaults"},
+	TryApacheTiming:   {long: "To try Apache's defaults, start another cluster: kdrill up --cluster apache --timing apache"},
 	TryClientDefaults: {long: "To try a library's defaults, start the clients with: kdrill client start --like java"},
 
 	// Why partitions took no writes.
@@ -108,7 +122,8 @@ var catalogue = [conditions]entry{
 		short:        "{n} waited for a follower's ack",
 		shortLasting: "{n} {waits|wait} for a follower's ack",
 	},
-	Prolonged: {long: "the next fault prolonged the outage"},
+	Prolonged:   {long: "the next fault prolonged the outage"},
+	AlsoMissing: {long: "{name} {was|were} out of sync, too"},
 
 	// Answers without an outage.
 	NotKnownYet:       {long: "its effect is not known yet"},
@@ -151,25 +166,29 @@ var catalogue = [conditions]entry{
 
 	// The course of a fault: how far its recovery is.
 	Active:           {long: "fault still active"},
-	TimesOut:         {long: "session timeout in {time}", severity: Risk},
-	Detected:         {long: "failure detected after {time}", short: "detected after {time}"},
-	DetectedWithin:   {long: "failure detected within {time}", short: "detected within {time}"},
+	TimesOut:         {long: "session timeout in {time}", short: "timeout in {time}", severity: Risk},
+	Detected:         {long: "failure detected after {time}"},
+	DetectedWithin:   {long: "failure detected within {time}"},
 	AllDetected:      {long: "all detected after {time}"},
 	ShutDown:         {long: "controlled shutdown"},
 	Hindered:         {long: "{why}", severity: Risk},
 	Restarting:       {long: "restarting", severity: Risk},
-	StillFaulty:      {long: "still faulty: {in sync} of {all} in sync", severity: Risk},
-	CatchingUp:       {long: "catching up: {in sync} of {all} in sync", severity: Risk},
+	StillFaulty:      {long: "still faulty: {in sync} of {all} in sync", short: "still faulty", severity: Risk},
+	CatchingUp:       {long: "catching up: {in sync} of {all} in sync", short: "catching up", severity: Risk},
 	CaughtUp:         {long: "back: {in sync} of {all} in sync", severity: Risk},
 	Restarted:        {long: "process restarted after {time}"},
-	RunningAgain:     {long: "running again after {time}", short: "back after {time}"},
+	RunningAgain:     {long: "running again after {time}"},
 	NoFailover:       {long: "no failover: back after {time}"},
-	InSyncAgain:      {long: "away {for}, in sync {own} later", short: "away {for}"},
-	HealedInSync:     {long: "healed after {time}, in sync {own} later", short: "healed after {time}"},
+	InSyncAgain:      {long: "away {for}, in sync {own} later"},
+	HealedInSync:     {long: "healed after {time}, in sync {own} later"},
 	Lasted:           {long: "over after {time}"},
-	RecoveryUnknown:  {long: "the recovery is unknown, because {why}", short: "recovery unknown"},
-	Rebalanced:       {long: "group rebalanced after {time}", short: "rebalanced after {time}"},
+	RecoveryUnknown:  {long: "the recovery is unknown, because {why}"},
+	Rebalanced:       {long: "group rebalanced after {time}"},
 	EndedByNextFault: {long: "until the next fault"},
+	EndedByHealing:   {long: "the outage lasted until the fault was healed"},
+	EndedByQuorum:    {long: "the outage lasted until the quorum returned"},
+	HandedOver:       {long: "a controlled shutdown moves the leaders first"},
+	BeginningUnseen:  {long: "kdrill did not see the failure begin"},
 
 	// What the faults have done to the quorum.
 	LostQuorum: {
@@ -195,7 +214,7 @@ var catalogue = [conditions]entry{
 
 	// What the state of the cluster means for its clients.
 	FailsBecause:    {long: "{State}:", reason: "{why}.", label: "{state}", isOfState: true},
-	SomeFailBecause: {long: "{subject} {are state}{internal}:", reason: "{why}.", isOfState: true},
+	SomeFailBecause: {long: "{subject} {are state}:", reason: "{why}.", isOfState: true},
 	NoBrokerAnswers: {long: "No broker answers.", reason: "The state of the partitions is unknown.", severity: Harm},
 	NothingFailsOver: {
 		long:     "Nothing can fail over:",
@@ -219,15 +238,13 @@ var catalogue = [conditions]entry{
 		reason:   "Whether all of them take writes is unknown.",
 		severity: Risk,
 	},
-	NextWriteWaits:          {long: "The next write will wait for the follower.", severity: Risk},
-	WorksWithMargin:         {long: "Writes work now:", severity: Risk},
-	WorksWithoutMargin:      {long: "Writes work, with no margin:", severity: Risk},
-	OthersWork:              {long: "The other brokers take writes:", severity: Risk},
-	OthersWorkWithoutMargin: {long: "The other brokers take writes, with no margin:", severity: Risk},
-	QuorumHolds:             {long: "Writes work now.", reason: "The quorum holds: {why}.", severity: Risk},
-	Impaired:                {long: "Every partition has a leader,", reason: "but {why}.", severity: Risk},
-	ReadsWork:               {long: "Reads work now.", reason: "Group {name} is stable again.", severity: Good},
-	WritesWork:              {long: "Writes work now.", severity: Good},
+	NextWriteWaits:  {long: "The next write will wait for the follower.", severity: Risk},
+	WorksWithMargin: {long: "Writes work,", reason: "with {in sync} of {all} replicas in sync{spare}.", severity: Risk},
+	OthersWork:      {long: "The other brokers take writes,", reason: "with {in sync} of {all} replicas in sync{spare}.", severity: Risk},
+	QuorumHolds:     {long: "Writes work,", reason: "and the quorum holds: {why}.", severity: Risk},
+	Impaired:        {long: "Every partition has a leader,", reason: "but {why}.", severity: Risk},
+	ReadsWork:       {long: "Reads work,", reason: "and group {name} is stable again.", severity: Good},
+	WritesWork:      {long: "Writes work.", severity: Good},
 
 	// What the state of one partition means.
 	StartFirst: {long: "Offline:", reason: "start {cause} first.", label: "offline", severity: Harm},
@@ -254,15 +271,11 @@ var catalogue = [conditions]entry{
 	WriteLacksLeader: {long: "no leader", isOfState: true},
 
 	// Sentences that explain a meaning.
-	AllHaveLeaders:      {long: "Every partition has a leader."},
 	AllInSync:           {long: "All replicas are in sync."},
-	InSync:              {long: "{replicas} in sync, min ISR {needed}."},
-	InSyncIn:            {long: "{replicas} in sync, min ISR {needed} in topic {name}."},
 	LeftISR:             {long: "{cause} has left the ISR.", label: "{in sync} of {all} in sync", severity: Risk},
 	DroppedFromISR:      {long: "The leader has dropped {cause} from the ISR.", label: "{in sync} of {all} in sync", severity: Risk},
 	ReplicaCatchesUp:    {long: "{cause} is catching up.", label: "{in sync} of {all} in sync", severity: Risk},
 	SeveralLeftISR:      {long: "{out} replicas are out of sync.", label: "{in sync} of {all} in sync", severity: Risk},
 	NextFailureStopsAll: {long: "If the last replica in sync fails, reads and writes stop."},
 	NextFailureRefuses:  {long: "If one more replica fails, acks=all is refused."},
-	NextFailureSurvived: {long: "Writes survive one more failure."},
 }

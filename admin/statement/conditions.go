@@ -10,6 +10,7 @@ const (
 	// What a fault has cost partitions.
 	NoWrites
 	OthersTookNoWrites
+	OwnOutage
 	HadNoLeader
 	HadCutOffLeader
 	Unjudged
@@ -30,6 +31,7 @@ const (
 	// What a fault has cost clients.
 	CouldNotWrite
 	CouldNotWriteTo
+	WaitedBecause
 	CouldNotRead
 	StoodStill
 	OnlyStopped
@@ -47,7 +49,7 @@ const (
 	NoCommit
 	GroupRebalanced
 	NoRebalance
-	NoReadWait
+	CommittedAgain
 
 	// The timeouts on which a duration depends.
 	SessionTimeout
@@ -67,6 +69,7 @@ const (
 	AwaitedOwnLeader
 	AwaitedFollower
 	Prolonged
+	AlsoMissing
 
 	// Answers without an outage.
 	NotKnownYet
@@ -119,6 +122,10 @@ const (
 	HealedInSync
 	Lasted
 	EndedByNextFault
+	EndedByHealing
+	EndedByQuorum
+	HandedOver
+	BeginningUnseen
 	RecoveryUnknown
 
 	// What the faults have done to the quorum.
@@ -152,9 +159,7 @@ const (
 	WritesUnknown
 	NextWriteWaits
 	WorksWithMargin
-	WorksWithoutMargin
 	OthersWork
-	OthersWorkWithoutMargin
 	QuorumHolds
 	Impaired
 	ReadsWork
@@ -175,17 +180,13 @@ const (
 	WriteLacksLeader
 
 	// Sentences that explain a meaning.
-	AllHaveLeaders
 	AllInSync
-	InSync
-	InSyncIn
 	LeftISR
 	DroppedFromISR
 	ReplicaCatchesUp
 	SeveralLeftISR
 	NextFailureStopsAll
 	NextFailureRefuses
-	NextFailureSurvived
 
 	conditions // their number
 )

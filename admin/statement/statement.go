@@ -11,16 +11,16 @@
 //
 // At 15 s, each fault has an [Answer] and a course:
 //
-//	broker-2 killed  Main     NoWrites, 6 of 6 partitions, 2 s   all 6 partitions took no writes for 2.0 s
+//	broker-2 killed  Main     NoWrites, 6 of 6 partitions, 2 s   writes stopped for 2.0 s on all 6 partitions
 //	                 Reasons  LostLeader, 2 partitions           2 partitions lost their leader
 //	                          AwaitedFollower, 4 partitions      4 waited for a follower's ack
 //	                 Course   Detected, 2 s                      failure detected after 2.0 s
-//	broker-3 killed  Main     NoWrites, 6 of 6, 5 s and open     all 6 partitions have taken no writes for 5.0 s
+//	broker-3 killed  Main     NoWrites, 6 of 6, 5 s and open     writes stopped for 5.0 s so far on all 6 partitions
 //	                 Reasons  InState, TooFewInSync              below min ISR
 //	                 Course   Detected, 2 s                      failure detected after 2.0 s
 //
 // The present is one more statement: Failing, 6 partitions, TooFewInSync. The header shows that one, and the Overview all of them.
-// A tail gets the second answer for its own partition, with that as the subject: "orders/0 has taken no writes for 5.0 s".
+// A tail gets the second answer for its own partition, with that as the subject: "writes stopped for 5.0 s so far on orders/0".
 //
 // Had broker-3 died at 1 s, the first outage would have ended there, with the reason Prolonged. The second answer would go on with the
 // note Continued, which has the length of both.
@@ -57,13 +57,24 @@ func (s Statement) IsOfClient() bool {
 	return s.Condition == CouldNotWrite || s.Condition == CouldNotWriteTo || s.Condition == CouldNotRead
 }
 
+// IsCalm reports whether the statement is an answer without any harm or doubt.
+func (s Statement) IsCalm() bool {
+	return s.Condition == StayedWritable || s.Condition == NoOutage || s.Condition == BrokersUnaffected
+}
+
+// IsDoubt reports whether the statement limits an answer, or is about partitions that it does not count.
+func (s Statement) IsDoubt() bool {
+	return slices.Contains([]Condition{
+		Unjudged, FailingAlready, FailedOtherwise, InternalFailed, RecordingHasGap, MayHaveWaitedLonger, WeakLossUnknown, UncleanLossUnknown,
+	}, s.Condition)
+}
+
 // Subject is what a statement is about: something with a name, or a number of partitions.
 type Subject struct {
 	Name  string // of a partition, a topic, a group or a client
 	Count int    // of partitions
 	Total int    // from which they are counted, 0 if that is left out
-	// Internal counts the further partitions of internal topics, and AreInternal reports that Count has only such.
-	Internal    int
+	// AreInternal reports that the partitions are those of internal topics.
 	AreInternal bool
 	// IsRepeated reports that the statement before has the same subject.
 	IsRepeated bool
@@ -80,6 +91,8 @@ type Duration struct {
 	Length time.Duration
 	Bound  Bound
 	IsOpen bool // the condition still holds
+	// Shortest is set if an upper limit is only that of the worst partition.
+	Shortest time.Duration
 	// Own is a second time, such as the part of a Continued outage that belongs to this fault, or 0.
 	Own time.Duration
 	// Default is Apache's value of a timeout.

@@ -26,14 +26,14 @@ func TestShorterFormsKeepTheNounAndTheFigure(t *testing.T) {
 		want      []string
 	}{
 		{Statement{Condition: NoWrites, Subject: Subject{Count: 1, Total: 8}, Duration: lasting}, []string{
-			"1 of 8 partitions has taken no writes for 5.6 s", "1 partition has taken no writes for 5.6 s",
-			"1 partition: no writes for 5.6 s",
+			"writes stopped for 5.6 s so far on 1 of 8 partitions", "writes stopped for 5.6 s so far on 1 partition",
+			"no writes for 5.6 s so far on 1 partition",
 		}},
 		{Statement{Condition: StayedWritable, Subject: Subject{Count: 1200, Total: 1200}}, []string{
 			"all 1,200 partitions stayed writable", "1,200 partitions stayed writable",
 		}},
 		{Statement{Condition: NoWrites, Subject: Named("orders/0"), Duration: Exactly(2 * time.Second)}, []string{
-			"orders/0 took no writes for 2.0 s", "orders/0: no writes for 2.0 s",
+			"writes stopped for 2.0 s on orders/0", "no writes for 2.0 s on orders/0",
 		}},
 		{Statement{Condition: CannotWrite, Subject: Named("{time}")}, []string{"{time} cannot write"}},
 	} {

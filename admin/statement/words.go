@@ -39,22 +39,49 @@ func (s Statement) Label() string { return s.fill(catalogue[s.Condition].label) 
 // Reason returns the rest of a sentence that begins with [Statement.Long], or "".
 func (s Statement) Reason() string { return s.fill(catalogue[s.Condition].reason) }
 
+// released returns [Statement.Long] in the words that scripts search.
+func (s Statement) released() string {
+	e := catalogue[s.Condition]
+	s.Duration.Shortest = 0
+	switch {
+	case s.Duration.IsOpen && e.releasedLasting != "":
+		return s.fill(e.releasedLasting)
+	case e.released != "":
+		return s.fill(e.released)
+	}
+	return s.Long()
+}
+
+// Sentence returns [Statement.Long] as a sentence. A name or a setting at its beginning keeps its spelling.
+func (s Statement) Sentence() string {
+	text := s.Long()
+	placeholder, _, _ := strings.Cut(catalogue[s.Condition].long, " ")
+	word, _, _ := strings.Cut(text, " ")
+	isName := placeholder == "{name}" || placeholder == "{subject}" && s.Subject.Name != ""
+	switch {
+	case s.Condition == TryApacheTiming, s.Condition == TryClientDefaults: // they end with a command
+		return text
+	case isName, word == "kdrill", strings.ContainsAny(word, "-."): // such as broker-2, or a setting
+		return text + "."
+	}
+	return human.Sentence(text)
+}
+
 // Sentences returns the statement with its reason, for a report. It is empty if the statement is zero.
 func (s Statement) Sentences() string {
 	if s.IsZero() {
 		return ""
 	}
-	return strings.TrimSpace(s.sentence() + " " + s.Reason())
+	return strings.TrimSpace(s.Sentence() + " " + s.Reason())
 }
 
-func (s Statement) sentence() string {
-	if s.Condition == LagTimeout { // it begins with the name of a setting
-		return s.Long() + "."
+// Clause returns [Statement.Long] for the middle of a sentence.
+func (s Statement) Clause() string {
+	text, template := s.Long(), catalogue[s.Condition].long
+	if template == "" || template[0] == '{' && !strings.HasPrefix(template, "{State}") {
+		return text
 	}
-	if s.Condition == TryApacheTiming || s.Condition == TryClientDefaults { // they end with a command
-		return s.Long()
-	}
-	return human.Sentence(s.Long())
+	return strings.ToLower(text[:1]) + text[1:]
 }
 
 // Forms returns the different forms from [Statement.Long] to [Statement.Short].
@@ -110,12 +137,6 @@ var placeholders = map[string]func(Statement) string{
 		}
 		return human.Counted(s.Subject.Count, "partition")
 	},
-	"internal": func(s Statement) string {
-		if s.Subject.Internal == 0 {
-			return ""
-		}
-		return " (+" + human.Count(int64(s.Subject.Internal)) + " internal)"
-	},
 
 	"for":     func(s Statement) string { return s.Duration.String() },
 	"time":    func(s Statement) string { return human.Seconds(s.Duration.Length) },
@@ -131,11 +152,15 @@ var placeholders = map[string]func(Statement) string{
 	"loss":       func(s Statement) string { return s.Loss.String() },
 	"loss where": Statement.lossWhere,
 
-	"in sync":  func(s Statement) string { return human.Count(int64(s.Replicas.InSync)) },
-	"replicas": func(s Statement) string { return human.Plural(s.Replicas.InSync, "replica") },
-	"needed":   func(s Statement) string { return human.Count(int64(s.Replicas.Needed)) },
-	"all":      func(s Statement) string { return human.Count(int64(s.Replicas.All)) },
-	"out":      func(s Statement) string { return human.Count(int64(s.Replicas.All - s.Replicas.InSync)) },
+	"in sync": func(s Statement) string { return human.Count(int64(s.Replicas.InSync)) },
+	"all":     func(s Statement) string { return human.Count(int64(s.Replicas.All)) },
+	"out":     func(s Statement) string { return human.Count(int64(s.Replicas.All - s.Replicas.InSync)) },
+	"spare": func(s Statement) string {
+		if s.Replicas.InSync > s.Replicas.Needed {
+			return ""
+		}
+		return " and none to spare"
+	},
 }
 
 // Predicate returns the words for a state that follow a number of partitions.
@@ -179,6 +204,9 @@ func (d Duration) String() string {
 	case AtLeast:
 		return "for at least " + human.Seconds(d.Length)
 	case AtMost:
+		if d.Shortest > 0 {
+			return "for " + human.Seconds(d.Shortest) + " to " + human.Seconds(d.Length)
+		}
 		return "for at most " + human.Seconds(d.Length)
 	case Unknown:
 		return "for an unknown time"

@@ -27,7 +27,6 @@ func TestTheWordsOfAStatement(t *testing.T) {
 		"2 partitions took no writes for an unknown time":    stopped(Partitions(2), Duration{Bound: Unknown}),
 		"it has taken no writes for 1.0 s":                   stopped(Subject{Count: 1, IsRepeated: true}, open),
 		"they have taken no writes for 1.0 s":                stopped(Subject{Count: 2, IsRepeated: true}, open),
-		"2 partitions offline (+3 internal):":                failing(Subject{Count: 2, Internal: 3}, admin.Leaderless),
 		"3 internal partitions below min ISR:":               failing(Subject{Count: 3, AreInternal: true}, admin.TooFewInSync),
 		"1 partition waits for a new leader:":                failing(Partitions(1), admin.AwaitsElection),
 		"session timeout 1.5 s; Apache's default is 18 s":    timeout(1500 * time.Millisecond),
@@ -40,7 +39,7 @@ func TestTheWordsOfAStatement(t *testing.T) {
 			Condition: ContinuedInParts, Subject: Named("a/0"), Duration: Duration{Length: 5 * s, Own: 2 * s},
 		},
 	} {
-		if got := statement.Long(); got != want {
+		if got := Only(statement).String(); got != want {
 			t.Errorf("got %q, want %q", got, want)
 		}
 	}
@@ -49,9 +48,9 @@ func TestTheWordsOfAStatement(t *testing.T) {
 func TestTheShortFormOfAStatement(t *testing.T) {
 	open := Duration{Length: time.Second, IsOpen: true}
 	for want, s := range map[string]Statement{
-		"2 wait for a follower's ack":             {Condition: AwaitedFollower, Subject: Partitions(2), Duration: open},
-		"2 waited for a follower's ack":           {Condition: AwaitedFollower, Subject: Partitions(2)},
-		"the only partition: no writes for 1.0 s": {Condition: NoWrites, Subject: Subject{Count: 1, Total: 1}, Duration: open},
+		"2 wait for a follower's ack":                      {Condition: AwaitedFollower, Subject: Partitions(2), Duration: open},
+		"2 waited for a follower's ack":                    {Condition: AwaitedFollower, Subject: Partitions(2)},
+		"no writes for 1.0 s so far on the only partition": {Condition: NoWrites, Subject: Subject{Count: 1, Total: 1}, Duration: open},
 	} {
 		if got := s.Short(); got != want {
 			t.Errorf("got %q, want %q", got, want)
@@ -143,8 +142,8 @@ func TestOnlyTheReasonsOfAFailoverShareAClause(t *testing.T) {
 
 func TestAMeaningHasItsVerdictAndThenItsReasons(t *testing.T) {
 	for want, m := range map[string]Meaning{
-		"": nil,
-		"Writes work now. All replicas are in sync.":                             {{Condition: WritesWork}, {Condition: AllInSync}},
+		"":                                       nil,
+		"Writes work. All replicas are in sync.": {{Condition: WritesWork}, {Condition: AllInSync}},
 		"Offline: clients can neither write nor read. All replicas are in sync.": {{Condition: Offline}, {Condition: AllInSync}},
 	} {
 		if got := m.String(); got != want {
@@ -155,5 +154,17 @@ func TestAMeaningHasItsVerdictAndThenItsReasons(t *testing.T) {
 		if got := (Statement{Condition: c}).IsOfReads(); got != want {
 			t.Errorf("condition %d is of reads: %v", c, got)
 		}
+	}
+}
+
+func TestReadersAndScriptsGetTheirOwnWords(t *testing.T) {
+	varies := Duration{Length: 13 * time.Second, Shortest: 11 * time.Second, Bound: AtMost}
+	a := Only(Statement{Condition: NoWrites, Subject: Subject{Count: 6, Total: 6}, Duration: varies})
+	a = a.With(Statement{Condition: InternalFailed, Subject: Partitions(2)})
+	if got, want := a.Words(), "writes stopped for 11.0 s to 13.0 s on all 6 partitions; 2 internal partitions failed, too"; got != want {
+		t.Errorf("readers get %q, want %q", got, want)
+	}
+	if got, want := a.String(), "all 6 partitions took no writes for at most 13.0 s; +2 internal"; got != want {
+		t.Errorf("scripts get %q, want %q", got, want)
 	}
 }

@@ -2,12 +2,12 @@ package cli
 
 import (
 	"fmt"
-	"strings"
 
 	"github.com/spf13/cobra"
 
 	"kdrill/admin/inspect"
 	"kdrill/admin/kclient"
+	"kdrill/internal/document"
 	"kdrill/internal/plain"
 	"kdrill/internal/tabular"
 )
@@ -56,7 +56,7 @@ func (a *App) Describe(cmd *cobra.Command, page inspect.Page) error {
 
 // printDetails prints a row with one value per line, then its text.
 func printDetails(w *Streams, columns []inspect.Column, r inspect.Row) {
-	table := NewColumns("", "")
+	table := document.NewTable(tabular.Value.Titled(""), tabular.Text.Titled(""))
 	add := func(name, value string) {
 		if value != "" {
 			table.Add(name, value)
@@ -68,7 +68,7 @@ func printDetails(w *Streams, columns []inspect.Column, r inspect.Row) {
 	for _, f := range r.Facts {
 		add(f.Name, f.Value)
 	}
-	table.printRows(w.Out)
+	PrintTable(w.Out, table)
 	if r.Text != "" {
 		fmt.Fprintln(w.Out, "\n"+plain.Text(r.Text))
 	}
@@ -86,14 +86,7 @@ func (w *Streams) PrintList(l *inspect.List) error {
 		}
 		return w.PrintJSON(values)
 	}
-	heads := make([]string, len(l.Columns))
-	for i, c := range l.Columns {
-		heads[i] = strings.ToUpper(c.Title)
-		if c.Kind == tabular.Figure {
-			heads[i] = ">" + heads[i]
-		}
-	}
-	table := NewColumns(heads...)
+	table := document.NewTable(l.Columns...)
 	for _, r := range l.Rows {
 		cells := make([]any, len(r.Cells))
 		for i, c := range r.Cells {
@@ -101,6 +94,6 @@ func (w *Streams) PrintList(l *inspect.List) error {
 		}
 		table.Add(cells...)
 	}
-	table.Print(w.Out)
+	PrintTable(w.Out, table)
 	return nil
 }

@@ -8,7 +8,9 @@ import (
 
 	"kdrill/admin/operate"
 	"kdrill/admin/reassign"
+	"kdrill/internal/document"
 	"kdrill/internal/human"
+	"kdrill/internal/tabular"
 )
 
 // maxPlanRows is the length of a table of moves or topics that leaves room for the brokers and the warnings on a screen.
@@ -60,18 +62,21 @@ func (a *App) printLongMove(plan operate.Plan) {
 	}
 	partitions := human.Plural(len(plan.Move.Moves), "partition")
 	fmt.Fprintf(a.Out, "The plan changes %s of %s, and copies %s.\n\n", partitions, human.Plural(len(topics), "topic"), amount)
-	table := NewColumns("TOPIC", ">PARTITIONS", ">COPIES", ">BYTES")
+	table := document.NewTable(
+		tabular.Name.Titled("topic"), tabular.Figure.Titled("partitions"), tabular.Figure.Titled("copies"),
+		tabular.Figure.Titled("bytes"),
+	)
 	for _, t := range topics[:min(len(topics), maxPlanRows)] {
 		table.Add(t.name, fmt.Sprint(t.partitions), fmt.Sprint(t.copies), human.Bytes(t.bytes))
 	}
-	table.Print(a.Out)
+	PrintTable(a.Out, table)
 	if len(topics) > maxPlanRows {
 		fmt.Fprintln(a.Out, "and", human.Plural(len(topics)-maxPlanRows, "smaller topic"))
 	}
 	fmt.Fprintln(a.Out, "To list each move, add: --dry-run | less")
 	if others := plan.ChangesBesideMoves(); len(others) > 0 {
 		fmt.Fprintln(a.Out)
-		changesTable(others).Print(a.Out)
+		PrintTable(a.Out, changesTable(others))
 	}
 	a.printConsequences(plan)
 }

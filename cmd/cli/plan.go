@@ -14,7 +14,9 @@ import (
 	"kdrill/admin/kclient"
 	"kdrill/admin/operate"
 	"kdrill/admin/reassign/planner"
+	"kdrill/internal/document"
 	"kdrill/internal/human"
+	"kdrill/internal/tabular"
 )
 
 // DryRun adds the flag --dry-run to a command.
@@ -115,7 +117,7 @@ func (a *App) PrintPlan(plans ...operate.Plan) error {
 		changes = append(changes, plan.Changes...)
 	}
 	if len(changes) > 0 {
-		changesTable(changes).Print(a.Out)
+		PrintTable(a.Out, changesTable(changes))
 	} else {
 		fmt.Fprintln(a.Out, "nothing would change")
 	}
@@ -125,8 +127,10 @@ func (a *App) PrintPlan(plans ...operate.Plan) error {
 	return nil
 }
 
-func changesTable(changes []operate.Change) *Columns {
-	table := NewColumns("WHAT", "NOW", "THEN", "")
+func changesTable(changes []operate.Change) *document.Table {
+	table := document.NewTable(
+		tabular.Text.Titled("what"), tabular.Text.Titled("now"), tabular.Text.Titled("then"), tabular.Text.Titled(""),
+	)
 	for _, c := range changes {
 		table.Add(c.What, cmp.Or(c.Before, "-"), c.After, c.Effect)
 	}
@@ -150,7 +154,11 @@ func printBrokerChanges(out io.Writer, brokers []planner.BrokerChange) {
 		}
 		return strconv.Itoa(n) + "%"
 	}
-	table := NewColumns("BROKER", "RACK", ">BYTES", ">DISK", ">PEAK", ">REPLICAS", ">LEADERS", ">IF ONE FAILS")
+	table := document.NewTable(
+		tabular.Name.Titled("broker"), tabular.Value.Titled("rack").Optional(3), tabular.Figure.Titled("bytes"),
+		tabular.Figure.Titled("disk"), tabular.Figure.Titled("peak"), tabular.Figure.Titled("replicas").Optional(1),
+		tabular.Figure.Titled("leaders").Optional(2), tabular.Figure.Titled("if one fails").Optional(4),
+	)
 	for _, b := range brokers {
 		change := func(text func(planner.Load) string) string {
 			if text(b.Before) == text(b.After) {
@@ -167,7 +175,7 @@ func printBrokerChanges(out io.Writer, brokers []planner.BrokerChange) {
 			change(func(l planner.Load) string { return strconv.Itoa(l.LeadersAfterLoss) }))
 	}
 	fmt.Fprintln(out)
-	table.Print(out)
+	PrintTable(out, table)
 }
 
 // ChangeFlags has the flags of a command that shows its changes and asks for confirmation.

@@ -15,8 +15,10 @@ import (
 
 	"kdrill/admin/contexts"
 	"kdrill/cmd/cli"
+	"kdrill/internal/document"
 	"kdrill/internal/spelling"
 	"kdrill/internal/stored"
+	"kdrill/internal/tabular"
 	"kdrill/themes"
 	"kdrill/tui/widgets/ui"
 )
@@ -132,7 +134,9 @@ func NewConfig(w *cli.Streams) *cobra.Command {
 			}{Path: contexts.SettingsPath(dir), Layouts: contexts.LayoutsPath(dir), Keys: changedKeys(keymap)}
 			_, err = os.Stat(out.Path)
 			out.Exists = err == nil
-			table := cli.NewColumns("SETTING", "VALUE", "MEANING")
+			table := document.NewTable(
+				tabular.Name.Titled("setting"), tabular.Text.Titled("value"), tabular.Text.Titled("meaning"),
+			)
 			for _, name := range settable {
 				f := flags.Lookup(name)
 				out.Settings = append(out.Settings, settingJSON{name, f.Value.String(), f.DefValue, f.Usage})
@@ -149,7 +153,7 @@ func NewConfig(w *cli.Streams) *cobra.Command {
 				state = " (does not exist yet)"
 			}
 			fmt.Fprintf(w.Out, "file: %s%s\n\n", out.Path, state)
-			table.Print(w.Out)
+			cli.PrintTable(w.Out, table)
 			_, err = fmt.Fprintf(w.Out, "\nfilters, columns and sort orders are remembered in %s\n", out.Layouts)
 			return err
 		},

@@ -20,6 +20,7 @@ import (
 	"kdrill/internal/bootstrap"
 	"kdrill/internal/plain"
 	"kdrill/internal/shell"
+	"kdrill/internal/tabular"
 	"kdrill/internal/userfile"
 )
 
@@ -284,9 +285,12 @@ func listContexts(ctx context.Context, a *cli.App) error {
 	if err != nil {
 		return err
 	}
-	return cli.PrintTable(&a.Streams, all, func(k cli.KnownCluster) []any {
+	return cli.PrintRows(&a.Streams, all, func(k cli.KnownCluster) []any {
 		return []any{map[bool]string{true: ">"}[k.InUse], k.Name, k.Where(), k.Access()}
-	}, "", "NAME", "WHERE", "ACCESS")
+	},
+		tabular.Value.Titled(""), tabular.Name.Titled("name"), tabular.Text.Titled("where"),
+		tabular.Text.Titled("access"),
+	)
 }
 
 func useContext(ctx context.Context, a *cli.App, name string) error {

@@ -174,9 +174,7 @@ func judgeHistory(w *cli.Streams, flags *pflag.FlagSet, f checkFlags, command []
 	if err != nil {
 		return cli.Usagef("--history: %w", err)
 	}
-	for _, path := range f.reports {
-		err = errors.Join(err, report.Write(path, run, failover.ReportChart))
-	}
+	err = errors.Join(err, report.Of(run, failover.ReportChart).Write(f.reports...))
 	if err := errors.Join(printRun(w, run, nil), err); err != nil {
 		return err
 	}
@@ -276,9 +274,7 @@ func playSubject(ctx context.Context, w *cli.Streams, f drillFlags, d script.Dri
 		early = nil
 	}
 	err = errors.Join(early, end())
-	for _, path := range f.reports {
-		err = errors.Join(err, report.Write(path, run, failover.ReportChart))
-	}
+	err = errors.Join(err, report.Of(run, failover.ReportChart).Write(f.reports...))
 	if len(run.Cases) == 0 && early != nil {
 		return err
 	}

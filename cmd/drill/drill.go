@@ -17,8 +17,10 @@ import (
 	"kdrill/cluster/drill/script"
 	"kdrill/cmd/cli"
 	"kdrill/cmd/local"
+	"kdrill/internal/document"
 	"kdrill/internal/human"
 	"kdrill/internal/shell"
+	"kdrill/internal/tabular"
 	"kdrill/tui/shared/failover"
 )
 
@@ -46,7 +48,9 @@ func newDrillList(w *cli.Streams) *cobra.Command {
 		Short: "List the built-in drills and the saved runs",
 		Args:  cli.NoArgs,
 		RunE: func(*cobra.Command, []string) error {
-			table := cli.NewColumns("NAME", ">CASES", "ABOUT")
+			table := document.NewTable(
+				tabular.Name.Titled("name"), tabular.Figure.Titled("cases"), tabular.Text.Titled("about"),
+			)
 			for _, name := range script.Listed() {
 				d, err := script.Find(name)
 				if err != nil {
@@ -61,7 +65,7 @@ func newDrillList(w *cli.Streams) *cobra.Command {
 				table.Add(name, human.Count(int64(len(d.Cases))), d.Title)
 			}
 			if w.Output != "json" {
-				table.Print(w.Out)
+				cli.PrintTable(w.Out, table)
 			}
 			return listRuns(w)
 		},
@@ -85,12 +89,15 @@ func listRuns(w *cli.Streams) error {
 		}
 		return nil
 	}
-	table := cli.NewColumns("RUN", "VERDICT", "WENT", "ON")
+	table := document.NewTable(
+		tabular.Name.Titled("run"), tabular.Verdict.Titled("verdict"), tabular.Text.Titled("went"),
+		tabular.Text.Titled("on").Optional(1),
+	)
 	for _, r := range runs {
 		table.Add(r.ID, r.Verdict, report.Headline(r), r.Cluster)
 	}
 	fmt.Fprintln(w.Out)
-	table.Print(w.Out)
+	cli.PrintTable(w.Out, table)
 	return nil
 }
 
@@ -185,7 +192,7 @@ func newDrillShow(w *cli.Streams) *cobra.Command {
 				earlier = &other
 			}
 			for _, path := range reports {
-				if err := report.Write(path, run, failover.ReportChart); err != nil {
+				if err := report.Of(run, failover.ReportChart).Write(path); err != nil {
 					return err
 				}
 			}

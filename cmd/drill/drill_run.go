@@ -188,9 +188,7 @@ func playDrill(ctx context.Context, a *cli.App, f drillFlags, name string) error
 		cli.EndProgress(a)
 	}
 	err = errors.Join(a.Advise(early), end())
-	for _, path := range f.reports {
-		err = errors.Join(err, report.Write(path, run, failover.ReportChart))
-	}
+	err = errors.Join(err, report.Of(run, failover.ReportChart).Write(f.reports...))
 	if len(run.Cases) == 0 {
 		return err
 	}
@@ -371,20 +369,8 @@ func printRun(w *cli.Streams, r play.Run, earlier *play.Run) error {
 		_, err := fmt.Fprintln(w.Out, plain.Text(strings.Join(report.Findings(r), "\n"))) // a history may be another person's
 		return err
 	}
-	heads := []string{"CASE", "VERDICT"}
-	for _, m := range report.Columns(r) {
-		heads = append(heads, ">"+strings.ToUpper(m.Name()))
-	}
-	table := cli.NewColumns(heads...)
 	rows := report.Table(r, earlier)
-	for _, row := range rows {
-		cells := []any{row.Case, row.Verdict}
-		for _, cost := range row.Figures(report.Columns(r)...) {
-			cells = append(cells, cost)
-		}
-		table.Add(cells...)
-	}
-	table.Print(w.Out)
+	cli.PrintTable(w.Out, report.Figures(r, rows))
 	for _, line := range slices.Concat(report.AnswerLines(r), report.WhyLines(r, rows)) {
 		fmt.Fprintln(w.Out, line)
 	}

@@ -72,7 +72,6 @@ var allowedModules = map[string][]string{
 	"kdrill/cluster":                   {"go.yaml.in/yaml", "github.com/gofrs/flock"},
 	"kdrill/cluster/clone":             {"github.com/twmb/franz-go"},
 	"kdrill/cluster/drill/check":       {"github.com/twmb/franz-go"},
-	"kdrill/cluster/drill/report":      {"maragu.dev/gomponents"},
 	"kdrill/cluster/recording/examine": {"github.com/twmb/franz-go"},
 	"kdrill/cluster/measure":           {"go.yaml.in/yaml", "github.com/twmb/franz-go"},
 	"kdrill/cluster/recording":         {"github.com/klauspost/compress"},

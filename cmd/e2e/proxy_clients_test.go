@@ -22,9 +22,9 @@ func TestClientsOfOneProcessFitATerminal(t *testing.T) {
 	all = append(all, apps.Client{Identity: apps.Identity{Client: "mail"}, Reads: []string{"orders"}, Connections: 1})
 	var out strings.Builder
 	proxy.PrintClients(&cli.Streams{Out: &out, Err: &out}, apps.Report{Clients: apps.ByProcess(all)}, 80)
-	want := `CLIENT      WRITES               READS   ERRORS              LONGEST WAIT  NOW
-26 clients  counter-KSTREAM-AG~  -       26 NOT_COORDINATOR  -             ended
-mail        -                    orders  -                   -             ok
+	want := `CLIENT      USER  GROUP    READS   ERRORS              LONGEST WAIT  NOW
+26 clients  -     counter  -       26 NOT_COORDINATOR  -             ended
+mail        -     -        orders  -                   -             ok
 `
 	if out.String() != want {
 		t.Errorf("\n%s", &out)

@@ -95,7 +95,7 @@ func (r *summaryTrial) checkAttached() {
 	}
 	seen := r.witness.gaps(r.from, time.Now())
 	tolerance := r.witness.tolerance(r.from) + time.Second
-	for _, m := range stoppedPart.FindAllStringSubmatch(screen, -1) {
+	for _, m := range stoppedPart.FindAllStringSubmatch(asInAnswers(screen), -1) {
 		took, _ := time.ParseDuration(strings.ReplaceAll(m[4], " ", ""))
 		r.outages++
 		r.claimTime(withGapOf(max(took-tolerance, shortestGap), seen) > 0, "attached: %q, but the client saw %v\n%s", m[0], seen, screen)

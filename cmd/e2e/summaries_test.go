@@ -233,7 +233,8 @@ func (r *summaryTrial) awaitRecovery() {
 	since := time.Now()
 	eventually(r.T, "the cluster has recovered, and takes all writes", func() bool {
 		out, _, _ := r.Try("faults", "-o", "json")
-		return !strings.Contains(out, `"state":"open"`) && r.witness.failing(since) == 0 && !openLane.MatchString(r.console.String())
+		return !strings.Contains(out, `"state":"open"`) && r.witness.failing(since) == 0 &&
+			!openState.MatchString(writesLane.FindString(r.console.String()))
 	})
 }
 
@@ -307,18 +308,32 @@ func (r *summaryTrial) claimTime(holds bool, format string, args ...any) {
 }
 
 var (
-	openLane = regexp.MustCompile(`(offline|cut-off leader|below min ISR|awaits \w+|no writes|unknown) ` +
-		`[^0-9\n]+ (\d+)(?: partitions?)? now`)
-	inHeader = regexp.MustCompile(`(\d+) (?:partitions? )?` +
+	writesLane = regexp.MustCompile(`(?m)^. writes .*`)
+	openState  = regexp.MustCompile(`(\d+) (offline|cut-off leader|below min ISR|stopped|unknown)`)
+	inHeader   = regexp.MustCompile(`(\d+) (?:partitions? )?` +
 		`(takes? no writes|offline|below min ISR|refuses? writes|waits? for|ha(?:s|ve) a cut-off|ha(?:s|ve) a leader)`)
 
-	answerRow = regexp.MustCompile(`(?m)(?:─ Failover .*\n│|^│ ▼[A-Z]) \S.*?  +(\S.*?)  `) // a single fault has no letter
+	// outageOnScreen is an outage that has ended, in the words for readers.
+	outageOnScreen = regexp.MustCompile(`(?:writes stopped|no writes) for (at most |at least |\S+ m?s to )?(\d+m\d+s|[\d.]+ m?s) ` +
+		`on (?:all )?(\d+)(?: of \d+)? partitions?`)
+	faultRow = regexp.MustCompile(`(?m)─ Failover .*\n. \S.*?: `)
 
 	// The parts of an answer. A cut-off leader may accept writes or not.
 	stoppedPart = regexp.MustCompile(`(?:(\d+)(?: of \d+)?(?: partitions?)?(?: took|:) no writes|(\d+) other partitions? took no writes) ` +
 		`for (at most |at least )?(\d+m\d+s|[\d.]+ m?s)`)
 	unsurePart = regexp.MustCompile(`(\d+)(?: of \d+)?(?: partitions?)? (?:had only a cut-off leader|could not be judged)`)
 )
+
+// asInAnswers returns the outages on a screen in the words of JSON, each in a line.
+func asInAnswers(screen string) (text string) {
+	for _, m := range outageOnScreen.FindAllStringSubmatch(screen, -1) {
+		if strings.HasSuffix(m[1], " to ") {
+			m[1] = "at most "
+		}
+		text += m[3] + " partitions took no writes for " + m[1] + m[2] + "\n"
+	}
+	return text
+}
 
 func number(text string) int {
 	n, _ := strconv.Atoi(text)
@@ -339,14 +354,14 @@ func (r *summaryTrial) checkPresent() {
 	}
 	r.presents++
 	sure, stale, unknown := 0, 0, 0
-	for _, m := range openLane.FindAllStringSubmatch(screen, -1) {
-		switch m[1] {
+	for _, m := range openState.FindAllStringSubmatch(writesLane.FindString(screen), -1) {
+		switch m[2] {
 		case "unknown":
-			unknown += number(m[2])
+			unknown += number(m[1])
 		case "cut-off leader":
-			stale += number(m[2])
+			stale += number(m[1])
 		default:
-			sure += number(m[2])
+			sure += number(m[1])
 		}
 	}
 	r.claim(sure <= failing && failing <= sure+stale+unknown, "%d partitions take no writes: %v\n%s", failing, seen, screen)
@@ -358,13 +373,10 @@ func (r *summaryTrial) checkPresent() {
 	r.claim(counted == sure+stale, "the header counts %d, and the chart %d:\n%s", counted, sure+stale, screen)
 }
 
-// checkAnswers compares a text with the answers to all faults of the sequence. Each outage in it must have happened, and together they
-// must explain each time without writes.
-func (r *summaryTrial) checkAnswers(text string) {
+// checkOutages requires that each outage in a text has happened. It returns their sums.
+func (r *summaryTrial) checkOutages(text string) (explained time.Duration, named, unbounded int) {
 	seen := r.witness.gaps(r.from, r.to)
 	tolerance := r.witness.tolerance(r.from)
-	var explained time.Duration
-	named, unsure, unbounded := 0, 0, 0
 	for _, m := range stoppedPart.FindAllStringSubmatch(text, -1) {
 		partitions := number(m[1] + m[2])
 		took, _ := time.ParseDuration(strings.ReplaceAll(m[4], " ", ""))
@@ -384,6 +396,14 @@ func (r *summaryTrial) checkAnswers(text string) {
 			explained += took
 		}
 	}
+	return explained, named, unbounded
+}
+
+// checkAnswers compares a text with the answers to all faults of the sequence. Together, they must explain each time without writes.
+func (r *summaryTrial) checkAnswers(text string) {
+	seen, tolerance := r.witness.gaps(r.from, r.to), r.witness.tolerance(r.from)
+	explained, named, unbounded := r.checkOutages(text)
+	unsure := 0
 	for _, m := range unsurePart.FindAllStringSubmatch(text, -1) {
 		unsure += number(m[1])
 	}
@@ -395,11 +415,8 @@ func (r *summaryTrial) checkAnswers(text string) {
 	r.claimTime(longer <= unsure+unbounded, "an outage was longer than %s: the client saw %v\n%s", explained, seen, text)
 }
 
-func (r *summaryTrial) checkResult() {
-	if screen := r.console.String(); !strings.Contains(screen, "earlier fault") {
-		r.checkAnswers(screen)
-	}
-}
+// checkResult takes the lines of the Overview, which have only the greatest harm of each fault.
+func (r *summaryTrial) checkResult() { r.checkOutages(asInAnswers(r.console.String())) }
 
 // listFaults returns the commands of the sequence, as "faults" lists them.
 func (r *summaryTrial) listFaults() (all []history.Fault) {
@@ -409,7 +426,7 @@ func (r *summaryTrial) listFaults() (all []history.Fault) {
 	return slices.DeleteFunc(all, func(f history.Fault) bool { return f.At.Before(r.from) || f.Command != "" && f.Command != f.ID })
 }
 
-// checkFaults compares the first answers with the client. The table and the reports must have the very words of the final ones.
+// checkFaults compares the first answers with the client. The table and the reports must have the figures of the final ones.
 func (r *summaryTrial) checkFaults() {
 	var answers []string
 	for _, f := range r.listFaults() {
@@ -425,21 +442,29 @@ func (r *summaryTrial) checkFaults() {
 	})
 	all, table := r.listFaults(), r.Run("faults")
 	for _, f := range all {
-		report := strings.Join(strings.Fields(r.Run("faults", f.ID)), " ")
-		r.claim(strings.Contains(report, f.Answer), "the report of %s lacks %q:\n%s", f.ID, f.Answer, report)
+		report := r.Run("faults", f.ID)
+		lead := strings.Split(report, "\n")[2]
+		r.claim(hasOutagesOf(f.Answer, lead), "the report of %s differs from %q:\n%s", f.ID, f.Answer, report)
 		r.claim(strings.Contains(table, f.Answer), "the list lacks %q:\n%s", f.Answer, table)
 	}
 }
 
-// checkOverviewAgrees requires the very words of "faults" for each answer on the Overview, once the console has the latest status.
+// hasOutagesOf reports whether some answers have each outage that a text for readers states.
+func hasOutagesOf(answers, text string) bool {
+	stated := stoppedPart.FindAllStringSubmatch(answers, -1)
+	return !slices.ContainsFunc(stoppedPart.FindAllStringSubmatch(asInAnswers(text), -1), func(shown []string) bool {
+		return !slices.ContainsFunc(stated, func(m []string) bool { return slices.Equal(m[1:], shown[1:]) })
+	})
+}
+
+// checkOverviewAgrees requires the very figures of "faults" for each outage on the Overview, once the console has the latest status.
 func (r *summaryTrial) checkOverviewAgrees() {
 	const statusDelay = 2 * time.Second
 	deadline := time.Now().Add(statusDelay)
 	for {
 		isLate := time.Now().After(deadline)
 		table, screen := r.Run("faults"), r.console.String()
-		shown := answerRow.FindAllStringSubmatch(screen, -1)
-		agrees := len(shown) > 0 && !slices.ContainsFunc(shown, func(m []string) bool { return !strings.Contains(table, m[1]) })
+		agrees := faultRow.MatchString(screen) && hasOutagesOf(table, screen)
 		if agrees || isLate {
 			r.claim(agrees, "the Overview differs from the list:\n%s\n%s", table, screen)
 			return

@@ -19,17 +19,18 @@ import (
 	"kdrill/cluster/recording"
 	"kdrill/cmd/cli"
 	"kdrill/internal/shell"
+	"kdrill/internal/tabular"
 	"kdrill/tui/shared/failover"
 )
 
 func NewFaults(a *cli.App) *cobra.Command {
-	var reports []string
+	var reports reportFlags
 	var file, since string
 	c := &cobra.Command{
 		Use:        "faults [FAULT]",
 		SuggestFor: []string{"incidents", "history"},
 		Short:      "List the faults of a cluster and their effects, or show the report of one",
-		Long: `List the faults and drills of a cluster, the newest first: what happened, how long the recovery took, and which clients
+		Long: `List the faults and drills of a cluster, the newest first: what happened, its impact, and which clients
 had to wait. FAULT is an id from this list, and shows the report of this fault.
 
 The list has the faults that you caused, the nodes that exited on their own, and the faults that "kdrill mark" recorded.
@@ -43,7 +44,7 @@ starts the recording. There, each broker that leaves the cluster, stops answerin
 			"  kdrill faults --since 24h\n  kdrill faults --recording monday.kdrill",
 		Args: cobra.MaximumNArgs(1),
 		RunE: func(c *cobra.Command, args []string) error {
-			for _, path := range reports {
+			for _, path := range reports.paths {
 				if err := report.Check(path); err != nil {
 					return cli.Usage(err)
 				}
@@ -70,11 +71,18 @@ starts the recording. There, each broker that leaves the cluster, stops answerin
 
 		Annotations: cli.ActsOn(cli.Processes),
 	}
-	c.Flags().StringSliceVar(&reports, "report", nil,
+	c.Flags().StringSliceVar(&reports.paths, "report", nil,
 		"also write reports to these files; the file extension selects the format: .txt, .md, .json or .html")
+	c.Flags().BoolVar(&reports.hasDetails, "details", false, "list all events and partitions in the report of a fault")
 	c.Flags().StringVar(&since, "since", "", "list the faults since a time, such as 24h or 22:40, and also search Kafka's logs for them")
 	c.Flags().StringVar(&file, "recording", "", `list the faults of this file from "kdrill record --export"`)
 	return c
+}
+
+// reportFlags says what to do with the report of a fault.
+type reportFlags struct {
+	paths      []string
+	hasDetails bool
 }
 
 // faultHistory returns the faults of the cluster, or those in a file with a recording.
@@ -131,28 +139,47 @@ func printFaults(w *cli.Streams, all []history.Fault) error {
 	if w.Output != "json" { // JSON has an entry for each node
 		all = history.ByCommand(all)
 	}
-	return cli.PrintTable(w, all, func(f history.Fault) []any {
+	if w.Output != "json" && cli.ColumnsOf(w.Out) > 0 {
+		return printImpacts(w, all)
+	}
+
+	var columns []tabular.Column
+	for _, title := range []string{"fault", "began", "what", "answer", "recovery", "clients", "longest wait", "by", "remarks"} {
+		columns = append(columns, tabular.Value.Titled(title))
+	}
+	return cli.PrintRows(w, all, func(f history.Fault) []any {
 		return []any{f.ID, f.Began(time.Now()), f.What, f.Answer, f.Duration(), f.Affected(), f.Wait(), f.By, f.Caveats()}
-	}, "FAULT", "BEGAN", "WHAT", "ANSWER", "RECOVERY", "CLIENTS", "LONGEST WAIT", "BY", "REMARKS")
+	}, columns...)
 }
 
-func printFault(w *cli.Streams, all []history.Fault, id string, reports []string) error {
+// printImpacts lists the faults for a terminal, in the words of the console. Scripts search those of a pipe.
+func printImpacts(w *cli.Streams, all []history.Fault) error {
+	return cli.PrintRows(w, all, func(f history.Fault) []any {
+		return []any{f.ID, f.Began(time.Now()), f.Name(), f.Impact(), f.Lasted(), f.Affected(), f.ClientWait(), f.By}
+	},
+		tabular.Value.Titled("fault"), tabular.Value.Titled("began"), tabular.Column{Title: "what", Kind: tabular.Text, Max: 24},
+		tabular.Column{Title: "impact", Kind: tabular.Text, Max: 46}, tabular.Value.Titled("lasted").Optional(1),
+		tabular.Value.Titled("clients").Optional(3), tabular.Value.Titled("longest wait").Optional(2),
+		tabular.Value.Titled("by").Optional(4),
+	)
+}
+
+func printFault(w *cli.Streams, all []history.Fault, id string, reports reportFlags) error {
 	f, found := history.Find(history.ByCommand(all), id)
 	if !found {
 		return cli.Usagef("there is no fault %s: kdrill faults lists them", id)
 	}
-	var err error
-	for _, path := range reports {
-		err = errors.Join(err, report.Write(path, f.Run, failover.ReportChart))
-	}
-	if err != nil {
+	r := f.Report(failover.ReportChart, reports.hasDetails)
+	if err := r.Write(reports.paths...); err != nil {
 		return err
 	}
+
 	if w.Output == "json" {
 		ofNode, _ := history.Find(all, id)
 		return w.PrintJSON(ofNode.Run)
 	}
-	return report.Text(w.Out, f.Run)
+	_, err := fmt.Fprint(w.Out, r.Document.Text(cli.ColumnsOf(w.Out)))
+	return err
 }
 
 // damagedRecording is the error that accompanies the faults from the readable part of a file.

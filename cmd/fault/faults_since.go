@@ -20,7 +20,7 @@ import (
 )
 
 // faultsSince lists the faults in the recording and in the logs, or prints the report of one.
-func faultsSince(ctx context.Context, a *cli.App, typed, id string, reports []string) error {
+func faultsSince(ctx context.Context, a *cli.App, typed, id string, reports reportFlags) error {
 	now := time.Now()
 	since, err := human.ParseTime(typed, now)
 	if err != nil {

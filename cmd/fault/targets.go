@@ -13,8 +13,10 @@ import (
 	"kdrill/cluster/host"
 	"kdrill/cluster/host/targets"
 	"kdrill/cmd/cli"
+	"kdrill/internal/document"
 	"kdrill/internal/route"
 	"kdrill/internal/shell"
+	"kdrill/internal/tabular"
 )
 
 func NewTargets(a *cli.App) *cobra.Command {
@@ -145,7 +147,11 @@ func checkTargets(ctx context.Context, a *cli.App, path string) error {
 		return err
 	}
 	wrong := 0
-	table := cli.NewColumns("NODE", "HOST", "UNIT", "PID", "ENDS BY ITSELF", "AS A TARGET")
+	table := document.NewTable(
+		tabular.Name.Titled("node"), tabular.Value.Titled("host"), tabular.Value.Titled("unit").Optional(1),
+		tabular.Value.Titled("pid").Optional(2), tabular.Text.Titled("ends by itself"),
+		tabular.Text.Titled("as a target"),
+	)
 	for _, f := range findings {
 		if len(f.Wrong) > 0 {
 			wrong++
@@ -169,7 +175,7 @@ func checkTargets(ctx context.Context, a *cli.App, path string) error {
 		table.Add(f.Node, words.Host, words.Name, fmt.Sprint(f.PID), returns, state)
 	}
 	if a.Output == "text" {
-		table.Print(a.Out)
+		cli.PrintTable(a.Out, table)
 		printSudoers(&a.Streams, findings)
 	}
 	if wrong > 0 {

@@ -21,8 +21,10 @@ import (
 	"kdrill/admin/verdict"
 	"kdrill/cmd/cli"
 	"kdrill/cmd/status"
+	"kdrill/internal/document"
 	"kdrill/internal/human"
 	"kdrill/internal/plain"
+	"kdrill/internal/tabular"
 )
 
 func NewGroup(a *cli.App) *cobra.Command {
@@ -170,11 +172,16 @@ func printGroup(w *cli.Streams, s *admin.Snapshot, g *admin.Group) {
 	}
 	fmt.Fprintf(w.Out, "%s  %s  %s  coordinator %s  %s  %slag %s\n",
 		g.ID, g.Type, g.State, admin.NodeName(g.Coordinator), phrases.DescribeMembers(g), epochs, phrases.Behind(g))
-	heads := []string{"TOPIC", ">#", ">COMMITTED", ">END", ">LAG", ">BEHIND", ">RETENTION LEFT", ">MISSED", "MEMBER"}
-	if g.Type == admin.Share {
-		heads = append(heads, ">IN FLIGHT", ">DONE AHEAD")
+	columns := []tabular.Column{
+		tabular.Name.Titled("topic"), tabular.Figure.Titled("#"), tabular.Figure.Titled("committed").Optional(2),
+		tabular.Figure.Titled("end").Optional(3), tabular.Figure.Titled("lag"),
+		tabular.Figure.Titled("behind").Optional(1), tabular.Figure.Titled("retention left").Optional(5),
+		tabular.Figure.Titled("missed"), tabular.Value.Titled("member").Optional(4),
 	}
-	table := cli.NewColumns(append(heads, "READER")...)
+	if g.Type == admin.Share {
+		columns = append(columns, tabular.Figure.Titled("in flight").Optional(6), tabular.Figure.Titled("done ahead").Optional(7))
+	}
+	table := document.NewTable(append(columns, tabular.Verdict.Titled("reader"))...)
 	for _, p := range g.WorstFirst() {
 		committed, reader := "none", "-"
 		if p.Committed >= 0 {
@@ -196,7 +203,7 @@ func printGroup(w *cli.Streams, s *admin.Snapshot, g *admin.Group) {
 		}
 		table.Add(append(cells, g.ReaderStateOf(p).String())...)
 	}
-	table.Print(w.Out)
+	cli.PrintTable(w.Out, table)
 	for _, note := range phrases.ExplainFigures(s, g, time.Time.Local) {
 		fmt.Fprintln(w.Out, note.Label+": "+plain.Line(note.Text))
 	}
@@ -214,12 +221,16 @@ func printMembers(w *cli.Streams, g *admin.Group) {
 	}
 
 	fmt.Fprintln(w.Out)
-	table := cli.NewColumns("MEMBER", "CLIENT", "HOST", "READS", "INSTANCE", "STATE")
+	table := document.NewTable(
+		tabular.Name.Titled("member"), tabular.Name.Titled("client").Optional(1),
+		tabular.Value.Titled("host").Optional(2), tabular.Text.Titled("reads"),
+		tabular.Value.Titled("instance").Optional(3), tabular.Verdict.Titled("state"),
+	)
 	for i := range g.Members {
 		m := &g.Members[i]
 		table.Add(m.ID, m.ClientID, m.Host, phrases.MemberReads(m), cmp.Or(m.InstanceID, "-"), string(g.StateOfMember(m)))
 	}
-	table.Print(w.Out)
+	cli.PrintTable(w.Out, table)
 	if g.Protocol != "" {
 		fmt.Fprintln(w.Out, "assignor: "+plain.Line(g.Protocol))
 	}

@@ -12,6 +12,8 @@ import (
 	"kdrill/admin/kclient"
 	"kdrill/admin/operate"
 	"kdrill/cmd/cli"
+	"kdrill/internal/document"
+	"kdrill/internal/tabular"
 )
 
 func newGroupReset(a *cli.App) *cobra.Command {
@@ -109,7 +111,10 @@ func printOffsetChanges(out io.Writer, changes []operate.OffsetChange) {
 	if len(changes) == 0 {
 		return
 	}
-	table := cli.NewColumns("GROUP", "PARTITION", ">OLD", ">NEW")
+	table := document.NewTable(
+		tabular.Name.Titled("group"), tabular.Name.Titled("partition"), tabular.Figure.Titled("old"),
+		tabular.Figure.Titled("new"),
+	)
 	for _, c := range changes {
 		old := "none"
 		if c.Old >= 0 {
@@ -117,7 +122,7 @@ func printOffsetChanges(out io.Writer, changes []operate.OffsetChange) {
 		}
 		table.Add(c.Group, c.TopicPartition, old, strconv.FormatInt(c.New, 10))
 	}
-	table.Print(out)
+	cli.PrintTable(out, table)
 }
 
 func places(topics []string) (all []operate.Place, err error) {

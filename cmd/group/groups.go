@@ -11,6 +11,7 @@ import (
 	"kdrill/admin/phrases"
 	"kdrill/cmd/cli"
 	"kdrill/internal/human"
+	"kdrill/internal/tabular"
 )
 
 // shownGroup is a group in the output of a command, with the states of its readers.
@@ -70,12 +71,16 @@ func NewGroups(a *cli.App) *cobra.Command {
 				for i := range all {
 					all[i] = show(&s.Groups[i])
 				}
-				err = cli.PrintTable(&a.Streams, all, func(g shownGroup) []any {
+				err = cli.PrintRows(&a.Streams, all, func(g shownGroup) []any {
 					return []any{
 						g.ID, g.Type, g.State, admin.NodeName(g.Coordinator),
 						human.Count(g.MemberCount()), phrases.Behind(g.Group), g.Reader,
 					}
-				}, "GROUP", "TYPE", "STATE", "COORDINATOR", ">MEMBERS", ">LAG", "READER")
+				},
+					tabular.Name.Titled("group"), tabular.Value.Titled("type").Optional(3), tabular.Verdict.Titled("state"),
+					tabular.Value.Titled("coordinator").Optional(2), tabular.Figure.Titled("members").Optional(1),
+					tabular.Figure.Titled("lag"), tabular.Text.Titled("reader"),
+				)
 				return cli.Conclude(a, err, omissions)
 			})
 		},

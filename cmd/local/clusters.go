@@ -10,6 +10,8 @@ import (
 	"kdrill/cluster"
 	"kdrill/cluster/control"
 	"kdrill/cmd/cli"
+	"kdrill/internal/document"
+	"kdrill/internal/tabular"
 )
 
 func NewClusters(w *cli.Streams) *cobra.Command {
@@ -54,7 +56,11 @@ func clusters(ctx context.Context, w *cli.Streams) error {
 }
 
 func printClusters(out io.Writer, all []control.Summary) {
-	table := cli.NewColumns("NAME", "STATE", "NODES", "ENGINE", "TIMING", "BOOTSTRAP", "DIRECTORY")
+	table := document.NewTable(
+		tabular.Name.Titled("name"), tabular.Verdict.Titled("state"), tabular.Value.Titled("nodes"),
+		tabular.Value.Titled("engine").Optional(2), tabular.Value.Titled("timing").Optional(3),
+		tabular.Value.Titled("bootstrap").Optional(1), tabular.Value.Titled("directory").Optional(4),
+	)
 	for _, s := range all {
 		running := 0
 		for _, n := range s.Status.Nodes {
@@ -70,5 +76,5 @@ func printClusters(out io.Writer, all []control.Summary) {
 			s.Status.Timing.Name(), bootstrap,
 			s.Status.Directory)
 	}
-	table.Print(out)
+	cli.PrintTable(out, table)
 }

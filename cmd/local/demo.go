@@ -11,6 +11,8 @@ import (
 	"kdrill/cluster/control"
 	"kdrill/cluster/measure"
 	"kdrill/cmd/cli"
+	"kdrill/internal/document"
+	"kdrill/internal/tabular"
 	"kdrill/node/shop"
 )
 
@@ -88,7 +90,10 @@ func startDemo(ctx context.Context, a *cli.App) error {
 	if a.Output == "json" {
 		return a.PrintJSON(running)
 	}
-	table := cli.NewColumns("SERVICE", "READS", "AS GROUP", "WRITES")
+	table := document.NewTable(
+		tabular.Name.Titled("service"), tabular.Text.Titled("reads"), tabular.Value.Titled("as group"),
+		tabular.Text.Titled("writes"),
+	)
 	for _, s := range shop.Services {
 		for _, r := range running {
 			if r.Settings[cluster.DemoSetting] == s.Name {
@@ -97,7 +102,7 @@ func startDemo(ctx context.Context, a *cli.App) error {
 		}
 	}
 	fmt.Fprintf(a.Out, "the shop runs on cluster %s\n", client.Name())
-	table.Print(a.Out)
+	cli.PrintTable(a.Out, table)
 	console := "kdrill"
 	if flags := a.ClusterFlags(); flags != "" {
 		console += " " + flags

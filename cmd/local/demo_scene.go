@@ -19,8 +19,10 @@ import (
 	"kdrill/cluster/demo"
 	"kdrill/cluster/measure"
 	"kdrill/cmd/cli"
+	"kdrill/internal/document"
 	"kdrill/internal/shell"
 	"kdrill/internal/sleep"
+	"kdrill/internal/tabular"
 	"kdrill/node/shop"
 )
 
@@ -51,7 +53,7 @@ func completeScenes(_ *cobra.Command, args []string, _ string) (names []string, 
 
 func listScenes(w *cli.Streams) error {
 	var all []demoScene
-	table := cli.NewColumns("SCENE", "SYMPTOM")
+	table := document.NewTable(tabular.Name.Titled("scene"), tabular.Text.Titled("symptom"))
 	for _, s := range demo.Demos() {
 		all = append(all, describeScene(s))
 		table.Add(s.Name, s.Symptom)
@@ -59,7 +61,7 @@ func listScenes(w *cli.Streams) error {
 	if w.Output == "json" {
 		return w.PrintJSON(all)
 	}
-	table.Print(w.Out)
+	cli.PrintTable(w.Out, table)
 	return nil
 }
 

@@ -13,8 +13,10 @@ import (
 	"kdrill/cluster/control"
 	"kdrill/cluster/engine/apache"
 	"kdrill/cmd/cli"
+	"kdrill/internal/document"
 	"kdrill/internal/human"
 	"kdrill/internal/shell"
+	"kdrill/internal/tabular"
 )
 
 func NewEngine(w *cli.Streams) *cobra.Command {
@@ -136,7 +138,10 @@ func listEngines(w *cli.Streams, engines apache.Store) error {
 	if err != nil {
 		return err
 	}
-	table := cli.NewColumns("NAME", "KAFKA", "ZOOKEEPER", "MODES", "FOLDER")
+	table := document.NewTable(
+		tabular.Name.Titled("name"), tabular.Value.Titled("kafka"), tabular.Value.Titled("zookeeper"),
+		tabular.Value.Titled("modes"), tabular.Value.Titled("folder").Optional(1),
+	)
 	table.Add(cluster.Embedded, "3.9", "3.9", apache.ZooKeeperMode+","+apache.KRaftMode, "this program")
 	for _, name := range names {
 		d, err := engines.Get(name)
@@ -156,7 +161,7 @@ func listEngines(w *cli.Streams, engines apache.Store) error {
 		table.Add(d.Name, d.Version, zookeeper, strings.Join(d.Modes(), ","), d.Folder)
 	}
 	if w.Output != "json" {
-		table.Print(w.Out)
+		cli.PrintTable(w.Out, table)
 	}
 	return nil
 }

@@ -16,7 +16,9 @@ import (
 	"kdrill/cluster/fault"
 	"kdrill/cluster/fault/recovery"
 	"kdrill/cmd/cli"
+	"kdrill/internal/document"
 	"kdrill/internal/human"
+	"kdrill/internal/tabular"
 )
 
 func NewPS(a *cli.App) *cobra.Command {
@@ -66,7 +68,7 @@ func ps(ctx context.Context, a *cli.App) error {
 		if slices.ContainsFunc(status.Nodes, func(n cluster.NodeStatus) bool {
 			return n.Role.Member() && (!n.State.Runs() || n.State == cluster.Paused)
 		}) {
-			advice = "; to undo all faults: " + a.Command("kdrill heal")
+			advice = "; to heal all faults: " + a.Command("kdrill heal")
 		}
 		fmt.Fprintf(a.Err, "kdrill: %s%s\n", strings.Join(down, ", "), advice)
 	}
@@ -125,7 +127,14 @@ func printOrigin(out io.Writer, s cluster.Status) {
 }
 
 func printNodes(out io.Writer, s cluster.Status) {
-	table := cli.NewColumns("NAME", "ROLE", "ID", "ENGINE", "STATE", "PID", "ADDRESS", "UPTIME", "RSS", "CPU", "RESTARTS", "LAST EXIT")
+	table := document.NewTable(
+		tabular.Name.Titled("name"), tabular.Value.Titled("role").Optional(7), tabular.Value.Titled("id").Optional(8),
+		tabular.Value.Titled("engine").Optional(9), tabular.Verdict.Titled("state"),
+		tabular.Value.Titled("pid").Optional(2), tabular.Value.Titled("address").Optional(1),
+		tabular.Value.Titled("uptime").Optional(3), tabular.Value.Titled("rss").Optional(5),
+		tabular.Value.Titled("cpu").Optional(6), tabular.Value.Titled("restarts").Optional(4),
+		tabular.Text.Titled("last exit"),
+	)
 	for _, n := range s.Nodes {
 		pid, uptime, rss, cpu := "-", "-", "-", "-"
 		if n.State.Runs() {
@@ -138,7 +147,7 @@ func printNodes(out io.Writer, s cluster.Status) {
 		}
 		table.Add(n.Name, n.Role, n.ID, n.Engine, n.State, pid, n.Address, uptime, rss, cpu, n.Restarts, exit)
 	}
-	table.Print(out)
+	cli.PrintTable(out, table)
 }
 
 func printOpenFaults(a *cli.App, status cluster.Status) {

@@ -17,8 +17,10 @@ import (
 	"kdrill/cluster"
 	"kdrill/cmd/cli"
 	"kdrill/internal/certs"
+	"kdrill/internal/document"
 	"kdrill/internal/human"
 	"kdrill/internal/sameuser"
+	"kdrill/internal/tabular"
 	"kdrill/internal/userfile"
 	"kdrill/node/proxy"
 )
@@ -250,14 +252,21 @@ func proxyClients(ctx context.Context, a *cli.App, clients []string) error {
 
 // PrintClients prints a row for each client, within a width unless that is 0, and what the proxy has not seen.
 func PrintClients(w *cli.Streams, report apps.Report, width int) {
-	table := cli.NewColumns("CLIENT", "SOFTWARE", "PROCESS", "USER", "GROUP", "WRITES", "READS", "ERRORS", "LONGEST WAIT", "NOW")
+	list := func(title string, priority int) tabular.Column {
+		return tabular.Column{Title: title, Kind: tabular.Text, Max: 20, Priority: priority}
+	}
+	table := document.NewTable(
+		tabular.Name.Titled("client"), tabular.Value.Titled("software").Optional(4), tabular.Value.Titled("process").Optional(5),
+		tabular.Value.Titled("user").Optional(6), list("group", 3), list("writes", 1), list("reads", 2), list("errors", 0),
+		list("longest wait", 0), list("now", 0),
+	)
 	for _, client := range report.Clients {
 		table.Add(client.Client, cli.OrDash(client.Software), cli.OrDash(client.Process.String()), cli.OrDash(client.User),
 			listed(client.Groups), listed(client.Writes), listed(client.Reads),
 			errorsOf(client), longest(client), nowOf(client))
 	}
-	if table.Fit(width, "USER", "PROCESS", "SOFTWARE", "GROUP"); len(report.Clients) > 0 {
-		table.Print(w.Out)
+	if len(report.Clients) > 0 {
+		cli.PrintTableWithin(w.Out, table, width)
 	}
 	for _, client := range report.Clients {
 		if client.Unread > 0 {

@@ -1,12 +1,12 @@
 package status
 
 import (
-	"errors"
 	"path/filepath"
 
 	"kdrill/admin"
 	"kdrill/cluster/drill/report"
 	"kdrill/cluster/fault/history"
+	"kdrill/cluster/fault/recovery"
 	"kdrill/cmd/cli"
 )
 
@@ -23,13 +23,9 @@ func checkReports(paths []string) error {
 	return nil
 }
 
-func writeReports(a *cli.App, s *admin.Snapshot, paths []string) (err error) {
+func writeReports(a *cli.App, s *admin.Snapshot, paths []string, hasDetails bool) error {
 	if len(paths) == 0 {
 		return nil
 	}
-	r := history.Present(a.Name(), s, s.At.Local())
-	for _, path := range paths {
-		err = errors.Join(err, report.Write(path, r, nil)) // it has no case to draw
-	}
-	return err
+	return history.Present(a.Name(), s, s.At.Local(), recovery.Story{}, nil).Report(nil, hasDetails).Write(paths...)
 }

@@ -60,7 +60,8 @@ Without --zookeeper, kdrill tries to read the ZooKeeper that the brokers name. `
 	}
 	c.Flags().Var(&f.strict, "strict", "exit with status 1 if there is a finding that is not muted; --strict=urgent: only urgent ones")
 	c.Flags().Lookup("strict").NoOptDefVal = string(strictAll)
-	c.Flags().BoolVar(&f.showsDetails, "details", false, "show the evidence and advice of all findings, as in a pipe")
+	c.Flags().BoolVar(&f.showsDetails, "details", false,
+		"show the evidence and advice of all findings, as in a pipe; --report then lists all partitions")
 	ObserveFlag(c, &f.observe)
 	c.Flags().StringSliceVar(&f.reports, "report", nil,
 		"also write a report for a colleague to these files; the file extension selects the format: .txt, .md, .json or .html")
@@ -133,7 +134,7 @@ func status(ctx context.Context, a *cli.App, f statusFlags) error {
 		err = printStatus(a, status, f.showsDetails)
 	}
 	if err == nil {
-		err = writeReports(a, status.snapshot, f.reports)
+		err = writeReports(a, status.snapshot, f.reports, f.showsDetails)
 	}
 	if err != nil {
 		return err

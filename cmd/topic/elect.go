@@ -12,7 +12,9 @@ import (
 	"kdrill/admin/operate"
 	"kdrill/admin/reassign"
 	"kdrill/cmd/cli"
+	"kdrill/internal/document"
 	"kdrill/internal/human"
+	"kdrill/internal/tabular"
 )
 
 func NewElect(a *cli.App) *cobra.Command {
@@ -92,7 +94,9 @@ func elect(a *cli.App, c *cobra.Command, partitions []admin.TopicPartition, f el
 
 func printElections(w *cli.Streams, elections []operate.Election, inCluster string) error {
 	failed := 0
-	table := cli.NewColumns("PARTITION", "PREFERRED", "OUTCOME")
+	table := document.NewTable(
+		tabular.Name.Titled("partition"), tabular.Value.Titled("preferred"), tabular.Text.Titled("outcome"),
+	)
 	for _, e := range elections {
 		outcome := "leads"
 		switch {
@@ -112,7 +116,7 @@ func printElections(w *cli.Streams, elections []operate.Election, inCluster stri
 	case len(elections) == 0:
 		fmt.Fprintln(w.Out, "nothing to do: every partition is already led by its preferred replica")
 	default:
-		table.Print(w.Out)
+		cli.PrintTable(w.Out, table)
 		if inCluster != "" {
 			fmt.Fprintln(w.Out, human.Plural(len(elections), "partition")+inCluster)
 		}

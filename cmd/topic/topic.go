@@ -24,7 +24,9 @@ import (
 	"kdrill/cmd/cli"
 	"kdrill/cmd/complete"
 	"kdrill/cmd/status"
+	"kdrill/internal/document"
 	"kdrill/internal/human"
+	"kdrill/internal/tabular"
 )
 
 func NewTopic(a *cli.App) *cobra.Command {
@@ -167,7 +169,12 @@ func printTopic(w *cli.Streams, s *admin.Snapshot, t *admin.Topic) {
 		fmt.Fprintf(w.Out, "  id %s", t.ID)
 	}
 	fmt.Fprintln(w.Out)
-	table := cli.NewColumns(">#", "LEADER", ">EPOCH", "REPLICAS", "IN SYNC", "OUT", ">START", ">END", ">SIZE")
+	table := document.NewTable(
+		tabular.Figure.Titled("#"), tabular.Value.Titled("leader"), tabular.Figure.Titled("epoch").Optional(3),
+		tabular.Value.Titled("replicas"), tabular.Value.Titled("in sync"), tabular.Text.Titled("out"),
+		tabular.Figure.Titled("start").Optional(2), tabular.Figure.Titled("end"),
+		tabular.Figure.Titled("size").Optional(1),
+	)
 	for _, p := range t.Partitions {
 		leader := admin.NodeName(p.Leader)
 		if first := s.Awaits(&p); first >= 0 {
@@ -176,7 +183,7 @@ func printTopic(w *cli.Streams, s *admin.Snapshot, t *admin.Topic) {
 		table.Add(p.ID, leader, p.LeaderEpoch, admin.IDs(p.Replicas), admin.IDs(p.ISR), describeOut(s, &p), human.Count(p.Start),
 			human.Count(p.End), human.Bytes(p.Size))
 	}
-	table.Print(w.Out)
+	cli.PrintTable(w.Out, table)
 	printTroubles(w, s)
 	for _, name := range slices.Sorted(maps.Keys(t.Configs)) {
 		fmt.Fprintf(w.Out, "%s=%s\n", name, t.Configs[name])

@@ -19,6 +19,7 @@ import (
 	"kdrill/cmd/cli"
 	"kdrill/cmd/complete"
 	"kdrill/internal/human"
+	"kdrill/internal/tabular"
 )
 
 type moveFlags struct {
@@ -284,7 +285,7 @@ func printMoves(ctx context.Context, a *cli.App, client *kclient.Client) error {
 		_, err = fmt.Fprintln(a.Out, text)
 		return err
 	}
-	return cli.PrintTable(&a.Streams, moving, func(m reassign.Ongoing) []any {
+	return cli.PrintRows(&a.Streams, moving, func(m reassign.Ongoing) []any {
 		adding := admin.IDs(m.Adding)
 		removing := admin.IDs(m.Removing)
 		for _, d := range m.Dirs {
@@ -292,5 +293,8 @@ func printMoves(ctx context.Context, a *cli.App, client *kclient.Client) error {
 			removing = strings.TrimPrefix(fmt.Sprintf("%s,%d:%s", removing, d.Broker, d.From), ",")
 		}
 		return []any{m.TopicPartition, admin.IDs(m.Replicas), cmp.Or(adding, "-"), cmp.Or(removing, "-"), human.Bytes(m.Left)}
-	}, "PARTITION", "REPLICAS", "NEW", "LEAVING", ">LEFT TO COPY")
+	},
+		tabular.Name.Titled("partition"), tabular.Value.Titled("replicas"), tabular.Value.Titled("new"),
+		tabular.Value.Titled("leaving"), tabular.Figure.Titled("left to copy"),
+	)
 }

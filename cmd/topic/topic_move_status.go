@@ -10,7 +10,9 @@ import (
 	"kdrill/admin/operate"
 	"kdrill/admin/reassign"
 	"kdrill/cmd/cli"
+	"kdrill/internal/document"
 	"kdrill/internal/human"
+	"kdrill/internal/tabular"
 )
 
 var nextSteps = map[reassign.PlanState]string{
@@ -68,11 +70,14 @@ func printBrokerProgress(a *cli.App, p reassign.Progress) {
 	case p.ThrottleInForce < 0:
 		throttle = human.Unknown
 	}
-	table := cli.NewColumns("BROKER", ">NOW", ">THEN", ">SENDS", ">RECEIVES", ">THROTTLE")
+	table := document.NewTable(
+		tabular.Name.Titled("broker"), tabular.Figure.Titled("now"), tabular.Figure.Titled("then"),
+		tabular.Figure.Titled("sends"), tabular.Figure.Titled("receives"), tabular.Figure.Titled("throttle"),
+	)
 	for _, b := range p.Brokers {
 		sends := reassign.Rate(b.Sends)
 		table.Add(admin.NodeName(b.ID), human.Bytes(b.Bytes()), human.Bytes(b.After.Bytes), sends, reassign.Rate(b.Receives), throttle)
 	}
 	fmt.Fprintln(a.Out)
-	table.Print(a.Out)
+	cli.PrintTable(a.Out, table)
 }

@@ -15,7 +15,9 @@ import (
 	"kdrill/admin/listing"
 	"kdrill/admin/observe"
 	"kdrill/cmd/cli"
+	"kdrill/internal/document"
 	"kdrill/internal/human"
+	"kdrill/internal/tabular"
 )
 
 func NewTopics(a *cli.App) *cobra.Command {
@@ -106,13 +108,18 @@ func timeOrNull(t time.Time) *time.Time {
 }
 
 func printTopics(w *cli.Streams, topics []*admin.Topic) {
-	table := cli.NewColumns("TOPIC", ">PARTITIONS", ">RF", ">MIN ISR", ">RECORDS", ">SIZE", ">UNDER-REPLICATED", ">OFFLINE")
+	table := document.NewTable(
+		tabular.Name.Titled("topic"), tabular.Figure.Titled("partitions"), tabular.Figure.Titled("rf").Optional(3),
+		tabular.Figure.Titled("min isr").Optional(4), tabular.Figure.Titled("records").Optional(1),
+		tabular.Figure.Titled("size").Optional(2), tabular.Figure.Titled("under-replicated"),
+		tabular.Figure.Titled("offline"),
+	)
 	for _, t := range topics {
 		sum := t.Totals()
 		table.Add(t.Name, len(t.Partitions), sum.Replicas, minISR(t), human.Count(sum.Records), human.Bytes(sum.Size), sum.UnderReplicated,
 			sum.Offline+sum.New)
 	}
-	table.Print(w.Out)
+	cli.PrintTable(w.Out, table)
 }
 
 // minISR returns min.insync.replicas, or [human.Unknown].

@@ -18,8 +18,10 @@ import (
 	"kdrill/admin/observe"
 	"kdrill/admin/phrases"
 	"kdrill/cmd/cli"
+	"kdrill/internal/document"
 	"kdrill/internal/human"
 	"kdrill/internal/shell"
+	"kdrill/internal/tabular"
 )
 
 // zookeeperConfig returns the connection settings for ZooKeeper, from --zookeeper or the local cluster. It works without a running broker. The
@@ -124,8 +126,13 @@ func printCoordinators(w *cli.Streams, all []admin.Coordinator) error {
 	if w.Output == "json" {
 		return w.PrintJSON(all)
 	}
-	table := cli.NewColumns("ADDRESS", "ROLE", "ZXID", ">LATENCY MS", ">CONNECTIONS", ">OUTSTANDING", ">SYNCED", ">ZNODES", ">WATCHES",
-		"VERSION")
+	table := document.NewTable(
+		tabular.Name.Titled("address"), tabular.Verdict.Titled("role"), tabular.Value.Titled("zxid").Optional(4),
+		tabular.Figure.Titled("latency ms").Optional(1), tabular.Figure.Titled("connections").Optional(2),
+		tabular.Figure.Titled("outstanding").Optional(3), tabular.Figure.Titled("synced"),
+		tabular.Figure.Titled("znodes").Optional(5), tabular.Figure.Titled("watches").Optional(6),
+		tabular.Value.Titled("version").Optional(7),
+	)
 	for _, c := range all {
 		if c.Role == "" {
 			table.Add(c.Address, "silent", human.Unknown, human.Unknown, human.Unknown, human.Unknown, human.Unknown, human.Unknown,
@@ -145,7 +152,7 @@ func printCoordinators(w *cli.Streams, all []admin.Coordinator) error {
 		table.Add(c.Address, c.Role, zxid(c.Zxid), latency, human.Count(int64(c.Connections)),
 			human.Count(int64(c.Outstanding)), synced, human.Count(int64(c.Znodes)), human.Count(watches), c.Version)
 	}
-	table.Print(w.Out)
+	cli.PrintTable(w.Out, table)
 	hidden := map[string][]string{}
 	for _, c := range all {
 		switch {
@@ -183,7 +190,10 @@ func PrintControllers(a *cli.App, s *admin.Snapshot) error {
 		return cli.Conclude(a, a.PrintJSON(shown), omissions)
 	}
 	fmt.Fprintln(a.Err, "this cluster runs in KRaft mode: the list shows the voters and observers of its metadata quorum")
-	table := cli.NewColumns("NODE", "ADDRESS", "ROLE", ">LOG END", ">LAG", "")
+	table := document.NewTable(
+		tabular.Name.Titled("node"), tabular.Value.Titled("address").Optional(1), tabular.Verdict.Titled("role"),
+		tabular.Figure.Titled("log end"), tabular.Figure.Titled("lag"), tabular.Text.Titled(""),
+	)
 	for _, c := range slices.Concat(s.Coordinators, s.Observers) {
 		role := c.Role
 		if role == "" {
@@ -191,7 +201,7 @@ func PrintControllers(a *cli.App, s *admin.Snapshot) error {
 		}
 		table.Add(s.NameOf(c.ID), c.Address, role, human.Count(c.Zxid), human.Count(c.Lag), c.Error)
 	}
-	table.Print(a.Out)
+	cli.PrintTable(a.Out, table)
 	fmt.Fprintf(a.Out, "\nepoch %d  features %s\n", s.ControllerEpoch, cmp.Or(phrases.Agreed(s), human.Unknown))
 	return cli.Conclude(a, nil, omissions)
 }

@@ -10,7 +10,9 @@ import (
 	"kdrill/admin/listing"
 	"kdrill/admin/observe"
 	"kdrill/cmd/cli"
+	"kdrill/internal/document"
 	"kdrill/internal/human"
+	"kdrill/internal/tabular"
 )
 
 func NewSessions(a *cli.App) *cobra.Command {
@@ -32,7 +34,11 @@ func NewSessions(a *cli.App) *cobra.Command {
 				if a.Output == "json" {
 					return cli.Conclude(a, a.PrintJSON(all), omissions)
 				}
-				table := cli.NewColumns("SESSION", "OWNER", ">TIMEOUT", "CONNECTED", "CLIENT", "AT", "EPHEMERALS")
+				table := document.NewTable(
+					tabular.Name.Titled("session"), tabular.Name.Titled("owner"), tabular.Figure.Titled("timeout").Optional(1),
+					tabular.Value.Titled("connected").Optional(2), tabular.Value.Titled("client").Optional(3),
+					tabular.Value.Titled("at").Optional(4), tabular.Text.Titled("ephemerals"),
+				)
 				for _, s := range all.List {
 					timeout := human.Unknown
 					if s.Timeout > 0 {
@@ -40,7 +46,7 @@ func NewSessions(a *cli.App) *cobra.Command {
 					}
 					table.Add(s.ID, s.Owner, timeout, s.Connected, s.Client, s.Server, strings.Join(s.Ephemerals, " "))
 				}
-				table.Print(a.Out)
+				cli.PrintTable(a.Out, table)
 				return cli.Conclude(a, nil, omissions)
 			})
 		},

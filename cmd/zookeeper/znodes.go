@@ -9,6 +9,7 @@ import (
 	"kdrill/admin/zookeeper/znodes"
 	"kdrill/cmd/cli"
 	"kdrill/internal/human"
+	"kdrill/internal/tabular"
 )
 
 func NewZnodes(a *cli.App) *cobra.Command {
@@ -57,13 +58,17 @@ func printZnodes(w *cli.Streams, nodes []znodes.Node, total int) error {
 	if more := total - len(nodes); more > 0 && w.Output != "json" {
 		defer fmt.Fprintf(w.Err, "%s are not shown: --limit %d lists all\n", human.More(more, ""), total)
 	}
-	return cli.PrintTable(w, nodes, func(n znodes.Node) []any {
+	return cli.PrintRows(w, nodes, func(n znodes.Node) []any {
 		modified := ""
 		if n.Stat.Modified.UnixMilli() > 0 {
 			modified = n.Stat.Modified.Format(time.DateTime)
 		}
 		return []any{n.Path, n.Stat.Version, human.Count(int64(n.Stat.Children)), human.Count(int64(n.Stat.Length)), modified, owner(n.Stat), znodes.Preview(n.Data, 60)}
-	}, "ZNODE", ">VERSION", ">CHILDREN", ">BYTES", "MODIFIED", "OWNER", "DATA")
+	},
+		tabular.Name.Titled("znode"), tabular.Figure.Titled("version").Optional(3), tabular.Figure.Titled("children"),
+		tabular.Figure.Titled("bytes").Optional(1), tabular.Value.Titled("modified").Optional(2),
+		tabular.Value.Titled("owner").Optional(4), tabular.Text.Titled("data"),
+	)
 }
 
 func owner(s znodes.Stat) string {

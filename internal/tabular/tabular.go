@@ -38,4 +38,13 @@ type Column struct {
 }
 
 // IsOptional reports whether a narrow table may leave the column out.
-func (c *Column) IsOptional() bool { return c.Priority > 0 && c.Kind != Verdict }
+func (c Column) IsOptional() bool { return c.Priority > 0 && c.Kind != Verdict }
+
+// Titled returns a column of this kind.
+func (k Kind) Titled(title string) Column { return Column{Title: title, Kind: k} }
+
+// Optional returns the column with a [Column.Priority].
+func (c Column) Optional(priority int) Column {
+	c.Priority = priority
+	return c
+}

@@ -54,11 +54,7 @@ func (d *Data) beginOfFailure() (begin time.Time) {
 
 // Chart returns the chart of the shown faults, with their answers.
 func (d *Data) Chart(states *failover.States) failover.Chart {
-	c := failover.NewChart(d.Story, states, &d.Facts, d.Now)
-	c.Names, c.Traffic = d.Names, d.Traffic
-	if shown := d.Facts.Shown(); shown != nil {
-		c.Lags = d.Lags[shown.Group]
-	}
+	c := failover.Chart{Names: d.Names, Story: d.Story, States: states, Answers: d.Facts.Faults, Traffic: d.Traffic, Now: d.Now}
 	if d.IsLate(states) {
 		return c.WithLate(failover.Late{Departures: d.Facts.Unseen, Looked: d.Snapshot.Looks.Last(), Zone: d.Local(d.Now).Location()})
 	}

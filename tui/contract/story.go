@@ -12,6 +12,7 @@ import (
 	"kdrill/admin/statement"
 	"kdrill/admin/verdict"
 	"kdrill/cluster"
+	"kdrill/cluster/fault/history"
 	"kdrill/cluster/fault/recovery"
 	"kdrill/internal/human"
 	"kdrill/themes"
@@ -145,4 +146,18 @@ func (d *Data) Conclude() {
 // ConditionRole returns the colour of a partition's condition.
 func ConditionRole(c admin.Condition) themes.Role {
 	return failover.Role(statement.SeverityOf(c), themes.Dim)
+}
+
+// Incident returns the shown faults with the present state, for a paragraph or a report. It needs a snapshot.
+func (d *Data) Incident() *history.Incident {
+	var story recovery.Story
+	if d.Story != nil {
+		story = recovery.Story{Records: d.Story.Together, Outages: d.Story.Outages, AsOf: d.Story.Together[0].AsOf}
+	}
+	return history.Present(d.Cluster, d.Snapshot, d.Local(d.Now), story, d.Events)
+}
+
+// ParagraphOf returns the paragraph of one fault, whose answer may be that for some partitions.
+func (d *Data) ParagraphOf(f Fault) string {
+	return recovery.Paragraph([]Fault{f}, recovery.Place{Cluster: d.Cluster, Setup: f.Setup, At: d.Local(f.Began)})
 }

@@ -193,7 +193,7 @@ func TestATeamsTopicsAsATree(t *testing.T) {
 		c.kill()
 		c.keys("g")
 		c.seesLines(`payments. +15 +30 +\d+ under-replicated`)
-		c.seesLines(`broker-3: left the cluster: +\d+ of 30 partitions took no writes for`)
+		c.seesLines(`broker-3 left( the cluster)?: writes stopped for .* on \d+ of 30 partitions`)
 	})
 }
 

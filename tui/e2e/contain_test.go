@@ -1,6 +1,7 @@
 package e2e
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 	"testing"
@@ -84,7 +85,7 @@ func TestAScreenThatPanicsCostsOnlyItself(t *testing.T) {
 			c := open(t, nil)
 			buggy = method
 			c.data(uitest.Failed())
-			c.keys("c")
+			c.keys(cmp.Or(map[string]string{"Selection": "I"}[method], "c"))
 			c.shows("(in " + method + ")")
 			c.shows("The other screens and U work.")
 			c.keys("U")

@@ -38,16 +38,16 @@ func replayTimelineOf(t *testing.T, path string, story func(*testing.T, *console
 
 func (c *console) copied() string { return c.model.State().Screen.(contract.Copier).Copied() }
 
-func TestAFaultIsCopiedAsItsReportAndMarkedRowsAsLines(t *testing.T) {
+func TestAFaultIsCopiedAsItsParagraphAndMarkedRowsAsLines(t *testing.T) {
 	replayTimeline(t, func(t *testing.T, c *console) {
-		if got := c.copied(); !strings.Contains(got, "broker-") || strings.Count(got, "\n") < 5 {
-			t.Errorf("this is no report:\n%s", got)
+		if got := c.copied(); !strings.Contains(got, "broker-") || strings.Count(got, "\n") != 1 {
+			t.Errorf("this is no paragraph:\n%s", got)
 		}
 
 		c.keys("space", "space", "right", "space")
-		rows, place, _ := strings.Cut(c.copied(), "\nCluster default, ")
-		if !strings.HasPrefix(place, "3 January 2027") || !strings.Contains(rows, "Session timeout 2 s; Apache's default is 18 s.") {
-			t.Errorf("want the cluster, the date and the timeout:\n%s", c.copied())
+		rows, place, _ := strings.Cut(c.copied(), "\nLocal cluster default, kdrill's own brokers, ")
+		if !strings.HasPrefix(place, "3 January 2027") || !strings.Contains(rows, "stopped: caused no outage") {
+			t.Errorf("want the cluster, the date and the impact:\n%s", c.copied())
 		}
 
 		lines := strings.Split(rows, "\n")
@@ -64,17 +64,14 @@ func TestACopiedResultStandsAlone(t *testing.T) {
 	const session = "Session timeout 2 s; Apache's default is 9 s."
 	newestFirst := [][]string{
 		{"consumer-1 killed: group billing got no records", "Consumer's session timeout 6 s; Apache's default is 45 s."},
-		{"broker-1 paused: writer-1 could not write for 8.3 s; all 6", "until their request timeout, up to 8.3 s here.", session},
-		{
-			"Group billing lost its coordinator: new one within 2.1 s, next commit within 3.2 s, no rebalance seen.", session,
-			"--timing apache",
-		},
-		{"for writer-1, 2 partitions took no writes for 4.3 s; only 1 of 6", "replica.lag.time.max.ms 3 s; Apache's default is 30 s."},
+		{"broker-1 paused: writer-1 could not write for 8.3 s.", "The cluster itself failed only for", session},
+		{"Group billing lost its coordinator, and committed again after 3.2 s.", session},
+		{"writer-1 could not write to 2 partitions for 4.3 s.", "Only 1 of 6", "replica.lag.time.max.ms 3 s; Apache's default is 30 s."},
 	}
 	replayTimelineOf(t, withClients, func(t *testing.T, c *console) {
 		c.sees("c copy", "space mark", "= compare")
 		for _, parts := range newestFirst {
-			for _, want := range append(parts, "Cluster default, 4 January 2027, ", "UTC. Engine embedded, KRaft mode, short timeouts") {
+			for _, want := range append(parts, "Local cluster default, kdrill's own brokers, 4 January 2027, ") {
 				if got := c.copied(); !strings.Contains(got, want) {
 					t.Errorf("no %q in\n%s", want, got)
 				}
@@ -88,10 +85,13 @@ func TestTheOverviewOfAKilledCoordinatorShowsItsGroup(t *testing.T) {
 	replayTimelineOf(t, withClients, func(t *testing.T, c *console) {
 		c.command("at 03:43:35")
 		c.keys("1")
-		c.sees("billing lost its coordinator: next commit within 3.2 s, no rebalance seen", "Apache's default is 9 s (--timing apache)")
+		c.sees("no commit 3.2 s", "Apache's default is 9 s")
+		if got := c.copiedBy(); !strings.Contains(got, "committed again after 3.2 s") {
+			t.Errorf("c copies %q", got)
+		}
 
 		c.send(tea.WindowSizeMsg{Width: 160, Height: 45})
-		c.seesLines(`billing +━+░+▒+━+ +next commit within 3.2 s  consumer-1`)
+		c.seesLines(`billing +━+▒+━+ +no commit 3.2 s`)
 
 		c.command("at 03:43:53")
 		c.command("topic parcels")
@@ -99,16 +99,13 @@ func TestTheOverviewOfAKilledCoordinatorShowsItsGroup(t *testing.T) {
 		c.keys("1")
 		c.sees("Connected clients can wait until their request timeout.")
 		c.command("at 03:43:57")
-		c.sees("broker-1 paused  writer-1 has been unable to write for")
+		c.sees("broker-1 paused: writer-1 has been unable to write for")
 	})
 }
 
 func TestTheGroupsScreenShowsWhatTheFaultOfACoordinatorCost(t *testing.T) {
-	const groups = "billing lost its coordinator   no rebalance seen"
-	for role, want := range map[string]string{
-		"group-coordinator:billing": "clients can hang   " + groups + "   all 9 partitions",
-		"":                          "all 9 partitions took no writes for 2.1 s   session timeout 2 s; Apache's default is 18 s",
-	} {
+	const want = "broker-2 paused: writes stopped for 2.1 s on all 9 partitions   clients can hang"
+	for _, role := range []string{"group-coordinator:billing", ""} {
 		synctest.Test(t, func(t *testing.T) {
 			d, pause := uitest.Failed(), uitest.Killed()
 			pause.Fault.Role, pause.Fault.New, pause.Exited = role, "pause", 0

@@ -65,6 +65,8 @@ func asksWithMarks(p screens.Place, at, down int) string {
 			for _, line := range w.Overlay.Box(uitest.Frame(uitest.Healthy(), 120, 40).Area()).Lines {
 				said.WriteString(line.String())
 			}
+		case ui.SaveList:
+			said.WriteString(w.Table.CSV())
 		case contract.Preview:
 			said.WriteString(w.Title + w.Of.Line().String())
 		default:

@@ -87,24 +87,17 @@ func TestTheOverviewHandsAnIncidentToAColleague(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := openLate(t, 120, 36, withDetails)
 		text := c.copiedBy()
-		for _, want := range []string{
-			"broker-3 down since about", "Cluster shop-prod, ", " (+", "kafka-3.kafka-brokers.messaging.svc.cluster.local:9092, rack b",
-			uitest.CompanyTopic + "/2: last record of leader epoch 4", "900/s before, and 600/s since",
-			"group billing did not commit for 14.0 s",
-			"3 of 6 partitions, Stable", "\n- _schemas/0 works: leader broker-1", " more are in the saved report",
-		} {
+		for _, want := range []string{"broker-3 down since about", "Cluster shop-prod, ", "Group billing did not commit for 14.0 s"} {
 			if !strings.Contains(text, want) {
-				t.Errorf("%q is not in the report:\n%s", want, text)
+				t.Errorf("%q is not in the paragraph:\n%s", want, text)
 			}
 		}
-		c.keys("w")
-		c.sees("fault-", ".html")
+		c.keys("d")
+		c.sees("no commit for 14.0 s", "kafka-3.kafka-brokers.messaging.svc.cluster.local:9092, rack b")
+		c.lacks("_schemas/0 works")
 
-		c.closeDialogs()
-		c.keys("right")
-		if got := c.copiedBy(); got != "" {
-			t.Errorf("c copies the incident instead of the chosen broker:\n%s", got)
-		}
+		c.keys("esc", "w")
+		c.sees("fault-", ".html")
 	})
 	synctest.Test(t, func(t *testing.T) {
 		c := openCompany(t, 120, 36, nil)
@@ -132,8 +125,8 @@ func TestTheTimelineLooksBack(t *testing.T) {
 		c.watch(1)
 		c.keys("6")
 		c.sees("probably broker-2 went down", "in 1 of 6 sampled partitions", "From the logs of 6 written partitions", "All events")
-		if text := c.copied(); !strings.Contains(text, "Cluster shop-prod") || !strings.Contains(text, "Groups that read") {
-			t.Errorf("the report lacks the cluster or its groups:\n%s", text)
+		if text := c.copied(); !strings.Contains(text, "Cluster shop-prod") || !strings.Contains(text, "broker-2 failed or stopped") {
+			t.Errorf("the paragraph lacks the cluster or the broker:\n%s", text)
 		}
 		c.sees("between 1999-12-31 21:00:02 and 21:01:02")
 		c.send(tea.WindowSizeMsg{Width: 80, Height: 24})

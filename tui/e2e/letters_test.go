@@ -162,7 +162,7 @@ func TestTheConsoleFollowsTheUsersKeys(t *testing.T) {
 			t.Error("the user's key for down did not move the cursor")
 		}
 		c.data(fixture("failed"))
-		c.sees(" $  restores")
+		c.sees(" $  heal")
 	})
 }
 

@@ -115,11 +115,11 @@ func TestAStateOpensItsPartitions(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := open(t, nil)
 		showUnshifted(c.model, deadRack())
-		c.sees("43 of 10,000 partitions have taken no writes", "the only replica is on a broker of rack c", "0 leaders (-3,333)")
+		c.sees("so far on 43 of 10,000 partitions", "the only replica is on a broker of rack c", "0 leaders (-3,333)")
 		for _, code := range []rune{tea.KeyRight, tea.KeyDown, tea.KeyEnter} {
 			c.send(tea.KeyPressMsg{Code: code})
 		}
-		c.sees("Partitions[40]", "ledger/0", "2 replicas in sync, min ISR 3")
+		c.sees("Partitions[43]", "ledger/0", "below min ISR")
 	})
 }
 

@@ -27,7 +27,7 @@ func TestAFaultOfAnotherClusterIsFollowedByItsEvents(t *testing.T) {
 		d := uitest.Failed()
 		c.send(tui.SnapshotMsg{Snapshot: d.Snapshot})
 		c.send(tui.EventsMsg(uitest.Fault()[2:]))
-		c.sees("broker-2: left the cluster  its effect", "outage unknown", "leader 2 → 3")
+		c.sees("broker-2 left the cluster: its effect", "????", "leader 2 → 3")
 		c.send(tui.EventsMsg{{At: uitest.Now, Kind: admin.KindJoined, Subject: "broker-2"}})
 		poll := func(s admin.Snapshot, after time.Duration) {
 			s.At = uitest.Now.Add(after)
@@ -37,7 +37,7 @@ func TestAFaultOfAnotherClusterIsFollowedByItsEvents(t *testing.T) {
 		c.sees("catching up: 0 of 26 in sync")
 		poll(*uitest.Snapshot(), 2*time.Second)
 		poll(*uitest.Snapshot(), 3*time.Second)
-		c.sees("away for at least", "all replicas are in sync")
+		c.sees("Now: writes work.", "all replicas are in sync")
 	})
 }
 

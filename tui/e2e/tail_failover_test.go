@@ -259,7 +259,8 @@ func TestAFaultSaysNothingAboutALaterTopic(t *testing.T) {
 			c.sees(answer)
 
 			c.happen(admin.Event{Kind: admin.KindTopicCreated, Subject: "orders", New: "3 partitions"})
-			if strings.Contains(c.screen(), answer) {
+			lines := strings.Split(c.screen(), "\n")
+			if strings.Contains(strings.Join(lines[:len(lines)-2], ""), answer) { // not the status line
 				t.Errorf("the fault is older than the topic:\n%s", c.screen())
 			}
 		})
@@ -276,7 +277,7 @@ func TestAHarmlessFaultDoesNotHideTheCostOfAnOpenOne(t *testing.T) {
 		uitest.Hurt(&d, uitest.Killed(), second)
 
 		c := openTail(t, d)
-		c.sees("─ broker-2 killed: all 3 partitions took no writes", "rows: partitions")
+		c.sees("─ broker-2 killed: writes stopped for", "on all 3 partitions", "rows: partitions")
 	})
 }
 

@@ -23,15 +23,15 @@ import (
 var contradictions = [][2]string{
 	{`cannot read`, `keeps up`},
 	{`cannot (read|write)|killed \d+s ago|paused \d+s ago`, ` healthy `},
-	{`partitions? offline|below min ISR:|unreachable`, `still work|Writes work`},
+	{`partitions? offline|below min ISR:|unreachable`, `still work|(W|Now: w)rites work`},
 	{`under-replicated|unreachable|broken:.*offline`, `all replicas are in sync`},
-	{`cannot write`, `Writes work`},
+	{`cannot write`, `(W|Now: w)rites work`},
 	{`broken: no quorum`, `may fail`},
 	{`unreachable`, `keeps up`},
 	{`killed`, `killed +in sync|broker-\d none`},
-	{`refuses? writes|partitions? below min ISR|waits? for a (follower|new leader)|cut-off leader`, `Writes work| healthy `},
-	{`is cut off`, `serves nothing|has left the cluster|still work|Writes work`},
-	{`ha(s|ve) taken no writes`, `Writes work| healthy |No problems found`},
+	{`refuses? writes|partitions? below min ISR|waits? for a (follower|new leader)|cut-off leader`, `(W|Now: w)rites work| healthy `},
+	{`is cut off`, `serves nothing|has left the cluster|still work|(W|Now: w)rites work`},
+	{`writes( stopped)? for .* so far on`, `(W|Now: w)rites work| healthy |No problems found`},
 }
 
 // figures has texts that must all have the same number in one frame.
@@ -80,7 +80,7 @@ func TestNoFrameOfOverlappingFaultsContradictsItself(t *testing.T) {
 		for _, at := range places {
 			seen := map[string]bool{}
 			synctest.Test(t, func(t *testing.T) { checkMoments(t, moments, at, width, seen) })
-			if !seen[`ha(s|ve) taken no writes`] {
+			if !seen[`writes( stopped)? for .* so far on`] {
 				t.Errorf("%v at %d columns never shows an outage", at, width)
 			}
 		}

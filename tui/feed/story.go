@@ -3,7 +3,6 @@ package feed
 import (
 	"cmp"
 	"slices"
-	"strings"
 	"time"
 
 	"kdrill/admin/statement"
@@ -31,23 +30,19 @@ func conclude(d *contract.Data) {
 
 // FaultStatus describes a fault that lasts or has lost records, with the key that undoes one. Beside an answer, it has only the key.
 func (f *Feed) FaultStatus(width int, offersUndo, hasAxis bool) ui.Line {
+	const gaps = 3
 	var line, undo ui.Line
-	if shown := f.data.Facts.Shown(); shown != nil && !hasAxis {
-		hasLoss := !f.data.Facts.Loss.IsZero() && shown.Answer.IsOfLoss()
-		if shown.IsOpen() || hasLoss || f.lasts(&f.data.Story.Clock) {
-			line = append(line.Gap(1), faultLine(&f.data.Facts, f.data.Now)...)
-		}
-	}
 	if offersUndo && f.UndoKey().Not == "" {
 		undo = ui.Styled(themes.Flash, ui.Keyed(" {U} ")).Text(" " + f.nextRepair().describe() + " ")
 	}
-	for i := len(line) - 1; i > 0 && line.Width()+undo.Width()+2 > width; i-- {
-		if isGap := strings.TrimSpace(line[i].Text) == ""; isGap { // a fact is left out whole
-			line = line[:i]
+	if shown := f.data.Facts.Shown(); shown != nil && !hasAxis {
+		hasLoss := !f.data.Facts.Loss.IsZero() && shown.Answer.IsOfLoss()
+		if shown.IsOpen() || hasLoss || f.lasts(&f.data.Story.Clock) {
+			if len(undo) > 0 && (hasLoss || ui.Width(shown.Line())+undo.Width()+gaps > width) { // the line names the node
+				undo = ui.Line{undo[0]}.Text(" heal ")
+			}
+			line = f.faultLine(shown, width-undo.Width()-gaps)
 		}
-	}
-	if line.Width()+undo.Width()+2 > width {
-		line = nil
 	}
 	if len(undo) == 0 || undo.Width() > width {
 		return line
@@ -55,61 +50,43 @@ func (f *Feed) FaultStatus(width int, offersUndo, hasAxis bool) ui.Line {
 	return ui.Justify(line, undo, width)
 }
 
-// faultLine lays out the statements about the shown fault, the most important first.
-func faultLine(facts *recovery.Conclusions, now time.Time) ui.Line {
-	const gap = 3
-	f := facts.Shown()
-	age := max(now.Sub(f.Began), 0)
-	if f.Answer.IsOfLoss() { // it names its partition, because the screen may show another topic
-		return ui.Styled(themes.Bad, f.Loss.Long()).Gap(gap).Dim(f.Names[len(f.Names)-1] + " " + human.Ago(age))
+// faultLine returns the line of a fault, and then as much of the present as fits.
+func (f *Feed) faultLine(shown *recovery.Fault, width int) ui.Line {
+	const gap, minWidth = 3, 30
+	if width < minWidth {
+		return nil
 	}
 
-	ago := human.Ago(age)
-	if f.Answer.Main.Duration.IsOpen { // as exact as the outage, which would otherwise seem older than its cause
-		ago = human.Seconds(age) + " ago"
+	placed := *shown
+	if shown.Answer.IsOfLoss() { // it names its partition, because the screen may show another topic
+		placed.Answer.Main = shown.Loss
 	}
-	line := ui.Styled(themes.Bad, f.What).Dim(" " + ago)
-	if !f.IsOpen() {
-		line = append(ui.Styled(themes.Warn, f.What).Dim(", "), failover.CourseLine(f.Course)...)
+	line := failover.Line(f.data.Names, &placed, width)
+	if !shown.StandsAlone && !shown.Answer.IsOfLoss() {
+		line = ui.Styled(themes.Strong, ui.Cut(ui.Clean(shown.What), width, true))
 	}
-
-	if len(facts.Waiting) > 0 {
-		w := slices.MaxFunc(facts.Waiting, func(a, b statement.Statement) int { return cmp.Compare(a.Duration.Length, b.Duration.Length) })
-		line = line.Gap(gap).Add(themes.Bad, w.Long()).Dim(" (" + human.Seconds(w.Duration.Length) + " so far)")
+	for _, fact := range presentFacts(shown, f.data.Facts.Waiting, f.data.Now) {
+		if fact.Text != "" && line.Width()+gap+ui.Width(fact.Text) <= width {
+			line = append(line.Gap(gap), fact)
+		}
 	}
-	switch {
-	case !f.Hindrance.IsZero():
-		return line.Gap(gap).Add(themes.Warn, f.Hindrance.Long())
-	case f.IsOpen() && f.Course.Severity() == statement.Risk:
-		return append(line.Gap(gap), failover.CourseLine(f.Course)...)
-	}
-	for _, fact := range resultFacts(f) {
-		line = append(line.Gap(gap), fact)
-	}
-	return line
+	return append(ui.Line{}.Gap(1), line...)
 }
 
-// resultFacts returns the result of a fault in parts, the most important first. A narrow line leaves out the last ones.
-func resultFacts(f *recovery.Fault) (all []ui.Span) {
-	add := func(role themes.Role, text string) {
-		if text != "" {
-			all = append(all, ui.Span{Role: role, Text: ui.Clean(text)})
-		}
+// presentFacts returns what may follow the line of the shown fault, the most important first.
+func presentFacts(f *recovery.Fault, waiting []statement.Statement, now time.Time) (all []ui.Span) {
+	if len(waiting) > 0 && (!f.StandsAlone || !f.Impact().Main.IsOfClient()) {
+		w := slices.MaxFunc(waiting, func(a, b statement.Statement) int { return cmp.Compare(a.Duration.Length, b.Duration.Length) })
+		all = append(all, ui.Span{Role: themes.Bad, Text: ui.Clean(w.Long()) + " (" + human.Seconds(w.Duration.Length) + " so far)"})
 	}
-	if !f.Answer.Main.IsOfClient() {
-		add(themes.Warn, f.Hang.Label())
+	if f.Wait.IsZero() {
+		all = append(all, ui.Span{Role: themes.Warn, Text: f.Hang.Label()})
 	}
-	if groups := f.GroupsAnswer(); f.IsAimedAtGroup {
-		add(themes.Text, groups.Main.Short())
-		for _, s := range groups.Reasons {
-			if s.Condition != statement.NewCoordinator {
-				add(themes.Text, s.Long())
-			}
-		}
+	if progress := cmp.Or(f.Hindrance, f.Course); progress.Severity() == statement.Risk {
+		all = append(all, ui.Span{Role: themes.Warn, Text: ui.Clean(progress.Long())})
 	}
-	if f.StandsAlone {
-		add(themes.Text, f.Answer.Main.Long())
-		add(themes.Dim, f.Timeout.Short())
+	if !f.Answer.Main.Duration.IsOpen { // otherwise the outage has that time
+		all = append(all, ui.Span{Role: themes.Dim, Text: human.Ago(max(now.Sub(f.Began), 0))})
 	}
 	return all
 }

@@ -15,17 +15,17 @@ import (
 
 // repair is the part of a fault that lasts. The zero value stands for none.
 type repair struct {
-	name         string
-	isOfFollower bool
-	nodes        []string
-	ids          []string // of its faults, if healing the nodes might end others, too
+	name     string
+	isChange bool // of a rolling restart, and no fault
+	nodes    []string
+	ids      []string // of its faults, if healing the nodes might end others, too
 }
 
 func (r repair) describe() string {
-	if r.isOfFollower {
-		return "resumes " + r.name
+	if r.isChange {
+		return "restores " + r.name
 	}
-	return "restores " + r.name
+	return "heals " + r.name
 }
 
 // ToPresent is the request to leave an earlier moment.
@@ -37,7 +37,7 @@ func (f *Feed) UndoKey() ui.Key {
 	if shown := f.recorded(); shown != nil && shown.isReplay {
 		forbidden = f.data.Access.NoFaults
 	}
-	key := ui.Key{Keys: "U", Does: "undo the latest fault", Task: ui.Rehearsing, Not: cmp.Or(forbidden, "no fault is open")}
+	key := ui.Key{Keys: "U", Does: "undo the latest fault: heal it", Task: ui.Rehearsing, Not: cmp.Or(forbidden, "no fault is open")}
 	next := f.nextRepair()
 	if next.name == "" || forbidden != "" {
 		return key
@@ -118,7 +118,6 @@ func (f *Feed) repairOf(command *recovery.Record, clocks []recovery.Clock) (r re
 	switch {
 	case len(r.nodes) == len(command.Nodes) && command.PausesFollower():
 		r.name = "the follower"
-		r.isOfFollower = true
 	case len(r.nodes) == len(command.Nodes):
 		r.name = command.Fault.Subject
 	case len(r.nodes) > 0:
@@ -132,7 +131,7 @@ func withStoppedRoll(all []repair, changed []string) []repair {
 	if len(changed) == 0 {
 		return all
 	}
-	back := repair{name: "the old configuration", nodes: changed}
+	back := repair{name: "the old configuration", isChange: true, nodes: changed}
 	isChanged := func(node string) bool { return slices.Contains(changed, node) }
 	i := slices.IndexFunc(all, func(r repair) bool { return slices.ContainsFunc(r.nodes, isChanged) })
 	if i < 0 {

@@ -207,7 +207,7 @@ func TestARoleIsResolvedInThePresentWhileTheDisplayIsFrozen(t *testing.T) {
 }
 
 func TestTheUndoHintNamesItsEffect(t *testing.T) {
-	for verb, want := range map[cluster.Verb]string{cluster.Kill: "restores broker-2", cluster.PauseReplication: "resumes the follower"} {
+	for verb, want := range map[cluster.Verb]string{cluster.Kill: "heals broker-2", cluster.PauseReplication: "heals the follower"} {
 		f := newFeedWith(func(s *faultScene) { s.cause(verb, "broker-2", "") })
 		if got := f.FaultStatus(80, true, true).String(); !strings.Contains(got, want) {
 			t.Errorf("after %s: got %q, want %q", verb, got, want)
@@ -221,7 +221,7 @@ func TestALossStaysInANarrowStatusLine(t *testing.T) {
 	})
 	f.FollowFault()
 	const loss = "40 records are lost in orders/0 "
-	for width, want := range map[int]string{120: loss + "  broker-2 killed", 60: loss} {
+	for width, want := range map[int]string{120: "broker-2 killed: " + loss, 60: loss} {
 		if got := f.FaultStatus(width, true, false).String(); !strings.Contains(got, want) {
 			t.Errorf("in %d cells: got %q, want %q", width, got, want)
 		}

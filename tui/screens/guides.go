@@ -36,7 +36,7 @@ var (
 var Everywhere = Section{"Everywhere", []Entry{
 	{"1", "tabs"},
 	{"x", "all actions, as a menu"},
-	{"U", "undo the last fault"},
+	{"U", "heal the last fault"},
 	{":", "go to any topic or screen"},
 	{"< >", "step through the past"},
 	{"esc q", "back; q on a tab quits"},
@@ -102,6 +102,27 @@ var nodesGuide = guide{
 			{"F", "only nodes with problems"},
 			{"s", "sort"},
 			{"space", "mark several"},
+		}},
+	},
+}
+
+var replicasGuide = guide{
+	Hints: "enter t / K P w e",
+	Menu:  nodeFaults,
+	Page: []Section{
+		{"Look", []Entry{
+			{"enter", "open the partition's topic"},
+			{"t", "tail the partition"},
+			{"l", "the log of the broker"},
+			{"e", "its configs"},
+			{"/", "filter"},
+			{"w", "save the list"},
+		}},
+		{"Fail the broker", []Entry{
+			{"K", "kill it"},
+			{"X", "stop it cleanly"},
+			{"P", "pause it"},
+			{"R", "start or restart it"},
 		}},
 	},
 }

@@ -45,7 +45,7 @@ var All = append([]Row{
 	},
 	{
 		Name: contract.ReplicasScreen, Parent: contract.NodesScreen, Title: "A broker", Create: withSubject(partitions.OfBroker),
-		Example: "broker-1",
+		Example: "broker-1", Guide: replicasGuide,
 	},
 	{
 		Name: contract.LogScreen, Parent: contract.NodesScreen, Title: "Log of a node", Create: withSubject(nodelog.New),

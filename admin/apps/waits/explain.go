@@ -49,15 +49,6 @@ var reasons = map[Cause]string{
 	SessionTimeout: "the group had not yet replaced its missing consumer",
 }
 
-// Words returns a cause for a reader who does not know the settings of clients.
-func (c Cause) Words() string {
-	plain := map[Cause]string{
-		MetadataAge: "looked up the leader late", RetryBackoff: "retried late", RequestTimeout: "waited for the old leader",
-		DeadReplica: "failed follower in the ISR",
-	}
-	return cmp.Or(plain[c], string(c))
-}
-
 // isOfReplicas reports whether a partition has a leader, but its followers keep it from confirming writes.
 func (c Cause) isOfReplicas() bool { return c == SlowReplica || c == DeadReplica || c == TooFewInSync }
 

@@ -20,7 +20,7 @@ var fragile = Rule{
 }
 
 // placementUnjudged is the note of the rules that need all replicas where they belong.
-const placementUnjudged = "fragile, skewed: the cluster is not healthy"
+const placementUnjudged = "the placement of replicas: that needs a healthy cluster"
 
 func findFragile(out *Report, s *admin.Snapshot) {
 	isImpaired := health.Check(s).Impaired()

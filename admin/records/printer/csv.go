@@ -189,7 +189,7 @@ func appendCell(out []byte, text string) []byte {
 		text = strings.ToValidUTF8(text, "\ufffd")
 	}
 	text = visibleCell(text)
-	if needsApostrophe(text) {
+	if plain.NeedsApostrophe(text) {
 		return appendEscaped(out, "'", text)
 	}
 	return appendEscaped(out, "", text)

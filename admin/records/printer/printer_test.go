@@ -107,7 +107,7 @@ func plainRow(t *testing.T, r records.Record) string {
 			return as.Text(data)
 		}
 		visible := visibleCell(string(text))
-		if needsApostrophe(visible) {
+		if plain.NeedsApostrophe(visible) {
 			return "'" + visible
 		}
 		return visible

@@ -57,7 +57,6 @@ type Run struct {
 	Check    *Checked        `json:"check,omitempty"`
 	Findings []check.Finding `json:"findings,omitzero"`
 
-	IsStatus    bool  `json:"-"` // it describes a cluster at the time Began
 	IsGuided    bool  `json:"-"` // it is played step by step
 	IsElsewhere bool  `json:"-"` // it runs on a temporary cluster, which the console does not show
 	Pause       Pause `json:"-"`

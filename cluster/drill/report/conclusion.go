@@ -9,21 +9,34 @@ import (
 
 	"kdrill/cluster/drill/play"
 	"kdrill/cluster/drill/script"
+	"kdrill/cluster/fault/recovery"
 	"kdrill/cluster/measure"
 	"kdrill/internal/human"
 	"kdrill/internal/plain"
 )
 
-// Opening returns the answers of a run with one case as sentences, and otherwise "".
+// Opening returns the answers of a run with one case in the words of JSON, and otherwise "".
 func Opening(r play.Run) string {
 	if len(r.Cases) != 1 {
 		return ""
 	}
-	return strings.Join(Answers(r.Cases[0]), " ")
+	return strings.Join(storedAnswers(r.Cases[0]), " ")
 }
 
-// Answers returns a sentence with the cost of each fault of a case.
+// Answers returns the line of each fault of a case as a sentence. Older runs have only the words of their answers.
 func Answers(c play.Case) (sentences []string) {
+	if c.Story.IsZero() {
+		return storedAnswers(c)
+	}
+	for _, f := range recovery.Conclude(recovery.View{Now: c.Story.AsOf, Faults: c.Story.Records}).Faults {
+		if f.IsOfCluster {
+			sentences = append(sentences, f.Line()+".")
+		}
+	}
+	return sentences
+}
+
+func storedAnswers(c play.Case) (sentences []string) {
 	for _, a := range c.Answers {
 		sentences = append(sentences, a.String()+".")
 	}
@@ -33,7 +46,7 @@ func Answers(c play.Case) (sentences []string) {
 // AnswerLines returns the answers of a drill's first round, each after the name of its case.
 func AnswerLines(r play.Run) (lines []string) {
 	for _, c := range r.Cases {
-		if r.Drill == "" || c.Round > 1 { // the conclusion of a single fault begins with its answer
+		if c.Round > 1 {
 			continue
 		}
 		for _, answer := range Answers(c) {
@@ -44,13 +57,42 @@ func AnswerLines(r play.Run) (lines []string) {
 }
 
 // Conclusion says in plain words what a run has shown: whether the promises were kept, and the worst effects on clients.
-func Conclusion(r play.Run) string {
-	if r.Drill == "" {
-		return strings.TrimSpace(Opening(r) + " " + cmp.Or(r.Course, r.Recovery))
+func Conclusion(r play.Run) string { return conclude(r, readersWords) }
+
+// ReleasedConclusion is [Conclusion] in the words of JSON and JUnit.
+func ReleasedConclusion(r play.Run) string { return conclude(r, releasedWords) }
+
+// waitWords has the words for the longest waits. Those for readers must not look like the outage of a partition, which is shorter.
+type waitWords struct{ write, read, readToo, noWrite, noRead, neither string }
+
+var (
+	readersWords = waitWords{
+		"writers waited up to ", "readers waited up to ", ", readers up to ",
+		"no writer waited", "no reader waited", "no writer or reader waited",
 	}
+	releasedWords = waitWords{ // of JSON and JUnit
+		"writes stopped for up to ", "reads stopped for up to ", ", reads for up to ",
+		"writes did not stop", "reads did not stop", "writes and reads did not stop",
+	}
+)
+
+func conclude(r play.Run, words waitWords) string {
 	if r.Check != nil {
 		return checkConclusion(r)
 	}
+	text := judgeLimits(r)
+	switch effects := effectsIn(r.Cases, words); {
+	case effects == "":
+	case len(r.Cases) > 1:
+		text += " Over all cases, " + effects + "."
+	default:
+		text += " " + capital(effects) + "."
+	}
+	return uncovered(r.Cases) + text + unexamined(r.Cases) + unmeasuredLosses(r.Cases) + notPlayed(r)
+}
+
+// judgeLimits returns a sentence on whether the promises were kept.
+func judgeLimits(r play.Run) string {
 	var broken []string
 	unclear := 0
 	for _, c := range r.Cases {
@@ -78,14 +120,7 @@ func Conclusion(r play.Run) string {
 	case open != "":
 		text = "The limits that were checked were kept."
 	}
-	switch effects := Effects(r.Cases); {
-	case effects == "":
-	case len(r.Cases) > 1:
-		text += " Over all cases, " + effects + "."
-	default:
-		text += " " + capital(effects) + "."
-	}
-	return uncovered(r.Cases) + text + open + unmeasuredLosses(r.Cases) + notPlayed(r)
+	return text
 }
 
 // unmeasuredLosses returns a sentence on the cases without a writer. [unexamined] has one for those with a program of the user.
@@ -130,65 +165,70 @@ func EffectsOf(r play.Run, name string) string {
 	return capital(cmp.Or(Effects(roundsOf(&r, name)), "unknown"))
 }
 
-// Effects describes the worst effects of some cases on clients: writes stopped for up to 3.0 s, reads for up to 5.3 s, and nothing was lost. It is
-// empty if nothing was measured.
-func Effects(cases []play.Case) string {
-	worst := func(measures ...script.Measure) (most int64, known bool) {
-		for _, m := range measures {
-			for i := range cases {
-				if cost, ok := cases[i].Cost(m); ok {
-					most, known = max(most, cost), true
-				}
-			}
-		}
-		return most, known
-	}
-	var parts []string
-	add := func(known bool, text string) {
-		if known {
-			parts = append(parts, text)
-		}
-	}
-	write, wrote := worst(script.ClusterStall, script.ClientStall)
-	read, reads := worst(script.ReadStall)
-	switch {
-	case write > 0 && read > 0:
-		add(true, "writes stopped for up to "+millis(write)+", reads for up to "+millis(read))
-	case write == 0 && read == 0:
-		add(wrote && reads, "writes and reads did not stop")
-		add(wrote && !reads, "writes did not stop")
-		add(reads && !wrote, "reads did not stop")
-	default:
-		add(write > 0, "writes stopped for up to "+millis(write))
-		add(read > 0, "reads stopped for up to "+millis(read))
-		add(wrote && write == 0, "writes did not stop")
-		add(reads && read == 0, "reads did not stop")
-	}
-	kept := "nothing was lost"
-	if unexamined(cases) != "" {
-		kept = "kdrill's writers lost nothing"
-	}
-	for _, damage := range []struct {
-		script.Measure
-		what, none string
-	}{{script.Lost, "lost", kept}, {script.Duplicated, "written twice", ""}, {script.Reordered, "out of order", ""}, {script.Redelivered, "delivered again", ""}} {
-		n, known := worst(damage.Measure)
-		if n == 0 {
-			add(known && damage.none != "", damage.none)
-			continue
-		}
-		were := "s were "
-		if n == 1 {
-			were = " was "
-		}
-		add(true, human.Count(n)+" record"+were+damage.what)
-	}
-	outages := partitionEffects(cases)
-	add(outages != "", outages)
+// Effects describes the worst effects of some cases on clients: writers waited up to 3.0 s, and nothing was lost. It is empty if nothing
+// was measured.
+func Effects(cases []play.Case) string { return effectsIn(cases, readersWords) }
+
+func effectsIn(cases []play.Case, words waitWords) string {
+	parts := slices.Concat(words.describe(cases), describeDamage(cases), []string{partitionEffects(cases)})
+	parts = slices.DeleteFunc(parts, func(text string) bool { return text == "" })
 	if last := len(parts) - 1; last > 0 {
 		return strings.Join(parts[:last], ", ") + ", and " + parts[last]
 	}
 	return strings.Join(parts, "")
+}
+
+func worstOf(cases []play.Case, measures ...script.Measure) (most int64, isKnown bool) {
+	for _, m := range measures {
+		for i := range cases {
+			if cost, ok := cases[i].Cost(m); ok {
+				most, isKnown = max(most, cost), true
+			}
+		}
+	}
+	return most, isKnown
+}
+
+func (w waitWords) describe(cases []play.Case) (parts []string) {
+	write, hasWritten := worstOf(cases, script.ClusterStall, script.ClientStall)
+	read, hasRead := worstOf(cases, script.ReadStall)
+	switch {
+	case write > 0 && read > 0:
+		return []string{w.write + millis(write) + w.readToo + millis(read)}
+	case write > 0:
+		parts = append(parts, w.write+millis(write))
+	case read > 0:
+		parts = append(parts, w.read+millis(read))
+	case hasWritten && hasRead:
+		return []string{w.neither}
+	}
+
+	if hasWritten && write == 0 {
+		parts = append(parts, w.noWrite)
+	}
+	if hasRead && read == 0 {
+		parts = append(parts, w.noRead)
+	}
+	return parts
+}
+
+func describeDamage(cases []play.Case) (parts []string) {
+	if lost, isKnown := worstOf(cases, script.Lost); isKnown && lost == 0 {
+		parts = []string{"nothing was lost"}
+		if unexamined(cases) != "" {
+			parts = []string{"kdrill's writers lost nothing"}
+		}
+	}
+
+	what := []string{"lost", "written twice", "out of order", "delivered again"}
+	for i, m := range []script.Measure{script.Lost, script.Duplicated, script.Reordered, script.Redelivered} {
+		if n, _ := worstOf(cases, m); n == 1 {
+			parts = append(parts, "1 record was "+what[i])
+		} else if n > 1 {
+			parts = append(parts, human.Count(n)+" records were "+what[i])
+		}
+	}
+	return parts
 }
 
 func millis(n int64) string { return human.Seconds(time.Duration(n) * time.Millisecond) }

@@ -55,8 +55,6 @@ func Coverage(r play.Run) string {
 	return `On a copy, "held" covers leaders, ISR and quorum. Not tried: ` + human.And(untried) + "."
 }
 
-const differencesTitle = "Differences from the original"
-
 // differences returns a line for each difference of the copy on which a run took place.
 func differences(r play.Run) (lines []string) {
 	if coverage := Coverage(r); coverage != "" {
@@ -92,12 +90,4 @@ func WhyLines(r play.Run, rows []Row) (lines []string) {
 		lines = append(lines, human.Plural(len(cases[why]), "case")+": "+why)
 	}
 	return lines
-}
-
-// sectionsOf returns the lists at the end of a report.
-func sectionsOf(r play.Run) []play.Section {
-	if lines := differences(r); len(lines) > 0 {
-		return append(slices.Clip(r.Sections), play.Section{Title: differencesTitle, Lines: lines})
-	}
-	return r.Sections
 }

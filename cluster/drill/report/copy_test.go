@@ -1,7 +1,6 @@
 package report
 
 import (
-	"bytes"
 	"strings"
 	"testing"
 
@@ -28,11 +27,8 @@ func TestAllFormatsHaveTheDifferences(t *testing.T) {
 	r := play.Run{Drill: "loss", Verdict: measure.Inconclusive, Planned: 2, Cases: []play.Case{c, c}}
 	r.Cases[1].Name = "two"
 	r.Differences = []fidelity.Difference{{Kind: fidelity.Contents, Text: "No records."}}
-	for extension, write := range formats(nameChart) {
-		var b bytes.Buffer
-		if err := write(&b, r); err != nil {
-			t.Fatal(err)
-		}
+	for extension := range formats {
+		b := written(t, r, extension)
 		for _, want := range []string{"inconclusive", hidden.Reason(), "it is spread", "No records."} {
 			if !strings.Contains(b.String(), want) {
 				t.Errorf("%s lacks %q:\n%s", extension, want, &b)
@@ -72,10 +68,7 @@ func TestHarmWithoutALimitComesFirst(t *testing.T) {
 func TestAVerdictNamesShortTimeoutsAndUnmeasuredLosses(t *testing.T) {
 	held := play.Case{Name: "quiet", Outcome: measure.Held, Unexamined: []script.Measure{script.Lost}}
 	r := play.Run{Drill: "d", Verdict: measure.Held, Planned: 1, HasShortTimeouts: true, Cases: []play.Case{held}}
-	var b bytes.Buffer
-	if err := JUnit(&b, r); err != nil {
-		t.Fatal(err)
-	}
+	b := written(t, r, ".xml")
 	for _, want := range []string{"1 of 1 case held, with short timeouts", `name="timeouts" value="short"`, "Losses were not measured"} {
 		if !strings.Contains(b.String(), want) {
 			t.Errorf("%s lacks %q", &b, want)
@@ -86,8 +79,7 @@ func TestAVerdictNamesShortTimeoutsAndUnmeasuredLosses(t *testing.T) {
 func TestAnInconclusiveCheckIsAnErrorInJUnit(t *testing.T) {
 	r := play.Run{Drill: "d", Verdict: measure.Inconclusive, Cases: []play.Case{{Name: "quiet", Outcome: measure.Held}}}
 	r.Check = &play.Checked{Untested: "invoices got only 33 of 36 records"}
-	var b bytes.Buffer
-	if err := JUnit(&b, r); err != nil || !strings.Contains(b.String(), `errors="1"`) {
-		t.Errorf("got %s: %v", &b, err)
+	if b := written(t, r, ".xml"); !strings.Contains(b.String(), `errors="1"`) {
+		t.Errorf("got %s", &b)
 	}
 }

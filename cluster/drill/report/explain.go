@@ -6,14 +6,17 @@ import (
 
 	"kdrill/admin/apps/waits"
 	"kdrill/cluster/drill/play"
+	"kdrill/cluster/fault/recovery"
 )
 
 // long is the length from which a wait is explained.
 const long = time.Second
 
 // Stalls explains the long waits of a case, the longest first. Similar waits share a line.
-func Stalls(c play.Case) (lines []string) {
-	for _, g := range LongWaits(c) {
+func Stalls(c play.Case) []string { return describeWaits(LongWaits(c)) }
+
+func describeWaits(all []waits.Group) (lines []string) {
+	for _, g := range all {
 		scope := ": "
 		if len(g.Partitions()) > 1 && !g.Cluster { // the others may have waited for a follower instead
 			scope = ". On " + g.Partition.String() + ": "
@@ -21,6 +24,12 @@ func Stalls(c play.Case) (lines []string) {
 		lines = append(lines, g.Headline()+scope+g.Because())
 	}
 	return lines
+}
+
+// ShownWaits is [LongWaits] beside the lines of the faults. Those have the outages, for which a reader must not get a second figure.
+func ShownWaits(c play.Case) []waits.Group {
+	hasOutage := slices.ContainsFunc(c.Story.Records, func(r recovery.Record) bool { return r.Answer.HasOutage() })
+	return slices.DeleteFunc(LongWaits(c), func(g waits.Group) bool { return g.Cluster && hasOutage })
 }
 
 // LongWaits returns the waits that [Stalls] describes.

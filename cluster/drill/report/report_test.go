@@ -4,9 +4,10 @@ import (
 	"bytes"
 	"encoding/json"
 	"encoding/xml"
-	"errors"
 	"fmt"
 	"html"
+	"os"
+	"path/filepath"
 	"strings"
 	"testing"
 	"time"
@@ -17,7 +18,9 @@ import (
 	"kdrill/admin"
 	"kdrill/admin/apps/waits"
 	"kdrill/cluster/drill/play"
+	"kdrill/cluster/fault/recovery"
 	"kdrill/cluster/measure"
+	"kdrill/internal/document"
 )
 
 var start = time.Date(2026, 3, 1, 12, 0, 0, 0, time.UTC)
@@ -70,12 +73,7 @@ func TestSeveralRoundsAreOneRowWithTheirSpread(t *testing.T) {
 func TestEveryReportTellsTheSameAndIsWellFormed(t *testing.T) {
 	t.Parallel()
 	r := played()
-	var markdown, junit, page, all bytes.Buffer
-	for _, err := range []error{Markdown(&markdown, r), JUnit(&junit, r), HTML(&page, r, nameChart), JSON(&all, r)} {
-		if err != nil {
-			t.Fatal(err)
-		}
-	}
+	markdown, junit, page, all := written(t, r, ".md"), written(t, r, ".xml"), written(t, r, ".html"), written(t, r, ".json")
 	for _, want := range []string{"| the leader dies | broken 1 of 2 | 1.6 s to 3.4 s |", "   +2.000  lead   orders/0        broker-2 -> broker-1", "           start 2 clients"} {
 		if !strings.Contains(markdown.String(), want) {
 			t.Errorf("Markdown has no %q:\n%s", want, &markdown)
@@ -86,7 +84,9 @@ func TestEveryReportTellsTheSameAndIsWellFormed(t *testing.T) {
 		t.Fatal(err)
 	}
 	name := html.EscapeString(r.Cases[2].Name)
-	for _, want := range []string{"<td>" + name + "</td>", "<h2>" + name + "</h2>", "<strong>" + name + "</strong>: a *reason* with _marks_", "```\n&lt;/pre&gt;&lt;script&gt;"} {
+	for _, want := range []string{
+		"<td>" + name + "</td>", "<h2>" + name + ": inconclusive</h2>", "<p>a *reason* with _marks_", "&lt;/pre&gt;&lt;script&gt;\n</code>",
+	} {
 		if !strings.Contains(shown.String(), want) {
 			t.Errorf("Markdown does not show %q:\n%s", want, &shown)
 		}
@@ -128,8 +128,14 @@ func TestConclusion(t *testing.T) {
 	for i := range r.Cases[:2] {
 		r.Cases[i].ReadStall = 900
 	}
-	if got := Conclusion(r); got != want {
+	if got := ReleasedConclusion(r); got != want {
 		t.Errorf("%s\nwant %s", got, want)
+	}
+	if got := Conclusion(r); !strings.Contains(got, "writers waited up to 3.4 s, readers up to 900 ms") {
+		t.Errorf("a reader could take the wait of a client for the outage: %s", got)
+	}
+	if got := Paragraph(r); !strings.HasSuffix(got, "nothing was lost.\nPlayed on 3 brokers, 1 March 2026, 12:00 UTC.") {
+		t.Errorf("the paragraph is %q", got)
 	}
 	for want, v := range map[string]*measure.Verdict{
 		"writes and reads did not stop, and nothing was lost":                                                     {},
@@ -137,7 +143,7 @@ func TestConclusion(t *testing.T) {
 		"writes stopped for up to 2.0 s, reads did not stop, 1 record was lost, and 7 records were written twice": {ClientStall: 2000, Lost: 1, Duplicated: 7},
 		"": nil,
 	} {
-		if got := Effects([]play.Case{{Measured: v}}); got != want {
+		if got := effectsIn([]play.Case{{Measured: v}}, releasedWords); got != want {
 			t.Errorf("%+v: %q, want %q", v, got, want)
 		}
 	}
@@ -183,17 +189,27 @@ func TestPromisesBesideFigures(t *testing.T) {
 	if strings.Join(got, "; ") != want {
 		t.Errorf("%s, want %s", strings.Join(got, "; "), want)
 	}
-	var markdown, page bytes.Buffer
-	if err := errors.Join(Markdown(&markdown, r), HTML(&page, r, nameChart)); err != nil {
-		t.Fatal(err)
-	}
+	markdown, page := written(t, r, ".md"), written(t, r, ".html")
 	if !strings.Contains(markdown.String(), "| cluster wait | at most 3.0 s | 1.6 s to 3.4 s | broken |") ||
-		!strings.Contains(page.String(), "<td>at most 3.0 s</td><td>1.6 s to 3.4 s") {
+		!strings.Contains(page.String(), `at most 3.0 s</td><td class="figure">1.6 s to 3.4 s`) {
 		t.Errorf("the reports do not show the promises:\n%s", &markdown)
 	}
 }
 
-// nameChart puts a text of the user into the chart.
-func nameChart(c play.Case, _ time.Time) [][]Cells {
-	return [][]Cells{{{Text: c.Name, Width: len(c.Name)}}}
+// written returns the report of a run in one format. Its chart has a text of the user.
+func written(t *testing.T, r play.Run, extension string) (text bytes.Buffer) {
+	t.Helper()
+	chart := func(recovery.Story, []admin.Event, time.Time) document.Chart {
+		return document.Chart{{{Text: r.Drill, Width: 9, Tone: "text"}}}
+	}
+	path := filepath.Join(t.TempDir(), "report"+extension)
+	if err := Of(r, chart).Write(path); err != nil {
+		t.Fatal(err)
+	}
+	data, err := os.ReadFile(path)
+	if err != nil {
+		t.Fatal(err)
+	}
+	text.Write(data)
+	return text
 }

@@ -1,7 +1,7 @@
-// Package report writes the results of drills: as a table, Markdown, JUnit or a page with charts.
+// Package report words the results of drills, and writes all reports to files.
 //
-// All formats contain the [Table]. [Write] chooses the format by the name of the file. The only source is a [play.Run], so that old runs can be
-// reported, too.
+// [Of] builds the document of a [play.Run], so that old runs can be reported, too. Package history builds those of faults and of a status.
+// [Report.Write] chooses the format by the name of the file.
 package report
 
 import (
@@ -112,7 +112,6 @@ func roundsOf(r *play.Run, name string) (rounds []play.Case) {
 }
 
 // worstOutcome returns the worst outcome of the rounds of a case, and how many rounds have it.
-// worstOutcome returns the worst outcome of the rounds of a case, and how many rounds have it.
 func worstOutcome(rounds []play.Case) (worst measure.Outcome, count int) {
 	order := []measure.Outcome{play.NotTested, measure.Held, "", measure.Inconclusive, measure.Broken}
 	for _, c := range rounds {
@@ -189,14 +188,6 @@ func Clients(r play.Run) string {
 	return ""
 }
 
-// Heading names a run: Drill tutorial, or the fault.
-func Heading(r play.Run) string {
-	if r.Drill == "" {
-		return r.Title
-	}
-	return "Drill " + r.Drill
-}
-
 // Headline summarizes a run in a line.
 func Headline(r play.Run) string { return HeadlineWith(r, storedName) }
 
@@ -205,12 +196,6 @@ func storedName(o measure.Outcome) string { return string(o) }
 
 // HeadlineWith is [Headline] with other names for the outcomes.
 func HeadlineWith(r play.Run, name func(measure.Outcome) string) string {
-	if r.IsStatus {
-		return "Status"
-	}
-	if r.Drill == "" {
-		return "Fault " + r.ID
-	}
 	held := 0
 	for _, c := range r.Cases {
 		if c.Outcome == measure.Held {

@@ -11,11 +11,8 @@ import (
 func TestReportsHaveNoControlCharacters(t *testing.T) {
 	const name = "billing\x1b]2;title\a\u009b2J\u202e\r"
 	r := play.Run{Drill: name, Cluster: name, Problem: name, Cases: []play.Case{{Name: name, Why: []string{name}, Steps: []play.Step{{Text: name}}}}}
-	for extension, write := range formats(nameChart) {
-		var text strings.Builder
-		if err := write(&text, r); err != nil {
-			t.Fatal(err)
-		}
+	for extension := range formats {
+		text := written(t, r, extension)
 		if got := text.String(); got != plain.Text(got) || !strings.Contains(got, "2;title") {
 			t.Errorf("%s: %q", extension, got)
 		}

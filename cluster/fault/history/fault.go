@@ -54,6 +54,8 @@ func (s *Source) fault(story recovery.Story, r *recovery.Record, result recovery
 	}
 	if r.PausesFollower() {
 		f.briefly = r.WhatBriefly()
+	} else if r.Marked() {
+		f.briefly = result.Names[0]
 	}
 
 	course := f.setState(r, events)

@@ -1,7 +1,7 @@
 // Package history lists what happened to a cluster: faults that a user caused, faults that nobody ordered, and drills.
 //
-// [Of] words the stored records of package recovery, on a running cluster and on a recording. Each [Fault] has a
-// [play.Run], from which package report writes its report. For a drill, this is the saved run with all measurements.
+// [Of] words the stored records of package recovery, on a running cluster and on a recording. Each [Fault] has a line,
+// a paragraph and a report. The last two come from an [Incident], which [Present] also builds for the state of a cluster.
 package history
 
 import (
@@ -59,8 +59,9 @@ type Fault struct {
 	// Inferred has the evidence of a fault that only Kafka's logs show, and the range of its beginning.
 	Inferred *admin.Incident `json:"inferred,omitempty"`
 
-	Drill string   `json:"drill,omitempty"` // the id of the drill's saved run
-	Run   play.Run `json:"-"`
+	Drill string `json:"drill,omitempty"` // the id of the drill's saved run
+	// Run is the saved run of a drill. For another fault, it is the JSON of its report.
+	Run play.Run `json:"-"`
 
 	clientWait  time.Duration // the longest one
 	away        time.Duration // of a broker, until its return
@@ -163,7 +164,7 @@ func (s *Source) ownRuns() (runs []*play.Run) {
 func ofDrill(r *play.Run) Fault {
 	return Fault{
 		At: r.Began, What: "drill " + r.Drill + ": " + string(r.Verdict), By: "drill " + r.Drill, State: Recovered, OverAt: r.Ended, Took: r.Ended.Sub(r.Began).Milliseconds(),
-		Answer: report.Opening(*r), Recovery: report.Conclusion(*r), Remarks: r.Remarks, Drill: r.ID, Run: *r,
+		Answer: report.Opening(*r), Recovery: report.ReleasedConclusion(*r), Remarks: r.Remarks, Drill: r.ID, Run: *r,
 	}
 }
 

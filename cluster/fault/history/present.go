@@ -1,6 +1,7 @@
 package history
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -8,45 +9,131 @@ import (
 
 	"kdrill/admin"
 	"kdrill/admin/health"
+	"kdrill/admin/listing"
 	"kdrill/admin/phrases"
 	"kdrill/cluster/drill/play"
 	"kdrill/cluster/fault/recovery"
 	"kdrill/internal/human"
 )
 
-// Present returns the report of a cluster as it is: the brokers that are down with all that depends on them, and the findings. observed
-// are the faults whose costs a console has measured.
-func Present(cluster string, s *admin.Snapshot, now time.Time, observed ...recovery.Fault) play.Run {
+// Present returns the incident of a cluster as it is: the faults of a story, which may be zero, the other brokers that are down, and the
+// findings.
+func Present(cluster string, s *admin.Snapshot, now time.Time, story recovery.Story, events []admin.Event) *Incident {
+	i := &Incident{place: recovery.Place{Cluster: cluster, At: now}, story: story, snapshot: s, now: now}
+	i.results = recovery.Conclude(recovery.View{Now: now, Faults: story.Records}).Faults
+	if !story.IsZero() {
+		i.place.At, i.place.Setup = story.Begin().In(now.Location()), story.Records[0].Fault.Setup
+		i.events = slices.DeleteFunc(slices.Clone(events), func(e admin.Event) bool {
+			mayCause := func(r recovery.Record) bool { return r.MayCause(e) && !e.At.Before(r.Fault.At) }
+			return !slices.ContainsFunc(story.Records, mayCause) || !story.IsOpen() && e.At.After(i.end())
+		})
+	}
+
 	e := recovery.View{Now: now, Snapshot: s, Troubles: health.TroublesOf(s)}
-	departures := e.Departures()
-	r := play.Run{ID: now.Format("20060102-150405"), Title: "Status of " + cluster, Cluster: cluster, Began: now, IsStatus: true}
+	i.departures = slices.DeleteFunc(e.Departures(), func(d recovery.Departure) bool {
+		hasRecord := func(r recovery.Record) bool { return r.Open() && slices.Contains(r.Nodes, admin.NodeName(d.Broker)) }
+		return slices.ContainsFunc(story.Records, hasRecord)
+	})
+	for n := range i.departures {
+		i.results = append(i.results, i.departures[n].Fault)
+	}
+	i.run = i.presentRun()
+	i.conclusion = i.run.Recovery
+	return i
+}
+
+// presentRun returns the JSON of the report, which has all findings, groups and partitions.
+func (i *Incident) presentRun() play.Run {
+	s, now, down := i.snapshot, i.now, downOf(i.departures)
+	r := play.Run{ID: now.Format("20060102-150405"), Cluster: i.place.Cluster, Began: now}
 
 	var sentences, titles []string
-	var down []int32
-	for i := range observed {
-		sentences = append(sentences, observed[i].What+": "+observed[i].Answer.String()+".")
-		r.Remarks = append(r.Remarks, observed[i].Remarks()...)
+	for n := range i.results {
+		f := &i.results[n]
+		sentences, titles = append(sentences, f.What+": "+f.Answer.String()+"."), append(titles, f.What)
 	}
-	for i := range departures {
-		d := &departures[i]
-		sentences = append(sentences, d.What+": "+d.Answer.String()+".")
-		titles, down = append(titles, d.What), append(down, d.Brokers...)
-	}
-	if len(titles) > 0 {
-		r.Title = strings.Join(titles, "; ")
-	}
+	r.Title = cmp.Or(strings.Join(titles, "; "), "Status of "+r.Cluster)
 	r.Recovery = strings.Join(append(sentences, describeHealth(s)), " ")
 
-	isHit := func(p *admin.Partition, fails bool) bool { return fails || isAffected(p, down) }
 	r.Sections = withLines([]play.Section{
 		{Title: "Brokers that are down", Lines: describeBrokers(s, down, now)},
-		{Title: "Evidence for the time", Lines: describeEvidence(departures, now.Location())},
+		{Title: "Evidence for the time", Lines: describeEvidence(i.departures, now.Location())},
 		{Title: "Findings", Lines: describeFindings(s, now)},
-		{Title: "Groups that read affected partitions", Lines: describeGroups(s, departures, down)},
-		{Title: "Affected partitions", Lines: describePartitions(s, isHit)},
+		{Title: "Groups that read affected partitions", Lines: describeGroups(s, i.departures, down)},
+		{Title: "Affected partitions", Lines: describePartitions(s, isHitBy(down))},
 		{Title: "Not checked", Lines: s.Judgement.Unjudged},
 	}...)
 	return r
+}
+
+func downOf(all []recovery.Departure) (brokers []int32) {
+	for i := range all {
+		brokers = append(brokers, all[i].Brokers...)
+	}
+	return brokers
+}
+
+func isHitBy(down []int32) func(p *admin.Partition, fails bool) bool {
+	return func(p *admin.Partition, fails bool) bool { return fails || isAffected(p, down) }
+}
+
+// advice returns the findings with what to do. Their effects are part of the evidence.
+func (i *Incident) advice() (lines []string) {
+	var given []string
+	for _, f := range listing.Lines(&i.snapshot.Judgement) {
+		kind := string(f.Kind)
+		if f.Urgent {
+			kind += ", urgent"
+		}
+		text := fmt.Sprintf("%s (%s; %s): %s.", f.Subject, kind, phrases.Since(f.Beginning(), i.now), f.Summary)
+		if f.Advice != "" && !slices.Contains(given, f.Advice) {
+			text, given = text+" "+f.Advice, append(given, f.Advice)
+		}
+		lines = append(lines, text)
+	}
+	return lines
+}
+
+// evidence returns each sentence about the findings and the departures once, after the subjects for which it holds.
+func (i *Incident) evidence(hasDetails bool) (lines []string) {
+	var texts []string
+	subjects := map[string][]string{}
+	add := func(subject, text string) {
+		if len(subjects[text]) == 0 {
+			texts = append(texts, text)
+		}
+		if !slices.Contains(subjects[text], subject) {
+			subjects[text] = append(subjects[text], subject)
+		}
+	}
+
+	for n := range i.departures {
+		if f := &i.departures[n].Failure; !f.Began.Latest.IsZero() {
+			add(admin.NodeName(f.Broker), phrases.FailureSource(f))
+		}
+	}
+	for _, f := range listing.Lines(&i.snapshot.Judgement) {
+		for _, text := range f.Evidence {
+			add(f.Subject, text)
+		}
+	}
+	for _, text := range texts {
+		lines = append(lines, human.And(subjects[text])+": "+text)
+	}
+	for n := 0; hasDetails && n < len(i.departures); n++ {
+		lines = append(lines, describeEnds(i.departures[n].Failure.Ends, i.now.Location())...)
+	}
+	return lines
+}
+
+const logsShowNoWaits = "The logs do not show for how long writes waited. " + timesAreProducers
+
+func headOf(f *admin.Finding, now time.Time) string {
+	severity := "risk"
+	if f.Urgent {
+		severity = "URGENT"
+	}
+	return fmt.Sprintf("%s, %s, %s: %s (%s).", severity, f.Subject, f.Kind, f.Summary, phrases.Since(f.Beginning(), now))
 }
 
 func withLines(all ...play.Section) []play.Section {
@@ -66,7 +153,7 @@ func describeBrokers(s *admin.Snapshot, down []int32, now time.Time) (lines []st
 			text += ", rack " + b.Rack
 		}
 		text += ", " + human.Plural(s.Loads()[id].Replicas, "replica")
-		if since := s.DepartureOf(b); !since.Latest.IsZero() {
+		if since := s.DepartureOf(b); !since.Latest.IsZero() && (since.Kind != admin.Before || now.Sub(since.Latest) >= time.Second) {
 			text += ", down for " + phrases.Lasted(since, now)
 		}
 		lines = append(lines, text)
@@ -93,18 +180,13 @@ func describeEvidence(all []recovery.Departure, zone *time.Location) (lines []st
 	if len(lines) == 0 {
 		return nil
 	}
-	return append(lines, "The logs do not show for how long writes waited. "+timesAreProducers)
+	return append(lines, logsShowNoWaits)
 }
 
 func describeFindings(s *admin.Snapshot, now time.Time) (lines []string) {
 	for i := range s.Judgement.Findings {
 		f := &s.Judgement.Findings[i]
-		severity := "risk"
-		if f.Urgent {
-			severity = "URGENT"
-		}
-		head := fmt.Sprintf("%s, %s, %s: %s (%s).", severity, f.Subject, f.Kind, f.Summary, phrases.Since(f.Beginning(), now))
-		lines = append(lines, strings.TrimSpace(strings.Join(slices.Concat([]string{head}, f.Evidence, []string{f.Advice}), " ")))
+		lines = append(lines, strings.TrimSpace(strings.Join(slices.Concat([]string{headOf(f, now)}, f.Evidence, []string{f.Advice}), " ")))
 	}
 	return lines
 }

@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"kdrill/admin"
-	"kdrill/cluster/drill/play"
 	"kdrill/cluster/drill/report"
+	"kdrill/cluster/fault/recovery"
 )
 
 // withDeadBroker is a cluster whose broker-2 died at the start, five minutes before the first look.
@@ -52,46 +52,34 @@ func withDeadBroker() *admin.Snapshot {
 	}
 }
 
-func textOf(t *testing.T, r play.Run) string {
-	t.Helper()
-	var text strings.Builder
-	if err := report.Text(&text, r); err != nil {
-		t.Fatal(err)
-	}
-	return text.String()
+func presentOf(s *admin.Snapshot, now time.Time, hasDetails bool) report.Report {
+	return Present("shop", s, now, recovery.Story{}, nil).Report(nil, hasDetails)
 }
 
 func TestTheReportOfABrokerThatIsStillDown(t *testing.T) {
 	const want = `broker-2 down since about 13:00:00
 
-broker-2 down since about 13:00:00: orders/2 offline; 1 partition has a substitute leader; 2 replicas are out of sync. ` +
-		`The cluster's health is broken: 1 partition offline: broker-2 must return first.
+broker-2 down since about 13:00:00: orders/2 offline. 1 partition has a substitute leader. 2 replicas are out of sync.
 
-Status. Cluster shop, 1 March 2026, 13:05 CET (+01:00).
+Cluster shop, 1 March 2026, 13:05 CET.
 
-Brokers that are down
+Impact
+AFFECTED      IMPACT
+topic orders  1 of 3 partitions offline
+
+Under-replicated, but writable: 2 partitions, counting internal topics.
+
+State, and what to do
+- The cluster's health is broken: 1 partition offline: broker-2 must return first.
 - broker-2: address kafka-2:9092, rack b, 3 replicas, down for 5m00s
+- broker-2 (down, urgent; since about 13:00:00): it has left. Start it.
+- broker-1 (slow; began before 13:05:00): it is late.
 
-Evidence for the time
+Evidence and limits
 - broker-2: The time of its failure is inferred from its last fetch from the controller and the ends of leader epochs in 1 partition.
-- broker-2: last fetch from the controller at 13:00:00.0
-- orders/0: last record of leader epoch 3 at 13:00:00.0; a record of epoch 4 has the timestamp 13:00:01.0
-- the sampled partitions got 20/s before, and 12/s since
-- The logs do not show for how long writes waited. ` + timesAreProducers + `
-
-Findings
-- URGENT, broker-2, down: it has left (since about 13:00:00). Start it.
-- risk, broker-1, slow: it is late (began before 13:05:00).
-
-Groups that read affected partitions
-- billing: 1 of 3 partitions, Empty, 0 members, lag 7
-
-Affected partitions
-- orders/2 offline: leader none, replicas [2], ISR [2]
-- orders/0 works: leader broker-1, replicas [2 1], ISR [1]
-- __own/0 works: leader broker-1, replicas [1 2], ISR [1]
+- ` + logsShowNoWaits + `
 `
-	if got := textOf(t, Present("shop", withDeadBroker(), at(300).In(time.FixedZone("CET", 3600)))); got != want {
+	if got := presentOf(withDeadBroker(), at(300).In(time.FixedZone("CET", 3600)), false).Document.Text(0); got != want {
 		t.Errorf("got:\n%s\nwant:\n%s", got, want)
 	}
 }
@@ -113,12 +101,12 @@ func TestAReportClaimsNoEvidenceThatItLacks(t *testing.T) {
 			func(s *admin.Snapshot) { s.Failures[0].Writes = s.Failures[0].Writes[2:] }, "leader epoch 3", "/s before",
 		},
 		"all brokers up": {
-			func(s *admin.Snapshot) { s.Brokers[1].Registered = true }, "Status of shop\n", "Brokers that are down",
+			func(s *admin.Snapshot) { s.Brokers[1].Registered = true }, "Status of shop", "Brokers that are down",
 		},
 	} {
 		s := withDeadBroker()
 		test.change(s)
-		if got := textOf(t, Present("shop", s, s.At)); !strings.Contains(got, test.has) || strings.Contains(got, test.hasNot) {
+		if got, _ := presentOf(s, s.At, false).JSON(); !strings.Contains(got, test.has) || strings.Contains(got, test.hasNot) {
 			t.Errorf("%s:\n%s", name, got)
 		}
 	}
@@ -147,5 +135,29 @@ func TestTheTimelineWinsOverTheLogs(t *testing.T) {
 		if !slices.Equal(got, strings.Split(test.want, ", ")) {
 			t.Errorf("%s: got %q, want %q", name, got, test.want)
 		}
+	}
+}
+
+func TestOnlyDetailsListThePartitionsThatWork(t *testing.T) {
+	for _, hasDetails := range []bool{false, true} {
+		text := presentOf(withDeadBroker(), at(300), hasDetails).Document.Text(0)
+		if strings.Contains(text, "orders/0 works") != hasDetails {
+			t.Errorf("with details %v:\n%s", hasDetails, text)
+		}
+	}
+}
+
+func TestAReportStatesSharedEvidenceOnceAndNamesNoKeyOfACause(t *testing.T) {
+	const method = "The logs were searched."
+	s := withDeadBroker()
+	for i := range s.Judgement.Findings {
+		s.Judgement.Findings[i].Evidence = []string{method}
+	}
+	effect := admin.Finding{Kind: admin.Stuck, Subject: "billing", Summary: "it waits", CausedBy: "down:broker-2", Advice: "See the cause."}
+	s.Judgement.Findings = append(s.Judgement.Findings, effect)
+
+	text := presentOf(s, s.At, false).Document.Text(0)
+	if strings.Count(text, method) != 1 || !strings.Contains(text, "As a result, billing") || strings.Contains(text, effect.Advice) {
+		t.Error(text)
 	}
 }

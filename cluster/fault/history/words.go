@@ -10,6 +10,8 @@ import (
 	"kdrill/admin"
 	"kdrill/admin/phrases"
 	"kdrill/admin/statement"
+	"kdrill/cluster/drill/report"
+	"kdrill/cluster/fault/recovery"
 	"kdrill/internal/human"
 )
 
@@ -47,17 +49,42 @@ func (f *Fault) Duration() string {
 	return unknown
 }
 
-// Impact returns the answer without its reasons and notes, or the effect of a consumer's fault, which harms no broker.
+// Impact returns the greatest harm of the fault, or the conclusion of a drill.
 func (f *Fault) Impact() string {
 	switch i := f.Inferred; {
 	case i != nil && i.Kind != admin.RollingRestart:
 		return fmt.Sprintf("in %d of %d sampled partitions", i.Changed(), i.Changed()+i.Unchanged)
-	case f.State == Recovered && f.isRebalance:
-		return "its group had to rebalance"
+	case f.Drill != "":
+		return report.Conclusion(f.Run)
 	case f.result.Answer.Main.IsZero():
 		return f.Answer
 	}
-	return f.result.Answer.Main.Long()
+	return f.result.Impact().Words()
+}
+
+// Paragraph returns the result in two lines: what happened with its cause and its cost, and where and when.
+func (f *Fault) Paragraph() string {
+	if f.Drill != "" {
+		return report.Paragraph(f.Run)
+	}
+	return f.incident().Paragraph()
+}
+
+// Report returns the report of the fault or the drill.
+func (f *Fault) Report(chart report.Chart, hasDetails bool) report.Report {
+	if f.Drill != "" {
+		return report.Of(f.Run, chart)
+	}
+	return f.incident().Report(chart, hasDetails)
+}
+
+func (f *Fault) incident() *Incident {
+	i := &Incident{place: recovery.Place{Cluster: f.Run.Cluster, Setup: f.result.Setup, At: f.At}, run: f.Run}
+	i.conclusion = strings.TrimSpace(report.Opening(f.Run) + " " + cmp.Or(f.Run.Course, f.Recovery))
+	if len(f.Run.Cases) > 0 {
+		i.story, i.events, i.results = f.Run.Cases[0].Story, f.Run.Cases[0].Timeline, []recovery.Fault{f.result}
+	}
+	return i
 }
 
 // Lasted is [Fault.Duration] for a column that names the length of the fault.

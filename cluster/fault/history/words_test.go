@@ -16,7 +16,7 @@ func TestTheColumnsOfAFault(t *testing.T) {
 	outage := statement.Only(statement.Statement{
 		Condition: statement.NoWrites, Subject: statement.Partitions(2), Duration: statement.Exactly(2 * time.Second),
 	})
-	const stopped = "12:00:00|2 partitions took no writes for 2.0 s|"
+	const stopped = "12:00:00|writes stopped for 2.0 s on 2 partitions|"
 	hang, unmeasured, calm := said(statement.ClientsCanHang), said(statement.NotMeasured), said(statement.NoWaitSeen)
 	measured := func(caveats recovery.Caveats) Fault {
 		return Fault{result: recovery.Fault{Answer: outage, Caveats: caveats}}
@@ -28,7 +28,6 @@ func TestTheColumnsOfAFault(t *testing.T) {
 		stopped + "none seen|2.0 s":                               measured(recovery.Caveats{Coverage: calm, Hang: hang}),
 		stopped + "not measured|2.0 s":                            measured(recovery.Caveats{Coverage: unmeasured}),
 		stopped + "not measured|at least 2.0 s":                   measured(recovery.Caveats{Coverage: unmeasured, Hang: hang}),
-		"12:00:00|its group had to rebalance|none seen|":          {State: Recovered, isRebalance: true},
 		"12:00:00|still open|none seen|":                          {State: Open, isRebalance: true, Answer: "still open"},
 		"12:00:00|no rebalance|none seen|":                        {State: Recovered, Answer: "no rebalance"},
 		"before 12:00:00|in 1 of 4 sampled partitions|none seen|": {Inferred: inferred(admin.BrokerFailure)},

@@ -57,9 +57,9 @@ func (c *Record) Summary() string {
 	isOutdated := !c.Open() && c.Answer.IsOpen() // another node of the command is still down
 	switch loss := c.Loss(); {
 	case c.needsNoRecovery(), c.Group != "" && !c.IsReplaced:
-		text = c.outages().String()
+		text = c.outages().Words()
 	case c.Answer.Total > 0 && (!c.Late || c.Answer.HasOutage()) && !isOutdated:
-		text = c.Result().Answer.String() + "; " + text
+		text = c.Result().Answer.Words() + "; " + text
 	case !loss.IsZero():
 		text = loss.String() + "; " + text
 	}

@@ -44,8 +44,7 @@ type Conclusions struct {
 	Loss statement.Statement
 	// Failing counts the user's partitions in each state, the most first, if they decide the health of the cluster. The cause names
 	// their topic if they share one.
-	Failing  []statement.Statement
-	Internal statement.Statement // counts the further ones of internal topics
+	Failing []statement.Statement
 	// Waiting has the clients that cannot write or read.
 	Waiting []statement.Statement
 	// Meaning is what the state of the cluster means for its clients, and Danger whether acknowledged records can be lost.
@@ -65,6 +64,11 @@ type Fault struct {
 	// Hindrance says why the cluster cannot recover by itself, and Exit why the node has exited on its own.
 	Hindrance, Exit statement.Statement
 	Loss            statement.Statement // also if it does not lead the answer
+	// Wait is the longest wait of a client, and WhyWaited its cause.
+	Wait, WhyWaited statement.Statement
+	// OtherCause names the brokers whose faults have added to this one, and Outcome is the part of its course that explains the answer.
+	OtherCause, Outcome statement.Statement
+	Setup               *admin.Setup // may be nil
 
 	Caveats
 	// Groups has the groups whose coordinator the fault has hit, the worst first.
@@ -76,7 +80,6 @@ type Fault struct {
 
 	IsOfCluster    bool // and not of a client
 	PausesFollower bool
-	IsAimedAtGroup bool // the user has named the broker as the coordinator of a group
 	HasOutage      bool
 	// StandsAlone reports that the answer is worth a line without the other faults and the chart.
 	StandsAlone bool
@@ -96,7 +99,7 @@ func Conclude(e View) Conclusions {
 	if len(c.Faults) == 0 {
 		c.Unseen = e.departuresOf(e.Snapshot.LeftUnseen)
 	}
-	c.Failing, c.Internal = e.failing()
+	c.Failing = e.failing()
 	c.Meaning = e.meaning(c.Waiting)
 	c.Danger = e.danger()
 	return c
@@ -157,7 +160,9 @@ func (e *View) fault(index int) Fault {
 		Began: a.Fault.At, Ended: a.OverAt, Broker: a.Broker, Group: a.Group,
 		IsOfCluster: a.IsOfCluster(), PausesFollower: a.PausesFollower(), HasOutage: a.Answer.HasOutage(),
 	}
-	f.Caveats, f.Groups, f.IsAimedAtGroup = a.caveats(), a.worstGroups(), a.aimedGroup() != ""
+	f.Caveats, f.Groups, f.Setup = a.caveats(), a.WorstGroups(), a.Fault.Setup
+	f.Wait, f.WhyWaited = a.longestWait()
+	f.OtherCause, f.Outcome = a.otherCause(), a.outcome(&f)
 	if a.Open() && a.Blocked != "" {
 		f.Hindrance = because(statement.Hindered, a.Blocked)
 	}

@@ -11,6 +11,7 @@ import (
 	"kdrill/admin/statement"
 	"kdrill/cluster"
 	"kdrill/cluster/fault"
+	"kdrill/internal/human"
 )
 
 // Caveats has what a reader needs beside the answer to a fault, to know what it means for other clients and clusters. Each may be zero.
@@ -24,13 +25,22 @@ type Caveats struct {
 
 // Remarks returns the cost for groups and the caveats as sentences, for a report.
 func (f *Fault) Remarks() []string {
-	all := []string{f.Hang.Sentences(), f.DescribeGroups(), f.Neighbours.Sentences(), f.Coverage.Sentences(), f.DescribeTimeout()}
+	groups := ""
+	if len(f.Groups) > 0 {
+		groups = human.Sentence(f.GroupsAnswer().String())
+	}
+	all := []string{f.Hang.Sentences(), groups, f.Neighbours.Sentences(), f.Coverage.Sentences(), f.DescribeTimeout()}
 	return slices.DeleteFunc(all, func(text string) bool { return text == "" })
 }
 
 // Clauses returns the hanging clients and the timeout in few words.
 func (c Caveats) Clauses() []string {
 	return slices.DeleteFunc([]string{c.Hang.Short(), c.Timeout.Long()}, func(text string) bool { return text == "" })
+}
+
+// IsShortened reports whether the timeout is shorter than Apache's default.
+func (c Caveats) IsShortened() bool {
+	return c.Timeout.Duration.Length < c.Timeout.Duration.Default || c.Timeout.Condition == statement.QuorumTimeouts
 }
 
 // DescribeTimeout returns the sentences about the timeout, or "".
@@ -65,7 +75,7 @@ func (a *Record) caveats() (c Caveats) {
 
 	if setup := a.Fault.Setup; setup != nil && !a.lackedQuorum() { // without one, no timeout ends the outage
 		c.Timeout = a.timeout(setup)
-		c.Try = howToTry(c.Timeout, setup)
+		c.Try = c.howToTry(setup)
 	}
 	return c
 }
@@ -125,11 +135,10 @@ func timeoutOf(condition statement.Condition, value, apache time.Duration) state
 	return statement.Statement{Condition: condition, Duration: statement.Duration{Length: value, Default: apache}}
 }
 
-func howToTry(timeout statement.Statement, setup *admin.Setup) statement.Statement {
-	isShortened := timeout.Duration.Length < timeout.Duration.Default || timeout.Condition == statement.QuorumTimeouts
+func (c Caveats) howToTry(setup *admin.Setup) statement.Statement {
 	switch {
-	case !isShortened:
-	case timeout.Condition == statement.ConsumerTimeout:
+	case !c.IsShortened():
+	case c.Timeout.Condition == statement.ConsumerTimeout:
 		return said(statement.TryClientDefaults)
 	case isShort(setup):
 		return said(statement.TryApacheTiming)

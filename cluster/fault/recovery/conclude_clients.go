@@ -64,7 +64,7 @@ func (a *Record) withStandstills(answer statement.Answer, isShown func(admin.Top
 		s.Subject.Name = ""
 	}
 	if s.Duration.Length-shortest > notableWait {
-		s.Duration.Bound = statement.AtMost
+		s.Duration.Bound, s.Duration.Shortest = statement.AtMost, shortest
 	}
 	return ledByWait(answer, s)
 }
@@ -123,7 +123,7 @@ func (a *Record) withNeighbours(answer statement.Answer, longest waits.Wait, all
 	if len(awaited) > answer.Troubled() {
 		s.Condition, s.Subject.Count = statement.CouldNotWriteTo, len(awaited)
 		if !share.IsUniform() {
-			s.Duration.Bound = statement.AtMost
+			s.Duration.Bound, s.Duration.Shortest = statement.AtMost, share.Shortest
 		}
 		if answer.Main.Condition == statement.NoWrites && answer.Troubled() == answer.Main.Subject.Count { // beside the other count
 			answer.Main.Condition = statement.OnlyStopped

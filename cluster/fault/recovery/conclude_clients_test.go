@@ -116,9 +116,9 @@ func TestATailCountsAllItsPartitionsThatWaited(t *testing.T) {
 		shown []admin.Partition
 		waits []waits.Wait
 	}{
-		"3 of 4 partitions took no writes for 2.0 s": {all, nil},
-		"orders/1 took no writes for 2.0 s":          {all[1:2], []waits.Wait{waitFor(0, 15)}},
-		"orders/0 took no writes for 2.0 s": {
+		"writes stopped for 2.0 s on 3 of 4 partitions": {all, nil},
+		"writes stopped for 2.0 s on orders/1":          {all[1:2], []waits.Wait{waitFor(0, 15)}},
+		"writes stopped for 2.0 s on orders/0": {
 			all[:1], []waits.Wait{changed(waitFor(0, 15), func(w *waits.Wait) { w.Topic = "pay" })},
 		},
 		"writer-1 could not write for 15.0 s": {all, []waits.Wait{waitFor(0, 15)}},

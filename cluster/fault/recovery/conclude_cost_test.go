@@ -139,9 +139,9 @@ func TestSomeTopicsGetTheirOwnAnswer(t *testing.T) {
 		topics []string
 		want   string
 	}{
-		"its topic": {kill, []string{"orders"}, "1 of 3 partitions took no writes for 2.0 s"},
+		"its topic": {kill, []string{"orders"}, "writes stopped for 2.0 s on 1 of 3 partitions"},
 		"two topics": {
-			kill, []string{"orders", "clicks", "deleted", "__consumer_offsets"}, "1 of 5 partitions took no writes for 2.0 s",
+			kill, []string{"orders", "clicks", "deleted", "__consumer_offsets"}, "writes stopped for 2.0 s on 1 of 5 partitions",
 		},
 		"a spared topic": {kill, []string{"clicks"}, "all 2 partitions stayed writable"},
 		"no replica":     {elsewhere, []string{"clicks"}, "hit no replica of the selection"},
@@ -153,7 +153,7 @@ func TestSomeTopicsGetTheirOwnAnswer(t *testing.T) {
 		"an indirect hit": {
 			changed(kill, func(a *Record) { a.Nodes = []string{"broker-4"} }),
 			[]string{"orders"},
-			"1 of 3 partitions took no writes for 2.0 s",
+			"writes stopped for 2.0 s on 1 of 3 partitions",
 		},
 		"a partial answer": {
 			changed(kill, func(a *Record) { a.Answer.IsPartial = true }), []string{"clicks"}, "its effect on partitions was not observed",

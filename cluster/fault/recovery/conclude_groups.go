@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"kdrill/admin/statement"
-	"kdrill/cluster"
 	"kdrill/internal/human"
 )
 
@@ -25,8 +24,8 @@ func (c *Clock) aimedGroup() string {
 	return ""
 }
 
-// worstGroups returns the group that the user has named, and then the worst.
-func (a *Record) worstGroups() (all []GroupResult) {
+// WorstGroups returns the group that the user has named, and then the worst.
+func (a *Record) WorstGroups() (all []GroupResult) {
 	for _, g := range a.Groups {
 		result := GroupResult{GroupCost: g}
 		switch {
@@ -83,47 +82,12 @@ func (f *Fault) GroupsAnswer() statement.Answer {
 	}
 }
 
-// DescribeGroups returns [Fault.GroupsAnswer] as a sentence, or "".
-func (f *Fault) DescribeGroups() string {
-	if len(f.Groups) == 0 {
-		return ""
+// Pause returns for how long the group made no commit, or zero if it was idle.
+func (g GroupResult) Pause() statement.Statement {
+	if g.Commit.IsZero() {
+		return g.Commit
 	}
-	return human.Sentence(f.GroupsAnswer().String())
-}
-
-// Reader is a group that deserves a lane: it has test consumers, or has waited for a coordinator.
-type Reader struct {
-	Group     string
-	Consumers []string
-	Costs     []GroupResult // one for each fault of its coordinator
-	Result    statement.Statement
-}
-
-// Readers returns the groups of the test consumers, and then the others whose commits were watched.
-func (c *Conclusions) Readers() (all []Reader) {
-	find := func(group string) *Reader {
-		i := slices.IndexFunc(all, func(r Reader) bool { return r.Group == group })
-		if i < 0 {
-			i, all = len(all), append(all, Reader{Group: group, Result: said(statement.NoReadWait)})
-		}
-		return &all[i]
-	}
-
-	hitsCluster := slices.ContainsFunc(c.Faults, func(f Fault) bool { return f.IsOfCluster })
-	for _, n := range cmp.Or(c.view.Status, &cluster.Status{}).Nodes {
-		hasSeenFaults := n.State == cluster.Serving && n.Started.Before(c.Begin())
-		if n.Group != "" && !n.Demo && hasSeenFaults && hitsCluster {
-			r := find(n.Group)
-			r.Consumers = append(r.Consumers, n.Name)
-		}
-	}
-	for i := range c.Faults {
-		for _, g := range c.Faults[i].Groups {
-			if !g.Commit.IsZero() {
-				r := find(g.Name)
-				r.Costs, r.Result = append(r.Costs, g), g.Commit
-			}
-		}
-	}
-	return all
+	s := about(statement.CommittedAgain, g.Name)
+	s.Duration = statement.Duration{Length: g.Commit.Duration.Length, IsOpen: g.Commit.Condition == statement.NoCommit}
+	return s
 }

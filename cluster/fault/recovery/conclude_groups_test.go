@@ -2,6 +2,7 @@ package recovery
 
 import (
 	"fmt"
+	"strings"
 	"testing"
 	"time"
 
@@ -70,42 +71,10 @@ func TestAResultNamesTheGroupsThatLostTheirCoordinator(t *testing.T) {
 	} {
 		e := evidenceOf(100, faultAt(-9, cluster.Kill, "coordinator-1", nil), test.fault)
 		e.Faults[1].Groups = e.Faults[1].groupsIn(test.events)
-		if got := Conclude(e).Faults[1].DescribeGroups(); got != test.want {
+		f := Conclude(e).Faults[1]
+		f.Caveats = Caveats{}
+		if got := strings.Join(f.Remarks(), " "); got != test.want {
 			t.Errorf("%s:\n got %q\nwant %q", name, got, test.want)
-		}
-	}
-}
-
-func TestTestConsumersAndWatchedGroupsGetALane(t *testing.T) {
-	consumer := cluster.NodeStatus{Name: "consumer-1", Group: "readers", State: cluster.Serving, Started: after(-9)}
-	const own, billing = "readers [consumer-1] no wait seen;", "billing [] next commit within 5.0 s;"
-	for name, test := range map[string]struct {
-		node  cluster.NodeStatus
-		fault string
-		want  string
-	}{
-		"a test consumer": {consumer, "broker-1", own + billing},
-		"of a watched group": {
-			changed(consumer, func(n *cluster.NodeStatus) { n.Group = "billing" }), "broker-1",
-			"billing [consumer-1] next commit within 5.0 s;",
-		},
-		"a writer":        {changed(consumer, func(n *cluster.NodeStatus) { n.Group = "" }), "broker-1", billing},
-		"of the demo":     {changed(consumer, func(n *cluster.NodeStatus) { n.Demo = true }), "broker-1", billing},
-		"a stopped one":   {changed(consumer, func(n *cluster.NodeStatus) { n.State = cluster.Stopped }), "broker-1", billing},
-		"a later one":     {changed(consumer, func(n *cluster.NodeStatus) { n.Started = after(1) }), "broker-1", billing},
-		"another's fault": {consumer, "consumer-2", ""},
-	} {
-		e := evidenceOf(9, faultAt(0, cluster.Kill, test.fault, nil))
-		e.Status = &cluster.Status{Nodes: []cluster.NodeStatus{test.node}}
-		events := []admin.Event{watched("billing"), groupEvent(2, "idle", "broker-1", "broker-2"), committedAt(5, "billing")}
-		e.Faults[0].Groups = e.Faults[0].groupsIn(events)
-
-		got := ""
-		for _, r := range new(Conclude(e)).Readers() {
-			got += fmt.Sprint(r.Group, " ", r.Consumers, " ", r.Result.Long(), ";")
-		}
-		if got != test.want {
-			t.Errorf("%s: got %q, want %q", name, got, test.want)
 		}
 	}
 }

@@ -38,7 +38,14 @@ func (c *Conclusions) MeaningFor(t *admin.Topic, p *admin.Partition) statement.M
 	if !p.UnderReplicated() {
 		return statement.Meaning{verdict, said(statement.AllInSync)}
 	}
-	return statement.Meaning{verdict, e.missingReplicas(at, t, p), nextFailure(replicasOf(t, p))}
+	meaning := statement.Meaning{verdict, e.missingReplicas(at, t, p)}
+	switch {
+	case len(p.ISR) == 1:
+		return append(meaning, said(statement.NextFailureStopsAll))
+	case len(p.ISR) <= t.Needs(p):
+		return append(meaning, said(statement.NextFailureRefuses))
+	}
+	return meaning
 }
 
 func (e *View) failureOf(p *admin.Partition, state admin.PartitionState) statement.Statement {

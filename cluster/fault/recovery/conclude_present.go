@@ -15,13 +15,12 @@ import (
 )
 
 // failing counts the partitions that fail now, unless an ordinary failover explains them all.
-func (e *View) failing() (byState []statement.Statement, internal statement.Statement) {
+func (e *View) failing() (byState []statement.Statement) {
 	if e.Health.Level != health.Broken && e.Troubles.Lasting() == nil {
-		return nil, internal
+		return nil
 	}
 
-	all := e.Outages.Open()
-	own := all.OfUsers()
+	own := e.Outages.Open().OfUsers()
 	topic := onlyTopic(own)
 	for _, state := range admin.Conditions {
 		if n := own.Count(state); n > 0 && state.Fails() {
@@ -30,11 +29,7 @@ func (e *View) failing() (byState []statement.Statement, internal statement.Stat
 		}
 	}
 	slices.SortStableFunc(byState, func(a, b statement.Statement) int { return b.Subject.Count - a.Subject.Count })
-
-	if n := all.Count(admin.Conditions...) - own.Count(admin.Conditions...); n > 0 {
-		internal = statement.Statement{Condition: statement.InternalFailed, Subject: statement.Partitions(n)}
-	}
-	return byState, internal
+	return byState
 }
 
 // AllFailing sums up [Conclusions.Failing].
@@ -129,10 +124,8 @@ func (e *View) meaning(waiting []statement.Statement) statement.Meaning {
 		return statement.Meaning{because(statement.Impaired, e.Health.Why)}
 	case shown.Group != "":
 		return statement.Meaning{about(statement.ReadsWork, shown.Group)}
-	case shown.PausesFollower() && !shown.Open():
-		return statement.Meaning{said(statement.WritesWork), said(statement.AllInSync)}
 	}
-	return statement.Meaning{said(statement.WritesWork), said(statement.AllHaveLeaders)}
+	return statement.Meaning{said(statement.WritesWork)}
 }
 
 // lastingFailure returns why partitions fail beyond a failover. It counts them unless an answer does.
@@ -144,7 +137,7 @@ func (e *View) lastingFailure() statement.Meaning {
 
 	own := slices.DeleteFunc(slices.Clone(trouble.Partitions), admin.TopicPartition.IsInternal)
 	s := statement.Statement{
-		Condition: statement.SomeFailBecause, Subject: statement.Subject{Count: len(own), Internal: len(trouble.Partitions) - len(own)},
+		Condition: statement.SomeFailBecause, Subject: statement.Partitions(len(own)),
 		Cause: statement.Cause{State: trouble.Condition, Why: trouble.Why},
 	}
 	if len(own) == 0 {
@@ -248,7 +241,11 @@ func (e *View) hasHangingBroker() bool {
 
 // margin describes the partition that can lose the fewest further replicas. While a broker hangs, its clients may still not write.
 func margin(s *admin.Snapshot, hasHangingBroker bool) statement.Meaning {
-	weakest := said(statement.InSync)
+	weakest := said(statement.WorksWithMargin)
+	if hasHangingBroker {
+		weakest.Condition = statement.OthersWork
+	}
+
 	replicas := &weakest.Replicas
 	for _, t := range s.Topics {
 		if t.Totals().UnderReplicated == 0 {
@@ -259,37 +256,14 @@ func margin(s *admin.Snapshot, hasHangingBroker bool) statement.Meaning {
 			isTighter := replicas.Needed == 0 || len(p.ISR)-t.Needs(p) < replicas.InSync-replicas.Needed
 			if p.UnderReplicated() && isTighter {
 				*replicas = replicasOf(t, p)
-				weakest.Subject = statement.Named(t.Name)
 			}
 		}
 	}
-	if slices.ContainsFunc(s.Topics, func(t *admin.Topic) bool { return !t.Internal && t.MinISR != replicas.Needed }) {
-		weakest.Condition = statement.InSyncIn
-	}
-
-	verdict, tight := statement.WorksWithMargin, statement.WorksWithoutMargin
-	if hasHangingBroker {
-		verdict, tight = statement.OthersWork, statement.OthersWorkWithoutMargin
-	}
-	if replicas.InSync == replicas.Needed { // a narrow pane leaves out the last sentence
-		verdict = tight
-	}
-	return statement.Meaning{said(verdict), weakest, nextFailure(*replicas)}
+	return statement.Meaning{weakest}
 }
 
 func replicasOf(t *admin.Topic, p *admin.Partition) statement.Replicas {
 	return statement.Replicas{InSync: len(p.ISR), Needed: t.Needs(p), All: len(p.Replicas)}
-}
-
-// nextFailure returns what the loss of a further replica in sync would do.
-func nextFailure(r statement.Replicas) statement.Statement {
-	switch {
-	case r.InSync == 1:
-		return said(statement.NextFailureStopsAll)
-	case r.InSync <= r.Needed:
-		return said(statement.NextFailureRefuses)
-	}
-	return said(statement.NextFailureSurvived)
 }
 
 // danger returns whether a broker may acknowledge records that it will lose.

@@ -102,37 +102,37 @@ func TestTheMeaningOfTheClustersState(t *testing.T) {
 	}{
 		"no fault":           {seeing(nil), ""},
 		"a failover":         {seeing(missing(deadBroker), kill), ""},
-		"a recovery":         {seeing(nil, ended(kill)), "Writes work now. Every partition has a leader."},
-		"a resumed follower": {seeing(nil, ended(follower)), "Writes work now. All replicas are in sync."},
-		"a paused follower":  {seeing(nil, follower), "Writes work now. Every partition has a leader."},
+		"a recovery":         {seeing(nil, ended(kill)), "Writes work."},
+		"a resumed follower": {seeing(nil, ended(follower)), "Writes work."},
+		"a paused follower":  {seeing(nil, follower), "Writes work."},
 		"no margin": {
-			seeing(leaving(1), kill), "Writes work, with no margin: 2 replicas in sync, min ISR 2. If one more replica fails",
+			seeing(leaving(1), kill), "Writes work, with 2 of 3 replicas in sync and none to spare.",
 		},
 		"a margin": {
-			seeing(tolerant, kill), "Writes work now: 2 replicas in sync, min ISR 1. Writes survive one more failure.",
+			seeing(tolerant, kill), "Writes work, with 2 of 3 replicas in sync.",
 		},
-		"a paused broker":   {seeing(tolerant, pause), "The other brokers take writes: 2 replicas in sync"},
-		"paused, no margin": {seeing(leaving(1), pause), "The other brokers take writes, with no margin: 2 replicas in sync"},
-		"a resumed broker":  {seeing(tolerant, ended(pause)), "Writes work now:"},
-		"before it resumed": {atStep(seeing(tolerant, ended(pause)), 3), "The other brokers take writes:"},
+		"a paused broker":   {seeing(tolerant, pause), "The other brokers take writes, with 2 of 3 replicas in sync."},
+		"paused, no margin": {seeing(leaving(1), pause), "The other brokers take writes, with 2 of 3 replicas in sync and none to spare."},
+		"a resumed broker":  {seeing(tolerant, ended(pause)), "Writes work, with"},
+		"before it resumed": {atStep(seeing(tolerant, ended(pause)), 3), "The other brokers take writes,"},
 		"a pause, then a kill": {
-			seeing(tolerant, changed(pause, func(a *Record) { a.IsReplaced, a.OverAt = true, after(1) }), kill), "Writes work now:",
+			seeing(tolerant, changed(pause, func(a *Record) { a.IsReplaced, a.OverAt = true, after(1) }), kill), "Writes work, with",
 		},
 		"below min ISR":        {seeing(leaving(2), kill), "Below min ISR: "},
 		"without a fault":      {seeing(leaving(2)), "3 partitions below min ISR: "},
 		"no answer":            {seeing(unreachable, kill), "No broker answers."},
 		"no snapshot":          {evidenceOf(1, kill), "No broker answers."},
-		"a dead voter":         {seeing(missing(deadVoters[0]), voter), "Writes work now. The quorum holds: "},
+		"a dead voter":         {seeing(missing(deadVoters[0]), voter), "Writes work, and the quorum holds: "},
 		"a voter's recovery":   {seeing(missing(deadVoters[0]), ended(voter)), "Every partition has a leader, but "},
 		"a broker and a voter": {seeing(missing(deadVoters[0]), kill), "Every partition has a leader, but "},
-		"a voter that serves":  {seeing(nil, voter), "Writes work now. Every partition has a leader."},
+		"a voter that serves":  {seeing(nil, voter), "Writes work."},
 		"no quorum":            {seeing(missing(deadVoters...), voter), "Nothing can fail over: "},
 		"a full disk": {
 			seeing(nil, faultAt(0, cluster.Fill, "broker-1", nil)), "Every partition has a leader. Clients may still be delayed.",
 		},
-		"a freed disk":        {seeing(nil, ended(faultAt(0, cluster.Fill, "broker-1", nil))), "Writes work now."},
-		"a mark":              {seeing(nil, faultAt(0, cluster.Mark, "broker-1", nil)), "Writes work now."},
-		"an idle pause's end": {seeing(nil, changed(ended(follower), func(a *Record) { a.IsIdle = true })), "Writes work now."},
+		"a freed disk":        {seeing(nil, ended(faultAt(0, cluster.Fill, "broker-1", nil))), "Writes work."},
+		"a mark":              {seeing(nil, faultAt(0, cluster.Mark, "broker-1", nil)), "Writes work."},
+		"an idle pause's end": {seeing(nil, changed(ended(follower), func(a *Record) { a.IsIdle = true })), "Writes work."},
 		"a waiting writer": {
 			waiting(seeing(nil, kill), "shop", waits.Write), "shop cannot write, although every partition has a leader.",
 		},
@@ -141,7 +141,7 @@ func TestTheMeaningOfTheClustersState(t *testing.T) {
 			seeing(nil, changed(consumer, func(a *Record) { a.Empty = true })), "Records wait: group billing has no members.",
 		},
 		"a rebalance":         {atStep(seeing(nil, rebalanced), 6.5), "Records wait: group billing is rebalancing."},
-		"after the rebalance": {seeing(nil, rebalanced), "Reads work now. Group billing is stable again."},
+		"after the rebalance": {seeing(nil, rebalanced), "Reads work, and group billing is stable again."},
 		"an earlier consumer": {
 			waiting(seeing(nil, consumer, kill), "billing", waits.Read), "billing cannot read 2 partitions: their consumer has failed.",
 		},
@@ -163,12 +163,12 @@ func TestInternalPartitionsAreCountedApart(t *testing.T) {
 		meaning, named, count string
 	}{
 		"both": {
-			seeing(both(own, internal)), "2 partitions offline (+3 internal):", "", "2 partitions offline in clicks, +3 internal",
+			seeing(both(own, internal)), "2 partitions offline:", "", "2 partitions offline in clicks, ",
 		},
 		"only the own":  {seeing(own), "2 partitions offline:", "", "2 partitions offline in clicks, "},
-		"only internal": {seeing(internal), "3 internal partitions offline:", "", "+3 internal"},
+		"only internal": {seeing(internal), "3 internal partitions offline:", "", ""},
 		"an answer": {
-			seeing(both(own, internal), kill), "Offline:", "(clicks/0, clicks/1).", "2 partitions offline in clicks, +3 internal",
+			seeing(both(own, internal), kill), "Offline:", "(clicks/0, clicks/1).", "2 partitions offline in clicks, ",
 		},
 		"two states": {
 			seeing(both(leaving(2), withTopic("clicks", 1, -1)), kill), "1 partition offline:", "(clicks/0).",
@@ -184,7 +184,6 @@ func TestInternalPartitionsAreCountedApart(t *testing.T) {
 		for _, s := range facts.Failing {
 			count += s.Long() + " in " + s.Cause.Name + ", "
 		}
-		count += facts.Internal.Long()
 
 		verdict := facts.Meaning.Verdict()
 		_, named, _ := strings.Cut(verdict.Reason(), " (clicks")
@@ -221,7 +220,7 @@ func TestTheMeaningOfAPartitionsState(t *testing.T) {
 		view View
 		want string
 	}{
-		"healthy":         {seeing(nil), "Writes work now. All replicas are in sync."},
+		"healthy":         {seeing(nil), "Writes work. All replicas are in sync."},
 		"another offline": {seeing(withTopic("clicks", 1, -1)), "Partition 0 takes writes now. All replicas are in sync."},
 		"another's failover": {
 			seeing(both(elsewhere, missing(deadBroker))),
@@ -231,13 +230,13 @@ func TestTheMeaningOfAPartitionsState(t *testing.T) {
 		"another client": {waiting, "Partition 0 takes writes now."},
 		"its producer":   {awaited, "Partition 0 takes writes now, but shop still waits."},
 		"a dead follower": {
-			seeing(leaving(1)), "Writes work now. broker-1 has left the ISR. If one more replica fails, acks=all is refused.",
+			seeing(leaving(1)), "Writes work. broker-1 has left the ISR. If one more replica fails, acks=all is refused.",
 		},
 		"a running follower": {
-			seeing(partition(func(p *admin.Partition) { p.ISR = []int32{1, 2} })), "Writes work now. broker-3 has left the ISR.",
+			seeing(partition(func(p *admin.Partition) { p.ISR = []int32{1, 2} })), "Writes work. broker-3 has left the ISR.",
 		},
 		"two dead ones": {
-			seeing(both(leaving(2), tolerant)), "Writes work now. 2 replicas are out of sync. If the last replica in sync fails",
+			seeing(both(leaving(2), tolerant)), "Writes work. 2 replicas are out of sync. If the last replica in sync fails",
 		},
 		"below min ISR": {seeing(leaving(2)), "Below min ISR: writes with acks=all fail."},
 		"no end offset": {
@@ -250,7 +249,7 @@ func TestTheMeaningOfAPartitionsState(t *testing.T) {
 		},
 		"a follower that catches up": {
 			seeing(both(partition(func(p *admin.Partition) { p.ISR = []int32{1, 2} }), catchingUp)),
-			"Writes work now. broker-3 is catching up",
+			"Writes work. broker-3 is catching up",
 		},
 		"its last replica":      {seeing(both(leaving(1), offline)), "Offline: start broker-1 first."},
 		"a follower in the ISR": {seeing(missing(admin.Missing{ID: 2, Broker: true})), "Awaits follower: "},
@@ -364,7 +363,7 @@ func TestTheMarginIsOfTheWeakestPartitionThatLacksAReplica(t *testing.T) {
 			Faults: []Record{accountOf(cluster.Kill, "broker-4", "")}, Counted: &admin.Snapshot{Topics: topics},
 			Health: health.Health{UnderReplicated: 2},
 		})
-		if got := facts.Meaning.Explanation(); got != "2 replicas in sync, min ISR 1. Writes survive one more failure." {
+		if got := facts.Meaning.Explanation(); got != "with 2 of 4 replicas in sync." {
 			t.Errorf("%s: got %q", name, got)
 		}
 	}

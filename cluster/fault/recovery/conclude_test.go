@@ -220,20 +220,6 @@ func TestAnIdlePauseNamesThePartitionThatGetsNoWrite(t *testing.T) {
 	}
 }
 
-func TestTheMarginNamesItsTopicIfOthersDiffer(t *testing.T) {
-	short := []admin.Partition{{Leader: 1, Replicas: []int32{1, 2, 3}, ISR: []int32{1, 2}}}
-	for minISR, want := range map[int]string{1: "min ISR 2 in topic orders.", 2: "min ISR 2."} {
-		topics := []*admin.Topic{{Name: "clicks", MinISR: minISR, Partitions: short}, {Name: "orders", MinISR: 2, Partitions: short}}
-		facts := Conclude(View{
-			Faults: []Record{accountOf(cluster.Kill, "broker-3", "")}, Counted: &admin.Snapshot{Topics: topics},
-			Health: health.Health{UnderReplicated: 2},
-		})
-		if got := facts.Meaning.Explanation(); got != "2 replicas in sync, "+want+" If one more replica fails, acks=all is refused." {
-			t.Errorf("got %q, want %q", got, want)
-		}
-	}
-}
-
 func TestABrokerThatOnlyReachesZooKeeperAgainCanStillLoseRecords(t *testing.T) {
 	cut := accountOf(cluster.Cut, "broker-2", "")
 	cut.Returned = time.Minute

@@ -59,7 +59,7 @@ func (c *Conclusions) ofPartition(topic string, p *admin.Partition, shown []admi
 	}
 
 	a := &e.Faults[latest]
-	f := &PartitionFault{Fault: c.Faults[latest], At: at}
+	f := &PartitionFault{Fault: c.Faults[latest].withoutClients(), At: at}
 	ids := make(map[int32]bool, len(shown))
 	for i := range shown {
 		ids[shown[i].ID] = true
@@ -71,6 +71,12 @@ func (c *Conclusions) ofPartition(topic string, p *admin.Partition, shown []admi
 		answer = a.withKeptLeaders(all.Statements(a.AsOf, false))
 	}
 	f.Answer = a.withClients(e.withLoss(answer, a.lossesIn(topic, shown), topic), isShown)
+	return f
+}
+
+// withoutClients leaves out the clients and groups, which may have waited for other partitions than those of an answer.
+func (f Fault) withoutClients() Fault {
+	f.Wait, f.WhyWaited, f.Groups = statement.Statement{}, statement.Statement{}, nil
 	return f
 }
 
@@ -194,7 +200,7 @@ func (c *Conclusions) OfTopics(names []string) *Fault {
 	}
 
 	own := latest.ofTopics(included, partitions)
-	f := c.Faults[len(c.Faults)-1]
+	f := c.Faults[len(c.Faults)-1].withoutClients()
 	isIncluded := func(at admin.TopicPartition) bool { return included[at.Topic] }
 	f.Answer = latest.withClients(e.withLoss(e.withQuorum(own.outages(), &own), own.Losses, ""), isIncluded)
 	if !isHit && latest.Broker >= 0 && !own.Answer.HasOutage() {

@@ -37,7 +37,7 @@ func TestAKilledConsumerKeepsItsPartitions(t *testing.T) {
 	s.group(10, "Stable", "reader-1", "reader-2")
 	c := s.clock(t, "reader-1")
 	c.Answer.Total = 3
-	if got := summaryOf(c, 10); got != "group billing gets no records from 2 partitions: the session of reader-1 has not timed out yet" {
+	if got := summaryOf(c, 10); got != "group billing gets no records from 2 partitions; the session of reader-1 has not timed out yet" {
 		t.Error(got)
 	}
 	if left := c.Left(after(10)); left != 35*time.Second || c.AwaitsUser() {

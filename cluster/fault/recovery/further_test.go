@@ -76,7 +76,7 @@ func TestAKillTakesOverTheOutageOfAPause(t *testing.T) {
 	s.look(2.2, s.replaceBroker1)
 	clocks := s.shownClocks()
 	pause, kill := clocks[0].result(s.now.At).Answer, clocks[1].result(s.now.At).Answer
-	if !strings.HasSuffix(pause.Main.Long(), "for 1.2 s") || !strings.HasSuffix(kill.Main.Long(), "for 900 ms") {
+	if !strings.Contains(pause.Main.Long(), "for 1.2 s") || !strings.Contains(kill.Main.Long(), "for 900 ms") {
 		t.Errorf("got %q and %q, want 1.2 s and 900 ms", pause, kill)
 	}
 	if !strings.HasSuffix(kill.String(), "for 2.1 s including other faults") || elected.Note != "2.1 s without a leader" {

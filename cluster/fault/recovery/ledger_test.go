@@ -43,7 +43,7 @@ func TestAnOutageCountsOnlyUntilItsLastReading(t *testing.T) {
 	s.fault(0, "broker-1", cluster.Kill)
 	s.look(1.2, nothing)
 	facts := Conclude(View{Now: after(30), Faults: s.Story().Records})
-	if got := facts.Faults[0].Answer.Main.Long(); got != "all 3 partitions have taken no writes for 1.2 s" {
+	if got := facts.Faults[0].Answer.Main.Long(); got != "writes stopped for 1.2 s so far on all 3 partitions" {
 		t.Error(got)
 	}
 }
@@ -63,7 +63,7 @@ func (s *stage) write(from, to float64, partitions ...int) {
 }
 
 func TestPartitionsThatStandStillBeyondTheFailoverLead(t *testing.T) {
-	const failover = "all 3 partitions took no writes for 2.1 s"
+	const failover = "writes stopped for 2.1 s on all 3 partitions"
 	for name, test := range map[string]struct {
 		before  func(*stage)
 		written []int // from the failover until second 9
@@ -205,7 +205,8 @@ func TestAnOutageIsALowerLimitIfItsStoryEndsFirst(t *testing.T) {
 	s.look(1.5, nothing)
 	s.ledger.Update(Evidence{Event: &admin.Event{At: after(9), Kind: admin.KindDown}})
 	ended := s.Ended()
-	if got := ended[0].Records[0].Result().Answer.Main.Long(); got != "all 3 partitions took no writes for at least 1.5 s" || ended[0].IsOpen() {
+	got := ended[0].Records[0].Result().Answer.Main.Long()
+	if got != "writes stopped for at least 1.5 s on all 3 partitions" || ended[0].IsOpen() {
 		t.Error(got)
 	}
 }
@@ -217,7 +218,7 @@ func TestManyFaultsBesideAnOpenOneKeepTheirRecords(t *testing.T) {
 	s.look(2.2, s.replaceBroker1)
 	want := s.mainOfLast()
 
-	var l = s.Ledger
+	l := s.Ledger
 	for i := range 2 * maxRecords {
 		at := 10 + float64(i)
 		l.Update(Evidence{Event: &admin.Event{At: after(at), Kind: admin.KindFault, Subject: "coordinator-1", New: "pause"}})

@@ -52,7 +52,7 @@ func describeStories(all []Story) (text string) {
 }
 
 func TestStoredRecordsAreReadAndNotComputedAgain(t *testing.T) {
-	const first = "f1 3 partitions: no writes for 2.1 s; "
+	const first = "f1 no writes for 2.1 s on 3 partitions; "
 	s, events := storedKills(t)
 	if err := os.RemoveAll(filepath.Join(s.memory.dir, recording.Folder)); err != nil {
 		t.Fatal(err)
@@ -64,9 +64,9 @@ func TestStoredRecordsAreReadAndNotComputedAgain(t *testing.T) {
 		status *cluster.Status
 		want   string
 	}{
-		"with the supervisor":  {events, &s.Tracker.shown, first + "f2 3 partitions: no writes for 1.5 s; "},
-		"without it":           {events, nil, first + "f2 3 partitions: no writes for 500 ms; "},
-		"with another's clock": {events, &otherCluster, first + "f2 3 partitions: no writes for 500 ms; "},
+		"with the supervisor":  {events, &s.Tracker.shown, first + "f2 no writes for 1.5 s so far on 3 partitions; "},
+		"without it":           {events, nil, first + "f2 no writes for 500 ms so far on 3 partitions; "},
+		"with another's clock": {events, &otherCluster, first + "f2 no writes for 500 ms so far on 3 partitions; "},
 		"an earlier time":      {events[:2], nil, first},
 	} {
 		if all, err := Load(recording.Of(s.memory.dir), test.events, test.status); err != nil || describeStories(all) != test.want {
@@ -104,7 +104,7 @@ func TestADamagedRecordIsWrittenAgainAndANewerOneIsRefused(t *testing.T) {
 			t.Fatal(err)
 		}
 		all, err := Load(recording.Of(s.memory.dir), events, nil)
-		if stored.IsNewer(err) != isNewer || !strings.HasPrefix(describeStories(all), "f1 3 partitions: no writes for 2.1 s; f2") {
+		if stored.IsNewer(err) != isNewer || !strings.HasPrefix(describeStories(all), "f1 no writes for 2.1 s on 3 partitions; f2") {
 			t.Errorf("%s: got %q, %v", contents, describeStories(all), err)
 		}
 	}

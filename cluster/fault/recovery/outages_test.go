@@ -136,7 +136,7 @@ func TestAnOutageLastsUntilAnElectedBrokerAcceptsClients(t *testing.T) {
 	}
 	s.node("broker-1", cluster.Serving, 10.4)
 	s.look(10.5, func() { s.now.Brokers[0].Error = "" })
-	if got := s.recovery("broker-1"); !strings.Contains(got, "took no writes for 10.5 s") {
+	if got := s.recovery("broker-1"); !strings.Contains(got, "writes stopped for 10.5 s") {
 		t.Errorf("when it serves: %s", got)
 	}
 }

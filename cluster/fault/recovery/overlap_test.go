@@ -187,7 +187,7 @@ func TestAnIdlePauseCostsNothingUntilTheNextWrite(t *testing.T) {
 
 	o.compare(31, 11, after(31))
 	o.react(33)
-	o.expectAnswer(t, "broker-2", "1 of 3 partitions took no writes for at least 2.0 s")
+	o.expectAnswer(t, "broker-2", "writes stopped for at least 2.0 s on 1 of 3 partitions")
 }
 
 func TestTheAnswerOfAKillHasOneCountOfItsLoss(t *testing.T) {
@@ -207,7 +207,7 @@ func TestTheAnswerOfAKillHasOneCountOfItsLoss(t *testing.T) {
 	o.expectAnswer(t, "broker-1", "at least 105 acknowledged records are lost")
 	o.onEvent(admin.Event{At: after(11), Kind: admin.KindTruncated, Subject: "orders/0", New: "122 records", By: "broker-1"})
 	o.expectAnswer(t, "broker-1", "122 records are lost")
-	o.expectAnswer(t, "broker-2", "1 of 3 partitions took no writes for 6.0 s")
+	o.expectAnswer(t, "broker-2", "writes stopped for 6.0 s on 1 of 3 partitions")
 
 	o.event(12, admin.KindTruncated, "orders/2", "", "records from offset 40 on")
 	o.expectNote(t, "broker-3", "failover truncated records (lost if acks=1)")
@@ -228,7 +228,7 @@ func TestAStuckFollowerAndASilentBrokerGetClocks(t *testing.T) {
 	if len(all.clocks) != 2 || all.clocks[0].What() != "broker-2: stopped fetching" || all.clocks[1].What() != "broker-3: does not answer" {
 		t.Fatalf("got %+v", all.clocks)
 	}
-	const want = "1 of 3 partitions took no writes for at least 2.0 s"
+	const want = "writes stopped for at least 2.0 s on 1 of 3 partitions"
 	if got := recordsOf([]Clock{*all.clocks[0], *all.clocks[1]}, s.outages.History)[0].Result().Answer.Main.Long(); got != want {
 		t.Errorf("got %q, want %q", got, want)
 	}
@@ -265,14 +265,14 @@ func TestAPauseIsNotIdleWhileItsLastRecordIsUnconfirmed(t *testing.T) {
 	o.look(1, func() { o.now.Topics[0].Partitions[0].End = 9 })
 	o.compare(2.5, 10, time.Time{})
 	o.react(3.5)
-	o.expectAnswer(t, "broker-2", "1 of 3 partitions took no writes for 3.5 s")
+	o.expectAnswer(t, "broker-2", "writes stopped for 3.5 s on 1 of 3 partitions")
 }
 
 // The leader raises its high watermark when it drops the follower. With KRaft, a snapshot can show that before the new ISR.
 func TestAnOutageStaysIfItsEndIsSeenBeforeTheSmallerISR(t *testing.T) {
 	for watermark, want := range map[int64]string{
-		10: "1 of 3 partitions took no writes for at least 3.2 s", // only one record has waited
-		30: "1 of 3 partitions took no writes for 3.4 s",
+		10: "writes stopped for at least 3.2 s on 1 of 3 partitions", // only one record has waited
+		30: "writes stopped for 3.4 s on 1 of 3 partitions",
 	} {
 		o := &overlap{stage: newStage()}
 		o.look(-0.1, func() { o.now.Topics[0].Partitions[0].PerSecond, o.now.Topics[0].Partitions[0].End = 10, 9 })
@@ -349,11 +349,11 @@ func TestANewPauseClaimsNoOutageWithoutEvidence(t *testing.T) {
 
 func TestTheOutageOfABusyPartitionBeginsWithThePause(t *testing.T) {
 	for want, play := range map[string]func(*overlap){
-		"1 of 3 partitions took no writes for 3.0 s": func(o *overlap) {
+		"writes stopped for 3.0 s on 1 of 3 partitions": func(o *overlap) {
 			o.compare(0.7, 40, after(0.7))
 			o.react(3)
 		},
-		"1 of 3 partitions took no writes for 500 ms": func(o *overlap) { // resumed before the first comparison
+		"writes stopped for 500 ms on 1 of 3 partitions": func(o *overlap) { // resumed before the first comparison
 			o.toggle(0.5, playedFault{2, "orders/0"})
 			o.look(0.6, nothing)
 		},
@@ -373,7 +373,7 @@ func TestTheWaitOfASlowWriterIsALowerLimit(t *testing.T) {
 	o.compare(1.5, 10, time.Time{})
 	o.compare(2.5, 11, after(2.5)) // the write came at any time between these two readings
 	o.react(6)
-	o.expectAnswer(t, "broker-2", "1 of 3 partitions took no writes for at least 3.5 s")
+	o.expectAnswer(t, "broker-2", "writes stopped for at least 3.5 s on 1 of 3 partitions")
 }
 
 func TestAPauseIsIdleBeforeItsFirstSnapshot(t *testing.T) {
@@ -391,7 +391,7 @@ func TestTheOutageOfAnIdlePauseBeginsWithTheFirstWrite(t *testing.T) {
 	o.compare(2.6, 11, after(2.6))
 	o.compare(4.6, 11, after(2.6))
 	o.react(6.8)
-	o.expectAnswer(t, "broker-2", "1 of 3 partitions took no writes for at least 4.2 s")
+	o.expectAnswer(t, "broker-2", "writes stopped for at least 4.2 s on 1 of 3 partitions")
 }
 
 func TestTheFaultOfAStuckFollowerBeginsWithTheStandstill(t *testing.T) {
@@ -419,7 +419,7 @@ func TestAWaitEndsWithItsPauseAndNotWithTheNextReading(t *testing.T) {
 	o.compare(0.7, 40, after(0.7))
 	o.toggle(2, playedFault{2, "orders/0"})
 	o.look(2.9, func() { o.now.Comparisons = nil })
-	o.expectAnswer(t, "broker-2", "1 of 3 partitions took no writes for 2.0 s")
+	o.expectAnswer(t, "broker-2", "writes stopped for 2.0 s on 1 of 3 partitions")
 }
 
 func TestTheAnswerToAPauseCoversAnElection(t *testing.T) {
@@ -431,5 +431,5 @@ func TestTheAnswerToAPauseCoversAnElection(t *testing.T) {
 	o.look(2.6, nothing)
 	o.react(6)
 
-	o.expectAnswer(t, "broker-2", "1 of 3 partitions took no writes for 6.0 s")
+	o.expectAnswer(t, "broker-2", "writes stopped for 6.0 s on 1 of 3 partitions")
 }

@@ -56,10 +56,10 @@ func TestALowerLimitStaysOneInEveryAnswer(t *testing.T) {
 	kill := stopping(cluster.Slow, 0)
 	kill.Answer.Worst.IsAtLeast = true
 	facts := concludeFrom(kill)
-	if got := facts.Faults[0].Answer.String(); got != "1 of 9 partitions took no writes for at least 2.0 s" {
+	if got := facts.Faults[0].Answer.Words(); got != "writes stopped for at least 2.0 s on 1 of 9 partitions" {
 		t.Error(got)
 	}
-	if got := facts.OfPartition("orders", firstPartition).Answer.Main.Long(); got != "orders/0 took no writes for at least 2.0 s" {
+	if got := facts.OfPartition("orders", firstPartition).Answer.Main.Long(); got != "writes stopped for at least 2.0 s on orders/0" {
 		t.Error(got)
 	}
 }

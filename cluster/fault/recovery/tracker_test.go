@@ -86,7 +86,7 @@ func TestAFaultGoesOnAfterTheDeathOfTheSupervisor(t *testing.T) {
 	whole.dies()
 	whole.returns()
 	for gap, want := range map[string]string{
-		"while the session lasts": "5.6 s: all 3 partitions took no writes for 2.1 s" + why +
+		"while the session lasts": "5.6 s: writes stopped for 2.1 s on all 3 partitions;" + why[1:] +
 			"; away for 5.2 s, in sync 400 ms later",
 		"after the election": whole.recovery("broker-1"),
 	} {
@@ -205,7 +205,7 @@ func TestTwoFaultsAreOverEachAtItsTime(t *testing.T) {
 			s.partition(id, 6.4, 3, 3, 2)
 		}
 	})
-	const second = "3.4 s: all 3 partitions took no writes for 3.4 s: below min ISR; away for 3.0 s, in sync 400 ms later"
+	const second = "3.4 s: writes stopped for 3.4 s on all 3 partitions; below min ISR; away for 3.0 s, in sync 400 ms later"
 	if got, other := s.recovery("broker-2"), s.recovery("broker-1"); got != second || other != "" {
 		t.Errorf("%q; broker-1 %q", got, other)
 	}
@@ -245,7 +245,8 @@ func TestAFaultWithoutFailoverSaysHowLongItTook(t *testing.T) {
 		s.look(2.5, func() { s.now.Brokers[0].Answered = after(2.4); harm(s) })
 		want := ""
 		if what == "" {
-			want = "1.3 s: all 3 partitions took no writes for 1.3 s: 1 partition waited for its leader, 2 waited for a follower's ack; " +
+			want = "1.3 s: writes stopped for 1.3 s on all 3 partitions; " +
+				"1 partition waited for its leader, 2 waited for a follower's ack; " +
 				"no failover: back after 1.3 s"
 		}
 		if got := s.recovery("broker-1"); got != want {

@@ -49,9 +49,11 @@ func (c *Clock) names() []string {
 	case c.PausesFollower():
 		return append(names, c.Fault.Subject+" paused")
 	case c.Marked() && c.Fault.Note == LeftCluster:
-		return append(names, c.Fault.Subject+" left")
+		return []string{c.Fault.Subject + " " + LeftCluster, c.Fault.Subject + " left"}
+	case unordered(c.Fault) && c.Fault.Note == silentNote:
+		return []string{c.Fault.Subject + " " + c.Fault.Note, c.Fault.Subject}
 	case c.Marked(): // its note may be long
-		return append(names, c.Fault.Subject)
+		return []string{c.Fault.Subject + " (" + c.Fault.Note + ")", c.Fault.Subject}
 	}
 	return names
 }

@@ -15,8 +15,8 @@ func TestTheNamesOfAFault(t *testing.T) {
 	exited := func(a *Record) { a.Exited = time.Second }
 	for want, fault := range map[string]Record{
 		"broker-1 killed|broker-1 killed":                   faultAt(0, cluster.Kill, "broker-1", noted(LeftCluster)),
-		"broker-1: a cable|broker-1":                        faultAt(0, cluster.Mark, "broker-1", noted("a cable")),
-		"broker-1: left the cluster|broker-1 left":          faultAt(0, cluster.Mark, "broker-1", noted(LeftCluster)),
+		"broker-1 (a cable)|broker-1":                       faultAt(0, cluster.Mark, "broker-1", noted("a cable")),
+		"broker-1 left the cluster|broker-1 left":           faultAt(0, cluster.Mark, "broker-1", noted(LeftCluster)),
 		"broker-1 paused|broker-1 paused":                   faultAt(0, cluster.Pause, "broker-1", exited),
 		"reader-1 killed|reader-1 killed":                   faultAt(0, cluster.Kill, "reader-1", exited),
 		"reader-1 paused|reader-1 paused":                   faultAt(0, cluster.Pause, "reader-1", nil),
@@ -62,7 +62,7 @@ func TestASummaryNamesTheLongestWaitsOfApplications(t *testing.T) {
 	const recap = "away for 15.0 s, in sync 1.0 s later"
 	const felt = "; stuck has not been able to write for 35.0 s; slow could not read for 19.0 s; " +
 		"shop could not write for 3.0 s, could not read for 2.0 s; 1 more application waited less"
-	if got, want := summaryOf(c, 40), "1 of 9 partitions took no writes for 2.0 s; "+recap+felt; got != want {
+	if got, want := summaryOf(c, 40), "writes stopped for 2.0 s on 1 of 9 partitions; "+recap+felt; got != want {
 		t.Errorf("got  %q\nwant %q", got, want)
 	}
 
@@ -138,7 +138,7 @@ func TestASummaryStatesOnlyAKnownCost(t *testing.T) {
 		begins string
 	}{
 		"no answer yet":              {func(*Record) {}, "fault still active"},
-		"a late mark with an outage": {func(a *Record) { a.Late, a.Answer = true, failover }, "1 of 3 partitions took no writes"},
+		"a late mark with an outage": {func(a *Record) { a.Late, a.Answer = true, failover }, "writes stopped for 1.0 s"},
 		"a replaced consumer": {
 			func(a *Record) { a.Group, a.Partitions, a.IsReplaced, a.Answer.Total = "billing", 2, true, 3 },
 			"group billing got no records from 2 partitions until the next fault",

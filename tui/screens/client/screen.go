@@ -159,7 +159,7 @@ func (s *Screen) Title(contract.Frame) (left, right ui.Line) {
 }
 
 // Keys implements contract.Screen.
-func (s *Screen) Keys() []ui.Key { return s.table.Keys() }
+func (s *Screen) Keys() []ui.Key { return s.table.With(nil) }
 
 // Selection implements contract.Selector.
 func (s *Screen) Selection() string {

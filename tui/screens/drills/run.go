@@ -1,7 +1,6 @@
 package drills
 
 import (
-	"bytes"
 	"fmt"
 	"slices"
 	"strings"
@@ -242,11 +241,7 @@ func (r *Run) open() []ui.Request {
 
 func (r *Run) save() []ui.Request {
 	run, _ := r.run()
-	var page bytes.Buffer
-	if err := report.HTML(&page, *run, failover.ReportChart); err != nil {
-		return []ui.Request{ui.Toast{Text: err.Error(), Role: themes.Bad}}
-	}
-	return []ui.Request{ui.Save{Name: run.ID + ".html", Text: page.String()}}
+	return []ui.Request{ui.Save{Name: run.ID + ".html", Text: report.Of(*run, failover.ReportChart).Document.HTML()}}
 }
 
 // Title implements contract.Screen.

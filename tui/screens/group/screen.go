@@ -419,6 +419,7 @@ func (s *Screen) Keys() []ui.Key {
 	for i, k := range keys { // the record follows the cursor
 		keys[i].Act = func() []ui.Request { return append(k.Act(), s.readNext(false)...) }
 	}
+	keys = append(keys, s.tables[s.tab].SaveKey())
 	keys = append(keys,
 		ui.Key{
 			Keys: "d", Does: "show the next record of the partition, which the group may be stuck on", Hint: "first unread record",

@@ -207,8 +207,8 @@ func (s *Screen) summary(f contract.Frame, n contract.Node) ui.Line {
 	if rates := f.Rates[contract.RatesOf(n.ID)]; len(rates) > 0 && slices.Max(rates) > 0 && s.cardLeaders[n.ID].now > 0 && isPresent {
 		const leadsWidth, rateWidth = 15, 8
 		width := f.Width - ui.Margin
-		rate := n.In                              // as in Traffic, which shows the sum
-		if rate < 0 || len(s.states.Open()) > 0 { // an average would hide the outage
+		rate := n.In                             // as in Traffic, which shows the sum
+		if rate < 0 || s.states.OpenID() != "" { // an average would hide the outage
 			rate = rates[len(rates)-1]
 		}
 		var trend ui.Line
@@ -216,7 +216,7 @@ func (s *Screen) summary(f contract.Frame, n contract.Node) ui.Line {
 			trend = ui.Styled(themes.Accent, ui.Trend(rates, max(2*rate, s.cardTop(&f.Data, cells)), cells))
 		}
 		figure := wording.Rate(rate, s.hot.Brokers[n.ID])
-		if len(s.states.Open()) > 0 && precedesFault(&f.Data) {
+		if s.states.OpenID() != "" && precedesFault(&f.Data) {
 			figure.Text = ""
 		}
 		return ui.Justify(line, trend.Add(figure.Role, ui.Fit(figure.Text, rateWidth, true)), width)

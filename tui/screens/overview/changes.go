@@ -6,11 +6,11 @@ import (
 	"time"
 
 	"kdrill/admin"
+	"kdrill/admin/diff"
 	"kdrill/admin/health"
 	"kdrill/internal/human"
 	"kdrill/themes"
 	"kdrill/tui/contract"
-	"kdrill/tui/shared/failover"
 	"kdrill/tui/shared/wording"
 	"kdrill/tui/widgets/ui"
 )
@@ -55,26 +55,26 @@ func (s *Screen) drawChanges(f contract.Frame) string {
 	} else {
 		pane.Note = ui.Styled(themes.Faint, "latest at "+timeOf(f.Data, latest[0].At))
 		since := latest[0].At.Add(-time.Second)
-		waves = slices.DeleteFunc(slices.Clone(waves), func(w failover.Wave) bool { return !w.At.Before(since) })
+		waves = slices.DeleteFunc(slices.Clone(waves), func(w diff.Wave) bool { return !w.At.Before(since) })
 	}
 	return pane.Lines(f.Area(), append(lines, waveLines(f, waves[:min(len(waves), rows-len(lines))])...)...)
 }
 
 // countRecent returns the number of changes since a time, or in the latest second if that is zero.
-func countRecent(all []failover.Change, since time.Time) int {
+func countRecent(all []diff.Change, since time.Time) int {
 	if since.IsZero() {
 		since = all[0].At.Add(-time.Second)
 	}
-	return slices.IndexFunc(append(slices.Clip(all), failover.Change{}), func(c failover.Change) bool { return c.At.Before(since) })
+	return slices.IndexFunc(append(slices.Clip(all), diff.Change{}), func(c diff.Change) bool { return c.At.Before(since) })
 }
 
 // minTimedWaves is the width of the pane from which each wave has its time.
 const minTimedWaves = 40
 
 // waveLines returns a line with a count for each wave of changes.
-func waveLines(f contract.Frame, waves []failover.Wave) (lines []ui.Line) {
+func waveLines(f contract.Frame, waves []diff.Wave) (lines []ui.Line) {
 	roles := [...]themes.Role{
-		failover.LostLeader: themes.Bad, failover.NewLeader: themes.Changed, failover.Shrank: themes.Warn, failover.Grew: themes.Good,
+		diff.LostLeader: themes.Bad, diff.NewLeader: themes.Changed, diff.Shrank: themes.Warn, diff.Grew: themes.Good,
 	}
 	for _, w := range waves {
 		var line ui.Line
@@ -91,9 +91,9 @@ func waveLines(f contract.Frame, waves []failover.Wave) (lines []ui.Line) {
 }
 
 // changeLines returns lines of equal width.
-func changeLines(f contract.Frame, changes []failover.Change, withTime bool) []ui.Line {
+func changeLines(f contract.Frame, changes []diff.Change, withTime bool) []ui.Line {
 	lines := make([]ui.Line, len(changes))
-	addColumn := func(cell func(failover.Change) ui.Line) {
+	addColumn := func(cell func(diff.Change) ui.Line) {
 		width := 0
 		for i, c := range changes {
 			lines[i] = append(lines[i].Gap(2*min(len(lines[i]), 1)), cell(c)...)
@@ -104,15 +104,15 @@ func changeLines(f contract.Frame, changes []failover.Change, withTime bool) []u
 		}
 	}
 	if withTime {
-		addColumn(func(c failover.Change) ui.Line { return ui.Styled(themes.Faint, timeOf(f.Data, c.At)) })
+		addColumn(func(c diff.Change) ui.Line { return ui.Styled(themes.Faint, timeOf(f.Data, c.At)) })
 	}
-	names := ui.AmongRows(f.Names, changes, func(c failover.Change) string { return c.Partition.Topic })
-	addColumn(func(c failover.Change) ui.Line { return ui.Plain(names.Short(c.Partition.String(), f.Width*2/5)) })
-	if slices.ContainsFunc(changes, func(c failover.Change) bool { return c.NewLeader != "" && c.NewISR != "" }) {
+	names := ui.AmongRows(f.Names, changes, func(c diff.Change) string { return c.Partition.Topic })
+	addColumn(func(c diff.Change) ui.Line { return ui.Plain(names.Short(c.Partition.String(), f.Width*2/5)) })
+	if slices.ContainsFunc(changes, func(c diff.Change) bool { return c.NewLeader != "" && c.NewISR != "" }) {
 		addColumn(leaderChange)
 		addColumn(isrChange)
 	} else {
-		addColumn(func(c failover.Change) ui.Line { return append(leaderChange(c), isrChange(c)...) })
+		addColumn(func(c diff.Change) ui.Line { return append(leaderChange(c), isrChange(c)...) })
 	}
 
 	for i, c := range changes {
@@ -123,7 +123,7 @@ func changeLines(f contract.Frame, changes []failover.Change, withTime bool) []u
 	return lines
 }
 
-func leaderChange(c failover.Change) ui.Line {
+func leaderChange(c diff.Change) ui.Line {
 	role := themes.Changed
 	if c.NewLeader == admin.NodeName(-1) {
 		role = themes.Bad
@@ -131,7 +131,7 @@ func leaderChange(c failover.Change) ui.Line {
 	return transition("leader ", strings.TrimPrefix(c.OldLeader, "broker-"), strings.TrimPrefix(c.NewLeader, "broker-"), role)
 }
 
-func isrChange(c failover.Change) ui.Line {
+func isrChange(c diff.Change) ui.Line {
 	if len(c.NewISR) > len(c.OldISR) {
 		return transition("ISR ", c.OldISR, c.NewISR, themes.Good)
 	}

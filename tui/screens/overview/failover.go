@@ -1,12 +1,12 @@
 package overview
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
 	"kdrill/admin/operate"
 	"kdrill/admin/statement"
-	"kdrill/internal/human"
 	"kdrill/themes"
 	"kdrill/tui/contract"
 	"kdrill/tui/shared/failover"
@@ -15,7 +15,7 @@ import (
 
 // drawFailover draws the answers to the faults, and their chart.
 func (s *Screen) drawFailover(f contract.Frame) string {
-	pane := failoverPane(&f.Data, f.Width)
+	pane := s.failoverPane(&f.Data, f.Width)
 	if f.IsLate(&s.states) {
 		pane = s.latePane(&f.Data, f.Width)
 	}
@@ -35,30 +35,28 @@ func (s *Screen) drawFailover(f contract.Frame) string {
 }
 
 // failoverPane returns the frame of the chart. A paused follower causes no failover.
-func failoverPane(d *contract.Data, width int) ui.Pane {
+func (s *Screen) failoverPane(d *contract.Data, width int) ui.Pane {
 	shown := d.Facts.Shown()
 	if shown == nil {
-		return ui.Titled("Failover")
+		return ui.Pane{Title: ui.Titled("Failover").Title, Note: s.incidentHints()}
 	}
 
 	pane := ui.Titled("Follower fault")
 	if slices.ContainsFunc(d.Facts.Faults, func(f contract.Fault) bool { return !f.PausesFollower }) {
 		pane = ui.Titled("Failover")
 	}
-	pane.Note = ui.Hint("< >", "replay")
+	last := ui.Hint("< >", "replay")
 	switch {
 	case d.Facts.IsOfStep():
 		pane.Mood = themes.Accent
 	case !shown.IsOpen() && d.ShownDrill() == nil:
 		pane.Title = pane.Title.Dim("  " + describeEnd(d))
-		pane.Note = append(pane.Note.Gap(3), ui.Hint("esc", "close")...)
+		last = append(last.Gap(3), ui.Hint("esc", "close")...)
 	}
 
-	acks := []ui.Line{nil}
-	if shown.HasOutage {
-		acks = []ui.Line{ui.Styled(themes.Faint, "measured for writes with acks=all"), ui.Styled(themes.Faint, "acks=all")}
-	}
-	pane.Footer = failover.Footer(d.Facts.Caveats(), width, acks...)
+	hints := s.incidentHints()
+	pane.Note = ui.FirstFitting(width-pane.Title.Width()-2*ui.Margin, slices.Concat(hints, last), hints, nil)
+	pane.Footer = failover.Footer(d.Facts.Caveats(), width, nil)
 	return pane
 }
 
@@ -72,11 +70,11 @@ func describeEnd(d *contract.Data) string {
 	return "all recovered at " + at
 }
 
-// warningLine has the sentences about records in danger, about a node's exit, and about clients that no answer covers.
+// warningLine has the sentences about records in danger, about a node that cannot return, and about clients that no answer covers.
 func warningLine(d *contract.Data) ui.Line {
 	line := failover.MeaningLine(d.Facts.Danger)
-	if shown := d.Facts.Shown(); shown != nil && !shown.Exit.IsZero() {
-		line = line.Gap(min(len(line), 1)).Add(themes.Bad, human.Sentence(shown.Exit.Long()))
+	if shown := d.Facts.Shown(); shown != nil && !cmp.Or(shown.Exit, shown.Hindrance).IsZero() {
+		line = line.Gap(min(len(line), 1)).Add(themes.Bad, ui.Clean(cmp.Or(shown.Exit, shown.Hindrance).Sentence()))
 	}
 
 	isMeasured := slices.ContainsFunc(d.Facts.Faults, func(f contract.Fault) bool { return f.Answer.Main.IsOfClient() })
@@ -88,12 +86,12 @@ func warningLine(d *contract.Data) ui.Line {
 
 // meaningLine has the sentences about the state of the cluster, with the key that helps.
 func (s *Screen) meaningLine(d *contract.Data) ui.Line {
-	line, verdict := failover.MeaningLine(d.Facts.Meaning), d.Facts.Meaning.Verdict()
+	line, verdict := failover.NowLine(d.Facts.Meaning, "Now"), d.Facts.Meaning.Verdict()
 	mayElect := s.canElect && d.Access.NoWrites == "" && d.ShownDrill() == nil
 	switch {
 	case verdict.IsZero():
 	case d.Facts.IsOfStep(): // the answers above it stay final
-		return append(ui.Styled(themes.Dim, "(at this step) "), line...)
+		return failover.NowLine(d.Facts.Meaning, "At this step")
 	case verdict.Condition == statement.NextWriteWaits:
 		return line.Text(ui.Keyed(" {+} starts a writer."))
 	case verdict.Severity() == statement.Good && mayElect:
@@ -102,7 +100,7 @@ func (s *Screen) meaningLine(d *contract.Data) ui.Line {
 	return line
 }
 
-// fillStates lets the cursor reach the answers, and the rows whose partitions fail now.
+// fillStates lets the cursor reach the answers, and the writes while partitions fail.
 func (s *Screen) fillStates() {
 	d := &s.data
 	d.FillStates(&s.states)
@@ -112,7 +110,7 @@ func (s *Screen) fillStates() {
 		ids = append(ids, d.Facts.Faults[i].ID)
 	}
 	var rows []ui.Row
-	for _, id := range append(ids, s.states.Open()...) {
+	for _, id := range append(ids, s.states.OpenID()) {
 		if id != "" { // a fault that only this console has seen has no report
 			rows = append(rows, ui.Row{ID: id, Cells: make([]ui.Cell, 1)})
 		}

@@ -24,7 +24,7 @@ func TestAnElectionIsOfferedOnlyIfItWouldMoveALeader(t *testing.T) {
 		d.Events = uitest.Fault() // orders/0 moves from broker-2 to broker-3
 
 		screen := draw(watched(d), 160, 45)
-		if !strings.Contains(screen, "Writes work now") || strings.Contains(screen, "leaders back") != want {
+		if !strings.Contains(screen, "Now: writes work.") || strings.Contains(screen, "leaders back") != want {
 			t.Errorf("broker-%d is preferred, so the offer must be %v:\n%s", preferred, want, screen)
 		}
 	}

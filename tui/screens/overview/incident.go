@@ -5,8 +5,6 @@ import (
 	"time"
 
 	"kdrill/admin"
-	"kdrill/cluster/drill/play"
-	"kdrill/cluster/fault/history"
 	"kdrill/internal/human"
 	"kdrill/themes"
 	"kdrill/tui/contract"
@@ -19,31 +17,50 @@ func (s *Screen) hasIncident() bool {
 	return s.data.Snapshot != nil && (s.data.Facts.HasFaults() || len(s.data.Facts.Unseen) > 0 || s.hasFailover())
 }
 
-func (s *Screen) incident() play.Run {
-	d := &s.data
-	return history.Present(d.Cluster, d.Snapshot, d.Local(d.Now), d.Facts.Faults...)
+func (s *Screen) incident() verbs.Result { return s.data.Incident() }
+
+// showsFailover reports whether the Failover pane is on the screen.
+func (s *Screen) showsFailover() bool {
+	switch d := &s.data; {
+	case d.Snapshot == nil || s.attention.fillsScreen():
+		return false
+	case d.Facts.HasFaults():
+		return true
+	}
+	return s.data.Snapshot.Problem == "" && s.hasFailover() && (s.finding() == nil || !s.hasChosen)
 }
 
-// copiesIncident is false if the user has put the cursor on something with a name. A recorded fault is copied on the Timeline.
-func (s *Screen) copiesIncident() bool {
-	isRecorded := slices.ContainsFunc(s.data.Facts.Faults, func(f contract.Fault) bool { return f.ID != "" })
-	return s.hasIncident() && (s.focus() == partitionsPane || !s.hasChosen && !isRecorded)
+// isOnIncident is false if the user has put the cursor on a finding or a group.
+func (s *Screen) isOnIncident() bool {
+	return s.showsFailover() && (s.focus() == nodesPane || s.focus() == partitionsPane || !s.hasChosen)
 }
 
-func (s *Screen) incidentKeys() []ui.Key {
+// withIncidentKeys adds the keys for the result in the Failover pane. Its d replaces that of the findings.
+func (s *Screen) withIncidentKeys(keys []ui.Key) []ui.Key {
 	save := verbs.SaveReportKey(s.incident)
 	save.Hint = ""
 	if !s.hasIncident() {
 		save.Not = "the Overview shows no incident"
 	}
-	if !s.copiesIncident() {
-		return []ui.Key{save}
+	if !s.isOnIncident() {
+		return append(keys, save)
 	}
 
-	copyKey := ui.Key{Keys: "c", Does: "copy the report of the incident", Act: func() []ui.Request {
-		return []ui.Request{ui.Copy{Text: verbs.ReportText(s.incident())}}
-	}}
-	return []ui.Key{copyKey, save}
+	return append(slices.DeleteFunc(keys, func(k ui.Key) bool { return k.Has("d") }),
+		ui.Key{Keys: "c", Does: "copy the result of the fault", Act: func() []ui.Request {
+			return []ui.Request{ui.Copy{Text: s.incident().Paragraph()}}
+		}},
+		ui.Key{Keys: "d", Does: "show the report of the fault", Act: func() []ui.Request { return verbs.ShowReport(s.incident()) }},
+		save,
+	)
+}
+
+// incidentHints returns those keys for the frame of the pane.
+func (s *Screen) incidentHints() ui.Line {
+	if !s.isOnIncident() {
+		return nil
+	}
+	return slices.Concat(ui.Hint("c", "copy").Gap(3), ui.Hint("d", "details").Gap(3))
 }
 
 // unseenChanges says what brokers have lost before the console opened.
@@ -64,10 +81,7 @@ func unseenChanges(d *contract.Data, width int) (lines []ui.Line) {
 // latePane returns the frame of a chart whose beginning nothing has observed.
 func (s *Screen) latePane(d *contract.Data, width int) ui.Pane {
 	pane := ui.Titled("Failover")
-	pane.Note = ui.Hint("w", "save a report")
-	if s.copiesIncident() {
-		pane.Note = append(ui.Hint("c", "copy").Gap(3), pane.Note...)
-	}
+	pane.Note = append(s.incidentHints(), ui.Hint("w", "save a report")...)
 
 	looked := d.Local(d.Snapshot.Looks.Last()).Format(time.TimeOnly)
 	text := "observed since " + looked

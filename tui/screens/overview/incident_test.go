@@ -59,10 +59,10 @@ func TestWhenTheOverviewCopiesAndSavesItsIncident(t *testing.T) {
 	}{
 		"a calm cluster":        {uitest.Healthy(), false, ""},
 		"no snapshot":           {uitest.Empty(), false, ""},
-		"an unobserved failure": {unseen, false, "c w"},
-		"a node is selected":    {unseen, true, "w"},
-		"an observed fault":     {twoFaults(), false, "c w"},
-		"a recorded fault":      {recorded, false, "w"},
+		"an unobserved failure": {unseen, false, "c d w"},
+		"a node is selected":    {unseen, true, "c d w"},
+		"an observed fault":     {twoFaults(), false, "c d w"},
+		"a recorded fault":      {recorded, false, "c d w"},
 	} {
 		s := New()
 		s.Update(test.data)
@@ -70,7 +70,7 @@ func TestWhenTheOverviewCopiesAndSavesItsIncident(t *testing.T) {
 			s.choose(nodesPane)
 		}
 		var got []string
-		for _, k := range s.incidentKeys() {
+		for _, k := range s.withIncidentKeys(nil) {
 			if k.Not == "" {
 				got = append(got, k.Keys)
 			}

@@ -23,9 +23,9 @@ func (s *Screen) Keys() []ui.Key {
 	}
 	open := []ui.Key{{Keys: "enter", Does: "open the selection", Hint: "open", Act: s.open}}
 	if s.focus() == findingsPane {
-		return slices.Concat(open, s.findingKeys(), s.listKeys(), s.nodeKeys(), s.clusterKeys(), s.incidentKeys(), s.cursorKeys())
+		return s.withIncidentKeys(slices.Concat(open, s.findingKeys(), s.listKeys(), s.nodeKeys(), s.clusterKeys(), s.cursorKeys()))
 	}
-	return slices.Concat(s.nodeKeys(), open, s.clusterKeys(), s.findingKeys(), s.listKeys(), s.incidentKeys(), s.cursorKeys())
+	return s.withIncidentKeys(slices.Concat(s.nodeKeys(), open, s.clusterKeys(), s.findingKeys(), s.listKeys(), s.cursorKeys()))
 }
 
 func (s *Screen) open() []ui.Request {
@@ -35,7 +35,7 @@ func (s *Screen) open() []ui.Request {
 		return nil
 	case s.finding() != nil:
 		return openSubject(s.data, s.finding())
-	case s.focus() == partitionsPane && !slices.Contains(s.states.Open(), name):
+	case s.focus() == partitionsPane && name != s.states.OpenID():
 		return open(contract.FaultScreen, name)
 	case s.focus() == partitionsPane:
 		return open(contract.PartitionsScreen, name)

@@ -8,6 +8,7 @@ package overview
 
 import (
 	"kdrill/admin"
+	"kdrill/admin/diff"
 	"kdrill/admin/interests"
 	"kdrill/tui/contract"
 	"kdrill/tui/shared/failover"
@@ -56,9 +57,9 @@ type Screen struct {
 	leaders       leadersByBroker
 	cardLeaders   leadersByBroker
 	hot           wording.HotSpots
-	changes       []failover.Change
-	waves         []failover.Wave // the same changes, folded
-	folding       failover.Waves
+	changes       []diff.Change
+	waves         []diff.Wave // the same changes, folded
+	folding       diff.Waves
 	usage         ui.Line // the disk and the memory that all nodes use
 }
 
@@ -182,7 +183,7 @@ func (s *Screen) Update(msg any) []ui.Request {
 	}
 	s.fillNodes(d)
 	if !panes.SameEvents(s.data.Events, d.Events) {
-		s.changes = failover.Changes(d.Events, mostChanges)
+		s.changes = diff.Changes(d.Events, mostChanges)
 		s.waves = s.folding.Of(d.Events, d.Snapshot)
 	}
 	s.data = d

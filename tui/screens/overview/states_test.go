@@ -76,7 +76,7 @@ func TestTheOnlyFailingPartitionIsNamed(t *testing.T) {
 		{Condition: admin.Leaderless, Why: "the only replica is on broker-2", Partitions: []admin.TopicPartition{{Topic: "audit"}}},
 	}
 	d.Conclude()
-	if screen := draw(d, 120, 32); !strings.Contains(screen, "Offline: the only replica is on broker-2 (audit/0).") {
+	if screen := draw(d, 120, 32); !strings.Contains(screen, "Now: offline: the only replica is on broker-2 (audit/0).") {
 		t.Error(screen)
 	}
 }
@@ -84,8 +84,8 @@ func TestTheOnlyFailingPartitionIsNamed(t *testing.T) {
 func TestEachFaultHasItsOwnAnswer(t *testing.T) {
 	screen := draw(twoFaults(), 120, 32)
 	for _, want := range []string{
-		"▼A broker-1 killed  1 of 9 partitions took no writes for 40.0 s: below min ISR",
-		"▼B broker-2 killed  2 of 9 partitions took no writes for 8.0 s: below min ISR",
+		"▼A broker-1 killed: writes stopped for 40.0 s on 1 of 9 partitions; below min ISR",
+		"▼B broker-2 killed: writes stopped for 8.0 s on 2 of 9 partitions; below min ISR",
 	} {
 		if !strings.Contains(screen, want) {
 			t.Errorf("%q is missing:\n%s", want, screen)
@@ -111,7 +111,7 @@ func TestNoRowClaimsAnythingWhileAllBrokersAreSilent(t *testing.T) {
 	d.Observe(&silent, d.Now)
 	d.Now = d.Now.Add(5 * time.Second)
 	screen := draw(told(d), 120, 32)
-	if !regexp.MustCompile(`unknown +\S+ +9 partitions now`).MatchString(screen) || strings.Contains(screen, "work") {
+	if !regexp.MustCompile(`writes +\S+\?\? +\? 9 unknown`).MatchString(screen) || strings.Contains(screen, "work") {
 		t.Error(screen)
 	}
 }
@@ -229,7 +229,7 @@ func TestTheMeaningOffersOnlyAKeyThatWorks(t *testing.T) {
 		test.change(&d)
 		s := New()
 		s.canElect = true
-		got := strings.TrimPrefix(s.meaningLine(&d).String(), failover.MeaningLine(d.Facts.Meaning).String())
+		got := strings.TrimPrefix(s.meaningLine(&d).String(), failover.NowLine(d.Facts.Meaning, "Now").String())
 		if !strings.HasSuffix(got, test.want) || (got == "") != (test.want == "") {
 			t.Errorf("%s: the meaning ends with %q, want %q", name, got, test.want)
 		}

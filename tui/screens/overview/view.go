@@ -99,15 +99,11 @@ func (s *Screen) drawAxisPlace(f contract.Frame) string {
 	switch {
 	case f.Snapshot == nil:
 		return ui.Titled("Traffic").Lines(f.Area(), ui.Styled(themes.Faint, "Waiting for a broker to answer."))
-	case f.Facts.HasFaults():
+	case s.showsFailover():
 		return s.drawFailover(f)
 	case f.Snapshot.Problem != "":
 		return ui.Titled("Unknown").Lines(f.Area(), ui.Wrap(themes.Bad, wording.Trouble(f.Snapshot), f.Width-ui.Margin)...)
-	case finding != nil && s.hasChosen:
-		return s.drawEvidence(f)
-	case s.hasFailover():
-		return s.drawFailover(f)
-	case finding != nil && finding.Urgent:
+	case finding != nil && (s.hasChosen || finding.Urgent):
 		return s.drawEvidence(f)
 	case s.invitesSteps(f.Data) && s.focus() != topicsPane && f.ShownDrill() == nil:
 		return s.drawSteps(f)

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"strings"
 
-	"kdrill/cluster/drill/report"
 	"kdrill/cluster/fault/history"
 	"kdrill/themes"
 	"kdrill/tui/widgets/ui"
@@ -34,16 +33,16 @@ type aspect struct {
 }
 
 func (s *Screen) aspectsOf(f *history.Fault) []aspect {
+	result, place, _ := strings.Cut(f.Paragraph(), "\n")
 	return []aspect{
 		{"fault", f.What, themes.Strong},
 		{"began", f.Began(s.data.Local(s.data.Now)), themes.Text},
-		{"impact", cmp.Or(f.Answer, f.Impact()), themes.Text},
+		{"impact", f.Impact(), themes.Text},
 		{"clients", f.Affected(), themes.Text},
 		{"client's wait", cmp.Or(f.ClientWait(), f.Affected()), themes.Text},
 		{"fault lasted", f.Lasted(), look(f.State)},
-		{"course", cmp.Or(f.Run.Course, f.Recovery), themes.Dim},
-		{"remarks", strings.Join(f.Remarks, " "), themes.Dim},
-		{"where", report.Place(f.Run), themes.Dim},
+		{"result", result, themes.Dim},
+		{"where", place, themes.Dim},
 	}
 }
 

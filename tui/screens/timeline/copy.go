@@ -1,16 +1,13 @@
 package timeline
 
 import (
-	"cmp"
 	"slices"
 	"strings"
 	"time"
 
 	"kdrill/admin"
-	"kdrill/cluster/drill/report"
 	"kdrill/cluster/fault/history"
 	"kdrill/tui/contract"
-	"kdrill/tui/shared/verbs"
 	"kdrill/tui/shared/wording"
 	"kdrill/tui/widgets/ui"
 )
@@ -29,14 +26,14 @@ func notTheOnlyMark(t *ui.Table) string {
 	return "this needs one row, but others are marked: press esc to clear the marks"
 }
 
-// Copied implements contract.Copier. It returns a line for each marked row, or else the report of the selected fault, or else the
+// Copied implements contract.Copier. It returns a line for each marked row, or else the paragraph of the selected fault, or else the
 // selected events as JSON.
 func (s *Screen) Copied() string {
 	if lines := slices.Concat(s.faultLines(), s.events.markedLines()); len(lines) > 0 {
 		return s.withPlace(s.inOrder(lines))
 	}
 	if f, none := s.find(s.faults.Selection()); none == "" && s.isOnFaults() {
-		return verbs.ReportText(f.Run)
+		return f.Paragraph()
 	}
 	return s.Selection()
 }
@@ -59,11 +56,10 @@ func (s *Screen) inOrder(lines []datedLine) string {
 
 // withPlace adds a line with the cluster of the marked faults. If its setup has changed between them, each gets a line.
 func (s *Screen) withPlace(text string) string {
-	var setups []string
+	var seen []string
 	for _, f := range s.markedFaults() {
-		if !slices.Contains(setups, f.Run.Setup) {
-			setups = append(setups, f.Run.Setup)
-			text += "\n" + ui.Clean(report.Place(f.Run)) + "."
+		if _, place, _ := strings.Cut(f.Paragraph(), "\n"); !slices.Contains(seen, f.Run.Setup) {
+			seen, text = append(seen, f.Run.Setup), text+"\n"+ui.Clean(place)
 		}
 	}
 	return text
@@ -81,10 +77,7 @@ func (s *Screen) markedFaults() (marked []*history.Fault) {
 
 func (s *Screen) faultLines() (lines []datedLine) {
 	for _, f := range s.markedFaults() {
-		text := f.What + ": " + cmp.Or(f.Answer, f.Recovery)
-		if len(f.Remarks) > 0 {
-			text = strings.TrimSuffix(text, ".") + ". " + strings.Join(f.Remarks, " ")
-		}
+		text, _, _ := strings.Cut(f.Paragraph(), "\n")
 		lines = append(lines, datedLine{f.At, text})
 	}
 	return lines

@@ -3,6 +3,7 @@ package timeline
 import (
 	"cmp"
 	"slices"
+	"strings"
 
 	"kdrill/admin/phrases"
 	"kdrill/cluster/fault/history"
@@ -10,7 +11,9 @@ import (
 	"kdrill/internal/tabular"
 	"kdrill/themes"
 	"kdrill/tui/contract"
+	"kdrill/tui/shared/failover"
 	"kdrill/tui/shared/panes"
+	"kdrill/tui/shared/verbs"
 	"kdrill/tui/widgets/ui"
 )
 
@@ -94,16 +97,17 @@ func (s *Screen) subject() *history.Fault {
 func (s *Screen) faultKeys() []ui.Key {
 	f, none := s.find(s.faults.Selection())
 	none = cmp.Or(none, notTheOnlyMark(&s.faults))
-	report := ui.Key{
-		Keys: "enter d", Does: "show the report of the fault", Hint: "report", Not: none,
+	report := ui.Key{Keys: "d", Does: "show the report of the fault", Not: none, Act: func() []ui.Request { return verbs.ShowReport(&f) }}
+	page := ui.Key{
+		Keys: "enter", Does: "open the fault, with its chart", Hint: "open", Not: none,
 		Act: func() []ui.Request { return []ui.Request{ui.Open{Screen: contract.FaultScreen, Arg: f.ID}} },
 	}
 	copyKey := ui.Key{
-		Keys: "c", Does: "copy the report of the fault, or a line for each marked one", Hint: "copy",
+		Keys: "c", Does: "copy the result of the fault, or of each marked one", Hint: "copy",
 		Act: func() []ui.Request { return []ui.Request{ui.Copy{Text: s.Copied()}} },
 	}
 
-	all := s.faults.With(append([]ui.Key{report, copyKey, s.compareKey()}, keys(f, none)...))
+	all := s.faults.With(append([]ui.Key{page, report, copyKey, s.compareKey()}, keys(f, none)...))
 	if i := slices.IndexFunc(all, func(k ui.Key) bool { return k.Has("space") }); i >= 0 {
 		all[i].Hint = "mark"
 	}
@@ -113,16 +117,12 @@ func (s *Screen) faultKeys() []ui.Key {
 // ShowsAnswer implements contract.Answering.
 func (s *Screen) ShowsAnswer() bool { return len(s.all) > 0 }
 
-// wholeAnswer returns the answer to the selected fault. It always has the same number of lines, so that the panes stay in place.
+// wholeAnswer returns the paragraph of the selected fault. It always has the same number of lines, so that the panes stay in place.
 func (s *Screen) wholeAnswer(width int) []ui.Line {
-	const maxLines = 3
+	const maxLines = 4
 	wrap := func(f *history.Fault) []ui.Line {
-		when := ui.Styled(themes.Dim, f.Began(s.data.Local(s.data.Now))+" ")
-		lines := when.Strong(f.What+": ").Add(look(f.State), cmp.Or(f.Answer, f.Recovery)).WrapInto(width, maxLines)
-		if caveats := f.Caveats(); caveats != "" {
-			lines = append(lines, ui.Styled(themes.Dim, ui.Clean(caveats)).WrapInto(width, maxLines)...)
-		}
-		return lines
+		text, _, _ := strings.Cut(f.Paragraph(), "\n")
+		return ui.Styled(look(f.State), ui.Clean(text)).WrapInto(width, maxLines)
 	}
 
 	height := 1
@@ -163,7 +163,7 @@ func (s *Screen) latestAnswers(f contract.Frame) (lines []ui.Line) {
 		return nil
 	}
 	for _, a := range f.Facts.Faults {
-		lines = append(lines, ui.Styled(themes.Strong, a.Names[0]+"  ").Text(a.Answer.String()).Wrap(f.Width-ui.Border-2*ui.Indent)...)
+		lines = append(lines, failover.Line(f.Names, &a, f.Width-ui.Border-2*ui.Indent))
 	}
 	return append(lines[:min(len(lines), f.Height/3)], nil)
 }

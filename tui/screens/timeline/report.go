@@ -73,30 +73,9 @@ func verdict(o measure.Outcome) themes.Role {
 // Keys implements contract.Screen.
 func (p *Page) Keys() []ui.Key {
 	f, none := p.find(p.id)
-	whole := ui.Key{Keys: "enter d", Does: "show all events of the fault", Hint: "events", Not: none}
-	whole.Act = func() []ui.Request { return events(f) }
-	if f.Inferred != nil {
-		whole.Hint = "whole report"
-	}
+	whole := ui.Key{Keys: "enter d", Does: "show the whole report", Hint: "whole report", Not: none}
+	whole.Act = func() []ui.Request { return verbs.ShowReport(&f) }
 	return p.cases.With(append([]ui.Key{whole}, keys(f, none)...))
-}
-
-// events shows the whole report as text.
-func events(f history.Fault) []ui.Request {
-	paragraphs := report.Paragraphs(f.Run)
-	return []ui.Request{ui.Ask{Overlay: &ui.Pager{Title: f.What, Copy: verbs.ReportText(f.Run), Lines: func(width int) (lines []ui.Line) {
-		for _, p := range paragraphs {
-			switch {
-			case p.Text == "":
-				lines = append(lines, nil)
-			case p.IsEvent:
-				lines = append(lines, ui.Plain(ui.Cut(contract.WithArrows(p.Text), width, true)))
-			default:
-				lines = append(lines, ui.Wrap(themes.Text, p.Text, width)...)
-			}
-		}
-		return lines
-	}}}}
 }
 
 // Title implements contract.Screen.
@@ -130,14 +109,13 @@ func (p *Page) View(f contract.Frame) string {
 	if none != "" {
 		return panes.Notice(f, p, themes.Dim, "There is no fault "+p.id+" at this time.")
 	}
-	text := strings.TrimPrefix(report.Conclusion(fault.Run), fault.What+": ") // the title names the fault
-	conclusion := ui.Wrap(look(fault.State), text, f.Width-ui.Border-2*ui.Indent)
+	text, _, _ := strings.Cut(fault.Paragraph(), "\n")
+	if fault.Drill != "" {
+		text = report.Conclusion(fault.Run)
+	}
+	conclusion := ui.Wrap(look(fault.State), ui.Clean(text), f.Width-ui.Border-2*ui.Indent)
 	c := p.selected(fault)
 	if fault.Drill == "" {
-		for _, remark := range fault.Remarks {
-			conclusion = append(conclusion, ui.Wrap(themes.Dim, remark, f.Width-ui.Border-2*ui.Indent)...)
-		}
-
 		d := &panes.Detail{Frame: f}
 		d.Text(panes.MainPane(f, p), panes.WidePane, func(sheet *panes.Sheet) { sheet.Indented(conclusion...) })
 		addSections(d, fault.Run.Sections)
@@ -195,7 +173,7 @@ func (p *Page) Selection() string { return p.id }
 // Copied implements contract.Copier.
 func (p *Page) Copied() string {
 	if f, none := p.find(p.id); none == "" {
-		return verbs.ReportText(f.Run)
+		return f.Paragraph()
 	}
 	return p.id
 }

@@ -6,7 +6,6 @@ import (
 
 	"kdrill/admin"
 	"kdrill/admin/phrases"
-	"kdrill/cluster/drill/play"
 	"kdrill/cluster/fault/history"
 	"kdrill/themes"
 	"kdrill/tui/contract"
@@ -130,7 +129,7 @@ func keys(f history.Fault, none string) []ui.Key {
 }
 
 func saveKey(f history.Fault, none string) ui.Key {
-	save := verbs.SaveReportKey(func() play.Run { return f.Run })
+	save := verbs.SaveReportKey(func() verbs.Result { return &f })
 	save.Not = none
 	return save
 }

@@ -106,7 +106,8 @@ func openTimeline(t *testing.T) *user {
 	u := &user{t, New(), uitest.Empty()}
 	u.now.Events = created(u.now, "first", "second")
 	u.now.Events[0].Note = "3 partitions"
-	run := play.Run{ID: "f1", Title: "broker-2 killed", Cases: []play.Case{{Timeline: created(u.now, "during")}}}
+	run := play.Run{ID: "f1", Drill: "loss", Verdict: "held", Title: "broker-2 killed"}
+	run.Cases = []play.Case{{Timeline: created(u.now, "during")}}
 	u.Update(u.now)
 	drill := history.Fault{ID: "f1", Drill: "f1", What: run.Title, Answer: "no outage", State: history.Recovered, Run: run}
 	u.Update(contract.Faults{All: []history.Fault{drill}})
@@ -172,9 +173,9 @@ func TestACopyHasTheMarkedRowsOrTheSelectedOne(t *testing.T) {
 		keys, want string
 		hasMarks   bool
 	}{
-		{"", "broker-2 killed\n", false},
+		{"", "Drill loss: held", false},
 		{"right", `"subject":"during"`, false},
-		{"space", "broker-2 killed: no outage", true},
+		{"space", "UTC  Drill loss: held", true},
 		{"F right down space", "(3 partitions)", true},
 	} {
 		u := openTimeline(t)
@@ -187,7 +188,7 @@ func TestACopyHasTheMarkedRowsOrTheSelectedOne(t *testing.T) {
 		}
 	}
 
-	for id, want := range map[string]string{"f1": "broker-2 killed", "f9": "f9"} {
+	for id, want := range map[string]string{"f1": "Drill loss: held", "f9": "f9"} {
 		page := NewPage(id)
 		page.Update(contract.Faults{All: openTimeline(t).all})
 		if got := page.Copied(); !strings.Contains(got, want) {
@@ -223,7 +224,7 @@ func TestTwoMarkedFaultsAreComparedAndCopied(t *testing.T) {
 	u := openTimeline(t)
 	first, second := u.all[0], u.all[0]
 	second.ID, second.Drill, second.What = "f2", "f2", "broker-3 paused"
-	first.Remarks, second.Run.Course = []string{"Clients can hang."}, "Resumed."
+	second.Run.Drill = "pause"
 	u.Update(contract.Faults{All: []history.Fault{second, first}})
 
 	u.presses("space")
@@ -237,8 +238,8 @@ func TestTwoMarkedFaultsAreComparedAndCopied(t *testing.T) {
 	u.expects("two marks", keyOf(u.Screen, "enter").Not, "others are marked", "no fault")
 	comparison := pagerText(u.presses("="))
 	u.expects("both", comparison, "fault broker-2 killed broker-3 paused\n", "")
-	u.expects("only one", comparison, "course Resumed.\nremarks Clients can hang.\n", "")
-	u.expects("the copy", u.Copied(), "no outage. Clients can hang.", "")
+	u.expects("its result", comparison, "Drill pause: held", "")
+	u.expects("the copy", u.Copied(), "Drill pause: held", "")
 	if lines := strings.Split(u.Copied(), "\n"); len(lines) != 3 {
 		t.Errorf("got %q, want a line for each fault and one for their cluster", lines)
 	}

@@ -2,6 +2,7 @@ package topic
 
 import (
 	"slices"
+	"strings"
 	"time"
 
 	"kdrill/admin"
@@ -17,9 +18,9 @@ const storyLines = 4
 
 // drawStory returns the lines of a partition during and after a fault. The least important ones are left out first.
 func (s *Screen) drawStory(f *contract.Frame, fault contract.Fault, p *admin.Partition, width, height int) []ui.Line {
-	answer := failover.AnswerLines(f.Names, fault, f.Facts.IsOfStep(), width)
+	answer := []ui.Line{failover.Headline(f.Names, fault, f.Facts.IsOfStep(), width)}
 	if !fault.Hang.IsZero() && !fault.Answer.Main.IsOfClient() {
-		answer = slices.Insert(answer, 1, ui.Styled(themes.Warn, fault.Hang.Long()))
+		answer = append(answer, ui.Styled(themes.Warn, fault.Hang.Long()))
 	}
 	meaning := s.meaningLine(p)
 	ends := s.endLines(&f.Data, p, width)
@@ -124,4 +125,14 @@ func laneAt(times []time.Time, value func(time.Time) string, draw func(value str
 		times = times[cells:]
 	}
 	return line
+}
+
+// Copied implements contract.Copier. Beside the result of a fault, it returns its paragraph, unless partitions are marked.
+func (s *Screen) Copied() string {
+	if p := s.selected(); p != nil && s.tab == onPartitions && s.partitions.Marked() == 0 {
+		if fault := s.data.Facts.OfPartition(s.name, p); fault != nil {
+			return s.data.ParagraphOf(fault.Fault)
+		}
+	}
+	return strings.Join(s.Chosen(), "\n")
 }

@@ -70,6 +70,7 @@ var _ interface {
 	contract.Selector
 	contract.Marker
 	contract.Chooser
+	contract.Copier
 	contract.Rawer
 	contract.Tabular
 } = (*Screen)(nil)

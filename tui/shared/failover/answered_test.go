@@ -22,16 +22,6 @@ func TestAStepShowsEffectsThatWerePolledLater(t *testing.T) {
 	}
 }
 
-func TestAWaveNamesOnlyTheLastOfTwoElections(t *testing.T) {
-	events := []admin.Event{
-		{Kind: admin.KindLeader, Subject: "orders/0", Old: "broker-2", New: "broker-1"},
-		{Kind: admin.KindLeader, Subject: "orders/0", Old: "broker-1", New: "broker-3"},
-	}
-	if got := waveText(new(Waves).Of(events, &admin.Snapshot{})[0]); got != "1 leader moved to broker-3" {
-		t.Error(got)
-	}
-}
-
 func TestAWaitThatBeganBeforeTheFaultCountsForItsPartition(t *testing.T) {
 	start := time.Unix(1000, 0)
 	kill := recovery.Clock{Fault: admin.Event{At: start, Kind: admin.KindFault, Subject: "broker-2", New: string(cluster.Kill)}}

@@ -108,12 +108,11 @@ func scenesOf(s *Story, lanes []lane, now time.Duration) (all []period) {
 			add(at, min(now, at+cmp.Or(max(j.Returned, j.BackAfter()), forever)+catchUp))
 		}
 	}
-	for _, l := range slices.DeleteFunc(slices.Clone(lanes), func(l lane) bool { return l.isScenery }) {
-		for _, part := range slices.DeleteFunc(slices.Clone(l.parts), func(p lanePart) bool { return p.look == nothing }) {
-			add(part.from, part.to)
-		}
-		for _, c := range l.columns {
-			add(c.from, min(c.to+usualFailover, max(c.to, now))) // with the return of the traffic
+	for _, l := range lanes {
+		for _, part := range l.parts {
+			if part.look != nothing && !l.isOfNodes {
+				add(part.from, min(part.to+l.aftermath, max(part.to, now)))
+			}
 		}
 	}
 	return all
@@ -179,10 +178,10 @@ func (a axis) draw(l lane, height int) []ui.Lane {
 	if l.usual == (ui.Span{}) {
 		rows = a.drawColumns(l, height)
 	}
+	for _, part := range slices.Backward(l.parts) { // earlier parts cover later ones
+		a.paint(rows[len(rows)-1], part.period, part.look)
+	}
 	for _, cells := range rows {
-		for _, part := range slices.Backward(l.parts) { // earlier parts cover later ones
-			a.paint(cells, part.period, part.look)
-		}
 		for i, cell := range a.cells {
 			if isGap := cell == (period{}); isGap || cell.from > a.now {
 				cells[i] = nothing
@@ -198,31 +197,19 @@ func (a axis) draw(l lane, height int) []ui.Lane {
 // drawColumns gives each cell the value of its time. Every value above zero has two steps, because one looks like zero.
 func (a axis) drawColumns(l lane, height int) []ui.Lane {
 	levels := []rune(themes.Levels)
-	full := l.full
-	if full == 0 {
-		full = max(slices.Max(a.peaks(l.columns)), 1)
-	}
+	values := a.means(l.columns)
+	full := cmp.Or(l.full, max(slices.Max(values), 1))
 	rows := make([]ui.Lane, height)
 	for i := range rows {
 		rows[i] = ui.NewLane(len(a.cells), nothing)
-	}
-	red := a.peaks(l.red)
-	values := a.peaks(l.columns)
-	if l.isRate {
-		values = a.means(l.columns)
 	}
 	for x, value := range values {
 		if value == 0 {
 			rows[height-1][x] = zero
 			continue
 		}
-		if value < 0 && l.unseen.has(a.cells[x].from) {
-			rows[height-1][x] = unknown
-		}
-		role := l.role
-		if red[x] > 0 {
-			role = themes.Bad
-		} else if l.inferred.has(a.cells[x].from) {
+		role := themes.Accent
+		if l.inferred.has(a.cells[x].from) {
 			role = themes.Faint
 		}
 		steps := max(int(math.Ceil(value/full*float64(height*len(levels)))), 2)
@@ -232,23 +219,6 @@ func (a axis) drawColumns(l lane, height int) []ui.Lane {
 		}
 	}
 	return rows
-}
-
-// peaks returns the highest value in each cell, or -1. The columns are in the order of time.
-func (a axis) peaks(columns []column) []float64 {
-	values := slices.Repeat([]float64{-1}, len(a.cells))
-	for x, cell := range a.cells {
-		if cell == (period{}) {
-			continue
-		}
-		for len(columns) > 0 && columns[0].to <= cell.from {
-			columns = columns[1:]
-		}
-		for i := 0; i < len(columns) && columns[i].from < cell.to; i++ {
-			values[x] = max(values[x], columns[i].value)
-		}
-	}
-	return values
 }
 
 // means returns the mean of the columns in each cell, or -1 if they cover less than a third of it.

@@ -11,31 +11,60 @@ import (
 	"kdrill/themes"
 )
 
+// clientLanes has a lane for each client and group that has waited, the worst first.
+func (c *Chart) clientLanes(now time.Duration) (all []lane) {
+	if c.late != nil {
+		return c.late.pauseLanes(c.States.begin)
+	}
+	if c.Story == nil {
+		return nil
+	}
+
+	for _, w := range slices.SortedStableFunc(slices.Values(c.Story.Waits), recovery.WorseFirst) {
+		all = append(all, c.Story.clientLane(w, now))
+	}
+	return c.Story.withPauses(all)
+}
+
+// withPauses adds the times in which groups made no commit, because they had lost their coordinator.
+func (s *Story) withPauses(lanes []lane) []lane {
+	var pauses []recovery.GroupResult
+	for i := range s.Together {
+		pauses = append(pauses, s.Together[i].WorstGroups()...)
+	}
+	slices.SortStableFunc(pauses, func(g, h recovery.GroupResult) int {
+		return cmp.Compare(h.Commit.Duration.Length, g.Commit.Duration.Length)
+	})
+
+	waited := len(lanes) // the waits of a measured group say more than its commits
+	for _, g := range pauses {
+		took, i := g.Commit.Duration.Length, slices.IndexFunc(lanes, func(l lane) bool { return l.name == g.Name })
+		if took == 0 || i >= 0 && i < waited {
+			continue
+		}
+		if i < 0 {
+			i, lanes = len(lanes), append(lanes, lane{name: g.Name, usual: works, result: timed(themes.Text, "no commit", took)})
+		}
+		lanes[i].add(g.From.Sub(s.Begin), g.From.Sub(s.Begin)+took, waiting)
+	}
+	return lanes
+}
+
 // clientLane draws all waits of a client. w is its worst.
 func (s *Story) clientLane(w waits.Wait, now time.Duration) lane {
-	l := lane{name: cmp.Or(w.Client, "a client"), usual: works, key: waiting}
-	if w.Open {
-		l.key = stopped
-		from := w.From.Sub(s.Begin)
-		l.add(from, now, stopped)
-		l.result = append(timed(themes.Bad, "unable to "+w.Does+" for", w.Took()), plain(themes.Bad, "cannot "+w.Does)...)
-		if unread := recovery.UnreadPartitions(s.All, w); unread > 0 && s.Group == w.Client {
-			l.causes = []string{s.Fault.Subject + "'s " + human.Plural(unread, "partition")}
-		}
-	} else {
-		l.result = append(timed(themes.Text, "waited to "+w.Does+" for", w.Took()), timed(themes.Text, "waited", w.Took())...)
-		l.causes = describeCauses(w)
-	}
-	if w.Unfinished && !w.Open { // the proxy has lost sight of the client
+	l := lane{name: cmp.Or(w.Client, "a client"), usual: works, result: timed(themes.Text, "waited", w.Took())}
+	switch {
+	case w.Open:
+		l.add(w.From.Sub(s.Begin), now, stopped)
+		l.result = append(timed(themes.Bad, "cannot "+w.Does+" for", w.Took()), plain(themes.Bad, "cannot "+w.Does)...)
+	case w.Unfinished: // the proxy has lost sight of the client
 		l.result = append(timed(themes.Text, "waited at least", w.Took()), timed(themes.Text, "at least", w.Took())...)
 	}
+
 	for _, other := range s.AllWaits {
 		if other.Client == w.Client && other.Does == w.Does && !other.Open {
 			l.add(other.From.Sub(s.Begin), other.End().Sub(s.Begin), waiting)
 		}
-	}
-	if len(l.parts) > 1 && !w.Open && !w.Unfinished && len(s.Together) > 1 { // it need not be that of the shown fault
-		l.result = append(timed(themes.Text, "longest wait", w.Took()), timed(themes.Text, "longest", w.Took())...)
 	}
 	if exit, hasExited := s.Exits[w.Client]; hasExited {
 		l.add(exit.Sub(s.Begin), forever, nothing)
@@ -43,74 +72,15 @@ func (s *Story) clientLane(w waits.Wait, now time.Duration) lane {
 	return l
 }
 
-// clientLanes returns at most n lanes for the clients that had to wait. The last one folds those with the shortest waits.
-func (s *Story) clientLanes(n int, now time.Duration) (all []lane) {
-	own := s.Waits
-	var rest []waits.Wait
-	if len(own) > n && n > 0 {
-		worst := slices.SortedStableFunc(slices.Values(own), recovery.WorseFirst)
-		own, rest = worst[:n-1], worst[n-1:]
+// foldClients returns at most n lanes. The last one has the waits of all others, and the result of their worst.
+func foldClients(all []lane, n int) []lane {
+	if len(all) <= n || n == 0 {
+		return all[:min(len(all), n)]
 	}
-	for _, w := range own[:min(len(own), n)] {
-		all = append(all, s.clientLane(w, now))
-	}
-	if len(rest) > 0 {
-		all = append(all, s.foldClients(rest, now))
-	}
-	return all
-}
 
-// foldClients returns one lane for several waits, the worst first.
-func (s *Story) foldClients(all []waits.Wait, now time.Duration) lane {
-	l := lane{usual: works, key: waiting, result: timed(themes.Text, "longest wait", all[0].Took())}
-	l.result = append(l.result, timed(themes.Text, "longest", all[0].Took())...)
-	clients := map[string]bool{}
-	blocked := map[string]bool{}
-	verb := all[0].Does
-	for _, w := range all {
-		clients[w.Client] = true
-		l.parts = append(l.parts, slices.DeleteFunc(s.clientLane(w, now).parts, func(p lanePart) bool { return p.look == nothing })...)
-		if w.Open {
-			blocked[w.Client] = true
-		}
-		if w.Open && w.Does != verb {
-			verb = "work"
-		}
+	rest := lane{name: human.Plural(len(all)-n+1, "client"), usual: works, result: all[n-1].result}
+	for _, l := range all[n-1:] {
+		rest.parts = append(rest.parts, slices.DeleteFunc(l.parts, func(p lanePart) bool { return p.look == nothing })...)
 	}
-	noun := map[string]string{waits.Write: "writer", waits.Read: "reader"}[all[0].Does]
-	if noun == "" || slices.ContainsFunc(all, func(w waits.Wait) bool { return w.Does != all[0].Does }) {
-		noun = "client"
-	}
-	l.name = all[0].Client
-	if len(clients) > 1 {
-		l.name = human.Plural(len(clients), noun)
-	}
-	if n := len(blocked); n > 0 {
-		l.key = stopped
-		l.result = plain(themes.Bad, human.Plural(n, "client")+" cannot "+verb)
-		l.result = append(l.result, plain(themes.Bad, human.Plural(n, "client")+" blocked")...)
-	}
-	return l
-}
-
-// describeCauses divides a wait between its main cause in the cluster and the client's own delay.
-func describeCauses(w waits.Wait) []string {
-	var own time.Duration
-	var main waits.Part
-	for _, part := range w.Parts {
-		switch {
-		case part.Cause == waits.MetadataAge, part.Cause == waits.RetryBackoff:
-			own += part.Took()
-		case part.Seconds > main.Seconds:
-			main = part
-		}
-	}
-	var causes []string
-	if main.Seconds > 0 || own == 0 {
-		causes = append(causes, cmp.Or(main.Cause.Words(), "cause unknown"))
-	}
-	if own > 0 {
-		causes = append(causes, "client paused "+human.Seconds(own))
-	}
-	return causes
+	return append(all[:n-1], rest)
 }

@@ -65,16 +65,6 @@ func (l *Late) brokersLane(begin time.Time) lane {
 	return row
 }
 
-// withUnknownPast marks the time in which a state may have held already.
-func (l *Late) withUnknownPast(states []lane, begin time.Time) []lane {
-	for i := range states {
-		if s := &states[i]; len(s.columns) > 0 && !l.hasObserved(begin.Add(s.columns[0].from)) {
-			s.unseen = period{-forever, s.columns[0].from}
-		}
-	}
-	return states
-}
-
 // trafficLanes has the writes from the logs, and those that the console has counted since. A sample of the partitions stands alone,
 // because the step to all of them would look like a change.
 func (l *Late) trafficLanes(counted []traffic.Sample, begin, now time.Time) []lane {
@@ -102,7 +92,7 @@ func (l *Late) trafficLanes(counted []traffic.Sample, begin, now time.Time) []la
 }
 
 func inferredWrites(f *admin.Failure, begin time.Time) lane {
-	row := lane{name: "written", role: themes.Accent, isRate: true}
+	row := lane{name: "writes"}
 	step := f.Writes[1].At.Sub(f.Writes[0].At)
 	for _, point := range f.Writes {
 		from := point.At.Sub(begin)

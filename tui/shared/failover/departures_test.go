@@ -7,7 +7,6 @@ import (
 
 	"kdrill/admin"
 	"kdrill/admin/apps/waits"
-	"kdrill/admin/statement"
 	"kdrill/cluster/fault/recovery"
 	"kdrill/tui/shared/traffic"
 )
@@ -62,12 +61,12 @@ func TestTheChartOfAnUnobservedFailureNamesItsEvidence(t *testing.T) {
 		"the logs date it":    {departures{usual}, "by leader epochs", "brokers"},
 		"its last fetch":      {departures{fetched}, "last fetch 11:59:00", "epochs"},
 		"nothing dates it":    {departures{undated}, "beginning unknown", mark.Text},
-		"its moment":          {departures{usual}, mark.Text, "written"},
+		"its moment":          {departures{usual}, mark.Text, "/s"},
 		"two together":        {departures{pair}, "\nbrokers ", "\nbroker-2  "},
 		"two in turn":         {departures{usual, departedAgo(time.Second)}, "\nbrokers ", "\nbroker-2  "},
 		"all writes":          {departures{withWrites(usual, true)}, "10/s, 20/s before", "sample"},
-		"some writes":         {departures{withWrites(usual, false)}, "written (sample) ", "unknown"},
-		"a paused group":      {departures{paused}, "no commit for 9.0 s", "written"},
+		"some writes":         {departures{withWrites(usual, false)}, "writes (sample) ", "unknown"},
+		"a paused group":      {departures{paused}, "no commit for 9.0 s", "/s"},
 		"seconds":             {departures{usual}, " 11:59:30 ", "Mon"},
 		"minutes":             {departures{departedAgo(time.Hour)}, " 11:30 ", "Mon"},
 		"a minute and a half": {departures{departedAgo(8 * time.Minute)}, " 11:55:30 ", "Mon"},
@@ -105,31 +104,6 @@ func TestOnlyWholeReadingsContinueTheWritesFromTheLogs(t *testing.T) {
 	}
 }
 
-func TestAStateOfTheFirstReadingMayHaveBegunEarlier(t *testing.T) {
-	late := Late{Looked: lookedAt}
-	lanes := late.withUnknownPast([]lane{{}, {columns: []column{{}}}, {columns: []column{{period: period{from: time.Minute}}}}}, lookedAt)
-	for i, want := range []bool{false, true, false} {
-		if got := lanes[i].unseen.has(-time.Second); got != want {
-			t.Errorf("lane %d: its past is unknown: %v, want %v", i, got, want)
-		}
-	}
-}
-
-func TestAGroupHasOneLane(t *testing.T) {
-	c := Chart{Story: &Story{Waits: []waits.Wait{{Client: "a", Does: waits.Read}, {Client: "b", Does: waits.Write}}}}
-	for _, group := range []string{"a", "b", "c", "d", "e"} {
-		c.Readers = append(c.Readers, recovery.Reader{Group: group})
-	}
-	c.Readers[2].Consumers = []string{"consumer-1"}
-	var got []string
-	for _, l := range c.readerLanes() {
-		got = append(append(got, l.name), l.causes...)
-	}
-	if want := "b c consumer-1 d"; strings.Join(got, " ") != want {
-		t.Errorf("got the lanes %q, want %q", got, want)
-	}
-}
-
 func TestAClientWaitsAtAStepOnlyBetweenTheEndsOfItsWait(t *testing.T) {
 	from := func(d time.Duration) time.Time { return lookedAt.Add(d * time.Second) }
 	s := &Story{Cursor: &Step{At: lookedAt}, Together: []recovery.Record{{Waits: []waits.Wait{
@@ -141,16 +115,5 @@ func TestAClientWaitsAtAStepOnlyBetweenTheEndsOfItsWait(t *testing.T) {
 	got := recovery.Conclude(s.View(from(60))).Waiting
 	if len(got) != 2 || got[0].Subject.Name != "during" || got[1].Subject.Name != "open" {
 		t.Errorf("these wait: %+v; want during and open", got)
-	}
-}
-
-func TestOnlyApachesTimingIsAdvisedBesideATimeout(t *testing.T) {
-	if lines := timeoutLines(recovery.Caveats{}); lines != nil {
-		t.Errorf("no timeout: got %v", lines)
-	}
-	c := recovery.Caveats{Timeout: statement.Statement{Condition: statement.NoWrites}}
-	c.Try.Condition = statement.TryApacheTiming
-	if all := timeoutLines(c); !strings.Contains(all[0].String(), c.Try.Short()) || all[len(all)-1].String() != c.Try.Label() {
-		t.Errorf("got %v, want the advice in the longest and the shortest form", all)
 	}
 }

@@ -4,9 +4,8 @@ import (
 	"time"
 
 	"kdrill/admin"
-	"kdrill/cluster/drill/play"
-	"kdrill/cluster/drill/report"
 	"kdrill/cluster/fault/recovery"
+	"kdrill/internal/document"
 	"kdrill/tui/widgets/ui"
 )
 
@@ -17,26 +16,25 @@ func ChartOf(told recovery.Story, events []admin.Event, until time.Time) *Chart 
 		return nil
 	}
 
-	c := new(NewChart(s, &States{}, new(recovery.Conclude(s.View(until))), until))
+	c := &Chart{Story: s, States: &States{}, Answers: recovery.Conclude(s.View(until)).Faults, Now: until}
 	c.States.Fill(told.Outages, s.Begin)
 	return c
 }
 
-// ReportChart is a [report.Chart]. It leaves out the answers, with which a report begins.
-func ReportChart(c play.Case, now time.Time) (lines [][]report.Cells) {
+// ReportChart draws the chart of a report. It leaves out the answers, with which a report begins.
+func ReportChart(story recovery.Story, events []admin.Event, until time.Time) (lines document.Chart) {
 	const maxLines = 24
-	_, until := c.Span(now)
-	chart := ChartOf(c.Faults(), c.Timeline, until)
+	chart := ChartOf(story, events, until)
 	if chart == nil {
 		return nil
 	}
 	chart.Answers = nil
-	for _, line := range chart.Lines(report.ChartWidth, maxLines) {
-		var cells []report.Cells
+	for _, line := range chart.Lines(document.ChartWidth, maxLines) {
+		var spans []document.Span
 		for _, span := range line {
-			cells = append(cells, report.Cells{Text: span.Text, Width: ui.Width(span.Text), Role: span.Role})
+			spans = append(spans, document.Span{Text: span.Text, Width: ui.Width(span.Text), Tone: document.Tone(span.Role.String())})
 		}
-		lines = append(lines, cells)
+		lines = append(lines, spans)
 	}
 	return lines
 }

@@ -5,34 +5,28 @@ import (
 	"strconv"
 	"time"
 
-	"kdrill/cluster"
 	"kdrill/cluster/fault/recovery"
 	"kdrill/internal/human"
 	"kdrill/themes"
 	"kdrill/tui/widgets/ui"
 )
 
-// lane is one row on the time axis. It has either parts or columns.
+// lane is one row on the time axis. Its parts cover its usual look, or else the columns of a rate.
 type lane struct {
 	name    string
-	ids     []string // of the rows that the cursor can reach in it
 	parts   []lanePart
-	usual   ui.Span // the look of the cells without a part
+	usual   ui.Span
 	columns []column
-	full    float64     // the value of a column that fills the lane
-	role    themes.Role // of the columns
-	red     []column    // the times in which they are red instead
-	result  []ui.Line   // the longest variant first
-	key     ui.Span     // the look of the parts that the result describes
-	mean    float64     // of a rate since the fault, negative if the latest one is unknown
-	hasDip  bool        // the latest rate is far below the usual one
-	causes  []string    // follow the result as far as there is room
+	full    float64   // the value of a column that fills the lane
+	result  []ui.Line // the longest variant first
+	hasDip  bool      // the latest rate is far below the usual one
 
-	inferred period // its columns come from Kafka's logs
-	unseen   period // nothing is known about its columns, unless one reaches into the cell
+	inferred  period        // its columns come from Kafka's logs
+	aftermath time.Duration // the axis also shows this time after each part
+	extraRows int           // for taller columns
 
-	isScenery bool // it does not decide which times the axis shows
-	isRate    bool // a cell has the mean of its columns, and not their peak
+	isOfNodes  bool // it has the marks of the faults, and does not decide which times the axis shows
+	isSelected bool
 }
 
 // column is a height for a time.
@@ -60,6 +54,9 @@ var (
 	unknown  = ui.Span{Role: themes.Faint, Text: "?"}
 )
 
+// returnOfTraffic is the aftermath of an outage.
+const returnOfTraffic = 2 * time.Second
+
 // Times before and after every axis.
 const (
 	longAgo = -2 * time.Hour
@@ -80,7 +77,7 @@ func plain(role themes.Role, text string) []ui.Line { return []ui.Line{ui.Styled
 
 // nodesLane shows when any node was away, or was catching up.
 func (s *Story) nodesLane(now time.Duration) lane {
-	l := lane{name: "faults", usual: works, isScenery: true}
+	l := lane{name: "faults", usual: works, isOfNodes: true}
 	if len(s.Together) == 1 {
 		l.name = s.Fault.Subject
 	}
@@ -133,31 +130,14 @@ func letterOf(index int) string {
 	return strconv.Itoa(index + 1)
 }
 
-// legendsOf explains the strokes of [Story.nodesLane], the longest variant first.
-func (s *Story) legendsOf(rows []ui.Lane) []ui.Line {
-	away := ui.Line{down, down, down}.Dim(" down")
-	if slices.ContainsFunc(s.Together, func(a recovery.Record) bool { return !isDownAfter(&a) }) {
-		away = ui.Line{down, down, down}.Dim(" during a fault")
-	}
-	return []ui.Line{ui.Legend(rows, away, ui.Line{catching}.Dim(" catch-up")), ui.Legend(rows, away)}
-}
-
-func isDownAfter(a *recovery.Record) bool {
-	verb := cluster.Verb(a.Fault.New)
-	return verb == cluster.Kill || verb == cluster.Stop || verb == cluster.Restart
-}
-
-// unseenLanes has a lane for the beginning of a fault that nothing has observed, so that no empty row claims that all worked.
-func (s *Story) unseenLanes(observedFrom time.Time) []lane {
+// addUnseen marks the beginning of a fault that nothing has observed, so that the lane does not claim that all worked.
+func (s *Story) addUnseen(l *lane, observedFrom time.Time) {
 	const moment = time.Second
 	unseen := observedFrom.Sub(s.Begin)
 	mayHideOutage := func(a recovery.Record) bool {
 		return a.Answer.HasOutage() || a.Answer.IsPartial || a.Answer.Unknown > 0
 	}
-	if !s.Late && (unseen < moment || !slices.ContainsFunc(s.Together, mayHideOutage)) { // the supervisor has seen a calm fault whole
-		return nil
+	if s.Late || unseen >= moment && slices.ContainsFunc(s.Together, mayHideOutage) { // the supervisor has seen a calm fault whole
+		l.add(longAgo, max(unseen, 0), unknown)
 	}
-	l := lane{name: "outage unknown", usual: nothing, isScenery: true}
-	l.add(longAgo, max(unseen, 0), unknown)
-	return []lane{l}
 }

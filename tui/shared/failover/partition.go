@@ -22,12 +22,12 @@ type Axis struct {
 // AxisOf returns an axis for the faults and for the outages of a partition.
 func (s *Story) AxisOf(at admin.TopicPartition, now time.Time, width int) Axis {
 	a := Axis{begin: s.Begin, outages: s.Outages.Since(s.Begin).Of(at)}
-	a.stills = standstills(a.outages.In(stoppedKind.conditions...).Steps(), 1, s.Begin)
+	a.stills = standstills(stoppedSteps(a.outages), 1, s.Begin)
 
 	length := max(now.Sub(s.Begin), 1)
-	var failing lane
+	failing := lane{aftermath: returnOfTraffic}
 	for _, still := range a.stills {
-		failing.columns = append(failing.columns, column{period{still.from, min(still.to, length)}, 1})
+		failing.add(still.from, min(still.to, length), waiting)
 	}
 	a.axis = newAxis(s, []lane{failing}, length, max(width, minAxis))
 	return a

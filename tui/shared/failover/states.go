@@ -7,67 +7,40 @@ import (
 
 	"kdrill/admin"
 	"kdrill/admin/outage"
-	"kdrill/admin/statement"
 	"kdrill/internal/human"
 	"kdrill/themes"
 	"kdrill/tui/widgets/ui"
 )
 
-// stateKind is a row that the time axis can have.
-type stateKind struct {
-	name       string
-	role       themes.Role
-	conditions []admin.Condition
-	isFolded   bool // into "no writes", in a small pane
-}
-
-var (
-	// stateKinds has the worst state first.
-	stateKinds = []stateKind{
-		kindOf(true, admin.Leaderless),
-		kindOf(false, admin.StaleLeader),
-		kindOf(true, admin.TooFewInSync),
-		kindOf(true, admin.AwaitsElection, admin.UnawareLeader),
-		kindOf(true, admin.AwaitsFollower),
-		kindOf(false, admin.ConditionUnknown),
-	}
-	stoppedKind       = stateKind{statement.NoWrites.Label(), themes.Warn, slices.Concat(waitingConditions, refusingKind.conditions), true}
-	waitingConditions = []admin.Condition{admin.AwaitsElection, admin.UnawareLeader, admin.AwaitsFollower}
-	refusingKind      = stateKind{conditions: []admin.Condition{admin.Leaderless, admin.TooFewInSync}}
-)
-
-// kindOf returns a row that has the label and the colour of its first condition.
-func kindOf(isFolded bool, conditions ...admin.Condition) stateKind {
-	return stateKind{conditions[0].Label(), Role(statement.SeverityOf(conditions[0]), themes.Dim), conditions, isFolded}
-}
-
-// id returns the argument of the screen that lists the partitions in this state.
-func (k stateKind) id() string {
-	var all []string
-	for _, c := range k.conditions {
-		all = append(all, string(c))
-	}
-	return strings.Join(all, ",")
-}
-
-// state has the number of partitions in one row over time.
+// state is one look of the lane of the writes, with the number of its partitions over time.
 type state struct {
-	stateKind
-	steps []outage.Step
+	label      string
+	look       ui.Span
+	conditions []admin.Condition
+	steps      []outage.Step
 }
 
-// States has the rows of the time axis, without internal topics. A dead rack has many partitions, so they are summed up only after a
-// change. The zero value has no rows.
+// allStates has the worst state first. The steps of an ordinary failover are one.
+var allStates = []state{
+	{label: admin.Leaderless.Label(), look: noLeader, conditions: []admin.Condition{admin.Leaderless}},
+	{label: admin.TooFewInSync.Label(), look: noLeader, conditions: []admin.Condition{admin.TooFewInSync}},
+	{label: admin.StaleLeader.Label(), look: ui.Span{Role: themes.Bad, Text: "?"}, conditions: []admin.Condition{admin.StaleLeader}},
+	{label: "stopped", look: waiting, conditions: []admin.Condition{admin.AwaitsElection, admin.UnawareLeader, admin.AwaitsFollower}},
+	{label: admin.ConditionUnknown.Label(), look: unknown, conditions: []admin.Condition{admin.ConditionUnknown}},
+}
+
+// States has the states of the partitions over time, without internal topics. A dead rack has many partitions, so they are summed up only
+// after a change. The zero value has none.
 type States struct {
-	rows              []state
-	stopped, refusing state
-	isHiddenByCut     bool
+	seen          []state
+	stopped       []outage.Step // the partitions that take no writes
+	isHiddenByCut bool
 
 	begin   time.Time
 	outages outage.History
 }
 
-// Fill sets the rows for the outages since a time.
+// Fill sets the states for the outages since a time.
 func (s *States) Fill(outages outage.History, begin time.Time) {
 	if outages.HasSameSpans(s.outages) && begin.Equal(s.begin) {
 		return
@@ -76,88 +49,85 @@ func (s *States) Fill(outages outage.History, begin time.Time) {
 	if begin.IsZero() {
 		return
 	}
+
 	shown := outages.Since(begin).Notable().WithoutHandovers().OfUsers()
-	stateOf := func(kind stateKind) state { return state{kind, shown.In(kind.conditions...).Steps()} }
-	for _, kind := range stateKinds {
-		if row := stateOf(kind); len(row.steps) > 0 {
-			s.rows = append(s.rows, row)
+	for _, one := range allStates {
+		if one.steps = shown.In(one.conditions...).Steps(); len(one.steps) > 0 {
+			s.seen = append(s.seen, one)
 		}
 	}
 	s.isHiddenByCut = slices.ContainsFunc(shown.Spans, func(span outage.Span) bool { return span.IsOfCut })
-	s.stopped = stateOf(stoppedKind)
-	s.refusing = stateOf(refusingKind)
+	s.stopped = stoppedSteps(shown)
+}
+
+// stoppedSteps leaves out a cut-off leader, which may accept writes.
+func stoppedSteps(h outage.History) []outage.Step {
+	return h.Where(func(s *outage.Span) bool { return s.Condition.Fails() && s.Condition != admin.StaleLeader }).Steps()
 }
 
 // Begin returns the beginning of the axis, or zero if there is nothing to show.
 func (s *States) Begin() time.Time { return s.begin }
 
-// Open returns the ids of the rows whose partitions fail now.
-func (s *States) Open() (ids []string) {
-	for _, row := range s.rows {
-		if row.steps[len(row.steps)-1].Partitions > 0 {
-			ids = append(ids, row.id())
+// OpenID returns the argument of the screen that lists the partitions which fail now, or "".
+func (s *States) OpenID() string {
+	var all []string
+	for _, one := range s.seen {
+		for i := 0; one.steps[len(one.steps)-1].Partitions > 0 && i < len(one.conditions); i++ {
+			all = append(all, string(one.conditions[i]))
 		}
 	}
-	return ids
+	return strings.Join(all, ",")
 }
 
-// lanes returns a lane for each row, or a folded one for most. A state that is unknown gets none in its first moment,
-// unless a cut has caused it.
-func (s *States) lanes(now, shown time.Time, isFolded bool) (all []lane) {
-	var folded []string
-	for _, row := range s.rows {
-		switch isBrief := !row.conditions[0].Fails() && now.Sub(row.steps[0].At) < outage.NotablyUnknown; {
-		case isBrief && !s.isHiddenByCut:
-		case isFolded && row.isFolded:
-			folded = append(folded, row.id())
-		default:
-			all = append(all, s.lane(row, now, shown))
+// addTo draws the states into a lane. Its result counts the partitions at the shown time, or else names the worst state so far. A state
+// that is unknown is left out in its first moment, unless a cut has caused it.
+func (s *States) addTo(l *lane, now time.Duration, shown time.Time) {
+	var past []state
+	for _, one := range s.seen {
+		if one.look == unknown && now-one.steps[0].At.Sub(s.begin) < outage.NotablyUnknown && !s.isHiddenByCut {
+			continue
+		}
+		for _, p := range standstills(one.steps, 1, s.begin) {
+			l.add(max(p.from, 0), min(p.to, max(now, p.from+1)), one.look)
+		}
+		if !one.steps[0].At.After(shown) {
+			past = append(past, one)
 		}
 	}
-	if len(folded) == 0 {
-		return all
-	}
-	l := s.lane(s.stopped, now, shown)
-	l.ids = folded
-	l.red = s.lane(s.refusing, now, shown).columns
-	if steps := s.refusing.steps; len(steps) > 0 && steps[len(steps)-1].Partitions > 0 && !shown.Before(steps[len(steps)-1].At) {
-		for i, text := range l.result {
-			l.result[i] = ui.Styled(themes.Bad, text.String())
-		}
-	}
-	return append([]lane{l}, all...)
-}
 
-// lane ends with the partitions that are in the state at the shown time, or else with the most that were.
-func (s *States) lane(row state, now, shown time.Time) lane {
-	l := lane{name: row.name, ids: []string{row.id()}, role: row.role}
-	peak, present := 0, 0
-	for i, step := range row.steps {
-		to := max(now.Sub(s.begin), step.At.Sub(s.begin)+1)
-		if i+1 < len(row.steps) {
-			to = row.steps[i+1].At.Sub(s.begin)
-		}
-		if step.Partitions > 0 {
-			l.columns = append(l.columns, column{period{max(step.At.Sub(s.begin), 0), to}, float64(step.Partitions)})
-		}
-		if !step.At.After(shown) {
-			present = step.Partitions
-			peak = max(peak, present)
-		}
-	}
+	present := slices.DeleteFunc(slices.Clone(past), func(one state) bool { return partitionsAt(one.steps, shown) == 0 })
 	switch {
-	case present > 0 && !shown.Equal(now): // an earlier step
-		l.result = counted(row.role, present, "")
-	case present > 0:
-		l.result = counted(row.role, present, " now")
-	case peak > 0:
-		l.result = plain(themes.Dim, "peak "+human.Counted(peak, "partition"))
-		l.result = append(l.result, plain(themes.Dim, "peak "+human.Count(int64(peak)))...)
+	case len(present) > 0:
+		l.result = s.count(present, shown)
+	case len(past) > 0:
+		l.result = []ui.Line{ui.Line{past[0].look}.Dim(" " + past[0].label)}
 	}
-	return l
 }
 
-// counted returns a number of partitions with a word after it, the longest variant first.
-func counted(role themes.Role, partitions int, when string) []ui.Line {
-	return append(plain(role, human.Counted(partitions, "partition")+when), plain(role, human.Count(int64(partitions))+when)...)
+// count returns the numbers of partitions in some states, the longest variant first. The shorter ones sum up those that take no writes.
+func (s *States) count(present []state, at time.Time) (all []ui.Line) {
+	var each, summed []string
+	if stopped := partitionsAt(s.stopped, at); stopped > 0 {
+		summed = append(summed, human.Count(int64(stopped))+" stopped")
+	}
+	for _, one := range present {
+		text := human.Count(int64(partitionsAt(one.steps, at))) + " " + one.label
+		if each = append(each, text); one.look.Text == unknown.Text {
+			summed = append(summed, text)
+		}
+	}
+
+	look := present[0].look
+	for _, texts := range [][]string{each, summed, summed[:min(len(summed), 1)]} {
+		all = append(all, ui.Line{look}.Add(look.Role, " "+strings.Join(texts, ", ")))
+	}
+	return all
+}
+
+func partitionsAt(steps []outage.Step, at time.Time) int {
+	until, _ := slices.BinarySearchFunc(steps, at.Add(1), func(s outage.Step, at time.Time) int { return s.At.Compare(at) })
+	if until == 0 {
+		return 0
+	}
+	return steps[until-1].Partitions
 }

@@ -65,7 +65,3 @@ func (s *Story) View(now time.Time) recovery.View {
 func (s *Story) Happened(sinceFault time.Duration) bool {
 	return sinceFault > 0 && (s.Cursor == nil || !s.Fault.At.Add(sinceFault).After(s.Cursor.At))
 }
-
-func changesLeader(e admin.Event) bool {
-	return e.Kind == admin.KindLeader || e.Kind == admin.KindOffline
-}

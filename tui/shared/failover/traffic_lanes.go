@@ -1,11 +1,9 @@
 package failover
 
 import (
-	"cmp"
 	"slices"
 	"time"
 
-	"kdrill/admin"
 	"kdrill/admin/outage"
 	"kdrill/internal/human"
 	"kdrill/themes"
@@ -70,7 +68,7 @@ func columnsOf(s traffic.Sample, begin time.Time, stills []period) (all []column
 func trafficLanes(all []traffic.Sample, stills []period, begin, shown time.Time, outages ...period) []lane {
 	byEnd := func(s traffic.Sample, at time.Time) int { return s.At.Compare(at) }
 	first, _ := slices.BinarySearchFunc(all, begin.Add(-beforeFault), byEnd)
-	l := lane{name: "written", role: themes.Accent, isScenery: true, isRate: true}
+	l := lane{}
 	for _, s := range all[first:] {
 		l.columns = append(l.columns, columnsOf(s, begin, stills)...)
 		l.full = max(l.full, s.PerSecond)
@@ -79,7 +77,6 @@ func trafficLanes(all []traffic.Sample, stills []period, begin, shown time.Time,
 		return nil
 	}
 
-	l.mean = traffic.Mean(all, begin, shown)
 	was := usualRate(all, begin)
 	if was > 0 { // the backlog of the clients arrives in a burst, which would flatten the dip
 		l.full = was * 3 / 2
@@ -90,7 +87,6 @@ func trafficLanes(all []traffic.Sample, stills []period, begin, shown time.Time,
 	read, _ := slices.BinarySearchFunc(all, shown.Add(1), byEnd)
 	switch is := rateAt(all[:read], stills, begin, shown); {
 	case is < 0:
-		l.mean = traffic.Unknown
 		l.result = plain(themes.Dim, "unknown")
 	case is > 0 && isUnreadStill(stills, all[read-1].At.Sub(begin), shown.Sub(begin)):
 		if was > 0 { // the last reading may include a part of the standstill
@@ -181,36 +177,4 @@ func rateAt(read []traffic.Sample, stills []period, begin, shown time.Time) floa
 		}
 	}
 	return traffic.Mean(read, last.At.Add(-max(window, time.Second)), last.At)
-}
-
-// lagLanes has a lane for the lag of a group, unless it is unknown. Each value lasts until the next one.
-func lagLanes(all []admin.LagPoint, begin, shown, now time.Time) []lane {
-	l := lane{name: "lag", role: themes.Warn, isScenery: true}
-	present, peak := int64(-1), int64(0)
-	for i, point := range all {
-		end := now
-		if i+1 < len(all) {
-			end = all[i+1].At
-		}
-		if point.Lag >= 0 && end.After(begin.Add(-beforeFault)) {
-			l.columns = append(l.columns, column{period{point.At.Sub(begin), end.Sub(begin)}, float64(point.Lag)})
-		}
-		if point.At.After(shown) {
-			continue
-		}
-		present = point.Lag
-		if point.At.After(begin) {
-			peak = max(peak, present)
-		}
-	}
-	if len(l.columns) == 0 {
-		return nil
-	}
-
-	l.result = plain(themes.Text, human.Count(present))
-	if present >= 0 && peak > present {
-		l.result = append([]ui.Line{ui.Plain(human.Count(present)).Dim(", peak " + human.Count(peak))}, l.result...)
-	}
-	l.full = cmp.Or(float64(peak), 1)
-	return []lane{l}
 }

@@ -67,8 +67,11 @@ func checkWrittenLane(t *testing.T, c *Chart, mustShowZero bool) {
 	t.Helper()
 	const tolerance = 500 * time.Millisecond
 	length := c.Story.Answer.Worst.Longest
-	a := newAxis(c.Story, c.stateLanes(false), c.Now.Sub(c.Story.Begin), 100)
-	cells := a.draw(c.trafficLanes()[0], 1)[0]
+	now := c.Now.Sub(c.Story.Begin)
+	writes := c.writesLane(now)
+	a := newAxis(c.Story, []lane{writes}, now, 100)
+	writes.parts = nil // a topic's screen shows the records that they cover
+	cells := a.draw(writes, 1)[0]
 
 	for x, cell := range a.cells {
 		isWithin := cell.from >= tolerance && cell.to <= length-tolerance

@@ -39,9 +39,6 @@ func (d *Detail) caseChart(title string, c play.Case, hasAnswers bool) {
 		return
 	}
 	chart.Traffic = d.Traffic
-	if n, _ := d.Node(chart.Story.Fault.Subject); n.Group != "" {
-		chart.Lags = d.Lags[n.Group]
-	}
 	if !hasAnswers {
 		chart.Answers = nil
 	}
@@ -55,7 +52,7 @@ func (d *Detail) caseChart(title string, c play.Case, hasAnswers bool) {
 
 // Course adds panes with the reasons for the long waits of a case, and with its events.
 func (d *Detail) Course(c play.Case) {
-	if groups := report.LongWaits(c); len(groups) > 0 {
+	if groups := report.ShownWaits(c); len(groups) > 0 {
 		title := "Why writes were blocked"
 		if slices.ContainsFunc(groups, func(g waits.Group) bool { return !g.Cluster }) {
 			title = "Why clients waited"

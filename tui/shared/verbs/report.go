@@ -1,41 +1,38 @@
 package verbs
 
 import (
-	"bytes"
-	"slices"
-	"strings"
-
-	"kdrill/cluster/drill/play"
 	"kdrill/cluster/drill/report"
-	"kdrill/internal/human"
 	"kdrill/themes"
 	"kdrill/tui/shared/failover"
 	"kdrill/tui/widgets/ui"
 )
 
-// SaveReportKey saves the report of a fault as a page.
-func SaveReportKey(run func() play.Run) ui.Key {
+// Result is a fault, an incident or a drill in its two larger sizes.
+type Result interface {
+	Paragraph() string
+	Report(chart report.Chart, hasDetails bool) report.Report
+}
+
+// SaveReportKey saves the report of a result as a page.
+func SaveReportKey(result func() Result) ui.Key {
 	return ui.Key{Keys: "w", Does: "save a report with charts to a file", Hint: "save report", Act: func() []ui.Request {
-		var page bytes.Buffer
-		r := run()
-		if err := report.HTML(&page, r, failover.ReportChart); err != nil {
-			return []ui.Request{ui.Toast{Text: err.Error(), Role: themes.Bad}}
-		}
-		return []ui.Request{ui.Save{Name: "fault-" + r.ID + ".html", Text: page.String()}}
+		r := result().Report(failover.ReportChart, false)
+		return []ui.Request{ui.Save{Name: "fault-" + r.Run.ID + ".html", Text: r.Document.HTML()}}
 	}}
 }
 
-// ReportText returns the text of "kdrill faults --report" for the clipboard, which takes only the beginning of a long list.
-func ReportText(r play.Run) string {
-	const maxLines = 12
-	r.Sections = slices.Clone(r.Sections)
-	for i, s := range r.Sections {
-		if more := len(s.Lines) - maxLines; more > 1 {
-			r.Sections[i].Lines = append(s.Lines[:maxLines:maxLines], human.Count(int64(more))+" more are in the saved report")
+// ShowReport opens the report of a result, in which c copies its paragraph.
+func ShowReport(result Result) []ui.Request {
+	d := result.Report(nil, false).Document
+	pager := &ui.Pager{Title: ui.Clean(d.Title), Copy: result.Paragraph(), Lines: func(width int) (lines []ui.Line) {
+		for _, line := range d.Lines(width) {
+			role := themes.Text
+			if line.IsHeading {
+				role = themes.Strong
+			}
+			lines = append(lines, ui.Styled(role, ui.Cut(line.Text, width, true)))
 		}
-	}
-
-	var text strings.Builder
-	_ = report.Text(&text, r) // a builder takes every write
-	return text.String()
+		return lines
+	}}
+	return []ui.Request{ui.Ask{Overlay: pager}}
 }

@@ -20,8 +20,11 @@ func (t *Table) SortBy(column int, down bool) {
 	t.arrange()
 }
 
-// With adds the table's keys to those of its screen.
+// With adds the table's keys to those of its screen, whose own w stays.
 func (t *Table) With(keys []Key) []Key {
+	if !slices.ContainsFunc(keys, func(k Key) bool { return k.Has("w") }) {
+		keys = append(keys, t.SaveKey())
+	}
 	keys = t.appendKeys(keys)
 	if t.Marks {
 		keys = append(keys, Key{Keys: "space", Does: "mark or unmark the row", Task: Navigating, Act: func() []Request { t.mark(); return nil }})

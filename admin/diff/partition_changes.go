@@ -1,4 +1,4 @@
-package failover
+package diff
 
 import (
 	"cmp"
@@ -69,4 +69,8 @@ func appendWave(all []Change, wave map[string]*Change) []Change {
 			cmp.Compare(a.Partition.Partition, b.Partition.Partition))
 	})
 	return all
+}
+
+func changesLeader(e admin.Event) bool {
+	return e.Kind == admin.KindLeader || e.Kind == admin.KindOffline
 }

@@ -1,0 +1,88 @@
+package history
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"kdrill/admin"
+	"kdrill/admin/diff"
+	"kdrill/admin/phrases"
+	"kdrill/internal/document"
+	"kdrill/internal/human"
+	"kdrill/internal/tabular"
+)
+
+// milestone is an event, or several of one kind at about one time.
+type milestone struct {
+	at     time.Time
+	text   string
+	kind   admin.Kind
+	others int
+}
+
+// course returns the events, with the changes of leaders and ISRs folded as on the Overview.
+func (i *Incident) course() *document.Table {
+	t := document.NewTable(tabular.Figure.Titled("time"), tabular.Text.Titled("event"))
+	if i.story.IsZero() {
+		return t
+	}
+
+	all := foldEvents(i.events)
+	waves := new(diff.Waves).Of(i.events, i.snapshot)
+	slices.SortStableFunc(waves, func(a, b diff.Wave) int { return int(a.Kind - b.Kind) })
+	for _, w := range waves {
+		all = append(all, milestone{at: w.At, text: w.Lead + human.Count(int64(w.Partitions)) + " " + w.Text})
+	}
+	slices.SortStableFunc(all, func(a, b milestone) int { return a.at.Compare(b.at) })
+
+	for _, m := range all {
+		if m.others > 0 {
+			m.text += " (and " + human.More(m.others, "") + ")"
+		}
+		t.Add(fmt.Sprintf("%+.1f s", m.at.Sub(i.story.Begin()).Seconds()), m.text)
+	}
+	return t
+}
+
+// Other parts of a report have these events: the waves, the impact and the state.
+var toldElsewhere = []admin.Kind{
+	admin.KindLeader, admin.KindOffline, admin.KindISR, admin.KindWriteStall, admin.KindReadStall, admin.KindCommit,
+	admin.KindRecovered, admin.KindFinding, admin.KindObserver, admin.KindExit, admin.KindPaused,
+}
+
+func foldEvents(events []admin.Event) (all []milestone) {
+	for _, e := range events {
+		if slices.Contains(toldElsewhere, e.Kind) || e.Internal() {
+			continue
+		}
+
+		text := describeEvent(e)
+		_, isOfPartition := admin.ParsePartition(e.Subject)
+		isMany := isOfPartition || e.Kind == admin.KindGroup || e.Kind == admin.KindQuorum
+		joins := func(m milestone) bool { return m.text == text || isMany && m.kind == e.Kind }
+		switch n := slices.IndexFunc(all, func(m milestone) bool { return e.At.Sub(m.at) < time.Second && joins(m) }); {
+		case n < 0:
+			all = append(all, milestone{at: e.At, text: text, kind: e.Kind})
+		case all[n].text != text:
+			all[n].others++
+		}
+	}
+	return all
+}
+
+func describeEvent(e admin.Event) string {
+	_, subject, change, note := phrases.EventColumns(e)
+	switch e.Kind {
+	case admin.KindFault:
+		return order(e)
+	case admin.KindStarted:
+		return subject + " started"
+	case admin.KindTruncated, admin.KindLost: // an event has only a part of the number in the answer
+		return subject + ": records are gone"
+	case admin.KindGroup:
+		return strings.TrimSuffix("group "+subject+": "+change+", "+note, ", ")
+	}
+	return subject + ": " + change
+}

@@ -1,0 +1,50 @@
+package cli
+
+import (
+	"fmt"
+	"io"
+	"strings"
+
+	"kdrill/internal/document"
+	"kdrill/internal/tabular"
+)
+
+// PrintRows prints a row for each value, or all values as a JSON array.
+func PrintRows[T any](w *Streams, values []T, cells func(T) []any, columns ...tabular.Column) error {
+	if w.Output == "json" {
+		return w.PrintJSON(append([]T{}, values...))
+	}
+	table := document.NewTable(columns...)
+	for _, v := range values {
+		table.Add(cells(v)...)
+	}
+	PrintTable(w.Out, table)
+	return nil
+}
+
+// PrintTable prints a table. A pipe gets all columns, and a terminal those that fit.
+func PrintTable(w io.Writer, table *document.Table) { PrintTableWithin(w, table, ColumnsOf(w)) }
+
+// PrintTableWithin prints a table within a width, unless that is 0. It names the columns that it leaves out.
+func PrintTableWithin(w io.Writer, table *document.Table, width int) {
+	var leftOut []string
+	if width > 0 {
+		table, leftOut = table.Within(width)
+	}
+
+	lines := table.Lines(width)
+	if len(leftOut) > 0 && IsTerminal(w) {
+		note := document.Paragraph{Text: "Not shown: " + strings.Join(leftOut, ", ") + ". For all columns, add | less -S"}
+		lines = append(lines, note.Lines(width)...)
+	}
+	for _, line := range lines {
+		fmt.Fprintln(w, line)
+	}
+}
+
+func OrDash(text string) string {
+	if text == "" {
+		return "-"
+	}
+	return text
+}
