@@ -57,7 +57,7 @@ type Snapshot struct {
 	Gap Gap `json:"-"`
 	// Looks are the ends of such times, and of those without a connection. Failures has the brokers that left during one.
 	Looks    Looks     `json:"-"`
-	Failures []Failure `json:"failures,omitempty"`
+	Failures []Absence `json:"failures,omitempty"`
 	// StoppedWriters has the time at which kdrill last stopped a writer of its own, by topic.
 	StoppedWriters map[string]time.Time `json:"-"`
 	// EndsRead names the topics whose ends an observer reads in each refresh.
@@ -230,6 +230,7 @@ type Topic struct {
 	MinISRByLeader map[int32]int `json:"-"`
 
 	AllowsUnclean bool `json:"-"` // unclean.leader.election.enable is known to be true
+	HasAppendTime bool `json:"-"` // message.timestamp.type is known to be LogAppendTime
 
 	Retention Retention `json:"-"` // only read for topics that groups read
 	Spread    Spread    `json:"-"`

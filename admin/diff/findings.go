@@ -17,7 +17,11 @@ func diffFindings(prev, next *admin.Judgement, add func(admin.Event)) {
 	after, isRecorded := recordedFindings(next)
 	for _, f := range after {
 		if isRecorded[f.Key()] && !wasRecorded[f.Key()] {
-			add(admin.Event{Kind: admin.KindFinding, Subject: f.Subject, New: string(f.Kind), Note: phrases.DatedSummary(f)})
+			note := phrases.DatedSummary(f)
+			if f.Kind == admin.Down { // its summary reads like an event, but the row comes half a minute later
+				note = "for " + phrases.Lasted(f.Beginning(), next.At) + " now; " + note
+			}
+			add(admin.Event{Kind: admin.KindFinding, Subject: f.Subject, New: string(f.Kind), Note: note})
 		}
 	}
 	for _, f := range before {

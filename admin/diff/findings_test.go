@@ -26,3 +26,14 @@ func TestTheTimelineMarksACountOfLeadersFromBeforeAFault(t *testing.T) {
 		}
 	}
 }
+
+func TestTheRowOfADeadBrokerSaysForHowLongItHasBeenDown(t *testing.T) {
+	began := time.Date(2027, 1, 4, 12, 0, 0, 0, time.UTC)
+	all := []admin.Finding{{Kind: admin.Down, Subject: "broker-2", Summary: "it has left the cluster", Since: began}}
+	prev, next := admin.Judgement{At: began, Findings: all}, admin.Judgement{At: began.Add(30 * time.Second), Findings: all}
+	var notes []string
+	diffFindings(&prev, &next, func(e admin.Event) { notes = append(notes, e.Note) })
+	if want := []string{"for 30s now; it has left the cluster"}; !slices.Equal(notes, want) {
+		t.Errorf("got %q, want %q", notes, want)
+	}
+}

@@ -24,7 +24,7 @@ type Interest struct {
 
 	Past string // the recent writes of one topic, into Snapshot.TopicPasts; only observers with findings use it
 
-	FailureDetails bool // observe.Examine also reads the writes and the groups around each of Snapshot.Failures
+	FailureDetails bool // observe.Examine also reads the pauses of groups around each of Snapshot.Failures
 
 	BrokerMinISR bool // observe.Once asks each broker for its default min ISR, into Topic.MinISRByLeader
 

@@ -17,9 +17,10 @@ const askDepartures = "departures"
 
 // departures has the state of that search.
 type departures struct {
-	failures []admin.Failure // snapshots share the list
+	failures []admin.Absence // snapshots share the list
 	asked    map[int32]bool
-	reading  *lookback.Failures // whose details are not read yet, or nil
+	// needsPauses reports that the commits of groups around the failures are not read yet.
+	needsPauses bool
 }
 
 // noteLook marks the end of a time in which nothing was observed.
@@ -29,30 +30,30 @@ func (w *world) noteLook(at time.Time) { w.looks = w.looks.With(at) }
 func (w *world) isAfterGap() bool { return w.TopicsAt.Before(w.looks.Last()) }
 
 // currentFailures forgets the failures of the brokers that have returned.
-func (w *world) currentFailures() []admin.Failure {
+func (w *world) currentFailures() []admin.Absence {
 	d := &w.departures
 	for id := range d.asked {
 		if w.isRegistered(id) {
 			delete(d.asked, id)
 		}
 	}
-	isOver := func(f admin.Failure) bool { return w.isRegistered(f.Broker) }
+	isOver := func(f admin.Absence) bool { return w.isRegistered(f.Broker) }
 	if slices.ContainsFunc(d.failures, isOver) {
 		d.failures = slices.DeleteFunc(slices.Clone(d.failures), isOver)
 	}
 	return d.failures
 }
 
-// askDepartures dates the departures first, and reads their details once the groups are known.
+// askDepartures dates the departures first, and reads the pauses of groups once the groups are known.
 func (o *observation) askDepartures(ctx context.Context, now time.Time) {
 	s, d := o.last, &o.world.departures
 	if s == nil || o.busy[askRecording] || o.busy[askDepartures] {
 		return
 	}
-	if reading := d.reading; reading != nil && !s.GroupsAt.IsZero() {
-		d.reading = nil
+	if failures := d.failures; d.needsPauses && !s.GroupsAt.IsZero() {
+		d.needsPauses = false
 		o.start(ctx, askDepartures, func(ctx context.Context, post func(func(*world))) {
-			found := reading.WithDetails(ctx, s)
+			found := lookback.WithPauses(ctx, o.client, s, failures)
 			post(func(w *world) { w.applyFailures(found) })
 		})
 		return
@@ -67,8 +68,8 @@ func (o *observation) askDepartures(ctx context.Context, now time.Time) {
 		d.asked[id] = true
 	}
 	o.start(ctx, askDepartures, func(ctx context.Context, post func(func(*world))) {
-		reading := readDepartures(ctx, o.client, s, brokers, post)
-		post(func(w *world) { w.departures.reading = reading })
+		found := readDepartures(ctx, o.client, s, brokers, post)
+		post(func(w *world) { w.departures.needsPauses = len(found) > 0 })
 	})
 }
 
@@ -84,8 +85,8 @@ func (l *look) dateDepartures(ctx context.Context, c *kclient.Client, withDetail
 
 	s := l.world.snapshot(time.Now())
 	brokers := slices.DeleteFunc(leftUnseen(s), func(id int32) bool { return s.FailureOf(id) != nil && !withDetails })
-	if reading := readDepartures(ctx, c, s, brokers, l.post); reading != nil && withDetails {
-		l.world.applyFailures(reading.WithDetails(ctx, s))
+	if found := readDepartures(ctx, c, s, brokers, l.post); len(found) > 0 && withDetails {
+		l.world.applyFailures(lookback.WithPauses(ctx, c, s, found))
 	}
 }
 
@@ -101,7 +102,7 @@ func leftUnseen(s *admin.Snapshot) (brokers []int32) {
 // readDepartures posts the addresses of some brokers, and when they failed. It returns nil if it has not read the logs.
 func readDepartures(
 	ctx context.Context, c *kclient.Client, s *admin.Snapshot, brokers []int32, post func(func(*world)),
-) *lookback.Failures {
+) []admin.Absence {
 	if len(brokers) == 0 {
 		return nil
 	}
@@ -112,9 +113,9 @@ func readDepartures(
 		return nil
 	}
 
-	reading := lookback.ReadFailures(ctx, c, s, brokers)
-	post(func(w *world) { w.applyFailures(reading.All) })
-	return reading
+	found := lookback.ReadStillDown(ctx, c, s, brokers)
+	post(func(w *world) { w.applyFailures(found) })
+	return found
 }
 
 // readFenced gives the brokers that the metadata lack their addresses and racks. Kafka reports them since 4.0.
@@ -129,10 +130,10 @@ func readFenced(ctx context.Context, c *kclient.Client, post func(func(*world)))
 	})
 }
 
-func (w *world) applyFailures(found []admin.Failure) {
+func (w *world) applyFailures(found []admin.Absence) {
 	all := slices.Clone(found)
 	for _, known := range w.departures.failures {
-		if !slices.ContainsFunc(found, func(f admin.Failure) bool { return f.Broker == known.Broker }) {
+		if !slices.ContainsFunc(found, func(f admin.Absence) bool { return f.Broker == known.Broker }) {
 			all = append(all, known)
 		}
 	}

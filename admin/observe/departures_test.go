@@ -9,7 +9,6 @@ import (
 
 	"kdrill/admin"
 	"kdrill/admin/kclient"
-	"kdrill/admin/observe/lookback"
 )
 
 func worldWith(brokers ...admin.Broker) *world {
@@ -23,8 +22,8 @@ func worldWith(brokers ...admin.Broker) *world {
 func TestAFailureIsKeptUntilItsBrokerReturns(t *testing.T) {
 	w := worldWith(admin.Broker{ID: 1}, admin.Broker{ID: 2})
 	w.departures.asked = map[int32]bool{1: true, 2: true}
-	w.applyFailures([]admin.Failure{{Broker: 1, Unknown: "first"}, {Broker: 2}})
-	w.applyFailures([]admin.Failure{{Broker: 1, Unknown: "second"}})
+	w.applyFailures([]admin.Absence{{Broker: 1, Unknown: "first"}, {Broker: 2}})
+	w.applyFailures([]admin.Absence{{Broker: 1, Unknown: "second"}})
 	if got := w.currentFailures(); len(got) != 2 || got[0].Unknown != "second" {
 		t.Errorf("while both are down: %+v", got)
 	}
@@ -51,7 +50,7 @@ func TestARecordingContinuesOnlyWhatIsRecent(t *testing.T) {
 	} {
 		w := worldWith(admin.Broker{ID: 1, Host: "new"}, admin.Broker{ID: 2})
 		w.resumeDepartures(&admin.Snapshot{
-			At: now.Add(-test.age), Looks: test.recorded, Failures: []admin.Failure{{Broker: 2}},
+			At: now.Add(-test.age), Looks: test.recorded, Failures: []admin.Absence{{Broker: 2}},
 			Brokers: []admin.Broker{{ID: 1, Host: "old"}, {ID: 2, Host: "old"}, {ID: 3, Host: "old"}},
 		}, now)
 		if len(w.looks) != test.looks || len(w.departures.failures) != test.failures {
@@ -114,7 +113,7 @@ func TestASingleReadingAsksOnceAboutADeparture(t *testing.T) {
 	} {
 		w, c := withoutBrokerTwo(t, test.cfg)
 		if test.isKnown {
-			w.applyFailures([]admin.Failure{{Broker: 2}})
+			w.applyFailures([]admin.Absence{{Broker: 2}})
 		}
 		(&look{world: w}).dateDepartures(t.Context(), c, test.withDetails)
 
@@ -132,7 +131,7 @@ func TestWhenAnObserverAsksAboutADeparture(t *testing.T) {
 	unknownMode := func(o *observation) { o.last.Mode = admin.ModeUnknown }
 	awaitingDetails := func(o *observation) {
 		o.world.departures.asked[2] = true
-		o.world.departures.reading = lookback.ReadFailures(t.Context(), o.client, o.last, nil)
+		o.world.departures.needsPauses = true
 	}
 	for name, test := range map[string]struct {
 		change func(*observation)

@@ -34,9 +34,12 @@ var catalogue = [conditions]entry{
 	MayHaveWaitedLonger: {long: "clients may have waited longer"},
 
 	// What the absence of a broker means, if no clock has measured its fault.
-	LedByOthers:     {long: "{subject} {has|have} a substitute leader"},
-	ReplicasMissing: {long: "{n} {replica is|replicas are} out of sync"},
-	PausedCommits:   {long: "group {name} did not commit {for}"},
+	LedByOthers:      {long: "{subject} {has|have} a substitute leader"},
+	ReplicasMissing:  {long: "{n} {replica is|replicas are} out of sync"},
+	MustHaveFailed:   {long: "{name} must have been {state}", isOfState: true},
+	HadOtherReplicas: {long: "its partitions had other replicas"},
+	MorePaused:       {long: "{n} more {group|groups} paused"},
+	PausedCommits:    {long: "group {name} did not commit {for}"},
 
 	// What a fault has cost clients.
 	CouldNotWrite: {long: "{name} could not write {for}", lasting: "{name} has been unable to write {for}"},

@@ -25,7 +25,10 @@ const (
 	// What the absence of a broker means, if no clock has measured its fault.
 	LedByOthers
 	ReplicasMissing
+	MustHaveFailed
+	HadOtherReplicas
 	PausedCommits
+	MorePaused
 
 	// What a fault has cost clients.
 	CouldNotWrite

@@ -30,6 +30,8 @@ var unrecorded = []string{
 	"Snapshot.Sum", "Snapshot.OwnSession", "Snapshot.Sessions", "Snapshot.Since", "Snapshot.EndsAt", "Snapshot.Groups.Partitions.Since",
 	"Snapshot.Judgement.Shared", "Snapshot.ReplicaEnds", "Snapshot.TopicPasts", "Snapshot.Groups.History.Past.Lags",
 	"Snapshot.HiddenBy", "Snapshot.Survey.Gaps.IsFailure", "Snapshot.Survey.Connect.Connectors.Tasks.IsWorkerInDoubt",
+	"Snapshot.Topics.HasAppendTime", "Snapshot.Failures.Suspects", "Snapshot.Failures.End", "Snapshot.Failures.Ended",
+	"Snapshot.Failures.AlsoOut", "Snapshot.Failures.InTurnWith", "Snapshot.Failures.Failed",
 	"Snapshot.FailedReads", "Snapshot.Bugs", "Snapshot.Judgement.Bugs", "Snapshot.Judgement.NeededHistory",
 	"Snapshot.Brokers.History.AcceptsConnections", "Snapshot.Brokers.History.WritesStoppedAt",
 	"Snapshot.Judgement.Findings.HeldUntil", "Snapshot.Judgement.Undecided.HeldUntil", "Snapshot.Judgement.Unchecked.HeldUntil",

@@ -182,12 +182,12 @@ func (k *kafka) TopicDefaults(ctx context.Context) (map[string]string, error) {
 	return c.TopicDefaults(ctx)
 }
 
-func (k *kafka) Incidents(ctx context.Context, s *admin.Snapshot, since time.Time, progress func(done, all int)) (admin.Incidents, error) {
+func (k *kafka) Absences(ctx context.Context, s *admin.Snapshot, since time.Time, progress func(done, all int)) (admin.Absences, error) {
 	c, err := k.dial(ctx)
 	if err != nil {
-		return admin.Incidents{}, err
+		return admin.Absences{}, err
 	}
-	return lookback.ReadIncidents(ctx, c, s, since, progress), nil
+	return lookback.ReadAbsences(ctx, c, s, since, progress), nil
 }
 
 func (k *kafka) Inspect(ctx context.Context, p inspect.Page) (*inspect.List, error) {

@@ -36,7 +36,7 @@ func TestALateObserverAgreesWithTheRecording(t *testing.T) {
 			for range max(scenes, 4) {
 				trial.playScene(chance)
 			}
-			trial.checkIncidents()
+			trial.checkAbsences()
 		})
 	}
 }
@@ -59,8 +59,7 @@ type lateTrial struct {
 	*localCluster
 	bootstrap string
 	began     time.Time
-	changes   []time.Time // of the commands that are no faults
-	dated     int         // brokers that were down, and got an exact time
+	dated     int // brokers that were down, and got an exact time
 	asked     int
 }
 
@@ -126,9 +125,7 @@ func (r *lateTrial) playScene(chance *rand.Rand) {
 	verb := []string{"kill", "kill", "pause", "stop", "move"}[chance.IntN(5)]
 	r.T.Log(time.Now().Format(time.TimeOnly), verb, broker)
 	if verb == "move" {
-		r.changes = append(r.changes, time.Now())
 		r.Run("topic", "move", "steady", "--off", strings.TrimPrefix(broker, "broker-"), "--yes")
-		r.changes = append(r.changes, time.Now())
 		r.pass(10 * time.Second)
 		return
 	}
@@ -140,7 +137,6 @@ func (r *lateTrial) playScene(chance *rand.Rand) {
 	eventually(r.T, "the cluster has recovered", func() bool { return !strings.Contains(r.Run("faults", "-o", "json"), `"state":"open"`) })
 	r.pass(6 * time.Second)
 	if chance.IntN(4) > 0 {
-		r.changes = append(r.changes, time.Now())
 		_, _, _ = r.Try("elect", "--yes") // the controller may have been quicker
 	}
 	r.pass(10 * time.Second)
@@ -177,7 +173,7 @@ func fits(b admin.Beginning, from, to time.Time) bool {
 	return !b.Earliest.After(to) && !b.Latest.Before(from)
 }
 
-func (r *lateTrial) checkIncidents() {
+func (r *lateTrial) checkAbsences() {
 	var listed []history.Fault
 	r.ask(&listed, "faults", "--since", "1h")
 	events := r.Events(r.began)
@@ -185,13 +181,8 @@ func (r *lateTrial) checkIncidents() {
 	for _, f := range slices.Backward(listed) {
 		i := f.Inferred
 		r.T.Logf("%s to %s: %s; %s", i.Began.Earliest.Format("15:04:05.0"), i.Began.Latest.Format("15:04:05.0"), f.What, f.Answer)
-		if i.Kind == admin.RollingRestart || i.Kind == admin.BrokerFailure {
-			found += len(i.Brokers)
-		}
-		if i.Kind == admin.RollingRestart {
-			i.Brokers = i.Brokers[:1]
-		}
-		r.checkIncident(i, events)
+		found += len(i.Brokers)
+		r.checkAbsence(i, events)
 	}
 	r.T.Logf("%d of %d faults were found; %d were dated while their broker was down", found, r.asked, r.dated)
 	if found == 0 || r.dated == 0 {
@@ -199,26 +190,20 @@ func (r *lateTrial) checkIncidents() {
 	}
 }
 
-func (r *lateTrial) checkIncident(i *admin.Incident, events []cluster.Event) {
+// checkAbsence requires a fault of each named broker, or of one suspect.
+func (r *lateTrial) checkAbsence(a *history.Inferred, events []cluster.Event) {
 	const stopTakes = 3 * time.Second
-	if i.Kind == admin.BrokerFailure || i.Kind == admin.RollingRestart {
-		for _, id := range i.Brokers {
-			isItsFault := func(e cluster.Event) bool {
-				return e.Kind == admin.KindFault && e.Subject == admin.NodeName(id) && fits(i.Began, e.At, e.At.Add(stopTakes))
-			}
-			if !slices.ContainsFunc(events, isItsFault) {
-				r.T.Errorf("%s had no fault at %+v", admin.NodeName(id), i.Began)
-			}
-		}
-		return
+	hadFault := func(id int32) bool {
+		return slices.ContainsFunc(events, func(e cluster.Event) bool {
+			return e.Kind == admin.KindFault && e.Subject == admin.NodeName(id) && fits(a.Began, e.At, e.At.Add(stopTakes))
+		})
 	}
-
-	kinds := []admin.Kind{admin.KindFault, admin.KindLeader, admin.KindISR}
-	hasEvent := slices.ContainsFunc(
-		events,
-		func(e cluster.Event) bool { return slices.Contains(kinds, e.Kind) && fits(i.Began, e.At, e.At) },
-	)
-	if !hasEvent && !slices.ContainsFunc(r.changes, func(at time.Time) bool { return fits(i.Began, at, at) }) {
-		r.T.Errorf("nothing happened at %+v", i.Began)
+	for _, id := range a.Brokers {
+		if !hadFault(id) {
+			r.T.Errorf("%s had no fault at %+v", admin.NodeName(id), a.Began)
+		}
+	}
+	if len(a.Suspects) > 0 && !slices.ContainsFunc(a.Suspects, hadFault) {
+		r.T.Errorf("none of the brokers %v had a fault at %+v", a.Suspects, a.Began)
 	}
 }

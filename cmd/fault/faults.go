@@ -38,7 +38,8 @@ It only knows the waits of clients that kdrill started, and of applications that
 Local clusters always record their faults. For a cluster that kdrill did not start (--bootstrap-server), "kdrill record"
 starts the recording. There, each broker that leaves the cluster, stops answering or stops fetching is a fault.
 
---since needs no recording. It also lists the changes of leaders that the records of written partitions show, with ids such as i1.`,
+--since needs no recording. It also lists the times in which a broker led nothing, as the records of written partitions
+show them. Their ids begin with i, and their reports also need --since.`,
 		Example: "  kdrill faults\n  kdrill faults f3\n  kdrill faults f3 --report f3.html,f3.md\n" +
 			"  kdrill faults --since 24h\n  kdrill faults --recording monday.kdrill",
 		Args: cobra.MaximumNArgs(1),
@@ -93,7 +94,7 @@ func faultHistory(ctx context.Context, a *cli.App, file string) ([]history.Fault
 	return historyOf(ctx, a, client, history.Source{})
 }
 
-// historyOf returns the recorded faults of a cluster, with some incidents that may be nil.
+// historyOf returns the recorded faults of a cluster, with some absences that may be nil.
 func historyOf(ctx context.Context, a *cli.App, client *control.Client, source history.Source) (_ []history.Fault, err error) {
 	recorded := recording.Of(client.Directory())
 	defer recorded.Close()

@@ -29,7 +29,7 @@ func faultsSince(ctx context.Context, a *cli.App, typed, id string, reports []st
 	if !since.Before(now) || now.Sub(since) > lookback.MaxSince {
 		return cli.Usagef("--since %s: write a time in the last %s, such as 24h", typed, human.Period(lookback.MaxSince))
 	}
-	inferred, err := readIncidents(ctx, a, since, id != "")
+	inferred, err := readAbsences(ctx, a, since)
 	if err != nil {
 		return err
 	}
@@ -45,13 +45,13 @@ func faultsSince(ctx context.Context, a *cli.App, typed, id string, reports []st
 	if id != "" {
 		return printFault(&a.Streams, all, id, reports)
 	}
-	return printFaultsSince(&a.Streams, all, inferred.Incidents, since, isRecorded)
+	return printFaultsSince(&a.Streams, all, inferred.Absences, since, isRecorded)
 }
 
-// readIncidents looks back through the logs of the cluster. Only a report needs its groups.
-func readIncidents(ctx context.Context, a *cli.App, since time.Time, isForReport bool) (found history.Source, err error) {
+// readAbsences looks back through the logs of the cluster.
+func readAbsences(ctx context.Context, a *cli.App, since time.Time) (found history.Source, err error) {
 	err = a.WithStatusClient(ctx, func(client *kclient.Client) error {
-		s, err := observe.Once(ctx, client, interests.Interest{Groups: isForReport})
+		s, err := observe.Once(ctx, client, interests.Interest{Groups: true})
 		if err != nil {
 			return err
 		}
@@ -61,24 +61,25 @@ func readIncidents(ctx context.Context, a *cli.App, since time.Time, isForReport
 				cli.Progress(a)(fmt.Sprintf("searched %d of %s", done, human.Plural(all, "partition")))
 			}
 		}
-		incidents := lookback.ReadIncidents(ctx, client, s, since, progress)
-		found = history.Source{Cluster: a.Name(), Now: time.Now(), Incidents: &incidents, Snapshot: s}
+		absences := lookback.ReadAbsences(ctx, client, s, since, progress)
+		found = history.Source{Cluster: a.Name(), Now: time.Now(), Absences: &absences, Snapshot: s}
 		return ctx.Err()
 	})
 	return found, err
 }
 
 // printFaultsSince lists the faults since a time, and says what the logs could show. It fails if nothing could.
-func printFaultsSince(w *cli.Streams, all []history.Fault, found *admin.Incidents, since time.Time, isRecorded bool) error {
+func printFaultsSince(w *cli.Streams, all []history.Fault, found *admin.Absences, since time.Time, isRecorded bool) error {
 	all = slices.DeleteFunc(all, func(f history.Fault) bool { return f.State != history.Open && f.At.Before(since) })
-	reach := plain.Line(phrases.IncidentsReach(found, time.Now()))
-	if found.Sampled == 0 && !isRecorded {
-		return errors.New(reach)
-	}
-	if len(all) > 0 || w.Output == "json" {
+	reach := plain.Line(phrases.AbsencesReach(found, time.Now()))
+	isUnknown := found.Sampled == 0 && !isRecorded
+	if len(all) > 0 || (w.Output == "json" && !isUnknown) {
 		if err := printFaults(w, all); err != nil {
 			return err
 		}
+	}
+	if isUnknown {
+		return errors.New(reach)
 	}
 
 	out := w.Out

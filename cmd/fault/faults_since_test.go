@@ -33,7 +33,7 @@ func TestTheFaultsOfAPeriodSayWhatTheLogsCouldShow(t *testing.T) {
 	} {
 		var out, notes strings.Builder
 		w := &cli.Streams{Out: &out, Err: &notes, Output: test.output}
-		found := &admin.Incidents{From: time.Now().Add(-time.Hour), To: time.Now(), Sampled: test.sampled}
+		found := &admin.Absences{From: time.Now().Add(-time.Hour), To: time.Now(), Sampled: test.sampled}
 		err := printFaultsSince(w, test.faults, found, found.From, test.isRecorded)
 		got := fmt.Sprintf("out: %serr: %serror: %v", &out, &notes, err)
 		if !strings.Contains(got, test.want) || strings.Contains(got, test.absent) {

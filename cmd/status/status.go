@@ -25,6 +25,7 @@ import (
 	"kdrill/cmd/cli"
 	"kdrill/internal/human"
 	"kdrill/internal/plain"
+	"kdrill/internal/shell"
 )
 
 func NewStatus(a *cli.App) *cobra.Command {
@@ -290,6 +291,11 @@ func printStatus(a *cli.App, status clusterStatus, showsDetails bool) error {
 	p := page{
 		verdict: status.summary(a.Name()), findings: status.Findings,
 		notes: describeHistory(s) + DescribeUnjudged(a, unchecked, s.Judgement.NeededHistory, s), unchecked: len(unchecked),
+	}
+	urgent, _ := countFindings(status.Findings)
+	if a.Foreign() && status.Level == health.Healthy && urgent == 0 { // a failure that is over leaves no finding
+		earlier := shell.Command("kdrill faults --since 24h").Add(strings.TrimSpace(a.Connection.TargetFlags()))
+		p.notes += "earlier failures: " + earlier.String() + "\n"
 	}
 	_, err := fmt.Fprint(a.Out, layoutFor(a.Out, s.At, showsDetails).arrange(p))
 	return err

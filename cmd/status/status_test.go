@@ -224,3 +224,16 @@ func TestTheSummaryNamesInternalPartitionsApart(t *testing.T) {
 		}
 	}
 }
+
+func TestAHealthyClusterOfOthersPointsToItsPast(t *testing.T) {
+	for level, want := range map[health.Level]bool{health.Healthy: true, health.Unjudged: false} {
+		var out strings.Builder
+		a := &cli.App{}
+		a.Out, a.Bootstrap = &out, []string{"kafka.invalid:9092"}
+		status := clusterStatus{snapshot: &admin.Snapshot{}}
+		status.Level = level
+		if err := printStatus(a, status, false); err != nil || strings.Contains(out.String(), "kdrill faults --since 24h") != want {
+			t.Errorf("%s: got %q, %v", level, &out, err)
+		}
+	}
+}

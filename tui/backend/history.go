@@ -24,10 +24,10 @@ func (b *Backend) ReadFaults(r contract.ReadFaults, source history.Source, past 
 		source := source
 		var progress string
 		if !past {
-			progress, source.Incidents = b.lookBack.state()
+			progress, source.Absences = b.lookBack.state()
 		}
 		all, err := b.faults(source, r.Runs, past)
-		return contract.Faults{All: history.ByCommand(all), Err: err, Searching: progress, Searched: source.Incidents}
+		return contract.Faults{All: history.ByCommand(all), Err: err, Searching: progress, Searched: source.Absences}
 	}
 	if r.LookBack == nil || past || b.with.Kafka == nil || !b.lookBack.begin() {
 		return read

@@ -10,14 +10,14 @@ import (
 	"kdrill/internal/human"
 )
 
-// lookBackTime is how far back the Timeline searches Kafka's logs.
+// lookBackTime is how far back a console searches Kafka's logs.
 const lookBackTime = 24 * time.Hour
 
-// lookBack is the only search of a console for earlier incidents.
+// lookBack is the only search of a console for absences of brokers.
 type lookBack struct {
 	mu       sync.Mutex
 	progress string // empty unless it runs
-	found    *admin.Incidents
+	found    *admin.Absences
 }
 
 // begin reports whether the caller has to search.
@@ -35,23 +35,23 @@ func (l *lookBack) advance(done, all int) {
 	l.set(fmt.Sprintf("Searching Kafka's logs for the last 24 hours: %d of %s.", done, human.Plural(all, "partition")), nil)
 }
 
-func (l *lookBack) set(progress string, found *admin.Incidents) {
+func (l *lookBack) set(progress string, found *admin.Absences) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.progress, l.found = progress, found
 }
 
-func (l *lookBack) state() (progress string, found *admin.Incidents) {
+func (l *lookBack) state() (progress string, found *admin.Absences) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	return l.progress, l.found
 }
 
 func (b *Backend) searchLogs(s *admin.Snapshot, now time.Time) {
-	var found admin.Incidents
+	var found admin.Absences
 	var err error
-	if bug := background.Contain("the search for incidents", func() {
-		found, err = b.with.Kafka.Incidents(b.ctx, s, now.Add(-lookBackTime), b.lookBack.advance)
+	if bug := background.Contain("the search for absences", func() {
+		found, err = b.with.Kafka.Absences(b.ctx, s, now.Add(-lookBackTime), b.lookBack.advance)
 	}); bug != nil {
 		err = bug
 	}

@@ -14,7 +14,7 @@ func TestAConsoleSearchesKafkasLogsOnce(t *testing.T) {
 	if l.begin() {
 		t.Error("a second search begins beside the first")
 	}
-	if l.set("", &admin.Incidents{}); l.begin() {
+	if l.set("", &admin.Absences{}); l.begin() {
 		t.Error("a second search begins after the first")
 	}
 }

@@ -60,8 +60,8 @@ type Kafka interface {
 	TopicConfigs(ctx context.Context, topic string) ([]kclient.ConfigEntry, error)
 	// TopicDefaults returns the configs that a new topic would inherit.
 	TopicDefaults(ctx context.Context) (map[string]string, error)
-	// Incidents searches the logs for changes of leaders since a time.
-	Incidents(ctx context.Context, s *admin.Snapshot, since time.Time, progress func(done, all int)) (admin.Incidents, error)
+	// Absences searches the logs for absences of brokers since a time.
+	Absences(ctx context.Context, s *admin.Snapshot, since time.Time, progress func(done, all int)) (admin.Absences, error)
 	// Offers returns the schemas for a new record of a topic, or those of a decoded record if like is not nil.
 	Offers(ctx context.Context, topic string, like *records.Record) schemas.Offers
 	// Subjects returns the names of the registry's subjects, and Schema one of its schemas.

@@ -20,8 +20,8 @@ func (d *Data) FillStates(states *failover.States) {
 	if begin.IsZero() {
 		begin = d.beginOfFailure()
 	}
-	if unseen := d.Facts.Unseen; len(unseen) > 0 && unseen[0].Since.Kind == admin.Inferred {
-		begin = unseen[0].Since.Earliest
+	if unseen := d.Facts.Unseen; len(unseen) > 0 && unseen[0].Absence.Began.Kind == admin.Inferred {
+		begin = unseen[0].Absence.Began.Earliest
 	}
 	states.Fill(d.shownOutages(), begin)
 }

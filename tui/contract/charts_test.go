@@ -7,7 +7,6 @@ import (
 	"kdrill/admin"
 	"kdrill/admin/apps/waits"
 	"kdrill/admin/outage"
-	"kdrill/cluster/fault/recovery"
 	"kdrill/tui/shared/failover"
 )
 
@@ -56,7 +55,7 @@ func TestATroubleIsLateIfNothingSawItBegin(t *testing.T) {
 	departed := func(since admin.Beginning) func(*Data) {
 		return func(d *Data) {
 			failingAfter(time.Minute)(d)
-			d.Facts.Unseen = []recovery.Departure{{Since: since}}
+			d.Facts.Unseen = []Fault{{Absence: &admin.Absence{Began: since}}}
 		}
 	}
 	for name, test := range map[string]struct {

@@ -642,19 +642,23 @@ func (f fakeKafka) TopicDefaults(context.Context) (map[string]string, error) {
 	return map[string]string{"min.insync.replicas": "2", "cleanup.policy": "delete", "retention.ms": "604800000"}, nil
 }
 
-// Incidents finds a failure of broker-2 in a cluster with the topic "earlier", and otherwise nothing.
-func (f fakeKafka) Incidents(_ context.Context, s *admin.Snapshot, since time.Time, _ func(done, all int)) (admin.Incidents, error) {
-	found := admin.Incidents{From: since, To: s.At, Sampled: 6}
+// Absences finds a failure of broker-2 in a cluster with the topic "earlier", and otherwise nothing.
+func (f fakeKafka) Absences(_ context.Context, s *admin.Snapshot, since time.Time, _ func(done, all int)) (admin.Absences, error) {
+	found := admin.Absences{From: since, To: s.At, Sampled: 6}
 	if _, hasFailed := s.Topic("earlier"); hasFailed {
 		at := s.At.Add(-2 * time.Hour)
 		end := admin.EpochEnd{Epoch: 3, NextEpoch: 4, Last: at, First: at.Add(time.Second)}
 		end.Topic = "earlier"
-		found.All = []admin.Incident{{
-			Kind: admin.BrokerFailure, Began: admin.InferredBetween(at, end.First), Brokers: []int32{2},
-			Ends: []admin.EpochEnd{end}, Unchanged: 5,
+		found.All = []admin.Absence{{
+			Broker: 2, Began: admin.InferredBetween(at, end.First), Ends: []admin.EpochEnd{end}, Unchanged: 5,
+			End: admin.LedAgain, Ended: admin.InferredBetween(at.Add(6*time.Minute), at.Add(6*time.Minute)),
+			Failed: []admin.FailedPartitions{{
+				Condition: admin.Leaderless, Partitions: []admin.TopicPartition{{Topic: "clicks", Partition: 4}},
+			}},
 		}}
 		vague := admin.InferredBetween(s.At.Add(-3*time.Hour), s.At.Add(-3*time.Hour+time.Minute))
-		found.All = slices.Insert(found.All, 0, admin.Incident{Kind: admin.LeadersChanged, Began: vague, Ends: []admin.EpochEnd{end}})
+		suspected := admin.Absence{Broker: -1, Suspects: []int32{1, 3}, Began: vague, End: admin.EndUnknown, Ends: []admin.EpochEnd{end}}
+		found.All = slices.Insert(found.All, 0, suspected)
 	}
 	return found, nil
 }

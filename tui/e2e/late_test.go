@@ -12,12 +12,13 @@ import (
 	"kdrill/admin"
 	"kdrill/cluster/drill/play"
 	"kdrill/tui"
+	"kdrill/tui/contract"
 	"kdrill/tui/testkit/uitest"
 	"kdrill/tui/widgets/ui"
 )
 
 // openLate opens a console five minutes after broker-3 has died. remember adds what Kafka's logs show.
-func openLate(t *testing.T, width, height int, remember func(*admin.Failure)) *company {
+func openLate(t *testing.T, width, height int, remember func(*admin.Absence)) *company {
 	opened := time.Now()
 	c := &company{since: opened, diedAt: opened.Add(-5 * time.Minute)}
 	c.console = open(t, func(cfg *tui.Config) {
@@ -25,7 +26,7 @@ func openLate(t *testing.T, width, height int, remember func(*admin.Failure)) *c
 	})
 	c.send(tea.WindowSizeMsg{Width: width, Height: height})
 
-	f := admin.Failure{Broker: 3, Began: admin.BeganBefore(opened), Unknown: "no written partition shows that it lost the lead"}
+	f := admin.Absence{Broker: 3, Began: admin.BeganBefore(opened), Unknown: "no written partition shows that it lost the lead"}
 	if remember != nil {
 		f.Began, f.Unknown = admin.InferredBetween(c.diedAt, c.diedAt.Add(time.Second)), ""
 		f.Ends = []admin.EpochEnd{{
@@ -35,7 +36,7 @@ func openLate(t *testing.T, width, height int, remember func(*admin.Failure)) *c
 		remember(&f)
 	}
 	c.change = func(s *admin.Snapshot) {
-		s.Looks, s.Failures = admin.Looks{opened}, []admin.Failure{f}
+		s.Looks, s.Failures = admin.Looks{opened}, []admin.Absence{f}
 		b := &s.Brokers[2]
 		b.GoneAt, b.History.FailingSince = time.Time{}, time.Time{}
 	}
@@ -43,27 +44,23 @@ func openLate(t *testing.T, width, height int, remember func(*admin.Failure)) *c
 	return c
 }
 
-func withDetails(f *admin.Failure) {
+func withDetails(f *admin.Absence) {
 	died := f.Began.At()
-	for at := died.Add(-100 * time.Second); at.Before(died.Add(5 * time.Minute)); at = at.Add(20 * time.Second) {
-		f.Writes = append(f.Writes, admin.RatePoint{At: at, PerSecond: map[bool]float64{true: 900, false: 600}[at.Before(died)]})
-	}
-	f.HasAllWrites = true
 	f.Pauses = []admin.GroupPause{{Group: "billing", From: died, To: died.Add(14 * time.Second)}}
 }
 
 func TestGoldenLate(t *testing.T) {
 	for name, test := range map[string]struct {
 		width, height int
-		remember      func(*admin.Failure)
+		remember      func(*admin.Absence)
 	}{
 		"dated-120x36": {120, 36, withDetails},
 		"dated-80x24":  {80, 24, withDetails},
-		"sample-120x36": {120, 36, func(f *admin.Failure) {
+		"fetched-120x36": {120, 36, func(f *admin.Absence) {
 			withDetails(f)
-			f.HasAllWrites, f.LastFetch = false, f.Began.Earliest
+			f.LastFetch = f.Began.Earliest
 		}},
-		"range-120x36":   {120, 36, func(f *admin.Failure) { f.Began.Latest = f.Began.Earliest.Add(time.Minute) }},
+		"range-120x36":   {120, 36, func(f *admin.Absence) { f.Began.Latest = f.Began.Earliest.Add(time.Minute) }},
 		"undated-120x36": {120, 36, nil},
 	} {
 		synctest.Test(t, func(t *testing.T) {
@@ -89,7 +86,7 @@ func TestTheOverviewHandsAnIncidentToAColleague(t *testing.T) {
 		text := c.copiedBy()
 		for _, want := range []string{
 			"broker-3 down since about", "Cluster shop-prod, ", " (+", "kafka-3.kafka-brokers.messaging.svc.cluster.local:9092, rack b",
-			uitest.CompanyTopic + "/2: last record of leader epoch 4", "900/s before, and 600/s since",
+			uitest.CompanyTopic + "/2: last record of leader epoch 4",
 			"group billing did not commit for 14.0 s",
 			"3 of 6 partitions, Stable", "\n- _schemas/0 works: leader broker-1", " more are in the saved report",
 		} {
@@ -116,7 +113,7 @@ func TestTheOverviewHandsAnIncidentToAColleague(t *testing.T) {
 	})
 }
 
-func TestTheTimelineLooksBack(t *testing.T) {
+func TestAConsoleLooksBackOnce(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := openCompany(t, 120, 36, nil)
 		c.keys("6")
@@ -124,21 +121,30 @@ func TestTheTimelineLooksBack(t *testing.T) {
 		c.lacks("faults unknown")
 	})
 	synctest.Test(t, func(t *testing.T) {
-		c := openCompany(t, 120, 36, nil)
+		c := &company{since: time.Now()}
+		c.console = open(t, func(cfg *tui.Config) {
+			cfg.Cluster, cfg.Nodes, cfg.Clients, cfg.Demo, cfg.Proxy, cfg.MayStop = "shop-prod", nil, nil, nil, nil, false
+		})
+		c.send(tea.WindowSizeMsg{Width: 120, Height: 36})
 		c.change = func(s *admin.Snapshot) {
 			s.Topics = append(s.Topics, uitest.Topic("earlier", 1, 3, false))
 			slices.SortFunc(s.Topics, func(a, b *admin.Topic) int { return strings.Compare(a.Name, b.Name) })
 		}
-		c.watch(1)
-		c.keys("6")
-		c.sees("probably broker-2 went down", "in 1 of 6 sampled partitions", "From the logs of 6 written partitions", "All events")
-		if text := c.copied(); !strings.Contains(text, "Cluster shop-prod") || !strings.Contains(text, "Groups that read") {
-			t.Errorf("the report lacks the cluster or its groups:\n%s", text)
+		c.watch(2)
+		c.sees("broker-2 led nothing from 22:00 to 22:06", "broker-1 or broker-3 led nothing from 21:00")
+		c.lacks("No changes seen")
+		for i := 0; i < 40 && c.model.State().Screen.(contract.Selector).Selection() != "before this console"; i++ {
+			c.keys("j")
 		}
-		c.sees("between 1999-12-31 21:00:02 and 21:01:02")
+		c.keys("enter")
+		c.sees("Before this console opened", "clicks/4 must have been offline", "From the logs of 6 written partitions", "All events")
+		if text := c.copied(); !strings.Contains(text, "Cluster shop-prod") || !strings.Contains(text, "clicks/4") {
+			t.Errorf("the report lacks the cluster or its partitions:\n%s", text)
+		}
+		uitest.Golden(t, "late/earlier-120x36", c.model.State().Theme, 120, 36, c.model.Draw())
 		c.send(tea.WindowSizeMsg{Width: 80, Height: 24})
 		c.watch(1)
-		c.seesLines(`about 12-31 22:00:02 +probably`, `after 12-31 21:00:02 +leaders changed`)
+		uitest.Golden(t, "late/earlier-80x24", c.model.State().Theme, 80, 24, c.model.Draw())
 		c.send(tea.WindowSizeMsg{Width: 120, Height: 36})
 		c.keys("o")
 		c.sees("othing has recorded the cluster at that time")
@@ -148,7 +154,7 @@ func TestTheTimelineLooksBack(t *testing.T) {
 		c.keys("1", "6", "enter")
 		c.sees("Evidence", "earlier/0: last record of leader epoch 3", "whole report")
 		c.lacks("What happened", "Its partitions now")
-		if r, _ := c.model.State().Screen.(interface{ Raw() any }).Raw().(play.Run); len(r.Sections) != 4 {
+		if r, _ := c.model.State().Screen.(interface{ Raw() any }).Raw().(play.Run); len(r.Sections) != 3 {
 			t.Errorf("got the sections %+v", r.Sections)
 		}
 	})

@@ -65,7 +65,7 @@ func findDown(out *Report, s *admin.Snapshot, b *admin.Broker) {
 	h.describe(s, &f)
 	f.Evidence = append(f.Evidence, describeLastDisk(b)...)
 	if failure := s.FailureOf(b.ID); failure != nil {
-		f.Evidence = append(f.Evidence, phrases.FailureSource(failure))
+		f.Evidence = append(f.Evidence, phrases.AbsenceSource(failure))
 	}
 	signal := out.add(f)
 	signal.IsWeak = !f.Urgent && isOnlyLate(s, b)

@@ -55,7 +55,7 @@ func TestTheEvidenceOfADepartureNamesItsSource(t *testing.T) {
 	s := withLonelyLeader(0, 0)
 	s.Brokers[0].Registered = false
 	s.Topics[0].Name, s.Topics[0].Internal = admin.OffsetsTopic, true
-	s.Failures = []admin.Failure{{Broker: 1, Began: admin.BeganBefore(s.At), Unknown: "no topic is written"}}
+	s.Failures = []admin.Absence{{Broker: 1, Began: admin.BeganBefore(s.At), Unknown: "no topic is written"}}
 	var out Report
 	findDown(&out, s, &s.Brokers[0])
 	expectWords(t, "an unseen departure", wordsOf(&out), "3 replicas, counting internal topics|no topic is written")

@@ -2,9 +2,7 @@ package lookback
 
 import (
 	"context"
-	"errors"
 	"fmt"
-	"slices"
 	"strings"
 	"testing"
 	"testing/synctest"
@@ -43,96 +41,45 @@ func parseTrack(id int, text string) *track {
 
 func TestABrokerIsNamedOnlyOnEnoughEvidence(t *testing.T) {
 	const kraft, zookeeper = false, true
-	kinds := map[admin.IncidentKind]string{
-		admin.BrokerFailure: "failure", admin.LeadersReturn: "return", admin.PlannedChange: "planned", admin.LeadersChanged: "unknown",
-	}
 	for _, test := range []struct {
 		name           string
 		bumpsFollowers bool
 		down           int32
 		tracks, want   string
 	}{
-		{"two partitions agree", kraft, 0, "12 2 100, 13 3 100, 23 2", "100-101 failure [1]"},
-		{"one partition is no incident", kraft, 1, "12 2 100, 23 2", ""},
-		{"one lost lead of a running broker", kraft, 0, "12 2 100, 21 2 100", "100-101 unknown []"},
-		{"one lost lead of a dead broker", kraft, 1, "12 2 100, 21 2 100", "100-101 failure [1]"},
-		{"it kept a partition that prefers it", kraft, 0, "12 2 100, 13 3 100, 13 3", "100-101 unknown []"},
-		{"it kept a partition of another broker", kraft, 0, "12 2 100, 13 3 100, 21 1", "100-101 unknown []"},
-		{"a younger partition proves nothing", kraft, 0, "12 2 100, 13 3 100, 13 1 since:500", "100-101 failure [1]"},
-		{"a partition without it changed", kraft, 0, "12 2 100, 13 3 100, 23 3 100", "100-101 unknown []"},
-		{"all partitions narrow a failure", kraft, 0, "12 2 90-110, 13 3 95-120, 14 4 100-130", "100-111 failure [1]"},
-		{"any partition may begin a move", kraft, 0, "12 1 90-110, 21 2 100-120", "90-111 planned []"},
-		{
-			"a change fits two incidents", kraft, 0,
-			"12 2 100, 13 3 100, 45 4 90-400, 21 2 300, 31 3 300", "100-101 failure [1]; 300-301 planned []",
-		},
-		{
-			"a long pause has two changes", kraft, 0,
-			"12 2 100-400 400-500, 13 3 100, 14 4 100", "100-101 failure [1]",
-		},
-		{"a return", kraft, 0, "12 1 100 300, 13 1 100 300, 23 2", "100-101 failure [1]; 300-301 return [1]"},
-		{"all partitions moved", kraft, 0, "12 1 100 300, 13 1 100 300", "100-101 unknown []; 300-301 planned []"},
-		{"some partitions moved", kraft, 0, "12 1 100 300, 13 1 100 300, 14 1 100, 23 2", "100-101 unknown []; 300-301 planned []"},
-		{
-			"a moved partition may have had other replicas", kraft, 0,
-			"12 2 100, 13 3 100, 34 3 100 300, 14 1 300, 32 3", "100-101 failure [1]; 300-301 planned []",
-		},
+		{"two partitions agree", kraft, 0, "12 2 100, 13 3 100, 23 2", "100-101 broker-1"},
+		{"one partition is no evidence", kraft, 0, "12 2 100, 23 2", ""},
+		{"one partition of a dead broker", kraft, 1, "12 2 100, 23 2", "100-101 broker-1"},
+		{"it kept a partition of another broker", kraft, 0, "12 2 100, 13 3 100, 21 1", "100-101 unexplained"},
+		{"a younger partition proves nothing", kraft, 0, "12 2 100, 13 3 100, 13 1 since:500", "100-101 broker-1"},
+		{"all partitions narrow a failure", kraft, 0, "12 2 90-110, 13 3 95-120, 14 4 100-130", "100-111 broker-1"},
+		{"a change fits two cohorts", kraft, 0, "12 1 100 300, 13 1 100 300, 45 4 90-400, 23 2", "100-101 broker-1"},
 		{
 			"the second broker had taken over", kraft, 0,
-			"123 3 100 300, 13 3 100, 23 3 300, 23 3 300, 34 3", "100-101 failure [1]; 300-301 failure [2]",
+			"123 3 100 300, 13 3 100, 23 3 300, 23 3 300, 34 3", "100-101 broker-1; 300-301 broker-2",
 		},
+		{"vague changes overlap", kraft, 0, "12 1 100-200 200-300, 13 1 100-200 200-300, 23 2", "100-201 unexplained; 200-301 unexplained"},
+		{"followers change later", zookeeper, 0, "12 2 100, 13 3 100, 21 2 118, 31 3 118, 23 2", "100-101 broker-1"},
+		{"it hung for minutes", zookeeper, 0, "12 2 100, 13 3 100, 21 2 400, 31 3 400, 23 2", "100-101 broker-1"},
+		{"it had left an ISR before", zookeeper, 0, "12 2 100, 13 3 100, 21 2", "100-101 broker-1"},
 		{
-			"a lead changed at an unknown time", kraft, 0,
-			"12 2 100 200-900, 13 3 100 200-900, 23 2", "100-101 unknown []",
-		},
-		{
-			"a lead changed at an unknown time before", kraft, 0,
-			"12 2 10-700 900, 13 3 10-700 900, 23 2", "900-901 failure [1]",
-		},
-
-		{
-			"a vague failure shows the leaders before it", kraft, 0,
-			"123 3 100 280-320, 23 3 280-320, 23 3 280-320, 14 4 100, 34 3", "100-101 failure [1]; 280-321 failure [2]",
-		},
-		{
-			"a later change has no incident", kraft, 0,
-			"12 2 100 300, 13 3 100 300, 23 3 300 400-1100, 23 3 300, 14 4 100, 14 4 100, 34 3", "100-101 failure [1]; 300-301 unknown []",
-		},
-		{"a dead broker led nothing", kraft, 1, "12 1 100 300, 23 3 100, 23 2 300", "100-101 unknown []; 300-301 planned []"},
-		{"followers change later", zookeeper, 0, "12 2 100, 13 3 100, 21 2 118, 23 2", "100-101 failure [1]"},
-		{"a follower kept its epoch", zookeeper, 0, "12 2 100, 13 3 100, 21 2", "75-101 unknown []"},
-		{"followers changed first", zookeeper, 0, "12 2 115, 13 3 115, 21 2 100", "75-101 unknown []"},
-		{"its partitions paused for long", zookeeper, 0, "12 2 90-130, 13 3 90-130, 21 2 100", "65-101 unknown []"},
-		{"a vague change", zookeeper, 0, "12 2 100-130, 13 3 100-130, 21 2 100-130", "75-131 unknown []"},
-		{"a vague change of a dead broker", zookeeper, 1, "12 2 100-130, 13 3 100-130, 21 2 100-130", "100-131 failure [1]"},
-		{"a vague change in KRaft", kraft, 0, "12 2 100-130, 13 3 100-130", "100-131 failure [1]"},
-		{
-			"younger partitions do not outvote the others", zookeeper, 0,
-			"12 2 100, 13 3 100, 12 1 since:500, 13 1 since:500, 23 2, 32 3", "100-101 failure [1]",
-		},
-		{
-			"late followers are no election", zookeeper, 0,
-			"12 2 100, 13 3 100, 21 2 120, 31 3 130, 41 4 130", "75-101 unknown []; 105-131 unknown []",
-		},
-		{
-			"an election after a failure", zookeeper, 0,
-			"12 2 100, 13 3 100, 21 2 100, 45 4 130, 46 4 130", "100-101 failure [1]; 130-131 planned []",
-		},
-		{
-			"an election long after late followers", zookeeper, 0,
-			"12 2 100, 13 3 100, 21 2 120, 45 4 300, 46 4 300", "100-101 failure [1]; 300-301 planned []",
+			"either of two was first", zookeeper, 0,
+			"123 1 100 300, 132 1 100 300, 213 1 100 300, 312 1 100 300", "75-101 broker-2 or broker-3; 275-301 broker-2 or broker-3",
 		},
 	} {
-		in := &inference{bumpsFollowers: test.bumpsFollowers, isDown: func(broker int32) bool { return broker == test.down }}
+		var tracks []*track
 		for id, text := range strings.Split(test.tracks, ", ") {
-			in.tracks = append(in.tracks, parseTrack(id, text))
+			tracks = append(tracks, parseTrack(id, text))
 		}
-		in.run()
+		s := &admin.Snapshot{Brokers: []admin.Broker{{ID: test.down}}}
+		all, unexplained := infer(tracks, test.bumpsFollowers).absences(s, noon.Add(time.Hour))
 
 		var got []string
-		for _, i := range in.incidents(9) {
-			from, to := secondsAfterNoon(i.Began.Earliest), secondsAfterNoon(i.Began.Latest)
-			got = append(got, fmt.Sprintf("%d-%d %s %v", from, to, kinds[i.Kind], i.Brokers))
+		for _, a := range all {
+			got = append(got, secondsOf(a.Began)+" "+phrases.Absent(&a))
+		}
+		for _, b := range unexplained {
+			got = append(got, secondsOf(b)+" unexplained")
 		}
 		if strings.Join(got, "; ") != test.want {
 			t.Errorf("%s: got %q, want %q", test.name, strings.Join(got, "; "), test.want)
@@ -140,102 +87,54 @@ func TestABrokerIsNamedOnlyOnEnoughEvidence(t *testing.T) {
 	}
 }
 
-func TestARollingRestartNeedsThreeBrokersInTurn(t *testing.T) {
-	failure := func(brokers ...int32) admin.Incident {
-		return admin.Incident{Kind: admin.BrokerFailure, Began: admin.InferredBetween(noon, noon), Brokers: brokers}
+func TestTheDeathOfTheControllerMaySkipAnEpoch(t *testing.T) {
+	var tracks []*track
+	for id, text := range []string{"234 2 100 200 300", "241 2 100 300", "341 3 200 300", "314 3 200 300", "14 1", "41 4"} {
+		tracks = append(tracks, parseTrack(id, text))
 	}
-	in := inference{isDown: func(int32) bool { return false }}
-	for brokers, all := range map[int][]admin.Incident{2: {failure(1), failure(2)}, 3: {failure(1, 2), failure(2), failure(3)}} {
-		if got := in.foldRestarts(all, brokers); len(got) != len(all) {
-			t.Errorf("%d brokers: got %+v, want each failure alone", brokers, got)
-		}
+	for i := 4; i < len(tracks[0].sightings); i++ {
+		tracks[0].sightings[i].epoch++
 	}
+	if all, _ := infer(tracks, true).absences(&admin.Snapshot{}, noon.Add(time.Hour)); len(all) != 2 || len(all[1].AlsoOut) != 1 {
+		t.Errorf("got %+v, want the death of broker-3 while broker-2 was out", all)
+	}
+}
+
+func secondsOf(b admin.Beginning) string {
+	return fmt.Sprint(secondsAfterNoon(b.Earliest), "-", secondsAfterNoon(b.Latest))
 }
 
 func TestFollowersKeepTheEpochSinceKafka36(t *testing.T) {
 	for feature, want := range map[admin.Feature]bool{
 		{Name: "metadata.version", Level: 11}: true, {Name: "metadata.version", Level: 12}: false, {Name: "group.version", Level: 12}: true,
 	} {
-		in := newReader(nil, &admin.Snapshot{Features: []admin.Feature{feature}}).infer(nil)
-		if in.bumpsFollowers != want || in.isDown(7) {
-			t.Errorf("%+v: new epochs: %v, want %v; an unknown broker is down: %v", feature, in.bumpsFollowers, want, in.isDown(7))
+		if got := bumpsFollowers(&admin.Snapshot{Features: []admin.Feature{feature}}); got != want {
+			t.Errorf("%+v: new epochs: %v, want %v", feature, got, want)
 		}
 	}
 }
 
 func TestAFailureBeginsBeforeTheBrokerWasMissed(t *testing.T) {
-	for missed, want := range map[int]string{500: "100-131", 110: "100-110", 50: "100-131"} {
-		tracks := []*track{parseTrack(0, "12 2 100-130"), parseTrack(1, "13 3 100-130")}
-		in := &inference{tracks: tracks, isDown: func(int32) bool { return true }}
-		in.run()
-		r := newReader(nil, &admin.Snapshot{Brokers: []admin.Broker{{ID: 1, GoneAt: noon.Add(time.Duration(missed) * time.Second)}}})
-		began := in.failureOf(1, r.firstMissed(1)).Began
-		if got := fmt.Sprint(secondsAfterNoon(began.Earliest), "-", secondsAfterNoon(began.Latest)); got != want {
+	for missed, want := range map[time.Duration]string{500: "100-131", 110: "100-110", 50: "100-131"} {
+		dated := admin.Absence{Broker: 1, Began: admin.InferredBetween(noon.Add(100*time.Second), noon.Add(131*time.Second))}
+		gone := &admin.Broker{ID: 1, GoneAt: noon.Add(missed * time.Second)}
+		if got := secondsOf(newReader(nil, &admin.Snapshot{}).withStillDown([]admin.Absence{dated}, gone)[0].Began); got != want {
 			t.Errorf("missed after %d s: got %s, want %s", missed, got, want)
 		}
 	}
 }
 
-func TestTheReturnOfLeadersDatesNoFailure(t *testing.T) {
-	in := inference{cohorts: []*cohort{{span: span{noon, noon}, kind: admin.LeadersReturn, brokers: []int32{1}}}}
-	if f := in.failureOf(1, noon.Add(time.Hour)); f.Began != admin.BeganBefore(noon.Add(time.Hour)) || f.Unknown == "" {
-		t.Errorf("got %+v, want an unknown beginning", f)
-	}
-}
-
 func TestWithoutPastNoBrokerIsAsked(t *testing.T) {
 	client := newClient(t, coordinator{}.answer, func(c *kclient.Config) { c.WithoutPast = true })
-	found := ReadIncidents(t.Context(), client, &admin.Snapshot{}, noon, nil)
-	if got := phrases.IncidentsReach(&found, noon); !strings.Contains(got, "KDRILL_WITHOUT_PAST") {
+	found := ReadAbsences(t.Context(), client, &admin.Snapshot{}, noon, nil)
+	if got := phrases.AbsencesReach(&found, noon); !strings.Contains(got, "KDRILL_WITHOUT_PAST") {
 		t.Errorf("got %q, want the name of the setting", got)
-	}
-}
-
-func TestOnlyAnExactFailureGetsTheWritesAroundIt(t *testing.T) {
-	refuse := func(context.Context, int32, kmsg.Request) (kmsg.Response, error) {
-		return nil, errors.New("not allowed")
-	}
-	for _, test := range []struct {
-		name   string
-		change func(*Failures, *admin.Snapshot)
-		want   string
-	}{
-		{"two topics", func(*Failures, *admin.Snapshot) {}, "12/s, all"},
-		{"one is internal", func(_ *Failures, s *admin.Snapshot) { s.Topics[0].Internal = true }, "6/s, all"},
-		{"one was deleted", func(_ *Failures, s *admin.Snapshot) { s.Topics = s.Topics[:1] }, "6/s, all"},
-		{"both were deleted", func(_ *Failures, s *admin.Snapshot) { s.Topics = nil }, "unknown"},
-		{"one was left out", func(f *Failures, _ *admin.Snapshot) { f.reader.unknownWrites["cold"] = errTiered }, "12/s, some"},
-		{"the brokers refuse", func(f *Failures, _ *admin.Snapshot) { f.reader.send = refuse }, "unknown"},
-		{"no exact time", func(f *Failures, _ *admin.Snapshot) { f.All[0].Began = admin.BeganBefore(noon) }, "unknown"},
-	} {
-		synctest.Test(t, func(t *testing.T) {
-			c := newPast(true, 3, 3*time.Minute)
-			c.addTopic("audit", func(now time.Time) time.Time { return map[bool]time.Time{true: now}[now.Nanosecond() == 0] })
-			c.addTopic("orders", c.topics[0].produce)
-			playPast(c, "kill 2")
-			r := c.reader()
-			r.client = newClient(t, coordinator{}.answer)
-			found := r.readFailures(t.Context(), []int32{2})
-			vague := admin.InferredBetween(time.Now().Add(-time.Hour), time.Now())
-			found.All = append(found.All, admin.Failure{Broker: 3, Began: vague})
-			s := &admin.Snapshot{Topics: r.cluster.Topics, Brokers: r.cluster.Brokers}
-			test.change(found, s)
-
-			all := found.WithDetails(t.Context(), s)
-			got := "unknown"
-			if before, _, isKnown := all[0].Rates(); isKnown {
-				got = fmt.Sprintf("%.0f/s, %s", before, map[bool]string{true: "all", false: "some"}[all[0].HasAllWrites])
-			}
-			if got != test.want || all[1].Writes != nil {
-				t.Errorf("%s: got %s, want %s; the vague failure has %v", test.name, got, test.want, all[1].Writes)
-			}
-		})
 	}
 }
 
 func TestTheSamplePrefersPartitionsWithRecentRecords(t *testing.T) {
 	written := []*track{parseTrack(0, "12 1")}
-	written[0].Topic, written[0].behind = "slow", time.Minute
+	written[0].Topic, written[0].pace = "slow", len(paces)-1
 	for id := range perBroker {
 		written = append(written, parseTrack(id, "12 1"))
 	}
@@ -247,7 +146,7 @@ func TestTheSamplePrefersPartitionsWithRecentRecords(t *testing.T) {
 }
 
 func TestTheSearchForAFailureStopsAfterAFewEpochs(t *testing.T) {
-	for maxEnds, want := range map[int]int{1: -1, 2: 200} {
+	for maxEnds, want := range map[int]int{1: -1, 2: 199} {
 		partition := parseTrack(0, "12 1 100-300 500")
 		partition.sightings[2].asked, partition.sightings[4].asked = partition.sightings[2].at, partition.sightings[4].at
 		if got := secondsAfterNoon(partition.nextSearch(maxEnds)); got != want {
@@ -286,29 +185,9 @@ func TestSlowBrokersLeaveTheEndsThatWereFound(t *testing.T) {
 		r := c.reader()
 		written := r.findWritten(t.Context())
 		r.send = func(context.Context, int32, kmsg.Request) (kmsg.Response, error) { return nil, errSlow }
-		r.bisectAt(t.Context(), 1, written, noon, failureEnds)
+		r.bisectAt(t.Context(), 1, written, noon, downEnds)
 		if kept := r.withoutFailed(written); len(kept) != len(c.topics[0].partitions) {
 			t.Errorf("%d partitions are left: %v", len(kept), r.describeUnread())
 		}
 	})
-}
-
-func TestOnlyRunningGroupsAreSearchedForPauses(t *testing.T) {
-	running := admin.Group{State: "PreparingRebalance", Members: []admin.Member{{ID: "a"}}}
-	for count, want := range map[int]int{1: 1, MostGroups + 1: MostGroups} {
-		s := &admin.Snapshot{Groups: append(slices.Repeat([]admin.Group{running}, count), admin.Group{State: "Empty"})}
-		if got := len(newReader(nil, s).runningGroups()); got != want {
-			t.Errorf("%d run: got %d, want %d", count, got, want)
-		}
-	}
-}
-
-func TestTheWritesOfALargeClusterAreASample(t *testing.T) {
-	led := slices.Repeat([]admin.Partition{{Leader: 1, Replicas: []int32{1}}}, maxCandidates+1)
-	if newReader(nil, &admin.Snapshot{Topics: []*admin.Topic{{Partitions: led}}}).hasAll(nil) {
-		t.Error("a broker leads more partitions than were searched, but the writes count as complete")
-	}
-	if newReader(nil, &admin.Snapshot{}).hasAll(make([]*track, MostPartitions+1)) {
-		t.Error("more partitions are written than were read, but the writes count as complete")
-	}
 }

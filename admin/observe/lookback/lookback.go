@@ -4,16 +4,11 @@
 // [Read] collects both within a budget. The methods of its [Result] are pure: they compare before and now. Package observe replays
 // the logs into the history of groups, so the rules judge a first call like a recording.
 //
-// [ReadIncidents] finds earlier changes of leaders in the leader epochs of records, and [ReadFailures] dates a broker that is still down.
+// [ReadAbsences] finds the times in which brokers led nothing, and [ReadStillDown] dates those that last. Both take the same steps:
+// epochs.go samples partitions and finds the ends of their leader epochs, cohorts.go joins the ends that happened together, causes.go
+// finds the failures and elections that explain them, and absences.go turns those into absences.
 //
 // Each of them sends one request at a time to each broker, and keeps no state.
-//
-// Epochs that ended together are one incident. Only partitions with a record in the last two minutes count. Tiered topics are left out,
-// and so are topics whose timestamps lie far from this computer's clock. A broker needs two such partitions that prefer it, with several
-// replicas each. So in KRaft mode, the failure of a broker that leads nothing leaves no trace. Groups that paused are found for 15
-// minutes, with Read on __consumer_offsets.
-//
-// An inferred time comes from the logs, from a KRaft controller's note of the last fetch, or from an earlier reading.
 package lookback
 
 import (
@@ -58,7 +53,10 @@ type Result struct {
 type reader struct {
 	client *kclient.Client
 	send   func(ctx context.Context, broker int32, req kmsg.Request) (kmsg.Response, error)
-	mu     sync.Mutex // for the result
+	mu     sync.Mutex     // for the result
+	silent map[int32]bool // the leaders that have not answered a search for epochs
+	// hasWrongEpochs reports that a search has returned the current epoch for an older record.
+	hasWrongEpochs bool
 	*Result
 }
 
@@ -122,7 +120,7 @@ func newReader(c *kclient.Client, s *admin.Snapshot) *reader {
 	send := func(ctx context.Context, broker int32, req kmsg.Request) (kmsg.Response, error) {
 		return c.AskAside(ctx, c.Addr(broker), req)
 	}
-	return &reader{client: c, send: send, Result: &Result{
+	return &reader{client: c, send: send, silent: map[int32]bool{}, Result: &Result{
 		At: time.Now(), Logs: map[string]*Log{}, Writes: map[admin.TopicPartition]Curve{}, cluster: s, unknownWrites: map[string]error{},
 	}}
 }

@@ -140,8 +140,12 @@ func (r *reader) searchAt(ctx context.Context, broker int32, all []*search) {
 // excludeTiered ends the searches in logs that begin in an object store, for topics whose configs are unknown.
 func (r *reader) excludeTiered(ctx context.Context, broker int32, all []*search) {
 	unknown := those(all, func(s *search) bool { return s.mayBeTiered })
+	starts := map[*search]int64{}
+	withoutStart := those(unknown, func(s *search) bool { return s.known.Start < 0 })
+	r.ask(ctx, broker, withoutStart, listoffsets.Earliest, func(s *search, found listoffsets.Result) { starts[s] = found.Offset })
 	r.ask(ctx, broker, unknown, listoffsets.EarliestLocal, func(s *search, found listoffsets.Result) {
-		if found.Timestamp < 0 && found.Offset > s.known.Start { // a broker without tiers may answer with its oldest record
+		// A broker without tiers may answer with its oldest record.
+		if found.Timestamp < 0 && found.Offset > max(s.known.Start, starts[s]) {
 			s.err = errTiered
 		}
 	})

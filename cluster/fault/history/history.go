@@ -57,7 +57,7 @@ type Fault struct {
 	Outages       []Outage `json:"outages,omitempty"` // the worst state first
 
 	// Inferred has the evidence of a fault that only Kafka's logs show, and the range of its beginning.
-	Inferred *admin.Incident `json:"inferred,omitempty"`
+	Inferred *Inferred `json:"inferred,omitempty"`
 
 	Drill string   `json:"drill,omitempty"` // the id of the drill's saved run
 	Run   play.Run `json:"-"`
@@ -68,6 +68,7 @@ type Fault struct {
 	isEndUnseen bool          // the durations may include a gap in the recording
 
 	briefly string
+	end     string         // of an absence
 	result  recovery.Fault // that Answer and Remarks word; a drill has none
 
 	ids   []string // of the timeline
@@ -81,9 +82,9 @@ type Source struct {
 	Stories []recovery.Story // the result of [recovery.Load]
 	Runs    []play.Run       // saved runs of drills on any cluster
 	Now     time.Time
-	// Incidents come from Kafka's logs, and may be nil. The events win for the time that they cover.
-	Incidents *admin.Incidents
-	Snapshot  *admin.Snapshot // has the partitions and groups for their reports; may be nil
+	// Absences come from Kafka's logs, and may be nil. The events win for the time that they cover.
+	Absences *admin.Absences
+	Snapshot *admin.Snapshot // has the present of those that last; may be nil
 }
 
 // Of returns the faults and the drills of a cluster, the newest first.

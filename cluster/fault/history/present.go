@@ -74,26 +74,16 @@ func describeBrokers(s *admin.Snapshot, down []int32, now time.Time) (lines []st
 	return lines
 }
 
-func describeEvidence(all []recovery.Departure, zone *time.Location) (lines []string) {
+func describeEvidence(all []recovery.Fault, zone *time.Location) (lines []string) {
 	for i := range all {
-		f := &all[i].Failure
-		if f.Began.Latest.IsZero() { // the logs were not read
-			continue
-		}
-
-		lines = append(lines, admin.NodeName(f.Broker)+": "+phrases.FailureSource(f))
-		if !f.LastFetch.IsZero() {
-			lines = append(lines, admin.NodeName(f.Broker)+": last fetch from the controller at "+f.LastFetch.In(zone).Format("15:04:05.0"))
-		}
-		lines = append(lines, describeEnds(f.Ends, zone)...)
-		if before, after, isKnown := f.Rates(); isKnown {
-			lines = append(lines, fmt.Sprintf("the sampled partitions got %s before, and %s since", human.Rate(before), human.Rate(after)))
+		if a := all[i].Absence; a.Unknown != "" || a.Began.Kind == admin.Inferred { // otherwise the logs were not read
+			lines = append(lines, describeEvidenceOf(a, zone)...)
 		}
 	}
 	if len(lines) == 0 {
 		return nil
 	}
-	return append(lines, "The logs do not show for how long writes waited. "+timesAreProducers)
+	return append(lines, timesAreProducers)
 }
 
 func describeFindings(s *admin.Snapshot, now time.Time) (lines []string) {
@@ -146,11 +136,12 @@ func describePartitions(s *admin.Snapshot, isMeant func(p *admin.Partition, fail
 	return slices.Concat(failing, working, internal)
 }
 
-func describeGroups(s *admin.Snapshot, departures []recovery.Departure, down []int32) (lines []string) {
+func describeGroups(s *admin.Snapshot, departures []recovery.Fault, down []int32) (lines []string) {
 	for i := range departures {
-		for _, p := range departures[i].Failure.Pauses {
+		for _, p := range departures[i].Absence.Pauses {
 			lines = append(lines, recovery.PauseOf(p).Long())
 		}
+		lines = append(lines, departures[i].Absence.Unexamined...)
 	}
 	if len(down) > 0 && len(s.Groups) == 0 && s.GroupsAt.IsZero() {
 		return append(lines, "unknown: the groups were not read")

@@ -1,7 +1,7 @@
 package history
 
 import (
-	"slices"
+	"encoding/json"
 	"strings"
 	"testing"
 	"time"
@@ -33,9 +33,8 @@ func withDeadBroker() *admin.Snapshot {
 			},
 			{ID: "spared", Partitions: []admin.GroupLag{{Topic: "orders", Partition: 1}}},
 		},
-		Failures: []admin.Failure{{
+		Failures: []admin.Absence{{
 			Broker: 2, Began: admin.InferredBetween(start, at(1)), LastFetch: start, Ends: []admin.EpochEnd{end},
-			Writes: []admin.RatePoint{{At: at(-20), PerSecond: 30}, {At: at(-10), PerSecond: 10}, {At: start, PerSecond: 12}},
 		}},
 		Judgement: admin.Judgement{Findings: []admin.Finding{
 			{
@@ -76,8 +75,7 @@ Evidence for the time
 - broker-2: The time of its failure is inferred from its last fetch from the controller and the ends of leader epochs in 1 partition.
 - broker-2: last fetch from the controller at 13:00:00.0
 - orders/0: last record of leader epoch 3 at 13:00:00.0; a record of epoch 4 has the timestamp 13:00:01.0
-- the sampled partitions got 20/s before, and 12/s since
-- The logs do not show for how long writes waited. ` + timesAreProducers + `
+- ` + timesAreProducers + `
 
 Findings
 - URGENT, broker-2, down: it has left (since about 13:00:00). Start it.
@@ -108,10 +106,6 @@ func TestAReportClaimsNoEvidenceThatItLacks(t *testing.T) {
 		"unread groups": {func(s *admin.Snapshot) { s.Groups = nil }, "the groups were not read", "billing"},
 		"no groups":     {func(s *admin.Snapshot) { s.Groups, s.GroupsAt = nil, s.At }, "Affected partitions", "Groups that"},
 		"ZooKeeper":     {func(s *admin.Snapshot) { s.Failures[0].LastFetch = time.Time{} }, "leader epoch 3", "last fetch"},
-		"no writes":     {func(s *admin.Snapshot) { s.Failures[0].Writes = nil }, "leader epoch 3", "/s before"},
-		"no earlier writes": {
-			func(s *admin.Snapshot) { s.Failures[0].Writes = s.Failures[0].Writes[2:] }, "leader epoch 3", "/s before",
-		},
 		"all brokers up": {
 			func(s *admin.Snapshot) { s.Brokers[1].Registered = true }, "Status of shop\n", "Brokers that are down",
 		},
@@ -125,27 +119,52 @@ func TestAReportClaimsNoEvidenceThatItLacks(t *testing.T) {
 }
 
 func TestTheTimelineWinsOverTheLogs(t *testing.T) {
-	found := &admin.Incidents{Sampled: 4, From: at(-600), All: []admin.Incident{
-		{Kind: admin.BrokerFailure, Brokers: []int32{2}, Began: admin.InferredBetween(start, at(1))},
-		{Kind: admin.LeadersReturn, Brokers: []int32{2}, Began: admin.InferredBetween(at(200), at(201))},
-	}}
-	const both, onlyReturn = "i1 preferred leaders returned 2, i2 probably broker-2 went down 4", "i1 preferred leaders returned 2"
+	absence := admin.Absence{Broker: 2, Began: admin.InferredBetween(start, at(1)), End: admin.EndUnknown}
+	found := &admin.Absences{Sampled: 4, From: at(-600), All: []admin.Absence{absence}}
+	left := admin.Event{At: at(600), Kind: admin.KindSession, Subject: "broker-2"}
 	for name, test := range map[string]struct {
-		event admin.Event
-		want  string
+		events []admin.Event
+		rows   int
 	}{
-		"an election":     {admin.Event{At: at(18), Kind: admin.KindLeader}, onlyReturn},
-		"an earlier one":  {admin.Event{At: at(-5), Kind: admin.KindLeader}, both},
-		"a later one":     {admin.Event{At: at(60), Kind: admin.KindLeader}, both},
-		"one after a gap": {admin.Event{At: at(18), Kind: admin.KindLeader, AtKind: admin.Before}, both},
-		"a rebalance":     {admin.Event{At: at(18), Kind: admin.KindGroup}, both},
+		"an election":              {[]admin.Event{{At: at(18), Kind: admin.KindLeader}}, 0},
+		"an earlier one":           {[]admin.Event{{At: at(-5), Kind: admin.KindLeader}}, 1},
+		"a later one":              {[]admin.Event{{At: at(60), Kind: admin.KindLeader}}, 1},
+		"one after a gap":          {[]admin.Event{{At: at(18), Kind: admin.KindLeader, AtKind: admin.Before}}, 1},
+		"a rebalance":              {[]admin.Event{{At: at(18), Kind: admin.KindGroup}}, 1},
+		"the writer lagged":        {[]admin.Event{left, {At: at(600), Kind: admin.KindLeader, Old: "broker-2"}}, 0},
+		"it failed while it idled": {[]admin.Event{left}, 1},
 	} {
-		var got []string
-		for _, f := range Of(Source{Now: at(300), Events: []admin.Event{test.event}, Incidents: found, Snapshot: withDeadBroker()}) {
-			got = append(got, f.ID+" "+f.Name()+" "+string(rune('0'+len(f.Run.Sections))))
+		if got := Of(Source{Now: at(900), Events: test.events, Absences: found}); len(got) != test.rows {
+			t.Errorf("%s: got %d rows, want %d", name, len(got), test.rows)
 		}
-		if !slices.Equal(got, strings.Split(test.want, ", ")) {
-			t.Errorf("%s: got %q, want %q", name, got, test.want)
+	}
+}
+
+func TestTheReportOfAnAbsenceNamesWhatMustHaveFailed(t *testing.T) {
+	offline := []admin.TopicPartition{{Topic: "clicks", Partition: 1}, {Topic: "clicks", Partition: 4}, {Topic: "logs"}}
+	found := &admin.Absences{Sampled: 4, To: at(300), All: []admin.Absence{{
+		Broker: 2, Began: admin.InferredBetween(start, at(1)), Unexamined: []string{"the commits of audit were not examined"},
+		Failed: []admin.FailedPartitions{{Condition: admin.Leaderless, Partitions: offline}},
+	}}}
+	returned := admin.Event{At: at(360), Kind: admin.KindLeader, New: "broker-2"}
+	f := Of(Source{Now: at(400), Absences: found, Events: []admin.Event{returned}})[0]
+	for _, want := range []string{
+		"- clicks/1, clicks/4 must have been offline\n- logs/0 must", "led again 12:06:00", "no replica has moved since",
+		"audit were not examined", "producers' timestamps", "can fail unseen",
+	} {
+		if got := textOf(t, f.Run); !strings.Contains(got, want) {
+			t.Errorf("want %q in:\n%s", want, got)
+		}
+	}
+}
+
+func TestAnAbsenceKeepsTheReleasedNamesInJSON(t *testing.T) {
+	a := admin.Absence{Broker: 2, Began: admin.InferredBetween(start, at(1)), End: admin.LedAgain, Ends: make([]admin.EpochEnd, 1)}
+	got, err := json.Marshal(Of(Source{Now: at(400), Absences: &admin.Absences{All: []admin.Absence{a}}}))
+	const cause = `"inferred":{"kind":"broker_failure","brokers":[2]`
+	for _, want := range []string{cause, `"began":{`, `"epoch_ends":[`, `"unchanged_partitions"`} {
+		if err != nil || !strings.Contains(string(got), want) {
+			t.Errorf("want %s, got %s, %v", want, got, err)
 		}
 	}
 }

@@ -2,7 +2,6 @@ package history
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
 	"strings"
 	"time"
@@ -15,6 +14,15 @@ import (
 
 // Name returns What for a column, without the partitions of a paused follower.
 func (f *Fault) Name() string { return cmp.Or(f.briefly, f.What) }
+
+// Absent returns the brokers of an inferred fault, or its suspects.
+func (f *Fault) Absent() string {
+	names := []string{phrases.Absent(&f.Inferred.Absence)}
+	for _, id := range f.result.Brokers[1:] {
+		names = append(names, admin.NodeName(id))
+	}
+	return human.Some(names, 2)
+}
 
 // Began returns the time of the fault, with its date unless that is today.
 func (f *Fault) Began(now time.Time) string {
@@ -30,6 +38,9 @@ func (f *Fault) Began(now time.Time) string {
 
 // Duration returns the time until the recovery, or that there was none.
 func (f *Fault) Duration() string {
+	if f.Inferred != nil {
+		return f.end
+	}
 	switch f.State {
 	case Open:
 		return "not yet"
@@ -49,9 +60,7 @@ func (f *Fault) Duration() string {
 
 // Impact returns the answer without its reasons and notes, or the effect of a consumer's fault, which harms no broker.
 func (f *Fault) Impact() string {
-	switch i := f.Inferred; {
-	case i != nil && i.Kind != admin.RollingRestart:
-		return fmt.Sprintf("in %d of %d sampled partitions", i.Changed(), i.Changed()+i.Unchanged)
+	switch {
 	case f.State == Recovered && f.isRebalance:
 		return "its group had to rebalance"
 	case f.result.Answer.Main.IsZero():
@@ -62,6 +71,9 @@ func (f *Fault) Impact() string {
 
 // Lasted is [Fault.Duration] for a column that names the length of the fault.
 func (f *Fault) Lasted() string {
+	if f.Inferred != nil {
+		return f.end
+	}
 	switch f.State {
 	case Open:
 		return "still active"
@@ -83,6 +95,9 @@ func (f *Fault) Affected() string {
 	if len(names) > mostClients {
 		names = []string{human.Plural(len(names), "client")}
 	}
+	if len(names) == 0 && f.Inferred != nil { // the logs show only the pauses of groups
+		return ""
+	}
 	if len(names) == 0 && !f.IsMeasured() {
 		return f.result.Coverage.Label()
 	}
@@ -102,6 +117,10 @@ func (f *Fault) IsMeasured() bool {
 
 // Caveats returns the most important remarks as clauses, for a column.
 func (f *Fault) Caveats() string {
+	if f.Inferred != nil {
+		return strings.Join(phrases.AbsenceRemarks(&f.Inferred.Absence), "; ")
+	}
+
 	clauses := f.result.Clauses()
 	if groups := f.result.GroupsAnswer(); !groups.Main.IsZero() {
 		clauses = slices.Insert(clauses, 0, groups.String())

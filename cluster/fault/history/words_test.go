@@ -21,18 +21,14 @@ func TestTheColumnsOfAFault(t *testing.T) {
 	measured := func(caveats recovery.Caveats) Fault {
 		return Fault{result: recovery.Fault{Answer: outage, Caveats: caveats}}
 	}
-	inferred := func(kind admin.IncidentKind) *admin.Incident {
-		return &admin.Incident{Kind: kind, Began: admin.BeganBefore(noon), Ends: make([]admin.EpochEnd, 1), Unchanged: 3}
-	}
 	for want, f := range map[string]Fault{
-		stopped + "none seen|2.0 s":                               measured(recovery.Caveats{Coverage: calm, Hang: hang}),
-		stopped + "not measured|2.0 s":                            measured(recovery.Caveats{Coverage: unmeasured}),
-		stopped + "not measured|at least 2.0 s":                   measured(recovery.Caveats{Coverage: unmeasured, Hang: hang}),
-		"12:00:00|its group had to rebalance|none seen|":          {State: Recovered, isRebalance: true},
-		"12:00:00|still open|none seen|":                          {State: Open, isRebalance: true, Answer: "still open"},
-		"12:00:00|no rebalance|none seen|":                        {State: Recovered, Answer: "no rebalance"},
-		"before 12:00:00|in 1 of 4 sampled partitions|none seen|": {Inferred: inferred(admin.BrokerFailure)},
-		"before 12:00:00|in turn|none seen|":                      {Inferred: inferred(admin.RollingRestart), Answer: "in turn"},
+		stopped + "none seen|2.0 s":                      measured(recovery.Caveats{Coverage: calm, Hang: hang}),
+		stopped + "not measured|2.0 s":                   measured(recovery.Caveats{Coverage: unmeasured}),
+		stopped + "not measured|at least 2.0 s":          measured(recovery.Caveats{Coverage: unmeasured, Hang: hang}),
+		"12:00:00|its group had to rebalance|none seen|": {State: Recovered, isRebalance: true},
+		"12:00:00|still open|none seen|":                 {State: Open, isRebalance: true, Answer: "still open"},
+		"12:00:00|no rebalance|none seen|":               {State: Recovered, Answer: "no rebalance"},
+		"before 12:00:00|||":                             {Inferred: &Inferred{Absence: admin.Absence{Began: admin.BeganBefore(noon)}}},
 		"12:00:00||writer-1|": {
 			Clients: []string{"writer-1"}, result: recovery.Fault{Caveats: recovery.Caveats{Coverage: unmeasured}},
 		},

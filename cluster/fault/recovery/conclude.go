@@ -39,7 +39,7 @@ type View struct {
 type Conclusions struct {
 	Faults []Fault // the oldest first
 	// Unseen has the brokers that left before anything observed the cluster. It is empty beside Faults.
-	Unseen []Departure
+	Unseen []Fault
 	// Loss is about the records that the faults have lost in topics that still exist. A mere possibility stays in the answers.
 	Loss statement.Statement
 	// Failing counts the user's partitions in each state, the most first, if they decide the health of the cluster. The cause names
@@ -73,6 +73,10 @@ type Fault struct {
 	Began, Ended time.Time // Ended is zero until the recovery
 	Broker       int32     // -1 for another node
 	Group        string    // of a consumer
+
+	// Absence is nil unless no clock has measured the fault. Brokers then has all that it has hit.
+	Absence *admin.Absence
+	Brokers []int32
 
 	IsOfCluster    bool // and not of a client
 	PausesFollower bool

@@ -4,6 +4,8 @@
 // and snapshots. It has no clock and does no I/O. A [Tracker] runs it beside the supervisor, stores the result, and puts it into the
 // status. A console without a supervisor runs a ledger of its own.
 //
+// [RecordsOf] returns the records of the failures that only Kafka's logs show.
+//
 // Everything else only reads: [StoryOf] takes the story from a status, and [Load] the stories from a recording. [Conclude] selects the
 // statements that screens, commands and reports show. No duration counts beyond [Record.AsOf].
 //

@@ -217,7 +217,7 @@ func TestManyFaultsBesideAnOpenOneKeepTheirRecords(t *testing.T) {
 	s.look(2.2, s.replaceBroker1)
 	want := s.mainOfLast()
 
-	var l = s.Ledger
+	l := s.Ledger
 	for i := range 2 * maxRecords {
 		at := 10 + float64(i)
 		l.Update(Evidence{Event: &admin.Event{At: after(at), Kind: admin.KindFault, Subject: "coordinator-1", New: "pause"}})

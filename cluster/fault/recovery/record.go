@@ -30,6 +30,8 @@ type Record struct {
 	Waits  []waits.Wait `json:"waits,omitempty"`
 	// NoQuorum has the times during the fault in which nothing could fail over. Fault.Setup has its other circumstances.
 	NoQuorum []Period `json:"no_quorum,omitempty"`
+	// Absence has what only Kafka's logs show, or nil. Such a record comes from [RecordsOf], and is never stored.
+	Absence *admin.Absence `json:"-"`
 	// Saved is an answer of which only the words are left.
 	Saved string `json:"saved,omitempty"`
 

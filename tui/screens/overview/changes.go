@@ -25,8 +25,8 @@ func (s *Screen) drawChanges(f contract.Frame) string {
 	width := f.Width - ui.Margin
 	pane := ui.Titled("Leaders and ISR")
 	pane.Footer = describeReplication(&f.Data)
-	if len(s.changes) == 0 && len(f.Facts.Unseen) > 0 {
-		return pane.Lines(f.Area(), unseenChanges(&f.Data, width)...)
+	if len(s.changes) == 0 && len(f.Facts.Unseen)+len(s.earlier) > 0 {
+		return s.drawEarlier(f, pane)
 	}
 	if len(s.changes) == 0 {
 		return pane.Lines(f.Area(), ui.Wrap(themes.Faint, "No changes seen.", width)...)

@@ -69,7 +69,7 @@ func (s *Screen) move(by int) {
 
 // movePane goes to the next or the previous pane with rows, and reports whether there is one.
 func (s *Screen) movePane(by int) bool {
-	order := []pane{nodesPane, partitionsPane, topicsPane, groupsPane, findingsPane}
+	order := []pane{nodesPane, partitionsPane, topicsPane, absencesPane, groupsPane, findingsPane}
 	for i := slices.Index(order, s.focus()) + by; 0 <= i && i < len(order) && !s.attention.fillsScreen(); i += by {
 		if s.canFocus(order[i]) {
 			s.choose(order[i])

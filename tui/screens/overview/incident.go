@@ -46,7 +46,62 @@ func (s *Screen) incidentKeys() []ui.Key {
 	return []ui.Key{copyKey, save}
 }
 
-// unseenChanges says what brokers have lost before the console opened.
+// lookBack asks once for the absences in Kafka's logs.
+func (s *Screen) lookBack() []ui.Request {
+	if s.hasLookedBack || !s.data.MayLookBack() {
+		return nil
+	}
+	s.hasLookedBack = true
+	return []ui.Request{contract.ReadFaults{LookBack: s.data.Snapshot}}
+}
+
+// fillAbsences lists the brokers that led nothing before the console opened. Those that are still down have the Failover pane.
+func (s *Screen) fillAbsences(faults contract.Faults) {
+	s.earlier = nil
+	for i := range faults.All {
+		f := &faults.All[i]
+		if f.Inferred == nil || f.State == history.Open {
+			continue
+		}
+
+		a := &f.Inferred.Absence
+		text := f.Absent() + " led nothing from " + s.minuteOf(a.Began.Earliest)
+		if a.End == admin.LedAgain {
+			text += " to " + s.minuteOf(a.Ended.At())
+		}
+		s.earlier = append(s.earlier, text)
+	}
+
+	var rows []ui.Row // the pane is one stop for the cursor
+	if len(s.earlier) > 0 {
+		rows = []ui.Row{{ID: "before this console", Cells: []ui.Cell{{}}}}
+	}
+	s.absences.table.SetRows(rows, s.data.Now, s.data.Page)
+}
+
+// minuteOf has no date, because the search covers one day.
+func (s *Screen) minuteOf(at time.Time) string { return s.data.Local(at).Format("15:04") }
+
+// drawEarlier draws what brokers have lost before the console opened, as long as it has seen no change itself.
+func (s *Screen) drawEarlier(f contract.Frame, pane ui.Pane) string {
+	width := f.Width - ui.Margin
+	lines := unseenChanges(&f.Data, width)
+	if len(s.earlier) == 0 {
+		return pane.Lines(f.Area(), append(lines, ui.Wrap(themes.Faint, "No changes seen since.", width)...)...)
+	}
+
+	room := max(f.Height-ui.Border-len(lines), 1)
+	pane.Focused, pane.Note = s.focus() == absencesPane, ui.FirstFitting(width-20, toTimeline, nil)
+	for _, text := range s.earlier[:min(len(s.earlier), room)] {
+		lines = append(lines, ui.Styled(themes.Dim, ui.Cut(text, width, true)))
+	}
+	if len(s.earlier) > room && room > 1 {
+		lines[len(lines)-1] = ui.Styled(themes.Faint, human.More(len(s.earlier)-room+1, ""))
+	}
+	return f.Area().Clickable(pane.Lines(f.Area(), lines...), func() []ui.Request { return open(contract.TimelineScreen, "") })
+}
+
+// unseenChanges says what the brokers that are still down have lost.
 func unseenChanges(d *contract.Data, width int) (lines []ui.Line) {
 	for i := range d.Facts.Unseen {
 		for _, id := range d.Facts.Unseen[i].Brokers {
@@ -58,7 +113,7 @@ func unseenChanges(d *contract.Data, width int) (lines []ui.Line) {
 			lines = append(lines, ui.Wrap(themes.Dim, text, width)...)
 		}
 	}
-	return append(lines, ui.Wrap(themes.Faint, "No changes seen since.", width)...)
+	return lines
 }
 
 // latePane returns the frame of a chart whose beginning nothing has observed.
@@ -71,9 +126,7 @@ func (s *Screen) latePane(d *contract.Data, width int) ui.Pane {
 
 	looked := d.Local(d.Snapshot.Looks.Last()).Format(time.TimeOnly)
 	text := "observed since " + looked
-	if unseen := d.Facts.Unseen; len(unseen) > 0 && len(unseen[0].Failure.Writes) > 0 {
-		text = "before " + looked + ": inferred from timestamps, which can hide a dip"
-	} else if len(unseen) > 0 && unseen[0].Since.Kind == admin.Inferred {
+	if unseen := d.Facts.Unseen; len(unseen) > 0 && unseen[0].Absence.Began.Kind == admin.Inferred {
 		text += "; the failure is inferred from what Kafka remembers"
 	}
 	if !d.Snapshot.Looks.Last().IsZero() {

@@ -12,26 +12,23 @@ import (
 )
 
 // withUnseenDeparture returns a cluster that broker-2 had left before the console opened.
-func withUnseenDeparture(change func(*contract.Data, *recovery.Departure)) contract.Data {
+func withUnseenDeparture(change func(*contract.Data, *recovery.Fault)) contract.Data {
 	d := uitest.Healthy()
 	d.Events, d.Snapshot.Looks = nil, admin.Looks{d.Now}
 	at := d.Now.Add(-time.Minute)
-	d.Facts.Unseen = []recovery.Departure{{
-		Fault: recovery.Fault{Names: []string{"broker-2 down"}, Broker: 2}, Brokers: []int32{2}, Since: admin.InferredBetween(at, at),
+	d.Facts.Unseen = []recovery.Fault{{
+		Names: []string{"broker-2 down"}, Broker: 2, Brokers: []int32{2}, Absence: &admin.Absence{Began: admin.InferredBetween(at, at)},
 	}}
 	change(&d, &d.Facts.Unseen[0])
 	return d
 }
 
 func TestAnUnobservedFailureSaysWhereItsChartComesFrom(t *testing.T) {
-	for want, change := range map[string]func(*contract.Data, *recovery.Departure){
-		"the failure is inferred from what Kafka remembers": func(*contract.Data, *recovery.Departure) {},
-		"Earlier, broker-2 left the cluster.":               func(*contract.Data, *recovery.Departure) {},
-		"c copy":                                            func(*contract.Data, *recovery.Departure) {},
-		"inferred from timestamps": func(_ *contract.Data, gone *recovery.Departure) {
-			gone.Failure.Writes = []admin.RatePoint{{}}
-		},
-		"Earlier, 1 leader moved from broker-2.": func(d *contract.Data, _ *recovery.Departure) {
+	for want, change := range map[string]func(*contract.Data, *recovery.Fault){
+		"the failure is inferred from what Kafka remembers": func(*contract.Data, *recovery.Fault) {},
+		"Earlier, broker-2 left the cluster.":               func(*contract.Data, *recovery.Fault) {},
+		"c copy":                                            func(*contract.Data, *recovery.Fault) {},
+		"Earlier, 1 leader moved from broker-2.": func(d *contract.Data, _ *recovery.Fault) {
 			p := admin.Partition{Leader: 1, Replicas: []int32{2, 1}, ISR: []int32{1}}
 			orders := &admin.Topic{Name: "orders", Partitions: []admin.Partition{p}}
 			d.Snapshot = &admin.Snapshot{Brokers: d.Snapshot.Brokers, Topics: []*admin.Topic{orders}}
@@ -42,14 +39,14 @@ func TestAnUnobservedFailureSaysWhereItsChartComesFrom(t *testing.T) {
 		}
 	}
 
-	undated := withUnseenDeparture(func(d *contract.Data, gone *recovery.Departure) { gone.Since = admin.BeganBefore(d.Now) })
+	undated := withUnseenDeparture(func(d *contract.Data, gone *recovery.Fault) { gone.Absence.Began = admin.BeganBefore(d.Now) })
 	if got := New().latePane(&undated, 160).Footer.String(); got != "observed since "+timeOf(undated, undated.Now) {
 		t.Errorf("without evidence, the footer is %q", got)
 	}
 }
 
 func TestWhenTheOverviewCopiesAndSavesItsIncident(t *testing.T) {
-	unseen := withUnseenDeparture(func(*contract.Data, *recovery.Departure) {})
+	unseen := withUnseenDeparture(func(*contract.Data, *recovery.Fault) {})
 	recorded := twoFaults()
 	recorded.Facts.Faults[0].ID = "f1"
 	for name, test := range map[string]struct {

@@ -39,6 +39,8 @@ func (s *Screen) open() []ui.Request {
 		return open(contract.FaultScreen, name)
 	case s.focus() == partitionsPane:
 		return open(contract.PartitionsScreen, name)
+	case s.focus() == absencesPane:
+		return open(contract.TimelineScreen, "")
 	case s.focus() == groupsPane:
 		return open(contract.GroupScreen, name)
 	case s.focus() == topicsPane:

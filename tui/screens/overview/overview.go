@@ -25,6 +25,7 @@ const (
 	partitionsPane
 	groupsPane
 	topicsPane
+	absencesPane
 	paneCount
 )
 
@@ -39,6 +40,7 @@ type Screen struct {
 	partitions   list   // a row for each answer, and for each state that partitions are in
 	groups       list   // the worst
 	topics       list   // the busiest
+	absences     list   // one row, if brokers led nothing before the console opened
 	defaultTopic string // for the keys that write; empty if the user has no topic
 
 	brokers, voters, clients []contract.Node // the rows of nodes
@@ -59,6 +61,8 @@ type Screen struct {
 	changes       []failover.Change
 	waves         []failover.Wave // the same changes, folded
 	folding       failover.Waves
+	earlier       []string // a line for each of those absences
+	hasLookedBack bool
 	usage         ui.Line // the disk and the memory that all nodes use
 }
 
@@ -75,7 +79,10 @@ var _ interface {
 // New returns the screen.
 func New() *Screen {
 	partitions := list{table: ui.NewTable(ui.Column{})}
-	return &Screen{attention: newAttention(), nodes: newNodes(), partitions: partitions, groups: newGroups(), topics: newTopics()}
+	absences := list{table: ui.NewTable(ui.Column{})}
+	return &Screen{
+		attention: newAttention(), nodes: newNodes(), partitions: partitions, groups: newGroups(), topics: newTopics(), absences: absences,
+	}
 }
 
 // Interest implements contract.Interested. It needs the lag of all groups, the rates of all topics, and the sizes. The findings read
@@ -86,7 +93,7 @@ func (s *Screen) Interest() interests.Interest {
 }
 
 func (s *Screen) list(p pane) *list {
-	return [paneCount]*list{&s.attention.list, &s.nodes, &s.partitions, &s.groups, &s.topics}[p]
+	return [paneCount]*list{&s.attention.list, &s.nodes, &s.partitions, &s.groups, &s.topics, &s.absences}[p]
 }
 
 // focus returns the pane with the cursor. Until the user chooses another one, it is on the findings if one is urgent, and
@@ -105,7 +112,7 @@ func (s *Screen) focus() pane {
 
 // canFocus reports whether a list is on the screen, and has rows.
 func (s *Screen) canFocus(p pane) bool {
-	return s.list(p).length() > 0 && (p != topicsPane || !s.hasFailover())
+	return s.list(p).length() > 0 && (p != topicsPane || !s.hasFailover()) && (p != absencesPane || len(s.changes) == 0)
 }
 
 // finding returns the worst finding in the row with the cursor, or nil.
@@ -128,7 +135,7 @@ func (s *Screen) Selection() string {
 func (s *Screen) Raw() any {
 	name := s.Selection()
 	switch focus := s.focus(); {
-	case name == "", focus == partitionsPane:
+	case name == "", focus == partitionsPane, focus == absencesPane:
 		return nil
 	case focus == findingsPane:
 		return s.finding()
@@ -162,6 +169,9 @@ func (s *Screen) Unmark() bool {
 
 // Update implements contract.Screen.
 func (s *Screen) Update(msg any) []ui.Request {
+	if faults, ok := msg.(contract.Faults); ok && faults.Searched != nil {
+		s.fillAbsences(faults)
+	}
 	d, ok := msg.(contract.Data)
 	if !ok {
 		s.attention.record.update(msg)
@@ -188,7 +198,7 @@ func (s *Screen) Update(msg any) []ui.Request {
 	s.data = d
 	s.fillStates()
 	s.canElect = s.electsFormerLeader(&d)
-	return s.readRecord()
+	return append(s.readRecord(), s.lookBack()...)
 }
 
 func showSameMoment(a, b *contract.Data) bool {

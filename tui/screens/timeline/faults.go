@@ -3,8 +3,9 @@ package timeline
 import (
 	"cmp"
 	"slices"
+	"time"
 
-	"kdrill/admin/phrases"
+	"kdrill/admin"
 	"kdrill/cluster/fault/history"
 	"kdrill/internal/human"
 	"kdrill/internal/tabular"
@@ -27,15 +28,38 @@ func newFaultTable() ui.Table {
 	)
 }
 
+// newAbsenceTable has only the columns that Kafka's logs can fill.
+func newAbsenceTable() ui.Table {
+	return ui.NewTable(
+		ui.Column{Title: "fault", Min: 12, Priority: 2},
+		ui.Column{Title: "lost its leaders", Min: 14},
+		ui.Column{Title: "broker", Kind: tabular.Text, Min: 8, Max: 32},
+		ui.Column{Title: "led again", Min: 14},
+		ui.Column{Title: "meanwhile", Kind: tabular.Verdict, Min: 24, Fill: true},
+	)
+}
+
 // fillFaults lists the faults. A cursor on the first row stays on the newest one, unless the user reads its events.
 func (s *Screen) fillFaults() {
 	isFollowing := s.faults.First() && !s.onEvents
+	isObserved := func(f history.Fault) bool { return f.Inferred == nil }
+	if onlyAbsences := len(s.all) > 0 && !slices.ContainsFunc(s.all, isObserved); onlyAbsences != s.listsAbsences {
+		s.listsAbsences, s.faults.Columns = onlyAbsences, newFaultTable().Columns
+		if onlyAbsences {
+			s.faults.Columns = newAbsenceTable().Columns
+		}
+	}
+
 	rows := make([]ui.Row, len(s.all))
 	for i := range s.all {
-		rows[i] = s.row(&s.all[i])
-	}
-	if slices.ContainsFunc(s.all, func(f history.Fault) bool { return f.Inferred != nil }) {
-		s.faults.Columns[1].Priority = 0 // its time is most of what is known
+		if s.listsAbsences {
+			rows[i] = s.absenceRow(&s.all[i])
+		} else {
+			rows[i] = s.row(&s.all[i])
+		}
+		if s.all[i].Inferred != nil {
+			s.faults.Columns[1].Priority = 0 // its time is most of what is known
+		}
 	}
 	s.faults.SetRows(rows, s.data.Now, s.data.Page)
 	if isFollowing {
@@ -46,7 +70,7 @@ func (s *Screen) fillFaults() {
 func (s *Screen) row(f *history.Fault) ui.Row {
 	clients, wait := ui.Cell{Text: f.Affected()}, ui.Cell{Text: f.ClientWait(), Order: float64(f.Longest)}
 	switch {
-	case len(f.Clients) > 0:
+	case len(f.Clients) > 0, f.Inferred != nil:
 	case !f.IsMeasured(): // a narrow table has only the wait
 		clients, wait.Text, wait.Role = ui.Cell{}, f.Affected(), themes.Faint
 	case f.Unobserved:
@@ -66,20 +90,65 @@ func (s *Screen) row(f *history.Fault) ui.Row {
 	}}
 }
 
-// began shortens an inferred time for a narrow screen.
-func (s *Screen) began(f *history.Fault) string {
-	const narrow = 120
-	now := s.data.Local(s.data.Now)
-	if f.Inferred == nil || s.data.Columns >= narrow {
-		return f.Began(now)
+func (s *Screen) absenceRow(f *history.Fault) ui.Row {
+	a := &f.Inferred.Absence
+	end, meanwhile := ui.Cell{Text: f.Lasted(), Order: float64(a.Ended.Latest.Unix())}, ui.Cell{Text: f.Answer}
+	switch a.End {
+	case admin.LedAgain:
+		end.Text = s.shortTime(a.Ended)
+	case admin.FailedAgain:
+		end.Text = "failed again"
+	case admin.LeadsNothing:
+		end.Text = "not yet"
+	case admin.StillDown:
+		end.Role = themes.Bad
+	}
+	switch {
+	case len(a.Failed) > 0:
+		meanwhile.Role = themes.Bad
+	case len(a.InTurnWith) > 0 && len(a.Pauses) == 0:
+		meanwhile = ui.Cell{Text: "in turn with " + human.Plural(len(a.InTurnWith), "other"), Role: themes.Dim}
+	case len(a.Pauses) == 0:
+		meanwhile.Role = themes.Dim
 	}
 
-	word := "after "
-	if f.Inferred.Began.IsExact() {
-		word = "about "
+	return ui.Row{ID: f.ID, Cells: []ui.Cell{
+		{Text: f.ID, Role: themes.Dim},
+		{Text: s.began(f), Order: float64(f.At.Unix())},
+		{Text: f.Absent(), Role: themes.Strong},
+		end,
+		meanwhile,
+	}}
+}
+
+func (s *Screen) began(f *history.Fault) string {
+	if f.Inferred == nil {
+		return f.Began(s.data.Local(s.data.Now))
 	}
-	at := phrases.TimeOfDay(f.Inferred.Began.Earliest, now)
-	return word + at[max(len(at)-len("01-02 15:04:05"), 0):]
+	return s.shortTime(f.Inferred.Began)
+}
+
+// shortTime words a time for a cell. It has no date within the last day, and a narrow screen has only the beginning of a range.
+func (s *Screen) shortTime(b admin.Beginning) string {
+	const narrow = 120
+	clock := func(at time.Time) string {
+		if s.data.Now.Sub(at) < 24*time.Hour {
+			return s.data.Local(at).Format(time.TimeOnly)
+		}
+		return s.data.Local(at).Format("01-02 15:04")
+	}
+
+	switch {
+	case b.Kind == admin.Observed:
+		return clock(b.At())
+	case b.Kind == admin.Before:
+		return "before " + clock(b.Latest)
+	case b.IsExact():
+		return "about " + clock(b.At())
+	case s.data.Columns < narrow:
+		return "after " + clock(b.Earliest)
+	}
+	return clock(b.Earliest) + " to " + clock(b.Latest.Add(time.Second-1))
 }
 
 // subject returns the fault whose events are listed, nil for all events.
@@ -118,6 +187,9 @@ func (s *Screen) wholeAnswer(width int) []ui.Line {
 	const maxLines = 3
 	wrap := func(f *history.Fault) []ui.Line {
 		when := ui.Styled(themes.Dim, f.Began(s.data.Local(s.data.Now))+" ")
+		if f.Inferred != nil && f.State == history.Open { // its name has the time
+			when = nil
+		}
 		lines := when.Strong(f.What+": ").Add(look(f.State), cmp.Or(f.Answer, f.Recovery)).WrapInto(width, maxLines)
 		if caveats := f.Caveats(); caveats != "" {
 			lines = append(lines, ui.Styled(themes.Dim, ui.Clean(caveats)).WrapInto(width, maxLines)...)
@@ -146,6 +218,9 @@ func (s *Screen) reachLines(f contract.Frame) []ui.Line {
 
 func (s *Screen) drawFaults(f contract.Frame, answer []ui.Line) string {
 	pane := ui.Pane{Title: s.faults.Heading("Faults"), Focused: s.isOnFaults()}
+	if s.listsAbsences {
+		pane.Title = s.faults.Heading("Before this console opened")
+	}
 	const titles = 1
 	shown, _ := s.faults.Counts()
 	if hidden := shown - max(f.Height-ui.Border-len(answer)-titles, 1); hidden > 0 {

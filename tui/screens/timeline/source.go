@@ -28,7 +28,7 @@ type source struct {
 	looksBack bool // also into Kafka's logs
 	hasLooked bool
 	searching string
-	searched  *admin.Incidents
+	searched  *admin.Absences
 }
 
 // readAgain is how often an open fault is read, because its recovery proceeds without events.
@@ -52,18 +52,14 @@ func (s *source) ask(runs bool) []ui.Request {
 	return []ui.Request{r}
 }
 
-// mayLookBack is false for a local cluster, whose supervisor has seen all of its life.
-func (s *source) mayLookBack() bool {
-	snap := s.data.Snapshot
-	return s.looksBack && !s.hasLooked && !s.data.IsLocal() && snap != nil && snap.Problem == "" && !snap.TopicsAt.IsZero()
-}
+func (s *source) mayLookBack() bool { return s.looksBack && !s.hasLooked && s.data.MayLookBack() }
 
 // reach returns how far the search in Kafka's logs is, or what it has covered. It is empty if there was none.
 func (s *source) reach() string {
 	if s.searched == nil {
 		return s.searching
 	}
-	return ui.Clean(phrases.IncidentsReach(s.searched, s.data.Local(s.data.Now)))
+	return ui.Clean(phrases.AbsencesReach(s.searched, s.data.Local(s.data.Now)))
 }
 
 // latest returns the time of the latest event.
@@ -78,7 +74,8 @@ func (s *source) update(msg any) []ui.Request {
 	switch msg := msg.(type) {
 	case contract.Data:
 		s.data = msg
-		open := s.searching != "" || slices.ContainsFunc(s.all, func(f history.Fault) bool { return f.State == history.Open })
+		isMeasured := func(f history.Fault) bool { return f.State == history.Open && f.Inferred == nil }
+		open := s.searching != "" || slices.ContainsFunc(s.all, isMeasured)
 		if s.read && !s.asked && (s.mayLookBack() || s.latest() != s.last || open && s.data.Now.Sub(s.at) >= readAgain) {
 			return s.ask(false)
 		}

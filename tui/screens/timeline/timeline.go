@@ -26,6 +26,8 @@ type Screen struct {
 	events   eventList
 	onEvents bool // the user has moved the cursor down from the faults
 	showsAll bool // all events, instead of those of the selected fault
+
+	listsAbsences bool // all faults come from Kafka's logs
 }
 
 var _ interface {
@@ -204,7 +206,11 @@ func (s *Screen) View(f contract.Frame) string {
 	}
 	answer := s.wholeAnswer(f.Width - ui.Border - 2*ui.Indent)
 	answer = append(answer, s.reachLines(f)...)
-	height := ui.Border + 1 + min(len(s.faults.Rows()), max(2, f.Height/5)) + len(answer)
+	rows := max(2, f.Height/5)
+	if s.listsAbsences { // they have no events
+		rows = f.Height
+	}
+	height := ui.Border + 1 + min(len(s.faults.Rows()), rows) + len(answer)
 	draw := func(f contract.Frame) string { return s.drawFaults(f, answer) }
 	return ui.Rows(f.Area(), ui.Slot{Least: min(height, f.Height*2/3), Draw: f.Draws(draw)}, ui.Slot{Draw: f.Draws(s.drawEvents)})
 }

@@ -249,18 +249,19 @@ func TestAnInferredFaultHasOnlyWhatTheLogsShow(t *testing.T) {
 		columns int
 		vague   time.Duration
 		want    string
-	}{{80, 0, "about "}, {80, time.Minute, "after "}, {160, time.Minute, " and "}} {
+	}{{80, 0, "about "}, {80, time.Minute, "after "}, {160, time.Minute, " to "}} {
 		u := openTimeline(t)
 		at := u.now.Now.Add(-time.Hour)
-		found := &admin.Incidents{From: at, To: u.now.Now, Sampled: 4, All: []admin.Incident{
-			{Kind: admin.BrokerFailure, Brokers: []int32{2}, Began: admin.InferredBetween(at, at.Add(test.vague))},
+		found := &admin.Absences{From: at, To: u.now.Now, Sampled: 4, All: []admin.Absence{
+			{Broker: 2, End: admin.LeadsNothing, Began: admin.InferredBetween(at, at.Add(test.vague))},
 		}}
-		answer := contract.Faults{All: (&history.Source{Now: u.now.Now, Incidents: found}).Inferred(), Searched: found}
+		answer := contract.Faults{All: (&history.Source{Now: u.now.Now, Absences: found}).Inferred(), Searched: found}
 		u.now.Columns = test.columns
 		u.Update(u.now)
 		u.Update(answer)
 		u.expects("its time", u.began(&u.all[0]), test.want, "before")
 		u.expects("its events", u.screen(), "All events", "no wait recorded")
+		u.expects("its columns", u.screen(), "lost its leaders", "client's wait")
 		u.expects("its moment", keyOf(u.Screen, "o").Not, "nothing has recorded", "no fault")
 
 		page := NewPage(answer.All[0].ID)

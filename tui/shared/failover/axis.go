@@ -216,14 +216,9 @@ func (a axis) drawColumns(l lane, height int) []ui.Lane {
 			rows[height-1][x] = zero
 			continue
 		}
-		if value < 0 && l.unseen.has(a.cells[x].from) {
-			rows[height-1][x] = unknown
-		}
 		role := l.role
 		if red[x] > 0 {
 			role = themes.Bad
-		} else if l.inferred.has(a.cells[x].from) {
-			role = themes.Faint
 		}
 		steps := max(int(math.Ceil(value/full*float64(height*len(levels)))), 2)
 		for y := height - 1; y >= 0 && steps > 0 && value >= 0; y-- {

@@ -182,9 +182,6 @@ func (c *Chart) stateLanes(areFolded bool) []lane {
 	if c.Story != nil {
 		all = append(all, c.Story.unseenLanes(c.States.outages.From)...)
 	}
-	if c.late != nil {
-		return c.late.withUnknownPast(all, c.States.begin)
-	}
 	return all
 }
 

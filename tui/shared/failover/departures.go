@@ -6,28 +6,25 @@ import (
 
 	"kdrill/admin"
 	"kdrill/cluster/fault/recovery"
-	"kdrill/internal/human"
 	"kdrill/themes"
 	"kdrill/tui/shared/traffic"
 	"kdrill/tui/widgets/ui"
 )
 
 // This file has the lanes of a trouble that began before kdrill looked. What comes from Kafka's logs is dim, and a time without evidence
-// has question marks or nothing.
+// is empty.
 
 // Late makes a chart one of a trouble whose beginning nothing has observed. Its axis has the time of day.
 type Late struct {
-	Departures []recovery.Departure // may be empty
-	Looked     time.Time            // since when the cluster is observed
+	Departures []recovery.Fault // may be empty
+	Looked     time.Time        // since when the cluster is observed
 	Zone       *time.Location
 }
 
 // WithLate returns the chart with the answers to the departures.
 func (c Chart) WithLate(l Late) Chart {
 	c.late = &l
-	for i := range l.Departures {
-		c.Answers = append(slices.Clip(c.Answers), l.Departures[i].Fault)
-	}
+	c.Answers = slices.Concat(c.Answers, l.Departures)
 	return c
 }
 
@@ -43,85 +40,45 @@ func (l *Late) brokersLane(begin time.Time) lane {
 		row.name = "brokers"
 	}
 
-	at := first.Since.At().Sub(begin)
 	for i := range l.Departures {
-		if since := l.Departures[i].Since; since.IsExact() {
+		if since := l.Departures[i].Absence.Began; since.IsExact() {
 			row.add(since.At().Sub(begin), since.At().Sub(begin)+1, mark)
 		}
 	}
-	row.add(at, forever, down)
-	row.result = plain(themes.Dim, "beginning unknown")
+	a := first.Absence
+	row.add(a.Began.At().Sub(begin), forever, down)
+	if a.Began.Kind == admin.Before {
+		row.result = plain(themes.Dim, "beginning unknown")
+		return row
+	}
+
+	row.add(a.Began.Earliest.Sub(begin), a.Began.At().Sub(begin), ui.Span{Role: themes.Faint, Text: down.Text})
 	switch {
-	case first.Since.Kind == admin.Before:
-		row.add(-forever, at, unknown)
-	case first.Failure.LastFetch.IsZero():
-		row.add(first.Since.Earliest.Sub(begin), at, unknown)
+	case !a.LastFetch.IsZero():
+		row.result = plain(themes.Dim, "last fetch "+a.LastFetch.In(l.Zone).Format(time.TimeOnly))
+		row.result = append(row.result, plain(themes.Dim, "by its last fetch")...)
+	case a.HasBrokerTime:
 		row.result = plain(themes.Dim, "by leader epochs")
 	default:
-		row.add(first.Since.Earliest.Sub(begin), at, unknown)
-		row.result = plain(themes.Dim, "last fetch "+first.Failure.LastFetch.In(l.Zone).Format(time.TimeOnly))
-		row.result = append(row.result, plain(themes.Dim, "by its last fetch")...)
+		row.result = append(plain(themes.Dim, "by producers' timestamps"), plain(themes.Dim, "by timestamps")...)
 	}
 	return row
 }
 
-// withUnknownPast marks the time in which a state may have held already.
-func (l *Late) withUnknownPast(states []lane, begin time.Time) []lane {
-	for i := range states {
-		if s := &states[i]; len(s.columns) > 0 && !l.hasObserved(begin.Add(s.columns[0].from)) {
-			s.unseen = period{-forever, s.columns[0].from}
-		}
-	}
-	return states
-}
-
-// trafficLanes has the writes from the logs, and those that the console has counted since. A sample of the partitions stands alone,
-// because the step to all of them would look like a change.
+// trafficLanes has the writes that the console has counted. A rate by the timestamps of records would hide a dip.
 func (l *Late) trafficLanes(counted []traffic.Sample, begin, now time.Time) []lane {
 	isWhole := func(s traffic.Sample) bool { // the first readings of a large cluster have only some topics
 		return !s.From.Before(l.Looked) && (s.IsCounted || l.hasObserved(s.From))
 	}
 	counted = slices.DeleteFunc(slices.Clone(counted), func(s traffic.Sample) bool { return !isWhole(s) })
-
-	i := slices.IndexFunc(l.Departures, func(d recovery.Departure) bool { return len(d.Failure.Writes) > 1 })
-	if i < 0 {
-		return trafficLanes(counted, nil, begin, now)
-	}
-	f := &l.Departures[i].Failure
-	row := inferredWrites(f, begin)
-	if !f.HasAllWrites {
-		row.name += " (sample)"
-		return []lane{row}
-	}
-	for _, s := range counted {
-		if s.From.Sub(begin) >= row.inferred.to {
-			row.columns = append(row.columns, columnsOf(s, begin, nil)...)
-		}
-	}
-	return []lane{row}
-}
-
-func inferredWrites(f *admin.Failure, begin time.Time) lane {
-	row := lane{name: "written", role: themes.Accent, isRate: true}
-	step := f.Writes[1].At.Sub(f.Writes[0].At)
-	for _, point := range f.Writes {
-		from := point.At.Sub(begin)
-		row.columns = append(row.columns, column{period{from, from + step}, point.PerSecond})
-	}
-	row.inferred = period{-forever, row.columns[len(row.columns)-1].to}
-
-	if before, after, isKnown := f.Rates(); isKnown {
-		row.full = max(before, after, 1) * 3 / 2
-		row.result = []ui.Line{ui.Plain(human.Rate(after)).Dim(", " + human.Rate(before) + " before"), ui.Plain(human.Rate(after))}
-	}
-	return row
+	return trafficLanes(counted, nil, begin, now)
 }
 
 // pauseLanes has a lane for each of the groups that paused longest.
 func (l *Late) pauseLanes(begin time.Time) (all []lane) {
 	const maxLanes = 3
 	for i := range l.Departures {
-		for _, p := range l.Departures[i].Failure.Pauses {
+		for _, p := range l.Departures[i].Absence.Pauses {
 			row := lane{name: p.Group, usual: nothing, result: timed(themes.Dim, "no commit for", p.To.Sub(p.From))}
 			row.result = append(row.result, timed(themes.Dim, "paused", p.To.Sub(p.From))...)
 			row.add(p.From.Sub(begin), p.To.Sub(begin), ui.Span{Role: themes.Dim, Text: themes.Waits})

@@ -15,18 +15,16 @@ import (
 var lookedAt = time.Date(2026, 5, 4, 12, 0, 0, 0, time.UTC)
 
 // departedAgo returns the failure of broker-2 at an exact time before kdrill looked.
-func departedAgo(d time.Duration) recovery.Departure {
+func departedAgo(d time.Duration) recovery.Fault {
 	at := lookedAt.Add(-d)
-	return recovery.Departure{
-		Fault:   recovery.Fault{Names: []string{"broker-2 down"}, Broker: 2},
-		Brokers: []int32{2}, Since: admin.InferredBetween(at, at),
-	}
+	a := &admin.Absence{Broker: 2, Began: admin.InferredBetween(at, at), HasBrokerTime: true}
+	return recovery.Fault{Names: []string{"broker-2 down"}, Broker: 2, Brokers: []int32{2}, Absence: a}
 }
 
-func drawLate(departures ...recovery.Departure) string {
+func drawLate(departures ...recovery.Fault) string {
 	c := Chart{States: &States{begin: lookedAt.Add(-time.Minute)}, Now: lookedAt}
 	if len(departures) > 0 {
-		c.States.begin = departures[0].Since.At()
+		c.States.begin = departures[0].Absence.Began.At()
 	}
 	c = c.WithLate(Late{Departures: departures, Looked: lookedAt, Zone: time.UTC})
 	var text string
@@ -36,24 +34,22 @@ func drawLate(departures ...recovery.Departure) string {
 	return text
 }
 
-// withWrites gives a departure 20 records a second before it, and 10 in the minute after it.
-func withWrites(d recovery.Departure, hasAll bool) recovery.Departure {
-	d.Failure.HasAllWrites = hasAll
-	for i, rate := range []float64{20, 10, 10} {
-		at := d.Since.At().Add(time.Duration(i-1) * 30 * time.Second)
-		d.Failure.Writes = append(d.Failure.Writes, admin.RatePoint{At: at, PerSecond: rate})
-	}
-	d.Failure.Began = d.Since
-	return d
-}
-
 func TestTheChartOfAnUnobservedFailureNamesItsEvidence(t *testing.T) {
-	type departures = []recovery.Departure
+	type departures = []recovery.Fault
 	usual := departedAgo(time.Minute)
-	undated, fetched, pair := usual, usual, usual
-	undated.Since, fetched.Failure.LastFetch, pair.Brokers = admin.BeganBefore(lookedAt), usual.Since.At(), []int32{2, 3}
-	paused := usual
-	paused.Failure.Pauses = []admin.GroupPause{{Group: "billing", From: usual.Since.At(), To: usual.Since.At().Add(9 * time.Second)}}
+	changed := func(change func(*admin.Absence)) recovery.Fault {
+		d := departedAgo(time.Minute)
+		change(d.Absence)
+		return d
+	}
+	undated := changed(func(a *admin.Absence) { a.Began = admin.BeganBefore(lookedAt) })
+	vague := changed(func(a *admin.Absence) { a.Began.Latest, a.HasBrokerTime = lookedAt, false })
+	fetched := changed(func(a *admin.Absence) { a.LastFetch = a.Began.At() })
+	paused := changed(func(a *admin.Absence) {
+		a.Pauses = []admin.GroupPause{{Group: "billing", From: a.Began.At(), To: a.Began.At().Add(9 * time.Second)}}
+	})
+	pair := usual
+	pair.Brokers = []int32{2, 3}
 	for name, test := range map[string]struct {
 		departures   departures
 		want, absent string
@@ -65,8 +61,8 @@ func TestTheChartOfAnUnobservedFailureNamesItsEvidence(t *testing.T) {
 		"its moment":          {departures{usual}, mark.Text, "written"},
 		"two together":        {departures{pair}, "\nbrokers ", "\nbroker-2  "},
 		"two in turn":         {departures{usual, departedAgo(time.Second)}, "\nbrokers ", "\nbroker-2  "},
-		"all writes":          {departures{withWrites(usual, true)}, "10/s, 20/s before", "sample"},
-		"some writes":         {departures{withWrites(usual, false)}, "written (sample) ", "unknown"},
+		"no question marks":   {departures{undated}, "beginning unknown", "?"},
+		"a range":             {departures{vague}, "timestamps", "?"},
 		"a paused group":      {departures{paused}, "no commit for 9.0 s", "written"},
 		"seconds":             {departures{usual}, " 11:59:30 ", "Mon"},
 		"minutes":             {departures{departedAgo(time.Hour)}, " 11:30 ", "Mon"},
@@ -79,7 +75,7 @@ func TestTheChartOfAnUnobservedFailureNamesItsEvidence(t *testing.T) {
 	}
 }
 
-func TestOnlyWholeReadingsContinueTheWritesFromTheLogs(t *testing.T) {
+func TestOnlyWholeReadingsAreDrawnAsWrites(t *testing.T) {
 	for name, test := range map[string]struct {
 		from      time.Duration // after the look
 		isCounted bool
@@ -95,22 +91,6 @@ func TestOnlyWholeReadingsContinueTheWritesFromTheLogs(t *testing.T) {
 		late := Late{Looked: lookedAt}
 		if got := late.trafficLanes(counted, lookedAt, from.Add(time.Second)) != nil; got != test.want {
 			t.Errorf("%s: is drawn alone: %v, want %v", name, got, test.want)
-		}
-
-		late.Departures = []recovery.Departure{withWrites(departedAgo(time.Minute), true)}
-		columns := late.trafficLanes(counted, lookedAt, from.Add(time.Second))[0].columns
-		if got := len(columns) > len(late.Departures[0].Failure.Writes); got != test.want {
-			t.Errorf("%s: continues the logs: %v, want %v", name, got, test.want)
-		}
-	}
-}
-
-func TestAStateOfTheFirstReadingMayHaveBegunEarlier(t *testing.T) {
-	late := Late{Looked: lookedAt}
-	lanes := late.withUnknownPast([]lane{{}, {columns: []column{{}}}, {columns: []column{{period: period{from: time.Minute}}}}}, lookedAt)
-	for i, want := range []bool{false, true, false} {
-		if got := lanes[i].unseen.has(-time.Second); got != want {
-			t.Errorf("lane %d: its past is unknown: %v, want %v", i, got, want)
 		}
 	}
 }

@@ -28,9 +28,6 @@ type lane struct {
 	hasDip  bool        // the latest rate is far below the usual one
 	causes  []string    // follow the result as far as there is room
 
-	inferred period // its columns come from Kafka's logs
-	unseen   period // nothing is known about its columns, unless one reaches into the cell
-
 	isScenery bool // it does not decide which times the axis shows
 	isRate    bool // a cell has the mean of its columns, and not their peak
 }

@@ -38,15 +38,15 @@ func lateCluster(down ...int32) *admin.Snapshot {
 
 func TestBrokersThatLeftUnseenGetAnAnswer(t *testing.T) {
 	clock := func(seconds float64) string { return after(seconds).Format(time.TimeOnly) }
-	failed := func(broker int32, from, to float64) admin.Failure {
-		return admin.Failure{Broker: broker, Began: admin.InferredBetween(after(from), after(to))}
+	failed := func(broker int32, from, to float64) admin.Absence {
+		return admin.Absence{Broker: broker, Began: admin.InferredBetween(after(from), after(to))}
 	}
 	paused := failed(2, 10, 11)
 	paused.Pauses = []admin.GroupPause{{Group: "billing", From: after(10), To: after(24)}}
 	const ofTwo = ": 1 partition has a substitute leader; 2 replicas are out of sync"
 	for name, test := range map[string]struct {
 		down     []int32
-		failures []admin.Failure
+		failures []admin.Absence
 		want     []string
 	}{
 		"none":             {},
@@ -54,22 +54,22 @@ func TestBrokersThatLeftUnseenGetAnAnswer(t *testing.T) {
 		"undated":          {[]int32{2}, nil, []string{"broker-2 went down before " + clock(300) + ofTwo}},
 		"a range": {
 			[]int32{2},
-			[]admin.Failure{failed(2, 10, 40)},
+			[]admin.Absence{failed(2, 10, 40)},
 			[]string{"broker-2 went down between " + clock(10) + " and " + clock(40) + ofTwo},
 		},
 		"a paused group": {
 			[]int32{2},
-			[]admin.Failure{paused},
+			[]admin.Absence{paused},
 			[]string{"broker-2 down since about " + clock(10) + ofTwo + "; group billing did not commit for 14.0 s"},
 		},
 		"together": {
 			[]int32{2, 3},
-			[]admin.Failure{failed(2, 10, 11), failed(3, 10.5, 11)},
+			[]admin.Absence{failed(2, 10, 11), failed(3, 10.5, 11)},
 			[]string{"broker-2 and broker-3 down since about " + clock(10) + ": orders/2 offline; 1 partition has a substitute leader"},
 		},
 		"the oldest first, each with its own partitions": {
 			[]int32{3, 4},
-			[]admin.Failure{failed(3, 90, 91), failed(4, 10, 11)},
+			[]admin.Absence{failed(3, 90, 91), failed(4, 10, 11)},
 			[]string{
 				"broker-4 down since about " + clock(10) + ": 2 partitions offline",
 				"broker-3 down since about " + clock(90) + ": orders/2 offline",
@@ -77,7 +77,7 @@ func TestBrokersThatLeftUnseenGetAnAnswer(t *testing.T) {
 		},
 		"a time and a range": {
 			[]int32{2, 3},
-			[]admin.Failure{failed(2, 40, 41), failed(3, 10, 40.5)},
+			[]admin.Absence{failed(2, 40, 41), failed(3, 10, 40.5)},
 			[]string{"broker-2 down since about " + clock(40) + ofTwo, "broker-3 went down between"},
 		},
 	} {
@@ -136,13 +136,39 @@ func TestAnUnknownStateIsNoFailureOfADeparture(t *testing.T) {
 	}
 }
 
-func TestBrokersLeaveTogetherOnlyOnTheSameEvidence(t *testing.T) {
-	at := time.Unix(1e9, 0)
-	for kind, want := range map[admin.BeginningKind]int{admin.Observed: 1, admin.Inferred: 2} {
-		e := View{Snapshot: &admin.Snapshot{At: at}}
-		first := Departure{Brokers: []int32{1}, Since: admin.Beginning{Kind: kind, Earliest: at, Latest: at}}
-		if got := e.withDeparture([]Departure{first}, &admin.Broker{ID: 2, GoneAt: at}); len(got) != want {
-			t.Errorf("beside one that is %s: got %d departures, want %d", kind, len(got), want)
+func TestBrokersShareARecordOnlyIfTheyLeftAndReturnedTogether(t *testing.T) {
+	first := admin.Absence{Broker: 1, Began: admin.InferredBetween(after(10), after(11)), End: admin.LedAgain, AlsoOut: []int32{2}}
+	first.Ended = admin.InferredBetween(after(90), after(91))
+	first.Failed = []admin.FailedPartitions{{Condition: admin.Leaderless, Partitions: []admin.TopicPartition{{Topic: "clicks"}}}}
+	for want, change := range map[string]func(*admin.Absence){
+		"broker-1 and broker-2 led nothing: clicks/0 must have been offline": func(*admin.Absence) {},
+		"broker-1 led nothing: clicks/0 must have been offline":              func(a *admin.Absence) { a.End = admin.StillDown },
+	} {
+		second := first
+		second.Broker = 2
+		change(&second)
+		got := new(View).Absent(RecordsOf([]admin.Absence{first, second}, after(300)))[0]
+		if text := got.What + ": " + got.Answer.String(); text != want {
+			t.Errorf("got %q, want %q", text, want)
 		}
+	}
+}
+
+func TestALaterAbsenceChangesNoID(t *testing.T) {
+	absent := func(broker int32, at float64) admin.Absence {
+		return admin.Absence{Broker: broker, Began: admin.InferredBetween(after(at), after(at+1)), End: admin.EndUnknown}
+	}
+	alone := RecordsOf([]admin.Absence{absent(2, 50)}, after(60))
+	among := RecordsOf([]admin.Absence{absent(1, 10), absent(2, 50), absent(2, 90)}, after(300))
+	if id := alone[0].ID(); among[1].ID() != id || among[0].ID() == id || among[2].ID() == id {
+		t.Errorf("%s became %s, beside %s and %s", id, among[1].ID(), among[0].ID(), among[2].ID())
+	}
+}
+
+func TestAnAnswerCountsTheGroupsThatItDoesNotName(t *testing.T) {
+	a := admin.Absence{End: admin.LedAgain, Pauses: slices.Repeat([]admin.GroupPause{{Group: "g", From: after(1), To: after(9)}}, 5)}
+	got := new(View).Absent(RecordsOf([]admin.Absence{a}, after(300)))[0].Answer.String()
+	if strings.Count(got, "did not commit") != 3 || !strings.HasSuffix(got, "2 more groups paused") {
+		t.Error(got)
 	}
 }

@@ -7,20 +7,8 @@ import (
 	"kdrill/admin"
 )
 
-func TestTheEvidenceOfAnIncident(t *testing.T) {
+func TestTheEvidenceOfAnEpochEnd(t *testing.T) {
 	ends := []admin.EpochEnd{{Epoch: 4, NextEpoch: 5, Last: afternoon, First: afternoon.Add(2 * time.Second)}}
-	for want, i := range map[string]admin.Incident{
-		"new leader epochs in 1 sampled partition":                          {Ends: ends},
-		"new leader epochs in 1 sampled partition, and in none of 7 others": {Ends: ends, Unchanged: 7},
-		"each of 3 brokers failed or stopped in turn, within 40s": {
-			Kind: admin.RollingRestart, Brokers: []int32{1, 2, 3}, Began: admin.BeganBefore(afternoon),
-			Ended: afternoon.Add(40 * time.Second),
-		},
-	} {
-		if got := IncidentEvidence(&i); got != want {
-			t.Errorf("got %q, want %q", got, want)
-		}
-	}
 
 	const records = "last record of leader epoch 4 at 16:34:14.0; a record of epoch 5 has the timestamp 16:34:16.0"
 	for want, replicas := range map[string][]int32{records: nil, records + "; replicas [2 1]": {2, 1}} {
@@ -32,19 +20,25 @@ func TestTheEvidenceOfAnIncident(t *testing.T) {
 }
 
 func TestALookBackStatesItsReach(t *testing.T) {
-	now, one := afternoon.Add(time.Minute), make([]admin.Incident, 1)
-	for want, found := range map[string]admin.Incidents{
+	now, one := afternoon.Add(time.Minute), make([]admin.Absence, 1)
+	for want, found := range map[string]admin.Absences{
 		"From the logs of 3 written partitions since 16:34:14.":                 {Sampled: 3, To: now, All: one},
 		"From the logs of 3 written partitions since 16:34:14, until 16:34:14.": {Sampled: 3, To: afternoon, All: one},
 		"No earlier failure found in 3 written partitions since 16:34:14.":      {Sampled: 3, To: now},
 		"No earlier failure found in 3 written partitions since 16:34:14; pay is denied.": {
 			Sampled: 3, To: now, Unseen: []string{"pay is denied"},
 		},
+		"From the logs of 3 written partitions since 16:34:14; leaders changed for an unknown reason about 16:34:14.": {
+			Sampled: 3, To: now, Unexplained: []admin.Beginning{admin.InferredBetween(afternoon, afternoon)},
+		},
 		"The past is unknown; pay is denied.":                                     {To: now, Unseen: []string{"pay is denied"}},
 		"The past is unknown: no partition has a record of the last two minutes.": {To: now},
 	} {
 		found.From = afternoon
-		if got := IncidentsReach(&found, now); got != want {
+		if found.Sampled > 0 {
+			want += " A broker that leads nothing can fail unseen."
+		}
+		if got := AbsencesReach(&found, now); got != want {
 			t.Errorf("got %q, want %q", got, want)
 		}
 	}
@@ -52,12 +46,12 @@ func TestALookBackStatesItsReach(t *testing.T) {
 
 func TestAFailureNamesTheSourceOfItsTime(t *testing.T) {
 	const inferred = "The time of its failure is inferred from "
-	for want, f := range map[string]admin.Failure{
+	for want, f := range map[string]admin.Absence{
 		"Kafka's logs do not date its failure: nothing was written.": {Unknown: "nothing was written"},
 		inferred + "its last fetch from the controller.":             {LastFetch: afternoon},
-		inferred + "the ends of leader epochs in 2 partitions.":      {Ends: make([]admin.EpochEnd, 2)},
+		inferred + "the ends of leader epochs in 2 partitions.":      {Ends: make([]admin.EpochEnd, 2), HasBrokerTime: true},
 	} {
-		if got := FailureSource(&f); got != want {
+		if got := AbsenceSource(&f); got != want {
 			t.Errorf("got %q, want %q", got, want)
 		}
 	}

@@ -3,6 +3,7 @@ package lookback
 import (
 	"context"
 	"fmt"
+	"maps"
 	"slices"
 	"sort"
 	"strings"
@@ -18,14 +19,27 @@ import (
 // pastCluster plays the past of a cluster in steps, and then answers searches from its logs.
 type pastCluster struct {
 	isKRaft bool
-	session time.Duration
-	now     time.Time
-	topics  []*pastTopic
-	downAt  map[int32]time.Time // of each broker that does not run
-	brokers int32
+	// waitsForAll makes producers use acks=all, with min ISR 2.
+	waitsForAll bool
+	// hidesEpochs answers each search with the current epoch.
+	hidesEpochs bool
+	session     time.Duration
+	now         time.Time
+	topics      []*pastTopic
+	downAt      map[int32]time.Time // of each broker that does not run
+	brokers     int32
 
+	truth    []*pastAbsence
 	steps    []string
 	requests atomic.Int64
+}
+
+// pastAbsence is what has really happened to a broker.
+type pastAbsence struct {
+	broker      int32
+	at, back    time.Time
+	gained      []time.Time // when it became a leader afterwards
+	isInvisible bool        // it led nothing
 }
 
 // pastTopic has a producer, which returns the timestamp of its record in a step, or zero.
@@ -83,7 +97,12 @@ func (c *pastCluster) note(step ...any) {
 }
 
 func (c *pastCluster) String() string {
-	return fmt.Sprintf("KRaft %v, %d brokers: %s", c.isKRaft, c.brokers, strings.Join(c.steps, ", "))
+	var topics []string
+	for _, t := range c.topics {
+		topics = append(topics, t.name+map[bool]string{true: " (appended)"}[t.isAppended])
+	}
+	steps := strings.Join(c.steps, ", ")
+	return fmt.Sprintf("KRaft %v, acks=all %v, %d brokers, %v: %s", c.isKRaft, c.waitsForAll, c.brokers, topics, steps)
 }
 
 func (c *pastCluster) each(f func(*pastTopic, *pastPartition)) {
@@ -96,12 +115,12 @@ func (c *pastCluster) each(f func(*pastTopic, *pastPartition)) {
 
 func (c *pastCluster) runs(broker int32) bool { return c.downAt[broker].IsZero() }
 
-// pass lets the producers write with acks=1, and the sessions of dead brokers end.
+// pass lets the producers write, and the sessions of dead brokers end.
 func (c *pastCluster) pass(d time.Duration) {
 	for end := c.now.Add(d); c.now.Before(end); {
 		c.now = c.now.Add(pastStep)
-		for broker, at := range c.downAt {
-			if c.now.Sub(at) == c.session {
+		for _, broker := range slices.Sorted(maps.Keys(c.downAt)) {
+			if c.now.Sub(c.downAt[broker]) == c.session {
 				c.remove(broker)
 			}
 		}
@@ -113,7 +132,8 @@ func (c *pastCluster) write(t *pastTopic, p *pastPartition) {
 	if at := t.produce(c.now); !at.IsZero() {
 		p.waiting = append(p.waiting, at)
 	}
-	if !c.runs(p.Leader) {
+	isStalled := len(p.ISR) < min(2, len(p.Replicas)) || slices.ContainsFunc(p.ISR, func(id int32) bool { return !c.runs(id) })
+	if !c.runs(p.Leader) || (c.waitsForAll && isStalled) {
 		return
 	}
 	for _, at := range p.waiting {
@@ -143,24 +163,51 @@ func (c *pastCluster) remove(broker int32) {
 			p.LeaderEpoch++
 		}
 		if p.Leader == broker {
-			p.Leader = those(p.Replicas, func(id int32) bool { return slices.Contains(p.ISR, id) })[0]
+			c.lead(p, those(p.Replicas, func(id int32) bool { return slices.Contains(p.ISR, id) })[0])
 		}
 	})
 }
 
-func (c *pastCluster) kill(broker int32) time.Time {
-	c.note("down ", broker)
-	c.downAt[broker] = c.now
-	return c.now
+func (c *pastCluster) lead(p *pastPartition, broker int32) {
+	p.Leader = broker
+	for _, a := range c.truth {
+		if a.broker == broker {
+			a.gained = append(a.gained, c.now)
+		}
+	}
 }
 
-func (c *pastCluster) stop(broker int32) time.Time {
+// sicken takes a broker out of the ISRs in which it follows. That changes no leader epoch.
+func (c *pastCluster) sicken(broker int32) {
+	c.each(func(_ *pastTopic, p *pastPartition) {
+		if p.Leader != broker && len(p.ISR) > 2 {
+			p.ISR = admin.Without(p.ISR, []int32{broker})
+		}
+	})
+}
+
+func (c *pastCluster) kill(broker int32) {
+	c.note("down ", broker)
+	a := &pastAbsence{broker: broker, at: c.now, isInvisible: true}
+	c.each(func(_ *pastTopic, p *pastPartition) {
+		a.isInvisible = a.isInvisible && (p.Leader != broker || len(p.Replicas) == 1)
+	})
+	c.downAt[broker], c.truth = c.now, append(c.truth, a)
+}
+
+func (c *pastCluster) stop(broker int32) {
+	c.kill(broker)
 	c.remove(broker)
-	return c.kill(broker)
 }
 
 func (c *pastCluster) start(broker int32) {
+	c.note("up ", broker)
 	delete(c.downAt, broker)
+	for _, a := range c.truth {
+		if a.broker == broker && a.back.IsZero() {
+			a.back = c.now
+		}
+	}
 	c.each(func(_ *pastTopic, p *pastPartition) {
 		if slices.Contains(p.Replicas, broker) && !slices.Contains(p.ISR, broker) {
 			p.ISR = append(p.ISR, broker)
@@ -172,7 +219,7 @@ func (c *pastCluster) elect() {
 	c.note("elect")
 	c.each(func(_ *pastTopic, p *pastPartition) {
 		if p.Leader != p.Replicas[0] && slices.Contains(p.ISR, p.Replicas[0]) {
-			p.Leader = p.Replicas[0]
+			c.lead(p, p.Replicas[0])
 			p.LeaderEpoch++
 		}
 	})
@@ -183,7 +230,7 @@ func (c *pastCluster) move(t *pastTopic) {
 	c.note("move ", t.name)
 	for _, p := range t.partitions {
 		p.Replicas = append(p.Replicas[1:], p.Replicas[0])
-		p.Leader = p.Replicas[0]
+		c.lead(p, p.Replicas[0])
 		p.LeaderEpoch++
 	}
 }
@@ -199,12 +246,14 @@ func (c *pastCluster) reader() *reader {
 		s.Brokers = append(s.Brokers, admin.Broker{ID: id, Registered: c.runs(id)})
 	}
 	for _, t := range c.topics {
-		topic := &admin.Topic{Name: t.name, MinISR: 1}
+		topic := &admin.Topic{Name: t.name, MinISR: 2, HasAppendTime: t.isAppended}
 		for _, p := range t.partitions {
 			topic.Partitions = append(topic.Partitions, p.Partition)
 		}
 		s.Topics = append(s.Topics, topic)
 	}
+	slices.SortFunc(s.Topics, func(a, b *admin.Topic) int { return strings.Compare(a.Name, b.Name) })
+	s.Count()
 	r := newReader(nil, s)
 	r.send = c.answer
 	return r
@@ -212,16 +261,43 @@ func (c *pastCluster) reader() *reader {
 
 func (c *pastCluster) answer(_ context.Context, _ int32, req kmsg.Request) (kmsg.Response, error) {
 	c.requests.Add(1)
+	if ends, isForEnds := req.(*kmsg.OffsetForLeaderEpochRequest); isForEnds {
+		return c.answerEnds(ends), nil
+	}
+
 	resp := kmsg.NewPtrListOffsetsResponse()
 	for _, asked := range req.(*kmsg.ListOffsetsRequest).Topics {
-		t := c.topics[slices.IndexFunc(c.topics, func(t *pastTopic) bool { return t.name == asked.Topic })]
+		t := c.topic(asked.Topic)
 		answer := kmsg.ListOffsetsResponseTopic{Topic: t.name}
 		for _, q := range asked.Partitions {
-			answer.Partitions = append(answer.Partitions, t.partitions[q.Partition].search(q.Timestamp))
+			found := t.partitions[q.Partition].search(q.Timestamp)
+			if c.hidesEpochs {
+				found.LeaderEpoch = t.partitions[q.Partition].LeaderEpoch
+			}
+			answer.Partitions = append(answer.Partitions, found)
 		}
 		resp.Topics = append(resp.Topics, answer)
 	}
 	return resp, nil
+}
+
+func (c *pastCluster) topic(name string) *pastTopic {
+	return c.topics[slices.IndexFunc(c.topics, func(t *pastTopic) bool { return t.name == name })]
+}
+
+func (c *pastCluster) answerEnds(req *kmsg.OffsetForLeaderEpochRequest) kmsg.Response {
+	resp := kmsg.NewPtrOffsetForLeaderEpochResponse()
+	for _, asked := range req.Topics {
+		answer := kmsg.OffsetForLeaderEpochResponseTopic{Topic: asked.Topic}
+		for _, q := range asked.Partitions {
+			log := c.topic(asked.Topic).partitions[q.Partition].log
+			end := sort.Search(len(log), func(i int) bool { return log[i].epoch > q.LeaderEpoch })
+			found := kmsg.OffsetForLeaderEpochResponseTopicPartition{Partition: q.Partition, EndOffset: int64(end)}
+			answer.Partitions = append(answer.Partitions, found)
+		}
+		resp.Topics = append(resp.Topics, answer)
+	}
+	return resp
 }
 
 func (p *pastPartition) search(millis int64) kmsg.ListOffsetsResponseTopicPartition {
@@ -231,6 +307,8 @@ func (p *pastPartition) search(millis int64) kmsg.ListOffsetsResponseTopicPartit
 	switch {
 	case millis == listoffsets.Latest:
 		found.Offset = int64(len(p.log))
+	case millis == listoffsets.Earliest, millis == listoffsets.EarliestLocal:
+		found.Offset, found.Timestamp = 0, -1
 	case i < len(p.log):
 		found.Offset, found.Timestamp, found.LeaderEpoch = int64(i), p.log[i].at.UnixMilli(), p.log[i].epoch
 	}
