@@ -353,5 +353,5 @@ func (in *inference) isSplit(c *cohort, broker int32) bool {
 // that fails twice leaves the same ISRs twice.
 func (in *inference) hasOnlyFollowers(c, before *cohort, brokers []int32) bool {
 	isOther := func(i int) bool { return before.has(i) || slices.Contains(brokers, in.tracks[i].preferred()) }
-	return !slices.ContainsFunc(slices.Collect(maps.Keys(c.changed)), isOther)
+	return !c.hasAny(isOther)
 }

@@ -2,6 +2,7 @@ package lookback
 
 import (
 	"cmp"
+	"maps"
 	"slices"
 	"time"
 
@@ -56,6 +57,7 @@ func cohortsOf(tracks []*track) (all []*cohort) {
 		}
 	}
 	slices.SortStableFunc(all, func(a, b *cohort) int { return cmp.Or(a.from.Compare(b.from), a.to.Compare(b.to)) })
+	all = joinPieces(all, tracks)
 
 	for n, c := range all {
 		reach := span{c.from, time.Now()}
@@ -70,6 +72,41 @@ func cohortsOf(tracks []*track) (all []*cohort) {
 		c.compareWith(tracks)
 	}
 	return all
+}
+
+// joinPieces joins neighbours in which other partitions of the same brokers changed. A broker that is slow before it fails leaves each
+// writer with another backlog, whose records keep their timestamps. So its epochs seem to end one by one, and all of them too early.
+func joinPieces(all []*cohort, tracks []*track) (joined []*cohort) {
+	var last span // of the piece before
+	for _, c := range all {
+		n := len(joined) - 1
+		isPiece := n >= 0 && c.from.Sub(last.to) < sessionSpread && joined[n].isContinuedBy(c, tracks)
+		if last = c.span; !isPiece {
+			joined = append(joined, c)
+			continue
+		}
+
+		whole := joined[n]
+		maps.Copy(whole.changed, c.changed)
+		whole.to = latest(whole.to, c.to.Add(c.from.Sub(whole.from)))
+		for i, own := range whole.changed {
+			own.span = whole.span
+			whole.changed[i] = own
+		}
+	}
+	return joined
+}
+
+// isContinuedBy reports whether the next cohort has only other partitions, of brokers whose partitions have changed in this one.
+func (c *cohort) isContinuedBy(next *cohort, tracks []*track) bool {
+	isNew := func(i int) bool {
+		return c.has(i) || !c.hasAny(func(own int) bool { return tracks[own].preferred() == tracks[i].preferred() })
+	}
+	return !next.hasAny(isNew)
+}
+
+func (c *cohort) hasAny(matches func(track int) bool) bool {
+	return slices.ContainsFunc(slices.Collect(maps.Keys(c.changed)), matches)
 }
 
 func (c *cohort) compareWith(tracks []*track) {

@@ -59,6 +59,11 @@ func TestABrokerIsNamedOnlyOnEnoughEvidence(t *testing.T) {
 			"123 3 100 300, 13 3 100, 23 3 300, 23 3 300, 34 3", "100-101 broker-1; 300-301 broker-2",
 		},
 		{"vague changes overlap", kraft, 0, "12 1 100-200 200-300, 13 1 100-200 200-300, 23 2", "100-201 unexplained; 200-301 unexplained"},
+		{
+			"it was slow, and its writers had backlogs", kraft, 0,
+			"451 1 91 135, 451 1 92 135, 451 1 95 135, 451 1 100 135, 512 1 135, 512 1 135, 123 1, 234 2, 345 3",
+			"92-109 broker-4; 135-136 broker-5",
+		},
 		{"followers change later", zookeeper, 0, "12 2 100, 13 3 100, 21 2 118, 31 3 118, 23 2", "100-101 broker-1"},
 		{"it hung for minutes", zookeeper, 0, "12 2 100, 13 3 100, 21 2 400, 31 3 400, 23 2", "100-101 broker-1"},
 		{"it had left an ISR before", zookeeper, 0, "12 2 100, 13 3 100, 21 2", "100-101 broker-1"},

@@ -191,7 +191,7 @@ func (n *night) leadsSince(v verdict, broker int32) (since time.Time) {
 
 // concerns reports whether a partition that prefers a broker has changed.
 func (in *inference) concerns(v verdict, broker int32) bool {
-	return slices.ContainsFunc(slices.Collect(maps.Keys(v.changed)), func(i int) bool { return in.tracks[i].preferred() == broker })
+	return v.hasAny(func(i int) bool { return in.tracks[i].preferred() == broker })
 }
 
 // absenceOf dates the failure of a broker, or of one of some suspects. A partition that only loses a follower changes when the cluster
