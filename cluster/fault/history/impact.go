@@ -120,7 +120,7 @@ func (t *impactTable) addClients(r *recovery.Record) {
 }
 
 // addPresent adds the topics with partitions that fail now, and the groups that have paused or read them.
-func (t *impactTable) addPresent(s *admin.Snapshot, departures []recovery.Departure) {
+func (t *impactTable) addPresent(s *admin.Snapshot, departures []recovery.Fault) {
 	failing := map[admin.TopicPartition]bool{}
 	rows, working := 0, 0
 	for _, topic := range s.Topics {
@@ -159,10 +159,10 @@ func describeStates(byState map[admin.Condition]int, total int) string {
 	return strings.Join(clauses, "; ")
 }
 
-func (t *impactTable) addReaders(s *admin.Snapshot, departures []recovery.Departure, failing map[admin.TopicPartition]bool) {
+func (t *impactTable) addReaders(s *admin.Snapshot, departures []recovery.Fault, failing map[admin.TopicPartition]bool) {
 	impacts := map[string][]string{}
 	for n := range departures {
-		for _, p := range departures[n].Failure.Pauses {
+		for _, p := range departures[n].Absence.Pauses {
 			impacts[p.Group] = append(impacts[p.Group], "no commit for "+human.Seconds(p.To.Sub(p.From)))
 		}
 	}

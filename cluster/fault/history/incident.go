@@ -25,7 +25,7 @@ type Incident struct {
 	events  []admin.Event
 
 	snapshot   *admin.Snapshot // may be nil
-	departures []recovery.Departure
+	departures []recovery.Fault
 	now        time.Time
 
 	// run and conclusion are for JSON, which has the layout of a drill.
@@ -154,7 +154,7 @@ func (i *Incident) limits(hasDetails bool) (lines []string) {
 	}
 	if i.snapshot != nil {
 		add(shortened(i.evidence(hasDetails), hasDetails)...)
-		if slices.ContainsFunc(i.departures, func(d recovery.Departure) bool { return !d.Failure.Began.Latest.IsZero() }) {
+		if slices.ContainsFunc(i.departures, func(d recovery.Fault) bool { return wasSearched(d.Absence) }) {
 			add(logsShowNoWaits)
 		}
 		for _, line := range i.snapshot.Judgement.Unjudged {

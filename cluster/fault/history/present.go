@@ -30,13 +30,11 @@ func Present(cluster string, s *admin.Snapshot, now time.Time, story recovery.St
 	}
 
 	e := recovery.View{Now: now, Snapshot: s, Troubles: health.TroublesOf(s)}
-	i.departures = slices.DeleteFunc(e.Departures(), func(d recovery.Departure) bool {
+	i.departures = slices.DeleteFunc(e.Departures(), func(d recovery.Fault) bool {
 		hasRecord := func(r recovery.Record) bool { return r.Open() && slices.Contains(r.Nodes, admin.NodeName(d.Broker)) }
 		return slices.ContainsFunc(story.Records, hasRecord)
 	})
-	for n := range i.departures {
-		i.results = append(i.results, i.departures[n].Fault)
-	}
+	i.results = append(i.results, i.departures...)
 	i.run = i.presentRun()
 	i.conclusion = i.run.Recovery
 	return i
@@ -66,7 +64,7 @@ func (i *Incident) presentRun() play.Run {
 	return r
 }
 
-func downOf(all []recovery.Departure) (brokers []int32) {
+func downOf(all []recovery.Fault) (brokers []int32) {
 	for i := range all {
 		brokers = append(brokers, all[i].Brokers...)
 	}
@@ -108,8 +106,8 @@ func (i *Incident) evidence(hasDetails bool) (lines []string) {
 	}
 
 	for n := range i.departures {
-		if f := &i.departures[n].Failure; !f.Began.Latest.IsZero() {
-			add(admin.NodeName(f.Broker), phrases.FailureSource(f))
+		if a := i.departures[n].Absence; wasSearched(a) {
+			add(phrases.Absent(a), phrases.AbsenceSource(a))
 		}
 	}
 	for _, f := range listing.Lines(&i.snapshot.Judgement) {
@@ -121,12 +119,15 @@ func (i *Incident) evidence(hasDetails bool) (lines []string) {
 		lines = append(lines, human.And(subjects[text])+": "+text)
 	}
 	for n := 0; hasDetails && n < len(i.departures); n++ {
-		lines = append(lines, describeEnds(i.departures[n].Failure.Ends, i.now.Location())...)
+		lines = append(lines, describeEvidenceOf(i.departures[n].Absence, i.now.Location())[1:]...)
 	}
 	return lines
 }
 
-const logsShowNoWaits = "The logs do not show for how long writes waited. " + timesAreProducers
+const logsShowNoWaits = "The logs do not show for how long writes waited, because a record keeps its timestamp while it is retried."
+
+// wasSearched reports whether the logs were read for an absence.
+func wasSearched(a *admin.Absence) bool { return a.Unknown != "" || a.Began.Kind == admin.Inferred }
 
 func headOf(f *admin.Finding, now time.Time) string {
 	severity := "risk"
@@ -161,20 +162,10 @@ func describeBrokers(s *admin.Snapshot, down []int32, now time.Time) (lines []st
 	return lines
 }
 
-func describeEvidence(all []recovery.Departure, zone *time.Location) (lines []string) {
+func describeEvidence(all []recovery.Fault, zone *time.Location) (lines []string) {
 	for i := range all {
-		f := &all[i].Failure
-		if f.Began.Latest.IsZero() { // the logs were not read
-			continue
-		}
-
-		lines = append(lines, admin.NodeName(f.Broker)+": "+phrases.FailureSource(f))
-		if !f.LastFetch.IsZero() {
-			lines = append(lines, admin.NodeName(f.Broker)+": last fetch from the controller at "+f.LastFetch.In(zone).Format("15:04:05.0"))
-		}
-		lines = append(lines, describeEnds(f.Ends, zone)...)
-		if before, after, isKnown := f.Rates(); isKnown {
-			lines = append(lines, fmt.Sprintf("the sampled partitions got %s before, and %s since", human.Rate(before), human.Rate(after)))
+		if a := all[i].Absence; wasSearched(a) {
+			lines = append(lines, describeEvidenceOf(a, zone)...)
 		}
 	}
 	if len(lines) == 0 {
@@ -228,11 +219,12 @@ func describePartitions(s *admin.Snapshot, isMeant func(p *admin.Partition, fail
 	return slices.Concat(failing, working, internal)
 }
 
-func describeGroups(s *admin.Snapshot, departures []recovery.Departure, down []int32) (lines []string) {
+func describeGroups(s *admin.Snapshot, departures []recovery.Fault, down []int32) (lines []string) {
 	for i := range departures {
-		for _, p := range departures[i].Failure.Pauses {
+		for _, p := range departures[i].Absence.Pauses {
 			lines = append(lines, recovery.PauseOf(p).Long())
 		}
+		lines = append(lines, departures[i].Absence.Unexamined...)
 	}
 	if len(down) > 0 && len(s.Groups) == 0 && s.GroupsAt.IsZero() {
 		return append(lines, "unknown: the groups were not read")

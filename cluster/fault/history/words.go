@@ -2,7 +2,6 @@ package history
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
 	"strings"
 	"time"
@@ -18,6 +17,15 @@ import (
 // Name returns What for a column, without the partitions of a paused follower.
 func (f *Fault) Name() string { return cmp.Or(f.briefly, f.What) }
 
+// Absent returns the brokers of an inferred fault, or its suspects.
+func (f *Fault) Absent() string {
+	names := []string{phrases.Absent(&f.Inferred.Absence)}
+	for _, id := range f.result.Brokers[1:] {
+		names = append(names, admin.NodeName(id))
+	}
+	return human.Some(names, 2)
+}
+
 // Began returns the time of the fault, with its date unless that is today.
 func (f *Fault) Began(now time.Time) string {
 	if f.Inferred != nil {
@@ -32,6 +40,9 @@ func (f *Fault) Began(now time.Time) string {
 
 // Duration returns the time until the recovery, or that there was none.
 func (f *Fault) Duration() string {
+	if f.Inferred != nil {
+		return f.end
+	}
 	switch f.State {
 	case Open:
 		return "not yet"
@@ -51,9 +62,7 @@ func (f *Fault) Duration() string {
 
 // Impact returns the greatest harm of the fault, or the conclusion of a drill.
 func (f *Fault) Impact() string {
-	switch i := f.Inferred; {
-	case i != nil && i.Kind != admin.RollingRestart:
-		return fmt.Sprintf("in %d of %d sampled partitions", i.Changed(), i.Changed()+i.Unchanged)
+	switch {
 	case f.Drill != "":
 		return report.Conclusion(f.Run)
 	case f.result.Answer.Main.IsZero():
@@ -89,6 +98,9 @@ func (f *Fault) incident() *Incident {
 
 // Lasted is [Fault.Duration] for a column that names the length of the fault.
 func (f *Fault) Lasted() string {
+	if f.Inferred != nil {
+		return f.end
+	}
 	switch f.State {
 	case Open:
 		return "still active"
@@ -110,6 +122,9 @@ func (f *Fault) Affected() string {
 	if len(names) > mostClients {
 		names = []string{human.Plural(len(names), "client")}
 	}
+	if len(names) == 0 && f.Inferred != nil { // the logs show only the pauses of groups
+		return ""
+	}
 	if len(names) == 0 && !f.IsMeasured() {
 		return f.result.Coverage.Label()
 	}
@@ -129,6 +144,10 @@ func (f *Fault) IsMeasured() bool {
 
 // Caveats returns the most important remarks as clauses, for a column.
 func (f *Fault) Caveats() string {
+	if f.Inferred != nil {
+		return strings.Join(phrases.AbsenceRemarks(&f.Inferred.Absence), "; ")
+	}
+
 	clauses := f.result.Clauses()
 	if groups := f.result.GroupsAnswer(); !groups.Main.IsZero() {
 		clauses = slices.Insert(clauses, 0, groups.String())

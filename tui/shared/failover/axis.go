@@ -208,10 +208,7 @@ func (a axis) drawColumns(l lane, height int) []ui.Lane {
 			rows[height-1][x] = zero
 			continue
 		}
-		role := themes.Accent
-		if l.inferred.has(a.cells[x].from) {
-			role = themes.Faint
-		}
+		const role = themes.Accent
 		steps := max(int(math.Ceil(value/full*float64(height*len(levels)))), 2)
 		for y := height - 1; y >= 0 && steps > 0 && value >= 0; y-- {
 			rows[y][x] = ui.Span{Role: role, Text: string(levels[min(steps, len(levels))-1])}

@@ -21,7 +21,6 @@ type lane struct {
 	result  []ui.Line // the longest variant first
 	hasDip  bool      // the latest rate is far below the usual one
 
-	inferred  period        // its columns come from Kafka's logs
 	aftermath time.Duration // the axis also shows this time after each part
 	extraRows int           // for taller columns
 
