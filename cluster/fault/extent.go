@@ -156,7 +156,7 @@ func peers(ctx context.Context, status cluster.Status, words []string) (peers []
 
 // effect describes the consequences of a fault for a node that keeps running.
 func effect(f Fault, e cluster.Extent) Fact {
-	const undo = "; kdrill heal undoes it"
+	const undo = "; kdrill heal ends it"
 	switch {
 	case f.Verb == cluster.Fill:
 		return Fact{"its disk", "the node exits at its next write, and cannot start before kdrill heal", Warn}

@@ -14,7 +14,7 @@ import (
 )
 
 // remainsOfFaults ends the message of a panic.
-const remainsOfFaults = "Faults may still be open: kdrill faults lists them, and kdrill heal undoes them."
+const remainsOfFaults = "Faults may still be open: kdrill faults lists them, and kdrill heal ends them."
 
 // Healer is the supervisor for [Heal]: a [control.Client].
 type Healer interface {
@@ -133,7 +133,7 @@ func selfHealing(a *cluster.Attached) string {
 	if a == nil || a.ReviveAfter == 0 {
 		return ""
 	}
-	return fmt.Sprintf(" (the host undoes the fault %s after its start)", a.ReviveAfter.Round(time.Second))
+	return fmt.Sprintf(" (the host heals the fault %s after its start)", a.ReviveAfter.Round(time.Second))
 }
 
 // hasLink reports whether one of the links belongs to a node.

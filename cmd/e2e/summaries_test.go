@@ -257,6 +257,7 @@ func (r *summaryTrial) playSequence(steps [][]string, asDrill bool) {
 	r.T.Log(steps, "as a drill:", asDrill)
 	r.from = time.Now()
 	defer r.logSequence(r.falseClaims)
+	defer r.watchDurations()()
 	if asDrill {
 		r.playDrill(steps)
 		return
@@ -490,5 +491,9 @@ func (r *summaryTrial) playDrill(steps [][]string) {
 	r.awaitRecovery()
 	r.to = time.Now()
 	r.checkAnswers(fmt.Sprint(run.Cases[0].Answers))
+	table := r.Run("faults")
+	for _, outage := range stoppedPart.FindAllString(fmt.Sprint(run.Cases[0].Answers), -1) {
+		r.claim(strings.Contains(table, outage), "the drill has %q, unlike the list:\n%s", outage, table)
+	}
 	r.checkResult()
 }

@@ -18,10 +18,10 @@ import (
 func NewHeal(a *cli.App) *cobra.Command {
 	return &cobra.Command{
 		Use:   "heal [NODE…]",
-		Short: "Undo faults: resume paused nodes, start stopped ones, restore their connections",
-		Long: "Undo all faults, or the faults of the named nodes: resume paused nodes, start stopped ones " +
-			"and restore their connections. The command\n" +
-			"returns when these nodes are ready again. An id from \"kdrill faults\", such as f3, undoes only that fault.\n\n" +
+		Short: "Heal faults: resume paused nodes, start stopped ones, repair their links",
+		Long: "Heal all faults, or the faults of the named nodes: resume paused nodes, start stopped ones " +
+			"and repair their links. The command\n" +
+			"returns when these nodes are ready again. An id from \"kdrill faults\", such as f3, heals only that fault.\n\n" +
 			"If a restart has stopped at a node that failed with a new engine or setting, heal takes all changed nodes back.\n\n" +
 			roleHelp,
 		Example: "  kdrill heal\n  kdrill heal broker-1\n  kdrill heal f3",

@@ -37,7 +37,7 @@ const roleHelp = `NODE is a name from "kdrill ps", such as broker-1 or coordinat
   coordinators                  all ZooKeeper nodes, or all KRaft controllers`
 
 const linksHelp = `The fault affects the connections between the first NODE and the other named nodes (default: all other nodes). Clients
-can still reach every node. The cluster must have been started with "kdrill up --links". To undo the fault, use "kdrill heal".`
+can still reach every node. The cluster must have been started with "kdrill up --links". To end the fault, use "kdrill heal".`
 
 const replicationHelp = `With --replication, a broker only stops fetching as a follower: of the partitions that you add, such as
 orders/0, or else of all. The role follower:orders/0 pauses that one replica. After the next write, its leader waits,

@@ -54,7 +54,7 @@ To use a name instead of the file, add it to your clusters. After that, --contex
 	}
 	c.AddCommand(&cobra.Command{
 		Use:     "check FILE",
-		Short:   "Check whether kdrill could cause and undo faults on the nodes in a targets file, and print missing sudoers lines",
+		Short:   "Check whether kdrill could cause and heal faults on the nodes in a targets file, and print missing sudoers lines",
 		Example: "  kdrill targets check staging.yaml",
 		Args:    cli.OneArg("targets file"),
 		RunE:    func(cmd *cobra.Command, args []string) error { return checkTargets(cmd.Context(), a, args[0]) },

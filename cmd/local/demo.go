@@ -52,7 +52,7 @@ The shop runs until "kdrill demo stop", which removes its processes, topics and 
 	c.Flags().BoolVar(&hint, "hint", false, "show the cause and the repair of a scene, without staging it")
 	c.AddCommand(&cobra.Command{
 		Use:   "stop",
-		Short: "Stop the shop, delete its topics and consumer groups, and undo the faults of its scene",
+		Short: "Stop the shop, delete its topics and consumer groups, and heal the faults of its scene",
 		Args:  cli.NoArgs,
 		RunE:  func(c *cobra.Command, _ []string) error { return stopDemo(c.Context(), a) },
 	})

@@ -118,7 +118,7 @@ func TestAChangeThatPanicsEndsAndSaysWhatRemains(t *testing.T) {
 		c := open(t, func(cfg *tui.Config) { cfg.Nodes = struct{ backend.Nodes }{} })
 		c.data(uitest.Failed())
 		c.keys("U")
-		if done := c.model.State().Actions; len(done) != 1 || !strings.Contains(done[0].Err.Error(), "kdrill heal undoes them") {
+		if done := c.model.State().Actions; len(done) != 1 || !strings.Contains(done[0].Err.Error(), "kdrill heal ends them") {
 			t.Errorf("the action log has %v", done)
 		}
 		c.shows("a bug in kdrill stopped the change")

@@ -93,7 +93,7 @@ func TestEventsStandBetweenTheRecords(t *testing.T) {
 		c.arrive(0, "after")
 
 		c.seesLines("before", `broker-1 killed \(leader of partitions? 0`, "during", "leads partition 0; broker-1 left the ISR", "after")
-		c.sees("3 loaded")
+		c.sees("3 listed")
 	})
 }
 

@@ -60,6 +60,9 @@ func TestWhoTakesOver(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			begin := time.Unix(1e9, 0)
 			events := []admin.Event{{Kind: admin.KindFault, Subject: "b", New: test.fault, At: begin.Add(2 * time.Second)}}
+			if test.fault == "stop" { // it is no fault, so only the exit shows it
+				events[0].Kind, events[0].New = admin.KindExit, "status 0"
+			}
 			all := readGroup(begin, test.readings).Departures(withClocks(events))
 			if len(all) != 1 || all[0].Name != "b" {
 				t.Fatalf("the departures are %+v, want only b", all)

@@ -9,7 +9,7 @@ import (
 
 var offline = Rule{
 	Kind: admin.Offline, topic: findOffline,
-	When: when("A partition has no leader, or [a stale or unaware one](failover.md#whether-a-partition-works). Urgent."),
+	When: when("A partition has no leader, or [a stale or unaware one](faults.md#whether-a-partition-works). Urgent."),
 	Twin: "a partition with another leader than its preferred one",
 }
 

@@ -13,7 +13,7 @@ const electsWithin = 10 * time.Second
 
 var unavailable = Rule{
 	Kind: admin.Unavailable, cluster: findUnavailable,
-	When: when("ZooKeeper or the majority of the controllers is [doubtful or lost](failover.md#how-kdrill-judges-the-quorum). "+
+	When: when("ZooKeeper or the majority of the controllers is [doubtful or lost](faults.md#whether-a-restart-is-safe). "+
 		"Urgent if it is lost, as after %s without an answer from any controller. A console allows %s for an election. "+
 		"A silent ZooKeeper is only a risk if kdrill [may not ask the brokers](guest.md#if-zookeeper-is-closed-to-kdrill) about it.",
 		admin.MajorityLostAfter, electsWithin),

@@ -43,8 +43,9 @@ func newStage() *stage {
 	return s
 }
 
-func (s *stage) Status() cluster.Status                                { return s.status }
-func (s *stage) Observes(session int64)                                { s.sessions = append(s.sessions, session) }
+func (s *stage) Status() cluster.Status { return s.status }
+func (s *stage) Observes(session int64) { s.sessions = append(s.sessions, session) }
+
 func (s *stage) Record(e cluster.Event)                                { s.recorded = append(s.recorded, e) }
 func (s *stage) EarlierEvents() (first, end int)                       { return 0, 0 }
 func (s *stage) Interrupted() bool                                     { return false }

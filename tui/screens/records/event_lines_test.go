@@ -214,7 +214,7 @@ func TestAnEventThatHasScrolledOutIsCalledPinned(t *testing.T) {
 		f := frame(100, 24)
 		lines := c.visibleLines(8)
 		event := lines[slices.IndexFunc(lines, func(l listLine) bool { return l.moment != nil })]
-		if got := drawEvent(&f, event, f.Width).String(); strings.Contains(got, "(pinned)") != want {
+		if got := drawEvent(&f, event, f.Width).String(); strings.Contains(got, "(earlier)") != want {
 			t.Errorf("%d records later: %s", later, got)
 		}
 	}

@@ -179,7 +179,7 @@ func drawEvent(f *contract.Frame, l listLine, width int) ui.Line {
 		text = append(text, m.Describe(width-text.Width()-lead-2)...)
 	}
 
-	if label := "  (pinned)"; l.isPinned && text.Width()+len(label) <= width-lead-2 {
+	if label := "  (earlier)"; l.isPinned && text.Width()+len(label) <= width-lead-2 {
 		text = text.Dim(label)
 	}
 

@@ -145,7 +145,7 @@ func (s *Screen) viewKeys() []ui.Key {
 	if r := s.selected(); r != nil {
 		keys = s.deadLetterKeys(r)
 	} else {
-		count.Not = "no record is loaded"
+		count.Not = "no record is listed"
 	}
 	return slices.Concat(keys, s.fieldKeys(), []ui.Key{
 		count,

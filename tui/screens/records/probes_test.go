@@ -34,7 +34,7 @@ func TestProbesAreNeitherLoadedNorLost(t *testing.T) {
 			}
 		}
 	}
-	expect("3 loaded", "27 probes hidden")
+	expect("3 listed", "27 probes hidden")
 
 	loss := batch(15, 0)
 	loss.Losses = []records.Loss{{Topic: "orders", From: 15, To: 30, Epoch: 3, At: noon}}

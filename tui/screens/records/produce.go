@@ -54,7 +54,7 @@ func (s *Screen) checkPartition(o operate.Produce, dialog *form.Form) ui.Request
 	}
 	same := o
 	same.Partition = &loaded
-	const text = "The last loaded record with this key is in partition %d, but the topic's partitioner chooses %d. " +
+	const text = "The last listed record with this key is in partition %d, but the topic's partitioner chooses %d. " +
 		"Order and compaction only work within one partition."
 	return ui.Ask{Overlay: &ui.Confirm{
 		Title: "This key is in another partition", Same: s.data.Line(same), First: ui.Ask{Overlay: dialog}, FirstOnEsc: true,

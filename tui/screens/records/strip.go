@@ -118,7 +118,7 @@ func (s *Screen) selectedPeriod() int {
 
 func (s *Screen) openStrip() []ui.Request {
 	if s.strip.newest.IsZero() {
-		return []ui.Request{ui.Toast{Text: "No record with a time is loaded yet."}}
+		return []ui.Request{ui.Toast{Text: "No record with a time is listed yet."}}
 	}
 	if risk := s.searchRisk(); risk != "" && !s.strip.allowed {
 		allow := func() []ui.Request {

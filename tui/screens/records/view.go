@@ -60,7 +60,7 @@ func (s *Screen) Title(f contract.Frame) (left, right ui.Line) {
 	if s.text != "" {
 		return left, right.Dim(" matching")
 	}
-	return left, right.Dim(" loaded")
+	return left, right.Dim(" listed")
 }
 
 // describeFound describes the result of a search.
@@ -280,7 +280,7 @@ func (s *Screen) empty() string {
 	case s.searching():
 		return "No match yet. Press esc to stop the search."
 	case s.text != "" && s.text != s.searchedFilter:
-		return "No loaded record matches. Press enter to search the topic."
+		return "No listed record matches. Press enter to search the topic."
 	case s.unfinished() && s.stream == still:
 		return ui.Keyed("No match before the search was stopped. Press {j} to continue it, esc to show all records.")
 	case s.correction != "" || s.latest && s.progress.Live:

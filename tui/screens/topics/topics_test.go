@@ -535,3 +535,14 @@ func TestARunningGroupIsNotDimmedBesideAnUnknownOne(t *testing.T) {
 		}
 	}
 }
+
+func TestATopicThatIsWrittenBehindAnotherScreenHasALastWrite(t *testing.T) {
+	s := clusterWith("a")
+	for offsetsWhenAsked, wantsNone := range map[int64]bool{-1: false, 0: false, s.Topics[0].Totals().Records: true} {
+		u := usage{written: map[string]time.Time{"a": {}}, offsets: map[string]int64{"a": offsetsWhenAsked}}
+		u.noteWrites(s, s.At)
+		if written, _ := u.of(s.Topics[0], s.At).cells(); (written.Text == "none") != wantsNone {
+			t.Errorf("with %d offsets before, the last write is %q", offsetsWhenAsked, written.Text)
+		}
+	}
+}

@@ -18,7 +18,7 @@ type usage struct {
 	wanted  bool                 // the user has asked for it, which a large cluster needs
 	asked   time.Time            // when the last writes were last requested
 	written map[string]time.Time // zero for a topic without records; nil before the first answer
-	offsets map[string]int64     // of the topics without records; compaction leaves offsets
+	offsets map[string]int64     // when the last writes were requested; compaction leaves offsets without records
 	note    string               // why some last writes are unknown
 	groups  []admin.Group        // from which readers was counted
 	readers map[string]admin.TopicLag
@@ -60,14 +60,16 @@ func (s *Screen) askUsage() []ui.Request {
 	if !s.usage.asked.IsZero() && s.data.Now.Sub(s.usage.asked) < every {
 		return nil
 	}
-	s.usage.asked = s.data.Now
+	s.usage.asked, s.usage.offsets = s.data.Now, map[string]int64{}
+	for _, t := range s.data.Snapshot.Topics {
+		s.usage.offsets[t.Name] = t.Totals().Records
+	}
 	return []ui.Request{contract.Inspect{Name: lastWrites, Page: inspect.LastWrites{}}}
 }
 
 // take stores the last writes.
 func (u *usage) take(answer contract.Inspected) {
 	u.written, u.note = map[string]time.Time{}, ""
-	u.offsets = map[string]int64{}
 	if answer.Err != nil {
 		u.note = "The last writes are unknown: " + answer.Err.Error() + "."
 		return
@@ -98,20 +100,9 @@ func (u *usage) noteWrites(s *admin.Snapshot, now time.Time) {
 		if t.PerSecond > 0 && u.written != nil {
 			u.written[t.Name] = now
 		}
-		if at, isKnown := u.written[t.Name]; isKnown && at.IsZero() {
-			u.checkStillEmpty(t)
+		if at, isKnown := u.written[t.Name]; isKnown && at.IsZero() && t.Totals().Records > max(u.offsets[t.Name], 0) {
+			delete(u.written, t.Name) // it got its first records while another screen was shown
 		}
-	}
-}
-
-// checkStillEmpty forgets the answer for a topic that got its first records while another screen was shown.
-func (u *usage) checkStillEmpty(t *admin.Topic) {
-	offsets := t.Totals().Records
-	if before, isCounted := u.offsets[t.Name]; isCounted && offsets > before {
-		delete(u.written, t.Name)
-	}
-	if offsets >= 0 {
-		u.offsets[t.Name] = offsets
 	}
 }
 
