@@ -62,7 +62,7 @@ func (r *reader) readAbsences(ctx context.Context, since time.Time, maxEnds int,
 		sampled = nil
 	}
 	in := infer(sampled, bumpsFollowers(r.cluster))
-	leftOut := those(sampled, func(t *track) bool { return !slices.Contains(in.tracks, t) })
+	leftOut := those(sampled, func(t *track) bool { return t.isReplicated() && !slices.Contains(in.tracks, t) })
 	for _, t := range leftOut {
 		r.unknownWrites[t.Topic] = errContradicts
 	}

@@ -28,6 +28,8 @@ type pastCluster struct {
 	topics      []*pastTopic
 	downAt      map[int32]time.Time // of each broker that does not run
 	brokers     int32
+	// controller is ZooKeeper's, or 0. Its successor first takes the partitions that it led offline, which skips an epoch.
+	controller int32
 
 	truth    []*pastAbsence
 	steps    []string
@@ -86,10 +88,12 @@ func (c *pastCluster) addTopic(name string, produce func(time.Time) time.Time) *
 }
 
 // addSingles adds a topic with one replica on each broker.
-func (c *pastCluster) addSingles() {
-	for _, p := range c.addTopic("singles", steadily).partitions {
+func (c *pastCluster) addSingles() *pastTopic {
+	t := c.addTopic("singles", steadily)
+	for _, p := range t.partitions {
 		p.Replicas, p.ISR = p.Replicas[:1], p.ISR[:1]
 	}
+	return t
 }
 
 func (c *pastCluster) note(step ...any) {
@@ -162,10 +166,16 @@ func (c *pastCluster) remove(broker int32) {
 		if p.Leader == broker || !c.isKRaft {
 			p.LeaderEpoch++
 		}
+		if p.Leader == broker && broker == c.controller && c.now.After(c.downAt[broker]) {
+			p.LeaderEpoch++
+		}
 		if p.Leader == broker {
 			c.lead(p, those(p.Replicas, func(id int32) bool { return slices.Contains(p.ISR, id) })[0])
 		}
 	})
+	for c.controller != 0 && !c.runs(c.controller) {
+		c.controller = 1 + c.controller%c.brokers
+	}
 }
 
 func (c *pastCluster) lead(p *pastPartition, broker int32) {
@@ -225,11 +235,16 @@ func (c *pastCluster) elect() {
 	})
 }
 
-// move gives each partition of a topic its replicas in another order, and their first one as its leader.
+// move gives each partition of a topic its replicas in another order, and their first one as its leader. A single replica
+// goes to the next broker.
 func (c *pastCluster) move(t *pastTopic) {
 	c.note("move ", t.name)
 	for _, p := range t.partitions {
 		p.Replicas = append(p.Replicas[1:], p.Replicas[0])
+		if next := 1 + p.Leader%c.brokers; len(p.Replicas) == 1 {
+			p.Replicas, p.ISR = []int32{next}, []int32{next}
+			p.LeaderEpoch++
+		}
 		c.lead(p, p.Replicas[0])
 		p.LeaderEpoch++
 	}

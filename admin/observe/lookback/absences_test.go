@@ -125,6 +125,64 @@ func TestEachAbsenceHasARow(t *testing.T) {
 	}
 }
 
+// The steps and the skipped epochs are those of a night on Apache Kafka 3.9.
+func TestThreeBrokersWithZooKeeperAreToldApart(t *testing.T) {
+	const first, last = "3.0m broker-1 led_again 2.4m; ", "; 0.6m broker-2 down"
+	for hasSingles, want := range map[bool]string{
+		true:  first + "2.0m broker-2 led_again 1.3m; 1.7m broker-3 led_again 1.1m with [2]" + last,
+		false: first + "2.4m to 1.9m broker-2 or broker-3 unknown; 2.1m to 1.7m broker-2 or broker-3 unknown" + last,
+	} {
+		inBubble(t, fmt.Sprint("singles ", hasSingles), func(t *testing.T) {
+			c := newPast(false, 3, 210*time.Second)
+			c.waitsForAll, c.session, c.controller = true, 2*time.Second, 3
+			c.addTopic("orders", steadily)
+			if hasSingles {
+				c.addSingles()
+			}
+			after := func(seconds time.Duration) *pastCluster { c.pass(seconds * time.Second); return c }
+			after(30).kill(1)
+			after(23).start(1)
+			after(11).elect()
+			after(27).stop(2)
+			after(15).kill(3)
+			after(22).start(2)
+			after(5).elect()
+			after(1).start(3)
+			after(9).elect()
+			after(30).kill(2)
+			if got := rowsOf(lookBack(t, c.reader())); got != want {
+				t.Errorf("\n got %s\nwant %s", got, want)
+			}
+		})
+	}
+}
+
+func TestAChangeOfAllPartitionsHasSuspectsUnlessItMayBeAMove(t *testing.T) {
+	const anyOne = " broker-1 or broker-2 or broker-3 unknown; "
+	for _, test := range []struct {
+		topics      []string
+		steps, want string
+	}{
+		{
+			[]string{"orders", "audit"}, "kill 1, start 1, kill 2, start 2, kill 3, start 3, elect",
+			"8.4m to 8.0m" + anyOne + "6.4m to 6.0m" + anyOne + "4.4m to 4.0m broker-3 led_again 2.0m",
+		},
+		{[]string{"orders"}, "move, kill 2, start 2, elect", "4.4m to 4.0m broker-2 led_again 2.0m"},
+	} {
+		inBubble(t, test.steps, func(t *testing.T) {
+			c := newPast(false, 3, pastLength)
+			c.waitsForAll = true
+			for _, name := range test.topics {
+				c.addTopic(name, steadily)
+			}
+			playPast(c, test.steps)
+			if got := rowsOf(lookBack(t, c.reader())); got != test.want {
+				t.Errorf("\n got %s\nwant %s", got, test.want)
+			}
+		})
+	}
+}
+
 func TestAFailingPartitionBelongsToTheDeathThatCausedIt(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newPast(true, 5, pastLength)

@@ -32,7 +32,8 @@ const (
 	costOfLateness  = 3 // followers have changed long after the leaders, as when a broker hangs
 	costOfPartial   = 2 // an election has left out some partitions
 	costOfOldLoss   = 3 // for each broker that did not lead its partitions at the beginning
-	costOfMove      = 2 // of whole topics, while others are unchanged
+	costOfMove      = 2 // of whole topics
+	costOfWitness   = 2 // for each broker whose partition with one replica contradicts the cause
 	costOfIrregular = 6
 	margin          = 2
 
@@ -72,6 +73,7 @@ type cause struct {
 type state struct {
 	leaders leaders
 	failed  []int32 // in the next cohort
+	isMoved bool    // all tracks were moved later, so their replicas are unknown
 	// since and until are the costs of the cheapest paths to the present and to the beginning. strain belongs to since.
 	since, until, strain int
 }
@@ -94,7 +96,7 @@ func infer(tracks []*track, bumpsFollowers bool) *inference {
 		return all
 	}
 	for _, topic := range all.suspectTopics() {
-		rest := those(tracks, func(t *track) bool { return t.Topic != topic })
+		rest := those(tracks, func(t *track) bool { return t.Topic != topic || !t.isReplicated() })
 		if keepsCoverage(tracks, rest) && explain(rest, bumpsFollowers).strain < all.strain {
 			return infer(rest, bumpsFollowers)
 		}
@@ -128,7 +130,7 @@ func (in *inference) suspectTopics() (topics []string) {
 
 func countByPreferred(tracks []*track) map[int32]int {
 	counts := map[int32]int{}
-	for _, t := range tracks {
+	for _, t := range those(tracks, (*track).isReplicated) {
 		counts[t.preferred()]++
 	}
 	return counts
@@ -144,8 +146,13 @@ func keepsCoverage(all, rest []*track) bool {
 	return true
 }
 
-func explain(tracks []*track, bumpsFollowers bool) *inference {
+func explain(sampled []*track, bumpsFollowers bool) *inference {
+	tracks := those(sampled, (*track).isReplicated)
 	in := &inference{tracks: tracks, bumpsFollowers: bumpsFollowers, cohorts: cohortsOf(tracks)}
+	for _, t := range credibleWitnesses(sampled, in.cohorts) {
+		addTestimony(in.cohorts, t)
+	}
+
 	present := &state{}
 	for _, t := range tracks {
 		present.leaders = append(present.leaders, t.bitOf(t.known.Leader))
@@ -156,10 +163,7 @@ func explain(tracks []*track, bumpsFollowers bool) *inference {
 	for n := range slices.Backward(in.cohorts) {
 		states = in.stepBack(n, states)
 	}
-	for _, s := range states {
-		s.until = costOfOldLoss * in.countOldLosses(s.leaders)
-	}
-	first := slices.MinFunc(states, func(a, b *state) int { return cmp.Or(a.since+a.until-b.since-b.until, a.strain-b.strain) })
+	first := in.begin(states)
 	in.strain = first.strain + first.until
 
 	for n, all := range in.causes {
@@ -171,6 +175,24 @@ func explain(tracks []*track, bumpsFollowers bool) *inference {
 	return in
 }
 
+// begin sets the costs of the states before the first cohort, and returns the cheapest one. A move of all tracks explains any past, so
+// it may equal the other explanations, but never displaces them.
+func (in *inference) begin(states []*state) *state {
+	for _, s := range states {
+		s.until = costOfOldLoss * in.countOldLosses(s.leaders)
+	}
+	unmoved := those(states, func(s *state) bool { return !s.isMoved })
+	if len(unmoved) == 0 {
+		unmoved = states
+	}
+
+	first := slices.MinFunc(unmoved, func(a, b *state) int { return cmp.Or(a.since+a.until-b.since-b.until, a.strain-b.strain) })
+	for _, s := range states {
+		s.until = max(s.until, first.since+first.until-s.since)
+	}
+	return first
+}
+
 const unreached = 1 << 20
 
 // stepBack tries all causes of a cohort, and returns the cheapest states before it.
@@ -180,7 +202,7 @@ func (in *inference) stepBack(n int, after []*state) (before []*state) {
 		later.until = unreached
 		for _, c := range in.causesOf(n, later) {
 			numbers, _ := binary.Append(nil, binary.BigEndian, []uint16(c.earlier.leaders)) // it fails only for other types
-			key := fmt.Sprint(c.failed, string(numbers))
+			key := fmt.Sprint(c.failed, c.earlier.isMoved, string(numbers))
 			if known[key] == nil {
 				known[key], before = c.earlier, append(before, c.earlier)
 			}
@@ -209,10 +231,13 @@ func (in *inference) countOldLosses(first leaders) int {
 // causesOf returns the possible causes of a cohort. Each has a new earlier state.
 func (in *inference) causesOf(n int, later *state) []*cause {
 	c, after := in.cohorts[n], slices.Clone(later.leaders)
+	if later.isMoved {
+		return []*cause{beforeMove(c, after)}
+	}
+
 	for i, t := range in.tracks {
-		// An epoch without a record may hide the next cohort. But the death of ZooKeeper's controller also skips one.
-		own, changesNext := c.changed[i], n+1 < len(in.cohorts) && in.cohorts[n+1].has(i)
-		if c.unsure[i] || (own.NextEpoch-own.Epoch > 1 && !changesNext) {
+		// An epoch without a record may hide the next change. But the death of ZooKeeper's controller also skips one.
+		if own := c.changed[i]; c.unsure[i] || (own.NextEpoch-own.Epoch > 1 && !in.changesNext(n, i)) {
 			after[i] = t.anyLeader()
 		}
 	}
@@ -221,7 +246,26 @@ func (in *inference) causesOf(n int, later *state) []*cause {
 	for _, brokers := range in.candidates(c, after) {
 		all = append(all, in.failure(n, after, brokers, later.failed))
 	}
-	return those(all, func(c *cause) bool { return c != nil })
+
+	all = those(all, func(c *cause) bool { return c != nil })
+	for _, found := range all {
+		found.cost += costOfWitness * c.countObjections(found.failed)
+	}
+	return all
+}
+
+// changesNext reports whether a track changes in the cohort after n, or in a later one of the elections that follow n. Brokers that
+// have returned together are often elected one by one.
+func (in *inference) changesNext(n, track int) bool {
+	for later, c := range in.cohorts[n+1:] {
+		if later > 0 && (c.concernsAll || !in.bumpsFollowers) {
+			break
+		}
+		if c.has(track) || c.concernsAll {
+			return c.has(track)
+		}
+	}
+	return false
 }
 
 func newCause(after leaders, failed []int32, cost int) *cause {
@@ -232,18 +276,31 @@ func newCause(after leaders, failed []int32, cost int) *cause {
 func (in *inference) irregular(c *cohort, after leaders) *cause {
 	found := newCause(after, nil, costOfIrregular)
 	found.isIrregular, found.strain = true, costOfIrregular
-	touched, kept := map[string]bool{}, map[string]bool{}
+	touched, kept, isBalanced := map[string]bool{}, map[string]bool{}, true
 	for i, t := range in.tracks {
 		if c.has(i) {
 			touched[t.Topic], found.earlier.leaders[i] = true, t.anyLeader()
+			isBalanced = isBalanced && after[i]&preferredLeader != 0
 		} else if c.keeps(i) {
 			kept[t.Topic] = true
 		}
 	}
 
 	isWhole := !slices.ContainsFunc(slices.Collect(maps.Keys(touched)), func(topic string) bool { return kept[topic] })
-	if isWhole && len(kept) > 0 && c.concernsAll {
-		found.cost = costOfMove
+	// If the only topic has changed, a move looks like a failure with ZooKeeper, except that it leaves no broker without its leaders.
+	if isWhole && c.concernsAll && (len(kept) > 0 || (len(touched) == 1 && isBalanced)) {
+		found.cost, found.earlier.isMoved = costOfMove, len(c.changed) == len(in.tracks)
+	}
+	return found
+}
+
+// beforeMove returns the unknown cause of a cohort before a move of all tracks. It costs as much as the usual cause. Judged by today's
+// replicas, it would cost more, and so speak against the move.
+func beforeMove(c *cohort, after leaders) *cause {
+	found := newCause(after, nil, costOfElection)
+	found.isIrregular, found.earlier.isMoved = true, true
+	if c.concernsAll {
+		found.cost = costOfFailure
 	}
 	return found
 }
@@ -307,7 +364,6 @@ func (in *inference) candidates(c *cohort, after leaders) (all [][]int32) {
 // failure returns the failure of some brokers as the cause of a cohort, or nil. next has those that fail in the next cohort.
 func (in *inference) failure(n int, after leaders, brokers, next []int32) *cause {
 	c, found := in.cohorts[n], newCause(after, brokers, costOfFailure*len(brokers))
-	isSpared := false
 	for i, t := range in.tracks {
 		own := t.bitOf(brokers...)
 		found.leaders[i] &^= own
@@ -316,7 +372,6 @@ func (in *inference) failure(n int, after leaders, brokers, next []int32) *cause
 			return nil
 		case c.keeps(i):
 			found.earlier.leaders[i] = found.leaders[i]
-			isSpared = isSpared || own != 0
 		case c.has(i) && !in.bumpsFollowers:
 			found.earlier.leaders[i] = own
 		default:
@@ -328,14 +383,27 @@ func (in *inference) failure(n int, after leaders, brokers, next []int32) *cause
 		found.strain = costOfPartial
 	}
 	if in.bumpsFollowers && slices.Equal(brokers, next) && in.hasOnlyFollowers(in.cohorts[n+1], c, brokers) {
-		found.isContinued, found.cost = true, -costOfSpared // the next cohort has paid for both
+		found.isContinued, found.cost = true, 0 // the next cohort has paid for both
+		if !in.spares(brokers, c, in.cohorts[n+1]) {
+			found.cost = -costOfSpared
+		}
 		if in.cohorts[n+1].from.Sub(c.to) > sessionSpread {
 			found.cost += costOfLateness
 		}
-	} else if in.bumpsFollowers && isSpared {
+	} else if in.bumpsFollowers && in.spares(brokers, c) {
 		found.cost += costOfSpared
 	}
 	return found
+}
+
+// spares reports whether a partition of some brokers has kept its epoch through all of some cohorts.
+func (in *inference) spares(brokers []int32, cohorts ...*cohort) bool {
+	for i, t := range in.tracks {
+		if t.bitOf(brokers...) != 0 && !slices.ContainsFunc(cohorts, func(c *cohort) bool { return !c.keeps(i) }) {
+			return true
+		}
+	}
+	return false
 }
 
 // isSplit reports whether only some of the partitions that prefer a broker have changed. A failure takes all of them, or none.

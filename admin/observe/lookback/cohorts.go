@@ -32,6 +32,8 @@ type cohort struct {
 	unsure map[int]bool
 	// concernsAll reports that partitions of all preferred leaders have changed. No election does that: some broker has led all the time.
 	concernsAll bool
+	// witnessedDown and witnessedUp have the brokers that have failed in it, and those that have not, according to their witnesses.
+	witnessedDown, witnessedUp []int32
 }
 
 func (s span) overlaps(other span) bool { return !s.from.After(other.to) && !other.from.After(s.to) }

@@ -82,9 +82,11 @@ type track struct {
 // readTracks samples the written partitions, and finds the ends of their epochs since a time, at most maxEnds for each.
 func (r *reader) readTracks(ctx context.Context, since time.Time, maxEnds int, progress Progress) []*track {
 	written := r.findWritten(ctx)
-	sampled := sample(those(written, func(t *track) bool { return len(t.known.Replicas) > 1 })) // the others keep their leader
+	sampled := sample(those(written, (*track).isReplicated)) // the others keep their leader
 	if len(sampled) == 0 && len(written) > 0 {
 		r.unknownWrites[written[0].Topic] = errOneReplica
+	} else if bumpsFollowers(r.cluster) {
+		sampled = append(sampled, sampleWitnesses(written)...)
 	}
 
 	done := 0
@@ -282,6 +284,8 @@ func sample(written []*track) (sampled []*track) {
 	}
 	return sampled
 }
+
+func (t *track) isReplicated() bool { return len(t.known.Replicas) > 1 }
 
 func (t *track) preferred() int32 { return t.known.Replicas[0] }
 

@@ -16,7 +16,19 @@ const nightLength = 25 * time.Minute
 
 // The model is the witness: no row may be false, and ten looks must give the same rows.
 func TestRandomNightsGetNoFalseRow(t *testing.T) {
-	chance := rand.New(rand.NewPCG(seed.New(t), 0))
+	playNights(t, seed.New(t), newNight)
+	for _, failed := range seed.Failed(2, 3) {
+		t.Run(fmt.Sprint("seed ", failed), func(t *testing.T) { playNights(t, failed, newNight) })
+	}
+}
+
+// With ZooKeeper and replicas on all brokers, each failure ends the epochs of all partitions.
+func TestRandomNightsOfThreeBrokersGetNoFalseRow(t *testing.T) {
+	playNights(t, seed.New(t), newSmallNight)
+}
+
+func playNights(t *testing.T, from uint64, newNight func(isEven bool, chance *rand.Rand) *pastCluster) {
+	chance := rand.New(rand.NewPCG(from, 0))
 	var faults, visible, named, suspected int
 	for n := range need.Rounds(6, 200) {
 		inBubble(t, fmt.Sprint(n), func(t *testing.T) {
@@ -78,15 +90,43 @@ func newNight(isKRaft bool, chance *rand.Rand) *pastCluster {
 	}
 
 	n := scenes{c, chance}
+	n.play(n.sickness, n.move)
+	return c
+}
+
+// newSmallNight has three brokers with ZooKeeper.
+func newSmallNight(hasSingles bool, chance *rand.Rand) *pastCluster {
+	c := newPast(false, 3, nightLength)
+	c.waitsForAll, c.controller = chance.IntN(4) > 0, 1+chance.Int32N(3)
+	c.session = []time.Duration{2 * time.Second, c.session}[chance.IntN(2)]
+	c.addTopic("orders", steadily).isAppended = chance.IntN(4) == 0
+	if hasSingles {
+		singles := c.addSingles()
+		singles.isAppended = chance.IntN(4) == 0
+		if chance.IntN(6) == 0 {
+			singles.produce = laggingUntil(c.now.Add(15*time.Minute), time.Duration(10+chance.IntN(200))*time.Second)
+		}
+	}
+	if chance.IntN(2) == 0 {
+		c.addTopic("steady", steadily).isAppended = chance.IntN(2) == 0
+	}
+
+	// A move of the only topic, and then the death of a broker that has left the ISRs, leave the same epochs as a death and an election.
+	n := scenes{c, chance}
+	n.play([]func(){n.sickness, n.move}[chance.IntN(2)])
+	return c
+}
+
+func (n scenes) play(others ...func()) {
+	c, chance := n.pastCluster, n.chance
 	n.pause()
-	all := []func(){n.crash, n.crash, n.overlap, n.flap, n.roll, n.sickness, n.move}
+	all := append([]func(){n.crash, n.crash, n.overlap, n.flap, n.roll}, others...)
 	for wanted := 3 + chance.IntN(4); len(c.truth) < wanted && time.Since(c.now) > 12*time.Minute; {
 		all[chance.IntN(len(all))]()
 	}
 	if chance.IntN(4) == 0 {
 		c.kill(n.anyBroker())
 	}
-	return c
 }
 
 type scenes struct {

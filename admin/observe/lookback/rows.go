@@ -72,10 +72,11 @@ func (in *inference) verdictOn(n int) verdict {
 
 	brokers := slices.Sorted(maps.Keys(failures))
 	v.failed = those(brokers, func(id int32) bool { return failures[id] == len(in.causes[n]) })
-	if isSingle && len(brokers) > 1 && len(brokers) <= min(maxSuspects, len(countByPreferred(in.tracks))-1) {
+	// If a failure would have changed more partitions, this may as well be an election among the replicas from before a move.
+	isPartial := in.bumpsFollowers && !slices.ContainsFunc(brokers, func(id int32) bool { return !in.spares([]int32{id}, v.cohort) })
+	if isSingle && !isPartial && len(brokers) > 1 && len(brokers) <= maxSuspects {
 		v.suspects = brokers
 	}
-	v.mayBeMove = v.mayBeMove || (len(v.failed)+len(v.suspects) == 0 && v.concernsAll)
 	return v
 }
 
