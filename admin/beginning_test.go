@@ -1,7 +1,6 @@
 package admin
 
 import (
-	"fmt"
 	"slices"
 	"testing"
 	"time"
@@ -38,28 +37,19 @@ func TestWhatIsKnownOfTheDepartureOfABroker(t *testing.T) {
 	orders := &Topic{Name: "orders", Partitions: []Partition{{Leader: 1, Replicas: []int32{1, 2}, ISR: []int32{1}}}}
 	for name, test := range map[string]struct {
 		broker   Broker
-		failures []Failure
+		failures []Absence
 		want     BeginningKind
 	}{
 		"it was seen to leave": {Broker{ID: 2, GoneAt: judgedAt}, nil, Observed},
 		"it was gone at once":  {Broker{ID: 2}, nil, Before},
 		"it left during a gap": {Broker{ID: 2, GoneAt: judgedAt, IsGoneAtBound: true}, nil, Before},
-		"the logs date it":     {Broker{ID: 2}, []Failure{{Broker: 2, Began: Beginning{Kind: Inferred}}}, Inferred},
+		"the logs date it":     {Broker{ID: 2}, []Absence{{Broker: 2, Began: Beginning{Kind: Inferred}}}, Inferred},
 		"it has no replica":    {Broker{ID: 3}, nil, Observed},
 		"it is still a member": {Broker{ID: 2, Registered: true}, nil, Observed},
 	} {
 		s := &Snapshot{Topics: []*Topic{orders}, Brokers: []Broker{test.broker}, Failures: test.failures}
 		if got := s.DepartureOf(&s.Brokers[0]).Kind; got != test.want {
 			t.Errorf("%s: got %s, want %s", name, got, test.want)
-		}
-	}
-}
-
-func TestTheRatesAroundAFailureNeedAPointOnEachSide(t *testing.T) {
-	earlier, later := RatePoint{At: beforeJudged(time.Minute), PerSecond: 9}, RatePoint{At: judgedAt, PerSecond: 3}
-	for want, writes := range map[string][]RatePoint{"9 3 true": {earlier, later}, "0 0 false": {later}} {
-		if got := fmt.Sprint((&Failure{Began: BeganBefore(judgedAt), Writes: writes}).Rates()); got != want {
-			t.Errorf("got %s, want %s", got, want)
 		}
 	}
 }

@@ -28,7 +28,7 @@ var catalogue = [conditions]entry{
 		long:     "writes stopped {for} on {n} other {partition|partitions}",
 		released: "{n} other {partition|partitions} took no writes {for}",
 	},
-	OwnOutage:       {long: "the cluster itself failed only {for}, on {subject}"},
+	OwnOutage:       {long: "the cluster itself failed only {for}, on {subject}; clients needed longer"},
 	HadNoLeader:     {long: "at least {subject} had no leader, the longest {for}"},
 	HadCutOffLeader: {long: "{subject} had only a cut-off leader"},
 	Unjudged:        {long: "{subject} could not be judged"},
@@ -87,7 +87,7 @@ var catalogue = [conditions]entry{
 	GroupRebalanced: {long: "{subject} rebalanced"},
 	NoRebalance:     {long: "no rebalance seen"},
 	CommittedAgain: {
-		long:    "group {name} lost its coordinator, and committed again after {time}",
+		long:    "group {name} lost its coordinator, and committed again within {time}",
 		lasting: "group {name} lost its coordinator, and made no commit for {time}",
 		short:   "group {name}: no commit for {time}",
 	},
@@ -189,7 +189,7 @@ var catalogue = [conditions]entry{
 	Rebalanced:       {long: "group rebalanced after {time}"},
 	EndedByNextFault: {long: "until the next fault"},
 	EndedByHealing:   {long: "the outage lasted until the fault was healed"},
-	EndedByQuorum:    {long: "the outage lasted until the quorum returned"},
+	EndedByQuorum:    {long: "the outage could not end before the quorum returned"},
 	HandedOver:       {long: "a controlled shutdown moves the leaders first"},
 	BeginningUnseen:  {long: "kdrill did not see the failure begin"},
 

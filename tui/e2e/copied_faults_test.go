@@ -65,7 +65,7 @@ func TestACopiedResultStandsAlone(t *testing.T) {
 	newestFirst := [][]string{
 		{"consumer-1 killed: group billing got no records", "Consumer's session timeout 6 s; Apache's default is 45 s."},
 		{"broker-1 paused: writer-1 could not write for 8.3 s.", "The cluster itself failed only for", session},
-		{"Group billing lost its coordinator, and committed again after 3.2 s.", session},
+		{"Group billing lost its coordinator, and committed again within 3.2 s.", session},
 		{"writer-1 could not write to 2 partitions for 4.3 s.", "Only 1 of 6", "replica.lag.time.max.ms 3 s; Apache's default is 30 s."},
 	}
 	replayTimelineOf(t, withClients, func(t *testing.T, c *console) {
@@ -86,7 +86,7 @@ func TestTheOverviewOfAKilledCoordinatorShowsItsGroup(t *testing.T) {
 		c.command("at 03:43:35")
 		c.keys("1")
 		c.sees("no commit 3.2 s", "Apache's default is 9 s")
-		if got := c.copiedBy(); !strings.Contains(got, "committed again after 3.2 s") {
+		if got := c.copiedBy(); !strings.Contains(got, "committed again within 3.2 s") {
 			t.Errorf("c copies %q", got)
 		}
 

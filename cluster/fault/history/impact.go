@@ -37,6 +37,7 @@ func (i *Incident) impact(hasDetails bool) (_ *document.Table, rest []string) {
 	for n := range i.story.Records {
 		f := &i.results[n]
 		t.fault = f.Names[len(f.Names)-1]
+		t.addStandstill(f)
 		t.addTopics(&i.story.Records[n])
 		t.addGroups(f)
 		t.addClients(&i.story.Records[n])
@@ -63,6 +64,12 @@ func (t *impactTable) add(cells ...any) {
 func (t *impactTable) count(others int, noun string) {
 	if others > 0 {
 		t.rest = append(t.rest, human.Plural(others, "more "+noun)+" suffered, which --details lists.")
+	}
+}
+
+func (t *impactTable) addStandstill(f *recovery.Fault) {
+	if still := f.Answer.Main; still.Condition == statement.StoodStill {
+		t.add("producers", still.Long(), "they resumed later than the cluster")
 	}
 }
 

@@ -36,7 +36,7 @@ type Incident struct {
 // Paragraph says what happened, why, and what it cost. Its second line has the place.
 func (i *Incident) Paragraph() string {
 	if len(i.results) == 0 {
-		return recovery.Paragraph(nil, i.place, i.conclusion)
+		return recovery.Paragraph(nil, i.place, append([]string{i.conclusion}, i.run.Remarks...)...)
 	}
 	return recovery.Paragraph(i.results, i.place)
 }
@@ -137,6 +137,9 @@ func (i *Incident) limits(hasDetails bool) (lines []string) {
 		}
 	}
 
+	if len(i.results) == 0 { // the paragraph may lack room for them
+		add(i.run.Remarks...)
+	}
 	for n := range i.story.Records {
 		f := &i.results[n]
 		for _, s := range f.Answer.All() {

@@ -13,14 +13,15 @@ func TestAParagraphSaysWhatHappenedWhyAndWhatItCost(t *testing.T) {
 	const timeout = " Session timeout 2 s; Apache's default is 18 s."
 	for story, want := range map[string]string{
 		"zookeeper-group": "broker-3 killed: writes stopped for 1.7 s on all 6 partitions (acks=all). " +
-			"Group billing lost its coordinator, and committed again after 2.4 s." + timeout,
+			"Group billing lost its coordinator, and committed again within 2.4 s." + timeout,
 		"zookeeper-pause": "broker-1 paused: writer-1 could not write for 9.1 s. " +
 			"Main cause: the client waited for a response of broker-1. " +
-			"The cluster itself failed only for 1.9 s, on all 6 partitions. Failover truncated 5 records (lost if acks=1)." + timeout,
+			"The cluster itself failed only for 1.9 s, on all 6 partitions; clients needed longer. " +
+			"Failover truncated 5 records (lost if acks=1)." + timeout,
 		"zookeeper-two": "broker-2 killed: writes stopped for 7.1 s on all 6 partitions (acks=all); below min ISR. " +
 			"broker-1 was out of sync, too. The outage lasted until the fault was healed.",
 		"kraft-quorum": "broker-1 killed: writes stopped for 9.3 s to 11.2 s on all 6 partitions (acks=all); " +
-			"KRaft had no quorum, so nothing could fail over. The outage lasted until the quorum returned.",
+			"KRaft had no quorum, so nothing could fail over. The outage could not end before the quorum returned.",
 		"zookeeper-stop": "broker-1 stopped: all 6 partitions stayed writable. A controlled shutdown moves the leaders first.",
 		"zookeeper-consumer": "consumer-1 killed: group billing got no records from 3 partitions for 6.0 s. " +
 			"Consumer's session timeout 6 s; Apache's default is 45 s.",

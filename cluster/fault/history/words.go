@@ -160,6 +160,9 @@ func (f *Fault) Wait() string {
 	if f.isEndUnseen {
 		return unknown
 	}
+	if still := f.result.Answer.Main; len(f.Clients) == 0 && still.Condition == statement.StoodStill {
+		return human.Seconds(still.Duration.Length)
+	}
 	if stated := f.result.Answer.LongestOutage(); len(f.Clients) == 0 && stated > 0 {
 		if !f.result.Hang.IsZero() && !f.IsMeasured() { // clients may have waited for the whole pause
 			return "at least " + human.Seconds(stated)

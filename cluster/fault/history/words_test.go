@@ -51,3 +51,17 @@ func TestUnreadGroupsMatterOnlyBesideAMissingBroker(t *testing.T) {
 		t.Errorf("got %q", got)
 	}
 }
+
+func TestAStandstillIsTheLongestWaitAndPartOfTheImpact(t *testing.T) {
+	still := statement.Statement{
+		Condition: statement.StoodStill, Subject: statement.Partitions(2), Duration: statement.Exactly(10 * time.Second),
+	}
+	f := Fault{result: recovery.Fault{Names: []string{"broker-1 paused"}, Answer: statement.Only(still)}}
+	if got := f.Wait(); got != "10.0 s" {
+		t.Errorf("the longest wait is %q", got)
+	}
+	i := Incident{story: recovery.Story{Records: make([]recovery.Record, 1)}, results: []recovery.Fault{f.result}}
+	if table, _ := i.impact(false); !strings.Contains(table.CSV(), "2 partitions got no records for 10.0 s") {
+		t.Errorf("the impact is:\n%s", table.CSV())
+	}
+}

@@ -23,7 +23,8 @@ func (f *Fault) Impact() statement.Answer {
 	case f.Answer.IsOfLoss(), f.Answer.Main.IsOfClient(), f.Answer.Main.Condition == statement.StoodStill, f.Group != "":
 	case f.Wait.Duration.Length > 2*f.Answer.LongestOutage()+notableWait:
 		return statement.Only(f.Wait)
-	case !f.HasOutage && f.Answer.Main.IsCalm() && commit.Duration.Length > notableWait:
+	case !f.HasOutage && f.Answer.Main.IsCalm() && commit.Duration.Length > notableWait &&
+		(commit.Duration.IsOpen || f.Groups[0].Moved > notableWait): // the next commit is late by the group's own interval, too
 		return statement.Only(commit)
 	}
 
@@ -109,8 +110,8 @@ func Paragraph(faults []Fault, place Place, ending ...string) string {
 			}
 		}
 	}
-	for _, text := range ending {
-		all = append(all, sentence{text, rankOfCause})
+	for i, text := range ending {
+		all = append(all, sentence{text, min(rankOfCause+i, rankOfRest)})
 	}
 
 	place.Cluster = firstWords(place.Cluster, MaxWords/4)
