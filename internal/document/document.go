@@ -84,7 +84,7 @@ type Span struct {
 	Tone  Tone
 }
 
-func (h Heading) isEmpty() bool   { return h.Text == "" }
+func (b Heading) isEmpty() bool   { return b.Text == "" }
 func (p Paragraph) isEmpty() bool { return p.Text == "" }
 func (l List) isEmpty() bool      { return len(l) == 0 }
 func (l Listing) isEmpty() bool   { return len(l.Rows) == 0 }

@@ -25,7 +25,7 @@ func (d Document) Markdown() string {
 }
 
 // Markdown implements [Block].
-func (h Heading) Markdown() string { return "## " + escape(h.Text) + "\n" }
+func (b Heading) Markdown() string { return "## " + escape(b.Text) + "\n" }
 
 // Markdown implements [Block].
 func (p Paragraph) Markdown() string { return escape(p.Text) + "\n" }

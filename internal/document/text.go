@@ -47,7 +47,7 @@ func (d Document) Text(width int) string {
 }
 
 // Lines implements [Block].
-func (h Heading) Lines(width int) []string { return wrap(h.Text, width) }
+func (b Heading) Lines(width int) []string { return wrap(b.Text, width) }
 
 // Lines implements [Block].
 func (p Paragraph) Lines(width int) []string { return wrap(p.Text, width) }

@@ -51,24 +51,24 @@ func (f Felt) longest(now time.Time) time.Duration {
 }
 
 // Summary returns the answer, the course, and what applications felt.
-func (c *Record) Summary() string {
-	now := later(c.AsOf, c.OverAt)
-	text := c.Pending(now).Long()
-	isOutdated := !c.Open() && c.Answer.IsOpen() // another node of the command is still down
-	switch loss := c.Loss(); {
-	case c.needsNoRecovery(), c.Group != "" && !c.IsReplaced:
-		text = c.outages().Words()
-	case c.Answer.Total > 0 && (!c.Late || c.Answer.HasOutage()) && !isOutdated:
-		text = c.Result().Answer.Words() + "; " + text
+func (r *Record) Summary() string {
+	now := later(r.AsOf, r.OverAt)
+	text := r.Pending(now).Long()
+	isOutdated := !r.Open() && r.Answer.IsOpen() // another node of the command is still down
+	switch loss := r.Loss(); {
+	case r.needsNoRecovery(), r.Group != "" && !r.IsReplaced:
+		text = r.outages().Words()
+	case r.Answer.Total > 0 && (!r.Late || r.Answer.HasOutage()) && !isOutdated:
+		text = r.Result().Answer.Words() + "; " + text
 	case !loss.IsZero():
 		text = loss.String() + "; " + text
 	}
 
 	const most = 3
 	longestFirst := func(a, b Felt) int { return cmp.Compare(b.longest(now), a.longest(now)) }
-	for i, f := range slices.SortedStableFunc(slices.Values(c.Applications), longestFirst) {
+	for i, f := range slices.SortedStableFunc(slices.Values(r.Applications), longestFirst) {
 		if i == most {
-			return text + "; " + human.More(len(c.Applications)-most, "application") + " waited less"
+			return text + "; " + human.More(len(r.Applications)-most, "application") + " waited less"
 		}
 		text += "; " + f.String(now)
 	}

@@ -58,42 +58,42 @@ func DescribeTimeouts(faults []Fault) (all []string) {
 	return all
 }
 
-func (a *Record) caveats() (c Caveats) {
-	if a.hangs() && !a.Unnoticed {
+func (r *Record) caveats() (c Caveats) {
+	if r.hangs() && !r.Unnoticed {
 		c.Hang = because(statement.ClientsCanHang, fault.Unanswered())
-		c.Hang.Duration.Length = cmp.Or(a.Resumed, a.Exited, max(a.Cause().To.Sub(a.Fault.At), 0))
+		c.Hang.Duration.Length = cmp.Or(r.Resumed, r.Exited, max(r.Cause().To.Sub(r.Fault.At), 0))
 		c.Hang.Duration.IsOpen = c.Hang.Duration.Length == 0
 	}
 
-	hasWaits := len(a.Waits) > 0
+	hasWaits := len(r.Waits) > 0
 	if !hasWaits {
-		c.Coverage = a.coverage()
+		c.Coverage = r.coverage()
 	}
-	if !hasWaits && a.IsOfFollower() && a.Answer.HasOutage() && a.Answer.Stopped() < a.Answer.Total {
+	if !hasWaits && r.IsOfFollower() && r.Answer.HasOutage() && r.Answer.Stopped() < r.Answer.Total {
 		c.Neighbours = said(statement.NeighboursCanWait)
 	}
 
-	if setup := a.Fault.Setup; setup != nil && !a.lackedQuorum() { // without one, no timeout ends the outage
-		c.Timeout = a.timeout(setup)
+	if setup := r.Fault.Setup; setup != nil && !r.lackedQuorum() { // without one, no timeout ends the outage
+		c.Timeout = r.timeout(setup)
 		c.Try = c.howToTry(setup)
 	}
 	return c
 }
 
 // coverage returns whether any client could have reported a wait. It is zero if that is unknown.
-func (a *Record) coverage() statement.Statement {
-	setup := a.Fault.Setup
-	if setup == nil || !a.IsOfCluster() {
+func (r *Record) coverage() statement.Statement {
+	setup := r.Fault.Setup
+	if setup == nil || !r.IsOfCluster() {
 		return statement.Statement{}
 	}
 
-	stopped := a.Outages.OfUsers().Periods()
+	stopped := r.Outages.OfUsers().Periods()
 	isUsed := len(stopped) == 0 && len(setup.Written) > 0
 	for _, p := range stopped {
 		isUsed = isUsed || slices.Contains(setup.Written, p.Partition.Topic)
 	}
 	switch {
-	case isUsed && a.Open(): // it may still wait
+	case isUsed && r.Open(): // it may still wait
 		return statement.Statement{}
 	case isUsed:
 		return said(statement.NoWaitSeen)
@@ -104,18 +104,18 @@ func (a *Record) coverage() statement.Statement {
 }
 
 // timeout returns the timeout that the cluster has to await after a fault. It is zero if there is none, or if it is unknown.
-func (a *Record) timeout(setup *admin.Setup) statement.Statement {
-	isSilentVoter := a.Fault.New == string(cluster.Pause) || a.fault().Verb == cluster.Cut
+func (r *Record) timeout(setup *admin.Setup) statement.Statement {
+	isSilentVoter := r.Fault.New == string(cluster.Pause) || r.fault().Verb == cluster.Cut
 	switch {
-	case a.course() == fault.Controlled, a.Unnoticed, a.WasAway:
-	case a.isOfConsumer():
+	case r.course() == fault.Controlled, r.Unnoticed, r.WasAway:
+	case r.isOfConsumer():
 		return timeoutOf(statement.ConsumerTimeout, setup.Session, library.Named("java").SessionTimeout)
-	case a.Broker < 0 && isSilentVoter && setup.Mode == string(cluster.ZooKeeper) && isShort(setup):
+	case r.Broker < 0 && isSilentVoter && setup.Mode == string(cluster.ZooKeeper) && isShort(setup):
 		return said(statement.QuorumTimeouts)
-	case a.Broker < 0:
-	case a.course() != fault.KeepsMembership || a.Gone > 0:
+	case r.Broker < 0:
+	case r.course() != fault.KeepsMembership || r.Gone > 0:
 		return timeoutOf(statement.SessionTimeout, setup.Session, cluster.DefaultSession(cluster.Metadata(setup.Mode)))
-	case a.Answer.HasOutage():
+	case r.Answer.HasOutage():
 		return timeoutOf(statement.LagTimeout, setup.ReplicaLag, cluster.ReplicaLag.Default())
 	}
 	return statement.Statement{}

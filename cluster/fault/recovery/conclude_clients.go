@@ -35,28 +35,28 @@ func waitingAt(all []waits.Wait, step time.Time) (open []waits.Wait) {
 }
 
 // withClients adds what clients have measured in some partitions, or else what their end offsets show.
-func (a *Record) withClients(answer statement.Answer, isShown func(admin.TopicPartition) bool) statement.Answer {
-	if a.Broker < 0 {
+func (r *Record) withClients(answer statement.Answer, isShown func(admin.TopicPartition) bool) statement.Answer {
+	if r.Broker < 0 {
 		return answer
 	}
-	if answer = a.withWaits(answer, isShown); slices.ContainsFunc(answer.All(), statement.Statement.IsOfClient) {
+	if answer = r.withWaits(answer, isShown); slices.ContainsFunc(answer.All(), statement.Statement.IsOfClient) {
 		return answer
 	}
-	return a.withStandstills(answer, isShown)
+	return r.withStandstills(answer, isShown)
 }
 
 // withStandstills begins an answer with the partitions that got no records for clearly longer than any partition failed.
-func (a *Record) withStandstills(answer statement.Answer, isShown func(admin.TopicPartition) bool) statement.Answer {
+func (r *Record) withStandstills(answer statement.Answer, isShown func(admin.TopicPartition) bool) statement.Answer {
 	s := said(statement.StoodStill)
 	shortest := time.Duration(math.MaxInt64)
-	for _, still := range a.Standstills {
+	for _, still := range r.Standstills {
 		if length := still.To.Sub(still.From); isShown(still.Partition) && length > answer.LongestOutage()+notableWait {
 			s.Subject = statement.Subject{Name: still.Partition.String(), Count: s.Subject.Count + 1}
 			s.Duration.Length, s.Duration.IsOpen = max(s.Duration.Length, length), s.Duration.IsOpen || still.IsOpen
 			shortest = min(shortest, length)
 		}
 	}
-	if s.Subject.Count == 0 || a.Answer.IsOpen() {
+	if s.Subject.Count == 0 || r.Answer.IsOpen() {
 		return answer
 	}
 
@@ -70,21 +70,21 @@ func (a *Record) withStandstills(answer statement.Answer, isShown func(admin.Top
 }
 
 // withWaits adds the waits of clients, if they were longer than the partitions failed, or for more of them.
-func (a *Record) withWaits(answer statement.Answer, isShown func(admin.TopicPartition) bool) statement.Answer {
-	measured := slices.DeleteFunc(slices.Clone(a.Waits), func(w waits.Wait) bool { return w.Took() < notableWait || !isShown(partitionOf(w)) })
+func (r *Record) withWaits(answer statement.Answer, isShown func(admin.TopicPartition) bool) statement.Answer {
+	measured := slices.DeleteFunc(slices.Clone(r.Waits), func(w waits.Wait) bool { return w.Took() < notableWait || !isShown(partitionOf(w)) })
 	if len(measured) == 0 {
 		return answer
 	}
 
 	longest := slices.MaxFunc(measured, func(v, w waits.Wait) int { return cmp.Compare(v.Seconds, w.Seconds) })
-	keepsConnections := a.hangs() || a.fault().Verb == cluster.Cut
+	keepsConnections := r.hangs() || r.fault().Verb == cluster.Cut
 	if keepsConnections && longest.Took() > answer.LongestOutage()+notableWait {
 		return ledByWait(answer, describeWait(longest))
 	}
-	if longest.Does != waits.Write || !a.Answer.HasOutage() || !a.Outages.Covers(a.Fault.At) {
+	if longest.Does != waits.Write || !r.Answer.HasOutage() || !r.Outages.Covers(r.Fault.At) {
 		return answer
 	}
-	return a.withNeighbours(answer, longest, measured)
+	return r.withNeighbours(answer, longest, measured)
 }
 
 // ledByWait puts a wait before all but lost records.
@@ -109,7 +109,7 @@ func describeWait(w waits.Wait) statement.Statement {
 
 // withNeighbours adds the partitions that worked, but for which the client with the longest wait has waited, too. A broker answers the
 // requests of a connection in order, so one partition can hold up all others of its leader.
-func (a *Record) withNeighbours(answer statement.Answer, longest waits.Wait, all []waits.Wait) statement.Answer {
+func (r *Record) withNeighbours(answer statement.Answer, longest waits.Wait, all []waits.Wait) statement.Answer {
 	awaited := map[admin.TopicPartition]bool{}
 	share := outage.Share{Shortest: longest.Took(), Longest: longest.Took()}
 	for _, w := range all {
@@ -131,7 +131,7 @@ func (a *Record) withNeighbours(answer statement.Answer, longest waits.Wait, all
 		return ledByWait(answer, s)
 	}
 
-	for _, p := range a.Outages.Periods() {
+	for _, p := range r.Outages.Periods() {
 		delete(awaited, p.Partition)
 	}
 	note := about(statement.AlsoWaited, s.Subject.Name)

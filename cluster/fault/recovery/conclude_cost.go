@@ -13,7 +13,7 @@ import (
 )
 
 // Result returns the statements of [Conclude] about a record alone.
-func (a *Record) Result() Fault { return Conclude(View{Now: a.AsOf, Faults: []Record{*a}}).Faults[0] }
+func (r *Record) Result() Fault { return Conclude(View{Now: r.AsOf, Faults: []Record{*r}}).Faults[0] }
 
 // answer returns the cost of a fault among the others.
 func (e *View) answer(index int) statement.Answer {
@@ -35,64 +35,64 @@ func (e *View) answer(index int) statement.Answer {
 
 // isContinuedBy reports whether an outage of a later fault begins where one of this fault ends. One partition stands for its span.
 // Observers may divide the spans differently, so the later answer, which they share, must not leave these partitions to this fault.
-func (a *Record) isContinuedBy(later Record) bool {
-	wereFailingAlready := later.Answer.Already >= a.Answer.Stopped() && later.Answer.Continued.Length == 0
+func (r *Record) isContinuedBy(later Record) bool {
+	wereFailingAlready := later.Answer.Already >= r.Answer.Stopped() && later.Answer.Continued.Length == 0
 	if wereFailingAlready || !later.Answer.HasOutage() {
 		return false
 	}
 
 	const moment = 100 * time.Millisecond
-	for _, ended := range a.Outages.Spans {
+	for _, ended := range r.Outages.Spans {
 		continues := func(s outage.Span) bool {
 			return s.Condition.Fails() && s.From.Sub(ended.To).Abs() < moment && slices.Contains(s.Partitions, ended.Partitions[0])
 		}
 		if ended.Condition.Fails() && len(ended.Partitions) > 0 && slices.ContainsFunc(later.Outages.Spans, continues) {
-			return a.Answer.HasOutage()
+			return r.Answer.HasOutage()
 		}
 	}
 	return false
 }
 
 // outages returns the answer without lost records. A fault of clients leaves the partitions alone, so its answer is about these clients.
-func (c *Record) outages() statement.Answer {
+func (r *Record) outages() statement.Answer {
 	switch {
-	case c.Group != "":
-		return c.costOfConsumer()
-	case c.forApplications(), !c.IsOfCluster():
+	case r.Group != "":
+		return r.costOfConsumer()
+	case r.forApplications(), !r.IsOfCluster():
 		return statement.Only(said(statement.BrokersUnaffected))
-	case c.awaitsWrite(c.AsOf):
+	case r.awaitsWrite(r.AsOf):
 		return statement.Only(said(statement.AwaitsWrite))
-	case c.IsIdle && !c.Answer.HasOutage(): // a write may be waiting already
+	case r.IsIdle && !r.Answer.HasOutage(): // a write may be waiting already
 		return statement.Only(said(statement.NoBlockedWrite))
-	case c.isUnjudged():
+	case r.isUnjudged():
 		return statement.Only(said(statement.NotKnownYet))
 	}
 
-	measured := c.Answer
-	measured.Worst.IsAtLeast = measured.Worst.IsAtLeast || c.WasIdle // only a later reading has shown the first write
-	answer := c.withKeptLeaders(measured.Statements(c.AsOf, c.mayDelayUnseen()))
+	measured := r.Answer
+	measured.Worst.IsAtLeast = measured.Worst.IsAtLeast || r.WasIdle // only a later reading has shown the first write
+	answer := r.withKeptLeaders(measured.Statements(r.AsOf, r.mayDelayUnseen()))
 
-	wasReplacedUnawares := c.course() == fault.Isolated && c.Gone > 0 && c.ToLead > c.Internal && c.Answer.Stale == 0
-	isCalm := !c.Answer.HasOutage() && c.Answer.Unknown == 0 && !c.Answer.IsPartial
+	wasReplacedUnawares := r.course() == fault.Isolated && r.Gone > 0 && r.ToLead > r.Internal && r.Answer.Stale == 0
+	isCalm := !r.Answer.HasOutage() && r.Answer.Unknown == 0 && !r.Answer.IsPartial
 	if wasReplacedUnawares && isCalm {
 		answer.Main = said(statement.LeadersMoved)
 	} else if wasReplacedUnawares {
 		answer = answer.With(said(statement.MayHaveWaitedLonger))
 	}
 
-	doubt, mayHaveLost := possibleLosses[c.Answer.PossibleLoss]
-	if mayHaveLost && c.Marked() && c.Loss().IsZero() { // no log will show a truncation
+	doubt, mayHaveLost := possibleLosses[r.Answer.PossibleLoss]
+	if mayHaveLost && r.Marked() && r.Loss().IsZero() { // no log will show a truncation
 		answer = answer.WithFirst(said(doubt))
 	}
 	return answer
 }
 
 // isUnjudged reports whether it is too early for good news: the readings may be older than the fault, or the failover is still to come.
-func (c *Record) isUnjudged() bool {
+func (r *Record) isUnjudged() bool {
 	const firstReadings = time.Second
-	awaitsFailover := c.Phase() == Unnoticed && c.Broker >= 0 && (c.course() == fault.Crash || c.course() == fault.Controlled)
-	isEarly := c.AsOf.Sub(c.Fault.At) < firstReadings || awaitsFailover && !c.Marked()
-	return isEarly && c.Open() && !c.Answer.HasOutage() && c.Answer.Unknown == 0
+	awaitsFailover := r.Phase() == Unnoticed && r.Broker >= 0 && (r.course() == fault.Crash || r.course() == fault.Controlled)
+	isEarly := r.AsOf.Sub(r.Fault.At) < firstReadings || awaitsFailover && !r.Marked()
+	return isEarly && r.Open() && !r.Answer.HasOutage() && r.Answer.Unknown == 0
 }
 
 // withKeptLeaders corrects the reasons of an answer if the node has returned before any election.

@@ -10,32 +10,32 @@ import (
 )
 
 // Course returns how far the recovery from a fault is. Only the rest of a session timeout depends on now.
-func (j *Record) Course(now time.Time) statement.Statement {
-	back := j.BackAfter()
-	left := j.Left(now)
+func (r *Record) Course(now time.Time) statement.Statement {
+	back := r.BackAfter()
+	left := r.Left(now)
 	switch {
-	case j.Abandoned != "":
-		return because(statement.RecoveryUnknown, j.Abandoned)
-	case j.IsReplaced:
+	case r.Abandoned != "":
+		return because(statement.RecoveryUnknown, r.Abandoned)
+	case r.IsReplaced:
 		return said(statement.EndedByNextFault)
-	case j.Unnoticed:
+	case r.Unnoticed:
 		return timed(statement.NoFailover, back)
-	case j.Broker >= 0 && !j.Open():
-		return j.catchUpTook()
-	case j.HasRebalanced():
-		return timed(statement.Rebalanced, j.Returned)
-	case back > 0 && j.Open() && j.Broker >= 0:
-		return j.catchUp()
-	case back > 0 && j.Group != "":
+	case r.Broker >= 0 && !r.Open():
+		return r.catchUpTook()
+	case r.HasRebalanced():
+		return timed(statement.Rebalanced, r.Returned)
+	case back > 0 && r.Open() && r.Broker >= 0:
+		return r.catchUp()
+	case back > 0 && r.Group != "":
 		return timed(statement.Restarted, back)
 	case back > 0:
 		return timed(statement.RunningAgain, back)
-	case j.Started > 0:
+	case r.Started > 0:
 		return said(statement.Restarting)
 	case left > 0:
 		return timed(statement.TimesOut, left.Round(100*time.Millisecond))
 	}
-	return j.detection()
+	return r.detection()
 }
 
 // BackAfter returns when the node of a fault came back, or 0.
@@ -67,11 +67,11 @@ func (c *Clock) catchUpTook() statement.Statement {
 }
 
 // Pending is [Record.Course], unless the cluster cannot recover by itself.
-func (j *Record) Pending(now time.Time) statement.Statement {
-	if j.Open() && j.Blocked != "" {
-		return because(statement.Hindered, j.Blocked)
+func (r *Record) Pending(now time.Time) statement.Statement {
+	if r.Open() && r.Blocked != "" {
+		return because(statement.Hindered, r.Blocked)
 	}
-	return j.Course(now)
+	return r.Course(now)
 }
 
 // catchUp returns the progress of a broker that is a member again. It may have rejoined while its fault lasts, for example because it
@@ -89,18 +89,18 @@ func (c *Clock) catchUp() statement.Statement {
 }
 
 // detection returns how the cluster has noticed a fault whose node is still away.
-func (j *Record) detection() statement.Statement {
-	isTimed := j.Detected > 0 && !j.Late && !j.WasAway
-	wasLearntLater := j.Heard || j.Group != ""
+func (r *Record) detection() statement.Statement {
+	isTimed := r.Detected > 0 && !r.Late && !r.WasAway
+	wasLearntLater := r.Heard || r.Group != ""
 	switch {
 	case !isTimed:
 		return said(statement.Active)
-	case len(j.Nodes) > 1: // they fail one after another
-		return timed(statement.AllDetected, j.Detected)
-	case j.Broker >= 0 && j.Fault.New == string(cluster.Stop):
+	case len(r.Nodes) > 1: // they fail one after another
+		return timed(statement.AllDetected, r.Detected)
+	case r.Broker >= 0 && r.Fault.New == string(cluster.Stop):
 		return said(statement.ShutDown)
 	case wasLearntLater:
-		return timed(statement.DetectedWithin, j.Detected)
+		return timed(statement.DetectedWithin, r.Detected)
 	}
-	return timed(statement.Detected, j.Detected)
+	return timed(statement.Detected, r.Detected)
 }

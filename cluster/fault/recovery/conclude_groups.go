@@ -25,21 +25,21 @@ func (c *Clock) aimedGroup() string {
 }
 
 // WorstGroups returns the group that the user has named, and then the worst.
-func (a *Record) WorstGroups() (all []GroupResult) {
-	for _, g := range a.Groups {
+func (r *Record) WorstGroups() (all []GroupResult) {
+	for _, g := range r.Groups {
 		result := GroupResult{GroupCost: g}
 		switch {
 		case !g.CommittedAt.IsZero():
 			result.Commit = timed(statement.NextCommit, g.CommittedAt.Sub(g.From))
 		case g.IsWatched:
-			end := slices.MinFunc([]time.Time{cmp.Or(g.WatchedUntil, a.AsOf), a.AsOf}, time.Time.Compare)
+			end := slices.MinFunc([]time.Time{cmp.Or(g.WatchedUntil, r.AsOf), r.AsOf}, time.Time.Compare)
 			result.Commit = timed(statement.NoCommit, max(end.Sub(g.From), 0))
 		}
 		all = append(all, result)
 	}
 
 	rank := func(g GroupResult) int {
-		return slices.Index([]bool{g.Name == a.aimedGroup(), g.Commit.Condition == statement.NoCommit, true}, true)
+		return slices.Index([]bool{g.Name == r.aimedGroup(), g.Commit.Condition == statement.NoCommit, true}, true)
 	}
 	slices.SortStableFunc(all, func(g, h GroupResult) int {
 		return cmp.Or(rank(g)-rank(h), cmp.Compare(h.Commit.Duration.Length, g.Commit.Duration.Length))

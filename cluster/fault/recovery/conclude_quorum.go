@@ -37,28 +37,28 @@ func (e *View) withQuorum(answer statement.Answer, a *Record) statement.Answer {
 }
 
 // lackedQuorum reports whether partitions of the fault had to wait for the quorum.
-func (a *Record) lackedQuorum() bool {
+func (r *Record) lackedQuorum() bool {
 	const notable = time.Second
-	for _, p := range a.NoQuorum {
+	for _, p := range r.NoQuorum {
 		waited := func(s outage.Span) bool {
-			shared := slices.MinFunc([]time.Time{cmp.Or(s.To, a.AsOf), cmp.Or(p.To, a.AsOf)}, time.Time.Compare).Sub(later(s.From, p.From))
+			shared := slices.MinFunc([]time.Time{cmp.Or(s.To, r.AsOf), cmp.Or(p.To, r.AsOf)}, time.Time.Compare).Sub(later(s.From, p.From))
 			return s.Condition.Fails() && (shared > notable || s.IsOpen() && p.To.IsZero())
 		}
-		if a.Answer.HasOutage() && slices.ContainsFunc(a.Outages.Spans, waited) {
+		if r.Answer.HasOutage() && slices.ContainsFunc(r.Outages.Spans, waited) {
 			return true
 		}
 	}
 	return false
 }
 
-func (a *Record) withoutQuorum() statement.Statement {
-	s := blaming(statement.WithoutQuorum, a.quorumName())
-	s.Duration.IsOpen = a.NoQuorum[len(a.NoQuorum)-1].To.IsZero()
+func (r *Record) withoutQuorum() statement.Statement {
+	s := blaming(statement.WithoutQuorum, r.quorumName())
+	s.Duration.IsOpen = r.NoQuorum[len(r.NoQuorum)-1].To.IsZero()
 	return s
 }
 
-func (a *Record) quorumName() string {
-	switch setup := cmp.Or(a.Fault.Setup, &admin.Setup{}); cluster.Metadata(setup.Mode) {
+func (r *Record) quorumName() string {
+	switch setup := cmp.Or(r.Fault.Setup, &admin.Setup{}); cluster.Metadata(setup.Mode) {
 	case cluster.ZooKeeper:
 		return "ZooKeeper"
 	case cluster.KRaft:
@@ -68,14 +68,14 @@ func (a *Record) quorumName() string {
 }
 
 // lostQuorum returns for how long the quorum was lost during the fault of a voter. It is zero for other faults.
-func (a *Record) lostQuorum() (s statement.Statement) {
-	if a.Broker >= 0 || !a.IsOfCluster() || len(a.NoQuorum) == 0 {
+func (r *Record) lostQuorum() (s statement.Statement) {
+	if r.Broker >= 0 || !r.IsOfCluster() || len(r.NoQuorum) == 0 {
 		return s
 	}
 
-	s = blaming(statement.LostQuorum, a.quorumName())
-	for _, p := range a.NoQuorum {
-		s.Duration.Length += max(cmp.Or(p.To, a.AsOf).Sub(p.From), 0)
+	s = blaming(statement.LostQuorum, r.quorumName())
+	for _, p := range r.NoQuorum {
+		s.Duration.Length += max(cmp.Or(p.To, r.AsOf).Sub(p.From), 0)
 		s.Duration.IsOpen = p.To.IsZero()
 	}
 	return s

@@ -228,12 +228,12 @@ func (f *Fault) dependsOnTimeout() bool {
 }
 
 // longestWait returns the longest wait of a client, and its main cause.
-func (a *Record) longestWait() (wait, why statement.Statement) {
-	if len(a.Waits) == 0 {
+func (r *Record) longestWait() (wait, why statement.Statement) {
+	if len(r.Waits) == 0 {
 		return wait, why
 	}
 
-	longest := slices.MaxFunc(a.Waits, func(v, w waits.Wait) int { return cmp.Compare(v.Seconds, w.Seconds) })
+	longest := slices.MaxFunc(r.Waits, func(v, w waits.Wait) int { return cmp.Compare(v.Seconds, w.Seconds) })
 	if main := longest.Main(); main.Cause != "" {
 		why = because(statement.WaitedBecause, main.Why)
 	}
@@ -241,13 +241,13 @@ func (a *Record) longestWait() (wait, why statement.Statement) {
 }
 
 // otherCause names the further brokers without which the partitions would have had enough replicas.
-func (a *Record) otherCause() statement.Statement {
+func (r *Record) otherCause() statement.Statement {
 	var others []string
-	if a.Answer.Reason != admin.TooFewInSync && a.Answer.Reason != admin.Leaderless {
+	if r.Answer.Reason != admin.TooFewInSync && r.Answer.Reason != admin.Leaderless {
 		return statement.Statement{}
 	}
-	for _, span := range a.Outages.In(a.Answer.Reason).OfUsers().Spans {
-		others = append(others, slices.DeleteFunc(slices.Clone(span.Causes), func(n string) bool { return slices.Contains(a.Nodes, n) })...)
+	for _, span := range r.Outages.In(r.Answer.Reason).OfUsers().Spans {
+		others = append(others, slices.DeleteFunc(slices.Clone(span.Causes), func(n string) bool { return slices.Contains(r.Nodes, n) })...)
 	}
 	slices.Sort(others)
 	if others = slices.Compact(others); len(others) == 0 {
@@ -257,24 +257,24 @@ func (a *Record) otherCause() statement.Statement {
 }
 
 // outcome returns what a reader needs about the course of a fault to understand its answer, or zero.
-func (a *Record) outcome(f *Fault) statement.Statement {
-	awaitedNode := !f.dependsOnTimeout() && !a.Answer.IsOpen() && !f.has(statement.Prolonged)
+func (r *Record) outcome(f *Fault) statement.Statement {
+	awaitedNode := !f.dependsOnTimeout() && !r.Answer.IsOpen() && !f.has(statement.Prolonged)
 	switch {
-	case a.Abandoned != "", a.Unnoticed, f.Answer.Main.Condition == statement.Unobserved && !a.Open():
+	case r.Abandoned != "", r.Unnoticed, f.Answer.Main.Condition == statement.Unobserved && !r.Open():
 		return f.Course
-	case a.Late && a.Broker >= 0:
+	case r.Late && r.Broker >= 0:
 		return said(statement.BeginningUnseen)
-	case awaitedNode && a.hasEndedAfter(cmp.Or(a.Resumed, a.Started)):
+	case awaitedNode && r.hasEndedAfter(cmp.Or(r.Resumed, r.Started)):
 		return said(statement.EndedByHealing)
-	case a.lackedQuorum() && !a.Answer.IsOpen() && !a.withoutQuorum().Duration.IsOpen:
+	case r.lackedQuorum() && !r.Answer.IsOpen() && !r.withoutQuorum().Duration.IsOpen:
 		return said(statement.EndedByQuorum)
-	case f.Answer.Main.IsCalm() && a.Broker >= 0 && a.course() == fault.Controlled:
+	case f.Answer.Main.IsCalm() && r.Broker >= 0 && r.course() == fault.Controlled:
 		return said(statement.HandedOver)
 	}
 	return statement.Statement{}
 }
 
 // hasEndedAfter reports whether partitions still failed at a time since the fault, which is 0 if it has not come.
-func (a *Record) hasEndedAfter(since time.Duration) bool {
-	return since > 0 && len(a.Outages.OfUsers().In(a.Answer.Reason).Since(a.Fault.At.Add(since)).Spans) > 0
+func (r *Record) hasEndedAfter(since time.Duration) bool {
+	return since > 0 && len(r.Outages.OfUsers().In(r.Answer.Reason).Since(r.Fault.At.Add(since)).Spans) > 0
 }

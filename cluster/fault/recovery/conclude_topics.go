@@ -109,9 +109,9 @@ func (e *View) outagesOf(at admin.TopicPartition, a *Record) statement.Answer {
 }
 
 // answerFor returns the cost for some partitions. It has the doubts of the whole answer, and its duration if that is the same for all.
-func (a *Record) answerFor(some outage.History) outage.Answer {
-	whole := &a.Answer
-	own := some.Answer(a.Cause(), a.Fault.At, a.OverAt)
+func (r *Record) answerFor(some outage.History) outage.Answer {
+	whole := &r.Answer
+	own := some.Answer(r.Cause(), r.Fault.At, r.OverAt)
 	own.IsPartial, own.IsEndUnseen, own.HasGap = whole.IsPartial, whole.IsEndUnseen, whole.HasGap
 
 	hasEnded := !own.IsOpen() && own.Worst.Partitions > 0
@@ -120,24 +120,24 @@ func (a *Record) answerFor(some outage.History) outage.Answer {
 		own.Worst = whole.Worst
 		own.Worst.Partitions = partitions
 	}
-	own.Worst.IsAtLeast = own.Worst.IsAtLeast || a.WasIdle
+	own.Worst.IsAtLeast = own.Worst.IsAtLeast || r.WasIdle
 	return own
 }
 
 // harms reports whether a fault has stopped a partition, or lost its records.
-func (a *Record) harms(at admin.TopicPartition) bool {
-	return a.Outages.Of(at).Answer(a.Cause(), a.Fault.At, a.OverAt).HasOutage() || !a.Losses[at.String()].IsZero()
+func (r *Record) harms(at admin.TopicPartition) bool {
+	return r.Outages.Of(at).Answer(r.Cause(), r.Fault.At, r.OverAt).HasOutage() || !r.Losses[at.String()].IsZero()
 }
 
-func (a *Record) hits(topic string, p *admin.Partition) bool {
-	hitsReplica := slices.ContainsFunc(p.Replicas, func(id int32) bool { return slices.Contains(a.Nodes, admin.NodeName(id)) })
-	named := fault.ExtentOf(a.Fault).Partitions
+func (r *Record) hits(topic string, p *admin.Partition) bool {
+	hitsReplica := slices.ContainsFunc(p.Replicas, func(id int32) bool { return slices.Contains(r.Nodes, admin.NodeName(id)) })
+	named := fault.ExtentOf(r.Fault).Partitions
 	return hitsReplica && (len(named) == 0 || slices.Contains(named, admin.TopicPartition{Topic: topic, Partition: p.ID}.String()))
 }
 
 // lossesIn returns the records that a fault has cost some partitions of a topic.
-func (a *Record) lossesIn(topic string, partitions []admin.Partition) map[string]admin.LostRecords {
-	losses := maps.Clone(a.Losses)
+func (r *Record) lossesIn(topic string, partitions []admin.Partition) map[string]admin.LostRecords {
+	losses := maps.Clone(r.Losses)
 	maps.DeleteFunc(losses, func(name string, _ admin.LostRecords) bool {
 		at, _ := admin.ParsePartition(name)
 		return at.Topic != topic || !slices.ContainsFunc(partitions, func(p admin.Partition) bool { return p.ID == at.Partition })
@@ -146,15 +146,15 @@ func (a *Record) lossesIn(topic string, partitions []admin.Partition) map[string
 }
 
 // harmIn ranks the partitions of a topic. The lowest bit stays free for a preference.
-func (a *Record) harmIn(topic string, partitions []admin.Partition) map[int32]int {
+func (r *Record) harmIn(topic string, partitions []admin.Partition) map[int32]int {
 	const failed, lostLeader, stillFails, lostRecords = 2, 4, 8, 16
 	harm := map[int32]int{}
-	for name := range a.lossesIn(topic, partitions) {
+	for name := range r.lossesIn(topic, partitions) {
 		at, _ := admin.ParsePartition(name)
 		harm[at.Partition] = lostRecords
 	}
 
-	for _, span := range a.Outages.Spans {
+	for _, span := range r.Outages.Spans {
 		if !span.Condition.Fails() {
 			continue
 		}
@@ -210,16 +210,16 @@ func (c *Conclusions) OfTopics(names []string) *Fault {
 }
 
 // ofTopics returns the account for some topics, which have a number of partitions.
-func (a *Record) ofTopics(topics map[string]bool, partitions int) Record {
-	own := *a
-	own.Outages = a.Outages.OfTopics(topics, partitions)
-	own.Answer = own.Outages.Answer(a.Cause(), a.Fault.At, a.OverAt)
-	own.Answer.IsPartial = own.Answer.IsPartial || a.Answer.IsPartial
-	own.Answer.IsEndUnseen = a.Answer.IsEndUnseen
-	own.Answer.HasGap = a.Answer.HasGap
+func (r *Record) ofTopics(topics map[string]bool, partitions int) Record {
+	own := *r
+	own.Outages = r.Outages.OfTopics(topics, partitions)
+	own.Answer = own.Outages.Answer(r.Cause(), r.Fault.At, r.OverAt)
+	own.Answer.IsPartial = own.Answer.IsPartial || r.Answer.IsPartial
+	own.Answer.IsEndUnseen = r.Answer.IsEndUnseen
+	own.Answer.HasGap = r.Answer.HasGap
 	own.Answer.PossibleLoss = ""
 
-	own.Losses = maps.Clone(a.Losses)
+	own.Losses = maps.Clone(r.Losses)
 	maps.DeleteFunc(own.Losses, func(partition string, _ admin.LostRecords) bool {
 		at, _ := admin.ParsePartition(partition)
 		return !topics[at.Topic]

@@ -97,7 +97,7 @@ func countFrom(c Clock, begin time.Time) *Clock {
 }
 
 // add takes the clock of a further node, with the same beginning.
-func (j *Record) add(c *Clock) {
+func (r *Record) add(c *Clock) {
 	last := func(own *time.Duration, other time.Duration) {
 		if *own == 0 || other == 0 {
 			*own = 0
@@ -105,50 +105,50 @@ func (j *Record) add(c *Clock) {
 		}
 		*own = max(*own, other)
 	}
-	last(&j.Exited, c.Exited)
-	last(&j.Started, c.Started)
-	last(&j.Resumed, c.Resumed)
-	last(&j.Returned, c.Returned)
+	last(&r.Exited, c.Exited)
+	last(&r.Started, c.Started)
+	last(&r.Resumed, c.Resumed)
+	last(&r.Returned, c.Returned)
 	if c.Broker >= 0 {
-		last(&j.Detected, c.Detected)
-		last(&j.Gone, c.Gone)
-		last(&j.InSync, c.InSync)
-		j.Unnoticed = j.Unnoticed && c.Unnoticed
+		last(&r.Detected, c.Detected)
+		last(&r.Gone, c.Gone)
+		last(&r.InSync, c.InSync)
+		r.Unnoticed = r.Unnoticed && c.Unnoticed
 	} else {
-		last(&j.InSync, c.Returned)
+		last(&r.InSync, c.Returned)
 	}
-	j.Controller = max(j.Controller, c.Controller)
-	j.Quorum = max(j.Quorum, c.Quorum)
-	j.Outage = max(j.Outage, c.Outage)
-	j.addProgress(c)
-	j.mergeLosses(c.Losses)
-	j.IsIdle = j.IsIdle && c.IsIdle
-	j.IsReplaced = j.IsReplaced || c.IsReplaced
-	j.WasAway = j.WasAway && c.WasAway
-	j.Led = max(j.Led, c.Led)
-	if j.LedAgain < j.ToLead {
-		j.Led = 0
+	r.Controller = max(r.Controller, c.Controller)
+	r.Quorum = max(r.Quorum, c.Quorum)
+	r.Outage = max(r.Outage, c.Outage)
+	r.addProgress(c)
+	r.mergeLosses(c.Losses)
+	r.IsIdle = r.IsIdle && c.IsIdle
+	r.IsReplaced = r.IsReplaced || c.IsReplaced
+	r.WasAway = r.WasAway && c.WasAway
+	r.Led = max(r.Led, c.Led)
+	if r.LedAgain < r.ToLead {
+		r.Led = 0
 	}
-	j.GapUntil = later(j.GapUntil, c.GapUntil)
-	j.Unseen = j.Unseen || c.Unseen
-	j.Heard = j.Heard || c.Heard
-	j.Blocked = cmp.Or(j.Blocked, c.Blocked)
-	if c.Open() || !j.Open() && c.OverAt.After(j.OverAt) {
-		j.OverAt = c.OverAt
+	r.GapUntil = later(r.GapUntil, c.GapUntil)
+	r.Unseen = r.Unseen || c.Unseen
+	r.Heard = r.Heard || c.Heard
+	r.Blocked = cmp.Or(r.Blocked, c.Blocked)
+	if c.Open() || !r.Open() && c.OverAt.After(r.OverAt) {
+		r.OverAt = c.OverAt
 	}
-	j.Abandoned, j.EndedBy = cmp.Or(j.Abandoned, c.Abandoned), cmp.Or(j.EndedBy, c.EndedBy)
-	j.isFinal = j.isFinal && c.isFinal
+	r.Abandoned, r.EndedBy = cmp.Or(r.Abandoned, c.Abandoned), cmp.Or(r.EndedBy, c.EndedBy)
+	r.isFinal = r.isFinal && c.isFinal
 }
 
-func (j *Record) addProgress(c *Clock) {
-	j.ToLead += c.ToLead
-	j.Internal += c.Internal
-	j.LedAgain += c.LedAgain
-	j.ToSync += c.ToSync
-	j.Synced += c.Synced
-	j.LastCopies += c.LastCopies
-	j.MoveController = j.MoveController || c.MoveController
-	j.LedQuorum = j.LedQuorum || c.LedQuorum
+func (r *Record) addProgress(c *Clock) {
+	r.ToLead += c.ToLead
+	r.Internal += c.Internal
+	r.LedAgain += c.LedAgain
+	r.ToSync += c.ToSync
+	r.Synced += c.Synced
+	r.LastCopies += c.LastCopies
+	r.MoveController = r.MoveController || c.MoveController
+	r.LedQuorum = r.LedQuorum || c.LedQuorum
 }
 
 // Name returns the name of one node, or the number of several.

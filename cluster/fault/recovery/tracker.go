@@ -204,14 +204,14 @@ func (t *Tracker) steer(ctx context.Context, observer *observe.Observer, before 
 
 // isCounting reports whether a young fault of a small cluster stops writes, so that frequent readings are worth their cost.
 func (l *Ledger) isCounting(now time.Time) bool {
-	const young, firstSeconds = time.Minute, 5 * time.Second
+	const young, beginning = time.Minute, 5 * time.Second
 	if len(l.clocks) == 0 || l.last == nil || l.last.Large() {
 		return false
 	}
 
 	age := now.Sub(l.clocks[len(l.clocks)-1].Fault.At)
 	isStopped := len(l.outages.Open().Spans) > 0 || slices.ContainsFunc(l.flows.standstills, func(s Standstill) bool { return s.IsOpen })
-	return l.hasOpenFault() && age < firstSeconds || age < young && (isStopped || l.waits.isOpen())
+	return l.hasOpenFault() && age < beginning || age < young && (isStopped || l.waits.isOpen())
 }
 
 // followClients records the waits of measuring clients and of applications until ctx ends.

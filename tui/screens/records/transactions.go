@@ -32,8 +32,6 @@ type outcomeTail struct {
 // pause after a failure.
 const outcomeLinger = 10 * time.Second
 
-func isPending(r records.Record) bool { return r.Transaction == records.Pending }
-
 // take keeps a batch, if it is from one of these tails.
 func (t *transactions) take(b contract.Batch, now time.Time) {
 	for _, o := range t.byTopic {

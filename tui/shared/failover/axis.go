@@ -23,8 +23,6 @@ type axis struct {
 
 type period struct{ from, to time.Duration }
 
-func (p period) has(at time.Duration) bool { return p.from <= at && at < p.to }
-
 const (
 	cellsBefore = 4 // show the time before the fault
 	gapCells    = 3
