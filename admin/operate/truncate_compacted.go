@@ -73,7 +73,8 @@ func (o TruncateTopics) describeCompacted(plan *Plan) {
 	if names := slices.Collect(maps.Keys(o.compacted)); len(names) == 1 {
 		subject = "Topic " + names[0] + " is"
 	}
-	plan.note(subject + " compacted: kdrill sets cleanup.policy to compact,delete with unlimited retention, and then restores these configs.")
+	plan.note(subject + " compacted: kdrill sets cleanup.policy to compact,delete with unlimited retention, " +
+		"and then restores these configs.")
 	plan.basis.ids = append(plan.basis.ids, fmt.Sprint(o.compacted)) // older values must not replace newer ones
 }
 

@@ -88,7 +88,8 @@ func TestACompactedTopicIsEmptiedAndGetsItsConfigsBack(t *testing.T) {
 		if _, err := (CreateTopic{Topic: "prices", Partitions: 1, ReplicationFactor: 1, Configs: own}).Do(t.Context(), c); err != nil {
 			t.Fatal(err)
 		}
-		if _, err := (Produce{Topic: "prices", Record: records.Record{Key: []byte("k"), Value: []byte("v")}}).Do(t.Context(), c); err != nil {
+		if _, err := (Produce{Topic: "prices", Record: records.Record{Key: []byte("k"), Value: []byte("v")}}).Do(t.Context(),
+			c); err != nil {
 			t.Fatal(err)
 		}
 		var changes []string

@@ -30,11 +30,14 @@ func TestTheWordsForALag(t *testing.T) {
 		"an unknown lag":            {func(o *Outlook) { o.Lag = -1 }, "?"},
 		"no trend yet":              {func(o *Outlook) { o.Over = 0 }, "?"},
 
-		"all read":                  {func(o *Outlook) { o.Lag = 0 }, "keeps up"},
-		"all read, no writes":       {func(o *Outlook) { o.Lag, o.PerSecond = 0, 0 }, "-"},
-		"all read, rare commits":    {func(o *Outlook) { o.Lag, o.CommitWait = 0, minute }, "commits rarely"},
-		"only the newest":           {func(o *Outlook) { o.Least, o.Delay = 5, time.Second }, "keeps up"},
-		"a missed commit":           {func(o *Outlook) { o.Least, o.Delay, o.Longest, o.Still = 5, time.Second, time.Second, 10*time.Second }, "no commit for 10s"},
+		"all read":               {func(o *Outlook) { o.Lag = 0 }, "keeps up"},
+		"all read, no writes":    {func(o *Outlook) { o.Lag, o.PerSecond = 0, 0 }, "-"},
+		"all read, rare commits": {func(o *Outlook) { o.Lag, o.CommitWait = 0, minute }, "commits rarely"},
+		"only the newest":        {func(o *Outlook) { o.Least, o.Delay = 5, time.Second }, "keeps up"},
+		"a missed commit": {func(o *Outlook) {
+			o.Least, o.Delay, o.Longest, o.Still = 5, time.Second, time.Second,
+				10*time.Second
+		}, "no commit for 10s"},
 		"few, but old":              {func(o *Outlook) { o.Least = 5 }, "steady"},
 		"new, but many":             {func(o *Outlook) { o.Delay = time.Second }, "steady"},
 		"many in another partition": {func(o *Outlook) { o.Least, o.Delay, o.Untracked = 5, time.Second, 900 }, "steady"},

@@ -65,7 +65,8 @@ func (s Statement) IsCalm() bool {
 // IsDoubt reports whether the statement limits an answer, or is about partitions that it does not count.
 func (s Statement) IsDoubt() bool {
 	return slices.Contains([]Condition{
-		Unjudged, FailingAlready, FailedOtherwise, InternalFailed, RecordingHasGap, MayHaveWaitedLonger, WeakLossUnknown, UncleanLossUnknown,
+		Unjudged, FailingAlready, FailedOtherwise, InternalFailed, RecordingHasGap, MayHaveWaitedLonger, WeakLossUnknown,
+		UncleanLossUnknown,
 	}, s.Condition)
 }
 

@@ -295,7 +295,7 @@ func printStatus(a *cli.App, status clusterStatus, showsDetails bool) error {
 	}
 	urgent, _ := countFindings(status.Findings)
 	if a.Foreign() && status.Level == health.Healthy && urgent == 0 { // a failure that is over leaves no finding
-		earlier := shell.Command("kdrill faults --since 24h").Add(strings.TrimSpace(a.Connection.TargetFlags()))
+		earlier := shell.Command("kdrill faults --since 24h").Add(strings.TrimSpace(a.TargetFlags()))
 		p.notes += "earlier failures: " + earlier.String() + "\n"
 	}
 	_, err := fmt.Fprint(a.Out, layoutFor(a.Out, s.At, showsDetails).arrange(p))

@@ -24,8 +24,8 @@ import (
 	"kdrill/internal/tabular"
 )
 
-// zookeeperConfig returns the connection settings for ZooKeeper, from --zookeeper or the local cluster. It works without a running broker. The
-// address is empty for a cluster in KRaft mode.
+// zookeeperConfig returns the connection settings for ZooKeeper, from --zookeeper or the local cluster. It works without a running
+// broker. The address is empty for a cluster in KRaft mode.
 func zookeeperConfig(ctx context.Context, a *cli.App) (kclient.Config, error) {
 	if err := a.Settle(); err != nil {
 		return kclient.Config{}, err

@@ -63,7 +63,10 @@ func printZnodes(w *cli.Streams, nodes []znodes.Node, total int) error {
 		if n.Stat.Modified.UnixMilli() > 0 {
 			modified = n.Stat.Modified.Format(time.DateTime)
 		}
-		return []any{n.Path, n.Stat.Version, human.Count(int64(n.Stat.Children)), human.Count(int64(n.Stat.Length)), modified, owner(n.Stat), znodes.Preview(n.Data, 60)}
+		return []any{
+			n.Path, n.Stat.Version, human.Count(int64(n.Stat.Children)), human.Count(int64(n.Stat.Length)), modified,
+			owner(n.Stat), znodes.Preview(n.Data, 60),
+		}
 	},
 		tabular.Name.Titled("znode"), tabular.Figure.Titled("version").Optional(3), tabular.Figure.Titled("children"),
 		tabular.Figure.Titled("bytes").Optional(1), tabular.Value.Titled("modified").Optional(2),

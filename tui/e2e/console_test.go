@@ -614,7 +614,11 @@ func (f *fake) Status(context.Context) (cluster.Status, error) { return *uitest.
 
 // Await returns a node that shows the effect.
 func (f *fake) Await(_ context.Context, node string, holds func(cluster.NodeStatus) bool) (cluster.NodeStatus, error) {
-	for _, n := range []cluster.NodeStatus{{State: cluster.Exited}, {State: cluster.Paused, PID: 41210}, {State: cluster.Serving, PID: 4711}} {
+	for _, n := range []cluster.NodeStatus{
+		{State: cluster.Exited},
+		{State: cluster.Paused, PID: 41210},
+		{State: cluster.Serving, PID: 4711},
+	} {
 		if n.Name = node; holds(n) {
 			return n, nil
 		}

@@ -66,7 +66,8 @@ func TestATakeoverHasTheTimeOfItsOwnRecovery(t *testing.T) {
 	} {
 		recovered := eventOfMember("b", 3.5, admin.KindRecovered, "2.5 s")
 		test.change(&recovered)
-		all := readGroup(noon, test.readings).Departures(withClocks([]admin.Event{eventOfMember("b", 1, admin.KindFault, "kill"), recovered}))
+		all := readGroup(noon, test.readings).Departures(
+			withClocks([]admin.Event{eventOfMember("b", 1, admin.KindFault, "kill"), recovered}))
 		if got := all[0].Answer(secondsAfterNoon(10)); !strings.HasSuffix(got, test.want) {
 			t.Errorf("%s: got %q, want %s", name, got, test.want)
 		}

@@ -122,7 +122,10 @@ func (t *failures) changeISR(e *admin.Event) {
 	for _, id := range before {
 		if !slices.Contains(after, id) {
 			away, _ := t.absences[id].explaining(e.At)
-			t.note(&failure{Partition: at, Broker: id, From: away.from, Seen: e.At, To: e.At, IsOfFollower: true, HasExited: away.hasExited})
+			t.note(&failure{
+				Partition: at, Broker: id, From: away.from, Seen: e.At, To: e.At, IsOfFollower: true,
+				HasExited: away.hasExited,
+			})
 		}
 	}
 }

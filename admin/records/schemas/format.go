@@ -120,8 +120,8 @@ func (d *Decoder) layoutOf(ctx context.Context, f Format, p part) *layout {
 	return d.framedLayout(ctx, l, p)
 }
 
-// loadFile reads an .avsc file, a .proto file with its imports, or a descriptor set. message selects a Protobuf message by its full name or the end
-// of it, and may be empty if there is only one.
+// loadFile reads an .avsc file, a .proto file with its imports, or a descriptor set. message selects a Protobuf message by its full name
+// or the end of it, and may be empty if there is only one.
 func loadFile(ctx context.Context, path, message, messageFlag string) (*layout, error) {
 	name := filepath.Base(path)
 	switch strings.ToLower(filepath.Ext(path)) {

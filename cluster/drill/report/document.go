@@ -118,7 +118,8 @@ func addCase(d *document.Document, r play.Run, c play.Case, chart Chart) {
 
 	if c.Round <= 1 { // it has the figures of all rounds
 		promises := document.NewTable(
-			tabular.Text.Titled("promise"), tabular.Figure.Titled("promised"), tabular.Figure.Titled("measured"), tabular.Verdict.Titled(""),
+			tabular.Text.Titled("promise"), tabular.Figure.Titled("promised"), tabular.Figure.Titled("measured"),
+			tabular.Verdict.Titled(""),
 		)
 		for _, k := range Promises(r, c.Name) {
 			promises.AddIn(toneOf(k.Outcome), k.What, k.Promised, k.Measured, k.Outcome)

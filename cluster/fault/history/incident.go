@@ -141,16 +141,7 @@ func (i *Incident) limits(hasDetails bool) (lines []string) {
 		add(i.run.Remarks...)
 	}
 	for n := range i.story.Records {
-		f := &i.results[n]
-		for _, s := range f.Answer.All() {
-			if s.IsDoubt() && s != f.Answer.Main {
-				add(s.Sentence())
-			}
-		}
-		if f.HasOutage {
-			add("An outage is the time in which a partition took no writes with acks=all.")
-		}
-		add(f.Hang.Sentences(), f.Neighbours.Sentences(), f.Coverage.Sentences(), f.DescribeTimeout())
+		add(limitsOf(&i.results[n])...)
 	}
 	if setup := i.place.Setup; setup != nil {
 		add(cluster.DescribeSetup(setup) + ".")
@@ -165,6 +156,18 @@ func (i *Incident) limits(hasDetails bool) (lines []string) {
 		}
 	}
 	return lines
+}
+
+func limitsOf(f *recovery.Fault) (lines []string) {
+	for _, s := range f.Answer.All() {
+		if s.IsDoubt() && s != f.Answer.Main {
+			lines = append(lines, s.Sentence())
+		}
+	}
+	if f.HasOutage {
+		lines = append(lines, "An outage is the time in which a partition took no writes with acks=all.")
+	}
+	return append(lines, f.Hang.Sentences(), f.Neighbours.Sentences(), f.Coverage.Sentences(), f.DescribeTimeout())
 }
 
 func (i *Incident) allEvents() []string {

@@ -31,6 +31,11 @@ func (c *Clock) onEvent(e admin.Event) {
 	case c.course() == fault.KeepsMembership && c.Gone == 0 && (e.Kind != admin.KindSession || !c.mayEndSession()):
 		return // leaders move for another reason
 	}
+	c.onCluster(e, since)
+}
+
+// onCluster takes an event that may be a step of the failover.
+func (c *Clock) onCluster(e admin.Event, since time.Duration) {
 	switch e.Kind {
 	case admin.KindController:
 		if e.Old == c.Fault.Subject && c.Broker >= 0 && c.away() {

@@ -71,7 +71,8 @@ func (r *Record) withStandstills(answer statement.Answer, isShown func(admin.Top
 
 // withWaits adds the waits of clients, if they were longer than the partitions failed, or for more of them.
 func (r *Record) withWaits(answer statement.Answer, isShown func(admin.TopicPartition) bool) statement.Answer {
-	measured := slices.DeleteFunc(slices.Clone(r.Waits), func(w waits.Wait) bool { return w.Took() < notableWait || !isShown(partitionOf(w)) })
+	measured := slices.DeleteFunc(slices.Clone(r.Waits),
+		func(w waits.Wait) bool { return w.Took() < notableWait || !isShown(partitionOf(w)) })
 	if len(measured) == 0 {
 		return answer
 	}

@@ -253,7 +253,10 @@ func (r *Record) otherCause() statement.Statement {
 	if others = slices.Compact(others); len(others) == 0 {
 		return statement.Statement{}
 	}
-	return statement.Statement{Condition: statement.AlsoMissing, Subject: statement.Subject{Name: human.Some(others, 2), Count: len(others)}}
+	return statement.Statement{
+		Condition: statement.AlsoMissing,
+		Subject:   statement.Subject{Name: human.Some(others, 2), Count: len(others)},
+	}
 }
 
 // outcome returns what a reader needs about the course of a fault to understand its answer, or zero.

@@ -187,7 +187,8 @@ func TestAWaitNamesThePartitionsThatItIsFor(t *testing.T) {
 		kill.Waits = []waits.Wait{{Client: "writer-1", Does: waits.Write, Open: true}}
 		for _, at := range stalled {
 			own := waits.Wait{Client: "writer-1", Does: waits.Write, Partition: waits.PartitionNamed(at), Open: true}
-			kill.Waits = append(kill.Waits, own, waits.Wait{Client: "writer-2", Does: waits.Write, Partition: waits.PartitionNamed("b/0"), Open: true})
+			kill.Waits = append(kill.Waits, own,
+				waits.Wait{Client: "writer-2", Does: waits.Write, Partition: waits.PartitionNamed("b/0"), Open: true})
 		}
 		facts := concludeFrom(kill)
 		if got := facts.Waiting[0].Long(); got != want {
@@ -361,7 +362,8 @@ func TestAnEarlierStepHasTheWaitsOfItsTime(t *testing.T) {
 	kill := accountOf(cluster.Kill, "broker-1", "")
 	kill.Waits = []waits.Wait{waitFor(1, 2), changed(waitFor(2, 1), func(w *waits.Wait) { w.From, w.Open = after(5), true })}
 	facts := Conclude(View{Step: after(1), Faults: []Record{kill}})
-	if got := facts.Waiting; len(got) != 1 || got[0].Long() != "writer-1 cannot write to orders/1" || got[0].Duration.Length != time.Second {
+	if got := facts.Waiting; len(got) != 1 || got[0].Long() != "writer-1 cannot write to orders/1" ||
+		got[0].Duration.Length != time.Second {
 		t.Errorf("got %+v", got)
 	}
 }

@@ -36,7 +36,8 @@ func (c *Clock) noteLeader(at admin.TopicPartition) {
 func (c *Clock) followLeader(e admin.Event, isDown func(int32) bool) {
 	at, isPartition := admin.ParsePartition(e.Subject)
 	movesOtherwise := c.course() == fault.KeepsMembership && c.Gone == 0
-	if e.Kind != admin.KindLeader && e.Kind != admin.KindOffline || !isPartition || c.Broker < 0 || movesOtherwise || !c.Fault.Precedes(e.At) {
+	if e.Kind != admin.KindLeader && e.Kind != admin.KindOffline || !isPartition || c.Broker < 0 || movesOtherwise ||
+		!c.Fault.Precedes(e.At) {
 		return
 	}
 

@@ -108,7 +108,10 @@ func TestPartitionsThatStandStillBeyondTheFailoverLead(t *testing.T) {
 
 func stallEvent(from, at float64, hasEnded bool) admin.Event {
 	w := waits.Wait{From: after(from), Seconds: at - from}
-	e := admin.Event{At: after(at), Kind: admin.KindWriteStall, Subject: "orders/0", By: "writer-1", Wait: w.Details(), Old: w.Took().String()}
+	e := admin.Event{
+		At: after(at), Kind: admin.KindWriteStall, Subject: "orders/0", By: "writer-1", Wait: w.Details(),
+		Old: w.Took().String(),
+	}
 	if hasEnded {
 		e.Old, e.New = "", e.Old
 	}
@@ -130,7 +133,8 @@ func TestWhichWaitsARecordHas(t *testing.T) {
 		kill := admin.Event{At: start, Kind: admin.KindFault, Subject: "broker-1", New: "kill"}
 		got := ""
 		for _, w := range FromEvents(append([]admin.Event{kill}, events...))[0].Records[0].Waits {
-			got += fmt.Sprintf("%.1f", w.Seconds) + map[bool]string{true: " open"}[w.Open] + map[bool]string{true: " unfinished"}[w.Unfinished]
+			got += fmt.Sprintf("%.1f", w.Seconds) + map[bool]string{true: " open"}[w.Open] +
+				map[bool]string{true: " unfinished"}[w.Unfinished]
 		}
 		if got != want {
 			t.Errorf("got %q, want %q", got, want)

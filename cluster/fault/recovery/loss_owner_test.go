@@ -12,7 +12,10 @@ import (
 
 // killedAt returns the clock of a broker that lost the lead of orders/0 at a second, or did not lead it if that is 0.
 func killedAt(broker int32, at, deposed float64) *Clock {
-	c := &Clock{Broker: broker, Fault: admin.Event{At: after(at), Kind: admin.KindFault, Subject: admin.NodeName(broker), New: string(cluster.Kill)}}
+	c := &Clock{Broker: broker, Fault: admin.Event{
+		At: after(at), Kind: admin.KindFault, Subject: admin.NodeName(broker),
+		New: string(cluster.Kill),
+	}}
 	if deposed > 0 {
 		c.noteDeposed(admin.Event{At: after(deposed), Subject: "orders/0"})
 	}

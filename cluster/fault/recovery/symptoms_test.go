@@ -146,7 +146,10 @@ func TestAnObserverKeepsOneClockForASymptomUntilTheBrokerIsBack(t *testing.T) {
 }
 
 func TestBrokersThatLeaveTogetherAreOneFault(t *testing.T) {
-	for apart, want := range map[float64]string{1: "2 brokers: left the cluster;", 60: "broker-2: left the cluster;broker-1: left the cluster;"} {
+	for apart, want := range map[float64]string{
+		1:  "2 brokers: left the cluster;",
+		60: "broker-2: left the cluster;broker-1: left the cluster;",
+	} {
 		var l Ledger
 		for i, node := range []string{"broker-2", "broker-1"} {
 			l.Observe(Evidence{Event: &admin.Event{At: after(float64(i) * apart), Kind: admin.KindSession, Subject: node}})

@@ -289,7 +289,8 @@ func (s *Screen) Keys() []ui.Key {
 	proxy, _ := proxyOf(s.data)
 	return s.table.With([]ui.Key{
 		{
-			Keys: "x", Does: "menu of faults for the client: brokers are down or slow, requests fail", Label: "fail the client", Task: ui.Rehearsing,
+			Keys: "x", Does: "menu of faults for the client: brokers are down or slow, requests fail", Label: "fail the client",
+			Task: ui.Rehearsing,
 			Hint: "cause a fault", Not: hurt, Act: func() []ui.Request { return ask.HurtClient(s.data, c) },
 		},
 		{

@@ -40,7 +40,8 @@ func stopKey(data contract.Data) ui.Key {
 		not = "no drill is running"
 	}
 	return ui.Key{
-		Keys: "X", Does: "stop the running drill and heal the cluster", Label: "stop the drill", Task: ui.Rehearsing, Hint: "stop", Not: not,
+		Keys: "X", Does: "stop the running drill and heal the cluster", Label: "stop the drill", Task: ui.Rehearsing, Hint: "stop",
+		Not: not,
 		Act: func() []ui.Request { return []ui.Request{contract.StopDrill{}} },
 	}
 }

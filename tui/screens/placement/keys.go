@@ -28,8 +28,9 @@ func (s *Screen) Keys() []ui.Key {
 	page := max(s.data.Page-framing, 1)
 	keys := []ui.Key{
 		{
-			Keys: "right", Does: "what if the next rack, broker or host dies? Nothing is changed", Label: "next loss", Hint: "preview failure",
-			Act: func() []ui.Request { return s.turn(1) },
+			Keys: "right", Does: "what if the next rack, broker or host dies? Nothing is changed", Label: "next loss",
+			Hint: "preview failure",
+			Act:  func() []ui.Request { return s.turn(1) },
 		},
 		{Keys: "left", Does: "what if the previous one dies?", Label: "previous loss", Act: func() []ui.Request { return s.turn(-1) }},
 	}

@@ -1,10 +1,10 @@
 // Package records is the screen that reads a topic, or several. It lists the records from any position, with a filter, and shows
 // single records.
 //
-// The screen has a window: all matching records between two positions of the topic. A tail extends the window at its end while new records arrive,
-// or when the user scrolls there. At its beginning, a tail reads backwards. If the window gets too large, it drops records at the other end and
-// reads them again later, so that memory is limited. While the user types a filter, it applies to the window. After enter, a new window has the
-// matching records of the topic.
+// The screen has a window: all matching records between two positions of the topic. A tail extends the window at its end while new
+// records arrive, or when the user scrolls there. At its beginning, a tail reads backwards. If the window gets too large, it drops
+// records at the other end and reads them again later, so that memory is limited. While the user types a filter, it applies to the
+// window. After enter, a new window has the matching records of the topic.
 //
 // The columns and the counted values are derived from the window. The chart over time comes from a second tail, which reads no records.
 // New records extend it.

@@ -68,7 +68,10 @@ func (s *Screen) listKeys() []ui.Key {
 	r := s.selected()
 	open := ui.Key{Keys: "enter d", Does: "open the record", Hint: "open", Act: s.enter}
 	mark := ui.Key{Keys: "space", Does: "mark the record, to compare, copy, save or send back several", Hint: "mark", Act: s.mark}
-	produce := ui.Key{Keys: "p", Does: "produce one record", Task: ui.Changing, Hint: "produce", Not: s.data.Access.NoWrites, Act: s.produce}
+	produce := ui.Key{
+		Keys: "p", Does: "produce one record", Task: ui.Changing, Hint: "produce", Not: s.data.Access.NoWrites,
+		Act: s.produce,
+	}
 	if r != nil && traceKey(r).Keys != "" {
 		open.Keys = "enter"
 	}
@@ -79,12 +82,19 @@ func (s *Screen) listKeys() []ui.Key {
 		produce.Not = cmp.Or(produce.Not, noRecord)
 	}
 
-	keys := []ui.Key{s.pauseKey(), s.lostKey(), {Keys: "end G", Does: "newest record, and follow", Task: ui.Navigating, Act: s.newest}, open}
+	keys := []ui.Key{
+		s.pauseKey(), s.lostKey(),
+		{Keys: "end G", Does: "newest record, and follow", Task: ui.Navigating, Act: s.newest},
+		open,
+	}
 	keys = append(append(keys, s.viewKeys()...), mark, s.markAllKey(), s.compareKey())
 	return append(slices.Concat(keys, s.actions(), s.faultKeys()),
 		s.writerKey(),
 		verbs.MeasureKey(s.data, s.topic, ""),
-		ui.Key{Keys: "w", Does: "save the marked records, or all that match, as JSON or CSV", Label: "save records", Hint: "save", Act: s.save},
+		ui.Key{
+			Keys: "w", Does: "save the marked records, or all that match, as JSON or CSV", Label: "save records", Hint: "save",
+			Act: s.save,
+		},
 		s.copyToTopicKey(),
 		ui.Key{Keys: "J", Does: "jump to a time, an offset or one partition", Hint: "jump", Act: s.askStart},
 		s.topicKey(),
@@ -154,7 +164,10 @@ func (s *Screen) viewKeys() []ui.Key {
 			s.rawRows = !s.rawRows
 			return nil
 		}},
-		{Keys: "L", Does: "only the latest value of each key, or all records", Label: "latest of each key", Hint: "latest", Act: s.toggleLatest},
+		{
+			Keys: "L", Does: "only the latest value of each key, or all records", Label: "latest of each key", Hint: "latest",
+			Act: s.toggleLatest,
+		},
 	})
 }
 

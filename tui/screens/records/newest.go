@@ -92,5 +92,6 @@ func (r *newest) state() ui.Line {
 	case p.Of == 0:
 		return ui.Styled(themes.Warn, "searching")
 	}
-	return ui.Styled(themes.Warn, fmt.Sprintf("searched %d %%", p.Searched*100/p.Of)).Dim(fmt.Sprintf(", %d of %s", p.TopicsRead, human.Plural(p.Topics, "topic")))
+	return ui.Styled(themes.Warn, fmt.Sprintf("searched %d %%", p.Searched*100/p.Of)).Dim(
+		fmt.Sprintf(", %d of %s", p.TopicsRead, human.Plural(p.Topics, "topic")))
 }

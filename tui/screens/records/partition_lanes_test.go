@@ -99,7 +99,10 @@ func TestAWorkingPartitionIsNotIdleWhileAProducerWaitsForIt(t *testing.T) {
 	c.orders.Partitions = uitest.Topic("orders", 6, 3, false).Partitions
 	wait := func(partition string, from int, isOpen bool) waits.Wait {
 		at := waits.PartitionNamed(partition)
-		return waits.Wait{Client: "writer-1", Does: waits.Write, Partition: at, From: cell(from), Seconds: 2 * cellTime.Seconds(), Open: isOpen}
+		return waits.Wait{
+			Client: "writer-1", Does: waits.Write, Partition: at, From: cell(from), Seconds: 2 * cellTime.Seconds(),
+			Open: isOpen,
+		}
 	}
 	told := recovery.Tell([]recovery.Clock{{Fault: admin.Event{At: noon, Subject: "broker-2"}}}, outage.History{}, nil, c.d.Now)
 	told.Records[0].Waits = []waits.Wait{wait("orders/3", 2, true), wait("pay/2", 0, true), wait("orders/1", 1, false)}

@@ -174,7 +174,8 @@ var needsOneTopic = []string{"K", "X", "P", "R", "l", "+", "W", "J", "T", "O"}
 func (s *Screen) limitToScope(keys []ui.Key) []ui.Key {
 	for i, k := range keys {
 		switch {
-		case s.topic == "" && slices.ContainsFunc(needsOneTopic, k.Has), s.readsNewest() && slices.ContainsFunc([]string{"J", "T", "O"}, k.Has):
+		case s.topic == "" && slices.ContainsFunc(needsOneTopic, k.Has), s.readsNewest() &&
+			slices.ContainsFunc([]string{"J", "T", "O"}, k.Has):
 			keys[i].Not = s.notWholeTopic()
 		case k.Has("L") && s.readsAllTopics() && s.searchedFilter == "":
 			keys[i].Not = ui.Keyed("this would read the whole cluster: first search with {/}")

@@ -29,7 +29,8 @@ func identify(r *records.Record) identity {
 
 func (a identity) compare(b identity) int {
 	return cmp.Or(
-		cmp.Compare(a.topic, b.topic), cmp.Compare(a.partition, b.partition), cmp.Compare(a.epoch, b.epoch), cmp.Compare(a.offset, b.offset),
+		cmp.Compare(a.topic, b.topic), cmp.Compare(a.partition, b.partition), cmp.Compare(a.epoch, b.epoch),
+		cmp.Compare(a.offset, b.offset),
 	)
 }
 

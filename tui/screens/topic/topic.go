@@ -365,7 +365,8 @@ func (s *Screen) partitionKeys() []ui.Key {
 			Act: func() []ui.Request { return verbs.AskElect(s.chosen()) },
 		},
 		{
-			Does: "elect a leader that is not in sync; this loses records", Label: "elect an unclean leader", Task: ui.Rehearsing, Not: writes,
+			Does: "elect a leader that is not in sync; this loses records", Label: "elect an unclean leader", Task: ui.Rehearsing,
+			Not: writes,
 			Act: func() []ui.Request { return verbs.AskElectUnclean(s.chosen()) },
 		},
 		{Keys: "m", Does: "move replicas to other brokers", Task: ui.Rehearsing, Not: writes, Act: s.move},

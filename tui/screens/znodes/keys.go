@@ -51,7 +51,10 @@ func (s *Screen) Keys() []ui.Key {
 		{Keys: "d", Does: "show details of the znode", Hint: "details", Not: none, Act: s.describe},
 		{Keys: "V", Does: "show data as JSON, text or hex, now " + string(s.format), Hint: "format", Act: s.nextFormat},
 		{Keys: "f", Does: "follow changes below the znode, or stop", Hint: hint, Not: none, Act: s.toggleFollow},
-		{Keys: "n", Does: "create a znode below this one", Label: "create a child", Task: ui.Changing, Hint: "new", Not: noNew, Act: s.askCreate},
+		{
+			Keys: "n", Does: "create a znode below this one", Label: "create a child", Task: ui.Changing, Hint: "new", Not: noNew,
+			Act: s.askCreate,
+		},
 		{Keys: "e", Does: "edit the data", Task: ui.Changing, Hint: "edit", Not: noEdit, Act: s.askSet},
 		{
 			Keys: "D", Does: "delete the znode and all znodes below it",

@@ -120,7 +120,10 @@ func (r recordForm) fields() []form.Field {
 	now := r.data.Local(r.data.Now)
 	return slices.Concat(
 		r.key.fields(form.Field{Value: string(before.KeyAs.Of(before.Key)), Verbatim: true, Placeholder: "no key"}),
-		r.value.fields(form.Field{Value: string(value), Multiline: true, Required: true, Placeholder: "a tombstone", Highlight: highlightJSON}),
+		r.value.fields(form.Field{
+			Value: string(value), Multiline: true, Required: true, Placeholder: "a tombstone",
+			Highlight: highlightJSON,
+		}),
 		[]form.Field{{
 			Name: "headers", Value: formatHeaders(others), Verbatim: true, Placeholder: "none",
 			Help:  `name=value; name=value. Quotes protect a value: type="text/plain; charset=utf-8"`,

@@ -93,17 +93,22 @@ func (p *Sheet) LatestLines(none string, r Recent) {
 		line = line.CutOldValue(p.Width - 1)
 		if t.Note != "" && notes {
 			line = line.Gap(max(43+subjects-line.Width(), 2))
-			room := p.Width - line.Width() - len(" 100 older events ")
-			if note, fits := human.FirstClauses(t.Note, func(text string) bool { return ui.Width(text) <= room }); fits {
-				line = line.Add(themes.Faint, note)
-				if note != t.Note {
-					line = line.Add(themes.Faint, " "+abbrev.Mark)
-				}
-			}
+			line = withNote(line, t.Note, p.Width-line.Width()-len(" 100 older events "))
 		}
 		if p.Left() == 1 && i > 0 {
 			line = ui.Justify(line, ui.Line{}.Add(themes.Faint, human.Count(int64(i))+" older events").Gap(1), p.Width)
 		}
 		p.Lines(line)
 	}
+}
+
+// withNote appends the first clauses of a note that fit.
+func withNote(line ui.Line, whole string, room int) ui.Line {
+	switch note, fits := human.FirstClauses(whole, func(text string) bool { return ui.Width(text) <= room }); {
+	case !fits:
+		return line
+	case note != whole:
+		return line.Add(themes.Faint, note).Add(themes.Faint, " "+abbrev.Mark)
+	}
+	return line.Add(themes.Faint, whole)
 }

@@ -38,7 +38,10 @@ func AddableRoles(d *contract.Data) []string {
 
 // AddNodeKey returns the key that adds a node after a question. Without a role, it opens a menu.
 func AddNodeKey(d contract.Data, role string) ui.Key {
-	k := ui.Key{Keys: "n", Does: "add a broker, a ZooKeeper node or a controller", Label: "add a node", Task: ui.Changing, Hint: "add a node"}
+	k := ui.Key{
+		Keys: "n", Does: "add a broker, a ZooKeeper node or a controller", Label: "add a node", Task: ui.Changing,
+		Hint: "add a node",
+	}
 	if !d.IsLocal() {
 		k.Not = "kdrill adds nodes only to clusters that it started"
 	}

@@ -20,7 +20,8 @@ func widest(rows []Row, columns int) []int {
 	return widths
 }
 
-// widen updates the widest cells for some changed rows. It returns false if a widest cell became narrower, so that all rows have to be measured.
+// widen updates the widest cells for some changed rows. It returns false if a widest cell became narrower, so that all rows have to be
+// measured.
 func (t *Table) widen(rows []Row, changed []int) bool {
 	if len(t.widest) != len(t.Columns) {
 		return false

@@ -8,8 +8,8 @@ import (
 	"kdrill/tui/widgets/abbrev"
 )
 
-// Wrap breaks a line between words into lines of at most width cells. It breaks words that are longer than a line, such as the names of topics of
-// Kafka Streams.
+// Wrap breaks a line between words into lines of at most width cells. It breaks words that are longer than a line, such as the names of
+// topics of Kafka Streams.
 func (l Line) Wrap(width int) (lines []Line) {
 	if width < 2 || l.Width() <= width { // a wide character takes two cells
 		return []Line{l}
@@ -25,15 +25,7 @@ func (l Line) Wrap(width int) (lines []Line) {
 				now = now.Add(s.Role, text)
 				break
 			}
-			word, _, _ := strings.Cut(strings.TrimLeft(text, " "), " ")
-			part := Cut(text, room, false)
-			if text[len(part):][0] != ' ' { // in the middle of a word
-				if space := strings.LastIndexByte(part, ' '); space >= 0 {
-					part = part[:space]
-				} else if len(now) > 0 && Width(word) <= width {
-					part = ""
-				}
-			}
+			part := firstLine(text, room, width, len(now) > 0)
 			if part != "" {
 				now = now.Add(s.Role, part)
 			}
@@ -45,6 +37,20 @@ func (l Line) Wrap(width int) (lines []Line) {
 		end()
 	}
 	return lines
+}
+
+// firstLine returns the words of a text that fit into the rest of a line.
+func firstLine(text string, room, width int, hasLineBegun bool) string {
+	word, _, _ := strings.Cut(strings.TrimLeft(text, " "), " ")
+	part := Cut(text, room, false)
+	switch space := strings.LastIndexByte(part, ' '); {
+	case text[len(part)] == ' ':
+	case space >= 0:
+		return part[:space]
+	case hasLineBegun && Width(word) <= width:
+		return ""
+	}
+	return part
 }
 
 // wrapAll wraps each of the lines.

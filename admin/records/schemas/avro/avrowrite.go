@@ -98,7 +98,7 @@ func (w *avroWriter) scalar(t *avroType, v gjson.Result) bool {
 		return v.Type == gjson.String && i >= 0
 	case kind == "float", kind == "double":
 		return w.float(t, v)
-	case t.node.LogicalType == "uuid" && kind == "string" && !uuidForm.MatchString(v.Str): // the library takes any text, and consumers do not
+	case t.node.LogicalType == "uuid" && kind == "string" && !uuidForm.MatchString(v.Str): // the library takes any text
 		return false
 	case t.node.LogicalType != "":
 	case kind == "string":

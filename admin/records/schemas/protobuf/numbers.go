@@ -11,8 +11,8 @@ import (
 	"google.golang.org/protobuf/encoding/protowire"
 )
 
-// NumbersCodec shows Protobuf without a schema, with the numbers of fields as their names. The data does not have the types: integers are shown as
-// int64, floats by their bits, and bytes as text, a message or hex, whichever fits first.
+// NumbersCodec shows Protobuf without a schema, with the numbers of fields as their names. The data does not have the types: integers are
+// shown as int64, floats by their bits, and bytes as text, a message or hex, whichever fits first.
 type NumbersCodec struct{}
 
 func (NumbersCodec) Decode(data []byte) ([]byte, string, error) {

@@ -182,7 +182,8 @@ func TestProtobufAgreesWithTheLibrary(t *testing.T) {
 
 func TestUnusualJSONForProtobuf(t *testing.T) {
 	c := everyKind(t)[1]
-	for member := range strings.FieldsSeq(`"f2":1e2 "f2":"1.50e1" "f2":1.5 "f2":"+1" "f2":"0x1" "f2":2147483648 "f4":-0 "f4":-1 "f2":1e999999
+	for member := range strings.FieldsSeq(`"f2":1e2 "f2":"1.50e1" "f2":1.5 "f2":"+1" "f2":"0x1" "f2":2147483648 "f4":-0 "f4":-1
+		"f2":1e999999
 		"f1":"true" "f1":1 "f12":5 "f13":"_w" "f13":"/w" "f13":"/" "f14":1e39 "f14":"1.5" "f15":"inf" "f15":"-Infinity" "f17":7 "f17":"7"
 		"f2":1,"f_2":2 "one1":true,"one2":1 "one1":null,"one2":1 "list2":[null] "list2":1 "f18":{} "f12":"\ud800" "f12":"\ud83d\ude00"
 		"map2":{"10":1,"9":1,"-9":1,"-10":1,"0":1} "map2":{"1":1,"1":2} "map2":{"":1} "map1":{"true":true,"false":true} "map1":{"t":true}
