@@ -52,14 +52,6 @@ func Epochs(g *admin.Group) string {
 	return fmt.Sprintf("epoch %d, assigned %d", g.Epoch, g.AssignmentEpoch)
 }
 
-// MemberName returns the member's client id and its own id, which often begins with the client id.
-func MemberName(m *admin.Member) string {
-	if strings.HasPrefix(m.ID, m.ClientID) {
-		return m.ID
-	}
-	return m.ClientID + " " + m.ID
-}
-
 // MemberReads lists the partitions that a member reads, and the target while it is still changing: orders 0,2  payments 1.
 func MemberReads(m *admin.Member) string {
 	text := assignment(m.Assigned)

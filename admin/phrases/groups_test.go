@@ -21,8 +21,6 @@ func TestTheWordsForLagsAndMembers(t *testing.T) {
 		{Behind(&admin.Group{Lag: -1, MaybeUnread: 370}), "?"},
 		{total(admin.Group{Lag: 9, MaybeUnread: 1}), "9 to 10"},
 		{total(admin.Group{Lag: 9, MaybeUnread: 1}, admin.Group{Error: "denied"}), "9+"},
-		{MemberName(&admin.Member{ID: "app-7f", ClientID: "app"}), "app-7f"},
-		{MemberName(&admin.Member{ID: "7f", ClientID: "app"}), "app 7f"},
 		{MemberReads(&reads), "orders 0,2"},
 		{MemberReads(&admin.Member{Assigned: orders, Target: orders}), "orders 0,2"},
 		{MemberReads(&admin.Member{Assigned: orders, Target: map[string][]int32{}}), "orders 0,2 -> nothing"},
