@@ -36,7 +36,7 @@ type Incident struct {
 // Paragraph says what happened, why, and what it cost. Its second line has the place.
 func (i *Incident) Paragraph() string {
 	if len(i.results) == 0 {
-		return recovery.Paragraph(nil, i.place, i.conclusion)
+		return recovery.Paragraph(nil, i.place, append([]string{i.conclusion}, i.run.Remarks...)...)
 	}
 	return recovery.Paragraph(i.results, i.place)
 }
@@ -137,17 +137,11 @@ func (i *Incident) limits(hasDetails bool) (lines []string) {
 		}
 	}
 
+	if len(i.results) == 0 { // the paragraph may lack room for them
+		add(i.run.Remarks...)
+	}
 	for n := range i.story.Records {
-		f := &i.results[n]
-		for _, s := range f.Answer.All() {
-			if s.IsDoubt() && s != f.Answer.Main {
-				add(s.Sentence())
-			}
-		}
-		if f.HasOutage {
-			add("An outage is the time in which a partition took no writes with acks=all.")
-		}
-		add(f.Hang.Sentences(), f.Neighbours.Sentences(), f.Coverage.Sentences(), f.DescribeTimeout())
+		add(limitsOf(&i.results[n])...)
 	}
 	if setup := i.place.Setup; setup != nil {
 		add(cluster.DescribeSetup(setup) + ".")
@@ -162,6 +156,18 @@ func (i *Incident) limits(hasDetails bool) (lines []string) {
 		}
 	}
 	return lines
+}
+
+func limitsOf(f *recovery.Fault) (lines []string) {
+	for _, s := range f.Answer.All() {
+		if s.IsDoubt() && s != f.Answer.Main {
+			lines = append(lines, s.Sentence())
+		}
+	}
+	if f.HasOutage {
+		lines = append(lines, "An outage is the time in which a partition took no writes with acks=all.")
+	}
+	return append(lines, f.Hang.Sentences(), f.Neighbours.Sentences(), f.Coverage.Sentences(), f.DescribeTimeout())
 }
 
 func (i *Incident) allEvents() []string {
