@@ -164,7 +164,8 @@ func TestAChangeOfAllPartitionsHasSuspectsUnlessItMayBeAMove(t *testing.T) {
 		steps, want string
 	}{
 		{
-			[]string{"orders", "audit"}, "kill 1, start 1, kill 2, start 2, kill 3, start 3, elect",
+			[]string{"orders", "audit"},
+			"kill 1, start 1, kill 2, start 2, kill 3, start 3, elect",
 			"8.4m to 8.0m" + anyOne + "6.4m to 6.0m" + anyOne + "4.4m to 4.0m broker-3 led_again 2.0m",
 		},
 		{[]string{"orders"}, "move, kill 2, start 2, elect", "4.4m to 4.0m broker-2 led_again 2.0m"},
