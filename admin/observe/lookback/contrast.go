@@ -99,7 +99,7 @@ func (r *Result) describeSpread(all flows) string {
 // nameAmong returns the number of a partition, with its topic if the others have several.
 func nameAmong(f *flow, all flows) string {
 	if slices.ContainsFunc(all, func(other *flow) bool { return other.Topic != f.Topic }) {
-		return f.TopicPartition.String()
+		return f.String()
 	}
 	return fmt.Sprint(f.Partition)
 }

@@ -46,17 +46,23 @@ func playNights(t *testing.T, from uint64, newNight func(isEven bool, chance *ra
 				}
 			}
 
-			for look := 1; look < 10 && n%20 < 2; look++ {
-				time.Sleep(time.Duration(look) * pastStep) // in the bubble's time
-				if again := lookBack(t, c.reader()); timesOf(again) != timesOf(found) {
-					t.Fatalf("%s:\nfirst %s\nlater %s", c, timesOf(found), timesOf(again))
-				}
+			if n%20 < 2 {
+				checkLaterLooks(t, c, found)
 			}
 		})
 	}
 	t.Logf("in %d of %d faults, the broker led something; %d of these were named, and %d had suspects", visible, faults, named, suspected)
 	if named < visible/2 {
 		t.Error("too few")
+	}
+}
+
+func checkLaterLooks(t *testing.T, c *pastCluster, found admin.Absences) {
+	for look := 1; look < 10; look++ {
+		time.Sleep(time.Duration(look) * pastStep) // in the bubble's time
+		if again := lookBack(t, c.reader()); timesOf(again) != timesOf(found) {
+			t.Fatalf("%s:\nfirst %s\nlater %s", c, timesOf(found), timesOf(again))
+		}
 	}
 }
 
