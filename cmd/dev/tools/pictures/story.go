@@ -28,7 +28,7 @@ func story(s *studio) {
 	s.press("6", `Faults\[3\]`)
 	s.press("j", `Events after broker-. killed`)
 	s.picture("timeline")
-	s.press(enter, `Recovered: `)
+	s.press(enter, `Impact`)
 	s.picture("fault")
 
 	twoBrokersDie(s)
@@ -130,7 +130,7 @@ func brokerDies(s *studio) {
 	s.hold(3 * time.Second)
 	s.picture("failover")
 	s.hold(3 * time.Second)
-	s.press("U", `in sync again`)
+	s.press("U", `all recovered at`)
 	s.hold(4 * time.Second)
 }
 
@@ -196,7 +196,7 @@ func openedLate(s *studio) {
 
 	address := regexp.MustCompile(`127\.0\.0\.1:\d+`).FindString(s.run("brokers"))
 	s.openElsewhere("--bootstrap-server", address)
-	s.await(`inferred from`)
+	s.await(`down since about`)
 	s.hold(12 * time.Second)
 	s.picture("late")
 }
