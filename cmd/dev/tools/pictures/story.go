@@ -28,7 +28,7 @@ func story(s *studio) {
 	s.press("6", `Faults\[3\]`)
 	s.press("j", `Events after broker-. killed`)
 	s.picture("timeline")
-	s.press(enter, `Impact`)
+	s.press(enter, `What happened`)
 	s.picture("fault")
 
 	twoBrokersDie(s)
