@@ -56,7 +56,7 @@ func (c *Cluster) Run(args ...string) string {
 	c.T.Helper()
 	out, errText, err := c.Try(args...)
 	if err != nil {
-		c.T.Fatalf("kdrill %s: %v\n%s", strings.Join(args, " "), err, errText)
+		c.T.Fatalf("kdrill %s: %v\n%s%.4000s", strings.Join(args, " "), err, errText, out)
 	}
 	return out
 }
