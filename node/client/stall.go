@@ -1,6 +1,9 @@
 package client
 
-import "time"
+import (
+	"cmp"
+	"time"
+)
 
 // stalls detects partitions that do not accept a writer's records. The writer's mutex guards it.
 type stalls struct {
@@ -14,6 +17,9 @@ type unanswered struct {
 	first   sentRecord   // the first late record of the current stall
 	stalled bool
 	acked   time.Time // time of the response to first, zero until then
+	// known is the length of the last stall, while all records since have been late. Only a longer wait is a new stall, so a slow
+	// broker causes one, and not one for each record.
+	known time.Duration
 }
 
 type sentRecord struct {
@@ -61,17 +67,21 @@ func (s *stalls) update(now time.Time, end bool, report func(partition int, sinc
 	}
 	for p := range s.partitions {
 		w := &s.partitions[p]
-		late := len(w.records) > 0 && now.Sub(w.records[0].at) > s.late
+		var waited time.Duration
+		if len(w.records) > 0 {
+			waited = now.Sub(w.records[0].at)
+		}
+
+		if w.stalled && (end || waited <= s.late || !w.acked.IsZero()) {
+			w.stalled, w.known = false, cmp.Or(w.acked, now).Sub(w.first.at)
+			report(p, w.first.at, w.known)
+		}
 		switch {
-		case late && !w.stalled && !end:
+		case waited <= s.late:
+			w.known = 0
+		case waited > w.known+s.late && !w.stalled && !end:
 			w.stalled, w.first, w.acked = true, w.records[0], time.Time{}
 			report(p, w.first.at, 0)
-		case w.stalled && (end || !late):
-			w.stalled = false
-			if w.acked.IsZero() {
-				w.acked = now
-			}
-			report(p, w.first.at, w.acked.Sub(w.first.at))
 		}
 	}
 }

@@ -39,3 +39,39 @@ func TestStallLastsFromFirstLateRecordToItsResponse(t *testing.T) {
 		t.Errorf("reported %q, want %q", told, want)
 	}
 }
+
+// For 10 s, a broker answers each record after 600 ms. The records of its last seconds wait until 15 s, and later ones do not wait.
+func TestASlowBrokerIsOneShortStallAndHidesNoLongerOne(t *testing.T) {
+	begun := time.Unix(1_700_000_000, 0)
+	at := func(pulse int) time.Time { return begun.Add(time.Duration(pulse) * Pulse) }
+	answerAt := func(sent int) int {
+		switch {
+		case sent < 100:
+			return sent + 6
+		case sent < 150:
+			return 150
+		case sent == 160:
+			return 165
+		}
+		return sent
+	}
+
+	s := stalls{late: 200 * time.Millisecond, partitions: make([]unanswered, 1)}
+	var told []string
+	for now := range 170 {
+		s.sent(0, int64(now), at(now))
+		for sent := range now + 1 {
+			if answerAt(sent) == now {
+				s.answered(0, int64(sent), at(now))
+			}
+		}
+		s.update(at(now), false, func(_ int, since time.Time, length time.Duration) {
+			told = append(told, fmt.Sprint("at ", at(now).Sub(begun), ": ", since.Sub(begun), " ", length))
+		})
+	}
+
+	want := []string{"at 300ms: 0s 0s", "at 600ms: 0s 600ms", "at 10.9s: 10s 0s", "at 15s: 10s 5s", "at 16.3s: 16s 0s", "at 16.5s: 16s 500ms"}
+	if !slices.Equal(told, want) {
+		t.Errorf("reported %q, want %q", told, want)
+	}
+}
