@@ -28,7 +28,7 @@ func restoreLayouts(cfg *tui.Config, remember bool) {
 		return
 	}
 	cfg.Mutes = layouts
-	missing := "Muted findings"
+	missing := "Muted problems"
 	if remember {
 		cfg.Layouts = layouts
 		missing = "The mutes, filters and sort orders of last time"

@@ -24,7 +24,7 @@ type MuteFile struct {
 
 // Define adds the flag to a command.
 func (m *MuteFile) Define(flags *pflag.FlagSet) {
-	const usage = "file with findings to mute, a line for each KIND:SUBJECT; " + cli.MuteFileVariable + " sets the default"
+	const usage = "file with problems to mute, a line for each KIND:SUBJECT; " + cli.MuteFileVariable + " sets the default"
 	flags.StringVar(&m.Path, "mute-file", os.Getenv(cli.MuteFileVariable), usage)
 }
 
@@ -54,7 +54,7 @@ func mute(a *cli.App, texts []string, muted bool) error {
 			err = layouts.Mute(a.Name(), pattern, muted)
 		}
 		if err != nil {
-			return fmt.Errorf("remember finding %s: %w", text, err)
+			return fmt.Errorf("remember problem %s: %w", text, err)
 		}
 	}
 	return nil

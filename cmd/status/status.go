@@ -37,7 +37,7 @@ func NewStatus(a *cli.App) *cobra.Command {
 		Long: `Name what is wrong with the cluster, the worst first. Each subject gets a line, and the evidence and what helps follow.
 On a terminal, they follow for the worst subject only, so that the output fits on one screen. --details and a pipe get all of them.
 
-URGENT means that records are lost or work has stopped. Every other finding is a risk. Some findings need a history. For a group
+URGENT means that records are lost or work has stopped. Every other problem is a risk. Some problems need a history. For a group
 whose records wait, kdrill reads the last 15 minutes from Kafka's logs; KDRILL_WITHOUT_PAST=1 turns that off. More comes from the recording
 (kdrill record), from the last call of this command, or from --observe. The output ends with what could not be checked.
 
@@ -45,13 +45,13 @@ The health is about brokers and partitions. "degraded" means that clients can re
 "broken" means that some clients cannot read or write, or that no failover is possible. "unknown" means that no problem is visible, but
 the brokers do not report the replicas of some partitions.
 
-The exit status is 1 if the cluster is degraded, broken or unreachable, or has an urgent finding that is not muted. With --strict, risks
+The exit status is 1 if the cluster is degraded, broken or unreachable, or has an urgent problem that is not muted. With --strict, risks
 count too. Otherwise it is 4 if a part of the cluster could not be read. --mute unchecked:SUBJECT accepts such a gap.
 If kdrill cannot save its history, --strict and --strict=urgent also fail for a suspected problem.
 
 Without --zookeeper, kdrill tries to read the ZooKeeper that the brokers name. ` + kclient.WithoutZooKeeperVariable + `=1 turns that off.
 
--o prometheus prints health, lag and findings for the textfile collector of Prometheus' node exporter.`,
+-o prometheus prints health, lag and problems for the textfile collector of Prometheus' node exporter.`,
 		Example: "  kdrill status --details\n  kdrill status --strict\n" +
 			"  kdrill status --observe 2m\n  kdrill status --mute 'unread:test-*'",
 		Args: cli.NoArgs,
@@ -59,15 +59,15 @@ Without --zookeeper, kdrill tries to read the ZooKeeper that the brokers name. `
 
 		Annotations: map[string]string{cli.ScopeKey: string(cli.Brokers), cli.ExtraOutput: prometheusOutput},
 	}
-	c.Flags().Var(&f.strict, "strict", "exit with status 1 if there is a finding that is not muted; --strict=urgent: only urgent ones")
+	c.Flags().Var(&f.strict, "strict", "exit with status 1 if there is a problem that is not muted; --strict=urgent: only urgent ones")
 	c.Flags().Lookup("strict").NoOptDefVal = string(strictAll)
 	c.Flags().BoolVar(&f.showsDetails, "details", false,
-		"show the evidence and advice of all findings, as in a pipe; --report then lists all partitions")
+		"show the evidence and advice of all problems, as in a pipe; --report then lists all partitions")
 	ObserveFlag(c, &f.observe)
 	c.Flags().StringSliceVar(&f.reports, "report", nil,
 		"also write a report for a colleague to these files; the file extension selects the format: .txt, .md, .json or .html")
 	c.Flags().StringArrayVar(&f.mute, "mute", nil,
-		"mute findings of this cluster from now on, also in the console: KIND:SUBJECT, where * matches any text; may be repeated")
+		"mute problems of this cluster from now on, also in the console: KIND:SUBJECT, where * matches any text; may be repeated")
 	c.Flags().StringArrayVar(&f.unmute, "unmute", nil, "remove a mute: KIND:SUBJECT, as it was given to --mute; may be repeated")
 	f.muteFile.Define(c.Flags())
 	c.Flags().BoolVar(&f.isZooKeeperBack, "zookeeper-is-back", false,
@@ -88,7 +88,7 @@ type statusFlags struct {
 
 func ObserveFlag(c *cobra.Command, d *time.Duration) {
 	c.Flags().Var(human.NewDurationFlag(d, 0), "observe",
-		"observe the cluster for this time first, such as 1m, for findings that need a history")
+		"observe the cluster for this time first, such as 1m, for problems that need a history")
 }
 
 // clusterStatus is the output of kdrill status.

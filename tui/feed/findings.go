@@ -14,7 +14,7 @@ func (f *Feed) Mute(r contract.Mute) ui.Toast {
 	keys := slices.DeleteFunc(slices.Clone(f.data.Muted), func(key string) bool { return key == r.Key })
 	text := r.Key + " is no longer muted."
 	if r.Muted {
-		keys, text = append(keys, r.Key), r.Key+ui.Keyed(" is muted for this cluster. {H} shows muted findings.")
+		keys, text = append(keys, r.Key), r.Key+ui.Keyed(" is muted for this cluster. {H} shows muted problems.")
 	}
 	f.Change(func(d *contract.Data) { d.Muted = keys })
 	return ui.Toast{Text: text}

@@ -13,7 +13,7 @@ import (
 
 var behind = Rule{
 	Kind: admin.Behind, group: findBehind,
-	When: when("A group commits, but is %s behind. The delay has grown for %s, or since the last reading.",
+	When: when("A group commits, but its oldest unread record has waited %s. That delay has grown for %s, or since the last reading.",
 		admin.TrendOver, (behindSteps-1)*admin.ProgressStep),
 	Twin: "the saw teeth between two commits; a backlog that gets older, but shrinks",
 }

@@ -12,8 +12,8 @@ const farBehindAfter = time.Minute
 
 var farBehind = Rule{
 	Kind: admin.Behind, group: findFarBehind,
-	When: when("A group commits, but is %s behind in a partition that is still written. This rule applies only without a "+
-		"history.", farBehindAfter),
+	When: when("A group commits, but a record has waited %s in a partition that is still written. This applies only if "+
+		"kdrill cannot see a trend.", farBehindAfter),
 	Twin: "the rest of a batch; a retry topic. A group that catches up is a risk until the next call",
 }
 

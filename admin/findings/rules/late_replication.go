@@ -18,7 +18,8 @@ const (
 
 var lateReplication = Rule{
 	Kind: admin.Slow, cluster: findLate,
-	When: when("Replication to or from one broker took over %s, %d times within %s.", admin.LateAfter, leastLate, admin.LateKept),
+	When: when("Records needed over %s to get from a leader to a follower, %d times within %s.",
+		admin.LateAfter, leastLate, admin.LateKept),
 	Twin: "the pause of a follower after an election",
 }
 

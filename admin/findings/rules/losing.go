@@ -18,7 +18,7 @@ var losing = Rule{
 	Kind: admin.Losing, group: findLosing,
 	When: when("Records were deleted before the group committed them, or will be within %s. Urgent if:\n"+
 		"- a running group has missed records\n"+
-		"- the group has stopped, and that finding is urgent\n"+
+		"- the group has stopped, and that problem is urgent\n"+
 		"- the group falls further behind, and retention is about to overtake it", losesWithin),
 	Twin: "deleted markers and aborted records; a topic that the group has given up; a renamed group",
 }

@@ -12,7 +12,7 @@ import (
 
 var rewound = Rule{
 	Kind: admin.Rewound, group: findRewound,
-	When: when("The offsets of a group went back or disappeared. The finding lasts %s.", admin.RewindKept),
+	When: when("The offsets of a group went back or disappeared. The problem lasts %s.", admin.RewindKept),
 	Twin: "a topic that was created again; your own reset with kdrill. Another replay on purpose is a risk",
 }
 

@@ -25,7 +25,7 @@ const (
 
 var silent = Rule{
 	Kind: admin.Silent, writes: findSilent, needsSurvey: true,
-	When: when("A topic got at least %d record a second for %s, and then none for %s. The finding lasts %d times as long as the "+
+	When: when("A topic got at least %d record a second for %s, and then none for %s. The problem lasts %d times as long as the "+
 		"writes, between %s and %s. It needs Kafka 3.0. These count, too:\n"+
 		"- a silence of %s, after %s of writes\n"+
 		"- single partitions that are silent for %s, if the others have not taken over their records",

@@ -17,7 +17,7 @@ const (
 
 var slowResponses = Rule{
 	Kind: admin.Slow, cluster: findSlowResponses,
-	When: when("A broker takes %d times as long to answer as the others, and %s longer than at its best.", slowTimes, leastSlowDelay),
+	When: when("A broker answers %d times more slowly than the others, and %s more slowly than before.", slowTimes, leastSlowDelay),
 	Twin: "a broker that is only far from kdrill",
 }
 

@@ -15,7 +15,7 @@ import (
 var truncated = Rule{
 	Kind: admin.Truncated, cluster: findTruncations,
 	When: when("Acknowledged records are gone. Urgent if the loss is proven. An unclean election alone is a risk, and so is a "+
-		"commit that a person may have set. The finding lasts %s, or while a group's commit is beyond the end.", admin.TruncationsKept),
+		"commit that a person may have set. The problem lasts %s, or while a group's commit is beyond the end.", admin.TruncationsKept),
 	Twin: "a clean election; a topic that was created again",
 }
 

@@ -16,8 +16,8 @@ const lastingServiceAfter = 30 * time.Minute
 var unread = Rule{
 	Kind: admin.Unconsumed, group: findUnread,
 	When: when("A group has no readers, and records have piled up for %s. Urgent if it had kept up for %s, and no other group "+
-		"has replaced it. The finding lasts until the next commit. Special cases:\n"+
-		"- a stuck group keeps this finding when its members leave\n"+
+		"has replaced it. The problem lasts until the next commit. Special cases:\n"+
+		"- a stuck group keeps this problem when its members leave\n"+
 		"- a group that has never had members gets %s for its first commit\n"+
 		"- after %s, a group counts as abandoned",
 		admin.UnreadAfter, admin.ServiceAfter, admin.FirstCheckpointWithin, admin.AbandonedAfter),

@@ -9,7 +9,7 @@ import (
 	"kdrill/tui/widgets/ui"
 )
 
-const recordTail = "record of the finding"
+const recordTail = "record of the problem"
 
 // stuckRecord is the record that the group of the selected finding does not get past.
 type stuckRecord struct {

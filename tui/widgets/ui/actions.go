@@ -20,7 +20,7 @@ type Action struct {
 // Actions has every key of the screens and of the console. Only those for [Changing] and [Rehearsing] may change the cluster.
 var Actions = []Action{
 	{"open", "", "enter", Looking, "open the selection, or take the next step"},
-	{"details", "d", "", Looking, "show details: of a row, the evidence of a finding, a group's next record, a stack trace"},
+	{"details", "d", "", Looking, "show details: of a row, the evidence of a problem, a group's next record, a stack trace"},
 	{"view", "v", "", Looking, "switch to the next view, such as a topic's configs, the placement or the znodes"},
 	{"raw", "V", "", Looking, "show data raw or decoded"},
 	{"tail", "t", "", Looking, "tail the records of a topic or partition"},
@@ -29,7 +29,7 @@ var Actions = []Action{
 	{"problems", "F", "", Looking, "show only the rows with problems, or all"},
 	{"internal", "i", "", Looking, "show or hide internal topics"},
 	{"findings", "A", "", Looking, "show all problems"},
-	{"mute", "h", "", Looking, "mute or unmute a finding"},
+	{"mute", "h", "", Looking, "mute or unmute a problem"},
 	{"muted", "H", "", Looking, "show or hide muted problems"},
 	{"faults", "!", "", Looking, "list the faults, with who had to wait"},
 	{"what-if", "I", "", Looking, "show what the loss of a broker would do"},
@@ -48,7 +48,7 @@ var Actions = []Action{
 	{"action-log", "@", "", Looking, "list your changes as command lines"},
 
 	{"new", "n", "", Changing, "create a topic, a node, or whatever the screen lists"},
-	{"edit", "e", "", Changing, "change the selection: its configs, offsets or data, or the cause of a finding"},
+	{"edit", "e", "", Changing, "change the selection: its configs, offsets or data, or the cause of a problem"},
 	{"delete", "D", "", Changing, "delete the selection; a broker is retired, a transaction aborted"},
 	{"produce", "p", "", Changing, "produce a record"},
 	{"again", "a", "", Changing, "send a record again"},
