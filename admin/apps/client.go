@@ -80,6 +80,8 @@ type Client struct {
 	Reads   []string `json:"reads"`
 	Written int64    `json:"records_written"`
 	Read    int64    `json:"records_read"`
+	// HasWeakAcks is true if a leader has confirmed one of its writes with acks=1.
+	HasWeakAcks bool `json:"weak_acks,omitempty"`
 	// WriteP99 is the time in which brokers confirmed 99 % of its writes in the last minute, in milliseconds. 0 without a write.
 	WriteP99 float64 `json:"write_p99_ms,omitempty"`
 	// Twice is the number of records that it wrote again, although a broker had stored them and only the response was lost in a fault.

@@ -36,6 +36,8 @@ type Program struct {
 	Skipped *int64 `json:"skipped,omitempty"`
 	// Restarts is how often it has failed and was started again.
 	Restarts int `json:"restarts,omitempty"`
+	// WeakTopics are those that it has written with acks=1.
+	WeakTopics []string `json:"-"`
 
 	topics []string
 	worked time.Time // when it last wrote or read a record
@@ -134,6 +136,9 @@ func (v *Verdict) observed(p Program, restarts bool, clients []apps.Client) {
 	for _, c := range clients {
 		if p.topics = slices.Concat(p.topics, c.Writes, c.Reads); c.LastRecord.After(p.worked) {
 			p.worked = c.LastRecord
+		}
+		if c.HasWeakAcks {
+			p.WeakTopics = append(p.WeakTopics, c.Writes...)
 		}
 	}
 	longest := func(of **int64, most int64) {

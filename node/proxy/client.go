@@ -31,6 +31,7 @@ type client struct {
 	again         int64           // records that its group had fetched before
 	skipped       int64           // records that its group did not fetch
 	twice         int64           // records that it wrote again, although a broker had stored them
+	hasWeakAcks   bool            // a leader has confirmed a write with acks=1
 	stored        map[batch]int64 // records that a broker has stored without the client's knowledge
 	errors        map[string]int
 	unread        int64        // requests
@@ -146,6 +147,7 @@ func (c *client) wrote(p *Proxy, a *asked, r *kmsg.ProduceResponse, now time.Tim
 				continue
 			}
 			c.over(w.end(now), "write", at, now)
+			c.hasWeakAcks = c.hasWeakAcks || a.isWeak
 			if a.visible {
 				p.clients.groups.reached(at, 0, q.BaseOffset+1, now)
 			}

@@ -125,6 +125,7 @@ func (c *clients) restart(application string, gone bool) {
 		}
 		v.mu.Lock()
 		v.written, v.read, v.again, v.skipped, v.twice, v.lost, v.stalls, v.steps = 0, 0, 0, 0, 0, 0, nil, nil
+		v.hasWeakAcks = false
 		clear(v.errors)
 		ended := v.connections == 0
 		if ended {

@@ -59,6 +59,7 @@ type asked struct {
 	wait       time.Duration     // for which the broker may keep a fetch request
 	writes     []waits.Partition // of a produce request
 	noResponse bool              // there is no response: acks=0
+	isWeak     bool              // the leader alone confirms the records: acks=1
 	visible    bool              // consumers get the records of a produce request as soon as it has a response
 	user       string            // of a login
 	records    int64             // of a produce request
@@ -272,7 +273,7 @@ func (e *exchange) sent(h wire.Header, rest []byte) *asked {
 	}
 	switch r := request.(type) {
 	case *kmsg.ProduceRequest:
-		a.writes, a.noResponse = e.proxy.partitionsOf(r), r.Acks == 0
+		a.writes, a.noResponse, a.isWeak = e.proxy.partitionsOf(r), r.Acks == 0, r.Acks == 1
 		carried, records := carries(r)
 		a.records = records
 		a.visible = r.Acks == allReplicas && r.TransactionID == nil

@@ -109,6 +109,26 @@ func TestLostResponse(t *testing.T) {
 }
 
 // The broker commits the transaction, and the client does not hear of it.
+func TestWritesWithWeakAcksAreReported(t *testing.T) {
+	parallel.InShortRun(t)
+	p, connect := through(t)
+	for _, c := range []*kgo.Client{connect("weak", kgo.DisableIdempotentWrite(), kgo.RequiredAcks(kgo.LeaderAck())), connect("safe")} {
+		for range 2 { // the proxy has then noted the first response
+			if err := c.ProduceSync(t.Context(), kgo.StringRecord("x")).FirstErr(); err != nil {
+				t.Fatal(err)
+			}
+		}
+	}
+
+	got := map[string]bool{}
+	for _, c := range p.clients.report(time.Now(), time.Time{}) {
+		got[c.Client] = got[c.Client] || c.HasWeakAcks
+	}
+	if !got["weak"] || got["safe"] {
+		t.Errorf("weak acks: got %v, want them only for weak", got)
+	}
+}
+
 func TestLostResponseToACommit(t *testing.T) {
 	parallel.InShortRun(t)
 	p, connect := through(t)

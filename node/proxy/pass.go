@@ -46,7 +46,7 @@ func (e *exchange) passProduce(size int) (done bool, err error) {
 		w.tags()
 	}
 	transaction, acks := w.text(), w.int16()
-	a.noResponse, a.visible = acks == 0, acks == allReplicas && transaction == ""
+	a.noResponse, a.isWeak, a.visible = acks == 0, acks == 1, acks == allReplicas && transaction == ""
 	w.skip(4) // timeout
 	if !a.noResponse {
 		e.push(a)

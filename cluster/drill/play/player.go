@@ -348,6 +348,7 @@ func (p *Player) measure(ctx context.Context, c script.Case) error {
 		return err
 	}
 	p.addAnswers(ctx)
+	p.current(func(now *Case) { now.judgeLosses(c) })
 	return p.showResult(ctx)
 }
 

@@ -1,0 +1,75 @@
+package play
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+
+	"kdrill/admin"
+	"kdrill/cluster/drill/script"
+	"kdrill/cluster/measure"
+	"kdrill/internal/human"
+)
+
+// judgeLosses applies the limit for lost records to the partitions without a writer of kdrill, by the records of the faults.
+// Committed records were acknowledged. Other truncated ones were only if they had acks=1, and the log does not show their writer.
+func (c *Case) judgeLosses(planned script.Case) {
+	limits := planned.LimitsWithLoss()
+	at := slices.IndexFunc(limits, func(l script.Limit) bool { return l.What == script.Lost })
+	if at < 0 {
+		return
+	}
+
+	var committed admin.LostRecords
+	var partitions, doubts []string
+	losses := c.uncountedLosses()
+	for _, partition := range slices.Sorted(maps.Keys(losses)) {
+		if loss := losses[partition]; loss.IsCommitted {
+			committed, partitions = committed.Add(loss), append(partitions, partition)
+		} else if names := c.weakWriters(partition); len(names) > 0 {
+			const doubt = "a failover truncated %s, which %s wrote with acks=1: acknowledged records may be lost"
+			doubts = append(doubts, fmt.Sprintf(doubt, partition, human.And(names)))
+		}
+	}
+
+	counted, _ := c.Cost(script.Lost)
+	switch most := limits[at].Most; {
+	case committed.IsCommitted && counted+max(committed.Records, 1) > most: // Apache's brokers log a truncation without its size
+		c.Outcome = measure.Broken
+		c.Why = append(c.Why, fmt.Sprintf("%s, and the limit is %d", committed.In(ListSome(partitions)), most))
+	case len(doubts) > 0 && c.Outcome != measure.Broken:
+		c.Outcome, c.Why = measure.Inconclusive, slices.Concat(c.Why, doubts)
+	}
+}
+
+// uncountedLosses returns the losses of the faults in the partitions without numbered records.
+func (c *Case) uncountedLosses() map[string]admin.LostRecords {
+	losses := map[string]admin.LostRecords{}
+	for i := range c.Story.Records {
+		for partition, loss := range c.Story.Records[i].Losses {
+			losses[partition] = losses[partition].Add(loss)
+		}
+	}
+	if _, isCounted := c.Cost(script.Lost); isCounted {
+		for _, p := range c.Measured.Partitions {
+			if !p.NoWriter {
+				delete(losses, p.Partition)
+			}
+		}
+	}
+	return losses
+}
+
+// weakWriters returns the programs that have written to the topic of a partition with acks=1.
+func (c *Case) weakWriters(partition string) (names []string) {
+	if c.Measured == nil {
+		return nil
+	}
+	at, _ := admin.ParsePartition(partition)
+	for i := range c.Programs {
+		if p := &c.Programs[i]; slices.Contains(p.WeakTopics, at.Topic) {
+			names = append(names, p.Name)
+		}
+	}
+	return names
+}
