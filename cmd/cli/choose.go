@@ -206,7 +206,7 @@ func changeCheck(a *App) func() error {
 	switch name := a.Context; {
 	case a.MayChange != nil:
 		return a.MayChange
-	case a.Named == nil && a.isNamedByFile:
+	case a.Named == nil && a.Foreign():
 		return sync.OnceValue(func() error { return protectionByBrokers(a) })
 	case a.Named == nil:
 		return nil

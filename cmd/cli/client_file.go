@@ -128,9 +128,12 @@ func protectedNames(file *contexts.File) []string {
 	return append(locked, production...)
 }
 
-// protectionByBrokers applies the protection of a context to a cluster that a file has named. The file may list other brokers of that
-// cluster than the context, so the cluster's own list counts, too. It connects to no context.
+// protectionByBrokers applies the protection of a context to a cluster that flags or a file have named. These may have other brokers
+// of that cluster than the context, so the cluster's own list counts, too. It connects to no context.
 func protectionByBrokers(a *App) error {
+	if _, err := contexts.Dir(); err != nil {
+		return nil //nolint:nilerr // a user without a home folder has no contexts
+	}
 	file, err := LoadContexts()
 	if err != nil {
 		return err
@@ -145,7 +148,8 @@ func protectionByBrokers(a *App) error {
 	}
 
 	for _, name := range protected {
-		if c := file.Contexts[name]; bootstrap.Overlap(slices.Concat(a.Bootstrap, advertised), c.Bootstrap) {
+		c := file.Contexts[name]
+		if bootstrap.Overlap(slices.Concat(a.Bootstrap, advertised), c.Bootstrap) || isSameZooKeeper(a.ZooKeeper, c.ZooKeeper) {
 			same := *a
 			same.Context, same.Named = name, c
 			return checkChange(&same)
@@ -154,11 +158,19 @@ func protectionByBrokers(a *App) error {
 	return nil
 }
 
+// isSameZooKeeper reports whether two values of --zookeeper share a node and the chroot.
+func isSameZooKeeper(one, other string) bool {
+	nodes, chroot, _ := strings.Cut(one, "/")
+	otherNodes, otherChroot, _ := strings.Cut(other, "/")
+	return chroot == otherChroot && bootstrap.Overlap([]string{nodes}, []string{otherNodes})
+}
+
 // advertisedTimeout limits [advertisedBrokers], whose callers have no context.
 const advertisedTimeout = 30 * time.Second
 
 func advertisedBrokers(a *App) (addresses []string, err error) {
-	if a.scope == Services { // a registry and a worker need no broker
+	// A registry, a worker and ZooKeeper need no broker. A targets file lists its brokers, and must start them when all are down.
+	if a.scope == Services || len(a.Bootstrap) == 0 || a.Targets != nil {
 		return nil, nil
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), advertisedTimeout)
