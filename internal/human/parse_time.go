@@ -66,11 +66,12 @@ func parseTime(text string, now time.Time) (typedTime, error) {
 	if strings.EqualFold(typed, "now") {
 		return typedTime{Time: now}, nil
 	}
-	if ago, err := ParseDuration(strings.TrimSuffix(strings.TrimPrefix(typed, "-"), " ago")); err == nil && ago >= 0 {
+	n, notNumber := strconv.ParseInt(typed, 10, 64)
+	ago, err := ParseDuration(strings.TrimSuffix(strings.TrimPrefix(typed, "-"), " ago"))
+	if err == nil && ago >= 0 && notNumber != nil { // 0 may mean now, or 1970
 		return typedTime{Time: now.Add(-ago)}, nil
 	}
 
-	n, notNumber := strconv.ParseInt(typed, 10, 64)
 	t, err := parseCalendar(withDate(typed, now), now)
 	isDate := notNumber != nil || (len(typed)%2 == 0 && t.Year() >= 1970 && t.Year() < 2100)
 	switch {
@@ -80,8 +81,11 @@ func parseTime(text string, now time.Time) (typedTime, error) {
 		return t, nil
 	case notNumber == nil && n >= 1e9 && n < 1e10: // the years 2001 to 2286; as milliseconds, they would be in 1970
 		return typedTime{Time: time.Unix(n, 0)}, nil
-	case notNumber == nil && n > 0:
+	case notNumber == nil && n >= 1e11: // from 1973 on
 		return typedTime{Time: time.UnixMilli(n)}, nil
+	case notNumber == nil && n >= 0:
+		const advice = "write how long ago with a unit, such as 90s or 90m, a date such as 1970-01-01, or a Unix time of 10 or 13 digits"
+		return typedTime{}, fmt.Errorf("%q is not a time: %s", text, advice)
 	}
 	const advice = "write 15:04, yesterday 15:04, 2006-01-02T15:04:05Z, or how long ago, such as 10m"
 	return typedTime{}, fmt.Errorf("%q is not a time: %s", text, advice)
