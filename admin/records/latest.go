@@ -60,7 +60,7 @@ func (l *latestRecords) add(r Record) error {
 		const text = "stopped after %s, whose latest values need more than %s: add a filter, or read one partition"
 		return fmt.Errorf(text, human.Plural(len(l.byKey), "key"), human.Bytes(latestLimit))
 	}
-	return nil
+	return l.selector.check()
 }
 
 // matches returns the latest record of each key, oldest first.

@@ -125,7 +125,7 @@ func (p *pipeline) emptyChunk() *chunk {
 	return c
 }
 
-// work decodes and tests the records of a chunk, until one turns out to be large.
+// work decodes and tests the records of a chunk, until one turns out to be large or slow.
 func (p *pipeline) work(ctx context.Context, c *chunk) {
 	held := 0
 	for i := 0; i < len(c.records) && !p.stopped.Load() && ctx.Err() == nil; i++ {
@@ -136,7 +136,9 @@ func (p *pipeline) work(ctx context.Context, c *chunk) {
 		if held += size; size > largeBytes || held > decodedBytes {
 			return
 		}
-		c.verdicts = append(c.verdicts, examine(c.filters, r, c.first+i))
+		if c.verdicts = append(c.verdicts, examine(c.filters, r, c.first+i)); c.verdicts[i].IsOverLimit {
+			return // only the owner can give up
+		}
 	}
 }
 
@@ -174,7 +176,7 @@ func (p *pipeline) finish(ctx context.Context, c *chunk) {
 	p.free = append(p.free, c)
 }
 
-// mayContinue reports whether the next record is processed. A filter may take a second for each, so a batch can take minutes.
+// mayContinue reports whether the next record is processed. A filter may take up to a second for each.
 func (p *pipeline) mayContinue(ctx context.Context, next *Record) bool {
 	if p.err == nil && ctx.Err() != nil {
 		p.err, p.failed = ctx.Err(), next.Offset
@@ -187,7 +189,9 @@ func (p *pipeline) deliver(r *Record, v Verdict) {
 	if isMatch {
 		r.cut(p.spec.Most)
 	}
-	p.err = p.take(r, isMatch)
+	if p.err = p.selector.check(); p.err == nil {
+		p.err = p.take(r, isMatch)
+	}
 	if p.err != nil {
 		p.failed = r.Offset
 		p.stopped.Store(true)

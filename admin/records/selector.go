@@ -35,10 +35,11 @@ const (
 
 // Verdict is a result with its details.
 type Verdict struct {
-	Result     Result
-	IsUnparsed bool  // of a miss: the value was skipped, so it is unknown whether it could have been examined
-	IsKept     bool  // of a record that was not examined: it is delivered, for example by a search with an inverted filter
-	Doubt      Doubt // why it was not examined
+	Result      Result
+	IsUnparsed  bool  // of a miss: the value was skipped, so it is unknown whether it could have been examined
+	IsKept      bool  // of a record that was not examined: it is delivered, for example by a search with an inverted filter
+	IsOverLimit bool  // a filter has needed too much time or memory, even if another one has decided the result
+	Doubt       Doubt // why it was not examined
 }
 
 // Passes reports whether the record is delivered.
@@ -117,6 +118,9 @@ type selector struct {
 	report   func(problem string)
 	reported []int // kinds of doubts
 	skipped  Skipped
+
+	overLimit  int // records on which a filter has recently exceeded a limit
+	sinceLimit int // records after the last of these
 }
 
 // newSelector returns a selector, and reports how it reads ambiguous filters. filters may be nil.
@@ -132,8 +136,28 @@ func newSelector(filters Filters, report func(problem string)) *selector {
 // selects reports whether a record passes all filters.
 func (s *selector) selects(r *Record) bool { return s.accept(r, s.test(r)) }
 
+// Each record over a limit can take a second, so a tail gives up after a few. It forgets those that are rare.
+const maxOverLimit, forgetLimitsAfter = 3, 1000
+
+var errEndlessFilter = fmt.Errorf("stopped: the filter needed too much time or memory for %d records; check it for an endless loop",
+	maxOverLimit)
+
+// check returns an error if the tail must give up.
+func (s *selector) check() error {
+	if s.overLimit >= maxOverLimit {
+		return errEndlessFilter
+	}
+	return nil
+}
+
 // accept counts a record and reports its doubt. It returns whether the record passes.
 func (s *selector) accept(r *Record, v Verdict) bool {
+	if s.sinceLimit++; v.IsOverLimit {
+		s.overLimit, s.sinceLimit = s.overLimit+1, 0
+	} else if s.sinceLimit == forgetLimitsAfter {
+		s.overLimit = 0
+	}
+
 	if v.Result == NotExamined && !slices.Contains(s.reported, v.Doubt.Kind) {
 		s.reported = append(s.reported, v.Doubt.Kind)
 		s.report(s.filters.Explain(r, v.Doubt))

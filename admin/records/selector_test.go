@@ -3,6 +3,7 @@ package records
 import (
 	"bytes"
 	"compress/gzip"
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -40,6 +41,28 @@ func TestASearchReportsHowItReadsAnAmbiguousFilter(t *testing.T) {
 		err := tail.Each(t.Context(), func(Record) error { return nil })
 		if err != nil || len(problems) != 1 || !strings.Contains(problems[0], "error(404) is read as text") {
 			t.Errorf("%s: %q, %v", name, problems, err)
+		}
+	}
+}
+
+func TestATailGivesUpAFilterThatExceedsItsLimits(t *testing.T) {
+	_, seeds := cluster(t)
+	send(t, seeds, numbered(0, 3*chunkRecords)...)
+	const huge = `$topic * 2000000000 == "x"` // it fails at once, unlike an endless loop
+	for name, c := range map[string]struct {
+		spec   Spec
+		filter string
+		want   error
+	}{
+		"one topic":             {Spec{Topic: "orders"}, huge, errEndlessFilter},
+		"all topics":            {Spec{AllTopics: true}, huge, errEndlessFilter},
+		"latest values":         {Spec{Topic: "orders", Latest: true}, huge, errEndlessFilter},
+		"before another filter": {Spec{Topic: "orders"}, huge + " && nowhere", errEndlessFilter},
+		"on a few records":      {Spec{Topic: "orders"}, `$offset < 1 and $partition == 0 and ` + huge, nil},
+	} {
+		c.spec.Start.Kind, c.spec.Filters = StartBeginning, mustFilter(t, c.filter)
+		if err := NewTail(c.spec, seeds).Each(t.Context(), func(Record) error { return nil }); !errors.Is(err, c.want) {
+			t.Errorf("%s: got %v, want %v", name, err, c.want)
 		}
 	}
 }

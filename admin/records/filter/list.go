@@ -52,16 +52,17 @@ func (l List) Clone() records.Filters {
 // Examine applies the filters. A doubt only counts if no other filter rejects the record.
 func (l List) Examine(r *records.Record, maySkip bool) records.Verdict {
 	v := records.Verdict{Result: records.Match}
-	passes := true
+	passes, isOverLimit := true, false
 	for i := range l {
 		f := &l[i]
 		isSkippable := f.expr != nil && !f.inverse && !f.forWrite // a copy reports the exact number of unexamined records
 		if maySkip && isSkippable && f.expr.cannotHold(r) {
-			return records.Verdict{Result: records.Miss, IsUnparsed: true}
+			return records.Verdict{Result: records.Miss, IsUnparsed: true, IsOverLimit: isOverLimit}
 		}
 		matches, d := f.test(r)
+		isOverLimit = isOverLimit || d.kind == tooSlow
 		if !matches && d.kind == certain {
-			return records.Verdict{Result: records.Miss}
+			return records.Verdict{Result: records.Miss, IsOverLimit: isOverLimit}
 		}
 		passes = passes && matches
 		if d.kind != certain && v.Result == records.Match {
@@ -69,7 +70,7 @@ func (l List) Examine(r *records.Record, maySkip bool) records.Verdict {
 			v.Doubt.IsUnread = d.kind == truncated || d.kind == undecoded
 		}
 	}
-	v.IsKept = passes && v.Result == records.NotExamined
+	v.IsKept, v.IsOverLimit = passes && v.Result == records.NotExamined, isOverLimit
 	return v
 }
 
