@@ -98,6 +98,11 @@ func (r Record) MarshalJSON() ([]byte, error) {
 }
 
 func (d Decoded) fields(data []byte) (value any, raw []byte, schema string) {
+	if d.JSON != nil && d.Typed != nil { // a program may remove the bytes
+		if typed, _ := d.Typed(); typed != nil {
+			return string(typed), data, d.Schema
+		}
+	}
 	if d.JSON != nil {
 		return string(d.JSON), data, d.Schema
 	}

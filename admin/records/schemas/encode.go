@@ -94,7 +94,7 @@ func (d *Decoder) encode(ctx context.Context, p part) error {
 	if _, was, ok := p.unwrap(); ok && len(*p.data) > 0 {
 		if text, kind, err := s.Decode(was); err != nil {
 			// The previous value had another schema.
-		} else if text = avro.BeforeEdit(s.Codec, was, text, p.as.JSON); kind == message && equal(text, p.as.JSON) {
+		} else if text = beforeEdit(s.Codec, was, text, p.as.JSON); kind == message && equal(text, p.as.JSON) {
 			return p.wrap(s, was)
 		} else if again, err := s.Encode(text, kind); err != nil || !s.Same(was, again) {
 			return errIncomplete
@@ -112,6 +112,16 @@ func (d *Decoder) encode(ctx context.Context, p part) error {
 		return fmt.Errorf("it does not fit %s: %w", s.name, err)
 	}
 	return p.wrap(s, data)
+}
+
+// beforeEdit is [avro.BeforeEdit] that also recognizes unchanged JSON with the names of its types, as a dump has it.
+func beforeEdit(c codecs.Codec, data, text, edited []byte) []byte {
+	if c, isTyped := c.(codecs.TypedCodec); isTyped && !bytes.Equal(text, edited) {
+		if typed, _ := c.Typed(data); typed != nil && equal(typed, edited) {
+			return typed
+		}
+	}
+	return avro.BeforeEdit(c, data, text, edited)
 }
 
 var errIncomplete = errors.New("JSON cannot express this value completely: to send it unchanged, use kdrill copy without --value")

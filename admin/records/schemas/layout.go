@@ -7,7 +7,6 @@ import (
 	"fmt"
 
 	"kdrill/admin/records"
-	"kdrill/admin/records/schemas/avro"
 	"kdrill/admin/records/schemas/codecs"
 	"kdrill/admin/records/schemas/protobuf"
 	"kdrill/internal/lazy"
@@ -97,7 +96,7 @@ func (l *layout) write(ctx context.Context, p part) error {
 			return l.checkEncoded(ctx, p)
 		}
 	case len(old) > 0:
-		was := avro.BeforeEdit(l.Codec, old[l.prefix:], l.read(ctx, p, 0).JSON, text)
+		was := beforeEdit(l.Codec, old[l.prefix:], l.read(ctx, p, 0).JSON, text)
 		if was != nil && equal(was, text) {
 			return nil
 		}

@@ -3,8 +3,6 @@ package schemas
 import (
 	"context"
 	"fmt"
-
-	"kdrill/admin/records/schemas/avro"
 )
 
 // restore gives a printed key or value the id that its schema has in this registry, and reports whether that is done. Otherwise it was
@@ -19,7 +17,7 @@ func (d *Decoder) restore(ctx context.Context, p part) (isDone bool, err error) 
 	message := RefOf(p.as.Schema).Message
 	reads := func(s *schema) bool {
 		text, kind, err := s.Decode(was)
-		return err == nil && kind == message && equal(avro.BeforeEdit(s.Codec, was, text, p.as.JSON), p.as.JSON)
+		return err == nil && kind == message && equal(beforeEdit(s.Codec, was, text, p.as.JSON), p.as.JSON)
 	}
 	named, _, notFound := d.find(ctx, p.as.Schema, p.subject())
 	if notFound == nil && reads(named) {

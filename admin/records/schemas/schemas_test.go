@@ -2,6 +2,7 @@ package schemas
 
 import (
 	"bytes"
+	"encoding/json"
 	"math"
 	"math/big"
 	"strings"
@@ -120,6 +121,36 @@ func decodes(t *testing.T, url string) {
 		r := records.Record{ValueAs: records.Decoded{JSON: []byte(as[0]), Schema: as[1]}}
 		if err := d.Encode(t.Context(), &r); err == nil || !strings.HasPrefix(err.Error(), want) {
 			t.Errorf("%s: %v", as, err)
+		}
+	}
+}
+
+func TestADumpKeepsTheBranchesOfUnionsWithoutItsBytes(t *testing.T) {
+	fake := srfake.New()
+	defer fake.Close()
+	client, _ := sr.NewClient(sr.URLs(fake.URL()))
+	d, _ := New(security.Server{URL: fake.URL()})
+	const schema = `{"type":"record","name":"R","fields":[{"name":"n","type":["int","long"]},{"name":"s","type":["string","bytes"]},
+		{"name":"list","type":{"type":"array","items":["int","long"]}}]}`
+	id := register(t, client, "r-value", schema, sr.TypeAvro)
+
+	for data, want := range map[string]string{
+		"\x00\x0a\x00\x02a\x02\x00\x0a\x00": `{"list":[5],"n":5,"s":"a"}`,
+		"\x02\x0a\x02\x02a\x02\x02\x0a\x00": `{"list":[{"long":5}],"n":5,"n@type":"long","s":"a","s@type":"bytes"}`,
+	} {
+		r := records.Record{Value: written(id, nil, data)}
+		d.Decode(t.Context(), &r)
+		line, _ := json.Marshal(r)
+		var dumped struct{ Value string }
+		if err := json.Unmarshal(line, &dumped); err != nil || dumped.Value != want {
+			t.Errorf("%q is dumped as %s, want %s: %v", data, dumped.Value, want, err)
+		}
+
+		for _, raw := range [][]byte{r.Value, nil} {
+			again := records.Record{Value: raw, ValueAs: records.Decoded{JSON: []byte(dumped.Value), Schema: r.ValueAs.Schema, IsPrinted: true}}
+			if err := d.Encode(t.Context(), &again); err != nil || !bytes.Equal(again.Value, r.Value) {
+				t.Errorf("%s with the bytes %q is written as %q, want %q: %v", dumped.Value, raw, again.Value, r.Value, err)
+			}
 		}
 	}
 }

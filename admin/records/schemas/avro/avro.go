@@ -141,6 +141,10 @@ func (c avroCodec) Typed(data []byte) (text []byte, ambiguous string) {
 	if !c.hasChoice {
 		return nil, ""
 	}
+	shown, _ := c.print(data, markedUnions) // the next print fails, too
+	if again, err := c.Encode(shown, ""); err == nil && (bytes.Equal(data, again) || c.Same(data, again)) {
+		return nil, ""
+	}
 	text, err := c.print(data, taggedUnions)
 	if err != nil {
 		return nil, ""
@@ -149,7 +153,7 @@ func (c avroCodec) Typed(data []byte) (text []byte, ambiguous string) {
 	value, _ := codecs.Parse(text) // the printer writes valid JSON
 	keeper := typeKeeper{writer: newAvroWriter(len(text))}
 	text, _ = json.Marshal(keeper.untag(c.root, value))
-	return text, keeper.ambiguous
+	return text, ""
 }
 
 // Same also distinguishes the branches of unions, which JSON does not.

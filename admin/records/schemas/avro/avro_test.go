@@ -198,7 +198,8 @@ func TestBranchesOfUnions(t *testing.T) {
 		{`["double","long"]`, "\x02\x82\x80\x80\x80\x80\x80\x80\x20", `9007199254740993`, `9007199254740993`, ""},
 		{`["string","float"]`, "\x02\x00\x00\xc0\x7f", `"NaN"`, `"NaN"`, ""},
 		{`[` + opened + `,` + named + `]`, "\x02\x02a", `{"id":"a"}`, `{"id":"a"}`, ""},
-		{`["int","long"]`, "\x02\x0a", `5`, `5`, "a value of the type long would be written back as int"},
+		{`["int","long"]`, "\x02\x0a", `5`, `{"long":5}`, ""},
+		{`["long",{"type":"map","values":"long"}]`, "\x02\x02\x08long\x0a\x00", `{"long":5}`, `{"map":{"long":5}}`, ""},
 		{`[` + opened + `,` + closed + `]`, "\x02\x0a", `{"@type":"Closed","id":5}`, `{"@type":"Closed","id":5}`, ""},
 	} {
 		codec, err := newAvroCodec(c.union, nil)

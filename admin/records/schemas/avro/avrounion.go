@@ -1,10 +1,8 @@
 package avro
 
 import (
-	"cmp"
 	"encoding/json"
 	"errors"
-	"fmt"
 	"slices"
 	"strings"
 
@@ -194,11 +192,18 @@ func fitOf(t *avroType, v gjson.Result, data []byte) fit {
 
 // typeKeeper converts a readable value with tagged unions to JSON that an [avroWriter] reads back.
 //
-// A text that would get another branch keeps its tag, and a whole number gets ".0" if that helps. Other numbers and
-// objects stay plain, because programs compute with them. They are reported as ambiguous instead.
-type typeKeeper struct {
-	writer    *avroWriter
-	ambiguous string
+// A value that would get another branch keeps the name of its own, unless ".0" after a whole number is enough. In the field of a record,
+// that name is a mark, so that programs find the value at its usual path.
+type typeKeeper struct{ writer *avroWriter }
+
+// taggedValue is a value that needs the name of its branch.
+type taggedValue struct {
+	branch string
+	value  any
+}
+
+func (v taggedValue) MarshalJSON() ([]byte, error) {
+	return json.Marshal(map[string]any{v.branch: v.value})
 }
 
 func (k *typeKeeper) untag(t *avroType, value any) any {
@@ -215,33 +220,22 @@ func (k *typeKeeper) untag(t *avroType, value any) any {
 			if member := t.member(name); member != nil {
 				v[name] = k.untag(member, v[name])
 			}
+			if tagged, isTagged := v[name].(taggedValue); isTagged && t.kind() == "record" {
+				v[name], v[name+typeKey] = tagged.value, tagged.branch
+			}
 		}
 	}
 	return value
 }
 
 func (k *typeKeeper) untagBranch(union, branch *avroType, value any) any {
-	if !union.hasChoice {
+	if !union.hasChoice || k.choose(union, value) == branch {
 		return value
 	}
-	chosen := k.choose(union, value)
-	if chosen == branch {
-		return value
+	if n, isNumber := value.(json.Number); isNumber && !strings.ContainsAny(string(n), ".eE") && k.choose(union, n+".0") == branch {
+		return n + ".0"
 	}
-	switch v := value.(type) {
-	case string:
-		return map[string]any{branch.name: v}
-	case json.Number:
-		if !strings.ContainsAny(string(v), ".eE") && k.choose(union, v+".0") == branch {
-			return v + ".0"
-		}
-	}
-	other := "another type"
-	if chosen != nil {
-		other = chosen.name
-	}
-	k.ambiguous = cmp.Or(k.ambiguous, fmt.Sprintf("a value of the type %s would be written back as %s", branch.name, other))
-	return value
+	return taggedValue{branch.name, value}
 }
 
 // choose returns the branch as which a value would be written, or nil.
