@@ -7,12 +7,17 @@ import (
 	"testing"
 	"time"
 
+	tea "charm.land/bubbletea/v2"
+
 	"kdrill/admin"
 	"kdrill/admin/health"
 	"kdrill/admin/records"
 	"kdrill/cluster"
+	"kdrill/cluster/fault/recovery"
 	"kdrill/tui/contract"
+	"kdrill/tui/shared/failover"
 	"kdrill/tui/testkit/uitest"
+	"kdrill/tui/widgets/ui"
 )
 
 // tailScene is the screen of orders in the healthy cluster, in which broker-1 leads partition 0.
@@ -106,6 +111,30 @@ func TestTheFaultKeysOfATailChooseTheirBroker(t *testing.T) {
 		if got := c.order(test.key); got != test.want {
 			t.Errorf("%s: %s orders %q, want %q", name, test.key, got, test.want)
 		}
+	}
+}
+
+func TestATailCopiesTheResultOfItsFault(t *testing.T) {
+	c := newTailScene("orders")
+	c.d = uitest.Failed()
+	c.d.Story = (*failover.Story)(nil).Next(recovery.FromEvents(uitest.Fault())[0], uitest.Fault())
+	c.d.Conclude()
+	c.Update(c.d)
+	copied := func(requests []ui.Request) string {
+		if len(requests) != 1 {
+			return ""
+		}
+		request, _ := requests[0].(ui.Copy)
+		return request.Text
+	}
+	if got := copied(keyFor(c.Keys(), "c").Press()); !strings.HasPrefix(got, "broker-2 killed: ") {
+		t.Errorf("without a record, c copies %q", got)
+	}
+
+	c.receive(0, "one")
+	menu := keyFor(c.Keys(), "c").Press()[0].(ui.Ask).Overlay
+	if _, requests := menu.Press(tea.KeyPressMsg{Code: 'f', Text: "f"}); !strings.HasPrefix(copied(requests), "broker-2 killed: ") {
+		t.Errorf("beside a record, c f gives %v", requests)
 	}
 }
 

@@ -183,7 +183,7 @@ func (s *Screen) closeRecord() []ui.Request {
 // actions returns the keys for the selected record.
 func (s *Screen) actions() []ui.Key {
 	if s.selected() == nil {
-		return nil
+		return s.copyResultKeys("c")
 	}
 	keys := []ui.Key{
 		{Keys: "a", Does: "send the record again, edited", Task: ui.Changing, Hint: "send again", Not: s.notEdited(), Act: s.again},

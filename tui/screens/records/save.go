@@ -126,7 +126,7 @@ func (s *Screen) copy() []ui.Request {
 		}
 	}
 
-	return []ui.Request{ui.Ask{Overlay: ui.NewMenu(title, []ui.Key{
+	return []ui.Request{ui.Ask{Overlay: ui.NewMenu(title, append([]ui.Key{
 		copyKey("c", "the value", chosen, func(r *records.Record) ([]byte, int64) { return r.ValueAs.Of(r.Value), r.Cut.Value }),
 		copyKey("y", "the key", chosen, func(r *records.Record) ([]byte, int64) { return r.KeyAs.Of(r.Key), r.Cut.Key }),
 		copyKey("h", "the headers", chosen, func(r *records.Record) ([]byte, int64) {
@@ -140,7 +140,18 @@ func (s *Screen) copy() []ui.Request {
 			whole, _ := json.Marshal(r)
 			return plain.EscapeJSON(whole), r.Cut.Value + r.Cut.Key
 		}),
-	})}}
+	}, s.copyResultKeys("f")...))}}
+}
+
+// copyResultKeys returns the key that copies the paragraph of the shown fault, or nothing without one.
+func (s *Screen) copyResultKeys(key string) []ui.Key {
+	worst := s.data.Facts.OfWorst(s.topic, s.shownPartitions(), s.targetID())
+	if worst == nil {
+		return nil
+	}
+	return []ui.Key{{Keys: key, Does: "copy the fault's result", Act: func() []ui.Request {
+		return []ui.Request{ui.Copy{Text: s.data.ParagraphOf(worst.Fault)}}
+	}}}
 }
 
 // copyKey returns the key that copies a part of records, each in a line. partOf also returns the number of bytes that the part lacks.

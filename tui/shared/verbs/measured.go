@@ -19,7 +19,13 @@ import (
 // longest wait.
 func MeasuredPager(v *measure.Verdict, d *contract.Data) *ui.Pager {
 	chart := chartOf(v, d)
-	return &ui.Pager{Title: "Result of the test clients", Copy: v.String(), Lines: func(width int) []ui.Line {
+	copied := v.String()
+	if chart != nil && len(chart.Answers) > 0 {
+		first := &chart.Answers[0]
+		place := recovery.Place{Cluster: d.Cluster, Setup: first.Setup, At: d.Local(first.Began)}
+		copied = recovery.Paragraph(chart.Answers, place, Conclude(v).String())
+	}
+	return &ui.Pager{Title: "Result of the test clients", Copy: copied, Lines: func(width int) []ui.Line {
 		var lines []ui.Line
 		if chart != nil {
 			const maxLines = 10

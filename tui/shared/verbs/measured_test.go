@@ -40,6 +40,18 @@ func TestTheResultOfAMeasurementClaimsOnlyWhatWasMeasured(t *testing.T) {
 	}
 }
 
+func TestTheCopyOfAMeasurementIsTheParagraphOfItsFault(t *testing.T) {
+	start := time.Date(2026, 3, 14, 12, 0, 0, 0, time.UTC)
+	killed := []admin.Event{{At: start, Kind: admin.KindFault, Subject: "broker-1", New: "kill", Fault: "f1"}}
+	d := contract.Data{Cluster: "shop", Stories: recovery.FromEvents(killed), Now: start.Add(time.Minute)}
+	v := measure.Verdict{Verdict: measure.Held, Lost: 7, Writes: []measure.Answered{{At: start}, {At: d.Now}}}
+
+	got := MeasuredPager(&v, &d).Copy
+	if !strings.HasPrefix(got, "broker-1 killed: ") || !strings.Contains(got, "Acknowledged records were lost.\nCluster shop, ") {
+		t.Errorf("got %q, want the fault, the loss and the place", got)
+	}
+}
+
 func TestOnlyAnEmptyLocalTopicGetsTestRecords(t *testing.T) {
 	for name, c := range map[string]struct {
 		status *cluster.Status
