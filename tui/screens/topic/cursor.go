@@ -1,6 +1,7 @@
 package topic
 
 import (
+	"cmp"
 	"slices"
 	"strconv"
 
@@ -8,6 +9,7 @@ import (
 	"kdrill/cluster"
 	"kdrill/tui/contract"
 	"kdrill/tui/shared/verbs"
+	"kdrill/tui/shared/wording"
 	"kdrill/tui/widgets/ui"
 )
 
@@ -49,12 +51,24 @@ func (s *Screen) Selected() contract.Selection {
 	return contract.Selection{Partition: s.at(p), Node: node}
 }
 
+// placeCursor begins on a hot partition. It does so only once, because the keys of faults act on the selected one.
+func (s *Screen) placeCursor(t *admin.Topic) {
+	if s.isPlaced || len(t.Partitions) == 0 {
+		return
+	}
+	s.isPlaced = true
+	busiest := slices.MaxFunc(t.Partitions, func(a, b admin.Partition) int { return cmp.Compare(a.PerSecond, b.PerSecond) })
+	if wording.HotPartition.StandsOut(busiest.PerSecond, wording.MedianWrites(t)) {
+		s.partitions.Select(strconv.Itoa(int(busiest.ID)))
+	}
+}
+
 // adopt moves the cursor to the partition and the broker of the previous screen.
 func (s *Screen) adopt(chosen contract.Selection) {
 	if chosen.Partition.Topic != s.name {
 		return
 	}
-	s.tab = onPartitions
+	s.tab, s.isPlaced = onPartitions, true
 	s.partitions.Unmark() // keys would act on the marked rows
 	s.partitions.Expect(strconv.Itoa(int(chosen.Partition.Partition)))
 	if broker := admin.ParseBroker(chosen.Node); broker >= 0 {

@@ -52,12 +52,13 @@ type Screen struct {
 	err        error
 	latest     latest
 
-	grid    grid
-	cursor  cursor
-	writes  writes
-	leaders map[int32]int32 // the last known one of each partition
-	readers []*admin.Group
-	events  []admin.Event
+	grid     grid
+	cursor   cursor
+	isPlaced bool // the first selected partition is decided
+	writes   writes
+	leaders  map[int32]int32 // the last known one of each partition
+	readers  []*admin.Group
+	events   []admin.Event
 }
 
 var _ interface {
@@ -231,6 +232,7 @@ func (s *Screen) fill() {
 	s.writes.sample(&s.data, s.inView())
 	s.partitions.ChangeColumns(s.columns())
 	s.partitions.SetRows(s.rows(&s.data, t), s.data.Now, s.data.Page)
+	s.placeCursor(t)
 	s.groups.Empty = wording.NoReaders(s.data.Snapshot)
 	s.groups.SetRows(wording.Readers(s.data, s.name), s.data.Now, s.data.Page)
 }

@@ -180,3 +180,33 @@ func TestTheChartsOfPartitionsShareAScale(t *testing.T) {
 		t.Errorf("200/s is %q, and 1/s is %q", hot, calm)
 	}
 }
+
+func TestTheCursorBeginsOnAHotPartition(t *testing.T) {
+	withRates := func(rates ...float64) contract.Data {
+		d := uitest.Healthy()
+		orders, _ := d.Snapshot.Topic("orders")
+		for i, rate := range rates {
+			orders.Partitions[i].PerSecond = rate
+		}
+		return d
+	}
+	hot, even := withRates(1, 1, 200), withRates(20, 21, 22)
+	chosen := contract.Selection{Partition: admin.TopicPartition{Topic: "orders", Partition: 1}}
+	for name, c := range map[string]struct {
+		messages []any
+		want     string
+	}{
+		"hot":                   {[]any{hot}, "2"},
+		"even":                  {[]any{even}, "0"},
+		"hot later":             {[]any{even, hot}, "0"},
+		"another one is chosen": {[]any{chosen, hot}, "1"},
+	} {
+		s := New("orders")
+		for _, msg := range c.messages {
+			s.Update(msg)
+		}
+		if got := s.partitions.Selection(); got != c.want {
+			t.Errorf("%s: partition %s is selected, want %s", name, got, c.want)
+		}
+	}
+}
