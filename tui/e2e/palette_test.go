@@ -23,6 +23,8 @@ func TestTheCommandLineTakesRolesAndActions(t *testing.T) {
 		{"racks", "kill rack:c", "Kill broker-5"},
 		{"healthy", "new topic", "Create a topic"},
 		{"healthy", "add quota", "Press n here: add a quota"},
+		{"healthy", "empty", "Press x here: empty the topic"},
+		{"healthy", "truncate", "Press x here: empty the topic"},
 		{"healthy", "undo", "no fault is open"},
 	} {
 		t.Run(tt.typed, func(t *testing.T) {

@@ -18,14 +18,15 @@ import (
 func TopicKeys(d contract.Data, topics []string) []ui.Key {
 	topic, none := ui.Only(topics, "topic")
 	one := cmp.Or(d.Access.NoWrites, none)
-	some, truncate := one, "truncate: delete all its records, but keep the topic"
+	some, truncate := one, "empty the topic: truncate all its records, but keep it"
 	if len(topics) > 1 {
-		some, truncate = d.Access.NoWrites, "truncate: delete all records of the marked topics, but keep the topics"
+		some, truncate = d.Access.NoWrites, "empty the marked topics: truncate all their records, but keep them"
 	}
+	empty := func() []ui.Request { return verbs.Truncate(topics) }
 	copyRecords := func() []ui.Request { return CopyRecords(d, topic, "") }
 	clone := func() []ui.Request { return Clone(d, topic) }
 	return []ui.Key{
-		{Does: truncate, Destroys: true, Task: ui.Changing, Not: some, Act: func() []ui.Request { return verbs.Truncate(topics) }},
+		{Does: truncate, Label: "truncate", Destroys: true, Task: ui.Changing, Not: some, Act: empty},
 		{Does: "copy its records to another topic", Label: "copy to another topic", Task: ui.Changing, Not: one, Act: copyRecords},
 		{Does: "clone: create a topic with the same settings", Label: "clone the topic", Task: ui.Changing, Not: one, Act: clone},
 	}
