@@ -42,7 +42,7 @@ const (
 // showsUsage reports whether the screen reads the usage. In a large cluster, that costs the brokers too much to do it
 // unasked.
 func (s *Screen) showsUsage() bool {
-	isAsked := s.usage.wanted || s.table.Compares(lagColumn) || s.table.Compares(readersColumn-1)
+	isAsked := s.usage.wanted || s.table.Compares(lagColumn) || s.table.Compares(readersColumn-1) || s.table.Compares(readersColumn)
 	return s.data.Snapshot != nil && !s.data.IsPast && (isAsked || !s.data.Snapshot.Large())
 }
 
@@ -160,7 +160,7 @@ func (u use) cells() (written, read ui.Cell) {
 		written.Text = strconv.Itoa(int(idle/unit)) + map[time.Duration]string{day: "d", time.Hour: "h", time.Minute: "m"}[unit] + " ago"
 	}
 	order := float64(u.Running)*1e4 + float64(u.Groups) + (1-idle.Seconds()/never.Seconds())/2
-	read = ui.Cell{Text: human.Plural(u.Groups, "group"), Order: order}
+	read = ui.Cell{Text: human.Plural(u.Groups, "group"), Order: order, Count: int32(u.Groups), IsLowerLimit: !u.whole}
 	switch {
 	case u.Groups == 0 && !u.whole:
 		read = ui.Cell{Text: human.Unknown, Role: themes.Faint, Order: 1e12}

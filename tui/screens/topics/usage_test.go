@@ -1,10 +1,12 @@
 package topics
 
 import (
+	"slices"
 	"testing"
 	"time"
 
 	"kdrill/admin"
+	"kdrill/tui/testkit/uitest"
 )
 
 func TestATimestampInTheFutureSaysNothingAboutTheLastWrite(t *testing.T) {
@@ -23,6 +25,20 @@ func TestTheLastWriteIsNowOnlyWhileRecordsArrive(t *testing.T) {
 	for rate, want := range map[float64]string{0: "<1m ago", 2: "now"} {
 		if written, _ := u.of(&admin.Topic{Name: "orders", PerSecond: rate}, now).cells(); written.Text != want {
 			t.Errorf("at %v/s: %q, want %q", rate, written.Text, want)
+		}
+	}
+}
+
+func TestTheListIsFilteredByTheNumberOfReaders(t *testing.T) {
+	d := uitest.Healthy()
+	d.Snapshot.Groups = d.Snapshot.Groups[:1]
+	read := d.Snapshot.Groups[0].Partitions[0].Topic
+	s := New()
+	s.Update(d)
+	for filter, isReadListed := range map[string]bool{"read by=1": true, "read by>0": true, "read by=0": false} {
+		s.SetFilter(filter)
+		if got := slices.Collect(s.table.Shown()); len(got) == 0 || slices.Contains(got, read) != isReadListed {
+			t.Errorf("%s lists %v, and one group reads %s", filter, got, read)
 		}
 	}
 }

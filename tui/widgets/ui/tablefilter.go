@@ -153,7 +153,11 @@ func (t *Table) compareCell(c comparison, cell *Cell) match {
 		return noMatch
 	}
 
-	outcome := cmp.Compare(cell.Order, c.value) + 1
+	value := cell.Order
+	if t.Columns[c.column].Unit == tabular.Rank {
+		value = float64(cell.Count)
+	}
+	outcome := cmp.Compare(value, c.value) + 1
 	switch {
 	case cell.IsLowerLimit && slices.Contains(c.accepts[outcome:], !c.accepts[outcome]):
 		return unknownMatch
