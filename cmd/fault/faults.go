@@ -179,6 +179,7 @@ func printFault(w *cli.Streams, all []history.Fault, id string, reports reportFl
 		ofNode, _ := history.Find(all, id)
 		return w.PrintJSON(ofNode.Run)
 	}
+	r.Document.Title = "" // the paragraph begins with it
 	_, err := fmt.Fprint(w.Out, r.Document.Text(cli.ColumnsOf(w.Out)))
 	return err
 }

@@ -8,6 +8,7 @@ import (
 
 	"kdrill/admin"
 	"kdrill/cluster/fault/history"
+	"kdrill/cluster/fault/recovery"
 	"kdrill/cmd/cli"
 )
 
@@ -39,6 +40,17 @@ func TestTheFaultsOfAPeriodSayWhatTheLogsCouldShow(t *testing.T) {
 		if !strings.Contains(got, test.want) || strings.Contains(got, test.absent) {
 			t.Errorf("%s: want %q without %q, got:\n%s", name, test.want, test.absent, got)
 		}
+	}
+}
+
+func TestAPrintedReportBeginsWithItsParagraph(t *testing.T) {
+	now := time.Now()
+	killed := []admin.Event{{At: now.Add(-time.Minute), Kind: admin.KindFault, Subject: "broker-2", New: "kill", Fault: "f1"}}
+	all := history.Of(history.Source{Events: killed, Stories: recovery.FromEvents(killed), Now: now})
+
+	var out strings.Builder
+	if err := printFault(&cli.Streams{Out: &out}, all, "f1", reportFlags{}); err != nil || !strings.HasPrefix(out.String(), "broker-2 killed: ") {
+		t.Errorf("got %v and:\n%s", err, &out)
 	}
 }
 

@@ -39,7 +39,9 @@ func (d Document) Lines(width int) (all []Line) {
 // Text returns the document for a terminal or a mail, within a width unless that is 0.
 func (d Document) Text(width int) string {
 	var text strings.Builder
-	text.WriteString(plain.Line(d.Title) + "\n\n")
+	if d.Title != "" {
+		text.WriteString(plain.Line(d.Title) + "\n\n")
+	}
 	for _, line := range d.Lines(width) {
 		text.WriteString(line.Text + "\n")
 	}
