@@ -61,7 +61,8 @@ func (s *Screen) fillFaults() {
 			rows[i] = s.row(&s.all[i])
 		}
 		if s.all[i].Inferred != nil {
-			s.faults.Columns[1].Priority = 0 // its time is most of what is known
+			began := &s.faults.Columns[1] // its time is most of what is known
+			began.Priority, began.Min = 0, max(began.Min, ui.Width(rows[i].Cells[1].Text))
 		}
 	}
 	s.faults.SetRows(rows, s.data.Now, s.data.Page)

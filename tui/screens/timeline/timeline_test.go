@@ -273,6 +273,21 @@ func TestAnInferredFaultHasOnlyWhatTheLogsShow(t *testing.T) {
 	}
 }
 
+func TestALongImpactDoesNotCutTheTimeOfAFault(t *testing.T) {
+	u := openTimeline(t)
+	at := u.now.Now.Add(-time.Hour)
+	found := &admin.Absences{From: at, To: u.now.Now, Sampled: 4, All: []admin.Absence{
+		{Broker: 2, End: admin.LeadsNothing, Began: admin.InferredBetween(at, at.Add(time.Minute))},
+	}}
+	all := (&history.Source{Now: u.now.Now, Absences: found}).Inferred()
+	all[0].Answer = strings.Repeat("a group paused, ", 9)
+	u.now.Columns = 120
+	u.Update(u.now)
+	u.Update(contract.Faults{All: all, Searched: found})
+
+	u.expects("its row", u.screen(), u.began(&all[0])+"  broker-2", "no wait recorded")
+}
+
 func TestUnknownFaultsAreNoEmptyList(t *testing.T) {
 	failed := errors.New("no recording")
 	for name, test := range map[string]struct {
