@@ -8,6 +8,7 @@ import (
 
 	"kdrill/admin"
 	"kdrill/cluster/drill/play"
+	"kdrill/cluster/drill/script"
 	"kdrill/cluster/fault/recovery"
 	"kdrill/cluster/measure"
 	"kdrill/internal/document"
@@ -55,7 +56,7 @@ func Of(r play.Run, chart Chart) Report {
 		d.Add(document.Listing{Title: "events, first record and command", Rows: found.Details})
 	}
 
-	d.AddSection("Cases", Figures(r, Table(r, nil)))
+	d.AddSection("Cases", figures(Table(r, nil), reportedColumns(r)))
 	for _, c := range r.Cases {
 		addCase(&d, r, c, chart)
 	}
@@ -84,9 +85,23 @@ func asSentence(text string) string {
 }
 
 // Figures returns the table of some rows of a run.
-func Figures(r play.Run, rows []Row) *document.Table {
+func Figures(r play.Run, rows []Row) *document.Table { return figures(rows, Columns(r)) }
+
+// reportedColumns leaves out the cluster's wait if the lines of the faults have the outages, and no limit is about it.
+func reportedColumns(r play.Run) []script.Measure {
+	needsWait := slices.ContainsFunc(r.Cases, func(c play.Case) bool {
+		wait, _ := c.Cost(script.ClusterStall)
+		return (wait > 0 && !hasOutage(c)) || slices.ContainsFunc(c.Promised, func(p play.Promise) bool { return p.What == script.ClusterStall })
+	})
+	if needsWait || !slices.ContainsFunc(r.Cases, hasOutage) {
+		return Columns(r)
+	}
+	return slices.DeleteFunc(slices.Clone(Columns(r)), func(m script.Measure) bool { return m == script.ClusterStall })
+}
+
+func figures(rows []Row, measures []script.Measure) *document.Table {
 	t := document.NewTable(tabular.Text.Titled("case"), tabular.Verdict.Titled("verdict"))
-	for i, m := range Columns(r) {
+	for i, m := range measures {
 		column := tabular.Figure.Titled(m.Name())
 		isTelling := func(row Row) bool { return !slices.Contains([]string{"0", unknown}, row.Figures(m)[0]) }
 		if !slices.ContainsFunc(rows, isTelling) { // a narrow terminal hides no cost
@@ -97,7 +112,7 @@ func Figures(r play.Run, rows []Row) *document.Table {
 
 	for _, row := range rows {
 		cells := []any{row.Case, row.Verdict}
-		for _, cost := range row.Figures(Columns(r)...) {
+		for _, cost := range row.Figures(measures...) {
 			cells = append(cells, cost)
 		}
 		t.AddIn(toneOf(row.Outcome), cells...)

@@ -28,8 +28,11 @@ func describeWaits(all []waits.Group) (lines []string) {
 
 // ShownWaits is [LongWaits] beside the lines of the faults. Those have the outages, for which a reader must not get a second figure.
 func ShownWaits(c play.Case) []waits.Group {
-	hasOutage := slices.ContainsFunc(c.Story.Records, func(r recovery.Record) bool { return r.Answer.HasOutage() })
-	return slices.DeleteFunc(LongWaits(c), func(g waits.Group) bool { return g.Cluster && hasOutage })
+	return slices.DeleteFunc(LongWaits(c), func(g waits.Group) bool { return g.Cluster && hasOutage(c) })
+}
+
+func hasOutage(c play.Case) bool {
+	return slices.ContainsFunc(c.Story.Records, func(r recovery.Record) bool { return r.Answer.HasOutage() })
 }
 
 // LongWaits returns the waits that [Stalls] describes.

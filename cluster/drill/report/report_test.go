@@ -8,6 +8,7 @@ import (
 	"html"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -18,6 +19,7 @@ import (
 	"kdrill/admin"
 	"kdrill/admin/apps/waits"
 	"kdrill/cluster/drill/play"
+	"kdrill/cluster/drill/script"
 	"kdrill/cluster/fault/recovery"
 	"kdrill/cluster/measure"
 	"kdrill/internal/document"
@@ -173,6 +175,26 @@ func TestStallsAreExplained(t *testing.T) {
 	if got := Stalls(c); strings.Join(got, "\n") != strings.Join(want, "\n") {
 		t.Errorf("%s\nwant\n%s", strings.Join(got, "\n"), strings.Join(want, "\n"))
 	}
+}
+
+func TestAReportHasOneFigureForAnOutage(t *testing.T) {
+	t.Parallel()
+	r := played()
+	r.Cases = r.Cases[:1]
+	expect := func(when string, want bool) {
+		t.Helper()
+		if got := slices.Contains(reportedColumns(r), script.ClusterStall); got != want {
+			t.Errorf("%s: has the cluster wait: %v, want %v", when, got, want)
+		}
+	}
+	expect("without the record of the fault", true)
+
+	r.Cases[0].Story.Records = make([]recovery.Record, 1)
+	r.Cases[0].Story.Records[0].Answer.Worst.Partitions = 1
+	expect("beside the outage", false)
+
+	r.Cases[0].Promised = []play.Promise{{What: script.ClusterStall, Most: 3000}}
+	expect("with a limit", true)
 }
 
 func TestPromisesBesideFigures(t *testing.T) {
