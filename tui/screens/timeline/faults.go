@@ -54,14 +54,15 @@ func (s *Screen) fillFaults() {
 	}
 
 	rows := make([]ui.Row, len(s.all))
+	began := &s.faults.Columns[1]
+	began.Min = len(time.TimeOnly)
 	for i := range s.all {
 		if s.listsAbsences {
 			rows[i] = s.absenceRow(&s.all[i])
 		} else {
 			rows[i] = s.row(&s.all[i])
 		}
-		if s.all[i].Inferred != nil {
-			began := &s.faults.Columns[1] // its time is most of what is known
+		if s.all[i].Inferred != nil { // its time is most of what is known
 			began.Priority, began.Min = 0, max(began.Min, ui.Width(rows[i].Cells[1].Text))
 		}
 	}
