@@ -49,7 +49,8 @@ func TestAPrintedReportBeginsWithItsParagraph(t *testing.T) {
 	all := history.Of(history.Source{Events: killed, Stories: recovery.FromEvents(killed), Now: now})
 
 	var out strings.Builder
-	if err := printFault(&cli.Streams{Out: &out}, all, "f1", reportFlags{}); err != nil || !strings.HasPrefix(out.String(), "broker-2 killed: ") {
+	err := printFault(&cli.Streams{Out: &out}, all, "f1", reportFlags{})
+	if err != nil || !strings.HasPrefix(out.String(), "broker-2 killed: ") {
 		t.Errorf("got %v and:\n%s", err, &out)
 	}
 }
