@@ -93,9 +93,6 @@ type palette struct {
 	indexed     func() *palette // nil if it needs no true colours
 }
 
-// Style returns the style of a role.
-func (t Theme) Style(r Role) Style { return t.palette.styles[t.surface][r] }
-
 // Paint renders text in the style of a role.
 func (t Theme) Paint(r Role, text string) string { return t.palette.styles[t.surface][r].Render(text) }
 

@@ -101,7 +101,7 @@ func TestImportsAreWhatApachesClientsWouldRead(t *testing.T) {
 		}
 		s := security.Settings{Protocol: "PLAINTEXT"}
 		if c.Properties != "" {
-			if s, err = security.Load(c.Properties); err != nil {
+			if s, err = (security.Commands{}).Load(c.Properties); err != nil {
 				t.Fatal(err)
 			}
 		}

@@ -143,7 +143,7 @@ func TestARegistryGetsACorrectedPasswordAfterARetry(t *testing.T) {
 	}))
 	defer server.Close()
 	t.Chdir(t.TempDir())
-	s, err := Load(writeFile(t, "login", "basic.auth.user.info=dave:wrong"))
+	s, err := (Commands{}).Load(writeFile(t, "login", "basic.auth.user.info=dave:wrong"))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -96,7 +96,7 @@ func TestIAMNeedsNoJAASLine(t *testing.T) {
 	if err := os.WriteFile(path, []byte("security.protocol=SASL_SSL\nsasl.mechanism=AWS_MSK_IAM\n"), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	if s, err := Load(path); err != nil || s.Login.Name() != "AWS_MSK_IAM" {
+	if s, err := (Commands{}).Load(path); err != nil || s.Login.Name() != "AWS_MSK_IAM" {
 		t.Errorf("an imported context has no more than this: %v", err)
 	}
 }

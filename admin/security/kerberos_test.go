@@ -89,7 +89,7 @@ func TestOnlyAKDCsVerdictStopsTheLogins(t *testing.T) {
 		t.Chdir(t.TempDir())
 		t.Setenv("KRB5_CONFIG", writeFile(t, "krb5.conf", "[libdefaults]\nudp_preference_limit=1\n[realms]\nTEST={\nkdc="+address+"\n}"))
 		writeFile(t, "keys", string(data))
-		s, err := Load(writeFile(t, "login", kerberosLogin+"sasl.kerberos.keytab=keys\nsasl.kerberos.principal=carol@TEST"))
+		s, err := (Commands{}).Load(writeFile(t, "login", kerberosLogin+"sasl.kerberos.keytab=keys\nsasl.kerberos.principal=carol@TEST"))
 		if err != nil {
 			t.Fatal(err)
 		}

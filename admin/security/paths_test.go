@@ -28,7 +28,7 @@ func TestTheCAIsFoundHoweverItsPathIsWritten(t *testing.T) {
 		"~/my certs/ca.pem", "$HOME/my certs/ca.pem", "${HOME}/my certs/ca.pem", `"~/my certs/ca.pem"`, "'" + folder + "/ca.pem'",
 		`~/my\ certs/ca.pem`, `~/my\\ certs/ca.pem`, "file://" + folder + "/ca.pem", "ca.pem",
 	} {
-		s, err := Load(ca.Write("client.properties", []byte("security.protocol=SSL\nssl.truststore.location="+path)))
+		s, err := (Commands{}).Load(ca.Write("client.properties", []byte("security.protocol=SSL\nssl.truststore.location="+path)))
 		if err != nil || !s.TLS.RootCAs.Equal(ca.Pool()) {
 			t.Errorf("%s: the authority is not trusted: %v", path, err)
 		}
@@ -39,7 +39,7 @@ func TestTheCAIsFoundHoweverItsPathIsWritten(t *testing.T) {
 		"ssl.ca.location=client.properties":                   "neither PEM, PKCS12 nor JKS",
 		"ssl.certificate.location=ca.pem\nssl.key.pem=s3cret": "cannot read the file",
 	} {
-		_, err := Load(ca.Write("client.properties", []byte("security.protocol=SSL\n"+setting)))
+		_, err := (Commands{}).Load(ca.Write("client.properties", []byte("security.protocol=SSL\n"+setting)))
 		if err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%s: got %v, want %s", setting, err, want)
 		}
@@ -61,7 +61,7 @@ func TestAPipeGivesTheSameSettingsEachTime(t *testing.T) {
 		t.Errorf("got %q and %v, want a:1", brokers, err)
 	}
 	for range 2 {
-		if s, err := Load(path); err != nil || s.TLS == nil {
+		if s, err := (Commands{}).Load(path); err != nil || s.TLS == nil {
 			t.Errorf("got the protocol %s and %v, want SSL", s.Protocol, err)
 		}
 	}
@@ -93,7 +93,7 @@ func TestTypedPasswordsCompleteAFile(t *testing.T) {
 	Hold(path, settings)
 	defer Release(path)
 
-	s, err := Load(path)
+	s, err := (Commands{}).Load(path)
 	if err != nil || !s.HasCertificate() || len(Commands{}.MissingPasswords(path)) > 0 {
 		t.Fatalf("the settings are incomplete: %v", err)
 	}
@@ -146,7 +146,7 @@ func TestTypedSettingsAreNoFileToEdit(t *testing.T) {
 	const path = "typed"
 	Hold(path, []byte("security.protocol=SASL_PLAINTEXT\nsasl.mechanism=PLAIN\nsasl.jaas.config="+JAASLine("plain", "ann", "x")))
 	defer Release(path)
-	s, err := Load(path)
+	s, err := (Commands{}).Load(path)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -158,7 +158,7 @@ func TestTypedSettingsAreNoFileToEdit(t *testing.T) {
 	}
 
 	Hold(path, []byte("security.protocol=SASL"))
-	if _, err := Load(path); err == nil || strings.Contains(err.Error(), path+":1") {
+	if _, err := (Commands{}).Load(path); err == nil || strings.Contains(err.Error(), path+":1") {
 		t.Errorf("got %v, want an error without a line", err)
 	}
 }
@@ -171,7 +171,7 @@ func TestOnlyAnEmptyPipeGetsAWarning(t *testing.T) {
 		warnings   int
 	}{{pipe, "", 1}, {pipe, "client.id=a", 0}, {file, "", 0}} {
 		Hold(test.path, []byte(test.text))
-		if s, err := Load(test.path); err != nil || len(s.Warnings) != test.warnings {
+		if s, err := (Commands{}).Load(test.path); err != nil || len(s.Warnings) != test.warnings {
 			t.Errorf("%s with %q: got %q, %v", test.path, test.text, s.Warnings, err)
 		}
 		Release(test.path)

@@ -51,9 +51,6 @@ type Settings struct {
 	Identity *identity.Pin
 }
 
-// Load reads the file at path.
-func Load(path string) (Settings, error) { return Commands{}.Load(path) }
-
 // Load reads the file at path, and adds the tokens of the commands. Without a path, there is no TLS and no login.
 func (c Commands) Load(path string) (s Settings, err error) {
 	if path != "" {
@@ -115,7 +112,7 @@ type Service struct {
 }
 
 // Services returns the services in the file at path. Like [Brokers], it needs no password. A file that cannot be read has none, and
-// [Load] reports why.
+// [Commands.Load] reports why.
 func Services(path string) (registry, connect, metrics Service) {
 	f, err := readProvided(path)
 	if err != nil {

@@ -35,7 +35,7 @@ func logIn(t *testing.T, s Settings, address string) ([]byte, error) {
 // logInWith loads a file as another client of the process does, and returns its first message or its error.
 func logInWith(t *testing.T, path string) string {
 	t.Helper()
-	s, err := Load(path)
+	s, err := (Commands{}).Load(path)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -60,9 +60,6 @@ func TestDecodeRecordings(t *testing.T) {
 			if !slices.Equal(broker.Endpoints, []string{want.endpoint}) || broker.Host != "127.0.0.1" {
 				t.Errorf("broker = %+v", broker)
 			}
-			if at, ok := Time(broker.Timestamp); !ok || at.Year() != 2026 {
-				t.Errorf("timestamp %s = %s", broker.Timestamp, at)
-			}
 			if got := decoded[ControllerRegistration](t, znodes, Controller).BrokerID; got != want.controller {
 				t.Errorf("controller = %d", got)
 			}

@@ -19,7 +19,6 @@ const (
 	ConfigChanges         = "/config/changes"
 	ConfigChangePrefix    = "/config/changes/config_change_"
 	DeleteTopics          = "/admin/delete_topics"
-	ReassignPartitions    = "/admin/reassign_partitions"
 	PreferredElection     = "/admin/preferred_replica_election"
 	ISRChangeNotification = "/isr_change_notification"
 	LogDirEvents          = "/log_dir_event_notification"

@@ -184,10 +184,4 @@ func Decode[T any](path string, data []byte) (T, error) {
 	return value, nil
 }
 
-// Time parses the timestamp of a registration; ok is false if it is invalid.
-func Time(timestamp string) (at time.Time, ok bool) {
-	ms, err := strconv.ParseInt(timestamp, 10, 64)
-	return time.UnixMilli(ms), err == nil
-}
-
 func millis(at time.Time) string { return strconv.FormatInt(at.UnixMilli(), 10) }

@@ -58,7 +58,7 @@ type entryOf struct {
 // listACLs are the entries that a broker knows.
 func (s *securedCluster) listACLs(t *testing.T, broker string) map[entryOf]bool {
 	t.Helper()
-	conn, err := wire.Dial(t.Context(), broker, "test")
+	conn, err := (wire.Dialer{}).Dial(t.Context(), broker, "test")
 	if err != nil {
 		t.Fatal(err)
 	}

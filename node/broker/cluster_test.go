@@ -326,7 +326,7 @@ func (c *testCluster) awaitBrokers(n int) {
 		c.eventually(fmt.Sprintf("%s knows %d brokers", node.addr, n), func() bool {
 			ctx, cancel := context.WithTimeout(context.Background(), 10*time.Second)
 			defer cancel()
-			conn, err := wire.Dial(ctx, node.addr, "test")
+			conn, err := (wire.Dialer{}).Dial(ctx, node.addr, "test")
 			if err != nil {
 				return false
 			}

@@ -91,7 +91,7 @@ func TestVersionsOfKafka4(t *testing.T) {
 // offered returns the requests that a node supports. It must be able to read them.
 func offered(t *testing.T, address string) map[int16]kmsg.ApiVersionsResponseApiKey {
 	t.Helper()
-	conn, err := wire.Dial(t.Context(), address, "test")
+	conn, err := (wire.Dialer{}).Dial(t.Context(), address, "test")
 	if err != nil {
 		t.Fatal(err)
 	}

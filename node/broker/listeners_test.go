@@ -234,7 +234,7 @@ func knock(t *testing.T, address string) net.Conn {
 func (c *testCluster) awaitEndpoints(t *testing.T, at string, want map[int32]string) {
 	t.Helper()
 	c.eventually(fmt.Sprintf("%s tells of %v", at, want), func() bool {
-		conn, err := wire.Dial(t.Context(), at, "test")
+		conn, err := (wire.Dialer{}).Dial(t.Context(), at, "test")
 		if err != nil {
 			return false
 		}

@@ -76,9 +76,6 @@ func Parse(path string, data []byte) (*File, error) {
 	return f, nil
 }
 
-// Path returns the path of the file, as passed to [Load] or [Parse].
-func (f *File) Path() string { return f.path }
-
 // Has reports whether the file contains key. The key stays unused.
 func (f *File) Has(key string) bool { _, ok := f.values[key]; return ok }
 

@@ -30,7 +30,7 @@ func paused(t *testing.T) net.Listener {
 // greets sends one request on one connection, and expects the response.
 func greets(t *testing.T, address string) {
 	t.Helper()
-	c, err := wire.Dial(t.Context(), address, "billing")
+	c, err := (wire.Dialer{}).Dial(t.Context(), address, "billing")
 	if err != nil {
 		t.Fatal(err)
 	}

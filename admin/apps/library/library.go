@@ -65,15 +65,11 @@ const (
 	IgnoredError
 	EarlyAnswer
 	WeakAcks
-	DroppedPoll
 	NoIdempotence
 	OutsideTransaction
-	NoTransaction
 	UncommittedWork
-	Poison
 	DeadConsumer
 	NoReset
-	Unknown
 )
 
 // OwnClient is the software of kdrill's measuring clients. Their settings have Java's names, whichever library they imitate.

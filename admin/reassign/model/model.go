@@ -227,9 +227,6 @@ func (b *Broker) Serves() bool { return b.IsUp && b.IsMember }
 // IsMoving reports whether the controller lists a move of the partition.
 func (p *Partition) IsMoving() bool { return len(p.Adding)+len(p.Removing) > 0 }
 
-// Target returns the replicas after the move.
-func (p *Partition) Target() []int32 { return Without(p.Replicas, p.Removing) }
-
 // Origin returns the replicas before the move.
 func (p *Partition) Origin() []int32 { return Without(p.Replicas, p.Adding) }
 

@@ -69,7 +69,7 @@ func TestComparisonsUseTheMeaningOfValues(t *testing.T) {
 			t.Fatal(err)
 		}
 		r := &records.Record{Value: []byte(c.value)}
-		if got := e.Holds(r); got != c.holds {
+		if got, _ := e.test(r); got != c.holds {
 			t.Errorf("%s on %s is %v", c.expr, c.value, got)
 		}
 		if notice := e.Blind(r); !strings.Contains(notice, c.notice) || (notice == "") != (c.notice == "") {

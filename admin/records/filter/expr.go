@@ -121,12 +121,6 @@ func isOverLimit(err error) bool {
 // String returns the expression as typed.
 func (e *Expr) String() string { return e.text }
 
-// Holds reports whether the result of the expression is neither false nor null.
-func (e *Expr) Holds(r *records.Record) bool {
-	holds, _ := e.test(r)
-	return holds
-}
-
 // test is [Expr.Holds] with the reason why the result may be wrong. A missing field is no such reason, because optional fields are usual.
 func (e *Expr) test(r *records.Record) (holds bool, d doubt) {
 	mismatches := e.mismatches.Load()

@@ -465,11 +465,3 @@ func (b *Browser) view() *View {
 		Followed: len(b.followed), FollowedAll: !b.cut,
 	}
 }
-
-// Hidden returns the number of children that are not in Children.
-func (e *Entry) Hidden() int {
-	if !e.Opened {
-		return 0
-	}
-	return e.Total - len(e.Node.Children)
-}

@@ -61,7 +61,7 @@ func replaceController(b *testing.B, c *stage.Cluster) time.Duration {
 	var others []*wire.Client
 	for _, n := range controllers {
 		if n.ID != active.ID {
-			conn, err := wire.Dial(b.Context(), n.Address, "benchmark")
+			conn, err := (wire.Dialer{}).Dial(b.Context(), n.Address, "benchmark")
 			if err != nil {
 				b.Fatal(err)
 			}
@@ -97,7 +97,7 @@ func quorumOf(b *testing.B, controller string) kmsg.DescribeQuorumResponseTopicP
 	req.Version = 1
 	req.Topics = []kmsg.DescribeQuorumRequestTopic{{Topic: "__cluster_metadata", Partitions: []kmsg.DescribeQuorumRequestTopicPartition{{}}}}
 	var resp kmsg.Response
-	conn, err := wire.Dial(b.Context(), controller, "benchmark")
+	conn, err := (wire.Dialer{}).Dial(b.Context(), controller, "benchmark")
 	if err == nil {
 		defer conn.Close()
 		resp, err = conn.Request(b.Context(), req)

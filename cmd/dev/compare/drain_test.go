@@ -84,7 +84,7 @@ func readOnce(ctx context.Context, bootstrap []string, topic string) (readReport
 	}
 	var parts []*partitionReader
 	for _, b := range known.Brokers {
-		conn, err := wire.Dial(ctx, fmt.Sprintf("%s:%d", b.Host, b.Port), "drain")
+		conn, err := (wire.Dialer{}).Dial(ctx, fmt.Sprintf("%s:%d", b.Host, b.Port), "drain")
 		if err != nil {
 			return readReport{}, err
 		}

@@ -51,10 +51,3 @@ func validIPRange(s string) bool {
 	_, err := netip.ParsePrefix(s)
 	return err == nil
 }
-
-// MayRead reports whether a client with the identities who may read a znode. It returns true if the znode does not
-// exist.
-func (t *Tree) MayRead(path string, who []proto.ID) bool {
-	n := t.get(path)
-	return n == nil || Allowed(n.acl.list, proto.PermRead, who)
-}

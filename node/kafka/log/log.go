@@ -61,10 +61,9 @@ type Appended struct {
 	Duplicate    bool // the batches already existed, and the offsets are their original ones
 }
 
-func (l *Log) TopicPartition() TopicPartition { return l.tp }
-func (l *Log) Recovery() Recovery             { return l.recovery }
-func (l *Log) Config() Config                 { return *l.config.Load() }
-func (l *Log) SetConfig(c Config)             { l.config.Store(&c) }
+func (l *Log) Recovery() Recovery { return l.recovery }
+func (l *Log) Config() Config     { return *l.config.Load() }
+func (l *Log) SetConfig(c Config) { l.config.Store(&c) }
 
 // Start returns the first readable offset.
 func (l *Log) Start() int64 {

@@ -27,9 +27,6 @@ func NewThrottle(w Windows) *Throttle {
 // SetLimit sets the limit in bytes per second; negative means no limit. The measured traffic stays.
 func (t *Throttle) SetLimit(rate int64) { t.limit.Store(rate) }
 
-// Limit returns the current limit.
-func (t *Throttle) Limit() int64 { return t.limit.Load() }
-
 // Note records copied bytes.
 func (t *Throttle) Note(bytes int, now time.Time) {
 	if bytes == 0 {

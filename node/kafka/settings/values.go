@@ -122,9 +122,6 @@ func (v Values) List(key string) []string {
 	return items
 }
 
-// All returns the properties that the file sets.
-func (v Values) All() map[string]string { return maps.Clone(v.file) }
-
 // Unused returns the properties in the file that Apache knows but that have no effect here, sorted.
 func (v Values) Unused() []string {
 	used := used()

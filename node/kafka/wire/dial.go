@@ -21,11 +21,6 @@ type Dialer struct {
 	SASL sasl.Mechanism     // nil: no SASL
 }
 
-// Dial connects to a broker without TLS or SASL.
-func Dial(ctx context.Context, address, clientID string) (*Client, error) {
-	return Dialer{}.Dial(ctx, address, clientID)
-}
-
 // Dial connects to a broker and logs in if necessary. If the authentication expires (KIP-368), the connection renews it
 // between requests.
 func (d Dialer) Dial(ctx context.Context, address, clientID string) (*Client, error) {

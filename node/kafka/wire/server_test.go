@@ -175,7 +175,7 @@ func TestPanicInHandlerEndsOnlyItsConnection(t *testing.T) {
 		}
 		return r.Body.ResponseKind()
 	})
-	bad, err := Dial(t.Context(), address, "bad")
+	bad, err := (Dialer{}).Dial(t.Context(), address, "bad")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -183,7 +183,7 @@ func TestPanicInHandlerEndsOnlyItsConnection(t *testing.T) {
 	if _, err := bad.Request(t.Context(), kmsg.NewPtrListGroupsRequest()); err == nil {
 		t.Error("got a reply")
 	}
-	good, err := Dial(t.Context(), address, "good")
+	good, err := (Dialer{}).Dial(t.Context(), address, "good")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -202,7 +202,7 @@ func TestResponseWithTooLongTextEndsConnection(t *testing.T) {
 		response.Groups = []kmsg.ListGroupsResponseGroup{{Group: strings.Repeat("x", 1<<15)}}
 		return response
 	})
-	c, err := Dial(t.Context(), address, "c")
+	c, err := (Dialer{}).Dial(t.Context(), address, "c")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -222,7 +222,7 @@ func TestHangUp(t *testing.T) {
 		}
 		return nil
 	})
-	conn, err := Dial(t.Context(), address, "bad")
+	conn, err := (Dialer{}).Dial(t.Context(), address, "bad")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -238,7 +238,7 @@ func TestPipelinedRequestsAreAnsweredInOrder(t *testing.T) {
 		response.ErrorCode = int16(r.Body.(*kmsg.HeartbeatRequest).Generation)
 		return response
 	})
-	client, err := Dial(t.Context(), address, "test")
+	client, err := (Dialer{}).Dial(t.Context(), address, "test")
 	if err != nil {
 		t.Fatal(err)
 	}

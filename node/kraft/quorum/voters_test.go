@@ -15,7 +15,7 @@ import (
 // request sends a request to a member as a tool does.
 func (m *member) request(q kmsg.Request) kmsg.Response {
 	m.t.Helper()
-	client, err := wire.Dial(m.t.Context(), m.voter.Endpoints[0].Address(), "tool")
+	client, err := (wire.Dialer{}).Dial(m.t.Context(), m.voter.Endpoints[0].Address(), "tool")
 	if err != nil {
 		m.t.Fatal(err)
 	}

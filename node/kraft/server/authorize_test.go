@@ -80,7 +80,7 @@ func TestOnlySuperUsersBeforeTheListsAreRead(t *testing.T) {
 		p := format(t, c.voters, "authorizer.class.name=StandardAuthorizer", "allow.everyone.if.no.acl.found=true", "super.users=User:admin")[0]
 		p.start()
 		accepted := func() bool {
-			conn, err := wire.Dial(ctx, p.address, "node")
+			conn, err := (wire.Dialer{}).Dial(ctx, p.address, "node")
 			if err != nil {
 				return false
 			}

@@ -60,8 +60,3 @@ func (s *Story) View(now time.Time) recovery.View {
 	}
 	return v
 }
-
-// Happened reports whether a time of the clock has passed at the shown time.
-func (s *Story) Happened(sinceFault time.Duration) bool {
-	return sinceFault > 0 && (s.Cursor == nil || !s.Fault.At.Add(sinceFault).After(s.Cursor.At))
-}

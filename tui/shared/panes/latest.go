@@ -57,9 +57,6 @@ func (d *Detail) LatestIn(width, lines int, meant func(admin.Event) bool) {
 	})
 }
 
-// Len returns the number of lines.
-func (r Recent) Len() int { return len(r.runs) }
-
 // LatestLines adds recent events, the newest first. If there is none, it adds the text none.
 func (p *Sheet) LatestLines(none string, r Recent) {
 	notes := p.Width >= 72

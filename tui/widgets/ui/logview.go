@@ -93,9 +93,6 @@ func (v *LogView) Text() string {
 	return b.String()
 }
 
-// Len returns the number of lines.
-func (v *LogView) Len() int { return len(v.lines) }
-
 // Counts returns how many lines match the filter, and how many there are.
 func (v *LogView) Counts() (shown, all int) { return len(v.shown), len(v.lines) }
 

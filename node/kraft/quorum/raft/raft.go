@@ -141,9 +141,6 @@ func (r *Raft) HighWatermark() int64 { return r.highWatermark }
 // Last returns the end of the log.
 func (r *Raft) Last() Position { return r.log.last() }
 
-// Start returns the start of the log.
-func (r *Raft) Start() Position { return r.log.start }
-
 // Voters returns the newest list of voters, which may not be committed yet.
 func (r *Raft) Voters() Voters { return r.log.current().voters }
 
