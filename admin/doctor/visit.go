@@ -29,7 +29,7 @@ func (x *exam) visit(ctx context.Context, p place) (all []Finding) {
 		defer cancel()
 		found, err := net.DefaultResolver.LookupHost(resolving, host)
 		if err != nil {
-			return []Finding{x.unknownName(p, host)}
+			return []Finding{x.unknownName(p)}
 		}
 		all = append(all, Finding{Step: "name", At: host, Found: strings.Join(found, ", ")})
 	}
@@ -60,7 +60,7 @@ func (x *exam) visit(ctx context.Context, p place) (all []Finding) {
 	return append(all, x.loginAsked(ctx, p, l)...)
 }
 
-func (x *exam) unknownName(p place, host string) Finding {
+func (x *exam) unknownName(p place) Finding {
 	if p.broker >= 0 {
 		return p.wrong("name", "give the broker a second listener that advertises a name which clients can resolve; for kdrill alone, "+kclient.Unreachable(p.address), "this machine cannot resolve")
 	}

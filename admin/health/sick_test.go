@@ -2,6 +2,7 @@ package health
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 
@@ -17,7 +18,15 @@ func TestASickBrokerTroublesPartitionsThatLookWell(t *testing.T) {
 		"cut":    sample.Three().Without(admin.Missing{ID: 1, Apart: true, Peer: 2, HasPeer: true}),
 		"paused": sample.Three().Without(admin.Missing{ID: 1, IsNotFetching: true}),
 	} {
-		if troubles := TroublesOf(s); len(troubles) == 0 || troubles[0].UnderReplicated > 0 {
+		troubles := TroublesOf(s)
+		if len(troubles) == 0 {
+			t.Fatalf("%s: no trouble", name)
+		}
+		isUnderReplicated := func(at admin.TopicPartition) bool {
+			p, _ := s.Partition(at)
+			return p.UnderReplicated() && !p.IsUnread()
+		}
+		if slices.ContainsFunc(troubles[0].Partitions, isUnderReplicated) {
 			t.Errorf("%s: got %+v, want a trouble with all replicas in the ISR", name, troubles)
 		}
 	}

@@ -13,14 +13,12 @@ import (
 
 // Trouble is a set of partitions with the same condition.
 type Trouble struct {
-	Condition       admin.Condition
-	Partitions      []admin.TopicPartition // by topic, internal topics last
-	Why             string                 // a clause for each reason, the most frequent first
-	Reasons         []string               // the same clauses, one by one
-	Since           time.Time              // the earliest known beginning
-	IsPassing       bool                   // for all partitions; see [admin.PartitionState]
-	UnderReplicated int
-	Leaders         map[int32]int // how many of the partitions each broker leads
+	Condition  admin.Condition
+	Partitions []admin.TopicPartition // by topic, internal topics last
+	Why        string                 // a clause for each reason, the most frequent first
+	Reasons    []string               // the same clauses, one by one
+	Since      time.Time              // the earliest known beginning
+	IsPassing  bool                   // for all partitions; see [admin.PartitionState]
 }
 
 // String returns "3 partitions refuse writes".
@@ -134,13 +132,9 @@ type sharedReason struct {
 
 func (t *tally) add(topic *admin.Topic, p *admin.Partition, state admin.PartitionState) {
 	if len(t.Partitions) == 0 {
-		t.Trouble = Trouble{Condition: state.Condition, IsPassing: true, Leaders: map[int32]int{}}
+		t.Trouble = Trouble{Condition: state.Condition, IsPassing: true}
 	}
 	t.Partitions = append(t.Partitions, admin.TopicPartition{Topic: topic.Name, Partition: p.ID})
-	t.Leaders[p.Leader]++
-	if p.UnderReplicated() && !p.IsUnread() {
-		t.UnderReplicated++
-	}
 	t.IsPassing = t.IsPassing && state.IsPassing
 	if t.Since.IsZero() || !state.Since.IsZero() && state.Since.Before(t.Since) {
 		t.Since = state.Since

@@ -22,13 +22,13 @@ type answer[T any] struct {
 	err    error
 }
 
-// askBrokers sends a request to all brokers at the same time, or only to the named ones. The answers are sorted by broker.
+// askBrokers sends a request to all brokers at the same time. The answers are sorted by broker.
 // It returns an error if none answers.
-func askBrokers(ctx context.Context, c *kclient.Client, only []int32, request func() kmsg.Request) ([]answer[kmsg.Response], error) {
-	return readBrokers(ctx, c, only, func(send kclient.Sender) (kmsg.Response, error) { return send(ctx, request()) })
+func askBrokers(ctx context.Context, c *kclient.Client, request func() kmsg.Request) ([]answer[kmsg.Response], error) {
+	return readBrokers(ctx, c, nil, func(send kclient.Sender) (kmsg.Response, error) { return send(ctx, request()) })
 }
 
-// readBrokers is [askBrokers] for a function that sends the request.
+// readBrokers is [askBrokers] for a function that sends the request. If only names brokers, it asks no others.
 func readBrokers[T any](ctx context.Context, c *kclient.Client, only []int32, read func(kclient.Sender) (T, error)) ([]answer[T], error) {
 	m, err := c.Brokers(ctx)
 	if err != nil {

@@ -64,7 +64,7 @@ func (f *Feature) row() Row {
 
 // ReadFeatures returns the features by name, and the brokers that did not answer.
 func ReadFeatures(ctx context.Context, c *kclient.Client) (all []*Feature, omissions []listing.Omission, err error) {
-	answers, err := askBrokers(ctx, c, nil, kclient.APIVersions)
+	answers, err := askBrokers(ctx, c, kclient.APIVersions)
 	if err != nil {
 		return nil, nil, err
 	}

@@ -171,7 +171,7 @@ func transactionalIDs(ctx context.Context, c *kclient.Client, all []Producer) (m
 	slices.Sort(ids)
 	ids = slices.Compact(ids)
 	names := map[int64]owner{}
-	answers, err := askBrokers(ctx, c, nil, func() kmsg.Request {
+	answers, err := askBrokers(ctx, c, func() kmsg.Request {
 		req := kmsg.NewPtrListTransactionsRequest()
 		req.ProducerIDFilters = ids
 		return req

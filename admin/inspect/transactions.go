@@ -96,7 +96,7 @@ func NoTransaction(ctx context.Context, c *kclient.Client, id string) error {
 func (p Transactions) find(
 	ctx context.Context, c *kclient.Client, now time.Time,
 ) (all []Transaction, omissions []listing.Omission, err error) {
-	answers, err := askBrokers(ctx, c, nil, func() kmsg.Request { return kmsg.NewPtrListTransactionsRequest() })
+	answers, err := askBrokers(ctx, c, func() kmsg.Request { return kmsg.NewPtrListTransactionsRequest() })
 	if err != nil {
 		return nil, nil, err
 	}

@@ -96,7 +96,6 @@ type quorumState struct {
 
 // zookeeper is the state according to the watches.
 type zookeeper struct {
-	configured      bool
 	chroot          string
 	session         int64 // our own session, 0 while there is none
 	companion       *atomic.Int64
@@ -179,7 +178,7 @@ func newWorld(cfg kclient.Config) *world {
 	w.mode, w.plaintext, w.bare = cfg.Mode, cfg.Properties == "" && !cfg.SecuredQuorum, cfg.Bare()
 	if cfg.ZooKeeper != "" {
 		w.mode = admin.ModeZooKeeper
-		w.zookeeper = zookeeper{configured: true, companion: &atomic.Int64{}, states: map[string][]readState{}}
+		w.zookeeper = zookeeper{companion: &atomic.Int64{}, states: map[string][]readState{}}
 		servers, chroot := ensemble.Servers(cfg.ZooKeeper)
 		w.zookeeper.chroot = chroot
 		w.zookeeper.isNamedByUser = cfg.Mode == admin.ModeUnknown

@@ -24,8 +24,6 @@ type Change struct {
 type Outcome struct {
 	// Start has the moves in their order, with the present replicas and sizes, and with a directory wherever a broker has a choice.
 	Start []Reassignment
-	// After has the replicas of each changed partition, and those that are then in sync and serve.
-	After map[admin.TopicPartition]Placement
 	// PeakDisk has the percentage of each growing broker's fullest directory, if all new replicas arrive before an old one is deleted.
 	PeakDisk map[int32]int
 	Harms    []Harm
@@ -33,16 +31,10 @@ type Outcome struct {
 	disks map[int32]*planner.Disks
 }
 
-// Placement is the replicas of a partition.
-type Placement struct {
-	Replicas []int32
-	InSync   int
-}
-
 // Guard returns the consequences of a change. It is a pure function, and the only place that judges a change of replicas.
 func Guard(s State, c Change) Outcome {
 	g := guard{State: s, change: c, isMoving: map[admin.TopicPartition]bool{}}
-	g.Outcome = Outcome{Start: slices.Clone(c.Start), After: map[admin.TopicPartition]Placement{}, PeakDisk: map[int32]int{}}
+	g.Outcome = Outcome{Start: slices.Clone(c.Start), PeakDisk: map[int32]int{}}
 	g.disks = map[int32]*planner.Disks{}
 	g.hasRacks = slices.ContainsFunc(s.Brokers, func(b admin.Broker) bool { return b.Rack != "" })
 	for _, o := range s.Ongoing {
@@ -116,7 +108,6 @@ func (g *guard) judgeStart(r *Reassignment) bool {
 		r.Size = p.Size
 	}
 	result := g.resultOf(*r, t, p)
-	g.After[r.TopicPartition] = Placement{Replicas: r.To, InSync: result.inSync}
 	if !r.changesList() {
 		return true
 	}

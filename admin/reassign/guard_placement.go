@@ -149,7 +149,6 @@ func (g *guard) judgeCancellation(o Ongoing) {
 		return
 	}
 	r := g.resultOf(Reassignment{TopicPartition: o.TopicPartition, From: p.Replicas, To: o.Origin()}, t, p)
-	g.After[o.TopicPartition] = Placement{Replicas: r.To, InSync: r.inSync}
 	g.Harms = append(g.Harms, r.harmOfCancellation()...)
 }
 

@@ -2,7 +2,6 @@ package reassign
 
 import (
 	"fmt"
-	"slices"
 	"strings"
 	"testing"
 
@@ -79,30 +78,27 @@ func TestTheGuardNamesTheHarmOfACancellation(t *testing.T) {
 		brokers, isr, eligible string
 		minISR                 int
 		want                   string
-		inSync                 int
 	}{
-		{"1 2 3", "1,2", "", 2, "", 2},
-		{"1 2! 3", "1", "", 1, "", 1},
-		{"1 2! 3", "1", "", 2, "still_refuses", 1}, // the new replica is of no use yet
-		{"1 2! 3", "1,3", "", 1, "", 1},
-		{"1 2! 3", "1,3", "", 2, "below_min_isr", 1},
-		{"1 2! 3", "1,3", "", 0, "unknown_min_isr", 1},
-		{"1! 2! 3", "3", "", 1, "last_copy", 0},
-		{"1 2 3!", "3", "", 1, "last_copy", 0},
-		{"1! 2! 3", "1,3", "", 1, "last_copy", 0},
-		{"1! 2! 3!", "", "3", 2, "last_copy", 0},
-		{"1! 2! 3", "1", "", 1, "last_copy", 0},
-		{"1 2 3", "3", "1", 2, "last_copy", 0},
-		{"1 2 3", "1,3", "2", 3, "below_min_isr", 1},
+		{"1 2 3", "1,2", "", 2, ""},
+		{"1 2! 3", "1", "", 1, ""},
+		{"1 2! 3", "1", "", 2, "still_refuses"}, // the new replica is of no use yet
+		{"1 2! 3", "1,3", "", 1, ""},
+		{"1 2! 3", "1,3", "", 2, "below_min_isr"},
+		{"1 2! 3", "1,3", "", 0, "unknown_min_isr"},
+		{"1! 2! 3", "3", "", 1, "last_copy"},
+		{"1 2 3!", "3", "", 1, "last_copy"},
+		{"1! 2! 3", "1,3", "", 1, "last_copy"},
+		{"1! 2! 3!", "", "3", 2, "last_copy"},
+		{"1! 2! 3", "1", "", 1, "last_copy"},
+		{"1 2 3", "3", "1", 2, "last_copy"},
+		{"1 2 3", "1,3", "2", 3, "below_min_isr"},
 	} {
 		s := placed(c.brokers, "orders 3,2,1")
 		s.Topics[0].MinISR = c.minISR
 		s.Topics[0].Partitions[0].ISR = ids(c.isr)
 		s.Topics[0].Partitions[0].Eligible = &admin.Eligible{Replicas: ids(c.eligible)}
-		outcome := Guard(State{Snapshot: s}, Change{Cancel: []Ongoing{ongoing}})
-		after := outcome.After[firstOrder]
-		if got := kindsOf(outcome); got != c.want || after.InSync != c.inSync || !slices.Equal(after.Replicas, ids("2,1")) {
-			t.Errorf("%+v: %q, %+v", c, got, after)
+		if got := kindsOf(Guard(State{Snapshot: s}, Change{Cancel: []Ongoing{ongoing}})); got != c.want {
+			t.Errorf("%+v: %q", c, got)
 		}
 	}
 	offline := placed("1! 2! 3", "orders 3,2,1")

@@ -83,10 +83,10 @@ func (r *Recording) closeTimeline() {
 	}
 }
 
-// addEvents adds the events around the moment to p, and the faults and gaps of the whole recording.
+// addEvents adds the events before the moment to p, and the faults and gaps of the whole recording.
 func (r *Recording) addEvents(p *Past, until time.Time) error {
 	var earlier lastLines
-	var later, marks []cluster.EventLine
+	var marks []cluster.EventLine
 	for line, err := range r.eventLines() {
 		if err != nil {
 			return err
@@ -94,8 +94,6 @@ func (r *Recording) addEvents(p *Past, until time.Time) error {
 		at := line.Time()
 		if at.Before(until) {
 			earlier.add(line)
-		} else if len(later) < mostEvents {
-			later = append(later, slices.Clone(line))
 		}
 		if !at.Before(p.From) && line.MayBe(admin.KindFault, admin.KindObserver) {
 			marks = append(marks, slices.Clone(line))
@@ -111,10 +109,7 @@ func (r *Recording) addEvents(p *Past, until time.Time) error {
 		}
 	}
 	p.Gaps = r.findGaps(marked)
-	if p.Events, err = parseEvents(earlier.inOrder()); err != nil {
-		return err
-	}
-	p.Later, err = parseEvents(later)
+	p.Events, err = parseEvents(earlier.inOrder())
 	return err
 }
 

@@ -126,7 +126,6 @@ func (r *Recording) refresh() error {
 type Past struct {
 	Moment
 	Events   []admin.Event // until then, oldest first
-	Later    []admin.Event // after it, oldest first
 	From, To time.Time     // the first and the last moment of the recording
 	Faults   []time.Time   // all recorded faults
 	Gaps     []Gap         // between From and To

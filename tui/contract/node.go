@@ -30,7 +30,6 @@ type Node struct {
 	PID         int
 	Up          time.Duration // 0 while it does not run, or unknown
 	RSS         int64
-	CPU         time.Duration
 	Restarts    int
 	LogBytes    int64   // -1 unknown
 	Leads       int     // partitions
@@ -145,7 +144,7 @@ func leadsPausedPartitions(d Data, s cluster.NodeStatus) bool {
 
 func supervised(d Data, s cluster.NodeStatus, held map[int32]admin.Load) Node {
 	n := Node{
-		Name: s.Name, ID: int32(s.ID), Address: s.Address, PID: s.PID, RSS: s.RSS, CPU: s.CPU, Restarts: s.Restarts, LogBytes: -1,
+		Name: s.Name, ID: int32(s.ID), Address: s.Address, PID: s.PID, RSS: s.RSS, Restarts: s.Restarts, LogBytes: -1,
 		Session: s.Session, Coordinator: s.Role != cluster.Broker,
 	}
 	aside := !s.Role.Member()

@@ -372,7 +372,6 @@ func (c *console) browse(at string) {
 // znodes sends the fixtures' view, as the browser does.
 func (c *console) znodes() {
 	v := uitest.Znodes()
-	v.Spec = c.fake.shown
 	now := time.Since(uitest.Now)
 	for i := range v.Changes {
 		v.Changes[i].At = v.Changes[i].At.Add(now)

@@ -20,7 +20,6 @@ type Update interface{ update() }
 
 // Online reports a connection to a ZooKeeper server. Everything is read again from now on.
 type Online struct {
-	Server  string
 	Session int64 // our own session
 }
 

@@ -132,7 +132,7 @@ func (w *Watcher) Run(ctx context.Context) error {
 func (w *Watcher) handle(ctx context.Context, e zk.Event) {
 	if e.Type != zk.EventSession {
 		if !w.wasAccepted {
-			w.begin(ctx, w.conn.Server())
+			w.begin(ctx)
 		} else if strings.HasPrefix(e.Path, w.chroot+"/") {
 			w.queue.Push(strings.TrimPrefix(e.Path, w.chroot))
 		}
@@ -140,7 +140,7 @@ func (w *Watcher) handle(ctx context.Context, e zk.Event) {
 	}
 	switch e.State {
 	case zk.StateHasSession:
-		w.begin(ctx, e.Server)
+		w.begin(ctx)
 	case zk.StateDisconnected, zk.StateExpired:
 		if w.online.CompareAndSwap(true, false) {
 			w.send(ctx, Offline{})
@@ -149,7 +149,7 @@ func (w *Watcher) handle(ctx context.Context, e zk.Event) {
 }
 
 // begin reads everything over a new connection, if the znodes describe the cluster.
-func (w *Watcher) begin(ctx context.Context, server string) {
+func (w *Watcher) begin(ctx context.Context) {
 	if err := w.checkSource(ctx); err != nil { // the next connection is checked again
 		w.cfg.Log.Warn("ZooKeeper is not watched", "err", err)
 		if w.cfg.SecondSource {
@@ -163,7 +163,7 @@ func (w *Watcher) begin(ctx context.Context, server string) {
 	w.mu.Lock()
 	w.connection++
 	w.mu.Unlock()
-	w.send(ctx, Online{Server: server, Session: w.conn.SessionID()})
+	w.send(ctx, Online{Session: w.conn.SessionID()})
 	w.queue.Push(layout.Controller, layout.ControllerEpoch, layout.BrokerIDs, layout.DeleteTopics, layout.Topics, layout.ConfigChanges)
 }
 

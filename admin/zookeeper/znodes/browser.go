@@ -55,9 +55,7 @@ type View struct {
 	At      time.Time
 	Online  bool   // there is a session, so changes are noticed
 	Server  string // the connected server
-	Session int64
 	Chroot  string
-	Spec    Spec
 	Entries map[string]*Entry // by path
 	Changes []Change          // the newest few hundred, newest last
 	// Followed is the number of followed znodes below Spec.Follow. FollowedAll reports that these are all.
@@ -460,7 +458,7 @@ func (b *Browser) view() *View {
 	defer b.mu.Unlock()
 	changes := b.changes[max(0, len(b.changes)-keptChanges):]
 	return &View{
-		At: time.Now(), Online: b.online, Server: b.server, Session: b.client.Session(), Chroot: b.client.chroot, Spec: b.spec,
+		At: time.Now(), Online: b.online, Server: b.server, Chroot: b.client.chroot,
 		Entries: maps.Clone(b.entries), Changes: changes[:len(changes):len(changes)],
 		Followed: len(b.followed), FollowedAll: !b.cut,
 	}

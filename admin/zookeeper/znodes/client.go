@@ -88,9 +88,6 @@ func (c *Client) Close() { c.session.Close() }
 // Chroot returns the root of the cluster's znodes, or "" for the root of the tree.
 func (c *Client) Chroot() string { return c.chroot }
 
-// Session returns the id of the session, or 0 while there is none.
-func (c *Client) Session() int64 { return c.session.SessionID() }
-
 func (c *Client) event(e zk.Event) {
 	if e.Type == zk.EventSession {
 		c.mu.Lock()

@@ -45,7 +45,7 @@ func (t *term) alterPartition(req *kmsg.AlterPartitionRequest) (*kmsg.AlterParti
 		written[c.partition] = true
 		t.batch.metadata[c.partition] = true
 		if p := c.partition; p.placement().Moving() { // after the leader has received its answer
-			t.after(0, "reassignment", func() error { _, err := t.arrive(p); return err })
+			t.after(0, func() error { _, err := t.arrive(p); return err })
 		}
 	}
 	lost := map[*partition]bool{} // partitions changed by another controller

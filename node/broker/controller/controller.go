@@ -106,7 +106,7 @@ func (c *Controller) Active() bool { return c.active.Load() != nil }
 // ask lets the current term handle a request and returns the response. ok is false if there is no term, or if it ended
 // or failed before the answer. The response is passed through a channel, because the term may still be working when the
 // caller no longer waits.
-func ask[R any](ctx context.Context, c *Controller, name string, handle func(*term) (R, error)) (resp R, ok bool) {
+func ask[R any](ctx context.Context, c *Controller, handle func(*term) (R, error)) (resp R, ok bool) {
 	t := c.active.Load()
 	if t == nil {
 		return resp, false
@@ -116,7 +116,7 @@ func ask[R any](ctx context.Context, c *Controller, name string, handle func(*te
 		err  error
 	}
 	handled := make(chan answer, 1)
-	posted := t.post(ctx, name, func() error {
+	posted := t.post(ctx, func() error {
 		resp, err := handle(t)
 		handled <- answer{resp, err}
 		return err
@@ -134,8 +134,8 @@ func ask[R any](ctx context.Context, c *Controller, name string, handle func(*te
 }
 
 // askOrRefuse is ask for responses with an error code, which is NOT_CONTROLLER without an answer.
-func askOrRefuse[Q kmsg.Request, R kmsg.Response](ctx context.Context, c *Controller, name string, req Q, handle func(*term, Q) (R, error)) R {
-	if resp, ok := ask(ctx, c, name, func(t *term) (R, error) { return handle(t, req) }); ok {
+func askOrRefuse[Q kmsg.Request, R kmsg.Response](ctx context.Context, c *Controller, req Q, handle func(*term, Q) (R, error)) R {
+	if resp, ok := ask(ctx, c, func(t *term) (R, error) { return handle(t, req) }); ok {
 		return resp
 	}
 	return refusal.Response[R](req, kerr.NotController.Code)
@@ -143,18 +143,18 @@ func askOrRefuse[Q kmsg.Request, R kmsg.Response](ctx context.Context, c *Contro
 
 // AlterPartition lets a leader change the ISR of its partitions, versions 0 to 3.
 func (c *Controller) AlterPartition(ctx context.Context, req *kmsg.AlterPartitionRequest) *kmsg.AlterPartitionResponse {
-	return askOrRefuse(ctx, c, "AlterPartition", req, (*term).alterPartition)
+	return askOrRefuse(ctx, c, req, (*term).alterPartition)
 }
 
 // ControlledShutdown moves leadership away from a broker that is about to stop, versions 0 to 3. The response lists the
 // partitions that no other broker can lead.
 func (c *Controller) ControlledShutdown(ctx context.Context, req *kmsg.ControlledShutdownRequest) *kmsg.ControlledShutdownResponse {
-	return askOrRefuse(ctx, c, "ControlledShutdown", req, (*term).controlledShutdown)
+	return askOrRefuse(ctx, c, req, (*term).controlledShutdown)
 }
 
 // ElectLeaders elects preferred or unclean leaders, versions 0 to 2.
 func (c *Controller) ElectLeaders(ctx context.Context, req *kmsg.ElectLeadersRequest) *kmsg.ElectLeadersResponse {
-	resp, ok := ask(ctx, c, "ElectLeaders", func(t *term) (*kmsg.ElectLeadersResponse, error) { return t.electLeaders(req) })
+	resp, ok := ask(ctx, c, func(t *term) (*kmsg.ElectLeadersResponse, error) { return t.electLeaders(req) })
 	if !ok {
 		resp = refuseElection(req)
 	}
@@ -165,7 +165,7 @@ func (c *Controller) ElectLeaders(ctx context.Context, req *kmsg.ElectLeadersReq
 // tried again. It does not wait.
 func (c *Controller) ConfigChanged() {
 	if t := c.active.Load(); t != nil {
-		go t.post(t.ctx, "configuration changed", t.electOffline)
+		go t.post(t.ctx, t.electOffline)
 	}
 }
 

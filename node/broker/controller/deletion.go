@@ -112,7 +112,7 @@ func (t *term) stopped(b broker, req *kmsg.StopReplicaRequest) func(kmsg.Respons
 		if !ok || stop.ErrorCode != 0 {
 			return
 		}
-		t.post(t.ctx, "replicas stopped", func() error {
+		t.post(t.ctx, func() error {
 			if t.view.brokers[b.id].epoch != b.epoch {
 				return nil // it has registered again and will get a new request
 			}

@@ -126,7 +126,7 @@ func (t *term) electionRequested() error {
 
 // rebalance moves leaders back to the preferred replicas, if too many have moved away.
 func (t *term) rebalance() error {
-	t.after(t.settings.LeaderImbalanceCheckInterval, "leader imbalance check", t.rebalance)
+	t.after(t.settings.LeaderImbalanceCheckInterval, t.rebalance)
 	moves := imbalanced(t.view.where(func(*partition) bool { return true }), t.view.live, t.settings.LeaderImbalancePerBrokerPercent)
 	_, err := t.elect(moves, false)
 	return err

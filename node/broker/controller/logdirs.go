@@ -67,7 +67,7 @@ func (t *term) assumed(b broker, req *kmsg.LeaderAndISRRequest) func(kmsg.Respon
 		if len(failed) == 0 {
 			return
 		}
-		t.post(t.ctx, "replicas offline", func() error {
+		t.post(t.ctx, func() error {
 			if t.view.brokers[b.id].epoch != b.epoch {
 				return nil // it has registered again and will get a new request
 			}

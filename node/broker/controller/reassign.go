@@ -48,7 +48,7 @@ func arrived(target []int32, s layout.PartitionState, live among) (layout.Partit
 
 // AlterPartitionAssignments starts, changes or cancels reassignments. Version 0.
 func (c *Controller) AlterPartitionAssignments(ctx context.Context, req *kmsg.AlterPartitionAssignmentsRequest) *kmsg.AlterPartitionAssignmentsResponse {
-	return askOrRefuse(ctx, c, "AlterPartitionReassignments", req, (*term).alterAssignments)
+	return askOrRefuse(ctx, c, req, (*term).alterAssignments)
 }
 
 func (t *term) alterAssignments(req *kmsg.AlterPartitionAssignmentsRequest) (*kmsg.AlterPartitionAssignmentsResponse, error) {
@@ -73,9 +73,10 @@ func (t *term) alterAssignments(req *kmsg.AlterPartitionAssignmentsRequest) (*km
 
 // ListPartitionReassignments returns the partitions that are being moved. Version 0.
 func (c *Controller) ListPartitionReassignments(ctx context.Context, req *kmsg.ListPartitionReassignmentsRequest) *kmsg.ListPartitionReassignmentsResponse {
-	return askOrRefuse(ctx, c, "ListPartitionReassignments", req, func(t *term, req *kmsg.ListPartitionReassignmentsRequest) (*kmsg.ListPartitionReassignmentsResponse, error) {
+	list := func(t *term, req *kmsg.ListPartitionReassignmentsRequest) (*kmsg.ListPartitionReassignmentsResponse, error) {
 		return t.view.reassignments(req), nil
-	})
+	}
+	return askOrRefuse(ctx, c, req, list)
 }
 
 func (v *view) reassignments(req *kmsg.ListPartitionReassignmentsRequest) *kmsg.ListPartitionReassignmentsResponse {
@@ -203,7 +204,7 @@ func (t *term) arrive(p *partition) (bool, error) {
 	if err := t.place(p, placement.Replicas{All: target}); err != nil {
 		p.takePlace(before)
 		if conflicts(err) {
-			t.after(retryPause, "reassignment", func() error { _, err := t.arrive(p); return err })
+			t.after(retryPause, func() error { _, err := t.arrive(p); return err })
 			return true, nil
 		}
 		return false, err

@@ -19,7 +19,7 @@ type Status struct {
 // Status returns the status of the active controller. ok is false if this broker is not the controller, or if there is
 // no answer before ctx ends.
 func (c *Controller) Status(ctx context.Context) (Status, bool) {
-	return ask(ctx, c, "status", func(t *term) (Status, error) { return t.view.status(), nil })
+	return ask(ctx, c, func(t *term) (Status, error) { return t.view.status(), nil })
 }
 
 func (v *view) status() Status {

@@ -71,7 +71,7 @@ func (t *term) takeOver() error {
 	}
 	t.flush()
 	if t.settings.AutoLeaderRebalanceEnable {
-		t.after(min(firstImbalanceCheck, t.settings.LeaderImbalanceCheckInterval), "leader imbalance check", t.rebalance)
+		t.after(min(firstImbalanceCheck, t.settings.LeaderImbalanceCheckInterval), t.rebalance)
 	}
 	return nil
 }

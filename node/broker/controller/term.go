@@ -45,10 +45,7 @@ type term struct {
 }
 
 // event is a change to handle. An error ends the term.
-type event struct {
-	name   string
-	handle func() error
-}
+type event func() error
 
 func newTerm(ctx context.Context, c *Controller, epoch, epochVersion int32) *term {
 	t := &term{
@@ -69,8 +66,8 @@ func (t *term) run() error {
 	t.log.Info("elected controller", "epoch", t.epoch, "brokers", len(t.view.brokers), "topics", len(t.view.topics), "took", time.Since(start).Round(time.Millisecond))
 	for {
 		select {
-		case e := <-t.events:
-			if err := e.handle(); err != nil {
+		case handle := <-t.events:
+			if err := handle(); err != nil {
 				return t.cause(err)
 			}
 			t.flush()
@@ -102,9 +99,9 @@ func (t *term) end() {
 }
 
 // post sends an event to the term's goroutine. It returns false if the term or ctx has ended.
-func (t *term) post(ctx context.Context, name string, handle func() error) bool {
+func (t *term) post(ctx context.Context, handle func() error) bool {
 	select {
-	case t.events <- event{name, handle}:
+	case t.events <- handle:
 		return true
 	case <-t.ctx.Done():
 	case <-ctx.Done():
@@ -125,7 +122,7 @@ func (t *term) watch(fired <-chan zk.Event, name string, handle func() error) {
 				t.cancel(errExpired)
 				return
 			}
-			t.post(t.ctx, name, func() error {
+			t.post(t.ctx, func() error {
 				t.watching.Delete(name)
 				return handle()
 			})
@@ -148,11 +145,11 @@ func (t *term) readWatched(path, name string, handle func() error) (data []byte,
 }
 
 // after posts an event after a delay.
-func (t *term) after(d time.Duration, name string, handle func() error) {
+func (t *term) after(d time.Duration, handle func() error) {
 	t.group.Go(func() {
 		select {
 		case <-time.After(d):
-			t.post(t.ctx, name, handle)
+			t.post(t.ctx, handle)
 		case <-t.ctx.Done():
 		}
 	})

@@ -72,7 +72,6 @@ type sessionWant struct {
 
 // turn is the use of a session by one request.
 type turn struct {
-	all   *sessions
 	s     *session // nil: no session
 	full  bool     // answer every partition
 	wants []want
@@ -94,7 +93,7 @@ func (all *sessions) begin(req *kmsg.FetchRequest, follower bool, now time.Time)
 		if req.SessionID != 0 {
 			all.drop(req.SessionID)
 		}
-		t := &turn{all: all, full: true}
+		t := &turn{full: true}
 		eachWant(req, func(k wantKey, w want) { t.wants = append(t.wants, w) })
 		if epoch == newSession && len(t.wants) > 0 {
 			t.s = all.create(req.Version >= 13, follower, now)
@@ -148,7 +147,7 @@ func (all *sessions) resume(req *kmsg.FetchRequest, now time.Time) (*turn, *kerr
 		all.drop(s.id)
 		return nil, kerr.FetchSessionIDNotFound // the client continues with full fetches
 	}
-	t := &turn{all: all, s: s}
+	t := &turn{s: s}
 	if s.feed != nil { // partitions that just received records come last, so that all are served
 		t.news = append(s.feed.request(now), asked...)
 	} else {

@@ -44,7 +44,6 @@ type Status struct {
 	Behind         int64 // for a follower: committed records of its leader that it lacked at the last fetch
 	Size           int64 // bytes
 	Segments       int
-	LeaderEpoch    int32
 	Acks           int // produce requests that wait for followers
 }
 
@@ -113,7 +112,7 @@ func (p *partition) status() Status {
 	s := Status{Topic: p.Topic, Partition: p.Partition, Start: p.log.Start(), Size: p.log.Size(), Segments: p.log.Segments()}
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	s.End, s.HW, s.Stable, s.LeaderEpoch, s.Offline = p.end, p.hw, p.log.Stable(p.hw), p.leaderEpoch, p.failed != nil
+	s.End, s.HW, s.Stable, s.Offline = p.end, p.hw, p.log.Stable(p.hw), p.failed != nil
 	s.Acks = len(p.acks)
 	if p.lead != nil {
 		s.Leads, s.Replicas, s.ISR, s.MinISR = true, len(p.lead.replicas), len(p.lead.isr), p.lead.effectiveMinISR()

@@ -23,8 +23,7 @@ import (
 type snapshot struct {
 	mark
 	conf *raftpb.ConfState // nil in files of older versions, which do not contain it
-	path string
-	head int64 // bytes before the state
+	head int64             // bytes before the state
 }
 
 // hasNodes is set in the index of a snapshot that contains the nodes of the ensemble.
@@ -53,7 +52,7 @@ func readHead(path string) (snapshot, error) {
 	}
 	payload := b[frameHeader:]
 	index, term := binary.BigEndian.Uint64(payload), binary.BigEndian.Uint64(payload[8:])
-	found := snapshot{mark: mark{index &^ hasNodes, term}, path: path, head: frameHeader + 16}
+	found := snapshot{mark: mark{index &^ hasNodes, term}, head: frameHeader + 16}
 	if index&hasNodes == 0 {
 		return found, nil
 	}

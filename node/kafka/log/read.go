@@ -34,7 +34,6 @@ type spot struct {
 	segment     *segment
 	position    int64 // position of a batch at or before the requested one
 	size        int64 // readable bytes of the segment
-	last        bool  // there is no next segment
 	exact       bool  // the requested batch begins at position
 	truncations int
 	memory      func(n int) []byte
@@ -54,7 +53,7 @@ func (l *Log) find(offset int64) (spot, error) {
 		}
 		s := l.segments[i]
 		if s.loaded {
-			at := spot{segment: s, size: s.size, last: i == len(l.segments)-1, truncations: l.truncations, memory: newMemory}
+			at := spot{segment: s, size: s.size, truncations: l.truncations, memory: newMemory}
 			if at.position, at.exact = l.places.find(offset, s.base, l.truncations); !at.exact {
 				at.position = s.offsets.floor(offset - s.base)
 			}

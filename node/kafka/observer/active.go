@@ -16,7 +16,6 @@ type Active struct {
 	dialer wire.Dialer
 
 	mu      sync.Mutex
-	id      int32
 	at      string // address, empty while unknown
 	term    int32
 	changed chan struct{} // closed when the leader changes
@@ -56,14 +55,14 @@ func (a *Active) epoch() int32 {
 	return a.term
 }
 
-// Set stores the leader of an epoch, unless a newer one is known. Its address is empty while it is unknown.
-func (a *Active) Set(id, epoch int32, at string) {
+// Set stores the address of the leader of an epoch, unless a newer one is known. It is empty while it is unknown.
+func (a *Active) Set(epoch int32, at string) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	if epoch < a.term || epoch == a.term && at == a.at {
 		return
 	}
-	a.id, a.term = id, epoch
+	a.term = epoch
 	a.move(at)
 }
 

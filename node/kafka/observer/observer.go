@@ -206,7 +206,7 @@ func (o *Observer) fetch(ctx context.Context, conn *wire.Client, address string,
 	p := &r.Topics[0].Partitions[0]
 	for _, n := range r.Brokers {
 		if n.NodeID == p.CurrentLeader.LeaderID {
-			o.active.Set(n.NodeID, p.CurrentLeader.LeaderEpoch, net.JoinHostPort(n.Host, strconv.Itoa(int(n.Port))))
+			o.active.Set(p.CurrentLeader.LeaderEpoch, net.JoinHostPort(n.Host, strconv.Itoa(int(n.Port))))
 		}
 	}
 	switch {
@@ -224,7 +224,7 @@ func (o *Observer) fetch(ctx context.Context, conn *wire.Client, address string,
 		return o.log.diverged()
 	}
 	if _, known := o.active.address(); !known { // only the leader answers without an error
-		o.active.Set(p.CurrentLeader.LeaderID, p.CurrentLeader.LeaderEpoch, address)
+		o.active.Set(p.CurrentLeader.LeaderEpoch, address)
 	}
 	return o.log.append(p.RecordBatches, p.HighWatermark, func(err error) { o.Log.Error("metadata record not applied", "err", err) })
 }

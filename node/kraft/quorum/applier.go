@@ -3,7 +3,6 @@ package quorum
 import (
 	"context"
 	"errors"
-	"log/slog"
 	"os"
 	"sync"
 
@@ -15,7 +14,6 @@ import (
 type applier struct {
 	machine Machine
 	store   *store
-	log     *slog.Logger
 
 	mu      sync.Mutex
 	target  target
@@ -32,8 +30,8 @@ type target struct {
 	start     int64 // offset of the first record of that epoch
 }
 
-func newApplier(m Machine, s *store, logger *slog.Logger) *applier {
-	return &applier{machine: m, store: s, log: logger, changed: make(chan struct{}, 1), led: -1, target: target{committed: -1, lead: -1}}
+func newApplier(m Machine, s *store) *applier {
+	return &applier{machine: m, store: s, changed: make(chan struct{}, 1), led: -1, target: target{committed: -1, lead: -1}}
 }
 
 func (a *applier) set(t target) {

@@ -72,7 +72,7 @@ func Open(c Config, m Machine) (*Node, error) {
 		return nil, err
 	}
 	n := &Node{
-		cfg: c, store: s, machine: newApplier(m, s, c.Log), events: make(chan func(), 16), appends: make(chan *appending, 1024),
+		cfg: c, store: s, machine: newApplier(m, s), events: make(chan func(), 16), appends: make(chan *appending, 1024),
 		ended: make(chan struct{}), said: map[string]bool{}, written: make(chan written, 1),
 	}
 	n.raft = raft.New(raft.Config{

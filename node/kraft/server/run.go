@@ -78,7 +78,7 @@ func serve(ctx context.Context, o *options, all *loggers.Loggers, broker Broker)
 	}
 	active := observer.NewActive(o.settings.NodeID, o.quorum.Dialer)
 	o.quorum.Dir, o.quorum.Log = dir, logger
-	o.quorum.OnLeader = func(l quorum.Leader) { active.Set(l.ID, l.Epoch, l.Address) }
+	o.quorum.OnLeader = func(l quorum.Leader) { active.Set(l.Epoch, l.Address) }
 	node, err := quorum.Open(o.quorum, c)
 	if err != nil {
 		return errors.Join(err, dir.Close(false))

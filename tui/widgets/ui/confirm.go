@@ -47,7 +47,6 @@ type Choice struct {
 	Name   string
 	Danger bool
 	Act    Request
-	Same   string // replaces the command line of the question while the choice is selected
 }
 
 // PreferAction makes the first action the default. It is for harmless actions.

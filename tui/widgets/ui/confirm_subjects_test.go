@@ -157,8 +157,8 @@ func TestLettersScrollOnlyAQuestionWithoutAField(t *testing.T) {
 	}
 }
 
-func TestAQuestionShowsTheCommandOfItsChoice(t *testing.T) {
-	c := &Confirm{Same: "kdrill stop", Choices: []Choice{{Name: "Kill", Same: "kdrill kill"}}, Other: Key{Keys: "e", Hint: "options"}}
+func TestAQuestionShowsItsCommandAndItsOtherKey(t *testing.T) {
+	c := &Confirm{Same: "kdrill kill", Choices: []Choice{{Name: "Kill"}}, Other: Key{Keys: "e", Hint: "options"}}
 	c.PreferAction()
 	if screen := drawConfirm(c, 80, 24); !regexp.MustCompile(`Kill.* kdrill kill(?s).*options`).MatchString(screen) {
 		t.Errorf("want the command beside the buttons, and the other key, in\n%s", screen)

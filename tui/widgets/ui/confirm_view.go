@@ -1,7 +1,6 @@
 package ui
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -194,27 +193,23 @@ func (s sheet) position(top, end int) Line {
 func (c *Confirm) lastLines(width, spare int) []Line {
 	const gap, minCommand = 6, 20
 	buttons := c.buttons()
-	same := c.Same
-	if c.at > 0 {
-		same = cmp.Or(c.Choices[c.at-1].Same, same)
-	}
 	beside := width - buttons.Width() - gap
 	switch {
-	case same == "":
+	case c.Same == "":
 		return []Line{buttons}
-	case Width(same) <= beside:
-		return []Line{buttons.Gap(gap).Dim(same)}
+	case Width(c.Same) <= beside:
+		return []Line{buttons.Gap(gap).Dim(c.Same)}
 	}
 
-	if len(same) <= maxCommandLines*width {
-		if whole := wrapAll(Wrap(themes.Dim, same, width), width); len(whole) < spare {
+	if len(c.Same) <= maxCommandLines*width {
+		if whole := wrapAll(Wrap(themes.Dim, c.Same, width), width); len(whole) < spare {
 			return append(whole, nil, buttons)
 		}
 	}
 	if beside < minCommand {
 		return []Line{buttons}
 	}
-	return []Line{buttons.Gap(gap).Dim(firstWords(same, beside))}
+	return []Line{buttons.Gap(gap).Dim(firstWords(c.Same, beside))}
 }
 
 // firstWords cuts a command line between its words, because a part of a name could be taken for another name.

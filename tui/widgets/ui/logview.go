@@ -19,7 +19,6 @@ type LogView struct {
 	filter Filter
 	at     int // in shown: the line at the bottom while not following
 	page   int
-	marks  int
 	sought soughtTime
 }
 
@@ -123,7 +122,6 @@ func (v *LogView) Keys(name string) []Key {
 			return []Request{Save{Name: name, Text: v.Text()}}
 		}},
 		{Does: "draw a mark", Act: func() []Request {
-			v.marks++
 			v.Append(markLine)
 			return nil
 		}},
