@@ -14,6 +14,7 @@ import (
 	"kdrill/admin/kclient"
 	"kdrill/admin/observe/metrics"
 	"kdrill/internal/background"
+	"kdrill/internal/sleep"
 )
 
 // Once reads the cluster once, or only the topics in [interests.Interest.Only]. If a broker does not
@@ -192,10 +193,7 @@ func metadataOf(ctx context.Context, c *kclient.Client, only []string) (*kmsg.Me
 		}) {
 			return resp, err
 		}
-		select {
-		case <-ctx.Done():
-		case <-time.After(100 * time.Millisecond):
-		}
+		_ = sleep.For(ctx, 100*time.Millisecond)
 	}
 }
 

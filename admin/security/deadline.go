@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"kdrill/internal/background"
+	"kdrill/internal/sleep"
 )
 
 // longestExtension limits how long logins can delay a deadline, because a broker may hang in every login.
@@ -66,10 +67,8 @@ func (c *loginClock) withTimeout(parent context.Context, limit time.Duration) (c
 	before := c.elapsed()
 	background.Go(func() {
 		for left := limit; left > 0; {
-			select {
-			case <-ctx.Done():
+			if sleep.For(ctx, max(left, shortestWait)) != nil {
 				return
-			case <-time.After(max(left, shortestWait)):
 			}
 			left = limit + min(c.elapsed()-before, longestExtension) - time.Since(began)
 		}

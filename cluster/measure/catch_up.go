@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"kdrill/cluster"
+	"kdrill/internal/sleep"
 	"kdrill/node/client"
 )
 
@@ -42,10 +43,8 @@ func catchUp(ctx context.Context, all []Running) {
 		if !d.behind(groups) {
 			return
 		}
-		select {
-		case <-ctx.Done():
+		if sleep.For(ctx, client.Pulse) != nil {
 			return
-		case <-time.After(client.Pulse):
 		}
 	}
 }

@@ -8,11 +8,12 @@ import (
 	"slices"
 	"time"
 
-	"kdrill/internal/shell"
-
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"kdrill/internal/shell"
+	"kdrill/internal/sleep"
 )
 
 // vacant returns an error if a consumer group of the clients already exists, because it would be deleted with them.
@@ -94,10 +95,8 @@ func stable(ctx context.Context, client *brokers, name string) error {
 		if err == nil && groups[name].State == "Stable" {
 			return nil
 		}
-		select {
-		case <-ctx.Done():
-			return ctx.Err()
-		case <-time.After(100 * time.Millisecond):
+		if err := sleep.For(ctx, 100*time.Millisecond); err != nil {
+			return err
 		}
 	}
 }
@@ -137,10 +136,8 @@ func removeGroup(ctx context.Context, client *brokers, name string, stopped ...s
 			client.gated.NoteDeletedGroups(ctx, name)
 			return nil
 		}
-		select {
-		case <-ctx.Done():
+		if sleep.For(ctx, 100*time.Millisecond) != nil {
 			return fmt.Errorf("delete group %s: %w", name, err)
-		case <-time.After(100 * time.Millisecond):
 		}
 	}
 }

@@ -20,6 +20,7 @@ import (
 	"kdrill/internal/human"
 	"kdrill/internal/secret"
 	"kdrill/internal/shell"
+	"kdrill/internal/sleep"
 	"kdrill/node/client"
 )
 
@@ -422,10 +423,8 @@ func answers(ctx context.Context, connection *brokers) bool {
 	ctx, cancel := context.WithTimeout(ctx, answering)
 	defer cancel()
 	for connection.Ping(ctx) != nil {
-		select {
-		case <-ctx.Done():
+		if sleep.For(ctx, 100*time.Millisecond) != nil {
 			return false
-		case <-time.After(100 * time.Millisecond):
 		}
 	}
 	return true

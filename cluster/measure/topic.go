@@ -16,6 +16,7 @@ import (
 
 	"kdrill/admin/kclient"
 	"kdrill/admin/operate"
+	"kdrill/internal/sleep"
 )
 
 // Twin returns the name of the topic that clients use instead of the original one. It has the same partitions on the same brokers, and the same
@@ -210,10 +211,8 @@ func settled(ctx context.Context, ask func() error) error {
 		if !kerr.IsRetriable(err) || errors.Is(err, kerr.UnknownTopicOrPartition) && time.Since(begun) > spreading {
 			return err
 		}
-		select {
-		case <-ctx.Done():
+		if sleep.For(ctx, 100*time.Millisecond) != nil {
 			return err
-		case <-time.After(100 * time.Millisecond):
 		}
 	}
 }
@@ -241,10 +240,8 @@ func concluded(ctx context.Context, client *brokers, topics []string) error {
 		if open == "" {
 			return nil
 		}
-		select {
-		case <-ctx.Done():
+		if sleep.For(ctx, 100*time.Millisecond) != nil {
 			return fmt.Errorf("a transaction on %s is still open", open)
-		case <-time.After(100 * time.Millisecond):
 		}
 	}
 }

@@ -6,6 +6,7 @@ import (
 
 	"kdrill/admin"
 	"kdrill/cluster/control"
+	"kdrill/internal/sleep"
 )
 
 // newest replaces a value that the console has not read yet. Only one goroutine may call it.
@@ -65,10 +66,7 @@ func follow(ctx context.Context, client *control.Client, to chan<- admin.Event) 
 				return
 			}
 		}
-		select {
-		case <-ctx.Done():
-		case <-time.After(500 * time.Millisecond):
-		}
+		_ = sleep.For(ctx, 500*time.Millisecond)
 	}
 }
 

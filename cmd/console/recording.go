@@ -12,6 +12,7 @@ import (
 	"kdrill/cluster/fault/recovery"
 	"kdrill/cmd/cli"
 	"kdrill/internal/background"
+	"kdrill/internal/sleep"
 )
 
 // lookAgain is the pause between attempts to find the recording of a cluster while no broker answers.
@@ -82,9 +83,6 @@ func findRecord(ctx context.Context, a *cli.App, found chan<- *control.Client) {
 			found <- record.Passive()
 			return
 		}
-		select {
-		case <-ctx.Done():
-		case <-time.After(lookAgain):
-		}
+		_ = sleep.For(ctx, lookAgain)
 	}
 }

@@ -14,6 +14,7 @@ import (
 
 	"kdrill/admin/zookeeper/ensemble"
 	"kdrill/internal/background"
+	"kdrill/internal/sleep"
 )
 
 // Spec describes the visible part of the tree.
@@ -445,10 +446,8 @@ func (b *Browser) publish(ctx context.Context) {
 		default:
 		}
 		b.views <- v
-		select {
-		case <-ctx.Done():
+		if sleep.For(ctx, viewPause) != nil {
 			return
-		case <-time.After(viewPause):
 		}
 	}
 }

@@ -8,6 +8,7 @@ import (
 	"strconv"
 	"time"
 
+	"kdrill/internal/sleep"
 	"kdrill/internal/tether"
 )
 
@@ -28,10 +29,7 @@ func (u Unit) Watch(ctx context.Context) iter.Seq[Look] {
 			if err == nil || ctx.Err() != nil || !yield(Look{Err: err}) {
 				return
 			}
-			select {
-			case <-ctx.Done():
-			case <-time.After(patience):
-			}
+			_ = sleep.For(ctx, patience)
 		}
 	}
 }

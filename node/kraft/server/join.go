@@ -9,6 +9,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"kdrill/internal/sleep"
 	"kdrill/node/kafka/log"
 	"kdrill/node/kafka/refusal"
 	"kdrill/node/kraft/quorum/raft"
@@ -36,10 +37,8 @@ func (s *server) join(ctx context.Context) error {
 			reported = err.Error()
 			s.log.Info("this controller is no voter yet, trying again", "err", err)
 		}
-		select {
-		case <-ctx.Done():
+		if sleep.For(ctx, 500*time.Millisecond) != nil {
 			return nil
-		case <-time.After(500 * time.Millisecond):
 		}
 	}
 }
