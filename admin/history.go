@@ -155,11 +155,6 @@ func (p *GroupLag) Delay() time.Duration {
 	return time.Duration(p.BehindMS) * time.Millisecond
 }
 
-// ComparePartitions orders partitions by topic, and then by number.
-func ComparePartitions(a, b TopicPartition) int {
-	return cmp.Or(cmp.Compare(a.Topic, b.Topic), cmp.Compare(a.Partition, b.Partition))
-}
-
 // At returns the partition.
 func (p *GroupLag) At() TopicPartition { return TopicPartition{p.Topic, p.Partition} }
 

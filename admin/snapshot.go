@@ -422,7 +422,7 @@ func (s *Snapshot) Replicas(broker int32) iter.Seq2[TopicPartition, *Partition] 
 // IsUnread reports whether the partition's state is still unknown.
 func (p *Partition) IsUnread() bool { return p.Leader < 0 && p.LeaderEpoch < 0 && len(p.ISR) == 0 }
 
-// MustBroker returns a copy of a broker that the snapshot has.
+// MustBroker returns a copy of a broker, with only its id if the snapshot lacks it.
 func MustBroker(s *Snapshot, id int32) Broker {
 	if b, ok := s.Broker(id); ok {
 		return *b

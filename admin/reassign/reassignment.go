@@ -1,7 +1,6 @@
 package reassign
 
 import (
-	"cmp"
 	"maps"
 	"slices"
 
@@ -75,12 +74,8 @@ func without(all, others []int32) []int32 {
 
 func sameBrokers(a, b []int32) bool { return len(a) == len(b) && len(without(a, b)) == 0 }
 
-func comparePartitions(a, b admin.TopicPartition) int {
-	return cmp.Or(cmp.Compare(a.Topic, b.Topic), cmp.Compare(a.Partition, b.Partition))
-}
-
 func sortedPartitions[V any](all map[admin.TopicPartition]V) []admin.TopicPartition {
-	return slices.SortedFunc(maps.Keys(all), comparePartitions)
+	return slices.SortedFunc(maps.Keys(all), admin.TopicPartition.Compare)
 }
 
 func topicsOf[V any](all map[admin.TopicPartition]V) []string {

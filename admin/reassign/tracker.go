@@ -161,7 +161,7 @@ func (t *tracker) readDirs(ctx context.Context, listed []Ongoing) {
 		}
 	}
 	for id, partitions := range wanted {
-		slices.SortFunc(partitions, comparePartitions)
+		slices.SortFunc(partitions, admin.TopicPartition.Compare)
 		wanted[id] = slices.Compact(partitions)
 	}
 	t.dirs = t.Cluster.LogDirs(ctx, wanted)

@@ -13,7 +13,7 @@ import (
 	"kdrill/cluster/clone/fidelity"
 	"kdrill/internal/human"
 	"kdrill/internal/plain"
-	"kdrill/node/kafka/settings"
+	"kdrill/internal/properties"
 )
 
 // Followers and clients only connect to a leader. So a wrong address in advertised.listeners harms nothing until its broker takes over,
@@ -46,8 +46,8 @@ func (s *Shape) noteOtherListeners(from *admin.Snapshot, all brokerValues) {
 	for id, values := range all {
 		advertised := cmp.Or(values[advertisedListeners], values[listeners])
 		areKnown = areKnown && !strings.HasPrefix(advertised, configset.DigestPrefix)
-		ofQuorum := settings.List(strings.ToUpper(values[controllerListeners]))
-		b := brokerOf(from, id)
+		ofQuorum := properties.List(strings.ToUpper(values[controllerListeners]))
+		b := admin.MustBroker(from, id)
 		for name, address := range addressesIn(map[string]string{advertisedListeners: advertised}) {
 			if !isAddressOf(b, address) && !slices.Contains(ofQuorum, name) {
 				names = append(names, plain.Line(name))
@@ -75,7 +75,7 @@ func isAddressOf(b admin.Broker, address string) bool {
 // addressesIn returns the advertised addresses of a broker by their listeners.
 func addressesIn(values map[string]string) map[string]string {
 	addresses := map[string]string{}
-	for _, item := range settings.List(strings.ToUpper(values[advertisedListeners])) {
+	for _, item := range properties.List(strings.ToUpper(values[advertisedListeners])) {
 		if name, address, isAddress := strings.Cut(item, "://"); isAddress {
 			addresses[name] = address
 		}

@@ -29,7 +29,7 @@ func (s *Shape) addBrokers(from *admin.Snapshot, o Options) {
 	}
 	var down, silent []string
 	for _, id := range slices.Sorted(maps.Keys(ids)) {
-		b := brokerOf(from, id)
+		b := admin.MustBroker(from, id)
 		rack := cmp.Or(o.Settings[admin.NodeName(id)][rackConfig], o.Settings[string(cluster.Broker)][rackConfig], b.Rack)
 		isCordoned := len(b.Dirs) > 0 && !slices.ContainsFunc(b.Dirs, func(d admin.LogDir) bool { return !d.Cordoned })
 		s.Brokers = append(s.Brokers, Broker{ID: id, Rack: rack, IsCordoned: isCordoned && b.Registered})
@@ -104,14 +104,6 @@ func (s *Shape) addStopped(ids []int32) error {
 	s.noteFor(fidelity.Nodes, killed,
 		"Assumed to have crashed, which can keep partitions offline on their return (--stopped names clean shutdowns)")
 	return nil
-}
-
-// brokerOf returns a broker, also one that the snapshot lacks.
-func brokerOf(s *admin.Snapshot, id int32) admin.Broker {
-	if b, found := s.Broker(id); found {
-		return *b
-	}
-	return admin.Broker{ID: id}
 }
 
 // Apply replaces the nodes of a new spec, which must have the mode of the shape. The settings that it already has take precedence. dir

@@ -75,7 +75,7 @@ func (s *Shape) scaleDisks(from *admin.Snapshot, factor float64) {
 	}
 	var unknown, merged, enlarged, shared []string
 	for i, b := range s.Brokers {
-		original := brokerOf(from, b.ID)
+		original := admin.MustBroker(from, b.ID)
 		usable, isKnown := freeSpace(original)
 		if !isKnown {
 			unknown = append(unknown, admin.NodeName(b.ID))

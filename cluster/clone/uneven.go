@@ -13,6 +13,7 @@ import (
 	"kdrill/cluster/clone/fidelity"
 	"kdrill/internal/human"
 	"kdrill/internal/plain"
+	"kdrill/internal/properties"
 	"kdrill/node/kafka/settings"
 )
 
@@ -104,7 +105,7 @@ func (all brokerValues) dissenters(name, byDefault string) (others []string) {
 	ids := slices.Sorted(maps.Keys(all))
 	values, counts, usual := map[int32]string{}, map[string]int{}, ""
 	for _, id := range ids {
-		items := settings.List(strings.Trim(cmp.Or(all[id][name], byDefault), `"`))
+		items := properties.List(strings.Trim(cmp.Or(all[id][name], byDefault), `"`))
 		value := strings.Join(slices.Sorted(slices.Values(items)), ",")
 		values[id] = value
 		if counts[value]++; counts[value] > counts[usual] {
@@ -129,7 +130,7 @@ func (all brokerValues) reduceListeners() (areKnown bool) {
 		})
 	}
 	for _, values := range all {
-		ofQuorum := settings.List(strings.ToUpper(values[controllerListeners]))
+		ofQuorum := properties.List(strings.ToUpper(values[controllerListeners]))
 		own := describeListeners(values[listeners], values[listenerProtocols], ofQuorum)
 		advertised := describeListeners(values[advertisedListeners], values[listenerProtocols], ofQuorum)
 		maps.DeleteFunc(values, func(name, _ string) bool {
@@ -149,12 +150,12 @@ const defaultListener = "PLAINTEXT:PLAINTEXT"
 // find none that is not advertised.
 func describeListeners(addresses, protocols string, without []string) string {
 	protocolOf := map[string]string{}
-	for _, pair := range settings.List(strings.ToUpper(protocols)) {
+	for _, pair := range properties.List(strings.ToUpper(protocols)) {
 		name, protocol, _ := strings.Cut(pair, ":")
 		protocolOf[name] = protocol
 	}
 	var all []string
-	for _, address := range settings.List(strings.ToUpper(addresses)) {
+	for _, address := range properties.List(strings.ToUpper(addresses)) {
 		if name, _, isAddress := strings.Cut(address, "://"); isAddress && !slices.Contains(without, name) {
 			all = append(all, name+":"+cmp.Or(protocolOf[name], name))
 		}

@@ -14,8 +14,8 @@ import (
 	"kdrill/cluster"
 	"kdrill/cluster/engine"
 	"kdrill/cluster/host"
+	"kdrill/internal/properties"
 	"kdrill/internal/shell"
-	"kdrill/node/kafka/settings"
 )
 
 // exclusiveSettings cannot have the same value on two nodes of one computer.
@@ -42,7 +42,7 @@ func (p *planner) checkFolders(n cluster.Node) {
 	usual := filepath.Join(host.NodeFolder(p.status.Directory, n.Name), "data")
 	folders := func(s *cluster.Spec) []string {
 		own := s.SettingsOf(n)
-		all := settings.List(cmp.Or(own["log.dirs"], own["dataDir"], usual))
+		all := properties.List(cmp.Or(own["log.dirs"], own["dataDir"], usual))
 		return append(all, cmp.Or(own["metadata.log.dir"], own["dataLogDir"], append(all, usual)[0]))
 	}
 	isKept := func(old string) bool {

@@ -182,7 +182,7 @@ func LagOf(committed Commits, members []admin.Member) []admin.GroupLag {
 		}
 	}
 	rows := slices.Grow([]admin.GroupLag(nil), len(readers))
-	for _, at := range slices.SortedFunc(maps.Keys(readers), admin.ComparePartitions) { // rows are too large to sort quickly
+	for _, at := range slices.SortedFunc(maps.Keys(readers), admin.TopicPartition.Compare) { // rows are too large to sort quickly
 		member := readers[at]
 		row := admin.GroupLag{Topic: at.Topic, Partition: at.Partition, Member: member, Committed: -1, End: -1, Lag: -1, PerSecond: -1}
 		row.IsMemberAway = isAway[member]

@@ -81,7 +81,7 @@ func (g *KnownGroup) since(before *KnownGroup) {
 	at := 0
 	for i := range g.Partitions {
 		row := &g.Partitions[i]
-		for at < len(earlier) && admin.ComparePartitions(earlier[at].At(), row.At()) < 0 {
+		for at < len(earlier) && earlier[at].At().Compare(row.At()) < 0 {
 			at++
 		}
 		row.Since, row.Missed = g.At, -1
@@ -111,7 +111,7 @@ func (g *KnownGroup) lastOverdue(index int) admin.Overdue {
 	return g.Partitions[index].Overdue
 }
 
-func byPartition(a, b admin.GroupLag) int { return admin.ComparePartitions(a.At(), b.At()) }
+func byPartition(a, b admin.GroupLag) int { return a.At().Compare(b.At()) }
 
 // measure adds the latest reading of a group to the measurements of its partitions.
 func (h *Groups) measure(g, before *KnownGroup) {

@@ -52,7 +52,7 @@ func (l *Log) deletions(until time.Time) map[admin.TopicPartition]*deletion {
 // the partitions that it reads again, and their time is that of its return.
 func (r *Result) LostOffsets(g *admin.Group) (lost admin.Rewind) {
 	deletions := r.Logs[g.ID].deletions(cmp.Or(g.At, r.At))
-	for _, at := range slices.SortedFunc(maps.Keys(deletions), admin.ComparePartitions) {
+	for _, at := range slices.SortedFunc(maps.Keys(deletions), admin.TopicPartition.Compare) {
 		d := deletions[at]
 		t, exists := r.cluster.Topic(at.Topic)
 		isRead := slices.ContainsFunc(g.Of(at.Topic), func(p admin.GroupLag) bool { return p.Partition == at.Partition })

@@ -8,6 +8,7 @@ import (
 	"kdrill/admin/apps/waits"
 	"kdrill/cluster/drill/play"
 	"kdrill/cluster/drill/script"
+	"kdrill/internal/human"
 )
 
 // The numbers of the answers, by their harm. Questions about records use the second one for duplicates, and the third one for losses.
@@ -74,9 +75,9 @@ func (a Answer) Words() (verdict, rest string) {
 	case a.Measured == "":
 		return "No answer.", "The measurement does not decide the question."
 	case a.IsRight():
-		return "As you predicted.", capital(a.Measured) + "."
+		return "As you predicted.", human.Capital(a.Measured) + "."
 	case a.IsDecided():
-		return "Not as you predicted.", capital(a.Measured) + "."
+		return "Not as you predicted.", human.Capital(a.Measured) + "."
 	}
 	return "Measured:", a.Measured + "."
 }

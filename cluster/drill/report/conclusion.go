@@ -86,7 +86,7 @@ func conclude(r play.Run, words waitWords) string {
 	case len(r.Cases) > 1:
 		text += " Over all cases, " + effects + "."
 	default:
-		text += " " + capital(effects) + "."
+		text += " " + human.Capital(effects) + "."
 	}
 	return uncovered(r.Cases) + text + unexamined(r.Cases) + unmeasuredLosses(r.Cases) + notPlayed(r)
 }
@@ -162,7 +162,7 @@ func unexamined(cases []play.Case) string {
 
 // EffectsOf describes the worst effects of a case of a run, like [Effects].
 func EffectsOf(r play.Run, name string) string {
-	return capital(cmp.Or(Effects(roundsOf(&r, name)), "unknown"))
+	return human.Capital(cmp.Or(Effects(roundsOf(&r, name)), "unknown"))
 }
 
 // Effects describes the worst effects of some cases on clients: writers waited up to 3.0 s, and nothing was lost. It is empty if nothing
@@ -232,8 +232,6 @@ func describeDamage(cases []play.Case) (parts []string) {
 }
 
 func millis(n int64) string { return human.Seconds(time.Duration(n) * time.Millisecond) }
-
-func capital(text string) string { return strings.ToUpper(text[:1]) + text[1:] }
 
 // Kept is a promise beside the figure that was measured.
 type Kept struct {

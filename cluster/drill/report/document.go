@@ -40,7 +40,7 @@ func Paragraph(r play.Run) string {
 func Of(r play.Run, chart Chart) Report {
 	d := document.Document{Title: "Drill " + r.Drill}
 	d.Add(
-		document.Paragraph{Text: capital(cmp.Or(string(r.Verdict), "running")) + ". " + Conclusion(r), Tone: document.Lead},
+		document.Paragraph{Text: human.Capital(cmp.Or(string(r.Verdict), "running")) + ". " + Conclusion(r), Tone: document.Lead},
 		document.Paragraph{Text: introduction(r), Tone: document.Dim},
 	)
 	for _, found := range defectsOf(r) {

@@ -11,6 +11,7 @@ import (
 
 	"kdrill/cluster/drill/play"
 	"kdrill/cluster/measure"
+	"kdrill/internal/human"
 )
 
 type suite struct {
@@ -57,7 +58,7 @@ func because(why string) *fault { return &fault{why, why} }
 func summary(r play.Run, c play.Case) (lines []string) {
 	lines = storedAnswers(c)
 	if effects := effectsIn([]play.Case{c}, releasedWords); effects != "" {
-		lines = append(lines, capital(effects)+".")
+		lines = append(lines, human.Capital(effects)+".")
 	}
 	for _, k := range Promises(r, c.Name) {
 		lines = append(lines, k.String())

@@ -16,6 +16,8 @@ import (
 	"strconv"
 	"strings"
 	"unicode"
+
+	"kdrill/internal/properties"
 )
 
 // Member is a parsed server line.
@@ -217,14 +219,14 @@ func (l List) Replace(text string) (List, error) {
 // separated by commas. A server line of an existing member changes it.
 func (l List) Change(join, leave string) (List, error) {
 	next := slices.Clone(l)
-	for _, number := range split(leave) {
+	for _, number := range properties.List(leave) {
 		id, err := strconv.ParseUint(number, 10, 64)
 		if err != nil {
 			return nil, fmt.Errorf("%q is not the number of a server", number)
 		}
 		next = slices.DeleteFunc(next, func(m Member) bool { return m.ID == id })
 	}
-	for _, line := range split(join) {
+	for _, line := range properties.List(join) {
 		key, value, ok := strings.Cut(line, "=")
 		if !ok {
 			return nil, fmt.Errorf("%q is not server.N=…", line)
@@ -242,15 +244,6 @@ func (l List) Change(join, leave string) (List, error) {
 		next = next.with(m)
 	}
 	return next, next.check()
-}
-
-func split(s string) (items []string) {
-	for item := range strings.SplitSeq(s, ",") {
-		if item = strings.TrimSpace(item); item != "" {
-			items = append(items, item)
-		}
-	}
-	return items
 }
 
 // check returns an error if a member cannot take part in elections.

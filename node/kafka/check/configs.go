@@ -8,6 +8,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"kdrill/internal/properties"
 	"kdrill/node/kafka/refusal"
 	"kdrill/node/kafka/settings"
 )
@@ -89,7 +90,7 @@ func Increment(values settings.Values, kind kmsg.ConfigResourceType, now map[str
 		} else if !ok {
 			value = d.DefaultText()
 		}
-		next[c.Name] = new(strings.Join(alterList(settings.List(value), settings.List(*c.Value), c.Op), ","))
+		next[c.Name] = new(strings.Join(alterList(properties.List(value), properties.List(*c.Value), c.Op), ","))
 	}
 	return next, nil
 }

@@ -6,14 +6,13 @@ import (
 	"fmt"
 	"log/slog"
 	"maps"
-	"math"
 	"net"
 	"slices"
 	"sync"
 	"sync/atomic"
-	"syscall"
 	"time"
 
+	"kdrill/internal/socket"
 	"kdrill/node/kafka/quota"
 	"kdrill/node/kafka/settings"
 	"kdrill/node/kafka/wire"
@@ -65,21 +64,12 @@ func NewConnections(s *settings.Settings, quotas *quota.Quotas, w quota.Windows,
 	c := &Connections{
 		quotas: quotas, windows: w, changed: make(chan struct{}), rate: quota.NewRate(w), listeners: map[string]*listenerConnections{}, addresses: map[string]int{},
 	}
-	c.files = openFiles() / 2
+	c.files = socket.MaxFiles() / 2
 	c.scarce = sync.OnceFunc(func() {
 		log.Warn("too many connections for the limit on open files, closing idle ones: raise the limit (ulimit -n)", "connections", c.files)
 	})
 	c.Follow(s.Values, s.Listeners, s.InterBrokerListener)
 	return c
-}
-
-// openFiles returns how many files, including connections, this process may have open.
-func openFiles() int {
-	var limit syscall.Rlimit
-	if err := syscall.Getrlimit(syscall.RLIMIT_NOFILE, &limit); err != nil {
-		return math.MaxInt
-	}
-	return int(min(limit.Cur, math.MaxInt))
 }
 
 // Follow sets the current listeners, and the one between brokers. Clients of a removed listener count until they leave,

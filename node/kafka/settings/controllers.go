@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"kdrill/internal/properties"
 	"kdrill/node/config"
 	"kdrill/node/kafka/auth"
 	"kdrill/node/kafka/wire"
@@ -49,7 +50,7 @@ const controllerListeners = "controller.listener.names"
 // readControllerListener reads how this broker authenticates to controllers: by the settings of the first listener of
 // theirs.
 func (s *Settings) readControllerListener(file *config.File) {
-	names := List(s.Text(controllerListeners))
+	names := properties.List(s.Text(controllerListeners))
 	if !s.Has(controllerListeners) {
 		file.Require(controllerListeners)
 		return
@@ -75,7 +76,7 @@ func (s *Settings) readControllerListener(file *config.File) {
 func ReadController(v Values, reject func(key, format string, args ...any)) (l *Listening, others wire.Dialer) {
 	listening := readListeningOf(controllerRole, v, reject)
 	l = &listening
-	names := List(v.Text(controllerListeners))
+	names := properties.List(v.Text(controllerListeners))
 	for i, name := range names {
 		names[i] = strings.ToUpper(name)
 		if _, ok := l.Find(names[i]); !ok {
@@ -104,8 +105,8 @@ func ReadController(v Values, reject func(key, format string, args ...any)) (l *
 // controllers open early, and those of brokers when the access control lists are known.
 func (v Values) checkEarly(l *Listening, reject reject) {
 	const key = "early.start.listeners"
-	for _, name := range List(v.Text(key)) {
-		if _, ok := l.Find(strings.ToUpper(name)); !ok && !slices.Contains(List(v.Text(controllerListeners)), name) {
+	for _, name := range properties.List(v.Text(key)) {
+		if _, ok := l.Find(strings.ToUpper(name)); !ok && !slices.Contains(properties.List(v.Text(controllerListeners)), name) {
 			reject(key, "%s is neither in listeners nor in %s", name, controllerListeners)
 		}
 	}

@@ -18,6 +18,8 @@ import (
 	"strings"
 	"unicode/utf16"
 	"unicode/utf8"
+
+	"kdrill/internal/properties"
 )
 
 // encoding is a password in the form in which Kafka stores it in ZooKeeper. It is encrypted with a key derived from
@@ -52,7 +54,7 @@ func (e *encoding) String() string {
 
 func parseEncoding(text string) (*encoding, error) {
 	given := map[string]string{}
-	for _, pair := range List(text) {
+	for _, pair := range properties.List(text) {
 		name, value, _ := strings.Cut(pair, ":")
 		given[name] = strings.TrimSpace(value)
 	}

@@ -6,6 +6,7 @@ import (
 	"strconv"
 	"strings"
 
+	"kdrill/internal/properties"
 	"kdrill/node/kafka/auth"
 )
 
@@ -91,7 +92,7 @@ func readListening(v Values, reject reject) Listening {
 
 // readListeningOf is readListening for one role of this process.
 func readListeningOf(role string, v Values, reject reject) Listening {
-	l, names := readListening(v, reject), List(strings.ToUpper(v.Text(controllerListeners)))
+	l, names := readListening(v, reject), properties.List(strings.ToUpper(v.Text(controllerListeners)))
 	if roles := v.List(rolesKey); slices.Contains(roles, brokerRole) && slices.Contains(roles, controllerRole) {
 		other := func(of Listener) bool { return slices.Contains(names, of.Name) != (role == controllerRole) }
 		l.Listeners, l.Advertised = slices.DeleteFunc(l.Listeners, other), slices.DeleteFunc(l.Advertised, other)
@@ -110,16 +111,16 @@ func readListeningOf(role string, v Values, reject reject) Listening {
 func (v Values) protocols() map[string]string {
 	const key = "listener.security.protocol.map"
 	protocols := map[string]string{}
-	for _, pair := range List(v.Text(key)) {
+	for _, pair := range properties.List(v.Text(key)) {
 		name, protocol, _ := strings.Cut(pair, ":")
 		protocols[strings.ToUpper(strings.TrimSpace(name))] = strings.TrimSpace(protocol)
 	}
-	names := List(v.Text(controllerListeners))
+	names := properties.List(v.Text(controllerListeners))
 	secured := func(item string) bool {
 		name, _, _ := strings.Cut(item, "://")
 		return slices.Contains([]string{"SSL", "SASL_PLAINTEXT", "SASL_SSL"}, strings.ToUpper(name))
 	}
-	if v.Has(key) || slices.ContainsFunc(slices.Concat(names, List(v.Text("listeners"))), secured) {
+	if v.Has(key) || slices.ContainsFunc(slices.Concat(names, properties.List(v.Text("listeners"))), secured) {
 		return protocols
 	}
 	for _, name := range names {
@@ -136,7 +137,7 @@ func oneOfEach(a, b string) bool {
 
 // readAddresses parses NAME://host:port,…
 func readAddresses(reject reject, key, value string, protocols map[string]string) (listeners []Listener) {
-	items := List(value)
+	items := properties.List(value)
 	if len(items) == 0 {
 		reject(key, "names no listener")
 	}

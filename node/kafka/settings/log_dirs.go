@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"kdrill/internal/human"
+	"kdrill/internal/properties"
 )
 
 const (
@@ -35,13 +36,15 @@ func (v Values) Cordoned() []string {
 	if !v.Has(rolesKey) {
 		return nil
 	}
-	if paths := List(v.Text(CordonedDirs)); !slices.Equal(paths, []string{"*"}) {
+	if paths := properties.List(v.Text(CordonedDirs)); !slices.Equal(paths, []string{"*"}) {
 		return paths
 	}
 	return v.logDirs()
 }
 
-func (v Values) logDirs() []string { return List(cmp.Or(v.Text("log.dirs"), v.Text("log.dir"))) }
+func (v Values) logDirs() []string {
+	return properties.List(cmp.Or(v.Text("log.dirs"), v.Text("log.dir")))
+}
 
 func (v Values) cordonsOwnDirs() bool {
 	return !slices.ContainsFunc(v.Cordoned(), func(path string) bool { return !slices.Contains(v.logDirs(), path) })

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"kdrill/internal/properties"
 	"kdrill/node/config"
 	"kdrill/node/kafka/wire"
 )
@@ -127,7 +128,7 @@ func (s *Settings) readLogDir(file *config.File) {
 	if !s.Has(key) {
 		key = "log.dir"
 	}
-	dirs := List(s.Text(key))
+	dirs := properties.List(s.Text(key))
 	if len(dirs) == 0 {
 		file.Reject(key, "names no directory")
 		return
@@ -144,7 +145,7 @@ func (s *Settings) readZooKeeper(file *config.File) {
 	const key = "zookeeper.connect"
 	servers, chroot, _ := strings.Cut(s.Text(key), "/")
 	s.ZooKeeper = ZooKeeper{
-		Servers:        List(servers),
+		Servers:        properties.List(servers),
 		SessionTimeout: s.Millis("zookeeper.session.timeout.ms"),
 	}
 	s.ZooKeeper.ConnectionTimeout = s.ZooKeeper.SessionTimeout

@@ -9,6 +9,8 @@ import (
 	"strings"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"kdrill/internal/properties"
 )
 
 // Definition describes one configuration.
@@ -195,7 +197,7 @@ func (d Definition) Check(value string) error {
 		if strings.HasSuffix(d.Name, "replication.throttled.replicas") {
 			return checkThrottled(value)
 		}
-		for _, item := range List(value) {
+		for _, item := range properties.List(value) {
 			if err := d.checkChoice(item); err != nil {
 				return err
 			}
@@ -250,7 +252,7 @@ func checkThrottled(value string) error {
 	if value == "*" {
 		return nil
 	}
-	for _, item := range List(value) {
+	for _, item := range properties.List(value) {
 		partition, broker, ok := strings.Cut(item, ":")
 		_, err1 := strconv.ParseUint(partition, 10, 31)
 		_, err2 := strconv.ParseUint(broker, 10, 31)
@@ -264,7 +266,7 @@ func checkThrottled(value string) error {
 // Overrides parses host:number,… and ignores invalid pairs.
 func Overrides(value string) map[string]int {
 	found := map[string]int{}
-	for _, pair := range List(value) {
+	for _, pair := range properties.List(value) {
 		if i := strings.LastIndexByte(pair, ':'); i > 0 {
 			if n, err := strconv.ParseInt(strings.TrimSpace(pair[i+1:]), 10, 32); err == nil {
 				found[strings.TrimSpace(pair[:i])] = int(n)
@@ -275,21 +277,10 @@ func Overrides(value string) map[string]int {
 }
 
 func checkOverrides(value string) error {
-	for _, pair := range List(value) {
+	for _, pair := range properties.List(value) {
 		if len(Overrides(pair)) == 0 {
 			return fmt.Errorf("%q is not host:number,host:number,…", pair)
 		}
 	}
 	return nil
-}
-
-// List splits a value of type list.
-func List(value string) []string {
-	var items []string
-	for item := range strings.SplitSeq(value, ",") {
-		if item = strings.TrimSpace(item); item != "" {
-			items = append(items, item)
-		}
-	}
-	return items
 }

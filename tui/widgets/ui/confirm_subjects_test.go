@@ -8,9 +8,9 @@ import (
 	"testing"
 	"time"
 
-	"kdrill/internal/tabular"
-
 	tea "charm.land/bubbletea/v2"
+
+	"kdrill/internal/tabular"
 )
 
 var shortName = regexp.MustCompile(`\S*…\S* *`)
