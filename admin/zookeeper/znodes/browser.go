@@ -14,6 +14,7 @@ import (
 
 	"kdrill/admin/zookeeper/ensemble"
 	"kdrill/internal/background"
+	"kdrill/internal/sleep"
 )
 
 // Spec describes the visible part of the tree.
@@ -55,9 +56,7 @@ type View struct {
 	At      time.Time
 	Online  bool   // there is a session, so changes are noticed
 	Server  string // the connected server
-	Session int64
 	Chroot  string
-	Spec    Spec
 	Entries map[string]*Entry // by path
 	Changes []Change          // the newest few hundred, newest last
 	// Followed is the number of followed znodes below Spec.Follow. FollowedAll reports that these are all.
@@ -447,10 +446,8 @@ func (b *Browser) publish(ctx context.Context) {
 		default:
 		}
 		b.views <- v
-		select {
-		case <-ctx.Done():
+		if sleep.For(ctx, viewPause) != nil {
 			return
-		case <-time.After(viewPause):
 		}
 	}
 }
@@ -460,16 +457,8 @@ func (b *Browser) view() *View {
 	defer b.mu.Unlock()
 	changes := b.changes[max(0, len(b.changes)-keptChanges):]
 	return &View{
-		At: time.Now(), Online: b.online, Server: b.server, Session: b.client.Session(), Chroot: b.client.chroot, Spec: b.spec,
+		At: time.Now(), Online: b.online, Server: b.server, Chroot: b.client.chroot,
 		Entries: maps.Clone(b.entries), Changes: changes[:len(changes):len(changes)],
 		Followed: len(b.followed), FollowedAll: !b.cut,
 	}
-}
-
-// Hidden returns the number of children that are not in Children.
-func (e *Entry) Hidden() int {
-	if !e.Opened {
-		return 0
-	}
-	return e.Total - len(e.Node.Children)
 }

@@ -19,7 +19,6 @@ type LogView struct {
 	filter Filter
 	at     int // in shown: the line at the bottom while not following
 	page   int
-	marks  int
 	sought soughtTime
 }
 
@@ -93,9 +92,6 @@ func (v *LogView) Text() string {
 	return b.String()
 }
 
-// Len returns the number of lines.
-func (v *LogView) Len() int { return len(v.lines) }
-
 // Counts returns how many lines match the filter, and how many there are.
 func (v *LogView) Counts() (shown, all int) { return len(v.shown), len(v.lines) }
 
@@ -126,7 +122,6 @@ func (v *LogView) Keys(name string) []Key {
 			return []Request{Save{Name: name, Text: v.Text()}}
 		}},
 		{Does: "draw a mark", Act: func() []Request {
-			v.marks++
 			v.Append(markLine)
 			return nil
 		}},
