@@ -121,7 +121,8 @@ func isOverLimit(err error) bool {
 // String returns the expression as typed.
 func (e *Expr) String() string { return e.text }
 
-// test is [Expr.Holds] with the reason why the result may be wrong. A missing field is no such reason, because optional fields are usual.
+// test reports whether the result is neither false nor null, and why that may be wrong. A missing field is no such reason, because
+// optional fields are usual.
 func (e *Expr) test(r *records.Record) (holds bool, d doubt) {
 	mismatches := e.mismatches.Load()
 	err := e.evaluate(r, func(value any) bool {
