@@ -146,6 +146,7 @@ var catalogue = [conditions]entry{
 	// Lost records.
 	Lost:               {long: "{loss where}", short: "{loss}", label: "{subject} lost records", severity: Harm},
 	Truncated:          {long: "{loss where}", short: "{loss}", label: "possible loss with acks=1", severity: Risk},
+	WeakLoss:           {long: "loss if acks=1"},
 	WeakLossUnknown:    {long: "loss with acks=1 unknown"},
 	UncleanLossUnknown: {long: "unclean election: loss unknown"},
 	CanLoseRecords:     {long: "Records can be lost:", reason: "{cause} may still accept writes with acks=1.", severity: Harm},

@@ -92,6 +92,7 @@ const (
 	// Lost records.
 	Lost
 	Truncated
+	WeakLoss // the shortest form of Truncated
 	WeakLossUnknown
 	UncleanLossUnknown
 	CanLoseRecords

@@ -11,11 +11,18 @@ import (
 )
 
 // Line returns the line of a fault in a width. A narrow one loses its reasons, then words of its name, and last its figures.
+// A truncation stays as long as possible, because nothing else shows it if kdrill knows no writer with acks=1.
 func Line(known *ui.Names, f *recovery.Fault, width int) ui.Line {
 	impact := f.Impact()
 	texts := slices.Concat([]string{impact.Words()}, impact.Main.Forms())
 	if !f.Loss.IsZero() && !impact.IsOfLoss() && slices.Contains(f.Answer.Notes, f.Loss) {
-		texts = slices.Insert(texts, 0, impact.With(f.Loss).Words())
+		var withLoss []string
+		for _, loss := range append(f.Loss.Forms(), statement.Statement{Condition: statement.WeakLoss}.Long()) {
+			for _, text := range texts {
+				withLoss = append(withLoss, text+"; "+loss)
+			}
+		}
+		texts = append(withLoss, texts...)
 	}
 	return fitLine(known, f.Names, Role(impact.Main.Severity(), themes.Text), texts, width)
 }

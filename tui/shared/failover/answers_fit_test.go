@@ -78,3 +78,18 @@ func TestRefusedWritesLookDifferentFromAWait(t *testing.T) {
 		t.Errorf("the lane is %q", got)
 	}
 }
+
+func TestANarrowLineKeepsATruncationBesideTheOutage(t *testing.T) {
+	loss := statement.Statement{Condition: statement.Truncated, Subject: statement.Named("orders/0"), Loss: admin.LostRecords{Records: 123}}
+	outage := noWrites(statement.Subject{Count: 3, Total: 3}, statement.Exactly(1700*time.Millisecond))
+	kill := recovery.Fault{Names: []string{"broker-1 killed"}, Answer: outage.With(loss), Loss: loss}
+	for width, want := range map[int]string{
+		130: "writes stopped for 1.7 s on all 3 partitions; failover truncated 123 records in orders/0 (lost if acks=1)",
+		110: "writes stopped for 1.7 s on all 3 partitions; failover truncated 123 records (lost if acks=1)",
+		73:  "writes stopped for 1.7 s on 3 partitions; loss if acks=1",
+	} {
+		if got := Line(nil, &kill, width).String(); got != "broker-1 killed: "+want {
+			t.Errorf("in %d cells: got %q, want %q", width, got, want)
+		}
+	}
+}
