@@ -2,6 +2,7 @@ package filter
 
 import (
 	"errors"
+	"strconv"
 
 	"github.com/itchyny/gojq"
 	"github.com/tidwall/gjson"
@@ -19,7 +20,7 @@ var errEnough = errors.New("enough")
 // errNeedsJQ is returned where gojq fails, or has rules of its own.
 var errNeedsJQ = errors.New("the expression needs gojq")
 
-// compileDirect accepts fields, the elements of arrays and constants, their comparisons, "and" and "or". It returns nil for any other
+// compileDirect accepts fields, elements of arrays and constants, their comparisons, "and" and "or". It returns nil for any other
 // query. It must be called after [replaceComparisons].
 func (e *Expr) compileDirect(q *gojq.Query) direct {
 	switch {
@@ -59,10 +60,16 @@ func directConstant(t *gojq.Term) direct {
 	return func(_ gjson.Result, yield func(any) error) error { return yield(value) }
 }
 
-// valuePath has the steps of a term such as .items[].sku: the names of fields, and eachElement.
-type valuePath []string
+// valuePath has the steps of a term such as .items[].sku or .items[0].
+type valuePath []pathStep
 
-const eachElement = ""
+// pathStep is the name of a field, or else the index of an element, or eachElement.
+type pathStep struct {
+	field string
+	index int
+}
+
+const eachElement = -1
 
 // pathOf returns nil if a term is no such path.
 func pathOf(t *gojq.Term) (path valuePath) {
@@ -72,14 +79,28 @@ func pathOf(t *gojq.Term) (path valuePath) {
 	for _, step := range append([]*gojq.Suffix{{Index: t.Index}}, t.SuffixList...) {
 		switch {
 		case step.Iter:
-			path = append(path, eachElement)
-		case step.Index != nil && step.Index.Name != "":
-			path = append(path, step.Index.Name)
-		default:
+			path = append(path, pathStep{index: eachElement})
+		case step.Index == nil || step.Index.IsSlice:
 			return nil
+		case step.Index.Name != "":
+			path = append(path, pathStep{field: step.Index.Name})
+		default:
+			index, err := strconv.ParseUint(numberIn(step.Index.Start), 10, 31)
+			if err != nil {
+				return nil
+			}
+			path = append(path, pathStep{index: int(index)})
 		}
 	}
 	return path
+}
+
+// numberIn returns the digits of a query that is only a number, or "".
+func numberIn(q *gojq.Query) string {
+	if q == nil || q.Term == nil || len(q.Term.SuffixList) > 0 {
+		return ""
+	}
+	return q.Term.Number
 }
 
 // each is the [direct] of a path.
@@ -91,14 +112,19 @@ func (p valuePath) each(input gjson.Result, yield func(any) error) (err error) {
 			return errNeedsJQ
 		}
 		return yield(value)
-	case p[0] == eachElement && input.IsArray():
+	case p[0].field != "":
+		if input.IsObject() || input.Type == gjson.Null {
+			return p[1:].each(lastField(input, p[0].field), yield)
+		}
+	case !input.IsArray():
+	case p[0].index == eachElement:
 		input.ForEach(func(_, element gjson.Result) bool {
 			err = p[1:].each(element, yield)
 			return err == nil
 		})
 		return err
-	case p[0] != eachElement && (input.IsObject() || input.Type == gjson.Null):
-		return p[1:].each(lastField(input, p[0]), yield)
+	default:
+		return p[1:].each(input.Get(strconv.Itoa(p[0].index)), yield)
 	}
 	return errNeedsJQ
 }

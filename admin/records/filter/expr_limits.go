@@ -33,10 +33,10 @@ func needlesOfLimit(q *gojq.Query) []needle {
 	}
 	path := pathOf(field)
 	number, isInteger, ok := parseNumber([]byte(constant.Number))
-	if !ok || path == nil || path[len(path)-1] == eachElement {
+	if !ok || path == nil || path[len(path)-1].field == "" {
 		return nil
 	}
-	return []needle{{text: []byte(path[len(path)-1] + `"`), escape: []byte(`\u`), limit: &limit{number, isInteger, orders}}}
+	return []needle{{text: []byte(path[len(path)-1].field + `"`), escape: []byte(`\u`), limit: &limit{number, isInteger, orders}}}
 }
 
 // parseNumber also reports whether a number is an integer that a float64 has exactly.

@@ -113,7 +113,14 @@ func needlesOfConstant(q *gojq.Query) []needle {
 // isPart reports whether the results of a query are unchanged parts of its input, or null. An index is none: it can cut a string.
 func isPart(q *gojq.Query) bool {
 	t := plainTerm(q)
-	return t != nil && (pathOf(t) != nil || t.Type == gojq.TermTypeIdentity && len(t.SuffixList) == 0)
+	if t == nil {
+		return false
+	}
+	if path := pathOf(t); path != nil {
+		last := path[len(path)-1]
+		return last.field != "" || last.index == eachElement
+	}
+	return t.Type == gojq.TermTypeIdentity && len(t.SuffixList) == 0
 }
 
 func plainTerm(q *gojq.Query) *gojq.Term {

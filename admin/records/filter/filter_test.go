@@ -103,6 +103,10 @@ func TestOnlyValuesThatCannotMatchAreSkipped(t *testing.T) {
 		{`.a > 5`, `{"a":5.00000000000000000001}`, false},
 		{`.a > 5`, `{"\u0061":6}`, false},
 		{`.a[] > 5`, `{"a":[6]}`, false},
+		{`.a[0].b > 5`, `{"a":[{"b":5}]}`, true},
+		{`.a[0] > 5`, `{"a":[6]}`, false},
+		{`.a[1] == "z"`, `{"a":"xzy"}`, false},
+		{`.a[0] | .[1] == "z"`, `{"a":["xzy"]}`, false},
 		{`.a != 5`, `{}`, false},
 		{`.a > 9007199254740992`, `{"a":9007199254740993}`, false},
 	} {

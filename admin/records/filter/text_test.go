@@ -80,7 +80,7 @@ func TestAnEmptyResultOffersACorrection(t *testing.T) {
 func FuzzShortcutsKeepTheMeaning(f *testing.F) {
 	for _, seed := range []string{
 		`{"a":1,"b":2,"a":3.50}`, ` {"\u0061":"x\ud800\n\u00e4","b":"c"}`, `{"a":{"c":[1]},"b":"c"}`,
-		`{"a":1}x`, `[1]`, `null`, `{"a":01}`, `"\`,
+		`{"a":{"c":[0,{"d":2}],"0":1}}`, `{"a":1}x`, `[1]`, `null`, `{"a":01}`, `"\`,
 	} {
 		f.Add([]byte(seed))
 	}
@@ -93,7 +93,8 @@ func FuzzShortcutsKeepTheMeaning(f *testing.F) {
 		texts := []string{".a", ".a > 2", ".a[.b]", `"\(.b)"`, ".a | length", ".a as $x | .b", ".a and length > 1", `."b"`, ".c // .b"}
 		texts = append(texts, ".a.c", ".a.c.d", ".a.c? // 1", ".a.c?", ".a.c == 1 or .b", ".b or .a.c", `.b == "c" and (.a.c != 3.5)`,
 			".a <= .b", ".a == 3.5", ".a > 3.49999999999999999999", ".a > -1", ".x.y != true", `.b == "\(.b)"`, ".a == null", "(.a).c",
-			".a.c[]", ".a.c[] == 1", ".a[] == .a.c[]", ".a.c[].d or .b")
+			".a.c[]", ".a.c[] == 1", ".a[] == .a.c[]", ".a.c[].d or .b",
+			".a[0]", ".a.c[0]", ".a.c[1] == 1", ".a.c[-1]", ".a.c[0.5]", ".a.c[0:]", ".a.c[1].d > 1", ".x[0]", ".b[0]", ".[0]", ".a.c[0]?")
 		for _, text := range texts {
 			e, err := ParseExpr(text)
 			if err != nil {
