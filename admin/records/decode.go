@@ -62,10 +62,10 @@ func (s *Spec) unpackLimit() int {
 // jsonRecord is a record as a line of JSON. A key or value is a string if it is text, otherwise base64, and null if it
 // is missing.
 type jsonRecord struct {
-	Topic     string    `json:"topic"`
-	Partition int32     `json:"partition"`
-	Offset    int64     `json:"offset"`
-	Time      *jsonTime `json:"time"` // null if the record has none
+	Topic     string  `json:"topic"`
+	Partition int32   `json:"partition"`
+	Offset    int64   `json:"offset"`
+	Time      *string `json:"time"` // null if the record has none
 	plainRecord
 	Key         any          `json:"key,omitempty"`
 	KeyBase64   []byte       `json:"key_base64,omitempty"`
@@ -87,14 +87,31 @@ type jsonHeader struct {
 // MarshalJSON writes the format that [ParseDraft] reads. Data with a schema is written twice: decoded, which can be
 // edited, and as bytes.
 func (r Record) MarshalJSON() ([]byte, error) {
-	out := jsonRecord{Topic: r.Topic, Partition: r.Partition, Offset: r.Offset, plainRecord: plainRecord(r)}
+	var out jsonRecord
+	out.set(&r)
+	return json.Marshal(&out)
+}
+
+// AppendJSON appends a line with [Record.MarshalJSON] for each record. They share one encoder, which halves the time.
+func AppendJSON(out []byte, list []Record) []byte {
+	lines := bytes.NewBuffer(out)
+	encoder := json.NewEncoder(lines)
+	var line jsonRecord
+	for i := range list {
+		line.set(&list[i])
+		_ = encoder.Encode(&line) // it has only texts and numbers
+	}
+	return lines.Bytes()
+}
+
+func (out *jsonRecord) set(r *Record) {
+	*out = jsonRecord{Topic: r.Topic, Partition: r.Partition, Offset: r.Offset, plainRecord: plainRecord(*r)}
 	if r.Dated() {
-		out.Time = &jsonTime{r.Time}
+		out.Time = new(TimeText(r.Time))
 	}
 	out.Key, out.KeyBase64, out.KeySchema = r.KeyAs.fields(r.Key)
 	out.Value, out.ValueBase64, out.ValueSchema = r.ValueAs.fields(r.Value)
 	out.Headers = headersAsJSON(r.Headers)
-	return json.Marshal(out)
 }
 
 func (d Decoded) fields(data []byte) (value any, raw []byte, schema string) {

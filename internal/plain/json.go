@@ -8,11 +8,14 @@ import (
 	"unicode/utf8"
 )
 
+// obeyedFirstBytes begin the [Obeyed] characters above the space. Searching for them is much faster than decoding all characters.
+var obeyedFirstBytes = []byte{0x7f, 0xc2, 0xd8, 0xe2}
+
 // EscapeJSON replaces terminal control characters in JSON by equivalent escapes.
 func EscapeJSON(data []byte) []byte {
 	obeyed := func(r rune) bool { return r > ' ' && Obeyed(r) } // lower ones only occur between values
-	first := slices.IndexFunc(data, func(b byte) bool { return b > '~' })
-	if first < 0 || !bytes.ContainsFunc(data[first:], obeyed) {
+	isPresent := func(b byte) bool { return bytes.IndexByte(data, b) >= 0 }
+	if !slices.ContainsFunc(obeyedFirstBytes, isPresent) || !bytes.ContainsFunc(data, obeyed) {
 		return data
 	}
 	out := make([]byte, 0, len(data)+64)

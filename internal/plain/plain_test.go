@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"strings"
 	"testing"
+	"unicode"
 )
 
 func TestWhatATerminalObeys(t *testing.T) {
@@ -47,4 +48,12 @@ func FuzzIndent(f *testing.F) {
 			t.Errorf("%q becomes %q, want %q", data, got, want.String())
 		}
 	})
+}
+
+func TestJSONEscapesEveryCharacterThatATerminalObeys(t *testing.T) {
+	for r := '!'; r <= unicode.MaxRune; r++ {
+		if text := string(r); Obeyed(r) && string(EscapeJSON([]byte(text))) == text {
+			t.Errorf("%U is not escaped", r)
+		}
+	}
 }

@@ -9,9 +9,6 @@ import (
 type JSON struct{}
 
 // Next implements [Printer].
-func (JSON) Next(list []records.Record) func([]byte) []byte { return eachRecord(list, appendJSON) }
-
-func appendJSON(out []byte, r *records.Record) []byte {
-	line, _ := r.MarshalJSON() // it has only texts and numbers
-	return append(append(out, plain.EscapeJSON(line)...), '\n')
+func (JSON) Next(list []records.Record) func([]byte) []byte {
+	return func(out []byte) []byte { return plain.EscapeJSON(records.AppendJSON(out, list)) }
 }
