@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"sync"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kerr"
@@ -16,6 +17,7 @@ import (
 	"kdrill/admin/kclient"
 	"kdrill/admin/kclient/listoffsets"
 	"kdrill/admin/observe"
+	"kdrill/internal/background"
 	"kdrill/internal/human"
 	"kdrill/internal/shell"
 )
@@ -109,12 +111,13 @@ func (o TruncateTopics) Do(ctx context.Context, c *kclient.Client) (string, erro
 // truncation empties one topic. Each partition loses the records that it had when a leader was first asked. If the
 // leader changes, the new one is asked to delete the same records.
 type truncation struct {
-	c     *kclient.Client
-	topic string
+	c            *kclient.Client
+	topic        string
+	hasNewPolicy bool // a leader may not know yet that it may delete records
+
+	mu    sync.Mutex
 	ends  map[int32]int64 // by partition: all records before this offset are deleted
 	empty map[int32]bool  // finished partitions
-
-	hasNewPolicy bool // a leader may not know yet that it may delete records
 }
 
 // leaderTimeout is how long a leader waits for its followers. It is short, because Apache's brokers wait for the whole
@@ -165,12 +168,18 @@ func (t *truncation) try(ctx context.Context) error {
 		}
 	}
 	var refused error
+	var asking background.Group // each leader waits until its followers fetch again
 	for leader, partitions := range leaders {
-		err := t.at(ctx, leader, partitions)
-		if _, passes := errors.AsType[passingError](err); err != nil && (refused == nil || !passes) {
-			refused = err
-		}
+		asking.Go(func() {
+			err := t.at(ctx, leader, partitions)
+			t.mu.Lock()
+			defer t.mu.Unlock()
+			if _, passes := errors.AsType[passingError](err); err != nil && (refused == nil || !passes) {
+				refused = err
+			}
+		})
 	}
+	asking.Wait()
 	return refused
 }
 
@@ -183,14 +192,15 @@ func (t *truncation) at(ctx context.Context, leader int32, partitions []int32) e
 	if leader < 0 {
 		return noLeader(t.topic, partitions[0])
 	}
-	if err := t.findEnds(ctx, leader, partitions); err != nil {
+	ends, err := t.findEnds(ctx, leader, partitions)
+	if err != nil {
 		return err
 	}
 	topic := kmsg.NewDeleteRecordsRequestTopic()
 	topic.Topic = t.topic
 	for _, id := range partitions {
 		p := kmsg.NewDeleteRecordsRequestTopicPartition()
-		p.Partition, p.Offset = id, t.ends[id]
+		p.Partition, p.Offset = id, ends[id]
 		topic.Partitions = append(topic.Partitions, p)
 	}
 	req := kmsg.NewPtrDeleteRecordsRequest()
@@ -213,16 +223,21 @@ func (t *truncation) at(ctx context.Context, leader int32, partitions []int32) e
 	return err
 }
 
-// findEnds asks a leader for the ends of the committed records, where they are unknown.
-func (t *truncation) findEnds(ctx context.Context, leader int32, partitions []int32) error {
+// findEnds returns the ends of the committed records. It asks a leader for those that are unknown.
+func (t *truncation) findEnds(ctx context.Context, leader int32, partitions []int32) (map[int32]int64, error) {
+	t.mu.Lock()
 	unknown := slices.DeleteFunc(slices.Clone(partitions), func(id int32) bool {
 		_, known := t.ends[id]
 		return known
 	})
+	t.mu.Unlock()
 	send := func(ctx context.Context, req kmsg.Request) (kmsg.Response, error) {
 		return t.c.AtLeader(ctx, leader, req)
 	}
 	results, err := listoffsets.Query{Partitions: listoffsets.InTopic(t.topic, unknown), Time: listoffsets.Latest}.Read(ctx, send)
+
+	t.mu.Lock()
+	defer t.mu.Unlock()
 	for r := range results.All {
 		if refused := t.refusal(r.Partition, r.ErrorCode); refused != nil {
 			err = refused
@@ -230,11 +245,13 @@ func (t *truncation) findEnds(ctx context.Context, leader int32, partitions []in
 		}
 		t.ends[r.Partition] = r.Offset
 	}
-	return err
+	return maps.Clone(t.ends), err
 }
 
 // judge processes the answer for one partition.
 func (t *truncation) judge(p kmsg.DeleteRecordsResponseTopicPartition) error {
+	t.mu.Lock()
+	defer t.mu.Unlock()
 	switch code := kerr.ErrorForCode(p.ErrorCode); {
 	case code == nil:
 		t.empty[p.Partition] = true
