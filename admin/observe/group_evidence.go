@@ -120,12 +120,14 @@ func (l *look) readGroupsAgain(ctx context.Context, c *kclient.Client, interest 
 
 // watchSuspects continues a single reading for a few seconds if old records wait, and the history does not show whether
 // their group commits. A group that moves is not stuck, and records that arrive show the clock of their producer.
-func (l *look) watchSuspects(ctx context.Context, c *kclient.Client, interest interests.Interest) {
-	const firstPause = 1500 * time.Millisecond
+// readAt is when the groups and their ends were known.
+func (l *look) watchSuspects(ctx context.Context, c *kclient.Client, interest interests.Interest, readAt time.Time) {
+	const firstLook = 1500 * time.Millisecond
 	w := l.world
-	for _, pause := range []time.Duration{firstPause, admin.CommitsWithin - firstPause} {
-		suspects := w.groupHistory.Suspects(pause == firstPause)
-		if len(suspects) == 0 && !w.groupHistory.HasUnwatchedMembers() || sleep.For(ctx, pause) != nil {
+	for _, after := range []time.Duration{firstLook, admin.CommitsWithin} {
+		suspects := w.groupHistory.Suspects(after == firstLook)
+		isNeeded := len(suspects) > 0 || w.groupHistory.HasUnwatchedMembers()
+		if !isNeeded || sleep.For(ctx, time.Until(readAt.Add(after))) != nil {
 			return
 		}
 		l.readGroupsAgain(ctx, c, interest)

@@ -104,7 +104,7 @@ func readAndJudge(
 	var isTooNarrow, isOutdated bool
 	failed := failures{}
 	s, err := once(ctx, c, interest, func(l *look) {
-		w := l.world
+		w, readAt := l.world, time.Now()
 		w.recorded = recorded
 		w.groupHistory.Former.DeletedByKdrill = c.DeletedGroups
 		w.groupHistory.ResetByKdrill = c.ResetTimes
@@ -122,7 +122,7 @@ func readAndJudge(
 		if isTooNarrow {
 			return
 		}
-		failed.attempt("the watch of suspected groups", func() { l.watchSuspects(ctx, c, interest) })
+		failed.attempt("the watch of suspected groups", func() { l.watchSuspects(ctx, c, interest, readAt) })
 		failed.attempt("the past of groups", func() { l.lookBack(ctx, c, interest) })
 		failed.attempt("the past of a missing group", func() { l.seekFormerGroup(ctx, c, interest.Group) })
 		failed.attempt("the evidence about brokers", func() { l.readBrokerEvidence(ctx, c, interest) })

@@ -72,7 +72,7 @@ func (l *look) lookBack(ctx context.Context, c *kclient.Client, interest interes
 		l.world.groupHistory.AddLag(&l.world.Groups[g.ID].Group)
 	}
 	if len(dated) > 0 { // only now are their records known to be old
-		l.watchSuspects(ctx, c, interest)
+		l.watchSuspects(ctx, c, interest, time.Now())
 	}
 }
 
