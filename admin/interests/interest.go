@@ -18,6 +18,7 @@ type Interest struct {
 	Since      time.Time // look up the first offset at or after this time, into Snapshot.Since; only observe.Once uses it
 	Configs    string    // every config of one topic, into Topic.Configs
 	Only       []string  // topics that observe.Once reads, nil for all; observers ignore it
+	Optional   []string  // those of Only that may be missing; observe.Once waits a moment for the others
 
 	// Readers lets observe.Once read the commits of groups, if their members do not show their [admin.ReaderState].
 	Readers bool

@@ -25,7 +25,7 @@ func Once(ctx context.Context, c *kclient.Client, interest interests.Interest) (
 
 // once is [Once]. It calls more, unless that is nil, before it creates the snapshot.
 func once(ctx context.Context, c *kclient.Client, interest interests.Interest, more func(*look)) (*admin.Snapshot, error) {
-	resp, err := metadataOf(ctx, c, interest.Only)
+	resp, err := metadataOf(ctx, c, interest)
 	if err != nil {
 		return nil, err
 	}
@@ -185,12 +185,13 @@ func (l *look) rounds(ctx context.Context, c *kclient.Client, fill func(*round))
 
 // metadataOf requests the metadata of some topics, or of all. A topic that was created a moment ago may be unknown to the broker that answers, so it
 // asks again for a while.
-func metadataOf(ctx context.Context, c *kclient.Client, only []string) (*kmsg.MetadataResponse, error) {
+func metadataOf(ctx context.Context, c *kclient.Client, interest interests.Interest) (*kmsg.MetadataResponse, error) {
+	isAwaited := func(t kmsg.MetadataResponseTopic) bool {
+		return t.ErrorCode == kerr.UnknownTopicOrPartition.Code && t.Topic != nil && !slices.Contains(interest.Optional, *t.Topic)
+	}
 	for tries := 1; ; tries++ {
-		resp, err := c.Metadata(ctx, only...)
-		if err != nil || tries > 5 || len(only) == 0 || !slices.ContainsFunc(resp.Topics, func(t kmsg.MetadataResponseTopic) bool {
-			return t.ErrorCode == kerr.UnknownTopicOrPartition.Code
-		}) {
+		resp, err := c.Metadata(ctx, interest.Only...)
+		if err != nil || tries > 5 || len(interest.Only) == 0 || !slices.ContainsFunc(resp.Topics, isAwaited) {
 			return resp, err
 		}
 		_ = sleep.For(ctx, 100*time.Millisecond)

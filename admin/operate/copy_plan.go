@@ -99,11 +99,18 @@ func (o CopyRecords) PlanBetween(ctx context.Context, from, to *kclient.Client) 
 		return Plan{}, err
 	}
 
-	named := append(slices.Sorted(maps.Keys(oldest)), o.From)
-	interest := interestInTopics(named)
+	targets := slices.Sorted(maps.Keys(oldest))
+	interest := interestInTopics(slices.Concat(targets, []string{o.From}))
+	if o.Create || to != from {
+		interest.Optional = targets
+	}
 	source, err := observe.Once(ctx, from, interest)
 	target := source
 	if err == nil && to != from {
+		interest.Optional = []string{o.From}
+		if o.Create {
+			interest.Optional = interest.Only
+		}
 		target, err = observe.Once(ctx, to, interest)
 	}
 	if err != nil {
