@@ -15,9 +15,9 @@ import (
 func Line(known *ui.Names, f *recovery.Fault, width int) ui.Line {
 	impact := f.Impact()
 	texts := slices.Concat([]string{impact.Words()}, impact.Main.Forms())
-	if !f.Loss.IsZero() && !impact.IsOfLoss() && slices.Contains(f.Answer.Notes, f.Loss) {
+	if i := slices.IndexFunc(f.Answer.Notes, func(s statement.Statement) bool { return s.Condition == statement.Truncated }); i >= 0 {
 		var withLoss []string
-		for _, loss := range append(f.Loss.Forms(), statement.Statement{Condition: statement.WeakLoss}.Long()) {
+		for _, loss := range append(f.Answer.Notes[i].Forms(), statement.Statement{Condition: statement.WeakLoss}.Long()) {
 			for _, text := range texts {
 				withLoss = append(withLoss, text+"; "+loss)
 			}

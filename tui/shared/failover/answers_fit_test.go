@@ -80,13 +80,16 @@ func TestRefusedWritesLookDifferentFromAWait(t *testing.T) {
 }
 
 func TestANarrowLineKeepsATruncationBesideTheOutage(t *testing.T) {
-	loss := statement.Statement{Condition: statement.Truncated, Subject: statement.Named("orders/0"), Loss: admin.LostRecords{Records: 123}}
-	outage := noWrites(statement.Subject{Count: 3, Total: 3}, statement.Exactly(1700*time.Millisecond))
-	kill := recovery.Fault{Names: []string{"broker-1 killed"}, Answer: outage.With(loss), Loss: loss}
+	clock := recovery.Clock{
+		Fault:  admin.Event{At: faultTime, Kind: admin.KindFault, Subject: "broker-1", New: "kill", Fault: "f1"},
+		Broker: 1, OverAt: faultTime.Add(5 * time.Second), Losses: map[string]admin.LostRecords{"orders/0": {Records: 123}},
+	}
+	clock.Answer = outage.Answer{Total: 3, Worst: outage.Share{Partitions: 3, Shortest: 2 * time.Second, Longest: 2 * time.Second}}
+	kill := recovery.Tell([]recovery.Clock{clock}, outage.History{}, nil, clock.OverAt).Records[0].Result()
+
 	for width, want := range map[int]string{
-		130: "writes stopped for 1.7 s on all 3 partitions; failover truncated 123 records in orders/0 (lost if acks=1)",
-		110: "writes stopped for 1.7 s on all 3 partitions; failover truncated 123 records (lost if acks=1)",
-		73:  "writes stopped for 1.7 s on 3 partitions; loss if acks=1",
+		116: "writes stopped for 2.0 s on all 3 partitions; failover truncated 123 records (lost if acks=1)",
+		73:  "writes stopped for 2.0 s on 3 partitions; loss if acks=1",
 	} {
 		if got := Line(nil, &kill, width).String(); got != "broker-1 killed: "+want {
 			t.Errorf("in %d cells: got %q, want %q", width, got, want)
