@@ -8,6 +8,8 @@ import (
 	"strings"
 	"testing"
 
+	"kdrill/internal/human"
+
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kfake"
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -227,5 +229,13 @@ func TestTopicsWithoutAnAnswerAreNotChanged(t *testing.T) {
 	}
 	if failed, err := (AlterTopics{Topics: o.Topics}).sendConfigs(ctx, c, false); len(failed) > 0 || err != nil {
 		t.Errorf("without configs, a request was sent: %v, %v", failed, err)
+	}
+}
+
+func TestPartitionsArePlannedBeforeTheClusterWasRead(t *testing.T) {
+	plan, err := AddPartitions{Topic: "orders", Total: 5}.Plan(nil)
+	want := Change{What: "partitions of orders", Before: human.Unknown, After: "5"}
+	if err != nil || len(plan.Changes) != 1 || plan.Changes[0] != want {
+		t.Errorf("got %+v, %v, want %+v", plan.Changes, err, want)
 	}
 }

@@ -20,6 +20,7 @@ func TestAGapMakesADurationALimit(t *testing.T) {
 		"it follows the end":     {[]admin.Gap{gap(40, 50)}, "for 10.0 s"},
 		"it hides both":          {[]admin.Gap{gap(12, 30)}, "for an unknown time"},
 		"one for each":           {[]admin.Gap{gap(12, 20), gap(22, 30)}, "for an unknown time"},
+		"long, and then brief":   {[]admin.Gap{gap(40, 50), gap(55, 56)}, "for 10.0 s"},
 		"the end, and later":     {[]admin.Gap{gap(22, 30), gap(40, 50)}, "for at most 10.0 s"},
 	} {
 		h := minuteOf(span(admin.Leaderless, 20, 30, 0))
@@ -27,6 +28,14 @@ func TestAGapMakesADurationALimit(t *testing.T) {
 		if got, want := h.answer(), "1 of 4 partitions took no writes "+test.want+": offline; the recording has a gap"; got != want {
 			t.Errorf("%s: got %q, want %q", name, got, want)
 		}
+	}
+}
+
+func TestABriefGapAfterAnOutageIsNotMentioned(t *testing.T) {
+	h := minuteOf(span(admin.Leaderless, 20, 30, 0))
+	h.Gaps = []admin.Gap{{From: after(40), To: after(44)}}
+	if got, want := h.answer(), "1 of 4 partitions took no writes for 10.0 s: offline"; got != want {
+		t.Errorf("got %q, want %q", got, want)
 	}
 }
 

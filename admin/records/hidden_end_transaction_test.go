@@ -1,6 +1,7 @@
 package records
 
 import (
+	"fmt"
 	"testing"
 
 	"github.com/twmb/franz-go/pkg/kgo"
@@ -29,6 +30,21 @@ func TestAnOpenTransactionLowersAHiddenEndOnlyForCommittedReads(t *testing.T) {
 		err := NewTail(spec, seeds).Each(t.Context(), func(r Record) error { got = append(got, r); return nil })
 		if err != nil || values(got) != want {
 			t.Errorf("committed %v: the last record is %q with error %v, want %q", isCommitted, values(got), err, want)
+		}
+	}
+}
+
+func TestAnOpenTransactionCountsItsOtherPartitions(t *testing.T) {
+	const first = "an open transaction hides the records of orders/0 from offset 7 on"
+	for open, want := range map[int]string{0: "<nil>", 1: first, 3: first + ", and those of 2 more"} {
+		var r reading
+		for i := range 4 {
+			c := new(cursor)
+			c.topic, c.partition, c.stable, c.isEndOpen = "orders", int32(i), 7, i < open
+			r.cursors = append(r.cursors, c)
+		}
+		if got := fmt.Sprint(r.openTransaction()); got != want {
+			t.Errorf("got %q, want %q", got, want)
 		}
 	}
 }

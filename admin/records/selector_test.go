@@ -163,3 +163,18 @@ func TestTheNumberOfUnexaminedRecordsIsExactOrSaysSo(t *testing.T) {
 		}
 	}
 }
+
+func TestATailGivesUpOnlyIfItsFilterOftenExceedsALimit(t *testing.T) {
+	for between, want := range map[int]error{0: errEndlessFilter, forgetLimitsAfter - 1: errEndlessFilter, forgetLimitsAfter: nil} {
+		s := newSelector(nil, nil)
+		for range maxOverLimit {
+			for range between {
+				s.accept(&Record{}, Verdict{Result: Match})
+			}
+			s.accept(&Record{}, Verdict{IsOverLimit: true})
+		}
+		if got := s.check(); !errors.Is(got, want) {
+			t.Errorf("%d records between those over a limit: got %v, want %v", between, got, want)
+		}
+	}
+}

@@ -12,6 +12,7 @@ import (
 var someScopes = map[string]Scope{
 	"context": NoCluster, "up": NewCluster, "schemas": Services, "down": Processes, "doctor": Brokers, "status": Brokers,
 	"topics": Brokers, "fail": Processes, "heal": Processes, "logs": Processes, "ps": Processes, "stop": Processes,
+	"run": OwnCluster,
 }
 
 func TestAdviceSelectsTheCluster(t *testing.T) {
@@ -33,6 +34,7 @@ func TestAdviceSelectsTheCluster(t *testing.T) {
 		},
 		{second, "", "see kdrill ps, or name another with --cluster", "see kdrill --cluster second ps, or name another with --cluster"},
 		{second, "", "kdrill did not start it; group orders.kdrill status; kdrill context list", ""},
+		{second, "", "kdrill run starts its own cluster", ""},
 		{prod, "", "(kdrill stop proxy-1)", "(kdrill --context prod stop proxy-1)"},
 		{prod, "", "kdrill up starts a local one; kdrill --cluster a ps", ""},
 		{prod, "", "kdrill status --zookeeper-is-back", "kdrill --context prod status --zookeeper-is-back"},

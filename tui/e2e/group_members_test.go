@@ -82,6 +82,27 @@ func TestAMemberRowShowsItsState(t *testing.T) {
 	}
 }
 
+func TestAMemberLacksCommitsOnlySinceItsLatestOne(t *testing.T) {
+	for _, test := range []struct {
+		still [2]time.Duration // of its partitions
+		want  string
+	}{
+		{[2]time.Duration{20 * time.Second, 8 * time.Second}, "no commit for 8s"},
+		{[2]time.Duration{8 * time.Second, 20 * time.Second}, "no commit for 8s"},
+		{[2]time.Duration{20 * time.Second, 0}, "assigned"},
+	} {
+		d := billingAfter("B01", 2)
+		g := &d.Snapshot.Groups[0]
+		for i, still := range test.still {
+			p := &g.Partitions[i]
+			p.Member, p.Lag, p.Trend = g.Members[0].ID, 5, admin.Trend{Over: time.Minute, Longest: time.Second, Still: still}
+		}
+		if view := see(openMembers(d), d); !regexp.MustCompile(`(?m)^[ >]*b  .*` + test.want).MatchString(view) {
+			t.Errorf("%v: want %q in the row of b:\n%s", test.still, test.want, view)
+		}
+	}
+}
+
 func TestFaultsHitOnlyASelectedMemberOfKdrill(t *testing.T) {
 	s := openMembers(billingAfter("A0 B1 C2", 3))
 	for _, want := range []string{"", "b", ""} {

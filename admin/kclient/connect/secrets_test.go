@@ -159,3 +159,21 @@ func TestAnEditedCopyKeepsItsSecrets(t *testing.T) {
 		t.Error(worker.lastChange(), err)
 	}
 }
+
+func TestAMaskIsRecognizedByItsForm(t *testing.T) {
+	s := &secrets{names: map[string]bool{"db.password": true}}
+	for setting, want := range map[string]bool{
+		"db.password=********":             true,
+		"db.password=ab****yz":             true,
+		"db.password=a*b":                  false,
+		"api.user=[hidden]":                true,
+		"url=amqp://ann:***@mq":            true,
+		"pattern=ab****yz":                 false,
+		"transforms.card.replacement=****": false,
+	} {
+		name, value, _ := strings.Cut(setting, "=")
+		if got := s.looksMasked(name, value); got != want {
+			t.Errorf("%s looks masked: %t, want %t", setting, got, want)
+		}
+	}
+}

@@ -2,6 +2,7 @@ package lookback
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"strings"
 	"testing"
@@ -195,4 +196,22 @@ func TestSlowBrokersLeaveTheEndsThatWereFound(t *testing.T) {
 			t.Errorf("%d partitions are left: %v", len(kept), r.describeUnread())
 		}
 	})
+}
+
+func TestOnlyARecordBeforeTheEndOfThePreviousEpochDisprovesItsEpoch(t *testing.T) {
+	const previousEnd = 50
+	endOfEpoch := func(context.Context, int32, kmsg.Request) (kmsg.Response, error) {
+		ends := []kmsg.OffsetForLeaderEpochResponseTopicPartition{{EndOffset: previousEnd}}
+		return &kmsg.OffsetForLeaderEpochResponse{Topics: []kmsg.OffsetForLeaderEpochResponseTopic{{Topic: "orders", Partitions: ends}}}, nil
+	}
+	const noRecord = -1
+	for oldest, want := range map[int64]error{previousEnd - 1: errWrongEpoch, previousEnd: nil, noRecord: nil} {
+		partition := &track{search: search{known: &admin.Partition{LeaderEpoch: 3}}, sightings: []sighting{{offset: oldest, epoch: 3}}}
+		partition.Topic = "orders"
+		r := newReader(nil, &admin.Snapshot{})
+		r.send = endOfEpoch
+		if r.checkEpochs(t.Context(), 1, []*track{partition}); !errors.Is(partition.err, want) {
+			t.Errorf("the oldest offset is %d: got %v, want %v", oldest, partition.err, want)
+		}
+	}
 }

@@ -115,3 +115,13 @@ func TestAColumnGivesUpAfterItsLimit(t *testing.T) {
 		t.Errorf("after an endless record: got %q, want the limit", got)
 	}
 }
+
+// The limit for memory depends on the heap of the whole process, so no expression reaches it reliably.
+func TestEachLimitCountsAsALimit(t *testing.T) {
+	t.Parallel()
+	for err, want := range map[error]bool{errTooSlow: true, errTooLarge: true, errTooMuchMemory: true, errNotJSON: false, nil: false} {
+		if got := isOverLimit(err); got != want {
+			t.Errorf("%v is over a limit: %t, want %t", err, got, want)
+		}
+	}
+}

@@ -150,3 +150,12 @@ func TestAMisfitNamesItsField(t *testing.T) {
 func record(fields string, more ...string) string {
 	return `{"type":"record","name":"Meter","fields":[` + fields + `]` + strings.Join(more, "") + `}`
 }
+
+func TestTheSearchForAnExampleEndsWithItsFirstGuess(t *testing.T) {
+	t.Parallel()
+	alternatives := strings.Repeat(`{"anyOf":[{"minimum":1},{"minimum":2}]},`, 40) // none of the 2^40 combinations is valid
+	c := jsonschema.NewJSONCodec(`{"type":"boolean","allOf":[`+alternatives+`{"not":{}}]}`, nil)
+	if got := c.Example(); got != "true" {
+		t.Errorf("got %q, want true", got)
+	}
+}

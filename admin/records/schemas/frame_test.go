@@ -179,7 +179,9 @@ func TestKeysWithALocalSchema(t *testing.T) {
 
 // startGlue starts a server that stands in for Glue, and returns the number of its requests.
 func startGlue(t *testing.T) *atomic.Int32 {
-	versions := map[string][2]string{"01": {"AVRO", stopAvro}, "02": {"PROTOBUF", stopProto}, "03": {"JSON", "{}"}}
+	versions := map[string][2]string{
+		"01": {"AVRO", stopAvro}, "02": {"PROTOBUF", stopProto}, "03": {"JSON", "{}"}, "04": {"AVRO", `"bytes"`},
+	}
 	var requests atomic.Int32
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		requests.Add(1)
@@ -230,6 +232,7 @@ func TestSchemasFromGlue(t *testing.T) {
 		{"stops", "\x03\x00" + glueID(9), "!EntityNotFoundException: no such version", 1},
 		{"stops", "\x03\x00" + glueID(9), "!EntityNotFoundException", 0},
 		{"stops", "\x03\x00" + glueID(3) + stopJSON, stopJSON, 1},
+		{"stops", "\x03\x00" + glueID(4) + "\x04ab", `"ab"`, 1}, // unlike Confluent's, these bytes have a length
 		{"far", "\x03\x00" + glueID(1), "!InvalidSignatureException: wrong region", 1},
 		{"far", "\x03\x00" + glueID(2), "!InvalidSignatureException", 0},
 	} {

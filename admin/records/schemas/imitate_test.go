@@ -79,3 +79,21 @@ func TestTextIsRefusedWhileTheSchemaOfItsTopicIsUnknown(t *testing.T) {
 		t.Errorf("a tombstone needs no schema: %v", err)
 	}
 }
+
+func TestANamedMessageAppliesToTheSubjectOfTheTopic(t *testing.T) {
+	d, client := startRegistry(t)
+	id := register(t, client, "t-value", `syntax = "proto3"; message Paid { int32 n = 1; } message Sent { int32 n = 2; }`, sr.TypeProtobuf)
+	paid := records.Record{Value: written(id, []int{0}, "\x08\x01")}
+	for name, latest := range map[string][]records.Record{"an empty topic": nil, "another message": decoded(t, d, paid)} {
+		w, err := d.NewWriter(t.Context(), "t", Subjects{Value: SubjectRef{Message: "Sent"}}, fixed(latest), func(string) {})
+		if err != nil {
+			t.Fatalf("%s: %v", name, err)
+		}
+		w.Imitate(t.Context(), false)
+
+		r, want := records.Record{Value: []byte(`{"n":7}`)}, written(id, []int{1}, "\x10\x07")
+		if err := w.Encode(t.Context(), &r); err != nil || string(r.Value) != string(want) {
+			t.Errorf("%s: got %q, %v, want %q", name, r.Value, err, want)
+		}
+	}
+}

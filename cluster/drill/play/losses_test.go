@@ -1,8 +1,19 @@
 package play
 
 import (
+	"encoding/json"
+	"net"
+	"net/http"
+	"net/http/httptest"
+	"os"
 	"strings"
 	"testing"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kfake"
+
+	"kdrill/cluster"
+	"kdrill/cluster/control"
 
 	"kdrill/admin"
 	"kdrill/cluster/drill/script"
@@ -43,5 +54,65 @@ func TestALossThatNoWriterCountsStillDecidesTheCase(t *testing.T) {
 		if c.Outcome != tt.want || !strings.Contains(strings.Join(c.Why, "; "), tt.why) {
 			t.Errorf("%s: got %s %q, want %s %q", name, c.Outcome, c.Why, tt.want, tt.why)
 		}
+	}
+}
+
+func TestAPossibleLossLeavesABrokenCaseBroken(t *testing.T) {
+	t.Parallel()
+	c := Case{Outcome: measure.Broken, Measured: &Measured{Programs: []measure.Program{{Name: "app", WeakTopics: []string{"bills"}}}}}
+	c.Story.Records = make([]recovery.Record, 1)
+	c.Story.Records[0].Losses = map[string]admin.LostRecords{"bills/0": {Records: 9}}
+	if c.judgeLosses(script.Case{}); c.Outcome != measure.Broken {
+		t.Errorf("got %s %q, want %s", c.Outcome, c.Why, measure.Broken)
+	}
+}
+
+// healthyCluster returns a client of a fake supervisor, which reports one healthy broker.
+func healthyCluster(t *testing.T) *control.Client {
+	t.Helper()
+	brokers, err := kfake.NewCluster(kfake.NumBrokers(1))
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(brokers.Close)
+	broker := cluster.NodeStatus{Name: "broker-0", Role: cluster.Broker, State: cluster.Serving, Address: brokers.ListenAddrs()[0]}
+
+	state, err := os.MkdirTemp("", "play") // the path of t.TempDir may be too long for a socket
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { _ = os.RemoveAll(state) })
+	client, err := control.Create(t.Context(), state, cluster.NewSpec("shop", 1, 1, cluster.Apache))
+	if err != nil {
+		t.Fatal(err)
+	}
+	socket, err := net.Listen("unix", cluster.SocketPath(client.Directory()))
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	status := cluster.Status{Directory: client.Directory(), Bootstrap: brokers.ListenAddrs(), Nodes: []cluster.NodeStatus{broker}}
+	report := http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { _ = json.NewEncoder(w).Encode(status) })
+	supervisor := httptest.Server{Listener: socket, Config: &http.Server{Handler: report, ReadHeaderTimeout: time.Minute}}
+	supervisor.Start()
+	t.Cleanup(supervisor.Close)
+	return client.Passive()
+}
+
+func TestAPlayedCaseIsJudgedByTheLossesOfItsFaults(t *testing.T) {
+	began := time.Now().Add(-time.Minute)
+	p := Player{Cluster: healthyCluster(t)}
+	p.run.Cases = []Case{{Timeline: []admin.Event{
+		{At: began, Kind: admin.KindFault, Fault: "f1", Subject: "broker-1", New: string(cluster.Kill)},
+		{At: began.Add(time.Second), Kind: admin.KindLeader, Subject: "bills/0", Old: "broker-1", New: "broker-0"},
+		{At: began.Add(2 * time.Second), Kind: admin.KindLost, Subject: "bills/0", New: "5 acknowledged records"},
+	}}}
+	if err := p.measure(t.Context(), script.Case{}); err != nil {
+		t.Fatal(err)
+	}
+
+	const want = "5 acknowledged records are lost in bills/0"
+	if c := p.run.Last(); c.Outcome != measure.Broken || !strings.Contains(strings.Join(c.Why, "; "), want) {
+		t.Errorf("got %s %q, want %s %q", c.Outcome, c.Why, measure.Broken, want)
 	}
 }

@@ -144,6 +144,8 @@ func TestConclusion(t *testing.T) {
 		"writes did not stop, and nothing was lost":                                                               {NoGroup: true},
 		"writes stopped for up to 2.0 s, reads did not stop, 1 record was lost, and 7 records were written twice": {ClientStall: 2000, Lost: 1, Duplicated: 7},
 		"": nil,
+
+		"reads did not stop": {NoWriter: true, Programs: []measure.Program{{ReadStall: new(int64)}}},
 	} {
 		if got := effectsIn([]play.Case{{Measured: v}}, releasedWords); got != want {
 			t.Errorf("%+v: %q, want %q", v, got, want)

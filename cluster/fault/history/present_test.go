@@ -129,6 +129,33 @@ func TestTheTimelineWinsOverTheLogs(t *testing.T) {
 	}
 }
 
+func TestAnAbsenceEndsOnlyByEventsAfterTheLogsWereRead(t *testing.T) {
+	leads := func(seconds float64, node string) admin.Event {
+		return admin.Event{At: at(seconds), Kind: admin.KindLeader, New: node}
+	}
+	joins := func(node string) admin.Event { return admin.Event{At: at(400), Kind: admin.KindJoined, Subject: node} }
+	afterGap := leads(500, "broker-2")
+	afterGap.AtKind = admin.Before
+	down := admin.Absence{End: admin.StillDown}
+	back := admin.Absence{End: admin.LedAgain, Ended: admin.Beginning{Kind: admin.Observed, Earliest: at(500), Latest: at(500)}}
+	for name, test := range map[string]struct {
+		events []admin.Event
+		want   admin.Absence
+	}{
+		"it led before":  {[]admin.Event{leads(-60, "broker-2")}, down},
+		"another broker": {[]admin.Event{joins("broker-3"), leads(500, "broker-3")}, down},
+		"it has joined":  {[]admin.Event{joins("broker-2")}, admin.Absence{End: admin.LeadsNothing}},
+		"it leads again": {[]admin.Event{joins("broker-2"), leads(500, "broker-2"), leads(600, "broker-2")}, back},
+		"after a gap":    {[]admin.Event{afterGap}, admin.Absence{End: admin.LedAgain, Ended: admin.BeganBefore(at(500))}},
+	} {
+		absence := admin.Absence{Broker: 2, Began: admin.InferredBetween(start, at(1)), End: admin.StillDown}
+		s := Source{Now: at(900), Events: test.events, Absences: &admin.Absences{To: at(300), All: []admin.Absence{absence}}}
+		if got := s.Inferred()[0].Inferred; got.End != test.want.End || got.Ended != test.want.Ended {
+			t.Errorf("%s: got %v %v, want %v %v", name, got.End, got.Ended, test.want.End, test.want.Ended)
+		}
+	}
+}
+
 func TestTheReportOfAnAbsenceNamesWhatMustHaveFailed(t *testing.T) {
 	offline := []admin.TopicPartition{{Topic: "clicks", Partition: 1}, {Topic: "clicks", Partition: 4}, {Topic: "logs"}}
 	found := &admin.Absences{Sampled: 4, To: at(300), All: []admin.Absence{{

@@ -1,6 +1,7 @@
 package history
 
 import (
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -63,5 +64,28 @@ func TestAStandstillIsTheLongestWaitAndPartOfTheImpact(t *testing.T) {
 	i := Incident{story: recovery.Story{Records: make([]recovery.Record, 1)}, results: []recovery.Fault{f.result}}
 	if table, _ := i.impact(false); !strings.Contains(table.CSV(), "2 partitions got no records for 10.0 s") {
 		t.Errorf("the impact is:\n%s", table.CSV())
+	}
+}
+
+func TestACourseFoldsOnlySimilarEventsOfOneSecond(t *testing.T) {
+	event := func(seconds float64, kind admin.Kind, subject string) admin.Event {
+		return admin.Event{At: at(seconds), Kind: kind, Subject: subject}
+	}
+	started, lost := event(0, admin.KindStarted, "broker-1"), event(0, admin.KindLost, "orders/0")
+	for name, test := range map[string]struct {
+		events []admin.Event
+		others []int // of each row
+	}{
+		"a repetition":   {[]admin.Event{started, started}, []int{0}},
+		"two brokers":    {[]admin.Event{started, event(0.5, admin.KindStarted, "broker-2")}, []int{0, 0}},
+		"two kinds":      {[]admin.Event{started, lost}, []int{0, 0}},
+		"two partitions": {[]admin.Event{lost, event(0.5, admin.KindLost, "orders/1")}, []int{1}},
+		"two groups":     {[]admin.Event{event(0, admin.KindGroup, "audit"), event(0.5, admin.KindGroup, "billing")}, []int{1}},
+		"a second later": {[]admin.Event{lost, event(1, admin.KindLost, "orders/1")}, []int{0, 0}},
+	} {
+		rows := foldEvents(test.events)
+		if !slices.EqualFunc(rows, test.others, func(m milestone, others int) bool { return m.others == others }) {
+			t.Errorf("%s: got %+v, want rows with %v further events", name, rows, test.others)
+		}
 	}
 }

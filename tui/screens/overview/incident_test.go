@@ -5,6 +5,8 @@ import (
 	"testing"
 	"time"
 
+	"kdrill/cluster/fault/history"
+
 	"kdrill/admin"
 	"kdrill/cluster/fault/recovery"
 	"kdrill/tui/contract"
@@ -84,5 +86,24 @@ func TestAnAgeThatIsOnlyALowerLimitHasAPlus(t *testing.T) {
 		if got := ageOf(began, uitest.Now); strings.HasSuffix(got, "+") != want {
 			t.Errorf("%s: got %q, want a plus: %v", began.Kind, got, want)
 		}
+	}
+}
+
+func TestEarlierAbsencesStayUntilTheNextSearch(t *testing.T) {
+	d := uitest.Healthy()
+	at := d.Now.Add(-time.Hour)
+	back := at.Add(time.Minute)
+	found := &admin.Absences{To: d.Now, All: []admin.Absence{
+		{Broker: 2, Began: admin.InferredBetween(at, at), End: admin.LedAgain, Ended: admin.InferredBetween(back, back)},
+	}}
+	s := New()
+	s.Update(d)
+	s.Update(contract.Faults{All: (&history.Source{Now: d.Now, Absences: found}).Inferred(), Searched: found})
+
+	if s.Update(contract.Faults{}); len(s.earlier) != 1 {
+		t.Errorf("after faults without a search: got %q, want the absence", s.earlier)
+	}
+	if s.Update(contract.Faults{Searched: &admin.Absences{}}); len(s.earlier) != 0 {
+		t.Errorf("after a search without absences: got %q", s.earlier)
 	}
 }

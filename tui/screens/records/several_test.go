@@ -52,6 +52,31 @@ func TestAFrozenListOfSeveralTopicsKeepsItsRecords(t *testing.T) {
 	expectAll(t, see(s, 100, 30), "frozen, 1 new")
 }
 
+func TestAFrozenListTakesNoRecordsAfterAGap(t *testing.T) {
+	for isComplete, want := range map[bool]int{false: 2, true: 4} {
+		s := openSeveral("a,b", "one", "two")
+		press(t, s, "k")
+		later := newestOf(s, "one", "two", "three", "four", "five", "six")
+		later.Records, later.Begins = later.Records[4:], isComplete
+		if s.Update(later); len(s.rows) != want || (s.stream == still) == isComplete {
+			t.Errorf("the batch has all matches: %t; got %d rows, want %d; stopped: %t", isComplete, len(s.rows), want, s.stream == still)
+		}
+	}
+}
+
+func TestOnlyOneWholeTopicReadsOlderRecordsToCountValues(t *testing.T) {
+	for name, want := range map[string]int{"a": 1, "a,b": 0} {
+		s := New(name)
+		s.Enter()
+		few := batch(5, 10)
+		few.Name, few.Live, few.Begins = s.name, true, false
+		s.Update(few)
+		if got := s.openValues(); len(got) != want {
+			t.Errorf("%s: got the requests %+v, want %d", name, got, want)
+		}
+	}
+}
+
 func TestASearchOfSeveralTopicsFollowsAgainAfterAReturn(t *testing.T) {
 	s := openSeveral("a,b /o", "one", "two")
 	s.Leave()

@@ -1,6 +1,7 @@
 package ui
 
 import (
+	"strings"
 	"testing"
 
 	tea "charm.land/bubbletea/v2"
@@ -47,5 +48,26 @@ func TestTypingFiltersAMenuOfNames(t *testing.T) {
 	}
 	if m.Press(tea.KeyPressMsg{Code: tea.KeyEnter}); chosen != "xq.keys" {
 		t.Errorf("enter chooses %q", chosen)
+	}
+}
+
+func TestAMenuExplainsItsSelectedItem(t *testing.T) {
+	short, long := Key{Does: "edit", Task: Changing}, Key{Does: "edit its configs", Label: "edit", Task: Changing}
+	for name, test := range map[string]struct {
+		menu *Menu
+		want string
+	}{
+		"an action":        {ScreenMenu("topic", []Key{short}, ""), "edit"},
+		"a choice":         {NewMenu("topic", []Key{short}), ""},
+		"a choice's label": {NewMenu("topic", []Key{long}), "edit its configs"},
+		"a disabled item":  {NewMenu("topic", []Key{{Does: "edit", Not: "read-only"}}), "read-only"},
+	} {
+		got := ""
+		if lines := test.menu.explanation(Area{Width: 80}); len(lines) > 0 {
+			got = strings.TrimSpace(lines[len(lines)-1].String())
+		}
+		if got != test.want {
+			t.Errorf("%s: got %q, want %q", name, got, test.want)
+		}
 	}
 }

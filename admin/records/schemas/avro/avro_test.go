@@ -318,3 +318,17 @@ func TestTwinsOfAUnionAreMarked(t *testing.T) {
 		t.Errorf("got %v", err)
 	}
 }
+
+func TestARecordOfAUnionIsShownByTheBranchWithItsFields(t *testing.T) {
+	c, err := newAvroCodec(record(`{"name":"event","type":[
+		{"type":"record","name":"Paid","fields":[{"name":"to","type":"int"},{"name":"amount","type":"int"}]},
+		{"type":"record","name":"Sent","fields":[{"name":"to","type":"int"},{"name":"by","type":"int"}]},
+		{"type":"record","name":"Lost","fields":[{"name":"to","type":"int"},{"name":"by","type":"int"},{"name":"at","type":"int"}]}]}`), nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	const want = `{"event":{"to":1,"by":2}}`
+	if got := c.root.Show([]byte(`{"event":{"by":2,"to":1}}`)); string(got) != want {
+		t.Errorf("got %s, want %s", got, want)
+	}
+}

@@ -234,3 +234,20 @@ func TestNaNInAStructIsShown(t *testing.T) {
 		}
 	}
 }
+
+func TestAnAnyWithADamagedPartIsRefused(t *testing.T) {
+	c, err := NewProtobufCodec(t.Context(), `syntax = "proto3"; import "google/protobuf/any.proto";
+		message Box { google.protobuf.Any in = 1; } message Note { int64 n = 1; }`, nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for in, want := range map[string]string{
+		"\x12\x02\x08\x07":                  "does not name its type",
+		"\x0a\x06\xff/Note\x12\x02\x08\x07": "not UTF-8",
+		"\x0a\x06x/Note\x12\x01\x08":        errNotProtobuf.Error(),
+	} {
+		if text, _, err := c.Decode(append([]byte{0, 0x0a, byte(len(in))}, in...)); !strings.Contains(fmt.Sprint(err), want) {
+			t.Errorf("%q: got %s, %v, want %q", in, text, err, want)
+		}
+	}
+}
