@@ -203,7 +203,7 @@ func recordedFaults(path string) ([]history.Fault, error) {
 		return history.Of(source), errors.Join(err, unread)
 	}
 	problem := fmt.Sprintf("the recording is damaged (%s), so everything after %s is unknown",
-		latest.Damage, source.Now.Format(time.DateTime))
+		latest.Damage, latest.To.Format(time.DateTime)) // later events do not show how long an outage lasted
 	all := history.Of(source)
 	for i := range all {
 		if all[i].Run.Problem = problem; all[i].State == history.Open {

@@ -1,0 +1,36 @@
+package fault
+
+import (
+	"bytes"
+	"cmp"
+	"encoding/json"
+	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+
+	"kdrill/admin"
+	"kdrill/cluster"
+	"kdrill/cluster/recording"
+)
+
+// Events survive a damage that has taken the readings of their time, but only readings show how long an outage lasted.
+func TestADamagedRecordingIsKnownUntilItsLastReading(t *testing.T) {
+	dir, read := t.TempDir(), time.Date(2026, 3, 1, 12, 0, 0, 0, time.Local)
+	w := recording.NewWriter(filepath.Join(dir, recording.Folder))
+	err := w.Add(recording.Moment{Snapshot: &admin.Snapshot{At: read}})
+	w.Close()
+	later, _ := json.Marshal(admin.Event{At: read.Add(time.Minute), Kind: admin.KindStarted, Subject: "broker-1"})
+	var exported bytes.Buffer
+	err = cmp.Or(err, os.WriteFile(filepath.Join(dir, cluster.TimelineFile), append(later, '\n'), 0o600), recording.Of(dir).Export(&exported))
+	path := filepath.Join(dir, "short.kdrill")
+	if err := cmp.Or(err, os.WriteFile(path, exported.Bytes()[:exported.Len()-9], 0o600)); err != nil {
+		t.Fatal(err)
+	}
+
+	if _, err := recordedFaults(path); !strings.HasSuffix(fmt.Sprint(err), "everything after 2026-03-01 12:00:00 is unknown") {
+		t.Errorf("got %v", err)
+	}
+}
