@@ -24,7 +24,8 @@ func TestADamagedRecordingIsKnownUntilItsLastReading(t *testing.T) {
 	w.Close()
 	later, _ := json.Marshal(admin.Event{At: read.Add(time.Minute), Kind: admin.KindStarted, Subject: "broker-1"})
 	var exported bytes.Buffer
-	err = cmp.Or(err, os.WriteFile(filepath.Join(dir, cluster.TimelineFile), append(later, '\n'), 0o600), recording.Of(dir).Export(&exported))
+	timeline := filepath.Join(dir, cluster.TimelineFile)
+	err = cmp.Or(err, os.WriteFile(timeline, append(later, '\n'), 0o600), recording.Of(dir).Export(&exported))
 	path := filepath.Join(dir, "short.kdrill")
 	if err := cmp.Or(err, os.WriteFile(path, exported.Bytes()[:exported.Len()-9], 0o600)); err != nil {
 		t.Fatal(err)

@@ -70,7 +70,9 @@ func TestASlowBrokerIsOneShortStallAndHidesNoLongerOne(t *testing.T) {
 		})
 	}
 
-	want := []string{"at 300ms: 0s 0s", "at 600ms: 0s 600ms", "at 10.9s: 10s 0s", "at 15s: 10s 5s", "at 16.3s: 16s 0s", "at 16.5s: 16s 500ms"}
+	want := []string{
+		"at 300ms: 0s 0s", "at 600ms: 0s 600ms", "at 10.9s: 10s 0s", "at 15s: 10s 5s", "at 16.3s: 16s 0s", "at 16.5s: 16s 500ms",
+	}
 	if !slices.Equal(told, want) {
 		t.Errorf("reported %q, want %q", told, want)
 	}

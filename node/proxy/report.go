@@ -31,8 +31,9 @@ func (c *client) report(now, after time.Time) apps.Client {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	r := apps.Client{
-		Identity: c.Identity, Groups: sorted(c.groups), Writes: topicsOf(c.produced), Reads: topicsOf(c.fetched), HasWeakAcks: c.hasWeakAcks,
-		Written: c.written, Twice: c.twice, Read: c.read, Connections: c.connections, Lost: c.lost, Since: c.since, Seen: c.seen, LastRecord: c.lastRecord,
+		Identity: c.Identity, Groups: sorted(c.groups), Writes: topicsOf(c.produced), Reads: topicsOf(c.fetched),
+		HasWeakAcks: c.hasWeakAcks, Written: c.written, Twice: c.twice, Read: c.read,
+		Connections: c.connections, Lost: c.lost, Since: c.since, Seen: c.seen, LastRecord: c.lastRecord,
 		Errors: maps.Clone(c.errors), Unread: c.unread, Waits: []waits.Wait{}, Stalls: []waits.Wait{}, Steps: append([]waits.Step{}, c.steps[max(0, len(c.steps)-latest):]...),
 	}
 	r.WriteP99 = float64(c.latency.p99(now).Microseconds()) / 1000

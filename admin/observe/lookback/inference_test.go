@@ -202,7 +202,8 @@ func TestOnlyARecordBeforeTheEndOfThePreviousEpochDisprovesItsEpoch(t *testing.T
 	const previousEnd = 50
 	endOfEpoch := func(context.Context, int32, kmsg.Request) (kmsg.Response, error) {
 		ends := []kmsg.OffsetForLeaderEpochResponseTopicPartition{{EndOffset: previousEnd}}
-		return &kmsg.OffsetForLeaderEpochResponse{Topics: []kmsg.OffsetForLeaderEpochResponseTopic{{Topic: "orders", Partitions: ends}}}, nil
+		topics := []kmsg.OffsetForLeaderEpochResponseTopic{{Topic: "orders", Partitions: ends}}
+		return &kmsg.OffsetForLeaderEpochResponse{Topics: topics}, nil
 	}
 	const noRecord = -1
 	for oldest, want := range map[int64]error{previousEnd - 1: errWrongEpoch, previousEnd: nil, noRecord: nil} {

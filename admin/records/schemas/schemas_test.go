@@ -147,7 +147,8 @@ func TestADumpKeepsTheBranchesOfUnionsWithoutItsBytes(t *testing.T) {
 		}
 
 		for _, raw := range [][]byte{r.Value, nil} {
-			again := records.Record{Value: raw, ValueAs: records.Decoded{JSON: []byte(dumped.Value), Schema: r.ValueAs.Schema, IsPrinted: true}}
+			printed := records.Decoded{JSON: []byte(dumped.Value), Schema: r.ValueAs.Schema, IsPrinted: true}
+			again := records.Record{Value: raw, ValueAs: printed}
 			if err := d.Encode(t.Context(), &again); err != nil || !bytes.Equal(again.Value, r.Value) {
 				t.Errorf("%s with the bytes %q is written as %q, want %q: %v", dumped.Value, raw, again.Value, r.Value, err)
 			}

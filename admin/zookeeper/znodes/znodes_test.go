@@ -328,8 +328,8 @@ func TestManyChildrenCostTheirNames(t *testing.T) {
 	making.Wait()
 	b, until := browse(t, dial(t, address), Spec{Open: map[string]int{"/crowd": 100}})
 	v := until("the first hundred", func(v *View) bool { return v.Entries["/crowd/000099"] != nil && v.Entries["/crowd"] != nil })
-	if e := v.Entries["/crowd"]; e.Total != many || len(e.Node.Children) != 100 || len(v.Entries) > 101 {
-		t.Errorf("%d children, %d listed, %d entries", e.Total, len(e.Node.Children), len(v.Entries))
+	if e := v.Entries["/crowd"]; e.Total != many || len(e.Children) != 100 || len(v.Entries) > 101 {
+		t.Errorf("%d children, %d listed, %d entries", e.Total, len(e.Children), len(v.Entries))
 	}
 	b.Show(Spec{Open: map[string]int{"/crowd": 200}})
 	until("a hundred more", func(v *View) bool { return v.Entries["/crowd/000199"] != nil })

@@ -38,15 +38,19 @@ func TestALossThatNoWriterCountsStillDecidesTheCase(t *testing.T) {
 		want     measure.Outcome
 		why      string
 	}{
-		"of a program":             {program(), committed, script.Case{}, measure.Broken, lost},
-		"without clients":          {nil, committed, script.Case{}, measure.Broken, lost},
-		"beside a writer":          {writer("orders/0"), committed, script.Case{}, measure.Broken, lost},
-		"of an unknown size":       {program(), admin.LostRecords{IsCommitted: true}, script.Case{}, measure.Broken, "bills/0"},
-		"counted by a writer":      {writer("bills/0"), committed, script.Case{}, measure.Held, ""},
-		"allowed":                  {program(), committed, script.Case{AllowsLoss: true}, measure.Held, ""},
-		"within a limit":           {program(), committed, script.Case{Expect: []script.Limit{{What: script.Lost, Most: 9}}}, measure.Held, ""},
+		"of a program":        {program(), committed, script.Case{}, measure.Broken, lost},
+		"without clients":     {nil, committed, script.Case{}, measure.Broken, lost},
+		"beside a writer":     {writer("orders/0"), committed, script.Case{}, measure.Broken, lost},
+		"of an unknown size":  {program(), admin.LostRecords{IsCommitted: true}, script.Case{}, measure.Broken, "bills/0"},
+		"counted by a writer": {writer("bills/0"), committed, script.Case{}, measure.Held, ""},
+		"allowed":             {program(), committed, script.Case{AllowsLoss: true}, measure.Held, ""},
+		"within a limit": {
+			program(), committed, script.Case{Expect: []script.Limit{{What: script.Lost, Most: 9}}}, measure.Held, "",
+		},
 		"truncated, with acks=all": {program("orders"), truncated, script.Case{}, measure.Held, ""},
-		"truncated, with acks=1":   {program("bills"), truncated, script.Case{}, measure.Inconclusive, "bills/0, which app wrote with acks=1"},
+		"truncated, with acks=1": {
+			program("bills"), truncated, script.Case{}, measure.Inconclusive, "bills/0, which app wrote with acks=1",
+		},
 	} {
 		c := Case{Outcome: measure.Held, Measured: tt.measured, Story: recovery.Story{Records: make([]recovery.Record, 1)}}
 		c.Story.Records[0].Losses = map[string]admin.LostRecords{"bills/0": tt.loss}

@@ -91,7 +91,8 @@ func Figures(r play.Run, rows []Row) *document.Table { return figures(rows, Colu
 func reportedColumns(r play.Run) []script.Measure {
 	needsWait := slices.ContainsFunc(r.Cases, func(c play.Case) bool {
 		wait, _ := c.Cost(script.ClusterStall)
-		return (wait > 0 && !hasOutage(c)) || slices.ContainsFunc(c.Promised, func(p play.Promise) bool { return p.What == script.ClusterStall })
+		hasLimit := slices.ContainsFunc(c.Promised, func(p play.Promise) bool { return p.What == script.ClusterStall })
+		return hasLimit || (wait > 0 && !hasOutage(c))
 	})
 	if needsWait || !slices.ContainsFunc(r.Cases, hasOutage) {
 		return Columns(r)

@@ -323,7 +323,8 @@ func TestARecordOfAUnionIsShownByTheBranchWithItsFields(t *testing.T) {
 	c, err := newAvroCodec(record(`{"name":"event","type":[
 		{"type":"record","name":"Paid","fields":[{"name":"to","type":"int"},{"name":"amount","type":"int"}]},
 		{"type":"record","name":"Sent","fields":[{"name":"to","type":"int"},{"name":"by","type":"int"}]},
-		{"type":"record","name":"Lost","fields":[{"name":"to","type":"int"},{"name":"by","type":"int"},{"name":"at","type":"int"}]}]}`), nil)
+		{"type":"record","name":"Lost","fields":[{"name":"to","type":"int"},{"name":"by","type":"int"},
+			{"name":"at","type":"int"}]}]}`), nil)
 	if err != nil {
 		t.Fatal(err)
 	}
