@@ -68,7 +68,8 @@ func (s *terminalConsole) play(steps string) {
 	}
 }
 
-// waitAfter waits for a text. It repeats the last answer if kdrill asks again, as after an election while the question was open.
+// waitAfter waits for a text, or one of "A | B". It repeats the last answer if kdrill asks again, as after an election while the question
+// was open.
 func (s *terminalConsole) waitAfter(answer, text string) {
 	s.t.Helper()
 	eventually(s.t, "the console shows "+text, func() bool {
@@ -76,7 +77,7 @@ func (s *terminalConsole) waitAfter(answer, text string) {
 		if strings.Contains(shown, "changed while the question was open") && strings.Contains(shown, "Cancel") {
 			s.answer(answer)
 		}
-		return strings.Contains(shown, text)
+		return slices.ContainsFunc(strings.Split(text, " | "), func(one string) bool { return strings.Contains(shown, one) })
 	})
 }
 
