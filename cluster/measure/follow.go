@@ -20,14 +20,17 @@ type follower struct {
 	journals map[string]*journal
 	began    time.Time // older notes are already in the timeline
 	delivery *delivery
-	waiting  map[string]wait        // by group, the waits that were reported
+	late     map[string]*lateness   // by group
 	absent   map[string][]time.Time // when each client was paused or exited
 }
 
 // Follow records the begin and the end of each time in which a partition takes no records from a client, or a group gets none. It runs until ctx
 // ends. status returns the clients.
 func Follow(ctx context.Context, status func() cluster.Status, record func(cluster.Event)) {
-	f := &follower{record: record, journals: map[string]*journal{}, began: time.Now(), delivery: newDelivery(), waiting: map[string]wait{}, absent: map[string][]time.Time{}}
+	f := &follower{
+		record: record, journals: map[string]*journal{}, began: time.Now(), delivery: newDelivery(), late: map[string]*lateness{},
+		absent: map[string][]time.Time{},
+	}
 	defer f.keep(nil)
 	for {
 		f.keep(status().Nodes)
@@ -96,22 +99,44 @@ func (f *follower) look() {
 			f.event(admin.KindWriteStall, s.Partition, j.client, s.Wait(j.client), n.At.Sub(s.Since))
 		}
 	}
-	now := time.Now()
+	f.lookAtGroups(longest, time.Now())
+}
+
+// lateness is a time in which a group always has a late record.
+type lateness struct {
+	open    wait // zero once its end is reported
+	longest wait // of those that have ended
+}
+
+// lookAtGroups reports the waits of groups. ended has the longest one of each group since the last look.
+// Under a steady delay, some record is always late. So a wait is over once the late records are newer than its end, and the next one
+// is reported only if it is clearly longer.
+func (f *follower) lookAtGroups(ended map[string]wait, now time.Time) {
 	waiting := f.delivery.waiting(now)
+	for group, l := range f.late {
+		if ended[group].length > l.longest.length {
+			l.longest = ended[group]
+		}
+		w, isLate := waiting[group]
+		isSteady := l.longest.length > 0 && w.since.After(l.longest.since.Add(l.longest.length))
+		if l.open.group != "" && (!isLate || isSteady) {
+			l.open.length = now.Sub(l.open.since)
+			f.event(admin.KindReadStall, group, group, cmp.Or(l.longest, l.open).ofGroup(f.delivery, f.absent), 0)
+			l.open = wait{}
+		}
+		if !isLate {
+			delete(f.late, group)
+		}
+	}
+
 	for group, w := range waiting {
-		if _, reported := f.waiting[group]; !reported {
+		if l := f.late[group]; l == nil || l.open.group == "" && w.length > l.longest.length+f.delivery.late {
+			f.late[group] = &lateness{open: w}
 			soFar := w.length
 			w.length = 0
 			f.event(admin.KindReadStall, group, group, w.ofGroup(f.delivery, f.absent), soFar)
 		}
 	}
-	for group, w := range f.waiting {
-		if _, still := waiting[group]; !still {
-			w.length = now.Sub(w.since)
-			f.event(admin.KindReadStall, group, group, cmp.Or(longest[group], w).ofGroup(f.delivery, f.absent), 0)
-		}
-	}
-	f.waiting = waiting
 }
 
 // event records a stall: its length if it has ended, otherwise its length so far.
