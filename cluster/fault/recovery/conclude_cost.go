@@ -87,9 +87,11 @@ func (r *Record) outages() statement.Answer {
 	return answer
 }
 
+// firstReadings is how long readings after a fault may still show the state before it.
+const firstReadings = time.Second
+
 // isUnjudged reports whether it is too early for good news: the readings may be older than the fault, or the failover is still to come.
 func (r *Record) isUnjudged() bool {
-	const firstReadings = time.Second
 	awaitsFailover := r.Phase() == Unnoticed && r.Broker >= 0 && (r.course() == fault.Crash || r.course() == fault.Controlled)
 	isEarly := r.AsOf.Sub(r.Fault.At) < firstReadings || awaitsFailover && !r.Marked()
 	return isEarly && r.Open() && !r.Answer.HasOutage() && r.Answer.Unknown == 0

@@ -134,9 +134,19 @@ func (p *replayed) addEvents(until time.Time, status *cluster.Status) {
 		if e.Kind == admin.KindFault && e.Setup == nil && status != nil {
 			e.Setup = status.SetupOf(e.Subject)
 		}
+		if e.Kind == admin.KindDown {
+			p.holdUntil(e.At)
+		}
 		if e.Kind != admin.KindFault || isOwn {
 			p.ledger.Update(Evidence{Event: &e, Status: status})
 		}
+	}
+}
+
+// holdUntil lets the last moment last until the cluster was taken down. A recording leaves out the readings that show no change.
+func (p *replayed) holdUntil(down time.Time) {
+	if l := &p.ledger; l.last != nil && down.After(l.asOf) && down.Sub(l.asOf) < lateEnd {
+		l.asOf, l.outages.To = down, down
 	}
 }
 

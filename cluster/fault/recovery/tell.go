@@ -88,10 +88,21 @@ func (l *Ledger) share(s *Story, isLast bool) {
 		r.Outages, r.Groups = r.shareOf(s.Outages), r.groupsIn(l.groupEvents)
 		if !r.isFinal {
 			r.Answer = s.answerTo(r)
-			r.Answer.Worst.IsAtLeast = r.Answer.Worst.IsAtLeast || r.Answer.HasOutage() && len(cutShort.OfFault(r.Cause()).Spans) > 0
+			r.doubtEnd(cutShort.OfFault(r.Cause()), l.asOf)
 		}
 	}
 	s.giveWaits(l.waits.explained(s.Outages, l.asOf, isLast))
+}
+
+// doubtEnd limits the answer of a fault whose readings have ended before its effects. cutShort has the states that lasted then.
+func (r *Record) doubtEnd(cutShort outage.History, lastReading time.Time) {
+	switch {
+	case r.Answer.HasOutage():
+		r.Answer.Worst.IsAtLeast = r.Answer.Worst.IsAtLeast || len(cutShort.Spans) > 0
+	case r.Abandoned != "" && r.IsOfCluster():
+		wasFailing := slices.ContainsFunc(cutShort.OfUsers().Spans, func(s outage.Span) bool { return s.Condition.Fails() })
+		r.Answer.IsPartial = r.Answer.IsPartial || wasFailing || lastReading.Sub(r.Fault.At) < firstReadings
+	}
 }
 
 // divide returns the outages since the first fault, each with its cause.
