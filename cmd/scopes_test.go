@@ -212,6 +212,55 @@ func TestAFileDoesNotGetAroundAProtectedContext(t *testing.T) {
 	}
 }
 
+func TestAURLDoesNotGetAroundAProtectedContext(t *testing.T) {
+	c := newComputer(t)
+	c.write(c.file, "schema.registry.url=http://127.0.0.1:4/prod")
+	c.write(c.file+".vault", "connect.url=http://127.0.0.1:7")
+	c.write(filepath.Join(c.state, "contexts.yaml"), `contexts:
+  prod: {bootstrap-server: ['127.0.0.1:3'], registry: 'http://127.0.0.1:4/prod', connect: 'http://127.0.0.1:5'}
+  vault: {bootstrap-server: ['127.0.0.1:3'], command-config: '`+c.file+`.vault'}
+  live: {bootstrap-server: ['127.0.0.1:2'], registry: 'http://127.0.0.1:6', read-only: false, production: true}
+  open: {bootstrap-server: ['127.0.0.1:1'], connect: 'http://127.0.0.1:5', read-only: false}`)
+
+	for line, want := range map[string]string{
+		"schema delete --registry http://127.0.0.1:4/prod":                         "prod is read-only",
+		"schema delete --registry http://127.0.0.1:8,http://a:b@localhost:4/prod/": "prod is read-only",
+		"schema delete --command-config FILE":                                      "prod is read-only",
+		"schema delete --registry http://127.0.0.1:4/prod --context open":          "prod is read-only",
+		"connector pause --connect http://127.0.0.1:5":                             "prod is read-only",
+		"connector pause --connect http://127.0.0.1:7":                             "vault is read-only",
+		"schema delete --registry http://127.0.0.1:8 --context prod":               "prod is read-only",
+		"schema delete --registry http://127.0.0.1:6":                              "add --context live",
+		"schema delete --registry http://127.0.0.1:6 --context open":               "add --context live",
+		"schema delete --registry http://127.0.0.1:6 --context live":               "",
+		"schema delete --registry http://127.0.0.1:4/staging":                      "",
+		"connector pause --connect http://127.0.0.1:5 --context open":              "",
+		"produce --registry http://127.0.0.1:4/prod --zookeeper 127.0.0.1:9":       "", // it only reads schemas
+	} {
+		a, _ := c.choose(strings.Fields(strings.ReplaceAll(line, "FILE", c.file))...)
+		if err := a.Allowed(); (err == nil) != (want == "") || err != nil && !strings.Contains(err.Error(), want) {
+			t.Errorf("%s: got %v, want %q", line, err, want)
+		}
+	}
+}
+
+func TestAPortForwardDoesNotGetAroundAProtectedContext(t *testing.T) {
+	c := newComputer(t)
+	c.write(filepath.Join(c.state, "contexts.yaml"),
+		"contexts: {prod: {port-forward: kafka/shop, destination: {kubectl: {context: live, server: 'https://live.invalid'}}}}")
+
+	for _, test := range []struct {
+		forward, server string
+		isRefused       bool
+	}{{"kafka/shop", "live", true}, {"kafka/shop", "dev", false}, {"kafka/test", "live", false}} {
+		a, _ := c.choose("topic", "delete", "--port-forward", test.forward)
+		a.Route.Kube.Server = "https://" + test.server + ".invalid"
+		if err := a.Allowed(); (err != nil) != test.isRefused {
+			t.Errorf("%+v: got %v", test, err)
+		}
+	}
+}
+
 func TestAChangeNamesAClusterThatNoFlagNames(t *testing.T) {
 	local := func(c computer) { c.addLocal(cluster.DefaultName) }
 	second := func(c computer) { c.addLocal("second") }

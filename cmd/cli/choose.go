@@ -203,11 +203,26 @@ func UseCluster(file *contexts.File, name string) error {
 
 // changeCheck returns the check that runs before every change of the cluster; nil allows every change.
 func changeCheck(a *App) func() error {
-	switch name := a.Context; {
-	case a.MayChange != nil:
+	if a.MayChange != nil {
 		return a.MayChange
-	case a.Named == nil && a.Foreign():
-		return sync.OnceValue(func() error { return protectionByBrokers(a) })
+	}
+	own := contextCheck(a)
+	if hasAddresses := a.Named == nil && a.Foreign() || a.scope == Services && namesService(&a.Connection); !hasAddresses {
+		return own
+	}
+	return sync.OnceValue(func() error {
+		if own != nil {
+			if err := own(); err != nil {
+				return err
+			}
+		}
+		return protectionByAddresses(a)
+	})
+}
+
+// contextCheck is [changeCheck] for the chosen context alone.
+func contextCheck(a *App) func() error {
+	switch name := a.Context; {
 	case a.Named == nil:
 		return nil
 	case a.Named.Locked():

@@ -2,18 +2,12 @@ package cli
 
 import (
 	"cmp"
-	"context"
-	"fmt"
-	"net"
 	"os"
 	"path/filepath"
 	"slices"
-	"strconv"
 	"strings"
-	"time"
 
 	"kdrill/admin/contexts"
-	"kdrill/admin/kclient"
 	"kdrill/admin/security"
 	"kdrill/cluster"
 	"kdrill/internal/bootstrap"
@@ -91,7 +85,7 @@ func chooseOnlyByFile(conn *Connection, file *contexts.File, addresses []string)
 			conn.CommandConfig, plain.Line(addresses[0]))
 	}
 
-	// Behind a tunnel, the same address may be another cluster. [protectionByBrokers] still guards such a context.
+	// Behind a tunnel, the same address may be another cluster. [protectionByAddresses] still guards such a context.
 	for _, name := range append(protectedNames(file), current) {
 		c := file.Contexts[name]
 		if c != nil && len(c.Route.Fields()) == 0 && bootstrap.Overlap(addresses, c.Bootstrap) {
@@ -112,80 +106,6 @@ func chooseLocalByFile(conn *Connection, name string, addresses []string) error 
 		conn.Bootstrap, conn.isNamedByFile = ownAddresses(name, addresses), true
 	}
 	return nil
-}
-
-// protectedNames returns the read-only contexts, and then those in production.
-func protectedNames(file *contexts.File) []string {
-	var locked, production []string
-	for _, name := range sortedNames(file) {
-		switch c := file.Contexts[name]; {
-		case c.Locked():
-			locked = append(locked, name)
-		case c.Production:
-			production = append(production, name)
-		}
-	}
-	return append(locked, production...)
-}
-
-// protectionByBrokers applies the protection of a context to a cluster that flags or a file have named. These may have other brokers
-// of that cluster than the context, so the cluster's own list counts, too. It connects to no context.
-func protectionByBrokers(a *App) error {
-	if _, err := contexts.Dir(); err != nil {
-		return nil //nolint:nilerr // a user without a home folder has no contexts
-	}
-	file, err := LoadContexts()
-	if err != nil {
-		return err
-	}
-	protected := protectedNames(file)
-	if len(protected) == 0 {
-		return nil
-	}
-	advertised, err := advertisedBrokers(a)
-	if err != nil {
-		return err
-	}
-
-	for _, name := range protected {
-		c := file.Contexts[name]
-		if bootstrap.Overlap(slices.Concat(a.Bootstrap, advertised), c.Bootstrap) || isSameZooKeeper(a.ZooKeeper, c.ZooKeeper) {
-			same := *a
-			same.Context, same.Named = name, c
-			return checkChange(&same)
-		}
-	}
-	return nil
-}
-
-// isSameZooKeeper reports whether two values of --zookeeper share a node and the chroot.
-func isSameZooKeeper(one, other string) bool {
-	nodes, chroot, _ := strings.Cut(one, "/")
-	otherNodes, otherChroot, _ := strings.Cut(other, "/")
-	return chroot == otherChroot && bootstrap.Overlap([]string{nodes}, []string{otherNodes})
-}
-
-// advertisedTimeout limits [advertisedBrokers], whose callers have no context.
-const advertisedTimeout = 30 * time.Second
-
-func advertisedBrokers(a *App) (addresses []string, err error) {
-	// A registry, a worker and ZooKeeper need no broker. A targets file lists its brokers, and must start them when all are down.
-	if a.scope == Services || len(a.Bootstrap) == 0 || a.Targets != nil {
-		return nil, nil
-	}
-	ctx, cancel := context.WithTimeout(context.Background(), advertisedTimeout)
-	defer cancel()
-	err = withQuietClient(ctx, a, func(client *kclient.Client) error {
-		metadata, err := client.Brokers(ctx)
-		if err != nil {
-			return fmt.Errorf("cannot tell whether cluster %s is read-only or in production: %w", a.Name(), err)
-		}
-		for _, b := range metadata.Brokers {
-			addresses = append(addresses, net.JoinHostPort(b.Host, strconv.Itoa(int(b.Port))))
-		}
-		return nil
-	})
-	return addresses, err
 }
 
 // CheckServiceLogins returns an error if the URLs on the command line would send a login of a context to other servers.

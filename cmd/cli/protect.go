@@ -1,0 +1,133 @@
+package cli
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"net"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"kdrill/admin/contexts"
+	"kdrill/admin/kclient"
+	"kdrill/admin/security"
+	"kdrill/internal/bootstrap"
+	"kdrill/internal/plain"
+)
+
+// A read-only or production context also protects its servers if a command names their addresses.
+
+// protectedNames returns the read-only contexts, and then those in production.
+func protectedNames(file *contexts.File) []string {
+	var locked, production []string
+	for _, name := range sortedNames(file) {
+		switch c := file.Contexts[name]; {
+		case c.Locked():
+			locked = append(locked, name)
+		case c.Production:
+			production = append(production, name)
+		}
+	}
+	return append(locked, production...)
+}
+
+// protectionByAddresses applies the protection of a context to the servers that flags or a file have named. These may have other brokers
+// of that cluster than the context, so the cluster's own list counts, too. It connects to no context.
+func protectionByAddresses(a *App) error {
+	if _, err := contexts.Dir(); err != nil {
+		return nil //nolint:nilerr // a user without a home folder has no contexts
+	}
+	file, err := LoadContexts()
+	if err != nil {
+		return err
+	}
+	protected := protectedNames(file)
+	if len(protected) == 0 {
+		return nil
+	}
+	advertised, err := advertisedBrokers(a)
+	if err != nil {
+		return err
+	}
+
+	for _, name := range protected {
+		if c := file.Contexts[name]; hasClusterOf(a, advertised, c) || hasServiceOf(a, c) {
+			same := *a
+			same.Context, same.Named = name, c
+			same.Given = func(flag string) bool { return flag != "context" && a.Given(flag) } // it names another one
+			return contextCheck(&same)()
+		}
+	}
+	return nil
+}
+
+// hasClusterOf reports whether the addresses on the command line lead to the cluster of a context.
+func hasClusterOf(a *App, advertised []string, c *contexts.Context) bool {
+	if a.Named != nil {
+		return false
+	}
+	isForwarded := a.Route.PortForward != "" && a.Route.PortForward == c.Route.PortForward &&
+		(c.Destination.Kube.Server == "" || a.Route.Kube.Pinned().Server == c.Destination.Kube.Server)
+	return isForwarded || bootstrap.Overlap(slices.Concat(a.Bootstrap, advertised), c.Bootstrap) || isSameZooKeeper(a.ZooKeeper, c.ZooKeeper)
+}
+
+// hasServiceOf reports whether a command is about the registry or the workers of a context. If the chosen context shares them, it decides.
+func hasServiceOf(a *App, c *contexts.Context) bool {
+	if a.scope != Services {
+		return false
+	}
+	given := serviceURLs(a.CommandConfig, a.Registry, a.Connect)
+	if a.Named != nil {
+		own := serviceURLs(a.Named.PropertiesPath(), a.Named.Registry, a.Named.Connect)
+		given = slices.DeleteFunc(given, func(url string) bool { return hasURL(own, url) })
+	}
+	theirs := serviceURLs(c.PropertiesPath(), c.Registry, c.Connect)
+	return slices.ContainsFunc(given, func(url string) bool { return hasURL(theirs, url) })
+}
+
+// serviceURLs returns the URLs of a registry and of Kafka Connect, without schemes and logins. A file supplies the missing ones.
+func serviceURLs(properties, registry, connect string) []string {
+	registryInFile, connectInFile, _ := security.Services(properties)
+	return bootstrap.Split(plain.URLs(cmp.Or(registry, registryInFile.URL)), plain.URLs(cmp.Or(connect, connectInFile.URL)))
+}
+
+// hasURL compares the paths, too: a gateway may serve several clusters.
+func hasURL(list []string, url string) bool {
+	host, path, _ := strings.Cut(url, "/")
+	return slices.ContainsFunc(list, func(other string) bool {
+		otherHost, otherPath, _ := strings.Cut(other, "/")
+		return path == otherPath && bootstrap.Overlap([]string{host}, []string{otherHost})
+	})
+}
+
+// isSameZooKeeper reports whether two values of --zookeeper share a node and the chroot.
+func isSameZooKeeper(one, other string) bool {
+	nodes, chroot, _ := strings.Cut(one, "/")
+	otherNodes, otherChroot, _ := strings.Cut(other, "/")
+	return chroot == otherChroot && bootstrap.Overlap([]string{nodes}, []string{otherNodes})
+}
+
+// advertisedTimeout limits [advertisedBrokers], whose callers have no context.
+const advertisedTimeout = 30 * time.Second
+
+func advertisedBrokers(a *App) (addresses []string, err error) {
+	// A registry, a worker and ZooKeeper need no broker. A targets file lists its brokers, and must start them when all are down.
+	if a.scope == Services || len(a.Bootstrap) == 0 || a.Targets != nil {
+		return nil, nil
+	}
+	ctx, cancel := context.WithTimeout(context.Background(), advertisedTimeout)
+	defer cancel()
+	err = withQuietClient(ctx, a, func(client *kclient.Client) error {
+		metadata, err := client.Brokers(ctx)
+		if err != nil {
+			return fmt.Errorf("cannot tell whether cluster %s is read-only or in production: %w", a.Name(), err)
+		}
+		for _, b := range metadata.Brokers {
+			addresses = append(addresses, net.JoinHostPort(b.Host, strconv.Itoa(int(b.Port))))
+		}
+		return nil
+	})
+	return addresses, err
+}
