@@ -19,12 +19,15 @@ import (
 const titleWords = "kdrill recording "
 
 // title is the first line of a file.
-var title = titleWords + strconv.Itoa(stored.Format) + "\n"
+var title = titleOf(stored.Format)
+
+func titleOf(format int) string { return titleWords + strconv.Itoa(format) + "\n" }
 
 // kind says what a block contains. None is the first letter of the title, since files may be joined.
 type kind byte
 
 const (
+	repeat  kind = 'T' // the title again, which has no checksum itself; since format 12
 	columns kind = 'C' // names of columns, one in each line; they apply to the moments after it
 	whole   kind = 'W' // a moment as a difference to an empty one
 	change  kind = 'D' // a moment as a difference to the one before it
@@ -71,6 +74,11 @@ func appendBlock(to []byte, k kind, at time.Time, contents []byte) []byte {
 	sum := crc32.Update(crc32.Checksum(h[:13], castagnoli), castagnoli, to[start+headerSize:])
 	binary.BigEndian.PutUint32(h[13:], sum)
 	return to
+}
+
+// checkedTitle returns the beginning of a file. Without the repetition, a lost digit would turn it into one of an older format.
+func checkedTitle() []byte {
+	return appendBlock([]byte(title), repeat, time.UnixMilli(0), []byte(title))
 }
 
 // errDamaged is part of all errors about wrong contents.

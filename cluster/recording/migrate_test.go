@@ -25,7 +25,7 @@ func TestABeginningWithoutAKindIsOnlyABound(t *testing.T) {
 
 	data, err := os.ReadFile(r.path)
 	if err == nil {
-		err = os.WriteFile(r.path, bytes.Replace(data, []byte(title), []byte(titleWords+"1\n"), 1), 0o600)
+		err = os.WriteFile(r.path, bytes.Replace(data, checkedTitle(), []byte(titleWords+"1\n"), 1), 0o600)
 	}
 	if err != nil {
 		t.Fatal(err)

@@ -96,7 +96,7 @@ func (r LastReading) Save(s *admin.Snapshot) error {
 	if kept.Observed.IsZero() {
 		kept.Observed = kept.At
 	}
-	data := appendBlock([]byte(title), columns, s.At, []byte(strings.Join(codec().Columns(), "\n")))
+	data := appendBlock(checkedTitle(), columns, s.At, []byte(strings.Join(codec().Columns(), "\n")))
 	data = appendBlock(data, whole, s.At, codec().Diff(&Moment{}, &Moment{Snapshot: &kept}))
 	if len(data) > mostReadingBytes {
 		return fmt.Errorf("it is larger than %d MB", mostReadingBytes>>20)

@@ -195,7 +195,7 @@ func (r *Recording) Export(to io.Writer) error {
 	if err != nil {
 		return err
 	}
-	if _, err := to.Write(appendBlock([]byte(title), begin, r.moments[0].at, nil)); err != nil {
+	if _, err := to.Write(appendBlock(checkedTitle(), begin, r.moments[0].at, nil)); err != nil {
 		return err
 	}
 	if err := r.exportStories(to); err != nil {

@@ -224,6 +224,10 @@ func TestDamage(t *testing.T) {
 			open(data[:at], at)
 		}
 	}
+	for _, at := range []int{bytes.Index(data, checkedTitle()), bytes.LastIndex(data, checkedTitle())} { // a digit of the format
+		at += len(titleWords)
+		open(append(data[:at:at], data[at+1:]...), at)
+	}
 	for _, b := range intact.files[0].blocks[:10] { // only whole blocks remain
 		open(data[:b.offset+int64(b.size)], int(b.offset)+b.size)
 	}

@@ -132,6 +132,11 @@ func (f *file) add(h header, contents []byte) ([]byte, error) {
 			return nil, errDamaged
 		}
 		f.blocks = append(f.blocks, b)
+	case repeat:
+		line, err := unpack(contents)
+		if err != nil || string(line) != titleOf(f.format) {
+			return nil, errDamaged
+		}
 	case columns:
 		names, err := f.unpackLines(contents)
 		if err != nil {

@@ -104,7 +104,7 @@ func (w *Writer) add(m Moment) error {
 		if err := w.next(m.At()); err != nil {
 			return err
 		}
-		data = appendBlock([]byte(title), columns, m.At(), []byte(strings.Join(codec().Columns(), "\n")))
+		data = appendBlock(checkedTitle(), columns, m.At(), []byte(strings.Join(codec().Columns(), "\n")))
 	}
 	start := len(data)
 	if w.run.moments == 0 || w.run.moments >= mostMoments || w.run.bytes > 4*w.run.whole {
