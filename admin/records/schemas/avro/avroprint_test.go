@@ -55,6 +55,10 @@ func TestThePrinterTakesUnusualValuesAndRefusesWrongOnes(t *testing.T) {
 		{`"string"`, []byte{4, 'a'}, "it ends before the schema does"},
 		{`{"type":"map","values":"int"}`, []byte("\x06\x02b\x02\x02a\x04\x02b\x06\x00"), `{"a":2,"b":3}`},
 		{`{"type":"map","values":` + twins + `}`, []byte("\x02\x02k\x02\x00"), `{"k":{"@type":"Off"}}`},
+		{`{"type":"map","values":` + letter + `}`, []byte("\x02\x02k\x04\x00"), "it has a value that its enum lacks"},
+		{intMap, []byte("\x02\x01\x02\x00"), "a text has a negative length"},
+		{`"boolean"`, []byte{2}, "false"},
+		{`"boolean"`, nil, "it ends before the schema does"},
 		{decimal, []byte{2, 2, 15}, "1.5"},
 	} {
 		c, err := newAvroCodec(tt.schema, nil)
