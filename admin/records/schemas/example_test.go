@@ -2,6 +2,7 @@ package schemas
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"math/rand/v2"
 	"strings"
@@ -157,5 +158,56 @@ func TestTheSearchForAnExampleEndsWithItsFirstGuess(t *testing.T) {
 	c := jsonschema.NewJSONCodec(`{"type":"boolean","allOf":[`+alternatives+`{"not":{}}]}`, nil)
 	if got := c.Example(); got != "true" {
 		t.Errorf("got %q, want true", got)
+	}
+}
+
+func TestAViolationOfAJSONSchemaNamesTheLikelyMistake(t *testing.T) {
+	for _, c := range [][3]string{
+		{`{"propertyNames":{"maxLength":1}}`, `{"ab":1}`, "it breaks a rule: invalid propertyName"},
+		{`{"anyOf":[{"type":"null"},{"minimum":5}]}`, `1`, "it must be at least 5"},
+		{`{"anyOf":[{"type":"null"},{"type":"boolean"}]}`, `1`, "it must be null or true or false"},
+		{`{"anyOf":[{"type":"null"},{"items":{"type":"null"}}]}`, `[1]`, "[0] must be null"},
+		{`{"format":"date"}`, `"a"`, `it must have the format date, such as "2026-01-31"`},
+		{`{"$ref":"gone.json"}`, `1`, "<nil>"},
+	} {
+		if err := validate(jsonschema.NewJSONCodec(c[0], nil), []byte(c[1])); !strings.HasPrefix(fmt.Sprint(err), c[2]) {
+			t.Errorf("%s for %s: got %v, want %s", c[1], c[0], err, c[2])
+		}
+	}
+}
+
+func TestExamplesOfJSONSchemas(t *testing.T) {
+	for schema, want := range map[string]string{
+		`{"properties":{"a":{"type":"boolean"}},"required":["a"]}`: `{"a":true}`,
+		`{"oneOf":[{"type":"null"},{"type":"boolean"}]}`:           `true`,
+		`{"type":"array","items":{"enum":[7,8]}}`:                  `[7]`,
+		`{"$ref":"gone.json"}`:                                     ``,
+	} {
+		if got := jsonschema.NewJSONCodec(schema, nil).Example(); got != want {
+			t.Errorf("%s: got %s, want %s", schema, got, want)
+		}
+	}
+}
+
+func TestAHugeExampleOfAJSONSchemaOmitsOptionalValues(t *testing.T) {
+	var properties, required string
+	for i := range 400 {
+		properties += fmt.Sprintf(`"f%d":{"type":"boolean"},`, i)
+		required += fmt.Sprintf(`"f%d",`, i)
+	}
+	const last = `"z":{"properties":{"maybe":{"oneOf":[{"type":"null"},{"type":"boolean"}]},"list":{"type":"array"},"other":{}},
+		"required":["maybe","list"]}`
+	schema := `{"properties":{` + properties + last + `},"required":[` + required + `"z"]}`
+	const want = `"z":{"maybe":null,"list":[]}}`
+	if got := jsonschema.NewJSONCodec(schema, nil).Example(); !strings.HasSuffix(got, want) {
+		t.Errorf("got %s, want the end %s", got, want)
+	}
+}
+
+func TestJSONWithoutASchemaIsNotChecked(t *testing.T) {
+	var c jsonschema.JSONCodec
+	c.WarnUnchecked("t-value", func(text string) { t.Error(text) })
+	if err := errors.Join(c.Unchecked(), validate(c, []byte("1"))); err != nil || c.Example() != "" {
+		t.Errorf("got %v and the example %q, want neither", err, c.Example())
 	}
 }

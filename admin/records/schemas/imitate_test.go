@@ -97,3 +97,69 @@ func TestANamedMessageAppliesToTheSubjectOfTheTopic(t *testing.T) {
 		}
 	}
 }
+
+func TestKeysAreBinaryOnlyWithoutALiveTextKey(t *testing.T) {
+	live := func(key string) records.Record { return records.Record{Key: []byte(key), Value: []byte("v")} }
+	for name, c := range map[string]struct {
+		latest []records.Record
+		want   bool
+	}{
+		"no UTF-8":              {[]records.Record{live("\xff")}, true},
+		"a control character":   {[]records.Record{live("\x01")}, true},
+		"white space":           {[]records.Record{live("a\t\r\n")}, false},
+		"empty keys":            {[]records.Record{live("")}, false},
+		"beside an empty key":   {[]records.Record{live("\xff"), live("")}, true},
+		"beside a text":         {[]records.Record{live("\xff"), live("a")}, false},
+		"beside a deleted text": {[]records.Record{live("\xff"), {Key: []byte("a")}}, true},
+	} {
+		if got := haveBinaryKeys(c.latest); got != c.want {
+			t.Errorf("%s: got %t, want %t", name, got, c.want)
+		}
+	}
+}
+
+func TestOnlyPlainDataIsRefusedWhileASchemaIsUnknown(t *testing.T) {
+	d := decoderOf(t, below(t, "", "/unused", answer(500, "{}")))
+	framed := written(7, nil, "a")
+	withKeys := decoded(t, d, records.Record{Key: framed, Value: framed})
+	for name, c := range map[string]struct {
+		latest    []records.Record
+		record    records.Record
+		isRefused bool
+	}{
+		"a value for an empty topic": {nil, records.Record{Value: []byte("a")}, true},
+		"a key for an empty topic":   {nil, records.Record{Key: []byte("a")}, false},
+		"a key among framed ones":    {withKeys, records.Record{Key: []byte("a")}, true},
+		"binary data":                {withKeys, records.Record{Value: []byte{0xff}}, false},
+		"an id in a header":          {withKeys, records.Record{Value: []byte("a"), Headers: idInHeader(7)}, false},
+	} {
+		w, err := d.NewWriter(t.Context(), "t", Subjects{}, fixed(c.latest), func(string) {})
+		if err != nil {
+			t.Fatal(err)
+		}
+		w.Imitate(t.Context(), true)
+		if err := w.Encode(t.Context(), &c.record); (err != nil) != c.isRefused {
+			t.Errorf("%s: got %v, want a refusal: %t", name, err, c.isRefused)
+		}
+	}
+}
+
+func TestOnlyKeysKeepTheVersionOfTheirSubject(t *testing.T) {
+	d, client := startRegistry(t)
+	v1 := written(register(t, client, "s", `"int"`, sr.TypeAvro), nil, "\x02")
+	v2 := written(register(t, client, "s", `"long"`, sr.TypeAvro), nil, "\x02")
+	other := written(register(t, client, "other", `"string"`, sr.TypeAvro), nil, "\x02a")
+	subjects := Subjects{Key: SubjectRef{Name: "s"}, Value: SubjectRef{Name: "s"}}
+	for name, c := range map[string]struct{ existing, want []byte }{
+		"an older version": {v1, v1}, "another subject": {other, v2}, "damaged keys": {v1[:len(v1)-1], v2}, "plain keys": {[]byte("a"), v2},
+	} {
+		w, err := d.NewWriter(t.Context(), "t", subjects, fixed(decoded(t, d, records.Record{Key: c.existing, Value: v1})), func(string) {})
+		if err != nil {
+			t.Fatal(err)
+		}
+		r := records.Record{Key: []byte("1"), Value: []byte("1")}
+		if err := w.Encode(t.Context(), &r); err != nil || string(r.Key) != string(c.want) || string(r.Value) != string(v2) {
+			t.Errorf("%s: got %q=%q, %v, want %q=%q", name, r.Key, r.Value, err, c.want, v2)
+		}
+	}
+}

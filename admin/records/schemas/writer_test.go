@@ -8,6 +8,7 @@ import (
 	"io"
 	"net/http"
 	"net/http/httptest"
+	"path/filepath"
 	"reflect"
 	"strings"
 	"sync/atomic"
@@ -281,5 +282,62 @@ func TestBytesInAvrosJSONEncoding(t *testing.T) {
 		if got, err := c.Encode([]byte(tt.text), ""); string(got) != tt.want || warns != tt.warns {
 			t.Errorf("got %x, %v, a warning: %v; want %+v", got, err, warns, tt)
 		}
+	}
+}
+
+func TestAWriterKnowsWhetherItChangesValues(t *testing.T) {
+	d, client := startRegistry(t)
+	register(t, client, "t-value", counted, sr.TypeAvro)
+	file := filepath.Join(writeFiles(t, map[string]string{"counted.avsc": counted}), "counted.avsc")
+	for name, c := range map[string]struct {
+		d              *Decoder
+		topic, subject string
+		want           bool
+	}{
+		"a plain topic":       {d, "plain", "", false},
+		"a named subject":     {d, "plain", "t-value", true},
+		"the topic's subject": {d, "t", "", true},
+		"no subject":          {d, "t", NoSubject, false},
+		"a file":              {decoderOf(t, "", Format{Topic: "t", Schema: file}), "t", "", true},
+		"Glue":                {decoderOf(t, "", Format{Topic: "t", Schema: "glue"}), "t", "", true},
+	} {
+		subjects := Subjects{Value: SubjectRef{Name: c.subject}}
+		w, err := c.d.NewWriter(t.Context(), c.topic, subjects, fixed(nil), func(string) {})
+		if err != nil {
+			t.Fatalf("%s: %v", name, err)
+		}
+		w.Imitate(t.Context(), false)
+		if _, got := w.Encodes(); got != c.want {
+			t.Errorf("%s: got %t, want %t", name, got, c.want)
+		}
+	}
+}
+
+func TestAMisspelledSubjectGetsACorrection(t *testing.T) {
+	d, client := startRegistry(t)
+	register(t, client, "orders-value", counted, sr.TypeAvro)
+	for _, subjects := range []Subjects{{Key: SubjectRef{Name: "order-value"}}, {Value: SubjectRef{Name: "order-value"}}} {
+		_, err := d.NewWriter(t.Context(), "t", subjects, fixed(nil), func(string) {})
+		if !subjects.HasName() || !strings.HasSuffix(fmt.Sprint(err), "did you mean orders-value?") {
+			t.Errorf("%+v has a name: %t; got %v, want a correction", subjects, subjects.HasName(), err)
+		}
+	}
+}
+
+func TestWarningsAreOptionalAndGivenOnce(t *testing.T) {
+	ambiguous, err := avro.NewAvroCodec(`"bytes"`, nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	d, count := decoderOf(t, ""), 0
+	unchecked := jsonschema.NewJSONCodec(`{"$ref":"gone.json"}`, nil)
+	for _, d.Warn = range []func(string){nil, func(string) { count++ }} {
+		for _, c := range []codecs.Codec{unchecked, ambiguous, unchecked, ambiguous} {
+			d.warnOfBytes(c, []byte(`"é"`))
+			d.warnUnchecked("t-value", c)
+		}
+	}
+	if count != 2 {
+		t.Errorf("got %d warnings, want one for each schema", count)
 	}
 }
