@@ -5,6 +5,7 @@ import (
 	"reflect"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/itchyny/gojq"
 
@@ -32,6 +33,12 @@ func TestOneFunctionCannotEscapeTheLimits(t *testing.T) {
 		`("x" * 1e6) as $x | add(range(1e4) | $x)`:          errTooLarge,
 		`("x" * 1e6) as $x | [range(1e4)] | sort_by($x)`:    errTooLarge,
 		`"x" * 1e6 | match(""; "g")`:                        errTooSlow,
+		`try (.a = "x" | .a *= 1e18) catch 1`:               errTooLarge,
+		`{l: [range(11e3)]} | .l -= .l`:                     errTooSlow,
+		`"x" * 1e6 | match(""; "g" + "")`:                   errTooSlow,
+		`"g" as $f | "x" * 1e6 | match(""; $f)`:             errTooSlow,
+		`"x" * 1e6 | match(""; "\("g")")`:                   errTooSlow,
+		`"x" * 1e6 | split(""; "")`:                         errTooSlow,
 		`"x " * 4e5 | gsub(" "; "")`:                        errTooSlow,
 		`[range(5e4)] | . - .`:                              errTooSlow,
 		`[range(5e4)] | contains(.)`:                        errTooSlow,
@@ -60,7 +67,7 @@ func TestGuardsChangeNoResult(t *testing.T) {
 		`.l | sort_by(-.)[0], add(.[]), join(","), index(1)`, `[.l, [1]] | transpose[0]`, `.s | split("-"), gsub("-"; "+"), test("Y"; "i")`,
 		`def f(g): [g] + [1]; def h: 2 * 3; f(h)`, `. as {a: $x} | {$x, y: "\($x + 1)"} | @json`, `try (.s - 1) catch .`,
 		`try (.s[0] = 1) catch .`, `label $out | .l[] | ., break $out`, `with_entries(.value |= tojson)`,
-		`"x " * 4e5 | sub(" "; ""), gsub("y"; "") | length`,
+		`"x " * 4e5 | sub(" "; ""), gsub("y"; "") | length`, `"x" * 1e6 | contains("x" * 1e3)`,
 	} {
 		e, err := ParseExpr(text)
 		if err != nil {
@@ -122,6 +129,57 @@ func TestEachLimitCountsAsALimit(t *testing.T) {
 	for err, want := range map[error]bool{errTooSlow: true, errTooLarge: true, errTooMuchMemory: true, errNotJSON: false, nil: false} {
 		if got := isOverLimit(err); got != want {
 			t.Errorf("%v is over a limit: %t, want %t", err, got, want)
+		}
+	}
+}
+
+func TestTheCheckOfASizeEndsAtItsLimit(t *testing.T) {
+	t.Parallel()
+	var list, object, deep any
+	for range 60 {
+		list, object = []any{list, list}, map[string]any{"a": object, "b": object}
+	}
+	for range maxDepth + 1 {
+		deep = []any{deep}
+	}
+	for name, value := range map[string]any{"a doubled list": list, "a doubled object": object, "a deep list": deep} {
+		if _, isRefused := checkSize(value, []any{maxSizeFor(0)}).(error); !isRefused {
+			t.Errorf("%s is accepted", name)
+		}
+	}
+}
+
+func TestABudgetStaysUsedUp(t *testing.T) {
+	t.Parallel()
+	const longAgo, noHeap = -time.Hour, -1 << 30
+	for want, b := range map[error]*budget{
+		errTooSlow:       {usedBefore: longAgo},
+		errTooMuchMemory: {usedBefore: -longAgo, heapBefore: noHeap},
+	} {
+		b.firstCheck, b.isMeasuring = time.Now().Add(longAgo), true
+		for range stepsPerCheck - 1 {
+			if b.Done() != nil {
+				t.Fatal("the limits are checked at each step")
+			}
+		}
+		for range 2 * stepsPerCheck {
+			if b.Done() == nil || b.Err() != want {
+				t.Fatalf("got %v, want %v", b.Err(), want)
+			}
+			b.usedBefore, b.heapBefore = -longAgo, -noHeap
+		}
+	}
+}
+
+func TestAColumnShowsItsFirstResultUntilAValueIsTooLarge(t *testing.T) {
+	t.Parallel()
+	column, err := ParseColumn(`select(.n) | "x" * .n, "second"`)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, step := range [][2]string{{`{}`, ""}, {`{"n":2}`, "xx"}, {`{"n":1e9}`, "(limit reached)"}, {`{"n":2}`, "(limit reached)"}} {
+		if got := column.Cell(&records.Record{Value: []byte(step[0])}); got != step[1] {
+			t.Errorf("%s: got %q, want %q", step[0], got, step[1])
 		}
 	}
 }

@@ -32,6 +32,7 @@ func TestWhatAFilterMatches(t *testing.T) {
 		".id == 9007199254740993":              true, // more digits than a float has
 		".missing":                             false,
 		`.tags[] == "a"`:                       true,
+		`.tags[1 - 1] == "a"`:                  true,
 		".amount.of.what":                      false, // an error in one record is no match
 		"key:kr && .amount == 1000":            true,
 		`.memo != "a && b" && .amount == 1000`: true,
@@ -107,6 +108,10 @@ func TestOnlyValuesThatCannotMatchAreSkipped(t *testing.T) {
 		{`.a[0] > 5`, `{"a":[6]}`, false},
 		{`.a[1] == "z"`, `{"a":"xzy"}`, false},
 		{`.a[0] | .[1] == "z"`, `{"a":["xzy"]}`, false},
+		{`.a | .[1:2] == "z"`, `{"a":"xzy"}`, false},
+		{`.a[] == "zz"`, `{"a":[]}`, true},
+		{`.a[] | . == "zz"`, `{"a":[]}`, true},
+		{`.a[0] > 5`, `{"a":[6],"":1}`, false},
 		{`.a != 5`, `{}`, false},
 		{`.a > 9007199254740992`, `{"a":9007199254740993}`, false},
 	} {
@@ -148,5 +153,52 @@ func TestOnlyProcessorTimeCountsAgainstAnExpression(t *testing.T) {
 	v := mustFilter(t, `. | last(range(infinite))`).Examine(&records.Record{Value: []byte("1")}, false)
 	if v.Result != records.NotExamined || !strings.Contains(v.Doubt.Detail, "1s of processor time") {
 		t.Errorf("an endless expression: %+v", v)
+	}
+}
+
+func TestAVerdictNamesWhyARecordWasNotExamined(t *testing.T) {
+	type verdict struct {
+		isNotExamined, isUnread, isKept, isOverLimit bool
+	}
+	const tooLarge = `.s * 1e9 == "y"`
+	whole := records.Record{Key: []byte("k"), Value: []byte(`{"s":"x"}`)}
+	cut := records.Record{Value: []byte(`{"s":`), Cut: records.Cut{Value: 9}}
+	undecoded := records.Record{Value: []byte{0, 0, 0, 0, 1}, ValueAs: records.Decoded{Problem: "no registry"}}
+	for name, c := range map[string]struct {
+		filter string
+		record records.Record
+		want   verdict
+	}{
+		"a match":                 {`.s == "x"`, whole, verdict{}},
+		"a cut value":             {`.s == "x"`, cut, verdict{isNotExamined: true, isUnread: true}},
+		"a value without schema":  {`.s == "x"`, undecoded, verdict{isNotExamined: true, isUnread: true}},
+		"a limit":                 {tooLarge, whole, verdict{isNotExamined: true, isOverLimit: true}},
+		"a miss after that limit": {tooLarge + " && key:other", whole, verdict{isOverLimit: true}},
+	} {
+		v := mustFilter(t, c.filter).Examine(&c.record, false)
+		if got := (verdict{v.Result == records.NotExamined, v.Doubt.IsUnread, v.IsKept, v.IsOverLimit}); got != c.want {
+			t.Errorf("%s: got %+v, want %+v", name, got, c.want)
+		}
+	}
+}
+
+func TestOnlyAFilterForAbortedRecordsIsAppliedAgain(t *testing.T) {
+	r := records.Record{Value: []byte(`{"a":1}`), Transaction: records.Aborted}
+	for text, want := range map[string]bool{"$aborted == false": true, "$aborted": false, ".a == 2": false, "other": false} {
+		if got := mustFilter(t, text).RejectsAborted(&r); got != want {
+			t.Errorf("%s rejects it: %t, want %t", text, got, want)
+		}
+	}
+}
+
+func TestFieldsAreComparedWithoutJQ(t *testing.T) {
+	e, err := ParseExpr(`.a.b == 1`)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for value, want := range map[string]bool{`{"a":{"b":1}}`: true, `{"a":null}`: true, `{"a":5}`: false} {
+		if _, got := e.runDirect([]byte(value), func(any) bool { return true }); got != want {
+			t.Errorf("%s needs no jq: %t, want %t", value, got, want)
+		}
 	}
 }

@@ -17,7 +17,9 @@ func TestRecordsAreFilteredByTheirSize(t *testing.T) {
 			t.Errorf("%s does not give %t: %v", text, want, err)
 		}
 	}
-	if got := (Misses{Count: 1, Sample: []records.Record{r}}).Correct("size>1kB"); got != "$size > 1kB" {
-		t.Errorf("the correction is %q", got)
+	for text, want := range map[string]string{"size>1kB": "$size > 1kB", "size=2000": "$size == 2000"} {
+		if got := (Misses{Count: 1, Sample: []records.Record{r}}).Correct(text); got != want {
+			t.Errorf("%s is corrected to %q, want %q", text, got, want)
+		}
 	}
 }
