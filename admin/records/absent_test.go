@@ -199,3 +199,24 @@ func TestATailContinuesWhileANewLeaderHidesItsEnd(t *testing.T) {
 		t.Errorf("got %q and %v, want the records 4 and 5", got, err)
 	}
 }
+
+func TestASampleWaitsOnlyAMomentForLeaders(t *testing.T) {
+	located := &cursor{isLocated: true}
+	electing, refused := &cursor{missing: absence{why: noLeader}}, &cursor{missing: absence{why: "refused"}}
+	for name, c := range map[string]struct {
+		cursors []*cursor
+		waited  time.Duration
+		want    bool
+	}{
+		"one leader is known": {[]*cursor{located, electing}, -time.Hour, true},
+		"an election begins":  {[]*cursor{electing}, -time.Hour, false},
+		"an election lasts":   {[]*cursor{electing}, time.Hour, true},
+		"another reason":      {[]*cursor{refused}, time.Hour, false},
+	} {
+		r := readingOf(Spec{Start: Start{Kind: StartSample}}, c.cursors...)
+		r.opened = time.Now().Add(-c.waited)
+		if got := r.isElectionOver(); got != c.want {
+			t.Errorf("%s: got %t, want %t", name, got, c.want)
+		}
+	}
+}

@@ -21,3 +21,20 @@ func TestFirstRecordsWaitForTheirRange(t *testing.T) {
 		t.Errorf("got %+v", b)
 	}
 }
+
+func TestDeletedRecordsAndANewTopicAreReported(t *testing.T) {
+	before := Progress{Starts: Place{0: 1}, Epochs: Epochs{topicID: [16]byte{1}}}
+	for name, c := range map[string]struct {
+		now  Progress
+		want bool
+	}{
+		"nothing":       {before, false},
+		"a later start": {Progress{Starts: Place{0: 2}, Epochs: before.Epochs}, true},
+		"another topic": {Progress{Starts: before.Starts, Epochs: Epochs{topicID: [16]byte{2}}}, true},
+	} {
+		waiting := conflater{pending: Batch{Progress: before}}
+		if waiting.note(c.now); waiting.changed != c.want {
+			t.Errorf("%s is a change: %t, want %t", name, waiting.changed, c.want)
+		}
+	}
+}

@@ -3,6 +3,7 @@ package records
 import (
 	"context"
 	"errors"
+	"fmt"
 	"strings"
 	"testing"
 	"time"
@@ -272,5 +273,85 @@ func TestWhatAnExpressionCannotReadIsToldOnce(t *testing.T) {
 	tail.Lost = func(problem string) { told = append(told, problem) }
 	if done, err := (Copy{Topic: "twin", Value: value}).Run(t.Context(), tail, nil, func(Copied, Progress) {}); err != nil || done.Left != 2 || strings.Join(told, "; ") != ".a"+why {
 		t.Errorf("%+v, %q, %v", done, told, err)
+	}
+}
+
+// undecodable is a decoder that fails for each value.
+type undecodable struct{}
+
+func (undecodable) Decode(_ context.Context, r *Record) { r.ValueAs.Problem = "no registry" }
+
+func TestACopyReportsTheRecordsThatItCouldNotRead(t *testing.T) {
+	t.Parallel()
+	_, seeds := cluster(t)
+	send(t, seeds, numbered(0, 3)...)
+	for name, c := range map[string]struct {
+		route    string
+		decoder  Decoder
+		warnings int
+		want     string
+	}{
+		"values without their schema": {".to", undecodable{}, 1, "[left out 3 records that could not be decoded]"},
+		"values that are text":        {".to", nil, 1, "[]"},
+		"a route without the value":   {"$headers.to", undecodable{}, 0, "[]"},
+	} {
+		route, _ := ParseExpr(c.route)
+		tail, warnings := NewTail(Spec{Topic: "orders", Start: Start{Kind: StartBeginning}, Decoder: c.decoder}, seeds), 0
+		tail.Lost = func(string) { warnings++ }
+		ready := func(context.Context, string, int) (bool, error) { return false, errors.New("a target is prepared") }
+		done, err := Copy{Route: route, Ready: ready}.Run(t.Context(), tail, nil, func(Copied, Progress) {})
+		if got := fmt.Sprint(done.Unexamined); err != nil || got != c.want || warnings != c.warnings {
+			t.Errorf("%s: got %s, %v and %d warnings, want %s and %d", name, got, err, warnings, c.want, c.warnings)
+		}
+	}
+}
+
+func TestACopyPreparesItsTargetOnceEvenWithoutRecords(t *testing.T) {
+	t.Parallel()
+	_, seeds := cluster(t)
+	if _, err := copyAll(t, seeds, Copy{Topic: "orders"}, Spec{}); err != nil {
+		t.Errorf("without a preparation: %v", err)
+	}
+	for _, count := range []int{0, 2} {
+		send(t, seeds, numbered(0, count)...)
+		calls := 0
+		c := Copy{Topic: "twin", Ready: func(context.Context, string, int) (bool, error) { calls++; return true, nil }}
+		tail := NewTail(Spec{Topic: "orders", Start: Start{Kind: StartBeginning}}, seeds)
+		_, err := c.Run(t.Context(), tail, nil, func(Copied, Progress) {})
+		if calls != 1 || err != nil {
+			t.Errorf("%d records: got %d calls and %v, want one", count, calls, err)
+		}
+	}
+}
+
+func TestACopiedRecordKeepsItsPartitionUnlessItsKeyChooses(t *testing.T) {
+	always, never := func(string) bool { return true }, func(string) bool { return false }
+	for name, c := range map[string]struct {
+		keeps     bool
+		formerKey []byte
+		moves     func(string) bool
+		want      int32
+	}{
+		"other partitions":            {false, nil, nil, -1},
+		"the same key":                {true, nil, always, 1},
+		"a new id, compacted":         {true, []byte("k"), always, -1},
+		"a new id, not compacted":     {true, []byte("k"), never, 1},
+		"a new id, --keep-partitions": {true, []byte("k"), nil, 1},
+	} {
+		r := copying{
+			Copy: Copy{MovesNewKeys: c.moves}, keeps: map[string]bool{"twin": c.keeps}, sent: map[string]int64{},
+			done: Copied{Oldest: map[string]time.Time{}}, next: Record{Topic: "twin", Partition: 1, FormerKey: c.formerKey},
+		}
+		if err := r.send(t.Context()); err != nil || r.next.Partition != c.want {
+			t.Errorf("%s: got partition %d and %v, want %d", name, r.next.Partition, err, c.want)
+		}
+	}
+}
+
+func TestACopyEndsAtASchemaThatItCannotTranslate(t *testing.T) {
+	unknown := errors.New("unknown schema")
+	c := Copy{Topic: "twin", Translate: func(context.Context, *Record, string) error { return unknown }}
+	if _, err := c.change(t.Context(), &Record{}); !errors.Is(err, unknown) {
+		t.Errorf("got %v, want %v", err, unknown)
 	}
 }

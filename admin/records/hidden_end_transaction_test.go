@@ -1,9 +1,14 @@
 package records
 
 import (
+	"errors"
 	"fmt"
+	"strings"
 	"testing"
+	"testing/synctest"
+	"time"
 
+	"github.com/twmb/franz-go/pkg/kfake"
 	"github.com/twmb/franz-go/pkg/kgo"
 )
 
@@ -47,4 +52,94 @@ func TestAnOpenTransactionCountsItsOtherPartitions(t *testing.T) {
 			t.Errorf("got %q, want %q", got, want)
 		}
 	}
+}
+
+func TestWhatATailShowsOfTransactions(t *testing.T) {
+	t.Parallel()
+	_, seeds := cluster(t)
+	producer := connect(t, seeds, kgo.TransactionalID("open"), kgo.RecordPartitioner(kgo.ManualPartitioner()))
+	for _, value := range []string{"aborted", "committed", "open"} {
+		r := &kgo.Record{Topic: "orders", Value: []byte(value)}
+		err := errors.Join(producer.BeginTransaction(), producer.ProduceSync(t.Context(), r).FirstErr())
+		if value != "open" {
+			err = errors.Join(err, producer.EndTransaction(t.Context(), value == "committed"))
+		}
+		if err != nil {
+			t.Fatal(err)
+		}
+	}
+
+	for name, c := range map[string]struct {
+		spec Spec
+		want string
+	}{
+		"all":          {Spec{}, "aborted committed open"},
+		"committed":    {Spec{Committed: true}, "committed"},
+		"only aborted": {Spec{Committed: true, OnlyAborted: true}, "aborted"},
+	} {
+		c.spec.Topic, c.spec.Start.Kind = "orders", StartBeginning
+		if got := values(collect(t, c.spec, seeds)); got != c.want {
+			t.Errorf("%s: got %q, want %q", name, got, c.want)
+		}
+	}
+}
+
+func TestOnlyACommittedTailWithAnEndAwaitsTransactions(t *testing.T) {
+	for _, c := range []struct {
+		spec Spec
+		want bool
+	}{
+		{Spec{AwaitsTransactions: true, Committed: true}, true},
+		{Spec{AwaitsTransactions: true, Committed: true, Follow: true}, false},
+		{Spec{AwaitsTransactions: true}, false},
+		{Spec{Committed: true}, false},
+	} {
+		if got := !readingOf(c.spec).newSurveyor().awaitsUntil.IsZero(); got != c.want {
+			t.Errorf("%+v: got %t, want %t", c.spec, got, c.want)
+		}
+	}
+}
+
+func TestAnOpenTransactionMakesAResultIncomplete(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		var network kfake.VirtualNetwork
+		c, err := kfake.NewCluster(kfake.NumBrokers(1), kfake.SeedTopics(2, "orders"), kfake.ListenFn(network.Listen))
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer c.Close()
+		opts := []kgo.Opt{kgo.SeedBrokers(c.ListenAddrs()...), kgo.Dialer(network.DialContext)}
+		producer := connect(t, append(opts, kgo.TransactionalID("open"), kgo.RecordPartitioner(kgo.ManualPartitioner()))...)
+		defer producer.Close()
+		write := func(value string) {
+			r := &kgo.Record{Topic: "orders", Key: []byte("k"), Value: []byte(value)}
+			if err := errors.Join(producer.BeginTransaction(), producer.ProduceSync(t.Context(), r).FirstErr()); err != nil {
+				t.Fatal(err)
+			}
+		}
+		spec := Spec{Topic: "orders", Start: Start{Kind: StartBeginning}, Committed: true, AwaitsTransactions: true}
+		copyOrders := func() (Copied, error) {
+			return Copy{Topic: "twin"}.Run(t.Context(), NewTail(spec, opts...), nil, func(Copied, Progress) {})
+		}
+
+		write("brief")
+		time.AfterFunc(transactionWait/4, func() { _ = producer.EndTransaction(t.Context(), kgo.TryCommit) }) // the copy shows a failure
+		began := time.Now()
+		if done, err := copyOrders(); err != nil || done.Count() != 1 || time.Since(began) >= transactionWait {
+			t.Errorf("a brief transaction: got %d records and %v after %v, want one at its end", done.Count(), err, time.Since(began))
+		}
+
+		write("open")
+		done, err := copyOrders()
+		if _, isOpen := errors.AsType[OpenTransaction](err); !isOpen || done.Until != nil {
+			t.Errorf("an open one: got %v and the end %v, want its error and no end", err, done.Until)
+		}
+
+		spec.Latest = true
+		latest := NewTail(spec, opts...)
+		go func() { _ = latest.Run(t.Context()) }() // a failure sends no batch
+		if b := <-latest.Batches(); values(b.Records) != "brief" || !strings.Contains(b.Problem, "an open transaction hides") {
+			t.Errorf("the latest values: got %q with the problem %q, want brief and the transaction", values(b.Records), b.Problem)
+		}
+	})
 }

@@ -59,3 +59,43 @@ func TestALongLineIsRefusedBeforeItTakesMuchMemory(t *testing.T) {
 		}
 	}
 }
+
+func TestTheFirstValidRecordsAreAnnouncedOnceBeforeAnyIsDelivered(t *testing.T) {
+	refused := errors.New("refused")
+	for name, c := range map[string]struct {
+		values  []string
+		refusal error
+		want    string
+	}{
+		"valid records":  {[]string{"1", "2"}, nil, "[announced 2 1! 2!] <nil>"},
+		"an invalid one": {[]string{"1", "x", "3"}, nil, "[announced 1 1!] line 2: no number"},
+		"a refusal":      {[]string{"1"}, refused, "[announced 1] refused"},
+		"no records":     {nil, refused, "[] <nil>"},
+	} {
+		var events []string
+		g := inputGroup{prepare: encodeDigits}
+		g.begin = func(first []Record) error {
+			events = append(events, fmt.Sprint("announced ", len(first)))
+			return c.refusal
+		}
+		g.deliver = func(_ int, r Record) error {
+			events = append(events, string(r.Value))
+			return nil
+		}
+		for i, value := range c.values {
+			if err := g.add(i+1, Record{Value: []byte(value)}); err != nil {
+				t.Fatal(err)
+			}
+		}
+		err := g.flush()
+		if got := fmt.Sprint(events, " ", err); got != c.want {
+			t.Errorf("%s: got %s, want %s", name, got, c.want)
+		}
+	}
+}
+
+func TestAnEmptyInputHasNoRecords(t *testing.T) {
+	if err := (Input{Format: "lines"}).Each(strings.NewReader(""), func(int, Record) error { return errEnough }); err != nil {
+		t.Errorf("got %v, want no record", err)
+	}
+}

@@ -57,3 +57,15 @@ func TestATombstoneDeletesItsKeyOnlyInItsPartition(t *testing.T) {
 		}
 	}
 }
+
+func TestTheSearchForTheLatestValuesShowsItsProgress(t *testing.T) {
+	t.Parallel()
+	_, seeds := cluster(t)
+	send(t, seeds, numbered(0, 2)...)
+	var read int64
+	tail := NewTail(Spec{Topic: "orders", Start: Start{Kind: StartBeginning}, Latest: true}, seeds)
+	tail.Seen = func(p Progress) { read = max(read, p.Searched) }
+	if err := tail.Each(t.Context(), func(Record) error { return nil }); err != nil || read != 2 {
+		t.Errorf("got %v after a progress of %d records, want 2", err, read)
+	}
+}

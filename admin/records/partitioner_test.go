@@ -44,3 +44,52 @@ func TestThePartitionerIsLearnedFromTheRecords(t *testing.T) {
 		}
 	}
 }
+
+func TestAPartitionerLearnsOnlyFromWholeKeysInSeveralPartitions(t *testing.T) {
+	key := []byte("k")
+	for name, c := range map[string]struct {
+		record     Record
+		partitions int
+		want       bool
+	}{
+		"a key":         {Record{Key: key}, 2, true},
+		"one partition": {Record{Key: key}, 1, false},
+		"no key":        {Record{}, 2, false},
+		"a cut key":     {Record{Key: key, Cut: Cut{Key: 1}}, 2, false},
+		"no partition":  {Record{Key: key, Partition: -1}, 2, false},
+	} {
+		if got := LearnPartitioner([]Record{c.record}, Progress{Partitions: c.partitions}).IsLearned(); got != c.want {
+			t.Errorf("%s: got %t, want %t", name, got, c.want)
+		}
+	}
+}
+
+func TestAnUnknownHashMattersOnlyIfTheSampleLacksRecords(t *testing.T) {
+	last := kgo.StickyKeyPartitioner(func(_ []byte, n int) int { return n - 1 })
+	for end, want := range map[int64]bool{40: false, 41: true} {
+		p := LearnPartitioner(placed(40, 12, last), Progress{Partitions: 12, Ends: Place{11: end}})
+		if got := p.Guesses([]byte("other")); got != want {
+			t.Errorf("40 of %d records: it guesses: %t, want %t", end, got, want)
+		}
+		if got := p.Partition([]byte("user-0"), 3); got >= 3 {
+			t.Errorf("got partition %d of 3", got)
+		}
+	}
+}
+
+func TestAnEarlierNumberOfPartitionsNeedsEnoughEvidence(t *testing.T) {
+	byCRC := kgo.StickyKeyPartitioner(func(key []byte, n int) int { return int(crc32.ChecksumIEEE(key) % uint32(n)) })
+	for name, c := range map[string]struct {
+		sample []Record
+		want   Hash
+	}{
+		"keys from before and after": {append(placed(20, 5, byCRC), placed(40, 12, byCRC)[20:]...), CRC32},
+		"few keys":                   {placed(10, 5, byCRC), Murmur2},
+		"one partition":              {placed(40, 1, byCRC), Murmur2},
+		"two partitions":             {placed(40, 2, byCRC), Murmur2},
+	} {
+		if got := LearnPartitioner(c.sample, Progress{Partitions: 12}).Hash; got != c.want {
+			t.Errorf("%s: got %q, want %q", name, got, c.want)
+		}
+	}
+}

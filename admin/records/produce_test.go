@@ -392,3 +392,39 @@ func TestOldBrokersGetMessages(t *testing.T) {
 		}
 	}
 }
+
+func TestOnlyABatchAboveTheLimitIsCompressedUnasked(t *testing.T) {
+	for _, c := range []struct {
+		limit, size int
+		want        bool
+	}{{100, 101, true}, {100, 100, false}, {0, 101, false}} {
+		p := Producer{spec: Produce{CompressesLarge: true}}
+		if got := p.compressorFor(&target{most: c.limit}, c.size) != nil; got != c.want {
+			t.Errorf("%+v: got %t", c, got)
+		}
+	}
+}
+
+func TestThePartitionerOfATopicIsLearnedOnceAndOnlyIfItMatters(t *testing.T) {
+	t.Parallel()
+	c, err := kfake.NewCluster(kfake.NumBrokers(1), kfake.SeedTopics(1, "one"), kfake.SeedTopics(2, "two"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer c.Close()
+	var asked []string
+	spec := Produce{Partition: -1, PartitionerOf: func(_ context.Context, topic string) Partitioner {
+		asked = append(asked, topic)
+		return Partitioner{}
+	}}
+	p, err := NewProducer(spec, kgo.SeedBrokers(c.ListenAddrs()...))
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, topic := range []string{"one", "two", "two"} {
+		p.Send(t.Context(), Record{Topic: topic, Key: []byte("k")})
+	}
+	if _, err := p.Close(t.Context()); err != nil || fmt.Sprint(asked) != "[two]" {
+		t.Errorf("got %v for the topics %v, want only two", err, asked)
+	}
+}

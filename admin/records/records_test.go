@@ -14,6 +14,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kerr"
+	"github.com/twmb/franz-go/pkg/kfake"
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
@@ -324,5 +325,33 @@ func TestAnOffsetThatIsNotThere(t *testing.T) {
 		if values(got) != c.got || said != c.said {
 			t.Errorf("%+v: %q, %q", c.at, values(got), said)
 		}
+	}
+}
+
+func TestASampleHasTheLastRecordsOfTheLongestPartitions(t *testing.T) {
+	t.Parallel()
+	c, err := kfake.NewCluster(kfake.NumBrokers(1), kfake.SeedTopics(samplePartitions+1, "orders"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer c.Close()
+	seeds := kgo.SeedBrokers(c.ListenAddrs()...)
+	list := []*kgo.Record{{Partition: 0, Value: []byte("short")}}
+	for i := range samplePartitions * (sampleOffsets + 1) {
+		list = append(list, &kgo.Record{Partition: int32(1 + i%samplePartitions)})
+	}
+	send(t, seeds, list...)
+
+	got := collect(t, Spec{Topic: "orders", Start: Start{Kind: StartSample}}, seeds)
+	isFirst := func(r Record) bool { return r.Offset == 0 }
+	if want := samplePartitions * sampleOffsets; len(got) != want || slices.ContainsFunc(got, isFirst) {
+		t.Errorf("got %d records, want %d, and the first one of no partition", len(got), want)
+	}
+}
+
+func TestADumpHasTheTypesThatJSONWouldLose(t *testing.T) {
+	as := Decoded{JSON: []byte("5"), Typed: func() ([]byte, string) { return []byte(`{"long":5}`), "" }}
+	if got, _, _ := as.fields([]byte{2, 10}); got != `{"long":5}` {
+		t.Errorf("got %v, want the name of the type", got)
 	}
 }

@@ -178,3 +178,24 @@ func TestATailGivesUpOnlyIfItsFilterOftenExceedsALimit(t *testing.T) {
 		}
 	}
 }
+
+func TestAResultNamesEachKindOfUnexaminedRecords(t *testing.T) {
+	s := newSelector(mustFilter(t, "!x"), func(string) {})
+	for range 2 {
+		cut := &Record{Value: []byte("a"), Cut: Cut{Value: 9}}
+		s.accept(cut, s.filters.Examine(cut, false))
+	}
+	for name, c := range map[string]struct {
+		progress Progress
+		want     string
+	}{
+		"none":            {Progress{}, "[]"},
+		"skipped records": {Progress{Skipped: Skipped{Undecided: 2}}, "2 records"},
+		"kept records":    {Progress{Skipped: s.skipped}, "[included 2 records that the filter could not examine]"},
+		"damaged batches": {Progress{damagedBatches: 1}, "[left out the records of damaged batches]"},
+	} {
+		if got := fmt.Sprint(c.progress.Unexamined()); !strings.Contains(got, c.want) {
+			t.Errorf("%s: got %s, want %s", name, got, c.want)
+		}
+	}
+}

@@ -95,3 +95,17 @@ func TestTheLastMatchesHaveNoHole(t *testing.T) {
 		t.Errorf("got %s, want %s", got, want)
 	}
 }
+
+func TestTheFlagsOfARangeChangeOnlyTheirEnd(t *testing.T) {
+	usual := Start{Kind: StartLast, Last: 5}
+	for flags, want := range map[[2]string]Spec{
+		{"10m", ""}: {Start: Start{Kind: StartTime, Time: minute(50)}, Since: minute(50)},
+		{"", "10m"}: {Start: usual, Until: minute(50)},
+	} {
+		got := Spec{Start: usual}
+		err := got.SetRange(flags[0], flags[1], minute(60))
+		if err != nil || got.Start.Kind != want.Start.Kind || !got.Since.Equal(want.Since) || !got.Until.Equal(want.Until) {
+			t.Errorf("%q: got %+v, %v, want %+v", flags, got, err, want)
+		}
+	}
+}

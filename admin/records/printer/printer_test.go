@@ -286,3 +286,11 @@ func TestTextInCSVStaysText(t *testing.T) {
 		}
 	}
 }
+
+func TestATableOfSeveralTopicsBeginsWithTheTopic(t *testing.T) {
+	table := Table{Topics: true}
+	got := string(table.Next([]records.Record{{Topic: "orders", Partition: 1, Offset: 7}})(nil))
+	if want := "topic,partition,offset,time,key,value\norders,1,7,"; !strings.HasPrefix(got, want) {
+		t.Errorf("got %q, want the beginning %q", got, want)
+	}
+}

@@ -25,6 +25,9 @@ func TestWhichFilesHoldAWholeRecord(t *testing.T) {
 		`{"topic":"orders","offset":5,"payload":"a"}`:               false,
 		`{"partition":0,"payload":"a"}`:                             false,
 		`{"topic":"orders","partition":0,"offset":5,"key":"k"}`:     false,
+		`{"value_base64":"/w=="}`:                                   true,
+		`{"topic":"orders","partition":0,"payload":"a"}`:            false,
+		`{"partition":0,"offset":5,"payload":"a"}`:                  false,
 		`[INFO] started`:                                            false,
 	} {
 		if _, got, err := ParseFile("sample", []byte(text)); got != want || err != nil {
@@ -101,5 +104,13 @@ func TestASampleNamesTheFlagThatSelectsItsSchema(t *testing.T) {
 	_, err = findTemplate(t.Context(), nil, "value", schemas.SubjectRef{Message: "Refund"}, offer)
 	if got := fmt.Sprint(err); got != "orders-value has no message Refund: correct --message" {
 		t.Error(got)
+	}
+}
+
+func TestTheUserLearnsHowASampleWasRead(t *testing.T) {
+	for isWhole, want := range map[bool]string{true: "as a whole record", false: "as the value of a record"} {
+		if got := DescribeReading("sample", isWhole); !strings.Contains(got, want) {
+			t.Errorf("got %q, want %q", got, want)
+		}
 	}
 }
