@@ -170,3 +170,19 @@ func TestThePlanOfAQuotaShowsTheLimitInForce(t *testing.T) {
 		}
 	}
 }
+
+func TestOnlyExistingQuotasAreRemoved(t *testing.T) {
+	all := []access.Quota{{Limits: map[string]float64{"producer_byte_rate": 1}}}
+	for want, o := range map[string]AlterQuota{
+		"[producer_byte_rate] <nil>": {All: true}, "there is no such quota": {Remove: []string{"consumer_byte_rate"}},
+	} {
+		checkSentence(t, want, fmt.Sprint(o.removals(all)), want)
+	}
+}
+
+func TestANewUserGetsEachMechanism(t *testing.T) {
+	want := []string{"SCRAM-SHA-256", "SCRAM-SHA-512"}
+	if got := (SetPassword{}).complete(access.Account{}).Mechanisms; !slices.Equal(got, want) {
+		t.Errorf("got %v, want %v", got, want)
+	}
+}

@@ -9,6 +9,9 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/twmb/franz-go/pkg/kerr"
+	"github.com/twmb/franz-go/pkg/kmsg"
+
 	"kdrill/admin"
 	"kdrill/admin/kclient"
 	"kdrill/admin/kclient/connect"
@@ -117,6 +120,7 @@ func TestASinkCountsAsRunningOnlyAfterItHasRead(t *testing.T) {
 		"its group cannot be read": {
 			"sink", []int{unknown}, 0, "RUNNING after 2: its tasks report RUNNING, but group connect-s3 could not be read: denied",
 		},
+		"it fails while that is so": {"sink", []int{unknown}, 2, "FAILED after 2"},
 		"its group is created late": {"sink", []int{unknown, 0, 0, 1}, 0, "RUNNING after 4"},
 		"it never joins":            {"sink", []int{0}, 0, "RUNNING after 8: its tasks run, but have not joined group connect-s3"},
 		"a source":                  {"source", []int{0}, 0, "RUNNING after 0"},
@@ -170,5 +174,38 @@ func TestAFailureWithTheFormerConfigIsNoResultOfAChange(t *testing.T) {
 		if got := changeHasFailed(connect.Expectation{Reconfigures: c.reconfigures}, now); got != c.want {
 			t.Errorf("got %v for %+v", got, c)
 		}
+	}
+}
+
+func TestOneBadOutcomeDecidesTheResultOfSeveral(t *testing.T) {
+	fine, failed, unconfirmed := connectorOutcome{}, connectorOutcome{hasFailed: true}, connectorOutcome{isUnconfirmed: true}
+	for want, all := range map[string][]connectorOutcome{
+		"<nil>": {fine, fine}, "a task has failed": {failed, fine}, "is not confirmed": {unconfirmed, fine},
+	} {
+		_, err := joinOutcomes(all)
+		checkSentence(t, fmt.Sprint(all), fmt.Sprint(err), want)
+	}
+
+	running := connect.Connector{State: connect.Running, Tasks: []connect.Task{{State: connect.Running}}}
+	if changeHasFailed(connect.Expectation{}, connect.Result{Connector: running}) {
+		t.Error("a running task counts as failed")
+	}
+}
+
+func TestOnlyMembersOfAStableGroupCountAsReaders(t *testing.T) {
+	t.Parallel()
+	for want, group := range map[string]kmsg.DescribeGroupsResponseGroup{
+		"1 <nil>":                     {State: "Stable"},
+		"0 <nil>":                     {State: "PreparingRebalance"},
+		"0 you may not see the group": {ErrorCode: kerr.GroupAuthorizationFailed.Code},
+	} {
+		s := newScene(t)
+		if n, err := countReaders(t.Context(), s.client, "billing"); n != 0 || err != nil {
+			t.Errorf("a missing group: got %d, %v", n, err)
+		}
+		run(write(1), resetTo("0"))(s)
+		group.Group, group.ProtocolType, group.Members = "billing", "consumer", []kmsg.DescribeGroupsResponseGroupMember{{MemberID: "a"}}
+		answer(s, kmsg.DescribeGroups, func(resp *kmsg.DescribeGroupsResponse) { resp.Groups = append(resp.Groups, group) })
+		checkSentence(t, group.State, fmt.Sprint(countReaders(t.Context(), s.client, "billing")), want)
 	}
 }

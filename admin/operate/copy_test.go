@@ -149,6 +149,7 @@ func TestANewTopicInAnotherClusterGetsTheInheritedRetention(t *testing.T) {
 		{Name: retentionMS, Value: "-1", Source: "broker"},
 		{Name: cleanupPolicy, Value: "compact", Source: kclient.SourceTopic},
 		{Name: "segment.ms", Value: "5", Source: "broker"},
+		{Name: "a.password", Sensitive: true, Source: kclient.SourceTopic},
 		{Name: timestampType, Value: "LogAppendTime", Source: kclient.SourceTopic},
 	}
 	for isOther, want := range map[bool]string{

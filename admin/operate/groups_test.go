@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kadm"
+	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kfake"
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -264,4 +265,27 @@ func TestAGroupThatReadsNoTopicsExists(t *testing.T) {
 	if plan, err := Preview(t.Context(), c, DeleteGroups{[]string{"etl"}}); err != nil || len(plan.Changes) != 1 {
 		t.Error(plan, err)
 	}
+}
+
+func TestATimeWithoutAZoneGetsANote(t *testing.T) {
+	now := time.Date(2026, 5, 5, 13, 0, 0, 0, time.FixedZone("JST", 9*60*60))
+	for _, c := range [][3]string{
+		{ToDatetime, "2026-05-04T12:00:00", "is read as UTC, which is 2026-05-04 21:00:00 JST"},
+		{ToDatetime, "2026-05-04T12:00:00Z", ""},
+		{ToOffset, "2026", ""},
+	} {
+		checkSentence(t, c[1], Target{Option: c[0], Value: c[1]}.ZoneNote(now), c[2])
+	}
+}
+
+func TestAPartialResetNamesItsPartitions(t *testing.T) {
+	t.Parallel()
+	s := newScene(t)
+	run(AddPartitions{"orders", 2})(s)
+	answer(s, kmsg.OffsetCommit, func(resp *kmsg.OffsetCommitResponse) {
+		partitions := []kmsg.OffsetCommitResponseTopicPartition{{}, {Partition: 1, ErrorCode: kerr.OffsetMetadataTooLarge.Code}}
+		resp.Topics = []kmsg.OffsetCommitResponseTopic{{Topic: "orders", Partitions: partitions}}
+	})
+	_, err := s.try(resetTo("0"))
+	checkSentence(t, "orders", fmt.Sprint(err), "(orders/0 reset)")
 }

@@ -258,3 +258,21 @@ func TestANewPasswordReplacesTheOldOneInEveryMechanism(t *testing.T) {
 		}
 	}
 }
+
+func TestAPlanWithoutChangesHasNoHarm(t *testing.T) {
+	var plan Plan
+	plan.harm(LosesData, "A is lost.")
+	if got := plan.Harms(); len(got) > 0 {
+		t.Errorf("got %+v, want none", got)
+	}
+}
+
+func TestDeletingADenialGetsAWarning(t *testing.T) {
+	o := DeleteACLs{Exactly: allowAnn(access.Read).Options}
+	allowance, _ := o.Plan(nil)
+	o.Exactly.Allowed, o.Exactly.Denied = nil, o.Exactly.Allowed
+	denial, _ := o.Plan(nil)
+	if warning := "other rules may allow"; strings.Contains(allowance.Cost(), warning) || !strings.Contains(denial.Cost(), warning) {
+		t.Errorf("got %q for an allowance and %q for a denial, want a warning only for the denial", allowance.Cost(), denial.Cost())
+	}
+}

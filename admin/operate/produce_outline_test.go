@@ -52,3 +52,19 @@ func TestAnOutlineIsTheShortestCommandThatWritesTheRecord(t *testing.T) {
 func withHeader(name string) records.Record {
 	return records.Record{Value: []byte("paid"), Headers: []records.Header{{Key: name, Value: []byte("b")}}}
 }
+
+func TestAKeyWithASchemaIsEncodedLater(t *testing.T) {
+	subject := schemas.SubjectRef{Name: "orders-key"}
+	for name, c := range map[string]struct {
+		produce Produce
+		want    bool
+	}{
+		"an edited key":        {Produce{Record: records.Record{KeyAs: records.Encoded([]byte("1"), subject.Name)}}, true},
+		"a subject for keys":   {Produce{Subjects: schemas.Subjects{Key: subject}}, true},
+		"a subject for values": {Produce{Subjects: schemas.Subjects{Value: subject}}, false},
+	} {
+		if got := c.produce.EncodesKey(); got != c.want {
+			t.Errorf("%s: got %t, want %t", name, got, c.want)
+		}
+	}
+}

@@ -2,6 +2,7 @@ package operate
 
 import (
 	"cmp"
+	"fmt"
 	"maps"
 	"slices"
 	"strings"
@@ -119,4 +120,23 @@ func TestACompactedTopicIsEmptiedAndGetsItsConfigsBack(t *testing.T) {
 			t.Errorf("after %v, the configs are %v", refusal, after)
 		}
 	}
+}
+
+func TestOnlyACompactedTopicOfAUserGetsOtherConfigsForItsTruncation(t *testing.T) {
+	t.Parallel()
+	s := newScene(t)
+	run(topicWith("prices", cleanupPolicy, "compact"), topicWith("__state", cleanupPolicy, "compact"), topicWith("__log"))(s)
+	for topic, want := range map[string]string{"prices": "Topic prices is compacted", "__state": errCompacted.Error(), "__log": "<nil>"} {
+		send(&kgo.Record{Topic: topic, Key: []byte("k")})(s)
+		plan, err := s.preview(TruncateTopics{Topics: []string{topic}})
+		checkSentence(t, topic, fmt.Sprint(plan.Cost(), err), want)
+	}
+
+	answer(s, kmsg.IncrementalAlterConfigs, func(*kmsg.IncrementalAlterConfigsResponse) { t.Error("the configs of __log are changed") })
+	run(TruncateTopics{Topics: []string{"__log"}})(s)
+}
+
+func TestAnOfflinePartitionIsNotTruncated(t *testing.T) {
+	_, err := TruncateTopics{Topics: justOrders}.Plan(snapshotAfter(t, replicated(-1, 3)))
+	checkSentence(t, "orders", fmt.Sprint(err), "leader")
 }

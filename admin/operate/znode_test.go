@@ -1,6 +1,7 @@
 package operate
 
 import (
+	"strings"
 	"testing"
 
 	"kdrill/admin/zookeeper/znodes"
@@ -73,5 +74,13 @@ func TestWhatAChangeOfAZnodeMeans(t *testing.T) {
 		} else if change != tt.change || plan.Cost() != tt.cost || tt.err != "" {
 			t.Errorf("%s: %q %q, want %q %q %s", tt.name, change, plan.Cost(), tt.change, tt.cost, tt.err)
 		}
+	}
+}
+
+func TestARecursiveDeletionNamesAZnodeOfKafkaBelowIt(t *testing.T) {
+	z := Znode{Chroot: "/kafka", paths: []string{"/kafka/controller"}}
+	checkConsequence(t, "above", z.meaning("/other"), "This includes znodes of Kafka, such as /kafka/controller.", StopsWork)
+	if got := z.meaning("/kafka/controller").Text; strings.Contains(got, "This includes") {
+		t.Errorf("got %q, want the effect of the znode itself", got)
 	}
 }
