@@ -41,3 +41,11 @@ func FuzzSplit(f *testing.F) {
 		}
 	})
 }
+
+func TestEachNameOfThisComputerIsTheSameBroker(t *testing.T) {
+	for address, want := range map[string]bool{"127.0.0.2:9092": true, "0.0.0.0:9092": true, ":9092": true, "192.0.2.1:9092": false} {
+		if got := Overlap([]string{address}, []string{"localhost:9092"}); got != want {
+			t.Errorf("%s: got %t, want %t", address, got, want)
+		}
+	}
+}

@@ -3,6 +3,7 @@ package document
 import (
 	"encoding/csv"
 	"encoding/json"
+	"fmt"
 	"slices"
 	"strings"
 	"testing"
@@ -71,5 +72,48 @@ func TestEveryFormatHasEveryBlockWithoutControlCharacters(t *testing.T) {
 		if text != plain.Text(text) || strings.Contains(text, "empty") || !isEscaped {
 			t.Errorf("%s has too much: %q", format, text)
 		}
+	}
+}
+
+func TestTextHasABlankLineBetweenBlocksButNotAfterAHeading(t *testing.T) {
+	const spaced = "a  b" // only wrapping joins words by one space
+	d := Document{Blocks: []Block{Heading{Text: "Steps"}, Paragraph{Text: spaced}, Chart{}, List{"c d"}}}
+	for _, width := range []int{0, 20} {
+		if got, want := d.Text(width), "Steps\n"+spaced+"\n\n- c d\n"; got != want {
+			t.Errorf("in %d cells: got %q, want %q", width, got, want)
+		}
+	}
+}
+
+func TestOnlyTheWidestTextsOfATableAreWrapped(t *testing.T) {
+	table := NewTable(tabular.Value.Titled(""), tabular.Text.Titled(""), tabular.Text.Titled(""), tabular.Text.Titled(""))
+	table.Add("a value that stays in its line", "short", strings.Repeat("x ", 10)+"x", strings.Repeat("y ", 20)+"y")
+	for width, want := range map[int][]int{0: {30, 5, 21, 41}, 93: {30, 5, 21, 31}, 10: {30, 5, 16, 16}} {
+		if got := table.widthsWithin(width); !slices.Equal(got, want) {
+			t.Errorf("in %d cells: got %v, want %v", width, got, want)
+		}
+	}
+}
+
+func TestOnlyATextWithALimitIsNarrowedToKeepAColumn(t *testing.T) {
+	for column, want := range map[tabular.Column]int{{Kind: tabular.Text, Max: 18}: 0, {Kind: tabular.Text}: 1} {
+		table := NewTable(column, tabular.Figure.Titled("weight").Optional(1))
+		table.Add("left at the door of the neighbours", 7)
+		if _, leftOut := table.Within(30); len(leftOut) != want {
+			t.Errorf("the limit %d: %q is left out, want %d columns", column.Max, leftOut, want)
+		}
+	}
+}
+
+func TestEachColumnKeepsItsOwnKeyAndItsAlignment(t *testing.T) {
+	table := NewTable(tabular.Name.Titled(""), tabular.Name.Titled("n"), tabular.Figure.Titled("n"))
+	table.Add("a", "b", 1)
+	var objects []map[string]string
+	err := json.Unmarshal([]byte(table.JSON()), &objects)
+	if got, want := fmt.Sprint(objects), "[map[column 1:a n:b n 3:1]]"; got != want || err != nil {
+		t.Errorf("JSON: got %s and %v, want %s", got, err, want)
+	}
+	if got, want := (Document{Blocks: []Block{table}}).Markdown(), "|---|---|--:|"; !strings.Contains(got, want) {
+		t.Errorf("Markdown: got %s, want %s", got, want)
 	}
 }

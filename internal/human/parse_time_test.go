@@ -1,7 +1,9 @@
 package human
 
 import (
+	"fmt"
 	"math/rand/v2"
+	"strings"
 	"testing"
 	"time"
 	_ "time/tzdata"
@@ -23,7 +25,7 @@ func TestTimesAsPeopleTypeThem(t *testing.T) {
 		"2027-01-05 22:37:00": {"10m", "-10m", "10 min ago", "10m00s ago", "PT10M"},
 		"2026-12-29 22:47:00": {"7d", "7 days ago"},
 		"2027-01-05 14:00:00": {"14:00", " 14:00:00 ", "today 14:00", "Tue 14:00", "13:00Z", "13:00 UTC", "14:00 CET", "22:00+09:00"},
-		"2027-01-04 23:00:00": {"23:00"},
+		"2027-01-04 23:00:00": {"23:00", "22:00 GMT"},
 		"2027-01-05 23:00:00": {"today 23:00", "01-05 23:00"},
 		"2027-01-04 00:00:00": {"20270104", "2027-01-04", "2027-1-4", "yesterday", "01-04", "Jan 4", "4 January 2027", "monday"},
 		"2027-01-04 14:00:00": {
@@ -36,7 +38,7 @@ func TestTimesAsPeopleTypeThem(t *testing.T) {
 		"1973-03-03 10:46:40": {"100000000000"},
 		"refused": {
 			"", "soon", "25:00", "2027-02-30", "13-01", "14:00 EST", "--5m", "-1", "yesterday 10m", "1 2m",
-			"04.01.2027", "01/04", "2027-01-041400", "0", "90", "1000", "20271304", "179906760", "17990676000",
+			"04.01.2027", "01/04", "2027-01-041400", "0", "90", "1000", "20271304", "179906760", "17990676000", "19690101", "21000101",
 		},
 	} {
 		for _, text := range texts {
@@ -132,6 +134,52 @@ func TestATimeIsNotReadInAZoneThatReplacesTheUsers(t *testing.T) {
 	for tz, isKnown := range map[string]bool{"": true, "UTC0": true, ":UTC": true, "JST-9": false, "UTC+10": false, "Asia/Tokio": false} {
 		if err := checkZone(tz, time.UTC); (err == nil) != isKnown {
 			t.Errorf("TZ=%s: %v", tz, err)
+		}
+	}
+}
+
+func TestOnlyALocalTimeNeedsAKnownZone(t *testing.T) {
+	t.Setenv("TZ", "JST-9")
+	if err := checkZone("Asia/Tokyo", zone(t, "Asia/Tokyo")); err != nil {
+		t.Errorf("a known zone: %v", err)
+	}
+	defer func(was *time.Location) { time.Local = was }(time.Local)
+	time.Local = time.FixedZone("UTC", 0) // as Go replaces it
+
+	now := time.Date(2027, 1, 5, 22, 47, 0, 0, time.Local)
+	for text, want := range map[string]bool{"14:00": true, "14:00Z": false, "10m": false, "21000101": false} {
+		if _, err := ParseTime(text, now); strings.Contains(fmt.Sprint(err), "TZ=") != want {
+			t.Errorf("%s: got %v, want a refusal of the zone: %t", text, err, want)
+		}
+	}
+	if _, err := ParseTime("14:00", now.UTC()); err != nil {
+		t.Errorf("a time in UTC: %v", err)
+	}
+}
+
+func TestARefusedTimeGetsAdviceForItsForm(t *testing.T) {
+	const forNumbers, forTexts = "a Unix time of 10 or 13 digits", "write 15:04"
+	for text, want := range map[string]string{"90": forNumbers, "-1": forTexts, "soon": forTexts, strings.Repeat("9", 30): forTexts} {
+		if _, err := ParseTime(text, time.Unix(0, 0).UTC()); !strings.Contains(fmt.Sprint(err), want) {
+			t.Errorf("%s: got %v, want %q", text, err, want)
+		}
+	}
+}
+
+func TestARangeMayLackOneEnd(t *testing.T) {
+	now := time.Date(2027, 1, 5, 22, 47, 0, 0, time.UTC)
+	if from, to, err := ParseRange("1h", "", now); err != nil || !from.Equal(now.Add(-time.Hour)) || !to.IsZero() {
+		t.Errorf("without an end: got %v to %v, %v", from, to, err)
+	}
+	if _, _, err := ParseRange("", "0000-01-01", now); err != nil {
+		t.Errorf("without a start, no end is too early: got %v", err)
+	}
+}
+
+func TestTheHelpShowsNoDefaultForAZeroDuration(t *testing.T) {
+	for duration, want := range map[DurationFlag]string{0: "0", DurationFlag(time.Second): "1s"} {
+		if got := duration.String(); got != want {
+			t.Errorf("got %s, want %s", got, want)
 		}
 	}
 }

@@ -57,3 +57,11 @@ func TestJSONEscapesEveryCharacterThatATerminalObeys(t *testing.T) {
 		}
 	}
 }
+
+func TestOnlyCellsThatMayBeFormulasNeedAnApostrophe(t *testing.T) {
+	for text, want := range map[string]bool{"=1+1": true, "-Inf": true, "'a": true, "-1.5e3": false, "a=1": false} {
+		if got := NeedsApostrophe(text); got != want {
+			t.Errorf("%s: got %t, want %t", text, got, want)
+		}
+	}
+}

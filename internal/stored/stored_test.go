@@ -2,8 +2,11 @@ package stored
 
 import (
 	"fmt"
+	"reflect"
 	"strings"
 	"testing"
+
+	"go.yaml.in/yaml/v3"
 )
 
 type fleet struct {
@@ -124,6 +127,34 @@ func TestOnlyLaterMigrationsApply(t *testing.T) {
 		}
 		if fromJSON.Owner != want || fromYAML.Owner != want {
 			t.Errorf("%s: got %q and %q, want %q: %v, %v", text, fromJSON.Owner, fromYAML.Owner, want, jsonErr, yamlErr)
+		}
+	}
+}
+
+func TestTheKnownKeysAreThoseThatYAMLReads(t *testing.T) {
+	type harbour struct {
+		Port    port      `yaml:",inline"`
+		Notes   yaml.Node `yaml:"notes"`
+		Skipped int       `yaml:"-"`
+		private int
+	}
+	var root yaml.Node
+	if err := yaml.Unmarshal([]byte("berths: 1\nnotes: {free: 1}\n'-': 1\nprivate: 1\n"), &root); err != nil {
+		t.Fatal(err)
+	}
+	var got []string
+	for _, key := range findUnknown(root.Content[0], reflect.TypeOf(harbour{private: 1})) {
+		got = append(got, key.Name)
+	}
+	if want := "- private"; strings.Join(got, " ") != want {
+		t.Errorf("got the unknown keys %q, want %s", got, want)
+	}
+}
+
+func TestTheFormatIsTheLastKeyOfJSON(t *testing.T) {
+	for want, value := range map[string]any{`{"format":%d}`: struct{}{}, `{"Berths":1,"format":%d}`: port{1}} {
+		if got, err := EncodeJSON(value); string(got) != fmt.Sprintf(want, Format) {
+			t.Errorf("got %s and %v, want %s", got, err, want)
 		}
 	}
 }

@@ -80,3 +80,19 @@ func TestJSON(t *testing.T) {
 		}
 	}
 }
+
+func TestUTF16MayContainTheReplacementCharacter(t *testing.T) {
+	for _, data := range []string{"\xff\xfea\x00\xfd\xff", "\xfe\xff\x00a\xff\xfd"} {
+		if got, err := Unmark("file", []byte(data)); string(got) != "a\ufffd" || err != nil {
+			t.Errorf("%q: got %q and %v", data, got, err)
+		}
+	}
+}
+
+func TestAHugeYAMLFileIsRefused(t *testing.T) {
+	for size, want := range map[int]bool{YAMLLimit: false, YAMLLimit + 1: true} {
+		if err := CheckYAMLSize("drill.yaml", make([]byte, size)); (err != nil) != want {
+			t.Errorf("%d bytes: got %v, want a refusal: %t", size, err, want)
+		}
+	}
+}
