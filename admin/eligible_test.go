@@ -8,6 +8,7 @@ import (
 )
 
 func TestWhichBrokerHasToComeBackFirst(t *testing.T) {
+	eligible := &admin.Eligible{Replicas: []int32{2}, LastLeader: -1}
 	for name, c := range map[string]struct {
 		p    admin.Partition
 		want int32
@@ -19,6 +20,7 @@ func TestWhichBrokerHasToComeBackFirst(t *testing.T) {
 		"another came back from the crash":  {admin.Partition{Leader: -1, Eligible: &admin.Eligible{nil, 1}}, 1},
 		"the last leader is not known, one": {admin.Partition{Leader: -1, Eligible: &admin.Eligible{[]int32{2}, -1}}, 2},
 		"the last leader is not known, two": {admin.Partition{Leader: -1, Eligible: &admin.Eligible{[]int32{2, 3}, -1}}, -1},
+		"several in sync, one eligible":     {admin.Partition{Leader: -1, ISR: []int32{3, 1}, Eligible: eligible}, -1},
 		"nothing is known":                  {admin.Partition{Leader: -1}, -1},
 	} {
 		if got := new(admin.Snapshot).Awaits(&c.p); got != c.want {

@@ -55,3 +55,11 @@ func TestLagInATopicIsThatOfItsSlowestGroup(t *testing.T) {
 		t.Errorf("%v, want %v", got, want)
 	}
 }
+
+func TestOnlyAShrinkingLagHasAnEnd(t *testing.T) {
+	for change, want := range map[float64]time.Duration{-10: 10 * time.Second, 0: 0, 10: 0} {
+		if got := (Trend{Least: 100, Change: change}).Done(); got != want {
+			t.Errorf("%v records/s: got %v, want %v", change, got, want)
+		}
+	}
+}

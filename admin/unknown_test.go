@@ -3,6 +3,8 @@ package admin
 import (
 	"testing"
 	"time"
+
+	"kdrill/admin/values/zkstate"
 )
 
 func TestOnlyEvidenceShowsThatThereIsNoController(t *testing.T) {
@@ -140,6 +142,51 @@ func TestAPartitionIsUnreadOnlyIfNothingIsKnownOfIt(t *testing.T) {
 	} {
 		if got := s.StateOf(&Topic{MinISR: 1}, &p).Condition; got != want {
 			t.Errorf("%+v: got %s, want %s", p, got, want)
+		}
+	}
+}
+
+func TestWhichBrokersTakeNewReplicas(t *testing.T) {
+	for name, c := range map[string]struct {
+		broker Broker
+		want   bool
+	}{
+		"unknown directories": {Broker{Registered: true}, true},
+		"one open directory":  {Broker{Registered: true, Dirs: []LogDir{{Cordoned: true}, {}}}, true},
+		"only cordoned ones":  {Broker{Registered: true, Dirs: []LogDir{{Cordoned: true}}}, false},
+		"it leaves":           {Broker{Registered: true, Retirement: Leaving}, false},
+		"it is down":          {Broker{}, false},
+	} {
+		if got := c.broker.TakesReplicas(); got != c.want {
+			t.Errorf("%s: got %t, want %t", name, got, c.want)
+		}
+	}
+}
+
+func TestUnknownEligibleReplicasDifferFromKnownOnes(t *testing.T) {
+	all := []*Eligible{nil, {LastLeader: 1}, {LastLeader: 2}, {LastLeader: 2, Replicas: []int32{1}}}
+	for i, one := range all {
+		for j, other := range all {
+			if got := one.same(other); got != (i == j) {
+				t.Errorf("%+v and %+v are the same: %t", one, other, got)
+			}
+		}
+	}
+}
+
+func TestATransactionWithoutAKnownStartIsAsOldAsItWasObserved(t *testing.T) {
+	now := time.Unix(1000, 0)
+	open := OpenTransaction{Since: now.Add(-time.Minute), Seen: now, Owner: TransactionOwner{AskedAt: now}}
+	if got := open.Age(); got != time.Minute {
+		t.Errorf("got %v, want a minute", got)
+	}
+}
+
+func TestASessionIsFoundByItsID(t *testing.T) {
+	s := Snapshot{Sessions: zkstate.Sessions{List: []zkstate.Session{{ID: 1}, {ID: 2}}}}
+	for id, want := range map[int64]bool{2: true, 3: false} {
+		if got, exists := s.Session(id); exists != want || (exists && int64(got.ID) != id) {
+			t.Errorf("%d: got %+v and %t, want %t", id, got, exists, want)
 		}
 	}
 }

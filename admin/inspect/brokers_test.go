@@ -1,7 +1,9 @@
 package inspect
 
 import (
+	"fmt"
 	"reflect"
+	"strings"
 	"testing"
 
 	"kdrill/admin"
@@ -78,6 +80,18 @@ func TestOnlyABrokerThatHasLeftIsToBeStarted(t *testing.T) {
 		b := brokersOf(s)[i]
 		if cells := b.row().Cells; b.Serves || cells[len(cells)-1].Text != want {
 			t.Errorf("%+v, want %q", cells, want)
+		}
+	}
+}
+
+func TestARestartIsUnknownWhileTopicsMayBeHidden(t *testing.T) {
+	b := brokersOf(&admin.Snapshot{Mode: admin.ModeKRaft, Brokers: []admin.Broker{{ID: 1, Registered: true}}})[0]
+	for isHidden, want := range map[bool]string{false: "yes", true: "?"} {
+		b.MayHaveHidden = isHidden
+		row := b.row()
+		isExplained := strings.Contains(fmt.Sprint(row.Facts), "not allowed to see")
+		if got := row.Cells[len(row.Cells)-1].Text; got != want || isExplained != isHidden {
+			t.Errorf("got %q with the facts %v, want %q", got, row.Facts, want)
 		}
 	}
 }

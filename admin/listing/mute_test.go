@@ -58,3 +58,34 @@ func TestAPatternMutesAnAliasOnlyIfItSpellsItsWord(t *testing.T) {
 		}
 	}
 }
+
+func TestAFindingIsAlsoMutedByItsAliasAndByTheCauseThatItRepeats(t *testing.T) {
+	aliased := admin.Finding{Kind: admin.Stuck, Subject: "billing", Alias: "fragile:coordinator-1"}
+	caused := admin.Finding{Kind: admin.Stuck, Subject: "billing", CausedBy: "offline:orders"}
+	repeating := caused
+	repeating.RepeatsCause = true
+	for name, c := range map[string]struct {
+		finding             admin.Finding
+		pattern             string
+		isMuted, isOtherKey bool
+	}{
+		"its alias":            {aliased, "fragile:coordinator-1", true, true},
+		"a pattern for it":     {aliased, "fragile:coordinator-*", true, false},
+		"another kind":         {aliased, "unread:coordinator-*", false, false},
+		"a repeated cause":     {repeating, "offline:orders", true, true},
+		"only a consequence":   {caused, "offline:orders", false, false},
+		"no pattern":           {caused, "", false, false},
+		"no alias, no subject": {caused, "*:", false, false},
+	} {
+		isMuted, isOtherKey := Mutes{c.pattern}.Match(&c.finding) != "", HasOtherKey(&c.finding, c.pattern)
+		if isMuted != c.isMuted || isOtherKey != c.isOtherKey {
+			t.Errorf("%s: it is muted: %t, by another key: %t, want %t and %t", name, isMuted, isOtherKey, c.isMuted, c.isOtherKey)
+		}
+	}
+}
+
+func TestOmissionsCanBeMuted(t *testing.T) {
+	if err := CheckMutedKind(Omission{Subject: Configs}.Key()); err != nil {
+		t.Error(err)
+	}
+}

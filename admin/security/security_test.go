@@ -217,3 +217,26 @@ func FuzzParse(f *testing.F) {
 		}
 	})
 }
+
+func TestWhichServicesOfAFileHaveALogin(t *testing.T) {
+	for line, want := range map[string][2]bool{ // the registry, and Connect
+		"schema.registry.url=http://registry":        {false, false},
+		"schema.registry.url=http://ann:x@registry":  {true, false},
+		"schema.registry.basic.auth.user.info=ann:x": {true, false},
+		"bearer.auth.token=x":                        {true, false},
+		"connect.url=http://worker":                  {false, false},
+		"connect.basic.auth.user.info=ann:x":         {false, true},
+	} {
+		path := filepath.Join(t.TempDir(), "client.properties")
+		if err := os.WriteFile(path, []byte(line), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		registry, connect, _ := Services(path)
+		if got := [2]bool{registry.HasLogin, connect.HasLogin}; got != want {
+			t.Errorf("%s: got %v, want %v", line, got, want)
+		}
+		if brokers, err := Brokers(path); len(brokers) > 0 || err != nil {
+			t.Errorf("%s: got the brokers %v and %v, want neither", line, brokers, err)
+		}
+	}
+}

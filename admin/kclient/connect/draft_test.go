@@ -1,7 +1,9 @@
 package connect
 
 import (
+	"context"
 	"fmt"
+	"net/http"
 	"strings"
 	"testing"
 )
@@ -43,5 +45,42 @@ func TestAChangeKeepsOtherSettingsAndHidesBothSecrets(t *testing.T) {
 	const shown = "map[note:it was (hidden) pin:(hidden) size:2 transforms.a.salt:(hidden) transforms.a.type:New]"
 	if got := fmt.Sprint(after.HideSettings(typed)); got != shown {
 		t.Error(got)
+	}
+}
+
+func TestAConfigurationIsSentInTheOldestWayThatWorks(t *testing.T) {
+	const read, put = "GET /connectors/s3", "PUT /connectors/s3/config"
+	for name, c := range map[string]struct {
+		draft       Draft
+		state, want string
+	}{
+		"a new connector":    {Draft{}, Running, read + ", " + put},
+		"a paused new one":   {Draft{}, Paused, "POST /connectors"},
+		"a replaced one":     {Draft{Exists: true}, "", put},
+		"an edit of nothing": {Draft{Exists: true, keepsValues: true}, "", ""},
+	} {
+		var got []string
+		workers := network{"a": func(_ context.Context, request string) (int, string) {
+			if got = append(got, request); request == read {
+				return http.StatusNotFound, `{"message":"Connector s3 not found"}`
+			}
+			return http.StatusOK, "{}"
+		}}.client(t, "a")
+		c.draft.name, c.draft.secrets = "s3", new(secrets)
+		if err := workers.Configure(t.Context(), c.draft, c.state); err != nil || strings.Join(got, ", ") != c.want {
+			t.Errorf("%s: got %q and %v, want %q", name, got, err, c.want)
+		}
+	}
+}
+
+func TestWhichRefusalsMeanAnOldWorker(t *testing.T) {
+	for refusal, want := range map[RefusedError]bool{
+		{Status: http.StatusNotImplemented}:                          true,
+		{Status: http.StatusNotFound, Message: "HTTP 404 Not Found"}: true,
+		{Status: http.StatusBadRequest, Message: "HTTP 404 from S3"}: false,
+	} {
+		if got := refusal.unknownPath(); got != want {
+			t.Errorf("%+v: got %t, want %t", refusal, got, want)
+		}
 	}
 }

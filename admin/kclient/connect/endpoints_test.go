@@ -2,12 +2,16 @@ package connect
 
 import (
 	"context"
+	"net"
 	"net/http"
+	"net/netip"
 	"strings"
 	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
+
+	"kdrill/internal/sleep"
 )
 
 func TestAWorkerIsRecognisedInAnySpelling(t *testing.T) {
@@ -50,4 +54,75 @@ func TestARestartBeforeTheResponseIsSeen(t *testing.T) {
 			t.Errorf("got %+v and %v, want a settled result", now, err)
 		}
 	})
+}
+
+func TestTheOnlyWorkerAnswersUnderItsOwnName(t *testing.T) {
+	c := network{}.client(t, "proxy")
+	if got := c.PresenceOf(t.Context(), "proxy"); got != Answers {
+		t.Errorf("got %d, want %d", got, Answers)
+	}
+}
+
+func TestLocalhostReachesEachAddressOfThisComputer(t *testing.T) {
+	c := network{}.client(t, "127.0.0.1:8083")
+	own, err := net.InterfaceAddrs()
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, address := range own {
+		id := netip.AddrPortFrom(netip.MustParsePrefix(address.String()).Addr(), 8083).String()
+		if got := c.PresenceOf(t.Context(), id); got != Answers {
+			t.Errorf("%s: got %d, want %d", id, got, Answers)
+		}
+	}
+}
+
+func TestOnlyANewStateOfATaskShowsItsRestart(t *testing.T) {
+	for _, c := range []struct {
+		before, now string
+		want        bool
+	}{{Running, Unassigned, true}, {Unassigned, Unassigned, false}, {Running, Running, false}} {
+		synctest.Test(t, func(t *testing.T) {
+			workers := network{"a": answers(http.StatusOK, `{"state":"`+c.now+`"}`)}.client(t, "a")
+			w := &Watch{name: "s3", stale: map[int]status{0: {State: c.before}}}
+			err := workers.During(t.Context(), w, func() error { return sleep.For(t.Context(), 10*time.Millisecond) })
+			if got := len(w.stale) == 0; got != c.want || err != nil {
+				t.Errorf("from %s to %s: got %t and %v, want %t", c.before, c.now, got, err, c.want)
+			}
+		})
+	}
+}
+
+func TestATaskIsOnlyPolledIfItsStatusCanShowARestart(t *testing.T) {
+	for name, c := range map[string]struct {
+		watch *Watch
+		want  int32
+	}{
+		"a failed request":   {&Watch{stale: map[int]status{0: {}}}, 1},
+		"a new config":       {&Watch{stale: map[int]status{0: {}}, expected: Expectation{Reconfigures: true}}, 0},
+		"only the connector": {&Watch{stale: map[int]status{Itself: {}}}, 0},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			var requests atomic.Int32
+			workers := network{"a": func(context.Context, string) (int, string) {
+				requests.Add(1)
+				return http.StatusNotFound, "{}"
+			}}.client(t, "a")
+			err := workers.During(t.Context(), c.watch, func() error { return sleep.For(t.Context(), 10*time.Millisecond) })
+			if got := requests.Load(); got != c.want || err != nil {
+				t.Errorf("%s: got %d requests and %v, want %d", name, got, err, c.want)
+			}
+		})
+	}
+}
+
+func TestOnlyWorkersOfUnconfirmedTasksAreListedAsAnswering(t *testing.T) {
+	c := network{"a": answers(http.StatusOK, "{}")}.client(t, "a")
+	last := states{Tasks: []status{{ID: 0, Worker: "a"}, {ID: 1, Worker: "b"}, {ID: 2, Worker: "a"}}}
+	w := &Watch{name: "s3", stale: map[int]status{0: {}, 1: {}}}
+	for isSettled, want := range map[bool]string{false: "a", true: ""} {
+		if got, err := c.conclude(t.Context(), w, last, isSettled); strings.Join(got.Answering, " ") != want || err != nil {
+			t.Errorf("settled: %t: got %v and %v, want %q", isSettled, got.Answering, err, want)
+		}
+	}
 }

@@ -213,3 +213,33 @@ func TestOrderOfQuotas(t *testing.T) {
 		}
 	}
 }
+
+func TestWhichDenialRestrictsAnAllowance(t *testing.T) {
+	rule := func(principal, permission, operation, kind, name string) Rule {
+		return rules(strings.Join([]string{principal, permission, operation, kind, name}, " "))[0]
+	}
+	const ann, bob = "User:ann", "User:bob"
+	allowed, denied := rule(ann, Allow, Read, Topic, "orders"), rule(ann, Deny, Read, Topic, "orders")
+	for name, c := range map[string]struct {
+		denial, allowance Rule
+		want              bool
+	}{
+		"the same access":      {denied, allowed, true},
+		"two allowances":       {allowed, allowed, false},
+		"two denials":          {denied, denied, false},
+		"a group of that name": {rule(ann, Deny, Read, Group, "orders"), allowed, false},
+		"another user":         {rule(bob, Deny, Read, Topic, "orders"), allowed, false},
+		"everyone is denied":   {rule(Everyone, Deny, Read, Topic, "orders"), allowed, true},
+		"everyone is allowed":  {denied, rule(Everyone, Allow, Read, Topic, "orders"), true},
+		"another topic":        {rule(ann, Deny, Read, Topic, "audit"), allowed, false},
+		"a prefix is denied":   {rule(ann, Deny, Read, Topic, "ord*"), allowed, true},
+		"a prefix is allowed":  {denied, rule(ann, Allow, Read, Topic, "ord*"), true},
+		"another operation":    {rule(ann, Deny, Write, Topic, "orders"), allowed, false},
+		"all operations":       {rule(ann, Deny, All, Topic, "orders"), allowed, true},
+		"an implied operation": {rule(ann, Deny, Describe, Topic, "orders"), allowed, true},
+	} {
+		if got := c.denial.Restricts(c.allowance); got != c.want {
+			t.Errorf("%s: got %t, want %t", name, got, c.want)
+		}
+	}
+}
