@@ -1,6 +1,7 @@
 package contexts
 
 import (
+	"errors"
 	"fmt"
 	"os"
 	"strings"
@@ -142,5 +143,15 @@ func TestEachPartOfALayoutCounts(t *testing.T) {
 		if l.Equal(Layout{}) || l.empty() {
 			t.Errorf("%+v counts as no layout", l)
 		}
+	}
+}
+
+func TestJSONWithoutAFormatHasNoLayouts(t *testing.T) {
+	dir := t.TempDir()
+	if err := os.WriteFile(LayoutsPath(dir), []byte("{}"), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	if _, err := readLayouts(dir); !errors.Is(err, errDamaged) {
+		t.Errorf("got %v, want %v", err, errDamaged)
 	}
 }

@@ -192,3 +192,22 @@ func TestWhatTheBrokersZooKeeperShows(t *testing.T) {
 		}
 	}
 }
+
+func TestNodesOfZooKeeperAreAbsentOnlyBesideAServingOne(t *testing.T) {
+	serving := zooKeeperSaying(t, "Mode: follower\n")
+	electing := zooKeeperSaying(t, "This ZooKeeper instance is not currently serving requests\n")
+	for name, c := range map[string]struct {
+		view zooKeeperView
+		want string
+	}{
+		"one of two":    {zooKeeperView{state: zooKeeperServes, address: serving + "," + electing}, electing},
+		"a single node": {zooKeeperView{state: zooKeeperServes, address: electing}, ""},
+		"no quorum":     {zooKeeperView{state: zooKeeperDown, address: serving + "," + electing}, ""},
+	} {
+		client := clientOf(t, Config{Bootstrap: []string{serving}})
+		client.zooKeeper.view.Store(&c.view)
+		if got := strings.Join(client.AbsentFoundNodes(t.Context()), ","); got != c.want {
+			t.Errorf("%s: got %q, want %q", name, got, c.want)
+		}
+	}
+}

@@ -186,3 +186,9 @@ func TestANewUserGetsEachMechanism(t *testing.T) {
 		t.Errorf("got %v, want %v", got, want)
 	}
 }
+
+func TestAUserWhoCannotLogInGetsAWarning(t *testing.T) {
+	t.Parallel()
+	plan := newScene(t).plan(SetPassword{User: "zoë", Password: "x"})
+	checkSentence(t, "zoë", remarksOf(plan), "The user cannot log in")
+}

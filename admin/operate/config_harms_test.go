@@ -1,6 +1,7 @@
 package operate
 
 import (
+	"fmt"
 	"strconv"
 	"strings"
 	"testing"
@@ -97,6 +98,10 @@ func TestOnlyATopicThatIsKnownToBeEmptyLosesNothing(t *testing.T) {
 	sized := configured(cleanupPolicy, "compact", retentionBytes, "1000")
 	smallDefault := changeOrders(func(t *admin.Topic) { t.Inherited[retentionBytes] = "1000" })
 	batches, inSync := configured(maxMessageBytes, "9000000"), changeOrders(func(t *admin.Topic) { t.Partitions[0].ISR = []int32{1, 2, 3} })
+	changelog := event(func(s *scene) {
+		s.snapshot.Brokers = nil // none of them is silent
+		s.snapshot.Topics, s.snapshot.GroupsAt = append(s.snapshot.Topics, &admin.Topic{Name: "pay-store-changelog"}), time.Unix(1, 0)
+	})
 	grow := AddPartitions{"orders", 2}
 
 	for name, c := range map[string]harmCase{
@@ -107,6 +112,7 @@ func TestOnlyATopicThatIsKnownToBeEmptyLosesNothing(t *testing.T) {
 		"smaller batches in an empty topic": {unset(maxMessageBytes), run(batches, emptied), StopsWork},
 		"deletion by an unnamed size":       {set(cleanupPolicy, "delete", retentionMS, "1d"), sized, LosesData},
 		"deletion in an empty topic":        {set(cleanupPolicy, "delete"), run(configured(cleanupPolicy, ""), emptied), ""},
+		"both policies were asked for":      {set(cleanupPolicy, "compact,delete"), configured(cleanupPolicy, "", retentionMS, "-1"), ""},
 		"min ISR above the replicas":        {set(minInSync, "4"), run(forever, inSync), ""},
 		"the same on strict brokers":        {set(minInSync, "4"), run(forever, inSync, strict), StopsWork},
 		"a reachable min ISR there":         {set(minInSync, "3"), run(forever, inSync, strict), ""},
@@ -116,6 +122,7 @@ func TestOnlyATopicThatIsKnownToBeEmptyLosesNothing(t *testing.T) {
 		"keys that were not counted":         {grow, run(compacted, uncounted), LosesData},
 		"no keys yet":                        {grow, run(compacted, emptied), ""},
 		"no compaction":                      {grow, forever, ""},
+		"state of Streams, but no reader":    {grow, run(forever, changelog), ""},
 	} {
 		plan, err := c.operation.(Operation).Plan(snapshotAfter(t, c.before))
 		if got := firstHarm(plan); got != c.want || err != nil {
@@ -249,4 +256,19 @@ func TestOldRecordsMayExpireBeforeTheyAreRead(t *testing.T) {
 	check(time.Time{}, "")
 	check(time.Now().Add(-10*time.Minute), "")
 	check(time.Now().Add(-2*time.Hour), Unexamined)
+}
+
+func TestStrictBrokersAcceptAReachableMinISR(t *testing.T) {
+	orders := snapshotAfter(t, replicated(1, 1, 2, 3)).Topics[0]
+	checkConsequence(t, "3 of 3", warnOfMinISR("3", orders, true), "", "")
+}
+
+func TestARecordWithoutATimeDoesNotExpireEarly(t *testing.T) {
+	brief := cleanup{configs: set(cleanupPolicy, "delete", retentionMS, "1000").Set}
+	checkConsequence(t, "no time", brief.retentionWarning(time.Time{}, time.Unix(1e9, 0)), "", "")
+}
+
+func TestAMissingTopicGetsNoPartitions(t *testing.T) {
+	_, err := AddPartitions{"gone", 2}.Plan(&admin.Snapshot{})
+	checkSentence(t, "gone", fmt.Sprint(err), "no topic gone")
 }

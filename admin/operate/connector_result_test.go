@@ -177,6 +177,14 @@ func TestAFailureWithTheFormerConfigIsNoResultOfAChange(t *testing.T) {
 	}
 }
 
+func TestATaskThatHasLeftItsGroupIsNoRunningSink(t *testing.T) {
+	const away = -2 // KIP-848: a static member has left
+	g := &admin.Group{Members: []admin.Member{{ClientID: "connector-consumer-es-0", Epoch: away}, {ClientID: "connector-consumer-s3-0"}}}
+	if got := fmt.Sprint(sinksIn(&admin.Snapshot{}, g)); got != "[s3]" {
+		t.Errorf("got %s, want only s3", got)
+	}
+}
+
 func TestOneBadOutcomeDecidesTheResultOfSeveral(t *testing.T) {
 	fine, failed, unconfirmed := connectorOutcome{}, connectorOutcome{hasFailed: true}, connectorOutcome{isUnconfirmed: true}
 	for want, all := range map[string][]connectorOutcome{

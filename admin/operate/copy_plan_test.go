@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -54,6 +55,8 @@ func TestACopyNamesWhatItsTargetWouldDelete(t *testing.T) {
 		"keys without a history":  {CopyRecords{From: "prices", To: "compacted"}, "", ""},
 		"a small partition":       {CopyRecords{From: "orders", To: "small"}, "Each partition of small keeps only its newest", LosesData},
 		"the limit of the source": {CopyRecords{From: "sized", To: "small"}, "", ""},
+		"no limit":                {CopyRecords{From: "sized", To: "plain"}, "", ""},
+		"nothing to copy":         {CopyRecords{From: "plain", To: "prices", Filters: []string{"to"}}, "", ""},
 		"a large partition":       {CopyRecords{From: "orders", To: "roomy"}, "", ""},
 		"many small partitions":   {CopyRecords{From: "orders", To: "wide"}, "The number of partitions differs", ""},
 		"a filter":                {CopyRecords{From: "prices", To: "plain", Filters: []string{"to"}}, "match", ""},
@@ -238,4 +241,37 @@ func TestSendingBackNoLettersIsNoGuess(t *testing.T) {
 	if plan := s.plan(o); len(plan.Changes) != 1 {
 		t.Errorf("beside a match: got %v, want one change", plan.Changes)
 	}
+}
+
+func TestNewKeysFollowTheProducersOfTheirTopic(t *testing.T) {
+	t.Parallel()
+	const partitions = 5
+	s := newScene(t)
+	run(CreateTopic{Topic: "users", Partitions: partitions})(s)
+	byCRC := records.Partitioner{Hash: records.CRC32}
+	var existing []records.Record
+	writer := s.newClient(kgo.RecordPartitioner(kgo.ManualPartitioner()))
+	for i := range 30 {
+		key := fmt.Append(nil, "user-", i)
+		existing = append(existing, records.Record{Key: key, Partition: byCRC.Partition(key, partitions)})
+		writer.Produce(t.Context(), &kgo.Record{Topic: "users", Key: key, Partition: existing[i].Partition}, nil)
+	}
+	s.must(writer.Flush(t.Context()))
+	key := []byte("user-30")
+	want := byCRC.Partition(key, partitions)
+	if want == (records.Partitioner{}).Partition(key, partitions) {
+		t.Fatal("the key does not distinguish the hashes")
+	}
+
+	run(send(&kgo.Record{Key: key}), CopyRecords{From: "orders", To: "users"})(s)
+	users, _ := s.read().Topic("users")
+	others := slices.DeleteFunc(slices.Clone(existing), func(r records.Record) bool { return r.Partition != want })
+	if got := users.Partitions[want].End; got != int64(len(others)+1) {
+		t.Errorf("partition %d has %d records, want the copy after %d others", want, got, len(others))
+	}
+
+	run(CreateTopic{Topic: "empty", Partitions: partitions})(s)
+	shown := records.LearnPartitioner(existing, records.Progress{Partitions: partitions})
+	done, err := s.try(Produce{Topic: "empty", Record: records.Record{Key: key}, Partitioner: shown})
+	checkSentence(t, "the partitioner of a form", fmt.Sprint(done, err), fmt.Sprintf("Written to empty/%d ", want))
 }

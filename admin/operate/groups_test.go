@@ -272,7 +272,7 @@ func TestATimeWithoutAZoneGetsANote(t *testing.T) {
 	for _, c := range [][3]string{
 		{ToDatetime, "2026-05-04T12:00:00", "is read as UTC, which is 2026-05-04 21:00:00 JST"},
 		{ToDatetime, "2026-05-04T12:00:00Z", ""},
-		{ToOffset, "2026", ""},
+		{ToOffset, "20260504", ""},
 	} {
 		checkSentence(t, c[1], Target{Option: c[0], Value: c[1]}.ZoneNote(now), c[2])
 	}

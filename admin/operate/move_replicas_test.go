@@ -364,3 +364,11 @@ func TestAPlanWarnsThatAnExactListHasOneLeader(t *testing.T) {
 		}
 	}
 }
+
+func TestTheLineOfACancellationNamesItsReach(t *testing.T) {
+	for onlyPlan, want := range map[bool]string{true: "kdrill topic move --cancel", false: "kdrill topic move --cancel --all-moves"} {
+		if got := (CancelMoves{OnlyPlan: onlyPlan}).Line().String(); got != want {
+			t.Errorf("got %s, want %s", got, want)
+		}
+	}
+}

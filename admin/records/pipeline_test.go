@@ -211,3 +211,14 @@ func TestACancelledSearchStopsWithinItsBatch(t *testing.T) {
 		}
 	}
 }
+
+func TestAWorkerLeavesItsChunkAtALimitOrAfterAStop(t *testing.T) {
+	for isStopped, want := range map[bool]int{false: 1, true: 0} {
+		p := parallelSearch(t, `.a * 1e9 == "y"`, func(string) {})
+		p.stopped.Store(isStopped)
+		c := &chunk{filters: p.spec.Filters, records: slices.Repeat([]Record{{Value: []byte(`{"a":"x"}`)}}, 3)}
+		if p.work(t.Context(), c); len(c.verdicts) != want {
+			t.Errorf("stopped: %t: got %d verdicts, want %d", isStopped, len(c.verdicts), want)
+		}
+	}
+}

@@ -403,6 +403,12 @@ func TestOnlyABatchAboveTheLimitIsCompressedUnasked(t *testing.T) {
 			t.Errorf("%+v: got %t", c, got)
 		}
 	}
+
+	chosen, err := Produce{Compression: "lz4"}.compressor()
+	p := Producer{spec: Produce{CompressesLarge: true}, compressor: chosen}
+	if got := p.compressorFor(&target{most: 100}, 101); got != chosen || err != nil {
+		t.Errorf("got %v and %v, want the chosen compression", got, err)
+	}
 }
 
 func TestThePartitionerOfATopicIsLearnedOnceAndOnlyIfItMatters(t *testing.T) {

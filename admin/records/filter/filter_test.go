@@ -172,6 +172,7 @@ func TestAVerdictNamesWhyARecordWasNotExamined(t *testing.T) {
 		"a match":                 {`.s == "x"`, whole, verdict{}},
 		"a cut value":             {`.s == "x"`, cut, verdict{isNotExamined: true, isUnread: true}},
 		"a value without schema":  {`.s == "x"`, undecoded, verdict{isNotExamined: true, isUnread: true}},
+		"a failure":               {`.s + 1 == 2`, whole, verdict{isNotExamined: true}},
 		"a limit":                 {tooLarge, whole, verdict{isNotExamined: true, isOverLimit: true}},
 		"a miss after that limit": {tooLarge + " && key:other", whole, verdict{isOverLimit: true}},
 	} {

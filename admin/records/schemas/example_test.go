@@ -179,6 +179,7 @@ func TestAViolationOfAJSONSchemaNamesTheLikelyMistake(t *testing.T) {
 func TestExamplesOfJSONSchemas(t *testing.T) {
 	for schema, want := range map[string]string{
 		`{"properties":{"a":{"type":"boolean"}},"required":["a"]}`: `{"a":true}`,
+		`{"properties":{"a":{"type":"boolean"}}}`:                  `{"a":true}`,
 		`{"oneOf":[{"type":"null"},{"type":"boolean"}]}`:           `true`,
 		`{"type":"array","items":{"enum":[7,8]}}`:                  `[7]`,
 		`{"$ref":"gone.json"}`:                                     ``,

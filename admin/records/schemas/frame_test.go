@@ -285,3 +285,43 @@ func FuzzHeadersAndContainers(f *testing.F) {
 func appendAvroBytes(to, data []byte) []byte {
 	return append(binary.AppendVarint(to, int64(len(data))), data...)
 }
+
+func TestDataThatResemblesAnotherFrame(t *testing.T) {
+	d, _ := startRegistry(t)
+	url := d.registry.String()
+	dir := writeFiles(t, map[string]string{"four.avsc": `{"type":"fixed","name":"Four","size":4}`, "int.avsc": `"int"`})
+	with := func(registry, schema string) *Decoder {
+		return decoderOf(t, registry, Format{Topic: "t", Schema: schema})
+	}
+	for name, c := range map[string]struct {
+		d          *Decoder
+		data, want string
+	}{
+		"the magic of a container": {with("", filepath.Join(dir, "four.avsc")), avro.ContainerMagic, `"0x4f626a01"`},
+		"a long id and a registry": {with(url, filepath.Join(dir, "int.avsc")), "\x00" + string(longKey(7)) + "\x02", "1"},
+		"an id and no message":     {with("", ByNumbers), string(written(7, []int{1}, "\x08\x01")), `{"1":1}`},
+		"a container, no format":   {decoderOf(t, ""), rawContainer(`"int"`, "null", 1, []byte{8}), "4"},
+	} {
+		got := shown(t, c.d, &records.Record{Topic: "t", Value: []byte(c.data)})
+		if got != c.want {
+			t.Errorf("%s: got %s, want %s", name, got, c.want)
+		}
+	}
+	checkValue(t, with("", filepath.Join(dir, "gone.avsc")), "t", string(written(7, nil, "\x02")), "!gone.avsc")
+	if err := Verify(t.Context(), Format{Topic: "t", Schema: filepath.Join(dir, "int.avsc"), Message: "M"}); err == nil {
+		t.Error("a message is accepted for Avro")
+	}
+}
+
+func TestCompressedValuesAreComparedByTheirContent(t *testing.T) {
+	content, err := avro.NewAvroCodec(`["null","int"]`, nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	c := glueCodec{content: content, compressed: true}
+	for other, want := range map[string]bool{zlibOf("\x02\x02"): true, zlibOf("\x02\x04"): false, "damaged": false} {
+		if got := c.Same([]byte(zlibOf("\x02\x02")), []byte(other)); got != want {
+			t.Errorf("%q: got %t, want %t", other, got, want)
+		}
+	}
+}

@@ -19,6 +19,7 @@ func TestNewKeysAndOffersFollowTheRecords(t *testing.T) {
 	v1 := string(written(register(t, client, "t-key", `"int"`, sr.TypeAvro), nil, "\x02"))
 	v2 := string(written(register(t, client, "t-key", `"long"`, sr.TypeAvro), nil, "\x02"))
 	other := string(written(register(t, client, "shop.Counted", `"string"`, sr.TypeAvro), nil, "\x02a"))
+	foreign := string(written(99, nil, "\x02"))
 	const long, refusal = "\x00\x00\x00\x00\x00\x00\x03\xe9", "add --key-subject none"
 	for name, tt := range map[string]struct{ existing, subject, typed, want, offer string }{
 		"a long":                 {long, "", "1001", long, "Java long"},
@@ -31,6 +32,7 @@ func TestNewKeysAndOffersFollowTheRecords(t *testing.T) {
 		"a named subject":        {v1, "t-key", "1", v1, "t-key v1, Avro"},
 		"a named version":        {v1, "t-key v2", "1", v2, "t-key v1, Avro"},
 		"encoded already":        {v1, "", v1, v1, "t-key v1, Avro"},
+		"an unknown id":          {v1, "", foreign, foreign, "t-key v1, Avro"},
 		"a misfit":               {v1, "", "abc", refusal, "t-key v1, Avro"},
 		"another subject":        {other, "", "a", other, "shop.Counted v1, Avro"},
 		"an unused subject":      {"7", "", "8", "8", ""},
@@ -48,6 +50,9 @@ func TestNewKeysAndOffersFollowTheRecords(t *testing.T) {
 		w.Imitate(t.Context(), true)
 		r := records.Record{Key: []byte(tt.typed), Value: []byte("new")}
 		err = w.Encode(t.Context(), &r)
+		if keys, _ := w.Encodes(); !keys && string(r.Key) != tt.typed {
+			t.Errorf("%s: the writer changes keys, and denies it", name)
+		}
 		isRefused := tt.want == refusal && strings.HasSuffix(fmt.Sprint(err), refusal)
 		if !isRefused && (err != nil || string(r.Key) != tt.want || string(r.Value) != "new") {
 			t.Errorf("%s: got %q=%q, %v, want %q", name, r.Key, r.Value, err, tt.want)
@@ -160,6 +165,30 @@ func TestOnlyKeysKeepTheVersionOfTheirSubject(t *testing.T) {
 		r := records.Record{Key: []byte("1"), Value: []byte("1")}
 		if err := w.Encode(t.Context(), &r); err != nil || string(r.Key) != string(c.want) || string(r.Value) != string(v2) {
 			t.Errorf("%s: got %q=%q, %v, want %q=%q", name, r.Key, r.Value, err, c.want, v2)
+		}
+	}
+}
+
+func TestTheChoiceOfTheUserPrecedesTheEncodingOfTheTopic(t *testing.T) {
+	d, client := startRegistry(t)
+	register(t, client, "t-value", `"int"`, sr.TypeAvro)
+	other := register(t, client, "other", `"long"`, sr.TypeAvro)
+	unchanged := decoderOf(t, d.registry.String(), Format{Topic: "t", Schema: NoFormat})
+	for name, c := range map[string]struct {
+		d      *Decoder
+		record records.Record
+		want   string
+	}{
+		"a named schema": {d, records.Record{ValueAs: records.Encoded([]byte("1"), "other")}, string(written(other, nil, "\x02"))},
+		"no format":      {unchanged, records.Record{Value: []byte("1")}, "1"},
+	} {
+		w, err := c.d.NewWriter(t.Context(), "t", Subjects{}, fixed(nil), func(string) {})
+		if err != nil {
+			t.Fatal(err)
+		}
+		w.Imitate(t.Context(), false)
+		if err := w.Encode(t.Context(), &c.record); err != nil || string(c.record.Value) != c.want {
+			t.Errorf("%s: got %q and %v, want %q", name, c.record.Value, err, c.want)
 		}
 	}
 }

@@ -61,3 +61,13 @@ func TestManyLongKeysCostFewRequests(t *testing.T) {
 		t.Errorf("the registry was asked for %d ids", len(d.known))
 	}
 }
+
+func TestAValueWithAnIDInItsHeaderIsNoLong(t *testing.T) {
+	d, _ := startRegistry(t)
+	for _, data := range []string{"abc", "abcdefgh"} {
+		r := records.Record{Value: []byte(data), Headers: idInHeader(99)}
+		if got := shown(t, d, &r); !strings.Contains(got, "does not have schema 99") {
+			t.Errorf("%s: got %q, want the missing schema", data, got)
+		}
+	}
+}

@@ -1,7 +1,9 @@
 package schemas
 
 import (
+	"errors"
 	"fmt"
+	"path/filepath"
 	"strings"
 	"testing"
 
@@ -49,6 +51,51 @@ func TestADumpGetsTheVersionThatReadsItsBytes(t *testing.T) {
 		err := c.d.Encode(t.Context(), &r)
 		if c.want != nil && (err != nil || string(r.Value) != string(c.want)) || !strings.Contains(fmt.Sprint(err), c.refusal) {
 			t.Errorf("%s: got %q, %v, want %q%s", name, r.Value, err, c.want, c.refusal)
+		}
+	}
+}
+
+func TestADumpWithoutBytesKeepsItsIDInTheHeader(t *testing.T) {
+	d, client := startRegistry(t)
+	id := register(t, client, "t-value", `"int"`, sr.TypeAvro)
+	r := records.Record{Headers: idInHeader(id), ValueAs: records.Decoded{JSON: []byte("1"), Schema: "t-value v1, Avro", IsPrinted: true}}
+	if err := d.Encode(t.Context(), &r); err != nil || string(r.Value) != "\x02" {
+		t.Errorf("got %q and %v, want only the data", r.Value, err)
+	}
+}
+
+func TestAKeyHasAFormerOneOnlyIfItsBytesChange(t *testing.T) {
+	d, client := startRegistry(t)
+	id := register(t, client, "t-key", `"int"`, sr.TypeAvro)
+	for was, want := range map[int][]byte{id: nil, 99: written(99, nil, "\x02")} {
+		printed := records.Decoded{JSON: []byte("1"), Schema: "t-key v1, Avro", IsPrinted: true}
+		r := records.Record{Key: written(was, nil, "\x02"), KeyAs: printed}
+		if err := d.Encode(t.Context(), &r); err != nil || string(r.FormerKey) != string(want) {
+			t.Errorf("the id %d: got %q and %v, want %q", was, r.FormerKey, err, want)
+		}
+	}
+}
+
+func TestTheVersionsOfASubjectAreReadOnce(t *testing.T) {
+	d, client := startRegistry(t)
+	for _, schema := range []string{`"int"`, `"long"`} {
+		register(t, client, "t-value", schema, sr.TypeAvro)
+		if got := len(d.versionsOf(t.Context(), "t-value")); got != 1 {
+			t.Errorf("got %d versions, want the first one", got)
+		}
+	}
+}
+
+func TestAnEditCannotChangeTheBranchOfAUnionSilently(t *testing.T) {
+	const union = `["int","long"]`
+	d, client := startRegistry(t)
+	id := register(t, client, "t-value", union, sr.TypeAvro)
+	file := filepath.Join(writeFiles(t, map[string]string{"n.avsc": union}), "n.avsc")
+	for d, data := range map[*Decoder][]byte{d: written(id, nil, "\x02\x0a"), decoderOf(t, "", Format{Topic: "t", Schema: file}): {2, 10}} {
+		r := decoded(t, d, records.Record{Value: data})[0]
+		r.ValueAs.JSON = []byte("6")
+		if err := d.Encode(t.Context(), &r); !errors.Is(err, errIncomplete) {
+			t.Errorf("%q: got %q and %v, want a refusal", data, r.Value, err)
 		}
 	}
 }

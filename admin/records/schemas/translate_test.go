@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"net/http"
 	"strings"
 	"testing"
 
@@ -67,6 +68,7 @@ func TestACopyGetsTheIDsOfTheTargetOrIsRefused(t *testing.T) {
 	key, sharedKey := in(r.source, "t-key", `["int"]`), in(r.source, "shop.Key", `["long"]`)
 	there, keyThere := in(r.target, "u-value", `"int"`), in(r.target, "shop.Key", `["long"]`)
 	none, broken := decoderOf(t, ""), decoderOf(t, below(t, "", "/unused", answer(500, "{}")))
+	likeID := longKey(uint64(shared) << 24)
 	apicurio := []records.Header{{Key: "apicurio.value.globalId", Value: longKey(1)}}
 
 	for name, c := range map[string]struct {
@@ -80,6 +82,7 @@ func TestACopyGetsTheIDsOfTheTargetOrIsRefused(t *testing.T) {
 		"text":                      {broken, none, records.Record{Value: []byte("text")}, "text", ""},
 		"a tombstone":               {r.From, none, records.Record{Headers: idInHeader(known)}, "", ""},
 		"a long":                    {none, r.To, records.Record{Key: longKey(1<<40 + 5)}, string(longKey(1<<40 + 5)), ""},
+		"a long like an id":         {r.From, r.To, records.Record{Value: likeID}, string(likeID), ""},
 		"an id that means nothing":  {r.From, r.To, value(99), string(value(99).Value), ""},
 		"nor in the target":         {none, r.To, value(99), string(value(99).Value), ""},
 		"a key like an id":          {r.From, r.To, records.Record{Key: written(key, nil, "")}, string(written(key, nil, "")), ""},
@@ -162,5 +165,24 @@ func TestACreatedSubjectHasTheVersionsAndTheLevelOfTheSource(t *testing.T) {
 		if got, err := translated(t, &r.Translator, records.Record{Value: written(newer, nil, "\x00\x02")}); err == nil {
 			t.Errorf("%s: got %q, want no new version in an existing subject", name, got)
 		}
+	}
+}
+
+func TestASchemaWithoutAKnownSubjectGetsThatOfTheTarget(t *testing.T) {
+	source := below(t, "", "/unused", func(w http.ResponseWriter, r *http.Request) {
+		if r.URL.Path != "/schemas/ids/7" {
+			http.NotFound(w, r)
+			return
+		}
+		answer(http.StatusOK, `{"schema":"\"int\""}`)(w, r)
+	})
+	to, _ := startRegistry(t)
+	translator := Translator{From: decoderOf(t, source), To: to}
+	translator.Create = func(context.Context, string) (bool, error) { return true, nil }
+
+	got, err := translated(t, &translator, records.Record{Value: written(7, nil, "\x02")})
+	created, missing := to.registry.Version(t.Context(), "u-value", -1)
+	if want := written(created.ID, nil, "\x02"); err != nil || missing != nil || got != string(want) {
+		t.Errorf("got %q and %v, want %q in u-value: %v", got, err, want, missing)
 	}
 }

@@ -341,3 +341,34 @@ func TestWarningsAreOptionalAndGivenOnce(t *testing.T) {
 		t.Errorf("got %d warnings, want one for each schema", count)
 	}
 }
+
+func TestTheFrameOfApicurioHasOneMessageAndNoIndex(t *testing.T) {
+	file := protobufOf(t, orders)
+	s := &schema{source: orders, Codec: file}
+	l, err := messageLayout("t-value", file, "Order")
+	if err != nil {
+		t.Fatal(err)
+	}
+	l.registered = s
+	for message, want := range map[string]bool{"shop.Order": true, "shop.Key": false, "shop.Gone": false} {
+		if got := l.isFor(s, message); got != want {
+			t.Errorf("%s: got %t, want %t", message, got, want)
+		}
+	}
+
+	var r records.Record
+	err = frame{isApicurio: true, prefix: []byte("id")}.wrap(valueOf(&r), s, []byte("\x02\x02\x08\x07"))
+	if want := "id\x08\x07"; err != nil || string(r.Value) != want {
+		t.Errorf("got %q and %v, want %q", r.Value, err, want)
+	}
+}
+
+func TestAPrefixIsFoundInAnyOrderOfEntries(t *testing.T) {
+	template := Template{encoding: &Encoding{Schema: `{"type":"map","values":"int"}`}}
+	for entries, want := range map[string]bool{"\x04\x02b\x04\x02a\x02\x00": true, "\x04\x02b\x06\x02a\x02\x00": false} {
+		e, err := template.Encoding(t.Context(), []byte(`{"a":1,"b":2}`), []byte("id"+entries))
+		if got := e != nil && string(e.Prefix) == "id"; got != want || err != nil {
+			t.Errorf("%q: got %+v and %v, want the prefix: %t", entries, e, err, want)
+		}
+	}
+}
