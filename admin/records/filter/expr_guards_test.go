@@ -64,7 +64,8 @@ func TestGuardsChangeNoResult(t *testing.T) {
 	for _, text := range []string{
 		`(1, 2) * (3, 4) - (5, 6)`, `.s * .a`, `.l - [1]`, `.l[] *= 2`, `.a -= 1`, `.l[5] = 1`, `.o.k |= . + [2]`, `.n //= 1`, `-(.a * 2)`,
 		`del(.l[.a - 1])`, `path(getpath(["o", "k"]) | first)`, `[paths]`, `pick(.o.k[0])`, `(.l | select(length > 1))[0] = 9`,
-		`.l | sort_by(-.)[0], add, add(.[]), join(","), index(1)`, `[.l, [1]] | transpose[0]`, `.s | split("-"), gsub("-"; "+"), test("Y"; "i")`,
+		`.l | sort_by(-.)[0], add, add(.[]), join(","), index(1)`, `[.l, [1]] | transpose[0]`,
+		`.s | split("-"), gsub("-"; "+"), test("Y"; "i")`,
 		`def f(g): [g] + [1]; def h: 2 * 3; f(h)`, `. as {a: $x} | {$x, y: "\($x + 1)"} | @json`, `try (.s - 1) catch .`,
 		`try (.s[0] = 1) catch .`, `label $out | .l[] | ., break $out`, `with_entries(.value |= tojson)`,
 		`"x " * 4e5 | sub(" "; ""), gsub("y"; "") | length`, `"x" * 1e6 | contains("x" * 1e3)`,
