@@ -172,3 +172,60 @@ func TestAnAnswerCountsTheGroupsThatItDoesNotName(t *testing.T) {
 		t.Error(got)
 	}
 }
+
+func TestAbsencesWithDifferentEvidenceKeepTheirOwnRecords(t *testing.T) {
+	for name, change := range map[string]func(first, second *admin.Absence){
+		"only one was observed": func(_, second *admin.Absence) { second.Began.Kind = admin.Observed },
+		"a later return":        func(_, second *admin.Absence) { second.Ended = admin.InferredBetween(after(120), after(121)) },
+		"suspects first":        func(first, _ *admin.Absence) { first.Broker, first.Suspects = -1, []int32{1, 3} },
+		"suspects second":       func(_, second *admin.Absence) { second.Broker, second.Suspects = -1, []int32{2, 3} },
+	} {
+		first := admin.Absence{Broker: 1, Began: admin.InferredBetween(after(10), after(11)), End: admin.LedAgain}
+		first.Ended = admin.InferredBetween(after(90), after(91))
+		second := first
+		second.Broker = 2
+		change(&first, &second)
+		if got := RecordsOf([]admin.Absence{first, second}, after(300)); len(got) != 2 {
+			t.Errorf("%s: got %d records, want 2", name, len(got))
+		}
+	}
+}
+
+func TestTheAnswerToAnAbsenceClaimsOnlyWhatItsEvidenceShows(t *testing.T) {
+	const unobserved = "its effect on partitions was not observed"
+	type all = []admin.Absence
+	absent := func(broker int32, at float64, end admin.AbsenceEnd, failed ...admin.FailedPartitions) admin.Absence {
+		return admin.Absence{Broker: broker, Began: admin.InferredBetween(after(at), after(at+1)), End: end, Failed: failed}
+	}
+	offline := admin.FailedPartitions{Condition: admin.Leaderless, Partitions: []admin.TopicPartition{{Topic: "clicks"}}}
+	refused := admin.FailedPartitions{
+		Condition: admin.TooFewInSync, Partitions: []admin.TopicPartition{{Topic: admin.OffsetsTopic}, {Topic: "pay"}},
+	}
+	for name, test := range map[string]struct {
+		absences all
+		now      *admin.Snapshot
+		want     string // of the first one
+	}{
+		"it is back":         {all{absent(2, 10, admin.LedAgain)}, lateCluster(2), "its partitions had other replicas"},
+		"no present":         {all{absent(2, 10, admin.StillDown)}, nil, unobserved},
+		"only suspects":      {all{absent(-1, 10, admin.EndUnknown)}, nil, unobserved},
+		"another died later": {all{absent(2, 10, admin.StillDown), absent(1, 90, admin.StillDown)}, lateCluster(1, 2), "2 replicas"},
+		"another has been out": {
+			all{absent(2, 10, admin.StillDown), absent(1, 90, admin.LedAgain)}, lateCluster(1, 2), "2 partitions offline",
+		},
+		"two brokers, two states": {
+			all{absent(1, 10, admin.LedAgain, refused), absent(2, 10, admin.LedAgain, offline)},
+			nil,
+			"clicks/0 must have been offline; pay/0 and __consumer_offsets/0 must have been below min ISR",
+		},
+	} {
+		e := View{Now: after(310), Snapshot: test.now}
+		if test.now != nil {
+			e.Troubles = health.TroublesOf(test.now)
+		}
+		if got := e.Absent(RecordsOf(test.absences, e.Now))[0].Answer.String(); !strings.Contains(got, test.want) ||
+			strings.Contains(got, "offline") != strings.Contains(test.want, "offline") {
+			t.Errorf("%s: got %q, want %q", name, got, test.want)
+		}
+	}
+}

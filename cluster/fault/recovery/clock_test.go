@@ -181,6 +181,14 @@ func TestWhatAClockNotes(t *testing.T) {
 			s.event(2, admin.KindSession, "broker-3", "", "")
 			s.look(3, func() { s.now.Brokers[2].Registered = false; s.now.Topics = nil })
 		}, "detected 2, led 3, outage 3, 1 of 1 led"},
+		{"a snapshot without an answer deletes no partition", nil, "broker-3", cluster.Kill, func(s *stage) {
+			s.event(2, admin.KindSession, "broker-3", "", "")
+			s.look(3, func() { s.now.Brokers[2].Registered, s.now.Topics, s.now.Problem = false, nil, "no broker answers" })
+		}, "detected 2, 0 of 1 led"},
+		{"a snapshot from before the fault elects no leader", nil, "broker-3", cluster.Kill, func(s *stage) {
+			s.event(2, admin.KindSession, "broker-3", "", "")
+			s.look(-0.1, func() { s.partition(2, -1, 1, 1, 2, 3) })
+		}, "detected 2, 0 of 1 led"},
 		{"it is back and out of one isr", nil, "broker-3", cluster.Kill, func(s *stage) {
 			s.look(1, nothing)
 			s.event(2, admin.KindSession, "broker-3", "", "")
@@ -496,5 +504,27 @@ func TestACutThatNamesAControllerFirstIsWatchedUntilItsBrokerLeaves(t *testing.T
 		if got := c.mayDropPeer(s); got != test.want || c.mayDropPeer(nil) {
 			t.Errorf("%s: got %v, want %v, and false without a snapshot", name, got, test.want)
 		}
+	}
+}
+
+func TestWhoseFaultNeedsARecovery(t *testing.T) {
+	for name, test := range map[string]struct {
+		clock                      Clock
+		isOfCluster, needsRecovery bool
+	}{
+		"a marked host":    {Clock{Broker: -1, Fault: admin.Event{Subject: "kafka1", New: "mark"}}, true, true},
+		"a rack":           {Clock{Broker: -1, Fault: admin.Event{Subject: "rack a", New: "starve", AllNodes: "rack:a"}}, true, true},
+		"several brokers":  {Clock{Broker: 1, Fault: admin.Event{Subject: "2 brokers", New: "starve"}}, true, true},
+		"a starved writer": {Clock{Broker: -1, Fault: admin.Event{Subject: "writer-1", New: "starve"}}, false, false},
+		"a member of a group": {
+			Clock{Broker: -1, Fault: admin.Event{Subject: "reader-1", New: "starve"}, Consumer: Consumer{Group: "billing"}}, false, true,
+		},
+	} {
+		if c := test.clock; c.IsOfCluster() != test.isOfCluster || c.needsNoRecovery() == test.needsRecovery {
+			t.Errorf("%s: of the cluster: %v; needs no recovery: %v", name, c.IsOfCluster(), c.needsNoRecovery())
+		}
+	}
+	if c := clockOf(admin.Event{At: start, Kind: admin.KindFault, Subject: admin.Applications, New: "fail"}); c.Unseen {
+		t.Error("a fault for applications needs a snapshot")
 	}
 }

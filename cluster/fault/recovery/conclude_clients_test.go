@@ -1,6 +1,7 @@
 package recovery
 
 import (
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -304,5 +305,50 @@ func TestTheCountOfPartitionsIsMarkedBesideTheGreaterOneOfAClient(t *testing.T) 
 		if !strings.HasPrefix(got, "for writer-1, 3 partitions took no writes") || !strings.Contains(got, test.want) {
 			t.Errorf("%s: got %q, want %q", name, got, test.want)
 		}
+	}
+}
+
+func stoodStill(partition int32, seconds float64) Standstill {
+	return Standstill{Partition: admin.TopicPartition{Topic: "orders", Partition: partition}, From: start, To: after(seconds)}
+}
+
+func TestAStandstillLeadsTheAnswerOnlyWithoutBetterEvidence(t *testing.T) {
+	for want, change := range map[string]func(*Record){
+		"2 partitions got no records for 9.0 s":                func(*Record) {},
+		"2 partitions have got no records for 9.0 s":           func(a *Record) { a.Standstills[0].IsOpen = true },
+		"2 partitions got no records for 5.0 s to 9.0 s":       func(a *Record) { a.Standstills[0].To = after(5) },
+		"writer-1 could not write for 15.0 s":                  func(a *Record) { a.Waits = []waits.Wait{waitFor(0, 15)} },
+		"writes stopped for 1.0 s so far on 1 of 9 partitions": func(a *Record) { a.Answer.Since = after(19) },
+	} {
+		pause := stopping(cluster.Pause, 0)
+		pause.Standstills = []Standstill{stoodStill(1, 9), stoodStill(2, 9)}
+		change(&pause)
+		if got := Conclude(evidenceOf(20, pause)).Faults[0].Answer.Main.Long(); got != want {
+			t.Errorf("got %q, want %q", got, want)
+		}
+	}
+}
+
+func TestAPartitionDoesNotGetTheStandstillOfAnother(t *testing.T) {
+	pause := stopping(cluster.Pause, 0)
+	pause.Standstills = []Standstill{stoodStill(1, 9)}
+	const want = "writes stopped for 2.0 s on orders/0"
+	if got := concludeFrom(pause).OfPartition("orders", firstPartition).Answer.Main.Long(); got != want {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}
+
+func TestAClientThatWaitsBothWaysHasAStatementForEach(t *testing.T) {
+	write := changed(waitFor(0, 1), func(w *waits.Wait) { w.Open = true })
+	read := changed(waitFor(1, 1), func(w *waits.Wait) { w.Open, w.Does = true, waits.Read })
+	other := changed(read, func(w *waits.Wait) { w.Client = "writer-2" })
+	kill := faultAt(0, cluster.Kill, "broker-1", func(a *Record) { a.Waits = []waits.Wait{read, other, write} })
+
+	var got []string
+	for _, s := range Conclude(View{Step: after(5), Faults: []Record{kill}}).Waiting { // after their last report
+		got = append(got, s.Long())
+	}
+	if want := []string{"writer-1 cannot write to orders/0", "writer-1 cannot read", "writer-2 cannot read"}; !slices.Equal(got, want) {
+		t.Errorf("got %q, want %q", got, want)
 	}
 }

@@ -42,6 +42,9 @@ func TestAnAnswerClaimsOnlyWhatTheStatesCanShow(t *testing.T) {
 		a.Gone, a.ToLead, a.Internal = time.Second, 3, 2
 		return changed(a, change)
 	}
+	undetected := func(verb cluster.Verb, unknown int) Record {
+		return faultAt(0, verb, "broker-1", func(a *Record) { a.Answer.Total, a.Answer.Unknown = 9, unknown })
+	}
 	same := func(*Record) {}
 	cut, follower := stopping(cluster.Cut), stopping(cluster.PauseReplication)
 	doubted := changed(stopping(cluster.Mark, 0), func(a *Record) { a.Answer.PossibleLoss = outage.LeaderWasBehind })
@@ -85,7 +88,11 @@ func TestAnAnswerClaimsOnlyWhatTheStatesCanShow(t *testing.T) {
 			changed(doubted, func(a *Record) { a.Losses = map[string]admin.LostRecords{"a/0": {Records: 3, IsCommitted: true}} }),
 			"3 records are lost; " + stopped,
 		},
-		"a writer": {faultAt(0, cluster.Kill, "writer-1", nil), "the brokers are not affected"},
+		"before a handover": {undetected(cluster.Stop, 0), "its effect is not known yet"},
+		"a harmless mark":   {undetected(cluster.Mark, 0), unseen},
+		"unjudged at once":  {undetected(cluster.Kill, 1), "1 of 9 partitions could not be judged"},
+		"only stored words": {changed(cut, func(a *Record) { a.Saved = "orders/0 had no leader" }), "orders/0 had no leader"},
+		"a writer":          {faultAt(0, cluster.Kill, "writer-1", nil), "the brokers are not affected"},
 		"a replaced consumer": {
 			faultAt(0, cluster.Pause, "consumer-1", func(a *Record) { a.Group, a.IsReplaced = "billing", true }),
 			"group billing got no records from its partitions until the next fault",
@@ -197,6 +204,7 @@ func TestAPartitionKeepsTheOpenFaultThatHasHarmedIt(t *testing.T) {
 
 func TestASparedPartitionGetsTheDoubtsOfTheWholeAnswer(t *testing.T) {
 	for want, fault := range map[string]Record{
+		"its effect is not known yet":                    faultAt(0, cluster.Kill, "broker-1", nil),
 		"orders/0 stayed writable":                       stopping(cluster.Kill, 1),
 		"no outage was seen; only a client shows delays": stopping(cluster.Slow),
 		"no blocked write seen":                          changed(stopping(cluster.PauseReplication), func(a *Record) { a.IsIdle = true }),

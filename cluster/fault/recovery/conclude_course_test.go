@@ -63,6 +63,21 @@ func TestTheCourseOfAFault(t *testing.T) {
 			of(cluster.Stop, "broker-1", Times{Exited: s, Detected: s, Returned: 5 * s, InSync: 9 * s}, ended),
 			"away for 4.0 s, in sync 4.0 s later",
 		},
+		"a kill has no shutdown": {
+			of(cluster.Kill, "broker-1", Times{Exited: s, Returned: 5 * s}, ended), "away for 5.0 s, in sync 4.0 s later",
+		},
+		"an exit after its return": {
+			of(cluster.Stop, "broker-1", Times{Exited: 6 * s, Returned: 5 * s}, ended), "away for 5.0 s, in sync 4.0 s later",
+		},
+		"only its end":    {of(cluster.Kill, "broker-1", Times{}, ended), "over after 9.0 s"},
+		"unread replicas": {broker(cluster.Kill, Times{Returned: 5 * s, Unseen: true}), "running again after 5.0 s"},
+		"replicas that were read late": {
+			of(cluster.Kill, "broker-1", Times{Returned: 5 * s, Unseen: true}, synced(1)), "catching up: 1 of 3 in sync",
+		},
+		"abandoned": {
+			of(cluster.Kill, "broker-1", Times{}, func(a *Record) { a.Abandoned = "the cluster was taken down" }),
+			"the recovery is unknown, because the cluster was taken down",
+		},
 		"a short pause": {
 			broker(cluster.Pause, Times{Resumed: s, Unnoticed: true}), "no failover: back after 1.0 s",
 		},
@@ -128,5 +143,12 @@ func TestTheCourseOfAFault(t *testing.T) {
 		if got := concludeFrom(test.fault).Faults[0].Course.Long(); got != test.course {
 			t.Errorf("%s: got %q, want %q", name, got, test.course)
 		}
+	}
+}
+
+func TestARecoveredFaultIsNoLongerHindered(t *testing.T) {
+	kill := faultAt(0, cluster.Kill, "broker-1", func(a *Record) { a.Blocked, a.OverAt = "no quorum", after(9) })
+	if got, want := kill.Pending(after(10)).Long(), "over after 9.0 s"; got != want {
+		t.Errorf("got %q, want %q", got, want)
 	}
 }

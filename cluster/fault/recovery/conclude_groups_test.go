@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"kdrill/admin"
+	"kdrill/admin/outage"
 	"kdrill/cluster"
 )
 
@@ -28,6 +29,7 @@ func TestAResultNamesTheGroupsThatLostTheirCoordinator(t *testing.T) {
 	type events = []admin.Event
 	kill := stopping(cluster.Kill, 0)
 	begin, moved, commit := watched("billing"), groupEvent(2, "billing", "broker-1", "broker-2"), committedAt(5, "billing")
+	watchedFrom := func(at float64) admin.Event { return changed(begin, func(e *admin.Event) { e.At = after(at) }) }
 	rebalance := func(at float64) admin.Event { return groupEvent(at, "billing", "Stable", "PreparingRebalance") }
 	newMember := changed(groupEvent(5, "billing", "1 member", "1 member"), func(e *admin.Event) { e.Rebalance = "a left, b joined" })
 	two := events{begin, watched("mail"), moved, commit, groupEvent(6, "mail", "Stable", "PreparingRebalance"), committedAt(9, "mail")}
@@ -48,6 +50,14 @@ func TestAResultNamesTheGroupsThatLostTheirCoordinator(t *testing.T) {
 		"a deleted group":     {kill, events{begin, groupEvent(9, "billing", "Empty", "gone")}, lost + "no commit seen for 9.0 s, " + calm},
 		"two groups": {
 			kill, two, "Groups mail and billing lost their coordinator: next commit within 9.0 s, mail rebalanced.",
+		},
+		"a commit during the fault": {faultAt(0, cluster.Kill, "broker-1", nil), events{begin, moved, commit}, usual + calm},
+		"a later node's group": {
+			kill, events{watchedFrom(1), moved, commit}, lost + "new one within 1.0 s, next commit within 4.0 s, " + calm,
+		},
+		"a second node's watch": {kill, events{begin, watchedFrom(1), moved, commit}, usual + calm},
+		"an idle group that is created again": {
+			kill, events{moved, groupEvent(9, "billing", "Empty", "gone"), rebalance(10)}, lost + "new one within 2.0 s, it rebalanced.",
 		},
 		"a named group": {
 			changed(kill, func(a *Record) { a.Fault.Role = "group-coordinator:billing" }), two,
@@ -163,6 +173,19 @@ func TestACommitIsAwaitedForAMinuteAfterTheRecovery(t *testing.T) {
 		s.read(at+1, 1, 110, nil)
 		if got := s.commits(); len(got) != want {
 			t.Errorf("after %v s: got %q, want %d events", at, got, want)
+		}
+	}
+}
+
+func TestALedgerAndAnOlderStatusFollowTheSameGroups(t *testing.T) {
+	kill := killedAt(1, 0, 0)
+	events := []admin.Event{watched("billing"), groupEvent(2, "billing", "broker-1", "broker-2"), committedAt(5, "billing")}
+	for name, story := range map[string]Story{
+		"a ledger": FromEvents(append([]admin.Event{kill.Fault}, events...))[0],
+		"a status": Tell([]Clock{*kill}, outage.History{}, events, after(9)),
+	} {
+		if got := story.Records[0].Groups; len(got) != 1 || got[0].Moved != 2*time.Second || !got[0].CommittedAt.Equal(after(5)) {
+			t.Errorf("%s: got %+v, want a new coordinator after 2 s and a commit after 5 s", name, got)
 		}
 	}
 }

@@ -226,9 +226,13 @@ func TestTheMeaningOfAPartitionsState(t *testing.T) {
 			seeing(both(elsewhere, missing(deadBroker))),
 			"Partition 0 takes writes now.",
 		},
-		"no quorum":      {seeing(missing(deadVoters...)), "Partition 0 takes writes now."},
-		"another client": {waiting, "Partition 0 takes writes now."},
-		"its producer":   {awaited, "Partition 0 takes writes now, but shop still waits."},
+		"no quorum":                    {seeing(missing(deadVoters...)), "Partition 0 takes writes now."},
+		"another client":               {waiting, "Partition 0 takes writes now."},
+		"another partition's producer": {withWait(waitFor(1, 1)), "Partition 0 takes writes now. All"},
+		"its consumer": {
+			withWait(changed(waitFor(0, 1), func(w *waits.Wait) { w.Does = waits.Read })), "Partition 0 takes writes now. All",
+		},
+		"its producer": {awaited, "Partition 0 takes writes now, but shop still waits."},
 		"a dead follower": {
 			seeing(leaving(1)), "Writes work. broker-1 has left the ISR. If one more replica fails, acks=all is refused.",
 		},

@@ -99,3 +99,57 @@ func TestAMarkedVoterReturnsWhenItAnswersAgain(t *testing.T) {
 		t.Errorf("it has returned after %v, want 5 s", c.Returned)
 	}
 }
+
+func TestOnlyTheFaultOfAVoterWaitsForTheLeaderOfTheQuorum(t *testing.T) {
+	const calm = "all 3 partitions stayed writable"
+	for name, test := range map[string]struct {
+		node   string
+		change func(*Record)
+		want   string
+	}{
+		"no leader yet":       {"coordinator-1", func(*Record) {}, calm + "; the quorum has no leader yet"},
+		"it has returned":     {"coordinator-1", func(a *Record) { a.Returned = time.Second }, calm},
+		"its fault is over":   {"coordinator-1", func(a *Record) { a.OverAt = after(1) }, calm},
+		"a broker":            {"broker-1", func(*Record) {}, calm},
+		"a broker's election": {"broker-1", func(a *Record) { a.Quorum = time.Second }, calm},
+	} {
+		leader := faultAt(0, cluster.Kill, test.node, func(a *Record) { a.LedQuorum, a.Detected, a.Answer.Total = true, time.Second, 3 })
+		if got := concludeFrom(changed(leader, test.change)).Faults[0].Answer.String(); got != test.want {
+			t.Errorf("%s: got %q, want %q", name, got, test.want)
+		}
+	}
+}
+
+func TestALostQuorumIsBlamedOnlyForPartitionsThatFailedMeanwhile(t *testing.T) {
+	for name, change := range map[string]func(*Record){
+		"":                       func(*Record) {},
+		"an unknown state":       func(a *Record) { a.Outages.Spans[0].Condition = admin.ConditionUnknown },
+		"a later outage":         func(a *Record) { a.Outages.Spans[0].From, a.Outages.Spans[0].To = after(5), time.Time{} },
+		"only Kafka's own topic": func(a *Record) { a.Answer.Worst.Partitions = 0 },
+		"a consumer":             func(a *Record) { *a = faultAt(0, cluster.Kill, "consumer-1", nil) },
+	} {
+		kill := changed(stopping(cluster.Kill, 0), change)
+		kill.NoQuorum = []Period{{start, after(2)}}
+		if got := Conclude(evidenceOf(20, kill)).Faults[0].Answer.String(); strings.Contains(got, "quorum") != (name == "") {
+			t.Errorf("%q: got %q", name, got)
+		}
+	}
+}
+
+func TestALostQuorumBeginsWithTheRecentFaultOfAVoter(t *testing.T) {
+	s := seeing(missing(deadVoters...)).Snapshot
+	for name, test := range map[string]struct {
+		clock *Clock
+		want  time.Time
+	}{
+		"a voter":           {killedAt(-1, 8, 0), after(8)},
+		"an old fault":      {killedAt(-1, 1, 0), s.At},
+		"a broker":          {killedAt(1, 8, 0), s.At},
+		"a recovered voter": {new(changed(*killedAt(-1, 8, 0), func(c *Clock) { c.OverAt = after(9) })), s.At},
+	} {
+		l := Ledger{clocks: []*Clock{test.clock}}
+		if l.followQuorum(s); !slices.Equal(l.noQuorum, []Period{{From: test.want}}) {
+			t.Errorf("%s: got %v, want a period from %v", name, l.noQuorum, test.want)
+		}
+	}
+}

@@ -1,6 +1,7 @@
 package recovery
 
 import (
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -84,6 +85,41 @@ func TestABranchHasTheAnswerForItsOwnTopics(t *testing.T) {
 		}
 		if !strings.Contains(got, test.want) || (got == "") != (test.want == "") {
 			t.Errorf("%s: got %q, want %q", name, got, test.want)
+		}
+	}
+}
+
+func TestEachTopicThatSufferedHasItsOwnAnswer(t *testing.T) {
+	const orders = "orders: writes stopped for 2.3 s on 1 partition"
+	lost := admin.LostRecords{Records: 3, IsCommitted: true}
+	for name, test := range map[string]struct {
+		change func(*Record)
+		want   []string
+	}{
+		"the figure of the whole answer": {func(*Record) {}, []string{orders}},
+		"steps between two readings":     {func(a *Record) { a.Answer.Worst = outage.Share{} }, nil},
+		"a loss in another topic": {
+			func(a *Record) { a.Losses = map[string]admin.LostRecords{"pay/0": lost} }, []string{"pay: " + lost.In("pay/0"), orders},
+		},
+		"a loss beside the outage": {
+			func(a *Record) { a.Losses = map[string]admin.LostRecords{"orders/0": lost} }, []string{orders + "; " + lost.In("orders/0")},
+		},
+		"no quorum": {
+			func(a *Record) { a.NoQuorum = []Period{{start, after(2)}} },
+			[]string{orders + "; ZooKeeper had no quorum, so nothing could fail over"},
+		},
+	} {
+		kill := stopping(cluster.Kill, 0)
+		kill.Answer.Worst.Shortest, kill.Answer.Worst.Longest = 2300*time.Millisecond, 2300*time.Millisecond
+		test.change(&kill)
+
+		var got []string
+		worst, others := kill.ByTopic(5)
+		for _, topic := range worst {
+			got = append(got, topic.Topic+": "+topic.Answer.Words())
+		}
+		if !slices.Equal(got, test.want) || others != 0 {
+			t.Errorf("%s: got %q and %d others, want %q", name, got, others, test.want)
 		}
 	}
 }

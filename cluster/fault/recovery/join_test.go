@@ -92,3 +92,80 @@ func TestARackWasAwayOnlyIfAllItsNodesWere(t *testing.T) {
 		}
 	}
 }
+
+// rackOf joins the kills of two brokers, after a change of each clock.
+func rackOf(change func(i int, c *Clock)) Record {
+	clocks := []Clock{*killedAt(1, 0, 0), *killedAt(2, 0, 0)}
+	for i := range clocks {
+		clocks[i].Fault.AllNodes = "rack:a"
+		change(i, &clocks[i])
+	}
+	return Join(clocks)[0]
+}
+
+func TestARackHasGoodNewsOfAllItsNodesAndDoubtsOfAny(t *testing.T) {
+	for name, test := range map[string]struct {
+		field    func(*Clock) *bool
+		needsAll bool
+	}{
+		"unnoticed":      {func(c *Clock) *bool { return &c.Unnoticed }, true},
+		"final":          {func(c *Clock) *bool { return &c.isFinal }, true},
+		"unseen":         {func(c *Clock) *bool { return &c.Unseen }, false},
+		"heard":          {func(c *Clock) *bool { return &c.Heard }, false},
+		"the controller": {func(c *Clock) *bool { return &c.MoveController }, false},
+		"led the quorum": {func(c *Clock) *bool { return &c.LedQuorum }, false},
+	} {
+		for only := range 2 {
+			rack := rackOf(func(i int, c *Clock) { *test.field(c) = i == only })
+			if got := *test.field(&rack.Clock); got == test.needsAll {
+				t.Errorf("%s holds only for node %d, and the rack has %v", name, only, got)
+			}
+		}
+	}
+}
+
+func TestARackIsBackOnlyWithItsLastNode(t *testing.T) {
+	for back := range 2 {
+		rack := rackOf(func(i int, c *Clock) {
+			if i == back {
+				c.Returned, c.OverAt = 5*time.Second, after(6)
+			}
+		})
+		if rack.Returned != 0 || !rack.Open() {
+			t.Errorf("only node %d is back, and the rack has returned after %v; open: %v", back, rack.Returned, rack.Open())
+		}
+	}
+}
+
+func TestARackWithTheLastCopiesWaitsForNoOtherBroker(t *testing.T) {
+	rack := rackOf(func(i int, c *Clock) { c.LastCopies, c.Blocked = i, []string{"restart broker-2 first", ""}[i] })
+	if rack.Blocked != "" {
+		t.Errorf("the rack is blocked by one of its own: %q", rack.Blocked)
+	}
+}
+
+func TestALateFaultBeganBeforeItWasRecorded(t *testing.T) {
+	if got := rackOf(func(_ int, c *Clock) { c.Late = true }).Began; got != admin.BeganBefore(start) {
+		t.Errorf("got %+v", got)
+	}
+}
+
+func TestOnlyDeparturesAndTurnsJoinWithoutACommonOrder(t *testing.T) {
+	left, silent := unorderedFault(start, "", LeftCluster), unorderedFault(start, "", silentNote)
+	marked := changed(left, func(e *admin.Event) { e.By = "console" })
+	for name, test := range map[string]struct {
+		first, second admin.Event
+		want          int
+	}{
+		"both have left":         {left, left, 1},
+		"the first is silent":    {silent, left, 2},
+		"the second is silent":   {left, silent, 2},
+		"the user's marks":       {marked, marked, 2},
+		"a turn before recovery": {admin.Event{At: start, Turn: 1}, admin.Event{At: after(600), Turn: 2}, 1},
+	} {
+		test.first.Subject, test.second.Subject = "broker-1", "broker-2"
+		if got := len(Join([]Clock{{Fault: test.first}, {Fault: test.second}})); got != test.want {
+			t.Errorf("%s: got %d records, want %d", name, got, test.want)
+		}
+	}
+}

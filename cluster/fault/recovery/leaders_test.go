@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"kdrill/admin"
+	"kdrill/cluster"
 )
 
 func TestAnElectionNamesTheTimeWithoutALeader(t *testing.T) {
@@ -42,5 +43,56 @@ func TestLostLeadersOfInternalTopicsAreCountedApart(t *testing.T) {
 	}
 	if c := clockOf(killedAt(1, 0, 0).Fault, events...); c.ToLead != 3 || c.Internal != 2 {
 		t.Errorf("%d partitions lost their leader, %d of them internal", c.ToLead, c.Internal)
+	}
+}
+
+func TestWhichElectionsMeasureTheTimeWithoutALeader(t *testing.T) {
+	moved := func(at float64, from, to string) admin.Event {
+		return admin.Event{At: after(at), Kind: admin.KindLeader, Subject: "orders/0", Old: from, New: to}
+	}
+	own := func(at float64, kind admin.Kind) admin.Event {
+		return admin.Event{At: after(at), Kind: kind, Subject: "broker-1"}
+	}
+	for name, test := range map[string]struct {
+		verb   cluster.Verb
+		events []admin.Event
+		want   string
+	}{
+		"before the fault": {cluster.Kill, []admin.Event{moved(-1, "broker-1", "broker-2")}, ""},
+		"a slow broker was given up": {
+			cluster.Slow, []admin.Event{own(2, admin.KindSession), moved(3, "broker-1", "broker-2")}, "detected 2, led 3, 1 of 1 led",
+		},
+		"the dead broker is elected again": {
+			cluster.Kill,
+			[]admin.Event{
+				own(0.1, admin.KindExit), moved(2, "broker-1", "none"), moved(3, "none", "broker-1"), moved(4, "broker-1", "broker-2"),
+			},
+			"detected 2, led 4, outage 4, 1 of 1 led",
+		},
+		"offline before the exit": {
+			cluster.Stop,
+			[]admin.Event{own(2, admin.KindExit), moved(1, "broker-1", "none"), moved(3, "none", "broker-2")},
+			"detected 1, led 3, outage 2, 1 of 1 led",
+		},
+	} {
+		if got := progress(new(clockOf(accountOf(test.verb, "broker-1", "").Fault, test.events...))); got != test.want {
+			t.Errorf("%s: got %q, want %q", name, got, test.want)
+		}
+	}
+}
+
+func TestABrokerIsDownOnlyWhileItsProcessIsKnownNotToRun(t *testing.T) {
+	for name, change := range map[string]func(*Clock){
+		"":                     func(*Clock) {},
+		"it still shuts down":  func(c *Clock) { c.Exited = 0 },
+		"it was started again": func(c *Clock) { c.Started = 2 * time.Second },
+		"its fault is over":    func(c *Clock) { c.OverAt = after(2) },
+	} {
+		c := killedAt(1, 0, 0)
+		c.Exited = time.Second
+		change(c)
+		if got := (&Ledger{clocks: []*Clock{c}}).isDown(1); got != (name == "") {
+			t.Errorf("%q: is down: %v", name, got)
+		}
 	}
 }

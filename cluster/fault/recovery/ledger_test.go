@@ -11,6 +11,7 @@ import (
 
 	"kdrill/admin"
 	"kdrill/admin/apps/waits"
+	"kdrill/admin/outage"
 	"kdrill/cluster"
 )
 
@@ -234,5 +235,135 @@ func TestManyFaultsBesideAnOpenOneKeepTheirRecords(t *testing.T) {
 	}
 	if got := live[0].Result().Answer.Main.Long(); got != want {
 		t.Errorf("got %q, want %q", got, want)
+	}
+}
+
+func (l *Ledger) addAll(events ...admin.Event) {
+	for i := range events {
+		l.Update(Evidence{Event: &events[i]})
+	}
+}
+
+func recoveredAt(at float64, node string) admin.Event {
+	return admin.Event{At: after(at), Kind: admin.KindRecovered, Subject: node, New: "measured"}
+}
+
+// A supervisor runs for days.
+func TestALedgerCollectsNothingOutsideOfAStory(t *testing.T) {
+	for name, earlier := range map[string][]admin.Event{
+		"before any fault":       nil,
+		"after a finished story": {killedAt(1, 0, 0).Fault, recoveredAt(10, "broker-1"), {At: after(100)}},
+	} {
+		var l Ledger
+		l.addAll(earlier...)
+		want := l.Story()
+		l.addAll(groupEvent(200, "billing", "broker-1", "broker-2"), stallEvent(200, 203, true), stallEvent(210, 211, false))
+		l.addAll(admin.Event{At: after(212), Kind: admin.KindExit, Subject: "writer-1"})
+		if len(l.groupEvents)+len(l.waits.ended)+len(l.waits.open) > 0 || !l.Story().AsOf.Equal(want.AsOf) {
+			t.Errorf("%s: it keeps %v and %+v, and its story lasts until %v", name, l.groupEvents, l.waits, l.Story().AsOf)
+		}
+
+		l.addAll(admin.Event{At: after(300), Kind: admin.KindDown})
+		if got := Between(l.Ended(), start, time.Time{}); len(got.Records) != len(want.Records) || !got.AsOf.Equal(want.AsOf) {
+			t.Errorf("%s: it ends with %d records until %v, want %v", name, len(got.Records), got.AsOf, want.AsOf)
+		}
+	}
+}
+
+func TestAStoryLastsWhileAClientWaitsOrAPartitionFails(t *testing.T) {
+	offline := outage.Span{Condition: admin.Leaderless, From: start, Node: "broker-1", Partitions: []admin.TopicPartition{{Topic: "a"}}}
+	for name, change := range map[string]func(*Ledger){
+		"a wait":    func(l *Ledger) { l.waits.open = []admin.Event{stallEvent(1, 2, false)} },
+		"an outage": func(l *Ledger) { l.outages.History = outage.History{From: after(-9), Spans: []outage.Span{offline}} },
+	} {
+		var l Ledger
+		l.addAll(killedAt(1, 0, 0).Fault, recoveredAt(10, "broker-1"), admin.Event{At: after(100)})
+		change(&l)
+		l.Story()
+		if l.addAll(admin.Event{At: after(200)}); !l.Story().AsOf.Equal(after(200)) {
+			t.Errorf("%s: the story has ended at %v", name, l.Story().AsOf)
+		}
+	}
+}
+
+func TestWhichFaultsShareAStory(t *testing.T) {
+	for name, test := range map[string]struct {
+		secondAt  float64
+		isWaiting bool
+		want      int
+	}{
+		"after the recovery":      {30, false, 2},
+		"dated back before it":    {9, false, 1},
+		"while a client waits":    {30, true, 1},
+		"a client hangs for good": {100, true, 2},
+	} {
+		events := []admin.Event{killedAt(1, 0, 0).Fault, stallEvent(1, 2, !test.isWaiting), recoveredAt(10, "broker-1")}
+		if got := FromEvents(append(events, killedAt(2, test.secondAt, 0).Fault)); len(got) != test.want {
+			t.Errorf("%s: got %d stories, want %d", name, len(got), test.want)
+		}
+	}
+}
+
+func TestALongStoryForgetsOnlyWhatNoOpenFaultNeeds(t *testing.T) {
+	span := func(condition admin.Condition, node string, from float64, to time.Time) outage.Span {
+		at := admin.TopicPartition{Topic: node}
+		return outage.Span{Condition: condition, Node: node, From: after(from), To: to, Partitions: []admin.TopicPartition{at}}
+	}
+	l := Ledger{asOf: after(30), clocks: []*Clock{killedAt(1, 0, 0), killedAt(2, 10, 0)}}
+	l.outages.History = outage.History{From: after(-60), To: after(30), Spans: []outage.Span{
+		span(admin.Leaderless, "broker-7", -50, time.Time{}), span(admin.TooFewInSync, "broker-8", -30, after(2)),
+		span(admin.AwaitsElection, "broker-1", 0, after(2)), span(admin.AwaitsElection, "broker-2", 10, after(12)),
+	}}
+	if l.endRecovered(); len(l.Ended()) > 0 || len(l.outages.Spans) != 4 {
+		t.Fatalf("while both are open, only %d spans remain", len(l.outages.Spans))
+	}
+
+	l.clocks[1].OverAt = after(20)
+	l.endRecovered()
+	if got := l.outages.Spans; len(got) != 2 || got[0].Node != "broker-7" || got[1].Node != "broker-1" {
+		t.Errorf("got %+v, want the open span and that of broker-1", got)
+	}
+}
+
+func TestTheEarliestRecoveryIsDueFirst(t *testing.T) {
+	recovered := func(at float64) *Clock {
+		c := killedAt(1, 0, 0)
+		c.recoveredSince, c.Applications = after(at), []Felt{{Name: "shop", Write: Interruption{Since: start}}}
+		return c
+	}
+	l := Ledger{clocks: []*Clock{recovered(9), recovered(5), recovered(7), killedAt(2, 0, 0)}}
+	if got, want := l.Due(), after(5).Add(settleTime); !got.Equal(want) {
+		t.Errorf("got %v, want %v", got, want)
+	}
+}
+
+func TestARecordedRecoveryEndsOnlyItsOwnOpenFault(t *testing.T) {
+	kill := accountOf(cluster.Kill, "coordinator-1", "").Fault
+	own := recoveredAt(9, kill.Subject)
+	if c := clockOf(kill, changed(own, func(e *admin.Event) { e.Fault = "f7" })); !c.Open() {
+		t.Error("the recovery of another fault has ended it")
+	}
+	if c := clockOf(kill, own, recoveredAt(20, kill.Subject)); !c.OverAt.Equal(after(9)) {
+		t.Errorf("a second recovery has moved its end to %v", c.OverAt)
+	}
+
+	abandoned := clockOf(kill, admin.Event{At: after(9), Kind: admin.KindDown})
+	if abandoned.completeReturn(); abandoned.Returned != 0 {
+		t.Errorf("a node of a stopped cluster has returned after %v", abandoned.Returned)
+	}
+}
+
+func TestARecoveryNamesApplicationsOnlyIfNoOtherFaultExplainsThem(t *testing.T) {
+	for _, isAlone := range []bool{true, false} {
+		s := newStage()
+		s.dies()
+		if !isAlone {
+			s.fault(3, "coordinator-1", cluster.Kill)
+		}
+		s.onEvent(admin.Event{At: after(4), Kind: admin.KindWriteStall, Subject: "shop", New: "3s", By: "proxy-1"})
+		s.returns()
+		if got := s.recovery("broker-1"); got == "" || strings.Contains(got, "shop could not write") != isAlone {
+			t.Errorf("alone %v: got %q", isAlone, got)
+		}
 	}
 }

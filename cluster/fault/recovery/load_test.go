@@ -3,10 +3,12 @@ package recovery
 import (
 	"bytes"
 	"errors"
+	"fmt"
 	"os"
 	"path/filepath"
 	"strings"
 	"testing"
+	"time"
 
 	"kdrill/admin"
 	"kdrill/cluster"
@@ -106,6 +108,76 @@ func TestADamagedRecordIsWrittenAgainAndANewerOneIsRefused(t *testing.T) {
 		all, err := Load(recording.Of(s.memory.dir), events, nil)
 		if stored.IsNewer(err) != isNewer || !strings.HasPrefix(describeStories(all), "f1 no writes for 2.1 s on 3 partitions; f2") {
 			t.Errorf("%s: got %q, %v", contents, describeStories(all), err)
+		}
+	}
+}
+
+// archive has the stories and the moments of a recording.
+type archive struct {
+	stories [][]byte
+	moments []recording.Moment
+}
+
+func (a archive) Stories() ([][]byte, error) { return a.stories, nil }
+
+func (a archive) Moments(from, to time.Time, each func(recording.Moment)) error {
+	for i, m := range a.moments {
+		isReplaced := i+1 < len(a.moments) && a.moments[i+1].At().Before(from)
+		if !isReplaced && !m.At().After(to) {
+			each(m)
+		}
+	}
+	return nil
+}
+
+func killWithID(id string, at float64) admin.Event {
+	return changed(killedAt(1, at, 0).Fault, func(e *admin.Event) { e.Fault = id })
+}
+
+func TestEachFaultIsLoadedOnceWithItsLatestTime(t *testing.T) {
+	first, second := killWithID("f1", 0), killWithID("f2", 50)
+	story := func(fault admin.Event, until float64) Story {
+		return FromEvents([]admin.Event{fault})[0].KnownUntil(after(until))
+	}
+	file := func(s Story) []byte {
+		contents, err := stored.EncodeJSON(storedStory{s})
+		if err != nil {
+			t.Fatal(err)
+		}
+		return contents
+	}
+	published := func(s Story) (status cluster.Status) {
+		if err := s.Publish(&status); err != nil {
+			t.Fatal(err)
+		}
+		return status
+	}
+	both := archive{stories: [][]byte{file(story(first, 5)), file(story(first, 9)), file(Story{}), file(story(second, 59))}}
+	for name, test := range map[string]struct {
+		archive Archive
+		status  cluster.Status
+		want    string
+	}{
+		"a newer status":           {both, published(story(second, 70)), "f1 9, f2 70, "},
+		"an older status":          {both, published(story(second, 55)), "f1 9, f2 59, "},
+		"an earlier story's clock": {both, published(story(first, 70)), "f1 9, f2 59, "},
+		"only the timeline":        {nil, cluster.Status{}, "f1 50, f2 50, "},
+	} {
+		all, err := Load(test.archive, []admin.Event{first, second}, &test.status)
+		got := ""
+		for _, s := range all {
+			for _, r := range s.Records {
+				got += fmt.Sprint(r.ID(), " ", r.AsOf.Sub(start).Seconds(), ", ")
+			}
+		}
+		if err != nil || got != test.want {
+			t.Errorf("%s: got %q, %v; want %q", name, got, err, test.want)
+		}
+	}
+
+	for _, a := range []Archive{archive{}, archive{stories: both.stories[:1]}} {
+		if got := latest(a, []admin.Event{second}); got.IsZero() || got.Records[0].ID() != "f2" {
+			t.Errorf("a fault that was not stored yet is not continued: got %+v", got.Records)
 		}
 	}
 }

@@ -37,3 +37,15 @@ func TestARecordingThatFailsIsLoggedOnceAndContinues(t *testing.T) {
 		t.Errorf("after the repair, the log has %q", got)
 	}
 }
+
+func TestEachReturnOfAControllerIsLogged(t *testing.T) {
+	var log strings.Builder
+	s := newStage()
+	s.log = slog.New(slog.NewTextHandler(&log, nil))
+	for i, controller := range []int32{1, -1, -1, 2, 2} {
+		s.look(float64(i), func() { s.now.Controller = controller })
+	}
+	if got := log.String(); strings.Count(got, "controller seen") != 1 || !strings.Contains(got, "broker-2") {
+		t.Errorf("the log has %q, want one line about broker-2", got)
+	}
+}

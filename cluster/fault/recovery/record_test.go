@@ -1,6 +1,7 @@
 package recovery
 
 import (
+	"errors"
 	"testing"
 	"time"
 
@@ -79,5 +80,75 @@ func TestOnlyABrokerThatLeavesAnAttachedClusterIsAFault(t *testing.T) {
 		if _, isFault := s.leaves(e, &s.status); isFault != (name == "") {
 			t.Errorf("%q: is a fault: %v", name, isFault)
 		}
+	}
+}
+
+func TestAClockIsKnownByItsTargetAndItsTime(t *testing.T) {
+	r := Join([]Clock{*killedAt(1, 0, 0)})[0]
+	if !r.Includes(killedAt(1, 0, 0)) || r.Includes(killedAt(2, 0, 0)) || r.Includes(killedAt(1, 5, 0)) {
+		t.Error("the record of broker-1 at second 0 lacks its clock, or includes another")
+	}
+}
+
+func TestOnlyASymptomIsRenamedByAMark(t *testing.T) {
+	if kill := faultAt(0, cluster.Kill, "broker-1", func(a *Record) { a.Then = cluster.Mark }); kill.IsRenamed() {
+		t.Error("a mark hides a kill")
+	}
+}
+
+func TestStoriesAreJoinedForAPeriod(t *testing.T) {
+	var all []Story
+	for _, at := range []float64{0, 100, 200, 300} {
+		seen := outage.History{From: after(at - 1), To: after(at + 9), Spans: []outage.Span{spanOf(admin.Leaderless, "broker-1", at, at+2)}}
+		all = append(all, Tell([]Clock{*killedAt(1, at, 0)}, seen, nil, seen.To))
+	}
+	got := Between(all, after(50), after(250))
+	if len(got.Records) != 2 || !got.Begin().Equal(after(100)) || len(got.Outages.Spans) != 2 || !got.AsOf.Equal(after(209)) {
+		t.Errorf("got %d records and %d spans until %v, want two of each", len(got.Records), len(got.Outages.Spans), got.AsOf)
+	}
+}
+
+func TestAStatusGivesWhatItCanOfAStory(t *testing.T) {
+	var whole, empty cluster.Status
+	if err := errors.Join(FromEvents([]admin.Event{killedAt(1, 0, 0).Fault})[0].Publish(&whole), Story{}.Publish(&empty)); err != nil {
+		t.Fatal(err)
+	}
+	if empty.Story != nil {
+		t.Errorf("a status without faults has the story %s", empty.Story)
+	}
+	for name, test := range map[string]struct {
+		status          *cluster.Status
+		records, clocks int
+	}{
+		"no supervisor":   {nil, 0, 0},
+		"both":            {&whole, 1, 1},
+		"a damaged story": {&cluster.Status{Story: []byte(`{"records": [{}]}`), Faults: whole.Faults}, 1, 1},
+		"damaged clocks":  {&cluster.Status{Faults: []byte(`[{"broker": "one"}]`)}, 0, 0},
+	} {
+		if records, clocks := len(StoryOf(test.status).Records), len(Clocks(test.status)); records != test.records || clocks != test.clocks {
+			t.Errorf("%s: got %d records and %d clocks, want %d and %d", name, records, clocks, test.records, test.clocks)
+		}
+	}
+}
+
+func TestAFailoverRightAfterARecoveryIsOnlyALeaderThatMovesBack(t *testing.T) {
+	moving := spanOf(admin.AwaitsElection, "broker-1", 10, 0)
+	moving.To, moving.IsPassing = time.Time{}, true
+	for overAt, want := range map[time.Time]bool{after(19): false, after(12): true, {}: true} {
+		c := killedAt(1, 0, 0)
+		c.OverAt = overAt
+		if got := recordsOf([]Clock{*c}, seenSince(-60, moving))[0].Answer.IsOpen(); got != want {
+			t.Errorf("recovered at %v: the outage lasts: %v, want %v", overAt, got, want)
+		}
+	}
+}
+
+func TestEachNodeOfARackKeepsTheOutagesThatOnlyElectionsShow(t *testing.T) {
+	first, second := killedAt(1, 0, 2).Fault, killedAt(2, 0, 0).Fault
+	first.AllNodes, second.AllNodes = "rack:a", "rack:a"
+	elected := admin.Event{At: after(2), Kind: admin.KindLeader, Subject: "orders/0", Old: "broker-1", New: "broker-3"}
+	rack := FromEvents([]admin.Event{first, second, elected})[0].Records[0]
+	if got := rack.OfNode(0).Outages.Total().Longest(); got != 2*time.Second {
+		t.Errorf("broker-1 has an outage of %v, want 2 s", got)
 	}
 }

@@ -1,12 +1,18 @@
 package recovery
 
 import (
+	"context"
 	"encoding/json"
+	"iter"
+	"math"
+	"slices"
 	"testing"
 	"time"
 
 	"kdrill/admin"
+	"kdrill/admin/outage"
 	"kdrill/cluster"
+	"kdrill/cluster/recording"
 )
 
 // takeOver returns the stage of a supervisor that has read a timeline and the stored clocks, and has not seen the cluster yet.
@@ -120,5 +126,87 @@ func TestWhichClocksReturnWithTheirRecordedEnd(t *testing.T) {
 		if c.endAsRecorded(admin.Event{At: after(9), Subject: test.node}); c.Returned != test.want {
 			t.Errorf("%s: returned after %v, want %v", name, c.Returned, test.want)
 		}
+	}
+}
+
+func TestTheNextSupervisorKeepsEachTimeWithoutAQuorumOnce(t *testing.T) {
+	events := []admin.Event{killWithID("f1", 0), changed(killedAt(2, 1, 0).Fault, func(e *admin.Event) { e.Fault = "f2" })}
+	story := FromEvents(events)[0]
+	want := []Period{{after(2), after(4)}, {after(6), after(8)}}
+	story.Records[0].NoQuorum, story.Records[1].NoQuorum = want[:1], want
+
+	var l Ledger
+	l.Resume(story, append(events, admin.Event{At: after(9), Kind: admin.KindStarted, Subject: "broker-1"}), nil)
+	if got := l.Story().Records[0]; !slices.Equal(got.NoQuorum, want) || got.Started != 9*time.Second {
+		t.Errorf("got %v and a start after %v, want %v and 9 s", got.NoQuorum, got.Started, want)
+	}
+}
+
+func TestOnlyTheFiguresOfAFaultThatHasEndedAlikeAreFinal(t *testing.T) {
+	for name, test := range map[string]struct {
+		change             func(former, own *Clock)
+		isAdopted, isFinal bool
+	}{
+		"both have ended":        {func(_, _ *Clock) {}, true, true},
+		"it had no answer":       {func(former, _ *Clock) { former.Answer = outage.Answer{} }, true, false},
+		"its outage lasted":      {func(former, _ *Clock) { former.Answer.Since = start }, true, false},
+		"it was still open":      {func(former, _ *Clock) { former.OverAt = time.Time{} }, false, false},
+		"no event has its end":   {func(_, own *Clock) { own.OverAt = time.Time{} }, false, false},
+		"another fault ended it": {func(_, own *Clock) { own.IsReplaced = true }, false, false},
+	} {
+		own := killedAt(1, 0, 0)
+		own.OverAt = after(9)
+		former := *own
+		former.InSync, former.Answer.Total = 9*time.Second, 3
+		test.change(&former, own)
+
+		(&Ledger{clocks: []*Clock{own}}).adopt([]Clock{former})
+		if (own.InSync > 0) != test.isAdopted || own.isFinal != test.isFinal {
+			t.Errorf("%s: in sync after %v; final: %v", name, own.InSync, own.isFinal)
+		}
+	}
+}
+
+// successor is a supervisor whose timeline began under an earlier one.
+type successor struct {
+	*stage
+	timeline      []admin.Event
+	earlier       int
+	isInterrupted bool
+}
+
+func (s successor) EarlierEvents() (first, end int) { return 0, s.earlier }
+func (s successor) Interrupted() bool               { return s.isInterrupted }
+
+func (s successor) Events(_ context.Context, from int) iter.Seq2[cluster.Event, error] {
+	return func(yield func(cluster.Event, error) bool) {
+		for _, e := range s.timeline[from:] {
+			if !yield(cluster.Event(e), nil) {
+				return
+			}
+		}
+	}
+}
+
+func TestATrackerResumesOnlyTheEventsOfEarlierSupervisors(t *testing.T) {
+	for earlier := range 2 {
+		next := successor{newStage(), []admin.Event{killWithID("f1", 0), killWithID("f2", 5)}, earlier, earlier > 0}
+		NewTracker(next, next.log).resume(t.Context(), t.TempDir())
+		if got := Clocks(&cluster.Status{Faults: next.shown}); len(got) != earlier {
+			t.Errorf("after %d events: got %d clocks", earlier, len(got))
+		}
+		hasGap := slices.ContainsFunc(next.recorded, func(e cluster.Event) bool { return e.Subject == admin.RecordingInterrupted })
+		if hasGap != next.isInterrupted {
+			t.Errorf("interrupted %v: recorded %+v", next.isInterrupted, next.recorded)
+		}
+	}
+}
+
+func TestATrackerStoresItsLastReadingWhenItEnds(t *testing.T) {
+	s, events := storedKills(t)
+	s.events = math.MaxInt
+	s.show()
+	if got := latest(recording.Of(s.memory.dir), events).AsOf; !got.Equal(after(21.5)) {
+		t.Errorf("the stored story is known until %v, want second 21.5", got.Sub(start))
 	}
 }

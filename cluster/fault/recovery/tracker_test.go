@@ -5,9 +5,13 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"kdrill/admin"
+	"kdrill/admin/kclient"
+	"kdrill/admin/observe"
+	"kdrill/admin/outage"
 	"kdrill/cluster"
 )
 
@@ -385,3 +389,64 @@ func TestBrokerLeavesAttachedCluster(t *testing.T) {
 
 // why is the reason in the answer for a broker that leads one of three partitions.
 const why = ": 1 partition lost its leader, 2 waited for a follower's ack"
+
+func TestEndsAreReadQuicklyOnlyWhileAYoungFaultStopsWrites(t *testing.T) {
+	offline := func(l *Ledger) { l.outages.Spans = []outage.Span{{Condition: admin.Leaderless}} }
+	for name, test := range map[string]struct {
+		at     float64
+		change func(*Ledger)
+		want   bool
+	}{
+		"its beginning":    {1, func(*Ledger) {}, true},
+		"a quick recovery": {1, func(l *Ledger) { l.clocks[0].OverAt = after(0.5) }, false},
+		"no fault":         {1, func(l *Ledger) { l.clocks = nil }, false},
+		"no snapshot":      {1, func(l *Ledger) { l.last = nil }, false},
+		"a large cluster": {
+			1, func(l *Ledger) {
+				l.last.Topics = []*admin.Topic{{Partitions: make([]admin.Partition, admin.OffsetsAtOnce+1)}}
+			}, false,
+		},
+		"all writes work":  {30, func(*Ledger) {}, false},
+		"an outage":        {30, offline, true},
+		"a standstill":     {30, func(l *Ledger) { l.flows.standstills = []Standstill{{IsOpen: true}} }, true},
+		"a waiting client": {30, func(l *Ledger) { l.addAll(stallEvent(1, 2, false)) }, true},
+		"an old outage":    {90, offline, false},
+	} {
+		l := Ledger{last: &admin.Snapshot{}, clocks: []*Clock{killedAt(1, 0, 0)}}
+		test.change(&l)
+		if got := l.isCounting(after(test.at)); got != test.want {
+			t.Errorf("%s: got %v, want %v", name, got, test.want)
+		}
+	}
+}
+
+func TestWhatATrackerDemandsOfItsObserver(t *testing.T) {
+	kill := admin.Event{Subject: "broker-1", New: string(cluster.Kill)}
+	for name, test := range map[string]struct {
+		fault                 admin.Event
+		change                func(*stage)
+		exactTimes, quickEnds bool
+	}{
+		"a kill":              {kill, func(*stage) {}, true, true},
+		"an attached cluster": {kill, func(s *stage) { s.status.Attached = &cluster.Attached{} }, true, false},
+		"after the failover":  {kill, func(s *stage) { s.clocks[0].Gone, s.clocks[0].Fault.At = time.Second, after(-90) }, false, false},
+		"news are waiting":    {kill, func(s *stage) { s.update(Evidence{}) }, false, false},
+		"a cut of a voter": {
+			admin.Event{Subject: "coordinator-1", New: string(cluster.Cut), Extent: "broker-1"}, func(*stage) {}, true, true,
+		},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			time.Sleep(time.Until(start)) // in the bubble's time
+			s := newStage()
+			test.fault.At, test.fault.Kind = start, admin.KindFault
+			s.onEvent(test.fault)
+			s.show()
+			test.change(s)
+
+			got := s.steer(t.Context(), observe.New(kclient.Config{}), demand{}) // which does not run
+			if got.exactTimes != test.exactTimes || got.quickEnds != test.quickEnds {
+				t.Errorf("%s: got %+v", name, got)
+			}
+		})
+	}
+}

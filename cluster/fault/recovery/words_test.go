@@ -12,6 +12,9 @@ import (
 
 func TestTheNamesOfAFault(t *testing.T) {
 	noted := func(note string) func(*Record) { return func(a *Record) { a.Fault.Note = note } }
+	found := func(note string) func(*Record) {
+		return func(a *Record) { a.Fault.Note, a.Fault.By = note, byRecording }
+	}
 	exited := func(a *Record) { a.Exited = time.Second }
 	for want, fault := range map[string]Record{
 		"broker-1 killed|broker-1 killed":                   faultAt(0, cluster.Kill, "broker-1", noted(LeftCluster)),
@@ -22,6 +25,10 @@ func TestTheNamesOfAFault(t *testing.T) {
 		"reader-1 paused|reader-1 paused":                   faultAt(0, cluster.Pause, "reader-1", nil),
 		"broker-1 paused as a follower|broker-1 paused":     faultAt(0, cluster.PauseReplication, "broker-1", nil),
 		"broker-1 cut off from all others|broker-1 cut off": faultAt(0, cluster.Cut, "broker-1", nil),
+
+		"broker-2 (does not answer)|broker-2":  faultAt(0, cluster.Mark, "broker-2", noted(silentNote)),
+		"broker-2 does not answer|broker-2":    faultAt(0, cluster.Mark, "broker-2", found(silentNote)),
+		"broker-2 (stopped fetching)|broker-2": faultAt(0, cluster.Mark, "broker-2", found("stopped fetching")),
 
 		"ZooKeeper node coordinator-1 killed|coordinator-1 killed": faultAt(0, cluster.Kill, "coordinator-1", nil),
 
@@ -139,6 +146,11 @@ func TestASummaryStatesOnlyAKnownCost(t *testing.T) {
 	}{
 		"no answer yet":              {func(*Record) {}, "fault still active"},
 		"a late mark with an outage": {func(a *Record) { a.Late, a.Answer = true, failover }, "writes stopped for 1.0 s"},
+		"an open outage":             {func(a *Record) { a.Answer, a.Answer.Since = failover, start }, "writes stopped for 1.0 s so far"},
+		"a consumer's next fault": {
+			func(a *Record) { a.Group, a.IsReplaced = "billing", true },
+			"until the next fault",
+		},
 		"a replaced consumer": {
 			func(a *Record) { a.Group, a.Partitions, a.IsReplaced, a.Answer.Total = "billing", 2, true, 3 },
 			"group billing got no records from 2 partitions until the next fault",
