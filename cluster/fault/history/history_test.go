@@ -288,3 +288,93 @@ func ofEvents(s Source) []Fault {
 	s.Stories = recovery.FromEvents(s.Events)
 	return Of(s)
 }
+
+// killed returns the record of a kill of broker-2 at the start, known for 30 s. change may be nil.
+func killed(change func(*recovery.Record)) recovery.Record {
+	clock := recovery.Clock{Fault: fault(0, "f1", "broker-2", cluster.Kill, "console")[0], Broker: 2}
+	r := recovery.Tell([]recovery.Clock{clock}, outage.History{From: at(-9)}, nil, at(30)).Records[0]
+	if change != nil {
+		change(&r)
+	}
+	return r
+}
+
+func storyOf(records ...recovery.Record) recovery.Story {
+	return recovery.Story{Records: records, AsOf: at(30)}
+}
+
+func entryOf(r recovery.Record, events ...admin.Event) Fault {
+	return Of(Source{Events: events, Stories: []recovery.Story{storyOf(r)}, Now: at(30)})[0]
+}
+
+func TestAFaultIsUnobservedIfAnyPartOfItWasMissed(t *testing.T) {
+	aboutCluster := func(kind admin.Kind, note string) admin.Event {
+		return admin.Event{Kind: kind, Subject: "cluster", Note: note, Fault: "f1"}
+	}
+	for name, test := range map[string]struct {
+		change func(*recovery.Record)
+		event  admin.Event
+		want   bool
+	}{
+		"it is being read":     {nil, admin.Event{}, false},
+		"a gap":                {func(r *recovery.Record) { r.Answer.HasGap = true }, admin.Event{}, true},
+		"an abandoned clock":   {func(r *recovery.Record) { r.Abandoned, r.OverAt = "a bug", at(9) }, admin.Event{}, true},
+		"no broker answered":   {nil, aboutCluster(admin.KindObserver, "no broker answers"), true},
+		"the brokers answered": {nil, aboutCluster(admin.KindObserver, admin.AnswersAgain), false},
+		"a finding":            {nil, aboutCluster(admin.KindFinding, "one rack"), false},
+	} {
+		if got := entryOf(killed(test.change), test.event).Unobserved; got != test.want {
+			t.Errorf("%s: unobserved: %v", name, got)
+		}
+	}
+}
+
+func TestTheNameAndTheDurationOfARecoveredFault(t *testing.T) {
+	rebalance := admin.Event{Kind: admin.KindGroup, Rebalance: "m1 left", Fault: "f1"}
+	for want, change := range map[string]func(*recovery.Record){
+		"broker-2 killed: 9.0 s (away 8.0 s)": func(*recovery.Record) {},
+		"broker-2 (a cable): 9.0 s":           func(r *recovery.Record) { r.Fault.New, r.Fault.Note, r.Late = "mark", "a cable", true },
+		"writer-1 killed: 9.0 s":              func(r *recovery.Record) { r.Fault.Subject, r.Broker = "writer-1", -1 },
+
+		"broker-2 paused as a follower: 9.0 s (away 8.0 s)": func(r *recovery.Record) {
+			r.Fault.New, r.Fault.Extent = string(cluster.PauseReplication), "orders/0"
+		},
+	} {
+		r := killed(change)
+		r.Resumed, r.OverAt = 8*time.Second, at(9)
+		f := entryOf(r, rebalance)
+		if got := f.Name() + ": " + f.Duration(); got != want || f.Command != "" {
+			t.Errorf("got %q of the command %q, want %q", got, f.Command, want)
+		}
+	}
+}
+
+func TestAMarkReplacesTheSymptomThatItExplains(t *testing.T) {
+	events := []admin.Event{
+		fault(0, "f1", "broker-2", cluster.Mark, "recording")[0],
+		fault(5, "f2", "broker-2", cluster.Mark, "console")[0],
+	}
+	if all := ofEvents(Source{Events: events, Now: at(30)}); len(all) != 1 || all[0].ID != "f2" {
+		t.Errorf("got %+v, want only f2", all)
+	}
+}
+
+func TestTheRunOfAFaultHasItsSetupAndTheEventsOfItsWaits(t *testing.T) {
+	events := append(fault(0, "f1", "broker-2", cluster.Kill, "console"),
+		stall(3, admin.KindWriteStall, "orders/0", "writer-1", "2s"), stall(4, admin.KindReadStall, "billing", "billing", "3s"))
+	events[0].Setup = &admin.Setup{Mode: "kraft"}
+	if run := ofEvents(Source{Events: events, Now: at(30)})[0].Run; run.Setup == "" || len(run.Cases[0].Timeline) != len(events) {
+		t.Errorf("got the setup %q and the events %+v", run.Setup, run.Cases[0].Timeline)
+	}
+}
+
+func TestOnlyReadingsCountThePartitionsInEachState(t *testing.T) {
+	offline := outage.Span{Condition: admin.Leaderless, From: start, To: at(2), Partitions: []admin.TopicPartition{{Topic: "orders"}}}
+	for isOfElections, want := range map[bool][]Outage{false: {{admin.Leaderless, 1, 2000, 2000}}, true: nil} {
+		var f Fault
+		f.addOutages(outage.History{To: at(9), Spans: []outage.Span{offline}}, isOfElections)
+		if !slices.Equal(f.Outages, want) || f.Failed != len(want) || f.Leaderless != 1 {
+			t.Errorf("only elections %v: got %+v, with %d failed and %d without a leader", isOfElections, f.Outages, f.Failed, f.Leaderless)
+		}
+	}
+}

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"kdrill/admin"
+	"kdrill/cluster"
 	"kdrill/cluster/drill/report"
 	"kdrill/cluster/fault/recovery"
 )
@@ -94,7 +95,20 @@ func TestAReportClaimsNoEvidenceThatItLacks(t *testing.T) {
 		},
 		"unread groups": {func(s *admin.Snapshot) { s.Groups = nil }, "the groups were not read", "billing"},
 		"no groups":     {func(s *admin.Snapshot) { s.Groups, s.GroupsAt = nil, s.At }, "Affected partitions", "Groups that"},
-		"ZooKeeper":     {func(s *admin.Snapshot) { s.Failures[0].LastFetch = time.Time{} }, "leader epoch 3", "last fetch"},
+		"KRaft":         {func(*admin.Snapshot) {}, "last fetch from the controller at 12:00:00.0", "do not date"},
+		"logs without a time": {
+			func(s *admin.Snapshot) {
+				s.Failures = []admin.Absence{{Broker: 2, Began: admin.BeganBefore(at(300)), Unknown: "nothing was written"}}
+			},
+			"do not date its failure: nothing was written", "down for",
+		},
+		"no time at all": {func(s *admin.Snapshot) { s.Failures = nil }, "URGENT, broker-2", "down for"},
+		"an older bound": {
+			func(s *admin.Snapshot) { s.Failures[0].Began = admin.BeganBefore(at(240)) }, "down for at least 1m", "about 12:04",
+		},
+		"it has just left":  {func(s *admin.Snapshot) { s.Failures, s.Brokers[1].GoneAt = nil, s.At }, "down for 0s", "at least"},
+		"offline otherwise": {func(s *admin.Snapshot) { s.Brokers[1].Registered = true }, "orders/2 offline: leader", "orders/0 works"},
+		"ZooKeeper":         {func(s *admin.Snapshot) { s.Failures[0].LastFetch = time.Time{} }, "leader epoch 3", "last fetch"},
 		"all brokers up": {
 			func(s *admin.Snapshot) { s.Brokers[1].Registered = true }, "Status of shop", "Brokers that are down",
 		},
@@ -206,5 +220,95 @@ func TestAReportStatesSharedEvidenceOnceAndNamesNoKeyOfACause(t *testing.T) {
 	text := presentOf(s, s.At, false).Document.Text(0)
 	if strings.Count(text, method) != 1 || !strings.Contains(text, "As a result, billing") || strings.Contains(text, effect.Advice) {
 		t.Error(text)
+	}
+}
+
+func TestWhichLaterSessionShowsThatTheLogsHaveDatedAFailureTooEarly(t *testing.T) {
+	type scene struct {
+		absence, other *admin.Absence
+		left, elected  *admin.Event
+	}
+	then := admin.InferredBetween(at(600), at(601))
+	for name, test := range map[string]struct {
+		change     func(scene)
+		isObserved bool
+	}{
+		"it lost its leaders then":   {func(scene) {}, true},
+		"another broker failed then": {func(s scene) { s.other.Broker, s.other.Began = 3, then }, true},
+		"the logs have that, too":    {func(s scene) { s.other.Began = then }, false},
+		"a broker's clock dates it":  {func(s scene) { s.absence.HasBrokerTime = true }, false},
+		"another broker's session":   {func(s scene) { s.left.Subject = "broker-3" }, false},
+		"only a fault":               {func(s scene) { s.left.Kind = admin.KindFault }, false},
+		"an earlier session":         {func(s scene) { s.left.At, s.elected.At = at(-600), at(-600) }, false},
+		"another broker's leader":    {func(s scene) { s.elected.Old = "broker-3" }, false},
+		"only the controller moved":  {func(s scene) { s.elected.Kind = admin.KindController }, false},
+		"a much later election":      {func(s scene) { s.elected.At = at(800) }, false},
+		"an undated absence":         {func(s scene) { s.absence.Began, s.elected.Old = admin.BeganBefore(at(900)), "" }, true},
+		"an undated one, another's":  {func(s scene) { s.absence.Began, s.left.Subject = admin.BeganBefore(at(900)), "broker-3" }, false},
+	} {
+		absences := []admin.Absence{
+			{Broker: 2, Began: admin.InferredBetween(start, at(1))}, {Broker: 2, Began: admin.InferredBetween(at(-9000), at(-9000))},
+		}
+		events := []admin.Event{
+			{At: at(600), Kind: admin.KindSession, Subject: "broker-2"}, {At: at(600), Kind: admin.KindLeader, Old: "broker-2"},
+		}
+		test.change(scene{&absences[0], &absences[1], &events[0], &events[1]})
+		s := Source{Events: events, Absences: &admin.Absences{All: absences}}
+		if got := s.hasObserved(&absences[0]); got != test.isObserved {
+			t.Errorf("%s: the timeline has it: %v", name, got)
+		}
+	}
+}
+
+func TestOnlyAnElectionEndsTheAbsenceOfABrokerThatIsBack(t *testing.T) {
+	for kind, want := range map[admin.Kind]admin.AbsenceEnd{admin.KindLeader: admin.LedAgain, admin.KindController: admin.LeadsNothing} {
+		s := Source{Events: []admin.Event{{At: at(500), Kind: kind, New: "broker-2"}}, Absences: &admin.Absences{To: at(300)}}
+		if got := s.withLaterEnd(admin.Absence{Broker: 2, End: admin.LeadsNothing}).End; got != want {
+			t.Errorf("after a new %s: got %q, want %q", kind, got, want)
+		}
+	}
+
+	s := Source{Events: []admin.Event{{At: at(500), Kind: admin.KindStarted, Subject: "broker-2"}}, Absences: &admin.Absences{}}
+	if got := s.withLaterEnd(admin.Absence{Broker: 2}).End; got != admin.StillDown {
+		t.Errorf("a broker that has not registered yet is %q", got)
+	}
+}
+
+func TestAStatusReportHasOnlyTheEventsOfItsFaults(t *testing.T) {
+	events := []admin.Event{
+		{At: at(-5), Kind: admin.KindISR, Subject: "before"},
+		{At: at(2), Kind: admin.KindLeader, Subject: "elected"},
+		{At: at(3), Kind: admin.KindISR, Subject: "shrunk"},
+		{At: at(40), Kind: admin.KindISR, Subject: "later"},
+	}
+	for want, change := range map[string]func(*recovery.Record){
+		"elected shrunk later ": nil,
+		"elected shrunk ":       func(r *recovery.Record) { r.OverAt = at(9) },
+		"shrunk later ":         func(r *recovery.Record) { r.Fault.New = string(cluster.PauseReplication) },
+	} {
+		got := ""
+		for _, e := range Present("shop", withDeadBroker(), at(300), storyOf(killed(change)), events).events {
+			got += e.Subject + " "
+		}
+		if got != want {
+			t.Errorf("got %q, want %q", got, want)
+		}
+	}
+}
+
+func TestOnlyAnOpenFaultExplainsABrokerThatIsDown(t *testing.T) {
+	for overAt, want := range map[time.Time]int{{}: 0, at(9): 1} {
+		story := storyOf(killed(func(r *recovery.Record) { r.OverAt = overAt }))
+		if got := Present("shop", withDeadBroker(), at(300), story, nil).departures; len(got) != want {
+			t.Errorf("recovered at %v: got %d departures, want %d", overAt, len(got), want)
+		}
+	}
+}
+
+func TestTheSameAdviceIsGivenOnce(t *testing.T) {
+	s := withDeadBroker()
+	s.Judgement.Findings[1].Advice = s.Judgement.Findings[0].Advice
+	if got := presentOf(s, s.At, false).Document.Text(0); strings.Count(got, "Start it.") != 1 {
+		t.Error(got)
 	}
 }
