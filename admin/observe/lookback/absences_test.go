@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"os"
 	"slices"
 	"strings"
 	"testing"
@@ -399,6 +400,15 @@ func TestALookBackSaysWhatItCouldNotSee(t *testing.T) {
 		"The past is unknown; left out orders: a search by time would read the": func(r *reader) {
 			r.cluster.Topics[0].Storage.Remote = true
 		},
+		"The past is unknown; broker-1 does not answer, so": func(r *reader) {
+			r.send = func(context.Context, int32, kmsg.Request) (kmsg.Response, error) { return nil, errSlow }
+		},
+		"; broker-4 does not answer, so the partitions that it leads were not searched.": func(r *reader) {
+			r.send = func(context.Context, int32, kmsg.Request) (kmsg.Response, error) { return nil, os.ErrDeadlineExceeded }
+		},
+		"23:48:00; too few written partitions prefer broker-4 as their leader.": func(r *reader) {
+			r.cluster.Topics[0].Partitions = r.cluster.Topics[0].Partitions[:7]
+		},
 		"The past is unknown; left out orders: not allowed.": refuse,
 		"since 23:48:00; topics may be hidden: Describe on them would show more.": func(r *reader) {
 			r.cluster.Hidden = []string{admin.HiddenTopics}
@@ -459,4 +469,48 @@ func TestRequestsDoNotGrowWithTheTopics(t *testing.T) {
 	if few, many := requests(6), requests(40); many > few || few > 4*40 {
 		t.Errorf("%d requests for 6 topics, and %d for 40", few, many)
 	}
+}
+
+func TestThePastIsUnknownWithoutLeaderEpochs(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := newPast(true, 3, time.Minute)
+		c.addTopic("orders", steadily)
+		c.each(func(_ *pastTopic, p *pastPartition) { p.LeaderEpoch = -1 })
+		if got := lookBack(t, c.reader()).Unseen; len(got) != 1 || !strings.Contains(got[0], "as before Kafka 2.1") {
+			t.Errorf("got %q", got)
+		}
+	})
+}
+
+func TestACalmPastHasNoRowAndNoDoubt(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := newPast(false, 3, time.Minute)
+		c.addTopic("orders", steadily)
+		c.addSingles()
+		r := c.reader()
+		r.cluster.Brokers = append(r.cluster.Brokers, admin.Broker{ID: 9}) // it was removed
+		found := lookBack(t, r)
+		if len(found.All) > 0 || strings.Contains(strings.Join(found.Unseen, ";"), "left out") {
+			t.Errorf("got %+v", found)
+		}
+	})
+}
+
+func TestOnlyThePresentAbsenceOfAWantedBrokerIsReturned(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := newPast(true, 5, 6*time.Minute)
+		c.addTopic("orders", steadily)
+		playPast(c, "kill 2, start 2 + elect, kill 2, kill 4")
+		client := newClient(t, func(address string, req kmsg.Request) kmsg.Response {
+			if req.Key() != int16(kmsg.ListOffsets) && req.Key() != int16(kmsg.OffsetForLeaderEpoch) {
+				return coordinator{}.answer(address, req)
+			}
+			resp, _ := c.answer(t.Context(), 0, req) // it never fails
+			return resp
+		})
+		down := ReadStillDown(t.Context(), client, c.reader().cluster, []int32{2})
+		if got := rowsOf(admin.Absences{All: down}); got != "3.0m broker-2 down" {
+			t.Error(got)
+		}
+	})
 }

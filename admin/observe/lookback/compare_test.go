@@ -1,12 +1,15 @@
 package lookback
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"slices"
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kdrill/admin"
 	"kdrill/admin/kclient/listoffsets"
@@ -77,6 +80,7 @@ func TestAChangeHasItsRatesTimeAndContrast(t *testing.T) {
 		{change{usual, six{4, 20, 20, 4, 20, 20}}, "in 2 of 6 partitions, such as clicks/0", true, ""},
 		{change{six{10, 10, 10, 10, 90, 10}, quick}, "10/s -> 90/s at about 11:58:30, in clicks/4 only, read by app-2", true, "clicks/4"},
 		{change{six{20, 500, 20, 20, 20, 20}, six{900, 900, 900, 900, 900, 900}}, "with 83 % of the writes in partition 1", false, ""},
+		{change{six{20, 60, 20, 20, 20, 20}, six{900, 900, 900, 900, 900, 900}}, "in 6 unevenly written partitions", false, ""},
 		{change{six{}, quick}, "writes   60/s -> 0/s at about 11:58:30", false, ""},
 	} {
 		r, g := c.play()
@@ -179,5 +183,33 @@ func TestOneEarlyRecordMakesNoRiseLater(t *testing.T) {
 	}
 	if past := r.Topic(r.cluster.Topics[0]); past.Writes.Direction != 0 || past.Writes.Now != 120 {
 		t.Errorf("%+v at %v", past.Writes, past.ChangedAt)
+	}
+}
+
+func TestPartitionsAreAlikeOnlyIfTheirWritesAreKnown(t *testing.T) {
+	written := func(topic string, records int64) *flow {
+		return &flow{TopicPartition: admin.TopicPartition{Topic: topic}, writes: Curve{{noon.Add(-time.Minute), 0}, {noon, records}}}
+	}
+	for want, all := range map[string]flows{
+		"in all 2 partitions":                        {written("pay", 600), {}},
+		"with 90 % of the writes in partition pay/0": {written("pay", 900), written("mail", 100)},
+	} {
+		if got := (&Result{At: noon}).describeSpread(all); got != want {
+			t.Errorf("got %q, want %q", got, want)
+		}
+	}
+}
+
+func TestABrokerWithoutTiersMayAnswerWithItsOldestRecord(t *testing.T) {
+	for timestamp, want := range map[int64]error{-1: errTiered, noon.UnixMilli(): nil} {
+		r := newReader(nil, &admin.Snapshot{})
+		r.send = func(context.Context, int32, kmsg.Request) (kmsg.Response, error) {
+			found := []kmsg.ListOffsetsResponseTopicPartition{{Offset: 50, Timestamp: timestamp}}
+			return &kmsg.ListOffsetsResponse{Topics: []kmsg.ListOffsetsResponseTopic{{Topic: "orders", Partitions: found}}}, nil
+		}
+		s := &search{TopicPartition: firstOrders, known: &admin.Partition{}, mayBeTiered: true}
+		if r.excludeTiered(t.Context(), 1, []*search{s}); !errors.Is(s.err, want) {
+			t.Errorf("with the timestamp %d: got %v, want %v", timestamp, s.err, want)
+		}
 	}
 }

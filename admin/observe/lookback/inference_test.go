@@ -4,11 +4,13 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
 
+	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kdrill/admin"
@@ -17,7 +19,7 @@ import (
 )
 
 // parseTrack reads a partition such as "123 2 100 200-230": its replicas, its present leader, and the seconds after noon at which
-// its epochs ended. A range is a pause of the writes. "since:500" dates its oldest record.
+// its epochs ended. A range is a pause of the writes. "since:500" dates its oldest record, and "topic:a" names its topic.
 func parseTrack(id int, text string) *track {
 	words := strings.Fields(text)
 	t := &track{search: search{known: &admin.Partition{Leader: int32(words[1][0] - '0')}}, sightings: []sighting{{at: noon}}}
@@ -28,6 +30,11 @@ func parseTrack(id int, text string) *track {
 
 	at := func(second int) time.Time { return noon.Add(time.Duration(second) * time.Second) }
 	for _, word := range words[2:] {
+		if topic, isTopic := strings.CutPrefix(word, "topic:"); isTopic {
+			t.Topic = topic
+			continue
+		}
+
 		var from, to int
 		if _, err := fmt.Sscanf(word, "since:%d", &from); err == nil {
 			t.sightings[0].at = at(from)
@@ -39,6 +46,15 @@ func parseTrack(id int, text string) *track {
 	}
 	return t
 }
+
+func parseTracks(text string) (all []*track) {
+	for id, one := range strings.Split(text, ", ") {
+		all = append(all, parseTrack(id, one))
+	}
+	return all
+}
+
+func secondOf(n time.Duration) time.Time { return noon.Add(n * time.Second) }
 
 func TestABrokerIsNamedOnlyOnEnoughEvidence(t *testing.T) {
 	const kraft, zookeeper = false, true
@@ -73,12 +89,8 @@ func TestABrokerIsNamedOnlyOnEnoughEvidence(t *testing.T) {
 			"123 1 100 300, 132 1 100 300, 213 1 100 300, 312 1 100 300", "75-101 broker-2 or broker-3; 275-301 broker-2 or broker-3",
 		},
 	} {
-		var tracks []*track
-		for id, text := range strings.Split(test.tracks, ", ") {
-			tracks = append(tracks, parseTrack(id, text))
-		}
 		s := &admin.Snapshot{Brokers: []admin.Broker{{ID: test.down}}}
-		all, unexplained := infer(tracks, test.bumpsFollowers).absences(s, noon.Add(time.Hour))
+		all, unexplained := infer(parseTracks(test.tracks), test.bumpsFollowers).absences(s, noon.Add(time.Hour))
 
 		var got []string
 		for _, a := range all {
@@ -213,6 +225,122 @@ func TestOnlyARecordBeforeTheEndOfThePreviousEpochDisprovesItsEpoch(t *testing.T
 		r.send = endOfEpoch
 		if r.checkEpochs(t.Context(), 1, []*track{partition}); !errors.Is(partition.err, want) {
 			t.Errorf("the oldest offset is %d: got %v, want %v", oldest, partition.err, want)
+		}
+	}
+}
+
+func TestABrokersClockWidensOnlyTheRangeThatAWriterHasDated(t *testing.T) {
+	for name, test := range map[string]struct {
+		track  string
+		change func(*admin.Absence, *track)
+		want   string
+	}{
+		"a later end":         {"12 2 300", func(*admin.Absence, *track) {}, "100-300"},
+		"an earlier end":      {"12 2 50", func(*admin.Absence, *track) {}, "100-101"},
+		"the same end":        {"12 2 100-130", func(*admin.Absence, *track) {}, "100-101"},
+		"another broker's":    {"21 2 300", func(*admin.Absence, *track) {}, "100-101"},
+		"another writer's":    {"12 2 300", func(_ *admin.Absence, own *track) { own.hasBrokerTime = false }, "100-101"},
+		"a broker has it now": {"12 2 300", func(a *admin.Absence, _ *track) { a.HasBrokerTime = true }, "100-101"},
+	} {
+		a, leftOut := admin.Absence{Broker: 1, Began: admin.InferredBetween(secondOf(100), secondOf(101))}, parseTrack(0, test.track)
+		leftOut.hasBrokerTime = true
+		test.change(&a, leftOut)
+		if widen(&a, []*track{leftOut}); secondsOf(a.Began) != test.want {
+			t.Errorf("%s: got %s, want %s", name, secondsOf(a.Began), test.want)
+		}
+	}
+}
+
+func TestABrokerThatIsDownGetsNoOtherAbsence(t *testing.T) {
+	others := []admin.Absence{{Broker: 1, End: admin.LedAgain}, {Broker: 2, End: admin.StillDown}}
+	got := newReader(nil, &admin.Snapshot{}).withStillDown(others, &admin.Broker{ID: 1, GoneAt: noon})
+	if len(got) != 3 || got[2].Broker != 1 || got[2].Began != admin.BeganBefore(noon) {
+		t.Errorf("got %+v, want a third absence that began before noon", got)
+	}
+}
+
+func TestTheLastFetchNarrowsARange(t *testing.T) {
+	a := admin.Absence{Began: admin.InferredBetween(secondOf(100), secondOf(130))}
+	if addLastFetch(&a, secondOf(100)); secondsOf(a.Began) != "100-101" {
+		t.Errorf("got %s, want 100-101", secondsOf(a.Began))
+	}
+}
+
+func TestTheSamplePrefersABrokersTimestamps(t *testing.T) {
+	for name, test := range map[string]struct {
+		pace          int
+		hasBrokerTime bool
+		want          int // its place, or -1
+	}{
+		"a broker's":         {0, true, 0},
+		"a broker's, slower": {1, true, 0},
+		"a writer's":         {0, false, 1},
+		"a writer's, slower": {1, false, -1},
+	} {
+		written := parseTracks("12 1 topic:a, 12 1 topic:a, 12 1 topic:z")
+		written[2].pace, written[2].hasBrokerTime = test.pace, test.hasBrokerTime
+		if got := slices.Index(sample(written), written[2]); got != test.want {
+			t.Errorf("%s: has the place %d, want %d", name, got, test.want)
+		}
+	}
+
+	commits := &admin.Topic{Name: OffsetsTopic, Partitions: []admin.Partition{{Leader: 1, Replicas: []int32{1, 2}, End: 9}}}
+	s := &admin.Snapshot{Topics: []*admin.Topic{commits}, Brokers: []admin.Broker{{ID: 1, Registered: true}}}
+	if !newReader(nil, s).candidates()[1][0].hasBrokerTime {
+		t.Error("the timestamps of commits count as a writer's")
+	}
+}
+
+func TestImplausibleEpochsAreRejected(t *testing.T) {
+	for want, change := range map[error]func(*track, *admin.Topic){
+		nil:           func(*track, *admin.Topic) {},
+		errWrongEpoch: func(own *track, _ *admin.Topic) { own.sightings[2].epoch = -1 },
+		errLate:       func(_ *track, topic *admin.Topic) { topic.CreatedAt = secondOf(200) },
+	} {
+		own, topic := parseTrack(0, "12 1 100 topic:orders"), &admin.Topic{Name: "orders"}
+		change(own, topic)
+		if got := newReader(nil, &admin.Snapshot{Topics: []*admin.Topic{topic}}).checkEnds(own); !errors.Is(got, want) {
+			t.Errorf("got %v, want %v", got, want)
+		}
+	}
+}
+
+func TestTheEndOfThePreviousEpochIsRequestedOnlyWhereItCanDisproveOne(t *testing.T) {
+	all := parseTracks("12 1 topic:a, 12 1 topic:b, 12 1 topic:new, 12 1 topic:failed")
+	all[0].known.LeaderEpoch, all[1].known.LeaderEpoch, all[3].known.LeaderEpoch, all[3].err = 3, 3, 3, errNoLeader
+
+	var asked []string
+	r := newReader(nil, &admin.Snapshot{})
+	r.send = func(_ context.Context, _ int32, req kmsg.Request) (kmsg.Response, error) {
+		asked = append(asked, "request")
+		for _, topic := range req.(*kmsg.OffsetForLeaderEpochRequest).Topics {
+			asked = append(asked, topic.Topic)
+		}
+		refused := kmsg.OffsetForLeaderEpochResponseTopicPartition{ErrorCode: kerr.NotLeaderForPartition.Code, EndOffset: 50}
+		ends := []kmsg.OffsetForLeaderEpochResponseTopicPartition{refused, {Partition: 9, EndOffset: 50}}
+		return &kmsg.OffsetForLeaderEpochResponse{Topics: []kmsg.OffsetForLeaderEpochResponseTopic{{Topic: "a", Partitions: ends}}}, nil
+	}
+	r.checkEpochs(t.Context(), 1, all)
+	r.checkEpochs(t.Context(), 1, all[2:])
+	if got := strings.Join(asked, " "); got != "request a b" || r.hasWrongEpochs {
+		t.Errorf("it sent %q, and doubts the epochs: %v", got, r.hasWrongEpochs)
+	}
+}
+
+func TestOnlyAWitnessWithAClearRecordTestifies(t *testing.T) {
+	for witness, want := range map[string]string{
+		"3 3":           "up, up",
+		"3 3 100":       "down, up",
+		"3 3 since:200": ", up",
+		"3 3 90-310":    ", ",
+		"3 3 200":       ", ", // it has changed on its own
+	} {
+		var got []string
+		for _, c := range explain(parseTracks("12 1 100 300, 12 1 100 300, "+witness), true).cohorts {
+			got = append(got, strings.Repeat("down", len(c.witnessedDown))+strings.Repeat("up", len(c.witnessedUp)))
+		}
+		if strings.Join(got, ", ") != want {
+			t.Errorf("%s: got %q, want %q", witness, got, want)
 		}
 	}
 }
