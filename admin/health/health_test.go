@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"kdrill/admin"
+	"kdrill/admin/values/connectstate"
 )
 
 func TestHealthOfOtherServices(t *testing.T) {
@@ -75,6 +76,30 @@ func TestManyDeadBrokersAreCounted(t *testing.T) {
 		}
 		if got := Check(s).Why; got != want {
 			t.Errorf("%q, want %q", got, want)
+		}
+	}
+}
+
+func TestOnlyAnUrgentFindingAboutTheClusterImpairsItsHealth(t *testing.T) {
+	for name, test := range map[string]struct {
+		before  Level
+		finding admin.Finding
+		want    Level
+	}{
+		"a broker":            {Healthy, admin.Finding{Kind: admin.Slow, Subject: "broker-1", Urgent: true}, Degraded},
+		"it has stopped":      {Healthy, admin.Finding{Kind: admin.Slow, Subject: "broker-1", Urgent: true, Stopped: true}, Broken},
+		"only a risk":         {Healthy, admin.Finding{Kind: admin.Slow, Subject: "broker-1"}, Healthy},
+		"a worse problem":     {Broken, admin.Finding{Kind: admin.Slow, Subject: "broker-1", Urgent: true}, Broken},
+		"the cluster":         {Unjudged, admin.Finding{Kind: admin.Unavailable, Subject: "cluster", Urgent: true}, Degraded},
+		"no topic for groups": {Healthy, admin.Finding{Kind: admin.Uncreatable, Subject: admin.OffsetsTopic, Urgent: true}, Broken},
+		"an application":      {Healthy, admin.Finding{Kind: admin.Stuck, Subject: "billing", Urgent: true}, Healthy},
+		"the user's login":    {Healthy, admin.Finding{Kind: admin.Expiring, Subject: admin.Login, Urgent: true}, Healthy},
+		"Kafka Connect": {
+			Healthy, admin.Finding{Kind: admin.Unreachable, Subject: connectstate.ConnectSubject, Urgent: true}, Healthy,
+		},
+	} {
+		if got := (Health{Level: test.before}).With(&test.finding); got.Level != test.want {
+			t.Errorf("%s: got %s, want %s", name, got.Level, test.want)
 		}
 	}
 }

@@ -1,6 +1,7 @@
 package phrases
 
 import (
+	"strings"
 	"testing"
 	"time"
 
@@ -53,6 +54,29 @@ func TestAFailureNamesTheSourceOfItsTime(t *testing.T) {
 	} {
 		if got := AbsenceSource(&f); got != want {
 			t.Errorf("got %q, want %q", got, want)
+		}
+	}
+}
+
+func TestTheRemarksOnAnAbsenceNameItsDoubts(t *testing.T) {
+	inferred, bound := admin.InferredBetween(afternoon, afternoon), admin.BeganBefore(afternoon)
+	failed := make([]admin.FailedPartitions, 1)
+	for _, test := range []struct {
+		absence admin.Absence
+		want    string
+	}{
+		{admin.Absence{Broker: 2, Began: inferred, HasBrokerTime: true, Unknown: "nothing was written"}, "broker-2"},
+		{admin.Absence{Broker: 2, Began: inferred}, "broker-2; dated by producers' timestamps"},
+		{admin.Absence{Broker: 2, Began: bound}, "broker-2"},
+		{admin.Absence{Broker: 2, Began: bound, Unknown: "nothing was written"}, "broker-2; nothing was written"},
+		{admin.Absence{Broker: 2, AlsoOut: []int32{3}}, "broker-2; together with broker-3"},
+		{admin.Absence{Broker: 2, InTurnWith: []int32{1, 3}}, "broker-2; in turn with 2 others"},
+		{admin.Absence{Broker: 2, Failed: failed}, "broker-2"},
+		{admin.Absence{Broker: 2, Failed: failed, End: admin.LedAgain}, "broker-2; assumes that no replica has moved since"},
+		{admin.Absence{Broker: -1, Suspects: []int32{2, 3}, End: admin.EndUnknown}, "broker-2 or broker-3"},
+	} {
+		if got := strings.Join(append([]string{Absent(&test.absence)}, AbsenceRemarks(&test.absence)...), "; "); got != test.want {
+			t.Errorf("got %q, want %q", got, test.want)
 		}
 	}
 }

@@ -26,6 +26,7 @@ func TestTheWordsOfAStatement(t *testing.T) {
 		"1 of 2 partitions took no writes for at most 1.0 s": stopped(Subject{Count: 1, Total: 2}, Duration{Length: s, Bound: AtMost}),
 		"2 partitions took no writes for an unknown time":    stopped(Partitions(2), Duration{Bound: Unknown}),
 		"it has taken no writes for 1.0 s":                   stopped(Subject{Count: 1, IsRepeated: true}, open),
+		"2 other partitions took no writes for 1.0 s":        {Condition: OthersTookNoWrites, Subject: Partitions(2), Duration: open},
 		"they have taken no writes for 1.0 s":                stopped(Subject{Count: 2, IsRepeated: true}, open),
 		"3 internal partitions below min ISR:":               failing(Subject{Count: 3, AreInternal: true}, admin.TooFewInSync),
 		"1 partition waits for a new leader:":                failing(Partitions(1), admin.AwaitsElection),
@@ -61,8 +62,12 @@ func TestTheShortFormOfAStatement(t *testing.T) {
 func TestASentenceChangesNoSettingAndNoCommand(t *testing.T) {
 	short := Duration{Length: 3 * time.Second, Default: 3 * time.Second}
 	for want, s := range map[string]Statement{
-		"":                       {},
-		"No test client waited.": {Condition: NoWaitSeen},
+		"":                                  {},
+		"shop cannot read.":                 {Condition: CannotRead, Subject: Named("shop")},
+		"orders/0 stayed writable.":         {Condition: StayedWritable, Subject: Named("orders/0")},
+		"All 2 partitions stayed writable.": {Condition: StayedWritable, Subject: Subject{Count: 2, Total: 2}},
+		"Group pay has no members.":         {Condition: GroupEmpty, Subject: Named("pay")},
+		"No test client waited.":            {Condition: NoWaitSeen},
 		"Session timeout 3 s, Apache's default. " + catalogue[SessionTimeout].reason:     {Condition: SessionTimeout, Duration: short},
 		"replica.lag.time.max.ms 3 s, Apache's default. " + catalogue[LagTimeout].reason: {Condition: LagTimeout, Duration: short},
 		catalogue[TryApacheTiming].long:   {Condition: TryApacheTiming},
@@ -166,5 +171,36 @@ func TestReadersAndScriptsGetTheirOwnWords(t *testing.T) {
 	}
 	if got, want := a.String(), "all 6 partitions took no writes for at most 13.0 s; +2 internal"; got != want {
 		t.Errorf("scripts get %q, want %q", got, want)
+	}
+}
+
+func TestAClauseKeepsTheSpellingOfAName(t *testing.T) {
+	for want, s := range map[string]Statement{
+		"":                  {},
+		"writes work.":      {Condition: WritesWork},
+		"offline:":          {Condition: FailsBecause, Cause: Cause{State: admin.Leaderless}},
+		"Shop cannot write": {Condition: CannotWrite, Subject: Named("Shop")},
+	} {
+		if got := s.Clause(); got != want {
+			t.Errorf("got %q, want %q", got, want)
+		}
+	}
+}
+
+func TestOnlyAnAnswerWithoutHarmOrDoubtIsCalm(t *testing.T) {
+	for c, want := range map[Condition]bool{
+		StayedWritable: true, NoOutage: true, BrokersUnaffected: true, NoOutageSeen: false, Unobserved: false, NotKnownYet: false,
+	} {
+		if s := (Statement{Condition: c}); s.IsCalm() != want {
+			t.Errorf("%q is calm: %v", s.Long(), s.IsCalm())
+		}
+	}
+}
+
+func TestAMarginSaysIfNoReplicaCanBeSpared(t *testing.T) {
+	for needed, want := range map[int]string{1: "with 2 of 3 replicas in sync.", 2: "with 2 of 3 replicas in sync and none to spare."} {
+		if got := (Statement{Condition: WorksWithMargin, Replicas: Replicas{InSync: 2, Needed: needed, All: 3}}).Reason(); got != want {
+			t.Errorf("min ISR %d: got %q, want %q", needed, got, want)
+		}
 	}
 }

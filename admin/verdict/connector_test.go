@@ -131,6 +131,10 @@ func TestVerdicts(t *testing.T) {
 			func(_ *admin.Snapshot, c *connectstate.Connector, _ *admin.Group) { c.Tasks[1].IsWorkerSilent = true },
 			"worker silent: worker w2 does not answer" + despiteWorkers,
 		},
+		"a worker may be silent": {
+			func(_ *admin.Snapshot, c *connectstate.Connector, _ *admin.Group) { c.Tasks[1].IsWorkerInDoubt = true },
+			"unconfirmed: a task may be on the worker that does not answer",
+		},
 		"the group is stuck":     {stuck(true), "stuck: no commit"},
 		"the group may be stuck": {stuck(false), "running"},
 		"the group is unknown": {
@@ -206,6 +210,32 @@ func TestTasksAreKnownByTheirClientIDs(t *testing.T) {
 		name, task, isSink := SinkTask(&admin.Member{ClientID: id})
 		if got := fmt.Sprintf("%s %d %t", name, task, isSink); got != want {
 			t.Errorf("%s: %s", id, got)
+		}
+	}
+}
+
+func TestOnlyARunningTaskIsDoubted(t *testing.T) {
+	for want, task := range map[ConnectorState]connectstate.ConnectorTask{
+		ConnectorStarting:   {ID: 7, State: connectstate.ConnectRestarting},
+		ConnectorUnassigned: {ID: 7, State: connectstate.ConnectUnassigned, IsWorkerSilent: true, IsWorkerInDoubt: true, IsAbsent: true},
+	} {
+		_, c, g := sinkScene()
+		if got := judgeTask(c, &task, g).State; got != want {
+			t.Errorf("a task that is %s: got %q, want %q", task.State, got, want)
+		}
+	}
+}
+
+func TestASinkNeedsNoSnapshotAndNoGroup(t *testing.T) {
+	s, c, _ := sinkScene()
+	if RestingSinkOf(nil, c.Group) != nil || RestingSinkOf(s, "billing") != nil || len(TopicsOf(nil, c)) > 0 {
+		t.Error("an unknown group has a sink or topics")
+	}
+
+	s.Groups[0].ID = "" // Kafka accepts this name for offsets
+	for _, c.Group = range []string{"connect-s3", ""} {
+		if g := GroupOf(s, c); g != nil {
+			t.Errorf("a sink with the group %q gets %+v", c.Group, g)
 		}
 	}
 }

@@ -25,3 +25,19 @@ func TestAHandoverExplainsOnlyAShortWaitThatBeginsWithIt(t *testing.T) {
 		}
 	}
 }
+
+func TestOnlyAChangeBetweenTwoWorkingLeadersIsAHandover(t *testing.T) {
+	for name, test := range map[string]struct {
+		events []admin.Event
+		want   Cause
+	}{
+		"two leaders":         {[]admin.Event{event(0, admin.KindLeader, "orders/0", "broker-1", "broker-2")}, Handover},
+		"it had no leader":    {[]admin.Event{event(0.6, admin.KindLeader, "orders/0", "none", "broker-2")}, NoLeader},
+		"an earlier failover": {failover(-3, -1), ""},
+	} {
+		wait := Wait{Partition: orders, From: began, Seconds: 0.6}
+		if got := Past(slices.Values(test.events)).Explain(wait).Main().Cause; got != test.want {
+			t.Errorf("%s: got %q, want %q", name, got, test.want)
+		}
+	}
+}
