@@ -192,3 +192,31 @@ func TestHistoryOfFormat3(t *testing.T) {
 		}
 	}
 }
+
+func TestATopicThatLacksSomeRecordsCastsDoubtUnlessItIsNoOutput(t *testing.T) {
+	for _, test := range []struct {
+		topic, toOutput, toTopic string
+		want                     measure.Outcome
+	}{
+		{"audit", "123", "13", measure.Inconclusive},
+		{"audit", "123", "123", measure.Held},
+		{"audit", "13", "1", measure.Broken},
+		{"in", "123", "13", measure.Held},
+		{"shop-counts-changelog", "123", "13", measure.Held},
+	} {
+		h := historyOf(test.toOutput, processKilled)
+		deliver(h.Records, test.topic, test.toTopic, second(2))
+		h.Expected.UsualTopics = append(h.Expected.UsualTopics, test.topic)
+		if v := Judge(h); v.Outcome != test.want {
+			t.Errorf("%+v: got %s: %s", test, v.Outcome, v.Why)
+		}
+	}
+}
+
+func TestOtherJSONIsNoHistory(t *testing.T) {
+	for _, text := range []string{`{"format": 1}`, `{"phases": [{}]}`} {
+		if _, err := parseHistory([]byte(text)); err == nil || !strings.Contains(err.Error(), "it is no history of a check") {
+			t.Errorf("%s: got %v", text, err)
+		}
+	}
+}

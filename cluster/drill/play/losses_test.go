@@ -47,7 +47,8 @@ func TestALossThatNoWriterCountsStillDecidesTheCase(t *testing.T) {
 		"within a limit": {
 			program(), committed, script.Case{Expect: []script.Limit{{What: script.Lost, Most: 9}}}, measure.Held, "",
 		},
-		"truncated, with acks=all": {program("orders"), truncated, script.Case{}, measure.Held, ""},
+		"truncated, without clients": {nil, truncated, script.Case{}, measure.Held, ""},
+		"truncated, with acks=all":   {program("orders"), truncated, script.Case{}, measure.Held, ""},
 		"truncated, with acks=1": {
 			program("bills"), truncated, script.Case{}, measure.Inconclusive, "bills/0, which app wrote with acks=1",
 		},

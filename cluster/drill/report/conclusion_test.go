@@ -1,0 +1,53 @@
+package report
+
+import (
+	"strings"
+	"testing"
+
+	"kdrill/cluster/drill/play"
+	"kdrill/cluster/drill/script"
+	"kdrill/cluster/measure"
+)
+
+func TestTheAnswersAreThoseOfTheClustersFaultsInTheFirstRound(t *testing.T) {
+	t.Parallel()
+	story := storyOf(killOf("broker-2", 2, 0), killOf("writer", -1, 0))
+	r := play.Run{Cases: []play.Case{
+		{Name: "new", Round: 1, Story: story},
+		{Name: "new", Round: 2, Story: story},
+		{Name: "old", Answers: []play.Answer{{Fault: "broker-1 killed", Text: "nothing stopped"}}},
+	}}
+	got := AnswerLines(r)
+	if len(got) != 2 || !strings.HasPrefix(got[0], "new: broker-2 killed") || got[1] != "old: broker-1 killed: nothing stopped." {
+		t.Errorf("got %q", got)
+	}
+}
+
+func TestTheConclusionSaysWhereLossesWereNotMeasured(t *testing.T) {
+	t.Parallel()
+	withoutWriter := func(programs ...measure.Program) play.Case {
+		return play.Case{Name: "a", Measured: &play.Measured{NoWriter: true, Programs: programs}, Unexamined: []script.Measure{script.Lost}}
+	}
+	for want, cases := range map[string][]play.Case{
+		" Losses were not measured: that needs a writer.":      {withoutWriter()},
+		" Losses were not measured in a: that needs a writer.": {withoutWriter(), withoutWriter(), {Name: "b", Measured: &play.Measured{}}},
+
+		"": {withoutWriter(measure.Program{Name: "shop", User: true})},
+	} {
+		if got := unmeasuredLosses(cases); got != want {
+			t.Errorf("got %q, want %q", got, want)
+		}
+	}
+}
+
+func TestTheEffectsClaimNoMoreThanWasMeasured(t *testing.T) {
+	t.Parallel()
+	for want, measured := range map[string]*play.Measured{
+		"readers waited up to 2.0 s, no writer waited, and nothing was lost": {ReadStall: 2000},
+		"no writer or reader waited, and kdrill's writers lost nothing":      {Programs: []measure.Program{{Name: "shop", User: true}}},
+	} {
+		if got := Effects([]play.Case{{Measured: measured}}); got != want {
+			t.Errorf("got %q, want %q", got, want)
+		}
+	}
+}

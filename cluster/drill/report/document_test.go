@@ -1,0 +1,127 @@
+package report
+
+import (
+	"slices"
+	"strings"
+	"testing"
+
+	"kdrill/admin"
+	"kdrill/admin/outage"
+	"kdrill/cluster/drill/check"
+	"kdrill/cluster/drill/play"
+	"kdrill/cluster/drill/script"
+	"kdrill/cluster/fault/recovery"
+	"kdrill/cluster/measure"
+	"kdrill/internal/document"
+)
+
+// killOf returns the record of a kill that has stopped some partitions. A client has the broker -1.
+func killOf(node string, broker int32, stopped int) recovery.Record {
+	clock := recovery.Clock{Fault: admin.Event{At: at(3), Kind: admin.KindFault, Subject: node, New: "kill"}, Broker: broker}
+	r := recovery.Tell([]recovery.Clock{clock}, outage.History{From: start}, nil, at(30)).Records[0]
+	r.Answer.Worst.Partitions = stopped
+	return r
+}
+
+func storyOf(records ...recovery.Record) recovery.Story {
+	return recovery.Story{Records: records, AsOf: at(30)}
+}
+
+func TestTheIntroductionHasTheTitleAndWhyTheDrillEnded(t *testing.T) {
+	t.Parallel()
+	const headline = "d: broken, 1 of 3 cases held"
+	for title, want := range map[string]string{"": "", "Lose a leader": "Lose a leader. ", "Who leads?": "Who leads? "} {
+		r := played()
+		r.Title = title
+		if got := introduction(r); !strings.HasPrefix(got, want+headline) || !strings.HasSuffix(got, "UTC. It ended early: it ended") {
+			t.Errorf("%q: %s", title, got)
+		}
+	}
+}
+
+func TestAParagraphKeepsItsFirstSentenceHoweverLongItIs(t *testing.T) {
+	t.Parallel()
+	r := played()
+	r.Cluster = strings.Repeat("broker ", recovery.MaxWords)
+	if got, _, _ := strings.Cut(Paragraph(r), "\n"); got != "Drill "+Headline(r)+"." {
+		t.Errorf("got %q", got)
+	}
+}
+
+func TestOnlyAFindingThatBreaksItsCaseLooksLikeAFailure(t *testing.T) {
+	t.Parallel()
+	r := play.Run{Check: &play.Checked{}, Findings: []check.Finding{
+		{Kind: check.Duplicated, Summary: "2 records"}, {Kind: check.Stalled, Summary: "for 9 s", Fails: true},
+	}}
+	blocks := Of(r, nil).Document.Blocks
+	for _, want := range []document.Heading{
+		{Text: "STALLED for 9 s", Tone: document.Bad}, {Text: "duplicated 2 records", Tone: document.Warn},
+	} {
+		if !slices.Contains(blocks, document.Block(want)) {
+			t.Errorf("no heading %+v in %+v", want, blocks)
+		}
+	}
+}
+
+func TestAReportNeedsNoChart(t *testing.T) {
+	t.Parallel()
+	if page := Of(played(), nil).Document.HTML(); strings.Contains(page, `<div class="chart">`) || !strings.Contains(page, "3.4 s") {
+		t.Errorf("got %s", page)
+	}
+}
+
+func TestANarrowTerminalHidesOnlyColumnsWithoutACost(t *testing.T) {
+	t.Parallel()
+	r := played()
+	isOptional := map[string]bool{}
+	for _, column := range Figures(r, Table(r, nil)).Columns {
+		isOptional[column.Title] = column.IsOptional()
+	}
+	if isOptional["cluster wait"] || !isOptional["lost"] {
+		t.Errorf("got %v", isOptional)
+	}
+}
+
+func TestTheWaitOfTheClusterIsLeftOutOnlyBesideAnOutage(t *testing.T) {
+	t.Parallel()
+	calm := play.Case{Measured: &play.Measured{}}
+	hit := play.Case{Measured: &play.Measured{ClusterStall: 2000}, Story: storyOf(killOf("broker-2", 2, 1))}
+	if !slices.Contains(reportedColumns(play.Run{Cases: []play.Case{calm}}), script.ClusterStall) {
+		t.Error("a run without an outage lacks the column")
+	}
+	if slices.Contains(reportedColumns(play.Run{Cases: []play.Case{calm, hit}}), script.ClusterStall) {
+		t.Error("a case without a wait has added the column")
+	}
+
+	c := played().Cases[0]
+	c.Stalls[1].Seconds = 4
+	if got := ShownWaits(c); len(got) != 2 {
+		t.Errorf("without an outage: %+v", got)
+	}
+	c.Story = hit.Story
+	if got := ShownWaits(c); len(got) != 1 || got[0].Client != "g1" {
+		t.Errorf("beside an outage: %+v", got)
+	}
+}
+
+func TestTheLimitsOfARunSayEachThingOnce(t *testing.T) {
+	t.Parallel()
+	saw := func(name, what string) play.Case {
+		return play.Case{Name: name, Measured: &play.Measured{Evidence: []measure.Observation{{What: what}}}}
+	}
+	story := storyOf(killOf("broker-2", 2, 1))
+	for want, r := range map[string]play.Run{
+		"a and b. Observed: a failover.|c. Observed: a restart.": {
+			Cases: []play.Case{saw("a", "a failover"), saw("a", "a failover"), saw("b", "a failover"), saw("c", "a restart")},
+		},
+		"The clients waited like those of Java.": {Cases: []play.Case{{Measured: &play.Measured{Like: []string{"java"}}}}},
+		"The line of a fault has the outage that the brokers reported. The waits are those of test clients.": {
+			Cases: []play.Case{{Measured: &play.Measured{}, Story: story}},
+		},
+		"": {Check: &play.Checked{}, Cases: []play.Case{{Story: story}, {Measured: &play.Measured{}}}},
+	} {
+		if got := strings.Join(limits(r), "|"); got != want {
+			t.Errorf("got %q, want %q", got, want)
+		}
+	}
+}
