@@ -289,3 +289,28 @@ func TestACutOwnsTheWaitForAPeerWithAnEarlierFault(t *testing.T) {
 		t.Errorf("the first fault has %+v, and the cut %+v", each[0].Spans, each[1].Spans)
 	}
 }
+
+func TestAGapMayHideAnOutageUnlessAllHadEndedBeforeIt(t *testing.T) {
+	for name, test := range map[string]struct {
+		spans     []Span
+		isPartial bool
+	}{
+		"no outage":       {nil, true},
+		"an open outage":  {[]Span{span(admin.Leaderless, 1, -1, 0)}, true},
+		"an ended outage": {[]Span{span(admin.Leaderless, 1, 5, 0)}, false},
+	} {
+		h, a := minuteOf(test.spans...), Answer{}
+		h.Gaps = []admin.Gap{{From: after(20), To: after(40)}}
+		if h.doubtGaps(&a, Cause{From: start}); !a.HasGap || a.IsPartial != test.isPartial {
+			t.Errorf("%s: got %+v", name, a)
+		}
+	}
+}
+
+func TestDividingAHistoryAgainDropsTheSpansOfElections(t *testing.T) {
+	election := failover(1, 2, 0)
+	election.IsOfElection = true
+	if got := minuteOf(election, failover(3, 4, 1)).Divided(nil).Spans; len(got) != 1 || got[0].IsOfElection {
+		t.Errorf("got %+v", got)
+	}
+}
