@@ -55,3 +55,25 @@ func TestALookAtOneTopicAsksForNoOther(t *testing.T) {
 		t.Errorf("%v, %v, %v", s.Topics, s.Unread, err)
 	}
 }
+
+func TestMetadataIsRequestedAgainOnlyForAMissingTopicThatIsNeeded(t *testing.T) {
+	f := newFake(t, 1, kfake.SeedTopics(1, "orders"))
+	c, err := kclient.Dial(t.Context(), kclient.Config{Bootstrap: f.addrs, Deadline: time.Minute})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer c.Close()
+	f.count()
+	for want, interests := range map[int][]interests.Interest{
+		1: {{Only: []string{"orders"}}, {Only: []string{"none"}, Optional: []string{"none"}}},
+		6: {{Only: []string{"none"}}},
+	} {
+		for _, interest := range interests {
+			_, before := f.counted()
+			_, err := metadataOf(t.Context(), c, interest)
+			if _, after := f.counted(); err != nil || after["Metadata"]-before["Metadata"] != want {
+				t.Errorf("%v: %v, then %v: %v", interest.Only, before, after, err)
+			}
+		}
+	}
+}

@@ -151,3 +151,21 @@ func TestAGroupThatIsNotListedKeepsItsOffsets(t *testing.T) {
 		t.Errorf("a group without offsets: %+v", s.Groups)
 	}
 }
+
+func TestTheTimestampTypeOfATopicChangesOnlyWithItsConfig(t *testing.T) {
+	w := newWorld(kclient.Config{})
+	w.Topic("orders")
+	for _, step := range []struct {
+		config, value string
+		hasAppendTime bool
+	}{
+		{timestampType, "CreateTime", false},
+		{timestampType, "LogAppendTime", true},
+		{minISRs, "1", true},
+		{timestampType, "CreateTime", false},
+	} {
+		if w.applyNamedConfigs(new(configsOfOrders(step.config, step.value))); w.Topics["orders"].HasAppendTime != step.hasAppendTime {
+			t.Fatalf("%+v: got the opposite", step)
+		}
+	}
+}

@@ -96,3 +96,16 @@ func TestASilentSessionIsHeardNoMore(t *testing.T) {
 		t.Errorf("a session that ended is still listed: %+v", w.sessions.List)
 	}
 }
+
+func TestASessionIsDisconnectedOnlyIfEveryServerHasAnswered(t *testing.T) {
+	dump := &ensemble.Dump{Sessions: map[int64]time.Duration{7: time.Minute}}
+	for name, a := range map[string]sessionsAnswer{
+		"a silent server": {dump: dump, silent: []string{"b:1"}},
+		"no dump":         {owners: map[int64][]string{7: {"/controller"}}},
+	} {
+		w := newWorld(kclient.Config{})
+		if w.applySessions(a); len(w.sessions.List) != 1 || w.sessions.List[0].Connected != zkstate.ConnectedUnknown {
+			t.Errorf("%s: got %+v", name, w.sessions.List)
+		}
+	}
+}

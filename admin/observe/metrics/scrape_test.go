@@ -1,12 +1,14 @@
 package metrics
 
 import (
+	"errors"
 	"net/http"
 	"net/http/httptest"
 	"strings"
 	"testing"
 
 	"kdrill/admin"
+	"kdrill/admin/kclient"
 	"kdrill/admin/observe/history"
 )
 
@@ -62,5 +64,20 @@ func TestErrorsOfMetricsHaveNoLogin(t *testing.T) {
 			strings.Contains(err.Error(), "anna") {
 			t.Errorf("%s: %v", at, err)
 		}
+	}
+}
+
+func TestAMetricWithoutItsGroupOrTopicIsIgnored(t *testing.T) {
+	const text = `inflightmessagecount{topic="orders",partition="0"} 3` + "\n" + `inflightmessagecount{group="g",partition="0"} 3` + "\n"
+	if got, err := parseInFlight(strings.NewReader(text)); err != nil || len(got) > 0 {
+		t.Errorf("got %v, %v", got, err)
+	}
+}
+
+func TestAnExporterThatWantsALoginIsToldApart(t *testing.T) {
+	exporter := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(http.StatusUnauthorized) }))
+	defer exporter.Close()
+	if _, err := NewMetricsReader(kclient.Config{Memos: t.TempDir()}).Read(t.Context(), exporter.URL); !errors.Is(err, errLoginRefused) {
+		t.Errorf("got %v", err)
 	}
 }
