@@ -77,3 +77,12 @@ func TestASlowBrokerIsOneShortStallAndHidesNoLongerOne(t *testing.T) {
 		t.Errorf("reported %q, want %q", told, want)
 	}
 }
+
+func TestNoStallBeginsWhenTheWriterEnds(t *testing.T) {
+	sentAt := time.Unix(1000, 0)
+	s := stalls{late: time.Second, partitions: make([]unanswered, 1)}
+	s.sent(0, 1, sentAt)
+	s.update(sentAt.Add(time.Minute), true, func(_ int, since time.Time, length time.Duration) {
+		t.Errorf("got a stall of %v since %v, which nothing would end", length, since)
+	})
+}

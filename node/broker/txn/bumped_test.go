@@ -87,3 +87,12 @@ func TestANewEpochDuringAnOpenTransaction(t *testing.T) {
 		t.Errorf("a replaced producer: got %v, want that it is fenced", err)
 	}
 }
+
+func TestAProducerWithItsPreviousEpochGetsNeitherAnOpenTransactionNorTheLastEpoch(t *testing.T) {
+	for want, m := range map[initiation]metadata{fence: in(ongoing, 4), rotate: in(completeAbort, math.MaxInt16-1)} {
+		m.last = producer{m.id, m.epoch - 1}
+		if _, got, err := m.initiate(m.last, time.Minute, at); err != nil || got != want {
+			t.Errorf("%+v: got %v, want %v: %v", m, got, want, err)
+		}
+	}
+}

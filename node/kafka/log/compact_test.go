@@ -1,6 +1,7 @@
 package log
 
 import (
+	"bytes"
 	"encoding/binary"
 	"fmt"
 	"maps"
@@ -305,6 +306,19 @@ func TestAnEmptiedBatchOfAnEarlierReleaseIsServedWithoutItsCodec(t *testing.T) {
 		}
 		if values, records := table(t, l); records != 2 || values["price"] != "new" || values["other"] != "1" {
 			t.Errorf("codec %d: %d records follow: %v", codec, records, values)
+		}
+	}
+}
+
+func TestTheRepairOfEmptiedBatchesLeavesOthersAsTheyAre(t *testing.T) {
+	damaged := packed(t, lastOfProducer().emptied(), 1)
+	damaged[len(damaged)-1]++
+	withHorizon := lastOfProducer().emptied()
+	binary.BigEndian.PutUint16(withHorizon[21:], uint16(deleteHorizon))
+	withHorizon.seal()
+	for name, b := range map[string]Batch{"a damaged batch": damaged, "a batch without a codec": withHorizon} {
+		if got := repairEmptied(bytes.Clone(b)); !bytes.Equal(got, b) {
+			t.Errorf("%s: got %x, want %x", name, got, b)
 		}
 	}
 }

@@ -26,6 +26,8 @@ func TestControllers(t *testing.T) {
 		{"controller.quorum.bootstrap.servers=a:1\ncontroller.listener.names=", nil, "controller.listener.names"},
 		{"controller.quorum.bootstrap.servers=a:1\nlistener.security.protocol.map=CONTROLLER:SASL_SSL,PLAINTEXT:PLAINTEXT\nsasl.mechanism.controller.protocol=PLAIN", nil, "sasl.mechanism.controller.protocol: PLAIN needs a login module"},
 		{"controller.quorum.bootstrap.servers=a:1\nearly.start.listeners=CLIENTS", nil, "CLIENTS is neither in listeners"},
+		{"controller.quorum.bootstrap.servers=a:1\nearly.start.listeners=PLAINTEXT,CONTROLLER", []string{"a:1"}, ""},
+		{"controller.quorum.bootstrap.servers=a:1\ncontroller.listener.names=CONTROLLER,SSL", nil, "listener CONTROLLER is not in"},
 	} {
 		path := filepath.Join(t.TempDir(), "server.properties")
 		text := "process.roles=broker\nnode.id=5\nlisteners=PLAINTEXT://localhost:9092\nlog.dirs=/tmp/x\ncontroller.listener.names=CONTROLLER\n" + c.properties + "\n"
