@@ -13,6 +13,7 @@ func TestEventsOfFormat5GetTheValuesOfTheirNotes(t *testing.T) {
 	for line, want := range map[string]string{
 		`{"kind":"isr","note":"broker-3 is no longer a replica, broker-2 is out of sync"}`: "3|",
 		`{"kind":"isr","note":"broker-3, broker-12 are no longer a replica"}`:              "3,12|",
+		`{"kind":"isr","note":"broker-3 is no longer a replica","removed":"4"}`:            "4|",
 		`{"kind":"isr","note":"broker-2 is out of sync"}`:                                  "|",
 		`{"kind":"group","note":"2 members -> 1 member: m2 left"}`:                         "|m2 left",
 		`{"kind":"group","note":"rebalanced: a: b left","rebalance":"m2 left"}`:            "|m2 left",
@@ -38,5 +39,20 @@ func TestARollWithoutItsNodesHasThoseOfItsRole(t *testing.T) {
 	stored.Migrate(11, &s, specMigrations...)
 	if unlisted, listed := s.RollOf(s.Nodes[0]), s.RollOf(s.Nodes[1]); len(unlisted) != 2 || len(listed) != 1 {
 		t.Errorf("got the rolls %v and %v, want two nodes and one", unlisted, listed)
+	}
+}
+
+func TestOnlyAStallWithoutAWaitGetsOne(t *testing.T) {
+	for fields, want := range map[string]time.Duration{
+		`"kind":"` + admin.KindWriteStall + `"`:                      2 * time.Second,
+		`"kind":"` + admin.KindWriteStall + `","wait":{"seconds":7}`: 7 * time.Second,
+	} {
+		e, err := EventLine(`{"at":"2026-01-01T00:00:09Z","new":"2s",` + fields + `}`).Event()
+		if got := waits.Of(admin.Event(e)).Took(); err != nil || got != want {
+			t.Errorf("%s: got %v, want %v: %v", fields, got, want, err)
+		}
+	}
+	if e, err := EventLine(`{"kind":"fault","new":"2s"}`).Event(); err != nil || len(e.Wait) > 0 {
+		t.Errorf("a fault has the wait %s: %v", e.Wait, err)
 	}
 }

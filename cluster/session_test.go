@@ -46,3 +46,13 @@ func TestSessionIsTheOneInForce(t *testing.T) {
 		}
 	}
 }
+
+func TestOneTimeoutMakesAClusterDifferFromItsProfile(t *testing.T) {
+	for lag, want := range map[string][2]bool{"3000": {true, false}, "30000": {false, false}, "90000": {false, true}} {
+		s := NewSpec("shop", 1, 2, Apache)
+		s.Settings = Settings{"broker-1": {ReplicaLag.Key: lag}}
+		if isShorter, isLonger := s.CompareTimeouts(Apache); [2]bool{isShorter, isLonger} != want {
+			t.Errorf("a lag of %s ms: shorter %t, longer %t", lag, isShorter, isLonger)
+		}
+	}
+}

@@ -1,6 +1,7 @@
 package clone
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 	"testing"
@@ -37,6 +38,15 @@ func TestTheListenersThatWereNotReadAreNamed(t *testing.T) {
 	all := mustShape(t, original, Options{}).Differences
 	i := slices.IndexFunc(all, func(d fidelity.Difference) bool { return d.Kind == fidelity.OtherListeners })
 	expect(t, "the listeners", all[i].Names, []string{"APPS"})
+}
+
+func TestListenersThatTheSourceHidesAreUnknown(t *testing.T) {
+	for name, all := range map[string]brokerValues{"no configs": nil, "a digest": {1: {listeners: configset.DigestPrefix + "12ab"}}} {
+		var s Shape
+		if s.noteOtherListeners(&admin.Snapshot{}, all); !strings.Contains(fmt.Sprint(s.Differences), "does not show the listeners") {
+			t.Errorf("%s: got %+v", name, s.Differences)
+		}
+	}
 }
 
 func TestSingleSettingsCanBeAccepted(t *testing.T) {

@@ -296,3 +296,11 @@ func TestAQuestionCountsTheZooKeeperNodesThatRunInAMinority(t *testing.T) {
 		t.Errorf("two nodes run, but cannot reach each other:\n%s", got)
 	}
 }
+
+func TestAQuestionShowsOnlyWhatHappens(t *testing.T) {
+	offline := Fact{"offline", "2 partitions", Plain}
+	q := Question{Facts: []Fact{noLeaderChanges, noneOffline, offline, noneBelowMinISR}}
+	if got := q.Effects(); !slices.Equal(got, []Fact{offline}) {
+		t.Errorf("got %v", got)
+	}
+}

@@ -72,6 +72,8 @@ func TestAProgramThatNamesTheOriginalIsRefused(t *testing.T) {
 
 		{run: "./app -b $BOOTSTRAP_SERVERS --context production --db localhost:5432 /dev/zero"},
 		{run: "./app -b 127.0.0.1:9292", file: usual, text: "spring:\n  kafka:\n    servers: kafka10.example:9092"},
+		{run: "./app", variable: "SCHEMA_REGISTRY_URL="},
+		{run: "./app", variable: "DATABASE_URL=postgres://localhost"},
 		{run: "./app", variable: "SPRING_KAFKA_BOOTSTRAP_SERVERS=kafka:9092"}, // the copy replaces it
 	} {
 		t.Chdir(t.TempDir())
@@ -90,5 +92,23 @@ func TestAProgramThatNamesTheOriginalIsRefused(t *testing.T) {
 		if len(warnings) != min(1, len(c.want)) || !strings.Contains(fmt.Sprint(warnings), c.want) {
 			t.Errorf("%+v: %q", c, warnings)
 		}
+	}
+}
+
+func TestTheFilesOfAProgramAreReadOnceAndUpToALimit(t *testing.T) {
+	t.Chdir(t.TempDir())
+	writeFile(t, ".env", "A=1")
+	if named, usual := readProgramFiles("./app .env"); len(named) != 1 || len(usual) != 0 {
+		t.Errorf("got %v and %v", named, usual)
+	}
+
+	command := "./app"
+	for i := range maxProgramFiles + 1 {
+		path := fmt.Sprint("etc/", i)
+		writeFile(t, path, "A=1")
+		command += " " + path
+	}
+	if named, _ := readProgramFiles(command); len(named) != maxProgramFiles {
+		t.Errorf("read %d files", len(named))
 	}
 }

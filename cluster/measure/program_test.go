@@ -1,6 +1,7 @@
 package measure
 
 import (
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -43,5 +44,16 @@ func TestAFaultOfAnotherTopicIsNoEvidence(t *testing.T) {
 		if j.requireEffects(course, apps.Report{}); strings.Join(j.Doubts, "; ") != c.want {
 			t.Errorf("%s: %q", name, j.Doubts)
 		}
+	}
+}
+
+func TestAVerdictKnowsTheUsersProgramsAndTheirTopicsWithWeakAcks(t *testing.T) {
+	clients := []apps.Client{{Writes: []string{"orders"}}, {Writes: []string{"clicks"}, HasWeakAcks: true}}
+	clients[0].Application, clients[1].Application = "shop", "shop"
+	var v Verdict
+	v.observed(Program{Name: "shop", User: true}, false, clients)
+	v.observed(Program{Name: "writer"}, false, clients)
+	if !slices.Equal(v.UserPrograms(), []string{"shop"}) || !slices.Equal(v.Programs[0].WeakTopics, []string{"clicks"}) {
+		t.Errorf("got %+v", v.Programs)
 	}
 }

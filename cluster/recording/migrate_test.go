@@ -2,7 +2,9 @@ package recording
 
 import (
 	"bytes"
+	"errors"
 	"os"
+	"slices"
 	"testing"
 	"time"
 
@@ -37,5 +39,42 @@ func TestABeginningWithoutAKindIsOnlyABound(t *testing.T) {
 	}
 	if full.Key() != "full:broker-2" || full.SinceKind != admin.Observed {
 		t.Errorf("got %+v", full)
+	}
+}
+
+func TestOnlyASnapshotWithoutLooksGetsItsFirstOne(t *testing.T) {
+	later := start.Add(time.Minute)
+	for _, test := range []struct {
+		stored *admin.Snapshot
+		want   admin.Looks
+	}{
+		{&admin.Snapshot{}, nil},
+		{&admin.Snapshot{Observed: start}, admin.Looks{start}},
+		{&admin.Snapshot{Observed: start, Looks: admin.Looks{start, later}}, admin.Looks{start, later}},
+	} {
+		if addFirstLook(test.stored); !slices.Equal(test.stored.Looks, test.want) {
+			t.Errorf("got %v, want %v", test.stored.Looks, test.want)
+		}
+	}
+}
+
+func TestOnlyASkewedBrokerBecomesAFullDisk(t *testing.T) {
+	for _, test := range []struct{ stored, want admin.Finding }{
+		{admin.Finding{Kind: admin.Skewed, Subject: "broker-1"}, admin.Finding{Kind: admin.Full}},
+		{admin.Finding{Kind: admin.Skewed, Subject: "orders"}, admin.Finding{Kind: admin.Skewed}},
+		{admin.Finding{Kind: admin.Unreachable, Subject: "broker-1"}, admin.Finding{Kind: admin.Unreachable}},
+		{admin.Finding{CausedBy: "skewed:broker-1"}, admin.Finding{CausedBy: "full:broker-1"}},
+	} {
+		if renameFullDisk(&test.stored); test.stored.Kind != test.want.Kind || test.stored.CausedBy != test.want.CausedBy {
+			t.Errorf("got %+v, want %+v", test.stored, test.want)
+		}
+	}
+}
+
+func TestAFileWithoutATitleIsNoRecording(t *testing.T) {
+	for _, line := range []string{"1\n", titleWords + "0\n", titleWords + "of a talk\n"} {
+		if _, err := parseTitle(line); !errors.Is(err, ErrNoRecording) {
+			t.Errorf("%q: got %v", line, err)
+		}
 	}
 }

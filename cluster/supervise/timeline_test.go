@@ -212,3 +212,36 @@ func TestATimelineOfANewerReleaseIsRefused(t *testing.T) {
 		t.Errorf("%v", err)
 	}
 }
+
+func TestAnEventBelongsToAnEarlierFaultOfItsNodeOrToTheNewest(t *testing.T) {
+	second := func(n int64) time.Time { return time.Unix(1000+n, 0) }
+	var line timeline
+	line.track(cluster.Event{At: second(1), Kind: cluster.KindFault, Fault: "f1", Subject: "broker-1", New: "kill"})
+	line.track(cluster.Event{At: second(3), Kind: cluster.KindFault, Fault: "f2", Subject: "broker-2", New: "kill"})
+	for name, test := range map[string]struct {
+		event cluster.Event
+		want  string
+	}{
+		"its node":             {cluster.Event{At: second(5), Subject: "broker-1"}, "f1"},
+		"its old leader":       {cluster.Event{At: second(5), Subject: "orders/0", Old: "broker-1"}, "f1"},
+		"another node":         {cluster.Event{At: second(5), Subject: "broker-3"}, "f2"},
+		"before its own fault": {cluster.Event{At: second(2), Subject: "broker-2"}, "f1"},
+		"before all faults":    {cluster.Event{At: second(0), Subject: "broker-1"}, ""},
+	} {
+		if got, _ := line.faultOf(test.event); got.Fault != test.want {
+			t.Errorf("%s: got %q, want %q", name, got.Fault, test.want)
+		}
+	}
+}
+
+func TestTheNextSupervisorFindsOpenFaultsAndExits(t *testing.T) {
+	path := filepath.Join(t.TempDir(), cluster.TimelineFile)
+	const events = `{"kind":"fault","subject":"broker-1","fault":"f1"}` + "\n" + `{"kind":"exit","subject":"broker-1"}` + "\n"
+	if err := os.WriteFile(path, []byte(events), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	line := timeline{path: path}
+	if err := line.readFaults(); err != nil || !line.isOpen("f1") || len(line.earlierExits) != 1 {
+		t.Errorf("got %v and %v: %v", line.faults, line.earlierExits, err)
+	}
+}

@@ -1,0 +1,14 @@
+package fault
+
+import (
+	"strings"
+	"testing"
+
+	"kdrill/cluster"
+)
+
+func TestASlowLinkNeedsADelay(t *testing.T) {
+	if _, _, err := Of(cluster.Slow).Read([]string{"broker-1", "0s"}); err == nil || !strings.Contains(err.Error(), "the delay is missing") {
+		t.Errorf("got %v", err)
+	}
+}
