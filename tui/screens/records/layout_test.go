@@ -35,6 +35,7 @@ func TestUnusableLayoutIsIgnored(t *testing.T) {
 		{Filter: ".a >"},
 		{Filter: "a\x1b[2Jb"},
 		{Columns: []string{".a |", "\x1b]0;x\a"}},
+		{Columns: []string{".a\n| .b"}},
 	} {
 		s := New("orders")
 		s.Arrange(l)
