@@ -61,6 +61,7 @@ func TestAMenuExplainsItsSelectedItem(t *testing.T) {
 		"a choice":         {NewMenu("topic", []Key{short}), ""},
 		"a choice's label": {NewMenu("topic", []Key{long}), "edit its configs"},
 		"a disabled item":  {NewMenu("topic", []Key{{Does: "edit", Not: "read-only"}}), "read-only"},
+		"a disabled label": {NewMenu("topic", []Key{{Does: "edit its configs", Label: "edit", Not: "read-only"}}), "read-only"},
 	} {
 		got := ""
 		if lines := test.menu.explanation(Area{Width: 80}); len(lines) > 0 {
@@ -68,6 +69,54 @@ func TestAMenuExplainsItsSelectedItem(t *testing.T) {
 		}
 		if got != test.want {
 			t.Errorf("%s: got %q, want %q", name, got, test.want)
+		}
+	}
+}
+
+func TestTheMenuOfAScreenEndsWithWhatDestroys(t *testing.T) {
+	keys := []Key{{Keys: "D", Does: "delete"}, {Does: "purge", Destroys: true}, {Keys: "%", Does: "count"}, {Keys: "K", Does: "kill"}}
+	var order []string
+	for _, item := range ScreenMenu("topic", keys, "").Items {
+		order = append(order, item.Does)
+	}
+	if got, want := strings.Join(order, " "), "kill count delete purge"; got != want {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}
+
+func TestOnlyAMenuOfNamesIsFiltered(t *testing.T) {
+	names := []Key{{Does: "orders"}, {Does: "pay"}}
+	for name, test := range map[string]struct {
+		menu        *Menu
+		keys, title string
+		items       int
+	}{
+		"names":       {NewMenu("Open", names), "a y", "Open  /ay", 1},
+		"backspace":   {NewMenu("Open", names), "a y backspace", "Open", 2},
+		"a screen":    {ScreenMenu("Open", names, ""), "a y", "Open", 2},
+		"a named key": {NewMenu("Open", []Key{{Keys: "o", Does: "orders"}, {Does: "pay"}}), "a y", "Open", 2},
+	} {
+		for pressed := range strings.FieldsSeq(test.keys) {
+			test.menu.Press(key(pressed))
+		}
+		if got := test.menu.Box(Area{Width: 80, Height: 24}).Title.String(); got != test.title || len(test.menu.Items) != test.items {
+			t.Errorf("%s: %q has %d items, want %q with %d", name, got, len(test.menu.Items), test.title, test.items)
+		}
+	}
+}
+
+func TestAMenuNamesTheArrowIfItsLetterIsTaken(t *testing.T) {
+	for name, test := range map[string]struct {
+		menu *Menu
+		want string
+	}{
+		"other letters": {NewMenu("", []Key{{Keys: "y", Does: "yes"}}), "j"},
+		"a choice":      {NewMenu("", []Key{{Keys: "j", Does: "as JSON"}}), "down"},
+		"names":         {NewMenu("", []Key{{Does: "jobs"}}), "down"},
+		"a screen":      {ScreenMenu("", []Key{{Keys: "j", Does: "next"}}, ""), "j"},
+	} {
+		if got := test.menu.Keys()[1].Keys; got != test.want {
+			t.Errorf("%s: the hint names %s, want %s", name, got, test.want)
 		}
 	}
 }

@@ -211,3 +211,56 @@ func TestAnInternalTopicKeepsItsNameIfThatFits(t *testing.T) {
 		t.Errorf("got %q", got)
 	}
 }
+
+func TestAnAbridgedLineEndsWithOneMark(t *testing.T) {
+	for _, test := range []struct {
+		text  string
+		width int
+		want  string
+	}{
+		{"it fits", 10, "it fits"},
+		{"stuck: at offset 7", 12, "stuck …"},
+		{"stuck: at offset 7, since noon", 18, "stuck …"},
+		{"stuck: its only member has not committed since noon", 30, "stuck: its only member has …"},
+		{"stuck: " + strings.Repeat("x", 60), 34, "stuck …"},
+		{"orders, clicks, payments, stock and mails", 18, "orders, clicks, …"},
+		{"nothing but many plain words", 12, "nothing but~"},
+		{"many plain words: more", 16, "many plain wo~"},
+	} {
+		if got := namesOf().Abridge(Plain(test.text), test.width).String(); got != test.want {
+			t.Errorf("%q in %d cells: got %q, want %q", test.text, test.width, got, test.want)
+		}
+	}
+}
+
+func TestAFormReportsThatItCouldMeanAnotherName(t *testing.T) {
+	var twins []string
+	for i := range 8 { // they differ in three distant places
+		twins = append(twins, fmt.Sprintf("side%d.platform.production.unit%d.integration.messages.kind%d.history", i&1, i>>1&1, i>>2))
+	}
+	for name, test := range map[string]struct {
+		names *Names
+		want  bool
+	}{
+		"alone":         {namesOf(twins[0]), false},
+		"twins listed":  {namesOf(twins...), true},
+		"twins in view": {namesOf().Among(twins...), true},
+	} {
+		for _, call := range []string{"first", "second"} {
+			if form, got := test.names.shorten(twins[0], 12); got != test.want {
+				t.Errorf("%s, %s call: %q is ambiguous: %t", name, call, form, got)
+			}
+		}
+	}
+}
+
+func TestANewTwinChangesAFormEvenOutOfView(t *testing.T) {
+	const name, twin = "com.example.prod.eu-west-1.payments.refunds.v1", "com.example.prod.us-east-1.payments.refunds.v1"
+	first := namesOf(name)
+	form := first.Short(name, 36)
+	later := namesOf(name, strings.Replace(name, "com.", "org.", 1), twin)
+	later.Continue(first)
+	if got, isAmbiguous := later.shorten(name, 36); got == form || isAmbiguous {
+		t.Errorf("%s became %s", form, got)
+	}
+}

@@ -23,3 +23,11 @@ func TestAChangeLosesItsOldValueFirst(t *testing.T) {
 		}
 	}
 }
+
+func TestALineThatEndsAtItsWidthIsMarkedOnlyIfTextFollows(t *testing.T) {
+	for rest, want := range map[string]string{"": "four", "s": "fou~"} {
+		if got := (Line{{Text: "four"}, {Text: rest}}).Cut(4).String(); got != want {
+			t.Errorf("before %q: got %q, want %q", rest, got, want)
+		}
+	}
+}

@@ -319,3 +319,80 @@ func TestARankedTableKeepsTheSelectedRowInPlace(t *testing.T) {
 		}
 	}
 }
+
+func TestATableReportsACellThatLacksRoom(t *testing.T) {
+	table, _ := tableOf("orders")
+	empty, _ := tableOf()
+	for name, test := range map[string]struct {
+		table *Table
+		title string
+		width int
+		want  bool
+	}{
+		"enough room":    {table, "state", 80, false},
+		"left out":       {table, "state", 16, true},
+		"no such column": {table, "lag", 16, false},
+		"no row":         {empty, "state", 16, false},
+	} {
+		if got := test.table.Hides(test.title, test.width); got != test.want {
+			t.Errorf("%s: got %t", name, got)
+		}
+	}
+}
+
+func TestAnOldValueLosesOnlyTheStemThatTheNewOneRepeats(t *testing.T) {
+	for _, test := range []struct {
+		old, text string
+		width     int
+		want      string
+	}{
+		{"billing-3", "billing-2", 21, "billing-3 → billing-2"},
+		{"billing-3", "billing-2", 14, "…3 → billing-2"},
+		{"reports-3", "billing-2", 14, "billing-2"},
+	} {
+		var b strings.Builder
+		new(Table).beside(&b, themes.New(themes.Plain), themes.Text, test.text, test.old, test.width)
+		if got := strings.TrimSpace(ansi.Strip(b.String())); got != test.want {
+			t.Errorf("%+v: got %q", test, got)
+		}
+	}
+}
+
+func TestShownRowsStopWithTheirLoop(t *testing.T) {
+	table, _ := tableOf("a", "b")
+	for row := range table.ShownRows() {
+		if row.ID == "a" {
+			break
+		}
+		t.Errorf("%q comes before the first row", row.ID)
+	}
+}
+
+func TestAWholeNameTakesTheRoomOfOptionalColumns(t *testing.T) {
+	for _, isWhole := range []bool{false, true} {
+		table := tableOfNames([]string{strings.Repeat("long.", 10)}, Column{Title: "partitions", Priority: 1})
+		table.Columns[0].Whole = isWhole
+		if got := table.Hides("partitions", 60); got != isWhole {
+			t.Errorf("whole: %t; the optional column is hidden: %t", isWhole, got)
+		}
+	}
+}
+
+func TestOnlyAShortVerdictLeavesTheRightSideFree(t *testing.T) {
+	for _, test := range []struct {
+		fill   Column
+		isFull bool
+	}{
+		{Column{Kind: tabular.Verdict, Max: 20}, false},
+		{Column{Kind: tabular.Verdict}, true},
+		{Column{Kind: tabular.Text, Max: 20}, true},
+	} {
+		test.fill.Title, test.fill.Fill = "state", true
+		table := NewTable(test.fill, Column{Title: "lag", Kind: tabular.Figure})
+		table.SetRows([]Row{{ID: "a", Cells: []Cell{{Text: "ok"}, {Text: "7"}}}}, noon, 5)
+		titles := strings.TrimRight(drawLines(&table, nil, 120, 3)[0], " ")
+		if got := len(titles) > 110; got != test.isFull {
+			t.Errorf("%+v: the titles are %q", test.fill, titles)
+		}
+	}
+}

@@ -56,6 +56,10 @@ func TestAFilterComparesFigures(t *testing.T) {
 		{"lag=77", "orders.dlq", ""},
 		{`lag=\d+`, "orders.dlq", ""},
 		{"(?P<name>clicks)", "clicks", ""},
+		{"lag>0 size>0", "orders", "1 unknown"},
+		{"lag>0 size>9", "orders", ""},
+		{"lag>0 clicks", "", "1 unknown"},
+		{"orders(", "", "not a regular expression: searching for this text"},
 	} {
 		table := tableOfFigures()
 		table.SetFilter(test.filter)
@@ -74,6 +78,7 @@ func TestAWrongComparisonIsExplained(t *testing.T) {
 		"inactive>7": `"7" is not a duration`,
 		"lag>1,5":    `"1,5" is not a number`,
 		"lag>9k":     "unknown in 1 row",
+		"note>1":     `There is no figure "note"`,
 	} {
 		table := tableOfFigures()
 		table.SetFilter(filter)
@@ -108,5 +113,88 @@ func TestACutLineUsesItsRoomAndHasAMark(t *testing.T) {
 	}
 	if got := fitCell(tabular.Text, nil, "stuck: at offset 7 of orders/3", 12); got != "stuck …" {
 		t.Errorf("a text that lost a phrase is %q", got)
+	}
+}
+
+func TestAFigureIsComparedOnlyIfItsValueIsKnown(t *testing.T) {
+	const shown, hidden, unknown = "[1 of 1]", "[0 of 1]", "[0 of 1]  1 unknown"
+	for name, test := range map[string]struct {
+		unit         tabular.Unit
+		cell         Cell
+		filter, want string
+	}{
+		"a column that is not filled": {cell: Cell{}, filter: "n<1", want: unknown},
+		"a row without the value":     {cell: Cell{Order: -1}, filter: "n<1", want: hidden},
+		"a dash":                      {cell: Cell{Text: "-", Order: -1}, filter: "n<1", want: hidden},
+		"a word for zero":             {cell: Cell{Text: "idle"}, filter: "n<1", want: shown},
+		"a negative figure":           {cell: Cell{Text: "-5", Order: -5}, filter: "n<1", want: shown},
+		"a text without its value":    {cell: Cell{Text: "12"}, filter: "n>=0", want: unknown},
+		"a lower limit of zero":       {cell: Cell{Text: "<1+", IsLowerLimit: true}, filter: "n>=0", want: shown},
+		"a rank":                      {tabular.Rank, Cell{Text: "2", Order: 900, Count: 2}, "n=2", shown},
+		"an operator in a figure":     {cell: Cell{Text: "n=3", Order: 2}, filter: "n=3", want: hidden},
+	} {
+		table := NewTable(Column{Title: "name"}, Column{Title: "n", Kind: tabular.Figure, Unit: test.unit})
+		table.SetRows([]Row{{ID: "a", Cells: []Cell{{Text: "a"}, test.cell}}}, time.Time{}, 10)
+		table.SetFilter(test.filter)
+		if got := table.Heading("").String(); !strings.HasSuffix(got, test.want) {
+			t.Errorf("%s: the heading is %q, want %q", name, got, test.want)
+		}
+	}
+}
+
+func TestAnEmptyCellBesideFiguresIsNotUnknown(t *testing.T) {
+	table, _ := tableOf("a", "b")
+	changed := rows("ok", "a", "b")
+	changed[0].Cells[2].Text = ""
+	table.SetRows(changed, noon, 5)
+	table.SetFilter("n>0")
+	if got := table.Heading("").String(); got != "(/n>0)[1 of 2]" {
+		t.Errorf("the heading is %q", got)
+	}
+}
+
+func TestAWordOfTwoTitlesNamesNoFigure(t *testing.T) {
+	table := NewTable(Column{Title: "bytes in", Kind: tabular.Figure}, Column{Title: "bytes out", Kind: tabular.Figure})
+	if both, one := table.columnNamed("bytes"), table.columnNamed("out"); both != -1 || one != 1 {
+		t.Errorf("got the columns %d and %d, want -1 and 1", both, one)
+	}
+}
+
+func TestAFilterKeepsTheColumnThatItCompares(t *testing.T) {
+	for filter, want := range map[string]bool{"orders": true, "disk>80%": false} {
+		table := tableOfFigures()
+		table.SetFilter(filter)
+		if got := table.Hides("disk used", 62); got != want {
+			t.Errorf("%s: the optional column is hidden: %t", filter, got)
+		}
+	}
+}
+
+func TestAFilterSelectsRelatedRows(t *testing.T) {
+	for filter, want := range map[string]string{"billing": "clicks", "!billing": "orders orders.dlq", "lag>=0": "orders orders.dlq"} {
+		table := tableOfFigures()
+		table.Related = func(id, text string) bool { return id == "clicks" && text == "billing" }
+		table.SetFilter(filter)
+		if got := strings.Join(slices.Collect(table.Shown()), " "); got != want {
+			t.Errorf("%s shows %q, want %q", filter, got, want)
+		}
+	}
+}
+
+func TestAFilterAppliesToRowsThatArriveLater(t *testing.T) {
+	table, _ := tableOf("pay", "orders")
+	table.SetFilter("ord")
+	table.SetRows(rows("ok", "orders", "pay", "words"), noon, 5)
+	if got := strings.Join(slices.Collect(table.Shown()), " "); got != "orders words" {
+		t.Errorf("it shows %q", got)
+	}
+}
+
+func TestMarksBehindAFilterAreNamed(t *testing.T) {
+	table, _ := tableOf("orders", "pay", "clicks")
+	table.marked = map[string]bool{"orders": true, "pay": true}
+	table.SetFilter("ord")
+	if got := table.HiddenMarks(); !slices.Equal(got, []string{"pay"}) {
+		t.Errorf("got %q, want pay", got)
 	}
 }

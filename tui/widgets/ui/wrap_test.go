@@ -55,3 +55,23 @@ func TestALineIsWrappedWithoutLoss(t *testing.T) {
 		}
 	}
 }
+
+func TestTheLastLineOfACutTextIsFilled(t *testing.T) {
+	for _, test := range []struct {
+		wrapped string
+		want    string
+	}{
+		{"one", "one"},
+		{"one|two|three", "one|two three"},
+		{"one|two|three and four|five and six", "one|two three and four …"},
+		{"one|a " + strings.Repeat("b", 17) + "bb|c", "one|a " + strings.Repeat("b", 17) + "~"},
+	} {
+		var wrapped []Line
+		for text := range strings.SplitSeq(test.wrapped, "|") {
+			wrapped = append(wrapped, Plain(text))
+		}
+		if got := texts(CutLines(wrapped, 20, 2)); got != test.want {
+			t.Errorf("%q: got %q, want %q", test.wrapped, got, test.want)
+		}
+	}
+}
