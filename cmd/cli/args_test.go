@@ -10,7 +10,9 @@ func TestSpacesAroundAConfigAreNoPartOfIt(t *testing.T) {
 	if want := map[string]string{"tasks.max": "3", "query": "a = b", "separator": "\t"}; err != nil || !maps.Equal(got, want) {
 		t.Errorf("got %q and %v, want %q", got, err, want)
 	}
-	if _, err := ParseConfigs([]string{" =3"}); err == nil {
-		t.Error("a config without a name is accepted")
+	for _, pair := range []string{" =3", "tasks.max"} {
+		if _, err := ParseConfigs([]string{pair}); err == nil {
+			t.Errorf("%q is accepted", pair)
+		}
 	}
 }

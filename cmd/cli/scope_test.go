@@ -128,6 +128,8 @@ func TestAChangeNamesItsClusterUnlessThatIsObvious(t *testing.T) {
 		"the brokers of a file":     {computer{}, Brokers, []string{"--command-config", file}, "kafka:9092, from " + file},
 		"a flag names the registry": {two, Services, []string{"--registry", "http://registry:8081"}, ""},
 		"a registry is no broker":   {two, Brokers, []string{"--registry", "http://registry:8081"}, "default"},
+		"a file without a registry": {computer{}, Services, []string{"--command-config", file}, "kafka:9092, from " + file},
+		"only a login":              {computer{}, Brokers, []string{"--command-config", os.DevNull}, "default"},
 		"a file names the registry": {computer{contexts: currentProd}, Services, []string{"--command-config", ofRegistry}, ""},
 	} {
 		a, printed := test.computer.start(t, test.scope, test.flags...)

@@ -7,6 +7,7 @@ import (
 
 	"kdrill/admin"
 	"kdrill/admin/kclient"
+	"kdrill/admin/listing"
 	"kdrill/admin/operate"
 )
 
@@ -47,5 +48,14 @@ func TestSilentBrokerSuggestsDoctor(t *testing.T) {
 		if got := strings.Contains(output.String(), "to find out why, use kdrill doctor --bootstrap-server kafka-1:9092"); got != want {
 			t.Errorf("%q: %s", bootstrap, &output)
 		}
+	}
+}
+
+func TestEachOmissionIsReportedOnce(t *testing.T) {
+	var output strings.Builder
+	s := &admin.Snapshot{Unread: map[string]string{"sizes": "timeout"}}
+	(&App{Streams: Streams{Err: &output}}).Warn(s, listing.Omission{Reason: "sizes: timeout"}, listing.Omission{Reason: "no leader"})
+	if want := "kdrill: unknown: sizes: timeout\nkdrill: no leader\n"; output.String() != want {
+		t.Errorf("got %q, want %q", &output, want)
 	}
 }

@@ -31,6 +31,7 @@ func TestTheFaultsOfAPeriodSayWhatTheLogsCouldShow(t *testing.T) {
 		"none, as JSON":         {nil, 4, false, "json", "out: []\nerr: No earlier failure found", "error: T"},
 		"nothing can show them": {nil, 0, false, "", "error: The past is unknown", "out: T"},
 		"only a recording can":  {nil, 0, true, "", "out: The past is unknown", "error: T"},
+		"unknown, as JSON":      {nil, 0, false, "json", "error: The past is unknown", "[]"},
 	} {
 		var out, notes strings.Builder
 		w := &cli.Streams{Out: &out, Err: &notes, Output: test.output}

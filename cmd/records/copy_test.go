@@ -4,7 +4,11 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"strings"
 	"testing"
+
+	"kdrill/admin/records"
+	"kdrill/cmd/cli"
 )
 
 func TestAnEarlyInterruptReportsThatNothingWasCopied(t *testing.T) {
@@ -17,4 +21,31 @@ func TestAnEarlyInterruptReportsThatNothingWasCopied(t *testing.T) {
 			t.Errorf("%s, want %s", got, want)
 		}
 	}
+}
+
+func TestOnlyACompleteSearchClaimsThatNoRecordMatches(t *testing.T) {
+	for want, done := range map[string]records.Copied{
+		"no record matches\n":     {},
+		"2 records copied to b\n": {Records: map[string]int64{"b": 2}},
+		"3 left out: no topic\n":  {Left: 3},
+		"":                        {Unexamined: []string{"left out 1 record"}},
+	} {
+		var out strings.Builder
+		if err := printCopied(&cli.Streams{Out: &out}, done, "copied to", "no topic"); err != nil || out.String() != want {
+			t.Errorf("got %q, %v; want %q", &out, err, want)
+		}
+	}
+}
+
+func TestADryRunCopiesNothing(t *testing.T) {
+	c := startFake(t)
+	c.expect(t, "tea", "produce a", "written")
+	c.expect(t, "", "copy a b --dry-run", "1 record would be copied to b")
+	c.expect(t, "", "copy b a --dry-run", "no record matches")
+}
+
+func TestDeadLettersThatCannotBeExaminedAreNotCalledAbsent(t *testing.T) {
+	c := startFake(t)
+	c.expect(t, "\x00\x00\x00\x00\x07\x02", "produce a --input whole", "written")
+	c.expectStatus(t, "", "copy a --back --filter .n>0", cli.ExitInconclusive, "left out 1 record")
 }

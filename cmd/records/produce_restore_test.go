@@ -1,7 +1,9 @@
 package records
 
 import (
+	"fmt"
 	"testing"
+	"time"
 
 	"kdrill/admin/records"
 	"kdrill/cmd/cli"
@@ -45,6 +47,42 @@ func TestANewKeyChoosesItsPartitionInACompactedTopic(t *testing.T) {
 		}
 		if err := s.place(t.Context(), &r); err != nil || r.Partition != test.want {
 			t.Errorf("%+v: got partition %d, %v", test, r.Partition, err)
+		}
+	}
+}
+
+func TestARestoreChecksOnlyTheTimesThatRetentionSees(t *testing.T) {
+	c := startFake(t)
+	const old, produce = `"time":"2020-01-01T00:00:00Z"`, "produce a --input json"
+	recent := fmt.Sprintf(`{"partition":0,"time":%q,"value":"x"}`+"\n", time.Now().Format(time.RFC3339))
+	c.expectStatus(t, recent+`{"partition":0,`+old+`,"value":"x"}`+"\n"+recent, produce, cli.ExitUsage, "retention")
+	c.expectStatus(t, recent+`{`+old+`,"transaction":"aborted","value":"x"}`, produce, cli.ExitOK, "written")
+	c.expectStatus(t, `{`+old+`,"value":"x"}`+"\n"+`{"value":"undated"}`, produce, cli.ExitUsage, "retention")
+	c.expectStatus(t, `{"partition":5,"value":"x"}`, produce, cli.ExitOK, "written to a/0")
+}
+
+func TestARecordOfAnotherLayoutLosesItsPartition(t *testing.T) {
+	for name, test := range map[string]struct {
+		restore restore
+		want    int32
+	}{
+		"another layout": {restore{hasBegun: map[int32]bool{}}, -1},
+		"not a restore":  {restore{}, 3},
+	} {
+		r := records.Record{Partition: 3}
+		if err := test.restore.place(t.Context(), &r); err != nil || r.Partition != test.want {
+			t.Errorf("%s: got partition %d, %v", name, r.Partition, err)
+		}
+	}
+}
+
+// Retention deletes a segment by its newest record.
+func TestOnlyTheFirstRecordOfAPartitionIsCheckedForRetention(t *testing.T) {
+	start := time.Date(2026, 3, 1, 12, 0, 0, 0, time.UTC)
+	s := restore{checksTimes: true, checked: start, hasBegun: map[int32]bool{}} // a check would need a client
+	for _, r := range []records.Record{{Time: start.Add(time.Hour)}, {Time: start.Add(-time.Hour)}, {Partition: 1}} {
+		if err := s.place(t.Context(), &r); err != nil || !s.checked.Equal(start) {
+			t.Errorf("%v: got %v, and the time %v was checked", r.Time, err, s.checked)
 		}
 	}
 }

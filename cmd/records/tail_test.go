@@ -1,6 +1,7 @@
 package records
 
 import (
+	"strings"
 	"testing"
 	"time"
 
@@ -60,5 +61,22 @@ func TestAnEmptyRangeOfTimeIsExplained(t *testing.T) {
 		if got := emptyRangeNotice(spec, now); got != want || err != nil {
 			t.Errorf("%q, %v, want %q", got, err, want)
 		}
+	}
+}
+
+func TestATailHasOneStart(t *testing.T) {
+	startFake(t).expectStatus(t, "", "tail a --from-beginning --since 1h", cli.ExitUsage, "--from-beginning and --since exclude each other")
+}
+
+func TestOnlyARangeWithoutRecordsIsCalledEmpty(t *testing.T) {
+	c := startFake(t)
+	c.expect(t, "tea", "produce a", "written")
+	for line, want := range map[string]bool{"tail b --since 1h": true, "tail a --since 1h": false, "tail a --since 1h --filter x": false} {
+		if got := c.warnings(t, "", line); strings.Contains(got, "found no records since") != want {
+			t.Errorf("%s: got %q", line, got)
+		}
+	}
+	if got := c.warnings(t, "", "tail b"); got != "" {
+		t.Errorf("without a range: got %q", got)
 	}
 }

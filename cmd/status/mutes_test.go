@@ -36,3 +36,14 @@ func TestAMuteFileMayHaveAnyLineEnds(t *testing.T) {
 		}
 	}
 }
+
+func TestOnlyAnUnmuteWithoutItsMuteIsUseless(t *testing.T) {
+	t.Setenv("XDG_CONFIG_HOME", t.TempDir())
+	for isMute, want := range map[bool]bool{true: false, false: true} {
+		var warning strings.Builder
+		warnOfUselessChange(&cli.App{Streams: cli.Streams{Err: &warning}}, "fragile:orders", isMute)
+		if strings.Contains(warning.String(), "changes nothing") != want {
+			t.Errorf("a mute: %t; got %q", isMute, &warning)
+		}
+	}
+}
