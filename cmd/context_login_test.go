@@ -35,3 +35,17 @@ func TestOnlyALoginBindsAContextToItsBrokers(t *testing.T) {
 		}
 	}
 }
+
+func TestAContextTakesNoFileOfOtherBrokers(t *testing.T) {
+	c := newComputer(t, computer.useContext)
+	c.write(c.file+".prod", "bootstrap.servers=127.0.0.1:3")
+	for _, step := range [][2]string{
+		{"--command-config " + c.file, "is for " + fileBroker},
+		{"--bootstrap-server 127.0.0.1:3,127.0.0.1:4", "<nil>"},
+		{"--command-config " + c.file + ".prod", "<nil>"},
+	} {
+		if got := errorOf(t, "context add prod "+step[0]); !strings.Contains(got, step[1]) {
+			t.Errorf("%s: got %s, want %q", step[0], got, step[1])
+		}
+	}
+}

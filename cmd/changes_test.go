@@ -1,0 +1,66 @@
+package cmd
+
+import (
+	"testing"
+
+	"github.com/spf13/cobra"
+	"github.com/twmb/franz-go/pkg/kadm"
+	"github.com/twmb/franz-go/pkg/kfake"
+	"github.com/twmb/franz-go/pkg/kgo"
+
+	"kdrill/cmd/cli"
+	"kdrill/cmd/group"
+	"kdrill/cmd/testkit"
+	"kdrill/cmd/topic"
+)
+
+var topicsAndGroups testkit.Program = func(a *cli.App) []*cobra.Command {
+	return []*cobra.Command{topic.NewTopic(a), topic.NewTopics(a), group.NewGroup(a)}
+}
+
+func TestAResetPrintsTheOffsetsThatUndoIt(t *testing.T) {
+	newComputer(t)
+	client, address := testkit.Orders(t)
+	if err := client.ProduceSync(t.Context(), kgo.StringRecord("tea"), kgo.StringRecord("milk")).FirstErr(); err != nil {
+		t.Fatal(err)
+	}
+	const reset = "group reset billing --topic orders --yes "
+	for _, call := range []testkit.Call{
+		{Command: reset + "--to-latest", Want: "billing orders/0 none 2"},
+		{Command: reset + "--to-offset 1", Want: "billing orders/0 2 1"},
+		{Command: reset + "--to-earliest -o json", Want: `"offsets":[{`},
+	} {
+		topicsAndGroups.Expect(t, call, "--bootstrap-server", address)
+	}
+}
+
+func TestADryRunLeavesATopicAsItIs(t *testing.T) {
+	newComputer(t)
+	client, address := testkit.Orders(t)
+	for _, call := range []testkit.Call{
+		{Command: "topic alter orders --partitions 3 --dry-run", Want: "orders"},
+		{Command: "topic move --cancel --dry-run", Want: "nothing would change"},
+		{Command: "topic create orders --dry-run", Fails: "exists"},
+	} {
+		topicsAndGroups.Expect(t, call, "--bootstrap-server", address)
+	}
+	if topics, err := kadm.NewClient(client).ListTopics(t.Context()); err != nil || len(topics["orders"].Partitions) != 1 {
+		t.Errorf("got %v, %v", topics, err)
+	}
+}
+
+func TestTheDryRunOfAMovePrintsItsPlanEvenIfItIsAccepted(t *testing.T) {
+	newComputer(t)
+	kafka, err := kfake.NewCluster(kfake.NumBrokers(2))
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer kafka.Close()
+	for _, call := range []testkit.Call{
+		{Command: "topic create orders --partitions 1 --replication-factor 2", Want: "orders"},
+		{Command: "topics", Want: "orders"},
+		{Command: "topic move orders --replication-factor 1 --dry-run --yes", Want: "orders/0"},
+	} {
+		topicsAndGroups.Expect(t, call, "--bootstrap-server", kafka.ListenAddrs()[0])
+	}
+}
