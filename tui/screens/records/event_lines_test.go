@@ -219,3 +219,13 @@ func TestAnEventThatHasScrolledOutIsCalledPinned(t *testing.T) {
 		}
 	}
 }
+
+func TestTheMatchesOfARangeHaveNoEventsBetweenThem(t *testing.T) {
+	c := newTailScene("orders")
+	searchedBetween("1h", "")(t, c.Screen)
+	c.receive(0, "a")
+	c.crash(1)
+	if got := c.outline(20); got != "a" {
+		t.Errorf("the lines are %q", got)
+	}
+}

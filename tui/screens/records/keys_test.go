@@ -7,6 +7,7 @@ import (
 	"kdrill/admin/operate"
 	"kdrill/admin/records"
 	"kdrill/tui/contract"
+	"kdrill/tui/testkit/uitest"
 	"kdrill/tui/widgets/ui"
 )
 
@@ -29,6 +30,7 @@ func TestKeysExplainWhyTheyHaveNoEffect(t *testing.T) {
 		"jump in several topics":      {after("a,b", one), "J", "needs one topic"},
 		"jump in a range":             {after("a", lastHour, one), "J", "range of time"},
 		"kill for several topics":     {after("a,b", one), "K", "needs one topic"},
+		"kill in a range":             {after("a", lastHour, sent(uitest.Healthy()), one), "K", "leader of a/0 is unknown"},
 		"latest of all topics":        {after("*"), "L", "whole cluster"},
 		"latest of a search":          {after("* /one", one), "L", ""},
 		"latest of two topics":        {after("a,b", one), "L", ""},
@@ -67,6 +69,7 @@ func TestKeysChangeTheirMeaning(t *testing.T) {
 		"no match":                  {after("a,b", found()), "t", "tail another topic"},
 		"a match in one topic":      {after("a /one", one), "t", "tail its topic, at this record"},
 		"a record of several":       {after("a,b", one), "t", "tail its topic, at this record"},
+		"another record":            {after("a", one), "d", "open the record"},
 		"a dead letter has a trace": {after("orders", sent(deadLetters())), "d", "show the stack trace of a dead letter"},
 		"no record and no fault":    {after("a", found()), "c", ""},
 	} {

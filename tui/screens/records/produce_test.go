@@ -38,10 +38,11 @@ func TestAKeyInAnotherPartitionDoesNotAskWithoutNeed(t *testing.T) {
 	key := []byte("k")
 	other := 1 - records.Partitioner{}.Partition(key, 2)
 	for name, change := range map[string]func(*Screen, *operate.Produce){
-		"":                   func(*Screen, *operate.Produce) {},
-		"a chosen partition": func(_ *Screen, o *operate.Produce) { o.Partition = new(int32(0)) },
-		"no key":             func(_ *Screen, o *operate.Produce) { o.Record.Key = nil },
-		"an unknown topic":   func(s *Screen, _ *operate.Produce) { s.Update(contract.Data{}) },
+		"":                    func(*Screen, *operate.Produce) {},
+		"a chosen partition":  func(_ *Screen, o *operate.Produce) { o.Partition = new(int32(0)) },
+		"no key":              func(_ *Screen, o *operate.Produce) { o.Record.Key = nil },
+		"a key with a schema": func(_ *Screen, o *operate.Produce) { o.Subjects.Key.Name = "orders-key" },
+		"an unknown topic":    func(s *Screen, _ *operate.Produce) { s.Update(contract.Data{}) },
 	} {
 		b := batch(0, 0)
 		b.Records = []records.Record{record(other, 0, "k", "v"), {Partition: 7}}

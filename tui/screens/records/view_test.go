@@ -55,6 +55,7 @@ func TestTheListDescribesItsState(t *testing.T) {
 		"the newest matches":      {after("a,b /o", foundNewest("one")), texts{"newest 1 found", "!0 topics"}},
 		"the newest of one topic": {after("a /o", foundNewest("one")), texts{"1 found, older ones above"}},
 		"matches after a jump":    {after("a /o", jumped, foundNewest("one")), texts{"1 found", "!older ones"}},
+		"nothing in a range":      {after("a /7", lastHour, foundNewest()), texts{"0 found", "!newest 0"}},
 		"a missing original":      {after("a/0@5", none), texts{"has no record at offset 5"}},
 	} {
 		expectTexts(t, name, see(test.story.play(t), 150, 30), test.want...)
