@@ -54,14 +54,14 @@ func TestOnlyTheChosenContextWarnsOfUnknownKeys(t *testing.T) {
 	}
 }
 
-func TestOnlyTheAddressesOfAProtectedContextShareItsProtection(t *testing.T) {
+func TestAChangeByAddressIsCheckedUnlessAContextAllowsIt(t *testing.T) {
 	c := computer{contexts: currentProd + "    read-only: true\n  open:\n    bootstrap-server: [prod:9092]\n    read-only: false\n"}
-	for flags, isRefused := range map[string]bool{"--bootstrap-server prod:9092": true, "--context open": false, "--cluster shop": false} {
+	for flags, isChecked := range map[string]bool{"--bootstrap-server prod:9092": true, "--context open": false, "--cluster shop": false} {
 		a, _ := c.start(t, Brokers, strings.Fields(flags)...)
 		if err := a.Settle(); err != nil {
 			t.Fatal(err)
 		}
-		if check := changeCheck(a); (check != nil) != isRefused {
+		if check := changeCheck(a); (check != nil) != isChecked {
 			t.Errorf("%s: a change is checked: %t", flags, check != nil)
 		}
 	}

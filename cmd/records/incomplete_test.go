@@ -59,6 +59,7 @@ func TestAnOpenTransactionEndsAnOutputWithoutMarks(t *testing.T) {
 	c.expect(t, "behind", "produce a", "written")
 
 	c.expectStatus(t, "", "tail a --values", cli.ExitInconclusive, "before\nthe answer is incomplete: an open transaction hides")
+	c.expectStatus(t, "", "tail a --latest", cli.ExitInconclusive, "an open transaction hides")
 	c.expectStatus(t, "", "tail a --values --committed", cli.ExitOK, "before\n<nil>")
 	if err := producer.EndTransaction(t.Context(), kgo.TryAbort); err != nil {
 		t.Fatal(err)
