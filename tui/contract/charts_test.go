@@ -82,3 +82,15 @@ func TestATroubleIsLateIfNothingSawItBegin(t *testing.T) {
 		t.Error("a calm cluster has a late trouble")
 	}
 }
+
+func TestTheStopsOfAShownFaultComeFromItsStory(t *testing.T) {
+	begin := time.Unix(1000, 0)
+	span := outage.Span{Condition: admin.Leaderless, From: begin, Partitions: []admin.TopicPartition{{Topic: "orders", Partition: 1}}}
+	d := Data{Story: &failover.Story{
+		Outages:  outage.History{From: begin, To: begin.Add(time.Hour), Spans: []outage.Span{span}},
+		AllWaits: []waits.Wait{{Does: waits.Write, Partition: waits.PartitionNamed("orders/2"), From: begin, Open: true}},
+	}}
+	if got := d.StopsIn("orders", begin.Add(time.Minute)); len(got) != 2 || got[0].Partition != 2 || got[1].Partition != 1 {
+		t.Errorf("got %+v, want the open wait and then the outage", got)
+	}
+}

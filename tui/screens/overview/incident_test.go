@@ -1,6 +1,7 @@
 package overview
 
 import (
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -11,6 +12,7 @@ import (
 	"kdrill/cluster/fault/recovery"
 	"kdrill/tui/contract"
 	"kdrill/tui/testkit/uitest"
+	"kdrill/tui/widgets/ui"
 )
 
 // withUnseenDeparture returns a cluster that broker-2 had left before the console opened.
@@ -105,5 +107,85 @@ func TestEarlierAbsencesStayUntilTheNextSearch(t *testing.T) {
 	}
 	if s.Update(contract.Faults{Searched: &admin.Absences{}}); len(s.earlier) != 0 {
 		t.Errorf("after a search without absences: got %q", s.earlier)
+	}
+}
+
+func TestTheIncidentHasTheKeysUnlessTheUserChoosesSomethingElse(t *testing.T) {
+	const withKeys, shown, hidden = "with its keys", "shown", "hidden"
+	unseen := func(change func(*contract.Data)) contract.Data {
+		return withUnseenDeparture(func(d *contract.Data, _ *recovery.Fault) { change(d) })
+	}
+	calm := func(*contract.Data) {}
+	urgent := func(d *contract.Data) {
+		d.Snapshot.Judgement.Findings = []admin.Finding{{Kind: admin.Stuck, Subject: "billing", Urgent: true}}
+	}
+	choose := func(p pane) func(*Screen) { return func(s *Screen) { s.choose(p) } }
+	nothing := func(*Screen) {}
+
+	for name, test := range map[string]struct {
+		data contract.Data
+		act  func(*Screen)
+		want string
+	}{
+		"a finding under the first cursor": {unseen(urgent), nothing, withKeys},
+		"a chosen finding":                 {unseen(urgent), choose(findingsPane), hidden},
+		"a chosen group":                   {unseen(calm), choose(groupsPane), shown},
+		"a chosen answer":                  {watched(uitest.Failed()), choose(partitionsPane), withKeys},
+		"topics are not on the screen":     {unseen(calm), choose(topicsPane), withKeys},
+		"the full list of findings":        {twoFaults(), func(s *Screen) { s.attention.full = true }, hidden},
+		"no broker answers":                {unseen(func(d *contract.Data) { d.Snapshot.Problem = "timeout" }), nothing, hidden},
+	} {
+		s := New()
+		s.Update(test.data)
+		test.act(s)
+		got := hidden
+		if len(s.incidentHints()) > 0 {
+			got = withKeys
+		} else if s.showsFailover() {
+			got = shown
+		}
+		if got != test.want {
+			t.Errorf("%s: the incident is %s, want %s", name, got, test.want)
+		}
+	}
+}
+
+func TestTheOverviewSearchesTheLogsOnceAndOnlyOfOtherClusters(t *testing.T) {
+	isSearch := func(r ui.Request) bool {
+		_, ok := r.(contract.ReadFaults)
+		return ok
+	}
+	s := New()
+	for i, step := range []struct {
+		data contract.Data
+		want bool
+	}{{uitest.Healthy(), false}, {seen(), true}, {seen(), false}} {
+		if got := slices.ContainsFunc(s.Update(step.data), isSearch); got != step.want {
+			t.Errorf("update %d: it searches: %t", i, got)
+		}
+	}
+}
+
+func TestOnlyFinishedAbsencesAreListedAsEarlier(t *testing.T) {
+	d := seen()
+	at := admin.InferredBetween(d.Now.Add(-time.Hour), d.Now.Add(-time.Hour))
+	found := &admin.Absences{To: d.Now, All: []admin.Absence{{Broker: 2, Began: at, End: admin.LedAgain, Ended: at}}}
+	over := (&history.Source{Now: d.Now, Absences: found}).Inferred()[0]
+	open := over
+	open.State = history.Open
+	s := New()
+	s.Update(d)
+	s.Update(contract.Faults{All: []history.Fault{{State: history.Recovered}, open, over, over}, Searched: found})
+	if len(s.earlier) != 2 {
+		t.Errorf("got %q, want two absences", s.earlier)
+	}
+
+	if got := s.drawChanges(uitest.Frame(d, 80, 3)); !strings.Contains(got, "broker-2 led nothing") {
+		t.Errorf("a pane of one line has\n%s", got)
+	}
+	d.Events = uitest.Events()
+	s.Update(d)
+	if got := s.drawChanges(uitest.Frame(d, 80, 5)); strings.Contains(got, "led nothing") {
+		t.Errorf("beside observed changes:\n%s", got)
 	}
 }

@@ -7,10 +7,12 @@ import (
 	"time"
 
 	"kdrill/admin"
+	"kdrill/admin/health"
 	"kdrill/cluster/fault/recovery"
 	"kdrill/themes"
 	"kdrill/tui/contract"
 	"kdrill/tui/testkit/uitest"
+	"kdrill/tui/widgets/ui"
 )
 
 // watched returns the data of a console that has watched their faults.
@@ -114,5 +116,30 @@ func TestKeysThatWriteNeverDefaultToTheTopicOfAService(t *testing.T) {
 		if got, refusal := s.measuredTopic(); got != want || (refusal == "") == (want == "") {
 			t.Errorf("got %q and the refusal %q, want %q", got, refusal, want)
 		}
+	}
+}
+
+func TestOnlyMutingAnUrgentFindingIsDangerous(t *testing.T) {
+	for _, test := range []struct {
+		mutes, isUrgent, isDangerous bool
+		flag                         string
+	}{
+		{true, true, true, " --mute "},
+		{true, false, false, " --mute "},
+		{false, true, false, " --unmute "},
+	} {
+		requests := New().askMute(contract.Mute{Key: "stuck:billing", Muted: test.mutes}, &admin.Finding{Urgent: test.isUrgent})
+		got := requests[0].(ui.Ask).Overlay.(*ui.Confirm)
+		if !strings.Contains(got.Same, test.flag) || got.Choices[0].Danger != test.isDangerous {
+			t.Errorf("%+v: got %q and %+v", test, got.Same, got.Choices)
+		}
+	}
+}
+
+func TestAnImpairedClusterIsNeverCalledFreeOfProblems(t *testing.T) {
+	d := seen()
+	d.Health.Level = health.Broken
+	if got := describeNoFindings(&d); strings.Contains(got, "No problems") {
+		t.Errorf("got %q", got)
 	}
 }
