@@ -87,4 +87,9 @@ func TestCSVLeavesOutRecordsThatAreNotCommitted(t *testing.T) {
 	if got := fmt.Sprint(saved); !strings.Contains(got, "Left out 1 aborted") {
 		t.Errorf("got %s, want the number of omitted records", got)
 	}
+
+	saved = New(Services{}).SaveRecords(contract.SaveRecords{Name: "a.jsonl", Only: listed})()
+	if got := fmt.Sprint(saved); !strings.Contains(got, "Saved 2 records") {
+		t.Errorf("JSON marks an aborted record, but got %s", got)
+	}
 }

@@ -3,6 +3,7 @@ package e2e
 import (
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"kdrill/admin"
@@ -41,5 +42,19 @@ func TestTheTabRecordsOpensTheTopicThatWasWrittenLast(t *testing.T) {
 		if screen := s.View(uitest.Frame(d, 120, 20)); !strings.Contains(screen, "Press n to create") {
 			t.Errorf("with the topics %v:\n%s", names, screen)
 		}
+	}
+}
+
+func TestTheTabRecordsReturnsOnlyToTopicsThatStillExist(t *testing.T) {
+	for topics, want := range map[string]bool{"orders,payments": true, "deleted,payments": false, "deleted": false} {
+		synctest.Test(t, func(t *testing.T) {
+			c := open(t, nil)
+			c.data(uitest.Healthy())
+			c.command("tail " + topics)
+			c.keys("1", "5")
+			if got := c.screen(); strings.Contains(got, "Records > "+strings.ReplaceAll(topics, ",", ", ")) != want {
+				t.Errorf("after %s:\n%s", topics, got)
+			}
+		})
 	}
 }

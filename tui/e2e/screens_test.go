@@ -1,14 +1,20 @@
 package e2e
 
 import (
+	"fmt"
 	"os"
 	"regexp"
 	"slices"
 	"strings"
 	"testing"
 
+	"github.com/charmbracelet/x/ansi"
+
+	"kdrill/themes"
 	"kdrill/tui"
+	"kdrill/tui/contract"
 	"kdrill/tui/screens"
+	"kdrill/tui/testkit/uitest"
 	"kdrill/tui/widgets/ui"
 )
 
@@ -62,6 +68,32 @@ func TestNoTwoCommandsShareAName(t *testing.T) {
 				t.Errorf("two commands are called %s", name)
 			}
 			seen = append(seen, name)
+		}
+	}
+}
+
+func TestTheCommandTailTakesOneTopicOrSeveral(t *testing.T) {
+	run := screens.Place{Screen: contract.RecordsScreen}.Row().Command.Run
+	for typed, want := range map[string]string{
+		"orders/1@5":     "{records orders/1@5}",
+		"pay orders pay": "[{records orders,pay}]",
+		"orders/1 /tea":  "[{records orders/1 /tea}]",
+		"orders/1,pay":   "{orders/1 is not the name of a topic",
+	} {
+		if got := fmt.Sprint(run(typed)); !strings.HasPrefix(got, want) {
+			t.Errorf("%s: got %s, want %s", typed, got, want)
+		}
+	}
+}
+
+func TestTheBarHasTheOpenTabOnce(t *testing.T) {
+	for _, width := range []int{60, 80, 200} {
+		for i, tab := range screens.Tabs {
+			area := ui.Area{Theme: themes.New(themes.Plain), Width: width, Height: 1}
+			bar := ansi.Strip(screens.DrawTabs(uitest.Snapshot(), area, tab.Name))
+			if ui.Width(bar) != width || strings.Count(bar, screens.TabKey(i)) != 1 {
+				t.Errorf("%s in %d cells: %q", tab.Name, width, bar)
+			}
 		}
 	}
 }

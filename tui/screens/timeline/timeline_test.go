@@ -338,3 +338,28 @@ func TestTheClientsOfAFaultAreNamed(t *testing.T) {
 		}
 	}
 }
+
+func TestATimeSaysHowWellItIsKnown(t *testing.T) {
+	s := New()
+	s.Update(foreignCluster())
+	at := time.Date(2026, 3, 14, 11, 0, 0, 0, time.UTC)
+	for want, began := range map[string]admin.Beginning{
+		"11:00:00":        {Kind: admin.Observed, Earliest: at, Latest: at},
+		"before 11:00:00": admin.BeganBefore(at),
+		"about 11:00:00":  admin.InferredBetween(at, at),
+	} {
+		if got := s.shortTime(began); got != want {
+			t.Errorf("got %q, want %q", got, want)
+		}
+	}
+}
+
+func TestAnOpenAbsenceIsNotReadAgainEverySecond(t *testing.T) {
+	for inferred, want := range map[*history.Inferred]int{nil: 1, {}: 0} {
+		d := foreignCluster()
+		s := source{read: true, hasLooked: true, at: d.Now.Add(-readAgain), all: []history.Fault{{State: history.Open, Inferred: inferred}}}
+		if got := s.update(d); len(got) != want {
+			t.Errorf("only the logs show it: %t; got the requests %v", inferred != nil, got)
+		}
+	}
+}

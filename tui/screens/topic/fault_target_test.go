@@ -7,6 +7,7 @@ import (
 
 	"kdrill/admin"
 	"kdrill/cluster"
+	"kdrill/cluster/fault/recovery"
 	"kdrill/tui/contract"
 	"kdrill/tui/testkit/uitest"
 	"kdrill/tui/widgets/ui"
@@ -91,5 +92,35 @@ func TestAWriterOnARemoteClusterNeedsTheTypedTopic(t *testing.T) {
 	question := key.Press()[0].(ui.Ask).Overlay.(*ui.Confirm)
 	if writer := question.Choices[0].Act.(contract.AddClient); question.Type != "orders" || writer.Topic != "orders" || !writer.IsWriter {
 		t.Errorf("after typing %q, it runs %+v", question.Type, writer)
+	}
+}
+
+func TestTheResultOfAFaultIsCopiedOnlyForItsPartition(t *testing.T) {
+	failed := uitest.Failed()
+	failed.Story = failed.Story.Next(recovery.FromEvents(uitest.Fault())[0], uitest.Fault())
+	failed.Conclude()
+	for name, test := range map[string]struct {
+		data   contract.Data
+		change func(*Screen)
+		want   bool
+	}{
+		"its partition": {failed, func(*Screen) {}, true},
+		"marked ones":   {failed, func(s *Screen) { s.partitions.MarkAll() }, false},
+		"another tab":   {failed, func(s *Screen) { s.tab = onPartitions + 1 }, false},
+		"no row":        {failed, func(s *Screen) { s.partitions.SetFilter("no such row") }, false},
+		"no fault":      {uitest.Healthy(), func(*Screen) {}, false},
+	} {
+		s := New("orders")
+		s.Update(test.data)
+		if test.change(s); strings.HasPrefix(s.Copied(), "broker-2 killed") != test.want {
+			t.Errorf("%s: it copies %q", name, s.Copied())
+		}
+	}
+}
+
+func TestTheCursorWaitsForThePartitionsOfANewTopic(t *testing.T) {
+	s := New("orders")
+	if s.placeCursor(&admin.Topic{Name: "orders"}); s.isPlaced {
+		t.Error("the cursor would miss a hot partition")
 	}
 }

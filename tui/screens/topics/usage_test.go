@@ -1,6 +1,7 @@
 package topics
 
 import (
+	"maps"
 	"slices"
 	"testing"
 	"time"
@@ -39,6 +40,57 @@ func TestTheListIsFilteredByTheNumberOfReaders(t *testing.T) {
 		s.SetFilter(filter)
 		if got := slices.Collect(s.table.Shown()); len(got) == 0 || slices.Contains(got, read) != isReadListed {
 			t.Errorf("%s lists %v, and one group reads %s", filter, got, read)
+		}
+	}
+}
+
+func TestAFilterReadsTheFiguresThatItCompares(t *testing.T) {
+	for filter, want := range map[string][2]bool{
+		"partitions>1":  {false, false},
+		"lag>0":         {true, false},
+		"read by>0":     {true, false},
+		"last write>1d": {true, false},
+		"retention>1d":  {false, true},
+	} {
+		u := opens(t, New(), enlarged(clusterWith("orders")))
+		u.SetFilter(filter)
+		if got := [2]bool{u.showsUsage(), u.showsCleanup()}; got != want {
+			t.Errorf("%s: usage and cleanup are read: %v, want %v", filter, got, want)
+		}
+	}
+}
+
+func TestThePastReadsNoUsage(t *testing.T) {
+	u := opens(t, New(), clusterWith("orders"))
+	u.now.IsPast = true
+	if u.waits(time.Hour); u.showsUsage() {
+		t.Error("the last writes of the present are shown for the past")
+	}
+}
+
+func TestALastWriteIsForgottenOnlyIfAnEmptyTopicGotRecords(t *testing.T) {
+	u := usage{written: map[string]time.Time{"empty": {}, "old": uitest.Now.Add(-time.Hour)}}
+	u.noteWrites(clusterWith("empty", "old"), uitest.Now)
+	if got := slices.Collect(maps.Keys(u.written)); !slices.Equal(got, []string{"old"}) {
+		t.Errorf("the last writes of %q are known", got)
+	}
+}
+
+func TestTheLagOfABranchIsThatOfItsRunningReaders(t *testing.T) {
+	reading := func(lag int64) admin.TopicLag { return admin.TopicLag{Groups: 1, Running: 1, Lag: lag} }
+	stopped := admin.TopicLag{Groups: 1, Lag: 900}
+	for want, topics := range map[string][]admin.TopicLag{
+		"12":       {reading(5), reading(7)},
+		"5":        {stopped, reading(5), stopped},
+		"0":        {reading(0)},
+		"idle 900": {stopped},
+	} {
+		branch := use{shown: true, whole: true}
+		for _, lag := range topics {
+			branch.add(lag)
+		}
+		if got := branch.lagCell().Text; got != want {
+			t.Errorf("got %q, want %q", got, want)
 		}
 	}
 }

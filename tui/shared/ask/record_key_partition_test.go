@@ -55,3 +55,16 @@ func TestOnlyAKeyInAPreselectedForeignPartitionNeedsAQuestion(t *testing.T) {
 		}
 	}
 }
+
+func TestAKeyWhosePartitionIsUnknownNeedsNoQuestion(t *testing.T) {
+	other := (records.Partitioner{}.Partition([]byte("k"), 3) + 1) % 3
+	for name, o := range map[string]operate.Produce{
+		"an unknown topic":  {Topic: "missing"},
+		"a key with schema": {Topic: "orders", Subjects: schemas.Subjects{Key: schemas.SubjectRef{Name: "orders-key"}}},
+	} {
+		o.Record.Key, o.Partition = []byte("k"), &other
+		if _, asks := checkPreselected(uitest.Healthy(), o, nil).(ui.Ask); asks {
+			t.Errorf("%s: it asks", name)
+		}
+	}
+}

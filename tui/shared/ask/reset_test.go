@@ -4,8 +4,11 @@ import (
 	"testing"
 
 	"kdrill/admin"
+	"kdrill/admin/operate"
 	"kdrill/cluster"
 	"kdrill/tui/contract"
+	"kdrill/tui/testkit/uitest"
+	"kdrill/tui/widgets/form"
 	"kdrill/tui/widgets/ui"
 )
 
@@ -38,5 +41,11 @@ func TestAResetNamesTheKeyThatStopsKdrillsConsumer(t *testing.T) {
 	d.Snapshot.Groups[0].Members = nil
 	if got, isRefused := ResetGroups(d, []string{"billing"})[0].(ui.Toast); isRefused {
 		t.Errorf("after the session of a paused consumer: %+v", got)
+	}
+}
+
+func TestTheTimeOfAResetMayBeAPeriod(t *testing.T) {
+	if got, err := readTarget(form.Values{"to": "time", "value": "1h"}, uitest.Now); err != nil || got.Option != operate.ByDuration {
+		t.Errorf("got %+v, %v", got, err)
 	}
 }

@@ -25,3 +25,12 @@ func TestLatestShowsTheStateOfAGroupWhateverCameBefore(t *testing.T) {
 		}
 	}
 }
+
+func TestANoteKeepsItsFirstClausesThatFit(t *testing.T) {
+	const note = "it is back in sync; that took 9 s"
+	for room, want := range map[int]string{40: note, 25: "it is back in sync …", 5: ""} {
+		if got := withNote(nil, note, room).String(); got != want {
+			t.Errorf("in %d cells: got %q, want %q", room, got, want)
+		}
+	}
+}

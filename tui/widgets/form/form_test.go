@@ -180,3 +180,47 @@ func TestALongCommandBreaksBetweenItsFlags(t *testing.T) {
 		}
 	}
 }
+
+func TestEnterVisitsTheFieldsThatNeedTheUser(t *testing.T) {
+	const submits = -1
+	wrong := func(string) error { return errors.New("it is wrong") }
+	proposal := Field{Name: "b", Value: "example", Proposed: true, Required: true}
+	with := func(f Field, change func(*Field)) Field {
+		change(&f)
+		return f
+	}
+	for name, test := range map[string]struct {
+		second Field
+		keys   string
+		want   int
+	}{
+		"a required proposal":  {proposal, "enter", 1},
+		"an optional proposal": {with(proposal, func(f *Field) { f.Required = false }), "enter", submits},
+		"a hidden proposal":    {with(proposal, func(f *Field) { f.Hidden = true }), "enter", submits},
+		"a required value":     {with(proposal, func(f *Field) { f.Proposed = false }), "enter", submits},
+		"a proposal above":     {proposal, "tab tab enter", submits},
+		"hidden and empty":     {Field{Name: "b", Required: true, Hidden: true}, "enter", submits},
+		"empty and wrong":      {Field{Name: "b", Check: wrong}, "enter", 1},
+	} {
+		f := New(Form{
+			Fields: []Field{{Name: "a"}, test.second, {Name: "c"}},
+			Submit: func(Values) ([]ui.Request, error) { return []ui.Request{"done"}, nil },
+		})
+		got := submits
+		if press(f, strings.Fields(test.keys)...) == nil {
+			got = f.at
+		}
+		if got != test.want {
+			t.Errorf("%s: the focus is on %d, want %d", name, got, test.want)
+		}
+	}
+}
+
+func TestTheFrameNamesTheKeyThatSubmitsFromHere(t *testing.T) {
+	for keys, want := range map[string]string{"a": "enter", "tab tab tab {": "ctrl+s"} {
+		f := sample()
+		if press(f, strings.Fields(keys)...); f.FrameKeys()[0].Keys != want {
+			t.Errorf("after %s: got %s, want %s", keys, f.FrameKeys()[0].Keys, want)
+		}
+	}
+}

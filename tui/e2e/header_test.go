@@ -1,0 +1,24 @@
+package e2e
+
+import (
+	"strings"
+	"testing"
+	"testing/synctest"
+
+	"kdrill/admin"
+	"kdrill/tui"
+	"kdrill/tui/testkit/uitest"
+)
+
+func TestTheHeaderCountsMutedProblemsOnlyIfTheyAreUrgent(t *testing.T) {
+	for isUrgent, want := range map[bool]string{true: " 1 urgent problem muted ", false: " healthy "} {
+		synctest.Test(t, func(t *testing.T) {
+			c, d := open(t, func(cfg *tui.Config) { cfg.SharedMutes = []string{"stuck:billing"} }), uitest.Healthy()
+			d.Snapshot.Judgement.Findings = []admin.Finding{{Kind: admin.Stuck, Subject: "billing", Urgent: isUrgent}}
+			c.data(d)
+			if header, _, _ := strings.Cut(c.screen(), "\n"); !strings.Contains(header, want) || strings.Contains(header, ";") {
+				t.Errorf("got %q, want %q", header, want)
+			}
+		})
+	}
+}

@@ -1,0 +1,92 @@
+package nodes
+
+import (
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/charmbracelet/x/ansi"
+
+	"kdrill/tui/contract"
+	"kdrill/tui/testkit/uitest"
+	"kdrill/tui/widgets/ui"
+)
+
+func openAt(d contract.Data, node string) *Screen {
+	s := New()
+	s.Update(d)
+	s.Update(contract.Selection{Node: node})
+	return s
+}
+
+func TestTheDetailOfANode(t *testing.T) {
+	type texts = []string
+	const events = "controller"
+	for name, test := range map[string]struct {
+		data          contract.Data
+		node          string
+		width         int
+		shown, hidden texts
+	}{
+		"a broker":           {uitest.Healthy(), "broker-1", 130, texts{"if it fails", "session timeout", "Writes", events}, nil},
+		"a narrow list":      {uitest.Healthy(), "broker-1", 70, texts{"9092", "pid 41210"}, nil},
+		"its own events":     {uitest.Failed(), "broker-2", 220, texts{"kill"}, nil},
+		"a wide list":        {uitest.Healthy(), "broker-1", 220, texts{events}, texts{"pid 41210", "127.0.0.1:9092"}},
+		"a ZooKeeper node":   {uitest.Healthy(), "coordinator-1", 130, texts{"if it fails"}, texts{"Writes", events}},
+		"a dead broker":      {uitest.Failed(), "broker-2", 130, texts{"SIGKILL", "session timeout"}, texts{"if it fails"}},
+		"its successor":      {uitest.Failed(), "broker-3", 130, texts{"orders/0"}, nil},
+		"before any reading": {contract.Data{Status: uitest.Status()}, "coordinator-1", 130, texts{"coordinator-1"}, texts{"if it fails"}},
+	} {
+		test.data.Page = 40
+		test.data.Rates = map[string][]float64{contract.RatesOf(1): {5, 7}}
+		screen := ansi.Strip(openAt(test.data, test.node).View(uitest.Frame(test.data, test.width, 50)))
+		_, detail, _ := strings.Cut(screen, "┛")
+		for _, text := range slices.Concat(test.shown, test.hidden) {
+			if want := slices.Contains(test.shown, text); strings.Contains(detail, text) != want {
+				t.Errorf("%s: want %q: %t\n%s", name, text, want, screen)
+			}
+		}
+	}
+}
+
+func TestEnterOpensWhatIsKnownAboutANode(t *testing.T) {
+	remote := uitest.Healthy()
+	remote.Status = nil
+	for _, test := range []struct {
+		data contract.Data
+		node string
+		want ui.ScreenName
+	}{
+		{uitest.Healthy(), "broker-1", contract.ReplicasScreen},
+		{uitest.Healthy(), "coordinator-1", contract.LogScreen},
+		{remote, "coordinator-1", contract.CoordinatorsScreen},
+		{uitest.Empty(), "", ""},
+	} {
+		if got, _ := openAt(test.data, test.node).openKey().Press()[0].(ui.Open); got.Screen != test.want {
+			t.Errorf("%q opens %q, want %q", test.node, got.Screen, test.want)
+		}
+	}
+}
+
+func TestBrokersAreComparedOnlyWithThoseThatServe(t *testing.T) {
+	d := uitest.Failed()
+	d.Snapshot.Brokers[0].LogBytes, d.Snapshot.Brokers[1].LogBytes, d.Snapshot.Brokers[2].LogBytes = 9e9, 0, 0
+	d.Snapshot.Brokers[2].Registered = false
+	if got := openAt(d, "").medians[logBytes]; got != 9e9 {
+		t.Errorf("the median is %v, want the size of the only broker that serves", got)
+	}
+}
+
+func TestAPlusMarksOnlyARateThatLacksPartitions(t *testing.T) {
+	s, partly := New(), contract.Node{In: 5, Leads: 4, Rated: 3}
+	unknown := contract.Node{In: -1, Leads: 4}
+	for want, cell := range map[string]ui.Cell{
+		"5.0/s+": s.loadCell(partly, writes),
+		"4":      s.loadCell(partly, leaders),
+		"?":      s.loadCell(unknown, writes),
+	} {
+		if cell.Text != want {
+			t.Errorf("got %q, want %q", cell.Text, want)
+		}
+	}
+}
