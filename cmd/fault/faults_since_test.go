@@ -70,3 +70,11 @@ func TestSinceRefusesWhatItCannotSearch(t *testing.T) {
 		}
 	}
 }
+
+func TestAPipeGetsTheColumnsThatScriptsSearch(t *testing.T) {
+	var out strings.Builder
+	err := printFaults(&cli.Streams{Out: &out}, []history.Fault{{ID: "f1", What: "broker-2 killed"}})
+	if err != nil || !strings.Contains(out.String(), "RECOVERY") {
+		t.Errorf("got %v and:\n%s", err, &out)
+	}
+}

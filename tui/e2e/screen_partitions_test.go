@@ -1,6 +1,7 @@
 package e2e_test
 
 import (
+	"fmt"
 	"strings"
 	"testing"
 
@@ -88,5 +89,14 @@ func TestThePartitionKeysNeedARow(t *testing.T) {
 		if rowOfScreen(s, uitest.Healthy(), "orders/0") == "" {
 			t.Error("the first snapshot lists no partition")
 		}
+	}
+}
+
+func TestOnABrokersPageAFollowerIsPausedAlone(t *testing.T) {
+	s := partitions.OfBroker("broker-1")
+	s.Update(uitest.Healthy())
+	s.SetFilter("orders/1")
+	if k, _ := ui.Find(s.Keys(), "P"); !strings.Contains(fmt.Sprint(k.Press()), "orders/1") {
+		t.Errorf("P requests %+v", k.Press())
 	}
 }

@@ -114,3 +114,11 @@ func TestTheFactsBesideAFaultDoNotRepeatIt(t *testing.T) {
 		}
 	}
 }
+
+func TestALossIsNamedEvenBesideOtherFaults(t *testing.T) {
+	loss := statement.Statement{Condition: statement.Lost, Subject: statement.Named("orders/0"), Loss: admin.LostRecords{Records: 40}}
+	kill := recovery.Fault{What: "broker-2 killed", Names: []string{"broker-2 killed"}, Answer: statement.Only(loss), Loss: loss}
+	if got := new(Feed).faultLine(&kill, 100).String(); !strings.Contains(got, "40 records") {
+		t.Errorf("got %q", got)
+	}
+}

@@ -90,3 +90,17 @@ func TestAPlusMarksOnlyARateThatLacksPartitions(t *testing.T) {
 		}
 	}
 }
+
+func TestTheDetailHasTheVerdictOnARestartThatTheListCuts(t *testing.T) {
+	d := uitest.Failed()
+	_, detail, _ := strings.Cut(ansi.Strip(openAt(d, "broker-1").View(uitest.Frame(d, 70, 40))), "┛")
+	if !strings.Contains(detail, restartTitle) {
+		t.Error(detail)
+	}
+}
+
+func TestAZooKeeperNodeNeverStandsOutAmongBrokers(t *testing.T) {
+	if New().standsOut(contract.Node{Coordinator: true, LogBytes: 9e9}, logBytes) {
+		t.Error("it stands out")
+	}
+}

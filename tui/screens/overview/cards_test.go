@@ -8,6 +8,7 @@ import (
 
 	"kdrill/admin"
 	"kdrill/admin/outage"
+	"kdrill/admin/predict"
 	"kdrill/cluster/fault/recovery"
 	"kdrill/tui/contract"
 	"kdrill/tui/shared/failover"
@@ -95,5 +96,13 @@ func TestTheStateOfTheQuorumIsNamedUnlessItsSignsShowIt(t *testing.T) {
 		if got := s.stripSlot(f, 0).Draw(f.Area()); !strings.Contains(got, want) || strings.Contains(got, "3 of 3 up") {
 			t.Errorf("got %q, want %q", got, want)
 		}
+	}
+}
+
+func TestTheLeadersThatAnInternalTopicLosesAreCounted(t *testing.T) {
+	d := uitest.Healthy()
+	d.Predicted = &contract.Prediction{Loss: predict.Lose(d.Snapshot, admin.Missing{ID: 2, Broker: true})}
+	if got := countLeaders(&d, true)[2]; got.before != 9 || got.now != 0 {
+		t.Errorf("broker-2 has %+v, want 9 leaders before and none after", got)
 	}
 }

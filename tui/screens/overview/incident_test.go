@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"kdrill/admin/diff"
 	"kdrill/cluster/fault/history"
 
 	"kdrill/admin"
@@ -187,5 +188,36 @@ func TestOnlyFinishedAbsencesAreListedAsEarlier(t *testing.T) {
 	s.Update(d)
 	if got := s.drawChanges(uitest.Frame(d, 80, 5)); strings.Contains(got, "led nothing") {
 		t.Errorf("beside observed changes:\n%s", got)
+	}
+}
+
+func TestTheCursorStaysOnlyOnPanesWithRowsInSight(t *testing.T) {
+	noGroups := seen(func(s *admin.Snapshot) { s.Groups = nil })
+	for name, test := range map[string]struct {
+		data         contract.Data
+		chosen, want pane
+	}{
+		"topics":                   {seen(), topicsPane, topicsPane},
+		"topics behind a failover": {twoFaults(), topicsPane, nodesPane},
+		"no groups":                {noGroups, groupsPane, nodesPane},
+	} {
+		s := New()
+		s.Update(test.data)
+		if s.choose(test.chosen); s.focus() != test.want {
+			t.Errorf("%s: the focus is on pane %d, want %d", name, s.focus(), test.want)
+		}
+	}
+}
+
+func TestTheChangesOfLeadersAndISRsAreAligned(t *testing.T) {
+	at := admin.TopicPartition{Topic: "orders"}
+	both := diff.Change{Partition: at, OldLeader: "broker-2", NewLeader: "broker-1", OldISR: "1,2", NewISR: "1"}
+	lines := changeLines(uitest.Frame(seen(), 100, 5), []diff.Change{both, {Partition: at, OldISR: "1,2", NewISR: "1"}}, false)
+	column := func(l ui.Line) int {
+		before, _, _ := strings.Cut(l.String(), isrChange(both).String())
+		return ui.Width(before)
+	}
+	if column(lines[0]) != column(lines[1]) {
+		t.Errorf("got\n%s\n%s", lines[0], lines[1])
 	}
 }

@@ -60,3 +60,9 @@ func TestTheCacheOfExcerptsIsLimited(t *testing.T) {
 		t.Errorf("%d excerpts are kept, want at most %d", n, mostCells+1)
 	}
 }
+
+func TestExcerptsDoNotStandBelowTheTitlesOfFields(t *testing.T) {
+	value := `{"sum":3,"text":"` + strings.Repeat("filler ", 300) + `needle"}`
+	screen := see(after("a /needle", found(value)).play(t), 100, 20)
+	expectTexts(t, "the titles", lineWith(screen, " key "), "value", "!sum")
+}

@@ -173,3 +173,10 @@ func TestAnOpenRecordClosesOnlyIfItIsDeleted(t *testing.T) {
 		t.Error("a deleted record stays behind the filter")
 	}
 }
+
+func TestTheLatestValuesBeginWithTheFirstRowSelected(t *testing.T) {
+	keyless := func(b *contract.Batch) { b.Records[1].Key = nil }
+	if got := after("a", pressed("L"), deliver(keyless, "one", "two")).play(t).Selection(); got != "one" {
+		t.Errorf("%q is selected, want the first row", got)
+	}
+}

@@ -154,3 +154,20 @@ func TestAPartitionOutOfSyncGetsLanesWithoutAFault(t *testing.T) {
 	c.receive(0, "paid")
 	expectTexts(t, "below min ISR", see(c.Screen, 120, 36), "Leader and writes")
 }
+
+func TestAPinnedEventLosesItsLabelBeforeItsText(t *testing.T) {
+	c := newTailScene("orders")
+	c.crash(1)
+	f := frame(100, 24)
+	for width := 40; width < 100; width++ {
+		if got := drawEvent(&f, listLine{moment: &c.events.moments[0], isPinned: true}, width); got.Width() > width {
+			t.Errorf("in %d cells: %q", width, got)
+		}
+	}
+}
+
+func TestTheRowsOfSeveralTopicsTellLongNamesApart(t *testing.T) {
+	const north, south = "com.example.northern.payments.refunds.accepted.v1", "com.example.southern.payments.refunds.accepted.v1"
+	rename := func(b *contract.Batch) { b.Records[0].Topic, b.Records[1].Topic = north, south }
+	expectTexts(t, "two topics", see(after("a,b", deliver(rename, "one", "two")).play(t), 100, 20), "northern", "southern")
+}

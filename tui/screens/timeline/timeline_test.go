@@ -13,6 +13,7 @@ import (
 	"kdrill/cluster/drill/play"
 	"kdrill/cluster/fault/history"
 	"kdrill/tui/contract"
+	"kdrill/tui/shared/wording"
 	"kdrill/tui/testkit/uitest"
 	"kdrill/tui/widgets/ui"
 )
@@ -360,6 +361,40 @@ func TestAnOpenAbsenceIsNotReadAgainEverySecond(t *testing.T) {
 		s := source{read: true, hasLooked: true, at: d.Now.Add(-readAgain), all: []history.Fault{{State: history.Open, Inferred: inferred}}}
 		if got := s.update(d); len(got) != want {
 			t.Errorf("only the logs show it: %t; got the requests %v", inferred != nil, got)
+		}
+	}
+}
+
+func TestAPauseOfAGroupSaysMoreThanARollingRestart(t *testing.T) {
+	d := foreignCluster()
+	at := admin.InferredBetween(d.Now.Add(-time.Hour), d.Now.Add(-time.Hour))
+	for pauses, want := range []bool{true, false} {
+		absence := admin.Absence{Broker: 2, Began: at, End: admin.LedAgain, Ended: at, InTurnWith: []int32{1}}
+		absence.Pauses = make([]admin.GroupPause, pauses)
+		all := (&history.Source{Now: d.Now, Absences: &admin.Absences{To: d.Now, All: []admin.Absence{absence}}}).Inferred()
+		if got := New().absenceRow(&all[0]).Cells[4].Text; (got == "in turn with 1 other") != want {
+			t.Errorf("with %d pauses: got %q", pauses, got)
+		}
+	}
+}
+
+func TestOnlyTheNoteOfARebalanceJoinsItsEvent(t *testing.T) {
+	rebalance := admin.Event{Kind: admin.KindGroup, Subject: "billing", Old: "2 members", New: "3 members", Note: "a note"}
+	withCause := rebalance
+	withCause.Rebalance = "a member joined"
+	isr := admin.Event{Kind: admin.KindISR, Subject: "orders/0", Old: "1,2", New: "1", Note: "a note"}
+	for name, test := range map[string]struct {
+		events []admin.Event
+		want   bool
+	}{
+		"a rebalance with a cause": {[]admin.Event{withCause}, true},
+		"another change":           {[]admin.Event{rebalance}, false},
+		"changes of an ISR":        {[]admin.Event{isr, isr}, false},
+	} {
+		run := wording.Run([]int{0, 1}[:len(test.events)])
+		list := eventList{data: new(uitest.Empty()), events: test.events, runs: map[string]wording.Run{"": run}}
+		if cells := list.row("", run).Cells; (cells[4].Text == "") != test.want {
+			t.Errorf("%s: got %v", name, cells)
 		}
 	}
 }

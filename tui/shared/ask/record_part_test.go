@@ -4,6 +4,7 @@ import (
 	"errors"
 	"testing"
 
+	"kdrill/admin/records/samples"
 	"kdrill/admin/records/schemas"
 	"kdrill/tui/widgets/form"
 )
@@ -23,6 +24,24 @@ func TestAPlainValueOptsOutOnlyOfASchemaThatMayApply(t *testing.T) {
 		part := recordPart{name: "value", own: test.own}
 		if got := part.read(form.Values{"schema": test.schema, "value": test.value}).subject.Name; got != test.want {
 			t.Errorf("%s: the subject is %q, want %q", name, got, test.want)
+		}
+	}
+}
+
+func TestOnlyATypedTextIsReadAsAWholeRecord(t *testing.T) {
+	const line = `{"topic":"a","partition":0,"offset":5,"tstype":"create","ts":1,"broker":1,"key":"k","payload":"paid"}`
+	for name, test := range map[string]struct {
+		given   map[string]samples.Sample
+		content string
+		want    bool
+	}{
+		"a typed text":             {nil, asText, true},
+		"a text from another form": {map[string]samples.Sample{asText: {}}, asText, false},
+		"the selected record":      {nil, asSelected, false},
+	} {
+		c := clientContent{given: test.given}
+		if _, got, err := c.typedRecord(form.Values{"content": test.content, "value": line}); got != test.want || err != nil {
+			t.Errorf("%s: got %t, %v", name, got, err)
 		}
 	}
 }

@@ -245,3 +245,12 @@ func TestAnElectionBeforeAKillIsNoStepOfIt(t *testing.T) {
 		}
 	}
 }
+
+func TestTheLaneOfARecoveredNodeHasNoResult(t *testing.T) {
+	recovered := clockOf(cluster.Kill, "broker-1", "", 0, recovery.Times{Gone: time.Second, Returned: 3 * time.Second})
+	recovered.OverAt = atSecond(4)
+	c := Chart{Story: storyOf(recovered), Now: atSecond(10)}
+	if got := c.nodesLanes(10 * time.Second)[0].result; len(got) > 0 {
+		t.Errorf("the result is %v", got)
+	}
+}

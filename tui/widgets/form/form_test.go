@@ -224,3 +224,11 @@ func TestTheFrameNamesTheKeyThatSubmitsFromHere(t *testing.T) {
 		}
 	}
 }
+
+func TestEnterStaysInAWrongField(t *testing.T) {
+	f := sample()
+	f.Field("name").Required = true
+	if press(f, "tab", "x", "enter"); f.at != 1 {
+		t.Errorf("the focus is on field %d", f.at)
+	}
+}

@@ -264,3 +264,15 @@ func TestANewTwinChangesAFormEvenOutOfView(t *testing.T) {
 		t.Errorf("%s became %s", form, got)
 	}
 }
+
+func TestARowDiffersFromItsTwinOnAnotherPage(t *testing.T) {
+	const name, twin = "com.example.prod.eu-west-1.payments.refunds.accepted.v1", "org.example.prod.eu-west-1.payments.refunds.accepted.v1"
+	names := []string{name}
+	for i := range 100 {
+		names = append(names, fmt.Sprint("other-", i))
+	}
+	row := strings.Fields(drawLines(tableOfNames(append(names, twin)), nil, 40, 4)[1])
+	if form := row[len(row)-1]; abbrev.CouldMean(form, twin) {
+		t.Errorf("%s could mean %s", form, twin)
+	}
+}

@@ -198,3 +198,11 @@ func TestMarksBehindAFilterAreNamed(t *testing.T) {
 		t.Errorf("got %q, want pay", got)
 	}
 }
+
+func TestATextFilterKeepsItsSpaces(t *testing.T) {
+	table, _ := tableOf("a b", "a  b")
+	table.SetFilter("a  b")
+	if got := slices.Collect(table.Shown()); !slices.Equal(got, []string{"a  b"}) {
+		t.Errorf("it shows %q", got)
+	}
+}
