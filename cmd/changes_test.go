@@ -7,7 +7,10 @@ import (
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kfake"
 	"github.com/twmb/franz-go/pkg/kgo"
+	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"kdrill/admin"
+	"kdrill/admin/reassign"
 	"kdrill/cmd/cli"
 	"kdrill/cmd/group"
 	"kdrill/cmd/testkit"
@@ -63,4 +66,38 @@ func TestTheDryRunOfAMovePrintsItsPlanEvenIfItIsAccepted(t *testing.T) {
 	} {
 		topicsAndGroups.Expect(t, call, "--bootstrap-server", kafka.ListenAddrs()[0])
 	}
+}
+
+func TestTheMoveOfAnotherToolIsCancelledOnlyOnRequest(t *testing.T) {
+	newComputer(t)
+	kafka, err := kfake.NewCluster(kfake.NumBrokers(2), kfake.SeedTopics(1, "orders"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer kafka.Close()
+	kafka.ControlKey(int16(kmsg.ListPartitionReassignments), func(request kmsg.Request) (kmsg.Response, error, bool) {
+		kafka.KeepControl()
+		response := request.ResponseKind().(*kmsg.ListPartitionReassignmentsResponse)
+		moving := kmsg.ListPartitionReassignmentsResponseTopicPartition{Replicas: []int32{0, 1}, AddingReplicas: []int32{1}}
+		response.Topics = []kmsg.ListPartitionReassignmentsResponseTopic{{Topic: "orders"}}
+		response.Topics[0].Partitions = append(response.Topics[0].Partitions, moving)
+		return response, nil, true
+	})
+
+	for _, call := range []testkit.Call{
+		{Command: "topic move --cancel --dry-run", Fails: "orders/0 is moving: to cancel it, add --all-moves"},
+		{Command: "topic move --cancel", Fails: reassign.ErrOnlyOtherMoves.Error()},
+		{Command: "topic move --cancel --all-moves --force --dry-run", Want: "orders/0"},
+	} {
+		topicsAndGroups.Expect(t, call, "--bootstrap-server", kafka.ListenAddrs()[0])
+	}
+}
+
+func TestInternalTopicsAreListedOnRequest(t *testing.T) {
+	newComputer(t)
+	client, address := testkit.Orders(t)
+	if _, err := kadm.NewClient(client).CreateTopic(t.Context(), 1, 1, nil, admin.OffsetsTopic); err != nil {
+		t.Fatal(err)
+	}
+	topicsAndGroups.Expect(t, testkit.Call{Command: "topics --internal", Want: admin.OffsetsTopic}, "--bootstrap-server", address)
 }

@@ -50,3 +50,16 @@ func TestTheFlagsOfANewClientBelongTogether(t *testing.T) {
 		}
 	}
 }
+
+func TestAnUnknownPlaceholderIsSentWithAWarning(t *testing.T) {
+	var f addFlags
+	flags := pflag.NewFlagSet("add", pflag.ContinueOnError)
+	f.define(flags)
+	f.addition.Topic = "a"
+	var warning strings.Builder
+	app := &cli.App{Streams: cli.Streams{Err: &warning}}
+	err := cmp.Or(flags.Parse([]string{"--writer", "--value", "{{unknown}}"}), f.readSample(app, flags))
+	if err != nil || !strings.Contains(warning.String(), "{{unknown}} is sent unchanged") {
+		t.Errorf("got %q, %v", &warning, err)
+	}
+}

@@ -1,6 +1,7 @@
 package status
 
 import (
+	"errors"
 	"os"
 	"path/filepath"
 	"strings"
@@ -45,5 +46,21 @@ func TestOnlyAnUnmuteWithoutItsMuteIsUseless(t *testing.T) {
 		if strings.Contains(warning.String(), "changes nothing") != want {
 			t.Errorf("a mute: %t; got %q", isMute, &warning)
 		}
+	}
+}
+
+func TestAnUnmuteOfASavedMuteHasNoWarning(t *testing.T) {
+	t.Setenv("XDG_CONFIG_HOME", t.TempDir())
+	var warning strings.Builder
+	a := &cli.App{Streams: cli.Streams{Err: &warning}, Connection: cli.Connection{Cluster: "shop"}}
+	layouts, err := cli.LoadLayouts()
+	if err != nil {
+		t.Fatal(err)
+	}
+	if err := errors.Join(layouts.Mute("shop", "fragile:orders", true), layouts.Save()); err != nil {
+		t.Fatal(err)
+	}
+	if warnOfUselessChange(a, "fragile:orders", false); warning.Len() > 0 {
+		t.Error(&warning)
 	}
 }

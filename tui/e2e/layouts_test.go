@@ -86,3 +86,17 @@ func TestNewTopicDoesNotInterruptAFilter(t *testing.T) {
 		c.sees("created invoices", "Topics(/ord)")
 	})
 }
+
+func TestSeveralTopicsHaveOneLayoutWhateverTheirOrder(t *testing.T) {
+	dir := t.TempDir()
+	synctest.Test(t, func(t *testing.T) {
+		c := remembering(t, dir, "prod")
+		c.run(c.model.GoTo(screens.Place{Screen: "records", Arg: "orders,payments"}))
+		c.keys("/")
+		c.typed("fraud")
+		c.keys("enter")
+		c.run(c.model.GoTo(screens.Place{Screen: "records", Arg: "payments,orders"}))
+		c.settle()
+		c.sees("This filter is from last time")
+	})
+}
