@@ -31,6 +31,7 @@ func TestTheFaultsOfAPeriodSayWhatTheLogsCouldShow(t *testing.T) {
 		"none, as JSON":         {nil, 4, false, "json", "out: []\nerr: No earlier failure found", "error: T"},
 		"nothing can show them": {nil, 0, false, "", "error: The past is unknown", "out: T"},
 		"only a recording can":  {nil, 0, true, "", "out: The past is unknown", "error: T"},
+		"unknown, as JSON":      {nil, 0, false, "json", "error: The past is unknown", "[]"},
 	} {
 		var out, notes strings.Builder
 		w := &cli.Streams{Out: &out, Err: &notes, Output: test.output}
@@ -67,5 +68,13 @@ func TestSinceRefusesWhatItCannotSearch(t *testing.T) {
 		if err := c.ExecuteContext(t.Context()); !strings.Contains(fmt.Sprint(err), want) {
 			t.Errorf("%s: got %v, want %q", args, err, want)
 		}
+	}
+}
+
+func TestAPipeGetsTheColumnsThatScriptsSearch(t *testing.T) {
+	var out strings.Builder
+	err := printFaults(&cli.Streams{Out: &out}, []history.Fault{{ID: "f1", What: "broker-2 killed"}})
+	if err != nil || !strings.Contains(out.String(), "RECOVERY") {
+		t.Errorf("got %v and:\n%s", err, &out)
 	}
 }
