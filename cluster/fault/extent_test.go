@@ -8,7 +8,8 @@ import (
 )
 
 func TestASlowLinkNeedsADelay(t *testing.T) {
-	if _, _, err := Of(cluster.Slow).Read([]string{"broker-1", "0s"}); err == nil || !strings.Contains(err.Error(), "the delay is missing") {
+	_, _, err := Of(cluster.Slow).Read([]string{"broker-1", "0s"})
+	if err == nil || !strings.Contains(err.Error(), "the delay is missing") {
 		t.Errorf("got %v", err)
 	}
 }

@@ -70,7 +70,8 @@ func hasClusterOf(a *App, advertised []string, c *contexts.Context) bool {
 	}
 	isForwarded := a.Route.PortForward != "" && a.Route.PortForward == c.Route.PortForward &&
 		(c.Destination.Kube.Server == "" || a.Route.Kube.Pinned().Server == c.Destination.Kube.Server)
-	return isForwarded || bootstrap.Overlap(slices.Concat(a.Bootstrap, advertised), c.Bootstrap) || isSameZooKeeper(a.ZooKeeper, c.ZooKeeper)
+	brokers := slices.Concat(a.Bootstrap, advertised)
+	return isForwarded || bootstrap.Overlap(brokers, c.Bootstrap) || isSameZooKeeper(a.ZooKeeper, c.ZooKeeper)
 }
 
 // hasServiceOf reports whether a command is about the registry or the workers of a context. If the chosen context shares them, it decides.

@@ -75,7 +75,8 @@ func TestAMetricWithoutItsGroupOrTopicIsIgnored(t *testing.T) {
 }
 
 func TestAnExporterThatWantsALoginIsToldApart(t *testing.T) {
-	exporter := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(http.StatusUnauthorized) }))
+	refuse := func(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(http.StatusUnauthorized) }
+	exporter := httptest.NewServer(http.HandlerFunc(refuse))
 	defer exporter.Close()
 	if _, err := NewMetricsReader(kclient.Config{Memos: t.TempDir()}).Read(t.Context(), exporter.URL); !errors.Is(err, errLoginRefused) {
 		t.Errorf("got %v", err)

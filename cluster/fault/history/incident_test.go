@@ -26,15 +26,18 @@ func TestTheStateOfAFaultSaysWhatToDo(t *testing.T) {
 		change func(*recovery.Record)
 		want   string
 	}{
-		"it is down":            {nil, open + "fault still active. To heal it: " + shell.Command("kdrill heal").String()},
-		"only a mark":           {func(r *recovery.Record) { r.Fault.New = "mark" }, open + "fault still active."},
-		"it is back":            {func(r *recovery.Record) { r.Returned, r.ToSync = time.Second, 3 }, open + "catching up: 0 of 3 in sync."},
+		"it is down":  {nil, open + "fault still active. To heal it: " + shell.Command("kdrill heal").String()},
+		"only a mark": {func(r *recovery.Record) { r.Fault.New = "mark" }, open + "fault still active."},
+		"it is back": {
+			func(r *recovery.Record) { r.Returned, r.ToSync = time.Second, 3 }, open + "catching up: 0 of 3 in sync.",
+		},
 		"another fault":         {replaced(cluster.Pause, "f2"), "ended by f2 after 4.0 s."},
 		"a fault without an id": {replaced(cluster.Pause, ""), next},
 		"a mark may last":       {replaced(cluster.Mark, "f2"), next},
 		"one node was replaced": {func(r *recovery.Record) { r.EndedBy, r.OverAt = "f2", at(4) }, "over; over after 4.0 s."},
 		"an abandoned clock": {
-			func(r *recovery.Record) { r.Abandoned, r.OverAt = "it was removed", at(4) }, "the recovery is unknown, because it was removed.",
+			func(r *recovery.Record) { r.Abandoned, r.OverAt = "it was removed", at(4) },
+			"the recovery is unknown, because it was removed.",
 		},
 	} {
 		i := incidentOf(killed(test.change))

@@ -82,14 +82,16 @@ func TestACourseFoldsOnlySimilarEventsOfOneSecond(t *testing.T) {
 		events []admin.Event
 		others []int // of each row
 	}{
-		"a repetition":    {[]admin.Event{started, started}, []int{0}},
-		"two brokers":     {[]admin.Event{started, event(0.5, admin.KindStarted, "broker-2")}, []int{0, 0}},
-		"two kinds":       {[]admin.Event{started, lost}, []int{0, 0}},
-		"two partitions":  {[]admin.Event{lost, event(0.5, admin.KindLost, "orders/1")}, []int{1}},
-		"two groups":      {[]admin.Event{event(0, admin.KindGroup, "audit"), event(0.5, admin.KindGroup, "billing")}, []int{1}},
-		"two controllers": {[]admin.Event{event(0, admin.KindQuorum, "controller-1"), event(0, admin.KindQuorum, "controller-2")}, []int{1}},
-		"told elsewhere":  {[]admin.Event{event(0, admin.KindLeader, "orders/0"), event(0, admin.KindLost, admin.OffsetsTopic+"/0")}, nil},
-		"a second later":  {[]admin.Event{lost, event(1, admin.KindLost, "orders/1")}, []int{0, 0}},
+		"a repetition":   {[]admin.Event{started, started}, []int{0}},
+		"two brokers":    {[]admin.Event{started, event(0.5, admin.KindStarted, "broker-2")}, []int{0, 0}},
+		"two kinds":      {[]admin.Event{started, lost}, []int{0, 0}},
+		"two partitions": {[]admin.Event{lost, event(0.5, admin.KindLost, "orders/1")}, []int{1}},
+		"two groups":     {[]admin.Event{event(0, admin.KindGroup, "audit"), event(0.5, admin.KindGroup, "billing")}, []int{1}},
+		"two controllers": {
+			[]admin.Event{event(0, admin.KindQuorum, "controller-1"), event(0, admin.KindQuorum, "controller-2")}, []int{1},
+		},
+		"told elsewhere": {[]admin.Event{event(0, admin.KindLeader, "orders/0"), event(0, admin.KindLost, admin.OffsetsTopic+"/0")}, nil},
+		"a second later": {[]admin.Event{lost, event(1, admin.KindLost, "orders/1")}, []int{0, 0}},
 	} {
 		rows := foldEvents(test.events)
 		if !slices.EqualFunc(rows, test.others, func(m milestone, others int) bool { return m.others == others }) {

@@ -56,7 +56,8 @@ func TestAParagraphHasTheFactsThatExplainItsImpact(t *testing.T) {
 		"an unknown timeout": {changed(kill, unknownTimeout), stopped + "; it lost its leader."},
 		"a paused follower":  {follower, stopped + "; it waited for a follower's ack." + lag},
 		"a paused leader": {
-			failover(cluster.Pause, nil), stopped + ". Connected clients can wait until their request timeout, up to 15.0 s here." + timeout,
+			failover(cluster.Pause, nil),
+			stopped + ". Connected clients can wait until their request timeout, up to 15.0 s here." + timeout,
 		},
 		"below min ISR": {
 			changed(kill, func(a *Record) { a.Answer.Reason = admin.TooFewInSync }), stopped + "; below min ISR.",

@@ -125,7 +125,8 @@ func TestAStatusGivesWhatItCanOfAStory(t *testing.T) {
 		"a damaged story": {&cluster.Status{Story: []byte(`{"records": [{}]}`), Faults: whole.Faults}, 1, 1},
 		"damaged clocks":  {&cluster.Status{Faults: []byte(`[{"broker": "one"}]`)}, 0, 0},
 	} {
-		if records, clocks := len(StoryOf(test.status).Records), len(Clocks(test.status)); records != test.records || clocks != test.clocks {
+		records, clocks := len(StoryOf(test.status).Records), len(Clocks(test.status))
+		if records != test.records || clocks != test.clocks {
 			t.Errorf("%s: got %d records and %d clocks, want %d and %d", name, records, clocks, test.records, test.clocks)
 		}
 	}

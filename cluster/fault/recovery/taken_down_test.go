@@ -50,7 +50,10 @@ func TestAFaultThatEndsWithItsClusterIsNoGoodNewsBeforeTheReadings(t *testing.T)
 			s.node("broker-1", cluster.Exited, 1.55)
 			s.look(1.6, nothing)
 		}, unobserved},
-		"no outage": {func(s *stage) { s.fault(0, "coordinator-1", cluster.Kill); s.look(1.5, nothing) }, "all 3 partitions stayed writable"},
+		"no outage": {func(s *stage) {
+			s.fault(0, "coordinator-1", cluster.Kill)
+			s.look(1.5, nothing)
+		}, "all 3 partitions stayed writable"},
 	} {
 		s := newStage()
 		test.play(s)

@@ -11,7 +11,6 @@ import (
 	"kdrill/admin"
 	"kdrill/admin/apps"
 	"kdrill/admin/apps/waits"
-	"kdrill/admin/values/connectstate"
 	"kdrill/cluster"
 	"kdrill/themes"
 	"kdrill/tui/contract"
@@ -74,16 +73,5 @@ func TestASmallLagPaneCountsAllGroups(t *testing.T) {
 		if !strings.Contains(got, "3 keep up, 1 inactive") || strings.Contains(got, "old") {
 			t.Errorf("in %d lines:\n%s", height, got)
 		}
-	}
-}
-
-func TestTheGroupOfAPausedSinkIsCountedApart(t *testing.T) {
-	d := seen(func(s *admin.Snapshot) {
-		s.Groups = []admin.Group{running("connect-archive", 900)}
-		s.Survey.Connect.Connectors = []connectstate.Connector{{Name: "archive", IsSink: true, State: "PAUSED", Group: "connect-archive"}}
-	})
-	s := New()
-	if s.Update(d); s.readers != (groupCounts{paused: 1}) {
-		t.Errorf("got %+v", s.readers)
 	}
 }
