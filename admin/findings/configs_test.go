@@ -36,3 +36,14 @@ func TestAFindingOnlyNamesChangesThatCanCauseIt(t *testing.T) {
 		}
 	}
 }
+
+func TestABrokersFindingNamesItsOwnChangesAndThoseOfAllBrokers(t *testing.T) {
+	s := clusterOf("", "")
+	for name, want := range map[string]bool{"broker-1": true, configset.AllBrokers: true, "broker-2": false} {
+		change := configset.ConfigChange{}
+		change.Name, change.Config = name, "log.retention.ms"
+		if got := isRelevant(s, change, &admin.Finding{Kind: admin.Full, Subject: "broker-1"}); got != want {
+			t.Errorf("a change of %s: got %t", name, got)
+		}
+	}
+}

@@ -109,3 +109,13 @@ func TestTheLagOfARestingSinkIsExpected(t *testing.T) {
 		}
 	}
 }
+
+func TestAFailedConnectorShowsItsException(t *testing.T) {
+	s, out := &admin.Snapshot{}, &Report{}
+	failed := connectstate.Connector{Name: "s3", State: connectstate.ConnectFailed, Worker: "w1", Exception: "denied"}
+	s.Survey.Connect.Connectors = []connectstate.Connector{failed}
+	findFailedConnectors(out, s)
+	if got := fmt.Sprint(out.Signals[0].Evidence); got != "[The connector failed on w1: denied]" {
+		t.Error(got)
+	}
+}
