@@ -10,12 +10,19 @@ issues:
 linters:
   default: standard
   enable:
+    - depguard
     - gocognit
     - lll
   disable: # the step vet of .ci/run has these checks, for all lines
     - govet
     - unused
   settings:
+    depguard:
+      rules:
+        bubbles:
+          deny:
+            - pkg: testing/synctest
+              desc: it crashes the race detector; use kdrill/internal/testkit/synctest
     staticcheck:
       checks: ["QF*"] # the step vet has all others
     gocognit:

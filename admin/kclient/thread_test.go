@@ -12,7 +12,6 @@ import (
 	"sync"
 	"sync/atomic"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kadm"
@@ -22,6 +21,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kversion"
 
 	"kdrill/internal/route"
+	"kdrill/internal/testkit/synctest"
 )
 
 // outage is a cluster with ZooKeeper whose brokers keep each request for the configs of a topic until restore is called.

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"strings"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kfake"
@@ -15,6 +14,7 @@ import (
 	"kdrill/admin/interests"
 	"kdrill/admin/kclient"
 	"kdrill/admin/predict"
+	"kdrill/internal/testkit/synctest"
 )
 
 func TestZnodesWithoutTheBrokersDoNotOverruleThem(t *testing.T) {

@@ -3,13 +3,13 @@ package observe
 import (
 	"strconv"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"kdrill/admin"
 	"kdrill/admin/interests"
 	"kdrill/admin/kclient"
 	"kdrill/admin/observe/history"
+	"kdrill/internal/testkit/synctest"
 )
 
 func TestAHeldKeyCausesFewRefreshes(t *testing.T) {

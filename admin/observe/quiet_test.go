@@ -5,7 +5,6 @@ import (
 	"errors"
 	"strings"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kfake"
@@ -14,6 +13,7 @@ import (
 	"kdrill/admin/interests"
 	"kdrill/admin/kclient"
 	"kdrill/admin/observe/history"
+	"kdrill/internal/testkit/synctest"
 )
 
 // playPace returns a letter for each refresh of a period: q quick, R round, . ping, W waking round.

@@ -2,11 +2,11 @@ package observe
 
 import (
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"kdrill/admin"
 	"kdrill/admin/kclient"
+	"kdrill/internal/testkit/synctest"
 )
 
 func idleObservation(cfg kclient.Config) *observation {

@@ -10,7 +10,6 @@ import (
 	"slices"
 	"strings"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"kdrill/admin"
@@ -20,6 +19,7 @@ import (
 	"kdrill/internal/disk"
 	"kdrill/internal/testkit/need"
 	"kdrill/internal/testkit/seed"
+	"kdrill/internal/testkit/synctest"
 )
 
 var seeds = flag.Int("seeds", need.Rounds(200, 5000), "number of runs of TestBadDays")

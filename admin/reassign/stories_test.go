@@ -12,7 +12,6 @@ import (
 	"slices"
 	"strings"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kerr"
@@ -21,6 +20,7 @@ import (
 	"kdrill/admin/reassign"
 	"kdrill/admin/reassign/model"
 	"kdrill/internal/disk"
+	"kdrill/internal/testkit/synctest"
 )
 
 // story is a day of the simulation whose cluster and events are given. All its rules apply.

@@ -5,11 +5,12 @@ import (
 	"fmt"
 	"strings"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kfake"
 	"github.com/twmb/franz-go/pkg/kgo"
+
+	"kdrill/internal/testkit/synctest"
 )
 
 func TestAnOpenTransactionLowersAHiddenEndOnlyForCommittedReads(t *testing.T) {

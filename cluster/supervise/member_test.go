@@ -5,11 +5,11 @@ import (
 	"os"
 	"path/filepath"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"kdrill/cluster"
 	"kdrill/cluster/host"
+	"kdrill/internal/testkit/synctest"
 	"kdrill/node/client"
 )
 

@@ -11,7 +11,6 @@ import (
 	"sync"
 	"syscall"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"kdrill/cluster"
@@ -20,6 +19,7 @@ import (
 	"kdrill/cluster/host/relay"
 
 	"kdrill/cluster/testkit/hollow"
+	"kdrill/internal/testkit/synctest"
 )
 
 // fakeHost simulates the processes of nodes. The goroutine that owns the nodes calls all its methods, except serves and the functions that wait for an exit.

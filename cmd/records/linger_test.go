@@ -5,10 +5,10 @@ import (
 	"context"
 	"strings"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"kdrill/cmd/cli"
+	"kdrill/internal/testkit/synctest"
 )
 
 func TestDelayAfterCtrlCIsExplained(t *testing.T) {

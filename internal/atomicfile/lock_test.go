@@ -4,8 +4,9 @@ import (
 	"os"
 	"syscall"
 	"testing"
-	"testing/synctest"
 	"time"
+
+	"kdrill/internal/testkit/synctest"
 )
 
 // Older releases call flock(2) on the folder itself.

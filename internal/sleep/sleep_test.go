@@ -2,8 +2,9 @@ package sleep
 
 import (
 	"testing"
-	"testing/synctest"
 	"time"
+
+	"kdrill/internal/testkit/synctest"
 )
 
 func TestPausesInStepEndTogether(t *testing.T) {

@@ -8,7 +8,6 @@ import (
 	"os"
 	"slices"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kerr"
@@ -17,6 +16,7 @@ import (
 	"kdrill/admin/apps"
 	pins "kdrill/admin/security/identity"
 	"kdrill/internal/testkit/freeport"
+	"kdrill/internal/testkit/synctest"
 	"kdrill/node/kafka/wire"
 )
 

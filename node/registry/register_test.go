@@ -10,9 +10,10 @@ import (
 	"strings"
 	"sync"
 	"testing"
-	"testing/synctest"
 
 	"github.com/twmb/franz-go/pkg/kgo"
+
+	"kdrill/internal/testkit/synctest"
 )
 
 // gated is a store whose writes wait until the gate is closed.

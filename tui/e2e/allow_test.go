@@ -3,11 +3,11 @@ package e2e
 import (
 	"strings"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"kdrill/admin/contexts"
 	"kdrill/admin/operate"
+	"kdrill/internal/testkit/synctest"
 	"kdrill/tui"
 )
 

@@ -2,8 +2,8 @@ package e2e
 
 import (
 	"testing"
-	"testing/synctest"
 
+	"kdrill/internal/testkit/synctest"
 	"kdrill/tui"
 	"kdrill/tui/screens"
 	"kdrill/tui/testkit/uitest"

@@ -5,7 +5,6 @@ import (
 	"slices"
 	"strings"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	tea "charm.land/bubbletea/v2"
@@ -13,6 +12,7 @@ import (
 	"kdrill/admin/contexts"
 	"kdrill/admin/doctor"
 	"kdrill/cluster"
+	"kdrill/internal/testkit/synctest"
 	"kdrill/tui"
 	"kdrill/tui/dialogs/clusters"
 	"kdrill/tui/testkit/uitest"

@@ -10,7 +10,6 @@ import (
 	"strings"
 	"sync/atomic"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	tea "charm.land/bubbletea/v2"
@@ -34,6 +33,7 @@ import (
 	"kdrill/cluster/fault"
 	"kdrill/cluster/fault/recovery"
 	"kdrill/cluster/measure"
+	"kdrill/internal/testkit/synctest"
 	"kdrill/themes"
 	"kdrill/tui"
 	"kdrill/tui/backend"

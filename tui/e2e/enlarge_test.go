@@ -3,10 +3,10 @@ package e2e
 import (
 	"strings"
 	"testing"
-	"testing/synctest"
 
 	tea "charm.land/bubbletea/v2"
 
+	"kdrill/internal/testkit/synctest"
 	"kdrill/tui/contract"
 )
 

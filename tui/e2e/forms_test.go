@@ -5,10 +5,10 @@ import (
 	"slices"
 	"strings"
 	"testing"
-	"testing/synctest"
 
 	tea "charm.land/bubbletea/v2"
 
+	"kdrill/internal/testkit/synctest"
 	"kdrill/tui/testkit/uitest"
 	"kdrill/tui/widgets/form"
 	"kdrill/tui/widgets/ui"

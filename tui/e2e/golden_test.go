@@ -6,11 +6,11 @@ import (
 	"slices"
 	"strings"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	tea "charm.land/bubbletea/v2"
 
+	"kdrill/internal/testkit/synctest"
 	"kdrill/themes"
 	"kdrill/tui"
 	"kdrill/tui/contract"

@@ -2,10 +2,10 @@ package e2e
 
 import (
 	"testing"
-	"testing/synctest"
 
 	tea "charm.land/bubbletea/v2"
 
+	"kdrill/internal/testkit/synctest"
 	"kdrill/tui/testkit/uitest"
 )
 

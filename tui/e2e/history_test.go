@@ -2,9 +2,9 @@ package e2e
 
 import (
 	"testing"
-	"testing/synctest"
 	"time"
 
+	"kdrill/internal/testkit/synctest"
 	"kdrill/tui/testkit/uitest"
 )
 

@@ -4,11 +4,11 @@ import (
 	"slices"
 	"strconv"
 	"testing"
-	"testing/synctest"
 
 	tea "charm.land/bubbletea/v2"
 
 	"kdrill/admin"
+	"kdrill/internal/testkit/synctest"
 	"kdrill/tui/testkit/uitest"
 )
 

@@ -6,7 +6,6 @@ import (
 	"strconv"
 	"strings"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	tea "charm.land/bubbletea/v2"
@@ -19,6 +18,7 @@ import (
 	"kdrill/admin/records"
 	"kdrill/cluster"
 	"kdrill/cluster/fault/recovery"
+	"kdrill/internal/testkit/synctest"
 	"kdrill/tui"
 	"kdrill/tui/contract"
 	"kdrill/tui/testkit/uitest"

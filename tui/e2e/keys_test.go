@@ -5,11 +5,11 @@ import (
 	"slices"
 	"strings"
 	"testing"
-	"testing/synctest"
 
 	tea "charm.land/bubbletea/v2"
 
 	"kdrill/admin"
+	"kdrill/internal/testkit/synctest"
 	"kdrill/tui"
 	"kdrill/tui/contract"
 	"kdrill/tui/screens"

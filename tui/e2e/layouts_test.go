@@ -3,12 +3,12 @@ package e2e
 import (
 	"strings"
 	"testing"
-	"testing/synctest"
 
 	tea "charm.land/bubbletea/v2"
 
 	"kdrill/admin/contexts"
 	"kdrill/admin/operate"
+	"kdrill/internal/testkit/synctest"
 	"kdrill/tui"
 	"kdrill/tui/contract"
 	"kdrill/tui/screens"

@@ -5,12 +5,12 @@ import (
 	"slices"
 	"strings"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	tea "charm.land/bubbletea/v2"
 
 	"kdrill/admin/operate"
+	"kdrill/internal/testkit/synctest"
 	"kdrill/tui/contract"
 	"kdrill/tui/testkit/uitest"
 )

@@ -4,9 +4,10 @@ import (
 	"slices"
 	"strings"
 	"testing"
-	"testing/synctest"
 
 	tea "charm.land/bubbletea/v2"
+
+	"kdrill/internal/testkit/synctest"
 )
 
 func TestAFormWorksWithTheMouse(t *testing.T) {

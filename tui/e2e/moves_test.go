@@ -3,10 +3,10 @@ package e2e
 import (
 	"fmt"
 	"testing"
-	"testing/synctest"
 
 	"kdrill/admin"
 	"kdrill/admin/reassign"
+	"kdrill/internal/testkit/synctest"
 	"kdrill/tui"
 	"kdrill/tui/backend"
 	"kdrill/tui/contract"

@@ -7,13 +7,13 @@ import (
 	"slices"
 	"strings"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	tea "charm.land/bubbletea/v2"
 
 	"kdrill/admin"
 	"kdrill/cluster"
+	"kdrill/internal/testkit/synctest"
 	"kdrill/tui/contract"
 	"kdrill/tui/testkit/uitest"
 )

@@ -3,13 +3,13 @@ package e2e
 import (
 	"strings"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	tea "charm.land/bubbletea/v2"
 
 	"kdrill/admin"
 	"kdrill/admin/apps"
+	"kdrill/internal/testkit/synctest"
 	"kdrill/tui/testkit/uitest"
 )
 

@@ -2,11 +2,11 @@ package e2e
 
 import (
 	"testing"
-	"testing/synctest"
 
 	tea "charm.land/bubbletea/v2"
 
 	"kdrill/cluster"
+	"kdrill/internal/testkit/synctest"
 	"kdrill/tui/contract"
 	"kdrill/tui/testkit/uitest"
 )

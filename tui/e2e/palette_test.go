@@ -2,9 +2,9 @@ package e2e
 
 import (
 	"testing"
-	"testing/synctest"
 
 	"kdrill/admin"
+	"kdrill/internal/testkit/synctest"
 	"kdrill/tui/testkit/uitest"
 )
 

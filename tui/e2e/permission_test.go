@@ -4,8 +4,8 @@ import (
 	"errors"
 	"strings"
 	"testing"
-	"testing/synctest"
 
+	"kdrill/internal/testkit/synctest"
 	"kdrill/tui/screens"
 	"kdrill/tui/shared/ask"
 	"kdrill/tui/widgets/ui"

@@ -3,9 +3,9 @@ package e2e
 import (
 	"strings"
 	"testing"
-	"testing/synctest"
 	"time"
 
+	"kdrill/internal/testkit/synctest"
 	"kdrill/tui/testkit/uitest"
 )
 

@@ -3,11 +3,11 @@ package e2e
 import (
 	"strings"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	tea "charm.land/bubbletea/v2"
 
+	"kdrill/internal/testkit/synctest"
 	"kdrill/tui/testkit/uitest"
 )
 

@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"slices"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	tea "charm.land/bubbletea/v2"
@@ -15,6 +14,7 @@ import (
 	"kdrill/cluster"
 	"kdrill/cluster/fault"
 	"kdrill/cluster/fault/recovery"
+	"kdrill/internal/testkit/synctest"
 	"kdrill/themes"
 	"kdrill/tui"
 	"kdrill/tui/backend"

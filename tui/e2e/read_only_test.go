@@ -3,8 +3,8 @@ package e2e
 import (
 	"strings"
 	"testing"
-	"testing/synctest"
 
+	"kdrill/internal/testkit/synctest"
 	"kdrill/tui"
 	"kdrill/tui/widgets/form"
 	"kdrill/tui/widgets/ui"

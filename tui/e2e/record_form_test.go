@@ -4,11 +4,11 @@ import (
 	"errors"
 	"strings"
 	"testing"
-	"testing/synctest"
 
 	tea "charm.land/bubbletea/v2"
 
 	"kdrill/admin/operate"
+	"kdrill/internal/testkit/synctest"
 	"kdrill/tui/dialogs"
 	"kdrill/tui/testkit/uitest"
 	"kdrill/tui/widgets/form"

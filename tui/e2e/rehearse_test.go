@@ -5,12 +5,12 @@ import (
 	"slices"
 	"strings"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"kdrill/admin/operate"
 	"kdrill/admin/reassign"
 	"kdrill/cluster"
+	"kdrill/internal/testkit/synctest"
 	"kdrill/tui"
 	"kdrill/tui/backend"
 	"kdrill/tui/testkit/uitest"

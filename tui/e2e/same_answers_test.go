@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"slices"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"kdrill/admin/outage"
@@ -12,6 +11,7 @@ import (
 	"kdrill/cluster/fault/history"
 	"kdrill/cluster/fault/recovery"
 	"kdrill/cluster/recording"
+	"kdrill/internal/testkit/synctest"
 	"kdrill/tui"
 	"kdrill/tui/backend"
 	"kdrill/tui/contract"

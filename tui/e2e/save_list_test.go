@@ -5,8 +5,8 @@ import (
 	"os"
 	"strings"
 	"testing"
-	"testing/synctest"
 
+	"kdrill/internal/testkit/synctest"
 	"kdrill/tui/testkit/uitest"
 )
 

@@ -4,9 +4,9 @@ import (
 	"context"
 	"os"
 	"testing"
-	"testing/synctest"
 
 	"kdrill/admin/records"
+	"kdrill/internal/testkit/synctest"
 	"kdrill/tui"
 	"kdrill/tui/backend"
 	"kdrill/tui/contract"

@@ -3,11 +3,11 @@ package e2e
 import (
 	"strings"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"kdrill/admin"
 	"kdrill/admin/inspect"
+	"kdrill/internal/testkit/synctest"
 	"kdrill/tui/contract"
 	"kdrill/tui/screens/topics"
 	"kdrill/tui/testkit/uitest"

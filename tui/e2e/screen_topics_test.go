@@ -3,8 +3,8 @@ package e2e
 import (
 	"slices"
 	"testing"
-	"testing/synctest"
 
+	"kdrill/internal/testkit/synctest"
 	"kdrill/tui/contract"
 )
 

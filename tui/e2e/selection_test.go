@@ -3,9 +3,9 @@ package e2e
 import (
 	"strings"
 	"testing"
-	"testing/synctest"
 
 	"kdrill/admin"
+	"kdrill/internal/testkit/synctest"
 	"kdrill/tui/contract"
 	"kdrill/tui/screens"
 	"kdrill/tui/testkit/uitest"

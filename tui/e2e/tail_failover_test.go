@@ -6,12 +6,12 @@ import (
 	"regexp"
 	"strings"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"kdrill/admin"
 	"kdrill/admin/records"
 	"kdrill/cluster"
+	"kdrill/internal/testkit/synctest"
 	"kdrill/tui"
 	"kdrill/tui/contract"
 	"kdrill/tui/screens"

@@ -3,11 +3,11 @@ package e2e
 import (
 	"strings"
 	"testing"
-	"testing/synctest"
 
 	tea "charm.land/bubbletea/v2"
 	uv "github.com/charmbracelet/ultraviolet"
 
+	"kdrill/internal/testkit/synctest"
 	"kdrill/themes"
 	"kdrill/tui"
 	"kdrill/tui/terminal"

@@ -4,11 +4,11 @@ import (
 	"errors"
 	"slices"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	tea "charm.land/bubbletea/v2"
 
+	"kdrill/internal/testkit/synctest"
 	"kdrill/tui/screens"
 	"kdrill/tui/testkit/uitest"
 	"kdrill/tui/widgets/form"

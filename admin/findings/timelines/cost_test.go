@@ -7,7 +7,6 @@ import (
 	"sync"
 	"sync/atomic"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -16,6 +15,7 @@ import (
 	"kdrill/admin/interests"
 	"kdrill/admin/kclient"
 	"kdrill/admin/observe"
+	"kdrill/internal/testkit/synctest"
 )
 
 // countRequests returns the fetches and searches of a first call, two minutes after some events.

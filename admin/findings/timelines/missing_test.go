@@ -8,7 +8,6 @@ import (
 	"strings"
 	"sync"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	tea "charm.land/bubbletea/v2"
@@ -18,6 +17,7 @@ import (
 	"kdrill/admin"
 	"kdrill/internal/testkit/need"
 	"kdrill/internal/testkit/seed"
+	"kdrill/internal/testkit/synctest"
 	"kdrill/tui"
 )
 

@@ -7,7 +7,6 @@ import (
 	"strings"
 	"sync"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"kdrill/admin"
@@ -18,6 +17,7 @@ import (
 	"kdrill/cluster/recording"
 	"kdrill/cluster/recording/delta"
 	"kdrill/internal/testkit/need"
+	"kdrill/internal/testkit/synctest"
 )
 
 // way is a series of calls. In an incident, it ends with its last expectation.

@@ -9,12 +9,12 @@ import (
 	"strings"
 	"sync"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"kdrill/admin"
 	"kdrill/internal/testkit/need"
 	"kdrill/internal/testkit/seed"
+	"kdrill/internal/testkit/synctest"
 )
 
 const (

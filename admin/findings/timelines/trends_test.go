@@ -6,7 +6,6 @@ import (
 	"regexp"
 	"strings"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"kdrill/admin"
@@ -14,6 +13,7 @@ import (
 	"kdrill/admin/observe"
 	"kdrill/admin/phrases"
 	"kdrill/admin/predict"
+	"kdrill/internal/testkit/synctest"
 )
 
 // sight is the group billing as a console shows it at one moment.

@@ -7,8 +7,9 @@ import (
 	"net/http"
 	"strings"
 	"testing"
-	"testing/synctest"
 	"time"
+
+	"kdrill/internal/testkit/synctest"
 )
 
 // moment is the status of the sink s3 from some time after a change: the state of the connector, and then those of its tasks.

@@ -8,10 +8,10 @@ import (
 	"strings"
 	"sync/atomic"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"kdrill/internal/sleep"
+	"kdrill/internal/testkit/synctest"
 )
 
 func TestAWorkerIsRecognisedInAnySpelling(t *testing.T) {

@@ -11,10 +11,10 @@ import (
 	"strings"
 	"syscall"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"kdrill/internal/sleep"
+	"kdrill/internal/testkit/synctest"
 )
 
 // network serves workers in memory, by their hosts. A host without a worker refuses connections.

@@ -3,13 +3,13 @@ package groupoffsets
 import (
 	"fmt"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kdrill/admin"
+	"kdrill/internal/testkit/synctest"
 )
 
 func TestALimitedLoginRarelyRequestsAllOffsets(t *testing.T) {

@@ -7,7 +7,6 @@ import (
 	"slices"
 	"strings"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kerr"
@@ -16,6 +15,7 @@ import (
 	"kdrill/admin"
 	"kdrill/admin/kclient"
 	"kdrill/admin/phrases"
+	"kdrill/internal/testkit/synctest"
 )
 
 // parseTrack reads a partition such as "123 2 100 200-230": its replicas, its present leader, and the seconds after noon at which

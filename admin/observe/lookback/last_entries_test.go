@@ -3,12 +3,12 @@ package lookback
 import (
 	"errors"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kdrill/admin"
+	"kdrill/internal/testkit/synctest"
 )
 
 func TestTheLastEntryCountsIfTheLogHasThePresentOffsets(t *testing.T) {

@@ -3,8 +3,9 @@ package identity
 import (
 	"slices"
 	"testing"
-	"testing/synctest"
 	"time"
+
+	"kdrill/internal/testkit/synctest"
 )
 
 func TestAnAddressOfAnotherClusterIsTriedAgainAfterAPause(t *testing.T) {

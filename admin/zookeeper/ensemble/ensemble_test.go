@@ -8,10 +8,11 @@ import (
 	"slices"
 	"strings"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"github.com/go-zookeeper/zk"
+
+	"kdrill/internal/testkit/synctest"
 )
 
 func TestConnectStrings(t *testing.T) {

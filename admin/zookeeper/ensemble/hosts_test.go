@@ -2,8 +2,9 @@ package ensemble
 
 import (
 	"testing"
-	"testing/synctest"
 	"time"
+
+	"kdrill/internal/testkit/synctest"
 )
 
 // A server that runs and has no quorum takes each connection and ends it at once: it must not be asked thousands of times a second.

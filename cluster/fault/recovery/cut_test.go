@@ -6,9 +6,9 @@ import (
 	"slices"
 	"strings"
 	"testing"
-	"testing/synctest"
 
 	"kdrill/cluster"
+	"kdrill/internal/testkit/synctest"
 )
 
 func TestWhatAFollowerCutsOffIsReadFromItsLog(t *testing.T) {

@@ -4,12 +4,12 @@ import (
 	"context"
 	"strings"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"kdrill/admin"
 	"kdrill/cluster"
 	"kdrill/cluster/fault"
+	"kdrill/internal/testkit/synctest"
 )
 
 // attached makes targets in Docker of the nodes of a stage. Their brokers report no epochs, as in KRaft mode.

@@ -5,7 +5,6 @@ import (
 	"slices"
 	"strings"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"kdrill/admin"
@@ -13,6 +12,7 @@ import (
 	"kdrill/admin/observe"
 	"kdrill/admin/outage"
 	"kdrill/cluster"
+	"kdrill/internal/testkit/synctest"
 )
 
 // dies kills broker-1, which leads orders/0, and ends its session.

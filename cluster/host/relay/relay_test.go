@@ -7,10 +7,10 @@ import (
 	"net"
 	"slices"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"kdrill/internal/testkit/need"
+	"kdrill/internal/testkit/synctest"
 )
 
 // trial is a relay between a, which opens the connections, and b. They use pipes, so that synctest can advance the clock.

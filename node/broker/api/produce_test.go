@@ -3,11 +3,11 @@ package api
 import (
 	"log/slog"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"kdrill/internal/testkit/synctest"
 	"kdrill/node/broker/metadata"
 	"kdrill/node/broker/replica"
 	"kdrill/node/kafka/log"

@@ -7,13 +7,13 @@ import (
 	"slices"
 	"strings"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kdrill/internal/layout"
+	"kdrill/internal/testkit/synctest"
 )
 
 // scripted answers each request as its script says; when that has run out everything succeeds.

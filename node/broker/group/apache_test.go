@@ -6,9 +6,9 @@ import (
 	"slices"
 	"strings"
 	"testing"
-	"testing/synctest"
 
 	"kdrill/internal/testkit/need"
+	"kdrill/internal/testkit/synctest"
 )
 
 // Apache's own DumpLogSegments understands what we store.

@@ -6,10 +6,11 @@ import (
 	"log/slog"
 	"slices"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kerr"
+
+	"kdrill/internal/testkit/synctest"
 )
 
 // shelf is what a test keeps in partitions: texts by id.

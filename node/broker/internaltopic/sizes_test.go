@@ -5,11 +5,11 @@ import (
 	"errors"
 	"log/slog"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"kdrill/internal/testkit/synctest"
 	"kdrill/node/broker/metadata"
 )
 

@@ -2,10 +2,11 @@ package metadata
 
 import (
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"kdrill/internal/testkit/synctest"
 )
 
 func TestAStartingBrokerWaitsForTheListOfBrokers(t *testing.T) {

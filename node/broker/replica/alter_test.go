@@ -3,11 +3,12 @@ package replica
 import (
 	"slices"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"kdrill/internal/testkit/synctest"
 )
 
 func TestAnIsrIsAskedForUntilAControllerAnswers(t *testing.T) {

@@ -6,12 +6,12 @@ import (
 	"slices"
 	"sync"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kerr"
 
 	"kdrill/internal/testkit/need"
+	"kdrill/internal/testkit/synctest"
 )
 
 // An idempotent producer with acks=all and min.insync.replicas=2 writes while brokers are killed, hung and restarted and

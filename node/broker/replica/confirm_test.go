@@ -3,8 +3,9 @@ package replica
 import (
 	"errors"
 	"testing"
-	"testing/synctest"
 	"time"
+
+	"kdrill/internal/testkit/synctest"
 )
 
 // An isr that the controller shrinks without a new leader epoch commits the records that waited for the lost follower.

@@ -3,12 +3,12 @@ package replica
 import (
 	"slices"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kdrill/internal/testkit/need"
+	"kdrill/internal/testkit/synctest"
 )
 
 // quietSession reports whether no partition in the session of broker 1's only follower has news.

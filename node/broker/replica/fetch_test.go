@@ -4,11 +4,12 @@ import (
 	"slices"
 	"strings"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"kdrill/internal/testkit/synctest"
 )
 
 func (c *cluster) fetch(from int32, req *kmsg.FetchRequest) *kmsg.FetchResponse {

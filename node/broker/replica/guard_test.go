@@ -3,12 +3,12 @@ package replica
 import (
 	"context"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"kdrill/internal/testkit/synctest"
 	"kdrill/node/kafka/log"
 )
 

@@ -8,13 +8,13 @@ import (
 	"reflect"
 	"slices"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kdrill/internal/testkit/seed"
+	"kdrill/internal/testkit/synctest"
 	"kdrill/node/testkit/hostile"
 )
 

@@ -5,11 +5,12 @@ import (
 	"math"
 	"slices"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"kdrill/internal/testkit/synctest"
 )
 
 func TestListOffsets(t *testing.T) {

@@ -6,7 +6,8 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
-	"testing/synctest"
+
+	"kdrill/internal/testkit/synctest"
 )
 
 // logOfReplacedLeader returns what a leader logs that loses the end of its log to the next one.

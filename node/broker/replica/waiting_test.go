@@ -2,11 +2,12 @@ package replica
 
 import (
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"kdrill/internal/testkit/synctest"
 )
 
 // A leader whose followers are silent has requests of every kind waiting. Whatever changes its role answers them at once.

@@ -5,10 +5,10 @@ import (
 	"errors"
 	"log/slog"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"kdrill/internal/layout"
+	"kdrill/internal/testkit/synctest"
 )
 
 func TestConfigurationsThatCouldNotBeReadAreReadLater(t *testing.T) {

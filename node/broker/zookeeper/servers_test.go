@@ -2,8 +2,9 @@ package zookeeper
 
 import (
 	"testing"
-	"testing/synctest"
 	"time"
+
+	"kdrill/internal/testkit/synctest"
 )
 
 func TestZooKeeperServersAreTriedInTurnWithShortPauses(t *testing.T) {

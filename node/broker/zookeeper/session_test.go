@@ -5,9 +5,9 @@ import (
 	"net"
 	"os"
 	"testing"
-	"testing/synctest"
 	"time"
 
+	"kdrill/internal/testkit/synctest"
 	"kdrill/node/kafka/settings"
 )
 

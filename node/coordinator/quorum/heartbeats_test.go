@@ -3,12 +3,12 @@ package quorum
 import (
 	"sync/atomic"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"go.etcd.io/raft/v3"
 	"go.etcd.io/raft/v3/raftpb"
 
+	"kdrill/internal/testkit/synctest"
 	"kdrill/node/coordinator/quorum/alarm"
 )
 

@@ -5,8 +5,9 @@ import (
 	"bytes"
 	"math/rand/v2"
 	"testing"
-	"testing/synctest"
 	"time"
+
+	"kdrill/internal/testkit/synctest"
 )
 
 func TestOriginAcceptsEachProposalOnceAndInOrder(t *testing.T) {

@@ -3,8 +3,9 @@ package session
 import (
 	"slices"
 	"testing"
-	"testing/synctest"
 	"time"
+
+	"kdrill/internal/testkit/synctest"
 )
 
 const (

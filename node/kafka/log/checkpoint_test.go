@@ -5,8 +5,9 @@ import (
 	"path/filepath"
 	"slices"
 	"testing"
-	"testing/synctest"
 	"time"
+
+	"kdrill/internal/testkit/synctest"
 )
 
 // Which files a checkpoint writes is seen by which come back.

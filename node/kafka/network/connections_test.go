@@ -9,9 +9,9 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
-	"testing/synctest"
 	"time"
 
+	"kdrill/internal/testkit/synctest"
 	"kdrill/node/kafka/quota"
 	"kdrill/node/kafka/settings"
 	"kdrill/node/kafka/wire"

@@ -6,10 +6,11 @@ import (
 	"log/slog"
 	"net"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"kdrill/internal/testkit/synctest"
 )
 
 // fullServer has memory for one request of a megabyte. Its Produce requests last until done is closed.

@@ -2,10 +2,11 @@ package controller
 
 import (
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"kdrill/internal/testkit/synctest"
 )
 
 // The records of Apache 4.4's controllers after the same steps, in the same order. Only streams.version is left out.

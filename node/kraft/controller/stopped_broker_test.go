@@ -2,10 +2,11 @@ package controller
 
 import (
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"kdrill/internal/testkit/synctest"
 )
 
 func TestABrokerGetsReplicasAfterItsControlledShutdown(t *testing.T) {

@@ -7,11 +7,11 @@ import (
 	"log/slog"
 	"reflect"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kerr"
 
+	"kdrill/internal/testkit/synctest"
 	"kdrill/node/broker/share/delivery"
 	"kdrill/node/kafka/log"
 )
