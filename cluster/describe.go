@@ -36,7 +36,7 @@ func Describe(s *Spec, dir string, lives map[string]Life) Status {
 func describeNode(s *Spec, n Node, dir string, l Life) NodeStatus {
 	status := NodeStatus{
 		Name: n.Name, Role: n.Role, ID: n.ID, Voter: n.Voter, Engine: s.NodeEngine(n),
-		State: l.State, PID: l.Process.PID, Address: n.Address(),
+		State: l.State, Since: l.Since, PID: l.Process.PID, Address: n.Address(),
 		Restarts: max(0, l.Starts-1), Reason: l.Reason, Share: l.Share, Full: l.Full, Hurt: l.Hurt, Log: filepath.Join(host.NodeFolder(dir, n.Name), host.LogFile),
 	}
 	if !l.Process.IsZero() && l.Engine != "" {

@@ -64,6 +64,7 @@ type Notes struct {
 // Life is the state of a node that outlives its supervisor.
 type Life struct {
 	State    State        `json:"state"`
+	Since    time.Time    `json:"since,omitzero"`   // when it entered its state; zero before format 12
 	Process  host.Process `json:"process,omitzero"` // zero if the node does not run
 	Wanted   bool         `json:"wanted"`           // the node should run
 	Started  time.Time    `json:"started,omitzero"`

@@ -51,7 +51,7 @@ func (s *Supervisor) add(a cluster.Request) (string, error) {
 		s.updateProxies()
 	}
 	s.log.Info("node added", "node", name, "address", n.Address(), "by", a.By)
-	m := &member{Node: n, Life: cluster.Life{State: cluster.Waiting, Wanted: true}, since: time.Now(), environment: a.Environment}
+	m := &member{Node: n, Life: cluster.Life{State: cluster.Waiting, Since: time.Now(), Wanted: true}, environment: a.Environment}
 	s.members = append(s.members, m)
 	s.advance()
 	s.changed()

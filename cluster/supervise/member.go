@@ -28,7 +28,6 @@ import (
 type member struct {
 	cluster.Node
 	cluster.Life
-	since        time.Time    // when it entered its state
 	killedAt     time.Time    // when its process got SIGKILL for an order, until its end is handled
 	child        bool         // its process is a child of this supervisor; otherwise it was adopted
 	seenHalted   bool         // its process has been seen halted since the pause began
@@ -54,7 +53,7 @@ type member struct {
 }
 
 func (m *member) enter(state cluster.State) {
-	m.State, m.since = state, time.Now()
+	m.State, m.Since = state, time.Now()
 }
 
 func (m *member) hasFailed() bool { return m.State == cluster.Exited || m.State == cluster.BackOff }
@@ -138,11 +137,11 @@ func (s *Supervisor) sessionLeft(m *member) time.Duration {
 	}
 	from := m.Ended
 	for _, c := range s.members { // a newly elected leader of the quorum restarts the timeout of every open session
-		if (c.Role == s.spec.QuorumRole() || c.Voter) && c.since.After(from) {
+		if (c.Role == s.spec.QuorumRole() || c.Voter) && c.Since.After(from) {
 			if closed {
 				return 0
 			}
-			from = c.since
+			from = c.Since
 		}
 	}
 	return max(0, time.Until(from.Add(s.spec.LongestSession(m.Node))))
@@ -254,7 +253,7 @@ func (s *Supervisor) exited(m *member, number int, exit host.Exit) {
 		m.enter(cluster.Exited)
 	}
 	if m.State == cluster.Exited || m.State == cluster.BackOff { // a busy supervisor handles the end much later
-		m.since = cmp.Or(m.killedAt, m.since)
+		m.Since = cmp.Or(m.killedAt, m.Since)
 	}
 	m.killedAt = time.Time{}
 	if pending == "" && s.closing == nil && !m.Served {
@@ -385,7 +384,7 @@ func (s *Supervisor) poll() {
 			m.seenHalted = true
 		case v.Halted:
 			m.seenHalted = true
-		case m.State == cluster.Paused && (m.seenHalted || time.Since(m.since) > haltTime):
+		case m.State == cluster.Paused && (m.seenHalted || time.Since(m.Since) > haltTime):
 			s.continued(m)
 		}
 	}
@@ -418,6 +417,7 @@ func (s *Supervisor) adopt(before cluster.Notes, running []host.Marked) {
 	s.stoppedWriters = before.StoppedWriters
 	for _, m := range s.members {
 		if l, ok := before.Nodes[m.Name]; ok {
+			l.Since = cmp.Or(l.Since, s.timeline.earlierChanges[m.Name].At, m.Since)
 			m.Life = l
 		}
 	}
@@ -432,7 +432,8 @@ func (s *Supervisor) adopt(before cluster.Notes, running []host.Marked) {
 			s.takeOver(m, s.host.Look(m.Process.PID)[m.Process.PID])
 		case !m.Process.IsZero():
 			m.number, m.cancel = 1, func() {}
-			m.isExitRecorded = s.timeline.earlierExits[m.Name].After(m.Started)
+			last := s.timeline.earlierChanges[m.Name]
+			m.isExitRecorded = last.Kind == cluster.KindExit && last.At.After(m.Started)
 			s.exited(m, m.number, host.Exit{})
 		case m.Wanted:
 			m.enter(cluster.Waiting)
@@ -453,7 +454,9 @@ func (s *Supervisor) adopt(before cluster.Notes, running []host.Marked) {
 func (s *Supervisor) takeOver(m *member, v host.Vital) {
 	m.child, m.number = false, 1
 	m.Digest = cmp.Or(m.Digest, s.spec.Digest(m.Node)) // older releases have noted none
-	m.enter(adoptedState(m.Life, v))
+	if state := adoptedState(m.Life, v); state != m.State {
+		m.enter(state)
+	}
 	s.reapplyFaults(m)
 	s.log.Info("node adopted", "node", m.Name, "pid", m.Process.PID, "state", string(m.State))
 	if m.State == cluster.Stopping {

@@ -10,6 +10,7 @@ import (
 	"sync"
 	"syscall"
 	"testing"
+	"time"
 
 	"kdrill/cluster"
 	"kdrill/cluster/host"
@@ -65,6 +66,54 @@ func TestAnOlderSupervisorIsReplacedAndItsNodesRunOn(t *testing.T) {
 	await(t, c, "broker-1 is of this release", func(s cluster.Status) bool {
 		return nodeOf(s, "broker-1").State == cluster.Serving && !nodeOf(s, "broker-1").Older && nodeOf(s, "broker-2").Older
 	})
+}
+
+func TestATakeoverKeepsTheAgesOfStates(t *testing.T) {
+	for name, tolerance := range map[string]time.Duration{"from run.json": 0, "from the timeline of format 11": time.Second} {
+		t.Run(name, func(t *testing.T) {
+			c := newCluster(t, nil)
+			up(t, c)
+			do(t, c, "broker-1", cluster.Kill)
+			awaitState(t, c, "broker-1", cluster.Exited)
+			do(t, c, "broker-2", cluster.Pause)
+			before := await(t, c, "broker-2 is halted", func(s cluster.Status) bool {
+				pid := nodeOf(s, "broker-2").PID
+				return host.Look(pid)[pid].Halted
+			})
+			killed := killSupervisor(t, c.Directory(), before.PID, tolerance > 0)
+
+			after := await(t, c, "a new supervisor answers", func(s cluster.Status) bool { return s.PID != before.PID })
+			for _, old := range before.Nodes {
+				n := nodeOf(after, old.Name)
+				isExact := n.Since.Sub(old.Since).Abs() <= tolerance || tolerance > 0 && n.State == cluster.Serving // no event dates that
+				if n.State != old.State || !isExact || n.Since.IsZero() || n.Since.After(killed) {
+					t.Errorf("%s is %s since %v, and was %s since %v", n.Name, n.State, n.Since, old.State, old.Since)
+				}
+			}
+		})
+	}
+}
+
+// killSupervisor kills a supervisor, and returns when it was gone. If it was older, its notes lack the ages of states.
+func killSupervisor(t *testing.T, dir string, pid int, wasOlder bool) time.Time {
+	t.Helper()
+	if err := syscall.Kill(pid, syscall.SIGKILL); err != nil {
+		t.Fatal(err)
+	}
+	waitGone(t, pid)
+
+	notes, err := cluster.ReadNotes(dir)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for name, l := range notes.Nodes {
+		if wasOlder {
+			l.Since = time.Time{}
+		}
+		notes.Nodes[name] = l
+	}
+	writeNotes(t, dir, notes)
+	return time.Now()
 }
 
 func TestAClusterOfANewerReleaseIsLeftAlone(t *testing.T) {

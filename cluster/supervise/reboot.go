@@ -25,7 +25,7 @@ func (s *Supervisor) recordReboot(before cluster.Notes) cluster.Notes {
 			continue
 		}
 		// ZooKeeper restores the sessions of brokers: see [Supervisor.sessionLeft].
-		after.Nodes[m.Name] = cluster.Life{State: cluster.Stopped, Exit: &host.Exit{}, Ended: time.Now()}
+		after.Nodes[m.Name] = cluster.Life{State: cluster.Stopped, Since: time.Now(), Exit: &host.Exit{}, Ended: time.Now()}
 		if m.Role == cluster.Measuring && s.spec.Settings[m.Name][cluster.DemoSetting] == "" { // the verdict must know of the gap
 			s.record(cluster.Event{Kind: cluster.KindExit, Subject: m.Name, New: host.Exit{}.String(), By: cluster.Itself})
 		}

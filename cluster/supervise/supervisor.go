@@ -164,7 +164,7 @@ func (s *Supervisor) load() (before cluster.Notes, err error) {
 		return cluster.Notes{}, err
 	}
 	for _, n := range s.spec.Nodes {
-		s.members = append(s.members, &member{Node: n, Life: cluster.Life{State: cluster.Stopped}, since: time.Now()})
+		s.members = append(s.members, &member{Node: n, Life: cluster.Life{State: cluster.Stopped, Since: time.Now()}})
 	}
 	if s.timeline, err = openTimeline(filepath.Join(s.dir, cluster.TimelineFile)); err != nil {
 		return cluster.Notes{}, err
@@ -381,7 +381,6 @@ func (s *Supervisor) status() cluster.Status {
 	for i := range status.Nodes {
 		n := &status.Nodes[i]
 		m := s.member(n.Name)
-		n.Since = m.since
 		n.RSS, n.CPU, n.Returns, n.Removed = m.vital.RSS, m.vital.CPU, m.returns, m.removed // currentStatus measures local nodes
 		if m.State == cluster.Waiting {
 			n.Reason = s.waitsFor()

@@ -28,8 +28,8 @@ type timeline struct {
 	length      int // all events so far, also removed ones
 	firstNeeded int // the first event that a tracker needs: the first fault since the cluster was down
 	earlier     int // the events of earlier supervisors
-	// earlierExits has the time of the last exit of each node that earlier supervisors have recorded.
-	earlierExits map[string]time.Time
+	// earlierChanges has the last event about the process of each node that earlier supervisors have recorded.
+	earlierChanges map[string]cluster.Event
 
 	retention   retention
 	now         func() time.Time
@@ -48,6 +48,9 @@ type faultState struct {
 
 // faultKinds are the kinds of events that change a faultState.
 var faultKinds = []string{cluster.KindFault, cluster.KindHealed, cluster.KindRecovered, cluster.KindDown}
+
+// processKinds are the kinds of events that report a change of a node's process.
+var processKinds = []string{cluster.KindStarted, cluster.KindPaused, cluster.KindResumed, cluster.KindExit}
 
 // openFault is a fault whose recovery no event has reported yet.
 type openFault struct {
@@ -76,7 +79,7 @@ func (t *timeline) readFaults() error {
 	lines := cluster.NewTimelineReader(t.path, 0)
 	defer lines.Close()
 	firstFault := math.MaxInt
-	t.earlierExits = map[string]time.Time{}
+	t.earlierChanges = map[string]cluster.Event{}
 	for {
 		line, err := lines.NextLine()
 		if errors.Is(err, io.EOF) {
@@ -85,7 +88,7 @@ func (t *timeline) readFaults() error {
 		if err != nil {
 			return err
 		}
-		if !line.MayBe(faultKinds...) && !line.MayBe(cluster.KindExit) {
+		if !line.MayBe(faultKinds...) && !line.MayBe(processKinds...) {
 			continue
 		}
 		e, err := line.Event()
@@ -93,13 +96,13 @@ func (t *timeline) readFaults() error {
 			return err
 		}
 		t.track(e)
-		switch e.Kind {
-		case cluster.KindFault:
+		switch {
+		case e.Kind == cluster.KindFault:
 			firstFault = min(firstFault, lines.Number()-1)
-		case cluster.KindDown:
+		case e.Kind == cluster.KindDown:
 			firstFault = math.MaxInt
-		case cluster.KindExit:
-			t.earlierExits[e.Subject] = e.At
+		case slices.Contains(processKinds, e.Kind):
+			t.earlierChanges[e.Subject] = e
 		}
 	}
 	t.count = max(t.count, lines.Head().Faults)

@@ -241,7 +241,7 @@ func TestTheNextSupervisorFindsOpenFaultsAndExits(t *testing.T) {
 		t.Fatal(err)
 	}
 	line := timeline{path: path}
-	if err := line.readFaults(); err != nil || !line.isOpen("f1") || len(line.earlierExits) != 1 {
-		t.Errorf("got %v and %v: %v", line.faults, line.earlierExits, err)
+	if err := line.readFaults(); err != nil || !line.isOpen("f1") || len(line.earlierChanges) != 1 {
+		t.Errorf("got %v and %v: %v", line.faults, line.earlierChanges, err)
 	}
 }
