@@ -39,6 +39,26 @@ func TestABriefGapAfterAnOutageIsNotMentioned(t *testing.T) {
 	}
 }
 
+func TestATakeoverBesideAnOfflinePartitionKeepsMeasuredOutagesExact(t *testing.T) {
+	for name, test := range map[string]struct {
+		from, to, gapEnd int // of the second outage; the gap begins at 40
+		isLimit          bool
+	}{
+		"it ended before":      {20, 30, 44, false},
+		"it ended after":       {20, 46, 44, false},
+		"it lasts":             {20, -1, 44, false},
+		"it may have ended in": {20, 45, 44, true},
+		"it may have begun in": {44, 50, 44, true},
+		"the gap was long":     {20, 30, 45, true},
+	} {
+		h, a := minuteOf(span(admin.Leaderless, 20, -1, 0), span(admin.Leaderless, test.from, test.to, 1)), Answer{}
+		h.Gaps = []admin.Gap{{From: after(40), To: after(test.gapEnd)}}
+		if h.doubtGaps(&a, Cause{From: start}); !a.HasGap || (a.IsPartial || a.IsEndUnseen) != test.isLimit {
+			t.Errorf("%s: got %+v", name, a)
+		}
+	}
+}
+
 func TestPartitionsHaveWorkedOnlyIfTheWholeFaultWasObserved(t *testing.T) {
 	never := History{}.Answer(Cause{From: start}, start, time.Time{})
 	never.Total = 4

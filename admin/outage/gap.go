@@ -37,7 +37,8 @@ func (h History) Covers(since time.Time) bool {
 }
 
 // doubtGaps marks an answer whose fault touches a gap. An outage that seems to end right after one may have ended much earlier. Any other
-// gap may hide a beginning, or a whole outage. Outages that were measured to their end before it stay exact.
+// gap may hide a beginning, or a whole outage. Outages that were measured to their end before it stay exact, and so do those
+// that lasted through a brief one.
 func (h History) doubtGaps(a *Answer, f Cause) {
 	var failures []Period
 	for _, gap := range h.Gaps {
@@ -48,8 +49,9 @@ func (h History) doubtGaps(a *Answer, f Cause) {
 			failures = h.OfUsers().Where(func(s *Span) bool { return s.Condition.Fails() }).Periods()
 		}
 
+		isBrief := gap.To.Sub(gap.From) <= briefGap
 		if len(failures) > 0 && !slices.ContainsFunc(failures, func(p Period) bool { return p.To.IsZero() || p.To.After(gap.From) }) {
-			a.HasGap = a.HasGap || gap.To.Sub(gap.From) > briefGap
+			a.HasGap = a.HasGap || !isBrief
 			continue
 		}
 
@@ -57,6 +59,6 @@ func (h History) doubtGaps(a *Answer, f Cause) {
 		hidesBeginning := slices.ContainsFunc(failures, func(p Period) bool { return p.From.After(gap.From) })
 		a.HasGap = true
 		a.IsEndUnseen = a.IsEndUnseen || hidesEnd
-		a.IsPartial = a.IsPartial || hidesBeginning || !hidesEnd
+		a.IsPartial = a.IsPartial || hidesBeginning || !hidesEnd && (!isBrief || len(failures) == 0)
 	}
 }
