@@ -220,6 +220,7 @@ func TestAURLDoesNotGetAroundAProtectedContext(t *testing.T) {
   prod: {bootstrap-server: ['127.0.0.1:3'], registry: 'http://127.0.0.1:4/prod', connect: 'http://127.0.0.1:5'}
   vault: {bootstrap-server: ['127.0.0.1:3'], command-config: '`+c.file+`.vault'}
   live: {bootstrap-server: ['127.0.0.1:2'], registry: 'http://127.0.0.1:6', read-only: false, production: true}
+  web: {bootstrap-server: ['127.0.0.1:3'], registry: 'https://127.0.0.1/a/b', connect: 'http://[::1]:80'}
   open: {bootstrap-server: ['127.0.0.1:1'], connect: 'http://127.0.0.1:5', read-only: false}`)
 
 	for line, want := range map[string]string{
@@ -233,6 +234,9 @@ func TestAURLDoesNotGetAroundAProtectedContext(t *testing.T) {
 		"schema delete --registry http://127.0.0.1:6":                              "add --context live",
 		"schema delete --registry http://127.0.0.1:6 --context open":               "add --context live",
 		"schema delete --registry http://127.0.0.1:6 --context live":               "",
+		"schema delete --registry https://127.0.0.1:443/a//b":                      "web is read-only",
+		"connector pause --connect http://[::1]":                                   "web is read-only",
+		"schema delete --registry https://127.0.0.1:8443/a/b":                      "",
 		"schema delete --registry http://127.0.0.1:4/staging":                      "",
 		"connector pause --connect http://127.0.0.1:5 --context open":              "",
 		"produce --registry http://127.0.0.1:4/prod --zookeeper 127.0.0.1:9":       "", // it only reads schemas

@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"net"
+	"path"
 	"slices"
 	"strconv"
 	"strings"
@@ -96,11 +97,20 @@ func serviceURLs(properties, registry, connect string) []string {
 
 // hasURL compares the paths, too: a gateway may serve several clusters.
 func hasURL(list []string, url string) bool {
-	host, path, _ := strings.Cut(url, "/")
+	host, folder := splitURL(url)
 	return slices.ContainsFunc(list, func(other string) bool {
-		otherHost, otherPath, _ := strings.Cut(other, "/")
-		return path == otherPath && bootstrap.Overlap([]string{host}, []string{otherHost})
+		otherHost, otherFolder := splitURL(other)
+		return folder == otherFolder && bootstrap.Overlap([]string{host}, []string{otherHost})
 	})
+}
+
+// splitURL returns the host without a default port, which a URL may omit, and the path in its shortest form.
+func splitURL(url string) (host, folder string) {
+	host, folder, _ = strings.Cut(url, "/")
+	if name, port, err := net.SplitHostPort(host); err == nil && (port == "80" || port == "443") {
+		host = name
+	}
+	return strings.Trim(host, "[]"), path.Clean("/" + folder)
 }
 
 // isSameZooKeeper reports whether two values of --zookeeper share a node and the chroot.
