@@ -96,3 +96,23 @@ func TestABrokerIsDownOnlyWhileItsProcessIsKnownNotToRun(t *testing.T) {
 		}
 	}
 }
+
+func TestTheElectionOfAnotherDeadBrokerEndsNoOutage(t *testing.T) {
+	s := newStage()
+	s.fault(0, "broker-1", cluster.Kill)
+	s.fault(1, "broker-2", cluster.Kill)
+	s.event(2, admin.KindLeader, "orders/0", "broker-1", "broker-2")
+	s.look(2.2, func() {
+		s.now.Brokers[0].Registered = false
+		s.partition(0, 2, 2, 2, 3)
+	})
+	s.look(2.4, nothing)
+	s.look(3.2, func() {
+		s.now.Brokers[1].Registered = false
+		s.partition(0, 3, 3, 3)
+	})
+
+	if c := s.Story().Records[0].Clocks[0]; c.LedAgain != 1 || c.Outage != 3*time.Second {
+		t.Errorf("%d partitions have a leader again, after %s; want 1, after 3s", c.LedAgain, c.Outage)
+	}
+}

@@ -8,6 +8,7 @@ import (
 	"github.com/charmbracelet/x/ansi"
 
 	"kdrill/tui/contract"
+	"kdrill/tui/shared/panes"
 	"kdrill/tui/testkit/uitest"
 	"kdrill/tui/widgets/ui"
 )
@@ -102,5 +103,17 @@ func TestTheDetailHasTheVerdictOnARestartThatTheListCuts(t *testing.T) {
 func TestAZooKeeperNodeNeverStandsOutAmongBrokers(t *testing.T) {
 	if New().standsOut(contract.Node{Coordinator: true, LogBytes: 9e9}, logBytes) {
 		t.Error("it stands out")
+	}
+}
+
+func TestAControllerIsFoundByItsNameBehindAnotherAddress(t *testing.T) {
+	d := uitest.KRaft()
+	d.Page = 40
+	panel := &panes.Detail{Frame: uitest.Frame(d, 130, 50)}
+	for name, isPredicted := range map[string]bool{"controller-101": true, "controller-109": false} {
+		node := contract.Node{Name: name, Coordinator: true, Address: "127.0.0.1:1"}
+		if got := New().predictLosses(panel, node); len(got) > 0 != isPredicted {
+			t.Errorf("%s: got %v", name, got)
+		}
 	}
 }
