@@ -23,8 +23,9 @@ func Detect(s *admin.Snapshot) *Report {
 		return out
 	}
 	out.stopped = health.Stopped(s)
+	written := writtenTopics(s)
 	for _, r := range All {
-		if err := background.Contain("a rule for findings", func() { r.apply(out, s) }); err != nil {
+		if err := background.Contain("a rule for findings", func() { r.apply(out, s, written) }); err != nil {
 			out.noteBug(err.Error())
 			out.cannotCheck(func(f *admin.Finding) bool { return f.Kind == r.Kind })
 		}
@@ -50,7 +51,7 @@ func DetectInGroup(s *admin.Snapshot, g *admin.Group) *Report {
 }
 
 // apply calls a rule for each of its subjects, except for groups.
-func (r *Rule) apply(out *Report, s *admin.Snapshot) {
+func (r *Rule) apply(out *Report, s *admin.Snapshot, written []*admin.Topic) {
 	if r.needsSurvey && s.Survey.At.IsZero() {
 		out.cannotCheck(func(f *admin.Finding) bool { return f.Kind == r.Kind })
 	}
@@ -66,13 +67,24 @@ func (r *Rule) apply(out *Report, s *admin.Snapshot) {
 			r.topic(out, s, t)
 		}
 	case r.writes != nil:
-		for i := range s.Survey.Writes {
-			w := &s.Survey.Writes[i]
-			if t, exists := s.Topic(w.Topic); exists && t.ID == w.ID {
-				r.writes(out, s, t, w)
+		for i, t := range written {
+			if t != nil {
+				r.writes(out, s, t, &s.Survey.Writes[i])
 			}
 		}
 	}
+}
+
+// writtenTopics returns the topic of each entry of the survey, or nil if it was deleted since.
+func writtenTopics(s *admin.Snapshot) []*admin.Topic {
+	all := make([]*admin.Topic, len(s.Survey.Writes))
+	for i := range all {
+		w := &s.Survey.Writes[i]
+		if t, exists := s.Topic(w.Topic); exists && t.ID == w.ID {
+			all[i] = t
+		}
+	}
+	return all
 }
 
 func detectInGroups(out *Report, s *admin.Snapshot) {

@@ -87,10 +87,11 @@ func (r *Record) coverage() statement.Statement {
 		return statement.Statement{}
 	}
 
-	stopped := r.Outages.OfUsers().Periods()
+	stopped := r.Outages.OfUsers().Spans
+	isWritten := func(at admin.TopicPartition) bool { return slices.Contains(setup.Written, at.Topic) }
 	isUsed := len(stopped) == 0 && len(setup.Written) > 0
-	for _, p := range stopped {
-		isUsed = isUsed || slices.Contains(setup.Written, p.Partition.Topic)
+	for i := range stopped {
+		isUsed = isUsed || slices.ContainsFunc(stopped[i].Partitions, isWritten)
 	}
 	switch {
 	case isUsed && r.Open(): // it may still wait
