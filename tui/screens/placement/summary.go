@@ -113,7 +113,10 @@ func (s *Screen) worstLoss() ui.Line {
 		return ui.Styled(themes.Warn, "No broker is registered.")
 	}
 	worst := slices.MaxFunc(s.risks, func(a, b predict.Risk) int {
-		return slices.Compare([]int{a.Offline, a.NoWrites, a.Unknown, -len(a.Brokers)}, []int{b.Offline, b.NoWrites, b.Unknown, -len(b.Brokers)})
+		return slices.Compare(
+			[]int{a.Offline, a.NoWrites, a.Unknown, -len(a.Brokers)},
+			[]int{b.Offline, b.NoWrites, b.Unknown, -len(b.Brokers)},
+		)
 	})
 	one := "broker"
 	if s.risks[0].Rack != "" {
