@@ -153,16 +153,23 @@ func (c *Client) StartTimeout() time.Duration {
 }
 
 // Status returns the state of all nodes.
-func (c *Client) Status(ctx context.Context) (cluster.Status, error) {
+func (c *Client) Status(ctx context.Context) (cluster.Status, error) { return c.status(ctx, "") }
+
+// StatusWithStory is [Client.Status] with the records of the faults, which may be large.
+func (c *Client) StatusWithStory(ctx context.Context) (cluster.Status, error) {
+	return c.status(ctx, "?story=true")
+}
+
+func (c *Client) status(ctx context.Context, query string) (cluster.Status, error) {
 	if c.attached != nil && len(c.targets) == 0 && !c.passive && !c.hasClients() { // a question alone starts no supervisor
-		s, err := c.Passive().Status(ctx)
+		s, err := c.Passive().status(ctx, query)
 		if errors.Is(err, cluster.ErrDown) {
 			return c.unrecorded(), nil
 		}
 		return s, err
 	}
 	var s cluster.Status
-	err := c.call(ctx, http.MethodGet, "/v1/status", nil, &s)
+	err := c.call(ctx, http.MethodGet, "/v1/status"+query, nil, &s)
 	return s, err
 }
 

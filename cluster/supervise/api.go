@@ -183,7 +183,11 @@ func (s *Supervisor) getStatus(w http.ResponseWriter, r *http.Request) error {
 	if !wantsFollow(r) {
 		s.lookedAt(r.Context())
 		s.tracked(r.Context())
-		return writeJSON(w, s.currentStatus())
+		if r.FormValue("story") == "" {
+			return writeJSON(w, s.currentStatus())
+		}
+		status, _ := s.view.get()
+		return writeJSON(w, s.measure(status))
 	}
 	out := newLines(w)
 	for {

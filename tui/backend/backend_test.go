@@ -6,7 +6,10 @@ import (
 	"testing"
 	"time"
 
+	tea "charm.land/bubbletea/v2"
+
 	"kdrill/admin/operate"
+	"kdrill/cluster"
 	"kdrill/tui/contract"
 )
 
@@ -23,5 +26,24 @@ func TestAnAcceptedChangeOfAConnectorIsAResult(t *testing.T) {
 	done := New(Services{Kafka: failingConnector{}}).carryOut(restart, time.Time{}).(contract.Done)
 	if done.Err != nil || !strings.Contains(done.Result, "has failed") {
 		t.Errorf("got %+v", done)
+	}
+}
+
+// tellingNodes is a supervisor that sends the story only on request.
+type tellingNodes struct{ Nodes }
+
+func (tellingNodes) Status(context.Context) (cluster.Status, error) { return cluster.Status{}, nil }
+
+func (tellingNodes) StatusWithStory(context.Context) (cluster.Status, error) {
+	return cluster.Status{Story: []byte(`{}`)}, nil
+}
+
+// Otherwise a fault would lose its outages and waits, also in the result of the test clients.
+func TestTheStatusAfterAChangeHasTheStory(t *testing.T) {
+	var sent StatusMsg
+	b := New(Services{Nodes: tellingNodes{}, FollowsStatus: true})
+	b.send = func(msg tea.Msg) { sent, _ = msg.(StatusMsg) }
+	if b.sendStatus(); len(sent.Story) == 0 {
+		t.Error("the status has no story")
 	}
 }

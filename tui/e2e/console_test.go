@@ -611,6 +611,8 @@ func (b *fakeBrowser) Run(ctx context.Context) error {
 
 func (f *fake) Status(context.Context) (cluster.Status, error) { return *uitest.Status(), nil }
 
+func (f *fake) StatusWithStory(ctx context.Context) (cluster.Status, error) { return f.Status(ctx) }
+
 // Await returns a node that shows the effect.
 func (f *fake) Await(_ context.Context, node string, holds func(cluster.NodeStatus) bool) (cluster.NodeStatus, error) {
 	for _, n := range []cluster.NodeStatus{
