@@ -239,7 +239,7 @@ func TestAURLDoesNotGetAroundAProtectedContext(t *testing.T) {
 		"schema delete --registry https://127.0.0.1:8443/a/b":                      "",
 		"schema delete --registry http://127.0.0.1:4/staging":                      "",
 		"connector pause --connect http://127.0.0.1:5 --context open":              "",
-		"produce --registry http://127.0.0.1:4/prod --zookeeper 127.0.0.1:9":       "", // it only reads schemas
+		"produce --registry http://127.0.0.1:4/prod --port-forward kafka/a":        "", // it only reads schemas
 	} {
 		a, _ := c.choose(strings.Fields(strings.ReplaceAll(line, "FILE", c.file))...)
 		if err := a.Allowed(); (err == nil) != (want == "") || err != nil && !strings.Contains(err.Error(), want) {

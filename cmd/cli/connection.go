@@ -137,12 +137,12 @@ func settledConfig(ctx context.Context, a *App) (kclient.Config, error) {
 	if err != nil {
 		return cfg, a.Advise(err)
 	}
-	whoStopped := cfg.Stopped
+	whoStopped, mayChange := cfg.Stopped, cfg.MayChange
 	cfg = fault.Observed(status)
 	cfg.Registry, cfg.Connect, cfg.Metrics = cmp.Or(a.Registry, cfg.Registry), a.Connect, append(cfg.Metrics, a.Metrics...)
 	cfg.Supervisor = client
 	cfg.Copy = describeCopy(a)
-	cfg.Stopped, cfg.Formats = whoStopped, formats
+	cfg.Stopped, cfg.MayChange, cfg.Formats = whoStopped, mayChange, formats
 	cfg.ThrottleNotes = throttleNotes()
 	cfg.ZooKeeperAccess, cfg.AdminPort = access, strconv.Itoa(int(a.AdminPort))
 	if strings.Contains(status.Engine, "apache-") {

@@ -3,6 +3,7 @@ package cli
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"net"
 	"path"
@@ -13,7 +14,9 @@ import (
 
 	"kdrill/admin/contexts"
 	"kdrill/admin/kclient"
+	"kdrill/admin/observe/discovery"
 	"kdrill/admin/security"
+	"kdrill/admin/zookeeper/ensemble"
 	"kdrill/internal/bootstrap"
 	"kdrill/internal/plain"
 )
@@ -113,27 +116,40 @@ func splitURL(url string) (host, folder string) {
 	return strings.Trim(host, "[]"), path.Clean("/" + folder)
 }
 
-// isSameZooKeeper reports whether two values of --zookeeper share a node and the chroot.
+// isSameZooKeeper reports whether two values of --zookeeper share a node, and one chroot contains the other.
 func isSameZooKeeper(one, other string) bool {
-	nodes, chroot, _ := strings.Cut(one, "/")
-	otherNodes, otherChroot, _ := strings.Cut(other, "/")
-	return chroot == otherChroot && bootstrap.Overlap([]string{nodes}, []string{otherNodes})
+	nodes, chroot := ensemble.Servers(one)
+	otherNodes, otherChroot := ensemble.Servers(other)
+	isNested := strings.HasPrefix(chroot+"/", otherChroot+"/") || strings.HasPrefix(otherChroot+"/", chroot+"/")
+	return isNested && bootstrap.Overlap(nodes, otherNodes)
 }
 
 // advertisedTimeout limits [advertisedBrokers], whose callers have no context.
 const advertisedTimeout = 30 * time.Second
 
 func advertisedBrokers(a *App) (addresses []string, err error) {
-	// A registry, a worker and ZooKeeper need no broker. A targets file lists its brokers, and must start them when all are down.
-	if a.scope == Services || len(a.Bootstrap) == 0 || a.Targets != nil {
-		return nil, nil
-	}
 	ctx, cancel := context.WithTimeout(context.Background(), advertisedTimeout)
 	defer cancel()
+
+	switch {
+	case a.scope == Services || a.Targets != nil:
+		// A registry and a worker need no broker. A targets file lists its brokers, and must start them when all are down.
+	case len(a.Bootstrap) > 0:
+		addresses, err = listedByBrokers(ctx, a)
+	case a.ZooKeeper != "":
+		addresses, err = listedByZooKeeper(ctx, a)
+	}
+	if err != nil {
+		return nil, fmt.Errorf("cannot tell whether cluster %s is read-only or in production: %w", a.Name(), err)
+	}
+	return addresses, nil
+}
+
+func listedByBrokers(ctx context.Context, a *App) (addresses []string, err error) {
 	err = withQuietClient(ctx, a, func(client *kclient.Client) error {
 		metadata, err := client.Brokers(ctx)
 		if err != nil {
-			return fmt.Errorf("cannot tell whether cluster %s is read-only or in production: %w", a.Name(), err)
+			return err
 		}
 		for _, b := range metadata.Brokers {
 			addresses = append(addresses, net.JoinHostPort(b.Host, strconv.Itoa(int(b.Port))))
@@ -141,4 +157,15 @@ func advertisedBrokers(a *App) (addresses []string, err error) {
 		return nil
 	})
 	return addresses, err
+}
+
+// listedByZooKeeper needs no login for the brokers, like a change of a znode.
+func listedByZooKeeper(ctx context.Context, a *App) ([]string, error) {
+	cfg, err := quietConfig(ctx, a)
+	if _, isRouted := errors.AsType[UnregisteredError](err); err != nil && !isRouted {
+		return nil, err
+	}
+	ctx, cancel := context.WithTimeout(ctx, zookeeperPatience)
+	defer cancel()
+	return discovery.Advertised(ctx, cfg)
 }

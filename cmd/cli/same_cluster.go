@@ -91,11 +91,15 @@ func idOfWorkers(ctx context.Context, client *kclient.Client) (string, error) {
 	return workers.KafkaClusterID(ctx)
 }
 
-// withQuietClient opens a second connection to the chosen cluster. The command's own has printed the warnings.
-func withQuietClient(ctx context.Context, a *App, do func(*kclient.Client) error) error {
+// quietConfig is for a second connection to the chosen cluster. The command's own has printed the warnings.
+func quietConfig(ctx context.Context, a *App) (kclient.Config, error) {
 	quiet := *a
 	quiet.Err = io.Discard
-	cfg, err := settledConfig(ctx, &quiet)
+	return settledConfig(ctx, &quiet)
+}
+
+func withQuietClient(ctx context.Context, a *App, do func(*kclient.Client) error) error {
+	cfg, err := quietConfig(ctx, a)
 	if err != nil {
 		return err
 	}
