@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -194,6 +195,10 @@ func recordedFaults(path string) ([]history.Fault, error) {
 		return nil, cli.Usagef("--recording %s: %w", path, err)
 	}
 	events, err := r.Events()
+	isInFile := func(c recovery.Clock) bool { return !c.Fault.At.Before(latest.From) }
+	if len(events) == 0 && latest.Damage == "" && slices.ContainsFunc(recovery.Clocks(latest.Status), isInFile) {
+		return nil, cli.Usagef("--recording %s: it lacks the events of its faults: save a whole one with kdrill record --export FILE", path)
+	}
 	stories, unread := recovery.Load(r, events, latest.Status)
 	source := history.Source{Cluster: latest.ClusterName(path), Events: events, Stories: stories, Now: latest.To}
 	if n := len(events); n > 0 && events[n-1].At.After(source.Now) { // the events of each hour are stored before its moments
