@@ -48,6 +48,10 @@ type Znode struct {
 // PreviewZnode plans an operation for the current state of the znode.
 func PreviewZnode(ctx context.Context, c *znodes.Client, o OnZnode) (Plan, error) {
 	now := Znode{Chroot: c.Chroot(), Subtree: 1, Whole: true}
+	if !strings.HasPrefix(o.At()+"/", now.Chroot+"/") { // ZooKeeper's shell would read the path as a relative one
+		return Plan{}, fmt.Errorf("%s is outside the chroot %s: write the whole path, or name ZooKeeper without it", o.At(), now.Chroot)
+	}
+
 	n, err := c.Get(ctx, o.At())
 	_, creates := o.(CreateZnode)
 	switch {
