@@ -44,10 +44,13 @@ var mayDial = map[string][]string{
 func TestOnlyRoutesOpenConnections(t *testing.T) {
 	allowed := slices.Concat(slices.Collect(maps.Values(mayDial))...)
 	err := fs.WalkDir(os.DirFS("../.."), ".", func(path string, entry fs.DirEntry, err error) error {
-		if err != nil || entry.IsDir() {
+		if err != nil {
 			return err
 		}
-		if !strings.HasSuffix(path, ".go") || strings.HasSuffix(path, "_test.go") || strings.HasPrefix(path, ".") {
+		if path == ".git" && entry.IsDir() { // each command of git would remove this package's result from the cache
+			return fs.SkipDir
+		}
+		if entry.IsDir() || !strings.HasSuffix(path, ".go") || strings.HasSuffix(path, "_test.go") || strings.HasPrefix(path, ".") {
 			return nil
 		}
 		if slices.ContainsFunc(allowed, func(place string) bool { return allows(place, path) }) {
