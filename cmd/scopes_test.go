@@ -1,6 +1,7 @@
 package cmd
 
 import (
+	"fmt"
 	"os"
 	"path/filepath"
 	"strings"
@@ -8,8 +9,11 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"kdrill/admin/zookeeper/znodes"
 	"kdrill/cluster"
 	"kdrill/cmd/cli"
+	"kdrill/internal/layout"
+	"kdrill/node/testkit/zktest"
 )
 
 const fileBroker = "127.0.0.1:1" // nothing connects to it
@@ -300,6 +304,29 @@ func TestAChangeNamesAClusterThatNoFlagNames(t *testing.T) {
 		}
 		if printed.String() != want {
 			t.Errorf("%s prints %q, want %q", test.command, printed, want)
+		}
+	}
+}
+
+func TestAnUnlistedZooKeeperDoesNotGetAroundAProtectedContext(t *testing.T) {
+	c, address := newComputer(t), zktest.Serve(t)
+	client, err := znodes.Dial(t.Context(), znodes.Config{Connect: address})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer client.Close()
+	registration := layout.Encode(layout.BrokerRegistration{Version: 5, Endpoints: []string{"INSIDE://127.0.0.1:2", "SSL://127.0.0.1:3"}})
+	for _, path := range []string{"/brokers", layout.BrokerIDs, layout.Broker(1)} {
+		if _, err := client.Create(t.Context(), path, registration, false); err != nil {
+			t.Fatal(err)
+		}
+	}
+
+	for broker, want := range map[string]string{"127.0.0.1:3": "prod is read-only", "127.0.0.1:4": "<nil>"} {
+		c.write(filepath.Join(c.state, "contexts.yaml"), "contexts: {prod: {bootstrap-server: ['"+broker+"']}}")
+		a, _ := c.choose("znode", "delete", "--zookeeper", address)
+		if got := fmt.Sprint(a.Allowed()); !strings.Contains(got, want) {
+			t.Errorf("a context for %s: got %s, want %s", broker, got, want)
 		}
 	}
 }

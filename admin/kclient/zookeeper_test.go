@@ -3,14 +3,10 @@ package kclient
 import (
 	"context"
 	"fmt"
-	"io"
 	"maps"
-	"os"
 	"path"
-	"path/filepath"
 	"slices"
 	"strings"
-	"sync"
 	"testing"
 	"time"
 
@@ -22,7 +18,7 @@ import (
 	"kdrill/admin/zookeeper/znodes"
 	"kdrill/internal/layout"
 	"kdrill/internal/testkit/freeport"
-	"kdrill/node/coordinator"
+	"kdrill/node/testkit/zktest"
 )
 
 // testZooKeeper is a ZooKeeper node with the znodes of a cluster below a chroot.
@@ -36,18 +32,8 @@ const chroot = "/kafka/east"
 
 func startZooKeeper(t *testing.T, clusterID string, registered ...int32) *testZooKeeper {
 	t.Helper()
-	server := fmt.Sprint("127.0.0.1:", freeport.One(t))
-	file := filepath.Join(t.TempDir(), "zoo.cfg")
-	text := fmt.Sprintf("dataDir=%s\nclientPortAddress=%s\n", t.TempDir(), strings.Replace(server, ":", "\nclientPort=", 1))
-	if err := os.WriteFile(file, []byte(text), 0o600); err != nil {
-		t.Fatal(err)
-	}
-	ctx, stop := context.WithCancel(context.Background())
-	var running sync.WaitGroup
-	running.Go(func() { _ = coordinator.Run(ctx, file, io.Discard) }) // Dial fails without it
-	t.Cleanup(running.Wait)
-	t.Cleanup(stop)
-	limited, cancel := context.WithTimeout(ctx, time.Minute)
+	server := zktest.Serve(t)
+	limited, cancel := context.WithTimeout(t.Context(), time.Minute)
 	defer cancel()
 	first, err := znodes.Dial(limited, znodes.Config{Connect: server})
 	if err != nil {

@@ -14,6 +14,7 @@ import (
 	"kdrill/internal/testkit/parallel"
 
 	"kdrill/admin/kclient"
+	"kdrill/node/testkit/zktest"
 )
 
 // TestSessionsAreReadAsFarAsTheirCoordinatorTells: everything with cons and dump, the owners of ephemeral znodes without.
@@ -31,7 +32,7 @@ func TestSessionsAreReadAsFarAsTheirCoordinatorTells(t *testing.T) {
 		},
 		"srvr": {0, zkstate.ConnectedUnknown, "Shown are the owners of ephemeral znodes"},
 	} {
-		address := serveZooKeeper(t, "tickTime=1000", "4lw.commands.whitelist="+words)
+		address := zktest.Serve(t, "tickTime=1000", "4lw.commands.whitelist="+words)
 		conn := openSession(t, address, 20*time.Second)
 		write(t, conn, "/kafka/brokers/ids/7", nil, zk.FlagEphemeral)
 		ctx, cancel := context.WithTimeout(t.Context(), time.Minute)

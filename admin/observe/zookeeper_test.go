@@ -1,14 +1,10 @@
 package observe
 
 import (
-	"bytes"
-	"context"
-	"fmt"
 	"os"
 	"path/filepath"
 	"slices"
 	"strings"
-	"sync"
 	"testing"
 	"time"
 
@@ -22,41 +18,14 @@ import (
 	"kdrill/admin/kclient"
 	"kdrill/admin/observe/discovery"
 	"kdrill/internal/layout"
-	"kdrill/internal/testkit/freeport"
 	"kdrill/internal/testkit/parallel"
-	"kdrill/node/coordinator"
+	"kdrill/node/testkit/zktest"
 )
-
-// serveZooKeeper runs a coordinator with these settings until the test ends.
-func serveZooKeeper(t *testing.T, settings ...string) (address string) {
-	t.Helper()
-	at := freeport.One(t)
-	address = fmt.Sprintf("127.0.0.1:%d", at)
-	dir := t.TempDir()
-	path := filepath.Join(dir, "zoo.cfg")
-	config := fmt.Sprintf("dataDir=%s\nclientPortAddress=127.0.0.1\nclientPort=%d\n%s\n", dir, at, strings.Join(settings, "\n"))
-	if err := os.WriteFile(path, []byte(config), 0o600); err != nil {
-		t.Fatal(err)
-	}
-	ctx, stop := context.WithCancel(context.Background())
-	var running sync.WaitGroup
-	var log bytes.Buffer
-	running.Go(func() {
-		if err := coordinator.Run(ctx, path, &log); err != nil && ctx.Err() == nil {
-			t.Errorf("coordinator: %v\n%s", err, log.String())
-		}
-	})
-	t.Cleanup(func() {
-		stop()
-		running.Wait()
-	})
-	return address
-}
 
 // startCoordinator runs a coordinator and opens a session with it.
 func startCoordinator(t *testing.T) (address string, conn *zk.Conn) {
 	t.Helper()
-	address = serveZooKeeper(t, "tickTime=500")
+	address = zktest.Serve(t, "tickTime=500")
 	return address, openSession(t, address, 5*time.Second)
 }
 

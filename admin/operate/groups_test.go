@@ -289,3 +289,15 @@ func TestAPartialResetNamesItsPartitions(t *testing.T) {
 	_, err := s.try(resetTo("0"))
 	checkSentence(t, "orders", fmt.Sprint(err), "(orders/0 reset)")
 }
+
+func TestAMemberThatJoinsDuringAResetIsNamedAsTheCause(t *testing.T) {
+	t.Parallel()
+	for refusal, want := range map[error]error{
+		kerr.UnknownMemberID: errJoined, kerr.IllegalGeneration: errJoined, kerr.RebalanceInProgress: errJoined,
+		kerr.StaleMemberEpoch: errJoined, kerr.NonEmptyGroup: errJoined, kerr.GroupAuthorizationFailed: kerr.GroupAuthorizationFailed,
+	} {
+		if got := joined(refusal); got != want {
+			t.Errorf("%v: got %v, want %v", refusal, got, want)
+		}
+	}
+}

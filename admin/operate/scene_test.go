@@ -6,9 +6,6 @@ import (
 	"io"
 	"net/http"
 	"net/http/httptest"
-	"os"
-	"path/filepath"
-	"sync"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -24,8 +21,7 @@ import (
 	"kdrill/admin/observe"
 	"kdrill/admin/zookeeper/znodes"
 	"kdrill/cluster/testkit/stage"
-	"kdrill/internal/testkit/freeport"
-	"kdrill/node/coordinator"
+	"kdrill/node/testkit/zktest"
 )
 
 // scene is a cluster with a schema registry and a connector, in which a colleague works while a question is open. Its topic orders has
@@ -92,25 +88,17 @@ func (s *scene) znodes() *znodes.Client {
 	if s.zookeeper != nil {
 		return s.zookeeper
 	}
-	port := freeport.One(s.t)
-	dir := s.t.TempDir()
-	config := filepath.Join(dir, "zoo.cfg")
-	text := fmt.Sprintf("tickTime=500\ndataDir=%s\nclientPortAddress=127.0.0.1\nclientPort=%d\n", dir, port)
-	s.must(os.WriteFile(config, []byte(text), 0o600))
-	ctx, stop := context.WithCancel(context.Background())
-	var running sync.WaitGroup
-	running.Go(func() { _ = coordinator.Run(ctx, config, io.Discard) }) // Dial fails without it
-	s.t.Cleanup(func() {
-		stop()
-		running.Wait()
-	})
-	waiting, cancel := context.WithTimeout(ctx, time.Minute)
-	defer cancel()
-	var err error
-	s.zookeeper, err = znodes.Dial(waiting, znodes.Config{Connect: fmt.Sprintf("127.0.0.1:%d", port)})
-	s.must(err)
-	s.t.Cleanup(s.zookeeper.Close)
+	s.zookeeper = s.dialZooKeeper(zktest.Serve(s.t, "tickTime=500"))
 	return s.zookeeper
+}
+
+func (s *scene) dialZooKeeper(address string) *znodes.Client {
+	waiting, cancel := context.WithTimeout(s.t.Context(), time.Minute)
+	defer cancel()
+	client, err := znodes.Dial(waiting, znodes.Config{Connect: address})
+	s.must(err)
+	s.t.Cleanup(client.Close)
+	return client
 }
 
 // preview plans an [Operation] or an [OnZnode].

@@ -1,10 +1,12 @@
 package operate
 
 import (
+	"fmt"
 	"strings"
 	"testing"
 
 	"kdrill/admin/zookeeper/znodes"
+	"kdrill/node/testkit/zktest"
 )
 
 func TestWhatAChangeOfAZnodeMeans(t *testing.T) {
@@ -82,5 +84,20 @@ func TestARecursiveDeletionNamesAZnodeOfKafkaBelowIt(t *testing.T) {
 	checkConsequence(t, "above", z.meaning("/other"), "This includes znodes of Kafka, such as /kafka/controller.", StopsWork)
 	if got := z.meaning("/kafka/controller").Text; strings.Contains(got, "This includes") {
 		t.Errorf("got %q, want the effect of the znode itself", got)
+	}
+}
+
+func TestAChangeOfAZnodeStaysInsideTheChroot(t *testing.T) {
+	t.Parallel()
+	s, address := newScene(t), zktest.Serve(t)
+	for _, path := range []string{"/kafka", "/kafka/mine", "/kafka-test"} {
+		_, err := s.dialZooKeeper(address).Create(t.Context(), path, nil, false)
+		s.must(err)
+	}
+
+	s.zookeeper = s.dialZooKeeper(address + "/kafka")
+	for path, want := range map[string]string{"/kafka/mine": "<nil>", "/kafka-test": "/kafka-test is outside the chroot /kafka"} {
+		_, err := s.preview(DeleteZnode{Path: path, Version: znodes.AnyVersion})
+		checkSentence(t, path, fmt.Sprint(err), want)
 	}
 }

@@ -13,6 +13,7 @@ import (
 
 	"kdrill/admin"
 	"kdrill/cluster"
+	"kdrill/cluster/fault/recovery"
 	"kdrill/cluster/recording"
 )
 
@@ -33,5 +34,34 @@ func TestADamagedRecordingIsKnownUntilItsLastReading(t *testing.T) {
 
 	if _, err := recordedFaults(path); !strings.HasSuffix(fmt.Sprint(err), "everything after 2026-03-01 12:00:00 is unknown") {
 		t.Errorf("got %v", err)
+	}
+}
+
+func TestAFileWithoutEventsIsRefusedOnlyIfItLacksAFault(t *testing.T) {
+	read := time.Date(2026, 3, 1, 12, 0, 0, 0, time.UTC)
+	for name, test := range map[string]struct {
+		faultAt time.Time
+		ending  string
+		want    string
+	}{
+		"a fault in its time": {read, "", "it lacks the events of its faults"},
+		"an earlier fault":    {read.Add(-time.Hour), "", "<nil>"},
+		"a damaged file":      {read, strings.Repeat("x", 40), "the recording is damaged"},
+	} {
+		clocks, _ := json.Marshal([]recovery.Clock{{Fault: admin.Event{At: test.faultAt, Kind: admin.KindFault, Subject: "broker-1"}}})
+		dir := t.TempDir()
+		w := recording.NewWriter(filepath.Join(dir, recording.Folder))
+		err := w.Add(recording.Moment{Snapshot: &admin.Snapshot{At: read}, Status: &cluster.Status{Faults: clocks}})
+		w.Close()
+		var exported bytes.Buffer
+		err = cmp.Or(err, recording.Of(dir).Export(&exported))
+		path := filepath.Join(dir, "day.kdrill")
+		if err := cmp.Or(err, os.WriteFile(path, append(exported.Bytes(), test.ending...), 0o600)); err != nil {
+			t.Fatal(err)
+		}
+
+		if _, err := recordedFaults(path); !strings.Contains(fmt.Sprint(err), test.want) {
+			t.Errorf("%s: got %v, want %s", name, err, test.want)
+		}
 	}
 }

@@ -6,9 +6,6 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"io"
-	"os"
-	"path/filepath"
 	"runtime"
 	"slices"
 	"strings"
@@ -22,31 +19,13 @@ import (
 	"kdrill/admin/zookeeper/ensemble"
 	"kdrill/internal/plain"
 	"kdrill/internal/testkit/freeport"
-	"kdrill/node/coordinator"
+	"kdrill/node/testkit/zktest"
 )
 
 // serve runs one coordinator in this process and returns its address.
 func serve(t *testing.T) string {
 	t.Helper()
-	at := freeport.One(t)
-	dir := t.TempDir()
-	config := filepath.Join(dir, "zoo.cfg")
-	text := fmt.Sprintf("tickTime=500\ndataDir=%s\nclientPortAddress=127.0.0.1\nclientPort=%d\n", dir, at)
-	if err := os.WriteFile(config, []byte(text), 0o600); err != nil {
-		t.Fatal(err)
-	}
-	ctx, stop := context.WithCancel(context.Background())
-	var running sync.WaitGroup
-	running.Go(func() {
-		if err := coordinator.Run(ctx, config, io.Discard); err != nil && ctx.Err() == nil {
-			t.Errorf("coordinator: %v", err)
-		}
-	})
-	t.Cleanup(func() {
-		stop()
-		running.Wait()
-	})
-	return fmt.Sprintf("127.0.0.1:%d", at)
+	return zktest.Serve(t, "tickTime=500")
 }
 
 func dial(t *testing.T, connect string) *Client {
