@@ -13,7 +13,7 @@ import (
 	"kdrill/cluster"
 	"kdrill/cmd/cli"
 	"kdrill/internal/layout"
-	"kdrill/node/testkit/zktest"
+	"kdrill/node/coordinator/testkit/zktest"
 )
 
 const fileBroker = "127.0.0.1:1" // nothing connects to it

@@ -18,7 +18,7 @@ import (
 	"kdrill/admin/zookeeper/znodes"
 	"kdrill/internal/layout"
 	"kdrill/internal/testkit/freeport"
-	"kdrill/node/testkit/zktest"
+	"kdrill/node/coordinator/testkit/zktest"
 )
 
 // testZooKeeper is a ZooKeeper node with the znodes of a cluster below a chroot.

@@ -14,7 +14,7 @@ import (
 	"kdrill/internal/testkit/parallel"
 
 	"kdrill/admin/kclient"
-	"kdrill/node/testkit/zktest"
+	"kdrill/node/coordinator/testkit/zktest"
 )
 
 // TestSessionsAreReadAsFarAsTheirCoordinatorTells: everything with cons and dump, the owners of ephemeral znodes without.

@@ -19,7 +19,7 @@ import (
 	"kdrill/admin/observe/discovery"
 	"kdrill/internal/layout"
 	"kdrill/internal/testkit/parallel"
-	"kdrill/node/testkit/zktest"
+	"kdrill/node/coordinator/testkit/zktest"
 )
 
 // startCoordinator runs a coordinator and opens a session with it.

@@ -21,7 +21,7 @@ import (
 	"kdrill/admin/observe"
 	"kdrill/admin/zookeeper/znodes"
 	"kdrill/cluster/testkit/stage"
-	"kdrill/node/testkit/zktest"
+	"kdrill/node/coordinator/testkit/zktest"
 )
 
 // scene is a cluster with a schema registry and a connector, in which a colleague works while a question is open. Its topic orders has

@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"kdrill/admin/zookeeper/znodes"
-	"kdrill/node/testkit/zktest"
+	"kdrill/node/coordinator/testkit/zktest"
 )
 
 func TestWhatAChangeOfAZnodeMeans(t *testing.T) {

@@ -19,7 +19,7 @@ import (
 	"kdrill/admin/zookeeper/ensemble"
 	"kdrill/internal/plain"
 	"kdrill/internal/testkit/freeport"
-	"kdrill/node/testkit/zktest"
+	"kdrill/node/coordinator/testkit/zktest"
 )
 
 // serve runs one coordinator in this process and returns its address.
