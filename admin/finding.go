@@ -23,7 +23,8 @@ const (
 	RemedyReset     Remedy = "reset"      // the offsets in [Finding.Partitions], to the oldest records that remain
 	RemedyBalance   Remedy = "balance"    // the replicas of all topics
 
-	RemedyBalanceDirs Remedy = "balance-dirs" // the log directories of the broker in [Finding.Subject]
+	RemedyBalanceDirs  Remedy = "balance-dirs"  // the log directories of the broker in [Finding.Subject]
+	RemedyElectUnclean Remedy = "elect-unclean" // leaders for [Finding.Partitions]
 )
 
 // Finding is a conclusion about a cluster that needs attention. Kind and subject identify it.
@@ -63,7 +64,7 @@ type Finding struct {
 	// RepeatsCause reports that the finding is a second view of the trouble in CausedBy, and needs no mute of its own.
 	RepeatsCause bool `json:"-"`
 
-	Partitions []TopicPartition `json:"-"` // for [RemedyReset]
+	Partitions []TopicPartition `json:"-"` // for [RemedyReset] and [RemedyElectUnclean]
 	// Groups names the groups that a finding about another subject concerns.
 	Groups []string `json:"-"`
 }

@@ -64,17 +64,17 @@ func TestTheLastInSyncIsAwaited(t *testing.T) {
 	s := sample.Later(func(s *admin.Snapshot) {
 		sample.Partition(s, 0).ISR, sample.Partition(s, 1).ISR, sample.Partition(s, 2).ISR = []int32{1}, []int32{2, 1}, []int32{3}
 	}).Without(admin.Missing{ID: 1}, admin.Missing{ID: 2}, admin.Missing{ID: 3})
-	if got := s.Awaited(); len(got) != 2 || got[1] != 1 || got[3] != 1 {
+	if got, _ := s.Awaited(); len(got) != 2 || got[1] != 1 || got[3] != 1 {
 		t.Errorf("%v", got)
 	}
 	led := sample.Later(func(s *admin.Snapshot) {
 		sample.Partition(s, 0).ISR, sample.Partition(s, 1).ISR = []int32{1}, []int32{2}
 	}).Without(admin.Missing{ID: 1})
-	if got := led.Awaited(); len(got) != 1 || got[1] != 1 {
+	if got, _ := led.Awaited(); len(got) != 1 || got[1] != 1 {
 		t.Errorf("one of two is led: %v", got)
 	}
 	next := sample.Later(func(s *admin.Snapshot) { sample.Partition(s, 0).ISR = []int32{1, 2} }).Without(admin.Missing{ID: 1})
-	if got := next.Awaited(); len(got) != 0 || !sample.Partition(next, 0).Offline() {
+	if got, _ := next.Awaited(); len(got) != 0 || !sample.Partition(next, 0).Offline() {
 		t.Errorf("broker-2 serves and will lead, nothing waits for its return: %v", got)
 	}
 }

@@ -25,7 +25,8 @@ type Missing struct {
 	// Voters is the size of the KRaft quorum in which it votes, 0 if that is unknown or it has no vote.
 	Voters int
 	// Since is the beginning of its present state in Unix milliseconds, 0 if that is unknown.
-	Since int64
+	Since  int64
+	Ending Ending
 }
 
 // CutOff is the Error of a running broker that the cluster has given up.
@@ -60,6 +61,7 @@ func (s *Snapshot) Without(missing ...Missing) *Snapshot {
 	next := *s
 	next.Brokers, next.Coordinators = slices.Clone(s.Brokers), slices.Clone(s.Coordinators)
 	next.stoppedVoters = 0
+	next.hasMissing = true
 	var gone []int32
 	for _, m := range missing {
 		if b, ok := next.Broker(m.ID); ok {
@@ -148,6 +150,12 @@ func (m Missing) mark(b *Broker) {
 	}
 
 	b.expected = true
+	switch {
+	case m.Apart && b.ending == EndingUnknown:
+		b.ending = StillRuns
+	case !m.KeepsRoles():
+		b.ending = m.Ending
+	}
 	b.isApart = b.isApart || m.Apart
 	b.isCutFromVoter = b.isCutFromVoter || m.Apart && !m.HasPeer
 	b.isFull = b.isFull || m.IsFull
@@ -201,36 +209,6 @@ func (t *Topic) without(brokers []int32) *Topic {
 	return &next
 }
 
-// Awaits returns the broker that must return before the partition gets a leader again, because it was the last one in
-// sync and has all records. It returns -1 if there is none, or if that broker already serves: then it becomes the
-// leader as soon as there is a controller.
-func (s *Snapshot) Awaits(p *Partition) int32 {
-	id := p.awaits()
-	if s.Serves(id) {
-		return -1
-	}
-	return id
-}
-
-// Awaited returns the number of partitions that wait for each broker.
-func (s *Snapshot) Awaited() map[int32]int {
-	awaited := map[int32]int{}
-	if s.Counted().Offline == 0 {
-		return awaited
-	}
-	for _, t := range s.Topics {
-		if t.Totals().Offline == 0 {
-			continue
-		}
-		for i := range t.Partitions {
-			if id := s.Awaits(&t.Partitions[i]); id >= 0 {
-				awaited[id]++
-			}
-		}
-	}
-	return awaited
-}
-
 // removedAfter is how long a broker without replicas is missed.
 const removedAfter = time.Minute
 
@@ -249,3 +227,9 @@ func (b *Broker) IsFull() bool { return b.isFull }
 
 // IsUnnoticed reports whether the broker has stopped, but the cluster still counts on it.
 func (b *Broker) IsUnnoticed() bool { return b.isUnnoticed }
+
+// HasMissingNodes reports whether a supervisor knows of nodes that are stopped or impaired, and can therefore heal them.
+func (s *Snapshot) HasMissingNodes() bool { return s.hasMissing }
+
+// IsMissing reports whether a supervisor knows that the broker is stopped or impaired.
+func (b *Broker) IsMissing() bool { return b.expected }

@@ -75,7 +75,7 @@ func (j States) Of(t *Topic, p *Partition) PartitionState {
 	case p.IsUnread():
 		return PartitionState{Condition: ConditionUnknown, IsPassing: true, reason: "no leader has been reported yet"}
 	case p.Offline():
-		return j.withoutLeader(p)
+		return j.withoutLeader(t, p)
 	}
 	if needed := t.Needs(p); len(p.ReportedISR()) < needed { // until a stopped follower has left the ISR, writes wait and are not refused
 		return j.belowMinISR(p, needed)
@@ -154,9 +154,13 @@ func (j States) belowMinISR(p *Partition, needed int) PartitionState {
 	return PartitionState{Condition: TooFewInSync, Since: j.changedAt(p), reason: reason}
 }
 
-func (j States) withoutLeader(p *Partition) PartitionState {
-	if id := j.in.Awaits(p); id >= 0 {
-		return j.awaiting(j.broker(id), p)
+func (j States) withoutLeader(t *Topic, p *Partition) PartitionState {
+	u := j.in.SuccessionOf(t, p)
+	if len(u.Awaited) > 0 {
+		return j.awaiting(u, p)
+	}
+	if u.IsStranded {
+		return PartitionState{Condition: Leaderless, Since: j.changedAt(p), reason: "Kafka does not know which replica has all records"}
 	}
 	if len(p.ISR) == 0 && p.Eligible == nil { // KRaft empties the ISR (KIP-966), and the last leader takes a further request
 		isCutOff := func(id int32) bool { return j.broker(id).IsCutOff() }
@@ -169,13 +173,22 @@ func (j States) withoutLeader(p *Partition) PartitionState {
 	return j.beforeElection(p, slices.ContainsFunc(p.Replicas, hasFailed) && !hasDamagedReplica)
 }
 
-// awaiting returns the state of a partition that only one broker can lead.
-func (j States) awaiting(b *Broker, p *Partition) PartitionState {
+// awaiting returns the state of a partition that needs certain brokers. Its cause is the last leader, as long as that one is away.
+func (j States) awaiting(u Succession, p *Partition) PartitionState {
+	b := j.broker(u.Awaited[0])
+	if e := u.election.Eligible; e != nil && e.LastLeader >= 0 && !j.in.Serves(e.LastLeader) {
+		b = j.broker(e.LastLeader)
+	}
+
 	switch {
 	case b.IsCutOff():
 		return j.staleLeader(b)
 	case len(p.Replicas) == 1:
 		return causedBy(b, Leaderless, "the only replica is on "+TheBroker)
+	case len(u.Awaited) > 1 || u.Awaited[0] != b.ID:
+		return causedBy(b, Leaderless, TheBroker+" is down, and Kafka waits for "+NodeNames(u.Awaited))
+	case len(u.Complete) > 1:
+		return causedBy(b, Leaderless, "Kafka waits for "+TheBroker)
 	}
 	return causedBy(b, Leaderless, "only "+TheBroker+" has all records")
 }

@@ -107,7 +107,7 @@ type Snapshot struct {
 	Truncations     []Truncation             `json:"-"` // of the last [TruncationsKept], oldest first
 	FormerEnds      []FormerEnd              `json:"-"` // those that no later leader has confirmed yet
 	LostCommits     []LostCommit             `json:"-"` // by group and partition
-	ReplicaEnds     ReplicaEnds              `json:"-"` // of the partitions in [interests.Interest.Replicas]
+	ReplicaEnds     ReplicaEnds              `json:"-"` // of the partitions in [interests.Interest.Replicas], and offline ones
 	Comparisons     ReplicaComparisons       `json:"-"`
 	FollowersHidden bool                     `json:"-"` // followers do not report the ends of their logs
 	ConfigSets      []configset.ConfigSet    `json:"-"` // by name; only read for findings
@@ -115,6 +115,7 @@ type Snapshot struct {
 	ConfigsRefused  string                   `json:"-"` // why some configs cannot be read, or ""
 
 	voters, stoppedVoters int // see [Missing.Voters]
+	hasMissing            bool
 
 	// The remaining fields are only used for the judgement in this package.
 	ControllerAt      time.Time `json:"-"` // time of the election, recorded by the cluster or observed
@@ -188,6 +189,7 @@ type Broker struct {
 	isCutFromVoter bool
 	isFull         bool
 	isStarting     bool
+	ending         Ending
 }
 
 // Answers reports whether the broker answered its last request.

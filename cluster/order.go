@@ -19,6 +19,8 @@ type Order struct {
 	Sure    bool          `json:"sure,omitempty"` // the user has read the warnings and typed the name of the cluster
 	Timeout time.Duration `json:"-"`              // for the effect on one node; 0 for the cluster's default
 
+	AcceptsLoss bool `json:"-"` // the user knows that a stale broker will win an unclean election
+
 	// PausesByNode limits a resume of some nodes to their pauses of these partitions. Typed has the words that named those pauses.
 	PausesByNode map[string][]string `json:"-"`
 	Typed        []string            `json:"-"`

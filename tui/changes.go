@@ -186,6 +186,9 @@ func (c *changes) onFailed(done contract.Done, sent *form.Form) ui.Request {
 		c.backend.Refresh()
 		return c.dialogs.Push(stoppedRollPager(c.describeFailure(done)))
 	}
+	if loss, isRefused := errors.AsType[fault.StartsError](done.Err); isRefused {
+		return c.askLoss(done.Action, loss)
+	}
 	if partial, isPartial := errors.AsType[*operate.TopicsError](done.Err); isPartial {
 		c.backend.Refresh()
 		return ui.InOrder(ui.Toast{Text: partial.Summary() + ".", Role: themes.Bad}, c.dialogs.Push(failuresPager(partial)))

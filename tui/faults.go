@@ -142,6 +142,24 @@ func (c *changes) confirmFault(o cluster.Order, plan fault.ChangePlan, confirmed
 	return c.dialogs.Push(&faultQuestion{options: []*faultOption{option}})
 }
 
+// askLoss asks whether brokers should return although that loses records.
+func (c *changes) askLoss(a contract.Action, loss fault.StartsError) ui.Request {
+	switch refused := a.(type) {
+	case cluster.Order:
+		refused.AcceptsLoss = true
+		a = refused
+	case contract.Heal:
+		refused.AcceptsLoss = true
+		a = refused
+	}
+
+	return c.dialogs.Push(&ui.Confirm{
+		Title: "This loses records", Same: c.feed.Shown().Line(a) + " --yes",
+		Body:    factLines([]fault.Fact{{Value: loss.Harm, Mood: fault.Bad}}, c.factsWidth()),
+		Choices: []ui.Choice{{Name: "Lose them", Danger: true, Act: ui.Next(func() ui.Request { return c.do(a) })}},
+	})
+}
+
 func (c *changes) factsWidth() int { return max(30, c.terminal.Width()-6) }
 
 func (c *changes) faultOption(o cluster.Order, plan fault.ChangePlan, question fault.Question) *faultOption {

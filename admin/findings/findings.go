@@ -92,7 +92,7 @@ func withExcuse(signal *rules.Signal) admin.Finding {
 // The findings whose advice stops a broker or needs a controller.
 var (
 	kindsThatNeedFailover    = kinds{admin.Down, admin.Slow, admin.Flapping, admin.Uncompacted, admin.Damaged, admin.Uncreatable}
-	remediesThatNeedFailover = []admin.Remedy{admin.RemedyElect, admin.RemedyElectAway, admin.RemedyBalance}
+	remediesThatNeedFailover = []admin.Remedy{admin.RemedyElect, admin.RemedyElectAway, admin.RemedyElectUnclean, admin.RemedyBalance}
 )
 
 // withholdUnsafeAdvice replaces advice that would fail during an outage of the metadata, or make it worse.
@@ -100,5 +100,8 @@ func withholdUnsafeAdvice(s *admin.Snapshot, f *admin.Finding) {
 	if slices.Contains(kindsThatNeedFailover, f.Kind) || slices.Contains(remediesThatNeedFailover, f.Remedy) {
 		f.Advice = "Check " + s.MetadataStore() + " first. " + s.RestartWarning()
 		f.Remedy = ""
+	}
+	if f.Kind == admin.Down && s.HasMissingNodes() { // healing begins with the quorum
+		f.Advice = rules.AdviseHeal(s)
 	}
 }

@@ -153,13 +153,9 @@ func (h *Health) troubles(s *admin.Snapshot) Troubles {
 
 // neededBrokers names the brokers that must return before the offline partitions, or some of them, get leaders again.
 func neededBrokers(s *admin.Snapshot, offline int) string {
-	awaited := s.Awaited()
+	awaited, waiting := s.Awaited()
 	if len(awaited) == 0 || len(awaited) > 3 {
 		return ""
-	}
-	waiting := 0
-	for _, partitions := range awaited {
-		waiting += partitions
 	}
 	words := ": " + admin.NodeNames(slices.Sorted(maps.Keys(awaited))) + " must return first"
 	if waiting < offline {

@@ -70,8 +70,9 @@ func (w *world) applyEligible(resp *kmsg.DescribeTopicPartitionsResponse) {
 				continue
 			}
 			w.change(*t.Topic, q.Partition, func(p *admin.Partition) {
-				if p.Eligible = nil; len(q.EligibleLeaderReplicas)+len(q.LastKnownELR) > 0 {
-					p.Eligible = &admin.Eligible{Replicas: q.EligibleLeaderReplicas, LastLeader: -1}
+				isErased := q.LeaderID < 0 && len(q.ISR) == 0 // an empty list then differs from an unread one
+				if p.Eligible = nil; len(q.EligibleLeaderReplicas)+len(q.LastKnownELR) > 0 || isErased {
+					p.Eligible = &admin.Eligible{Replicas: append([]int32{}, q.EligibleLeaderReplicas...), LastLeader: -1}
 				}
 				if len(q.LastKnownELR) > 0 && q.LeaderID < 0 {
 					p.Eligible.LastLeader = q.LastKnownELR[0]

@@ -2,6 +2,7 @@ package observe
 
 import (
 	"net"
+	"slices"
 	"strconv"
 	"testing"
 
@@ -28,7 +29,7 @@ func TestAnOfflinePartitionNamesItsLastLeader(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if p := s.Topics[0].Partitions[0]; p.Eligible != nil || s.Awaits(&p) != -1 {
+	if p := s.Topics[0].Partitions[0]; p.Eligible != nil || s.Awaits(s.Topics[0], &p) != nil {
 		t.Errorf("while it is led: %+v", p)
 	}
 	host, text, _ := net.SplitHostPort(f.addrs[0])
@@ -46,7 +47,7 @@ func TestAnOfflinePartitionNamesItsLastLeader(t *testing.T) {
 	if s, err = Once(t.Context(), c, interests.Interest{}); err != nil {
 		t.Fatal(err)
 	}
-	if p := s.Topics[0].Partitions[0]; s.Awaits(&p) != 1 || s.Awaited()[1] != 1 {
+	if p := s.Topics[0].Partitions[0]; !slices.Equal(s.Awaits(s.Topics[0], &p), []int32{1}) {
 		t.Errorf("offline: %+v", p)
 	}
 }

@@ -88,6 +88,7 @@ func once(ctx context.Context, c *kclient.Client, interest interests.Interest, m
 		readMoves(ctx, c, look.post)
 	}
 	readEligible(ctx, c, look.world.weak(), look.post)
+	look.readOfflineEnds(ctx, c)
 	look.compareSuspects(ctx, c)
 	if more != nil {
 		more(look)

@@ -150,7 +150,7 @@ func (o *observation) askDetails(ctx context.Context) {
 		o.compareFollowers(ctx, now)
 		o.compareSuspects(ctx, now)
 		o.watchWatermarks(ctx, now)
-		o.askReplicaEnds(ctx, interest.Replicas)
+		o.askReplicaEnds(ctx, slices.Concat(interest.Replicas, o.world.offline(isStranded)))
 	})
 	o.failures.attempt("the history of configs", func() { o.askConfigSets(ctx, now) })
 	o.askConfigs(ctx, interest, now)
@@ -438,6 +438,10 @@ func (o *observation) askMinISR(ctx context.Context, now time.Time) {
 	every := max(minISREvery, time.Duration(len(o.world.Topics))*time.Second/topicsPerSecond)
 	if o.world.announced() {
 		every = minISRRarely
+	}
+	if o.cfg.Local && o.world.mode == admin.ModeKRaft && o.world.Sum.UnderReplicated > 0 {
+		// If the other brokers die, too, the last reading of unclean.leader.election.enable decides the order of their starts.
+		every = max(time.Second, time.Duration(len(o.world.Topics))*time.Second/topicsPerSecond)
 	}
 	if o.hasRestarts { // a large cluster reads them once for several brokers of a rolling restart
 		every = time.Duration(len(o.world.Topics)) * time.Second / topicsPerSecond

@@ -2,10 +2,12 @@ package observe
 
 import (
 	"context"
+	"slices"
 	"strconv"
 	"time"
 
 	"kdrill/admin"
+	"kdrill/admin/kclient"
 	"kdrill/admin/observe/history"
 )
 
@@ -48,4 +50,42 @@ func (w *world) reachableReplicas(partitions []admin.TopicPartition) map[int32]h
 		}
 	}
 	return byBroker
+}
+
+// offline returns the partitions without a leader that match, sorted.
+func (w *world) offline(matches func(*admin.Partition) bool) (all []admin.TopicPartition) {
+	if w.Sum.Offline == 0 {
+		return nil
+	}
+
+	for _, t := range w.Topics {
+		if t.Totals().Offline == 0 {
+			continue
+		}
+		for i := range t.Partitions {
+			if p := &t.Partitions[i]; p.Offline() && matches(p) {
+				all = append(all, admin.TopicPartition{Topic: t.Name, Partition: p.ID})
+			}
+		}
+	}
+	slices.SortFunc(all, admin.TopicPartition.Compare)
+	return all
+}
+
+// isStranded reports whether the finding about an offline partition names the replica for an unclean election.
+func isStranded(p *admin.Partition) bool {
+	return p.Eligible != nil && len(new(admin.Topic).Election(p).Complete()) == 0
+}
+
+// readOfflineEnds reads the ends of the running replicas of offline partitions, which show the cost of an unclean election.
+func (l *look) readOfflineEnds(ctx context.Context, c *kclient.Client) {
+	all := l.world.offline(func(*admin.Partition) bool { return true })
+	for broker, partitions := range l.world.reachableReplicas(all) {
+		l.ask(func() {
+			if ends, err := readLogEndsOf(ctx, c, broker, partitions); err == nil {
+				l.post(func(w *world) { w.brokerHistory.NoteReplicaEnds(broker, ends, time.Now()) })
+			}
+		})
+	}
+	l.waiting.Wait()
 }

@@ -149,6 +149,9 @@ func (o AlterConfigs) Plan(s *admin.Snapshot) (Plan, error) {
 	}
 	plan, err := o.planValues(s, t)
 	plan.addTexts(inScript, o.topicWarnings(s, t))
+	if s != nil && changesMinISR(plan.configs) {
+		plan.alert(warnOfErasedELR(s, t))
+	}
 	if o.letsRecordsExpire(t, plan.configs) {
 		plan.alert(stateLoss(s, o.Topic)...)
 	}

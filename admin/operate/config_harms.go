@@ -143,15 +143,18 @@ func (o AlterConfigs) judgeBroker(c configChange) (effect Consequence) {
 	return effect
 }
 
-// warnOfDefaultMinISR returns a harm if a higher default of min.insync.replicas may stop writes at once, or else the zero value.
+// warnOfDefaultMinISR returns a harm if another default of min.insync.replicas may stop writes or strand a partition, or else the zero value.
 func warnOfDefaultMinISR(ctx context.Context, c *kclient.Client, changes []configChange) (Consequence, error) {
-	i := slices.IndexFunc(changes, func(c configChange) bool { return c.name == minInSync && lowers(c.after, c.before) })
+	i := slices.IndexFunc(changes, func(c configChange) bool { return c.name == minInSync })
 	if i < 0 {
 		return Consequence{}, nil
 	}
 	s, err := observe.Once(ctx, c, interests.Interest{})
 	if err != nil {
 		return Consequence{}, err
+	}
+	if erased := warnOfErasedELR(s, s.Topics...); erased.Text != "" || !lowers(changes[i].after, changes[i].before) {
+		return erased, nil
 	}
 	for _, t := range s.Topics {
 		if warnOfMinISR(changes[i].after, t, s.Strict).Harm != "" {

@@ -1,10 +1,8 @@
 package operate
 
 import (
-	"cmp"
 	"context"
 	"fmt"
-	"maps"
 	"slices"
 
 	"github.com/twmb/franz-go/pkg/kadm"
@@ -12,20 +10,21 @@ import (
 	"kdrill/admin"
 	"kdrill/admin/interests"
 	"kdrill/admin/kclient"
-	"kdrill/admin/kclient/listoffsets"
 	"kdrill/admin/observe"
 	"kdrill/admin/reassign"
-	"kdrill/internal/background"
 	"kdrill/internal/human"
 	"kdrill/internal/shell"
 	"kdrill/internal/tabular"
 )
 
 // ElectUnclean gives offline partitions a leader that is not in sync. The records that it lacks are lost.
+//
+// Kafka elects the first replica that runs, however far it is behind. So the running replica with the most records first becomes the first.
 type ElectUnclean struct {
 	Partitions []admin.TopicPartition // all offline partitions if empty
 
-	planned []candidate // only these get an election
+	planned  []candidate // only these get an election
+	reorders []reassign.Reassignment
 }
 
 // candidate is the replica that an unclean election would choose.
@@ -33,6 +32,11 @@ type candidate struct {
 	admin.TopicPartition
 	broker int32
 	end    int64 // of its log, -1 unknown
+
+	// order has the replicas with the candidate first, or nil if Kafka elects it anyway.
+	order []int32
+	// isLongest reports that all replicas run, and none has more records.
+	isLongest bool
 }
 
 // Line implements Operation.
@@ -52,18 +56,13 @@ func (o ElectUnclean) Plan(s *admin.Snapshot) (Plan, error) {
 	return o.describe(s, all), nil
 }
 
-// PlanNow implements Current. It asks each candidate for the end of its log.
+// PlanNow implements Current. It asks each running replica for the end of its log.
 func (o ElectUnclean) PlanNow(ctx context.Context, c *kclient.Client) (Plan, error) {
 	s, err := observe.Once(ctx, c, interests.Interest{Groups: true})
 	if err != nil {
 		return Plan{}, err
 	}
-	all, err := o.findCandidates(s)
-	if err != nil {
-		return Plan{}, err
-	}
-	readLogEnds(ctx, c, all)
-	return o.describe(s, all), nil
+	return o.Plan(s)
 }
 
 const uncleanCost = "Records that the new leader lacks are lost for good, even if they were acknowledged with acks=all: " +
@@ -71,6 +70,7 @@ const uncleanCost = "Records that the new leader lacks are lost for good, even i
 
 func (o ElectUnclean) describe(s *admin.Snapshot, all []candidate) Plan {
 	var plan Plan
+	o.reorders = nil
 	plan.warnOf(reassign.DescribeOutage(s), uncleanCost)
 	if len(o.Partitions) == 0 {
 		var names []string
@@ -86,16 +86,22 @@ func (o ElectUnclean) describe(s *admin.Snapshot, all []candidate) Plan {
 	for _, c := range all {
 		change := Change{What: "leader of " + c.String(), Before: "none", After: admin.NodeName(c.broker), Effect: c.describeLoss(s)}
 		plan.Changes = append(plan.Changes, change)
+		if p, _ := s.Partition(c.TopicPartition); c.order != nil {
+			o.reorders = append(o.reorders, reassign.Reassignment{TopicPartition: c.TopicPartition, From: p.Replicas, To: c.order})
+		}
 		plan.basis.facts = append(plan.basis.facts, fmt.Sprint(c))
 		t, _ := s.Topic(c.Topic)
 		plan.basis.noteTopic(t.Name, t.ID)
+	}
+	if len(o.reorders) > 0 {
+		plan.note("The replica with the most records becomes the first one, because Kafka elects in that order.")
 	}
 	o.planned = all
 	plan.basis.bound = o
 	return plan
 }
 
-// findCandidates returns the first running replica of each offline partition, which is the one that Kafka elects.
+// findCandidates returns the best running replica of each offline partition.
 func (o ElectUnclean) findCandidates(s *admin.Snapshot) ([]candidate, error) {
 	if err := requirePartitions(s, o.Partitions); err != nil {
 		return nil, err
@@ -109,8 +115,8 @@ func (o ElectUnclean) findCandidates(s *admin.Snapshot) ([]candidate, error) {
 			if !p.Offline() || len(o.Partitions) > 0 && !named {
 				continue
 			}
-			if broker, err := firstMember(s, at, p.Replicas); err == nil {
-				all = append(all, candidate{TopicPartition: at, broker: broker, end: -1})
+			if first, err := firstMember(s, at, p.Replicas); err == nil {
+				all = append(all, bestCandidate(s, t, &p, first))
 			} else if stranded == nil {
 				stranded = err
 			}
@@ -120,6 +126,18 @@ func (o ElectUnclean) findCandidates(s *admin.Snapshot) ([]candidate, error) {
 		return all, stranded
 	}
 	return all, nil
+}
+
+// bestCandidate returns the running replica with the most records. first is the one that Kafka would elect.
+func bestCandidate(s *admin.Snapshot, t *admin.Topic, p *admin.Partition, first int32) candidate {
+	u := s.SuccessionOf(t, p)
+	best := u.Longest()
+	c := candidate{TopicPartition: admin.TopicPartition{Topic: t.Name, Partition: p.ID}, broker: best, end: u.EndOf(best)}
+	c.isLongest = u.KnowsAllEnds()
+	if best != first {
+		c.order = append([]int32{best}, admin.Without(p.Replicas, []int32{best})...)
+	}
+	return c
 }
 
 // firstMember returns the first registered replica, or an error if it does not answer.
@@ -181,42 +199,14 @@ func (c candidate) describeLoss(s *admin.Snapshot) string {
 	switch {
 	case c.end >= 0 && reached > c.end:
 		return fmt.Sprintf("loses offsets %s to at least %s: %s", human.Count(c.end), human.Count(reached-1), proof)
+	case c.isLongest:
+		return "keeps " + human.Count(c.end) + " offsets; no other replica has more"
 	case c.end >= 0:
 		return "loses all records from offset " + human.Count(c.end) + " on; their number is unknown"
 	case reached > 0:
 		return "loses an unknown number of records; " + proof
 	}
 	return "loses an unknown number of records"
-}
-
-// readLogEnds sets the end of each candidate whose broker reports it.
-func readLogEnds(ctx context.Context, c *kclient.Client, all []candidate) {
-	byBroker := map[int32]map[admin.TopicPartition]*candidate{}
-	for i := range all {
-		if byBroker[all[i].broker] == nil {
-			byBroker[all[i].broker] = map[admin.TopicPartition]*candidate{}
-		}
-		byBroker[all[i].broker][all[i].TopicPartition] = &all[i]
-	}
-	var reading background.Group
-	for broker, candidates := range byBroker {
-		reading.Go(func() { readLogEndsOf(ctx, c, broker, candidates) })
-	}
-	reading.Wait()
-}
-
-func readLogEndsOf(ctx context.Context, c *kclient.Client, broker int32, candidates map[admin.TopicPartition]*candidate) {
-	partitions := slices.SortedFunc(maps.Keys(candidates), func(a, b admin.TopicPartition) int { return cmp.Compare(a.Topic, b.Topic) })
-	query := listoffsets.Query{Partitions: slices.Values(partitions), Time: listoffsets.Latest, OfReplica: true}
-	results, err := query.Read(ctx, c.To(c.Addr(broker)))
-	if err != nil {
-		return
-	}
-	for r := range results.All {
-		if found := candidates[r.TopicPartition]; found != nil && r.ErrorCode == 0 {
-			found.end = r.Offset
-		}
-	}
 }
 
 // Do implements Operation. It returns when the brokers report the new leaders.
@@ -234,6 +224,11 @@ func (o ElectUnclean) Do(ctx context.Context, c *kclient.Client) (string, error)
 	partitions := kadm.TopicsSet{}
 	for _, c := range o.planned {
 		partitions.Add(c.Topic, c.Partition)
+	}
+	if len(o.reorders) > 0 {
+		if err := Executor(c).Reorder(ctx, o.reorders); err != nil {
+			return "", fmt.Errorf("nothing was elected, because the replica with the most records could not become the first one: %w", err)
+		}
 	}
 	if err := electAndWait(ctx, c, kadm.ElectLiveReplica, partitions, func(leader int32) bool { return leader >= 0 }); err != nil {
 		return "", fmt.Errorf("unclean election: %w", err)

@@ -63,3 +63,10 @@ func (e HarmError) Error() string {
 	}
 	return e.Reason() + ". " + strings.Join(texts, " ") + " To accept that, add --yes"
 }
+
+// PlanOf returns the plan of a change that is no [Operation], such as a fault. A confirmation refers to the facts.
+func PlanOf(change Change, facts []string, harms ...Consequence) Plan {
+	plan := Plan{Changes: []Change{change}, basis: basis{facts: facts}}
+	plan.alert(harms...)
+	return plan
+}

@@ -176,6 +176,8 @@ func RemedyFor(f *admin.Finding) Operation {
 		if brokers, _ := reassign.ReadBrokers(f.Subject); len(brokers) == 1 {
 			return ElectAway{Broker: brokers[0]}
 		}
+	case f.Remedy == admin.RemedyElectUnclean && len(f.Partitions) > 0:
+		return ElectUnclean{Partitions: f.Partitions}
 	case f.Remedy == admin.RemedyTerminate:
 		return TerminateTransactions{IDs: []string{f.TransactionalID}}
 	case f.Remedy == admin.RemedyReset && len(f.Partitions) > 0:

@@ -77,7 +77,7 @@ func (l *Loss) Effect(t *admin.Topic, p *admin.Partition) Effect {
 		e.Fate, e.Leader = FateUnknown, -1
 		return e
 	case leads, p.Offline(), slices.Contains(l.silent, p.Leader):
-		e.Leader = l.elect(p)
+		e.Leader = l.elect(t, p)
 		e.ISR = l.countInSync(t, p, e.Leader)
 		e.LosesRecords = l.in.LacksRecords(t.Name, p, e.Leader)
 		e.MinISR = t.NeedsUnder(e.Leader, p)
@@ -98,7 +98,7 @@ func (l *Loss) NextLeader(t *admin.Topic, p *admin.Partition) int32 {
 	e := l.Effect(t, p)
 	awaitsElection := p.Offline() || slices.Contains(l.silent, p.Leader)
 	if awaitsElection && e.Leader == p.Leader && !p.Opaque() && l.Failover.State == admin.FailoverWorks && !l.stopsFailover() {
-		return l.elect(p)
+		return l.elect(t, p)
 	}
 	return e.Leader
 }
@@ -145,25 +145,13 @@ func (l *Loss) survives(broker int32) bool {
 	return found && b.Registered && !isAway
 }
 
-// elect returns the broker that the controller elects: the first live one in the order of assignment that is in sync,
-// or else eligible. It returns -1 if there is none, or no quorum for an election.
-func (l *Loss) elect(p *admin.Partition) int32 {
-	if l.stopsFailover() {
+// elect returns the broker that the controller elects without an unclean election. It returns -1 if there is none, or no quorum.
+func (l *Loss) elect(t *admin.Topic, p *admin.Partition) int32 {
+	winner, ground := t.Election(p).AfterFailover(p.LastLeader(), l.survives).Winner(l.survives)
+	if l.stopsFailover() || ground == admin.AsOutsider {
 		return -1
 	}
-	first := func(among []int32) int32 {
-		for _, id := range p.Replicas {
-			if slices.Contains(among, id) && l.survives(id) {
-				return id
-			}
-		}
-		return -1
-	}
-	next := first(p.ISR)
-	if next < 0 && p.Eligible != nil {
-		return first(p.Eligible.Replicas)
-	}
-	return next
+	return winner
 }
 
 // Cost counts the partitions that a loss affects, including those of internal topics.

@@ -274,7 +274,7 @@ func (d *description) addBrokers(s *admin.Snapshot) {
 			for _, id := range p.Replicas {
 				runs[id] = runs[id] || p.Leader >= 0 && slices.Contains(p.ISR, id)
 			}
-			if len(eligibleOf(p)) > 0 {
+			if len(p.EligibleReplicas()) > 0 {
 				s.Features = []admin.Feature{{Name: elrFeature, Level: 1}}
 			}
 		}

@@ -78,7 +78,7 @@ func (s *Shape) describeOriginal(from *admin.Snapshot) fidelity.Original {
 		}
 		for _, p := range t.Partitions {
 			topic.Partitions = append(topic.Partitions,
-				fidelity.Partition{Leader: p.Leader, Replicas: p.Replicas, ISR: p.ISR, Eligible: eligibleOf(p)})
+				fidelity.Partition{Leader: p.Leader, Replicas: p.Replicas, ISR: p.ISR, Eligible: p.EligibleReplicas()})
 		}
 		o.Topics = append(o.Topics, topic)
 	}
@@ -96,13 +96,6 @@ func (s *Shape) minISRByLeader() map[int32]int {
 		values[id], _ = strconv.Atoi(text) // 0 is unknown
 	}
 	return values
-}
-
-func eligibleOf(p admin.Partition) []int32 {
-	if p.Eligible == nil {
-		return nil
-	}
-	return p.Eligible.Replicas
 }
 
 // noteSource adds what the kind of source, and the user's permissions, may hide.

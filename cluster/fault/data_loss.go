@@ -10,8 +10,8 @@ import (
 // describeDataLoss warns of the leaders whose successors lack records, and adds the unclean elections to the prediction. It counts no
 // records, because their number would change before the confirmation.
 func describeDataLoss(b *predict.Blast, s *admin.Snapshot, lost []admin.Missing) (facts []Fact) {
-	isAway := func(id int32) bool {
-		return !s.Serves(id) || slices.ContainsFunc(lost, func(m admin.Missing) bool { return m.ID == id })
+	isOnline := func(id int32) bool {
+		return s.Serves(id) && !slices.ContainsFunc(lost, func(m admin.Missing) bool { return m.ID == id })
 	}
 	canElect := b.Failover.State == admin.FailoverWorks && (b.Quorum == nil || b.Quorum.Holds())
 
@@ -20,15 +20,15 @@ func describeDataLoss(b *predict.Blast, s *admin.Snapshot, lost []admin.Missing)
 		at := l.TopicPartition
 		t, _ := s.Topic(at.Topic)
 		p, _ := s.Partition(at)
-		outsiders := slices.DeleteFunc(p.Out(), isAway)
+		winner, ground := t.Election(p).AfterFailover(p.Leader, isOnline).Winner(isOnline)
 		switch {
 		case s.LacksRecords(at.Topic, p, l.Next):
 			behind = append(behind, at)
 		case l.Next >= 0, len(p.Out()) == 0, !slices.Contains(b.Offline, at):
-		case t.AllowsUnclean && canElect && len(outsiders) > 0:
+		case ground == admin.AsOutsider && canElect:
 			unclean = append(unclean, at)
-			electUnclean(b, &b.Loses[i], outsiders[0], t.Needs(p))
-		case len(p.ISR) == 1:
+			electUnclean(b, &b.Loses[i], winner, t.Needs(p))
+		case len(t.Election(p).Complete()) == 1:
 			alone = append(alone, at)
 		}
 	}

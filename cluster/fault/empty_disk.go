@@ -47,16 +47,16 @@ func describeLostReplicas(brokers []int32, s *admin.Snapshot) []Fact {
 			at := admin.TopicPartition{Topic: t.Name, Partition: p.ID}
 			switch {
 			case !slices.ContainsFunc(p.Replicas, emptied):
-			case slices.ContainsFunc(p.ISR, func(id int32) bool { return !emptied(id) }):
-				copied = append(copied, at)
-			default:
+			case s.SuccessionOf(t, &p).LosesWithDisks(brokers):
 				endangered = append(endangered, at)
+			default:
+				copied = append(copied, at)
 			}
 		}
 	}
-	facts := []Fact{{"loses records", "none: every partition has another replica in sync", Plain}}
+	facts := []Fact{{"loses records", "none: every partition has another replica with all records", Plain}}
 	if len(endangered) > 0 {
-		facts = []Fact{{"loses records", some(endangered) + "; no other replica is in sync", Bad}}
+		facts = []Fact{{"loses records", some(endangered) + "; no other replica with all records would lead", Bad}}
 	}
 	return append(facts, Fact{"copies again", human.Plural(len(copied), "partition"), Plain})
 }

@@ -25,9 +25,10 @@ type Healer interface {
 // ClientsEnded is the error of [Heal] if its only problem is that clients have exited after their restart.
 type ClientsEnded struct{ error }
 
-// HealFaults undoes the faults of the named nodes, or all faults. It heals all nodes at once, because some need others to serve, and
-// returns when all of them serve. It reports each node that was not healthy. If the host of a node is unreachable, it heals the others and
-// returns an error. It also undoes the change of a roll that has stopped. Only the step of a warning has no node.
+// HealFaults undoes the faults of the named nodes, or all faults. It heals all nodes at once, because some need others to serve, except
+// for brokers that must wait: see [Starts]. It returns when all of them serve. It reports each node that was not healthy. If the host of
+// a node is unreachable, it heals the others and returns an error. It also undoes the change of a roll that has stopped. Only warnings and
+// waits have no node.
 func HealFaults(ctx context.Context, supervisor Healer, by string, report func(Step), nodes ...string) error {
 	defer background.Changing(remainsOfFaults)()
 	if err := FinishRolls(ctx, supervisor, by); err != nil {
@@ -50,7 +51,7 @@ func restoreNodes(ctx context.Context, supervisor Healer, by string, report func
 	if err != nil {
 		return err
 	}
-	if err := supervisor.Heal(ctx, by, nodes...); err != nil {
+	if err := healInOrder(ctx, supervisor, before, by, report, nodes); err != nil {
 		return err
 	}
 	limited, cancel := context.WithTimeout(ctx, Patience(before))
@@ -94,6 +95,18 @@ func restoreNodes(ctx context.Context, supervisor Healer, by string, report func
 		return ClientsEnded{sentence(wrong)}
 	}
 	return sentence(wrong)
+}
+
+func healInOrder(ctx context.Context, supervisor Healer, status cluster.Status, by string, report func(Step), nodes []string) error {
+	order := PlanStarts(ctx, status, nodes...)
+	if _, isOrdered := order.Awaited(); !isOrdered {
+		return supervisor.Heal(ctx, by, nodes...)
+	}
+
+	if len(nodes) == 0 {
+		nodes = namesOf(status.Nodes)
+	}
+	return order.Follow(ctx, supervisor, nodes, report, func(turn []string) error { return supervisor.Heal(ctx, by, turn...) })
 }
 
 func isHealOver(before, now cluster.NodeStatus) bool {

@@ -3,6 +3,7 @@ package fault
 import (
 	"context"
 	"slices"
+	"syscall"
 	"time"
 
 	"kdrill/admin"
@@ -10,6 +11,7 @@ import (
 	"kdrill/admin/kclient"
 	"kdrill/admin/observe"
 	"kdrill/cluster"
+	"kdrill/cluster/host"
 )
 
 // Missing returns the nodes that do not run according to their supervisor. The cluster may still count on them.
@@ -138,7 +140,28 @@ func missing(n cluster.NodeStatus) admin.Missing {
 	if !n.Since.IsZero() {
 		m.Since = n.Since.UnixMilli()
 	}
+	m.Ending = endingOf(n)
 	return m
+}
+
+// endingOf returns how the last process of a node has ended.
+func endingOf(n cluster.NodeStatus) admin.Ending {
+	isExit := func(status, signal int) bool {
+		return n.Exit == host.Exit{Known: true, Status: status, Signal: signal}.String()
+	}
+	switch {
+	case n.State == cluster.Paused:
+		return admin.StillRuns
+	case n.Exit == "", n.Exit == host.Exit{}.String():
+		return admin.EndingUnknown
+	case isExit(0, 0), isExit(128+int(syscall.SIGTERM), 0): // see [host.Exit.Orderly]
+		return admin.StoppedCleanly
+	case isExit(0, int(syscall.SIGKILL)):
+		return admin.Killed
+	case n.Full:
+		return admin.RanOutOfSpace
+	}
+	return admin.Crashed
 }
 
 // CountVoters returns how many nodes vote on the metadata, and how many of these serve.

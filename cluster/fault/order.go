@@ -91,10 +91,26 @@ func Do(ctx context.Context, supervisor Nodes, o cluster.Order, report func(Step
 	if a.Extent.Peers, err = peers(ctx, status, o.Extent.Peers); err != nil {
 		return err
 	}
+	var order Starts
+	if Returns(o.Verb) && len(nodes) > 1 {
+		order = PlanStarts(ctx, status, o.Nodes...)
+	}
+	slices.SortStableFunc(nodes, func(a, b cluster.NodeStatus) int {
+		return cmp.Or(order.turnOf(a.Name)-order.turnOf(b.Name), turnOf(a)-turnOf(b))
+	})
 	if o.Rolling() {
 		return a.roll(ctx, nodes)
 	}
-	slices.SortStableFunc(nodes, func(a, b cluster.NodeStatus) int { return turnOf(a) - turnOf(b) })
+	if _, isOrdered := order.Awaited(); !isOrdered {
+		return a.each(ctx, nodes)
+	}
+	return order.Follow(ctx, supervisor, namesOf(nodes), report, func(turn []string) error {
+		return a.each(ctx, slices.DeleteFunc(slices.Clone(nodes), func(n cluster.NodeStatus) bool { return !slices.Contains(turn, n.Name) }))
+	})
+}
+
+// each carries out the order on some nodes.
+func (a *attempt) each(ctx context.Context, nodes []cluster.NodeStatus) error {
 	var failed, needless []error
 	finish := a.begin(ctx, nodes)
 	for _, n := range nodes {
@@ -108,11 +124,11 @@ func Do(ctx context.Context, supervisor Nodes, o cluster.Order, report func(Step
 			failed = append(failed, err)
 		}
 	}
-	if len(needless) == len(nodes) {
+	if len(needless) == len(a.Nodes) {
 		return sentence(needless)
 	}
 	for _, err := range needless {
-		report(Step{Text: err.Error()})
+		a.report(Step{Text: err.Error()})
 	}
 	return sentence(failed)
 }
@@ -169,6 +185,11 @@ func sentence(errs []error) (err error) {
 
 // one carries out the order on one node and waits for the effect.
 func (a *attempt) one(ctx context.Context, before cluster.NodeStatus) error {
+	if starts := a.Verb == cluster.Start || a.Verb == cluster.Restart; starts && before.Full {
+		heal := shell.Command("kdrill heal", before.Name)
+		return fmt.Errorf("%s would exit again, because its disk is full: %s makes space and starts it", before.Name, heal)
+	}
+
 	a.oldLog, _ = os.Stat(before.Log) // without it, the whole log is new
 	if err := a.supervisor.Do(ctx, before.Name, ownPauses(a.orderFor(before.Name), before)); err != nil {
 		return err

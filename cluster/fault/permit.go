@@ -10,6 +10,7 @@ import (
 
 	"kdrill/admin"
 	"kdrill/admin/health"
+	"kdrill/admin/kclient"
 	"kdrill/admin/predict"
 	"kdrill/cluster"
 	"kdrill/internal/human"
@@ -128,12 +129,21 @@ func warnings(f Fault, nodes []cluster.NodeStatus, status *cluster.Status, s *ad
 		reasons = append(reasons, "the cluster is not healthy: "+h.Why)
 	}
 	reasons = append(reasons, tooMany(status, hit, together)...)
+	if s.MayHide(admin.HiddenTopics) && slices.ContainsFunc(lost, func(m admin.Missing) bool { return m.Broker }) {
+		grant := kclient.Grant("Describe", "--topic", "*")
+		reasons = append(reasons, "topics that you may not see could go offline ("+grant+" shows them)")
+	}
 	if f.Verb == cluster.Restart && len(hit) > 1 { // each waits until the cluster can do without it
 		return reasons
 	}
 	b := predict.BlastRadius(s, lost...)
 	if n := len(b.Offline); n > 0 {
 		reasons = append(reasons, some(b.Offline)+" would be offline")
+	}
+	if at, isRacing := findRevivalRace(s, status, b); isRacing {
+		const text = "the hosts revive their brokers in the order of the faults, so an unclean election of %s would lose records, " +
+			"unless you heal before"
+		reasons = append(reasons, fmt.Sprintf(text, at))
 	}
 	if n := len(b.BelowMinISR); n > 0 {
 		reasons = append(reasons, human.Plural(n, "partition")+" would be below min ISR")
@@ -146,6 +156,17 @@ func warnings(f Fault, nodes []cluster.NodeStatus, status *cluster.Status, s *ad
 		reasons = append(reasons, "the "+s.Ensemble()+" would lose their quorum")
 	}
 	return reasons
+}
+
+// findRevivalRace returns a partition that goes offline, and whose stale replica a host would start first.
+func findRevivalRace(s *admin.Snapshot, status *cluster.Status, b predict.Blast) (admin.TopicPartition, bool) {
+	for _, at := range b.Offline {
+		t, _ := s.Topic(at.Topic)
+		if p, _ := s.Partition(at); t.AllowsUnclean && len(p.Out()) > 0 && status.Attached.ReviveAfter != 0 {
+			return at, true
+		}
+	}
+	return admin.TopicPartition{}, false
 }
 
 // abroad returns the commands that reach other hosts, and how the nodes return.

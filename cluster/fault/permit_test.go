@@ -3,6 +3,7 @@ package fault
 import (
 	"strings"
 	"testing"
+	"time"
 
 	"kdrill/admin"
 	"kdrill/cluster"
@@ -11,6 +12,7 @@ import (
 
 // Other people use these clusters: a fault is only allowed if the cluster is healthy and can cope with it.
 func TestWhatSpeaksAgainstAFaultOnOtherHosts(t *testing.T) {
+	hideTopics := func(s *stage) { s.now.Hidden = []string{admin.HiddenTopics} }
 	for _, tt := range []struct {
 		name   string
 		verb   cluster.Verb
@@ -30,6 +32,13 @@ func TestWhatSpeaksAgainstAFaultOnOtherHosts(t *testing.T) {
 			s.now.Mode, s.now.Controller, s.now.Coordinators = admin.ModeKRaft, 0, []admin.Coordinator{{Role: "leader", Answered: after(-1)}}
 			s.status.Nodes = append(s.status.Nodes, cluster.NodeStatus{Name: "controller-0", Role: cluster.Controller, Address: "c0", State: cluster.Serving, Place: host.Place{SSH: "host"}, PID: 9})
 		}, "the controllers would lose their quorum"},
+		{"hidden topics", cluster.Kill, []string{"broker-1"}, hideTopics, "topics that you may not see could go offline"},
+		{"hidden topics in a roll", cluster.Restart, []string{"broker-1", "broker-2"}, hideTopics, "topics that you may not see"},
+		{"hidden topics and a start", cluster.Start, []string{"broker-1"}, hideTopics, ""},
+		{"a stale broker is revived first", cluster.Kill, []string{"broker-1"}, func(s *stage) {
+			s.status.Attached.ReviveAfter, s.now.Topics[0].AllowsUnclean = time.Minute, true
+			s.now.Topics[0].Partitions[0].ISR = []int32{1}
+		}, "would lose records, unless you heal before"},
 		{"one after the other", cluster.Restart, []string{"broker-1", "broker-2", "broker-3"}, nil, ""},
 		{"what undoes a fault", cluster.Start, []string{"broker-1"}, func(s *stage) { s.node("broker-3", cluster.Exited, -1) }, ""},
 		{"a cluster of our own", cluster.Kill, []string{"broker-1", "broker-2"}, func(s *stage) { s.status.Attached = nil }, ""},

@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"slices"
-	"strings"
 
 	"kdrill/admin"
 	"kdrill/admin/interests"
@@ -46,7 +45,7 @@ func PreviewOf(o cluster.Order, status *cluster.Status, s *admin.Snapshot) (Prev
 	o.Nodes = namesOf(nodes)
 	p, f := Preview{Nodes: o.Nodes}, Of(o.Verb)
 	if !NeedsAnswer(o) {
-		p.Title = strings.ToUpper(string(o.Verb[:1])) + string(o.Verb[1:]) + " " + list(o.Nodes)
+		p.Title = PlainTitle(o)
 		p.Facts = []Fact{{"", "This ends a fault, and takes no node out of the cluster.", Plain}}
 	} else if p.Question, err = Ask(o, status, s); err != nil {
 		return Preview{}, err
@@ -62,6 +61,9 @@ func PreviewOf(o cluster.Order, status *cluster.Status, s *admin.Snapshot) (Prev
 	}
 	return p, nil
 }
+
+// PlainTitle returns the title of an order that ends a fault: Start broker-1.
+func PlainTitle(o cluster.Order) string { return human.Capital(string(o.Verb)) + " " + list(o.Nodes) }
 
 // Suppose returns the preview of an order for a cluster without a targets file. It only needs the brokers.
 func Suppose(ctx context.Context, client *kclient.Client, name string, o cluster.Order) (Preview, *admin.Snapshot, error) {

@@ -40,29 +40,52 @@ func AreIDs(words []string) bool {
 	})
 }
 
-// Undo ends some faults of a local cluster, and leaves all others, also those of the same nodes. It does not wait for a node to start,
-// because another fault may prevent that.
+// Undo ends some faults of a local cluster, and leaves all others, also those of the same nodes. It waits for a node to start only
+// where the order of [Starts] needs that, because another fault may prevent the start.
 func Undo(ctx context.Context, supervisor Nodes, by string, report func(Step), ids ...string) error {
 	status, err := supervisor.Status(ctx)
 	if err != nil {
 		return err
 	}
 
-	chosen := slices.DeleteFunc(Open(&status), func(e admin.Event) bool {
-		n, isNode := status.Node(e.Subject)
-		return !slices.Contains(ids, e.Fault) || !isNode || n.IsRemote() || e.New == string(cluster.Mark)
-	})
+	chosen := openOf(&status, ids)
 	for _, id := range ids {
 		if !slices.ContainsFunc(chosen, func(e admin.Event) bool { return e.Fault == id }) {
 			return Misnamed(id + " is no open fault of a local node: name the node instead, or see kdrill faults")
 		}
 	}
 
-	for _, e := range chosen {
+	nodes := subjectsOf(chosen)
+	return PlanStarts(ctx, status, nodes...).Follow(ctx, supervisor, nodes, report, func(turn []string) error {
+		isLater := func(e admin.Event) bool { return !slices.Contains(turn, e.Subject) }
+		return undoEach(ctx, supervisor, by, report, slices.DeleteFunc(slices.Clone(chosen), isLater))
+	})
+}
+
+// openOf returns the open faults of local nodes that have some ids.
+func openOf(status *cluster.Status, ids []string) []admin.Event {
+	return slices.DeleteFunc(Open(status), func(e admin.Event) bool {
+		n, isNode := status.Node(e.Subject)
+		return !slices.Contains(ids, e.Fault) || !isNode || n.IsRemote() || e.New == string(cluster.Mark)
+	})
+}
+
+func subjectsOf(faults []admin.Event) (nodes []string) {
+	for _, e := range faults {
+		if !slices.Contains(nodes, e.Subject) {
+			nodes = append(nodes, e.Subject)
+		}
+	}
+	return nodes
+}
+
+func undoEach(ctx context.Context, supervisor Nodes, by string, report func(Step), faults []admin.Event) error {
+	for _, e := range faults {
 		if err := supervisor.Do(ctx, e.Subject, cluster.Order{Verb: cluster.Undo, Fault: e.Fault, By: by}); err != nil {
 			return err
 		}
-		if status, err = supervisor.Status(ctx); err != nil {
+		status, err := supervisor.Status(ctx)
+		if err != nil {
 			return err
 		}
 		n, _ := status.Node(e.Subject)

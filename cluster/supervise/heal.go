@@ -129,7 +129,7 @@ func (s *Supervisor) restore(m *member) error {
 		}
 		s.continued(m)
 	case !m.State.Runs() && !s.hasFinished(m): // a finished client would end again at once
-		m.Wanted = true
+		m.Wanted, m.isHeld = true, false
 		m.enter(cluster.Waiting)
 	}
 	return nil

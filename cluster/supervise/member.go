@@ -37,6 +37,7 @@ type member struct {
 	stopStarving func()    // nil if the node is not starved
 	barred       time.Time // until then, the cluster may refuse its registration because the session of its last process is open
 	emptied      bool      // its data was deleted after its last process
+	isHeld       bool      // it waits for its turn: see holdBrokers
 	// environment is the user's environment for a client that runs the user's program. If it is nil, the node inherits from the supervisor. A new
 	// supervisor does not know it.
 	environment []string
@@ -79,7 +80,7 @@ func (s *Supervisor) targets() []*member {
 // start starts the process of a node. Apache's broker with ZooKeeper exits with KeeperErrorCode = NodeExists if its last session is still open, so its start
 // must wait. All others wait themselves.
 func (s *Supervisor) start(m *member) {
-	m.Wanted, m.Reason, m.pending = true, "", ""
+	m.Wanted, m.Reason, m.pending, m.isHeld = true, "", "", false
 	left := s.sessionLeft(m)
 	m.barred = time.Now().Add(left)
 	if left > 0 && s.spec.Metadata() == cluster.ZooKeeper && cluster.IsApache(s.spec.NodeEngine(m.Node)) {
@@ -321,7 +322,7 @@ func (s *Supervisor) advance() {
 		return
 	}
 	for _, m := range s.members {
-		if m.State == cluster.Waiting && (m.Role.Carries() || m.Role == s.spec.QuorumRole() || s.waitsFor() == "") {
+		if m.State == cluster.Waiting && !m.isHeld && (m.Role.Carries() || m.Role == s.spec.QuorumRole() || s.waitsFor() == "") {
 			s.start(m)
 		}
 	}

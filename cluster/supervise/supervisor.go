@@ -385,6 +385,9 @@ func (s *Supervisor) status() cluster.Status {
 		if m.State == cluster.Waiting {
 			n.Reason = s.waitsFor()
 		}
+		if m.State == cluster.Waiting && m.isHeld && n.Reason == "" {
+			n.Reason = "waiting for the brokers that have all records"
+		}
 		n.AwaitsSession = (m.State == cluster.Waiting || m.State == cluster.Starting) && status.At.Before(m.barred)
 		if n.Reason == "" && n.AwaitsSession {
 			n.Reason = "waiting for the end of its last session"

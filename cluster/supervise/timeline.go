@@ -30,6 +30,8 @@ type timeline struct {
 	earlier     int // the events of earlier supervisors
 	// earlierChanges has the last event about the process of each node that earlier supervisors have recorded.
 	earlierChanges map[string]cluster.Event
+	// downAt is when the cluster began to go down, or zero if a node has started since.
+	downAt time.Time
 
 	retention   retention
 	now         func() time.Time
@@ -96,6 +98,7 @@ func (t *timeline) readFaults() error {
 			return err
 		}
 		t.track(e)
+		t.trackDown(e)
 		switch {
 		case e.Kind == cluster.KindFault:
 			firstFault = min(firstFault, lines.Number()-1)
@@ -149,6 +152,15 @@ func (t *faultState) track(e cluster.Event) {
 	}
 }
 
+func (t *timeline) trackDown(e cluster.Event) {
+	switch e.Kind {
+	case cluster.KindDown:
+		t.downAt = e.At
+	case cluster.KindStarted:
+		t.downAt = time.Time{}
+	}
+}
+
 func (t *faultState) indexOfTarget(e cluster.Event) int {
 	return slices.IndexFunc(t.faults, func(f openFault) bool { return f.HasSameTarget(admin.Event(e)) })
 }
@@ -193,6 +205,7 @@ func (t *timeline) append(e cluster.Event) error {
 	}
 	t.length++
 	t.track(e)
+	t.trackDown(e)
 	t.wakeReaders()
 	if t.size-t.checkedSize < t.checkedSize/excessShare {
 		return nil

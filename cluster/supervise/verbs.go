@@ -196,11 +196,13 @@ func (s *Supervisor) commandLine(o cluster.Order) string {
 	return line.String()
 }
 
-// up starts every node that does not run: ZooKeeper nodes and controllers at once, brokers as soon as there is a quorum.
+// up starts every node that does not run: ZooKeeper nodes and controllers at once, brokers as soon as there is a quorum, and in
+// the order that keeps their records.
 func (s *Supervisor) up() error {
 	if s.closing != nil {
 		return cluster.ErrClosing
 	}
+	s.holdBrokers()
 	for _, m := range s.members {
 		switch {
 		case m.State.Runs():

@@ -1,6 +1,7 @@
 package fault
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -8,6 +9,8 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"kdrill/admin"
+	"kdrill/admin/operate"
 	"kdrill/cluster"
 	"kdrill/cluster/control"
 	"kdrill/cluster/fault"
@@ -16,19 +19,22 @@ import (
 )
 
 func NewHeal(a *cli.App) *cobra.Command {
-	return &cobra.Command{
+	var f cli.ChangeFlags
+	return f.Define(&cobra.Command{
 		Use:   "heal [NODE…]",
 		Short: "Heal faults: resume paused nodes, start stopped ones, repair their links",
 		Long: "Heal all faults, or the faults of the named nodes: resume paused nodes, start stopped ones " +
 			"and repair their links. The command\n" +
 			"returns when these nodes are ready again. An id from \"kdrill faults\", such as f3, heals only that fault.\n\n" +
+			"If a topic allows unclean elections, the brokers that have all its records start first. If records would be lost anyway,\n" +
+			"the command asks. In a script, it then needs --yes.\n\n" +
 			"If a restart has stopped at a node that failed with a new engine or setting, heal takes all changed nodes back.\n\n" +
 			roleHelp,
 		Example: "  kdrill heal\n  kdrill heal broker-1\n  kdrill heal f3",
-		RunE:    func(c *cobra.Command, nodes []string) error { return heal(c.Context(), a, nodes) },
+		RunE:    func(c *cobra.Command, nodes []string) error { return heal(c.Context(), a, nodes, f) },
 
 		Annotations: cli.ActsOn(cli.Processes),
-	}
+	})
 }
 
 const nothingToHeal = "nothing to heal"
@@ -38,7 +44,7 @@ func isDown(ctx context.Context, client *control.Client) bool {
 	return errors.Is(err, cluster.ErrDown)
 }
 
-func heal(ctx context.Context, a *cli.App, words []string) error {
+func heal(ctx context.Context, a *cli.App, words []string, f cli.ChangeFlags) error {
 	client, err := a.Supervisor(ctx)
 	if err != nil {
 		return err
@@ -48,24 +54,66 @@ func heal(ctx context.Context, a *cli.App, words []string) error {
 		return nil
 	}
 	cli.NameCluster(a)
-	if fault.AreIDs(words) {
-		return undo(ctx, a, client, words)
-	}
 	status, err := client.Status(ctx)
 	if err != nil {
 		return a.Advise(err)
 	}
-	targets, err := fault.Resolve(ctx, status, words)
-	if err != nil {
-		return cli.Misnamed(err)
+	nodes := words
+	if !fault.AreIDs(words) {
+		targets, err := fault.Resolve(ctx, status, words)
+		if err != nil {
+			return cli.Misnamed(err)
+		}
+		nodes = fault.Names(targets)
 	}
+
+	return cli.Proposal[[]string]{
+		Operation: nodes, IsRoutine: true,
+		Preview: func(nodes []string) (operate.Plan, error) { return planHeal(ctx, a, client, nodes) },
+		Ask:     func(plan operate.Plan) (bool, error) { return true, confirmLoss(ctx, a, plan) },
+		Allowed: func() error { return nil }, // the undo of a fault is always allowed
+		Do: func(nodes []string) error {
+			if fault.AreIDs(nodes) {
+				return undo(ctx, a, client, nodes)
+			}
+			return healNodes(ctx, a, client, status, nodes)
+		},
+		PrintDry: func(plan operate.Plan) error { return printHeal(ctx, a, status, nodes, plan) },
+	}.Run(a, f)
+}
+
+// planHeal returns a plan whose only harm is the loss of records by an unclean election.
+func planHeal(ctx context.Context, a *cli.App, client *control.Client, nodes []string) (operate.Plan, error) {
+	change := operate.Change{What: "faults of " + cmp.Or(human.And(nodes), "all nodes"), Before: "open", After: "healed"}
+	err := fault.CheckStarts(ctx, client, nodes...)
+	if loss, isLoss := errors.AsType[fault.StartsError](err); isLoss {
+		return operate.PlanOf(change, nil, operate.Consequence{Text: a.Advice(loss.Harm), Harm: operate.LosesData}), nil
+	}
+	return operate.PlanOf(change, nil), a.Advise(err)
+}
+
+func confirmLoss(ctx context.Context, a *cli.App, plan operate.Plan) error {
+	a.PrintWarning(plan.Warning())
+	return a.Confirm(ctx, false, "Heal anyway?")
+}
+
+// printHeal prints a dry run, with the brokers that start first.
+func printHeal(ctx context.Context, a *cli.App, status cluster.Status, nodes []string, plan operate.Plan) error {
+	if first, isOrdered := fault.PlanStarts(ctx, status, nodes...).Awaited(); isOrdered {
+		plan.Changes[0].Effect = "first " + admin.NodeNames(first.Leaders)
+	}
+	return a.PrintPlan(plan)
+}
+
+// healNodes heals some nodes, or all of them and the faults of applications.
+func healNodes(ctx context.Context, a *cli.App, client *control.Client, status cluster.Status, nodes []string) error {
 	var unprinted error
 	healed := 0
-	err = fault.Heal(ctx, client, "command line", func(s fault.Step) {
+	err := fault.Heal(ctx, client, "command line", func(s fault.Step) {
 		healed++
 		unprinted = errors.Join(unprinted, tell(&a.Streams, s))
-	}, fault.Names(targets)...)
-	if proxy, _ := status.Proxy(); len(words) == 0 || slices.Contains(fault.Names(targets), proxy.Name) {
+	}, nodes...)
+	if proxy, _ := status.Proxy(); len(nodes) == 0 || slices.Contains(nodes, proxy.Name) {
 		ended, failed := fault.HealApplications(ctx, client)
 		if healed += ended; ended > 0 && a.Output == "text" {
 			fmt.Fprintf(a.Out, "%s of applications ended\n", human.Plural(ended, "fault"))

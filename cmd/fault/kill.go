@@ -160,16 +160,23 @@ func causeFault(ctx context.Context, a *cli.App, o cluster.Order, yes bool) erro
 		return err
 	}
 	cli.NameCluster(a)
-	if fault.NeedsAnswer(o) && a.Asks(yes) {
-		if o, err = confirmFault(ctx, a, client, o); err != nil {
-			return err
-		}
-	}
+
+	c := &confirmation{a: a, client: client, order: o, asks: a.Asks(yes)}
+	return cli.Proposal[*confirmation]{
+		Operation: c, IsRoutine: !fault.NeedsAnswer(o),
+		Preview: func(c *confirmation) (operate.Plan, error) { return c.preview(ctx) },
+		Ask:     func(operate.Plan) (bool, error) { return true, c.ask(ctx) },
+		Allowed: func() error { return allowed(a, o, targets) },
+		Do:      func(c *confirmation) error { return carryOut(ctx, a, client, c.order, status) },
+	}.Run(a, cli.ChangeFlags{Yes: yes})
+}
+
+func carryOut(ctx context.Context, a *cli.App, client *control.Client, o cluster.Order, status cluster.Status) error {
 	if starts := o.Verb == cluster.Start || o.Verb == cluster.Restart; starts && !o.Changes() {
 		cli.WarnOfEdit(a, status)
 	}
 	var unprinted error
-	err = fault.Do(ctx, client, o, func(s fault.Step) {
+	err := fault.Do(ctx, client, o, func(s fault.Step) {
 		s.Text = a.Advice(s.Text)
 		unprinted = errors.Join(unprinted, tell(&a.Streams, s))
 	})
@@ -220,8 +227,8 @@ func mayCause(a *cli.App, o cluster.Order, status cluster.Status, targets []faul
 	if !fault.NeedsAnswer(o) {
 		return nil
 	}
-	if slices.ContainsFunc(targets, func(t fault.Target) bool { return affectsCluster(o.Verb, t.Role) }) {
-		if err := a.Allowed(); err != nil {
+	if needsPermission(o, targets) {
+		if err := a.RefuseEarly(); err != nil {
 			return err
 		}
 	}
@@ -232,45 +239,16 @@ func mayCause(a *cli.App, o cluster.Order, status cluster.Status, targets []faul
 	return nil
 }
 
-// confirmFault returns the order that the user has confirmed. It asks again if the nodes or the effect have changed by then.
-func confirmFault(ctx context.Context, a *cli.App, client *control.Client, o cluster.Order) (cluster.Order, error) {
-	var confirmed *fault.Question
-	for {
-		status, targets, err := findTargets(ctx, &a.Connection, client, &o)
-		if err != nil {
-			return o, err
-		}
-		o.Nodes = fault.Names(targets)
-		question, err := fault.Ask(o, &status, fault.Look(ctx, status))
-		if err != nil {
-			return o, err
-		}
-		plan, err := fault.PlanChange(ctx, status, o)
-		if err != nil {
-			return o, err
-		}
-		question = plan.AddTo(question)
-		o.Sure, o.IsWarned = question.Warned, true
-		if confirmed != nil {
-			if confirmed.Covers(question) {
-				return o, nil
-			}
-			fmt.Fprintln(a.Err, operate.ChangedNotice)
-		}
-		if err := askFault(ctx, a, question, status.Name); err != nil {
-			return o, err
-		}
-		confirmed = &question
-	}
+func needsPermission(o cluster.Order, targets []fault.Target) bool {
+	return fault.NeedsAnswer(o) && slices.ContainsFunc(targets, func(t fault.Target) bool { return affectsCluster(o.Verb, t.Role) })
 }
 
-// askFault asks for confirmation. After warnings, the user has to type the name of the cluster.
-func askFault(ctx context.Context, a *cli.App, question fault.Question, name string) error {
-	printFacts(a, a.Err, question.Effects())
-	if !question.Warned {
-		return a.Confirm(ctx, false, question.Title+" of cluster "+name+"?")
+// allowed returns an error if the context forbids an order. The undo of a fault is always allowed.
+func allowed(a *cli.App, o cluster.Order, targets []fault.Target) error {
+	if !needsPermission(o, targets) {
+		return nil
 	}
-	return a.Typed(ctx, question.Title+" anyway? Type "+name+" to confirm: ", name)
+	return a.Allowed()
 }
 
 // tell prints a completed step to standard output, and progress to standard error.

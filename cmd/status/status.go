@@ -115,6 +115,7 @@ type clusterStatus struct {
 
 	CopyOf *cluster.Origin `json:"copy_of,omitempty"`
 
+	repair    string // a line about the faults that kdrill has caused, or ""
 	snapshot  *admin.Snapshot
 	omissions []listing.Omission // not muted
 	undecided []Finding          // see [admin.Judgement.Undecided]
@@ -127,6 +128,9 @@ func status(ctx context.Context, a *cli.App, f statusFlags) error {
 	status, err := connectAndReadStatus(ctx, a, f)
 	if err != nil || status.Impaired() {
 		warnOfFullDisk(a)
+	}
+	if err != nil {
+		err = withRepair(ctx, a, err)
 	}
 	_, misused := errors.AsType[cli.UsageError](err)
 	if a.Output == prometheusOutput && !misused && ctx.Err() == nil { // an empty file would look like a cluster without findings
@@ -332,6 +336,7 @@ func (s *clusterStatus) addProcesses(ctx context.Context, a *cli.App) {
 	}
 	nodes, err := c.Status(ctx)
 	missing := nodes.NotServing()
+	s.repair = a.Advice(s.describeRepair(&nodes))
 	if err != nil || len(missing) == 0 {
 		return
 	}
@@ -390,6 +395,9 @@ func (s clusterStatus) summary(name string) string {
 		size += ", controller " + s.Controller
 	}
 	lines = append(lines, size)
+	if s.repair != "" {
+		lines = append(lines, plain.Line(s.repair))
+	}
 	if s.CopyOf != nil {
 		lines = append(lines, s.CopyOf.String())
 	}

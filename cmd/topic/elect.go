@@ -27,6 +27,7 @@ func NewElect(a *cli.App) *cobra.Command {
 --away-from moves the leaders of a broker to other replicas that are in sync, and makes the broker the last replica. No data is copied.
 
 --unclean gives offline partitions a leader that is not in sync. The records that it lacks are lost, even if they were acknowledged.
+It takes the running replica with the most records, and makes that the first replica, because Kafka elects in that order.
 
 In a terminal, both flags first show the changes and ask. In a script, --unclean needs a partition or --yes.`,
 		Example: "  kdrill elect orders/3\n  kdrill elect --away-from broker-2\n  kdrill elect orders/3 --unclean --dry-run",

@@ -169,19 +169,27 @@ func printTopic(w *cli.Streams, s *admin.Snapshot, t *admin.Topic) {
 		fmt.Fprintf(w.Out, "  id %s", t.ID)
 	}
 	fmt.Fprintln(w.Out)
-	table := document.NewTable(
+	columns := []tabular.Column{
 		tabular.Figure.Titled("#"), tabular.Value.Titled("leader"), tabular.Figure.Titled("epoch").Optional(3),
 		tabular.Value.Titled("replicas"), tabular.Value.Titled("in sync"), tabular.Text.Titled("out"),
 		tabular.Figure.Titled("start").Optional(2), tabular.Figure.Titled("end"),
 		tabular.Figure.Titled("size").Optional(1),
-	)
+	}
+	showsELR := slices.ContainsFunc(t.Partitions, func(p admin.Partition) bool { return len(p.EligibleReplicas()) > 0 })
+	if showsELR { // last, so that the other columns keep their places
+		columns = append(columns, tabular.Value.Titled("eligible"))
+	}
+	table := document.NewTable(columns...)
 	for _, p := range t.Partitions {
 		leader := admin.NodeName(p.Leader)
-		if first := s.Awaits(&p); first >= 0 {
-			leader += ", " + admin.NodeName(first) + " first"
+		if first := s.Awaits(t, &p); len(first) > 0 {
+			leader += ", " + admin.NodeNames(first) + " first"
 		}
-		table.Add(p.ID, leader, p.LeaderEpoch, admin.IDs(p.Replicas), admin.IDs(p.ISR), describeOut(s, &p), human.Count(p.Start),
-			human.Count(p.End), human.Bytes(p.Size))
+		cells := []any{
+			p.ID, leader, p.LeaderEpoch, admin.IDs(p.Replicas), admin.IDs(p.ISR), describeOut(s, &p), human.Count(p.Start),
+			human.Count(p.End), human.Bytes(p.Size), admin.IDs(p.EligibleReplicas()),
+		}
+		table.Add(cells[:len(columns)]...)
 	}
 	cli.PrintTable(w.Out, table)
 	printTroubles(w, s)

@@ -16,6 +16,11 @@ func (b *Backend) order(o cluster.Order) (string, error) {
 	if b.with.Nodes == nil {
 		return "", ErrNotStarted
 	}
+	if fault.Returns(o.Verb) && !o.AcceptsLoss {
+		if err := fault.CheckStarts(b.ctx, b.with.Nodes, o.Nodes...); err != nil {
+			return "", err
+		}
+	}
 	ctx := b.ctx
 	if o.Rolling() {
 		ctx = b.start(RestartJob)
@@ -47,9 +52,19 @@ func (b *Backend) heal(h contract.Heal) (string, error) {
 	if b.with.Nodes == nil {
 		return "", ErrNotStarted
 	}
+	if !h.AcceptsLoss {
+		if err := fault.CheckStarts(b.ctx, b.with.Nodes, h.Nodes...); err != nil {
+			return "", err
+		}
+	}
+
 	var healed []string
 	if fault.AreIDs(h.Nodes) {
-		err := fault.Undo(b.ctx, b.with.Nodes, "console", func(s fault.Step) { healed = append(healed, s.Text) }, h.Nodes...)
+		err := fault.Undo(b.ctx, b.with.Nodes, "console", func(s fault.Step) {
+			if s.Done != nil {
+				healed = append(healed, s.Text)
+			}
+		}, h.Nodes...)
 		return strings.Join(healed, "; ") + ".", err
 	}
 

@@ -7,7 +7,8 @@ import (
 
 // Heal undoes the faults of nodes, or all faults if Nodes is empty.
 type Heal struct {
-	Nodes []string // or the ids of single faults
+	Nodes       []string // or the ids of single faults
+	AcceptsLoss bool     // see [cluster.Order]
 }
 
 // Line implements Action.

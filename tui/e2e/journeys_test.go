@@ -17,6 +17,7 @@ import (
 	"kdrill/admin/health"
 	"kdrill/admin/records"
 	"kdrill/cluster"
+	"kdrill/cluster/fault"
 	"kdrill/cluster/fault/recovery"
 	"kdrill/internal/testkit/synctest"
 	"kdrill/tui"
@@ -153,6 +154,8 @@ func (c *console) step(word, rest string) bool {
 		if rest != "" {
 			c.fake.fail = sentence(rest)
 		}
+	case "loses": // the next return of a broker would lose records
+		c.fake.fail = fault.StartsError{Harm: rest}
 	case "moving":
 		c.fake.moving, _ = strconv.Atoi(rest)
 	case "lasting":
@@ -277,6 +280,16 @@ func fixture(name string) contract.Data {
 		p := &orders.Partitions[0]
 		p.ISR, p.Adding = p.Replicas[:2], 1
 		d.Health = health.Check(d.Snapshot)
+		return d
+	case "stale": // broker-2 was killed last, but only broker-3 has all records of orders/0
+		d := uitest.Failed()
+		orders, _ := d.Snapshot.Topic("orders")
+		orders.AllowsUnclean = true
+		p := &orders.Partitions[0]
+		p.Leader, p.Replicas, p.ISR = -1, []int32{2, 3}, []int32{3}
+		d.Snapshot.Brokers[2].Registered = false
+		d.Status.Nodes[2].State, d.Status.Nodes[2].Exit = cluster.Stopped, "status 0"
+		d.SetSnapshot(d.Snapshot.WithTopics(func(*admin.Topic) {}))
 		return d
 	case "skewed": // broker-2 leads orders/0 and orders/2, which prefer other brokers
 		d := uitest.Healthy()

@@ -54,7 +54,8 @@ func (f *Feed) UndoKey() ui.Key {
 	return key
 }
 
-// nextRepair returns the newest fault that lasts. A lost quorum comes first, because no broker can start without it.
+// nextRepair returns the newest fault that lasts. A lost quorum comes first, because no broker can start without it. A stale broker
+// waits for the one with all records.
 func (f *Feed) nextRepair() repair {
 	all := f.lastingFaults()
 	if len(all) == 0 {
@@ -72,6 +73,13 @@ func (f *Feed) nextRepair() repair {
 			all[ofQuorum].name += " first"
 		}
 		return all[ofQuorum]
+	}
+	keepsRecords := func(r repair) bool { return len(fault.OrderStarts(f.Newest().Status, s, r.nodes).Losses) == 0 }
+	if len(all) > 1 && s != nil && s.Counted().Offline > 0 {
+		if i := slices.IndexFunc(all, keepsRecords); i > 0 {
+			all[i].name += " first"
+			return all[i]
+		}
 	}
 	return all[0]
 }

@@ -8,7 +8,6 @@ import (
 	"kdrill/admin/health"
 	"kdrill/admin/phrases"
 	"kdrill/internal/human"
-	"kdrill/internal/shell"
 )
 
 // hangsAfter is the silence from which a broker counts as hanging. The cluster gives up a dead broker sooner.
@@ -45,13 +44,12 @@ func findDown(out *Report, s *admin.Snapshot, b *admin.Broker) {
 		f.Evidence = []string{"The cluster no longer counts it as a member. It has " + replicas + "."}
 		if b.IsStopped() { // without a quorum, the cluster may still count on it
 			f.Summary = "not running"
-			f.Evidence = []string{"Its process has ended. It has " + replicas + "."}
+			f.Evidence = []string{describeEnding(s.EndingOf(b.ID)) + " It has " + replicas + "."}
 		}
-		f.Advice = "Look at its log and its host, and start it again."
+		f.Advice = adviseReturn(s, b)
 		if b.IsHalted() {
 			f.Summary = "paused"
 			f.Evidence = []string{"kdrill has paused its process. It has " + replicas + "."}
-			f.Advice = "End the pause: " + shell.Command("kdrill resume", f.Subject).String()
 		}
 		describeCutOff(s, &f, b, &h)
 	} else {
@@ -87,7 +85,9 @@ func describeCutOff(s *admin.Snapshot, f *admin.Finding, b *admin.Broker, h *bro
 	f.Summary = "it runs, but is cut off from " + s.MetadataStore()
 	f.Urgent = f.Urgent || h.led > 0 || b.Error == admin.CutOff
 	f.Evidence = append(f.Evidence, "It learns of no new leaders. Records that it accepts are lost if another broker takes over.")
-	f.Advice = "Restore its connection to " + s.MetadataStore() + ". It cannot start without one."
+	if !b.IsMissing() {
+		f.Advice = "Restore its connection to " + s.MetadataStore() + ". It cannot start without one."
+	}
 }
 
 // describeSilence fills in the finding about a member of the cluster that does not answer.
@@ -121,7 +121,9 @@ func describeSilence(s *admin.Snapshot, f *admin.Finding, b *admin.Broker, h *br
 		f.Advice = "Check that clients can reach its advertised address, " + b.Address() + " (advertised.listeners, kdrill doctor). " +
 			"If it has died, the cluster drops it within a minute."
 	}
-	if f.Urgent {
+	if b.IsHalted() {
+		f.Advice = adviseReturn(s, b)
+	} else if f.Urgent {
 		f.Remedy = electAwayIfPossible(s, b.ID)
 	}
 }

@@ -11,11 +11,16 @@ var noBroker = Rule{
 }
 
 func findNoBroker(out *Report, s *admin.Snapshot) {
-	if s.Problem != "" {
-		out.add(admin.Finding{
-			Kind: admin.Unreachable, Subject: "cluster", Urgent: true, Summary: s.Problem,
-			Evidence: []string{"Nothing else can be checked."},
-			Advice:   "Check whether the brokers run. kdrill doctor tests the address, the network and the login.",
-		})
+	if s.Problem == "" {
+		return
+	}
+
+	signal := out.add(admin.Finding{
+		Kind: admin.Unreachable, Subject: "cluster", Urgent: true, Summary: s.Problem,
+		Evidence: []string{"Nothing else can be checked."},
+		Advice:   "Check whether the brokers run. kdrill doctor tests the address, the network and the login.",
+	})
+	if s.HasMissingNodes() {
+		signal.Advice = AdviseHeal(s)
 	}
 }

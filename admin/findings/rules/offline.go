@@ -2,9 +2,11 @@ package rules
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	"kdrill/admin"
+	"kdrill/internal/human"
 )
 
 var offline = Rule{
@@ -16,8 +18,12 @@ var offline = Rule{
 func findOffline(out *Report, s *admin.Snapshot, t *admin.Topic) {
 	var reach Reach
 	var lines []string
+	var leaderless []*admin.Partition
 	counts := conditionCounts{}
 	for _, p := range out.stopped[t.Name] {
+		if p.State.Condition == admin.Leaderless && p.Offline() {
+			leaderless = append(leaderless, p.Partition)
+		}
 		if p.State.Condition.StopsReads() {
 			counts[p.State.Condition]++
 			reach.include(t.Name, p.Partition)
@@ -27,11 +33,40 @@ func findOffline(out *Report, s *admin.Snapshot, t *admin.Topic) {
 	if len(lines) == 0 {
 		return
 	}
-	out.add(admin.Finding{
+	f := admin.Finding{
 		Kind: admin.Offline, Subject: t.Name, Urgent: true, Summary: counts.String(),
 		Evidence: append(describeLostCoordinators(s, &reach), lines...),
-		Advice:   "Check the brokers of its replicas, and the log of the controller. A new topic gets its leaders within seconds.",
-	})
+		Advice:   "Check the brokers of its replicas, and the log of the controller.",
+	}
+	adviseLeaders(s, t, leaderless, &f)
+	out.add(f)
+}
+
+// adviseLeaders names what gives offline partitions a leader: the brokers that they wait for, or else an unclean election.
+func adviseLeaders(s *admin.Snapshot, t *admin.Topic, leaderless []*admin.Partition, f *admin.Finding) {
+	for _, p := range leaderless {
+		at := admin.TopicPartition{Topic: t.Name, Partition: p.ID}
+		switch u := s.SuccessionOf(t, p); {
+		case len(u.Awaited) > 0 && f.Remedy == "":
+			f.Advice = describeAwaited(s, t, p)
+		case !u.IsStranded:
+		case slices.ContainsFunc(p.Replicas, func(id int32) bool { return !s.Serves(id) }):
+			f.Evidence = append(f.Evidence, "Start all replicas of "+at.String()+" before an unclean election: any may have the most records.")
+		default:
+			f.Evidence = append(f.Evidence, describeLongest(at, u))
+			f.Remedy, f.Partitions = admin.RemedyElectUnclean, append(f.Partitions, at)
+			f.Advice = "Only an unclean election gives it a leader, as after a change of min.insync.replicas during an outage. " +
+				"kdrill elects the replica with the most records. Records that this replica lacks are lost."
+		}
+	}
+}
+
+func describeLongest(at admin.TopicPartition, u admin.Succession) string {
+	if !u.KnowsAllEnds() {
+		return "It is unknown which replica of " + at.String() + " has the most records."
+	}
+	best := u.Longest()
+	return fmt.Sprintf("%s has the most records of %s, up to offset %s.", admin.NodeName(best), at, human.Count(u.EndOf(best)))
 }
 
 type conditionCounts map[admin.Condition]int

@@ -46,6 +46,9 @@ func findUnavailable(out *Report, s *admin.Snapshot) {
 		f.Evidence = append(f.Evidence, "An election looks the same, but ends within "+human.Age(admin.MajorityLostAfter)+".")
 		f.Advice += observeLonger(s)
 	}
+	if s.HasMissingNodes() {
+		f.Advice = "Keep the brokers running. " + AdviseHeal(s)
+	}
 	for i, c := range s.Coordinators {
 		if c.Error != "" && !c.Untold() {
 			f.Evidence = append(f.Evidence, phrases.KeeperName(s, i)+" "+c.Error+".")

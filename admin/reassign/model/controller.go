@@ -191,30 +191,25 @@ func (p *Partition) hasWholeCopy() bool {
 	return p.End == 0
 }
 
-// elect keeps a leader that can stay. Otherwise it chooses the first online replica that is in sync, or eligible while the ISR is empty.
-// An unclean election takes any: PartitionLeaderElectionAlgorithms.offlinePartitionLeaderElection, and
-// PartitionChangeBuilder.electAnyLeader. With ZooKeeper, a running member of the ISR prevents that, even if it is no replica any more:
-// ZkPartitionStateMachine.collectUncleanLeaderElectionState.
+// elect keeps a leader that can stay, and otherwise holds an [admin.Election]. With ZooKeeper, a running member of the ISR prevents an
+// unclean one, even if it is no replica any more: ZkPartitionStateMachine.collectUncleanLeaderElectionState.
 func (c *Cluster) elect(p *Partition, allowsUnclean bool) {
 	isOnline := func(id int32) bool { return c.IsOnline(p, id) }
-	canLead := func(id int32) bool {
-		return isOnline(id) && (slices.Contains(p.ISR, id) || len(p.ISR) == 0 && slices.Contains(p.Eligible, id))
-	}
 	if slices.Contains(p.Replicas, p.Leader) && slices.Contains(p.ISR, p.Leader) && isOnline(p.Leader) {
 		return
 	}
-	i := slices.IndexFunc(p.Replicas, canLead)
+
 	isPrevented := c.Version == ZooKeeper39 && slices.ContainsFunc(p.ISR, isOnline)
-	if i < 0 && allowsUnclean && !isPrevented {
-		if i = slices.IndexFunc(p.Replicas, isOnline); i >= 0 {
-			p.Eligible = nil
-		}
-	}
-	p.Leader = -1
-	if i < 0 {
+	e := admin.Election{Replicas: p.Replicas, ISR: p.ISR, AllowsUnclean: allowsUnclean && !isPrevented}
+	e.Eligible = &admin.Eligible{Replicas: p.Eligible, LastLeader: -1}
+	var ground admin.Ground
+	switch p.Leader, ground = e.Winner(isOnline); ground {
+	case admin.NotElected:
 		return
+	case admin.AsOutsider:
+		p.Eligible = nil
 	}
-	p.Leader = p.Replicas[i]
+
 	if !slices.Contains(p.ISR, p.Leader) {
 		p.ISR = []int32{p.Leader}
 		p.Eligible = Without(p.Eligible, p.ISR)

@@ -314,10 +314,10 @@ func (c *Clock) checkBlocked(status *cluster.Status, s *admin.Snapshot) {
 		c.Blocked = fmt.Sprintf("no quorum, so no failover: only %d of %d %s run", serving, size, s.Ensemble())
 		return
 	}
-	awaited := s.Awaited()
+	awaited, _ := s.Awaited()
 	if c.LastCopies = awaited[c.Broker]; c.LastCopies > 0 || len(awaited) == 0 {
 		return
 	}
 	first := slices.MaxFunc(slices.Sorted(maps.Keys(awaited)), func(a, b int32) int { return awaited[a] - awaited[b] })
-	c.Blocked = fmt.Sprintf("restart %s first: only it has all records of %s", admin.NodeName(first), human.Plural(awaited[first], "partition"))
+	c.Blocked = fmt.Sprintf("restart %s first: it has all records of %s", admin.NodeName(first), human.Plural(awaited[first], "partition"))
 }

@@ -472,7 +472,7 @@ func TestWhatHindersARecoveryIsSaidFirst(t *testing.T) {
 	s.event(10, admin.KindSession, "broker-3", "", "")
 	s.look(10.1, func() { s.now.Brokers[2].Registered = false })
 	for node, want := range map[string]string{
-		"broker-1": "restart broker-3 first: only it has all records of 3 partitions",
+		"broker-1": "restart broker-3 first: it has all records of 3 partitions",
 		"broker-3": "",
 	} {
 		if c := s.clock(t, node); c.Blocked != want {

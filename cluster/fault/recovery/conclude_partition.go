@@ -20,7 +20,7 @@ func (c *Conclusions) MeaningFor(t *admin.Topic, p *admin.Partition) statement.M
 
 	at := admin.TopicPartition{Topic: t.Name, Partition: p.ID}
 	if state := e.Snapshot.StateOf(t, p); state.Condition != admin.Works {
-		return statement.Meaning{e.failureOf(p, state)}
+		return statement.Meaning{e.failureOf(t, p, state)}
 	}
 	if slices.ContainsFunc(p.ISR, func(id int32) bool { return e.Snapshot.IsIdlePause(at, id) }) {
 		return statement.Meaning{said(statement.NextWriteWaits)}
@@ -48,13 +48,13 @@ func (c *Conclusions) MeaningFor(t *admin.Topic, p *admin.Partition) statement.M
 	return meaning
 }
 
-func (e *View) failureOf(p *admin.Partition, state admin.PartitionState) statement.Statement {
+func (e *View) failureOf(t *admin.Topic, p *admin.Partition, state admin.PartitionState) statement.Statement {
 	isRefusing := state.Condition == admin.TooFewInSync
-	first := e.Snapshot.Awaits(p)
+	first := e.Snapshot.Awaits(t, p)
 	switch {
 	case e.Snapshot.Problem != "":
-	case p.Offline() && first >= 0:
-		return blaming(statement.StartFirst, admin.NodeName(first))
+	case len(first) > 0:
+		return blaming(statement.StartFirst, admin.NodeNames(first))
 	case p.Offline():
 		return said(statement.Offline)
 	case isRefusing && p.End < 0: // KIP-207: its high watermark cannot reach the start of its epoch

@@ -163,6 +163,8 @@ var remedyHints = map[admin.Remedy]string{
 	admin.RemedyReset:     "reset the offsets",
 	admin.RemedyAbort:     "abort",
 	admin.RemedyTerminate: "end the transaction",
+
+	admin.RemedyElectUnclean: "elect unclean",
 }
 
 func remedyHint(f *admin.Finding) string { return cmp.Or(remedyHints[f.Remedy], "repair") }

@@ -26,6 +26,9 @@ func (s *Screen) drawStory(f *contract.Frame, fault contract.Fault, p *admin.Par
 	ends := s.endLines(&f.Data, p, width)
 	firstPointer := len(ends) - len(s.pointers(p))
 	scale, bars, pointers := ends[:1], ends[1:firstPointer], ends[firstPointer:]
+	if succession := s.successionLines(p); succession != nil {
+		scale, bars, pointers = nil, succession, nil
+	}
 	lanes := s.storyLanes(f, p, width)
 
 	free := height - len(bars)
@@ -37,9 +40,9 @@ func (s *Screen) drawStory(f *contract.Frame, fault contract.Fault, p *admin.Par
 	first := take(answer[:1])
 	lanes = take(lanes)
 	answer = slices.Concat(first, take(answer[1:]))
-	watermark := take(pointers[:1])
+	watermark := take(pointers[:min(1, len(pointers))])
 	meaningLines := take(failover.Shorten(f.Names, meaning, width, 1))
-	groups := take(pointers[1:])
+	groups := take(pointers[min(1, len(pointers)):])
 	scale = take(scale)
 	if whole := meaning.Wrap(width); len(whole) == 2 && len(take(whole[1:])) > 0 {
 		meaningLines = whole

@@ -164,6 +164,9 @@ func (s *Screen) drawPartition(f contract.Frame) string {
 	width, height := f.Width-ui.Margin, f.Height-ui.Border
 	pane := ui.Titled(f.Names.Short(s.at(p).String(), width*2/3))
 	epoch := "leader epoch " + human.Count(int64(p.LeaderEpoch))
+	if eligible := p.EligibleReplicas(); len(eligible) > 0 {
+		epoch = "eligible " + admin.IDs(eligible) + "  " + epoch
+	}
 	facts := fmt.Sprintf("replicas %s  first offset %s%s  %s", admin.IDs(p.Replicas), human.Count(p.Start), describeSize(p.Size), epoch)
 	pane.Note = ui.FirstFitting(width-pane.Title.Width()-ui.Margin, ui.Styled(themes.Dim, facts), ui.Styled(themes.Dim, epoch))
 	if fault := f.Facts.OfPartition(s.at(p).Topic, p); fault != nil {
@@ -172,6 +175,9 @@ func (s *Screen) drawPartition(f contract.Frame) string {
 	}
 
 	lines := s.endLines(&f.Data, p, width)
+	if succession := s.successionLines(p); succession != nil {
+		lines = append([]ui.Line{nil}, succession...)
+	}
 	below := append([]ui.Line{s.warning(p)}, s.historyLines(p, width)...)
 	if len(lines)+len(below) > height {
 		lines = lines[1:] // the labels of the scale

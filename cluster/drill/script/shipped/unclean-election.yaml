@@ -5,10 +5,11 @@ clients: {writer: {produce: rehearsal}, reader: {consume: rehearsal}}
 expect: {lost: 0, duplicated: 0, reordered: 0}
 cases:
   it may not, writes wait:
-    title: only the ISR may lead
+    title: only a complete replica may lead
     text: >
       This partition has two replicas. {follower:rehearsal/0} dies first, and {leader:rehearsal/0} accepts records alone. Then that
-      broker dies too, and {follower:rehearsal/0} returns without those records. By default, only a replica in the ISR may lead.
+      broker dies too, and {follower:rehearsal/0} returns without those records. By default, only a replica with all committed records may
+      lead: one in the ISR, or since Kafka 4 an eligible one, which left the ISR when it was below min.insync.replicas.
     question: What will the writer notice?
     do: &steps [kill follower:rehearsal/0, wait 4s, kill leader:rehearsal/0, start follower:rehearsal/0, wait 5s, heal]
   it may, records are lost:

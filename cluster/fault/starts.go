@@ -1,0 +1,262 @@
+package fault
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"time"
+
+	"kdrill/admin"
+	"kdrill/admin/interests"
+	"kdrill/admin/kclient"
+	"kdrill/admin/observe"
+	"kdrill/admin/predict"
+	"kdrill/cluster"
+	"kdrill/cluster/recording"
+	"kdrill/internal/background"
+	"kdrill/internal/human"
+	"kdrill/internal/majority"
+	"kdrill/internal/shell"
+	"kdrill/internal/sleep"
+)
+
+// Starts is the order in which brokers return, so that no stale replica wins an unclean election. The zero value has no order.
+type Starts struct {
+	predict.Starts
+	before *admin.Snapshot
+}
+
+// Returns reports whether a verb brings nodes back that are down or paused.
+func Returns(verb cluster.Verb) bool {
+	return verb == cluster.Start || verb == cluster.Restart || verb == cluster.Resume
+}
+
+// PlanStarts returns the order for the return of some nodes, or of all if none is named. It asks the brokers if one serves, and otherwise
+// takes the partitions from the recording.
+func PlanStarts(ctx context.Context, status cluster.Status, nodes ...string) Starts {
+	if !MayNeedOrder(&status, nodes) {
+		return Starts{}
+	}
+
+	recorded := recording.LastKnown(status.Directory, time.Now()).Without(Missing(&status)...)
+	s := Look(ctx, status)
+	if s == nil || s.Problem != "" {
+		return OrderStarts(&status, recorded, nodes)
+	}
+	return OrderStarts(&status, withRecordedConfigs(s, recorded), nodes)
+}
+
+// MayNeedOrder reports whether the return of some nodes, or of all, could let a stale replica lead. That takes two brokers that are away,
+// or one and a voter.
+func MayNeedOrder(status *cluster.Status, nodes []string) bool {
+	brokers, voters, chosen := 0, 0, 0
+	for _, n := range status.Nodes {
+		if !n.Role.Member() || !isAway(n) {
+			continue
+		}
+		if n.Role == cluster.Broker {
+			brokers++
+		}
+		if Votes(n) {
+			voters++
+		}
+		if len(nodes) == 0 || slices.Contains(nodes, n.Name) {
+			chosen++
+		}
+	}
+	return chosen > 0 && brokers > 0 && brokers+voters > 1
+}
+
+// isAway reports whether the cluster may have given up a node.
+func isAway(n cluster.NodeStatus) bool { return n.State != cluster.Serving || n.Hurt }
+
+// withRecordedConfigs completes the topics whose configs are unknown. Brokers cannot read them while ZooKeeper is down.
+func withRecordedConfigs(s, recorded *admin.Snapshot) *admin.Snapshot {
+	if recorded == nil {
+		return s
+	}
+	return s.WithTopics(func(t *admin.Topic) {
+		if was, found := recorded.Topic(t.Name); found && t.MinISR == 0 {
+			t.MinISR, t.AllowsUnclean = was.MinISR, was.AllowsUnclean
+		}
+	})
+}
+
+// OrderStarts is [PlanStarts] for a snapshot that knows the missing nodes. Without a snapshot, there is no order.
+func OrderStarts(status *cluster.Status, s *admin.Snapshot, nodes []string) Starts {
+	if s == nil {
+		return Starts{}
+	}
+
+	serving, size := CountVoters(status)
+	r := predict.Return{MissingVotes: majority.Of(size) - serving}
+	for _, n := range status.Nodes {
+		if !isAway(n) || len(nodes) > 0 && !slices.Contains(nodes, n.Name) {
+			continue
+		}
+		r.RestoresQuorum = r.RestoresQuorum || Votes(n)
+		switch id := int32(n.ID); {
+		case n.Role == cluster.Broker && n.Voter && n.State != cluster.Serving:
+			r.Brokers, r.Voters = append(r.Brokers, id), append(r.Voters, id)
+		case n.Role == cluster.Broker:
+			r.Brokers = append(r.Brokers, id)
+		case Votes(n) && n.State != cluster.Serving:
+			r.MissingVotes--
+		}
+	}
+	return Starts{predict.StartOrder(s, r), s}
+}
+
+// Harm returns sentences about the records that the return loses, and about a way to keep them. It returns "" if it loses none.
+func (o Starts) Harm() string {
+	if len(o.Losses) == 0 {
+		return ""
+	}
+
+	isOrdered := func(t predict.Turn) bool { return slices.Contains(t.Brokers, o.Losses[0].Complete) }
+	isPending := o.before.Serves(o.Losses[0].Stale)
+	switch {
+	case isPending:
+		return "With a quorum, " + o.DescribeLosses()
+	case !slices.ContainsFunc(o.Turns, isOrdered):
+		return o.DescribeLosses() + " To keep them, start the brokers in the right order: " + shell.Command("kdrill heal").String() + "."
+	case o.before.Members() > 0 && !o.before.Failover().IsOutage():
+		return o.DescribeLosses() + " No order of starts avoids that. To keep them, first run " + o.ForbidUnclean().String() + "."
+	}
+	return o.DescribeLosses() + " No order of starts avoids that."
+}
+
+// StartsError refuses a return that loses records, until the user accepts that.
+type StartsError struct{ Harm string }
+
+func (e StartsError) Error() string { return e.Harm }
+
+// CheckStarts returns a [StartsError] if the return of some nodes, or of all, loses records. The nodes may also be ids of faults.
+func CheckStarts(ctx context.Context, supervisor Nodes, nodes ...string) error {
+	defer background.Changing(remainsOfFaults)()
+	status, err := supervisor.Status(ctx)
+	if err != nil {
+		return err
+	}
+
+	if AreIDs(nodes) {
+		if nodes = subjectsOf(openOf(&status, nodes)); len(nodes) == 0 {
+			return nil // Undo reports the ids
+		}
+	}
+	if harm := PlanStarts(ctx, status, nodes...).Harm(); harm != "" {
+		return StartsError{harm}
+	}
+	return nil
+}
+
+// turnOf returns the index of a node's turn. Nodes that need no order have the first one.
+func (o Starts) turnOf(node string) int {
+	isNode := func(id int32) bool { return admin.NodeName(id) == node }
+	return max(0, slices.IndexFunc(o.Turns, func(t predict.Turn) bool { return slices.ContainsFunc(t.Brokers, isNode) }))
+}
+
+// Follow calls bring for some nodes, turn by turn. Between two turns, it waits for the leaders that the next one needs. If a broker does not
+// return, the later ones stay away.
+func (o Starts) Follow(ctx context.Context, supervisor Statuses, nodes []string, report func(Step), bring func([]string) error) error {
+	for i := range max(1, len(o.Turns)) {
+		before, err := supervisor.Status(ctx)
+		if err != nil {
+			return err
+		}
+		now := slices.DeleteFunc(slices.Clone(nodes), func(name string) bool { return o.turnOf(name) != i })
+		later := slices.DeleteFunc(slices.Clone(nodes), func(name string) bool { return o.turnOf(name) <= i })
+		if len(now) > 0 {
+			err = bring(now)
+		}
+
+		if err == nil && len(later) > 0 && len(o.Turns[i].Revives) > 0 {
+			const text = "%s will follow once %s a leader with all records"
+			report(Step{Text: fmt.Sprintf(text, human.And(later), haveOrHas(o.Turns[i].Revives)), Waits: true})
+			err = o.awaitLeaders(ctx, supervisor, before, o.Turns[i])
+		}
+		if err != nil && len(later) > 0 {
+			return fmt.Errorf("%w; %s stayed away, so that no unclean election loses records", err, human.And(later))
+		} else if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func haveOrHas(partitions []admin.TopicPartition) string {
+	if len(partitions) == 1 {
+		return partitions[0].String() + " has"
+	}
+	return human.Plural(len(partitions), "partition") + " have"
+}
+
+// Statuses is the part of a supervisor that reports its nodes.
+type Statuses interface {
+	Status(context.Context) (cluster.Status, error)
+}
+
+// awaitLeaders waits until the brokers of a turn serve, and its partitions have new leaders.
+//
+// A broker that was paused reports its old leadership at first, so only a newer leader epoch counts. The epoch stays if the cluster never
+// noticed the absence. So the wait ends a session timeout after the brokers serve: by then they have registered in any case.
+func (o Starts) awaitLeaders(ctx context.Context, supervisor Statuses, before cluster.Status, turn predict.Turn) error {
+	const every, unknownSession = 50 * time.Millisecond, 20 * time.Second
+	session := cluster.SessionOf(before.Nodes)
+	if session == 0 {
+		session = unknownSession
+	}
+
+	var servingSince time.Time
+	for deadline := time.Now().Add(Patience(before)); ; {
+		status, err := supervisor.Status(ctx)
+		if err != nil {
+			return err
+		}
+		absent, hasFailed := firstAbsent(&before, &status, turn.Leaders)
+		switch {
+		case hasFailed:
+			return fmt.Errorf("%s: %s", absent.Name, absent.Failure())
+		case absent.Name != "" && time.Now().After(deadline):
+			return fmt.Errorf("%s does not serve after %s", absent.Name, Patience(before))
+		case absent.Name != "":
+		case servingSince.IsZero():
+			servingSince = time.Now()
+			continue
+		case time.Since(servingSince) > session || o.haveNewLeaders(ctx, status, turn.Revives):
+			return nil
+		}
+
+		if err := sleep.For(ctx, every); err != nil {
+			return err
+		}
+	}
+}
+
+// firstAbsent returns a broker that does not serve, or the zero value.
+func firstAbsent(before, now *cluster.Status, brokers []int32) (absent cluster.NodeStatus, hasFailed bool) {
+	for _, id := range brokers {
+		was, _ := before.Node(admin.NodeName(id))
+		if n, _ := now.Node(was.Name); n.State != cluster.Serving {
+			return n, failed(was, n)
+		}
+	}
+	return absent, false
+}
+
+func (o Starts) haveNewLeaders(ctx context.Context, status cluster.Status, partitions []admin.TopicPartition) (areNew bool) {
+	var topics []string
+	for _, at := range partitions {
+		topics = append(topics, at.Topic)
+	}
+
+	ask(ctx, status, func(ctx context.Context, client *kclient.Client) {
+		s, err := observe.Once(ctx, client, interests.Interest{Only: slices.Compact(topics)})
+		areNew = err == nil && !slices.ContainsFunc(partitions, func(at admin.TopicPartition) bool {
+			was, _ := o.before.Partition(at)
+			p, exists := s.Partition(at)
+			return !exists || p.Offline() || p.LeaderEpoch <= was.LeaderEpoch
+		})
+	})
+	return areNew
+}

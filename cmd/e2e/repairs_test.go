@@ -1,0 +1,243 @@
+package e2e
+
+import (
+	"cmp"
+	"fmt"
+	"math/rand/v2"
+	"os"
+	"os/exec"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+	"testing"
+	"time"
+
+	"kdrill/admin"
+	"kdrill/cluster"
+	"kdrill/cluster/testkit/stage"
+	"kdrill/internal/testkit/need"
+	"kdrill/internal/testkit/seed"
+)
+
+// TestAdviceRepairsRandomStates breaks a cluster at random, and then runs the first command that "kdrill status" advises, as it is printed,
+// until the cluster is whole. A client of its own checks that each command helps, and that no acknowledged record is lost unless the advice
+// said so. ADVICE_STATES plays that number of states in each mode. ADVICE_ENGINE=apache runs Apache's nodes.
+func TestAdviceRepairsRandomStates(t *testing.T) {
+	if testing.Short() {
+		t.Skip("it waits for many sessions to end")
+	}
+	t.Parallel()
+	states, _ := strconv.Atoi(os.Getenv("ADVICE_STATES"))
+	for i, mode := range []string{"zookeeper", "kraft"} {
+		t.Run(mode, func(t *testing.T) {
+			t.Parallel()
+			first := seed.New(t)
+			r := newRepairTrial(t, mode)
+			for state := range cmp.Or(states, need.Rounds(1, 8)) {
+				r.chance = rand.New(rand.NewPCG(first, uint64(2*state+i)))
+				r.createTopics(state)
+				r.breakCluster()
+				r.followAdvice()
+				r.witness.checkRecords()
+				r.Run(append([]string{"topic", "delete", "--yes"}, r.witness.topics...)...)
+			}
+		})
+	}
+}
+
+type repairTrial struct {
+	*localCluster
+	chance   *rand.Rand
+	patience time.Duration
+	brokers  []cluster.NodeStatus
+	voters   []string
+	witness  *recordWitness
+
+	down      map[int32]string // the verb of each broker's fault
+	hasQuorum bool
+}
+
+func newRepairTrial(t *testing.T, mode string) *repairTrial {
+	r := &repairTrial{localCluster: &localCluster{prepare(t, "XDG_DATA_HOME="+t.TempDir())}, patience: ample}
+	engine := cmp.Or(os.Getenv("ADVICE_ENGINE"), "embedded")
+	if engine == "apache" {
+		r.Run("engine", "add", need.Kafka(t, map[string]string{"zookeeper": need.Kafka3, "kraft": need.Kafka4}[mode]))
+		r.patience = 5 * time.Minute
+	}
+	voters := map[string]string{"embedded": "3", "apache": "1"}[engine]
+	r.Run("up", "--mode", mode, "--engine", engine, "--coordinators", voters)
+
+	r.witness = &recordWitness{t: t, patience: r.patience}
+	for _, n := range r.Status().Nodes {
+		if n.Role == cluster.Broker {
+			r.brokers = append(r.brokers, n)
+			r.witness.brokers = append(r.witness.brokers, n.Address)
+		} else if n.Role.Member() {
+			r.voters = append(r.voters, n.Name)
+			r.witness.voters = append(r.witness.voters, n.Address)
+		}
+	}
+	return r
+}
+
+func (r *repairTrial) createTopics(state int) {
+	var topics []string
+	for i := range 4 {
+		replicas := 1 + r.chance.IntN(3)
+		minISR, unclean := 1+r.chance.IntN(min(replicas, 2)), r.chance.IntN(2) == 0
+		name := fmt.Sprintf("s%d-%d-rf%d-min%d-unclean-%t", state, i, replicas, minISR, unclean)
+		r.Run("topic", "create", name, "--partitions", "3", "--replication-factor", strconv.Itoa(replicas),
+			"--config", fmt.Sprint("min.insync.replicas=", minISR), "--config", fmt.Sprint("unclean.leader.election.enable=", unclean))
+		topics = append(topics, name)
+	}
+
+	r.T.Logf("state %d: %s", state, strings.Join(topics, " "))
+	r.down, r.hasQuorum = map[int32]string{}, true
+	r.witness.begin(topics)
+}
+
+// breakCluster causes some faults. After each one, the cluster settles, and the witness writes where it can.
+func (r *repairTrial) breakCluster() {
+	for range 2 + r.chance.IntN(4) {
+		n := r.brokers[r.chance.IntN(len(r.brokers))]
+		switch verb := r.down[int32(n.ID)]; {
+		case r.hasQuorum && r.chance.IntN(8) == 0:
+			r.step(append([]string{"kill"}, r.voters[:len(r.voters)/2+1]...)...)
+			r.hasQuorum = false
+		case verb == "":
+			r.harm(n)
+		case r.hasQuorum && (verb == "kill" || verb == "stop"):
+			r.startByName(n)
+		case r.hasQuorum && len(r.down) < len(r.brokers):
+			r.changeMinISR()
+		}
+		r.settle()
+	}
+}
+
+func (r *repairTrial) step(args ...string) {
+	r.T.Log("  kdrill " + strings.Join(args, " "))
+	r.Run(args...)
+}
+
+func (r *repairTrial) harm(n cluster.NodeStatus) {
+	verbs := []string{"kill", "kill", "pause", "stop", "fill"}
+	if !r.hasQuorum || len(r.down) > 0 { // a controlled shutdown needs a controller, and a full disk a write
+		verbs = verbs[:map[bool]int{false: 3, true: 4}[r.hasQuorum]]
+	}
+	verb := verbs[r.chance.IntN(len(verbs))]
+	if verb == "fill" && !r.witness.hasReplicaOn(int32(n.ID)) {
+		verb = "kill"
+	}
+
+	r.step(verb, n.Name)
+	r.down[int32(n.ID)] = verb
+	stage.Eventually(r.T, r.patience, n.Name+" stops", func() bool {
+		if verb == "fill" {
+			r.witness.write(r.running())
+		}
+		now, _ := new(r.Status()).Node(n.Name)
+		return now.State != cluster.Serving
+	})
+}
+
+// startByName starts a broker, sometimes with an empty disk. Neither may lose records unless kdrill has said so.
+func (r *repairTrial) startByName(n cluster.NodeStatus) {
+	args := []string{"start", n.Name}
+	if r.chance.IntN(3) == 0 {
+		args = append(args, "--empty-disk")
+		preview := r.Run(append(args, "--dry-run")...)
+		if !regexp.MustCompile(`loses records +none`).MatchString(preview) {
+			r.witness.excuse(func(p *witnessed) bool { return slices.Contains(p.replicas, int32(n.ID)) && !p.isLed })
+		}
+		r.witness.noteEmptyDisk(int32(n.ID))
+	}
+
+	r.T.Log("  kdrill " + strings.Join(args, " "))
+	_, errText, err := r.Try(args...)
+	switch {
+	case err == nil:
+		delete(r.down, int32(n.ID))
+		r.witness.forbidsLoss = true
+	case strings.Contains(errText, "can lose data"):
+		r.T.Log("    refused")
+	default:
+		r.T.Fatalf("%v: %s", err, errText)
+	}
+}
+
+// changeMinISR insists on a change that strands offline partitions in KRaft mode.
+func (r *repairTrial) changeMinISR() {
+	topic := r.witness.topics[r.chance.IntN(len(r.witness.topics))]
+	minISR := map[bool]string{true: "2", false: "1"}[strings.Contains(topic, "-min1-")]
+	r.step("topic", "alter", topic, "--config", "min.insync.replicas="+minISR, "--yes")
+}
+
+func (r *repairTrial) running() (addresses []string) {
+	for _, n := range r.brokers {
+		if r.down[int32(n.ID)] == "" {
+			addresses = append(addresses, n.Address)
+		}
+	}
+	return addresses
+}
+
+func (r *repairTrial) settle() {
+	if running := r.running(); r.hasQuorum && len(running) > 0 {
+		r.witness.awaitMembers(running)
+		r.witness.write(running)
+	}
+	r.witness.forbidsLoss = false
+}
+
+// advisedCommand matches a command at the end of a line of advice, or on a line of its own. A sentence about kdrill ends with a full stop.
+var advisedCommand = regexp.MustCompile(`(?m)(?:: |^ +)(kdrill [a-z].*[^.\n])$`)
+
+func (r *repairTrial) followAdvice() {
+	const maxSteps = 12
+	for range maxSteps {
+		var said, command string
+		var before int
+		stage.Eventually(r.T, r.patience, "status advises a command, or the cluster is whole", func() bool {
+			before = r.witness.damage(r.running())
+			out, errText, _ := r.Try("status")
+			said, _, _ = strings.Cut(out+errText, "not checked:")
+			if found := advisedCommand.FindStringSubmatch(said); found != nil {
+				command = found[1]
+			}
+			return before == 0 || command != ""
+		})
+		if before == 0 {
+			return
+		}
+
+		r.follow(command, said)
+		if strings.HasPrefix(command, "kdrill topic alter") { // it prepares the next step
+			continue
+		}
+		stage.Eventually(r.T, r.patience, command+" helps", func() bool { return r.witness.damage(r.running()) < before })
+	}
+	r.T.Fatalf("the cluster is not whole after %d commands", maxSteps)
+}
+
+func (r *repairTrial) follow(command, said string) {
+	r.T.Log("  advised: " + command)
+	if strings.HasSuffix(command, "--yes") {
+		if !strings.Contains(said, "would be lost") {
+			r.T.Fatalf("the advice accepts a loss that it does not name:\n%s", said)
+		}
+		r.witness.excuse(func(p *witnessed) bool { return strings.HasSuffix(p.Topic, "unclean-true") })
+	}
+
+	shell := exec.Command("sh", "-c", command)
+	shell.Env = r.Env
+	if out, err := shell.CombinedOutput(); err != nil {
+		r.T.Fatalf("%s: %v\n%s\nafter this advice:\n%s", command, err, out, said)
+	}
+	for _, n := range r.Status().Nodes {
+		if n.State == cluster.Serving && n.Name == admin.NodeName(int32(n.ID)) {
+			delete(r.down, int32(n.ID))
+		}
+	}
+}
