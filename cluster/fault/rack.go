@@ -35,7 +35,7 @@ func (r resolver) inRack(ctx context.Context, rack string) ([]string, error) {
 	switch {
 	case len(racks) == 0:
 		const text = "rack:%s: no broker of cluster %s has a rack: set broker.rack, " +
-			"or start a new cluster with kdrill up --racks 3 --cluster racks"
+			"or start another cluster, with --racks 3 and a new name for --cluster"
 		return nil, Misnamed(fmt.Sprintf(text, rack, r.status.Name))
 	case racks[rack] == nil:
 		return nil, Misnamed(fmt.Sprintf("rack:%s: cluster %s has no broker in this rack: use %s", rack, r.status.Name, strings.Join(slices.Sorted(maps.Keys(racks)), " or ")))

@@ -12,7 +12,7 @@ import (
 // disturbLinks injects a fault into the links of a node.
 func (s *Supervisor) disturbLinks(m *member, verb cluster.Verb, e cluster.Extent) error {
 	if !s.spec.Linked() {
-		return errors.New("the cluster has no relay between its nodes: start a new cluster with kdrill up --links --cluster links")
+		return errors.New("the cluster has no relay between its nodes: start another cluster, with --links and a new name for --cluster")
 	}
 	if relay := s.relayNode(); relay.State != cluster.Serving {
 		return fmt.Errorf("%s forwards the traffic between the nodes, but is %s: restore it with kdrill heal %[1]s", relay.Name, relay.State)
