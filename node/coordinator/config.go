@@ -39,7 +39,8 @@ type settings struct {
 	path                   string       // path of the zoo.cfg
 	members                members.List // empty for a standalone node
 	version                int64        // version of the members in the file
-	initLimit, syncLimit   int64        // only displayed: Raft has limits of its own, see electionTicks
+	initLimit              int64        // only displayed: Raft has limits of its own, see electionTicks
+	syncLimit              int64        // in ticks, see syncTicks
 	logLevel               slog.Level
 	readOnly               bool // without a quorum, answer reads of clients that accept read-only mode
 	rules                  state.Rules
@@ -239,6 +240,11 @@ func (s *settings) membership() []byte {
 // tickTime only within narrow limits, because clients wait during an election.
 func (s *settings) electionTicks() int {
 	return int(max(300*time.Millisecond, min(s.tick/4, 500*time.Millisecond)) / raftTick)
+}
+
+// syncTicks returns syncLimit in units of raftTick.
+func (s *settings) syncTicks() int {
+	return int(min(s.syncLimit*s.tick.Milliseconds()/raftTick.Milliseconds(), 1<<30))
 }
 
 const raftTick = 25 * time.Millisecond

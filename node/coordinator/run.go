@@ -118,7 +118,7 @@ func newNode(s *settings, log *slog.Logger) (n *node, err error) {
 	server := newServer(s, log, clients[0].Addr().String())
 	q, err := quorum.New(quorum.Config{
 		ID: s.id, Addr: s.quorumAddr(), Members: s.quorumMembers(s.members), Listener: quorumListener, Store: st, Applier: server, Log: log,
-		Tick: raftTick, ElectionTicks: s.electionTicks(), SnapshotCount: s.snapCount, SnapshotBytes: 4 << 20,
+		Tick: raftTick, ElectionTicks: s.electionTicks(), SyncTicks: s.syncTicks(), SnapshotCount: s.snapCount, SnapshotBytes: 4 << 20,
 	})
 	if err != nil {
 		return nil, errors.Join(err, st.Close())

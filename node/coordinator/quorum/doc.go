@@ -10,7 +10,8 @@
 // An election begins as soon as the connection to the leader's process ends, without waiting for a timeout. A node that
 // has granted its vote gives that election time to finish. Clock ticks count only after all earlier messages are
 // handled, so a process or machine that was paused does not suspect its leader. An election waits for
-// slow disks. An idle follower wakes up only for heartbeats, which also advance its clock.
+// slow disks, and the nodes wait for a stalled one that their majority needs. An idle follower wakes up only
+// for heartbeats, which also advance its clock.
 //
 // A node starts to serve clients when it has caught up with a leader. If it loses the leader, it continues for a grace
 // period of two election timeouts, and then calls [Applier.Down].

@@ -34,14 +34,18 @@ const slowestElections = 5
 
 // tickRaft advances the time for Raft and an early election. A vote only counts when it is on the disk, so without a leader the time stands
 // still while this node writes one. The disks of others may be slower, so the time of an election doubles with each failed one.
+// An election has also failed if its leader has committed nothing.
 func (n *Node) tickRaft() {
 	switch {
 	case n.follows(): // see checkSilentLeader
 		return
+	case n.lead == n.cfg.ID && n.awaitsStalledFollowers(): // Raft's check of the quorum would end the leadership
+		n.sendHeartbeats()
+		return
 	case n.lead == n.cfg.ID && n.ticks%heartbeatTicks >= raftHeartbeatTicks:
 		return
 	case n.lead == 0:
-		failed := min(max(n.term, n.lastLedTerm+1)-n.lastLedTerm-1, slowestElections)
+		failed := min(max(n.term, n.lastServedTerm+1)-n.lastServedTerm-1, slowestElections)
 		if n.syncingVotes > 0 || n.ticks%(1<<failed) != 0 {
 			return
 		}

@@ -41,6 +41,11 @@ func (n *Node) noteLeaderAlive(m *raftpb.Message) {
 	case raftpb.MsgHeartbeat:
 		timeout += heartbeatGraceTicks
 	case raftpb.MsgApp, raftpb.MsgSnap:
+	case raftpb.MsgPreVote:
+		if m.GetFrom() == n.lead { // it has not stalled, but stepped down
+			n.syncDeadline = 0
+		}
+		return
 	default:
 		return
 	}
@@ -50,11 +55,12 @@ func (n *Node) noteLeaderAlive(m *raftpb.Message) {
 	}
 	n.pendingTicks += n.clock.take()
 	n.leaderDeadline = max(n.leaderDeadline, n.ticks+n.pendingTicks+timeout)
+	n.syncDeadline = n.ticks + n.pendingTicks + n.cfg.SyncTicks
 }
 
 // checkSilentLeader gives up a leader whose timeout has passed.
 func (n *Node) checkSilentLeader() {
-	if !n.follows() || n.ticks < n.leaderDeadline {
+	if !n.follows() || n.ticks < n.leaderDeadline || n.awaitsStalledLeader() {
 		return
 	}
 	n.giveUpLeader()

@@ -32,6 +32,7 @@ type Config struct {
 
 	Tick          time.Duration // Raft's unit of time; see heartbeatTicks
 	ElectionTicks int           // the least silence of a leader before an election, and the least time for one
+	SyncTicks     int           // the longest silence of a node without which there is no majority
 	SnapshotCount uint64        // entries between snapshots
 	SnapshotBytes int           // a snapshot is also due after this many bytes; for a large state, see stateShare
 }
@@ -91,6 +92,7 @@ type Node struct {
 	ticks           int
 	lostAt          int  // tick at which the leader was lost
 	leaderDeadline  int  // tick at which a follower gives up its leader
+	syncDeadline    int  // the same if no other leader could be elected
 	serving         bool // the applier is up, or has a task that calls Up
 	catchingUp      bool
 	pendingTicks    int            // passed ticks that are not processed yet, see addTicks
@@ -107,7 +109,7 @@ type Node struct {
 	heldProposals   []*raftpb.Entry // proposals of other nodes since this leader's last batch
 	syncing         int             // batches of entries that are being written to this node's disk
 	syncingVotes    int             // votes that are being written
-	lastLedTerm     uint64          // the newest term that had a leader, or the term at the start
+	lastServedTerm  uint64          // the newest term whose leader has committed an entry, or the term at the start
 	writing         bool            // this turn has queued data for the disk
 	leaving         bool
 }
@@ -151,7 +153,7 @@ func New(cfg Config) (*Node, error) {
 	if err != nil {
 		return nil, err
 	}
-	n.lastLedTerm = n.rn.BasicStatus().GetTerm()
+	n.lastServedTerm = n.rn.BasicStatus().GetTerm()
 	n.transport = newTransport(cfg.ID, cfg.Addr, cfg.Listener, n, cfg.Log)
 	n.transport.members(cfg.Members.Addrs())
 	return n, nil
@@ -383,6 +385,9 @@ func (n *Node) ready(ctx context.Context) {
 // dispatch passes one Ready of Raft to the disk, the peers and the applier.
 func (n *Node) dispatch(ctx context.Context, rd raft.Ready) {
 	n.updateLeader()
+	if committed := rd.CommittedEntries; len(committed) > 0 {
+		n.lastServedTerm = max(n.lastServedTerm, committed[len(committed)-1].GetTerm())
+	}
 	for _, r := range rd.ReadStates {
 		n.reads.confirmed(n, r)
 	}

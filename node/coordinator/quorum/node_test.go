@@ -35,7 +35,7 @@ func newMember(t *testing.T, id uint64) *Node {
 	t.Cleanup(func() { s.Close() })
 	n, err := New(Config{
 		ID: id, Members: trio, Store: s, Applier: silentApplier{}, Log: log,
-		Tick: 25 * time.Millisecond, ElectionTicks: 12, SnapshotCount: 1000, SnapshotBytes: 1 << 20,
+		Tick: 25 * time.Millisecond, ElectionTicks: 12, SyncTicks: 104, SnapshotCount: 1000, SnapshotBytes: 1 << 20,
 	})
 	if err != nil {
 		t.Fatal(err)

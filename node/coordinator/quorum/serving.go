@@ -17,6 +17,9 @@ func (n *Node) updateLeader() {
 	if n.lead != 0 && now.Lead == 0 {
 		n.lostAt = n.ticks
 	}
+	if now.Lead != 0 && now.GetTerm() > max(n.term, n.lastServedTerm)+1 { // the terms that this node has missed may have served
+		n.lastServedTerm = now.GetTerm() - 1
+	}
 	n.lead, n.state, n.term = now.Lead, now.RaftState, now.GetTerm()
 	if n.leaving && n.lead != 0 && n.lead != n.cfg.ID {
 		n.leaving = false
@@ -32,12 +35,12 @@ func (n *Node) leaderChanged() {
 		return
 	}
 	n.campaignAt = 0
-	n.lastLedTerm = n.term
 	if n.lead != n.cfg.ID {
 		n.lostLog, n.change = 0, change{}
 	}
 	n.lastHeard[n.lead] = n.ticks
 	n.leaderDeadline = n.ticks + n.pendingTicks + n.cfg.ElectionTicks + heartbeatGraceTicks
+	n.syncDeadline = n.ticks + n.pendingTicks + n.cfg.SyncTicks
 	n.outbox.resend()
 	n.reads.repeat(n)
 	switch {
@@ -57,6 +60,7 @@ func (n *Node) startServing() {
 		return
 	}
 	n.serving = true
+	n.lastServedTerm = n.term
 	role := n.role()
 	n.applier.put(task{call: func() {
 		run := time.Now().UnixNano()
