@@ -318,6 +318,9 @@ func (m *kraftMember) handOver(ctx context.Context) {
 	m.log.Info("leadership handed over")
 }
 
+// halt implements [membership]. The session expires when the heartbeats end.
+func (*kraftMember) halt() {}
+
 func (m *kraftMember) collect(s sink) {
 	active := int64(0)
 	if m.controllers.Active() {

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"syscall"
 	"testing"
+	"time"
 
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -29,6 +30,39 @@ func TestALogDirectoryFails(t *testing.T) {
 			return c
 		})
 	})
+}
+
+// Apache's broker halts without a log directory, so writes wait for its session.
+func TestABrokerWithoutALogDirectoryHandsOverNothing(t *testing.T) {
+	parallel.InShortRun(t)
+	with := func(_ *testCluster, _ int32, properties string) string {
+		return properties + "replica.high.watermark.checkpoint.interval.ms=100\n"
+	}
+	for name, start := range map[string]func(*testing.T) *testCluster{
+		"with ZooKeeper": func(t *testing.T) *testCluster { return startClusterWith(t, 1, 3, with) },
+		"without ZooKeeper": func(t *testing.T) *testCluster {
+			c, _ := startKRaftWith(t, 1, 3, with)
+			return c
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			c := start(t)
+			c.create(t, "spread", 3, nil)
+			produce(t, c.client(t), "spread", 0, 30)
+			c.awaitISR(t, "spread", 3)
+
+			failedAt := time.Now()
+			takeAway(t, filepath.Join(c.dir, "broker2", "data"))
+			produce(t, c.client(t), "spread", 30, 60)
+			c.eventually("it leaves the ISRs", c.isInISRs(t, 2, "spread", 0))
+			if took := time.Since(failedAt); took < sessionTimeout/2 {
+				t.Errorf("the cluster gave the broker up after %v, with a session of %v", took, sessionTimeout)
+			}
+			if state := c.await(c.brokers[2]); state.ExitCode() != 1 {
+				t.Errorf("the broker ended with %v", state)
+			}
+		})
+	}
 }
 
 func testFailingDirectory(t *testing.T, start func(with func(*testCluster, int32, string) string) *testCluster) {

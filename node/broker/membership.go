@@ -51,6 +51,8 @@ type membership interface {
 	alterPartition(context.Context, *kmsg.AlterPartitionRequest) (*kmsg.AlterPartitionResponse, error)
 	// handOver moves leadership to other brokers before this one stops.
 	handOver(ctx context.Context)
+	// halt lets the broker stop as if it were killed: the cluster only notices that when its session expires.
+	halt()
 	// collect adds the metrics of the controller on this broker.
 	collect(sink)
 	// close ends the connection to the cluster. Calls that wait for it fail.

@@ -130,6 +130,7 @@ func (b *Broker) closeListeners() {
 }
 
 // serve runs all parts. When ctx ends, it first hands over leadership. If a part fails, it stops the others.
+// Without a log directory it hands over nothing, because Apache's broker halts then (LogManager.handleLogDirFailure).
 func (b *Broker) serve(ctx context.Context) error {
 	alive, end := context.WithCancel(context.WithoutCancel(ctx))
 	defer end()
@@ -160,7 +161,7 @@ func (b *Broker) serve(ctx context.Context) error {
 		b.member.handOver(alive)
 	case failed = <-b.failed:
 		b.log.Error("broker stopping", "id", b.settings.BrokerID, "err", failed)
-		b.member.handOver(alive)
+		b.member.halt()
 	case <-alive.Done():
 	}
 	refuse()

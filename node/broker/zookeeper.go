@@ -43,6 +43,8 @@ func (m *zookeeperMember) close() {
 	}
 }
 
+func (m *zookeeperMember) halt() { m.zk.Abandon() }
+
 func (m *zookeeperMember) assemble() {
 	s := m.settings
 	m.registration = newRegistration(m.zk, s.BrokerID, m.describe, m.runs, patience(s.ZooKeeper.SessionTimeout), m.log)

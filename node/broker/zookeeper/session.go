@@ -31,6 +31,31 @@ type Session struct {
 	dialed  int   // number of servers tried since the last session
 	closing bool
 	changed chan struct{}
+
+	socket      net.Conn // the newest connection
+	isAbandoned bool
+}
+
+// Abandon disconnects for good without ending the session, as the death of the process would. The caller still has to call Close.
+func (s *Session) Abandon() {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+
+	s.closing = true
+	s.isAbandoned = true
+	_ = s.socket.Close() // it may be closed already
+}
+
+// use returns an error and closes a new connection if the session is abandoned.
+func (s *Session) use(conn net.Conn) error {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+
+	if s.isAbandoned {
+		return errors.Join(net.ErrClosed, conn.Close())
+	}
+	s.socket = conn
+	return nil
 }
 
 // Close ends the session.
@@ -65,6 +90,9 @@ func open(ctx context.Context, to settings.ZooKeeper, log *slog.Logger) (*Sessio
 	dial := func(network, address string, timeout time.Duration) (net.Conn, error) {
 		conn, err := net.DialTimeout(network, address, timeout)
 		if err != nil {
+			return nil, err
+		}
+		if err := s.use(conn); err != nil {
 			return nil, err
 		}
 		limit, resumes := s.next(to)
