@@ -21,6 +21,7 @@ type clusterView struct {
 
 	retirements *memo.Memo[retirementNotes]
 	deletions   *memo.Memo[deletionNotes]
+	truncations *memo.Memo[truncationNotes]
 }
 
 // view returns the members, and requests them if they are unknown.
@@ -57,10 +58,12 @@ func (c *Client) learn(resp *kmsg.MetadataResponse) {
 		v.ledger = before.ledger
 		v.retirements = before.retirements
 		v.deletions = before.deletions
+		v.truncations = before.truncations
 	} else {
 		v.ledger = memo.In[ledger](c.cfg.Memos, "threads", v.clusterID)
 		v.retirements = memo.In[retirementNotes](c.cfg.Memos, "retirements", v.clusterID)
 		v.deletions = memo.In[deletionNotes](c.cfg.Memos, "deletions", v.clusterID)
+		v.truncations = memo.In[truncationNotes](c.cfg.Memos, "truncations", v.clusterID)
 	}
 	c.cluster.Store(v)
 }

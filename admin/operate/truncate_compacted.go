@@ -17,7 +17,7 @@ import (
 
 // deletable are the configs of a compacted topic while it is truncated. Kafka refuses DeleteRecords unless the policy includes delete
 // (Partition.deleteRecordsOnLeader). That would also start the retention, so its limits are off: if kdrill is killed before it has restored
-// the configs, the topic loses no further record.
+// the configs, the topic loses no further record. The next truncation restores them from a note.
 var deletable = map[string]string{cleanupPolicy: "compact,delete", retentionMS: "-1", retentionBytes: "-1"}
 
 // PlanNow implements Current. A user who may not read the configs learns of a compacted topic from its leaders.
@@ -30,7 +30,7 @@ func (o TruncateTopics) PlanNow(ctx context.Context, c *kclient.Client) (Plan, e
 
 // findCompacted refuses the topics in which brokers keep their own state.
 func (o *TruncateTopics) findCompacted(ctx context.Context, c *kclient.Client) error {
-	o.compacted = readCompacted(ctx, c, o.Topics)
+	o.compacted, o.unrestored = readCompacted(ctx, c, o.Topics)
 	for _, name := range o.Topics {
 		if o.compacted[name] != nil && strings.HasPrefix(name, "__") {
 			return fmt.Errorf("truncate topic %s: %w", name, errCompacted)
@@ -39,14 +39,15 @@ func (o *TruncateTopics) findCompacted(ctx context.Context, c *kclient.Client) e
 	return nil
 }
 
-// readCompacted returns the value of [TruncateTopics.compacted].
-func readCompacted(ctx context.Context, c *kclient.Client, topics []string) map[string]map[string]string {
+// readCompacted returns these fields of [TruncateTopics].
+func readCompacted(ctx context.Context, c *kclient.Client, topics []string) (compacted map[string]map[string]string, unrestored []string) {
 	resp, err := c.DescribeConfigs(ctx, topics, slices.Sorted(maps.Keys(deletable))...)
 	if err != nil {
-		return nil
+		return nil, nil
 	}
 
-	compacted := map[string]map[string]string{}
+	compacted = map[string]map[string]string{}
+	notes := c.ReplacedConfigs(ctx)
 	for _, r := range resp.Resources {
 		own := map[string]string{}
 		for _, config := range r.Configs {
@@ -60,8 +61,25 @@ func readCompacted(ctx context.Context, c *kclient.Client, topics []string) map[
 				compacted[r.ResourceName] = own
 			}
 		}
+
+		// If a user has changed the configs or replaced the topic since the note, they are the user's.
+		note, isNoted := notes[r.ResourceName]
+		if isNoted && maps.Equal(own, deletable) && note.TopicID == readTopicID(ctx, c, r.ResourceName) {
+			compacted[r.ResourceName] = note.Own
+			unrestored = append(unrestored, r.ResourceName)
+		}
 	}
-	return compacted
+	slices.Sort(unrestored)
+	return compacted, unrestored
+}
+
+// readTopicID returns "" if the id is unknown.
+func readTopicID(ctx context.Context, c *kclient.Client, topic string) string {
+	m, err := c.Metadata(ctx, topic)
+	if err != nil || len(m.Topics) != 1 {
+		return ""
+	}
+	return topicMetadata(m.Topics[0]).ID
 }
 
 // describeCompacted adds the temporary configs to a plan.
@@ -69,6 +87,12 @@ func (o TruncateTopics) describeCompacted(plan *Plan) {
 	if len(o.compacted) == 0 {
 		return
 	}
+	for _, name := range o.unrestored {
+		plan.Changes = append(plan.Changes, Change{
+			What: cleanupPolicy + " of " + name, Before: deletable[cleanupPolicy], After: "compact", Effect: "left by an interrupted truncation",
+		})
+	}
+
 	subject := human.Plural(len(o.compacted), "topic") + " are"
 	if names := slices.Collect(maps.Keys(o.compacted)); len(names) == 1 {
 		subject = "Topic " + names[0] + " is"
@@ -90,6 +114,9 @@ func (o TruncateTopics) empty(ctx context.Context, c *kclient.Client, topic stri
 	if err != nil { // such as a missing permission: there is nothing to restore
 		return fmt.Errorf("truncate the compacted topic %s: %w", topic, err)
 	}
+
+	// Without a state folder, a truncation still works, and only a kill leaves the harmless configs behind.
+	_ = c.NoteReplacedConfigs(ctx, topic, &kclient.ReplacedConfigs{TopicID: readTopicID(ctx, c, topic), Own: own})
 	if err = allow.send(ctx, c, false); err == nil {
 		err = o.truncate(ctx, c, topic)
 	}
@@ -111,5 +138,7 @@ func restoreConfigs(ctx context.Context, c *kclient.Client, topic string, own ma
 	if err := restore.send(ctx, c, false); err != nil {
 		return fmt.Errorf("%s may still have cleanup.policy compact,delete: restore its configs with %s: %w", topic, restore.Line(), err)
 	}
+
+	_ = c.NoteReplacedConfigs(ctx, topic, nil) // a note only counts while the topic has the temporary configs
 	return nil
 }

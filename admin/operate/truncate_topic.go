@@ -29,6 +29,8 @@ type TruncateTopics struct {
 	ends map[string]map[int32]int64 // by topic and partition: only records before these offsets are deleted
 	// compacted has the topics that are only compacted, each with its own values of [deletable].
 	compacted map[string]map[string]string
+	// unrestored names those among them that still have the configs of an interrupted truncation.
+	unrestored []string
 }
 
 // Line implements Operation.

@@ -13,6 +13,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"kdrill/admin/kclient"
 	"kdrill/admin/records"
 	"kdrill/internal/testkit/parallel"
 )
@@ -116,9 +117,79 @@ func TestACompactedTopicIsEmptiedAndGetsItsConfigsBack(t *testing.T) {
 		if !slices.Contains(changes, "cleanup.policy=compact,delete") || !slices.Contains(changes, "retention.ms=-1") {
 			t.Errorf("the changes are %v", changes)
 		}
-		if after := readCompacted(t.Context(), c, []string{"prices"})["prices"]; !maps.Equal(after, own) {
+		if after := ownConfigs(t, c, "prices"); !maps.Equal(after, own) {
 			t.Errorf("after %v, the configs are %v", refusal, after)
 		}
+	}
+}
+
+// ownConfigs returns the configs of a topic that a truncation changes.
+func ownConfigs(t *testing.T, c *kclient.Client, topic string) map[string]string {
+	t.Helper()
+	resp, err := c.DescribeConfigs(t.Context(), []string{topic}, slices.Collect(maps.Keys(deletable))...)
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	own := map[string]string{}
+	for _, config := range resp.Resources[0].Configs {
+		if config.Source == kmsg.ConfigSourceDynamicTopicConfig {
+			own[config.Name] = *config.Value
+		}
+	}
+	return own
+}
+
+// interruptTruncation empties prices, but cannot restore its configs.
+func interruptTruncation(s *scene) {
+	s.brokers.ControlKey(int16(kmsg.IncrementalAlterConfigs), func(r kmsg.Request) (kmsg.Response, error, bool) {
+		isRestoring := func(c kmsg.IncrementalAlterConfigsRequestResourceConfig) bool { return c.Value == nil }
+		if !slices.ContainsFunc(r.(*kmsg.IncrementalAlterConfigsRequest).Resources[0].Configs, isRestoring) {
+			return nil, nil, false
+		}
+		resp := r.ResponseKind().(*kmsg.IncrementalAlterConfigsResponse)
+		resp.Resources = []kmsg.IncrementalAlterConfigsResponseResource{{ErrorCode: kerr.PolicyViolation.Code}}
+		return resp, nil, true
+	})
+	if _, err := s.try(TruncateTopics{Topics: []string{"prices"}}); err == nil {
+		s.t.Fatal("the configs were restored")
+	}
+}
+
+func TestTheNextTruncationRestoresOnlyTheConfigsThatAnInterruptedOneLeft(t *testing.T) {
+	parallel.InShortRun(t)
+	prices := []string{"prices"}
+	original := map[string]string{cleanupPolicy: "compact", retentionMS: "60000"}
+	interrupted := run(CreateTopic{Topic: "prices", Partitions: 1, Configs: original}, event(interruptTruncation))
+	alike := CreateTopic{Topic: "prices", Partitions: 1, Configs: deletable}
+	changed := map[string]string{cleanupPolicy: "compact,delete", retentionMS: "5000", retentionBytes: "-1"}
+
+	for name, c := range map[string]struct {
+		before event
+		want   map[string]string
+	}{
+		"kdrill has left them":     {interrupted, original},
+		"a user has set the same":  {run(alike), deletable},
+		"a user has changed them":  {run(interrupted, AlterConfigs{Topic: "prices", Set: changed}), changed},
+		"the topic is another one": {run(interrupted, DeleteTopics{Topics: prices}, alike), deletable},
+		"they were restored before": {
+			run(interrupted, TruncateTopics{Topics: prices}, AlterConfigs{Topic: "prices", Set: deletable}), deletable,
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			s := newScene(t)
+			c.before(s)
+
+			restores := maps.Equal(c.want, original)
+			if plan := s.plan(TruncateTopics{Topics: prices}); (len(plan.Changes) > 0) != restores {
+				t.Errorf("the plan for the empty topic is %+v", plan.Changes)
+			}
+			run(TruncateTopics{Topics: prices})(s)
+			if got := ownConfigs(t, s.client, "prices"); !maps.Equal(got, c.want) {
+				t.Errorf("got the configs %v, want %v", got, c.want)
+			}
+		})
 	}
 }
 
