@@ -36,6 +36,11 @@ func interestIn(groups []string) interests.Interest {
 	return interests.Interest{Groups: true, Readers: true}
 }
 
+// PlanNow implements Current.
+func (o DeleteGroups) PlanNow(ctx context.Context, c *kclient.Client) (Plan, error) {
+	return planWithoutOffsets(ctx, c, o, o.Groups...)
+}
+
 // Plan implements Operation.
 func (o DeleteGroups) Plan(s *admin.Snapshot) (Plan, error) {
 	plan := Plan{subjects: Subjects{Columns: []Column{{Title: "group", Kind: tabular.Name, Fill: true}, {Title: "loses"}}}}

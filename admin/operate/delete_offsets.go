@@ -31,6 +31,11 @@ func (o DeleteOffsets) Line() shell.Line {
 // Interest implements Interested.
 func (o DeleteOffsets) Interest() interests.Interest { return interestIn([]string{o.Group}) }
 
+// PlanNow implements Current.
+func (o DeleteOffsets) PlanNow(ctx context.Context, c *kclient.Client) (Plan, error) {
+	return planWithoutOffsets(ctx, c, o, o.Group)
+}
+
 // Plan implements Operation.
 func (o DeleteOffsets) Plan(s *admin.Snapshot) (Plan, error) {
 	found, err := o.committed(s)

@@ -27,8 +27,8 @@ type harmCase struct {
 
 // withoutHarm has the operations whose command line names all that they do.
 var withoutHarm = []string{
-	"AlterConnector", "AlterQuota", "Amend", "CancelMoves", "ConfigureConnector", "CreateTopic", "DeleteConnectors", "DeleteGroups",
-	"DeleteOffsets", "DeleteUsers", "ElectAway", "RegisterSchema", "RemoveMembers", "RestartConnectors", "SetCompatibility",
+	"AlterConnector", "AlterQuota", "Amend", "CancelMoves", "ConfigureConnector", "CreateTopic", "DeleteConnectors",
+	"DeleteUsers", "ElectAway", "RegisterSchema", "RemoveMembers", "RestartConnectors", "SetCompatibility",
 	"SetPassword", "TerminateTransactions", "TurnConnectors", "UpdateFeatures",
 }
 
@@ -94,6 +94,32 @@ func configHarms() map[string]harmCase {
 	}
 }
 
+func sinkHarms() map[string]harmCase {
+	sink := func(config string) event {
+		return func(s *scene) {
+			listing := `{"files":{"info":{"name":"files","type":"sink","config":{` + config + `}},"status":{"connector":{"state":"STOPPED"}}}}`
+			s.listing.Store(&listing)
+		}
+	}
+	const latest = `"consumer.override.auto.offset.reset":"latest"`
+	const inBilling = `"consumer.override.group.id":"billing"`
+	groups := run(write(9), ResetOffsets{Groups: []string{"billing", "connect-files"}, To: resetTo("2").To, Only: []Place{{Topic: "orders"}}})
+	own, billing := DeleteGroups{Groups: []string{"connect-files"}}, DeleteGroups{Groups: []string{"billing"}}
+	offsets := DeleteOffsets{Group: "connect-files", Of: []Place{{Topic: "orders"}}}
+	unreadable := sink("no JSON")
+
+	return map[string]harmCase{
+		"a sink skips without its group":    {own, run(groups, sink(latest)), LosesData},
+		"a sink skips without its offsets":  {offsets, run(groups, sink(latest)), LosesData},
+		"a sink has named its group":        {billing, run(groups, sink(latest+","+inBilling)), LosesData},
+		"a sink has left its former group":  {own, run(groups, sink(latest+","+inBilling)), ""},
+		"a sink reads its records again":    {own, run(groups, sink("")), ""},
+		"a group beside a sink":             {billing, run(groups, sink(latest)), ""},
+		"a sink cannot be read":             {own, run(groups, unreadable), Unexamined},
+		"a group beside an unreadable sink": {billing, run(groups, unreadable), ""},
+	}
+}
+
 func harmCases() map[string]harmCase {
 	stuck := run(write(100), resetTo("42"))
 	reader := event(func(s *scene) { s.join() })
@@ -118,6 +144,8 @@ func harmCases() map[string]harmCase {
 		"a preferred leader":      {Elect{}, replicated(2, 1, 2, 3), ""},
 		"a move below min ISR":    {shrink, needsThree, StopsWork},
 		"a move above min ISR":    {shrink, needsOne, ""},
+		"a list lacks a replica":  {Mover{reassign.Request{Topics: justOrders, To: []int32{1, 2}}}, needsOne, LosesData},
+		"a list has all replicas": {Mover{reassign.Request{Topics: justOrders, To: []int32{2, 1, 3}}}, needsOne, ""},
 
 		"Streams reads again":      {resetTo("earliest"), streams, LosesData},
 		"Streams skips as asked":   {resetTo("latest"), streams, ""},
@@ -142,6 +170,7 @@ func harmCases() map[string]harmCase {
 		"a copy to a backup": {CopyRecords{From: "orders", To: "backup", Create: true}, write(1), ""},
 	}
 	maps.Copy(all, configHarms())
+	maps.Copy(all, sinkHarms())
 	return all
 }
 

@@ -53,7 +53,7 @@ func (o ResetConnector) PlanNow(ctx context.Context, c *kclient.Client) (Plan, e
 	switch {
 	case is.Type != "sink":
 		plan.warnOf("When it is resumed, the source starts like a new one, and may write all its data again.")
-	case is.Config["consumer.override.auto.offset.reset"] == "latest":
+	case startsAtLatest(is):
 		plan.harm(LosesData, "When it is resumed, the sink skips all unread records: its auto.offset.reset is latest.")
 	default:
 		plan.warnOf("When it is resumed, the sink writes all records of its topics again, unless its workers set auto.offset.reset.")

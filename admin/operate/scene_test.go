@@ -31,8 +31,9 @@ type scene struct {
 	brokers   *kfake.Cluster
 	client    *kclient.Client
 	connector atomic.Pointer[fakeConnector]
-	zookeeper *znodes.Client  // nil until it is used
-	snapshot  *admin.Snapshot // replaces the brokers in plans, for states that they cannot have
+	listing   atomic.Pointer[string] // of all connectors; nil for none
+	zookeeper *znodes.Client         // nil until it is used
+	snapshot  *admin.Snapshot        // replaces the brokers in plans, for states that they cannot have
 }
 
 type fakeConnector struct{ state, file string }
@@ -65,6 +66,16 @@ func (s *scene) serveConnect(w http.ResponseWriter, r *http.Request) {
 	now := s.connector.Load()
 	body := "{}"
 	switch r.URL.Path {
+	case "/connectors":
+		listing := s.listing.Load()
+		switch {
+		case listing == nil:
+			body = "[]"
+		case r.URL.RawQuery == "":
+			body = `["files"]`
+		default:
+			body = *listing
+		}
 	case "/connectors/files":
 		body = fmt.Sprintf(`{"name":"files","config":{"connector.class":"Files","file":%q}}`, now.file)
 	case "/connectors/files/status":

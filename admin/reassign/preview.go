@@ -31,6 +31,7 @@ type Preview struct {
 	Request Request `json:"-"`
 
 	isFixed  bool
+	shrink   string // sentences if partitions get fewer replicas, although the request names no replication factor
 	harms    []Harm
 	overflow string  // a sentence if the moves fill a disk, and nothing stops them
 	excused  []int32 // see [storedPlan.Excused]
@@ -44,11 +45,11 @@ func (p *Preview) IsHarmless() bool {
 	return len(p.Steps)+len(p.harms) == 0 && !slices.ContainsFunc(p.Checks, func(c Check) bool { return c.Level == CheckRisk })
 }
 
-// Harms returns sentences about the risks that can lose records, and about those that stop clients. The other risks only leave fewer
-// reserves for a failure.
+// Harms returns sentences about the risks that can lose records or replicas, and about those that stop clients. The other risks
+// only leave fewer reserves for a failure.
 func (p *Preview) Harms() (losses, stops string) {
 	losses = describeHarms(p.harms, UncleanElection, StaleEligible, OnlyDeadCopy, UnknownRetention)
-	return losses, sentences(describeHarms(p.harms, BelowMinISR, UnknownMinISR), p.overflow)
+	return sentences(losses, p.shrink), sentences(describeHarms(p.harms, BelowMinISR, UnknownMinISR), p.overflow)
 }
 
 // BrokerPlan is a broker's part of a plan.
@@ -132,6 +133,9 @@ func (o Request) Preview(s State) (*Preview, error) {
 	growth := o.warnOfGrowth(outcome.addGrowth(e.seconds))
 	p.Brokers = planBrokers(s, placed.Brokers, outcome)
 	p.harms = outcome.Harms
+	if shrink := describeHarms(p.harms, FewerReplicas); shrink != "" && o.Factor == 0 {
+		p.shrink = shrink + " That lowers the replication factor."
+	}
 	if o.AtOnce {
 		p.overflow = growth
 	}
@@ -229,9 +233,12 @@ func (p *Preview) judge(s State, harms []Harm, growth string) {
 	if len(p.excused) > 0 {
 		p.check(CheckNote, "Replicas on "+BrokerNames(p.excused)+" are already down or out of sync: the batches begin without them.")
 	}
-	others := describeHarms(harms, drawbacks...)
+
+	isNamed := func(kind HarmKind) bool { return kind == FewerReplicas && p.shrink != "" }
+	others := describeHarms(harms, slices.DeleteFunc(slices.Clone(drawbacks), isNamed)...)
+	p.add(CheckRisk, p.shrink)
 	p.add(CheckNote, others)
-	p.Facts = append(p.Facts, risky, others)
+	p.Facts = append(p.Facts, risky, sentences(p.shrink, others))
 }
 
 // effect describes notable consequences for one partition.

@@ -288,7 +288,8 @@ func newGroupDelete(changer cli.Changer) *cobra.Command {
 		Use:   "delete GROUP…",
 		Short: "Delete groups and their committed offsets; stop their members first",
 		Long: "Delete groups and their committed offsets. Stop their members first.\n\n" +
-			"In a terminal, kdrill shows the changes and asks for confirmation. In a script, it deletes without a question.",
+			"In a terminal, kdrill shows the changes and asks for confirmation. In a script, it deletes without a question,\n" +
+			"unless a sink of Kafka Connect would then skip its unread records.",
 		Example: "  kdrill group delete billing",
 		Args:    cli.SomeArgs("group"),
 		RunE: func(c *cobra.Command, names []string) error {
