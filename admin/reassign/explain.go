@@ -60,7 +60,7 @@ func (r *run) describeThrottle() string {
 	return r.describeNotedThrottle()
 }
 
-const verifyRemoves = "kdrill topic move --verify waits for the end of all moves, and removes it."
+const verifyRemoves = "kdrill topic move --verify waits for the running moves, and removes it."
 
 // describeNotedThrottle names the settings that this user's moves have left. It sends no request.
 func (t *tracker) describeNotedThrottle() string {

@@ -31,6 +31,10 @@ func (r *run) finish(ctx context.Context) error {
 	}
 	r.doubtSince = time.Time{}
 	if unmet, gap := r.plan.Goal.unmet(s.Snapshot); len(unmet) > 0 {
+		if r.isVerifying {
+			r.warn(gap + ".")
+			return finalError{errPlanUnfinished}
+		}
 		return r.extend(s, unmet, gap)
 	}
 	if err := r.requireVisibleTopics(ctx, s.Snapshot, r.plan.Goal); err != nil {

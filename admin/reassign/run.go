@@ -39,7 +39,7 @@ type run struct {
 	Listener
 	*tracker
 
-	endsOnPause bool
+	isVerifying bool // it starts no move, and ends with the running batch
 	isRetiring  bool // the caller continues with the retirement
 	isResumed   bool // until the first reading for a batch
 
@@ -151,12 +151,12 @@ func (r *run) step(ctx context.Context) error {
 	}
 	waiting := r.inState(MoveWaiting)
 	switch {
-	case len(waiting) == 0 && (r.plan.State == PlanRunning || !r.endsOnPause):
+	case r.isVerifying && (len(waiting) > 0 || r.plan.State != PlanRunning):
+		return finalError{errPlanUnfinished}
+	case len(waiting) == 0:
 		return r.finish(ctx)
 	case r.plan.State == PlanRunning:
 		return r.startNextBatch(ctx, waiting)
-	case r.endsOnPause:
-		return finalError{errPlanPaused}
 	}
 	return nil
 }
@@ -192,7 +192,7 @@ func (r *run) redirect(ctx context.Context, copying []Reassignment) error {
 			strays = append(strays, m)
 		}
 	}
-	if len(strays) == 0 || time.Since(r.checkedAt) < metadataEvery {
+	if len(strays) == 0 || r.isVerifying || time.Since(r.checkedAt) < metadataEvery {
 		return nil
 	}
 	r.checkedAt = time.Now()

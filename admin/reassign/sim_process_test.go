@@ -66,7 +66,6 @@ type process struct {
 	futures      map[int32]reassign.LogDirs   // the last answer of each broker that had future replicas
 	output       []string
 	progress     *reassign.Progress
-	reportedAt   time.Time // its last progress
 	watchedSince time.Time // without a break, while replicas move
 }
 
@@ -98,7 +97,6 @@ func (p *process) listener() reassign.Listener {
 		p.mu.Lock()
 		defer p.mu.Unlock()
 		p.progress = &progress
-		p.reportedAt = time.Now()
 		p.checkProgress(progress)
 	}
 	return reassign.Listener{Warn: warn, Notify: note, Report: report}

@@ -51,11 +51,12 @@ func (p *process) checkReassignments(replicas map[admin.TopicPartition][]int32) 
 		switch {
 		case replicas[at] == nil:
 			p.checkCancelled(before)
+		case p.isVerification:
+			p.fail("--verify starts the move of %s", at)
 		case before == nil:
 			p.fail("%s is moved, although it does not exist", at)
 		default:
 			p.checkHolds()
-			p.checkNotRepeated(at)
 			p.checkStarted(before, replicas[at])
 			for _, id := range model.Without(replicas[at], before.Replicas) {
 				arriving[p.cluster.NextDir(id, at).Disk] += p.sizeSeen(before)
@@ -85,16 +86,6 @@ func (p *process) checkBatchSize(large map[int32]int) {
 		if n > limit && !p.isAtOnce && !plan.hasUnknownSize() {
 			p.fail("broker-%d gets %d large replicas at once", id, n)
 		}
-	}
-}
-
-// checkNotRepeated forbids --verify to repeat a cancelled move. A process that was killed or got no answer may not have noted its start.
-func (p *process) checkNotRepeated(at admin.TopicPartition) {
-	move := p.moves[at]
-	wasNoted := move.runner != nil && move.runner.reportedAt.After(move.at) && p.flakyUntil.Before(move.at)
-	wasCancelled := !move.cancelledAt.IsZero() && move.of == p.cluster.Partition(at)
-	if p.isVerification && wasNoted && wasCancelled && p.computer.resumedAt.Before(move.at) && move.by == p.computer.name {
-		p.fail("--verify repeats the cancelled move of %s", at)
 	}
 }
 

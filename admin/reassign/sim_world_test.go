@@ -61,9 +61,8 @@ type startedMove struct {
 	number int
 	of     *model.Partition // a topic may be created again
 
-	cancelledAt time.Time // zero unless another user or tool has cancelled it
-	lostAt      time.Time // zero unless its incomplete replica was elected
-	runner      *process  // that has started it, or nil
+	lostAt time.Time // zero unless its incomplete replica was elected
+	runner *process  // that has started it, or nil
 }
 
 type throttleEdit struct {
@@ -148,9 +147,6 @@ func (w *world) reassign(by string, at admin.TopicPartition, replicas []int32) e
 	if err == nil && replicas != nil {
 		w.moves[at] = startedMove{by: by, at: time.Now(), number: w.moves[at].number + 1, of: w.cluster.Partition(at)}
 		w.advancedAt = time.Now()
-	} else if move := w.moves[at]; err == nil && by != move.by {
-		move.cancelledAt = time.Now()
-		w.moves[at] = move
 	}
 	return err
 }

@@ -13,7 +13,8 @@ import (
 )
 
 // remainsOfMoves ends the message of a panic.
-const remainsOfMoves = "Replicas may still be moving, with a throttle: kdrill topic move --verify continues, and --cancel stops."
+const remainsOfMoves = "Replicas may still be moving, with a throttle: " +
+	"kdrill topic move --verify waits for them, and --cancel stops them."
 
 // Run stores the plan of a request, moves the replicas in batches, and elects the first replicas after each. It plans first, unless the
 // request comes from a preview. Without an error, a new reading has shown the result. An error says what still moves, and what remains.

@@ -119,6 +119,11 @@ func (s story) verify() *outcome {
 	})
 }
 
+func (s story) resume() *outcome {
+	request := reassign.Request{Continue: true}
+	return s.start(s.operator, func(ctx context.Context, p *process) (string, error) { return p.move(ctx, request, 0) })
+}
+
 func (s story) steer(o reassign.Steering) {
 	s.ends(s.start(s.operator, func(ctx context.Context, p *process) (string, error) { return p.executor().Steer(ctx, o) }), "^The ")
 }
@@ -182,9 +187,9 @@ func TestACancellationKeepsTheLastCopyAndTheWrites(t *testing.T) {
 	}
 }
 
-func TestVerifyFinishesAnInterruptedPlanButNotAPausedOne(t *testing.T) {
+func TestVerifyEndsTheRunningBatchAndOnlyContinueStartsTheNext(t *testing.T) {
 	tell(t, model.KRaft44, 2, func(s story) {
-		s.topic("big", 1, on(2), on(2), on(2), on(2))
+		big := s.topic("big", 1, on(2), on(2), on(2), on(2))
 		run := s.move(reassign.Request{Off: on(2), Throttle: 4e6, MovesPerBroker: 1})
 		s.untilMoving()
 		s.steer(reassign.Steering{Pause: true})
@@ -192,12 +197,38 @@ func TestVerifyFinishesAnInterruptedPlanButNotAPausedOne(t *testing.T) {
 		s.steer(reassign.Steering{Resume: true})
 		s.untilMoving()
 		s.kill(run)
+		s.ends(s.verify(), "^error: the plan is interrupted after 2 of 4 moves, and no replica is moving.*--continue")
+		if n := s.countOn(2); n != 2 || len(big.Configs)+len(s.cluster.Broker(1).Configs) > 0 {
+			t.Errorf("broker-2 has %d replicas, want 2 and no throttle:%s", n, s.describeCluster())
+		}
+
 		s.topic("late", 1, on(2))
-		s.ends(s.verify(), "^Replicas of 5 partitions moved. Done.*1 further move, because broker-2 has a replica of late/0")
+		s.ends(s.resume(), "^Replicas of 5 partitions moved.*1 further move, because broker-2 has a replica of late/0")
 		if n := s.countOn(2); n > 0 {
 			t.Errorf("broker-2 has %d replicas", n)
 		}
 	})
+}
+
+func TestVerifyClosesAPlanWhoseLastBatchRunsButDoesNotExtendIt(t *testing.T) {
+	for _, isComplete := range []bool{true, false} {
+		tell(t, model.KRaft44, 2, func(s story) {
+			s.topic("big", 1, on(2))
+			run := s.move(reassign.Request{Off: on(2), Throttle: 4e6})
+			s.untilMoving()
+			s.kill(run)
+			if isComplete {
+				s.ends(s.verify(), "^Replicas of 1 partition moved. Done")
+				return
+			}
+
+			s.topic("late", 1, on(2))
+			s.ends(s.verify(), "^error: the plan is interrupted.*--continue.*broker-2 has a replica of late/0")
+			if n := s.countOn(2); n != 1 {
+				t.Errorf("broker-2 has %d replicas, want that of late", n)
+			}
+		})
+	}
 }
 
 func TestVerifyNoticesAPauseWhileItRemovesTheThrottle(t *testing.T) {
@@ -252,7 +283,7 @@ func TestAPlanOfFormat5IsFinished(t *testing.T) {
 		_ = s.reassign("operator", plan.Moves[0].TopicPartition, plan.Moves[0].To) // the partition exists
 		s.topic("late", 1, on(2))
 		s.wish = &wish{Request: reassign.Request{Off: on(2), Throttle: 1}}
-		s.ends(s.verify(), "^Replicas of 8 partitions moved. Done")
+		s.ends(s.resume(), "^Replicas of 8 partitions moved.")
 		if after := s.storedPlan(); after.Format <= 5 {
 			t.Errorf("the plan still has format %d", after.Format)
 		}

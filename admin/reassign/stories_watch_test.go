@@ -264,7 +264,7 @@ func TestABatchWaitsForAnUnknownRetentionUntilItIsReadOrNamed(t *testing.T) {
 			s.topic("late", 1, on(1))
 			if isContinued {
 				s.kill(run)
-				s.ends(s.verify(), "^Replicas of 4 partitions moved.*"+unknown)
+				s.ends(s.resume(), "^Replicas of 4 partitions moved.*"+unknown)
 				return
 			}
 			s.hiddenConfigs = nil

@@ -18,10 +18,11 @@ type Verification struct {
 	AllThrottles bool  // see [ThrottleRemoval.All]
 }
 
-var errPlanPaused = errors.New("the plan is paused")
+// errPlanUnfinished ends the run of a verification before moves that have not begun.
+var errPlanUnfinished = errors.New("the plan is unfinished")
 
-// Verify finishes an interrupted plan, waits for all other moves, and removes their throttle. Without an error, no replica moves, and a
-// new reading has shown the result of the stored plan, unless that had ended before.
+// Verify waits for all moves that have begun, and removes their throttle. It starts none. Without an error, no replica moves, and a new
+// reading has shown the result of the stored plan, unless that had ended before.
 func (e Executor) Verify(ctx context.Context, o Verification, listener Listener) (string, error) {
 	defer background.Changing(remainsOfMoves)()
 	t, err := e.track(ctx)
@@ -48,7 +49,9 @@ func (e Executor) Verify(ctx context.Context, o Verification, listener Listener)
 	}
 	switch {
 	case t.plan.State == PlanPaused:
-		return "", t.pauseError()
+		return "", t.unfinishedError(PlanPaused)
+	case t.plan.State == PlanRunning:
+		return "", t.unfinishedError(PlanInterrupted)
 	case t.plan.isCancelledByOthers():
 		const text = "%w by another tool after %s, and no replica is moving: %s"
 		return "", fmt.Errorf(text, ErrPlanCancelled, t.progress().Count(), afterForeignCancellation)
@@ -65,9 +68,9 @@ func (e Executor) Verify(ctx context.Context, o Verification, listener Listener)
 	return sentences(finished, "Done: every move that was started has ended."), nil
 }
 
-func (t *tracker) pauseError() error {
-	const text = "%w after %s, and no replica is moving: kdrill topic move --continue continues it, and --cancel cancels it"
-	return fmt.Errorf(text, errPlanPaused, t.progress().Count())
+func (t *tracker) unfinishedError(state PlanState) error {
+	const text = "the plan is %s after %s, and no replica is moving: kdrill topic move --continue continues it, and --cancel cancels it"
+	return fmt.Errorf(text, state, t.progress().Count())
 }
 
 // requireNoNewPause returns an error if another command has paused the plan since the last poll. That poll can be many seconds old,
@@ -77,7 +80,7 @@ func (t *tracker) requireNoNewPause() error {
 		return err
 	}
 	if t.plan.State == PlanPaused && t.plan.Began.Equal(t.began) {
-		return t.pauseError()
+		return t.unfinishedError(PlanPaused)
 	}
 	return nil
 }
@@ -107,15 +110,18 @@ func (t *tracker) changeThrottle(ctx context.Context, rate int64, listener Liste
 	return err
 }
 
-// awaitEnd returns when nothing moves, and the plan is not running. It returns the result of a plan that it has finished.
+// awaitEnd returns when nothing moves, and no other command runs the plan. It returns the result of an interrupted plan whose last batch
+// has ended.
 func (t *tracker) awaitEnd(ctx context.Context, listener Listener) (finished string, err error) {
 	defer listener.show("")
+	isBatchClosed := false
 	for {
 		isInterrupted := false
 		err := t.watch(ctx, func(p Progress) bool {
-			isInterrupted = t.plan.State == PlanRunning && !p.HasRunner
+			isInterrupted = t.plan.State == PlanRunning && !p.HasRunner && !isBatchClosed
+			hasRunner := t.plan.State == PlanRunning && p.HasRunner
 			listener.showProgress(p)
-			return !isInterrupted && (len(t.own)+len(t.others) > 0 || p.State == PlanRunning)
+			return !isInterrupted && (len(t.own)+len(t.others) > 0 || hasRunner)
 		})
 		if ctx.Err() != nil {
 			err = errors.New("interrupted")
@@ -129,16 +135,17 @@ func (t *tracker) awaitEnd(ctx context.Context, listener Listener) (finished str
 			return finished, nil
 		}
 		finished, err = t.takeOver(ctx, listener)
-		if err != nil && !errors.Is(err, errPlanRuns) {
+		isBatchClosed = errors.Is(err, errPlanUnfinished)
+		if err != nil && !isBatchClosed && !errors.Is(err, errPlanRuns) {
 			return "", err
 		}
 	}
 }
 
-// takeOver runs an interrupted plan. Unlike --continue, it respects a pause, and repeats no move that was cancelled.
+// takeOver follows the running batch of an interrupted plan to its end.
 func (e Executor) takeOver(ctx context.Context, listener Listener) (string, error) {
 	if err := e.Cluster.Allowed(); err != nil {
-		return "", fmt.Errorf("the plan is interrupted, and --verify has to finish it (--status only shows it): %w", err)
+		return "", fmt.Errorf("the plan is interrupted, and --verify has to end its last batch (--status only shows it): %w", err)
 	}
 	r, err := e.newRun(ctx, listener)
 	if err != nil {
@@ -148,10 +155,7 @@ func (e Executor) takeOver(ctx context.Context, listener Listener) (string, erro
 	if err := outlastElection(ctx, r.poll); err != nil || r.plan.State != PlanRunning {
 		return "", err
 	}
-	r.endsOnPause = true
-	if !r.hasCancelledMove() {
-		r.send(r.Notify, "The plan ("+r.plan.Title+") was interrupted, and is continued.")
-	}
+	r.isVerifying = true
 	return r.resume(ctx, Steering{})
 }
 

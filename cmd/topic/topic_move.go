@@ -86,7 +86,7 @@ func newTopicMove(a *cli.App) *cobra.Command {
 	flags.BoolVar(&f.wait, "wait", true, "move in batches, and elect the leaders; --wait=false starts all moves at once")
 	flags.BoolVar(&f.list, "list", false, "list current moves and the remaining data")
 	flags.BoolVar(&f.verify, "verify", false,
-		"finish an interrupted plan, wait until all moves end, and remove their throttle; --throttle changes its rate")
+		"wait until the running moves end, and remove their throttle; it starts no move, and --throttle changes the rate")
 	flags.BoolVar(&f.allThrottles, "all-throttles", false, "with --verify, also remove replication throttles that no move has set")
 	flags.BoolVar(&f.cancel, "cancel", false, "cancel the unfinished plan, and each of its moves whose cancellation does no harm")
 	flags.BoolVar(&f.force, "force", false, "with --cancel: accept that writes fail afterwards; the last copy in sync is never deleted")
@@ -249,10 +249,6 @@ func verifyMoves(ctx context.Context, a *cli.App, client *kclient.Client, f move
 	case f.Dry && err != nil:
 		return err
 	case f.Dry:
-		if executor.HasOpenPlan(ctx) {
-			a.PrintWarning("--verify also finishes the stored plan, unless it is paused: " +
-				a.Command("kdrill topic move --status") + " shows it.")
-		}
 		return a.PrintPlan(operate.Plan{Changes: operate.ChangesOf(planned.Changes)})
 	case len(planned.Changes) > 0:
 		if err := client.Config().Allowed(); err != nil {
