@@ -30,6 +30,7 @@ node ls => ps
 get nodes => ps
 nodes -b kafka1:9092 => brokers --bootstrap-server kafka1:9092
 list nodes --context prod => brokers --context prod
+cluster-id => doctor
 zondes => znodes
 describe orders => topic describe orders
 describe group billing => group describe billing
@@ -45,6 +46,7 @@ tail -t orders -o -5 -qe => tail orders -n 5
 tail orders -f %k:%s => tail orders --format %k:%s
 -C -t orders -c1 -J => tail orders --from-beginning --max 1 -o json
 -C -t orders -o s@1700000000000 -o e@1700000060000 => tail orders --since 1700000000000 --until 1700000060000
+-C -t orders -o e@1700000060000 -c 2 => tail orders --from-beginning --until 1700000060000 --max 2
 -C -t orders -o 7 => tail orders --offset 7 -p 0
 -P -l records.txt -t orders => produce orders < records.txt
 -G billing orders => tail orders -f
@@ -76,8 +78,8 @@ leader-election --election-type UNCLEAN --topic orders --partition 0 => elect or
 	if got := adviceFor("-C -t orders -o -2"); !strings.Contains(got, "all partitions together") {
 		t.Errorf("the last records of each partition: got %s", got)
 	}
-	if got := adviceFor("produce orders it's"); !strings.Contains(got, `echo 'it'\''s' | kdrill produce orders`) {
-		t.Errorf("a record as an argument: got %s", got)
+	if got := adviceFor("produce orders --value it's"); !strings.Contains(got, `echo 'it'\''s' | kdrill produce orders`) {
+		t.Errorf("a record as a flag: got %s", got)
 	}
 }
 
@@ -112,6 +114,21 @@ func TestALineWithoutAnEquivalentGetsNoneToCopy(t *testing.T) {
 	}
 	if got := adviceFor("znodes --zookeeper-auth digest:admin:hunter22 --limt 3"); strings.Contains(got, "hunter22") {
 		t.Errorf("the password is repeated: %s", got)
+	}
+}
+
+func TestAnUnexpectedArgumentIsNeverWritten(t *testing.T) {
+	t.Parallel()
+	for _, typed := range []string{
+		"produce orders payments", "produce orders kafka1:9092", "produce orders habits_test.go", "send orders hello",
+		"produce --topic orders payments", "produce orders payments --value paid", "produce --value paid", "-P -t orders a.png b.png",
+	} {
+		if got := adviceFor(typed); strings.Contains(got, "Try:") {
+			t.Errorf("%s: got %s\nwant no line to copy", typed, got)
+		}
+	}
+	if got := adviceFor("produce orders --value habits_test.go"); !strings.Contains(got, "echo habits_test.go | kdrill produce orders") {
+		t.Errorf("a value that is also the name of a file: got %s", got)
 	}
 }
 

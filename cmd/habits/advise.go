@@ -86,7 +86,10 @@ func (l *line) correct() (explanation string) {
 	if !l.isUnderstood(c) {
 		return helpOf(l.nearestHarmless(c))
 	}
-	l.placeArguments(isKcat)
+	if l.command == "produce" && len(l.args) > 0 {
+		return l.placeRecords(isKcat)
+	}
+	l.placeArguments()
 	return ""
 }
 

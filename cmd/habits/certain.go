@@ -11,6 +11,7 @@ import (
 type origin struct {
 	command    string   // the typed words that name the command
 	args       []string // the other typed words that are no flags
+	values     []string // arguments that were the values of flags, apart from topics
 	modes      int      // flags that have selected a command, such as --delete
 	isRespelt  bool     // a word was replaced by one with similar letters
 	isKcatMode bool     // -G and -P take topics and files as arguments

@@ -172,6 +172,7 @@ func (r *rule) apply(l *line, positions []int, values map[string]string) {
 			l.args = slices.Insert(l.args, 0, values[word])
 		default:
 			l.args = append(l.args, expand(word, values)...)
+			l.origin.values = append(l.origin.values, expand(word, values)...)
 		}
 	}
 	l.flags = slices.Insert(l.flags, at, added...)

@@ -1,7 +1,6 @@
 package habits
 
 import (
-	"os"
 	"slices"
 	"strings"
 
@@ -139,14 +138,10 @@ func (l *line) pairEntities() {
 	}
 }
 
-// placeArguments finds the place of the arguments that the command does not take. isKcat reports that the user has typed kcat's -P.
-func (l *line) placeArguments(isKcat bool) {
+// placeArguments finds the place of the arguments that the command does not take.
+func (l *line) placeArguments() {
 	c := l.find()
 	if c == nil || len(l.args) == 0 {
-		return
-	}
-	if l.command == "produce" {
-		l.placeRecords(isKcat)
 		return
 	}
 	if lookUp(c, "--config") != nil {
@@ -191,25 +186,34 @@ func (l *line) placeConfigs() {
 	l.args = slices.DeleteFunc(l.args, isConfig)
 }
 
-// placeRecords turns the words after the topic into the standard input. kcat sends a file as one record.
-func (l *line) placeRecords(isKcat bool) {
-	words := l.args[1:]
-	if len(words) == 0 {
-		return
-	}
-	l.args = l.args[:1]
-	l.remarks = append(l.remarks, "produce takes one topic, and reads its records from standard input.")
-
-	text := strings.Join(words, " ")
-	switch info, err := os.Stat(text); {
-	case isKcat && len(words) == 1:
+// placeRecords turns a value or a file into the standard input, if the user has named it as one: with a flag such as --value, or as the
+// file that kcat sends as one record. Any other word may be a second topic or an address, so it is never written.
+func (l *line) placeRecords(isKcat bool) (explanation string) {
+	const usage = "produce reads the records for one topic from standard input"
+	values := l.origin.values
+	switch words := l.args[1:]; {
+	case len(words)+len(values) == 0:
+		return ""
+	case len(words) != 1:
+		return usage
+	case slices.Equal(words, values):
+		l.pipe = pipeOf(words[0])
+	case isKcat && len(values) == 0:
 		l.flags = append(l.flags, flag{name: "--input", value: "whole", hasValue: true})
-		l.redirect = "< " + shell.Quote(text)
-	case err == nil && !info.IsDir():
-		l.redirect = "< " + shell.Quote(text)
-	case strings.ContainsAny(text, `\`) || isFlag(text): // echo would interpret it
-		l.pipe = `printf '%s\n' ` + shell.Quote(text) + " |"
+		l.redirect = "< " + shell.Quote(words[0])
 	default:
-		l.pipe = "echo " + shell.Quote(text) + " |"
+		return usage
 	}
+
+	l.args = l.args[:1]
+	l.remarks = append(l.remarks, usage+".")
+	return ""
+}
+
+// pipeOf returns the beginning of a pipeline that prints a line.
+func pipeOf(text string) string {
+	if strings.ContainsAny(text, `\`) || isFlag(text) { // echo would interpret it
+		return `printf '%s\n' ` + shell.Quote(text) + " |"
+	}
+	return "echo " + shell.Quote(text) + " |"
 }
