@@ -130,7 +130,7 @@ func (s *Spec) AddController() (Node, error) {
 		return Node{}, errors.New("the cluster has a static quorum (kraft.version 0), to which Kafka cannot add a voter while it runs")
 	}
 	if len(s.Role(Controller)) == 0 {
-		return Node{}, fmt.Errorf("cluster %s has no controllers of its own: they come with kdrill up --mode kraft", s.Name)
+		return Node{}, fmt.Errorf("cluster %s has no controllers of its own: only a new cluster can have them, with --mode kraft", s.Name)
 	}
 	n := s.addNext(Controller)
 	s.set(n.Name, map[string]string{autoJoin: "true"})
@@ -147,7 +147,7 @@ func (s *Spec) AddCoordinator() (Node, error) {
 		return Node{}, shell.Suggest(problem, "use", shell.Command("kdrill add controller"))
 	case others < 3:
 		const text = "cluster %s would lose its quorum while its ZooKeeper nodes restart, because it has fewer than 3: " +
-			"start another cluster with kdrill up --coordinators 3"
+			"start another cluster, with --coordinators 3 and a new name for --cluster"
 		return Node{}, fmt.Errorf(text, s.Name)
 	}
 	return s.addNext(Coordinator), nil

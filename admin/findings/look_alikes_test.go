@@ -155,6 +155,24 @@ func TestAResetLeavesOtherPartitionsAlone(t *testing.T) {
 	}
 }
 
+func TestTheAdvisedResetCoversEveryTopicThatIsOutOfRange(t *testing.T) {
+	s := shopWith("shop")
+	g := &s.Groups[0]
+	end(g)
+	for i := range 2 {
+		g.Partitions[i].Missed = 50
+		g.Partitions[i].Trend.Missed = 50
+	}
+	refunds := g.Partitions[0]
+	refunds.Topic = "refunds"
+	g.Partitions = append(g.Partitions, refunds)
+
+	f := new(Judge(s, admin.Judgement{})).Find(admin.Losing, "shop")
+	if !strings.HasSuffix(f.Advice, "kdrill group reset shop --topic orders/0,1 --topic refunds/0 --to-earliest") {
+		t.Error(f.Advice)
+	}
+}
+
 func TestOnlyACommitEndsTheUrgencyOfAStandstill(t *testing.T) {
 	for committed, isUrgent := range map[int64]bool{500: true, 501: false} {
 		s := shopWith("shop")

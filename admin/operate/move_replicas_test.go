@@ -109,7 +109,7 @@ func TestWhereReplicasGo(t *testing.T) {
 			"off one of as many as are needed", placed("1 2 3", three),
 			reassign.Request{Off: []int32{3}},
 			"orders/0 needs 3 replicas, but only broker-1 and broker-2 can have one: " +
-				"add a broker (kdrill add broker), or use a lower --replication-factor",
+				"use a lower --replication-factor",
 		},
 		{
 			"and fewer replicas", placed("1 2 3", "orders 1,2,3 3,1,2"),

@@ -75,10 +75,10 @@ func (o UpdateFeatures) plan(features []*inspect.Feature) (plan Plan, err error)
 				return plan, fmt.Errorf("the brokers support levels %d to %d of %s, not %d", f.Min, f.Max, name, level)
 			case level < f.Level && !o.Down:
 				problem := fmt.Errorf("%s has level %d, and %d is lower", name, f.Level, level)
-				return plan, shell.Suggest(problem, "use", shell.Command("kdrill features downgrade"))
+				return plan, shell.Suggest(problem, "use", UpdateFeatures{Levels: map[string]int16{name: level}, Down: true}.Line())
 			case level > f.Level && o.Down:
 				problem := fmt.Errorf("%s has level %d, and %d is higher", name, f.Level, level)
-				return plan, shell.Suggest(problem, "use", shell.Command("kdrill features upgrade"))
+				return plan, shell.Suggest(problem, "use", UpdateFeatures{Levels: map[string]int16{name: level}}.Line())
 			}
 			change.Before = phrases.LevelWords(name, f.Level)
 		} else if features != nil {

@@ -22,7 +22,7 @@ func (o RetirementCancellation) Steps(s *admin.Snapshot) (all []Step, err error)
 	for _, id := range o.Brokers {
 		name := admin.NodeName(id)
 		if !s.Serves(id) {
-			return nil, fmt.Errorf("%s does not serve: start it first, or add a new broker if its retirement is finished", name)
+			return nil, fmt.Errorf("%s does not serve: start it first, unless its retirement is finished, which cannot be undone", name)
 		}
 		b, _ := s.Broker(id)
 		if b.Retirement == admin.Leaving {

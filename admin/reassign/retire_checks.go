@@ -57,11 +57,12 @@ func (o Retirement) checkPartition(s *admin.Snapshot, p *admin.Partition, stayin
 	case p.Offline():
 		return errors.New("has no leader, so its records cannot be copied. kdrill status shows what it needs")
 	case factor > len(staying):
-		const text = "has %d replicas, and only %s would serve. Add or start a broker, or lower the replication factor (kdrill topic move)"
+		const text = "has %d replicas, and only %s would serve. " +
+			"Keep more brokers running, or lower the replication factor (kdrill topic move)"
 		return fmt.Errorf(text, factor, human.Plural(len(staying), "broker"))
 	case min(factor, countKnownRacks(s, p.Replicas)) > racks:
 		const text = "would lose a rack, because the other brokers are in only %s. " +
-			"Add a broker to the rack, or accept the loss with %s"
+			"Keep a broker in that rack, or accept the loss with %s"
 		return fmt.Errorf(text, human.Plural(racks, "rack"), shell.Command("kdrill topic move").With("--off", admin.IDs(o.Brokers)))
 	}
 	return nil

@@ -2,6 +2,7 @@ package cli
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"strings"
 
@@ -10,6 +11,7 @@ import (
 	"kdrill/admin/kclient"
 	"kdrill/admin/operate"
 	"kdrill/admin/reassign"
+	"kdrill/admin/reassign/planner"
 )
 
 // MovesPerBroker adds the flag --moves-per-broker to a command.
@@ -39,7 +41,12 @@ func (a *App) RunMover(ctx context.Context, client *kclient.Client, w reassign.W
 		done, err := mover.Run(ctx, client, a.MoveListener())
 		return a.Report(result(done), err)
 	}
-	return a.CarryOut(ctx, client, p, f)
+
+	err := a.CarryOut(ctx, client, p, f)
+	if _, lacksBroker := errors.AsType[planner.TooFewBrokersError](err); lacksBroker && !a.Foreign() && a.Targets == nil {
+		return fmt.Errorf("%w, or add a broker with kdrill add broker", err)
+	}
+	return err
 }
 
 // MoveListener prints the warnings of a move. In a terminal, it also keeps the progress in the last line.

@@ -175,7 +175,7 @@ func (f UpFlags) compareEditable(spec cluster.Spec, file string) []comparison {
 	}
 	if f.disk != "" && !cluster.IsApache(spec.EngineOf(cluster.Broker)) {
 		alter := shell.Command("kdrill broker alter --entity-default").With("--config", settings.DiskSize+"="+f.disk)
-		disk.remedy = "change it with " + alter.String()
+		disk.remedy = "leave out --disk, and change the size with " + alter.String()
 	}
 	heap := key("heap", spec.Heap, f.heap)
 	if !spec.RunsApache() {

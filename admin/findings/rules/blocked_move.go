@@ -30,7 +30,7 @@ func findBlockedMove(out *Report, s *admin.Snapshot, t *admin.Topic) {
 		out.add(admin.Finding{
 			Kind: admin.Unmoved, Subject: t.Name, Summary: "its move waits for " + admin.NodeName(p.Replicas[gone]) + ", which is down",
 			Evidence: []string{fmt.Sprintf("The move of %s/%d ends when its new replicas are in sync.", t.Name, p.ID)},
-			Advice:   "Start that broker, or end the move with kdrill topic move --cancel.",
+			Advice:   "Start that broker. " + cancelAdvice,
 		})
 		return
 	}

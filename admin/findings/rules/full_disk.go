@@ -64,7 +64,7 @@ func findFullDisk(out *Report, s *admin.Snapshot, b *admin.Broker) {
 		Evidence: []string{
 			fmt.Sprintf("The file system has %s. The broker's replicas take %s of it.", human.Bytes(v.Total), human.Bytes(v.Logs)),
 		},
-		Advice: "Lower the retention of its largest topics (kdrill log-dirs), move replicas away, or enlarge the disk.",
+		Advice: "Lower the retention of its largest topics (kdrill log-dirs --by-topic), move replicas away, or enlarge the disk.",
 	}
 	f.Urgent = isNearlyFull && (share >= fullShare || forecast.isReliable() && forecast.left <= urgentForecast)
 	switch {

@@ -23,7 +23,9 @@ var lateReplication = Rule{
 	Twin: "the pause of a follower after an election",
 }
 
-const slowAdvice = "Check its processor, disk and network. Until then, let other brokers lead its partitions."
+// slowAdvice names no election: writes with acks=all wait for a slow follower as long as for a slow leader.
+const slowAdvice = "Check its processor, disk and network. Writes with acks=all wait for it until it leaves the ISRs. " +
+	"To take it out, stop it, if kdrill brokers shows that a restart is safe."
 
 // lateLinks returns the times at which followers were late, for the links on which that keeps happening.
 func lateLinks(s *admin.Snapshot) map[link][]time.Time {
@@ -59,7 +61,6 @@ func findLate(out *Report, s *admin.Snapshot) {
 	for _, blamed := range suspects {
 		f := admin.Finding{
 			Kind: admin.Slow, Subject: admin.NodeName(blamed.broker), Since: firstLate(late, blamed.broker),
-			Remedy:  electAwayIfPossible(s, blamed.broker),
 			Summary: "replication is late, and writes with acks=all wait for it", Advice: slowAdvice,
 		}
 		limit := human.Seconds(admin.LateAfter)

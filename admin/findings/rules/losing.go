@@ -3,7 +3,6 @@ package rules
 import (
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	"kdrill/admin"
@@ -102,15 +101,17 @@ func offerReset(f *admin.Finding, g *admin.Group) {
 	f.Advice += " to the oldest record that remains: " + describeReset(g.ID, f.Partitions)
 }
 
-// describeReset returns the command for the partitions of the first topic.
+// describeReset returns the command for some partitions, which are sorted by topic.
 func describeReset(group string, all []admin.TopicPartition) string {
-	var ids []string
-	for _, at := range all {
-		if at.Topic == all[0].Topic {
-			ids = append(ids, fmt.Sprint(at.Partition))
+	var places []string
+	for i, at := range all {
+		if i > 0 && at.Topic == all[i-1].Topic {
+			places[len(places)-1] += fmt.Sprint(",", at.Partition)
+		} else {
+			places = append(places, at.String())
 		}
 	}
-	return shell.Command("kdrill group reset", group).With("--topic", all[0].Topic+"/"+strings.Join(ids, ",")).Add("--to-earliest").String()
+	return shell.Command("kdrill group reset", group).With("--topic", places...).Add("--to-earliest").String()
 }
 
 func noteMissingMembers(f *admin.Finding, g *admin.Group) {

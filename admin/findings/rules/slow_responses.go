@@ -37,7 +37,7 @@ func findSlowResponses(out *Report, s *admin.Snapshot) {
 			continue
 		}
 		signal := out.add(admin.Finding{
-			Kind: admin.Slow, Subject: name, Advice: slowAdvice, Remedy: electAwayIfPossible(s, b.ID),
+			Kind: admin.Slow, Subject: name, Advice: slowAdvice,
 			Summary:  fmt.Sprintf("it answers in %s, the others within %s", human.Seconds(median), human.Seconds(usual)),
 			Evidence: []string{"Its fastest response took " + human.Seconds(b.History.FastestResponse) + ", so it is not far away."},
 		})

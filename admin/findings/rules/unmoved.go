@@ -41,11 +41,11 @@ func findUnmoved(out *Report, s *admin.Snapshot) {
 		case survey.At.Sub(changed[c.Broker]) >= unmovedAfter:
 			f.Since = c.ChangedAt
 			f.Summary = fmt.Sprintf("its move to %s has copied nothing for %s", broker, human.Age(survey.At.Sub(c.ChangedAt)))
-			f.Advice = "Check the throttle, and whether the new broker reaches the leaders. kdrill topic move --cancel ends the move."
+			f.Advice = "Check the throttle, and whether the new broker reaches the leaders. " + cancelAdvice
 		case survey.At.Sub(closer[c.Broker]) >= overtakenAfter:
 			f.Since = c.CloserAt
 			f.Summary = fmt.Sprintf("its move to %s copies less than the producers write", broker)
-			f.Advice = "Raise the throttle above the rate of the writes. kdrill topic move --cancel ends the move."
+			f.Advice = "Raise the throttle above the rate of the writes. " + cancelAdvice
 		default:
 			if c.ChangedAt.Equal(survey.At) && s.ObservedFor() < unmovedAfter {
 				out.suspect(admin.Unmoved, c.Topic, "whether the move of %s advances", unmovedAfter)
@@ -81,3 +81,7 @@ func throttleWords(t admin.Throttle) string {
 	}
 	return fmt.Sprintf("Replication is throttled on %s, down to %s a second.", brokerNames(t.Brokers), human.Bytes(t.Rate))
 }
+
+// cancelAdvice names --all-moves, because a snapshot does not show whose plan a move belongs to.
+const cancelAdvice = "To end the move, use kdrill topic move --cancel. If another tool or computer has started it, " +
+	"add --all-moves, which cancels every move."

@@ -246,6 +246,6 @@ func (d *Disks) noRoom(dir *placedDir, at admin.TopicPartition, size, arriving i
 		needed += " beside " + human.Bytes(arriving) + " of other new replicas"
 	}
 	const text = "%s has no room for %s: its disk is %d%% full with %s free, and the limit is %d%%. " +
-		"Free some space, add a broker, or raise --disk-limit"
+		"Free some space, use more brokers, or raise --disk-limit"
 	return noRoomError{fmt.Errorf(text, name, needed, percent(dir.Total-dir.Usable, dir.Total), human.Bytes(dir.Usable), d.limit)}
 }

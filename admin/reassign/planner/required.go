@@ -171,6 +171,9 @@ func (l *layout) addReplicas(p *partition) error {
 	return nil
 }
 
+// TooFewBrokersError refuses a plan that a further broker would make possible.
+type TooFewBrokersError struct{ error }
+
 // requireNoBetterHome explains why a partition gets no further replica, or only one in a rack that it has. It returns nil if the
 // request leaves no other rack.
 func (l *layout) requireNoBetterHome(p *partition, hasHome bool) error {
@@ -181,8 +184,8 @@ func (l *layout) requireNoBetterHome(p *partition, hasHome bool) error {
 		const text = "%s is cordoned, so Kafka rejects a new list of replicas for %s that keeps it, and no other broker can take over: %s"
 		return fmt.Errorf(text, admin.NodeName(p.from[cordoned].id), p, uncordon)
 	case refused == nil:
-		const text = "%s needs %s, but %s can have one: add a broker (kdrill add broker), or use a lower --replication-factor"
-		return fmt.Errorf(text, p, human.Plural(l.factor(p), "replica"), only(p.replicas))
+		const text = "%s needs %s, but %s can have one: use a lower --replication-factor"
+		return TooFewBrokersError{fmt.Errorf(text, p, human.Plural(l.factor(p), "replica"), only(p.replicas))}
 	case !hasHome:
 		return l.explainRefusal(p, refused)
 	case inRackOf(refused, p.replicas, nil) == 0:
