@@ -101,7 +101,7 @@ func (p Progress) RequireRollback(isMember func(broker int32) bool) error {
 	if p.State != PlanDone || len(gone) == 0 {
 		return nil
 	}
-	return fmt.Errorf("the retirement of %s has no way back: once the cluster has a new broker, a balance gives it replicas", BrokerNames(gone))
+	return fmt.Errorf("the retirement of %s has no way back: once the cluster has a new broker, balance it", BrokerNames(gone))
 }
 
 const (

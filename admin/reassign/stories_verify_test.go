@@ -1,0 +1,81 @@
+package reassign_test
+
+import (
+	"testing"
+	"time"
+
+	"kdrill/admin/reassign"
+	"kdrill/admin/reassign/model"
+)
+
+func TestVerifyEndsTheRunningBatchAndOnlyContinueStartsTheNext(t *testing.T) {
+	tell(t, model.KRaft44, 2, func(s story) {
+		big := s.topic("big", 1, on(2), on(2), on(2), on(2))
+		run := s.move(reassign.Request{Off: on(2), Throttle: 4e6, MovesPerBroker: 1})
+		s.untilMoving()
+		s.steer(reassign.Steering{Pause: true})
+		s.ends(s.verify(), "^error: the plan is paused after 1 of 4 moves.*--continue")
+		s.steer(reassign.Steering{Resume: true})
+		s.untilMoving()
+		s.kill(run)
+		s.ends(s.verify(), "^error: the plan is interrupted after 2 of 4 moves, and no replica is moving.*--continue")
+		if n := s.countOn(2); n != 2 || len(big.Configs)+len(s.cluster.Broker(1).Configs) > 0 {
+			t.Errorf("broker-2 has %d replicas, want 2 and no throttle:%s", n, s.describeCluster())
+		}
+
+		s.topic("late", 1, on(2))
+		s.ends(s.resume(), "^Replicas of 5 partitions moved.*1 further move, because broker-2 has a replica of late/0")
+		if n := s.countOn(2); n > 0 {
+			t.Errorf("broker-2 has %d replicas", n)
+		}
+	})
+}
+
+func TestVerifyClosesAPlanWhoseLastBatchRunsButDoesNotExtendIt(t *testing.T) {
+	for _, isComplete := range []bool{true, false} {
+		tell(t, model.KRaft44, 2, func(s story) {
+			s.topic("big", 1, on(2))
+			run := s.move(reassign.Request{Off: on(2), Throttle: 4e6})
+			s.untilMoving()
+			s.kill(run)
+			if isComplete {
+				s.ends(s.verify(), "^Replicas of 1 partition moved. Done")
+				return
+			}
+
+			s.topic("late", 1, on(2))
+			s.ends(s.verify(), "^error: the plan is interrupted.*--continue.*broker-2 has a replica of late/0")
+			if n := s.countOn(2); n != 1 {
+				t.Errorf("broker-2 has %d replicas, want that of late", n)
+			}
+		})
+	}
+}
+
+func TestVerifyNoticesAPauseWhileItRemovesTheThrottle(t *testing.T) {
+	tell(t, model.ZooKeeper39, 3, func(s story) {
+		p := s.topic("big", 1, on(1, 2)).Partitions[0]
+		request := moveTo("big", 4e6, 2, 3)
+		request.AtOnce = true
+		s.ends(s.move(request), "^Replicas of 1 partition are moving")
+		s.until("the move ends", func() bool { return !p.IsMoving() })
+
+		s.maxDelay = time.Second
+		verifying := s.verify()
+		s.until("the removal begins", func() bool { return verifying.hasChanged })
+		s.maxDelay = time.Millisecond
+		s.steer(reassign.Steering{Pause: true})
+		s.ends(verifying, "^error: the plan is paused after 1 of 1 move")
+	})
+}
+
+func TestVerifyChecksMovesThatBeganAtOnce(t *testing.T) {
+	tell(t, model.KRaft44, 2, func(s story) {
+		p := s.topic("big", 1, on(2), on(2)).Partitions[0]
+		s.ends(s.move(reassign.Request{Off: on(2), AtOnce: true}), "^Replicas of 2 partitions are moving")
+		if err := s.cluster.Reassign(p.TopicPartition, nil); err != nil {
+			t.Fatal(err)
+		}
+		s.ends(s.verify(), "^error: big/0 is still in its old place. No replica is moving")
+	})
+}
