@@ -58,11 +58,17 @@ func (s *Session) use(conn net.Conn) error {
 	return nil
 }
 
-// Close ends the session.
+// Close ends the session, unless it is abandoned.
 func (s *Session) Close() {
 	s.mu.Lock()
 	s.closing = true
+	isAbandoned := s.isAbandoned
 	s.mu.Unlock()
+
+	if isAbandoned { // the client would wait a second for a reply
+		go s.Conn.Close()
+		return
+	}
 	s.Conn.Close()
 }
 
