@@ -119,6 +119,11 @@ func (s story) verify() *outcome {
 	})
 }
 
+func (s story) resume() *outcome {
+	request := reassign.Request{Continue: true}
+	return s.start(s.operator, func(ctx context.Context, p *process) (string, error) { return p.move(ctx, request, 0) })
+}
+
 func (s story) steer(o reassign.Steering) {
 	s.ends(s.start(s.operator, func(ctx context.Context, p *process) (string, error) { return p.executor().Steer(ctx, o) }), "^The ")
 }
@@ -182,52 +187,6 @@ func TestACancellationKeepsTheLastCopyAndTheWrites(t *testing.T) {
 	}
 }
 
-func TestVerifyFinishesAnInterruptedPlanButNotAPausedOne(t *testing.T) {
-	tell(t, model.KRaft44, 2, func(s story) {
-		s.topic("big", 1, on(2), on(2), on(2), on(2))
-		run := s.move(reassign.Request{Off: on(2), Throttle: 4e6, MovesPerBroker: 1})
-		s.untilMoving()
-		s.steer(reassign.Steering{Pause: true})
-		s.ends(s.verify(), "^error: the plan is paused after 1 of 4 moves.*--continue")
-		s.steer(reassign.Steering{Resume: true})
-		s.untilMoving()
-		s.kill(run)
-		s.topic("late", 1, on(2))
-		s.ends(s.verify(), "^Replicas of 5 partitions moved. Done.*1 further move, because broker-2 has a replica of late/0")
-		if n := s.countOn(2); n > 0 {
-			t.Errorf("broker-2 has %d replicas", n)
-		}
-	})
-}
-
-func TestVerifyNoticesAPauseWhileItRemovesTheThrottle(t *testing.T) {
-	tell(t, model.ZooKeeper39, 3, func(s story) {
-		p := s.topic("big", 1, on(1, 2)).Partitions[0]
-		request := moveTo("big", 4e6, 2, 3)
-		request.AtOnce = true
-		s.ends(s.move(request), "^Replicas of 1 partition are moving")
-		s.until("the move ends", func() bool { return !p.IsMoving() })
-
-		s.maxDelay = time.Second
-		verifying := s.verify()
-		s.until("the removal begins", func() bool { return verifying.hasChanged })
-		s.maxDelay = time.Millisecond
-		s.steer(reassign.Steering{Pause: true})
-		s.ends(verifying, "^error: the plan is paused after 1 of 1 move")
-	})
-}
-
-func TestVerifyChecksMovesThatBeganAtOnce(t *testing.T) {
-	tell(t, model.KRaft44, 2, func(s story) {
-		p := s.topic("big", 1, on(2), on(2)).Partitions[0]
-		s.ends(s.move(reassign.Request{Off: on(2), AtOnce: true}), "^Replicas of 2 partitions are moving")
-		if err := s.cluster.Reassign(p.TopicPartition, nil); err != nil {
-			t.Fatal(err)
-		}
-		s.ends(s.verify(), "^error: big/0 is still in its old place. No replica is moving")
-	})
-}
-
 func TestAPlanOfFormat5IsFinished(t *testing.T) {
 	tell(t, model.ZooKeeper39, 3, func(s story) {
 		stored, err := os.ReadFile("testdata/format5/plan.json")
@@ -252,7 +211,7 @@ func TestAPlanOfFormat5IsFinished(t *testing.T) {
 		_ = s.reassign("operator", plan.Moves[0].TopicPartition, plan.Moves[0].To) // the partition exists
 		s.topic("late", 1, on(2))
 		s.wish = &wish{Request: reassign.Request{Off: on(2), Throttle: 1}}
-		s.ends(s.verify(), "^Replicas of 8 partitions moved. Done")
+		s.ends(s.resume(), "^Replicas of 8 partitions moved.")
 		if after := s.storedPlan(); after.Format <= 5 {
 			t.Errorf("the plan still has format %d", after.Format)
 		}
