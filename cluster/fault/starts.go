@@ -24,6 +24,8 @@ import (
 type Starts struct {
 	predict.Starts
 	before *admin.Snapshot
+	// needsUnclean reports that a complete replica can only lead by an unclean election: see [WithoutDeadLeaders].
+	needsUnclean bool
 }
 
 // Returns reports whether a verb brings nodes back that are down or paused.
@@ -41,9 +43,15 @@ func PlanStarts(ctx context.Context, status cluster.Status, nodes ...string) Sta
 	recorded := recording.LastKnown(status.Directory, time.Now()).Without(Missing(&status)...)
 	s := Look(ctx, status)
 	if s == nil || s.Problem != "" {
-		return OrderStarts(&status, recorded, nodes)
+		s = recorded
+	} else {
+		s = withRecordedConfigs(s, recorded)
 	}
-	return OrderStarts(&status, withRecordedConfigs(s, recorded), nodes)
+
+	served := WithoutDeadLeaders(&status, s)
+	order := OrderStarts(&status, served, nodes)
+	order.needsUnclean = served != s
+	return order
 }
 
 // MayNeedOrder reports whether the return of some nodes, or of all, could let a stale replica lead. That takes two brokers that are away,
@@ -104,7 +112,7 @@ func OrderStarts(status *cluster.Status, s *admin.Snapshot, nodes []string) Star
 			r.MissingVotes--
 		}
 	}
-	return Starts{predict.StartOrder(s, r), s}
+	return Starts{Starts: predict.StartOrder(s, r), before: s}
 }
 
 // Harm returns sentences about the records that the return loses, and about a way to keep them. It returns "" if it loses none.
@@ -120,7 +128,7 @@ func (o Starts) Harm() string {
 		return "With a quorum, " + o.DescribeLosses()
 	case !slices.ContainsFunc(o.Turns, isOrdered):
 		return o.DescribeLosses() + " To keep them, start the brokers in the right order: " + shell.Command("kdrill heal").String() + "."
-	case o.before.Members() > 0 && !o.before.Failover().IsOutage():
+	case o.before.Members() > 0 && !o.before.Failover().IsOutage() && !o.needsUnclean:
 		return o.DescribeLosses() + " No order of starts avoids that. To keep them, first run " + o.ForbidUnclean().String() + "."
 	}
 	return o.DescribeLosses() + " No order of starts avoids that."

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"kdrill/admin"
+	"kdrill/admin/findings"
 	"kdrill/admin/findings/rules"
 	"kdrill/cluster"
 	"kdrill/cluster/fault"
@@ -69,10 +70,31 @@ func withRepair(ctx context.Context, a *cli.App, problem error) error {
 	if s == nil {
 		s = &admin.Snapshot{}
 	}
-	s = s.Without(fault.Missing(&nodes)...)
+	s = fault.WithoutDeadLeaders(&nodes, s.Without(fault.Missing(&nodes)...))
 	s.Problem = "no broker of cluster " + nodes.Name + " serves"
 	if caused := describeCaused(&nodes); caused != "" {
 		s.Problem += " (" + caused + ")"
 	}
 	return fmt.Errorf("%s. %s", s.Problem, a.Advice(rules.AdviseHeal(s)))
+}
+
+// WithoutDeadLeaders is [fault.WithoutDeadLeaders] for a reading of any cluster. It judges the reading again if it has findings.
+func WithoutDeadLeaders(ctx context.Context, a *cli.App, s *admin.Snapshot) *admin.Snapshot {
+	if s == nil || !s.HasMissingNodes() || s.Counted().Offline == 0 {
+		return s
+	}
+	supervisor, err := a.ResumedSupervisor(ctx)
+	if err != nil {
+		return s
+	}
+	nodes, err := supervisor.Status(ctx)
+	if err != nil {
+		return s
+	}
+
+	served := fault.WithoutDeadLeaders(&nodes, s)
+	if served != s && !s.Judgement.At.IsZero() {
+		served.Judgement = findings.Judge(served, s.Judgement)
+	}
+	return served
 }

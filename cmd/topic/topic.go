@@ -141,6 +141,8 @@ func showTopic(ctx context.Context, a *cli.App, client *kclient.Client, name str
 	if err != nil {
 		return err
 	}
+	s = status.WithoutDeadLeaders(ctx, a, s)
+	t, _ = s.Topic(name)
 	omissions := cli.Unmuted(a, listing.OmittedInTopics(s, t))
 	defer a.Warn(s, omissions...)
 	if t.MinISR == 0 && s.Failover().State == admin.FailoverLost {

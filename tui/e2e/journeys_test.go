@@ -288,7 +288,7 @@ func fixture(name string) contract.Data {
 		p := &orders.Partitions[0]
 		p.Leader, p.Replicas, p.ISR = -1, []int32{2, 3}, []int32{3}
 		d.Snapshot.Brokers[2].Registered = false
-		d.Status.Nodes[2].State, d.Status.Nodes[2].Exit = cluster.Stopped, "status 0"
+		d.Status.Nodes[2].State, d.Status.Nodes[2].Exit, d.Status.Nodes[2].PID = cluster.Stopped, "status 0", 0
 		d.SetSnapshot(d.Snapshot.WithTopics(func(*admin.Topic) {}))
 		return d
 	case "skewed": // broker-2 leads orders/0 and orders/2, which prefer other brokers

@@ -1,0 +1,90 @@
+package fault
+
+import (
+	"slices"
+
+	"kdrill/admin"
+	"kdrill/cluster"
+	"kdrill/cluster/recording"
+)
+
+// WithoutDeadLeaders undoes the elections of brokers that were already dead. It returns s itself if there was none.
+//
+// If a leader and a stale replica die within one session timeout, the controller may give up the leader first, and hold an unclean
+// election for the other. Kafka then takes that replica for complete, although it has never led. The former leader still has all records,
+// and wins the next unclean election if it returns first. Only the recording shows that.
+func WithoutDeadLeaders(status *cluster.Status, s *admin.Snapshot) *admin.Snapshot {
+	if s == nil || s.Counted().Offline == 0 {
+		return s
+	}
+
+	past := pastOfBrokers{status: status, atEnd: map[int32]*admin.Snapshot{}}
+	former := map[admin.TopicPartition]*admin.Partition{}
+	for _, t := range s.Topics {
+		for i := 0; t.AllowsUnclean && i < len(t.Partitions); i++ {
+			if was := past.beforeDeadLeader(s, t, &t.Partitions[i]); was != nil {
+				former[admin.TopicPartition{Topic: t.Name, Partition: was.ID}] = was
+			}
+		}
+	}
+	if len(former) == 0 {
+		return s
+	}
+
+	return s.WithTopics(func(t *admin.Topic) {
+		for i := range t.Partitions {
+			p := &t.Partitions[i]
+			if was := former[admin.TopicPartition{Topic: t.Name, Partition: p.ID}]; was != nil {
+				p.ISR, p.Eligible = was.ISR, was.Eligible
+			}
+		}
+	})
+}
+
+// pastOfBrokers reads the recording once for each broker.
+type pastOfBrokers struct {
+	status *cluster.Status
+	atEnd  map[int32]*admin.Snapshot
+}
+
+// beforeDeadLeader returns the state of an offline partition before a dead replica was elected, or nil.
+func (h pastOfBrokers) beforeDeadLeader(s *admin.Snapshot, t *admin.Topic, p *admin.Partition) *admin.Partition {
+	if !p.Offline() || len(p.Replicas) < 2 {
+		return nil
+	}
+	complete := s.SuccessionOf(t, p).Complete
+	if len(complete) != 1 {
+		return nil
+	}
+	elected, _ := h.status.Node(admin.NodeName(complete[0]))
+	if !hasEnded(elected) {
+		return nil
+	}
+
+	if _, isRead := h.atEnd[complete[0]]; !isRead {
+		h.atEnd[complete[0]] = recording.LastKnown(h.status.Directory, elected.Since)
+	}
+	then := h.atEnd[complete[0]]
+	if then == nil {
+		return nil
+	}
+	was, existed := then.Partition(admin.TopicPartition{Topic: t.Name, Partition: p.ID})
+	if !existed || was.Offline() || !slices.Equal(was.Replicas, p.Replicas) || slices.Contains(t.Election(was).Complete(), complete[0]) {
+		return nil
+	}
+
+	// The recording may be a moment behind. But no replica can have led before the session of the former leader ended.
+	leader, _ := h.status.Node(admin.NodeName(was.Leader))
+	notice := cluster.SessionOf(h.status.Nodes) / 2
+	if endingOf(leader) == admin.StoppedCleanly {
+		notice = 0
+	}
+	if !hasEnded(leader) || !elected.Since.Before(leader.Since.Add(notice)) {
+		return nil
+	}
+	return was
+}
+
+func hasEnded(n cluster.NodeStatus) bool {
+	return IsDown(n.State) || n.State == cluster.Paused
+}
