@@ -4,17 +4,30 @@ import (
 	"context"
 	"fmt"
 	"maps"
+	"math"
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 
 	"github.com/twmb/franz-go/pkg/kerr"
+	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"kdrill/admin"
 	"kdrill/admin/kclient"
+	"kdrill/admin/observe"
 	"kdrill/internal/human"
 )
 
 const timestampType = "message.timestamp.type"
+
+// The limits for the times of new records. KIP-937 has split the last one into the others in Kafka 3.6, and Kafka 4 has lowered the
+// default for the future to one hour.
+const (
+	maxPastMS       = "message.timestamp.before.max.ms"
+	maxFutureMS     = "message.timestamp.after.max.ms"
+	maxDifferenceMS = "message.timestamp.difference.max.ms"
+)
 
 // vitalConfigs decide which records a topic accepts and keeps.
 var vitalConfigs = []string{cleanupPolicy, retentionMS, retentionBytes, maxMessageBytes}
@@ -100,6 +113,8 @@ func (o CopyRecords) newTarget(ctx context.Context, from, to *kclient.Client, cr
 		}
 	}
 
+	maps.Copy(others, o.timestampLimits(ctx, from, entries, planned.Configs))
+
 	var unfit []string
 	for _, name := range slices.Sorted(maps.Keys(others)) {
 		create.Configs[name] = others[name]
@@ -111,6 +126,64 @@ func (o CopyRecords) newTarget(ctx context.Context, from, to *kclient.Client, cr
 		}
 	}
 	return create, unfit, nil
+}
+
+// timestampLimits returns the limits with which a new topic accepts the records of the source. defaults are its configs without them, and
+// are empty before Kafka 2.4.
+func (o CopyRecords) timestampLimits(
+	ctx context.Context, from *kclient.Client, source []kclient.ConfigEntry, defaults []kmsg.CreateTopicsResponseTopicConfig,
+) map[string]string {
+	const unlimited = math.MaxInt64
+	limits := map[string]string{}
+	usualFuture := int64(unlimited)
+	for _, c := range defaults {
+		if c.Value == nil {
+			continue
+		}
+		limit, err := strconv.ParseInt(*c.Value, 10, 64)
+		switch {
+		case err != nil || limit == unlimited:
+		case c.Name == maxFutureMS:
+			usualFuture = limit
+		case c.Name == maxPastMS || c.Name == maxDifferenceMS: // the records have aged since the source accepted them
+			limits[c.Name] = strconv.FormatInt(unlimited, 10)
+		}
+	}
+	if usualFuture == unlimited {
+		return limits
+	}
+
+	own, isOwn := int64(0), false
+	if i := slices.IndexFunc(source, func(e kclient.ConfigEntry) bool { return e.Name == maxFutureMS }); i >= 0 {
+		own, _ = strconv.ParseInt(source[i].Value, 10, 64) // a broker has checked it
+		isOwn = source[i].Source == kclient.SourceTopic
+	}
+	switch {
+	case o.mayHaveRecordsAfter(ctx, from, max(own, usualFuture)): // the limit was lowered since
+		limits[maxFutureMS] = strconv.FormatInt(unlimited, 10)
+	case own > usualFuture && (isOwn || o.mayHaveRecordsAfter(ctx, from, usualFuture)):
+		limits[maxFutureMS] = strconv.FormatInt(own, 10)
+	}
+	return limits
+}
+
+// mayHaveRecordsAfter reports false if the source is known to have no record whose time is more than a number of milliseconds ahead.
+func (o CopyRecords) mayHaveRecordsAfter(ctx context.Context, c *kclient.Client, ms int64) bool {
+	now := time.Now().UnixMilli()
+	if ms > math.MaxInt64-now {
+		return false
+	}
+	interest := interestInTopics([]string{o.From})
+	interest.Since = time.UnixMilli(now + ms)
+	s, err := observe.Once(ctx, c, interest)
+	if err != nil {
+		return true
+	}
+	t, exists := s.Topic(o.From)
+	return !exists || slices.ContainsFunc(t.Partitions, func(p admin.Partition) bool {
+		first, err := Target{Option: ToDatetime, at: interest.Since}.in(s, admin.TopicPartition{Topic: o.From, Partition: p.ID}, -1)
+		return err != nil || first < p.End
+	})
 }
 
 // portableConfigs returns the configs that a topic sets itself, except those that would harm its copy. Another cluster has other

@@ -3,6 +3,7 @@ package schemas
 import (
 	"context"
 	"errors"
+	"fmt"
 	"net/http"
 	"slices"
 	"strings"
@@ -143,13 +144,15 @@ func (g *Registry) Find(ctx context.Context, subject string, s sr.Schema) (sr.Su
 	return found, err == nil, adviseOnImports(err, s)
 }
 
+var errConflict = errors.New("it is incompatible with an earlier version")
+
 // Register adds a schema to a subject and returns its version.
 func (g *Registry) Register(ctx context.Context, subject string, s sr.Schema) (sr.SubjectSchema, error) {
 	id, err := call(ctx, g, func(ctx context.Context, c *sr.Client) (int, error) {
 		return c.RegisterSchema(ctx, subject, s, -1, -1)
 	})
 	if refused, ok := errors.AsType[*sr.ResponseError](err); ok && refused.StatusCode == http.StatusConflict {
-		err = errors.New("it is incompatible with an earlier version: " + refused.Error())
+		err = fmt.Errorf("%w: %s", errConflict, refused.Error())
 	}
 	if err != nil {
 		return sr.SubjectSchema{}, adviseOnImports(err, s)

@@ -25,6 +25,12 @@ type missingError struct{ origin }
 
 func (e missingError) Error() string { return "the registry does not have " + e.String() }
 
+// isAbsent reports whether the registry has answered that it lacks the id.
+func (s *schema) isAbsent() bool {
+	_, isMissing := errors.AsType[missingError](s.err)
+	return isMissing
+}
+
 // longs has the ids in 8 bytes that were no schemas, by subject.
 type longs struct {
 	mu     sync.Mutex
@@ -63,7 +69,7 @@ func (d *Decoder) isLong(ctx context.Context, p part, from origin, data []byte) 
 		return true
 	}
 	s := d.schema(ctx, from)
-	if _, isMissing := errors.AsType[missingError](s.err); isMissing {
+	if s.isAbsent() {
 		d.longs.add(from)
 		return true
 	}

@@ -182,21 +182,27 @@ func (g *Registry) find(ctx context.Context, o origin) (found sr.SubjectSchema, 
 	if err != nil || found.Subject != "" {
 		return found, err
 	}
-	used, _ := ask(ctx, g, func(ctx context.Context, c *sr.Client) ([]sr.SubjectVersion, error) { // not every registry supports this
-		if o.guid == "" {
-			return c.SchemaVersionsByID(o.scoped(ctx), o.id)
-		}
-		ids, err := c.SchemaIDsByGUID(ctx, o.guid)
-		if err != nil || len(ids) == 0 {
-			return nil, err
-		}
-		return c.SchemaVersionsByID(sr.InContext(ctx, ids[0].Context), ids[0].ID)
-	})
+	used, failed := ask(ctx, g, o.versions) // not every registry supports this
+	if len(used) == 0 && (failed == nil || isMissing(failed)) {
+		used, _ = ask(sr.WithParams(ctx, sr.ShowDeleted), g, o.versions) // the subject has the context of the references
+	}
 	if len(used) > 0 {
 		best := used[max(0, slices.IndexFunc(used, func(v sr.SubjectVersion) bool { return unqualified(v.Subject) == o.subject }))]
 		found.Subject, found.Version = best.Subject, best.Version
 	}
 	return found, nil
+}
+
+// versions returns the versions that have the schema.
+func (o origin) versions(ctx context.Context, c *sr.Client) ([]sr.SubjectVersion, error) {
+	if o.guid == "" {
+		return c.SchemaVersionsByID(o.scoped(ctx), o.id)
+	}
+	ids, err := c.SchemaIDsByGUID(ctx, o.guid)
+	if err != nil || len(ids) == 0 {
+		return nil, err
+	}
+	return c.SchemaVersionsByID(sr.InContext(ctx, ids[0].Context), ids[0].ID)
 }
 
 func (o origin) scoped(ctx context.Context) context.Context {
@@ -226,35 +232,57 @@ func contextOf(subject string) string {
 
 const mostReferences = 200
 
-// references returns all schemas that a schema needs, ordered so that each follows the ones that it refers to.
+// references returns all schemas that a schema needs, ordered so that each follows the ones that it refers to. As in Confluent's
+// AbstractSchemaProvider, the first reference with a name supplies it.
 func (g *Registry) references(ctx context.Context, of sr.SubjectSchema) ([]codecs.Reference, error) {
 	var all []codecs.Reference
-	seen := map[sr.SchemaReference]bool{}
-	var add func([]sr.SchemaReference) error
-	add = func(list []sr.SchemaReference) error {
-		for _, r := range list {
-			if seen[r] {
+	seen := map[string]bool{}
+	var add func(parent sr.SubjectSchema) error
+	add = func(parent sr.SubjectSchema) error {
+		for _, r := range parent.References {
+			if seen[r.Name] {
 				continue
 			}
-			if seen[r] = true; len(seen) > mostReferences {
+			if seen[r.Name] = true; len(seen) > mostReferences {
 				return fmt.Errorf("it refers to more than %d others", mostReferences)
 			}
-			subject := r.Subject
-			if contextOf(subject) == "" { // it is in the same context
-				subject = contextOf(of.Subject) + subject
-			}
-			found, err := g.version(ctx, subject, r.Version)
+			found, err := g.referred(ctx, parent.Subject, r)
 			if err != nil {
-				return fmt.Errorf("it refers to %s v%d: %w", r.Subject, r.Version, err)
+				return err
 			}
-			if err := add(found.References); err != nil {
+			if err := add(found); err != nil {
 				return err
 			}
 			all = append(all, codecs.Reference{Name: r.Name, Text: found.Schema.Schema})
 		}
 		return nil
 	}
-	return all, add(of.References)
+	err := add(of)
+	return all, err
+}
+
+// referred returns the version to which a schema of the subject parent refers. It may be deleted softly: old records still need it.
+func (g *Registry) referred(ctx context.Context, parent string, r sr.SchemaReference) (sr.SubjectSchema, error) {
+	if r.Version != -1 { // the latest version is never a deleted one
+		ctx = sr.WithParams(ctx, sr.ShowDeleted)
+	}
+	subject := inContextOf(parent, r.Subject)
+	found, err := g.version(ctx, subject, r.Version)
+	if err != nil {
+		return found, fmt.Errorf("it refers to %s v%d: %w", r.Subject, r.Version, err)
+	}
+	if contextOf(found.Subject) == "" {
+		found.Subject = subject
+	}
+	return found, nil
+}
+
+// inContextOf returns the subject of a reference. Without a context of its own, it has that of the schema that refers to it.
+func inContextOf(parent, subject string) string {
+	if contextOf(subject) != "" {
+		return subject
+	}
+	return contextOf(parent) + subject
 }
 
 func (g *Registry) version(ctx context.Context, subject string, version int) (sr.SubjectSchema, error) {

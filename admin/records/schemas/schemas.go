@@ -178,10 +178,11 @@ func (d *Decoder) schema(ctx context.Context, from origin) *schema {
 		found, err = d.registry.find(asking, from)
 	}
 	silent := !answered(err)
+	isAbsent := isMissing(err) // a schema whose reference is missing does exist
 	if err == nil {
 		s, err = d.compile(asking, from.String(), found, references...)
 	}
-	if isMissing(err) {
+	if isAbsent {
 		err = missingError{from}
 	} else if err != nil {
 		err = fmt.Errorf("%s: %w", from, err)

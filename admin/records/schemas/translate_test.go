@@ -48,6 +48,7 @@ func TestIDsNeedATranslationUnlessTheRegistryIsTheSame(t *testing.T) {
 	}{
 		"the same registry":      {Translator{From: one, To: one}, false},
 		"two registries":         {Translator{From: one, To: other, KeepsIDs: true}, true},
+		"one URL":                {Translator{From: one, To: decoderOf(t, one.registry.String())}, true},
 		"no registry":            {Translator{From: none, To: none}, false},
 		"an unknown source":      {Translator{From: none, To: one}, true},
 		"an unknown target":      {Translator{From: one, To: none}, true},
