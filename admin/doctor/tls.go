@@ -29,6 +29,7 @@ func (x *exam) refusedHandshake(ctx context.Context, p place, err error) Finding
 	unknown, isUnknown := errors.AsType[x509.UnknownAuthorityError](err)
 	name, isName := errors.AsType[x509.HostnameError](err)
 	invalid, isInvalid := errors.AsType[x509.CertificateInvalidError](err)
+	limit, isLimited := errors.AsType[*security.SettingError](err)
 	wrong := func(do, format string, args ...any) Finding { return p.wrong("TLS", do, format, args...) }
 	switch {
 	case isUnknown:
@@ -43,6 +44,8 @@ func (x *exam) refusedHandshake(ctx context.Context, p place, err error) Finding
 		return wrong("connect to "+net.JoinHostPort(names[0], port)+", or get a certificate for "+host, "has a certificate for a different name: %s", strings.Join(names, ", "))
 	case isInvalid && invalid.Reason == x509.Expired:
 		return wrong("renew the certificate, or correct the clock of this machine", "has a certificate that is only valid from %s to %s", day(invalid.Cert.NotBefore), day(invalid.Cert.NotAfter))
+	case isLimited:
+		return wrong("correct the broker, or "+limit.Key+" in "+limit.Place, "does not meet %s: %s", limit.Key, limit.Problem)
 	case alerted(err):
 		return x.refusedTLS(p, err)
 	}

@@ -81,8 +81,6 @@ func (f *file) isHarmless(key string) bool {
 		return strings.HasSuffix(value, ".ClientCredentialsJwtRetriever") || strings.HasSuffix(value, ".FileJwtRetriever")
 	case "ssl.protocol":
 		return slices.Contains([]string{"TLS", "TLSv1.2", "TLSv1.3"}, value)
-	case "ssl.enabled.protocols": // kdrill accepts TLS 1.2 and 1.3
-		return strings.Contains(value, "TLSv1.2")
 	case "sasl.oauthbearer.method":
 		return true
 	}

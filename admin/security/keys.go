@@ -35,6 +35,9 @@ var used = []string{
 	"ssl.ca", "ssl.ca.location", "ssl.ca.pem", "ssl.certificate.location", "ssl.certificate.pem", "ssl.key.location", "ssl.key.pem",
 	"https.ca.location", "https.ca.pem", "enable.ssl.certificate.verification", "client.id", readTimeout,
 
+	"ssl.crl.location", registryPrefix + "ssl.crl.location", connectPrefix + "ssl.crl.location",
+	"ssl.cipher.suites", registryPrefix + "ssl.cipher.suites", connectPrefix + "ssl.cipher.suites",
+	"ssl.enabled.protocols", registryPrefix + "ssl.enabled.protocols", connectPrefix + "ssl.enabled.protocols",
 	bearerURL, bearerID, bearerSecret, bearerScope, bearerCluster, bearerPool,
 	registryPrefix + bearerURL, registryPrefix + bearerID, registryPrefix + bearerSecret,
 	registryPrefix + bearerScope, registryPrefix + bearerCluster, registryPrefix + bearerPool,
@@ -45,7 +48,7 @@ var ignored = []string{
 	providers, providers + ".", "schema.registry.", "basic.auth.", "bearer.auth.", "client.", "request.", "default.api.timeout.ms",
 	"retries", "retry.", "reconnect.", "socket.", "send.buffer.bytes", "receive.", "connections.max.idle.ms",
 	"metadata.", "metric.", "metrics.", "enable.", "auto.", "interceptor.classes", "security.providers", "bootstrap.",
-	"ssl.protocol", "ssl.provider", "ssl.enabled.protocols", "ssl.cipher.suites", "ssl.keymanager.algorithm",
+	"ssl.protocol", "ssl.provider", "ssl.keymanager.algorithm",
 	"ssl.trustmanager.algorithm", "ssl.secure.random.implementation", "ssl.engine.factory.class",
 	"ssl.client.auth", // a broker setting that also appears in Apache's example for clients
 	"sasl.kerberos.", "sasl.login.", "sasl.oauthbearer.", "sasl.client.callback.handler.class",
@@ -55,7 +58,7 @@ var ignored = []string{
 
 	"api.version.", "broker.address.", "broker.version.fallback", "builtin.features", "coordinator.query.interval.ms", "debug", "enabled_events",
 	"log.", "log_level", "message.", "offset.", "internal.", "plugin.library.paths", "queue.", "queued.", "queuing.strategy", "statistics.interval.ms",
-	"ssl.ca.certificate.stores", "ssl.crl.location", "ssl.curves.list", "ssl.engine.", "ssl.providers", "ssl.sigalgs.list",
+	"ssl.ca.certificate.stores", "ssl.curves.list", "ssl.engine.", "ssl.providers", "ssl.sigalgs.list",
 	"sticky.partitioning.linger.ms", "topic.blacklist", "topic.metadata.",
 }
 

@@ -37,12 +37,23 @@ func (f *file) provide() (err error) {
 				err = f.errorf(key, "%v", wrong)
 			}
 			if !found {
+				f.unprovided = append(f.unprovided, key)
 				return whole
 			}
 			return value
 		})
 	}
 	return err
+}
+
+// checkProvided returns an error if a key with one of the prefixes still has a variable. Its name must not be sent as a password.
+func (f *file) checkProvided(prefixes ...string) error {
+	for _, key := range f.unprovided {
+		if slices.ContainsFunc(prefixes, func(prefix string) bool { return strings.HasPrefix(key, prefix) }) {
+			return f.errorf(key, "it refers to a variable that has no value: set that variable")
+		}
+	}
+	return nil
 }
 
 // provided returns a provider's value for a key.

@@ -43,7 +43,10 @@ func (f *file) registry() (r Server, err error) {
 	}
 	_, r.Token = setting("bearer.auth.token")
 	if r.TLS, err = f.tls(registryPrefix + "ssl."); err != nil {
-		return Server{}, err
+		return withoutTLS(err), err
+	}
+	if err := f.checkProvided(registryPrefix, "basic.auth.", "bearer.auth."); err != nil {
+		return Server{TLS: r.TLS}, err
 	}
 	r.Headers = f.registryHeaders()
 	tokens, err := f.registryTokens(r)

@@ -102,6 +102,9 @@ func Brokers(path string) ([]string, error) {
 	if err := bootstrap.Check(addresses); err != nil {
 		return nil, f.errorf(key, "%v", err)
 	}
+	if err := f.checkOwnAddresses(); err != nil {
+		return nil, err
+	}
 	return addresses, nil
 }
 
@@ -231,6 +234,8 @@ type file struct {
 	values map[string]string
 	lines  map[string]int
 	token  tokenSource // replaces the file's password or source of tokens; nil for none
+
+	unprovided []string // keys with a variable for which its provider has no value
 }
 
 // SettingError is a mistake in one setting of a file. It never contains a value that may be a secret.
@@ -348,6 +353,9 @@ func (f *file) options(s *Settings) (err error) {
 		}
 	}
 	if strings.HasPrefix(protocol, "SASL") {
+		if err := cmp.Or(f.checkOwnAddresses(), f.checkProvided("sasl.")); err != nil { // also if a flag replaces these brokers
+			return err
+		}
 		m, err := f.sasl()
 		if err != nil {
 			return err

@@ -69,6 +69,8 @@ const connectPrefix = "connect."
 // and connect.ssl.*.
 func (f *file) connect() (s Server, err error) {
 	s = Server{URL: f.get(connectPrefix + "url"), User: f.get(connectPrefix + "basic.auth.user.info"), Token: f.get(connectPrefix + "bearer.auth.token")}
-	s.TLS, err = f.tls(connectPrefix + "ssl.")
+	if s.TLS, err = f.tls(connectPrefix + "ssl."); err != nil {
+		s.TLS = withoutTLS(err).TLS
+	}
 	return s, err
 }

@@ -150,8 +150,7 @@ func TestIgnoredSecuritySettingsAreNamedWithoutTheirValues(t *testing.T) {
 	for _, c := range []struct{ text, want string }{
 		{iam + "sasl.client.callback.handler.class=software.amazon.msk.auth.iam.IAMClientCallbackHandler\nssl.protocol=TLSv1.3", ""},
 		{iam + "sasl.login.refresh.window.factor=0.7\nrequest.timeout.ms=1", ""},
-		{iam + "ssl.crl.location=s3cret", "login: kdrill ignores these security settings: ssl.crl.location (line 3)"},
-		{iam + "ssl.enabled.protocols=TLSv1.3", "ssl.enabled.protocols (line 3)"},
+		{iam + "ssl.protocol=s3cret", "login: kdrill ignores these security settings: ssl.protocol (line 3)"},
 		{iam + "sasl.login.callback.handler.class=com.shop.s3cret", "sasl.login.callback.handler.class (line 3)"},
 		{iam + "sasl.jaas.config=a.B required vaultToken=s3cret;", "vaultToken in sasl.jaas.config (line 3)"},
 		{iam + "sasl.jaas.config=a.B required awsProfileName=a awsRoleArn=b;", "AWS's Java library logs in as the profile"},

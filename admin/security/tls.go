@@ -35,6 +35,9 @@ func (f *file) tls(prefix string) (*tls.Config, error) {
 	if prefix == "ssl." && strings.EqualFold(f.get("enable.ssl.certificate.verification"), "false") {
 		config.InsecureSkipVerify, config.VerifyConnection = true, nil
 	}
+	if err := f.limitTLS(config, prefix); err != nil {
+		return nil, err
+	}
 	return config, nil
 }
 
@@ -158,7 +161,7 @@ func folder(path string) (all []byte, err error) {
 // trustAnyName verifies the certificate chain, but not the host name.
 func trustAnyName(config *tls.Config) {
 	config.InsecureSkipVerify = true
-	config.VerifyConnection = func(state tls.ConnectionState) error { return certs.VerifyChain(state, config.RootCAs) }
+	certs.AddCheck(config, func(state tls.ConnectionState) error { return certs.VerifyChain(state, config.RootCAs) })
 }
 
 // reason removes the path from a file error, because errorf names its position.

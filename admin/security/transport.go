@@ -21,14 +21,14 @@ func (s Server) Transport(warn func(string)) http.RoundTripper {
 	return &withHeaders{RoundTripper: LimitLogins(s.transport(warn), service), firstUser: s.User, server: s, retries: s.retries}
 }
 
-func (s Server) transport(warn func(string)) *http.Transport {
+func (s Server) transport(warn func(string)) http.RoundTripper {
 	config := cmp.Or(s.TLS, &tls.Config{})
 	transport := s.Route.Transport()
 	transport.TLSClientConfig = config // for connections through a proxy
 	transport.DialTLSContext = func(ctx context.Context, _, address string) (net.Conn, error) {
 		return s.Route.DialTLS(ctx, address, toHost(config, address, warn))
 	}
-	return transport
+	return KeepTLS(transport)
 }
 
 // withHeaders adds the server's headers and a current token to each request, except after a redirect to another host.

@@ -14,11 +14,11 @@ const zookeeperPrefix = "zookeeper.ssl."
 var zookeeperUsed = []string{
 	"truststore.location", "truststore.password", "truststore.type", "keystore.location", "keystore.password", "keystore.type",
 	"endpoint.identification.algorithm", "hostnameverification", "client.enable",
+	"cipher.suites", "ciphersuites", "enabled.protocols", "enabledprotocols",
 }
 
 var zookeeperIgnored = []string{
-	"cipher.suites", "ciphersuites", "enabled.protocols", "enabledprotocols", "protocol", "crl.enable", "crl", "ocsp.enable", "ocsp",
-	"context.supplier.class", "handshakedetectiontimeoutmillis",
+	"protocol", "crl.enable", "crl", "ocsp.enable", "ocsp", "context.supplier.class", "handshakedetectiontimeoutmillis",
 }
 
 // LoadZooKeeper reads the TLS settings for ZooKeeper from the file at path. It returns nil if the file disables TLS.

@@ -15,14 +15,31 @@ import (
 // Split returns the addresses in lists, without checking them. Like Apache's clients, it drops the name of a listener before an
 // address. It also drops the quotes and the final slash that come with a copied value.
 func Split(lists ...string) (addresses []string) {
-	isSeparator := func(r rune) bool { return r == ',' || r == '"' || r == '\'' || unicode.IsSpace(r) }
-	for _, address := range strings.FieldsFunc(strings.Join(lists, ","), isSeparator) {
+	for _, address := range fields(lists) {
 		if _, rest, hasListener := strings.Cut(address, "://"); hasListener && rest != "" {
 			address = strings.TrimSuffix(rest, "/")
 		}
 		addresses = append(addresses, address)
 	}
 	return addresses
+}
+
+func fields(lists []string) []string {
+	isSeparator := func(r rune) bool { return r == ',' || r == '"' || r == '\'' || unicode.IsSpace(r) }
+	return strings.FieldsFunc(strings.Join(lists, ","), isSeparator)
+}
+
+// TLSPrefix returns the first prefix in lists that promises TLS, such as SASL_SSL://, or "" if there is none.
+func TLSPrefix(lists ...string) string {
+	for _, address := range fields(lists) {
+		listener, _, hasListener := strings.Cut(address, "://")
+		name := strings.ToUpper(listener)
+		isSecure := strings.HasSuffix(name, "SSL") || strings.HasSuffix(name, "TLS") || name == "HTTPS"
+		if hasListener && isSecure {
+			return listener + "://"
+		}
+	}
+	return ""
 }
 
 // Check returns an error for the first address that is not host:port. An empty host is this machine.

@@ -17,7 +17,7 @@ func ForHost(config *tls.Config, host string, old func()) *tls.Config {
 		return config
 	}
 	config.InsecureSkipVerify = true // the next function runs Go's check and also accepts common names
-	config.VerifyConnection = func(state tls.ConnectionState) error {
+	AddCheck(config, func(state tls.ConnectionState) error {
 		err := VerifyChain(state, config.RootCAs)
 		commonName := false
 		if err == nil {
@@ -30,21 +30,36 @@ func ForHost(config *tls.Config, host string, old func()) *tls.Config {
 			old()
 		}
 		return nil
-	}
+	})
 	return config
+}
+
+// AddCheck adds a condition for the handshakes of a client. It is tested before the earlier ones.
+func AddCheck(config *tls.Config, check func(tls.ConnectionState) error) {
+	earlier := config.VerifyConnection
+	config.VerifyConnection = func(state tls.ConnectionState) error {
+		if err := check(state); err != nil || earlier == nil {
+			return err
+		}
+		return earlier(state)
+	}
 }
 
 // VerifyChain checks the certificates of a server, but not its name. With nil, the system's roots are used.
 func VerifyChain(state tls.ConnectionState, roots *x509.CertPool) error {
+	_, err := verifiedChains(state, roots)
+	return err
+}
+
+func verifiedChains(state tls.ConnectionState, roots *x509.CertPool) ([][]*x509.Certificate, error) {
 	if len(state.PeerCertificates) == 0 {
-		return errors.New("the server has sent no certificate")
+		return nil, errors.New("the server has sent no certificate")
 	}
 	options := x509.VerifyOptions{Roots: roots, Intermediates: x509.NewCertPool()}
 	for _, c := range state.PeerCertificates[1:] {
 		options.Intermediates.AddCert(c)
 	}
-	_, err := state.PeerCertificates[0].Verify(options)
-	return err
+	return state.PeerCertificates[0].Verify(options)
 }
 
 // CheckHost returns an error unless a certificate is valid for a host. commonName is true if only the common name

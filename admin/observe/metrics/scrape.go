@@ -41,7 +41,7 @@ func scrape(ctx context.Context, over *route.Route, url string) (found history.I
 	}
 	request.Header.Set("Accept", "text/plain;version=0.0.4")
 	request.Close = true
-	response, err := (&http.Client{Transport: security.LimitLogins(over.Transport(), "metrics")}).Do(request)
+	response, err := (&http.Client{Transport: security.LimitLogins(security.KeepTLS(over.Transport()), "metrics")}).Do(request)
 	if err != nil {
 		return nil, errors.Unwrap(err)
 	}

@@ -21,6 +21,9 @@ import (
 // Its errors are a [*MismatchError], which wraps a [*route.Error]: the way to the cluster has failed, and the state of the cluster itself
 // is unknown.
 type Pin struct {
+	// OnFirstID receives the id that the pin takes from its first server. It may be nil, and is set before any connection.
+	OnFirstID func(id string)
+
 	mu       sync.Mutex
 	id       string
 	nodes    string               // see [Local]
@@ -77,8 +80,11 @@ func (p *Pin) Check(address, id string) error {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.readStoredID()
-	if p.nodes == "" {
-		p.id = cmp.Or(p.id, id)
+	if p.nodes == "" && p.id == "" && id != "" {
+		p.id = id
+		if p.OnFirstID != nil {
+			p.OnFirstID(id)
+		}
 	}
 	isUnprovable := p.nodes != "" && p.id == ""
 	if p.id == id && !isUnprovable {
