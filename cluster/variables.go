@@ -1,6 +1,9 @@
 package cluster
 
-import "strings"
+import (
+	"slices"
+	"strings"
+)
 
 // The environment variables with the defaults of --cluster and --context.
 const (
@@ -36,13 +39,28 @@ func addressVariables(bootstrap, registry string) []string {
 	if registry == "" {
 		return all
 	}
-	for _, prefix := range []string{
-		"", "MP_MESSAGING_CONNECTOR_SMALLRYE_KAFKA_", "SPRING_KAFKA_PROPERTIES_",
-		"SPRING_KAFKA_PRODUCER_PROPERTIES_", "SPRING_KAFKA_CONSUMER_PROPERTIES_", "SPRING_KAFKA_STREAMS_PROPERTIES_",
-	} {
-		all = append(all, prefix+"SCHEMA_REGISTRY_URL="+registry)
+	for _, prefix := range registryPrefixes {
+		all = append(all, prefix+registryVariable+"="+registry)
 	}
 	return all
+}
+
+const registryVariable = "SCHEMA_REGISTRY_URL"
+
+// registryPrefixes are those with which Spring Boot and Quarkus read [registryVariable].
+var registryPrefixes = []string{
+	"", "MP_MESSAGING_CONNECTOR_SMALLRYE_KAFKA_", "SPRING_KAFKA_PROPERTIES_",
+	"SPRING_KAFKA_PRODUCER_PROPERTIES_", "SPRING_KAFKA_CONSUMER_PROPERTIES_", "SPRING_KAFKA_STREAMS_PROPERTIES_",
+}
+
+// WithoutRegistry returns the user's environment for a program on a local cluster, which must not write to the user's real registry.
+// The variables are removed, because an empty one would override the program's own files. Confluent's mock:// leads to no server.
+func WithoutRegistry(environment []string) []string {
+	return slices.DeleteFunc(slices.Clone(environment), func(entry string) bool {
+		name, value, _ := strings.Cut(entry, "=")
+		prefix, isRegistry := strings.CutSuffix(name, registryVariable)
+		return isRegistry && slices.Contains(registryPrefixes, prefix) && !strings.HasPrefix(value, "mock://")
+	})
 }
 
 // ValuesOf returns the variables of an environment by name. The last value counts.

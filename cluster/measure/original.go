@@ -95,7 +95,7 @@ func (c *Client) findOriginal(spec *cluster.Spec, environment []string) (warning
 
 // inheritedValues returns the variables that the copy does not replace.
 func inheritedValues(spec *cluster.Spec, environment []string) map[string]string {
-	values := cluster.ValuesOf(environment)
+	values := cluster.ValuesOf(cluster.WithoutRegistry(environment))
 	for name := range cluster.ValuesOf(spec.ProgramVariables("")) {
 		delete(values, name)
 	}

@@ -63,7 +63,7 @@ func TestAProgramThatNamesTheOriginalIsRefused(t *testing.T) {
 		{run: "./app -b localhost:29092", want: "its command names localhost:29092"},
 		{run: "kdrill produce orders --context=prod", want: "its command names --context prod"},
 		{run: "./app", variable: "BROKERS=SSL://kafka:9093", want: "the variable BROKERS names kafka:9093"},
-		{run: "./app", variable: "SCHEMA_REGISTRY_URL=http://else.example", want: "another cluster's registry"},
+		{run: "./app", variable: "APP_SCHEMA_REGISTRY_URL=http://else.example", want: "another cluster's registry"},
 		{run: "./app --config=etc/a", file: "etc/a", text: `bootstrap.servers=kafka\:9092`, want: "etc/a names kafka:9092"},
 		{run: `./app "etc/a b"`, file: "etc/a b", text: "url: https://ann:pw@schemas.example/", want: "etc/a b names schemas.example;"},
 		{run: "./app $ETC/a", variable: "ETC=etc", file: "etc/a", text: "kafka:9092", want: "etc/a names"},
@@ -72,7 +72,7 @@ func TestAProgramThatNamesTheOriginalIsRefused(t *testing.T) {
 
 		{run: "./app -b $BOOTSTRAP_SERVERS --context production --db localhost:5432 /dev/zero"},
 		{run: "./app -b 127.0.0.1:9292", file: usual, text: "spring:\n  kafka:\n    servers: kafka10.example:9092"},
-		{run: "./app", variable: "SCHEMA_REGISTRY_URL="},
+		{run: "./app", variable: "SCHEMA_REGISTRY_URL=https://schemas.example"}, // it is removed,
 		{run: "./app", variable: "DATABASE_URL=postgres://localhost"},
 		{run: "./app", variable: "SPRING_KAFKA_BOOTSTRAP_SERVERS=kafka:9092"}, // the copy replaces it
 	} {

@@ -165,6 +165,9 @@ func (s *Supervisor) launch(m *member) (host.Process, func() host.Exit, error) {
 	if p.Inherited == nil {
 		p.Inherited = engine.Environment(p, m.Node, os.Environ())
 	}
+	if s.spec.Attached == nil {
+		p.Inherited = cluster.WithoutRegistry(p.Inherited)
+	}
 	if s.spec.Temporary && m.Role.Member() {
 		p.Env = append(p.Env, disk.NoSync+"=1")
 	}

@@ -35,8 +35,8 @@ func NewRun(a *cli.App) *cobra.Command {
 
 The environment variables BOOTSTRAP_SERVERS and ZOOKEEPER_CONNECT contain the addresses of the cluster. KDRILL_CLUSTER contains its name, so that
 a test can cause faults there, for example with "kdrill kill leader:orders/0". With --schemas, SCHEMA_REGISTRY_URL contains the URL of the
-schema registry. kdrill also sets the variables for Spring Boot and Quarkus, such as SPRING_KAFKA_BOOTSTRAP_SERVERS and
-KAFKA_BOOTSTRAP_SERVERS. They replace your own values. kdrill expands these variables in arguments and in NAME=value before the command:
+schema registry; otherwise it is removed. kdrill also sets the variables for Spring Boot and Quarkus, such as SPRING_KAFKA_BOOTSTRAP_SERVERS
+and KAFKA_BOOTSTRAP_SERVERS. They replace your own values. kdrill expands these variables in arguments and in NAME=value before the command:
 write '$BOOTSTRAP_SERVERS' in single quotes.
 
 kdrill exits with the status of the command. It always deletes the cluster when the command ends, even if the command or kdrill is killed.
@@ -97,7 +97,7 @@ func run(ctx context.Context, a *cli.App, f UpFlags, observe bool, words []strin
 	words = program.Expand(cluster.ValuesOf(variables))
 	command := exec.Command(words[0], words[1:]...)
 	command.Stdin, command.Stdout, command.Stderr = a.In, cli.FileOf(a.Out), cli.FileOf(a.Err)
-	command.Env = append(os.Environ(), variables...) // the last value counts
+	command.Env = append(cluster.WithoutRegistry(os.Environ()), variables...) // the last value counts
 	return statusOf(passSignals(&a.Streams, command, toRemover))
 }
 
