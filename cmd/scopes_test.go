@@ -176,7 +176,7 @@ func TestEveryCommandRefusesTwoClustersAndWrongBrokers(t *testing.T) {
 func TestWhichClusterTwoFlagsName(t *testing.T) {
 	c := newComputer(t, computer.useContext, func(c computer) { c.addLocal("shop") })
 	c.write(c.file+".shop", "bootstrap.servers=localhost:2")
-	c.write(c.file+".prod", "bootstrap.servers=SSL://LOCALHOST:3,")
+	c.write(c.file+".prod", "bootstrap.servers=SSL://LOCALHOST:3,\nsecurity.protocol=SSL")
 	c.write(c.file+".login", "client.id=billing")
 	for line, want := range map[string]string{
 		"topics --command-config FILE --bootstrap-server 127.0.0.1:5": "127.0.0.1:5",

@@ -83,8 +83,8 @@ func (c *changes) confirmProduction(a contract.Action, proceed ui.Next) ui.Reque
 		return proceed()
 	}
 	return c.dialogs.Push(&ui.Confirm{
-		Title: "Change " + c.cfg.Cluster, Body: []ui.Line{ui.Styled(themes.Bad, "This cluster is in production.")},
-		Same: c.feed.Shown().Line(a), Type: c.cfg.Cluster, Choices: []ui.Choice{{Name: "Continue", Danger: true, Act: proceed}},
+		Title: "Change " + c.cfg.savedName(), Body: []ui.Line{ui.Styled(themes.Bad, "This cluster is in production.")},
+		Same: c.feed.Shown().Line(a), Type: c.cfg.savedName(), Choices: []ui.Choice{{Name: "Continue", Danger: true, Act: proceed}},
 	})
 }
 

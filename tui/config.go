@@ -89,6 +89,7 @@ type Config struct {
 	Targets bool
 	// Production asks the user to type the name of the cluster before each change.
 	Production bool
+	protector  string // see [contexts.Permission]
 	Colour     string // the colour of the cluster's name: red, amber, green, blue; empty for none
 	// MayStop lets the user stop the cluster when leaving the console.
 	MayStop  bool

@@ -1,6 +1,7 @@
 package tui
 
 import (
+	"cmp"
 	"time"
 
 	tea "charm.land/bubbletea/v2"
@@ -36,7 +37,11 @@ const typeaheadTime = 150 * time.Millisecond
 func (cfg *Config) take(p contexts.Permission) {
 	cfg.ReadOnly = !p.IsAllowed
 	cfg.Production = p.Production
+	cfg.protector = p.Protector
 }
+
+// savedName returns the name of the cluster in its context, which the user has to type in production.
+func (cfg *Config) savedName() string { return cmp.Or(cfg.protector, cfg.Cluster) }
 
 func (l *lock) key() ui.Key {
 	k := ui.Key{Keys: "ctrl+o", Does: "make the cluster read-only", Task: ui.Handling, Act: l.askForbid}
@@ -104,7 +109,7 @@ func (l *lock) ask(next string) ui.Request {
 	if l.cfg.Copier != nil {
 		cancelled.Text += ui.Keyed(" {ctrl+t} starts a local copy of the cluster.")
 	}
-	l.question = clusters.AskAllow(l.cfg.Cluster, l.cfg.Address, l.cfg.Guard.Permission(), answer, cancelled)
+	l.question = clusters.AskAllow(l.cfg.savedName(), l.cfg.Address, l.cfg.Guard.Permission(), answer, cancelled)
 	return l.dialogs.Push(l.question)
 }
 
@@ -163,15 +168,15 @@ func (l *lock) show() ui.Request {
 
 // isShown reports whether the console shows a state.
 func (cfg *Config) isShown(p contexts.Permission) bool {
-	return cfg.ReadOnly != p.IsAllowed && cfg.Production == p.Production
+	return cfg.ReadOnly != p.IsAllowed && cfg.Production == p.Production && cfg.protector == p.Protector
 }
 
 // watchContext looks for a change of the saved context.
 func (l *lock) watchContext() ui.Request {
-	if l.cfg.Guard == nil || !l.cfg.Guard.HasContext() {
+	if l.cfg.Guard == nil {
 		return nil
 	}
-	guard, shown := l.cfg.Guard, Config{ReadOnly: l.cfg.ReadOnly, Production: l.cfg.Production}
+	guard, shown := l.cfg.Guard, Config{ReadOnly: l.cfg.ReadOnly, Production: l.cfg.Production, protector: l.cfg.protector}
 	return tea.Cmd(func() tea.Msg {
 		if shown.isShown(guard.Reload()) {
 			return nil
@@ -189,6 +194,10 @@ func (l *lock) onContextChanged() ui.Request {
 
 	text := "The saved cluster " + l.cfg.Cluster + " has changed: "
 	switch {
+	case p.Protector != "":
+		text = "This is the saved cluster " + p.Protector + ", so its protection applies."
+	case l.cfg.protector != "":
+		text = "The saved cluster " + l.cfg.protector + " no longer protects this cluster."
 	case !p.IsSaved:
 		text += "it is removed, unreadable or has other addresses. This console is read-only."
 	case p.IsAllowed:

@@ -16,6 +16,7 @@ import (
 type Draft struct {
 	Name      string // empty if it is not to be saved
 	Bootstrap []string
+	TLSPrefix string // of a typed address, such as SASL_SSL://
 	Map       []string
 	Registry  string
 

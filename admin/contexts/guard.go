@@ -14,6 +14,7 @@ import (
 type Permission struct {
 	IsAllowed  bool // the console may change the cluster
 	Production bool
+	Protector  string // the read-only or production context of a cluster that was opened without one
 
 	IsSaved     bool // a context with the console's addresses exists
 	SavedAllows bool // that context allows changes
@@ -26,6 +27,8 @@ type Permission struct {
 type Guard struct {
 	dir, name string
 	opened    *Context // when the console opened; nil for a cluster without a context
+
+	search atomic.Pointer[protectorSearch] // nil if no context can protect the cluster
 
 	state   atomic.Pointer[Permission]
 	running atomic.Int64 // changes that were allowed when they began
@@ -52,8 +55,8 @@ func GuardOf(dir, name string, c *Context) *Guard {
 // Permission returns the state without waiting.
 func (g *Guard) Permission() Permission { return *g.state.Load() }
 
-// HasContext reports whether the console was opened with a context.
-func (g *Guard) HasContext() bool { return g.opened != nil }
+// HasContext reports whether the console was opened with a context, or one protects its cluster.
+func (g *Guard) HasContext() bool { return g.opened != nil || g.Permission().Protector != "" }
 
 // IsFor reports whether a context, or nil for none, leads to the guard's cluster.
 func (g *Guard) IsFor(c *Context) bool {
@@ -77,6 +80,9 @@ func (g *Guard) refusal() error { return fmt.Errorf("cluster %s is read-only", g
 
 // Begin returns an error unless a change may begin now. The caller calls end after the change.
 func (g *Guard) Begin() (end func(), err error) {
+	if err := g.awaitProtector(); err != nil {
+		return nil, err
+	}
 	if !g.Reload().IsAllowed {
 		return nil, g.refusal()
 	}
@@ -86,6 +92,7 @@ func (g *Guard) Begin() (end func(), err error) {
 
 // Reload applies the changes of the saved context. It reads the file only if that has changed.
 func (g *Guard) Reload() Permission {
+	g.pollProtector()
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	if g.opened == nil {

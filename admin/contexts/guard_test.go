@@ -176,3 +176,36 @@ func TestAGuardNoticesEveryNewVersionOfTheFile(t *testing.T) {
 		}
 	}
 }
+
+func TestAGuardWithoutAContextObeysTheOneThatProtectsItsCluster(t *testing.T) {
+	var protector *Context
+	id, failure, searches := "", error(os.ErrDeadlineExceeded), 0
+	g := NewGuard("h:1", true)
+	g.Protect(Protection{Dir: t.TempDir(), ClusterID: func() string { return id }, Find: func() (string, *Context, error) {
+		if searches++; protector != nil {
+			return "prod", protector, nil
+		}
+		return "", nil, failure
+	}})
+	mayBegin := func() bool {
+		end, err := g.Begin()
+		if err == nil {
+			end()
+		}
+		return err == nil
+	}
+
+	if mayBegin() {
+		t.Error("a change may begin while the cluster is unknown")
+	}
+	if failure = nil; !mayBegin() || !mayBegin() || searches != 2 {
+		t.Errorf("a cluster without protection is refused, or has cost %d searches instead of 2", searches)
+	}
+	id, protector = "shop", &Context{Production: true}
+	if mayBegin() || g.Permission() != (Permission{Production: true, Protector: "prod"}) {
+		t.Errorf("got %+v, want the protection of prod", g.Permission())
+	}
+	if err := g.Allow(false); err != nil || !mayBegin() {
+		t.Errorf("the user cannot allow changes: %v", err)
+	}
+}

@@ -30,6 +30,7 @@ type Found struct {
 	Settings []Setting // client properties to store beside the contexts; none if the file itself is a client.properties
 	Token    string    // for OAUTHBEARER, also stored there
 	Lost     []string  // settings that do not work here, each as a sentence
+	Refusal  error     // why the cluster cannot be imported; nil if it can
 }
 
 // Setting is a client property with Apache's name.
@@ -125,6 +126,7 @@ func importProperties(path string, data []byte) ([]Found, error) {
 		switch e.Key {
 		case "bootstrap.servers", "metadata.broker.list":
 			f.Bootstrap = bootstrap.Split(e.Value)
+			f.Refusal = security.CheckTLS(bootstrap.TLSPrefix(e.Value), path)
 		case "schema.registry.url": // the login stays in the file
 			f.Registry = plain.URLs(e.Value)
 		}
@@ -146,6 +148,9 @@ func importProperties(path string, data []byte) ([]Found, error) {
 // Take adds a found cluster under a name, within [File.Update]. Client properties and a token are written to files
 // beside the contexts.
 func (f *File) Take(name string, found Found) error {
+	if err := cmp.Or(found.Refusal, found.checkTLS()); err != nil {
+		return fmt.Errorf("%s: %w", name, err)
+	}
 	c := found.Context
 	c.Bootstrap = bootstrap.Split(c.Bootstrap...)
 	if err := c.Check(); err != nil {
@@ -165,6 +170,18 @@ func (f *File) Take(name string, found Found) error {
 		}
 	}
 	f.Contexts[name] = &c
+	return nil
+}
+
+// checkTLS returns an error if an address promises TLS, and the settings have none. A context does not keep that part of an address.
+func (f *Found) checkTLS() error {
+	prefix := bootstrap.TLSPrefix(f.Bootstrap...)
+	if f.Properties != "" {
+		return security.CheckTLS(prefix, f.PropertiesPath())
+	}
+	if prefix != "" && !strings.HasSuffix(Properties(f.Settings).Get("security.protocol"), "SSL") {
+		return fmt.Errorf("an address begins with %s, but TLS is off", prefix)
+	}
 	return nil
 }
 
@@ -201,6 +218,9 @@ type login struct {
 	mechanism, user, password string
 	tokenURL, scope           string // for OAUTHBEARER, with the client's id and secret as user and password
 	token                     string // for OAUTHBEARER, as an alternative
+	audience                  string // for OAUTHBEARER
+	awsProfile                string // for AWS_MSK_IAM
+	hasVariable               bool   // the password is a variable of a provider, whose value may have quotes
 }
 
 // settings converts the login to Apache's properties.
@@ -218,6 +238,8 @@ func (l login) settings() (all []Setting, lost []string) {
 		set("sasl.mechanism", mechanism)
 		quote := strings.NewReplacer(`\`, `\\`, `"`, `\"`).Replace
 		switch {
+		case mechanism == "AWS_MSK_IAM" && l.awsProfile != "":
+			set("sasl.jaas.config", `software.amazon.msk.auth.iam.IAMLoginModule required awsProfileName="`+quote(l.awsProfile)+`";`)
 		case mechanism == "AWS_MSK_IAM":
 			lost = append(lost, "it uses your default AWS credentials: for another profile, set AWS_PROFILE")
 		case mechanism == "OAUTHBEARER" && l.token != "":
@@ -230,7 +252,13 @@ func (l login) settings() (all []Setting, lost []string) {
 			if l.scope != "" {
 				line += fmt.Sprintf(` scope="%s"`, quote(l.scope))
 			}
+			if l.audience != "" {
+				line += fmt.Sprintf(` oauth.audience="%s"`, quote(l.audience))
+			}
 			set("sasl.jaas.config", line+";")
+		case l.hasVariable:
+			set("sasl.username", l.user)
+			set("sasl.password", l.password)
 		default:
 			set("sasl.jaas.config", security.JAASLine(mechanism, l.user, l.password))
 		}
@@ -243,50 +271,4 @@ func (l login) settings() (all []Setting, lost []string) {
 		lost = append(lost, "it accepts every certificate, as before: for a check, set ssl.ca.location to the certificate of your authority")
 	}
 	return all, lost
-}
-
-// kafCluster is a cluster in kaf's configuration.
-type kafCluster struct {
-	Name    string   `yaml:"name"`
-	Brokers []string `yaml:"brokers"`
-	SASL    *struct {
-		Mechanism    string   `yaml:"mechanism"`
-		User         string   `yaml:"username"`
-		Password     string   `yaml:"password"`
-		ClientID     string   `yaml:"clientID"`
-		ClientSecret string   `yaml:"clientSecret"`
-		TokenURL     string   `yaml:"tokenURL"`
-		Scopes       []string `yaml:"scopes"`
-		Token        string   `yaml:"token"`
-	} `yaml:"SASL"`
-	TLS *struct {
-		CA          string `yaml:"cafile"`
-		Certificate string `yaml:"clientfile"`
-		Key         string `yaml:"clientkeyfile"`
-		Insecure    bool   `yaml:"insecure"`
-	} `yaml:"TLS"`
-	Protocol    string `yaml:"security-protocol"`
-	Registry    string `yaml:"schema-registry-url"`
-	Credentials *struct {
-		User     string `yaml:"username"`
-		Password string `yaml:"password"`
-	} `yaml:"schema-registry-credentials"`
-}
-
-func (c kafCluster) found() Found {
-	l := login{tls: c.TLS != nil || strings.HasSuffix(c.Protocol, "SSL")}
-	if t := c.TLS; t != nil {
-		l.ca, l.certificate, l.key, l.insecure = t.CA, t.Certificate, t.Key, t.Insecure
-	}
-	if s := c.SASL; s != nil {
-		l.mechanism, l.user, l.password = cmp.Or(s.Mechanism, "PLAIN"), cmp.Or(s.User, s.ClientID), cmp.Or(s.Password, s.ClientSecret)
-		l.tokenURL, l.scope, l.token = s.TokenURL, strings.Join(s.Scopes, " "), s.Token
-	}
-	f := Found{Title: c.Name, Context: Context{Bootstrap: c.Brokers}, Token: l.token}
-	f.Settings, f.Lost = l.settings()
-	f.Settings = append(f.Settings, f.SetRegistry(c.Registry)...)
-	if u := c.Credentials; u != nil && u.User != "" {
-		f.Settings = append(f.Settings, Setting{"basic.auth.credentials.source", "USER_INFO"}, Setting{userInfo, u.User + ":" + u.Password})
-	}
-	return f
 }

@@ -32,6 +32,9 @@ import (
 //
 // A Client is safe for concurrent use and keeps no connection between calls.
 type Client struct {
+	// OnTakeOver receives a notice when the client replaces the supervisor of an older kdrill. It may be nil, and is set before any call.
+	OnTakeOver func(text string)
+
 	name    string
 	dir     string
 	http    *http.Client
@@ -143,14 +146,6 @@ func (c *Client) Name() string { return c.name }
 func (c *Client) Directory() string { return c.dir }
 
 func (c *Client) Spec() (cluster.Spec, error) { return cluster.ReadSpec(c.dir) }
-
-// StartTimeout returns how long nodes may take to start: JVMs on a busy machine are much slower than embedded nodes.
-func (c *Client) StartTimeout() time.Duration {
-	if spec, err := c.Spec(); err == nil && spec.RunsApache() {
-		return 5 * time.Minute
-	}
-	return time.Minute
-}
 
 // Status returns the state of all nodes.
 func (c *Client) Status(ctx context.Context) (cluster.Status, error) { return c.status(ctx, "") }

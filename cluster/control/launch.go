@@ -218,3 +218,11 @@ func (a *supervisorConn) Read(b []byte) (int, error) {
 		}
 	}
 }
+
+// StartTimeout returns how long nodes may take to start: JVMs on a busy machine are much slower than embedded nodes.
+func (c *Client) StartTimeout() time.Duration {
+	if spec, err := c.Spec(); err == nil && spec.RunsApache() {
+		return 5 * time.Minute
+	}
+	return time.Minute
+}

@@ -77,11 +77,22 @@ func (c *Client) upgradeFolder(self string) error {
 		return err
 	}
 	cluster.RemoveSocket(c.dir, cluster.SocketPath(c.dir))
+	notice := "took over cluster " + c.name + " from an older kdrill"
+	if r.API < cluster.APIVersion {
+		notice += ", which can no longer control it"
+	}
 	r.API = cluster.APIVersion
 	r.Build = cluster.ThisBuild()
 	data, err := json.MarshalIndent(r, "", "  ")
 	if err != nil {
 		return err
 	}
-	return atomicfile.Write(filepath.Join(c.dir, cluster.NotesFile), data, 0o644, false)
+	if err := atomicfile.Write(filepath.Join(c.dir, cluster.NotesFile), data, 0o644, false); err != nil {
+		return err
+	}
+
+	if c.OnTakeOver != nil {
+		c.OnTakeOver(notice)
+	}
+	return nil
 }

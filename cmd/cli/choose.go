@@ -14,6 +14,7 @@ import (
 	"kdrill/admin/security"
 	"kdrill/admin/security/identity"
 	"kdrill/cluster"
+	"kdrill/cluster/control"
 	"kdrill/cluster/host/destination"
 	"kdrill/cluster/host/targets"
 	"kdrill/internal/bootstrap"
@@ -50,7 +51,7 @@ func (conn *Connection) Settle() error {
 		return err
 	}
 	conn.Settled = true
-	return checkKubeContext(conn)
+	return cmp.Or(checkKubeContext(conn), checkFileServicesKeepTLS(conn))
 }
 
 // chooseCluster takes the cluster that the command line names, or else the current one.
@@ -77,8 +78,25 @@ func chooseCluster(conn *Connection) error {
 	if err != nil {
 		return err
 	}
+	if name != "" && name != cluster.DefaultName && !IsKnownCluster(file, name) {
+		const text = "there is no cluster %s: see kdrill context list, or name a new local one with --cluster"
+		return Usagef(text, plain.Line(name))
+	}
 	conn.Context = name
 	return useContext(conn, file, cmp.Or(name, file.Current))
+}
+
+// IsKnownCluster reports whether a context or a local cluster has a name.
+func IsKnownCluster(file *contexts.File, name string) bool {
+	if file.Contexts[name] != nil {
+		return true
+	}
+	stateDir, err := cluster.StateDir()
+	if err != nil || cluster.CheckName(name) != nil {
+		return false
+	}
+	_, err = control.Open(stateDir, name)
+	return !errors.Is(err, cluster.ErrNotFound)
 }
 
 // checkSameCluster returns an error if --cluster stands beside the addresses of another cluster.
@@ -119,6 +137,7 @@ func (conn *Connection) Choose(file *contexts.File, name string) error {
 	}
 	conn.Context, conn.Named, conn.Settled = name, c, true
 	conn.Bootstrap, conn.ZooKeeper = bootstrap.Split(c.Bootstrap...), c.ZooKeeper
+	conn.TLSPrefix = bootstrap.TLSPrefix(c.Bootstrap...)
 	conn.CommandConfig = cmp.Or(conn.CommandConfig, c.PropertiesPath())
 	if len(conn.Metrics) == 0 {
 		conn.Metrics = c.Metrics
@@ -132,6 +151,7 @@ func (conn *Connection) Choose(file *contexts.File, name string) error {
 	if conn.Route.Kube.Context == "" || conn.Route.Kube.Context == c.Destination.Kube.Context {
 		conn.Route.Kube = c.Destination.Kube
 	}
+	rememberClusterID(conn)
 	conn.TargetsPath = userfile.Expand(c.Targets)
 	if err := conn.ReadTargets(); err != nil {
 		return err
@@ -167,7 +187,7 @@ func checkKubeContext(conn *Connection) error {
 
 // Leave resets the connection flags.
 func (conn *Connection) Leave() {
-	conn.Format = schemas.Format{}
+	conn.Format, conn.TLSPrefix = schemas.Format{}, ""
 	conn.askedPassword, conn.isNamedByFile, conn.MayChange = false, false, nil
 	conn.shown = new(shownCluster)
 	conn.TargetsPath, conn.Targets, conn.Route, conn.Tokens = "", nil, route.Spec{}, security.Commands{}

@@ -147,14 +147,44 @@ func useServicesOf(conn *Connection, name string, c *contexts.Context) error {
 			hasStoredLogin = hasStoredLogin || service.inFile.HasLogin
 		}
 
-		if given == "" {
+		switch {
+		case given == "":
 			*service.url = service.saved
-		} else if hasStoredLogin && saved != "" && !hasOnlyHostsOf(given, saved) {
+		case !hasStoredLogin || saved == "":
+		case !hasOnlyHostsOf(given, saved):
 			return Usagef("--%s: the login of cluster %s is for %s, not for %s: name another cluster, or add a context for this server",
 				service.flag, name, plain.URLs(saved), plain.URLs(given))
+		default:
+			if err := checkKeepsTLS(service.flag, given, saved); err != nil {
+				return err
+			}
 		}
 	}
 	return nil
+}
+
+// checkFileServicesKeepTLS is [checkKeepsTLS] for the logins in the file of --command-config.
+func checkFileServicesKeepTLS(conn *Connection) (err error) {
+	if !conn.Given("command-config") || !slices.ContainsFunc(serviceFlags, conn.Given) {
+		return nil
+	}
+	registry, connect, _ := security.Services(conn.CommandConfig)
+	if registry.HasLogin || conn.Tokens.RegistryToken != "" {
+		err = checkKeepsTLS("registry", conn.Registry, registry.URL)
+	}
+	if connect.HasLogin {
+		err = cmp.Or(err, checkKeepsTLS("connect", conn.Connect, connect.URL))
+	}
+	return err
+}
+
+// checkKeepsTLS returns an error if the URLs of a flag would send a login without TLS that was stored for URLs with it.
+func checkKeepsTLS(flag, given, stored string) error {
+	lacksTLS := func(urls string) bool { return strings.Contains(strings.ToLower(plain.URLs(urls)), "http://") }
+	if stored == "" || lacksTLS(stored) || !lacksTLS(given) {
+		return nil
+	}
+	return Usagef("--%s: the stored login is for %s, and kdrill does not send it without TLS: use https://", flag, plain.URLs(stored))
 }
 
 // hasOnlyHostsOf reports whether each URL in a list has the host of a URL in another list.

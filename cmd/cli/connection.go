@@ -43,7 +43,9 @@ type Connection struct {
 	MayChange     func() error           // a console's check, which replaces that of the context; may be nil
 	Given         func(flag string) bool // whether the user gave a global flag
 	warnOf        func(text string)      // may be nil
+	OnTakeOver    func(text string)      // reports that an older kdrill's supervisor is replaced; may be nil
 	Bootstrap     []string
+	TLSPrefix     string // that an address had, such as SASL_SSL://
 	Route         route.Spec
 	Tokens        security.Commands
 	Format        schemas.Format
@@ -81,7 +83,7 @@ func tidyFlags(conn *Connection) {
 		}
 		addresses = append(addresses, split...)
 	}
-	conn.Bootstrap = addresses
+	conn.Bootstrap, conn.TLSPrefix = addresses, bootstrap.TLSPrefix(conn.Bootstrap...)
 	conn.CommandConfig = userfile.Expand(conn.CommandConfig)
 	conn.ZooKeeperTLS = userfile.Expand(conn.ZooKeeperTLS)
 	conn.TargetsPath = userfile.Expand(conn.TargetsPath)
@@ -193,6 +195,9 @@ func foreignConfig(ctx context.Context, a *App, cfg kclient.Config) (_ kclient.C
 	cfg.Explain = func(ctx context.Context, err error) error { return doctor.Explain(ctx, cfg, err) }
 	if err := a.CheckBootstrap(); err != nil {
 		return cfg, err
+	}
+	if err := security.CheckTLS(a.TLSPrefix, a.CommandConfig); err != nil {
+		return cfg, Usage(err)
 	}
 	if err := openRoute(ctx, a, &cfg); err != nil {
 		return cfg, unrouted{err}

@@ -37,34 +37,55 @@ func protectedNames(file *contexts.File) []string {
 	return append(locked, production...)
 }
 
-// protectionByAddresses applies the protection of a context to the servers that flags or a file have named. These may have other brokers
-// of that cluster than the context, so the cluster's own list counts, too. It connects to no context.
+// protectionByAddresses applies the protection of a context to the servers that flags or a file have named.
 func protectionByAddresses(a *App) error {
+	name, c, err := FindProtector(a)
+	if c == nil {
+		return err
+	}
+	same := *a
+	same.Context, same.Named = name, c
+	same.Given = func(flag string) bool { return flag != "context" && a.Given(flag) } // it names another one
+	return contextCheck(&same)()
+}
+
+// FindProtector returns the read-only or production context of the servers that flags or a file have named, or nil. Commands and the
+// console both use it. A context may list a load balancer or other brokers, so the cluster's own list and its id count, too.
+func FindProtector(a *App) (name string, c *contexts.Context, err error) {
 	if _, err := contexts.Dir(); err != nil {
-		return nil //nolint:nilerr // a user without a home folder has no contexts
+		return "", nil, nil //nolint:nilerr // a user without a home folder has no contexts
 	}
 	file, err := LoadContexts()
 	if err != nil {
-		return err
+		return "", nil, err
 	}
 	protected := protectedNames(file)
 	if len(protected) == 0 {
-		return nil
+		return "", nil, nil
 	}
 	advertised, err := advertisedBrokers(a)
-	if err != nil {
-		return err
+	id := ShownClusterID(&a.Connection)
+	if err != nil && id == "" {
+		return "", nil, err
 	}
 
-	for _, name := range protected {
-		if c := file.Contexts[name]; hasClusterOf(a, advertised, c) || hasServiceOf(a, c) {
-			same := *a
-			same.Context, same.Named = name, c
-			same.Given = func(flag string) bool { return flag != "context" && a.Given(flag) } // it names another one
-			return contextCheck(&same)()
+	match := slices.IndexFunc(protected, func(name string) bool {
+		return hasClusterOf(a, advertised, file.Contexts[name]) || hasServiceOf(a, file.Contexts[name])
+	})
+	isStrictest := match >= 0 && file.Contexts[protected[match]].Locked()
+	if !isStrictest && id != "" && a.Named == nil && a.scope != Services {
+		candidates := protected
+		if match >= 0 {
+			candidates = protected[:match]
+		}
+		if i := slices.Index(clusterIDsOf(a, file, candidates), id); i >= 0 {
+			match = i
 		}
 	}
-	return nil
+	if match < 0 {
+		return "", nil, nil
+	}
+	return protected[match], file.Contexts[protected[match]], nil
 }
 
 // hasClusterOf reports whether the addresses on the command line lead to the cluster of a context.
@@ -132,8 +153,13 @@ func advertisedBrokers(a *App) (addresses []string, err error) {
 	defer cancel()
 
 	switch {
-	case a.scope == Services || a.Targets != nil:
-		// A registry and a worker need no broker. A targets file lists its brokers, and must start them when all are down.
+	case a.scope == Services || a.Targets != nil && a.Route.Tunnels():
+		// A registry and a worker need no broker, and a fault must not wait for a tunnel.
+	case a.Targets != nil:
+		// A targets file lists its brokers, and must start them when all are down.
+		brief, stop := context.WithTimeout(ctx, agreementTimeout)
+		defer stop()
+		addresses, _ = listedByBrokers(brief, a)
 	case len(a.Bootstrap) > 0:
 		addresses, err = listedByBrokers(ctx, a)
 	case a.ZooKeeper != "":

@@ -44,13 +44,13 @@ func NewRoot(a *App) *cobra.Command {
 		},
 	}
 	root.SuggestionsMinimumDistance = 2
-	root.SetFlagErrorFunc(func(_ *cobra.Command, err error) error { return Usage(err) })
+	root.SetFlagErrorFunc(flagError)
 	flags := root.PersistentFlags()
 	flags.StringVar(&a.Cluster, "cluster", cmp.Or(os.Getenv(ClusterVariable), cluster.DefaultName),
 		"name of the local cluster; "+ClusterVariable+" sets the default")
 	flags.StringVar(&a.Context, "context", "", `name of a cluster from "kdrill context list"; `+ContextVariable+" sets the default")
 	a.Given = flags.Changed
-	a.warnOf = a.PrintWarning
+	a.warnOf, a.OnTakeOver = a.PrintWarning, a.PrintWarning
 	flags.StringSliceVar(&a.Bootstrap, "bootstrap-server", nil,
 		"addresses of brokers, as host:port,…, for a cluster that kdrill did not start")
 	flags.StringVar(&a.TargetsPath, "targets", "",
@@ -70,7 +70,7 @@ func NewRoot(a *App) *cobra.Command {
 	flags.StringSliceVar(&a.Metrics, "metrics", nil,
 		"URL of the brokers' Prometheus metrics, such as http://{host}:7071/metrics, where {host} stands for each broker's host; "+
 			"needed to count the in-flight records of share groups")
-	refuseSecondValues(flags, "cluster", "context", "zookeeper", "targets", "command-config")
+	RefuseSecondValues(flags, slices.Concat(clusterFlags, serviceFlags, []string{"command-config", "ssh", "socks", "kube-context"})...)
 	flags.StringVarP(&a.Output, "output", "o", "text", "output format: text or json; status also has prometheus, and tail csv")
 	return root
 }

@@ -27,7 +27,7 @@ func (a *App) OpenLocal() (*control.Client, error) {
 		return nil, err
 	}
 	if a.Targets != nil {
-		return attachTargets(&a.Connection)
+		return attachTargets(a)
 	}
 	if a.Named != nil {
 		return nil, Usagef("this command works only on local clusters, and kdrill did not start cluster %s: "+
@@ -47,10 +47,28 @@ func (a *App) OpenLocal() (*control.Client, error) {
 	if err != nil && !errors.Is(err, cluster.ErrNotFound) {
 		return client, Usage(err) // its cluster.yaml is wrong
 	}
-	if client != nil && a.ReadOnly {
-		client = client.Passive()
+	if client != nil {
+		client = adapt(a, client)
 	}
 	return client, a.Advise(err)
+}
+
+// adapt lets a client report a takeover. A shell's completion could not show that, so it replaces no supervisor.
+func adapt(a *App, client *control.Client) *control.Client {
+	client.OnTakeOver = a.OnTakeOver
+	if a.isCompleting || a.ReadOnly && !client.Attached() {
+		return client.Passive()
+	}
+	return client
+}
+
+// attach returns the supervisor of a cluster that kdrill did not start.
+func attach(a *App, stateDir string, attached cluster.Attached, nodes ...cluster.Node) (*control.Client, error) {
+	client, err := control.Attach(stateDir, attached, nodes...)
+	if err != nil {
+		return client, err
+	}
+	return adapt(a, client), nil
 }
 
 // Advise adds the next step to an error about a cluster.
@@ -124,7 +142,7 @@ func (a *App) Supervisor(ctx context.Context) (*control.Client, error) {
 		}
 		attached = known[0]
 	}
-	return control.Attach(stateDir, attached)
+	return attach(a, stateDir, attached)
 }
 
 // checkShared returns an error if other processes cannot use the client properties at a path.
@@ -208,17 +226,17 @@ func (a *App) Recorded(ctx context.Context) *admin.Snapshot {
 }
 
 // attachTargets returns the supervisor for a targets file.
-func attachTargets(conn *Connection) (*control.Client, error) {
+func attachTargets(a *App) (*control.Client, error) {
 	stateDir, err := cluster.StateDir()
 	if err != nil {
 		return nil, err
 	}
-	attached := conn.Targets.Attached
-	attached.SetRoute(route.For(conn.Route))
-	attached.Tokens = conn.Tokens
-	nodes, err := conn.Destination().PlaceNodes()
+	attached := a.Targets.Attached
+	attached.SetRoute(route.For(a.Route))
+	attached.Tokens = a.Tokens
+	nodes, err := a.Destination().PlaceNodes()
 	if err != nil {
 		return nil, err
 	}
-	return control.Attach(stateDir, attached, nodes...)
+	return attach(a, stateDir, attached, nodes...)
 }

@@ -130,6 +130,9 @@ func resolve(a *clusters.Attempt) (contexts.Context, []byte, error) {
 		}
 	}
 
+	if err := checkTLS(a.Draft); err != nil {
+		return contexts.Context{}, nil, clusters.FieldError{Field: clusters.AddressField, Err: err}
+	}
 	if len(a.Bootstrap) == 0 {
 		brokers, err := security.Brokers(userfile.Expand(a.File))
 		if err != nil {
@@ -145,6 +148,17 @@ func resolve(a *clusters.Attempt) (contexts.Context, []byte, error) {
 	return target, contexts.Properties(settings).Format(), nil
 }
 
+// checkTLS returns an error if the address promises TLS, and the other fields have none.
+func checkTLS(d contexts.Draft) error {
+	switch {
+	case d.File != "":
+		return security.CheckTLS(d.TLSPrefix, userfile.Expand(d.File))
+	case d.TLSPrefix != "" && !d.TLS:
+		return fmt.Errorf("the address begins with %s: set encryption to TLS", d.TLSPrefix)
+	}
+	return nil
+}
+
 func withPasswords(a *clusters.Attempt) (contexts.Context, []byte, error) {
 	file, err := cli.LoadContexts()
 	if err != nil {
@@ -153,6 +167,9 @@ func withPasswords(a *clusters.Attempt) (contexts.Context, []byte, error) {
 	saved := file.Contexts[a.Name]
 	if saved == nil {
 		return contexts.Context{}, nil, fmt.Errorf("cluster %s was removed meanwhile", a.Name)
+	}
+	if err := security.CheckTLS(bootstrap.TLSPrefix(saved.Bootstrap...), saved.PropertiesPath()); err != nil {
+		return contexts.Context{}, nil, err
 	}
 	saved.Bootstrap = bootstrap.Split(saved.Bootstrap...)
 	saved.Properties = saved.PropertiesPath()

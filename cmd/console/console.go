@@ -153,6 +153,7 @@ func console(ctx context.Context, a *cli.App, f consoleFlags) error {
 	if err := needsTerminal(&a.Streams); err != nil {
 		return err
 	}
+	defer deferTakeOvers(&a.Connection)()
 	given := *a
 	if err := a.Settle(); err != nil {
 		return err

@@ -22,8 +22,28 @@ func guardChanges(a *cli.App, f consoleFlags, cfg *tui.Config) (err error) {
 			return err
 		}
 		a.MayChange = cfg.Guard.Check
+		if a.Named == nil {
+			protect(*a, cfg.Guard)
+		}
 	}
 	return nil
+}
+
+// protect applies the contexts to a cluster that only addresses name, as commands do. It takes a copy of the app, which changes when the
+// user switches to another cluster.
+func protect(a cli.App, guard *contexts.Guard) {
+	dir, err := contexts.Dir()
+	if err != nil { // a user without a home folder has no contexts
+		return
+	}
+	guard.Protect(contexts.Protection{
+		Dir:       dir,
+		ClusterID: func() string { return cli.ShownClusterID(&a.Connection) },
+		Find:      func() (string, *contexts.Context, error) { return cli.FindProtector(&a) },
+	})
+	if a.Targets != nil { // its faults need no permission unless a context protects it, so that must be known at once
+		guard.Reload()
+	}
 }
 
 // guardOf returns the guard of a cluster, so that the user's decision outlasts a visit to another one. mayChange is the start for a

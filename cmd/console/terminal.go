@@ -3,6 +3,7 @@ package console
 import (
 	"context"
 	"os"
+	"sync"
 
 	"github.com/charmbracelet/x/ansi"
 
@@ -49,4 +50,24 @@ func needsTerminal(w *cli.Streams) error {
 			"kdrill --help lists commands that work without one")
 	}
 	return nil
+}
+
+// deferTakeOvers keeps the notices of takeovers off the console's screen. The returned function prints them.
+func deferTakeOvers(conn *cli.Connection) (flush func()) {
+	var mu sync.Mutex
+	var notices []string
+	report := conn.OnTakeOver
+	conn.OnTakeOver = func(text string) {
+		mu.Lock()
+		defer mu.Unlock()
+		notices = append(notices, text)
+	}
+
+	return func() {
+		mu.Lock()
+		defer mu.Unlock()
+		for _, text := range notices {
+			report(text)
+		}
+	}
 }

@@ -18,6 +18,7 @@ import (
 	"kdrill/cluster/host/destination"
 	"kdrill/cmd/cli"
 	"kdrill/internal/bootstrap"
+	"kdrill/internal/human"
 	"kdrill/internal/plain"
 	"kdrill/internal/shell"
 	"kdrill/internal/tabular"
@@ -172,6 +173,9 @@ func keepConnection(conn *cli.Connection, file *contexts.File, name string, c *c
 	c.Route, c.Tokens = conn.Route.Over(c.Route), conn.Tokens.Over(c.Tokens)
 	if err := keepProperties(conn, c); err != nil {
 		return cli.Usagef("--command-config: %w", err)
+	}
+	if err := security.CheckTLS(conn.TLSPrefix, c.PropertiesPath()); err != nil {
+		return cli.Usage(err)
 	}
 	auth := conn.ZooKeeperAuth
 	if path, ok := strings.CutPrefix(auth, "@"); ok {
@@ -346,10 +350,16 @@ func newContextImport(a *cli.App) *cobra.Command {
 			if len(files) == 0 {
 				return cli.Usagef("there is no configuration of kaf or rpk in the usual places: name a file")
 			}
+			refused := 0
 			for _, path := range files {
-				if err := importContexts(cmd.Context(), a, path); err != nil {
+				n, err := importContexts(cmd.Context(), a, path)
+				if err != nil {
 					return err
 				}
+				refused += n
+			}
+			if refused > 0 {
+				return fmt.Errorf("context import: %s could not be imported", human.Plural(refused, "cluster"))
 			}
 			return nil
 		},
@@ -368,43 +378,44 @@ func usualFiles() (files []string) {
 	return files
 }
 
-// importContexts adds the clusters of a file. If a name is in use for other brokers, it gets a number.
-func importContexts(ctx context.Context, a *cli.App, path string) error {
+// importContexts adds the clusters of a file, and counts the refused ones. If a name is in use for other brokers, it gets a number.
+func importContexts(ctx context.Context, a *cli.App, path string) (refused int, err error) {
 	found, err := contexts.Import(path)
 	if err != nil {
-		return cli.Usage(err)
+		return 0, cli.Usage(err)
 	}
 	file, err := cli.LoadContexts()
 	if err != nil {
-		return err
+		return 0, err
 	}
 	var added []string
 	err = file.Update(func() (err error) {
-		added, err = takeContexts(ctx, a, file, path, found)
+		added, refused, err = takeContexts(ctx, a, file, path, found)
 		return err
 	})
 	if err != nil {
-		return err
+		return 0, err
 	}
 	for _, name := range added {
 		if err := a.Done("added", name); err != nil {
-			return err
+			return 0, err
 		}
 	}
-	return nil
+	return refused, nil
 }
 
 // takeContexts adds the clusters that were found at path, and returns their names.
-func takeContexts(ctx context.Context, a *cli.App, file *contexts.File, path string, found []contexts.Found) ([]string, error) {
+func takeContexts(
+	ctx context.Context, a *cli.App, file *contexts.File, path string, found []contexts.Found,
+) (added []string, refused int, err error) {
 	all, err := a.AllClusters(ctx, file)
 	if err != nil {
-		return nil, err
+		return nil, 0, err
 	}
 	taken := map[string][]string{}
 	for _, k := range all {
 		taken[k.Name] = k.Bootstrap
 	}
-	var added []string
 	for _, f := range found {
 		name := contexts.Name(f.Title)
 		if file.Contexts[name] != nil && slices.Equal(taken[name], f.Bootstrap) {
@@ -414,6 +425,7 @@ func takeContexts(ctx context.Context, a *cli.App, file *contexts.File, path str
 		name = contexts.Free(name, func(name string) bool { _, is := taken[name]; return is })
 		if err := file.Take(name, f); err != nil {
 			fmt.Fprintf(a.Err, "kdrill: skipped in %s: %v\n", path, err)
+			refused++
 			continue
 		}
 		if name != f.Title {
@@ -425,7 +437,7 @@ func takeContexts(ctx context.Context, a *cli.App, file *contexts.File, path str
 		taken[name] = f.Bootstrap
 		added = append(added, name)
 	}
-	return added, nil
+	return added, refused, nil
 }
 
 var errNoSuchCluster = errors.New("kdrill context list shows all clusters, kdrill context add names a new one")

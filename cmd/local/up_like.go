@@ -36,6 +36,7 @@ type likeFlags struct {
 func (l *likeFlags) define(flags *pflag.FlagSet) {
 	flags.StringVar(&l.source, "like", "", "start a copy of a cluster, without its records: a name, host:port, an exported recording, "+
 		"or a file with the output of kafka-topics --describe; --timing "+originalTiming+" also copies its timeouts")
+	cli.RefuseSecondValues(flags, "like")
 	flags.StringSliceVar(&l.topics, "topics", nil, "with --like, copy only these topics, such as 'orders,payments-*'")
 	flags.StringSliceVar(&l.quorumRacks, "quorum-racks", nil,
 		"with --like, the rack of each ZooKeeper node or controller, such as a,a,b; "+clone.NoRack+" for outside of the brokers' racks")

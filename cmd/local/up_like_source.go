@@ -16,7 +16,6 @@ import (
 	"kdrill/cluster"
 	"kdrill/cluster/clone"
 	"kdrill/cluster/clone/fidelity"
-	"kdrill/cluster/control"
 	"kdrill/cluster/recording"
 	"kdrill/cmd/cli"
 	"kdrill/internal/human"
@@ -108,15 +107,7 @@ func (l likeFlags) findSource(original cli.App) (source, error) {
 // isKnownCluster reports whether a context or a local cluster has a name.
 func isKnownCluster(name string) (bool, error) {
 	file, err := cli.LoadContexts()
-	if err != nil || file.Contexts[name] != nil {
-		return err == nil, err
-	}
-	stateDir, err := cluster.StateDir()
-	if err != nil || cluster.CheckName(name) != nil {
-		return false, err
-	}
-	_, err = control.Open(stateDir, name)
-	return !errors.Is(err, cluster.ErrNotFound), nil
+	return err == nil && cli.IsKnownCluster(file, name), err
 }
 
 func (l likeFlags) readRunning(original *cli.App) source {

@@ -173,3 +173,22 @@ func TestAConsoleFollowsItsContext(t *testing.T) {
 		c.sees("shop  read-only")
 	})
 }
+
+func TestAConsoleOpenedByAddressAsksForTheNameOfTheProductionContext(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		guard := contexts.NewGuard("broker1:9092", true) // --read-only=false
+		guard.Protect(contexts.Protection{
+			Dir: t.TempDir(), ClusterID: func() string { return "id" },
+			Find: func() (string, *contexts.Context, error) { return "shop", &contexts.Context{Production: true}, nil },
+		})
+		c := savedConsole{console: open(t, func(cfg *tui.Config) { cfg.Cluster, cfg.Nodes, cfg.Guard = "broker1:9092", nil, guard })}
+		c.data(fixture("healthy"))
+		c.pass(2 * time.Second)
+		c.sees("production  read-only", "This is the saved cluster shop")
+
+		c.slowly("ctrl+o", "y", "enter", "enter")
+		c.sees("Allow changes on shop?", "This cluster is in production.", "read-only")
+		c.slowly("s", "h", "o", "p", "enter")
+		c.sees("production  changes allowed")
+	})
+}

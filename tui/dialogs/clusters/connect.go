@@ -186,6 +186,7 @@ func readDraft(v form.Values) contexts.Draft {
 	d := contexts.Draft{
 		Name: v.Get(NameField), Bootstrap: bootstrap.Split(v.Get(AddressField)), Map: splitList(v.Get(mapField)),
 		Registry: v.Get(RegistryField), File: v.Get(FileField), SavesPassword: v.Get(savePasswordField) == "yes",
+		TLSPrefix: bootstrap.TLSPrefix(v.Get(AddressField)),
 	}
 	if d.File != "" {
 		return d
