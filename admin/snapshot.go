@@ -280,6 +280,7 @@ type Partition struct {
 	// IsEndHidden reports that the leader has confirmed no record since its election, and therefore withholds End (KIP-207).
 	IsEndHidden bool `json:"-"`
 
+	hasDeadLeader   bool    // see [Partition.UndoElection]
 	hasFailedLeader bool    // it is the first of lingering
 	lingering       []int32 // [Missing] brokers that the cluster still counts in the ISR
 }

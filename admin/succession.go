@@ -17,6 +17,8 @@ type Succession struct {
 	Pending int32
 	// IsStranded reports that Kafka has forgotten the complete replicas, so only an unclean election gives the partition a leader.
 	IsStranded bool
+	// NeedsUnclean reports that Kafka takes another replica for complete, so those in Complete lead only by an unclean election.
+	NeedsUnclean bool
 
 	in        *Snapshot
 	partition TopicPartition
@@ -40,6 +42,7 @@ func (s *Snapshot) SuccessionOf(t *Topic, p *Partition) Succession {
 	e := t.Election(p).AfterFailover(p.LastLeader(), s.Serves)
 	u := Succession{Complete: e.Complete(), Best: -1, in: s, partition: TopicPartition{t.Name, p.ID}, election: e}
 	u.IsStranded = len(u.Complete) == 0 && e.Eligible != nil
+	u.NeedsUnclean = p.hasDeadLeader
 	u.Pending, _ = e.Winner(s.Serves)
 
 	away := slices.DeleteFunc(slices.Clone(u.Complete), s.Serves)
@@ -56,6 +59,11 @@ func (s *Snapshot) SuccessionOf(t *Topic, p *Partition) Succession {
 		u.Awaited = slices.Sorted(slices.Values(away))
 	}
 	return u
+}
+
+// UndoElection gives an offline partition the replicas that were complete before Kafka elected a broker that was already dead.
+func (p *Partition) UndoElection(before *Partition) {
+	p.ISR, p.Eligible, p.hasDeadLeader = before.ISR, before.Eligible, true
 }
 
 // compare puts the safest return first. Among equals, the broker that ended last has missed the least.

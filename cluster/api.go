@@ -4,6 +4,7 @@ package cluster
 type Request struct {
 	By     string            `json:"by"`
 	Nodes  []string          `json:"nodes,omitempty"`  // to heal
+	Later  []string          `json:"later,omitempty"`  // nodes whose links stay faulty until a later request heals them
 	Client map[string]string `json:"client,omitempty"` // settings of a client or proxy to add
 	Name   string            `json:"name,omitempty"`   // name of that client, without a number
 	Role   Role              `json:"role,omitempty"`   // role of another node to add, empty for a broker

@@ -118,9 +118,15 @@ func chooseTurn(left []int32, open []race) []int32 {
 	return safe
 }
 
+// countStale counts the partitions in which a broker is stale. One that needs an unclean election outweighs all others, because the user
+// can save those by turning such elections off.
 func countStale(open []race, broker int32) (n int) {
 	for i := range open {
-		if slices.Contains(open[i].stale, broker) {
+		switch {
+		case !slices.Contains(open[i].stale, broker):
+		case open[i].NeedsUnclean:
+			n += len(open)
+		default:
 			n++
 		}
 	}
@@ -192,7 +198,14 @@ func (o Starts) DescribeLosses() string {
 	return text
 }
 
-// ForbidUnclean returns the command after which the first loss cannot happen. It needs a broker and a quorum.
+// CanForbidUnclean reports whether [Starts.ForbidUnclean] works now, and keeps all records of its topic.
+func (o Starts) CanForbidUnclean(s *admin.Snapshot) bool {
+	needsUnclean := func(r race) bool { return r.Topic == o.Losses[0].Topic && r.NeedsUnclean }
+	canAlter := s.Problem == "" && s.Members() > 0 && !s.Failover().IsOutage()
+	return canAlter && !o.Losses[0].IsDoubtful && !slices.ContainsFunc(findRaces(s), needsUnclean)
+}
+
+// ForbidUnclean returns the command after which the first loss cannot happen.
 func (o Starts) ForbidUnclean() shell.Line {
 	return shell.Command("kdrill topic alter", o.Losses[0].Topic).With("--config", "unclean.leader.election.enable=false")
 }

@@ -490,6 +490,6 @@ func stream[T any](ctx context.Context, c *Client, path string) iter.Seq2[T, err
 
 // Heal undoes all faults of the named nodes, or of all nodes if none is named. It repairs links, resumes paused nodes and starts stopped ones. It
 // returns before they serve.
-func (c *Client) Heal(ctx context.Context, by string, nodes ...string) error {
-	return c.call(ctx, http.MethodPost, "/v1/heal", cluster.Request{By: by, Nodes: nodes}, nil)
+func (c *Client) Heal(ctx context.Context, r cluster.Request) error {
+	return c.call(ctx, http.MethodPost, "/v1/heal", r, nil)
 }

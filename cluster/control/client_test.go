@@ -28,7 +28,7 @@ func TestACreatedClusterIsLockedUntilItStarts(t *testing.T) {
 func TestARequestReportsThatTheSupervisorEnded(t *testing.T) {
 	c := newClient(t.TempDir())
 	c.http.Transport = &http.Transport{DialContext: func(context.Context, string, string) (net.Conn, error) { return nil, io.EOF }}
-	if err := c.Heal(t.Context(), "test"); !errors.Is(err, errSupervisorEnded) {
+	if err := c.Heal(t.Context(), cluster.Request{By: "test"}); !errors.Is(err, errSupervisorEnded) {
 		t.Errorf("got %v, want %v", err, errSupervisorEnded)
 	}
 }

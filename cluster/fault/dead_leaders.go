@@ -35,7 +35,7 @@ func WithoutDeadLeaders(status *cluster.Status, s *admin.Snapshot) *admin.Snapsh
 		for i := range t.Partitions {
 			p := &t.Partitions[i]
 			if was := former[admin.TopicPartition{Topic: t.Name, Partition: p.ID}]; was != nil {
-				p.ISR, p.Eligible = was.ISR, was.Eligible
+				p.UndoElection(was)
 			}
 		}
 	})

@@ -19,7 +19,7 @@ const remainsOfFaults = "Faults may still be open: kdrill faults lists them, and
 // Healer is the supervisor for [Heal]: a [control.Client].
 type Healer interface {
 	Nodes
-	Heal(ctx context.Context, by string, nodes ...string) error
+	Heal(context.Context, cluster.Request) error
 }
 
 // ClientsEnded is the error of [Heal] if its only problem is that clients have exited after their restart.
@@ -100,13 +100,16 @@ func restoreNodes(ctx context.Context, supervisor Healer, by string, report func
 func healInOrder(ctx context.Context, supervisor Healer, status cluster.Status, by string, report func(Step), nodes []string) error {
 	order := PlanStarts(ctx, status, nodes...)
 	if _, isOrdered := order.Awaited(); !isOrdered {
-		return supervisor.Heal(ctx, by, nodes...)
+		return supervisor.Heal(ctx, cluster.Request{By: by, Nodes: nodes})
 	}
 
 	if len(nodes) == 0 {
 		nodes = namesOf(status.Nodes)
 	}
-	return order.Follow(ctx, supervisor, nodes, report, func(turn []string) error { return supervisor.Heal(ctx, by, turn...) })
+	return order.Follow(ctx, supervisor, nodes, report, func(turn []string) error {
+		later := slices.DeleteFunc(slices.Clone(nodes), func(name string) bool { return order.turnOf(name) <= order.turnOf(turn[0]) })
+		return supervisor.Heal(ctx, cluster.Request{By: by, Nodes: turn, Later: later})
+	})
 }
 
 func isHealOver(before, now cluster.NodeStatus) bool {

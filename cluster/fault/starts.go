@@ -2,12 +2,12 @@ package fault
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"time"
 
 	"kdrill/admin"
-	"kdrill/admin/interests"
 	"kdrill/admin/kclient"
 	"kdrill/admin/observe"
 	"kdrill/admin/predict"
@@ -24,8 +24,6 @@ import (
 type Starts struct {
 	predict.Starts
 	before *admin.Snapshot
-	// needsUnclean reports that a complete replica can only lead by an unclean election: see [WithoutDeadLeaders].
-	needsUnclean bool
 }
 
 // Returns reports whether a verb brings nodes back that are down or paused.
@@ -40,18 +38,36 @@ func PlanStarts(ctx context.Context, status cluster.Status, nodes ...string) Sta
 		return Starts{}
 	}
 
-	recorded := recording.LastKnown(status.Directory, time.Now()).Without(Missing(&status)...)
-	s := Look(ctx, status)
-	if s == nil || s.Problem != "" {
-		s = recorded
-	} else {
-		s = withRecordedConfigs(s, recorded)
+	serving, voters := CountVoters(&status)
+	hasQuorum := voters == 0 || majority.Holds(serving, voters)
+	recorded := func() *admin.Snapshot {
+		return recording.LastKnown(status.Directory, time.Now()).Without(Missing(&status)...)
+	}
+	s := readLeaders(ctx, status, hasQuorum || status.Mode == cluster.KRaft) // a broker needs ZooKeeper to read the configs of a topic
+	switch {
+	case s == nil:
+		s = recorded()
+	case slices.ContainsFunc(s.Topics, func(t *admin.Topic) bool { return t.Totals().Offline > 0 && t.MinISR == 0 }):
+		s = withRecordedConfigs(s, recorded())
+	}
+	return OrderStarts(&status, WithoutDeadLeaders(&status, s), nodes)
+}
+
+// readLeaders returns [observe.Leaders] from the brokers that are not away, or nil.
+func readLeaders(ctx context.Context, status cluster.Status, mayReadConfigs bool) (s *admin.Snapshot) {
+	status.Bootstrap = slices.DeleteFunc(slices.Clone(status.Bootstrap), func(address string) bool {
+		return slices.ContainsFunc(status.Nodes, func(n cluster.NodeStatus) bool { return n.Address == address && isAway(n) })
+	})
+	if len(status.Bootstrap) == 0 {
+		return nil
 	}
 
-	served := WithoutDeadLeaders(&status, s)
-	order := OrderStarts(&status, served, nodes)
-	order.needsUnclean = served != s
-	return order
+	ask(ctx, status, func(ctx context.Context, client *kclient.Client) {
+		if now, err := observe.Leaders(ctx, client, mayReadConfigs); err == nil {
+			s = now
+		}
+	})
+	return s
 }
 
 // MayNeedOrder reports whether the return of some nodes, or of all, could let a stale replica lead. That takes two brokers that are away,
@@ -128,7 +144,7 @@ func (o Starts) Harm() string {
 		return "With a quorum, " + o.DescribeLosses()
 	case !slices.ContainsFunc(o.Turns, isOrdered):
 		return o.DescribeLosses() + " To keep them, start the brokers in the right order: " + shell.Command("kdrill heal").String() + "."
-	case o.before.Members() > 0 && !o.before.Failover().IsOutage() && !o.needsUnclean:
+	case o.CanForbidUnclean(o.before):
 		return o.DescribeLosses() + " No order of starts avoids that. To keep them, first run " + o.ForbidUnclean().String() + "."
 	}
 	return o.DescribeLosses() + " No order of starts avoids that."
@@ -164,8 +180,8 @@ func (o Starts) turnOf(node string) int {
 	return max(0, slices.IndexFunc(o.Turns, func(t predict.Turn) bool { return slices.ContainsFunc(t.Brokers, isNode) }))
 }
 
-// Follow calls bring for some nodes, turn by turn. Between two turns, it waits for the leaders that the next one needs. If a broker does not
-// return, the later ones stay away.
+// Follow calls bring for some nodes, turn by turn. Between two turns, it waits for the leaders that the next one needs. If a broker does
+// not return, the later ones stay away.
 func (o Starts) Follow(ctx context.Context, supervisor Statuses, nodes []string, report func(Step), bring func([]string) error) error {
 	for i := range max(1, len(o.Turns)) {
 		before, err := supervisor.Status(ctx)
@@ -183,9 +199,10 @@ func (o Starts) Follow(ctx context.Context, supervisor Statuses, nodes []string,
 			report(Step{Text: fmt.Sprintf(text, human.And(later), haveOrHas(o.Turns[i].Revives)), Waits: true})
 			err = o.awaitLeaders(ctx, supervisor, before, o.Turns[i])
 		}
-		if err != nil && len(later) > 0 {
-			return fmt.Errorf("%w; %s stayed away, so that no unclean election loses records", err, human.And(later))
-		} else if err != nil {
+		if _, isRefusal := errors.AsType[StartsError](err); err != nil && !isRefusal && len(later) > 0 {
+			err = fmt.Errorf("%w; %s stayed away, so that no unclean election loses records", err, human.And(later))
+		}
+		if err != nil {
 			return err
 		}
 	}
@@ -252,19 +269,11 @@ func firstAbsent(before, now *cluster.Status, brokers []int32) (absent cluster.N
 	return absent, false
 }
 
-func (o Starts) haveNewLeaders(ctx context.Context, status cluster.Status, partitions []admin.TopicPartition) (areNew bool) {
-	var topics []string
-	for _, at := range partitions {
-		topics = append(topics, at.Topic)
-	}
-
-	ask(ctx, status, func(ctx context.Context, client *kclient.Client) {
-		s, err := observe.Once(ctx, client, interests.Interest{Only: slices.Compact(topics)})
-		areNew = err == nil && !slices.ContainsFunc(partitions, func(at admin.TopicPartition) bool {
-			was, _ := o.before.Partition(at)
-			p, exists := s.Partition(at)
-			return !exists || p.Offline() || p.LeaderEpoch <= was.LeaderEpoch
-		})
+func (o Starts) haveNewLeaders(ctx context.Context, status cluster.Status, partitions []admin.TopicPartition) bool {
+	s := readLeaders(ctx, status, false)
+	return s != nil && !slices.ContainsFunc(partitions, func(at admin.TopicPartition) bool {
+		was, _ := o.before.Partition(at)
+		p, exists := s.Partition(at)
+		return !exists || p.Offline() || p.LeaderEpoch <= was.LeaderEpoch
 	})
-	return areNew
 }

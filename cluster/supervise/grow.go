@@ -151,7 +151,7 @@ func (s *Supervisor) remove(m *member, a cluster.Request) error {
 	next := s.spec.Clone()
 	next.Remove(m.Name)
 	if isRetired {
-		if err := cmp.Or(next.Check(), s.repair(m)); err != nil { // no link may keep a fault for it
+		if err := cmp.Or(next.Check(), s.repair([]*member{m}, nil)); err != nil { // no link may keep a fault for it
 			return err
 		}
 	}

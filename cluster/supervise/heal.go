@@ -35,7 +35,7 @@ func (s *Supervisor) heal(a cluster.Request) (err error) {
 	if relay := s.relayNode(); relay != nil { // first, since it heals the links
 		err = s.restore(relay)
 	}
-	err = errors.Join(err, s.repair(chosen...))
+	err = errors.Join(err, s.repair(chosen, a.Later))
 	for _, m := range chosen {
 		err = errors.Join(err, s.revertFailed(m), s.restore(m))
 	}
@@ -70,8 +70,8 @@ func (s *Supervisor) reapplyFaults(m *member) {
 	}
 }
 
-// repair undoes the faults of running nodes, and records an event for each.
-func (s *Supervisor) repair(members ...*member) (err error) {
+// repair undoes the faults of running nodes, and records an event for each. It leaves their links to the later nodes.
+func (s *Supervisor) repair(members []*member, later []string) (err error) {
 	defer s.recordUndone()
 	for _, m := range members {
 		m.endStarving()
@@ -80,7 +80,8 @@ func (s *Supervisor) repair(members ...*member) (err error) {
 	}
 
 	remaining := slices.DeleteFunc(slices.Clone(s.links), func(l cluster.Link) bool {
-		return slices.ContainsFunc(members, func(m *member) bool { return l.From == m.Name || l.To == m.Name })
+		isLater := slices.Contains(later, l.From) || slices.Contains(later, l.To)
+		return !isLater && slices.ContainsFunc(members, func(m *member) bool { return l.From == m.Name || l.To == m.Name })
 	})
 	if len(remaining) == len(s.links) {
 		return err

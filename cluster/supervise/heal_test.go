@@ -21,10 +21,10 @@ func TestHealRestoresPausedKilledAndStoppingNodes(t *testing.T) {
 	do(t, c, "broker-2", cluster.Stop) // may still be stopping
 	do(t, c, "coordinator-1", cluster.Kill)
 	do(t, c, "coordinator-2", cluster.Stop)
-	if err := c.Heal(t.Context(), "test", "broker-9"); err == nil {
+	if err := c.Heal(t.Context(), cluster.Request{By: "test", Nodes: []string{"broker-9"}}); err == nil {
 		t.Error("an unknown node was healed")
 	}
-	if err := c.Heal(t.Context(), "test"); err != nil {
+	if err := c.Heal(t.Context(), cluster.Request{By: "test"}); err != nil {
 		t.Fatal(err)
 	}
 	now := await(t, c, "every node serves", func(s cluster.Status) bool {
@@ -61,7 +61,7 @@ func TestANodeThatHangsAcceptsNothing(t *testing.T) {
 		t.Errorf("%+v", fault)
 	}
 	do(t, c, "broker-2", cluster.Resume)
-	if err := c.Heal(t.Context(), "test"); err != nil {
+	if err := c.Heal(t.Context(), cluster.Request{By: "test"}); err != nil {
 		t.Fatal(err)
 	}
 	await(t, c, "both accept connections again", func(cluster.Status) bool { return connects("broker-2") && connects("coordinator-1") })
@@ -97,7 +97,7 @@ func TestNoNodeIsLeftHaltedWhenItsSupervisorDies(t *testing.T) {
 	if n := awaitState(t, c, "broker-1", cluster.Serving); n.Share != 1 {
 		t.Errorf("the fault was lost: %+v", n)
 	}
-	if err := c.Heal(t.Context(), "test"); err != nil {
+	if err := c.Heal(t.Context(), cluster.Request{By: "test"}); err != nil {
 		t.Fatal(err)
 	}
 	expectRunning()
@@ -126,7 +126,7 @@ func TestEachPauseOfAFollowerEndsByItself(t *testing.T) {
 	expect(order(cluster.Undo, "f2"), "pay/0")
 	expect(order(cluster.PauseReplication, "", "payments/0", "payments/1"), "pay/0", "payments/0", "payments/1")
 	expect(order(cluster.Resume, "", "payments/1"), "pay/0", "payments/0")
-	expect(c.Heal(t.Context(), "test"))
+	expect(c.Heal(t.Context(), cluster.Request{By: "test"}))
 
 	var healed []string
 	for _, e := range events(t, c, cluster.KindHealed) {

@@ -38,6 +38,7 @@ type member struct {
 	barred       time.Time // until then, the cluster may refuse its registration because the session of its last process is open
 	emptied      bool      // its data was deleted after its last process
 	isHeld       bool      // it waits for its turn: see holdBrokers
+	downSince    time.Time // of a held broker, when its last process ended
 	// environment is the user's environment for a client that runs the user's program. If it is nil, the node inherits from the supervisor. A new
 	// supervisor does not know it.
 	environment []string

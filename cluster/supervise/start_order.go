@@ -28,12 +28,12 @@ func (s *Supervisor) holdBrokers() {
 			continue
 		}
 		returning = append(returning, m.Name)
-		if m.Role == cluster.Broker {
-			m.isHeld = true
-			held = append(held, m.Name)
-		}
 		if last, isKnown := s.timeline.earlierChanges[m.Name]; isKnown && m.Starts == 0 { // the notes end with the cluster
 			n.Since, n.Exit = last.At, last.New
+		}
+		if m.Role == cluster.Broker {
+			m.isHeld, m.downSince = true, n.Since
+			held = append(held, m.Name)
 		}
 	}
 
@@ -70,7 +70,7 @@ func (s *Supervisor) startInOrder(ctx context.Context, order fault.Starts, held 
 	err := order.Follow(ctx, ownStatus{s}, held, report, func(names []string) error {
 		for _, turn := range order.Turns {
 			if turn.IsLossy && slices.Contains(names, admin.NodeName(turn.Brokers[0])) {
-				return fault.StartsError{Harm: order.Harm() + " To accept the loss, run kdrill heal --yes"}
+				return fault.StartsError{Harm: order.Harm() + " To accept the loss: kdrill heal --yes"}
 			}
 		}
 		return s.ask(ctx, func() error { s.release(names, ""); return nil })
@@ -80,7 +80,7 @@ func (s *Supervisor) startInOrder(ctx context.Context, order fault.Starts, held 
 	}
 }
 
-// release starts the brokers that are still held. With a reason, they fail instead.
+// release starts the brokers that are still held. With a reason, they stay stopped instead.
 func (s *Supervisor) release(names []string, reason string) {
 	for _, m := range s.members {
 		if !m.isHeld || !slices.Contains(names, m.Name) {
@@ -88,8 +88,8 @@ func (s *Supervisor) release(names []string, reason string) {
 		}
 		m.isHeld = false
 		if reason != "" && m.State == cluster.Waiting {
-			m.Wanted, m.Reason, m.Exit = false, reason, nil
-			m.enter(cluster.Exited)
+			m.Wanted, m.Reason = false, reason
+			m.State, m.Since = cluster.Stopped, m.downSince // the next order depends on that time, too
 		}
 	}
 	s.advance()

@@ -211,7 +211,7 @@ func (s *Supervisor) up() error {
 			m.Exit = &host.Exit{Known: true}
 			m.enter(cluster.Exited)
 		default:
-			m.Wanted = true
+			m.Wanted, m.Reason = true, ""
 			m.enter(cluster.Waiting)
 		}
 	}
@@ -233,7 +233,7 @@ func (s *Supervisor) goDown(result chan<- error) {
 		return
 	}
 	s.log.Info("cluster stopping")
-	if err := s.repair(s.members...); err != nil { // nodes with faults take longer to stop
+	if err := s.repair(s.members, nil); err != nil { // nodes with faults take longer to stop
 		s.log.Warn("cannot undo all faults", "err", err)
 	}
 	if s.spec.Attached == nil { // an attached cluster keeps running, with its faults

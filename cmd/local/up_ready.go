@@ -61,6 +61,7 @@ func awaitServing(ctx context.Context, a *cli.App, client *control.Client, timeo
 // settled reports whether every node serves, or returns an error for a node that will not.
 func settled(s cluster.Status) (done bool, err error) {
 	done = s.Problem == ""
+	var refusal error
 	for _, n := range s.Nodes {
 		switch n.State {
 		case cluster.Serving:
@@ -70,13 +71,19 @@ func settled(s cluster.Status) (done bool, err error) {
 			if !n.Finished() || !mayEnd {
 				return true, unfit{n}
 			}
+		case cluster.Stopped:
+			if n.Reason != "" { // it would lose records. The other nodes keep running, because the way on needs them
+				refusal = fmt.Errorf("%s was not started: %s", n.Name, n.Reason)
+				continue
+			}
+			done = false
 		case cluster.Paused:
 			return true, fmt.Errorf("%s is paused: resume it with kdrill resume %s", n.Name, n.Name)
 		default:
 			done = false
 		}
 	}
-	return done, nil
+	return done || refusal != nil, refusal
 }
 
 // unfit is the error for a node that exited during its start.

@@ -631,8 +631,8 @@ func (f *fake) Do(_ context.Context, node string, o cluster.Order) error {
 	return f.note("%s %s by %s", o.Verb, node, o.By)
 }
 
-func (f *fake) Heal(_ context.Context, by string, nodes ...string) error {
-	return f.note("%s by %s", strings.Join(append([]string{"heal"}, nodes...), " "), by)
+func (f *fake) Heal(_ context.Context, r cluster.Request) error {
+	return f.note("%s by %s", strings.Join(append([]string{"heal"}, r.Nodes...), " "), r.By)
 }
 
 func (f *fake) Log(_ context.Context, node string, _ int, _ bool) iter.Seq2[string, error] {

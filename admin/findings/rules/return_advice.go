@@ -17,7 +17,7 @@ func AdviseHeal(s *admin.Snapshot) string {
 	heal := shell.Command("kdrill heal")
 	first, isOrdered := order.Awaited()
 	switch {
-	case len(order.Losses) > 0 && canForbidUnclean(s, order):
+	case len(order.Losses) > 0 && order.CanForbidUnclean(s):
 		return "In any order of starts, " + order.DescribeLosses() + " First forbid that: " + order.ForbidUnclean().String()
 	case len(order.Losses) > 0:
 		return "When the nodes return, " + order.DescribeLosses() + " To accept that: " + heal.Add("--yes").String()
@@ -26,10 +26,6 @@ func AdviseHeal(s *admin.Snapshot) string {
 		return fmt.Sprintf(text, brokerNames(first.Leaders), first.Revives[0].Topic, heal)
 	}
 	return "Bring back all nodes: " + heal.String()
-}
-
-func canForbidUnclean(s *admin.Snapshot, order predict.Starts) bool {
-	return s.Problem == "" && !s.Failover().IsOutage() && !order.Losses[0].IsDoubtful
 }
 
 // absentBrokers returns the brokers that should serve, but do not.
