@@ -132,7 +132,8 @@ func TestASearchFindsWhatPlainJQFinds(t *testing.T) {
 
 func matchesInJQ(t *testing.T, filter string, values []any) (offsets []int64) {
 	t.Helper()
-	query, err := gojq.Parse(filter)
+	const asInJQ = `(.a | if type == "string" then error else .[0] end)` // gojq would select a character
+	query, err := gojq.Parse(strings.ReplaceAll(filter, ".a[0]", asInJQ))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -65,10 +65,12 @@ func parseExpr(text string, now time.Time) (*Expr, error) {
 	e.needles = needlesOf(query)
 	replaceComparisons(reflect.ValueOf(query))
 	e.direct = e.compileDirect(query)
+	refuseIndexesOfStrings(query)
 	addGuards(query)
 	e.code, err = gojq.Compile(query, gojq.WithVariables(slices.Concat(variables, []string{maxSizeVariable})),
 		gojq.WithFunction(compareFunction, 3, 3, e.compare), gojq.WithFunction(numberFunction, 1, 1, exactNumber),
-		gojq.WithFunction(sizeFunction, 1, 1, checkSize), gojq.WithFunction(costFunction, 4, 4, checkCost))
+		gojq.WithFunction(sizeFunction, 1, 1, checkSize), gojq.WithFunction(costFunction, 4, 4, checkCost),
+		gojq.WithFunction(indexableFunction, 0, 0, checkIndexable))
 	if err != nil {
 		return nil, fmt.Errorf("expression %s: %w", text, err)
 	}

@@ -37,7 +37,7 @@ var haltTooLarge, haltTooSlow = new(gojq.HaltError), new(gojq.HaltError)
 // neverGrow are frequent functions that build nothing. Their guards would only slow a search down.
 var neverGrow = []string{
 	compareFunction, numberFunction, "select", "not", "length", "type", "has", "any", "all", "test", "contains", "startswith", "endswith",
-	"first", "last", "empty", "recurse",
+	"first", "last", "empty", "recurse", indexableFunction,
 }
 
 // addGuards adds the guards to a syntax tree.

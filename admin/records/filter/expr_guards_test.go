@@ -67,7 +67,7 @@ func TestGuardsChangeNoResult(t *testing.T) {
 		`.l | sort_by(-.)[0], add, add(.[]), join(","), index(1)`, `[.l, [1]] | transpose[0]`,
 		`.s | split("-"), gsub("-"; "+"), test("Y"; "i")`,
 		`def f(g): [g] + [1]; def h: 2 * 3; f(h)`, `. as {a: $x} | {$x, y: "\($x + 1)"} | @json`, `try (.s - 1) catch .`,
-		`try (.s[0] = 1) catch .`, `label $out | .l[] | ., break $out`, `with_entries(.value |= tojson)`,
+		`try (.s.x = 1) catch .`, `label $out | .l[] | ., break $out`, `with_entries(.value |= tojson)`,
 		`"x " * 4e5 | sub(" "; ""), gsub("y"; "") | length`, `"x" * 1e6 | contains("x" * 1e3)`,
 	} {
 		e, err := ParseExpr(text)
