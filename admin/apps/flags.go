@@ -48,10 +48,25 @@ func (f *Flags) Define(flags *pflag.FlagSet) {
 			"(default: the session timeout of a local cluster, otherwise 9s)")
 	flags.BoolVar(&f.fault.After, "after", false, "let the broker process the request; only its response is lost or replaced")
 	flags.StringVar(&f.share, "share", "100%", "share of the requests to affect, such as 20%")
-	flags.IntVar(&f.fault.Times, "times", 0, "maximum number of requests to affect (default: no limit)")
+	flags.Var((*timesFlag)(&f.fault.Times), "times", "maximum number of requests to affect (default: no limit)")
 	flags.BoolVar(&f.once, "once", false, "same as --times 1")
 	flags.Var(human.NewDurationFlag(&f.due, 0), "for", `end the fault after this time (default: until "kdrill heal")`)
 }
+
+// timesFlag refuses 0, which a [Fault] takes for no limit.
+type timesFlag int
+
+func (t *timesFlag) Set(text string) error {
+	n, err := strconv.Atoi(text)
+	if err != nil || n < 1 {
+		return errors.New("must be a number of at least 1; leave it out for no limit")
+	}
+	*t = timesFlag(n)
+	return nil
+}
+
+func (t *timesFlag) String() string { return strconv.Itoa(int(*t)) }
+func (t *timesFlag) Type() string   { return "int" }
 
 // Fault returns the fault that the flags describe. what is a request, a broker, Brokers or Consumer.
 func (f *Flags) Fault(what string) (Fault, error) {
@@ -123,10 +138,10 @@ func FlagsOf(fields map[string]json.RawMessage) (*Flags, error) {
 		value := string(fields[name])
 		isText := json.Unmarshal(fields[name], &value) == nil
 		empty = empty && (value == "" || value == "null")
-		flagOnly := slices.Contains([]string{"delay", "for", "failover", "once", "unknown-schema"}, name)
+		flagOnly := slices.Contains([]string{"delay", "for", "failover", "once", "unknown-schema", "times", "share"}, name)
 		switch {
 		case string(fields[name]) == "null" && flagOnly:
-		case flagOnly, isText && value != "null" && slices.Contains([]string{"broker", "share", "rate"}, name):
+		case flagOnly, isText && value != "null" && slices.Contains([]string{"broker", "rate"}, name):
 			if err := set.Lookup(name).Value.Set(value); err != nil {
 				return nil, fmt.Errorf("%s: %w", name, err)
 			}

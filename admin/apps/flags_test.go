@@ -1,6 +1,7 @@
 package apps
 
 import (
+	"encoding/json"
 	"reflect"
 	"strings"
 	"testing"
@@ -45,6 +46,28 @@ func TestFaultsHaveOneGrammar(t *testing.T) {
 	} {
 		if _, err := ParseFault(strings.Fields(line)); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%s: %v, want %s", line, err, want)
+		}
+	}
+}
+
+func TestZeroNeverMeansAllRequests(t *testing.T) {
+	if f, err := ParseFault([]string{"produce", "--times", "0"}); err == nil {
+		t.Errorf("--times 0 is %s", f)
+	}
+	for body, want := range map[string]string{
+		`"times": 0`: "", `"share": 0`: "", `"times": 3`: "at most 3", `"share": 20`: "20% of them", `"times": null`: "connection",
+	} {
+		var fields map[string]json.RawMessage
+		if err := json.Unmarshal([]byte(`{"request": "produce", `+body+`}`), &fields); err != nil {
+			t.Fatal(err)
+		}
+		var fault Fault
+		flags, err := FlagsOf(fields)
+		if err == nil {
+			fault, err = flags.Posted()
+		}
+		if (err != nil) != (want == "") || !strings.HasSuffix(fault.String(), want) {
+			t.Errorf("%s: got %s, %v, want %q", body, fault, err, want)
 		}
 	}
 }
