@@ -101,3 +101,35 @@ func TestInternalTopicsAreListedOnRequest(t *testing.T) {
 	}
 	topicsAndGroups.Expect(t, testkit.Call{Command: "topics --internal", Want: admin.OffsetsTopic}, "--bootstrap-server", address)
 }
+
+func TestDeletedConfigsAreAListOfKnownNames(t *testing.T) {
+	newComputer(t)
+	_, address := testkit.Orders(t)
+	const alter = "topic alter orders --yes "
+	for _, call := range []testkit.Call{
+		{Command: alter + "--config retention.ms=1000 --config retention.bytes=5000"},
+		{Command: alter + "--delete-config retention.ms=1000", Fails: "takes only names"},
+		{Command: alter + "--delete-config retention.bytes,log.retention.ms", Fails: "did you mean retention.ms?"},
+		{Command: alter + "--delete-config colour.of.records", Fails: "topics have no config colour.of.records"},
+		{Command: alter + "--delete-config retention.ms,retention.bytes --dry-run", Want: "retention.ms of\nretention.bytes of"},
+		{Command: alter + "--delete-config retention.ms,retention.bytes", Want: "altered"},
+		{Command: alter + "--delete-config retention.ms,retention.bytes --dry-run", Want: "nothing would change"},
+	} {
+		topicsAndGroups.Expect(t, call, "--bootstrap-server", address)
+	}
+}
+
+func TestAResetThatLeavesOutAPartitionDoesNotSucceed(t *testing.T) {
+	newComputer(t)
+	_, address := testkit.Orders(t)
+	for _, call := range []testkit.Call{
+		{Command: "topic create wide --partitions 2"},
+		{Command: "group reset old --topic wide/0 --to-earliest"},
+		{Command: "group reset other --topic wide --to-earliest"},
+		{Command: "group reset other --to-group old", Fails: "leaves out wide/1: group old has no offset there"},
+		{Command: "group reset other --to-group old --topic wide/0", Want: "already has these offsets"},
+		{Command: "group reset new --to-group old", Want: "Group new is new"},
+	} {
+		topicsAndGroups.Expect(t, call, "--bootstrap-server", address)
+	}
+}

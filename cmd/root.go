@@ -48,7 +48,6 @@ import (
 func Main(args []string) int {
 	ctx, cancel := context.WithCancel(context.Background())
 	defer cancel()
-	cli.OnSignal(cancel)
 	defer route.CloseAll()
 	var closed atomic.Bool // the reader of a pipe has ended, as head does
 	var unwritten atomic.Pointer[error]
@@ -61,8 +60,9 @@ func Main(args []string) int {
 	out := cli.NewDisplay(os.Stdout, func(err error) { checkPipe(err); unwritten.CompareAndSwap(nil, &err) })
 	problems := cli.NewDisplay(os.Stderr, checkPipe)
 	defer problems.Flush()
-	a := &cli.App{Streams: cli.Streams{In: os.Stdin, Out: out, Err: problems}}
+	a := &cli.App{Streams: cli.Streams{In: os.Stdin, Out: out, Err: problems, Extent: &cli.Extent{}}}
 	root := newRoot(a)
+	signals := watchSignals(root, a.Streams, cancel)
 	root.SetArgs(withoutCommandAfterVersion(root, args))
 	root.SetIn(a.In)
 	root.SetOut(a.Out)
@@ -72,6 +72,12 @@ func Main(args []string) int {
 		_, err = fmt.Fprintln(out, version())
 	}
 	out.Flush()
+	isInterrupted, err := signals.judge(err)
+	if isInterrupted {
+		signals.printBriefly(withoutProgram(root, args, describeInterruption(cli.DescribeError(a, err))))
+		route.CloseAll() // the signal may end the program before its deferred calls
+		return signals.end()
+	}
 	if closed.Load() {
 		return cli.ExitClosed
 	}
@@ -167,6 +173,7 @@ func newRoot(a *cli.App) *cobra.Command {
 	addHelp(root)
 	addReadConfigs(root)
 	habits.RefuseFormats(root)
+	cli.UseDecimalNumbers(root)
 	return root
 }
 

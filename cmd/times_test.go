@@ -2,6 +2,7 @@ package cmd
 
 import (
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/spf13/pflag"
@@ -23,6 +24,22 @@ func TestEveryFlagReadsDurationsAndTimesAlike(t *testing.T) {
 				if err := f.Value.Set(text); err != nil || f.Value.String() != "24h0m0s" {
 					t.Errorf("%s --%s %s is %s: %v", c.CommandPath(), f.Name, text, f.Value, err)
 				}
+			}
+		})
+	}
+}
+
+func TestEveryFlagReadsNumbersAsDecimal(t *testing.T) {
+	for _, c := range allCommands(newRoot(new(cli.App))) {
+		c.LocalFlags().VisitAll(func(f *pflag.Flag) {
+			if !strings.Contains(f.Value.Type(), "int") {
+				return
+			}
+			if err := f.Value.Set("0012"); err != nil || strings.Trim(f.Value.String(), "[]") != "12" {
+				t.Errorf("%s --%s 0012 is %s: %v", c.CommandPath(), f.Name, f.Value, err)
+			}
+			if f.Value.Set("0x10") == nil {
+				t.Errorf("%s --%s takes 0x10", c.CommandPath(), f.Name)
 			}
 		})
 	}

@@ -42,6 +42,8 @@ type Config struct {
 	WithoutFoundZooKeeper bool
 	// Announce receives a notice when such a connection first works. It may be nil, and must be safe for concurrent use.
 	Announce func(string)
+	// ConfirmTimeout is how long a change waits until the brokers report it; 0 for the default.
+	ConfirmTimeout time.Duration
 	// KeepsRunning is set for a console or a recorder, which can wait for the answer that shows the return of ZooKeeper.
 	KeepsRunning bool
 	// Route opens the connections to brokers and services; nil connects directly. ZooKeeperAccess has its own.

@@ -163,6 +163,20 @@ func (c *Client) topicDefaults(ctx context.Context, v *clusterView) (map[string]
 	return defaults, err
 }
 
+// DefaultsOfTopics returns the values that a broker gives to the usual configs of topics. It needs DescribeConfigs on the cluster.
+func (c *Client) DefaultsOfTopics(ctx context.Context) (map[string]string, error) {
+	v, err := c.view(ctx)
+	if err != nil {
+		return nil, err
+	}
+	defaults, err := c.topicDefaults(ctx, v)
+	values := map[string]string{}
+	for name, one := range defaults {
+		values[name] = valueOf(one)
+	}
+	return values, err
+}
+
 // mergeConfigs returns the named configs of a topic, or all of them if none is named.
 func mergeConfigs(names []string, own map[string]string, defaults map[string]config) (merged []config) {
 	if len(names) == 0 {

@@ -129,7 +129,9 @@ func (o AddPartitions) Do(ctx context.Context, c *kclient.Client) (string, error
 		return "", err
 	}
 	done := fmt.Sprintf("Topic %s now has %d partitions.", o.Topic, o.Total)
-	return done, until(ctx, c, fmt.Sprintf("the new partitions of topic %s were created, but some have no leader yet: check again with %s", o.Topic, shell.Command("kdrill topic describe", o.Topic)), func(m *kmsg.MetadataResponse) bool {
+	late := fmt.Sprintf("the new partitions of topic %s were created, but some have no leader yet: check again with %s",
+		o.Topic, shell.Command("kdrill topic describe", o.Topic))
+	return done, untilEverywhere(ctx, c, late, func(m *kmsg.MetadataResponse) bool {
 		return led(m) >= int(o.Total)
 	}, o.Topic)
 }

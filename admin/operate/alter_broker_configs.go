@@ -88,9 +88,26 @@ func (o AlterConfigs) read(ctx context.Context, c *kclient.Client, names []strin
 	return at, nil
 }
 
+// knows reports whether a name is a config of the brokers. They list the configs of listeners and throttles only while these are set.
+func (a atBrokers) knows(name string) bool {
+	for broker := range a {
+		if _, isListed := a.entry(broker, name); isListed {
+			return true
+		}
+	}
+	_, isOfListener := kclient.ListenerConfig(name)
+	return isOfListener || strings.HasSuffix(name, ".throttled.rate") || strings.HasSuffix(name, ".io.max.bytes.per.second")
+}
+
 // changeable returns an error if a config cannot be changed while the broker runs. Kafka accepts names that it does not
-// know, for plugins.
+// know, for plugins, so a misspelt one would change nothing.
 func (o AlterConfigs) changeable(name string, at atBrokers) error {
+	if !at.knows(name) && !o.AllowsUnknown {
+		if synonyms := kclient.TopicConfigSynonyms()[name]; len(synonyms) > 0 {
+			return fmt.Errorf("brokers have no config %s: did you mean %s?", name, synonyms[0])
+		}
+		return fmt.Errorf("brokers have no config %s: check the spelling, or add --allow-unknown if it belongs to a plugin", name)
+	}
 	for broker := range at {
 		e, known := at.entry(broker, name)
 		switch {
@@ -135,25 +152,19 @@ func (o AlterConfigs) present(name string, at atBrokers) present {
 	return p
 }
 
-// notes describes brokers whose own values have priority, and names that Kafka does not know.
+// notes describes brokers whose own values have priority.
 func (o AlterConfigs) notes(names []string, at atBrokers) string {
 	var notes []string
 	for _, name := range names {
 		var except []string
-		_, known := kclient.ListenerConfig(name) // brokers only list those that are set
-		known = known || strings.HasSuffix(name, ".throttled.rate") || strings.HasSuffix(name, ".io.max.bytes.per.second")
 		for _, broker := range slices.Sorted(maps.Keys(at)) {
-			e, ok := at.entry(broker, name)
-			known = known || ok
+			e, _ := at.entry(broker, name)
 			if o.Broker == kclient.AllBrokers && e.Source == kclient.SourceThisBroker {
 				except = append(except, kclient.BrokerWords(broker))
 			}
 		}
 		if len(except) > 0 {
 			notes = append(notes, fmt.Sprintf("%s has its own value on %s, which stays.", name, human.And(except)))
-		}
-		if !known {
-			notes = append(notes, fmt.Sprintf("Kafka has no config %s: check the spelling, unless it belongs to a plugin.", name))
 		}
 	}
 	return strings.Join(notes, " ")

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"sync"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
@@ -24,6 +25,8 @@ type AlterConfigs struct {
 	Broker string // the ID of a broker or [kclient.AllBrokers], if it is not a topic's config
 	Set    map[string]string
 	Unset  []string
+
+	AllowsUnknown bool // a broker may get a config that it does not list, as plugins need it
 }
 
 // Line implements Operation.
@@ -35,6 +38,9 @@ func (o AlterConfigs) Line() shell.Line {
 		line = shell.Command("kdrill broker alter").Add("--entity-default")
 	default:
 		line = shell.Command("kdrill broker alter", o.Broker)
+	}
+	if o.AllowsUnknown {
+		line = line.Add("--allow-unknown")
 	}
 	return withConfigs(line, withoutSecrets(o.Set)).With("--delete-config", o.Unset...)
 }
@@ -158,6 +164,9 @@ func (o AlterConfigs) Plan(s *admin.Snapshot) (Plan, error) {
 
 // planValues plans the new values of a topic, whose configs may be unknown. s may be nil.
 func (o AlterConfigs) planValues(s *admin.Snapshot, t *admin.Topic) (Plan, error) {
+	if err := checkDeletedNames(t, o.Unset); err != nil {
+		return Plan{}, err
+	}
 	return o.changes(func(name string) present { return ofTopic(t, name) }, func(c configChange) Consequence {
 		return o.judgeTopic(s, t, c)
 	})
@@ -166,8 +175,9 @@ func (o AlterConfigs) planValues(s *admin.Snapshot, t *admin.Topic) (Plan, error
 // letsRecordsExpire reports whether changes make retention delete records sooner.
 func (o AlterConfigs) letsRecordsExpire(t *admin.Topic, changes []configChange) bool {
 	return o.valueAfter(t, cleanupPolicy) != "compact" && slices.ContainsFunc(changes, func(c configChange) bool {
-		isLimit := c.name == retentionMS || c.name == retentionBytes
-		return (isLimit && lowers(c.before, c.after)) || (c.name == cleanupPolicy && beginsDeletion(c.before, c.after))
+		isShorter := c.name == retentionMS && shortensRetention(c.before, c.after)
+		isSmaller := c.name == retentionBytes && lowers(c.before, c.after)
+		return isShorter || isSmaller || (c.name == cleanupPolicy && beginsDeletion(c.before, c.after))
 	})
 }
 
@@ -210,6 +220,9 @@ func (o AlterConfigs) PlanNow(ctx context.Context, c *kclient.Client) (Plan, err
 	if _, visible := s.Topic(o.Topic); !visible && o.CheckNow(ctx, c) == nil { // AlterConfigs does not include Describe
 		return o.Plan(nil)
 	}
+	if t, exists := s.Topic(o.Topic); exists {
+		addBrokerDefaults(ctx, c, o.Unset, t)
+	}
 	plan, err := o.Plan(s)
 	if err != nil {
 		return Plan{}, err
@@ -218,6 +231,26 @@ func (o AlterConfigs) PlanNow(ctx context.Context, c *kclient.Client) (Plan, err
 		plan.alert(o.warnOfKeyless(ctx, c, t))
 	}
 	return plan, o.CheckNow(ctx, c)
+}
+
+// addBrokerDefaults completes the inherited values of the configs that topics lose. Apache's brokers report a default beside a topic's
+// own value only if both have the same unit, so retention.ms lacks the usual log.retention.hours (ConfigHelper.createTopicConfigEntry).
+func addBrokerDefaults(ctx context.Context, c *kclient.Client, deleted []string, topics ...*admin.Topic) {
+	read := sync.OnceValue(func() map[string]string {
+		defaults, _ := c.DefaultsOfTopics(ctx) // the plan treats missing values as unknown
+		return defaults
+	})
+	for _, t := range topics {
+		for _, name := range deleted {
+			_, isOwn := t.Configs[name]
+			if _, isKnown := t.Inherited[name]; isKnown || !isOwn {
+				continue
+			}
+			if value, isRead := read()[name]; isRead {
+				t.Inherited[name] = value
+			}
+		}
+	}
 }
 
 // CheckNow implements Checked. The brokers check the new values, but do not change them.

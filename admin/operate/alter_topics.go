@@ -111,11 +111,14 @@ func (o AlterTopics) PlanNow(ctx context.Context, c *kclient.Client) (Plan, erro
 
 	names := slices.Compact(slices.Sorted(slices.Values(append(o.ConfigNames(), cleanupPolicy, retentionMS, retentionBytes))))
 	described, _ := c.ConfigsOfTopics(ctx, o.Topics, names...) // the plan shows them as unknown
+	var known []*admin.Topic
 	for i, t := range described {
 		if t.Err == nil {
 			topics[i].Configs, topics[i].Inherited = splitBySource(t.Entries)
+			known = append(known, &topics[i])
 		}
 	}
+	addBrokerDefaults(ctx, c, o.Unset, known...)
 	plan, err := o.plan(s, topics, refused)
 	for i := range topics {
 		if keyless := o.configsOf(topics[i].Name).warnOfKeyless(ctx, c, &topics[i]); keyless.Harm != "" {

@@ -101,8 +101,8 @@ func (c cleanup) unknown() Consequence {
 	}
 }
 
-// WriteHarms returns the harms of writing records to a topic. oldest is the time of the oldest one, or zero for the present.
-func WriteHarms(ctx context.Context, c *kclient.Client, topic string, oldest time.Time) HarmError {
+// PlanWrite returns the plan of writing records to a topic. oldest is the time of the oldest one, or zero for the present.
+func PlanWrite(ctx context.Context, c *kclient.Client, topic string, oldest time.Time) Plan {
 	plan := Plan{Changes: []Change{{What: "topic " + topic, After: "more records"}}}
 	plan.harm(LosesData, stateOverwrite(nil, topic))
 	if !oldest.IsZero() && time.Since(oldest) > time.Minute {
@@ -112,5 +112,17 @@ func WriteHarms(ctx context.Context, c *kclient.Client, topic string, oldest tim
 			plan.alert(found.unknown())
 		}
 	}
-	return plan.Harms()
+	return plan
+}
+
+// PlanTombstones returns the plan of writing tombstones to the partitions that their keys choose. unread is why the topic's records
+// could not be read, or nil. Without them, the partitioner of the topic's producers is unknown. partitions is 0 if it is unknown.
+func PlanTombstones(topic string, partitions int, unread error) Plan {
+	plan := Plan{Changes: []Change{{What: "topic " + topic, After: "tombstones"}}}
+	if unread != nil && partitions != 1 {
+		const text = "A tombstone deletes its key only in its own partition. That partition is unknown, " +
+			"because the records of %s could not be read (%v): name it with -p."
+		plan.harm(Unexamined, fmt.Sprintf(text, topic, unread))
+	}
+	return plan
 }

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 
 	"kdrill/admin"
 	"kdrill/admin/interests"
@@ -27,15 +28,25 @@ func lowers(before, after string) bool {
 	return unknown != nil || (is >= 0 && (err != nil || was < 0 || is < was))
 }
 
+// shortensRetention is [lowers] for retention.ms. A broker hides its value only if that is in minutes or hours, so it keeps records
+// for at least a minute.
+func shortensRetention(before, after string) bool {
+	if after == brokersValue {
+		after = strconv.FormatInt(time.Minute.Milliseconds(), 10)
+	}
+	return lowers(before, after)
+}
+
 // effectOf describes how the change of a topic's config affects data and writers, with the harm that it is if the new value was not
 // asked for. It returns the zero value if there is no effect.
 func effectOf(name, before, after string) Consequence {
 	words := phrases.ConfigWords(name, after)
 	loss := func(text string) Consequence { return Consequence{Text: text, Harm: LosesData} }
 	switch {
+	case name == retentionMS && !shortensRetention(before, after):
 	case name == retentionMS && after == brokersValue:
 		return loss("Records older than the broker's retention are deleted.")
-	case name == retentionMS && lowers(before, after):
+	case name == retentionMS:
 		return loss("Records older than " + words + " are deleted.")
 	case name == retentionBytes && after == brokersValue:
 		return loss("When a partition exceeds the broker's retention.bytes, its oldest records are deleted.")

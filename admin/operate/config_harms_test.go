@@ -37,7 +37,8 @@ func TestTheEffectOfAChangedConfig(t *testing.T) {
 		harm                      Harm
 	}{
 		{retentionMS, "1000", "-1", "", ""},
-		{retentionMS, "1000", brokersValue, "older than the broker's retention", LosesData},
+		{retentionMS, "1000", brokersValue, "", ""},
+		{retentionMS, "3600000", brokersValue, "older than the broker's retention", LosesData},
 		{retentionBytes, "1000", brokersValue, "exceeds the broker's retention.bytes", LosesData},
 		{retentionBytes, "2000", "1000", "Each partition keeps its newest", LosesData},
 		{retentionBytes, "1000", "2000", "", ""},
@@ -72,7 +73,7 @@ func TestTheEffectOfARemovedOrChangedConfigOfABroker(t *testing.T) {
 		{"max.connections.per.ip", "1", "connections above the limit", ""},
 		{"num.io.threads", "1", "", ""},
 	} {
-		got := AlterConfigs{Broker: "1"}.judgeBroker(configChange{name: c.name, before: "1000", after: c.after})
+		got := AlterConfigs{Broker: "1"}.judgeBroker(configChange{name: c.name, before: "3600000", after: c.after})
 		checkConsequence(t, c.name+"="+c.after, got, c.text, c.harm)
 	}
 }
@@ -240,7 +241,7 @@ func TestOldRecordsMayExpireBeforeTheyAreRead(t *testing.T) {
 	check := func(oldest time.Time, want Harm) {
 		t.Helper()
 		var got Harm
-		if harms := WriteHarms(t.Context(), s.client, "brief", oldest); len(harms) > 0 {
+		if harms := PlanWrite(t.Context(), s.client, "brief", oldest).Harms(); len(harms) > 0 {
 			got = harms[0].Harm
 		}
 		if got != want {

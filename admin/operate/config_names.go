@@ -9,6 +9,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kerr"
 
+	"kdrill/admin"
 	"kdrill/admin/kclient"
 	"kdrill/admin/phrases"
 	"kdrill/internal/spelling"
@@ -35,6 +36,24 @@ func suggestConfigs(refusal error, set map[string]string, unset []string) error 
 			refusal, name, strings.Join(meant, " or "))
 	}
 	return refusal
+}
+
+// checkDeletedNames returns an error for a name that is no config of a topic. A KRaft controller accepts its deletion, which changes
+// nothing. If the topic's configs are unknown, a name may be a vendor's, unless it resembles one of Kafka's.
+func checkDeletedNames(t *admin.Topic, names []string) error {
+	for _, name := range names {
+		_, isOwn := t.Configs[name]
+		_, isInherited := t.Inherited[name]
+		meant, isMistake := SimilarConfigs(name)
+		switch {
+		case isOwn, isInherited, slices.Contains(kclient.TopicConfigNames(), name):
+		case isMistake:
+			return fmt.Errorf("topics have no config %s: did you mean %s?", name, strings.Join(meant, " or "))
+		case t.Configs != nil:
+			return fmt.Errorf("topics have no config %s: check the spelling", name)
+		}
+	}
+	return nil
 }
 
 // SimilarConfigs returns the configs of topics that resemble an unknown name. isMistake is false if only its first word resembles

@@ -225,6 +225,31 @@ func Copied(done records.Copied) string {
 	return text
 }
 
+// WhyLeft returns why a copy has left out records.
+func (o CopyRecords) WhyLeft(done records.Copied) string {
+	const noContent = "a share group has copied neither key nor value (errors.deadletterqueue.copy.record.enable)"
+	switch {
+	case !o.Back:
+		return "--to or --value returns nothing for them"
+	case done.WithoutContent == 0:
+		return "their headers name no original topic"
+	case done.WithoutContent == done.Left:
+		return noContent
+	}
+	return "their headers name no original topic, or " + noContent
+}
+
+// LeftOut returns the error of a copy that has left out records.
+func (o CopyRecords) LeftOut(done records.Copied) error {
+	advice := "to leave them out on purpose, add a --filter that selects the others"
+	if d := done.FirstWithoutContent; done.WithoutContent > 0 {
+		show := shell.Command("kdrill tail", d.Topic).With("--record", fmt.Sprintf("%d/%d", d.Partition, d.Offset))
+		advice = "their headers name the originals, such as " + show.String()
+	}
+	const text = "the copy of %s leaves out %s: %s; %s"
+	return Unfinished(fmt.Sprintf(text, o.From, human.Counted(int(done.Left), "record"), o.WhyLeft(done), advice))
+}
+
 // Copy copies records from one cluster to another, which may be the same. It reports the progress to tell and lost records to lost. An
 // error says how to continue.
 func (o CopyRecords) Copy(ctx context.Context, from, to *kclient.Client, tell, lost func(string)) (records.Copied, error) {
@@ -240,7 +265,7 @@ func (o CopyRecords) Copy(ctx context.Context, from, to *kclient.Client, tell, l
 		return records.Copied{}, err
 	}
 	defer func() {
-		closing, stop := context.WithTimeout(context.WithoutCancel(ctx), time.Second)
+		closing, stop := context.WithTimeout(ctx, time.Second)
 		defer stop()
 		_, _ = producer.Close(closing) // the copy has waited for all records, and has reported the failures
 	}()
@@ -318,18 +343,20 @@ func (o CopyRecords) run(
 		if producer != nil && producer.Failed() != nil {
 			err = inTarget(err)
 		}
-		return done, o.failure(err, done, producer != nil)
+		return done, o.failure(err, done, producer)
 	}
 	return done, nil
 }
 
-// failure returns the error of a copy, which says how to continue if records were written.
-func (o CopyRecords) failure(err error, done records.Copied, writes bool) error {
-	if errors.Is(err, context.Canceled) {
+// failure returns the error of a copy, which says how to continue if records were written. producer is nil for a dry run.
+func (o CopyRecords) failure(err error, done records.Copied, producer *records.Producer) error {
+	isInterrupted := errors.Is(err, context.Canceled)
+	if isInterrupted {
 		err = errors.New("interrupted")
 	}
 	err = fmt.Errorf("copy %s: %w", o.From, err)
-	if len(done.Records) == 0 || !writes {
+	mayHaveWritten := producer != nil && (len(done.Records) > 0 || (isInterrupted && producer.Progress().Sent > 0))
+	if !mayHaveWritten {
 		return err
 	}
 	return &PartialCopy{Rest: done.Rest(), cause: err}

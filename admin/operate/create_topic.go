@@ -256,9 +256,9 @@ func (o CreateTopic) Do(ctx context.Context, c *kclient.Client) (string, error) 
 		return "", fmt.Errorf("create topic %s: %w", o.Topic, err)
 	}
 	done := sentences("Topic "+o.Topic+" created.", o.ownWarnings())
-	late := fmt.Sprintf("topic %s was created, but some partitions have no leader yet: check again with %s",
+	late := fmt.Sprintf("topic %s was created, but the brokers do not report a leader for each partition yet: check again with %s",
 		o.Topic, shell.Command("kdrill topic describe", o.Topic))
-	return done, until(ctx, c, late, func(m *kmsg.MetadataResponse) bool {
+	return done, untilEverywhere(ctx, c, late, func(m *kmsg.MetadataResponse) bool {
 		led := led(m)
 		return led > 0 && led >= int(partitions)
 	}, o.Topic)
@@ -267,7 +267,8 @@ func (o CreateTopic) Do(ctx context.Context, c *kclient.Client) (string, error) 
 // OnceGone creates a topic as soon as the deletion of the previous one is complete. With ZooKeeper, the name stays in
 // use for a moment after the brokers have forgotten the topic.
 func OnceGone(ctx context.Context, create func() error) error {
-	deadline := time.Now().Add(patience)
+	const deletionTimeout = 5 * time.Second
+	deadline := time.Now().Add(deletionTimeout)
 	again := time.NewTicker(100 * time.Millisecond)
 	defer again.Stop()
 	for {

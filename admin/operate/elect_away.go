@@ -166,7 +166,11 @@ func (o ElectAway) Do(ctx context.Context, c *kclient.Client) (string, error) {
 	if err != nil {
 		return "", fmt.Errorf("%s is now the last replica, but the election failed: %w; kdrill elect repeats it", name, err)
 	}
-	return "Other brokers than " + name + " lead " + human.Plural(len(o.planned), "partition") + ".", nil
+	done := "Other brokers than " + name + " lead " + human.Plural(len(o.planned), "partition") + "."
+	if o.kept > 0 {
+		return "", Unfinished(sentences(done, o.describeKept()))
+	}
+	return done, nil
 }
 
 // electAndWait runs elections, and waits until the brokers report an acceptable leader for each partition.

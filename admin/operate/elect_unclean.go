@@ -25,7 +25,8 @@ import (
 type ElectUnclean struct {
 	Partitions []admin.TopicPartition // all offline partitions if empty
 
-	planned []candidate // only these get an election
+	planned  []candidate // only these get an election
+	stranded int         // offline partitions without a candidate
 }
 
 // candidate is the replica that an unclean election would choose.
@@ -90,9 +91,23 @@ func (o ElectUnclean) describe(s *admin.Snapshot, all []candidate) Plan {
 		t, _ := s.Topic(c.Topic)
 		plan.basis.noteTopic(t.Name, t.ID)
 	}
-	o.planned = all
+	o.planned, o.stranded = all, 0
+	if len(o.Partitions) == 0 { // a named partition without a candidate is an error
+		o.stranded = countOffline(s) - len(all)
+	}
 	plan.basis.bound = o
 	return plan
+}
+
+func countOffline(s *admin.Snapshot) (n int) {
+	for _, t := range s.Topics {
+		for i := range t.Partitions {
+			if t.Partitions[i].Offline() {
+				n++
+			}
+		}
+	}
+	return n
 }
 
 // findCandidates returns the first running replica of each offline partition, which is the one that Kafka elects.
@@ -238,5 +253,9 @@ func (o ElectUnclean) Do(ctx context.Context, c *kclient.Client) (string, error)
 	if err := electAndWait(ctx, c, kadm.ElectLiveReplica, partitions, func(leader int32) bool { return leader >= 0 }); err != nil {
 		return "", fmt.Errorf("unclean election: %w", err)
 	}
-	return "Elected a leader from outside the ISR for " + human.Plural(len(o.planned), "partition") + ". What it lacks is lost.", nil
+	done := "Elected a leader from outside the ISR for " + human.Plural(len(o.planned), "partition") + ". What it lacks is lost."
+	if o.stranded > 0 {
+		return "", Unfinished(done + " Still offline, without a running replica: " + human.Plural(o.stranded, "partition") + ".")
+	}
+	return done, nil
 }

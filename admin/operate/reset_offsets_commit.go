@@ -30,7 +30,7 @@ func (o ResetOffsets) Do(ctx context.Context, c *kclient.Client) (string, error)
 
 // Reset is [ResetOffsets.Do] with the offsets that it has replaced, also before an error.
 func (o ResetOffsets) Reset(ctx context.Context, c *kclient.Client) (done string, changes []OffsetChange, err error) {
-	var created []string
+	var created, leftOut []string
 	err = each(o.Groups, func(group string) error {
 		single := o
 		single.Groups = []string{group}
@@ -41,6 +41,7 @@ func (o ResetOffsets) Reset(ctx context.Context, c *kclient.Client) (done string
 		if _, exists := s.Group(group); !exists {
 			created = append(created, group)
 		}
+		leftOut = append(leftOut, o.findLeftOut(s, group)...)
 		moves, err := o.reset(ctx, c, s, group)
 		for _, m := range moves {
 			changes = append(changes, OffsetChange{group, m.TopicPartition, m.from, m.to})
@@ -49,6 +50,11 @@ func (o ResetOffsets) Reset(ctx context.Context, c *kclient.Client) (done string
 	})
 	if err != nil {
 		return "", changes, err
+	}
+	if len(leftOut) > 0 {
+		const text = "the reset has changed %s, but leaves out %s: group %s has no offset there"
+		names := human.Some(slices.Compact(slices.Sorted(slices.Values(leftOut))), 3)
+		return "", changes, Unfinished(fmt.Sprintf(text, human.Plural(len(changes), "offset"), names, o.To.Value))
 	}
 	return sentences(o.describeResult(len(changes)), describeNewGroups(created)), changes, nil
 }

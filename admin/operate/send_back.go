@@ -82,6 +82,9 @@ func (o CopyRecords) planBack(ctx context.Context, c *kclient.Client) (Plan, err
 	if err == nil && found.Count() == 0 && len(found.Unexamined) > 0 { // "nothing to change" would be a guess
 		return Plan{}, UnknownMatches{notices}
 	}
+	if err == nil && found.Count() == 0 && found.Left > 0 {
+		return Plan{}, o.LeftOut(found)
+	}
 	if err != nil || found.Count() == 0 {
 		return planNoting(notices.String()), err
 	}
@@ -108,7 +111,7 @@ func (o CopyRecords) planBack(ctx context.Context, c *kclient.Client) (Plan, err
 	plan.warn(warnOfRereading(s, origins)...)
 	plan.note("The headers about the failure are removed. The dead letters stay in " + o.From + ".")
 	if found.Left > 0 {
-		plan.note("Left out: " + human.Plural(int(found.Left), "record") + " without an original topic.")
+		plan.note("Left out: " + human.Plural(int(found.Left), "record") + ", because " + o.WhyLeft(found) + ".")
 	}
 	plan.basis.facts = []string{fmt.Sprint(plan.Changes), plan.Cost()} // the notices also count the records after the end
 	plan.warnOf(notices.String())

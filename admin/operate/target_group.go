@@ -72,3 +72,32 @@ func (o ResetOffsets) sourceWarning(s *admin.Snapshot, moves []move) (warning st
 	}
 	return warning
 }
+
+// findLeftOut returns the partitions in which a group keeps an offset of its own, because the group of --to-group has none. A partition
+// in which both have none is no difference.
+func (o ResetOffsets) findLeftOut(s *admin.Snapshot, group string) (names []string) {
+	g, exists := s.Group(group)
+	if o.To.Option != ToGroup || !exists {
+		return nil
+	}
+	source, err := o.To.resolve(s)
+	if err != nil { // the reset reports it
+		return nil
+	}
+
+	wanted := o.Only
+	if len(wanted) == 0 {
+		for at := range source.offsets {
+			wanted = append(wanted, Place{Topic: at.Topic})
+		}
+	}
+	for _, p := range g.Partitions {
+		at := admin.TopicPartition{Topic: p.Topic, Partition: p.Partition}
+		_, hasSource := source.offsets[at]
+		isWanted := slices.ContainsFunc(wanted, func(place Place) bool { return place.has(p.Topic, p.Partition) })
+		if isWanted && !hasSource && p.Committed >= 0 {
+			names = append(names, at.String())
+		}
+	}
+	return names
+}

@@ -25,7 +25,7 @@ func TestAGroupTakesTheOffsetsOfAnother(t *testing.T) {
 		{group: "renamed", source: "billing", want: "orders/0=4 orders/1=4"},
 		{group: "half", source: "billing", only: []Place{{"orders", []int32{1}}}, want: "orders/1=4"},
 		{
-			group: "renamed", source: "partial", want: "orders/0=4 orders/1=10",
+			group: "renamed", source: "partial", want: "has changed 1 offset, but leaves out orders/0",
 			warning: "orders/1 has no offset 99, so group renamed gets the nearest one, 10. " +
 				"Group renamed has never had members, and too little is known about its commits. " +
 				"If a consumer commits for it without members, as Flink does, it overwrites this change: stop it first. " +

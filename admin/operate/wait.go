@@ -1,8 +1,8 @@
 package operate
 
 import (
+	"cmp"
 	"context"
-	"errors"
 	"sync"
 	"time"
 
@@ -14,8 +14,17 @@ import (
 	"kdrill/internal/sleep"
 )
 
-// patience is how long a change by the controller may take to become visible.
-const patience = 5 * time.Second
+// ConfirmTimeout is how long a change by the controller may take to become visible, unless [kclient.Config] has another time.
+const ConfirmTimeout = 10 * time.Second
+
+func confirmTimeout(c *kclient.Client) time.Duration {
+	return cmp.Or(c.Config().ConfirmTimeout, ConfirmTimeout)
+}
+
+// Unfinished is the error of a change that was accepted, but has left out a part of its subject, or is not confirmed yet.
+type Unfinished string
+
+func (e Unfinished) Error() string { return string(e) }
 
 // requestTimeout is how long the brokers may take for a change, in ms.
 const requestTimeout = 5000
@@ -23,48 +32,87 @@ const requestTimeout = 5000
 // until requests metadata of the topics until holds accepts it. otherwise describes the missing condition for the
 // error.
 func until(ctx context.Context, c *kclient.Client, otherwise string, holds func(*kmsg.MetadataResponse) bool, topics ...string) error {
-	deadline, stop := security.WithTimeout(context.WithoutCancel(ctx), patience)
+	return awaitMetadata(ctx, c, spreadTimeout, otherwise, holds, topics)
+}
+
+type brokerEntry = kmsg.MetadataResponseBroker
+
+// condition reports whether metadata shows a change.
+type condition = func(*kmsg.MetadataResponse) bool
+
+// untilEverywhere is [until] for new partitions. It waits longer for a broker that lags, because that broker would deny them.
+func untilEverywhere(ctx context.Context, c *kclient.Client, otherwise string, holds condition, topics ...string) error {
+	return awaitMetadata(ctx, c, confirmTimeout(c), otherwise, holds, topics)
+}
+
+// awaitMetadata waits for the first broker that shows a change, and then at most maxLag for the others.
+func awaitMetadata(ctx context.Context, c *kclient.Client, maxLag time.Duration, otherwise string, holds condition, topics []string) error {
+	deadline, stop := security.WithTimeout(context.WithoutCancel(ctx), confirmTimeout(c))
 	defer stop()
 	again := time.NewTicker(50 * time.Millisecond)
 	defer again.Stop()
-	for {
-		if m, err := c.Metadata(ctx, topics...); err == nil && holds(m) {
-			limited, cancel := context.WithTimeout(ctx, spreadTimeout)
-			defer cancel()
-			spread(limited, c, m.Brokers, holds, topics)
+	for began, attempt := time.Now(), 0; ; attempt++ {
+		m, err := c.Metadata(ctx, topics...)
+		if err == nil && !holds(m) && time.Since(began) > spreadTimeout && len(m.Brokers) > 0 { // this broker may lag
+			m, err = askBriefly(ctx, c, m.Brokers[attempt%len(m.Brokers)].NodeID, topics)
+		}
+		if err == nil && holds(m) {
+			spread(ctx, c, maxLag, m.Brokers, holds, topics)
 			return nil
 		}
 		select {
 		case <-ctx.Done():
 			return ctx.Err()
 		case <-deadline.Done():
-			return errors.New(otherwise)
+			return Unfinished(otherwise)
 		case <-again.C:
 		}
 	}
 }
 
-// spreadTimeout limits the wait for brokers that lag or hang. The change is made, so they are no error.
+// spreadTimeout limits the wait for brokers that hang, and usually for those that lag. The change is made, so they are no error.
 const spreadTimeout = time.Second
 
+func askBriefly(ctx context.Context, c *kclient.Client, broker int32, topics []string) (*kmsg.MetadataResponse, error) {
+	ctx, cancel := context.WithTimeout(ctx, spreadTimeout)
+	defer cancel()
+	return c.MetadataOf(ctx, broker, topics...)
+}
+
 // spread waits until each broker that answers knows of a change, because the next command may ask any of them.
-func spread(ctx context.Context, c *kclient.Client, brokers []kmsg.MetadataResponseBroker, holds func(*kmsg.MetadataResponse) bool, topics []string) {
-	var mu sync.Mutex // holds is not safe for concurrent use
+func spread(ctx context.Context, c *kclient.Client, maxLag time.Duration, all []brokerEntry, holds condition, topics []string) {
+	limited, cancel := context.WithTimeout(ctx, maxLag)
+	defer cancel()
+	var current []int32
+	var mu sync.Mutex // also for holds, which is not safe for concurrent use
+	lags := func(broker int32) bool {
+		m, err := askBriefly(limited, c, broker, topics)
+		if err != nil {
+			return false
+		}
+
+		mu.Lock()
+		defer mu.Unlock()
+		if !holds(m) {
+			return true
+		}
+		current = append(current, broker)
+		return false
+	}
+
 	var waiting background.Group
-	for _, b := range brokers {
+	for _, b := range all {
 		waiting.Go(func() {
-			for {
-				m, err := c.MetadataOf(ctx, b.NodeID, topics...)
-				mu.Lock()
-				done := err != nil || holds(m)
-				mu.Unlock()
-				if done || sleep.For(ctx, 20*time.Millisecond) != nil {
-					return
-				}
+			for lags(b.NodeID) && sleep.For(limited, 20*time.Millisecond) == nil {
 			}
 		})
 	}
 	waiting.Wait()
+
+	// The client first asks the broker that has answered last, and that would be one that lags.
+	if limited.Err() != nil && len(current) > 0 {
+		_, _ = askBriefly(ctx, c, current[0], topics) // the change is confirmed in any case
+	}
 }
 
 // led returns the number of partitions with a leader.

@@ -3,6 +3,7 @@ package operate
 import (
 	"sync/atomic"
 	"testing"
+	"time"
 
 	"github.com/twmb/franz-go/pkg/kfake"
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -25,7 +26,7 @@ func TestAChangeIsAwaitedOnTheBrokerThatLearnsOfItLast(t *testing.T) {
 		}
 		return r.ResponseKind(), nil, true
 	})
-	spread(t.Context(), c, m.Brokers, func(m *kmsg.MetadataResponse) bool { return led(m) == 1 }, []string{"orders"})
+	spread(t.Context(), c, time.Minute, m.Brokers, func(m *kmsg.MetadataResponse) bool { return led(m) == 1 }, []string{"orders"})
 	if asked.Load() != 4 {
 		t.Errorf("the broker knows the topic from the fourth request on, and got %d", asked.Load())
 	}

@@ -11,6 +11,7 @@ import (
 
 	"github.com/itchyny/gojq"
 
+	"kdrill/internal/background"
 	"kdrill/internal/human"
 )
 
@@ -41,6 +42,9 @@ type Copied struct {
 	At      Place                // all records before it are acknowledged, so another copy can continue here
 	Until   Place                // where the copy ends; nil if that is unknown
 	Oldest  map[string]time.Time // the time of the oldest record for each topic; zero if its records have none
+
+	WithoutContent      int64      // the dead letters among Left that lack their original's key and value
+	FirstWithoutContent DeadLetter // the first of them
 
 	Unexamined []string // as in [Progress.Unexamined]: the copy may lack records
 }
@@ -138,8 +142,10 @@ func (r *copying) settle(ctx context.Context) error {
 	if r.failed != nil {
 		return r.failed
 	}
-	if r.to != nil { // wait even if the copy was cancelled
-		if r.failed = r.to.Flush(context.WithoutCancel(ctx)); r.failed != nil {
+	if r.to != nil {
+		graceful, cancel := background.WithGrace(ctx, AckGrace)
+		defer cancel()
+		if r.failed = r.to.Flush(graceful); r.failed != nil {
 			return r.failed
 		}
 	}
@@ -182,7 +188,7 @@ func (r *copying) add(ctx context.Context, next Record) error {
 	if r.Until != nil && next.Offset >= r.Until[next.Partition] {
 		return nil
 	}
-	if r.next = next; r.Route != nil || r.Value != nil {
+	if r.next = next; r.Route != nil || r.Value != nil || r.Back {
 		r.before = next
 	}
 	ok, err := r.change(ctx, &r.next)
@@ -234,6 +240,11 @@ func (r *copying) noteTime(topic string, at time.Time) {
 // skip counts a record that is not copied. The first time, it reports if an expression cannot read such records.
 func (r *copying) skip() {
 	r.done.Left++
+	if letter, _ := r.before.DeadLetter(); r.Back && letter.LacksContent {
+		if r.done.WithoutContent++; r.done.WithoutContent == 1 {
+			r.done.FirstWithoutContent = letter
+		}
+	}
 	for _, e := range []Expr{r.Route, r.Value} {
 		isUndecoded := r.before.ValueAs.Problem != ""
 		if e == nil || (r.reported && !isUndecoded) {
@@ -284,13 +295,14 @@ func (c Copy) change(ctx context.Context, r *Record) (bool, error) {
 	return true, nil
 }
 
-// returnToOrigin converts a dead letter to its original. It returns false if the headers name no topic.
+// returnToOrigin converts a dead letter to its original. It returns false if the headers name no topic, or if the content is
+// missing: the origin would get an empty record.
 func (r *Record) returnToOrigin() bool {
 	letter, _ := r.DeadLetter()
 	r.Topic = letter.Topic
 	r.Partition = letter.Partition
 	r.Headers = slices.DeleteFunc(slices.Clone(r.Headers), Header.AboutFailure)
-	return letter.Topic != ""
+	return letter.Topic != "" && !letter.LacksContent
 }
 
 // put sets the new value of a record. Kafka's own records are written as JSON, because no other program has their schema.

@@ -19,6 +19,9 @@ type DeadLetter struct {
 	Exception string // the root cause: "ArithmeticException: / by zero"
 	Frame     string // where the root cause was thrown, empty if unknown
 	Trace     string
+
+	// LacksContent is set if the dead letter only points to its original, without the key and the value.
+	LacksContent bool
 }
 
 // framework has the names of a framework's headers, without their prefix. Of several names, the first one that is present counts.
@@ -27,6 +30,7 @@ type framework struct {
 	class, message, trace []string
 	others                []string // prefixes of further headers about the failure
 	isSpring              bool     // numbers are binary, and each retry topic adds an origin after the first one
+	mayOmitContent        bool     // by default, a dead letter has only headers
 }
 
 func spring(prefix string, others ...string) framework {
@@ -40,8 +44,10 @@ func spring(prefix string, others ...string) framework {
 }
 
 // The names are from KafkaHeaders, DeadLetterQueueReporter, ExceptionHandlerUtils, SmallRye's KafkaDeadLetterQueue and
-// KafkaMessageChannelBinder.
+// KafkaMessageChannelBinder. Those of share groups are from ShareGroupDLQRecordHelper (KIP-1191). They come first, because a broker
+// may copy the headers of an earlier failure.
 var frameworks = []framework{
+	{name: "share group", prefix: "__dlq.errors.", message: []string{"message"}, mayOmitContent: true},
 	spring("kafka_", "retry_topic-", "kafka_dlt-"),
 	spring("kafka_dlt-", "retry_topic-"),
 	{
@@ -127,6 +133,7 @@ func (r *Record) DeadLetter() (DeadLetter, bool) {
 		}
 		d.Partition = int32(parsePosition(f.original(r, "partition"), 32))
 		d.Offset = parsePosition(f.original(r, "offset"), 64)
+		d.LacksContent = f.mayOmitContent && r.Key == nil && r.Value == nil
 		d.Exception, d.Frame = rootCause(cmp.Or(d.Trace, summary, "unknown cause"))
 		return d, true
 	}

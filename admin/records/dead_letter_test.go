@@ -20,7 +20,7 @@ func TestDeadLettersOfFourFrameworks(t *testing.T) {
 			t.Fatal(err)
 		}
 		got, _ := r.DeadLetter()
-		want := DeadLetter{string(r.Key), "bills", 1, 16707, "ArithmeticException: / by zero", got.Frame, got.Trace}
+		want := DeadLetter{string(r.Key), "bills", 1, 16707, "ArithmeticException: / by zero", got.Frame, got.Trace, false}
 		if got != want || !passes(t, `header:offset=16707 && $origin == "bills" && $cause == `+Literal(got.Cause()), r) {
 			t.Errorf("%s: %+v", r.Key, got)
 		}

@@ -14,13 +14,15 @@ import (
 
 	"golang.org/x/text/transform"
 
+	"kdrill/internal/shell"
 	"kdrill/internal/userfile"
 )
 
 // Input describes the format of records in a stream.
 type Input struct {
 	Format    string // lines, json or whole
-	Separator string // between the key and the value of a line; empty if lines have no keys. For whole, it is the key
+	Separator string // between the key and the value of a line; empty if lines have no keys
+	Key       string // of each record that has none of its own; empty for none
 	Null      string // the text for null in lines; empty for none
 	Most      int    // maximum total size of a key and a value, in bytes
 	Unchosen  bool   // Format is the default, so a printed record and a line that Separator would damage are refused
@@ -43,8 +45,13 @@ func (i Input) Check() error {
 	switch {
 	case i.Format != "lines" && i.Format != "json" && i.Format != "whole":
 		return fmt.Errorf("--input %s: must be lines, json or whole", i.Format)
-	case i.Format == "json" && i.Separator != "":
-		return errors.New(`--key is for --input lines and whole: with --input json, write the field "key"`)
+	case i.Format == "json" && i.Key+i.Separator != "":
+		return errors.New(`-k (--key) and -K (--key-separator) are not for --input json: write the field "key"`)
+	case i.Format == "whole" && i.Separator != "":
+		return errors.New("-K (--key-separator) is for --input lines: with --input whole, give the key with -k")
+	case i.Format == "lines" && i.Key != "" && !resemblesKey(unescape(i.Key)):
+		const text = "-k %s has no letter or digit, but -k (--key) is the key of all records: to split each line, write -K %[1]s"
+		return fmt.Errorf(text, shell.Quote(i.Key))
 	case i.Format != "lines" && i.Null != "":
 		return errors.New("--null-marker is for --input lines")
 	}
@@ -103,8 +110,8 @@ func (i Input) whole(stream io.Reader, f func(line int, r Record) error) error {
 	}
 
 	r := Record{Value: value}
-	if i.Separator != "" {
-		r.Key = []byte(i.Separator)
+	if i.Key != "" {
+		r.Key = []byte(i.Key)
 	}
 	if err := i.prepare(&r); err != nil {
 		return err
@@ -119,7 +126,7 @@ func (i Input) withoutBlankEnd(f func(line int, r Record) error) func(line int, 
 	}
 	blanks := 0
 	return func(line int, r Record) error {
-		if isBlank := r.Key == nil && r.Value != nil && len(bytes.TrimSpace(r.Value)) == 0; isBlank && line > 1 {
+		if isBlank := (r.Key == nil || i.Separator == "") && r.Value != nil && len(bytes.TrimSpace(r.Value)) == 0; isBlank && line > 1 {
 			blanks++
 			return nil
 		}
@@ -139,18 +146,22 @@ func (i Input) eachOfLines(in *bufio.Reader, f func(line int, r Record) error) e
 	hasOddEncoding := false
 	isFirst := true
 	lacksSeparator := fmt.Sprintf("has no separator %s: such lines are sent without a key; %s", i.Separator, keyAdvice)
+	var key []byte
+	if i.Key != "" {
+		key, lacksSeparator = []byte(i.Key), ""
+	}
 	return eachLine(in, i.Most+len(separator), func(line int, text []byte) error {
 		if i.Unchosen && line == 1 && IsPrintedRecord(text) {
 			return errPrintedRecord
 		}
 		lacksKey := len(separator) > 0 && !bytes.Contains(text, separator)
 		if lacksKey && len(bytes.TrimSpace(text)) == 0 {
-			warn(line, "is blank: with -k, such lines are skipped")
+			warn(line, "is blank: with -K, such lines are skipped")
 			return nil
 		}
 
 		r := i.record(text, separator)
-		if err := i.checkSplit(text, r.Key, isFirst && lacksKey); err != nil {
+		if err := i.checkSplit(text, r.Key, isFirst && lacksKey && key == nil); err != nil {
 			return err
 		}
 		switch {
@@ -170,6 +181,9 @@ func (i Input) eachOfLines(in *bufio.Reader, f func(line int, r Record) error) e
 		}
 		warn(line, csvProblem(line, text))
 		warn(line, jsonProblem(line, r))
+		if len(separator) == 0 || lacksKey {
+			r.Key = key
+		}
 		return f(line, r)
 	})
 }

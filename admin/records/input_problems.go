@@ -14,10 +14,10 @@ import (
 
 // Any bytes are a valid record, so input that was probably not meant as lines only gets a warning. Only a certain mistake is refused.
 
-// keyAdvice is for users of kcat, whose -k is a fixed key.
-const keyAdvice = "-k (--key) is the separator, not the key: write each line as KEY:VALUE, and use -k :"
+// keyAdvice is for a separator that may have been meant as a key.
+const keyAdvice = "-K (--key-separator) splits each line: write KEY:VALUE and use -K :, or give all records one key with -k"
 
-// resemblesKey reports whether a separator was probably meant as a key.
+// resemblesKey reports whether a text is probably meant as a key, and not as a separator.
 func resemblesKey(separator []byte) bool {
 	return bytes.ContainsFunc(separator, func(r rune) bool { return unicode.IsLetter(r) || unicode.IsDigit(r) })
 }
@@ -33,7 +33,7 @@ func (i Input) checkSplit(text, key []byte, isFirstWithoutKey bool) error {
 		return nil
 	}
 
-	advice := `Write each line as KEY:VALUE, use another separator for keys in JSON, such as -k '\t', or leave out -k`
+	advice := `Write each line as KEY:VALUE, use another separator for keys in JSON, such as -K '\t', or leave out -K`
 	if resemblesKey(unescape(i.Separator)) {
 		advice = keyAdvice
 	}
@@ -83,7 +83,7 @@ func jsonProblem(line int, r Record) string {
 	case line > mostParsedLines:
 		return ""
 	case isUnfinishedJSON(r.Key):
-		return `is split inside its JSON, at the first separator: choose another one, such as -k '\t', or leave out -k if it has no key`
+		return `is split inside its JSON, at the first separator: choose another one, such as -K '\t', or leave out -K if it has no key`
 	case isUnfinishedJSON(r.Value):
 		return "has only the beginning of a JSON value, but each line is sent as a record: use --input whole for one record, " +
 			"jq -c . for one per value, or jq -c '.[]' for one per element of an array"

@@ -67,7 +67,7 @@ func TestALineThatTheSeparatorWouldDamageIsRefused(t *testing.T) {
 		in := Input{Format: "lines", Separator: c.separator, Unchosen: true}
 		err := in.Each(strings.NewReader(c.input), count)
 		if sent != c.sent || (err != nil) != c.isRefused || (err != nil && !strings.Contains(err.Error(), "KEY:VALUE")) {
-			t.Errorf("%q with -k %s: %d sent, %v", c.input, c.separator, sent, err)
+			t.Errorf("%q with -K %s: %d sent, %v", c.input, c.separator, sent, err)
 		}
 
 		in.Unchosen = false

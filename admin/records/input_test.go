@@ -175,7 +175,7 @@ func TestPrintedRecordIsNotTakenForAValue(t *testing.T) {
 func TestUnusualLinesGetOneWarning(t *testing.T) {
 	const lines = "a=1\r\n\r\n \t\nb\nc\n\n"
 	for separator, want := range map[string]string{
-		"=": "3 records; line 2 is blank: with -k, such lines are skipped; " +
+		"=": "3 records; line 2 is blank: with -K, such lines are skipped; " +
 			"line 4 has no separator =: such lines are sent without a key; " + keyAdvice,
 		"": "6 records; line 2 is blank: such lines are sent as empty values",
 	} {

@@ -12,8 +12,10 @@ func TestTheKeyFlagAndBlankLinesGiveTheRecordsOfEachFormat(t *testing.T) {
 		input      Input
 		text, want string
 	}{
-		"a whole value":            {Input{Format: "whole"}, "a:b\n", `1 "" "a:b\n";`},
-		"a whole value with a key": {Input{Format: "whole", Separator: ":"}, "a:b\n", `1 ":" "a:b\n";`},
+		"a whole value":               {Input{Format: "whole"}, "a:b\n", `1 "" "a:b\n";`},
+		"a whole value with a key":    {Input{Format: "whole", Key: ":"}, "a:b\n", `1 ":" "a:b\n";`},
+		"lines with a key":            {Input{Format: "lines", Key: "42"}, "a42b\nc\n", `1 "42" "a42b";2 "42" "c";`},
+		"a key for lines without one": {Input{Format: "lines", Key: "k", Separator: ":"}, "a:b\nc\n", `1 "a" "b";2 "k" "c";`},
 		"blank lines for a schema": {
 			Input{Format: "lines", NeedsValues: true, Encode: encode}, "a\n\n\nb\n\n", `1 "" "a";2 "" "";3 "" "";4 "" "b";`,
 		},

@@ -27,6 +27,9 @@ const (
 	AcksAll    Acks = "all"
 )
 
+// AckGrace is how long an interrupted write still waits for the acknowledgements of the records that it has sent.
+const AckGrace = 400 * time.Millisecond
+
 // Produce has the settings of a producer.
 type Produce struct {
 	Topic       string

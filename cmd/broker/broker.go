@@ -82,9 +82,13 @@ func newBrokerAlter(changer cli.Changer) *cobra.Command {
 		Example: "  kdrill broker alter broker-1 --config log.cleaner.threads=2\n  kdrill broker alter --entity-default --config log.retention.ms=3d",
 		Args:    cobra.MaximumNArgs(1),
 	}
+	var allowsUnknown bool
 	c.RunE = func(c *cobra.Command, args []string) error {
-		o := operate.AlterConfigs{Unset: unset}
+		o := operate.AlterConfigs{AllowsUnknown: allowsUnknown}
 		var err error
+		if o.Unset, err = cli.ParseConfigNames(unset); err != nil {
+			return err
+		}
 		if o.Broker, err = brokerArg(c, args, all); err != nil {
 			return err
 		}
@@ -100,6 +104,7 @@ func newBrokerAlter(changer cli.Changer) *cobra.Command {
 	c.Flags().StringArrayVar(&added, "add-config", nil, "set several configs, as NAME=VALUE,NAME=[VALUE,VALUE]")
 	c.Flags().StringVar(&file, "add-config-file", "", "set the configs in a properties file, for example secrets")
 	c.Flags().StringSliceVar(&unset, "delete-config", nil, "remove this config, so that the value of the broker's file or the default applies; may be repeated")
+	c.Flags().BoolVar(&allowsUnknown, "allow-unknown", false, "accept names that the broker does not list, such as the configs of a plugin")
 	forAllBrokers(c, &all)
 	return f.Define(c)
 }

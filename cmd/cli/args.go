@@ -83,6 +83,21 @@ func ParseConfigs(pairs []string) (map[string]string, error) {
 	return set, nil
 }
 
+// ParseConfigNames parses the values of --delete-config. Each may be a list, as in Apache's kafka-configs.
+func ParseConfigNames(lists []string) (names []string, err error) {
+	for _, list := range lists {
+		for name := range strings.SplitSeq(list, ",") {
+			if name = strings.TrimSpace(name); name == "" || strings.Contains(name, "=") {
+				return nil, Usagef("--delete-config takes only names, such as retention.ms,segment.ms")
+			}
+			if !slices.Contains(names, name) {
+				names = append(names, name)
+			}
+		}
+	}
+	return names, nil
+}
+
 // SomeArgs requires at least one argument.
 func SomeArgs(what string) cobra.PositionalArgs {
 	return func(cmd *cobra.Command, names []string) error {

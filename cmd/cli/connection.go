@@ -436,6 +436,7 @@ func (a *App) WithClient(ctx context.Context, do func(*kclient.Client) error) er
 
 // WithClientOf is [App.WithClient] with settings that the caller has adjusted.
 func (a *App) WithClientOf(ctx context.Context, cfg kclient.Config, do func(*kclient.Client) error) error {
+	cfg.ConfirmTimeout = a.confirmTimeout
 	c, err := kclient.Dial(ctx, cfg)
 	if err != nil {
 		return err

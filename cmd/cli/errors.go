@@ -58,7 +58,9 @@ func ExitStatus(err error) int {
 	if isUsage || isConfig {
 		return ExitUsage
 	}
-	if _, ok := errors.AsType[Incomplete](err); ok {
+	_, isIncomplete := errors.AsType[Incomplete](err)
+	_, isUnfinished := errors.AsType[operate.Unfinished](err)
+	if isIncomplete || isUnfinished {
 		return ExitInconclusive
 	}
 	return ExitFailed

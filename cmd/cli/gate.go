@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"context"
 	"errors"
 	"fmt"
 
@@ -32,6 +33,13 @@ type Proposal[O any] struct {
 // Run prints the plan of a dry run. Otherwise it carries out the operation: in a terminal after a question, and elsewhere if its plan has
 // no harm. With --yes, it does neither of these checks.
 func (p Proposal[O]) Run(a *App, f ChangeFlags) error {
+	a.Extent.Begin("nothing was changed")
+	do := p.Do
+	p.Do = func(o O) error {
+		a.Extent.Set("the change may have been made, or a part of it: check the cluster before you repeat it")
+		return do(o)
+	}
+
 	if err := checkServersAgree(a); err != nil {
 		return err
 	}
@@ -118,6 +126,20 @@ func (p Proposal[O]) askAndDo(plan operate.Plan) error {
 func (p Proposal[O]) do(o O) error {
 	defer background.Changing(operate.Remains)()
 	return p.Do(o)
+}
+
+// AcceptHarms is the gate for harms that appear during the step Do of a [Proposal], as in the records of an input.
+func (a *App) AcceptHarms(ctx context.Context, f ChangeFlags, plan operate.Plan) error {
+	harms := operate.HarmError(plan.Harms())
+	if len(harms) == 0 || f.Yes {
+		return nil
+	}
+	if a.Asks(f.Yes) {
+		if _, err := a.AskToContinue(ctx)(plan); !errors.Is(err, ErrDeclined) { // its message would deny the earlier changes
+			return err
+		}
+	}
+	return Usage(harms)
 }
 
 // PrintDryRun prints plans, and whether a script would need --yes for them.

@@ -18,8 +18,8 @@ import (
 // editors counts the editors that have the terminal. Their ctrl+c also reaches kdrill.
 var editors atomic.Int32
 
-// OnSignal cancels a command when a signal asks the program to end, so that it can heal its faults and restore the terminal.
-func OnSignal(cancel func()) {
+// OnSignal calls end when a signal asks the program to end, so that the command can heal its faults and restore the terminal.
+func OnSignal(end func(syscall.Signal)) {
 	ending := make(chan os.Signal, 1)
 	signal.Notify(ending, os.Interrupt, syscall.SIGTERM)
 	hangup := make(chan os.Signal, 1)    // stays registered: the system and the shell each send one
@@ -28,20 +28,58 @@ func OnSignal(cancel func()) {
 	}
 	signal.Notify(make(chan os.Signal, 1), syscall.SIGPIPE) // the write fails instead
 	background.Go(func() {
-		defer cancel()
 		for {
+			var received os.Signal
 			select {
-			case <-hangup:
-			case s := <-ending:
-				if s == os.Interrupt && editors.Load() > 0 {
-					continue
-				}
+			case received = <-hangup:
+			case received = <-ending:
 			}
+			if received == os.Interrupt && editors.Load() > 0 {
+				continue
+			}
+
 			// A second signal ends the program at once. Some programs, such as timeout, send the first one twice.
 			time.AfterFunc(200*time.Millisecond, func() { signal.Stop(ending) })
+			end(received.(syscall.Signal))
 			return
 		}
 	})
+}
+
+// Interrupted is the error of a command that has stopped early, and says how far the command got.
+type Interrupted string
+
+func (e Interrupted) Error() string { return string(e) }
+
+// Is reports whether target is [context.Canceled].
+func (e Interrupted) Is(target error) bool { return target == context.Canceled }
+
+// Extent describes how far a command has got, for its last line after a signal. It is safe for concurrent use, because the command
+// may be stuck by then. A nil Extent ignores all descriptions.
+type Extent struct{ describe atomic.Pointer[func() string] }
+
+// Follow replaces the description by a function that returns the current one. The function must not wait.
+func (e *Extent) Follow(describe func() string) {
+	if e != nil {
+		e.describe.Store(&describe)
+	}
+}
+
+// Set replaces the description.
+func (e *Extent) Set(text string) { e.Follow(func() string { return text }) }
+
+// Begin is [Extent.Set], unless an earlier step of the command has a description.
+func (e *Extent) Begin(text string) {
+	if e != nil && e.describe.Load() == nil {
+		e.Set(text)
+	}
+}
+
+func (e *Extent) String() string {
+	if describe := e.describe.Load(); describe != nil {
+		return (*describe)()
+	}
+	return "the command did not finish"
 }
 
 // LendKeyboard ignores ctrl+c and ctrl+\ until the result is called.

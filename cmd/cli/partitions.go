@@ -28,7 +28,7 @@ func (p *PartitionFlag) Set(text string) error {
 		if !isName {
 			topic, number = p.topic, word
 		}
-		id, err := strconv.ParseInt(number, 0, 32)
+		id, err := strconv.ParseInt(number, 10, 32)
 		switch {
 		case err != nil || isName && (topic == "" || id < 0):
 			return errors.New("write a number, or a name such as orders/1")

@@ -24,6 +24,13 @@ func DryRun(c *cobra.Command, dry *bool) {
 	c.Flags().BoolVar(dry, "dry-run", false, "show the changes without making them")
 }
 
+// AddConfirmTimeout adds the flag --timeout to a command whose change waits until the brokers report it, and returns the command.
+func (a *App) AddConfirmTimeout(c *cobra.Command) *cobra.Command {
+	c.Flags().Var(human.NewDurationFlag(&a.confirmTimeout, operate.ConfirmTimeout), "timeout",
+		"how long to wait until the brokers report the change; the status is 4 after that")
+	return c
+}
+
 // RefuseEarly returns an error if the context forbids changes, whatever the user answers. Call it before any question or input.
 func (a *App) RefuseEarly() error {
 	if err := a.Settle(); err != nil {

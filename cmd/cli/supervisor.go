@@ -69,7 +69,7 @@ func (conn *Connection) Advise(err error) error {
 	case errors.Is(err, cluster.ErrDown):
 		return absent("cluster "+conn.Cluster+" is down", "start it with")
 	case errors.Is(err, context.Canceled):
-		return errors.New("interrupted")
+		return context.Canceled // without the request that it has ended
 	}
 	return err
 }

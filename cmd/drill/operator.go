@@ -51,6 +51,7 @@ func parseOperation(a *cli.App, words []string) (*cobra.Command, []string, error
 	root.SetOut(a.Out)
 	root.AddCommand(topic.NewTopic(a), topic.NewElect(a), broker.NewBroker(a), broker.NewLogDirs(a), local.NewAdd(a))
 	root.AddCommand(broker.NewFeatures(a, a))
+	cli.UseDecimalNumbers(root)
 	c, rest, err := root.Find(words)
 	if err != nil {
 		return nil, nil, err

@@ -51,14 +51,15 @@ tail orders -f %k:%s => tail orders --format %k:%s
 -G billing orders -e => tail orders
 -t orders => tail orders --from-beginning
 | -t orders => produce orders
-| -t orders -Z -K: => produce orders --null-marker NULL -k :
+| -t orders -Z -K: => produce orders --null-marker NULL -K :
 | -C -t orders => tail orders --from-beginning
 -Q -t orders:0:1700000000000 => tail orders -p 0 --since 1700000000000 --max 1
 -Q -t orders:0:-1 => topic describe orders
 -L -t orders => topic describe orders
--P -t orders -K: -H a=b -z lz4 => produce orders -k : -H a=b --compression lz4
+-P -t orders -K: -H a=b -z lz4 => produce orders -K : -H a=b --compression lz4
+-P -t orders -k fixed => produce orders -k fixed
 -P photo.png -t orders => produce orders --input whole < photo.png
-console-producer --topic orders --property key.separator=, --property parse.key=true => produce orders -k ,
+console-producer --topic orders --property key.separator=, --property parse.key=true => produce orders -K ,
 consumer-groups --group billing --reset-offsets --shift-by -2 => group reset billing --dry-run --shift-by -2
 group reset billing --to-earliest --execute => group reset billing --to-earliest
 configs --alter --topic a --add-config b=1,c=[x,y] => topic alter a --config b=1 --config c=x,y
@@ -99,7 +100,6 @@ func TestALineWithoutAnEquivalentGetsNoneToCopy(t *testing.T) {
 		"reassign-partitions --cancel --reassignment-json-file p.json":    "cancels all moves",
 		"elect --election-type unclean --topic orders":                    "name each partition",
 		"groups --delete --all-groups":                                    "name the groups",
-		"-P -t orders -k fixed":                                           "is the separator",
 		"-L -X sasl.password=hunter22":                                    "--command-config",
 		"configs --user a --add-config SCRAM-SHA-256=[password=hunter22]": "kdrill user set",
 	} {

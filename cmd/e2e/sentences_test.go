@@ -33,6 +33,7 @@ var sentenceReaders = map[string][]string{
 	"punctuation and layout": {
 		"admin/reassign/words.go", "cmd/help_wrap.go", "internal/human",
 	},
+	"Go's words for a signal, in printed text": {"cmd/signals.go"},
 	"stored texts and logs of each release": {
 		"cluster/migrate.go", "admin/event_values.go", "cluster/fault/recovery/cut.go", "cluster/values.go",
 	},

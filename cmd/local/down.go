@@ -1,6 +1,7 @@
 package local
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -8,6 +9,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"kdrill/admin/operate"
 	"kdrill/cluster"
 	"kdrill/cluster/control"
 	"kdrill/cluster/measure"
@@ -62,8 +64,9 @@ func down(ctx context.Context, a *cli.App, purge, yes bool) error {
 			return err
 		}
 	}
+	var leftovers error
 	if purge && a.Foreign() {
-		endClients(ctx, &a.Streams, client)
+		leftovers = endClients(ctx, &a.Streams, client)
 	}
 	ran, err := client.Down(ctx, purge)
 	if errors.Is(err, context.Canceled) {
@@ -84,7 +87,7 @@ func down(ctx context.Context, a *cli.App, purge, yes bool) error {
 		said = "kdrill no longer records events of %s; the cluster keeps running"
 	}
 	if purge {
-		return tellDown(&a.Streams, done, said+"; %s was deleted", client.Name(), client.Directory())
+		return cmp.Or(tellDown(&a.Streams, done, said+"; %s was deleted", client.Name(), client.Directory()), leftovers)
 	}
 	return tellDown(&a.Streams, done, said, client.Name())
 }
@@ -108,19 +111,20 @@ func confirmPurge(ctx context.Context, a *cli.App, client *control.Client) error
 const lastPatience = 10 * time.Second
 
 // endClients removes the measuring clients with their topics and groups, and names those that it cannot delete.
-func endClients(ctx context.Context, w *cli.Streams, client *control.Client) {
+func endClients(ctx context.Context, w *cli.Streams, client *control.Client) error {
 	team := measure.Team{Cluster: client, By: "command line", Timeout: lastPatience}
 	running, err := team.Look(ctx)
 	if err != nil {
-		return
+		return nil
 	}
 	kept, err := team.Discard(ctx)
 	for _, group := range kept {
 		fmt.Fprintln(w.Err, "kdrill: "+measure.DescribeKept(group))
 	}
 	if err != nil {
-		fmt.Fprintf(w.Err, "kdrill: could not delete %s: delete them yourself on %s\n", measure.Left(running), client.Name())
+		return operate.Unfinished(fmt.Sprintf("could not delete %s: delete them yourself on %s", measure.Left(running), client.Name()))
 	}
+	return nil
 }
 
 // endFormer stops the recording of clusters that had the same address before. It deletes no topics, because another cluster has the address now.

@@ -115,7 +115,7 @@ func StartQuietly(ctx context.Context, a *cli.App, f UpFlags) (*control.Client, 
 		quiet.Err = io.Discard
 	}
 	if err = ready(ctx, &quiet, client, before, f.timeout); ctx.Err() != nil {
-		err = errors.New("interrupted before the cluster was ready; the cluster was deleted")
+		err = cli.Interrupted("interrupted before the cluster was ready; the cluster was deleted")
 	}
 	return client, err
 }

@@ -44,7 +44,8 @@ func awaitServing(ctx context.Context, a *cli.App, client *control.Client, timeo
 		}
 	}
 	if ctx.Err() != nil {
-		return fmt.Errorf("interrupted: cluster %s is still starting; kdrill ps shows its state, kdrill down stops it", client.Name())
+		const text = "interrupted: cluster %s is still starting; kdrill ps shows its state, kdrill down stops it"
+		return cli.Interrupted(fmt.Sprintf(text, client.Name()))
 	}
 	// On a busy machine, the time can be over before the first status arrives.
 	late, stop := context.WithTimeout(ctx, 5*time.Second)

@@ -36,8 +36,10 @@ Each record keeps its partition if the target has the same number of them. Other
 schema registry, each record gets the id that its schema has there. If the target would replace newer values or delete the records, copy
 asks first, and a script needs --yes.
 
---back sends the dead letters of Spring, Kafka Connect, Kafka Streams and Quarkus to the topics and partitions that their headers name,
-without the headers about the failure. In a terminal, it first lists these topics and their groups, and asks.
+--back sends the dead letters of Spring, Kafka Connect, Kafka Streams, Quarkus and share groups to the topics and partitions that their
+headers name, without the headers about the failure. In a terminal, it first lists these topics and their groups, and asks.
+
+If a record that matches the filters is left out, the status is 4.
 
 ` + filterHelp,
 		Example: "  kdrill copy orders orders-copy --filter '.amount > 900'\n" +
@@ -115,13 +117,14 @@ func sendBack(ctx context.Context, a *cli.App, client *kclient.Client, o operate
 		if unknown, isUnknown := errors.AsType[operate.UnknownMatches](err); isUnknown {
 			return plan, cli.Incomplete(unknown.Reasons)
 		}
-		if len(plan.Changes) == 0 && (f.Dry || !f.Yes) { // an empty plan is printed without its text
+		if err == nil && len(plan.Changes) == 0 && (f.Dry || !f.Yes) { // an empty plan is printed without its text
 			a.PrintWarning(plan.Cost())
 		}
 		return plan, err
 	}
 	p.Do = func(bound operate.Operation) error {
-		return copyRecords(ctx, &a.Streams, client, client, bound.(operate.CopyRecords), false)
+		o := bound.(operate.CopyRecords)
+		return copyRecords(ctx, &a.Streams, client, client, o, o.Copy, "copied to")
 	}
 	return a.CarryOut(ctx, client, p, f)
 }
@@ -131,10 +134,12 @@ func copyTo(ctx context.Context, a *cli.App, from, to *kclient.Client, o operate
 	o.AcceptsHarm = f.Yes
 	p := cli.Proposal[operate.CopyRecords]{Operation: o, IsRoutine: true, Ask: a.AskToContinue(ctx), Allowed: to.Config().Allowed}
 	p.Preview = func(o operate.CopyRecords) (operate.Plan, error) { return o.PlanBetween(ctx, from, to) }
-	p.Do = func(o operate.CopyRecords) error { return copyRecords(ctx, &a.Streams, from, to, o, false) }
+	p.Do = func(o operate.CopyRecords) error {
+		return copyRecords(ctx, &a.Streams, from, to, o, o.Copy, "copied to")
+	}
 	p.PrintDry = func(plan operate.Plan) error {
 		a.PrintWarning(plan.Warning())
-		return copyRecords(ctx, &a.Streams, from, to, o, true)
+		return copyRecords(ctx, &a.Streams, from, to, o, o.DryRun, "would be copied to")
 	}
 	err := p.Run(a, f)
 	if _, isInTarget := errors.AsType[operate.TargetError](err); isInTarget && from != to {
@@ -152,39 +157,38 @@ func toContext(a *cli.App, name string) *cli.App {
 	return &to
 }
 
-// copyRecords copies records, and prints how many went to each topic. A dry run prints how many would go there.
-func copyRecords(ctx context.Context, w *cli.Streams, from, to *kclient.Client, o operate.CopyRecords, dry bool) error {
+// copyFunc is [operate.CopyRecords.Copy], or its dry run.
+type copyFunc func(ctx context.Context, from, to *kclient.Client, tell, lost func(string)) (records.Copied, error)
+
+// copyRecords runs a copy, and prints the number of records for each topic. what is their fate, such as "copied to".
+func copyRecords(ctx context.Context, w *cli.Streams, from, to *kclient.Client, o operate.CopyRecords, run copyFunc, what string) error {
 	printSchemaWarnings(w, from)
 	shown := cli.IsTerminal(w.Err)
-	ended := linger(ctx, w)
-	run, what := o.Copy, "copied to"
-	if dry {
-		run, what = o.DryRun, "would be copied to"
-	}
 	done, failed := run(ctx, from, to, func(far string) {
 		if shown {
 			cli.Control(w.Err, "\r\x1b[K")
 			fmt.Fprint(w.Err, far)
 		}
 	}, func(problem string) { fmt.Fprintf(w.Err, "kdrill: %s\n", problem) })
-	ended()
 	if shown {
 		cli.Control(w.Err, "\r\x1b[K")
 	}
 	if failed != nil && len(done.Records) == 0 {
 		return failed
 	}
-	whyLeft := "--to or --value returns nothing for them"
-	if o.Back {
-		whyLeft = "their headers name no original topic"
-	}
+	whyLeft := o.WhyLeft(done)
 	if err := printCopied(w, done, what, whyLeft); err != nil {
 		return err
 	}
-	if failed == nil && len(done.Unexamined) > 0 {
+	switch {
+	case failed != nil:
+		return failed
+	case len(done.Unexamined) > 0:
 		return cli.Incomplete(done.Unexamined)
+	case done.Left > 0:
+		return o.LeftOut(done)
 	}
-	return failed
+	return nil
 }
 
 func printCopied(w *cli.Streams, done records.Copied, what, whyLeft string) error {

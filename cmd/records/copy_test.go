@@ -7,6 +7,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/twmb/franz-go/pkg/kgo"
+
 	"kdrill/admin/records"
 	"kdrill/cmd/cli"
 )
@@ -48,4 +50,32 @@ func TestDeadLettersThatCannotBeExaminedAreNotCalledAbsent(t *testing.T) {
 	c := startFake(t)
 	c.expect(t, "\x00\x00\x00\x00\x07\x02", "produce a --input whole", "written")
 	c.expectStatus(t, "", "copy a --back --filter .n>0", cli.ExitInconclusive, "left out 1 record")
+}
+
+func TestDeadLettersOfShareGroupsReturnOnlyWithTheirContent(t *testing.T) {
+	c := startFake(t)
+	reject := func(key, value []byte) {
+		letter := &kgo.Record{Topic: "a", Key: key, Value: value}
+		for name, text := range map[string]string{"topic": "b", "partition": "0", "offset": "41", "message": "Offset rejected by client."} {
+			letter.Headers = append(letter.Headers, kgo.RecordHeader{Key: "__dlq.errors." + name, Value: []byte(text)})
+		}
+		if err := c.client(t).ProduceSync(t.Context(), letter).FirstErr(); err != nil {
+			t.Fatal(err)
+		}
+	}
+	reject(nil, nil)
+	c.expectStatus(t, "", "copy a --back --yes", cli.ExitInconclusive, "kdrill tail b --record 0/41")
+
+	reject([]byte("k"), []byte("tea"))
+	c.expectStatus(t, "", "copy a --back --yes", cli.ExitInconclusive, "1 record copied to b\n1 left out: a share group has copied neither")
+	c.expect(t, "", "copy a --back --yes --filter key:k", "1 record copied to b")
+	c.expectStatus(t, "", "tail b --format %k=%s[%h];", cli.ExitOK, "k=tea[];k=tea[];<nil>")
+}
+
+func TestACopyThatLeavesOutRecordsDoesNotSucceed(t *testing.T) {
+	c := startFake(t)
+	c.expect(t, `{"to":"b"}`+"\n{}", "produce a", "2 of 2")
+	c.expectStatus(t, "", "copy a --to .to", cli.ExitInconclusive, "leaves out 1 record")
+	c.expectStatus(t, "", "copy a --back --yes", cli.ExitInconclusive, "leaves out 2 records")
+	c.expect(t, "", `copy a --to .to --filter .to=="b"`, "1 record copied to b")
 }

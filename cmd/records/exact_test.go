@@ -400,7 +400,7 @@ func (f *filledTopic) checkWrites(t *testing.T) {
 	for i := range 20 {
 		fmt.Fprintf(&input, "key-%d:{\"text\":\"new\"}\nkey-%d:NULL\n", 7*i, 7*i+1)
 	}
-	f.run(t, input.String(), "produce "+f.name+" -k : --null-marker NULL")
+	f.run(t, input.String(), "produce "+f.name+" -K : --null-marker NULL")
 
 	written := 0
 	byKey := f.partitioner().ForTopic(f.name)

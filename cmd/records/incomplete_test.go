@@ -71,11 +71,11 @@ func TestAnOpenTransactionEndsAnOutputWithoutMarks(t *testing.T) {
 func TestATombstoneThatCannotFindItsKeyIsRefused(t *testing.T) {
 	c := startFake(t)
 	must(kadm.NewClient(c.client(t)).CreateTopic(t.Context(), 6, 1, nil, "own"))(t)
-	const keys, produce = "a:1\nb:1\nc:1\nd:1\ne:1\nf:1\n", "produce own -k : --null-marker NULL"
-	c.expect(t, keys, "produce own -k : -p 4", "6 of 6")
+	const keys, produce = "a:1\nb:1\nc:1\nd:1\ne:1\nf:1\n", "produce own -K : --null-marker NULL"
+	c.expect(t, keys, "produce own -K : -p 4", "6 of 6")
 	c.expectStatus(t, "absent:NULL", produce, cli.ExitOK, "written") // all keys of the topic are known
 
-	c.expect(t, strings.Repeat(keys, 10), "produce own -k : -p 4", "60 of 60")
+	c.expect(t, strings.Repeat(keys, 10), "produce own -K : -p 4", "60 of 60")
 	c.expectStatus(t, "c:NULL", produce, cli.ExitOK, "written to own/4")
 	c.expectStatus(t, "other:NULL", produce, cli.ExitFailed, "name its partition with -p")
 }
@@ -89,7 +89,7 @@ func TestATombstoneIsRefusedIfItsKeyMayBeOlderThanTheNewPartitions(t *testing.T)
 		}
 		return lines
 	}
-	const produce = "produce grown -k : --null-marker NULL"
+	const produce = "produce grown -K : --null-marker NULL"
 	must(topics.CreateTopic(t.Context(), 2, 1, nil, "grown"))(t)
 	c.expect(t, keys("old"), produce, "400 of 400")
 	c.expectStatus(t, "old1:NULL", produce, cli.ExitOK, "written")

@@ -34,7 +34,7 @@ type produceFlags struct {
 
 	subjects        schemas.Subjects
 	skipsValidation bool
-	yes             bool
+	change          cli.ChangeFlags
 }
 
 // NewProduce returns the command that sends records.
@@ -45,11 +45,13 @@ func NewProduce(a *cli.App) *cobra.Command {
 		Short: "Send records from standard input, by default one per line",
 		Long: `Send records from standard input, which has one of these formats:
 
-  --input lines  Each line is the value of a record. With -k :, each line is KEY:VALUE, and blank lines are skipped.
+  --input lines  Each line is the value of a record. With -K :, each line is KEY:VALUE, and blank lines are skipped.
   --input json   JSON objects in the format of "kdrill tail --output json" or "kcat -J". They may be in an array or span several lines.
                  The value null is a tombstone. Unknown fields cause an error. Records with "transaction":"aborted" or "pending"
                  are skipped, because they were not committed.
-  --input whole  The whole input is the value of one record, byte for byte. -k NAME is its key.
+  --input whole  The whole input is the value of one record, byte for byte.
+
+-k NAME is the key of all records without one of their own.
 
 Without --input, a first line in the format of --input json is refused. Text is UTF-8, or UTF-16 with a byte-order mark.
 
@@ -58,7 +60,8 @@ their schema, or become binary numbers. Write values with a schema as JSON. --su
 text unchanged. With --input json, a record can name its own schema:
 {"value": {"amount": 7}, "value_schema": "orders-value"}. The field key_schema does the same for the key.
 The field value_base64 contains the original bytes of a value; kdrill sends these if the value was not edited.`,
-		Example: "  kdrill produce orders -k : < lines\n" +
+		Example: "  kdrill produce orders -K : < lines\n" +
+			"  echo paid | kdrill produce orders -k 42\n" +
 			"  echo '{\"amount\": 7}' | kdrill produce orders --subject orders-value\n" +
 			"  kdrill tail orders -o json | jq -c '.value |= (fromjson | .amount += 1 | tojson)' | kdrill produce orders --input json\n" +
 			"  kcat -C -b old:9092 -t orders -e -J | kdrill produce orders --input json",
@@ -93,14 +96,16 @@ The field value_base64 contains the original bytes of a value; kdrill sends thes
 		"text that represents a null key or value, such as NULL; a record with a null value is a tombstone")
 	flags.StringVar(&f.at, "timestamp", "",
 		"timestamp of the records, such as 2006-01-02T15:04:05Z or 15:04, or their age, such as 10m (default: now)")
-	flags.StringVarP(&f.input.Separator, "key", "k", "", `separator between key and value, such as : or \t; with --input whole, the key`)
+	flags.StringVarP(&f.input.Key, "key", "k", "", "key of the records")
+	flags.StringVarP(&f.input.Separator, "key-separator", "K", "", `separator between the key and the value of each line, such as : or \t`)
 	flags.StringArrayVarP(&f.headers, "header", "H", nil, "header for every record, as NAME=VALUE; may be repeated")
 	flags.VarP(&f.partition, "partition", "p",
 		"partition for all records, such as 1 or orders/1 "+
 			"(default: chosen by the key; records without a key are spread over all partitions)")
 	flags.BoolVar(&f.spec.KeepPartitions, "keep-partitions", false,
 		`with --input json, write each record to the partition that it names, whatever its key is`)
-	flags.BoolVarP(&f.yes, "yes", "y", false, "write even if the topic holds the state of a service, or would soon delete old records")
+	flags.BoolVarP(&f.change.Yes, "yes", "y", false,
+		"write even if the topic holds the state of a service, would soon delete old records, or a tombstone may miss its key")
 	flags.StringVar(&f.acks, "acks", "all",
 		"acknowledgements that a record needs: all in-sync replicas (all), only the leader (1), or none (0)")
 	flags.StringVar(&f.spec.Compression, "compression", "none", "compression of the records: none, gzip, snappy, lz4 or zstd")
@@ -132,25 +137,33 @@ func produce(ctx context.Context, a *cli.App, client *kclient.Client, f produceF
 	if err != nil {
 		return err
 	}
-	if !f.yes {
-		if err := refuseHarms(operate.WriteHarms(ctx, client, f.spec.Topic, at)); err != nil {
-			return fmt.Errorf("nothing was sent, because %w", err)
-		}
-	}
-	cli.NameCluster(a)
-	return write(ctx, a, client, f, headers, at)
+	return cli.Proposal[string]{
+		Operation: f.spec.Topic,
+		IsRoutine: true,
+		Preview:   func(topic string) (operate.Plan, error) { return operate.PlanWrite(ctx, client, topic, at), nil },
+		Ask:       a.AskToContinue(ctx),
+		Allowed:   client.Config().Allowed,
+		Do: func(string) error {
+			cli.NameCluster(a)
+			return write(ctx, a, client, f, headers, at)
+		},
+	}.Run(a, f.change)
 }
 
 // write sends the records of the input, with further headers and with a time unless that is zero.
 func write(ctx context.Context, a *cli.App, client *kclient.Client, f produceFlags, headers []records.Header, at time.Time) error {
 	sample := recordio.NewSample(client, f.spec.Topic, min(recordio.SampleTimeout, max(f.spec.Timeout, time.Second)))
-	restored := &restore{client: client, topic: f.spec.Topic, mustKeep: f.spec.KeepPartitions, checksTimes: !f.yes && at.IsZero()}
+	accept := func(plan operate.Plan) error { return a.AcceptHarms(ctx, f.change, plan) }
+	restored := &restore{client: client, topic: f.spec.Topic, mustKeep: f.spec.KeepPartitions, accept: accept}
+	restored.checksTimes = !f.change.Yes && at.IsZero()
+	a.Extent.Set("nothing was sent")
 	f.spec.PartitionerOf = func(context.Context, string) records.Partitioner { return restored.byKey }
 	f.spec.KeepPartitions, f.spec.CompressesLarge = f.input.Format == "json", f.input.Format == "json"
 	p, err := recordio.Producer(ctx, client, f.spec)
 	if err != nil {
 		return err
 	}
+	a.Extent.Follow(func() string { return describeExtent(f.spec, p.Progress()) })
 	var preparing background.Group // both wait for brokers
 	preparing.Go(func() { sample.Read(ctx) })
 	if most := p.Most(ctx, f.spec.Topic); most > 0 {
@@ -170,11 +183,14 @@ func write(ctx context.Context, a *cli.App, client *kclient.Client, f produceFla
 		fmt.Fprintln(a.Err, "Each line is a record; ctrl+d ends.")
 	}
 	stop := showProgress(&a.Streams, p, f.spec.Acks)
-	defer linger(ctx, &a.Streams)()
 	f.input.Warn = func(problem string) { fmt.Fprintf(a.Err, "kdrill: %s\n", problem) }
 	hasEmptyValue := false
 	restored.partitions, restored.byKey = p.Partitions(f.spec.Topic), sample.Partitioner(ctx)
 	mayMiss := keyMisses(ctx, sample, restored.byKey)
+	acceptUnread := sync.OnceValue(func() error {
+		_, unread := sample.Records(ctx)
+		return accept(operate.PlanTombstones(f.spec.Topic, restored.partitions, unread))
+	})
 	if f.input.Format == "json" {
 		f.input.Begin = func(first []records.Record) error { return restored.begin(ctx, first) }
 	}
@@ -187,16 +203,20 @@ func write(ctx context.Context, a *cli.App, client *kclient.Client, f produceFla
 		if !at.IsZero() {
 			r.Time = at
 		}
-		if err := cmp.Or(f.checkTombstone(&r, mayMiss), restored.place(ctx, &r)); err != nil {
+		if err := cmp.Or(f.checkTombstone(&r, mayMiss, acceptUnread), restored.place(ctx, &r)); err != nil {
 			return err
 		}
 		hasEmptyValue = hasEmptyValue || (r.Key != nil && r.Value != nil && len(r.Value) == 0)
 		p.Send(ctx, r)
 		return nil
 	})
-	// After ctrl+c, wait for the records that were already read. A second ctrl+c ends the program.
-	summary, err := p.Close(context.WithoutCancel(ctx))
+	graceful, cancel := background.WithGrace(ctx, records.AckGrace)
+	defer cancel()
+	summary, err := p.Close(graceful)
 	stop()
+	if ctx.Err() != nil {
+		return reportInterrupt(&a.Streams, f.spec, summary)
+	}
 	if readErr != nil && summary.Sent == 0 {
 		return readErr
 	}
@@ -206,7 +226,9 @@ func write(ctx context.Context, a *cli.App, client *kclient.Client, f produceFla
 	return errors.Join(readErr, printSummary(&a.Streams, f.spec, summary), err)
 }
 
-func (f *produceFlags) hasKeys() bool { return f.input.Format == "json" || f.input.Separator != "" }
+func (f *produceFlags) hasKeys() bool {
+	return f.input.Format == "json" || f.input.Key+f.input.Separator != ""
+}
 
 // keyMisses returns a function that reports whether earlier records of a key may be in another partition than its next one.
 func keyMisses(ctx context.Context, sample *recordio.Sample, p records.Partitioner) func(key []byte) bool {
@@ -215,13 +237,17 @@ func keyMisses(ctx context.Context, sample *recordio.Sample, p records.Partition
 }
 
 // checkTombstone refuses a tombstone that would probably miss its key. A restored one follows the records of its key.
-func (f *produceFlags) checkTombstone(r *records.Record, mayMiss func(key []byte) bool) error {
+// acceptUnread is the gate for a topic whose keys cannot be read.
+func (f *produceFlags) checkTombstone(r *records.Record, mayMiss func(key []byte) bool, acceptUnread func() error) error {
 	if r.Value != nil || r.Key == nil {
 		return nil
 	}
 	isRestored := f.input.Format == "json" && r.Partition >= 0
-	if isRestored || f.spec.Partition >= 0 || !mayMiss(r.Key) {
+	if isRestored || f.spec.Partition >= 0 {
 		return nil
+	}
+	if !mayMiss(r.Key) {
+		return acceptUnread()
 	}
 	const text = "a tombstone deletes its key only in its own partition, and no known partitioner has placed the keys of %s: " +
 		"find the key with %s, and name its partition with -p"
@@ -247,7 +273,7 @@ func readRecords(ctx context.Context, w *cli.Streams, input records.Input, send 
 	sent, uncommitted := 0, 0
 	read := make(chan error, 1)
 	background.Go(func() {
-		read <- input.Each(w.In, func(_ int, r records.Record) error {
+		read <- input.Each(wholeLines(w), func(_ int, r records.Record) error {
 			sending.Lock()
 			defer sending.Unlock()
 			if ctx.Err() != nil {
@@ -318,26 +344,28 @@ func showProgress(w *cli.Streams, p *records.Producer, acks records.Acks) (stop 
 	}
 }
 
-// linger prints a message if the command is still waiting for acknowledgements a second after ctrl+c.
-func linger(ctx context.Context, w *cli.Streams) (ended func()) {
-	over := make(chan struct{})
-	var waiting background.Tasks
-	waiting.Go(func() {
-		select {
-		case <-over:
-			return
-		case <-ctx.Done():
-		}
-		select {
-		case <-over:
-		case <-time.After(time.Second):
-			fmt.Fprintln(w.Err, "\nkdrill: waiting for the brokers to acknowledge the sent records; press ctrl+c again to quit immediately")
-		}
-	})
-	return func() {
-		close(over)
-		waiting.Wait()
+// reportInterrupt returns the error of an interrupted write. Text gets no summary, because "7 of 7 records" would look complete.
+func reportInterrupt(w *cli.Streams, spec records.Produce, s records.Summary) error {
+	interrupted := cli.Interrupted("interrupted; " + describeExtent(spec, s))
+	if w.Output == "json" {
+		return errors.Join(interrupted, w.PrintJSON(s))
 	}
+	return interrupted
+}
+
+// describeExtent returns how far an interrupted write has got.
+func describeExtent(spec records.Produce, s records.Summary) string {
+	if s.Sent == 0 {
+		return "nothing was sent"
+	}
+	text := spec.Topic + " has acknowledged " + human.Counted(int(s.Acked), "record")
+	if spec.Acks == records.AcksNone {
+		text = "sent " + human.Counted(int(s.Acked), "record") + " to " + spec.Topic
+	}
+	if s.Sent > s.Acked {
+		text += ", and " + human.Count(s.Sent-s.Acked) + " more may have been written"
+	}
+	return text + "; any further input was not sent"
 }
 
 func printSummary(w *cli.Streams, spec records.Produce, s records.Summary) error {

@@ -34,6 +34,7 @@ type restore struct {
 	byKey       records.Partitioner
 	mustKeep    bool // --keep-partitions
 	checksTimes bool
+	accept      func(operate.Plan) error // the gate
 
 	keeps       bool
 	isCompacted func() bool
@@ -64,14 +65,9 @@ func (s *restore) checkTime(ctx context.Context, at time.Time) error {
 		return nil
 	}
 	s.checked = at
-	return refuseHarms(operate.WriteHarms(ctx, s.client, s.topic, at))
-}
-
-func refuseHarms(harms operate.HarmError) error {
-	if len(harms) == 0 {
-		return nil
-	}
-	return cli.Usage(harms)
+	plan := operate.PlanWrite(ctx, s.client, s.topic, at)
+	s.checksTimes = len(plan.Harms()) == 0 // one answer covers all records
+	return s.accept(plan)
 }
 
 // place sets the partition of a record to -1 unless it keeps the one that it names.

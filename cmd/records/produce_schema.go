@@ -32,7 +32,7 @@ func (f *produceFlags) takeMessages(format *schemas.Format) error {
 	case f.subjects.Key.Name != "" && format.KeySchema != "":
 		return cli.Usagef("--key-subject and --key-schema exclude each other: choose one")
 	case f.subjects.Key.Name != "" && !f.hasKeys():
-		return cli.Usagef("--key-subject needs keys: name their separator, such as -k '\\t', or use --input json")
+		return cli.Usagef("--key-subject needs keys: add -k KEY, a separator such as -K '\\t', or --input json")
 	}
 
 	namesSchemas := f.input.Format == "json"

@@ -3,6 +3,8 @@ package records
 import (
 	"bufio"
 	"context"
+	"errors"
+	"fmt"
 	"io"
 	"strings"
 	"testing"
@@ -68,30 +70,39 @@ func TestATailOfSeveralTopicsPrintsBeforeItWaits(t *testing.T) {
 	}
 }
 
-// signal is called when a command reports that it waits after ctrl+c.
-type signal context.CancelFunc
+func TestAnInterruptedProduceSaysHowFarItGot(t *testing.T) {
+	for want, isSilent := range map[string]bool{
+		"a has acknowledged 1 record; any further input was not sent":    false,
+		"a has acknowledged 0 records, and 1 more may have been written": true,
+	} {
+		c := startFake(t)
+		ctx, interrupt := context.WithCancel(t.Context())
+		c.ControlKey(int16(kmsg.Produce), func(kmsg.Request) (kmsg.Response, error, bool) {
+			interrupt()
+			return nil, nil, isSilent
+		})
 
-func (s signal) Write(p []byte) (int, error) {
-	if strings.Contains(string(p), "press ctrl+c again") {
-		s()
+		var out strings.Builder
+		err := c.run(ctx, cli.Streams{In: strings.NewReader("tea\n"), Out: &out, Err: io.Discard}, "produce a")
+		if !errors.Is(err, context.Canceled) || !strings.Contains(err.Error(), want) || out.Len() > 0 {
+			t.Errorf("got %q, %v, want only the error %q", &out, err, want)
+		}
 	}
-	return len(p), nil
 }
 
-func TestProduceAwaitsItsAcknowledgementsAfterCtrlC(t *testing.T) {
+func TestAnInterruptedCopyCanContinueAlthoughItsTargetHangs(t *testing.T) {
 	c := startFake(t)
+	c.expect(t, "tea", "produce a", "written")
 	ctx, interrupt := context.WithCancel(t.Context())
-	silent, answer := context.WithCancel(t.Context())
 	c.ControlKey(int16(kmsg.Produce), func(kmsg.Request) (kmsg.Response, error, bool) {
+		c.KeepControl()
 		interrupt()
-		<-silent.Done()
-		return nil, nil, false
+		return nil, nil, true
 	})
 
-	var out strings.Builder
-	err := c.run(ctx, cli.Streams{In: strings.NewReader("tea\n"), Out: &out, Err: signal(answer)}, "produce a")
-	if err != nil || !strings.Contains(out.String(), "written to a/0") {
-		t.Errorf("got %q, %v, want the acknowledgement", &out, err)
+	err := c.run(ctx, cli.Streams{Out: io.Discard, Err: io.Discard}, "copy a b")
+	if want := "interrupted. Repeat the command with --resume 0:0..0:1"; !strings.Contains(fmt.Sprint(err), want) {
+		t.Errorf("got %v, want %q", err, want)
 	}
 }
 

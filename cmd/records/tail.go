@@ -316,6 +316,9 @@ func tail(ctx context.Context, w *cli.Streams, t *records.Tail, f tailFlags, out
 	defer stop()
 	stream := printer.NewStream(cli.Verbatim(w.Out), out.printer, stop) // printers for people replace control characters themselves
 	stream.AwaitsSample = w.Output == csvOutput && !f.follow
+	w.Extent.Follow(func() string {
+		return "the output is incomplete, with at least " + human.Counted(stream.Written(), "record")
+	})
 
 	var last records.Progress
 	report := searchProgress(w, out.hasSeveralTopics && cli.IsTerminal(w.Err))
@@ -357,12 +360,13 @@ func tail(ctx context.Context, w *cli.Streams, t *records.Tail, f tailFlags, out
 	if shortened > 0 {
 		missing = append(missing, fmt.Sprintf("shortened %s of more than %s", human.Plural(shortened, "record"), human.Bytes(maxPassedOn)))
 	}
-	return found, resultOfTail(err, missing)
+	return found, resultOfTail(err, missing, f.follow)
 }
 
-func resultOfTail(err error, missing cli.Incomplete) error {
+func resultOfTail(err error, missing cli.Incomplete, follows bool) error {
+	isNormalEnd := follows && errors.Is(err, context.Canceled)
 	switch {
-	case err != nil && !errors.Is(err, context.Canceled): // ctrl+c is the normal end
+	case err != nil && !isNormalEnd:
 		return err
 	case len(missing) > 0:
 		return missing

@@ -26,6 +26,7 @@ import (
 	"kdrill/cmd/status"
 	"kdrill/internal/document"
 	"kdrill/internal/human"
+	"kdrill/internal/shell"
 	"kdrill/internal/tabular"
 )
 
@@ -38,8 +39,8 @@ func NewTopic(a *cli.App) *cobra.Command {
 
 		Annotations: cli.ActsOn(cli.Brokers),
 	}
-	c.AddCommand(newTopicCreate(a), newTopicDescribe(a), newTopicAlter(a), newTopicMove(a),
-		newTopicTruncate(a, &a.Streams), newTopicDelete(a))
+	c.AddCommand(a.AddConfirmTimeout(newTopicCreate(a)), newTopicDescribe(a), a.AddConfirmTimeout(newTopicAlter(a)), newTopicMove(a),
+		newTopicTruncate(a, &a.Streams), a.AddConfirmTimeout(newTopicDelete(a)))
 	return c
 }
 
@@ -95,7 +96,8 @@ func createTopic(ctx context.Context, a *cli.App, client *kclient.Client, o oper
 	}
 	t, s, err := describe(ctx, client, o.Topic)
 	if err != nil {
-		return err
+		const text = "topic %s was created, but a broker does not report it yet: check again with %s"
+		return operate.Unfinished(fmt.Sprintf(text, o.Topic, shell.Command("kdrill topic describe", o.Topic)))
 	}
 	policy := cmp.Or(t.Configs["cleanup.policy"], t.Inherited["cleanup.policy"])
 	a.PrintWarning(o.Warnings(policy, t.Totals().Replicas, s.Strict))

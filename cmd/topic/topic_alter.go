@@ -3,6 +3,7 @@ package topic
 import (
 	"context"
 	"errors"
+	"fmt"
 	"slices"
 	"strings"
 
@@ -18,7 +19,7 @@ import (
 func newTopicAlter(a *cli.App) *cobra.Command {
 	var partitions operate.AddPartitions
 	var alter operate.AlterConfigs
-	var configs []string
+	var configs, deleted []string
 	var f cli.ChangeFlags
 	c := &cobra.Command{
 		Use:   "alter TOPIC…",
@@ -30,6 +31,9 @@ func newTopicAlter(a *cli.App) *cobra.Command {
 			partitions.Topic, alter.Topic = args[0], args[0]
 			var err error
 			if alter.Set, err = cli.ParseConfigs(configs); err != nil {
+				return err
+			}
+			if alter.Unset, err = cli.ParseConfigNames(deleted); err != nil {
 				return err
 			}
 			var all []operate.Operation
@@ -57,7 +61,7 @@ func newTopicAlter(a *cli.App) *cobra.Command {
 	c.Flags().Int32Var(&partitions.Total, "partitions", 0, "new total number of partitions; it can only increase")
 	c.Flags().StringArrayVar(&configs, "config", nil, "set a config, as NAME=VALUE, such as retention.ms=7d; may be repeated")
 	complete.ConfigFlag(a, c)
-	c.Flags().StringArrayVar(&alter.Unset, "delete-config", nil, "reset this config to its default; may be repeated")
+	c.Flags().StringArrayVar(&deleted, "delete-config", nil, "reset these configs to their defaults, as NAME,NAME; may be repeated")
 	return f.Define(c)
 }
 
@@ -98,8 +102,12 @@ func alterTopic(ctx context.Context, a *cli.App, client *kclient.Client, topic s
 		return operate.Join(plans...), err
 	}
 	p.Do = func(string) error {
-		for _, o := range all {
-			if _, err := o.Do(ctx, client); err != nil {
+		for i, o := range all {
+			_, err := o.Do(ctx, client)
+			if err != nil && i > 0 {
+				return fmt.Errorf("%w (its configs were changed)", err)
+			}
+			if err != nil {
 				return err
 			}
 		}

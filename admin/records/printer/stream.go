@@ -45,6 +45,7 @@ type Stream struct {
 	free, queue chan *chunk // each has room for all chunks
 	writing     background.Tasks
 	failure     atomic.Pointer[error]
+	written     atomic.Int64 // records
 }
 
 type chunk struct {
@@ -112,6 +113,9 @@ func (s *Stream) Abandon() {
 	s.writing.Wait()
 }
 
+// Written returns the number of records that are written whole. Any goroutine may call it.
+func (s *Stream) Written() int { return int(s.written.Load()) }
+
 func (s *Stream) isSampling() bool { return s.AwaitsSample && !s.hasBegun }
 
 func (s *Stream) err() error {
@@ -150,6 +154,9 @@ func (s *Stream) write(w io.Writer, failed func()) {
 				s.failure.Store(&err)
 				failed()
 			}
+		}
+		if s.err() == nil {
+			s.written.Add(int64(len(c.records)))
 		}
 
 		clear(c.records)

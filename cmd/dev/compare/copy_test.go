@@ -65,7 +65,7 @@ var copySequences = map[cluster.Metadata][]copySequence{
 		}, flags: []string{"--stopped", "101"}},
 		{name: "a move", steps: []copyStep{
 			{"topic move orders --partition 1 --to 1001,7 --yes", 4},
-			{"elect --away-from broker-101 --yes", 4},
+			{"elect pairs/1 unclean/0 --away-from broker-101 --yes", 4},
 			{"kill broker-1001 --yes", 3},
 		}},
 	},
