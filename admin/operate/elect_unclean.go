@@ -23,8 +23,9 @@ import (
 type ElectUnclean struct {
 	Partitions []admin.TopicPartition // all offline partitions if empty
 
-	planned  []candidate // only these get an election
-	reorders []reassign.Reassignment
+	planned   []candidate // only these get an election
+	reorders  []reassign.Reassignment
+	unelected int // offline partitions without a candidate
 }
 
 // candidate is the replica that an unclean election would choose.
@@ -96,7 +97,10 @@ func (o ElectUnclean) describe(s *admin.Snapshot, all []candidate) Plan {
 	if len(o.reorders) > 0 {
 		plan.note("The replica with the most records becomes the first one, because Kafka elects in that order.")
 	}
-	o.planned = all
+	o.planned, o.unelected = all, 0
+	if len(o.Partitions) == 0 { // a named partition without a candidate is an error
+		o.unelected = s.Counted().Offline - len(all)
+	}
 	plan.basis.bound = o
 	return plan
 }
@@ -233,5 +237,9 @@ func (o ElectUnclean) Do(ctx context.Context, c *kclient.Client) (string, error)
 	if err := electAndWait(ctx, c, kadm.ElectLiveReplica, partitions, func(leader int32) bool { return leader >= 0 }); err != nil {
 		return "", fmt.Errorf("unclean election: %w", err)
 	}
-	return "Elected a leader from outside the ISR for " + human.Plural(len(o.planned), "partition") + ". What it lacks is lost.", nil
+	done := "Elected a leader from outside the ISR for " + human.Plural(len(o.planned), "partition") + ". What it lacks is lost."
+	if o.unelected > 0 {
+		return "", Unfinished(done + " Still offline, without a running replica: " + human.Plural(o.unelected, "partition") + ".")
+	}
+	return done, nil
 }
