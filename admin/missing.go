@@ -233,3 +233,19 @@ func (s *Snapshot) HasMissingNodes() bool { return s.hasMissing }
 
 // IsMissing reports whether a supervisor knows that the broker is stopped or impaired.
 func (b *Broker) IsMissing() bool { return b.expected }
+
+// Ending is how the last process of a broker has ended.
+type Ending uint8
+
+// The endings. Only the supervisor of a broker knows them.
+const (
+	EndingUnknown Ending = iota
+	StillRuns            // it is paused or cut off
+	StoppedCleanly
+	Killed
+	RanOutOfSpace
+	Crashed
+)
+
+// IsClean reports whether the broker is known to return with the whole of its logs.
+func (e Ending) IsClean() bool { return e == StillRuns || e == StoppedCleanly }

@@ -176,18 +176,23 @@ func (j States) withoutLeader(t *Topic, p *Partition) PartitionState {
 // awaiting returns the state of a partition that needs certain brokers. Its cause is the last leader, as long as that one is away.
 func (j States) awaiting(u Succession, p *Partition) PartitionState {
 	b := j.broker(u.Awaited[0])
-	if e := u.election.Eligible; e != nil && e.LastLeader >= 0 && !j.in.Serves(e.LastLeader) {
-		b = j.broker(e.LastLeader)
+	if last := u.election.LastLeader; last >= 0 && !j.in.Serves(last) {
+		b = j.broker(last)
 	}
+	others := Without(u.Awaited, []int32{b.ID})
 
 	switch {
 	case b.IsCutOff():
 		return j.staleLeader(b)
 	case len(p.Replicas) == 1:
 		return causedBy(b, Leaderless, "the only replica is on "+TheBroker)
-	case len(u.Awaited) > 1 || u.Awaited[0] != b.ID:
-		return causedBy(b, Leaderless, TheBroker+" is down, and Kafka waits for "+NodeNames(u.Awaited))
-	case len(u.Complete) > 1:
+	case u.Emptied >= 0:
+		return causedBy(b, Leaderless, TheBroker+" has its records, but Kafka would elect "+NodeName(u.Emptied)+", which has lost them")
+	case len(others) == len(u.Awaited):
+		return causedBy(b, Leaderless, "its last leader, "+TheBroker+", is down, and Kafka waits for "+NodeNames(others))
+	case len(others) > 0:
+		return causedBy(b, Leaderless, "Kafka waits for "+NodeNames(others)+" and "+TheBroker)
+	case len(u.Complete) > 1 || u.election.HasELR && !b.ending.IsClean(): // a replica that has crashed may have them, too
 		return causedBy(b, Leaderless, "Kafka waits for "+TheBroker)
 	}
 	return causedBy(b, Leaderless, "only "+TheBroker+" has all records")

@@ -3,6 +3,8 @@ package admin
 import (
 	"cmp"
 	"slices"
+
+	"kdrill/admin/values/election"
 )
 
 // Succession answers which broker can lead an offline partition, and what each choice loses.
@@ -17,12 +19,14 @@ type Succession struct {
 	Pending int32
 	// IsStranded reports that Kafka has forgotten the complete replicas, so only an unclean election gives the partition a leader.
 	IsStranded bool
+	// Emptied is the last leader if it runs again with fewer records than were committed, or -1. Kafka still lets it lead.
+	Emptied int32
 	// NeedsUnclean reports that Kafka takes another replica for complete, so those in Complete lead only by an unclean election.
 	NeedsUnclean bool
 
 	in        *Snapshot
 	partition TopicPartition
-	election  Election
+	election  election.State
 }
 
 // Prospect is what the return of one broker does for an offline partition.
@@ -34,16 +38,28 @@ const (
 	LeadsIfClean                  // the same, but only if the broker has stopped cleanly, which is unknown
 	NeedsOthers                   // it has the records, but Kafka waits for another replica
 	StaysBehind                   // it lacks records, and is not elected
-	LeadsWithLoss                 // it lacks records, and wins an unclean election
+	LeadsWithLoss                 // the partition gets a leader that lacks records
 )
+
+// Election returns what the controller knows about one of the topic's partitions.
+func (t *Topic) Election(p *Partition) election.State {
+	e := election.State{Replicas: p.Replicas, ISR: p.ISR, AllowsUnclean: t.AllowsUnclean, LastLeader: -1}
+	if p.Eligible != nil {
+		e.HasELR, e.Eligible, e.LastLeader = true, p.Eligible.Replicas, p.Eligible.LastLeader
+	}
+	return e
+}
 
 // SuccessionOf returns the succession of an offline partition of t.
 func (s *Snapshot) SuccessionOf(t *Topic, p *Partition) Succession {
 	e := t.Election(p).AfterFailover(p.LastLeader(), s.Serves)
-	u := Succession{Complete: e.Complete(), Best: -1, in: s, partition: TopicPartition{t.Name, p.ID}, election: e}
-	u.IsStranded = len(u.Complete) == 0 && e.Eligible != nil
+	u := Succession{Complete: e.Complete(), Best: -1, Emptied: -1, in: s, partition: TopicPartition{t.Name, p.ID}, election: e}
+	u.IsStranded = len(u.Complete) == 0 && e.HasELR
 	u.NeedsUnclean = p.hasDeadLeader
 	u.Pending, _ = e.Winner(s.Serves)
+	if end := u.EndOf(e.LastLeader); end >= 0 && end < u.committedEnd(p) {
+		u.Emptied, u.Complete = e.LastLeader, Without(u.Complete, []int32{e.LastLeader})
+	}
 
 	away := slices.DeleteFunc(slices.Clone(u.Complete), s.Serves)
 	if len(away) == 0 || slices.Contains(u.Complete, u.Pending) {
@@ -59,6 +75,23 @@ func (s *Snapshot) SuccessionOf(t *Topic, p *Partition) Succession {
 		u.Awaited = slices.Sorted(slices.Values(away))
 	}
 	return u
+}
+
+// committedEnd returns the greatest high watermark that was seen, or -1.
+func (u Succession) committedEnd(p *Partition) int64 {
+	end := p.End
+	for _, former := range u.in.FormerEnds {
+		if former.TopicPartition == u.partition {
+			end = max(end, former.Offset)
+		}
+	}
+	return end
+}
+
+// LeadsAfter reports whether a replica leads once some brokers have returned.
+func (u Succession) LeadsAfter(replica int32, brokers []int32) bool {
+	winner, _ := u.winnerAfter(brokers...)
+	return winner >= 0 && winner == replica
 }
 
 // UndoElection gives an offline partition the replicas that were complete before Kafka elected a broker that was already dead.
@@ -77,22 +110,22 @@ func (u Succession) compare(a, b int32) int {
 // ProspectOf returns what the return of one replica does by itself.
 func (u Succession) ProspectOf(broker int32) Prospect {
 	winner, _ := u.winnerAfter(broker)
-	isEligible := u.election.Eligible != nil && slices.Contains(u.election.Eligible.Replicas, broker)
+	isEligible := slices.Contains(u.election.Eligible, broker)
 	switch {
 	case slices.Contains(u.Complete, winner):
 		return LeadsAtOnce
 	case isEligible && u.in.EndingOf(broker) == EndingUnknown:
 		return LeadsIfClean
-	case slices.Contains(u.Complete, broker):
-		return NeedsOthers
 	case winner >= 0:
 		return LeadsWithLoss
+	case slices.Contains(u.Complete, broker):
+		return NeedsOthers
 	}
 	return StaysBehind
 }
 
 // winnerAfter returns the leader after some brokers have returned. An unknown ending counts as a crash.
-func (u Succession) winnerAfter(brokers ...int32) (int32, Ground) {
+func (u Succession) winnerAfter(brokers ...int32) (int32, election.Ground) {
 	e := u.election
 	for _, id := range brokers {
 		if !u.in.Serves(id) && !u.in.EndingOf(id).IsClean() {

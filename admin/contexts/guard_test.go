@@ -198,7 +198,8 @@ func TestAGuardWithoutAContextObeysTheOneThatProtectsItsCluster(t *testing.T) {
 	if mayBegin() {
 		t.Error("a change may begin while the cluster is unknown")
 	}
-	if failure = nil; !mayBegin() || !mayBegin() || searches != 2 {
+	failure = nil
+	if first, second := mayBegin(), mayBegin(); !first || !second || searches != 2 {
 		t.Errorf("a cluster without protection is refused, or has cost %d searches instead of 2", searches)
 	}
 	id, protector = "shop", &Context{Production: true}

@@ -52,7 +52,7 @@ func judge(s *admin.Snapshot, before admin.Judgement) admin.Judgement {
 		f.Harm = harmOf(s, &f, readers)
 		if isOutage {
 			withholdUnsafeAdvice(s, &f)
-		} else if cut >= 0 && slices.Contains(remediesThatNeedFailover, f.Remedy) {
+		} else if cut >= 0 && (f.Kind == admin.Slow || slices.Contains(remediesThatNeedFailover, f.Remedy)) {
 			f.Advice = admin.NodeName(s.Brokers[cut].ID) + " is cut off from the controller, and would not hear of an election. " +
 				"First undo that fault with kdrill heal."
 			f.Remedy = ""

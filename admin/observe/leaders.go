@@ -6,6 +6,7 @@ import (
 
 	"kdrill/admin"
 	"kdrill/admin/kclient"
+	"kdrill/admin/observe/history"
 )
 
 // Leaders reads only what decides elections: the partitions, their eligible replicas, and the configs of topics with offline partitions.
@@ -37,6 +38,17 @@ func Leaders(ctx context.Context, c *kclient.Client, mayReadConfigs bool) (*admi
 	}
 	if look.world.mode == admin.ModeKRaft {
 		readEligible(ctx, c, offline, look.post)
+		look.readEndsOfLastLeaders(ctx, c, read())
 	}
 	return read(), ctx.Err()
+}
+
+// readEndsOfLastLeaders shows whether a last leader that has returned still has its log.
+func (l *look) readEndsOfLastLeaders(ctx context.Context, c *kclient.Client, s *admin.Snapshot) {
+	byBroker := map[int32]history.PartitionList{}
+	for _, at := range l.world.offline(func(p *admin.Partition) bool { return p.Eligible != nil && s.Serves(p.Eligible.LastLeader) }) {
+		last := l.world.Partition(at).Eligible.LastLeader
+		byBroker[last] = byBroker[last].With(at)
+	}
+	l.readEnds(ctx, c, byBroker)
 }

@@ -150,7 +150,7 @@ func (o *observation) askDetails(ctx context.Context) {
 		o.compareFollowers(ctx, now)
 		o.compareSuspects(ctx, now)
 		o.watchWatermarks(ctx, now)
-		o.askReplicaEnds(ctx, slices.Concat(interest.Replicas, o.world.offline(isStranded)))
+		o.askReplicaEnds(ctx, slices.Concat(interest.Replicas, o.world.offline(o.world.needsEnds)))
 	})
 	o.failures.attempt("the history of configs", func() { o.askConfigSets(ctx, now) })
 	o.askConfigs(ctx, interest, now)

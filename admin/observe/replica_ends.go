@@ -72,15 +72,21 @@ func (w *world) offline(matches func(*admin.Partition) bool) (all []admin.TopicP
 	return all
 }
 
-// isStranded reports whether the finding about an offline partition names the replica for an unclean election.
-func isStranded(p *admin.Partition) bool {
-	return p.Eligible != nil && len(new(admin.Topic).Election(p).Complete()) == 0
+// needsEnds reports whether a finding about an offline partition depends on the ends of its running replicas. They show the best replica
+// for an unclean election, or a last leader that has lost its log.
+func (w *world) needsEnds(p *admin.Partition) bool {
+	e := p.Eligible
+	return e != nil && (w.Answers(e.LastLeader) || e.LastLeader < 0 && len(e.Replicas) == 0)
 }
 
 // readOfflineEnds reads the ends of the running replicas of offline partitions, which show the cost of an unclean election.
 func (l *look) readOfflineEnds(ctx context.Context, c *kclient.Client) {
 	all := l.world.offline(func(*admin.Partition) bool { return true })
-	for broker, partitions := range l.world.reachableReplicas(all) {
+	l.readEnds(ctx, c, l.world.reachableReplicas(all))
+}
+
+func (l *look) readEnds(ctx context.Context, c *kclient.Client, byBroker map[int32]history.PartitionList) {
+	for broker, partitions := range byBroker {
 		l.ask(func() {
 			if ends, err := readLogEndsOf(ctx, c, broker, partitions); err == nil {
 				l.post(func(w *world) { w.brokerHistory.NoteReplicaEnds(broker, ends, time.Now()) })

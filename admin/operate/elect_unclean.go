@@ -238,6 +238,12 @@ func (o ElectUnclean) Do(ctx context.Context, c *kclient.Client) (string, error)
 		return "", fmt.Errorf("unclean election: %w", err)
 	}
 	done := "Elected a leader from outside the ISR for " + human.Plural(len(o.planned), "partition") + ". What it lacks is lost."
+	if c := o.planned[0]; len(o.planned) == 1 {
+		done = "Elected " + admin.NodeName(c.broker) + " from outside the ISR for " + c.String() + ". What it lacks is lost."
+	}
+	if !slices.ContainsFunc(o.planned, func(c candidate) bool { return !c.isLongest }) {
+		done += " No other replica had more records."
+	}
 	if o.unelected > 0 {
 		return "", Unfinished(done + " Still offline, without a running replica: " + human.Plural(o.unelected, "partition") + ".")
 	}

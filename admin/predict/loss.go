@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"kdrill/admin"
+	"kdrill/admin/values/election"
 	"kdrill/internal/human"
 )
 
@@ -148,7 +149,7 @@ func (l *Loss) survives(broker int32) bool {
 // elect returns the broker that the controller elects without an unclean election. It returns -1 if there is none, or no quorum.
 func (l *Loss) elect(t *admin.Topic, p *admin.Partition) int32 {
 	winner, ground := t.Election(p).AfterFailover(p.LastLeader(), l.survives).Winner(l.survives)
-	if l.stopsFailover() || ground == admin.AsOutsider {
+	if l.stopsFailover() || ground == election.AsOutsider {
 		return -1
 	}
 	return winner

@@ -45,6 +45,8 @@ type StartLoss struct {
 	Stale, Complete int32
 	// IsDoubtful reports that the topic's unclean.leader.election.enable could not be read.
 	IsDoubtful bool
+	// IsEmptied reports that Stale wins as the last leader, although it has lost its log: see [admin.Succession.Emptied].
+	IsEmptied bool
 }
 
 // race is an offline partition that the first of its replicas to return may lead.
@@ -57,13 +59,14 @@ type race struct {
 
 // StartOrder returns the order for brokers that return. The snapshot must know the missing nodes: see [admin.Snapshot.Without].
 func StartOrder(s *admin.Snapshot, r Return) (order Starts) {
+	order.Losses = findEmptied(s, r.Brokers)
 	var open []race
 	for _, one := range findRaces(s) {
 		switch {
 		case one.Pending < 0:
 			open = append(open, one)
 		case r.RestoresQuorum && s.Failover().State == admin.FailoverLost: // only the outage has postponed the election
-			order.Losses = append(order.Losses, StartLoss{one.TopicPartition, one.Pending, one.Best, one.isDoubtful})
+			order.Losses = append(order.Losses, one.lossTo(one.Pending))
 		}
 	}
 
@@ -76,6 +79,27 @@ func StartOrder(s *admin.Snapshot, r Return) (order Starts) {
 		open = order.add(brokers, left, open)
 	}
 	return order
+}
+
+func (r race) lossTo(stale int32) StartLoss {
+	return StartLoss{TopicPartition: r.TopicPartition, Stale: stale, Complete: r.Best, IsDoubtful: r.isDoubtful}
+}
+
+// findEmptied returns the partitions whose emptied last leader leads once some brokers have returned, in whichever order.
+func findEmptied(s *admin.Snapshot, brokers []int32) (losses []StartLoss) {
+	for _, t := range s.Topics {
+		for i := 0; t.Totals().Offline > 0 && i < len(t.Partitions); i++ {
+			p := &t.Partitions[i]
+			if !p.Offline() || p.Eligible == nil {
+				continue
+			}
+			if u := s.SuccessionOf(t, p); u.Best >= 0 && u.LeadsAfter(u.Emptied, brokers) {
+				at := admin.TopicPartition{Topic: t.Name, Partition: p.ID}
+				losses = append(losses, StartLoss{TopicPartition: at, Stale: u.Emptied, Complete: u.Best, IsEmptied: true})
+			}
+		}
+	}
+	return losses
 }
 
 func findRaces(s *admin.Snapshot) (all []race) {
@@ -157,7 +181,7 @@ func (o *Starts) add(brokers, later []int32, open []race) (undecided []race) {
 		switch stale := slices.IndexFunc(r.stale, returns); {
 		case stale >= 0:
 			turn.IsLossy = true
-			o.Losses = append(o.Losses, StartLoss{r.TopicPartition, r.stale[stale], r.Best, r.isDoubtful})
+			o.Losses = append(o.Losses, r.lossTo(r.stale[stale]))
 		case !slices.ContainsFunc(r.Complete, returns):
 			undecided = append(undecided, r)
 		case slices.ContainsFunc(r.stale, follows), slices.ContainsFunc(r.Complete, follows):
@@ -189,6 +213,10 @@ func (o Starts) DescribeLosses() string {
 	first := o.Losses[0]
 	text := fmt.Sprintf("%s would win an unclean election of %s, and the acknowledged records that only %s has would be lost.",
 		admin.NodeName(first.Stale), first.TopicPartition, admin.NodeName(first.Complete))
+	if first.IsEmptied {
+		text = fmt.Sprintf("%s has lost records of %s, but as its last leader it would lead again. The copy on %s would be lost, too.",
+			admin.NodeName(first.Stale), first.TopicPartition, admin.NodeName(first.Complete))
+	}
 	if first.IsDoubtful {
 		text = "If " + first.Topic + " allows it, which could not be read, " + text
 	}
@@ -208,4 +236,26 @@ func (o Starts) CanForbidUnclean(s *admin.Snapshot) bool {
 // ForbidUnclean returns the command after which the first loss cannot happen.
 func (o Starts) ForbidUnclean() shell.Line {
 	return shell.Command("kdrill topic alter", o.Losses[0].Topic).With("--config", "unclean.leader.election.enable=false")
+}
+
+// RescueSteps returns what saves the partitions of an emptied last leader, if that is the first loss. While that broker is stopped, the
+// complete replicas return, and win an unclean election.
+func (o Starts) RescueSteps() (stop string, start []string, elect shell.Line) {
+	var partitions []string
+	for _, loss := range o.Losses {
+		if !loss.IsEmptied || loss.Stale != o.Losses[0].Stale {
+			continue
+		}
+		partitions = append(partitions, loss.String())
+		if name := admin.NodeName(loss.Complete); !slices.Contains(start, name) {
+			start = append(start, name)
+		}
+	}
+	return admin.NodeName(o.Losses[0].Stale), start, shell.Command("kdrill elect", partitions...).Add("--unclean")
+}
+
+// Rescue returns [Starts.RescueSteps] as a command line, for brokers that a supervisor runs.
+func (o Starts) Rescue() string {
+	stop, start, elect := o.RescueSteps()
+	return fmt.Sprintf("%s && %s && %s && kdrill heal", shell.Command("kdrill stop", stop), shell.Command("kdrill start", start...), elect)
 }

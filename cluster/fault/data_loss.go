@@ -5,6 +5,7 @@ import (
 
 	"kdrill/admin"
 	"kdrill/admin/predict"
+	"kdrill/admin/values/election"
 )
 
 // describeDataLoss warns of the leaders whose successors lack records, and adds the unclean elections to the prediction. It counts no
@@ -25,7 +26,7 @@ func describeDataLoss(b *predict.Blast, s *admin.Snapshot, lost []admin.Missing)
 		case s.LacksRecords(at.Topic, p, l.Next):
 			behind = append(behind, at)
 		case l.Next >= 0, len(p.Out()) == 0, !slices.Contains(b.Offline, at):
-		case ground == admin.AsOutsider && canElect:
+		case ground == election.AsOutsider && canElect:
 			unclean = append(unclean, at)
 			electUnclean(b, &b.Loses[i], winner, t.Needs(p))
 		case len(t.Election(p).Complete()) == 1:

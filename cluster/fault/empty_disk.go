@@ -1,6 +1,7 @@
 package fault
 
 import (
+	"context"
 	"slices"
 
 	"kdrill/admin"
@@ -59,4 +60,35 @@ func describeLostReplicas(brokers []int32, s *admin.Snapshot) []Fact {
 		facts = []Fact{{"loses records", some(endangered) + "; no other replica with all records would lead", Bad}}
 	}
 	return append(facts, Fact{"copies again", human.Plural(len(copied), "partition"), Plain})
+}
+
+// HarmOfEmptyDisk returns sentences if brokers would lead with empty disks, so that other replicas delete their records, and otherwise "".
+// The user has only asked for the deletion on these brokers.
+func HarmOfEmptyDisk(ctx context.Context, status cluster.Status, nodes []string) string {
+	var brokers []int32
+	for _, n := range status.Nodes {
+		if n.Role == cluster.Broker && !n.State.Runs() && slices.Contains(nodes, n.Name) {
+			brokers = append(brokers, int32(n.ID))
+		}
+	}
+	s := knownLeaders(ctx, status)
+	if s == nil {
+		return ""
+	}
+
+	var harmed []admin.TopicPartition
+	for _, t := range s.Topics {
+		for i := range t.Partitions {
+			p := &t.Partitions[i]
+			others := admin.Without(p.Replicas, brokers)
+			if len(others) > 0 && len(others) < len(p.Replicas) && s.SuccessionOf(t, p).LosesWithDisks(brokers) {
+				harmed = append(harmed, admin.TopicPartition{Topic: t.Name, Partition: p.ID})
+			}
+		}
+	}
+	if len(harmed) == 0 {
+		return ""
+	}
+	return "An empty replica would lead " + some(harmed) + ". The other replicas would then delete their records. " +
+		"To keep those, first start the other brokers, and run kdrill elect --unclean."
 }

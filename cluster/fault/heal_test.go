@@ -12,7 +12,7 @@ import (
 // ending has nodes that exit while they are healed.
 type ending struct{ processes }
 
-func (e *ending) Heal(context.Context, string, ...string) error {
+func (e *ending) Heal(context.Context, cluster.Request) error {
 	for i := range e.nodes {
 		e.nodes[i].State, e.nodes[i].Exit, e.nodes[i].Since = cluster.Exited, "status 1", after(1)
 	}

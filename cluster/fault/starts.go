@@ -37,7 +37,11 @@ func PlanStarts(ctx context.Context, status cluster.Status, nodes ...string) Sta
 	if !MayNeedOrder(&status, nodes) {
 		return Starts{}
 	}
+	return OrderStarts(&status, knownLeaders(ctx, status), nodes)
+}
 
+// knownLeaders returns the best knowledge about the leaders and replicas of partitions, or nil.
+func knownLeaders(ctx context.Context, status cluster.Status) *admin.Snapshot {
 	serving, voters := CountVoters(&status)
 	hasQuorum := voters == 0 || majority.Holds(serving, voters)
 	recorded := func() *admin.Snapshot {
@@ -50,7 +54,7 @@ func PlanStarts(ctx context.Context, status cluster.Status, nodes ...string) Sta
 	case slices.ContainsFunc(s.Topics, func(t *admin.Topic) bool { return t.Totals().Offline > 0 && t.MinISR == 0 }):
 		s = withRecordedConfigs(s, recorded())
 	}
-	return OrderStarts(&status, WithoutDeadLeaders(&status, s), nodes)
+	return WithKnownPast(&status, s)
 }
 
 // readLeaders returns [observe.Leaders] from the brokers that are not away, or nil.
@@ -71,7 +75,7 @@ func readLeaders(ctx context.Context, status cluster.Status, mayReadConfigs bool
 }
 
 // MayNeedOrder reports whether the return of some nodes, or of all, could let a stale replica lead. That takes two brokers that are away,
-// or one and a voter.
+// or one and a voter. In KRaft mode, the return of a single broker can let an emptied last leader lead.
 func MayNeedOrder(status *cluster.Status, nodes []string) bool {
 	brokers, voters, chosen := 0, 0, 0
 	for _, n := range status.Nodes {
@@ -88,7 +92,7 @@ func MayNeedOrder(status *cluster.Status, nodes []string) bool {
 			chosen++
 		}
 	}
-	return chosen > 0 && brokers > 0 && brokers+voters > 1
+	return chosen > 0 && brokers > 0 && (brokers+voters > 1 || status.Mode != cluster.ZooKeeper)
 }
 
 // isAway reports whether the cluster may have given up a node.
@@ -140,6 +144,8 @@ func (o Starts) Harm() string {
 	isOrdered := func(t predict.Turn) bool { return slices.Contains(t.Brokers, o.Losses[0].Complete) }
 	isPending := o.before.Serves(o.Losses[0].Stale)
 	switch {
+	case o.Losses[0].IsEmptied:
+		return o.DescribeLosses() + " To keep them, run this instead: " + o.Rescue() + "."
 	case isPending:
 		return "With a quorum, " + o.DescribeLosses()
 	case !slices.ContainsFunc(o.Turns, isOrdered):

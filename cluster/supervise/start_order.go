@@ -61,7 +61,7 @@ func planUp(ctx context.Context, status cluster.Status, wentDown time.Time, node
 		return fault.PlanStarts(ctx, status, nodes...)
 	}
 	s := recording.LastKnown(status.Directory, wentDown)
-	return fault.OrderStarts(&status, fault.WithoutDeadLeaders(&status, s.Without(fault.Missing(&status)...)), nodes)
+	return fault.OrderStarts(&status, fault.WithKnownPast(&status, s.Without(fault.Missing(&status)...)), nodes)
 }
 
 // startInOrder releases the brokers turn by turn. It stops before a turn that loses records, because only the user can accept that.

@@ -26,7 +26,7 @@ type App struct {
 	isClusterNamed  bool      // see [NameCluster]
 	unattendedSince time.Time // see [noteUnattended]
 	needsConfigs    bool
-	confirmTimeout  time.Duration // see [App.AddConfirmTimeout]
+	confirmTimeout  time.Duration // see [AddConfirmTimeout]
 }
 
 // Lister is the part of [App] for a command that only prints a list.

@@ -129,7 +129,7 @@ func (p Proposal[O]) do(o O) error {
 }
 
 // AcceptHarms is the gate for harms that appear during the step Do of a [Proposal], as in the records of an input.
-func (a *App) AcceptHarms(ctx context.Context, f ChangeFlags, plan operate.Plan) error {
+func AcceptHarms(ctx context.Context, a *App, f ChangeFlags, plan operate.Plan) error {
 	harms := operate.HarmError(plan.Harms())
 	if len(harms) == 0 || f.Yes {
 		return nil

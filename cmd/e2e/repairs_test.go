@@ -145,13 +145,11 @@ func (r *repairTrial) harm(n cluster.NodeStatus) {
 // startByName starts a broker, sometimes with an empty disk. Neither may lose records unless kdrill has said so.
 func (r *repairTrial) startByName(n cluster.NodeStatus) {
 	args := []string{"start", n.Name}
+	announcesLoss := false
 	if r.chance.IntN(3) == 0 {
 		args = append(args, "--empty-disk")
 		preview := r.Run(append(args, "--dry-run")...)
-		if !regexp.MustCompile(`loses records +none`).MatchString(preview) {
-			r.witness.excuse(func(p *witnessed) bool { return slices.Contains(p.replicas, int32(n.ID)) && !p.isLed })
-		}
-		r.witness.noteEmptyDisk(int32(n.ID))
+		announcesLoss = !regexp.MustCompile(`loses records +none`).MatchString(preview)
 	}
 
 	r.T.Log("  kdrill " + strings.Join(args, " "))
@@ -160,6 +158,11 @@ func (r *repairTrial) startByName(n cluster.NodeStatus) {
 	case err == nil:
 		delete(r.down, int32(n.ID))
 		r.witness.forbidsLoss = true
+		if slices.Contains(args, "--empty-disk") {
+			r.witness.noteEmptyDisk(int32(n.ID))
+		}
+		// The loss of other replicas' records needs --yes.
+		r.witness.excuse(func(p *witnessed) bool { return announcesLoss && slices.Equal(p.replicas, []int32{int32(n.ID)}) })
 	case strings.Contains(errText, "can lose data"):
 		r.T.Log("    refused")
 	default:

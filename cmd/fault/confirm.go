@@ -66,15 +66,19 @@ func (c *confirmation) describeFault(ctx context.Context, status cluster.Status)
 	return nil
 }
 
-// lossOfStarts is the name of the fact about a stale broker that returns.
-const lossOfStarts = "unclean election"
+// lossOfStarts is the name of the fact about a broker that would lead with missing records.
+const lossOfStarts = "stale leader"
 
-// withLossOfStarts adds a fact if an order brings back a broker that wins an unclean election.
+// withLossOfStarts adds a fact if an order brings back a broker that would lead with missing records.
 func withLossOfStarts(ctx context.Context, q fault.Question, status cluster.Status, o cluster.Order) fault.Question {
 	if !fault.Returns(o.Verb) {
 		return q
 	}
-	if harm := fault.PlanStarts(ctx, status, o.Nodes...).Harm(); harm != "" {
+	harm := fault.PlanStarts(ctx, status, o.Nodes...).Harm()
+	if harm == "" && o.EmptyDisk {
+		harm = fault.HarmOfEmptyDisk(ctx, status, o.Nodes)
+	}
+	if harm != "" {
 		q.Facts = slices.Insert(slices.Clone(q.Facts), 0, fault.Fact{Name: lossOfStarts, Value: harm, Mood: fault.Bad})
 	}
 	return q

@@ -153,7 +153,7 @@ func produce(ctx context.Context, a *cli.App, client *kclient.Client, f produceF
 // write sends the records of the input, with further headers and with a time unless that is zero.
 func write(ctx context.Context, a *cli.App, client *kclient.Client, f produceFlags, headers []records.Header, at time.Time) error {
 	sample := recordio.NewSample(client, f.spec.Topic, min(recordio.SampleTimeout, max(f.spec.Timeout, time.Second)))
-	accept := func(plan operate.Plan) error { return a.AcceptHarms(ctx, f.change, plan) }
+	accept := func(plan operate.Plan) error { return cli.AcceptHarms(ctx, a, f.change, plan) }
 	restored := &restore{client: client, topic: f.spec.Topic, mustKeep: f.spec.KeepPartitions, accept: accept}
 	restored.checksTimes = !f.change.Yes && at.IsZero()
 	a.Extent.Set("nothing was sent")

@@ -70,7 +70,7 @@ func withRepair(ctx context.Context, a *cli.App, problem error) error {
 	if s == nil {
 		s = &admin.Snapshot{}
 	}
-	s = fault.WithoutDeadLeaders(&nodes, s.Without(fault.Missing(&nodes)...))
+	s = fault.WithKnownPast(&nodes, s.Without(fault.Missing(&nodes)...))
 	s.Problem = "no broker of cluster " + nodes.Name + " serves"
 	if caused := describeCaused(&nodes); caused != "" {
 		s.Problem += " (" + caused + ")"
@@ -78,8 +78,8 @@ func withRepair(ctx context.Context, a *cli.App, problem error) error {
 	return fmt.Errorf("%s. %s", s.Problem, a.Advice(rules.AdviseHeal(s)))
 }
 
-// WithoutDeadLeaders is [fault.WithoutDeadLeaders] for a reading of any cluster. It judges the reading again if it has findings.
-func WithoutDeadLeaders(ctx context.Context, a *cli.App, s *admin.Snapshot) *admin.Snapshot {
+// WithKnownPast is [fault.WithKnownPast] for a reading of any cluster. It judges the reading again if it has findings.
+func WithKnownPast(ctx context.Context, a *cli.App, s *admin.Snapshot) *admin.Snapshot {
 	if s == nil || !s.HasMissingNodes() || s.Counted().Offline == 0 {
 		return s
 	}
@@ -92,7 +92,7 @@ func WithoutDeadLeaders(ctx context.Context, a *cli.App, s *admin.Snapshot) *adm
 		return s
 	}
 
-	served := fault.WithoutDeadLeaders(&nodes, s)
+	served := fault.WithKnownPast(&nodes, s)
 	if served != s && !s.Judgement.At.IsZero() {
 		served.Judgement = findings.Judge(served, s.Judgement)
 	}

@@ -244,7 +244,7 @@ func readStatus(ctx context.Context, a *cli.App, client *kclient.Client, f statu
 	if err != nil {
 		return clusterStatus{}, err
 	}
-	s := WithoutDeadLeaders(ctx, a, e.Snapshot)
+	s := WithKnownPast(ctx, a, e.Snapshot)
 	warnOfIdleMutes(a, f.mute, f.muteFile, s)
 	judgement := examine.WithSpentBudgets(s)
 	var historyError string

@@ -43,7 +43,7 @@ In a terminal, both flags first show the changes and ask. In a script, --unclean
 	}
 	c.Flags().BoolVar(&f.unclean, "unclean", false, "elect a replica that is not in sync for offline partitions; this loses records")
 	c.Flags().StringVar(&f.awayFrom, "away-from", "", "move the leaders away from this broker, such as broker-2")
-	return f.Define(a.AddConfirmTimeout(c))
+	return f.Define(cli.AddConfirmTimeout(a, c))
 }
 
 type electFlags struct {

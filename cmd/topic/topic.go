@@ -39,8 +39,8 @@ func NewTopic(a *cli.App) *cobra.Command {
 
 		Annotations: cli.ActsOn(cli.Brokers),
 	}
-	c.AddCommand(a.AddConfirmTimeout(newTopicCreate(a)), newTopicDescribe(a), a.AddConfirmTimeout(newTopicAlter(a)), newTopicMove(a),
-		newTopicTruncate(a, &a.Streams), a.AddConfirmTimeout(newTopicDelete(a)))
+	c.AddCommand(cli.AddConfirmTimeout(a, newTopicCreate(a)), newTopicDescribe(a), cli.AddConfirmTimeout(a, newTopicAlter(a)), newTopicMove(a),
+		newTopicTruncate(a, &a.Streams), cli.AddConfirmTimeout(a, newTopicDelete(a)))
 	return c
 }
 
@@ -143,7 +143,7 @@ func showTopic(ctx context.Context, a *cli.App, client *kclient.Client, name str
 	if err != nil {
 		return err
 	}
-	s = status.WithoutDeadLeaders(ctx, a, s)
+	s = status.WithKnownPast(ctx, a, s)
 	t, _ := s.Topic(name)
 	omissions := cli.Unmuted(a, listing.OmittedInTopics(s, t))
 	defer a.Warn(s, omissions...)

@@ -17,13 +17,21 @@ func AdviseHeal(s *admin.Snapshot) string {
 	heal := shell.Command("kdrill heal")
 	first, isOrdered := order.Awaited()
 	switch {
+	case len(order.Losses) > 0 && order.Losses[0].IsEmptied && !s.Failover().IsOutage():
+		return order.DescribeLosses() + " To keep it: " + order.Rescue()
+	case len(order.Losses) > 0 && order.Losses[0].IsEmptied:
+		return order.DescribeLosses() + " First bring back only the quorum: kdrill heal coordinators"
 	case len(order.Losses) > 0 && order.CanForbidUnclean(s):
 		return "In any order of starts, " + order.DescribeLosses() + " First forbid that: " + order.ForbidUnclean().String()
 	case len(order.Losses) > 0:
 		return "When the nodes return, " + order.DescribeLosses() + " To accept that: " + heal.Add("--yes").String()
 	case isOrdered:
 		const text = "Start %s first, so that no unclean election loses records of %s. This command keeps that order: %s"
-		return fmt.Sprintf(text, brokerNames(first.Leaders), first.Revives[0].Topic, heal)
+		var topics []string
+		for _, at := range first.Revives {
+			topics = append(topics, at.Topic)
+		}
+		return fmt.Sprintf(text, brokerNames(first.Leaders), some(slices.Compact(topics)), heal)
 	}
 	return "Bring back all nodes: " + heal.String()
 }
@@ -57,11 +65,11 @@ func describeEnding(e admin.Ending) string {
 func adviseReturn(s *admin.Snapshot, b *admin.Broker) string {
 	name := admin.NodeName(b.ID)
 	if !b.IsMissing() {
-		return "Look at its log and its host, and start it again." + describeOthersFirst(s, b.ID)
+		return adviseStartByHand(s, b.ID)
 	}
 
 	switch {
-	case s.Counted().Offline > 0 && len(absentBrokers(s)) > 1:
+	case s.Counted().Offline > 0 && (len(absentBrokers(s)) > 1 || len(startAlone(s, b.ID).Losses) > 0):
 		return AdviseHeal(s)
 	case b.IsHalted():
 		return "End the pause: " + shell.Command("kdrill resume", name).String()
@@ -75,27 +83,48 @@ func adviseReturn(s *admin.Snapshot, b *admin.Broker) string {
 	return "Start it: " + shell.Command("kdrill heal", name).String()
 }
 
-// describeOthersFirst returns a sentence that begins with a space if the start of a broker loses records or does not suffice, or else "".
-func describeOthersFirst(s *admin.Snapshot, broker int32) string {
+func startAlone(s *admin.Snapshot, broker int32) predict.Starts {
+	return predict.StartOrder(s, predict.Return{Brokers: []int32{broker}})
+}
+
+// adviseStartByHand returns the advice for a broker that the user has to start.
+func adviseStartByHand(s *admin.Snapshot, broker int32) string {
+	const start = "Look at its log and its host, and start it again."
 	if s.Counted().Offline == 0 {
-		return ""
+		return start
 	}
 
-	if alone := predict.StartOrder(s, predict.Return{Brokers: []int32{broker}}); len(alone.Losses) > 0 {
-		all := predict.StartOrder(s, predict.Return{Brokers: absentBrokers(s)})
-		if len(all.Losses) > 0 {
-			return " In any order of starts, " + all.DescribeLosses() + " First forbid that: " + all.ForbidUnclean().String()
-		}
-		return " But start " + admin.NodeName(alone.Losses[0].Complete) + " before it. Otherwise " + alone.DescribeLosses()
+	alone := startAlone(s, broker)
+	if len(alone.Losses) == 0 {
+		return start + describeNeeds(s, broker)
 	}
+	all := predict.StartOrder(s, predict.Return{Brokers: absentBrokers(s)})
+	switch {
+	case alone.Losses[0].IsEmptied:
+		stop, first, elect := alone.RescueSteps()
+		return fmt.Sprintf("Do not start it yet: %s Stop %s, start %s, and then run: %s", alone.DescribeLosses(), stop, human.And(first), elect)
+	case len(all.Losses) > 0:
+		return "Do not start it yet. In any order of starts, " + all.DescribeLosses() + " First forbid that: " + all.ForbidUnclean().String()
+	}
+	return "Start " + admin.NodeName(alone.Losses[0].Complete) + " first, and this broker afterwards. Otherwise " + alone.DescribeLosses()
+}
 
+// describeNeeds returns sentences about the offline partitions of a broker, after a space, or "". Kafka trusts a broker even if it returns
+// with a new disk, and kdrill cannot see that before.
+func describeNeeds(s *admin.Snapshot, broker int32) (text string) {
+	warning := ""
 	for at, p := range s.Replicas(broker) {
 		t, _ := s.Topic(at.Topic)
-		if awaited := s.Awaits(t, p); len(awaited) > 0 && !slices.Equal(awaited, []int32{broker}) {
-			return " " + describeAwaited(s, t, p)
+		awaited := s.Awaits(t, p)
+		if text == "" && len(awaited) > 0 && !slices.Equal(awaited, []int32{broker}) {
+			text = " " + describeAwaited(s, t, p)
+		}
+		if warning == "" && slices.Contains(awaited, broker) && len(p.Replicas) > 1 {
+			warning = " If it has lost its disk, do not start it yet: it could lead " + at.String() + " with an empty log. " +
+				"Start the other replicas, and give the offline partitions a leader with kdrill elect --unclean."
 		}
 	}
-	return ""
+	return text + warning
 }
 
 // describeAwaited returns a sentence about the brokers that an offline partition needs.
@@ -110,7 +139,7 @@ func describeAwaited(s *admin.Snapshot, t *admin.Topic, p *admin.Partition) stri
 
 	switch {
 	case len(names) == 1:
-		return fmt.Sprintf("%s needs %s, which has every committed record.", at, names[0])
+		return fmt.Sprintf("%s waits for %s.", at, names[0])
 	case slices.ContainsFunc(u.Awaited, mayLead):
 		return fmt.Sprintf("%s needs %s: one of them if it has stopped cleanly, and all of them after crashes.", at, human.And(names))
 	}

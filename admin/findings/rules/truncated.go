@@ -128,7 +128,7 @@ func addTruncated(out *Report, topic string, losses map[int32]*partitionLoss) {
 }
 
 func summarizeLoss(lost admin.LostRecords, all *partitionLoss) (summary, advice string) {
-	const resend = "Let the producers send them again. If a former leader is still stopped, copy its log directory before you start it: " +
+	const resend = "Let the producers send them again. If another replica is still stopped, copy its log directory before you start it: " +
 		"it deletes these records when it returns."
 	const reset = "Its members may skip records or read some twice. Find out what commits these offsets before you reset them: "
 	switch {

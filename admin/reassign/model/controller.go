@@ -6,6 +6,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 
 	"kdrill/admin"
+	"kdrill/admin/values/election"
 )
 
 // MaxRecords is what a KRaft controller accepts in one request: MAX_RECORDS_PER_USER_OP in QuorumController.
@@ -191,7 +192,7 @@ func (p *Partition) hasWholeCopy() bool {
 	return p.End == 0
 }
 
-// elect keeps a leader that can stay, and otherwise holds an [admin.Election]. With ZooKeeper, a running member of the ISR prevents an
+// elect keeps a leader that can stay, and otherwise holds an election. With ZooKeeper, a running member of the ISR prevents an
 // unclean one, even if it is no replica any more: ZkPartitionStateMachine.collectUncleanLeaderElectionState.
 func (c *Cluster) elect(p *Partition, allowsUnclean bool) {
 	isOnline := func(id int32) bool { return c.IsOnline(p, id) }
@@ -200,13 +201,14 @@ func (c *Cluster) elect(p *Partition, allowsUnclean bool) {
 	}
 
 	isPrevented := c.Version == ZooKeeper39 && slices.ContainsFunc(p.ISR, isOnline)
-	e := admin.Election{Replicas: p.Replicas, ISR: p.ISR, AllowsUnclean: allowsUnclean && !isPrevented}
-	e.Eligible = &admin.Eligible{Replicas: p.Eligible, LastLeader: -1}
-	var ground admin.Ground
+	e := election.State{
+		Replicas: p.Replicas, ISR: p.ISR, AllowsUnclean: allowsUnclean && !isPrevented, HasELR: true, Eligible: p.Eligible, LastLeader: -1,
+	}
+	var ground election.Ground
 	switch p.Leader, ground = e.Winner(isOnline); ground {
-	case admin.NotElected:
+	case election.NotElected:
 		return
-	case admin.AsOutsider:
+	case election.AsOutsider:
 		p.Eligible = nil
 	}
 

@@ -55,7 +55,7 @@ func describeProspect(p admin.Prospect) (themes.Role, string) {
 	case admin.NeedsOthers:
 		return themes.Text, "its start alone does not help"
 	case admin.LeadsWithLoss:
-		return themes.Bad, "behind: it would lead, and lose records"
+		return themes.Bad, "its return would lose records"
 	}
 	return themes.Text, "not in sync: its return does not help"
 }
@@ -64,6 +64,8 @@ func describeProspect(p admin.Prospect) (themes.Role, string) {
 func describeRunning(u admin.Succession, p *admin.Partition, broker int32) string {
 	end := u.EndOf(broker)
 	switch lacks := max(p.End, u.EndOf(u.Longest())) - end; {
+	case broker == u.Emptied:
+		return "last leader, but it has lost its records"
 	case slices.Contains(u.Complete, broker):
 		return "last leader: leads once none is eligible"
 	case end >= 0 && lacks > 0:

@@ -2,22 +2,51 @@ package fault
 
 import (
 	"slices"
+	"time"
 
 	"kdrill/admin"
 	"kdrill/cluster"
 	"kdrill/cluster/recording"
 )
 
-// WithoutDeadLeaders undoes the elections of brokers that were already dead. It returns s itself if there was none.
+// WithKnownPast corrects offline partitions by the recording, where Kafka's metadata would lead to a loss. It returns s itself if there is
+// nothing to correct.
+func WithKnownPast(status *cluster.Status, s *admin.Snapshot) *admin.Snapshot {
+	if s == nil || s.Counted().Offline == 0 {
+		return s
+	}
+	return withCommittedEnds(status, withoutDeadLeaders(status, s))
+}
+
+// withCommittedEnds adds the last high watermark of the partitions whose last leader has returned. It shows whether that has lost its log.
+func withCommittedEnds(status *cluster.Status, s *admin.Snapshot) *admin.Snapshot {
+	lacksEnd := func(p admin.Partition) bool {
+		return p.Offline() && p.End < 0 && p.Eligible != nil && s.Serves(p.Eligible.LastLeader)
+	}
+	if !slices.ContainsFunc(s.Topics, func(t *admin.Topic) bool { return slices.ContainsFunc(t.Partitions, lacksEnd) }) {
+		return s
+	}
+	recorded := recording.LastKnown(status.Directory, time.Now())
+	if recorded == nil {
+		return s
+	}
+
+	return s.WithTopics(func(t *admin.Topic) {
+		was, existed := recorded.Topic(t.Name)
+		for i := 0; existed && was.ID == t.ID && i < min(len(t.Partitions), len(was.Partitions)); i++ {
+			if lacksEnd(t.Partitions[i]) {
+				t.Partitions[i].End = was.Partitions[i].End
+			}
+		}
+	})
+}
+
+// withoutDeadLeaders undoes the elections of brokers that were already dead.
 //
 // If a leader and a stale replica die within one session timeout, the controller may give up the leader first, and hold an unclean
 // election for the other. Kafka then takes that replica for complete, although it has never led. The former leader still has all records,
 // and wins the next unclean election if it returns first. Only the recording shows that.
-func WithoutDeadLeaders(status *cluster.Status, s *admin.Snapshot) *admin.Snapshot {
-	if s == nil || s.Counted().Offline == 0 {
-		return s
-	}
-
+func withoutDeadLeaders(status *cluster.Status, s *admin.Snapshot) *admin.Snapshot {
 	past := pastOfBrokers{status: status, atEnd: map[int32]*admin.Snapshot{}}
 	former := map[admin.TopicPartition]*admin.Partition{}
 	for _, t := range s.Topics {
