@@ -78,6 +78,9 @@ func Main(args []string) int {
 		route.CloseAll() // the signal may end the program before its deferred calls
 		return signals.end()
 	}
+	if signals.hasEndedProgram(err) {
+		return signals.end()
+	}
 	if closed.Load() {
 		return cli.ExitClosed
 	}

@@ -43,7 +43,7 @@ func ruleFor(c *cobra.Command) signalRule {
 	isEndless := slices.ContainsFunc(endlessCommands, isRunning)
 	isCopy := path == "up" && isChosen("like")
 	return signalRule{
-		isNormalEnd: isEndless || isChosen("follow"),
+		isNormalEnd: isEndless || isChosen("follow") && !c.Flags().Changed("max"),
 		cleansUp:    isEndless || isCopy || slices.ContainsFunc(cleaningCommands, isRunning),
 	}
 }
@@ -137,6 +137,12 @@ func (i *interruption) judge(err error) (isInterrupted bool, _ error) {
 		err = fmt.Errorf("%w; %s", err, i.streams.Extent)
 	}
 	return true, err
+}
+
+// hasEndedProgram reports whether the result of run is that of a program which the signal has ended.
+func (i *interruption) hasEndedProgram(err error) bool {
+	status, isOfProgram := errors.AsType[cli.CommandStatus](err)
+	return isOfProgram && i.signal.Load() != 0 && int(status) == 128+int(i.signal.Load())
 }
 
 // describeInterruption returns the message of an interrupted command without Go's words for a signal.

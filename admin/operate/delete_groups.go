@@ -88,8 +88,11 @@ func (o DeleteGroups) Do(ctx context.Context, c *kclient.Client) (string, error)
 		default:
 			refused = fmt.Errorf("delete group %s: %w", name, err)
 		}
+		if errors.Is(err, context.Canceled) { // the later groups stay
+			break
+		}
 	}
-	c.NoteDeletedGroups(ctx, deleted...)
+	c.NoteDeletedGroups(context.WithoutCancel(ctx), deleted...)
 	switch {
 	case refused != nil && len(deleted) > 0:
 		return "", fmt.Errorf("%w (%s deleted)", refused, human.And(deleted))

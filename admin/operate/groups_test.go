@@ -2,6 +2,7 @@ package operate
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -149,6 +150,16 @@ func TestWhatCannotBeDoneToAGroupIsSaid(t *testing.T) {
 	// Refusals of a broker are in plain words, too.
 	if _, err := (DeleteGroups{[]string{"readers", "billing"}}).Do(t.Context(), c); err == nil || err.Error() != "delete group readers: it still has members: stop them first (billing deleted)" {
 		t.Error(err)
+	}
+}
+
+func TestAnInterruptedDeletionNamesTheGroupThatItHadReached(t *testing.T) {
+	c, _ := billing(t)
+	ctx, cancel := context.WithCancel(t.Context())
+	cancel()
+	_, err := DeleteGroups{[]string{"billing", "other"}}.Do(ctx, c)
+	if !errors.Is(err, context.Canceled) || !strings.HasPrefix(err.Error(), "delete group billing:") {
+		t.Errorf("%v, want the interruption at the first group", err)
 	}
 }
 

@@ -40,7 +40,7 @@ func TestAdviceRepairsRandomStates(t *testing.T) {
 				r.breakCluster()
 				r.followAdvice()
 				r.witness.checkRecords()
-				r.Run(append([]string{"topic", "delete", "--yes"}, r.witness.topics...)...)
+				r.deleteTopics()
 			}
 		})
 	}
@@ -95,6 +95,14 @@ func (r *repairTrial) createTopics(state int) {
 	r.T.Logf("state %d: %s", state, strings.Join(topics, " "))
 	r.down, r.hasQuorum = map[int32]string{}, true
 	r.witness.begin(topics)
+}
+
+// deleteTopics keeps them on Apache 4.4. Its controller still indexes erased eligible replicas (ReplicationControlManager.removeTopicElrs).
+// If their topic is deleted, it fails whenever their broker returns from a crash.
+func (r *repairTrial) deleteTopics() {
+	if new(r.Status()).IsEmbedded() {
+		r.Run(append([]string{"topic", "delete", "--yes"}, r.witness.topics...)...)
+	}
 }
 
 // breakCluster causes some faults. After each one, the cluster settles, and the witness writes where it can.

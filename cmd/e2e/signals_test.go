@@ -182,8 +182,9 @@ func TestASignalEndsATailWhoseReaderStalls(t *testing.T) {
 		}
 	}
 	for flag, want := range map[string]interrupted{
-		"--follow=false": {130, "kdrill: interrupted; the output is incomplete, with at least"},
-		"--follow":       {0, ""},
+		"--follow=false":           {130, "kdrill: interrupted; the output is incomplete, with at least"},
+		"--follow":                 {0, ""},
+		"--follow --max=100000000": {130, "kdrill: interrupted; the output is incomplete, with at least"},
 	} {
 		reader, writer, err := os.Pipe()
 		if err != nil {
@@ -196,7 +197,7 @@ func TestASignalEndsATailWhoseReaderStalls(t *testing.T) {
 			_, _ = io.CopyN(io.Discard, reader, 1) // the status shows an error
 		}()
 
-		command := limited(t, "kdrill", "tail", "orders", "--from-beginning", "--values", flag, "--bootstrap-server", address)
+		command := limited(t, "kdrill", strings.Fields("tail orders --from-beginning --values "+flag+" --bootstrap-server "+address)...)
 		command.Stdout = writer
 		got, _ := interruptWhen(t, command, printing, syscall.SIGINT)
 		if got.status != want.status || !strings.HasPrefix(got.lastLine, want.lastLine) {
@@ -212,6 +213,18 @@ func TestCtrlCAlsoEndsTheScriptAroundACommand(t *testing.T) {
 	w := openWindow(t, script)
 	w.await("ctrl+d ends")
 	w.press("\x03", "interrupted; nothing was sent")
+	if err := script.Wait(); err == nil {
+		t.Error("the script has continued with its next command")
+	}
+}
+
+func TestCtrlCAlsoEndsTheScriptAroundRun(t *testing.T) {
+	t.Parallel()
+	script := limited(t, "bash", "-c", `kdrill run --brokers 1 --coordinators 1 -- sh -c 'echo the program waits; exec cat'; true`)
+	script.Env = prepare(t).Env
+	w := openWindow(t, script)
+	w.await("the program waits")
+	w.press("\x03", "^C")
 	if err := script.Wait(); err == nil {
 		t.Error("the script has continued with its next command")
 	}

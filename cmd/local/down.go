@@ -70,7 +70,7 @@ func down(ctx context.Context, a *cli.App, purge, yes bool) error {
 	}
 	ran, err := client.Down(ctx, purge)
 	if errors.Is(err, context.Canceled) {
-		return fmt.Errorf("interrupted: cluster %s is still stopping", client.Name())
+		return cli.Interrupted("interrupted: cluster " + client.Name() + " may still run, and may still have its data: repeat the command")
 	}
 	if err == nil && a.Foreign() {
 		err = endFormer(ctx, &a.Connection, client, purge)

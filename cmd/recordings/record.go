@@ -146,6 +146,7 @@ func exportRecording(ctx context.Context, a *cli.App, path string) error {
 	if err != nil {
 		return err
 	}
+	a.Extent.Set(path + " was written nevertheless")
 	if a.Output == "json" {
 		return a.PrintJSON(struct {
 			File  string          `json:"file"`

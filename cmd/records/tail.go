@@ -360,11 +360,11 @@ func tail(ctx context.Context, w *cli.Streams, t *records.Tail, f tailFlags, out
 	if shortened > 0 {
 		missing = append(missing, fmt.Sprintf("shortened %s of more than %s", human.Plural(shortened, "record"), human.Bytes(maxPassedOn)))
 	}
-	return found, resultOfTail(err, missing, f.follow)
+	return found, resultOfTail(err, missing, f.follow && f.max == 0)
 }
 
-func resultOfTail(err error, missing cli.Incomplete, follows bool) error {
-	isNormalEnd := follows && errors.Is(err, context.Canceled)
+func resultOfTail(err error, missing cli.Incomplete, isEndless bool) error {
+	isNormalEnd := isEndless && errors.Is(err, context.Canceled)
 	switch {
 	case err != nil && !isNormalEnd:
 		return err
