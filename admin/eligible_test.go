@@ -48,7 +48,9 @@ func TestWhichBrokerHasToComeBackFirst(t *testing.T) {
 		"a stale replica may lead": {
 			admin.Partition{ISR: []int32{3}}, true, endings{1: killed, 2: killed, 3: killed}, "broker-3", prospects{1: loses, 3: leads},
 		},
-		"any of several in sync": {admin.Partition{ISR: []int32{3, 1}}, false, endings{1: killed, 3: killed}, "", prospects{1: leads, 3: leads}},
+		"any of several in sync": {
+			admin.Partition{ISR: []int32{3, 1}}, false, endings{1: killed, 3: killed}, "", prospects{1: leads, 3: leads},
+		},
 		"a follower stopped cleanly, and then the leader crashed": {
 			eligible(2, 2, 3), false, endings{2: killed, 3: clean}, "broker-3", prospects{2: needsOthers, 3: leads},
 		},
@@ -112,12 +114,12 @@ func TestAnEmptyDiskLosesRecordsOnlyIfNoCompleteReplicaLeads(t *testing.T) {
 		endings       endings
 		loses         bool
 	}{
-		"the only one in sync":                       {admin.Partition{ISR: []int32{2}}, false, endings{2: killed}, true},
-		"another one is in sync":                     {admin.Partition{ISR: []int32{3}}, false, endings{2: killed, 3: killed}, false},
-		"it wins an unclean election":                {admin.Partition{ISR: []int32{3}}, true, endings{1: killed, 2: killed, 3: killed}, true},
-		"an eligible replica has stopped cleanly":    {eligible(2, 2, 3), false, endings{2: killed, 3: clean}, false},
-		"it is the last leader, and both crashed":    {eligible(2, 2, 3), false, endings{2: killed, 3: killed}, true},
-		"another is the last leader, and both crash": {eligible(3, 2, 3), false, endings{2: killed, 3: killed}, false},
+		"the only one in sync":               {admin.Partition{ISR: []int32{2}}, false, endings{2: killed}, true},
+		"another one is in sync":             {admin.Partition{ISR: []int32{3}}, false, endings{2: killed, 3: killed}, false},
+		"it wins an unclean election":        {admin.Partition{ISR: []int32{3}}, true, endings{1: killed, 2: killed, 3: killed}, true},
+		"an eligible one stopped cleanly":    {eligible(2, 2, 3), false, endings{2: killed, 3: clean}, false},
+		"it led last, and both crashed":      {eligible(2, 2, 3), false, endings{2: killed, 3: killed}, true},
+		"another led last, and both crashed": {eligible(3, 2, 3), false, endings{2: killed, 3: killed}, false},
 	} {
 		s, topic := offline(c.partition, c.allowsUnclean, c.endings)
 		if got := s.SuccessionOf(topic, &topic.Partitions[0]).LosesWithDisks([]int32{2}); got != c.loses {

@@ -123,7 +123,8 @@ func (s *kafSecrets) translate(what, value string) string {
 func (s *kafSecrets) refuseReferences(what string, values ...string) {
 	for _, prefix := range kafReferences {
 		if slices.ContainsFunc(values, func(value string) bool { return strings.HasPrefix(value, prefix) }) {
-			const text = "kdrill cannot read its %s from %q: add the cluster with kdrill context add and --command-config or --token-command"
+			const text = "kdrill cannot read its %s from %q: " +
+				"add the cluster with kdrill context add and --command-config or --token-command"
 			s.err = cmp.Or(s.err, fmt.Errorf(text, what, prefix))
 		}
 	}

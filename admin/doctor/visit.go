@@ -90,7 +90,8 @@ func (x *exam) unreachable(p place, port string, err error) Finding {
 	case errors.Is(err, syscall.ECONNREFUSED):
 		return p.wrong("connection", "start the broker there, or correct the port. If the broker exits again, read the end of its server.log: often another broker has the same broker.id. "+
 			"If it is running, check ZooKeeper or the controllers, without which it serves nothing, and the firewall. "+
-			"If all brokers are down, begin with the one that stopped last, because the first one wins any unclean election", "refuses connections").because(PortClosed)
+			"If all brokers are down, begin with the one that stopped last, because the first one wins any unclean election",
+			"refuses connections").because(PortClosed)
 	case errors.Is(err, syscall.EHOSTUNREACH), errors.Is(err, syscall.EACCES):
 		advice := "start the host if it is down; otherwise open port " + port + " in its firewall"
 		return p.wrong("connection", advice, "is unreachable (%v)", security.Cause(err))

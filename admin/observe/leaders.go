@@ -10,7 +10,7 @@ import (
 )
 
 // Leaders reads only what decides elections: the partitions, their eligible replicas, and the configs of topics with offline partitions.
-// Any one broker can answer that, so unlike [Once] it does not wait for a broker that hangs. Configs are only read if mayReadConfigs is set.
+// Any one broker can answer that, so unlike [Once] it does not wait for a broker that hangs.
 func Leaders(ctx context.Context, c *kclient.Client, mayReadConfigs bool) (*admin.Snapshot, error) {
 	m, err := c.Metadata(ctx)
 	if err != nil {

@@ -154,7 +154,8 @@ func (o AlterConfigs) judgeBroker(c configChange) (effect Consequence) {
 	return effect
 }
 
-// warnOfDefaultMinISR returns a harm if another default of min.insync.replicas may stop writes or strand a partition, or else the zero value.
+// warnOfDefaultMinISR returns a harm if another default of min.insync.replicas may stop writes or strand a partition, or else
+// the zero value.
 func warnOfDefaultMinISR(ctx context.Context, c *kclient.Client, changes []configChange) (Consequence, error) {
 	i := slices.IndexFunc(changes, func(c configChange) bool { return c.name == minInSync })
 	if i < 0 {

@@ -97,13 +97,15 @@ func configHarms() map[string]harmCase {
 func sinkHarms() map[string]harmCase {
 	sink := func(config string) event {
 		return func(s *scene) {
-			listing := `{"files":{"info":{"name":"files","type":"sink","config":{` + config + `}},"status":{"connector":{"state":"STOPPED"}}}}`
+			listing := `{"files":{"info":{"name":"files","type":"sink","config":{` + config +
+				`}},"status":{"connector":{"state":"STOPPED"}}}}`
 			s.listing.Store(&listing)
 		}
 	}
 	const latest = `"consumer.override.auto.offset.reset":"latest"`
 	const inBilling = `"consumer.override.group.id":"billing"`
-	groups := run(write(9), ResetOffsets{Groups: []string{"billing", "connect-files"}, To: resetTo("2").To, Only: []Place{{Topic: "orders"}}})
+	commits := ResetOffsets{Groups: []string{"billing", "connect-files"}, To: resetTo("2").To, Only: []Place{{Topic: "orders"}}}
+	groups := run(write(9), commits)
 	own, billing := DeleteGroups{Groups: []string{"connect-files"}}, DeleteGroups{Groups: []string{"billing"}}
 	offsets := DeleteOffsets{Group: "connect-files", Of: []Place{{Topic: "orders"}}}
 	unreadable := sink("no JSON")

@@ -97,27 +97,31 @@ func TestANewTopicThatNoBrokerReportsIsUnconfirmed(t *testing.T) {
 	}
 }
 
+// withoutSynonym answers as Apache's brokers do, which send no synonym in another unit.
+func withoutSynonym(own string) func(int, kmsg.Request) kmsg.Response {
+	return func(_ int, req kmsg.Request) kmsg.Response {
+		asked, isDescribe := req.(*kmsg.DescribeConfigsRequest)
+		if !isDescribe {
+			return nil
+		}
+		resp := req.ResponseKind().(*kmsg.DescribeConfigsResponse)
+		for _, r := range asked.Resources {
+			config := kmsg.DescribeConfigsResponseResourceConfig{Name: "log.retention.hours", Value: new("168")}
+			if r.ResourceType == kmsg.ConfigResourceTypeTopic {
+				config.Name, config.Value, config.Source = retentionMS, &own, kmsg.ConfigSourceDynamicTopicConfig
+			}
+			described := kmsg.DescribeConfigsResponseResource{ResourceType: r.ResourceType, ResourceName: r.ResourceName}
+			described.Configs = append(described.Configs, config)
+			resp.Resources = append(resp.Resources, described)
+		}
+		return resp
+	}
+}
+
 func TestADeletedRetentionIsComparedWithTheBrokersHours(t *testing.T) {
 	t.Parallel()
 	for own, want := range map[string]int{"3600000": 0, "8640000000": 1} {
-		// Apache's brokers send no synonym in another unit.
-		c := dialTwoBrokers(t, 0, func(_ int, req kmsg.Request) kmsg.Response {
-			asked, isDescribe := req.(*kmsg.DescribeConfigsRequest)
-			if !isDescribe {
-				return nil
-			}
-			resp := req.ResponseKind().(*kmsg.DescribeConfigsResponse)
-			for _, r := range asked.Resources {
-				config := kmsg.DescribeConfigsResponseResourceConfig{Name: "log.retention.hours", Value: new("168")}
-				if r.ResourceType == kmsg.ConfigResourceTypeTopic {
-					config.Name, config.Value, config.Source = retentionMS, &own, kmsg.ConfigSourceDynamicTopicConfig
-				}
-				described := kmsg.DescribeConfigsResponseResource{ResourceType: r.ResourceType, ResourceName: r.ResourceName}
-				described.Configs = append(described.Configs, config)
-				resp.Resources = append(resp.Resources, described)
-			}
-			return resp
-		})
+		c := dialTwoBrokers(t, 0, withoutSynonym(own))
 		if _, err := (CreateTopic{Topic: "purged", Partitions: 1, ReplicationFactor: 1}).Do(t.Context(), c); err != nil {
 			t.Fatal(err)
 		}

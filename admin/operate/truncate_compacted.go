@@ -89,7 +89,8 @@ func (o TruncateTopics) describeCompacted(plan *Plan) {
 	}
 	for _, name := range o.unrestored {
 		plan.Changes = append(plan.Changes, Change{
-			What: cleanupPolicy + " of " + name, Before: deletable[cleanupPolicy], After: "compact", Effect: "left by an interrupted truncation",
+			What: cleanupPolicy + " of " + name, Before: deletable[cleanupPolicy], After: "compact",
+			Effect: "left by an interrupted truncation",
 		})
 	}
 

@@ -79,7 +79,8 @@ func TestAnOrderOfStartsLosesOnlyWhatItNames(t *testing.T) {
 				partitions[i] = append(partitions[i], brokers[index])
 			}
 		}
-		order := predict.StartOrder(afterOutage(admin.Topic{MinISR: 1, AllowsUnclean: true}, partitions...), predict.Return{Brokers: brokers})
+		s := afterOutage(admin.Topic{MinISR: 1, AllowsUnclean: true}, partitions...)
+		order := predict.StartOrder(s, predict.Return{Brokers: brokers})
 
 		var turns [][]int32
 		for _, turn := range order.Turns {

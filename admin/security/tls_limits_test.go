@@ -65,7 +65,8 @@ func revocations(t *testing.T, ca *authority.Authority, version int, serial int6
 	if err != nil {
 		t.Fatal(err)
 	}
-	return marshal([]any{asn1.RawValue{FullBytes: signed}, ecdsaWithSHA256, asn1.BitString{Bytes: signature, BitLength: 8 * len(signature)}})
+	bits := asn1.BitString{Bytes: signature, BitLength: 8 * len(signature)}
+	return marshal([]any{asn1.RawValue{FullBytes: signed}, ecdsaWithSHA256, bits})
 }
 
 func TestASettingThatMakesTLSSaferIsObeyedOrRefused(t *testing.T) {

@@ -201,7 +201,8 @@ func (s *Shape) addTopics(topics []*admin.Topic) {
 		topic := Topic{Name: t.Name}
 		for _, p := range t.Partitions {
 			topic.Partitions = append(topic.Partitions, Partition{
-				Replicas: p.Replicas, ISR: p.ISR, Leader: p.Leader, FirstLeader: lastLeader(p), Bytes: p.Size, Eligible: p.EligibleReplicas(),
+				Replicas: p.Replicas, ISR: p.ISR, Leader: p.Leader, FirstLeader: lastLeader(p), Bytes: p.Size,
+				Eligible: p.EligibleReplicas(),
 			})
 		}
 		s.Topics = append(s.Topics, topic)

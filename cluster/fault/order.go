@@ -105,7 +105,8 @@ func Do(ctx context.Context, supervisor Nodes, o cluster.Order, report func(Step
 		return a.each(ctx, nodes)
 	}
 	return order.Follow(ctx, supervisor, namesOf(nodes), report, func(turn []string) error {
-		return a.each(ctx, slices.DeleteFunc(slices.Clone(nodes), func(n cluster.NodeStatus) bool { return !slices.Contains(turn, n.Name) }))
+		isOfOtherTurn := func(n cluster.NodeStatus) bool { return !slices.Contains(turn, n.Name) }
+		return a.each(ctx, slices.DeleteFunc(slices.Clone(nodes), isOfOtherTurn))
 	})
 }
 

@@ -100,7 +100,7 @@ func (w *recordWitness) noteLeader(now kadm.PartitionDetail) {
 
 	if len(p.records) > 0 && !slices.Contains(p.holders, now.Leader) {
 		if w.forbidsLoss {
-			w.t.Errorf("a start without a warning has made broker-%d the leader of %s, but only %v had its records", now.Leader, at, p.holders)
+			w.t.Errorf("after a start without a warning, broker-%d leads %s, but only %v had its records", now.Leader, at, p.holders)
 		}
 		p.records, p.holders = nil, nil // a fault has lost them, and no advice can help
 	}
@@ -143,7 +143,8 @@ func (w *recordWitness) write(running []string) {
 }
 
 func (w *recordWitness) hasReplicaOn(broker int32) bool {
-	return slices.ContainsFunc(slices.Collect(maps.Values(w.partitions)), func(p *witnessed) bool { return slices.Contains(p.replicas, broker) })
+	isOnBroker := func(p *witnessed) bool { return slices.Contains(p.replicas, broker) }
+	return slices.ContainsFunc(slices.Collect(maps.Values(w.partitions)), isOnBroker)
 }
 
 func (w *recordWitness) noteEmptyDisk(broker int32) {

@@ -134,7 +134,8 @@ var neverWait = []string{"drill init", "drill check", "drill list", "drill show"
 // ownCalls replace the examples that need files, or that refuse --yes.
 var ownCalls = map[string]string{
 	"doctor": "doctor", "log-dirs": "log-dirs", "connector apply": "connector apply input --yes",
-	"schema check": "schema check orders-value input --type avro", "schema register": "schema register orders-value input --type avro --yes",
+	"schema check":    "schema check orders-value input --type avro",
+	"schema register": "schema register orders-value input --type avro --yes",
 }
 
 func TestNoCommandSucceedsAfterASignal(t *testing.T) {
@@ -166,7 +167,7 @@ func TestNoCommandSucceedsAfterASignal(t *testing.T) {
 			end, wasBusy := interruptWhen(t, command, busy, syscall.SIGTERM)
 			hasStopped := end.status == 128+int(syscall.SIGTERM) && strings.Contains(end.lastLine, "interrupted")
 			cleansUp := end.status == -1 && strings.Contains(end.lastLine, "cleaning up")
-			if !wasBusy || !(hasStopped || cleansUp) {
+			if !wasBusy || (!hasStopped && !cleansUp) {
 				t.Errorf("%v: got %+v (waited: %t), want status 143 and a line about the interruption", args, end, wasBusy)
 			}
 		})

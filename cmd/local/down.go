@@ -127,7 +127,8 @@ func endClients(ctx context.Context, w *cli.Streams, client *control.Client) err
 	return nil
 }
 
-// endFormer stops the recording of clusters that had the same address before. It deletes no topics, because another cluster has the address now.
+// endFormer stops the recording of clusters that had the same address before. It deletes no topics, because another cluster has the
+// address now.
 func endFormer(ctx context.Context, conn *cli.Connection, now *control.Client, purge bool) error {
 	stateDir, err := cluster.StateDir()
 	if err != nil {

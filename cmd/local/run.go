@@ -33,15 +33,17 @@ func NewRun(a *cli.App) *cobra.Command {
 		Short: "Run a command, such as a test, with a temporary cluster",
 		Long: `Run a command, such as a test, with a temporary cluster.
 
-The environment variables BOOTSTRAP_SERVERS and ZOOKEEPER_CONNECT contain the addresses of the cluster. KDRILL_CLUSTER contains its name, so that
-a test can cause faults there, for example with "kdrill kill leader:orders/0". With --schemas, SCHEMA_REGISTRY_URL contains the URL of the
-schema registry; otherwise it is removed. kdrill also sets the variables for Spring Boot and Quarkus, such as SPRING_KAFKA_BOOTSTRAP_SERVERS
-and KAFKA_BOOTSTRAP_SERVERS. They replace your own values. kdrill expands these variables in arguments and in NAME=value before the command:
+The environment variables BOOTSTRAP_SERVERS and ZOOKEEPER_CONNECT contain the addresses of the cluster. KDRILL_CLUSTER contains its name,
+so that a test can cause faults there, for example with "kdrill kill leader:orders/0". With --schemas, SCHEMA_REGISTRY_URL contains the
+URL of the schema registry; otherwise it is removed. kdrill also sets the variables for Spring Boot and Quarkus, such as
+SPRING_KAFKA_BOOTSTRAP_SERVERS and KAFKA_BOOTSTRAP_SERVERS. They replace your own values. kdrill expands these variables in arguments
+and in NAME=value before the command:
 write '$BOOTSTRAP_SERVERS' in single quotes.
 
 kdrill exits with the status of the command. It always deletes the cluster when the command ends, even if the command or kdrill is killed.
 If kdrill is killed, the command and its child processes get SIGTERM, and SIGKILL 30 seconds later.`,
-		Example: "  kdrill run -- go test ./...\n  kdrill run --brokers 1 --set broker.num.partitions=6 -- ./integration.sh\n  kdrill run --proxy -- mvn test",
+		Example: "  kdrill run -- go test ./...\n  kdrill run --brokers 1 --set broker.num.partitions=6 -- ./integration.sh\n" +
+			"  kdrill run --proxy -- mvn test",
 		RunE: func(c *cobra.Command, args []string) error {
 			if len(args) == 0 {
 				return cli.Usagef("run: the command is missing: write kdrill run -- COMMAND")
@@ -54,7 +56,9 @@ If kdrill is killed, the command and its child processes get SIGTERM, and SIGKIL
 	}
 	c.Flags().SetInterspersed(false)
 	f.Define(c.Flags())
-	c.Flags().BoolVar(&observe, "proxy", false, `connect the command to the cluster through a proxy, and report the errors and waits of each client at the end; see "kdrill proxy --help"`)
+	c.Flags().BoolVar(&observe, "proxy", false,
+		`connect the command to the cluster through a proxy, and report the errors and waits of each client at the end; `+
+			`see "kdrill proxy --help"`)
 	return c
 }
 

@@ -39,8 +39,8 @@ func NewTopic(a *cli.App) *cobra.Command {
 
 		Annotations: cli.ActsOn(cli.Brokers),
 	}
-	c.AddCommand(cli.AddConfirmTimeout(a, newTopicCreate(a)), newTopicDescribe(a), cli.AddConfirmTimeout(a, newTopicAlter(a)), newTopicMove(a),
-		newTopicTruncate(a, &a.Streams), cli.AddConfirmTimeout(a, newTopicDelete(a)))
+	c.AddCommand(cli.AddConfirmTimeout(a, newTopicCreate(a)), newTopicDescribe(a), cli.AddConfirmTimeout(a, newTopicAlter(a)),
+		newTopicMove(a), newTopicTruncate(a, &a.Streams), cli.AddConfirmTimeout(a, newTopicDelete(a)))
 	return c
 }
 

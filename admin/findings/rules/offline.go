@@ -51,7 +51,8 @@ func adviseLeaders(s *admin.Snapshot, t *admin.Topic, leaderless []*admin.Partit
 			f.Advice = describeAwaited(s, t, p)
 		case !u.IsStranded:
 		case slices.ContainsFunc(p.Replicas, func(id int32) bool { return !s.Serves(id) }):
-			f.Evidence = append(f.Evidence, "Start all replicas of "+at.String()+" before an unclean election: any may have the most records.")
+			const text = "Start all replicas of %s before an unclean election: any may have the most records."
+			f.Evidence = append(f.Evidence, fmt.Sprintf(text, at))
 		default:
 			f.Evidence = append(f.Evidence, describeLongest(at, u))
 			f.Remedy, f.Partitions = admin.RemedyElectUnclean, append(f.Partitions, at)

@@ -102,9 +102,11 @@ func adviseStartByHand(s *admin.Snapshot, broker int32) string {
 	switch {
 	case alone.Losses[0].IsEmptied:
 		stop, first, elect := alone.RescueSteps()
-		return fmt.Sprintf("Do not start it yet: %s Stop %s, start %s, and then run: %s", alone.DescribeLosses(), stop, human.And(first), elect)
+		const text = "Do not start it yet: %s Stop %s, start %s, and then run: %s"
+		return fmt.Sprintf(text, alone.DescribeLosses(), stop, human.And(first), elect)
 	case len(all.Losses) > 0:
-		return "Do not start it yet. In any order of starts, " + all.DescribeLosses() + " First forbid that: " + all.ForbidUnclean().String()
+		const text = "Do not start it yet. In any order of starts, %s First forbid that: %s"
+		return fmt.Sprintf(text, all.DescribeLosses(), all.ForbidUnclean())
 	}
 	return "Start " + admin.NodeName(alone.Losses[0].Complete) + " first, and this broker afterwards. Otherwise " + alone.DescribeLosses()
 }

@@ -36,7 +36,8 @@ func (s *Screen) successionLines(p *admin.Partition) (lines []ui.Line) {
 			ending = cmp.Or(endings[snapshot.EndingOf(id)], "down")
 			role, effect = describeProspect(u.ProspectOf(id))
 		}
-		lines = append(lines, ui.Plain(ui.Fit(admin.NodeName(id), nameWidth, false)).Dim(ui.Fit(ending, endingWidth, false)).Add(role, effect))
+		name := ui.Plain(ui.Fit(admin.NodeName(id), nameWidth, false))
+		lines = append(lines, name.Dim(ui.Fit(ending, endingWidth, false)).Add(role, effect))
 	}
 	return lines
 }
