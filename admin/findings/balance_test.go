@@ -79,3 +79,18 @@ func TestRisksOfUnusedTopicsComeLast(t *testing.T) {
 		t.Errorf("got %q, want %s", got, want)
 	}
 }
+
+func TestNoBalanceIsAdvisedWhileABrokerIsDown(t *testing.T) {
+	s := with(clusterOf("", "", "", ""), "orders", 60, 3, 2, 3)
+	before := Judge(s, admin.Judgement{})
+	if f := before.Find(admin.Skewed, "leaders"); f == nil || f.Remedy == "" {
+		t.Fatalf("on the healthy cluster: %+v, want a remedy", f)
+	}
+
+	s = s.Without(admin.Missing{ID: 1, Broker: true})
+	s.At = s.At.Add(time.Second)
+	after := Judge(s, before)
+	if f := after.Find(admin.Skewed, "leaders"); f == nil || f.Remedy != "" {
+		t.Errorf("without broker-1: %+v, want the finding without a remedy", f)
+	}
+}

@@ -211,8 +211,8 @@ func (r *repairTrial) followAdvice() {
 		var said, command string
 		var before int
 		stage.Eventually(r.T, r.patience, "status advises a command, or the cluster is whole", func() bool {
-			before = r.witness.damage(r.running())
 			out, errText, _ := r.Try("status")
+			before = r.witness.damage(r.running()) // afterwards, so that advice for a cluster that has just become whole does not count
 			said, _, _ = strings.Cut(out+errText, "not checked:")
 			if found := advisedCommand.FindStringSubmatch(said); found != nil {
 				command = found[1]
