@@ -78,12 +78,14 @@ func watchSignals(root *cobra.Command, streams cli.Streams, cancel func()) *inte
 // abandon ends the program while its command is stuck, as in a write to a full pipe.
 func (i *interruption) abandon() {
 	rule := i.rule.Load()
+	announce := func() { i.printBriefly("cleaning up; press ctrl+c again to quit immediately") }
 	if rule.cleansUp {
 		if !rule.isNormalEnd && !i.isTaken.Load() {
-			i.printBriefly("cleaning up; press ctrl+c again to quit immediately")
+			announce()
 		}
 		return
 	}
+	background.AwaitSteps(announce)
 	if i.isTaken.Swap(true) {
 		return
 	}

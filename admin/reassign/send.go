@@ -12,8 +12,8 @@ import (
 
 	"kdrill/admin"
 	"kdrill/admin/reassign/planner"
+	"kdrill/internal/background"
 	"kdrill/internal/human"
-	"kdrill/internal/sleep"
 )
 
 // This file has all requests that change replicas. Their callers have just asked [Guard].
@@ -29,15 +29,7 @@ const (
 
 // withGrace returns a context that ends a few seconds after ctx. A change that was sent then still gets its answer, so its result is known.
 func withGrace(ctx context.Context) (context.Context, context.CancelFunc) {
-	graceful, cancel := context.WithCancel(context.WithoutCancel(ctx))
-	stop := context.AfterFunc(ctx, func() {
-		_ = sleep.For(graceful, gracePeriod) // an error means that the caller is done
-		cancel()
-	})
-	return graceful, func() {
-		stop()
-		cancel()
-	}
+	return background.WithGrace(ctx, gracePeriod)
 }
 
 // whileFresh returns a context that ends when a reading is too old to justify a change. A client repeats its request while the

@@ -10,6 +10,7 @@ import (
 	"kdrill/cluster"
 	"kdrill/cluster/host"
 	"kdrill/internal/atomicfile"
+	"kdrill/internal/background"
 )
 
 // supervisorIsOlder reports whether the cluster's last supervisor belongs to an older release. A client replaces it with one of its own
@@ -55,6 +56,7 @@ func (c *Client) replaceSupervisor(ctx context.Context) error {
 	if err := cmp.Or(cluster.CheckTooOld(c.dir), findHalted(c.dir, before)); err != nil {
 		return err
 	}
+	defer background.DelayExit()()
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), time.Minute) // a caller that gives up must not end a recording
 	defer cancel()
 	if err := host.EndAll(ctx, before, host.HardDeadline); err != nil {

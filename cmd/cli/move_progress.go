@@ -14,6 +14,9 @@ import (
 	"kdrill/admin/reassign/planner"
 )
 
+// MovesMayRemain is the [Extent] of a command that moves replicas.
+const MovesMayRemain = "replicas may be moving, and a throttle may remain: see kdrill topic move --list"
+
 // MovesPerBroker adds the flag --moves-per-broker to a command.
 func MovesPerBroker(c *cobra.Command, text *string) {
 	c.Flags().StringVar(text, "moves-per-broker", "", "number of replicas that a broker sends or receives at a time (default 5)")
@@ -38,6 +41,7 @@ func (a *App) RunMover(ctx context.Context, client *kclient.Client, w reassign.W
 		if isUnattended && checked != nil {
 			mover.Work = checked
 		}
+		a.Extent.Set(a.Advice(MovesMayRemain))
 		done, err := mover.Run(ctx, client, a.MoveListener())
 		return a.Report(result(done), err)
 	}

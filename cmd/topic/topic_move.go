@@ -255,6 +255,7 @@ func verifyMoves(ctx context.Context, a *cli.App, client *kclient.Client, f move
 			return fmt.Errorf("--verify has to remove a throttle (--list only shows the moves): %w", err)
 		}
 	}
+	a.Extent.Set(a.Advice(cli.MovesMayRemain))
 	return a.Report(executor.Verify(ctx, reassign.Verification{Throttle: rate, AllThrottles: f.allThrottles}, a.MoveListener()))
 }
 

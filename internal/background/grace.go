@@ -2,6 +2,7 @@ package background
 
 import (
 	"context"
+	"sync"
 	"time"
 )
 
@@ -12,5 +13,23 @@ func WithGrace(ctx context.Context, grace time.Duration) (context.Context, conte
 	return graceful, func() {
 		stop()
 		cancel()
+	}
+}
+
+// unfinished has a reader for each step that must not be cut short.
+var unfinished sync.RWMutex
+
+// DelayExit makes [AwaitSteps] wait until done is called. It is for a step that leaves damage if the program ends in its middle.
+// Such steps must not be nested.
+func DelayExit() (done func()) {
+	unfinished.RLock()
+	return unfinished.RUnlock
+}
+
+// AwaitSteps returns when all steps of [DelayExit] are done, and keeps new ones from starting. It calls notify if it has to wait.
+func AwaitSteps(notify func()) {
+	if !unfinished.TryLock() {
+		notify()
+		unfinished.Lock()
 	}
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/twmb/franz-go/pkg/sr"
 
 	"kdrill/admin/records"
+	"kdrill/internal/background"
 )
 
 // Translator gives copied records the ids that their schemas have in the registry of another cluster. An id only means something in its
@@ -183,6 +184,7 @@ func (t *Translator) targetOf(ctx context.Context, key translation, source *sche
 	var target *schema
 	keepsID := t.hasOneURL() && source.equals(t.inTarget(ctx, key)) && !t.wouldCreate(ctx, subjects[0])
 	if !keepsID {
+		defer background.DelayExit()() // or half a subject stays in the target's registry
 		same, err := t.findOrCopy(ctx, found, subjects)
 		if err == nil {
 			err = t.checkContext(ctx, same, key.subject)
