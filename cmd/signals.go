@@ -137,6 +137,8 @@ func (i *interruption) judge(err error) (isInterrupted bool, _ error) {
 		err = fmt.Errorf("interrupted; %s", i.streams.Extent)
 	case isCancelled && !saysHowFar:
 		err = fmt.Errorf("%w; %s", err, i.streams.Extent)
+	case !saysHowFar && !strings.Contains(err.Error(), "interrupted"): // the signal may be its real cause
+		err = fmt.Errorf("interrupted; %w", err)
 	}
 	return true, err
 }

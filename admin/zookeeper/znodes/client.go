@@ -127,6 +127,9 @@ func (c *Client) ready(ctx context.Context) error {
 	case <-loggingIn.Done():
 		return context.Cause(loggingIn)
 	case <-ctx.Done():
+		if errors.Is(context.Cause(ctx), context.Canceled) {
+			return ctx.Err()
+		}
 		return fmt.Errorf("no ZooKeeper server of %s serves: check that a majority of them runs", c.cfg.Connect)
 	}
 }
