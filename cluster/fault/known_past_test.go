@@ -37,8 +37,10 @@ func TestAReplicaThatWasElectedAfterItsDeathDoesNotCountAsComplete(t *testing.T)
 	} {
 		broker := func(id int, since time.Time, exit string) cluster.NodeStatus {
 			name := admin.NodeName(int32(id))
-			return cluster.NodeStatus{Name: name, ID: id, Role: cluster.Broker, State: cluster.Stopped, Since: since, Exit: exit,
-				Session: 2 * time.Second}
+			return cluster.NodeStatus{
+				Name: name, ID: id, Role: cluster.Broker, State: cluster.Stopped, Since: since, Exit: exit,
+				Session: 2 * time.Second,
+			}
 		}
 		status := &cluster.Status{Directory: dir}
 		status.Nodes = []cluster.NodeStatus{broker(1, killed.Add(c.later), "signal 9"), broker(2, killed, c.exit)}
