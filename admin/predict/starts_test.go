@@ -116,3 +116,33 @@ func hasSafeOrder(partitions, turns [][]int32, left []int32) bool {
 		return hasSafeOrder(partitions, append(slices.Clone(turns), []int32{id}), admin.Without(left, []int32{id}))
 	})
 }
+
+func TestOnlyARunningClusterIsAdvisedToForbidUncleanElections(t *testing.T) {
+	s := afterOutage(admin.Topic{MinISR: 1, AllowsUnclean: true}, []int32{2, 1}, []int32{1, 2})
+	order := predict.StartOrder(s, predict.Return{Brokers: []int32{1, 2}})
+	if order.CanForbidUnclean(s) {
+		t.Error("no broker runs, but the advice changes a config")
+	}
+
+	running := &admin.Snapshot{Topics: s.Topics, Brokers: slices.Clone(s.Brokers)}
+	running.Brokers[2] = admin.Broker{ID: 3, Registered: true}
+	if !order.CanForbidUnclean(running) {
+		t.Error("broker-3 runs, but the advice does not change the config")
+	}
+}
+
+func TestTheRescueFromAnEmptiedLeaderNamesOnlyItsPartitions(t *testing.T) {
+	loss := func(partition, stale, complete int32) predict.StartLoss {
+		at := admin.TopicPartition{Topic: "t", Partition: partition}
+		return predict.StartLoss{TopicPartition: at, Stale: stale, Complete: complete, IsEmptied: true}
+	}
+	order := predict.Starts{Losses: []predict.StartLoss{loss(0, 1, 2), loss(1, 1, 2), loss(2, 4, 5), loss(3, 1, 3)}}
+
+	const want = "kdrill stop broker-1 && kdrill start broker-2 broker-3 && kdrill elect t/0 t/1 t/3 --unclean && kdrill heal"
+	if got := order.Rescue(); got != want {
+		t.Errorf("got %s", got)
+	}
+	if got := (predict.Starts{}).DescribeLosses(); got != "" {
+		t.Errorf("without losses: %s", got)
+	}
+}
