@@ -204,8 +204,13 @@ func (o CopyRecords) warnOfRetention(ctx context.Context, c *kclient.Client, tar
 // mayHaveExpired reports false if each partition of the source is known to begin with a record that the target would keep. That costs
 // one request, while a filter may have to read the whole topic to find its first record.
 func (o CopyRecords) mayHaveExpired(ctx context.Context, c *kclient.Client, target cleanup) bool {
+	return o.mayMatchAt(ctx, c, target.safeSince(time.Now()), func(p admin.Partition, first int64) bool { return first != p.Start })
+}
+
+// mayMatchAt reports false if no partition of the source matches, and all could be read. matches gets its first offset from a time on.
+func (o CopyRecords) mayMatchAt(ctx context.Context, c *kclient.Client, at time.Time, matches func(admin.Partition, int64) bool) bool {
 	interest := interestInTopics([]string{o.From})
-	interest.Since = target.safeSince(time.Now())
+	interest.Since = at
 	s, err := observe.Once(ctx, c, interest)
 	if err != nil {
 		return true
@@ -213,7 +218,7 @@ func (o CopyRecords) mayHaveExpired(ctx context.Context, c *kclient.Client, targ
 	t, exists := s.Topic(o.From)
 	return !exists || slices.ContainsFunc(t.Partitions, func(p admin.Partition) bool {
 		first, err := Target{Option: ToDatetime, at: interest.Since}.in(s, admin.TopicPartition{Topic: o.From, Partition: p.ID}, -1)
-		return err != nil || first != p.Start
+		return err != nil || matches(p, first)
 	})
 }
 

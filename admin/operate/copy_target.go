@@ -15,7 +15,6 @@ import (
 
 	"kdrill/admin"
 	"kdrill/admin/kclient"
-	"kdrill/admin/observe"
 	"kdrill/internal/human"
 )
 
@@ -173,17 +172,7 @@ func (o CopyRecords) mayHaveRecordsAfter(ctx context.Context, c *kclient.Client,
 	if ms > math.MaxInt64-now {
 		return false
 	}
-	interest := interestInTopics([]string{o.From})
-	interest.Since = time.UnixMilli(now + ms)
-	s, err := observe.Once(ctx, c, interest)
-	if err != nil {
-		return true
-	}
-	t, exists := s.Topic(o.From)
-	return !exists || slices.ContainsFunc(t.Partitions, func(p admin.Partition) bool {
-		first, err := Target{Option: ToDatetime, at: interest.Since}.in(s, admin.TopicPartition{Topic: o.From, Partition: p.ID}, -1)
-		return err != nil || first < p.End
-	})
+	return o.mayMatchAt(ctx, c, time.UnixMilli(now+ms), func(p admin.Partition, first int64) bool { return first < p.End })
 }
 
 // portableConfigs returns the configs that a topic sets itself, except those that would harm its copy. Another cluster has other
