@@ -71,7 +71,8 @@ func (w *world) applyEligible(resp *kmsg.DescribeTopicPartitionsResponse) {
 			}
 			w.change(*t.Topic, q.Partition, func(p *admin.Partition) {
 				isErased := q.LeaderID < 0 && len(q.ISR) == 0 // an empty list then differs from an unread one
-				if p.Eligible = nil; len(q.EligibleLeaderReplicas)+len(q.LastKnownELR) > 0 || isErased {
+				p.Eligible = nil
+				if len(q.EligibleLeaderReplicas)+len(q.LastKnownELR) > 0 || isErased {
 					p.Eligible = &admin.Eligible{Replicas: append([]int32{}, q.EligibleLeaderReplicas...), LastLeader: -1}
 				}
 				if len(q.LastKnownELR) > 0 && q.LeaderID < 0 {

@@ -145,7 +145,8 @@ func (r *copying) settle(ctx context.Context) error {
 	if r.to != nil {
 		graceful, cancel := background.WithGrace(ctx, AckGrace)
 		defer cancel()
-		if r.failed = r.to.Flush(graceful); r.failed != nil {
+		r.failed = r.to.Flush(graceful)
+		if r.failed != nil {
 			return r.failed
 		}
 	}
@@ -188,7 +189,8 @@ func (r *copying) add(ctx context.Context, next Record) error {
 	if r.Until != nil && next.Offset >= r.Until[next.Partition] {
 		return nil
 	}
-	if r.next = next; r.Route != nil || r.Value != nil || r.Back {
+	r.next = next
+	if r.Route != nil || r.Value != nil || r.Back {
 		r.before = next
 	}
 	ok, err := r.change(ctx, &r.next)
