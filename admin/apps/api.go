@@ -54,19 +54,19 @@ func (p Proxy) Next(ctx context.Context, last View) (View, error) {
 }
 
 // Faults returns the active faults.
-func (p Proxy) Faults(ctx context.Context) (active []Fault, err error) {
+func (p Proxy) Faults(ctx context.Context) (active []Injection, err error) {
 	err = p.call(ctx, http.MethodGet, "/v1/faults", nil, &active)
 	return active, err
 }
 
 // RecentFaults returns the last 100 faults, also those that are over.
-func (p Proxy) RecentFaults(ctx context.Context) (recent []Fault, err error) {
+func (p Proxy) RecentFaults(ctx context.Context) (recent []Injection, err error) {
 	err = p.call(ctx, http.MethodGet, "/v1/faults?recent=true", nil, &recent)
 	return recent, err
 }
 
 // Fail begins a fault.
-func (p Proxy) Fail(ctx context.Context, f Fault) (Fault, error) {
+func (p Proxy) Fail(ctx context.Context, f Injection) (Injection, error) {
 	err := p.call(ctx, http.MethodPost, "/v1/faults?cluster="+url.QueryEscape(p.Cluster), f, &f)
 	return f, err
 }

@@ -21,7 +21,7 @@ type effect struct {
 	only []string // the requests to which it can happen; nil for all
 }
 
-func (f *Fault) effects() []effect {
+func (f *Injection) effects() []effect {
 	return slices.DeleteFunc([]effect{
 		{"error", f.Error != "", nil},
 		{"silent", f.Silent, nil},
@@ -33,7 +33,7 @@ func (f *Fault) effects() []effect {
 }
 
 // Check returns an error of one sentence if the fault is invalid. It replaces the name of an error by the one that the proxy uses.
-func (f *Fault) Check() error {
+func (f *Injection) Check() error {
 	f.Error = strings.ToUpper(f.Error)
 	if f.Error == "NOT_LEADER_OR_FOLLOWER" { // Apache's newer name
 		f.Error = kerr.NotLeaderForPartition.Message
@@ -60,7 +60,7 @@ func (f *Fault) Check() error {
 	return f.checkEffect()
 }
 
-func (f *Fault) checkEffect() error {
+func (f *Injection) checkEffect() error {
 	set := f.effects()
 	if len(set) > 1 {
 		return fmt.Errorf("%s and %s exclude each other", set[0].name, set[1].name)

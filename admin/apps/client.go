@@ -16,12 +16,12 @@ const Format = 1
 
 // Report contains the observations of a proxy since its start.
 type Report struct {
-	Format  int       `json:"format"`
-	Since   time.Time `json:"since"` // start of the proxy
-	At      time.Time `json:"at"`
-	Brokers []int32   `json:"brokers"` // that have been used through the proxy
-	Clients []Client  `json:"clients"`
-	Faults  []Fault   `json:"faults"` // active ones
+	Format  int         `json:"format"`
+	Since   time.Time   `json:"since"` // start of the proxy
+	At      time.Time   `json:"at"`
+	Brokers []int32     `json:"brokers"` // that have been used through the proxy
+	Clients []Client    `json:"clients"`
+	Faults  []Injection `json:"faults"` // active ones
 
 	// Hit has the applications with ports of their own whose requests a fault has hit, by the id of the fault. It includes faults that are over.
 	Hit map[int][]string `json:"hit,omitempty"`

@@ -14,9 +14,9 @@ import (
 	"kdrill/internal/human"
 )
 
-// Fault is a fault that the proxy applies to requests of applications. The cluster and its other clients are not
+// Injection is a fault that the proxy applies to requests of applications. The cluster and its other clients are not
 // affected. Empty fields match every request.
-type Fault struct {
+type Injection struct {
 	ID    int       `json:"id"`
 	Began time.Time `json:"began,omitzero"`
 
@@ -46,7 +46,7 @@ type Fault struct {
 	Hits  int `json:"hits"`             // number of requests so far
 }
 
-// Consumer is a value of Fault.Request. It stands for the members of groups. The group removes them, as if it had not
+// Consumer is a value of Injection.Request. It stands for the members of groups. The group removes them, as if it had not
 // heard of them for too long.
 const Consumer = "consumer"
 
@@ -116,7 +116,7 @@ func KeyOf(request string) int16 { return int16(kinds[request].key) }
 var heartbeats = []int16{int16(kmsg.Heartbeat), int16(kmsg.ConsumerGroupHeartbeat), int16(kmsg.ShareGroupHeartbeat)}
 
 // Affects reports whether the fault is for requests with a number.
-func (f *Fault) Affects(key int16) bool {
+func (f *Injection) Affects(key int16) bool {
 	switch {
 	case f.Request == "":
 		return true
@@ -131,7 +131,7 @@ func (f *Fault) Affects(key int16) bool {
 }
 
 // Kills reports whether a broker seems dead or hung to the clients. Then the cluster seems to elect other leaders.
-func (f *Fault) Kills() bool {
+func (f *Injection) Kills() bool {
 	return f.Broker != nil && f.Request == "" && f.Topic == "" && !f.After && f.Share == 0 && f.Times == 0 && (f.Silent || len(f.effects()) == 0)
 }
 
@@ -145,7 +145,7 @@ func Errors(request string) (names []string) {
 }
 
 // String describes the fault in a sentence.
-func (f Fault) String() string {
+func (f Injection) String() string {
 	var b strings.Builder
 	if f.Request == Consumer {
 		b.WriteString("consumers")

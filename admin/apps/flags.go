@@ -21,7 +21,7 @@ import (
 
 // Flags are the flags that describe a fault: on the command line, in a drill and in the console.
 type Flags struct {
-	fault      Fault
+	fault      Injection
 	broker     string
 	share      string
 	rate       string
@@ -53,7 +53,7 @@ func (f *Flags) Define(flags *pflag.FlagSet) {
 	flags.Var(human.NewDurationFlag(&f.due, 0), "for", `end the fault after this time (default: until "kdrill heal")`)
 }
 
-// timesFlag refuses 0, which a [Fault] takes for no limit.
+// timesFlag refuses 0, which an [Injection] takes for no limit.
 type timesFlag int
 
 func (t *timesFlag) Set(text string) error {
@@ -69,7 +69,7 @@ func (t *timesFlag) String() string { return strconv.Itoa(int(*t)) }
 func (t *timesFlag) Type() string   { return "int" }
 
 // Fault returns the fault that the flags describe. what is a request, a broker, Brokers or Consumer.
-func (f *Flags) Fault(what string) (Fault, error) {
+func (f *Flags) Fault(what string) (Injection, error) {
 	fault := f.fault
 	to := f.broker
 	if strings.HasPrefix(what, "broker-") {
@@ -109,26 +109,26 @@ func (f *Flags) Fault(what string) (Fault, error) {
 }
 
 // ParseFault returns the fault that the words after "kdrill fail" describe.
-func ParseFault(words []string) (Fault, error) {
+func ParseFault(words []string) (Injection, error) {
 	var f Flags
 	set := pflag.NewFlagSet("fail", pflag.ContinueOnError)
 	set.SetOutput(io.Discard)
 	set.Usage = func() {}
 	f.Define(set)
 	if err := set.Parse(words); err != nil {
-		return Fault{}, err
+		return Injection{}, err
 	}
 	switch set.NArg() {
 	case 0:
-		return Fault{}, errors.New("the request or the broker is missing, such as produce or broker-2")
+		return Injection{}, errors.New("the request or the broker is missing, such as produce or broker-2")
 	case 1:
 		return f.Fault(set.Arg(0))
 	}
 	const text = "one fault affects one type of request, or one broker: add another fault for %s"
-	return Fault{}, fmt.Errorf(text, strings.Join(set.Args()[1:], " "))
+	return Injection{}, fmt.Errorf(text, strings.Join(set.Args()[1:], " "))
 }
 
-// FlagsOf reads the fields of a fault that was posted to the HTTP API. They have the names and types of [Fault], or those of the flags: "delay_ms": 200
+// FlagsOf reads the fields of a fault that was posted to the HTTP API. They have the names and types of [Injection], or those of the flags: "delay_ms": 200
 // or "delay": "200ms".
 func FlagsOf(fields map[string]json.RawMessage) (*Flags, error) {
 	f, set := &Flags{}, pflag.NewFlagSet("fail", pflag.ContinueOnError)
@@ -162,14 +162,14 @@ func FlagsOf(fields map[string]json.RawMessage) (*Flags, error) {
 }
 
 // Posted returns the fault that the result of [FlagsOf] describes.
-func (f Flags) Posted() (Fault, error) {
+func (f Flags) Posted() (Injection, error) {
 	what := cmp.Or(f.fault.Request, Brokers)
 	f.fault.Request = ""
 	return f.Fault(what)
 }
 
 // Line returns the command line that causes the fault.
-func (f Fault) Line() shell.Line {
+func (f Injection) Line() shell.Line {
 	what, broker := cmp.Or(f.Request, Brokers), ""
 	if f.Broker != nil {
 		broker = fmt.Sprintf("broker-%d", *f.Broker)

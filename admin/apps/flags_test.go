@@ -10,7 +10,7 @@ import (
 // A fault has one grammar: the words that describe it are also its command line.
 func TestFaultsHaveOneGrammar(t *testing.T) {
 	broker := int32(2)
-	for line, want := range map[string]Fault{
+	for line, want := range map[string]Injection{
 		"broker-2 --client billing": {Broker: &broker, Client: "billing"},
 		"produce --topic orders --error NOT_ENOUGH_REPLICAS --share 20% --for 30s": {Request: "produce", Topic: "orders", Error: "NOT_ENOUGH_REPLICAS", Share: 20, For: 30_000},
 		"broker-2 --silent --failover 5s":                                          {Broker: &broker, Silent: true, Failover: 5000},
@@ -61,7 +61,7 @@ func TestZeroNeverMeansAllRequests(t *testing.T) {
 		if err := json.Unmarshal([]byte(`{"request": "produce", `+body+`}`), &fields); err != nil {
 			t.Fatal(err)
 		}
-		var fault Fault
+		var fault Injection
 		flags, err := FlagsOf(fields)
 		if err == nil {
 			fault, err = flags.Posted()

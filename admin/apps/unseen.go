@@ -21,7 +21,7 @@ func (r Report) Omitted() string {
 
 // Unseen returns a sentence for each name in a fault that the proxy has not seen yet. Such a fault is valid, since
 // clients and topics may appear later.
-func (r Report) Unseen(f Fault) (warnings []string) {
+func (r Report) Unseen(f Injection) (warnings []string) {
 	clients, groups, topics := map[string]bool{}, map[string]bool{}, map[string]bool{}
 	for _, c := range r.Clients {
 		clients[c.Client], clients[c.Application] = true, true

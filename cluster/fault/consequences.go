@@ -13,7 +13,7 @@ import (
 )
 
 // consequences returns the effects of a fault on all of its nodes together.
-func consequences(f Fault, extent cluster.Extent, nodes []cluster.NodeStatus, status *cluster.Status, s *admin.Snapshot) []Fact {
+func consequences(f Kind, extent cluster.Extent, nodes []cluster.NodeStatus, status *cluster.Status, s *admin.Snapshot) []Fact {
 	running := slices.DeleteFunc(slices.Clone(nodes), func(n cluster.NodeStatus) bool { return !runs(n) })
 	switch {
 	case len(running) == 0 && len(nodes) > 1:
@@ -154,7 +154,7 @@ func leaders(b predict.Blast) []Fact {
 
 // clients describes how long the cluster needs, and how much longer clients wait. A write with acks=all waits for every replica in the
 // ISR, also for one that only follows, until the cluster has noticed that the node is missing.
-func clients(f Fault, nodes []cluster.NodeStatus, b predict.Blast) (facts []Fact) {
+func clients(f Kind, nodes []cluster.NodeStatus, b predict.Blast) (facts []Fact) {
 	isControlled := f.Verb == cluster.Stop || f.Verb == cluster.Restart
 	if isControlled && b.Failover.State == admin.FailoverWorks && len(b.Loses) > 0 {
 		return []Fact{
@@ -285,7 +285,7 @@ func someGroups(groups []string) string {
 }
 
 // runningVoters counts the voters that run after a fault. ZooKeeper nodes in a minority run, but do not serve.
-func runningVoters(f Fault, hit []cluster.NodeStatus, status *cluster.Status) (running int) {
+func runningVoters(f Kind, hit []cluster.NodeStatus, status *cluster.Status) (running int) {
 	for _, n := range status.Nodes {
 		isHit := !f.KeepsRunning && slices.ContainsFunc(hit, func(h cluster.NodeStatus) bool { return h.Name == n.Name })
 		if Votes(n) && runs(n) && n.State != cluster.Paused && !isHit {
@@ -320,7 +320,7 @@ func quorum(q *predict.Quorum, ensemble string, running int) []Fact {
 }
 
 // silenced describes what a fault does to the groups of consumers.
-func silenced(f Fault, nodes []cluster.NodeStatus, s *admin.Snapshot) (facts []Fact) {
+func silenced(f Kind, nodes []cluster.NodeStatus, s *admin.Snapshot) (facts []Fact) {
 	for _, n := range nodes {
 		if n.Group != "" && (f.Verb == cluster.Stop || f.Verb.Silences()) && emptiesGroup(n.Group, nodes, s) {
 			facts = append(facts, Fact{"its partitions", "stay unread: " + n.Group + " has no other member", Warn})

@@ -20,7 +20,7 @@ const (
 )
 
 // CourseOf returns the course of a fault with an extent.
-func CourseOf(f Fault, e cluster.Extent) Course {
+func CourseOf(f Kind, e cluster.Extent) Course {
 	switch {
 	case f.Verb == cluster.Stop || f.Verb == cluster.Restart:
 		return Controlled

@@ -29,7 +29,7 @@ func Parse(verb cluster.Verb, words []string) (o cluster.Order, err error) {
 }
 
 // Read returns the affected nodes and the extent of the fault, from the words after its verb.
-func (f Fault) Read(words []string) (nodes []string, e cluster.Extent, err error) {
+func (f Kind) Read(words []string) (nodes []string, e cluster.Extent, err error) {
 	words = slices.Clone(words)
 	last := func() (word string) {
 		if len(words) > 1 {
@@ -75,7 +75,7 @@ func (f Fault) Read(words []string) (nodes []string, e cluster.Extent, err error
 }
 
 // Became describes a node after the fault: killed, cut off from broker-2, slowed by 100 ms.
-func (f Fault) Became(e cluster.Extent) string {
+func (f Kind) Became(e cluster.Extent) string {
 	others := "all others"
 	if len(e.Peers) > 0 {
 		others = list(e.Peers)
@@ -111,7 +111,7 @@ func (f Fault) Became(e cluster.Extent) string {
 }
 
 // imperative returns the fault as a request: Cut broker-1 off from broker-2.
-func (f Fault) imperative(nodes string, e cluster.Extent) string {
+func (f Kind) imperative(nodes string, e cluster.Extent) string {
 	e = Reach(nodes, e)
 	others, with := "all others", ""
 	if len(e.Peers) > 0 {
@@ -155,7 +155,7 @@ func peers(ctx context.Context, status cluster.Status, words []string) (peers []
 }
 
 // effect describes the consequences of a fault for a node that keeps running.
-func effect(f Fault, e cluster.Extent) Fact {
+func effect(f Kind, e cluster.Extent) Fact {
 	const undo = "; kdrill heal ends it"
 	switch {
 	case f.Verb == cluster.Fill:

@@ -45,7 +45,7 @@ type Step struct {
 // attempt is an order that is being carried out.
 type attempt struct {
 	cluster.Order
-	fault      Fault // the one of its verb
+	fault      Kind // the one of its verb
 	supervisor Nodes
 	report     func(Step)
 

@@ -102,7 +102,7 @@ func away(status *cluster.Status, but map[string]bool) (down []string) {
 
 // warnings returns the reasons against a fault on other hosts. There are none for a cluster that kdrill started. s is the current state of the
 // cluster, nil if no broker answers.
-func warnings(f Fault, nodes []cluster.NodeStatus, status *cluster.Status, s *admin.Snapshot) (reasons []string) {
+func warnings(f Kind, nodes []cluster.NodeStatus, status *cluster.Status, s *admin.Snapshot) (reasons []string) {
 	if status == nil || status.Attached == nil || !f.Asks {
 		return nil
 	}
@@ -170,7 +170,7 @@ func findRevivalRace(s *admin.Snapshot, status *cluster.Status, b predict.Blast)
 }
 
 // abroad returns the commands that reach other hosts, and how the nodes return.
-func abroad(f Fault, nodes []cluster.NodeStatus, status *cluster.Status) (facts []Fact) {
+func abroad(f Kind, nodes []cluster.NodeStatus, status *cluster.Status) (facts []Fact) {
 	revives := status != nil && status.Attached != nil && status.Attached.ReviveAfter != 0 && f.Undo != "" && f.Verb != cluster.Restart
 	for _, n := range nodes {
 		if !n.IsRemote() {

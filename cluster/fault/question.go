@@ -95,11 +95,11 @@ var buttons = map[cluster.Verb]string{
 	cluster.Slow: "Delay", cluster.Throttle: "Limit", cluster.Starve: "Limit", cluster.Fill: "Fill the disk",
 }
 
-func onlyStarts(f Fault, nodes []cluster.NodeStatus) bool {
+func onlyStarts(f Kind, nodes []cluster.NodeStatus) bool {
 	return f.Verb == cluster.Restart && !slices.ContainsFunc(nodes, runs)
 }
 
-func title(f Fault, o cluster.Order, nodes []cluster.NodeStatus) string {
+func title(f Kind, o cluster.Order, nodes []cluster.NodeStatus) string {
 	var roles []string
 	for _, word := range o.Words {
 		role := "the " + strings.Replace(word, ":", " of ", 1)

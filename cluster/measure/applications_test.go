@@ -19,7 +19,7 @@ func TestWaitsOfAnApplicationAreOneEvent(t *testing.T) {
 	stall := func(partition int32, from, seconds float64) waits.Wait {
 		return waits.Wait{Does: "write", Partition: waits.Partition{Topic: "orders", Number: partition}, From: at(from), Seconds: seconds}
 	}
-	view := func(now float64, waits, over []waits.Wait, faults ...apps.Fault) apps.View {
+	view := func(now float64, waits, over []waits.Wait, faults ...apps.Injection) apps.View {
 		first, second := apps.Client{Identity: apps.Identity{Application: "billing", Client: "producer-1"}}, apps.Client{Identity: apps.Identity{Application: "billing", Client: "producer-2"}}
 		first.Waits, second.Stalls = waits, over
 		return apps.View{Report: apps.Report{At: at(now), Clients: []apps.Client{first, second}, Faults: faults}}
@@ -31,10 +31,10 @@ func TestWaitsOfAnApplicationAreOneEvent(t *testing.T) {
 	}}
 	for _, v := range []apps.View{
 		view(1, nil, []waits.Wait{stall(0, -5, 4)}), // before this supervisor
-		view(2, []waits.Wait{stall(0, 1, 1), stall(1, 1.2, 0.8)}, nil, apps.Fault{ID: 1, Request: "produce", For: 3000}),
-		view(3, []waits.Wait{stall(1, 1.2, 1.8)}, []waits.Wait{stall(0, 1, 1.9)}, apps.Fault{ID: 1, Request: "produce", For: 3000}),
+		view(2, []waits.Wait{stall(0, 1, 1), stall(1, 1.2, 0.8)}, nil, apps.Injection{ID: 1, Request: "produce", For: 3000}),
+		view(3, []waits.Wait{stall(1, 1.2, 1.8)}, []waits.Wait{stall(0, 1, 1.9)}, apps.Injection{ID: 1, Request: "produce", For: 3000}),
 		view(5, nil, []waits.Wait{stall(0, 1, 1.9), stall(1, 1.2, 3.1)}),
-		view(6, nil, []waits.Wait{stall(0, 1, 1.9), stall(1, 1.2, 3.1)}, apps.Fault{ID: 2, Request: "end-txn", After: true, Times: 1, Hits: 1}),
+		view(6, nil, []waits.Wait{stall(0, 1, 1.9), stall(1, 1.2, 3.1)}, apps.Injection{ID: 2, Request: "end-txn", After: true, Times: 1, Hits: 1}),
 	} {
 		o.look(cluster.DefaultName, v)
 	}

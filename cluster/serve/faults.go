@@ -98,17 +98,17 @@ func (a *API) fail(r *http.Request) (any, error) {
 	return f, nil
 }
 
-func faultOf(fields map[string]json.RawMessage) (apps.Fault, error) {
+func faultOf(fields map[string]json.RawMessage) (apps.Injection, error) {
 	if fields["args"] == nil {
 		flags, err := apps.FlagsOf(fields)
 		if err != nil {
-			return apps.Fault{}, err
+			return apps.Injection{}, err
 		}
 		return flags.Posted()
 	}
 	var words []string
 	if len(fields) > 1 || json.Unmarshal(fields["args"], &words) != nil {
-		return apps.Fault{}, errors.New("args must be a list of texts, and the only field")
+		return apps.Injection{}, errors.New("args must be a list of texts, and the only field")
 	}
 	return apps.ParseFault(words)
 }

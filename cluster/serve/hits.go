@@ -12,11 +12,11 @@ import (
 )
 
 // recentFaults are the faults that the proxy remembers, with their hits.
-type recentFaults []apps.Fault
+type recentFaults []apps.Injection
 
 // hitsOf returns the number of requests that a fault has hit. It is unknown after a restart of the proxy, and after 100 newer faults.
-func (r recentFaults) hitsOf(f *apps.Fault) (hits int, known bool) {
-	i := slices.IndexFunc(r, func(recent apps.Fault) bool { return recent.ID == f.ID && recent.Began.Equal(f.Began) })
+func (r recentFaults) hitsOf(f *apps.Injection) (hits int, known bool) {
+	i := slices.IndexFunc(r, func(recent apps.Injection) bool { return recent.ID == f.ID && recent.Began.Equal(f.Began) })
 	if i < 0 {
 		return 0, false
 	}
@@ -24,7 +24,7 @@ func (r recentFaults) hitsOf(f *apps.Fault) (hits int, known bool) {
 }
 
 // describe returns the command line of a fault, and its hits.
-func (r recentFaults) describe(f *apps.Fault) string {
+func (r recentFaults) describe(f *apps.Injection) string {
 	hits, known := r.hitsOf(f)
 	switch {
 	case !known:

@@ -13,11 +13,11 @@ import (
 )
 
 func TestAHitCountsAfterTheProxyHasForgottenItsFault(t *testing.T) {
-	var recent []apps.Fault // this proxy keeps one fault, which has hit a request at once
+	var recent []apps.Injection // this proxy keeps one fault, which has hit a request at once
 	proxy := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		var response any = recent
 		if r.Method == http.MethodPost {
-			recent = []apps.Fault{{ID: 1, Began: time.Now(), Hits: 1}}
+			recent = []apps.Injection{{ID: 1, Began: time.Now(), Hits: 1}}
 			response = recent[0]
 		}
 		if err := json.NewEncoder(w).Encode(response); err != nil {

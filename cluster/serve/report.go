@@ -17,7 +17,7 @@ import (
 type action struct {
 	at    time.Time
 	text  string
-	fault *apps.Fault // a fault for applications, instead of a text
+	fault *apps.Injection // a fault for applications, instead of a text
 
 	hasHit bool // see [API.rememberHits]
 }

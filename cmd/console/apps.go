@@ -23,7 +23,7 @@ func (g gateway) Start(ctx context.Context) (string, error) {
 	return n.Address, g.app.Advise(err)
 }
 
-func (g gateway) Fail(ctx context.Context, f apps.Fault) error {
+func (g gateway) Fail(ctx context.Context, f apps.Injection) error {
 	p, err := g.app.ServingProxy(ctx)
 	if err == nil {
 		_, err = p.Fail(ctx, f)

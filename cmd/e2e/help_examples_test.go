@@ -133,7 +133,7 @@ func parseCall(args []string) (path string, err error) {
 	}
 	words := c.Flags().Args()
 	err = errors.Join(c.ValidateArgs(words), cli.RefuseEmpty(c, words))
-	isFault := func(f fault.Fault) bool { return c.CommandPath() == "kdrill "+string(f.Verb) }
+	isFault := func(f fault.Kind) bool { return c.CommandPath() == "kdrill "+string(f.Verb) }
 	if err == nil && slices.ContainsFunc(fault.Faults, isFault) {
 		_, _, err = fault.Of(cluster.Verb(c.Name())).Read(words)
 	}

@@ -48,7 +48,7 @@ func TestFilesHaveTheNamesOfTheirCommands(t *testing.T) {
 			continue
 		}
 		want := []string{words[0] + ".go", strings.Join(words, "_") + ".go"}
-		if slices.ContainsFunc(fault.Faults, func(f fault.Fault) bool { return string(f.Verb) == words[0] }) {
+		if slices.ContainsFunc(fault.Faults, func(f fault.Kind) bool { return string(f.Verb) == words[0] }) {
 			want = []string{"kill.go"}
 		}
 		run := runtime.FuncForPC(reflect.ValueOf(c.RunE).Pointer())

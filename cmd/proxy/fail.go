@@ -74,7 +74,7 @@ func completion(c *cobra.Command, flag string, values func(args []string) []stri
 	})
 }
 
-func fail(ctx context.Context, a *cli.App, fault apps.Fault) error {
+func fail(ctx context.Context, a *cli.App, fault apps.Injection) error {
 	p, err := a.ServingProxy(ctx)
 	if err != nil {
 		return err
@@ -101,7 +101,7 @@ func fail(ctx context.Context, a *cli.App, fault apps.Fault) error {
 }
 
 // previewFail prints a fault, and the names in it that the proxy has not seen.
-func previewFail(ctx context.Context, a *cli.App, fault apps.Fault) error {
+func previewFail(ctx context.Context, a *cli.App, fault apps.Injection) error {
 	p, err := a.ServingProxy(ctx)
 	if err != nil {
 		return err

@@ -37,7 +37,7 @@ func TestOtherUsersGetNeitherTheAPINorTheCertificate(t *testing.T) {
 				t.Fatal(err)
 			}
 			defer p.close()
-			_, err = apps.Proxy{Address: p.entry.address()}.Fail(t.Context(), apps.Fault{Request: "produce"})
+			_, err = apps.Proxy{Address: p.entry.address()}.Fail(t.Context(), apps.Injection{Request: "produce"})
 			if tt.api != (err == nil) || err != nil && !strings.Contains(err.Error(), "--all-users") {
 				t.Errorf("a fault begins with the error %v", err)
 			}

@@ -35,7 +35,7 @@ func TestCorruptRecordsAreNoticedAndNotStored(t *testing.T) {
 	if err := connect("writer").ProduceSync(t.Context(), kgo.StringRecord("ten or more letters")).FirstErr(); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := p.faults.add(t.Context(), apps.Fault{Request: "fetch", Topic: "orders", Corrupt: true}); err != nil {
+	if _, err := p.faults.add(t.Context(), apps.Injection{Request: "fetch", Topic: "orders", Corrupt: true}); err != nil {
 		t.Fatal(err)
 	}
 	read := func() ([]string, error) {
@@ -73,7 +73,7 @@ func TestUnknownSchemas(t *testing.T) {
 			write(plain...)
 			write(withID(7), "text", withID(100_000))
 			write(plain...)
-			if _, err := p.faults.add(t.Context(), apps.Fault{Request: "fetch", UnknownSchema: true}); err != nil {
+			if _, err := p.faults.add(t.Context(), apps.Injection{Request: "fetch", UnknownSchema: true}); err != nil {
 				t.Fatal(err)
 			}
 			reader := connect("reader", kgo.ConsumeTopics("orders"), kgo.ConsumeResetOffset(kgo.NewOffset().AtStart()))
@@ -97,7 +97,7 @@ func TestRateIsLimitedForEachClient(t *testing.T) {
 		}
 	}
 	const rate = 100_000
-	if _, err := p.faults.add(t.Context(), apps.Fault{Request: "produce", Rate: rate}); err != nil {
+	if _, err := p.faults.add(t.Context(), apps.Injection{Request: "produce", Rate: rate}); err != nil {
 		t.Fatal(err)
 	}
 	began := time.Now()

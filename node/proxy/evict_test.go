@@ -44,7 +44,7 @@ func TestRemovedConsumers(t *testing.T) {
 			}
 			write("two")
 			next("two")
-			if _, err := p.faults.add(t.Context(), apps.Fault{Request: apps.Consumer, Group: "mail", Redeliver: true, Times: 1}); err != nil {
+			if _, err := p.faults.add(t.Context(), apps.Injection{Request: apps.Consumer, Group: "mail", Redeliver: true, Times: 1}); err != nil {
 				t.Fatal(err)
 			}
 			if err := reader.CommitUncommittedOffsets(t.Context()); err == nil {
@@ -55,7 +55,7 @@ func TestRemovedConsumers(t *testing.T) {
 			if err := reader.CommitUncommittedOffsets(t.Context()); err != nil {
 				t.Fatal(err)
 			}
-			if _, err := p.faults.add(t.Context(), apps.Fault{Request: apps.Consumer, Group: "mail", Times: 1}); err != nil {
+			if _, err := p.faults.add(t.Context(), apps.Injection{Request: apps.Consumer, Group: "mail", Times: 1}); err != nil {
 				t.Fatal(err)
 			}
 			<-lost

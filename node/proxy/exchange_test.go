@@ -67,7 +67,7 @@ func roundTrip[Q kmsg.Request, R kmsg.Response](t *testing.T, client, broker net
 	return arrived.(Q), returned.(R)
 }
 
-func inject(t *testing.T, p *Proxy, f apps.Fault) {
+func inject(t *testing.T, p *Proxy, f apps.Injection) {
 	t.Helper()
 	if _, err := p.faults.add(t.Context(), f); err != nil {
 		t.Fatal(err)
@@ -90,8 +90,8 @@ func TestDelaysDoNotAddUp(t *testing.T) {
 		toBroker, broker := net.Pipe()
 		in := &entrance{proxy: p, ctx: t.Context()}
 		go newExchange(newGate(in, unknownBroker, ""), &stream{from: fromClient, to: toBroker}).run()
-		inject(t, p, apps.Fault{Request: "metadata", Delay: 200, Share: 50})
-		inject(t, p, apps.Fault{Request: "metadata", Delay: 100, Times: 50})
+		inject(t, p, apps.Injection{Request: "metadata", Delay: 200, Share: 50})
+		inject(t, p, apps.Injection{Request: "metadata", Delay: 100, Times: 50})
 		began := time.Now()
 		const requests = 100
 		go func() {
@@ -129,7 +129,7 @@ func TestOversizedRequestsEndTheConnectionAtOnce(t *testing.T) {
 func TestErrorWithoutAcksClosesTheConnection(t *testing.T) {
 	for _, after := range []bool{false, true} {
 		p, client, broker, _ := relayed(t)
-		inject(t, p, apps.Fault{Request: "produce", Error: "NOT_LEADER_OR_FOLLOWER", After: after})
+		inject(t, p, apps.Injection{Request: "produce", Error: "NOT_LEADER_OR_FOLLOWER", After: after})
 		send(t, client, &kmsg.ProduceRequest{Version: 7}, 1)
 		closes(t, client)
 		if after {
@@ -142,7 +142,7 @@ func TestErrorWithoutAcksClosesTheConnection(t *testing.T) {
 func TestFetchErrorKeepsTheSession(t *testing.T) {
 	p, client, broker, _ := relayed(t)
 	first := &kmsg.FetchRequest{Version: 11, MaxWaitMillis: 500, Topics: []kmsg.FetchRequestTopic{{Topic: "orders", Partitions: []kmsg.FetchRequestTopicPartition{{Partition: 0}, {Partition: 1}}}}}
-	inject(t, p, apps.Fault{Request: "fetch", Error: "NOT_LEADER_OR_FOLLOWER"})
+	inject(t, p, apps.Injection{Request: "fetch", Error: "NOT_LEADER_OR_FOLLOWER"})
 	for _, request := range []*kmsg.FetchRequest{first, {Version: 11, MaxWaitMillis: 500, SessionID: 44, SessionEpoch: 1}} {
 		arrived, got := roundTrip(t, client, broker, request, &kmsg.FetchResponse{SessionID: 44})
 		if arrived.SessionEpoch != request.SessionEpoch || arrived.MaxWaitMillis != 0 {
@@ -172,13 +172,13 @@ func TestShareConsumersAreSeenAndHit(t *testing.T) {
 		arrived, got := roundTrip(t, client, broker, request, &kmsg.ShareFetchResponse{Topics: []kmsg.ShareFetchResponseTopic{{TopicID: id, Partitions: []kmsg.ShareFetchResponseTopicPartition{q}}}})
 		return arrived, got.Topics[0].Partitions[0]
 	}
-	inject(t, p, apps.Fault{Request: "fetch", Error: "OFFSET_OUT_OF_RANGE"}) // not for share groups
+	inject(t, p, apps.Injection{Request: "fetch", Error: "OFFSET_OUT_OF_RANGE"}) // not for share groups
 	if _, got := fetch(0, kmsg.ShareFetchResponseTopicPartition{Records: batchOf(0, 10, 200), AcquiredRecords: []kmsg.ShareFetchResponseTopicPartitionAcquiredRecord{
 		{FirstOffset: 2, LastOffset: 3, DeliveryCount: 2}, {FirstOffset: 5, LastOffset: 9, DeliveryCount: 1},
 	}}); got.ErrorCode != 0 {
 		t.Errorf("error %d", got.ErrorCode)
 	}
-	inject(t, p, apps.Fault{Request: "fetch", Group: "workers", Topic: "jobs", Error: "KAFKA_STORAGE_ERROR"})
+	inject(t, p, apps.Injection{Request: "fetch", Group: "workers", Topic: "jobs", Error: "KAFKA_STORAGE_ERROR"})
 	arrived, got := fetch(1, kmsg.ShareFetchResponseTopicPartition{AcknowledgeErrorCode: kerr.InvalidRecordState.Code})
 	if arrived.MaxRecords != 0 || got.ErrorCode != kerr.KafkaStorageError.Code || got.AcknowledgeErrorCode != kerr.InvalidRecordState.Code {
 		t.Errorf("the broker gets %+v, the client %+v", arrived, got)

@@ -16,7 +16,7 @@ import (
 
 // fault is an active fault.
 type fault struct {
-	apps.Fault
+	apps.Injection
 	over context.CancelFunc // ends everything that waits because of the fault
 	ctx  context.Context
 	free map[*client]time.Time // when a client with a limited rate may transfer again
@@ -57,7 +57,7 @@ type faults struct {
 const mostFaults = 100
 
 // add activates a fault.
-func (fs *faults) add(ctx context.Context, f apps.Fault) (apps.Fault, error) {
+func (fs *faults) add(ctx context.Context, f apps.Injection) (apps.Injection, error) {
 	if err := f.Check(); err != nil {
 		return f, err
 	}
@@ -74,7 +74,7 @@ func (fs *faults) add(ctx context.Context, f apps.Fault) (apps.Fault, error) {
 	}
 	fs.last++
 	f.ID, f.Began, f.Hits = fs.last, time.Now(), 0
-	started := &fault{Fault: f, by: map[string]bool{}}
+	started := &fault{Injection: f, by: map[string]bool{}}
 	if started.ctx, started.over = context.WithCancel(ctx); f.For > 0 {
 		started.ctx, started.over = context.WithTimeout(ctx, time.Duration(f.For)*time.Millisecond)
 	}
@@ -100,25 +100,25 @@ func (fs *faults) heal() int {
 }
 
 // active returns the active faults.
-func (fs *faults) active() []apps.Fault {
+func (fs *faults) active() []apps.Injection {
 	fs.mu.Lock()
 	defer fs.mu.Unlock()
 	fs.all = slices.DeleteFunc(fs.all, func(f *fault) bool { return f.ctx.Err() != nil })
 	fs.some.Store(len(fs.all) > 0)
-	all := []apps.Fault{}
+	all := []apps.Injection{}
 	for _, f := range fs.all {
-		all = append(all, f.Fault)
+		all = append(all, f.Injection)
 	}
 	return all
 }
 
 // listRecent returns the latest faults, also those that are over.
-func (fs *faults) listRecent() []apps.Fault {
+func (fs *faults) listRecent() []apps.Injection {
 	fs.mu.Lock()
 	defer fs.mu.Unlock()
-	all := []apps.Fault{}
+	all := []apps.Injection{}
 	for _, f := range fs.recent {
-		all = append(all, f.Fault)
+		all = append(all, f.Injection)
 	}
 	return all
 }
@@ -195,10 +195,10 @@ func (fs *faults) replaced(from sender, who *client, first func(broker int32, at
 }
 
 // describe returns the current state of a fault.
-func (fs *faults) describe(f *fault) apps.Fault {
+func (fs *faults) describe(f *fault) apps.Injection {
 	fs.mu.Lock()
 	defer fs.mu.Unlock()
-	return f.Fault
+	return f.Injection
 }
 
 // miss corrects the number of hits of a fault that had no effect on a request.

@@ -47,13 +47,13 @@ func TestFaultsHitMatchingRequests(t *testing.T) {
 	p, connect := through(t)
 	billing, shop := connect("billing", kgo.RecordRetries(0), kgo.DisableIdempotentWrite(), kgo.RequiredAcks(kgo.LeaderAck())), connect("shop")
 	write := func(c *kgo.Client) error { return c.ProduceSync(t.Context(), kgo.StringRecord("x")).FirstErr() }
-	hit := func(f apps.Fault) {
+	hit := func(f apps.Injection) {
 		t.Helper()
 		if _, err := p.faults.add(t.Context(), f); err != nil {
 			t.Fatal(err)
 		}
 	}
-	hit(apps.Fault{Request: "produce", Client: "billing", Error: "MESSAGE_TOO_LARGE", Times: 2})
+	hit(apps.Injection{Request: "produce", Client: "billing", Error: "MESSAGE_TOO_LARGE", Times: 2})
 	for i, want := range []error{kerr.MessageTooLarge, kerr.MessageTooLarge, nil} {
 		if err := write(billing); !errors.Is(err, want) {
 			t.Errorf("write %d: %v, want %v", i, err, want)
@@ -65,7 +65,7 @@ func TestFaultsHitMatchingRequests(t *testing.T) {
 	if healed := p.faults.heal(); healed != 1 {
 		t.Errorf("%d faults healed", healed)
 	}
-	hit(apps.Fault{Request: "produce", Topic: "other", Error: "INVALID_RECORD"})
+	hit(apps.Injection{Request: "produce", Topic: "other", Error: "INVALID_RECORD"})
 	if err := write(billing); err != nil {
 		t.Errorf("another topic: %v", err)
 	}
@@ -89,7 +89,7 @@ func TestLostResponse(t *testing.T) {
 	p, connect := through(t)
 	plain, idempotent := connect("plain", kgo.DisableIdempotentWrite(), kgo.RequiredAcks(kgo.LeaderAck())), connect("idempotent")
 	for _, c := range []*kgo.Client{plain, idempotent} {
-		if _, err := p.faults.add(t.Context(), apps.Fault{Request: "produce", After: true, Times: 1}); err != nil {
+		if _, err := p.faults.add(t.Context(), apps.Injection{Request: "produce", After: true, Times: 1}); err != nil {
 			t.Fatal(err)
 		}
 		name := c.OptValue(kgo.ClientID).(string)
@@ -133,7 +133,7 @@ func TestLostResponseToACommit(t *testing.T) {
 	parallel.InShortRun(t)
 	p, connect := through(t)
 	client := connect("billing", kgo.TransactionalID("billing"))
-	if _, err := p.faults.add(t.Context(), apps.Fault{Request: "end-txn", After: true, Times: 1}); err != nil {
+	if _, err := p.faults.add(t.Context(), apps.Injection{Request: "end-txn", After: true, Times: 1}); err != nil {
 		t.Fatal(err)
 	}
 	if err := client.BeginTransaction(); err != nil {
@@ -156,7 +156,7 @@ func TestLostResponseToACommit(t *testing.T) {
 
 func TestFaultsForAShareOfTheRequests(t *testing.T) {
 	var fs faults
-	if _, err := fs.add(t.Context(), apps.Fault{Request: "produce", Share: 20}); err != nil {
+	if _, err := fs.add(t.Context(), apps.Injection{Request: "produce", Share: 20}); err != nil {
 		t.Fatal(err)
 	}
 	hits := 0
@@ -178,7 +178,7 @@ func TestSilenceAndDelayEnd(t *testing.T) {
 	if err := client.ProduceSync(t.Context(), kgo.StringRecord("x")).FirstErr(); err != nil {
 		t.Fatal(err)
 	}
-	for _, f := range []apps.Fault{{Silent: true}, {Silent: true, After: true, Request: "produce"}, {Delay: 60_000}} {
+	for _, f := range []apps.Injection{{Silent: true}, {Silent: true, After: true, Request: "produce"}, {Delay: 60_000}} {
 		if _, err := p.faults.add(t.Context(), f); err != nil {
 			t.Fatal(err)
 		}
@@ -208,7 +208,7 @@ func TestConsumersGetErrorsOfBrokers(t *testing.T) {
 	if got := reader.PollFetches(t.Context()).NumRecords(); got != 1 {
 		t.Fatalf("%d records", got)
 	}
-	if _, err := p.faults.add(t.Context(), apps.Fault{Request: "fetch", Topic: "orders", Error: "TOPIC_AUTHORIZATION_FAILED"}); err != nil {
+	if _, err := p.faults.add(t.Context(), apps.Injection{Request: "fetch", Topic: "orders", Error: "TOPIC_AUTHORIZATION_FAILED"}); err != nil {
 		t.Fatal(err)
 	}
 	for {

@@ -339,7 +339,7 @@ func TestFaultsInProductionNeedTheName(t *testing.T) {
 	}
 	defer p.close()
 	for name, want := range map[string]string{"": "in production or read-only", "shop": "POST to /v1/faults?cluster=shop+eu", "shop eu": ""} {
-		_, err := apps.Proxy{Address: p.entry.address(), Cluster: name}.Fail(t.Context(), apps.Fault{Client: "billing"})
+		_, err := apps.Proxy{Address: p.entry.address(), Cluster: name}.Fail(t.Context(), apps.Injection{Client: "billing"})
 		if want == "" && err != nil || want != "" && (err == nil || !strings.Contains(err.Error(), want)) {
 			t.Errorf("%q: %v", name, err)
 		}

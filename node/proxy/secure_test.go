@@ -54,7 +54,7 @@ func TestTLS(t *testing.T) {
 			t.Fatal(err)
 		}
 		defer client.Close()
-		if _, err := p.faults.add(t.Context(), apps.Fault{Request: "produce", Times: 1}); err != nil { // it resets the connection
+		if _, err := p.faults.add(t.Context(), apps.Injection{Request: "produce", Times: 1}); err != nil { // it resets the connection
 			t.Fatal(err)
 		}
 		if err := client.ProduceSync(t.Context(), kgo.StringRecord("x")).FirstErr(); err != nil {

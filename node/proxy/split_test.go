@@ -38,7 +38,7 @@ func TestAnErrorForOneTopicSparesTheOthersInItsRequest(t *testing.T) {
 	}
 	writeBoth() // the client learns the leaders, so that the next records share a request
 
-	if _, err := p.faults.add(t.Context(), apps.Fault{Request: "produce", Topic: "invoices", Error: "INVALID_RECORD"}); err != nil {
+	if _, err := p.faults.add(t.Context(), apps.Injection{Request: "produce", Topic: "invoices", Error: "INVALID_RECORD"}); err != nil {
 		t.Fatal(err)
 	}
 	invoice, audit := writeBoth()

@@ -24,7 +24,7 @@ type Tap interface {
 	// Response is called before the client gets a broker's response. The response is valid only during the call.
 	Response(*Request, kmsg.Response)
 	// Hit is called when a fault hits a request.
-	Hit(*Request, apps.Fault)
+	Hit(*Request, apps.Injection)
 }
 
 // Decision is what happens to a request. With the zero value, it passes.
@@ -151,7 +151,9 @@ func (e Embedded) Admit(application string) (string, error) {
 }
 
 // Fail activates a fault.
-func (e Embedded) Fail(f apps.Fault) (apps.Fault, error) { return e.proxy.faults.add(e.proxy.ctx, f) }
+func (e Embedded) Fail(f apps.Injection) (apps.Injection, error) {
+	return e.proxy.faults.add(e.proxy.ctx, f)
+}
 
 // Heal ends all faults.
 func (e Embedded) Heal() { e.proxy.faults.heal() }

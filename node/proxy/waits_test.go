@@ -45,7 +45,7 @@ func TestRecordsThatAreWrittenTwice(t *testing.T) {
 	for client, twice := range map[*kgo.Client]int64{plain: 3, safe: 0} {
 		id := client.OptValue(kgo.ClientID).(string)
 		write(client, 1)
-		if _, err := p.faults.add(t.Context(), apps.Fault{Request: "produce", Client: id, After: true, Times: 1}); err != nil {
+		if _, err := p.faults.add(t.Context(), apps.Injection{Request: "produce", Client: id, After: true, Times: 1}); err != nil {
 			t.Fatal(err)
 		}
 		write(client, 3)
@@ -83,7 +83,7 @@ func TestRecordsThatAGroupSkipsOrReadsAgain(t *testing.T) {
 		if c := observed(t, p, tt.id); c.Again == nil || *c.Again+*c.Skipped != 0 {
 			t.Fatalf("%s, before the fault: %+v", tt.id, c)
 		}
-		if _, err := p.faults.add(t.Context(), apps.Fault{Request: "fetch", Client: tt.id, Error: "OFFSET_OUT_OF_RANGE", Times: 1}); err != nil {
+		if _, err := p.faults.add(t.Context(), apps.Injection{Request: "fetch", Client: tt.id, Error: "OFFSET_OUT_OF_RANGE", Times: 1}); err != nil {
 			t.Fatal(err)
 		}
 		for deadline := time.Now().Add(10 * time.Second); ; write(1) {

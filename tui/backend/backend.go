@@ -171,7 +171,7 @@ func (b *Backend) isGuarded(a contract.Action) bool {
 	switch a.(type) {
 	case cluster.Order, contract.Heal:
 		return b.with.Guard.HasContext()
-	case apps.Fault:
+	case apps.Injection:
 		return b.with.Guard.HasContext() || b.with.Nodes == nil
 	}
 	return !feed.Harmless(a)
@@ -199,7 +199,7 @@ func (b *Backend) perform(ctx context.Context, a contract.Action, at time.Time) 
 		return b.with.Marks.Mark(ctx, fault.Marked{Node: a.Node, What: a.What, Over: a.Over, At: at, By: "console"})
 	case contract.StartProxy:
 		return b.startProxy(ctx)
-	case apps.Fault:
+	case apps.Injection:
 		if b.with.Proxy == nil {
 			return "", errNoCluster
 		}

@@ -142,7 +142,7 @@ type Proxy interface {
 	// Start starts the proxy if none runs, and returns its address.
 	Start(ctx context.Context) (string, error)
 	// Fail begins a fault for applications.
-	Fail(ctx context.Context, f apps.Fault) error
+	Fail(ctx context.Context, f apps.Injection) error
 	// Heal ends all faults for applications, and returns their number.
 	Heal(ctx context.Context) (int, error)
 }

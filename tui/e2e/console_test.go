@@ -457,7 +457,7 @@ func (f fakeProxy) Start(context.Context) (string, error) {
 	return "127.0.0.1:9040", f.note("start the proxy")
 }
 
-func (f fakeProxy) Fail(_ context.Context, of apps.Fault) error {
+func (f fakeProxy) Fail(_ context.Context, of apps.Injection) error {
 	f.faults++
 	return f.note("%s", of.Line())
 }

@@ -232,7 +232,7 @@ func fixture(name string) contract.Data {
 		return uitest.Applications()
 	case "hurt":
 		d := uitest.Applications()
-		d.Apps.Faults = []apps.Fault{{Request: "produce", Client: "checkout-1", Error: "NOT_ENOUGH_REPLICAS", Hits: 12}}
+		d.Apps.Faults = []apps.Injection{{Request: "produce", Client: "checkout-1", Error: "NOT_ENOUGH_REPLICAS", Hits: 12}}
 		return d
 	case "racks":
 		return uitest.Racks()

@@ -14,7 +14,7 @@ func (f *Feed) Forbidden(a contract.Action) string {
 	switch a.(type) {
 	case cluster.Order, contract.Heal:
 		return f.data.Access.NoFaults
-	case apps.Fault:
+	case apps.Injection:
 		return f.data.Access.NoClientFaults()
 	}
 	if Harmless(a) {

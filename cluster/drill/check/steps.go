@@ -198,7 +198,7 @@ func (r *stepRunner) controlInstance(ctx context.Context, in *instance, verb clu
 	return ctx.Err()
 }
 
-func (r *stepRunner) armFault(f apps.Fault, text string) error {
+func (r *stepRunner) armFault(f apps.Injection, text string) error {
 	s := r.state
 	s.Lock() // the fault may hit at once
 	defer s.Unlock()

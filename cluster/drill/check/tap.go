@@ -204,7 +204,7 @@ func (t *tap) Response(r *proxy.Request, response kmsg.Response) {
 }
 
 // Hit implements [proxy.Tap].
-func (t *tap) Hit(r *proxy.Request, f apps.Fault) {
+func (t *tap) Hit(r *proxy.Request, f apps.Injection) {
 	s := t.state
 	s.Lock()
 	defer s.Unlock()
@@ -230,7 +230,7 @@ func (t *tap) Hit(r *proxy.Request, f apps.Fault) {
 	}
 }
 
-func kindOfHit(r *proxy.Request, f apps.Fault) factKind {
+func kindOfHit(r *proxy.Request, f apps.Injection) factKind {
 	switch r.Body.(type) {
 	case *kmsg.FetchRequest:
 		return fetchFailed

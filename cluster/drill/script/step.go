@@ -30,8 +30,8 @@ type Step struct {
 	Nodes []string      // the names or roles of the nodes
 	// Extent is the extent of the fault.
 	Extent cluster.Extent
-	Fail   *apps.Fault // a fault for applications and clients, not for nodes
-	Action Action      // a step for the [Subject]
+	Fail   *apps.Injection // a fault for applications and clients, not for nodes
+	Action Action          // a step for the [Subject]
 
 	Operation    Operation
 	InBackground bool // the next step begins while the operation runs

@@ -226,7 +226,7 @@ func (c *Clock) replaced(b *admin.Broker, since time.Duration) bool {
 	return restarted && b.Error == "" && c.Session > 0 && since > c.Exited+c.Session+certain
 }
 
-func (c *Clock) fault() fault.Fault { return fault.Of(cluster.Verb(c.Fault.New)) }
+func (c *Clock) fault() fault.Kind { return fault.Of(cluster.Verb(c.Fault.New)) }
 
 func (c *Clock) course() fault.Course {
 	if c.IsOfFollower() {

@@ -90,7 +90,7 @@ func whyLeftOut(done contract.Done) string {
 		if a.Change.HasSecrets() {
 			return "it sets a secret"
 		}
-	case apps.Fault:
+	case apps.Injection:
 		return "the drill lacks this application"
 	}
 	return ""

@@ -158,7 +158,7 @@ func direct(all []apps.Process) string {
 }
 
 // affects reports whether a fault may be for requests of a client.
-func affects(f apps.Fault, c *apps.Client) bool {
+func affects(f apps.Injection, c *apps.Client) bool {
 	return (f.Client == "" || f.Client == c.Client || f.Client == c.Application) && (f.Group == "" || slices.Contains(c.Groups, f.Group))
 }
 

@@ -151,7 +151,7 @@ func name(c *apps.Client) string {
 
 // hurt reports whether a client has a fault. Without a connection, it may still try to connect.
 func (s *Screen) hurt(c *apps.Client) bool {
-	return slices.ContainsFunc(s.data.Apps.Faults, func(f apps.Fault) bool { return affects(f, c) })
+	return slices.ContainsFunc(s.data.Apps.Faults, func(f apps.Injection) bool { return affects(f, c) })
 }
 
 // quiet is the time without a request after which a client counts as idle.

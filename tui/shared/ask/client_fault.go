@@ -18,7 +18,9 @@ import (
 
 // HurtClient opens a menu with faults for one application.
 func HurtClient(d contract.Data, c apps.Client) []ui.Request {
-	fault := func(f apps.Fault) func() []ui.Request { return func() []ui.Request { return askClientFault(d, c, f) } }
+	fault := func(f apps.Injection) func() []ui.Request {
+		return func() []ui.Request { return askClientFault(d, c, f) }
+	}
 	writes, reads, member := "", "", ""
 	if len(c.Writes) == 0 {
 		writes = "it has written nothing"
@@ -30,27 +32,27 @@ func HurtClient(d contract.Data, c apps.Client) []ui.Request {
 		member = "it is in no group"
 	}
 	return []ui.Request{ui.Ask{Overlay: &ui.Menu{Title: "What happens to " + c.Name() + "?", Items: []ui.Key{
-		{Keys: "a", Does: "all brokers are down", Act: fault(apps.Fault{})},
-		{Keys: "b", Does: "a broker is down", Act: chooseBroker(d, c, apps.Fault{})},
-		{Keys: "h", Does: "a broker hangs", Act: chooseBroker(d, c, apps.Fault{Silent: true})},
+		{Keys: "a", Does: "all brokers are down", Act: fault(apps.Injection{})},
+		{Keys: "b", Does: "a broker is down", Act: chooseBroker(d, c, apps.Injection{})},
+		{Keys: "h", Does: "a broker hangs", Act: chooseBroker(d, c, apps.Injection{Silent: true})},
 		{Keys: "w", Does: "its writes fail with an error", Label: "its writes fail", Not: writes, Act: chooseError(d, c, "produce")},
 		{Keys: "r", Does: "its reads fail with an error", Label: "its reads fail", Not: reads, Act: chooseError(d, c, "fetch")},
 		{
 			Keys: "l", Does: "one write succeeds, but the response is lost", Label: "a write's response is lost", Not: writes,
-			Act: fault(apps.Fault{Request: "produce", After: true, Times: 1}),
+			Act: fault(apps.Injection{Request: "produce", After: true, Times: 1}),
 		},
-		{Keys: "c", Does: "it reads corrupt records", Not: reads, Act: fault(apps.Fault{Request: "fetch", Corrupt: true})},
+		{Keys: "c", Does: "it reads corrupt records", Not: reads, Act: fault(apps.Injection{Request: "fetch", Corrupt: true})},
 		{
 			Keys: "u", Does: "it reads records with an unknown schema", Label: "it reads an unknown schema", Not: reads,
-			Act: fault(apps.Fault{Request: "fetch", UnknownSchema: true}),
+			Act: fault(apps.Injection{Request: "fetch", UnknownSchema: true}),
 		},
 		{Keys: "s", Does: "its requests are slow", Act: func() []ui.Request { return []ui.Request{ui.Ask{Overlay: delayForm(d, c)}} }},
-		{Keys: "g", Does: "its group removes it", Not: member, Act: fault(apps.Fault{Request: apps.Consumer, Times: 1})},
+		{Keys: "g", Does: "its group removes it", Not: member, Act: fault(apps.Injection{Request: apps.Consumer, Times: 1})},
 	}}}}
 }
 
 // chooseBroker opens a menu of the brokers, and applies a fault to requests for the chosen one.
-func chooseBroker(d contract.Data, c apps.Client, f apps.Fault) func() []ui.Request {
+func chooseBroker(d contract.Data, c apps.Client, f apps.Injection) func() []ui.Request {
 	return func() []ui.Request {
 		if d.Snapshot == nil || len(d.Snapshot.Brokers) == 0 {
 			return []ui.Request{ui.Toast{Text: "No broker is known yet.", Role: themes.Warn}}
@@ -71,7 +73,7 @@ func chooseError(d contract.Data, c apps.Client, request string) func() []ui.Req
 	return func() []ui.Request {
 		menu := &ui.Menu{Title: "Errors"}
 		for _, name := range apps.Errors(request) {
-			f := apps.Fault{Request: request, Error: name}
+			f := apps.Injection{Request: request, Error: name}
 			menu.Items = append(menu.Items, ui.Key{Does: name, Act: func() []ui.Request { return askClientFault(d, c, f) }})
 		}
 		return []ui.Request{ui.Ask{Overlay: menu}}
@@ -79,12 +81,12 @@ func chooseError(d contract.Data, c apps.Client, request string) func() []ui.Req
 }
 
 func delayForm(d contract.Data, c apps.Client) *form.Form {
-	read := func(v form.Values) (apps.Fault, error) {
+	read := func(v form.Values) (apps.Injection, error) {
 		by, err := human.ParseDuration(v.Get("by"))
 		if err != nil || by < time.Millisecond {
-			return apps.Fault{}, errors.New("this is not a time such as 500ms or 2s")
+			return apps.Injection{}, errors.New("this is not a time such as 500ms or 2s")
 		}
-		f := apps.Fault{Delay: int(by.Milliseconds())}
+		f := apps.Injection{Delay: int(by.Milliseconds())}
 		return f, f.Check()
 	}
 	return form.New(form.Form{
@@ -106,7 +108,7 @@ func delayForm(d contract.Data, c apps.Client) *form.Form {
 }
 
 // askClientFault asks before it applies a fault to a client.
-func askClientFault(d contract.Data, c apps.Client, f apps.Fault) []ui.Request {
+func askClientFault(d contract.Data, c apps.Client, f apps.Injection) []ui.Request {
 	f.Client = c.Name()
 	text := f.String()
 	body := ui.Wrap(themes.Text, strings.ToUpper(text[:1])+text[1:]+".", 70)

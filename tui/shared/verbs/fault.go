@@ -55,7 +55,7 @@ func FaultKeysFor(d contract.Data, what, node, role, none string) []ui.Key {
 }
 
 // nodeFaultKey is [faultKey] for one node, whose name may be empty.
-func nodeFaultKey(f fault.Fault, what string, o cluster.Order, status cluster.NodeStatus) ui.Key {
+func nodeFaultKey(f fault.Kind, what string, o cluster.Order, status cluster.NodeStatus) ui.Key {
 	k := faultKey(f, what, o)
 	k.Label = string(f.Verb) + " " + cmp.Or(o.Nodes[0], "the node")
 	if f.Verb == cluster.Resume && status.State != cluster.Paused {
@@ -110,7 +110,7 @@ func forbidden(d contract.Data, n cluster.NodeStatus, verb cluster.Verb) string 
 }
 
 // offered returns the faults with a key: to pause a node, or to resume a paused one.
-func offered(paused bool) (faults []fault.Fault) {
+func offered(paused bool) (faults []fault.Kind) {
 	for _, f := range fault.Commands() {
 		if f.Key != "" && (f.Verb != cluster.Pause || !paused) && (f.Verb != cluster.Resume || paused) {
 			faults = append(faults, f)
@@ -119,7 +119,7 @@ func offered(paused bool) (faults []fault.Fault) {
 	return faults
 }
 
-func faultKey(f fault.Fault, what string, o cluster.Order) ui.Key {
+func faultKey(f fault.Kind, what string, o cluster.Order) ui.Key {
 	o.Verb = f.Verb
 	does := string(f.Verb) + " " + what + " (" + f.Signal + ")"
 	return ui.Key{Keys: f.Key, Does: does, Task: ui.Rehearsing, Hint: string(f.Verb), Act: func() []ui.Request { return []ui.Request{o} }}

@@ -77,7 +77,7 @@ func hasLinks(d contract.Data) bool {
 }
 
 // impossible returns why a node cannot get a fault now, empty if it can.
-func impossible(d contract.Data, n cluster.NodeStatus, f fault.Fault) string {
+func impossible(d contract.Data, n cluster.NodeStatus, f fault.Kind) string {
 	switch {
 	case f.Links() && !n.Role.Member():
 		return "it is not a member of the cluster"

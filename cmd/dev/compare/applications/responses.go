@@ -79,7 +79,7 @@ func (s *stage) try(ctx context.Context, l library, task, request string, counts
 	var names []string
 	for _, e := range apps.Errors(request) {
 		name := strings.Join([]string{application{library: l}.topic(), task, request, e}, ".")
-		if _, err := proxy.Fail(ctx, apps.Fault{Request: request, Client: name, Error: e, Times: 1}); err != nil {
+		if _, err := proxy.Fail(ctx, apps.Injection{Request: request, Client: name, Error: e, Times: 1}); err != nil {
 			return err
 		}
 		names = append(names, name)
@@ -109,7 +109,7 @@ func (s *stage) try(ctx context.Context, l library, task, request string, counts
 }
 
 // judgeResponse returns what a client did with the error of a fault.
-func judgeResponse(f apps.Fault, report apps.Report, out, logged string) (verdict, text string) {
+func judgeResponse(f apps.Injection, report apps.Report, out, logged string) (verdict, text string) {
 	result := "stuck without a result"
 	for line := range strings.Lines(out) {
 		if rest, ok := strings.CutPrefix(line, f.Client+" "); ok {
