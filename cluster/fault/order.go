@@ -56,7 +56,7 @@ type attempt struct {
 
 // Do carries out an order on one node after the other, so that each finds the cluster as the one before left it. It returns when the last node
 // shows the effect. Nodes that need no change are reported and left alone; it is an error only if that is true for all. After a failure it
-// continues with the next node, except in a rolling restart. For kills and pauses, see [attempt.begin].
+// continues with the next node, except in a rolling restart. For kills, pauses and hangs, see [attempt.begin].
 func Do(ctx context.Context, supervisor Nodes, o cluster.Order, report func(Step)) error {
 	defer background.Changing(remainsOfFaults)()
 	status, err := supervisor.Status(ctx)
@@ -134,18 +134,25 @@ func (a *attempt) each(ctx context.Context, nodes []cluster.NodeStatus) error {
 	return sentence(failed)
 }
 
-// begin returns the function that completes the order on a node. A kill or a pause first reaches all nodes, as a power cut does.
+// begin returns the function that completes the order on a node. A kill, a pause or a hang first reaches all nodes, as a power cut does.
 // Otherwise the first brokers of a large rack would fail over before the last ones die.
 func (a *attempt) begin(ctx context.Context, nodes []cluster.NodeStatus) func(context.Context, cluster.NodeStatus) error {
-	if len(nodes) == 1 || a.Verb != cluster.Kill && a.Verb != cluster.Pause {
+	if len(nodes) == 1 || !a.Verb.Silences() {
 		return a.one
 	}
-	errs := map[string]error{}
-	for _, n := range nodes {
-		errs[n.Name] = a.supervisor.Do(ctx, n.Name, a.orderFor(n.Name))
+	errs := make([]error, len(nodes))
+	var hanging background.Group
+	for i, n := range nodes {
+		send := func() { errs[i] = a.supervisor.Do(ctx, n.Name, a.orderFor(n.Name)) }
+		if a.Verb == cluster.Hang { // the supervisor freezes the node at once, but needs seconds to fill the queues of its ports
+			hanging.Go(send)
+		} else {
+			send()
+		}
 	}
+	hanging.Wait()
 	return func(ctx context.Context, n cluster.NodeStatus) error {
-		if err := errs[n.Name]; err != nil {
+		if err := errs[slices.Index(namesOf(nodes), n.Name)]; err != nil {
 			return err
 		}
 		return a.awaitEffect(ctx, n)

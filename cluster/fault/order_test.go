@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"kdrill/cluster"
+	"kdrill/internal/testkit/synctest"
 )
 
 // processes are nodes that carry out each order immediately, except for the broken one.
@@ -59,6 +60,42 @@ func TestAllNodesOfAKillDieBeforeTheFirstIsAwaited(t *testing.T) {
 	if err != nil || !slices.Equal(second, []cluster.State{cluster.Exited, cluster.Exited}) {
 		t.Errorf("at the two reports, broker-2 was %v: %v", second, err)
 	}
+}
+
+// hanging are nodes whose supervisor freezes each at once, and responds only when filled is closed.
+type hanging struct {
+	processes
+	frozen chan cluster.Order
+	filled chan struct{}
+}
+
+func (h *hanging) Do(_ context.Context, _ string, o cluster.Order) error {
+	h.frozen <- o
+	<-h.filled
+	return nil
+}
+
+func (h *hanging) Await(_ context.Context, node string, _ func(cluster.NodeStatus) bool) (cluster.NodeStatus, error) {
+	return cluster.NodeStatus{Name: node, State: cluster.Paused}, nil
+}
+
+func TestAllNodesOfAHangFreezeBeforeThePortsOfTheFirstAreSilent(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		h := &hanging{frozen: make(chan cluster.Order, 2), filled: make(chan struct{})}
+		h.nodes = []cluster.NodeStatus{{Name: "broker-2", State: cluster.Serving}, {Name: "coordinator-2", State: cluster.Serving}}
+		order, result := cluster.Order{Verb: cluster.Hang, Nodes: namesOf(h.nodes), Words: []string{"host:2"}}, make(chan error)
+		go func() { result <- Do(t.Context(), h, order, func(Step) {}) }()
+
+		synctest.Wait()
+		frozen := len(h.frozen)
+		close(h.filled)
+		if err := <-result; err != nil || frozen != 2 {
+			t.Fatalf("%d of 2 nodes froze at once: %v", frozen, err)
+		}
+		if first, second := <-h.frozen, <-h.frozen; first.AllNodes != "host:2" || second.AllNodes != "host:2" {
+			t.Errorf("the orders name %q and %q", first.AllNodes, second.AllNodes)
+		}
+	})
 }
 
 func TestAnOrderForSeveralNodesIsDoneToAllThatNeedIt(t *testing.T) {
