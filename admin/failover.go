@@ -74,7 +74,7 @@ func (s *Snapshot) judgeControllers() Failover {
 func (s *Snapshot) judgeZooKeeper() Failover {
 	works := s.ShowsWorkingZooKeeper()
 	serving := s.ServingCoordinators()
-	isMinority := serving > 0 && 2*(serving+s.PendingCoordinators()) < len(s.Coordinators)
+	isMinority := !s.MajorityProven && serving > 0 && 2*(serving+s.PendingCoordinators()) < len(s.Coordinators)
 	hasStoppedBroker := slices.ContainsFunc(s.Brokers, func(b Broker) bool { return b.expected })
 	switch {
 	case isMinority: // a node needs some seconds to notice that it has lost its majority
@@ -124,10 +124,11 @@ func (s *Snapshot) FailedCoordinators() int {
 	return len(s.Coordinators) - s.ServingCoordinators() - s.PendingCoordinators()
 }
 
-// countsNoMajority reports whether all members of the ensemble are known, and too few of them serve.
+// countsNoMajority reports whether all members of the ensemble are known, and too few of them serve. A ZooKeeper node that fails
+// a probe may still vote, so the count means nothing against [Snapshot.MajorityProven].
 func (s *Snapshot) countsNoMajority() bool {
 	size := len(s.Coordinators)
-	return s.HasAskedCoordinators() && !s.EnsemblePartial && !majority.Holds(size-s.FailedCoordinators(), size)
+	return s.HasAskedCoordinators() && !s.EnsemblePartial && !s.MajorityProven && !majority.Holds(size-s.FailedCoordinators(), size)
 }
 
 // DescribeServing says how many ZooKeeper nodes or controllers serve.

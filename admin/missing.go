@@ -94,6 +94,7 @@ func (s *Snapshot) Without(missing ...Missing) *Snapshot {
 		}
 		for i := range next.Coordinators {
 			if c := &next.Coordinators[i]; m.Matches(*c, s.Mode) {
+				next.MajorityProven = next.MajorityProven && !c.Serves() // the proof may have needed this node
 				c.Role, c.Error, c.broker = "", m.why(), m.Broker
 			}
 		}

@@ -98,6 +98,8 @@ type Snapshot struct {
 	ZooKeeperAnswered time.Time `json:"-"` // when a broker last answered a request for which it needs ZooKeeper
 	LeaderlessSince   time.Time `json:"-"` // since when no KRaft controller answers; zero while one does
 	EnsemblePartial   bool      `json:"-"` // ZooKeeper may have more nodes than Coordinators, so their number proves nothing
+	// MajorityProven reports that ZooKeeper has shown a majority since the last failure of a node. That outranks failed probes.
+	MajorityProven bool `json:"-"`
 
 	FoundZooKeeper FoundZooKeeper `json:"-"`
 	// ConfigsSkipped reports that the configs of topics were withheld or not answered. A denial does not count.

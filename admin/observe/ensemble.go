@@ -12,6 +12,7 @@ import (
 func (w *world) addEnsemble(s *admin.Snapshot) {
 	s.LeaderlessSince = w.quorum.leaderlessSince
 	s.ZooKeeperAnswered = w.zookeeper.answeredBrokers
+	s.MajorityProven = w.quorum.isProven && s.Mode != admin.ModeKRaft
 	s.EnsemblePartial = w.zookeeper.isNamedByUser && s.Mode == admin.ModeZooKeeper && w.mayHaveOtherNodes(s)
 	if w.zookeeper.ignored != "" {
 		s.Unread[admin.UnreadZnodes] = w.zookeeper.ignored

@@ -3,6 +3,7 @@ package observe
 import (
 	"context"
 	"errors"
+	"strconv"
 	"strings"
 	"testing"
 	"time"
@@ -99,4 +100,55 @@ func TestLateZooKeeperNodesLoseTheQuorumOnlyIfTheyStaySilent(t *testing.T) {
 			time.Sleep(time.Second)
 		}
 	})
+}
+
+func TestAWorkingZooKeeperOutranksFailedProbes(t *testing.T) {
+	// Of three nodes, c has long stopped answering, and b has just died. An answer is a zxid, and a minus is a failure.
+	const past = "a=1 b=1 c=- a=2 b=2 a=3 b=- "
+	for name, tt := range map[string]struct {
+		answers string
+		want    admin.FailoverState
+	}{
+		"no evidence":                      {"", admin.FailoverLost},
+		"the leader has not yet noticed":   {"a=3 a=3", admin.FailoverLost},
+		"a write from before the death":    {"a=4 a=4", admin.FailoverLost},
+		"a write after the death":          {"a=4 a=5", admin.FailoverWorks},
+		"the same nodes keep failing":      {"a=4 a=5 b=- c=- a=5", admin.FailoverWorks},
+		"then the leader fails":            {"a=4 a=5 a=-", admin.FailoverLost},
+		"a node returns, and fails again":  {"a=4 a=5 b=5 b=-", admin.FailoverLost},
+		"a follower applies older writes":  {"b=1 a=- b=1 b=2", admin.FailoverLost},
+		"an idle leader outlasts its sync": {"a=3 wait a=3", admin.FailoverWorks},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			s := afterZooKeeperAnswers(past + tt.answers)
+			loss := predict.Lose(s)
+			if got := s.Failover(); got.State != tt.want || loss.Quorum.Holds() != (tt.want == admin.FailoverWorks) {
+				t.Errorf("%s: %+v, quorum %+v", name, got, loss.Quorum)
+			}
+			leader := admin.Missing{ID: -1, Address: "a:2181"}
+			if s.Without(leader).Failover().State != admin.FailoverLost || predict.Lose(s, leader).Quorum.Holds() {
+				t.Errorf("%s: the quorum survives its last node that answers", name)
+			}
+		})
+	}
+}
+
+// afterZooKeeperAnswers returns the state of the ensemble a, b and c, of which a leads. It needs a fake clock.
+func afterZooKeeperAnswers(answers string) *admin.Snapshot {
+	w := newWorld(kclient.Config{Bootstrap: []string{"broker:9092"}, ZooKeeper: "a,b,c"})
+	w.zookeeper.isNamedByUser = false // these are all of its nodes
+	w.quorum.controller = 1
+	roles := map[string]string{"a": "leader", "b": "follower"}
+	for answer := range strings.FieldsSeq(answers) {
+		time.Sleep(100 * time.Millisecond)
+		host, value, isAnswer := strings.Cut(answer, "=")
+		if !isAnswer {
+			time.Sleep(time.Minute)
+			continue
+		}
+		zxid, err := strconv.ParseInt(value, 10, 64)
+		c := admin.Coordinator{Address: host + ":2181", Role: roles[host], Zxid: zxid, Answered: time.Now()}
+		w.applyCoordinator(c.Address, c, err)
+	}
+	return w.snapshot(time.Now())
 }

@@ -68,6 +68,12 @@ func (o *Observer) Beside(session int64) { o.companion.Store(session) }
 func (o *Observer) SetFaults(faults []admin.OrderedFault) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
+	isNewOfQuorum := func(f admin.OrderedFault) bool {
+		return f.Broker < 0 && !slices.ContainsFunc(o.faults, func(known admin.OrderedFault) bool { return known.From.Equal(f.From) })
+	}
+	if slices.ContainsFunc(faults, isNewOfQuorum) { // only new probes can show that the other nodes still have a majority
+		o.poke()
+	}
 	o.faults = faults
 }
 
@@ -284,7 +290,7 @@ func (o *observation) loop(ctx context.Context, znodes <-chan watch.Update) {
 	defer publish.Stop()
 	heartbeat := time.NewTimer(heartbeatEvery)
 	defer heartbeat.Stop()
-	var sooner, returned, ends <-chan time.Time
+	var sooner, returned, proof, ends <-chan time.Time
 	for {
 		var out chan<- admin.Event
 		var next admin.Event
@@ -317,6 +323,9 @@ func (o *observation) loop(ctx context.Context, znodes <-chan watch.Update) {
 		case <-returned:
 			returned = nil
 			o.pingReturned(ctx)
+		case <-proof:
+			proof = nil
+			o.probeServing(ctx)
 		case <-ends:
 			ends = nil
 			o.askQuickEnds(ctx)
@@ -331,6 +340,9 @@ func (o *observation) loop(ctx context.Context, znodes <-chan watch.Update) {
 		}
 		if returned == nil {
 			returned = o.awaitReturned()
+		}
+		if proof == nil {
+			proof = o.awaitProof()
 		}
 		if ends == nil && o.wanted().QuickEnds {
 			ends = time.After(quickEndsEvery)

@@ -63,11 +63,7 @@ func (o *observation) poll(ctx context.Context, askBrokers func(context.Context,
 		if o.world.mode == admin.ModeKRaft {
 			break // the leader of the quorum answers for all of them
 		}
-		address, details := o.world.quorum.coordinators[i].Address, o.wanted().Coordinators
-		o.start(ctx, address, func(ctx context.Context, post func(func(*world))) {
-			c, err := askCoordinator(ctx, o.prober, address, details, min(o.cfg.Deadline, 500*time.Millisecond))
-			post(func(w *world) { w.applyCoordinator(address, c, err) })
-		})
+		o.probeCoordinator(ctx, o.world.quorum.coordinators[i].Address)
 	}
 	if !o.known() {
 		return

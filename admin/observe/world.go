@@ -83,6 +83,8 @@ type quorumState struct {
 	coordinators    []admin.Coordinator
 	observers       []admin.Coordinator  // KRaft only
 	lateSince       map[string]time.Time // the first timeout of each ZooKeeper node that had served
+	nodeFailedAt    time.Time            // the latest first failure of a ZooKeeper node's probes
+	isProven        bool                 // see [admin.Snapshot.MajorityProven]
 
 	readAt   time.Time // of the last answer about the quorum that was not outdated
 	wasAsked bool      // the quorum was queried, successfully or not

@@ -122,6 +122,9 @@ func quorumWithout(s *admin.Snapshot, nodes []admin.Missing) *Quorum {
 			q.Serving++
 		}
 	}
+	if s.MajorityProven && q.Loses == 0 { // some nodes vote although they do not answer
+		q.Serving = max(q.Serving, q.Needed)
+	}
 	if s.EnsemblePartial || q.Holds() && s.Failover().State == admin.FailoverLost {
 		return nil
 	}
