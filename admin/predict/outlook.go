@@ -88,10 +88,16 @@ func (o Outlook) LacksCommit() bool {
 // usualPause returns the least time without a commit that deserves words. A group whose rhythm was seen needs less.
 func (o Outlook) usualPause() time.Duration {
 	const margin = 1500 * time.Millisecond
-	if o.Longest > 0 {
+	if o.Longest > 0 || o.Span > 0 { // a prompt group commits before any reading finds a record waiting
 		return admin.CommitsWithin + margin
 	}
 	return admin.TrendOver
+}
+
+// hasJustStopped reports whether a group that kept up has missed its commits, and records have waited for long. Still alone is too short
+// after the failure of a coordinator, because it counts from the first reading that shows the last commit.
+func (o Outlook) hasJustStopped() bool {
+	return o.Still >= 2*max(o.Longest, time.Second) && o.Delay >= o.usualPause()
 }
 
 // describe returns the short description of a lag, and the words that the long one has before and after it. The figures choose the
@@ -134,6 +140,9 @@ func (o Outlook) describeFigures() (before, word, after string, worse bool) {
 		return "", commitsRarely, "", false
 	}
 	before, word, worse = o.describeDirection()
+	if word == keepsUp && o.hasJustStopped() {
+		return "", noCommit, " for " + human.Age(o.Still), true
+	}
 	return before, word, "", worse
 }
 

@@ -38,6 +38,15 @@ func TestTheWordsForALag(t *testing.T) {
 			o.Least, o.Delay, o.Longest, o.Still = 5, time.Second, time.Second,
 				10*time.Second
 		}, "no commit for 10s"},
+		"a last commit that was read late": {func(o *Outlook) {
+			o.Least, o.Delay, o.Longest, o.Still = 0, 9*time.Second, time.Second, 3*time.Second
+		}, "no commit for 3s"},
+		"a prompt group stops": {func(o *Outlook) {
+			o.Least, o.Delay, o.Span, o.Still = 0, 9*time.Second, minute, 9*time.Second
+		}, "no commit for 9s"},
+		"it works through a batch": {func(o *Outlook) {
+			o.Least, o.Delay, o.Longest, o.Still = 0, 9*time.Second, time.Second, time.Second
+		}, "keeps up"},
 		"few, but old":              {func(o *Outlook) { o.Least = 5 }, "steady"},
 		"new, but many":             {func(o *Outlook) { o.Delay = time.Second }, "steady"},
 		"many in another partition": {func(o *Outlook) { o.Least, o.Delay, o.Untracked = 5, time.Second, 900 }, "steady"},

@@ -98,6 +98,34 @@ func TestTheTrendSurvivesAPause(t *testing.T) {
 	}
 }
 
+func TestAGroupThatStopsWithItsCoordinatorDoesNotKeepUp(t *testing.T) {
+	const perSecond, lastCommit = 20, 60
+	start := time.Date(2026, 5, 4, 12, 0, 7, 0, time.UTC)
+	for _, failover := range []int64{3, 9} {
+		var l commitHistory
+		words := ""
+		for s := range lastCommit + max(9, failover+2) + 1 {
+			if s >= lastCommit && s < lastCommit+failover { // no broker returns the offsets
+				continue
+			}
+			now, committed := start.Add(time.Duration(s)*time.Second), min(s, lastCommit)*perSecond
+			lag := s*perSecond + 1 - committed
+			delay := time.Duration(lag) * time.Second / perSecond
+			l.note(now, lag, committed)
+			l.waits.note(waitReading{at: now, committed: committed, unread: lag, delay: delay, condition: readable})
+
+			o := predict.Outlook{Trend: l.trend(now), Lag: lag, PerSecond: l.perSecond(now), Delay: delay}
+			o.Longest, o.Span = l.waits.longest, l.waits.span
+			if words, _ = o.Word(); s == lastCommit-1 && !o.KeepsUp() {
+				t.Errorf("before the failure: %s", words)
+			}
+		}
+		if words != "no commit" {
+			t.Errorf("after a failover of %d s: %s", failover, words)
+		}
+	}
+}
+
 // After a pause, the time of the first commit is unknown. It must not begin the period of a speed.
 func TestTheSpeedAfterAPause(t *testing.T) {
 	t.Parallel()

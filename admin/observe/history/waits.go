@@ -111,6 +111,10 @@ func (w *waits) learnWait(now waitReading, gap time.Duration) {
 	if gap > RecordedLately {
 		wait = max(wait, w.last.delay)
 	}
+	// A group that kept up committed about when its oldest unread record arrived. A pause of the readings since then is not its wait.
+	if keptUp := w.last.delay >= 0 && w.last.delay < gap; keptUp && gap <= QuarterMinute && now.delay > w.last.delay {
+		wait = max(0, wait-(now.delay-w.last.delay))
+	}
 	skipped := now.condition == noReader && now.committed <= w.last.committed+1
 	repaired := (now.restarted || skipped) && wait > QuarterMinute
 	forgotten := now.at.Sub(w.confirmed) > 6*w.longest+5*time.Minute
