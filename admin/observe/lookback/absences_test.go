@@ -101,8 +101,7 @@ func TestEachAbsenceHasARow(t *testing.T) {
 		},
 		{
 			"both", 3, "kill 3, start 3 + elect, wait, " + roll,
-			"10.0m broker-3 led_again 9.0m; 7.0m broker-1 led_again 6.0m in turn; 5.0m broker-2 led_again 4.0m in turn; " +
-				"3.0m broker-3 led_again 2.0m in turn",
+			"10.0m broker-3 led_again 9.0m; 7.0m broker-1 led_again 6.0m; 5.0m broker-2 led_again 4.0m; 3.0m broker-3 led_again 2.0m",
 		},
 		{"kraft", 4, "kill 2, start 2, kill 2, start 2", "5.0m broker-2 leads_nothing"}, // it led nothing the second time
 		{"zookeeper", 4, "kill 2, start 2, kill 2", "4.0m broker-2 failed_again; 2.1m to 1.7m broker-2 down"},
@@ -254,7 +253,7 @@ func TestARollOfALargeClusterHasARowForEachBroker(t *testing.T) {
 	const brokers = 30
 	var tracks []*track
 	for i := range int32(brokers * perBroker) {
-		own := parseTrack(int(i), fmt.Sprintf("123 1 %d %d", 100+i%brokers*100, 150+i%brokers*100))
+		own := parseTrack(int(i), fmt.Sprintf("123 1 %d %d", 100+i%brokers*100, 195+i%brokers*100))
 		own.Topic = fmt.Sprint(i / brokers)
 		own.known.Leader, own.known.Replicas = i%brokers, []int32{i % brokers, (i + 1 + i/brokers) % brokers, (i + 9 + i/brokers) % brokers}
 		tracks = append(tracks, own)

@@ -36,6 +36,11 @@ func addFailedPartitions(a *admin.Absence, s *admin.Snapshot) {
 		}
 	}
 
+	// The ranges of a quick restart overlap, so they prove no time without the broker.
+	if len(failed) > 0 && a.End == admin.LedAgain && !a.Ended.Earliest.After(a.Began.Latest) {
+		clear(failed)
+		a.Unexamined = append(a.Unexamined, "too short to show whether partitions failed")
+	}
 	for _, state := range slices.SortedFunc(maps.Keys(failed), func(a, b admin.Condition) int { return a.Rank() - b.Rank() }) {
 		a.Failed = append(a.Failed, admin.FailedPartitions{Condition: state, Partitions: failed[state]})
 	}

@@ -33,6 +33,22 @@ func TestAPartitionMustHaveFailedOnlyByAKnownRule(t *testing.T) {
 	}
 }
 
+func TestAPartitionMustHaveFailedOnlyIfTheRangesLeaveATimeWithoutItsBroker(t *testing.T) {
+	single := admin.Partition{Leader: 1, LeaderEpoch: 2, Replicas: []int32{1}}
+	s := &admin.Snapshot{Topics: []*admin.Topic{{Name: "clicks", Partitions: []admin.Partition{single}}}}
+	for ledAgain, want := range map[time.Duration]string{
+		1: "[] [too short to show whether partitions failed]",
+		9: "[{no_leader [clicks/0]}] []",
+	} {
+		a := admin.Absence{Broker: 1, Began: admin.InferredBetween(secondOf(0), secondOf(2)), End: admin.LedAgain}
+		a.Ended = admin.InferredBetween(secondOf(ledAgain), secondOf(ledAgain+2))
+		addFailedPartitions(&a, s)
+		if got := fmt.Sprint(a.Failed, a.Unexamined); got != want {
+			t.Errorf("led again in second %d: got %s, want %s", ledAgain, got, want)
+		}
+	}
+}
+
 func TestAnAbsenceNamesTheBrokersThatMayStillHaveBeenOut(t *testing.T) {
 	const doubt = "unknown whether broker-2 had returned"
 	ledAt := func(second time.Duration) admin.Absence {

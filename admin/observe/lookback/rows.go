@@ -16,8 +16,8 @@ const (
 	maxSuspects = 3
 	// sessionSpread is how long after its failure a follower may leave an ISR.
 	sessionSpread = 25 * time.Second
-	// turnsWithin is the longest time between the absences of brokers in turn.
-	turnsWithin = 20 * time.Minute
+	// turnsWithin is the longest time from the return of a broker to the absence of the next one in turn.
+	turnsWithin = 10 * time.Second
 )
 
 // verdict is what all explanations say about a cohort.
@@ -124,11 +124,31 @@ func (n *night) begin(v verdict) {
 	for _, broker := range failed {
 		n.open[broker], n.all = len(n.all), append(n.all, n.absenceOf(v, broker))
 	}
-	isOut := func(id int32) bool { return slices.Contains(failed, id) || n.wasPassedOver(v, id) }
-	out := those(slices.Sorted(maps.Keys(n.open)), isOut)
 	for _, broker := range failed {
-		n.all[n.open[broker]].AlsoOut = admin.Without(out, []int32{broker})
+		n.all[n.open[broker]].AlsoOut = those(slices.Sorted(maps.Keys(n.open)), func(id int32) bool {
+			if slices.Contains(failed, id) {
+				return id != broker && n.failedTogether(v, broker, id)
+			}
+			return n.wasPassedOver(v, id)
+		})
 	}
+}
+
+// failedTogether reports whether two brokers of a cohort were out at the same time. A cohort spans seconds, so it may also hold two quick
+// restarts, one after the other. The records of their own partitions must put both failures at one moment, unless both are still down.
+func (n *night) failedTogether(v verdict, brokers ...int32) bool {
+	const jitter = 100 * time.Millisecond // between the timestamps of two producers
+	if !slices.ContainsFunc(brokers, func(id int32) bool { return !isDown(n.cluster, id) }) {
+		return true
+	}
+
+	moment := v.span
+	for i, own := range v.changed {
+		if t := n.tracks[i]; slices.Contains(brokers, t.preferred()) {
+			moment = moment.within(span{own.Last.Add(-t.ahead), own.First.Add(t.behind + jitter)})
+		}
+	}
+	return !moment.to.Before(moment.from) && moment.to.Sub(moment.from) <= admin.ExactWithin
 }
 
 func isDown(s *admin.Snapshot, broker int32) bool {
@@ -258,7 +278,8 @@ func (n *night) wasLedBy(t *track, brokers []int32) bool {
 	return false
 }
 
-// markTurns marks three or more brokers that were absent one after the other. Of runs that overlap, the longest and quickest wins.
+// markTurns marks three or more brokers that were absent one right after the other. With longer pauses, a rolling restart looks like
+// unrelated failures. Of runs that overlap, the longest and quickest wins.
 func markTurns(all []admin.Absence) {
 	const minTurns = 3
 	var runs [][]admin.Absence
@@ -297,7 +318,16 @@ func isNextTurn(run []admin.Absence, next *admin.Absence) bool {
 
 	last := &run[len(run)-1]
 	isNew := !slices.ContainsFunc(run, func(a admin.Absence) bool { return a.Broker == next.Broker })
-	return isNew && wasBackAt(last, next) && next.Began.Earliest.Sub(last.Began.Earliest) < turnsWithin
+	return isNew && wasBackAt(last, next) && next.Began.Latest.Sub(earliestReturn(last, next)) <= turnsWithin
+}
+
+// earliestReturn returns from when the broker of an absence may have waited for the next turn. An election before that turn marks its
+// return. If the next absence itself made it a leader, it may have been back all the time.
+func earliestReturn(a, next *admin.Absence) time.Time {
+	if a.Ended.Latest.After(next.Began.Earliest) {
+		return a.Began.Earliest
+	}
+	return a.Ended.Earliest
 }
 
 // wasBackAt reports whether the broker of an absence led again when another one began.

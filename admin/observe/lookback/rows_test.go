@@ -164,10 +164,13 @@ func TestBrokersAreAbsentInTurnOnlyIfEachWasBackBeforeTheNext(t *testing.T) {
 		"an hour later":        func(_, third *admin.Absence) { third.Began = at(3600) },
 		"it returned too late": func(second, _ *admin.Absence) { second.Ended = at(350) },
 		"it failed again":      func(second, _ *admin.Absence) { second.End = admin.FailedAgain },
+		"after a pause":        func(second, _ *admin.Absence) { second.Ended = at(275) },
+		"a vague beginning":    func(_, third *admin.Absence) { third.Began.Latest = secondOf(330) },
+		"it led by a failover": func(second, _ *admin.Absence) { second.Ended = admin.InferredBetween(secondOf(300), secondOf(302)) },
 	} {
 		all := []admin.Absence{
-			{Broker: 1, Began: at(100), End: admin.LedAgain, Ended: at(150)},
-			{Broker: 2, Began: at(200), End: admin.LedAgain, Ended: at(250)},
+			{Broker: 1, Began: at(100), End: admin.LedAgain, Ended: at(195)},
+			{Broker: 2, Began: at(200), End: admin.LedAgain, Ended: at(295)},
 			{Broker: 3, Began: at(300), End: admin.LedAgain, Ended: at(4000)},
 		}
 		change(&all[1], &all[2])
