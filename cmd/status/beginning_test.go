@@ -16,7 +16,8 @@ func TestARecentBeginningIsShownOnlyIfItIsEvidence(t *testing.T) {
 		began admin.Beginning
 		want  bool
 	}{
-		"this call has seen it first": {admin.Down, admin.BeganBefore(at), false},
+		"this call has seen it first": {admin.Stuck, admin.BeganBefore(at), false},
+		"a broker was already down":   {admin.Down, admin.BeganBefore(at), true},
 		"the logs date a failure":     {admin.Down, admin.InferredBetween(at, at), true},
 		"they date another finding":   {admin.Stuck, admin.InferredBetween(at, at), false},
 	} {

@@ -76,6 +76,8 @@ const callTakes = 15 * time.Second
 func (f Finding) describeBeginning(now time.Time) string {
 	age := now.Sub(f.Since)
 	switch began := f.Beginning(); {
+	case age < callTakes && began.Kind == admin.Before && f.Kind == admin.Down: // it may have been down for hours
+		return "  (" + phrases.Since(began, now.Local()) + ")"
 	case age < callTakes && began.Kind != admin.Inferred:
 		return ""
 	case !began.IsExact(), f.Kind == admin.Down:
