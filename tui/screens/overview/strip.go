@@ -62,13 +62,14 @@ func (s *Screen) legends(d *contract.Data, hiddenTopics int) []ui.Line {
 	}
 
 	whole, short := signs.Legend(), signs.Legend(contract.InSync)
-	all := []ui.Line{whole, short, signs.Legend(contract.InSync, contract.CatchingUp, contract.Leads), nil}
+	shortest := signs.Legend(contract.InSync, contract.CatchingUp, contract.Leads)
+	all := []ui.Line{whole, short, shortest, nil}
 	if absent := contract.NoReplica.Glyph(); signs[absent.Text] {
 		all = slices.Insert(all, 0, slices.Concat(whole, ui.Line{}.Gap(2), ui.Line{absent}.Dim(" no replica")))
 	}
 	if hiddenTopics > 0 {
 		more := ui.Styled(themes.Faint, human.Plural(hiddenTopics, "more topic")+"   ")
-		return append([]ui.Line{slices.Concat(more, whole), slices.Concat(more, short)}, all...)
+		return append([]ui.Line{slices.Concat(more, whole), slices.Concat(more, short), slices.Concat(more, shortest)}, all...)
 	}
 	return all
 }

@@ -19,12 +19,10 @@ const (
 type arrivals struct {
 	cells   []arrivalCell // the oldest first; those without arrivals are missing
 	reached records.Place
-	since   time.Time // when the tail began to read new records
-	latest  time.Time // of the last batch
-	leftAt  time.Time // when the tail last stopped reading new records
-
-	countedAt time.Time   // of the last batch with new records
-	gaps      []admin.Gap // in which the tail read existing records instead
+	since   time.Time   // when the tail began to read new records
+	latest  time.Time   // of the last batch
+	leftAt  time.Time   // when the tail last stopped reading new records
+	gaps    []admin.Gap // in which the tail read existing records instead, or none
 }
 
 type arrivalCell struct {
@@ -32,24 +30,22 @@ type arrivalCell struct {
 	counts map[int32]int64
 }
 
-// add counts a batch. Existing records leave a gap, because no arrival was observed while they were read. A short interruption leaves
-// none: the offsets beyond the former end have arrived during it.
+// add counts a batch. Existing records leave a gap, because their offsets do not show when they arrived. An interruption within one cell
+// leaves none: the offsets beyond the former end have arrived during it.
 func (a *arrivals) add(b *records.Batch, areNew bool) {
-	const shortInterruption = 3 * time.Second
 	before := a.reached
 	a.reached = maps.Clone(b.To)
 	a.latest = b.At
 	switch {
 	case areNew:
-		a.countedAt = b.At
-	case b.At.Sub(a.leftAt) <= shortInterruption:
-		a.reached = furthest(before, b.To)
-	case a.countedAt.IsZero():
+	case a.since.IsZero() || a.leftAt.IsZero():
 		a.since = b.At
 		return
+	case b.At.Sub(a.leftAt) <= cellTime:
+		a.reached = furthest(before, b.To)
 	default:
-		isOutdated := func(g admin.Gap) bool { return g.From.Equal(a.countedAt) || b.At.Sub(g.To) > maxCells*cellTime }
-		a.gaps = append(slices.DeleteFunc(a.gaps, isOutdated), admin.Gap{From: a.countedAt, To: b.At})
+		isOutdated := func(g admin.Gap) bool { return g.From.Equal(a.leftAt) || b.At.Sub(g.To) > maxCells*cellTime }
+		a.gaps = append(slices.DeleteFunc(a.gaps, isOutdated), admin.Gap{From: a.leftAt, To: b.At})
 		return
 	}
 
@@ -77,17 +73,9 @@ func (a *arrivals) cell(from time.Time) arrivalCell {
 	return a.cells[len(a.cells)-1]
 }
 
-// sums returns the arrivals of some partitions in n cells. Cells that were not observed are negative.
+// sums returns the arrivals of some partitions in n cells. A cell without arrivals is negative unless all of it was observed.
 func (a *arrivals) sums(partitions []int32, from time.Time, n int) []float64 {
 	sums := make([]float64, n)
-	for x := range sums {
-		begin := from.Add(time.Duration(x) * cellTime)
-		end := begin.Add(cellTime)
-		covers := func(g admin.Gap) bool { return g.From.Before(begin) && end.Before(g.To) }
-		if a.since.IsZero() || end.Before(a.since) || slices.ContainsFunc(a.gaps, covers) {
-			sums[x] = -1
-		}
-	}
 	for _, c := range a.cells {
 		x := int(c.from.Sub(from) / cellTime)
 		if x < 0 || x >= n {
@@ -95,6 +83,14 @@ func (a *arrivals) sums(partitions []int32, from time.Time, n int) []float64 {
 		}
 		for _, p := range partitions {
 			sums[x] += float64(c.counts[p])
+		}
+	}
+	for x := range sums {
+		begin := from.Add(time.Duration(x) * cellTime)
+		end := begin.Add(cellTime)
+		overlaps := func(g admin.Gap) bool { return g.From.Before(end) && begin.Before(g.To) }
+		if sums[x] == 0 && (a.since.IsZero() || end.Before(a.since) || slices.ContainsFunc(a.gaps, overlaps)) {
+			sums[x] = -1
 		}
 	}
 	return sums

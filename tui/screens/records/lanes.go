@@ -127,7 +127,11 @@ func (l lane) lastLabel() ui.Line {
 func (s *Screen) needsLanes() bool {
 	topic, partitions := s.described(), s.shownPartitions()
 	for i := range partitions {
-		if s.laneStateOf(topic, &partitions[i]).rank() < calmRank {
+		state := s.laneStateOf(topic, &partitions[i])
+		if s.data.Predicted == nil {
+			state.former = state.leader // a new leader outlasts its fault, and is no problem
+		}
+		if state.rank() < calmRank {
 			return true
 		}
 	}
@@ -136,23 +140,30 @@ func (s *Screen) needsLanes() bool {
 
 // lanesSlot has a size that depends only on the terminal and the number of partitions, so that no frame moves during a fault.
 func (s *Screen) lanesSlot(f contract.Frame) ui.Slot {
+	const minRows, pageShare = 3, 4
+	rows := min(max(len(s.shownPartitions()), 1), max(minRows, (f.Page-minRows)/pageShare))
+	_, _, cells := s.laneWidths(f.Width, rows)
+	s.laneTime = time.Duration(cells) * cellTime
 	if s.readsNewest() || !s.needsLanes() {
 		return ui.Slot{}
 	}
-	const minRows, pageShare = 3, 4
-	rows := min(max(len(s.shownPartitions()), 1), max(minRows, (f.Page-minRows)/pageShare))
 	return ui.Slot{Least: ui.Border + 1, Wanted: ui.Border + rows, Rank: 1, Draw: f.Draws(s.drawLanes)}
 }
 
-func (s *Screen) drawLanes(f contract.Frame) string {
+// laneWidths returns the width of a lane's name, that of all its labels on the left, and the number of its cells.
+func (s *Screen) laneWidths(width, rows int) (name, left, cells int) {
 	const leaderWidth, remarkWidth = len("leaders vary  "), len("  awaits follower  ")
-	rows, partitions := max(f.Height-ui.Border, 1), len(s.shownPartitions())
-	nameWidth := partitionWidth
-	if partitions > rows {
-		nameWidth = min(len(human.Plural(partitions, "partition")), len("0, ")*partitions)
+	name = partitionWidth
+	if partitions := len(s.shownPartitions()); partitions > rows {
+		name = min(len(human.Plural(partitions, "partition")), len("0, ")*partitions)
 	}
-	left := 1 + nameWidth + columnGap + leaderWidth
-	cells := min(max(f.Width-ui.Margin-left-remarkWidth, 1), maxCells)
+	left = 1 + name + columnGap + leaderWidth
+	return name, left, min(max(width-ui.Margin-left-remarkWidth, 1), maxCells)
+}
+
+func (s *Screen) drawLanes(f contract.Frame) string {
+	rows := max(f.Height-ui.Border, 1)
+	nameWidth, left, cells := s.laneWidths(f.Width, rows)
 	now := f.Now
 	if s.arrivals.latest.After(now) {
 		now = s.arrivals.latest
@@ -211,17 +222,22 @@ func (s *Screen) drawArrivals(lanes []lane, from time.Time, cells int) (drawn []
 			paintPeriod(drawn[i], from, stop.From, stop.To, look)
 		}
 	}
+	unwatched := ui.Span{Role: themes.Faint, Text: "?"}
 	for i := range drawn {
 		for x, bar := range []rune(ui.Trend(sums[i], top, cells)) {
-			if sums[i][x] > 0 {
+			switch {
+			case sums[i][x] > 0:
 				drawn[i][x] = ui.Span{Role: themes.Accent, Text: string(bar)}
-			} else if drawn[i][x].Text == "" {
+			case drawn[i][x].Text != "":
+			case sums[i][x] < 0 && x > 0 && drawn[i][x-1].Text != " ": // a hole would look like an outage
+				drawn[i][x] = unwatched
+			default:
 				drawn[i][x] = ui.Span{Role: themes.Faint, Text: string(bar)}
 			}
 		}
 	}
-	return drawn, ui.Legend(drawn, ui.Line{stopped}.Dim(" no leader"), ui.Line{waits}.Dim(" "+statement.NoWrites.Label()+" with acks=all"),
-		ui.Line{awaited}.Dim(" "+statement.ProducerWaits.Label()))
+	return drawn, ui.Legend(drawn, ui.Line{stopped}.Dim(" no leader"), ui.Line{waits}.Dim(" no writes with acks=all"),
+		ui.Line{awaited}.Dim(" "+statement.ProducerWaits.Label()), ui.Line{unwatched}.Dim(" not watched"))
 }
 
 // clampPeaks limits values to twice the usual one of the busiest lane, and returns that limit. Otherwise the backlog after an outage
@@ -256,9 +272,10 @@ func (s *Screen) ShowsAnswer() bool {
 	return s.follow && s.focus == onList && !s.readsNewest() && s.hasFault()
 }
 
-// hasFault reports whether a shown fault has hit one of the partitions.
+// hasFault reports whether a shown fault has hit one of the partitions, and has not yet left the time of the lanes.
 func (s *Screen) hasFault() bool {
-	return s.data.Facts.OfWorst(s.topic, s.shownPartitions(), s.targetID()) != nil
+	worst := s.data.Facts.OfWorst(s.topic, s.shownPartitions(), s.targetID())
+	return worst != nil && (worst.Ended.IsZero() || s.data.ShownTime().Sub(worst.Ended) < s.laneTime)
 }
 
 func (s *Screen) headline(f *contract.Frame) ui.Line {

@@ -117,7 +117,7 @@ func TestAWorkingPartitionIsNotIdleWhileAProducerWaitsForIt(t *testing.T) {
 		got = append(got, fmt.Sprint(l.partitions, " ", outageCells(drawn[i]), " ", l.lastLabel()))
 	}
 	want := []string{"[3] .." + awaited + awaited + " producer waits", "[0] .... ", "[1 4] ." + awaited + awaited + ". ", "[2 5] .... "}
-	if !slices.Equal(got, want) || legend.String() != awaited+" producer waits" {
+	if !slices.Equal(got, want) || legend.String() != awaited+" producer waits  ? not watched" {
 		t.Errorf("got %q with the legend %q, want %q", got, legend, want)
 	}
 
@@ -173,8 +173,9 @@ func TestAnInterruptedTailCountsEachArrivalOrLeavesAGap(t *testing.T) {
 		sum   float64
 		since time.Duration
 	}{
-		time.Second:      {510 + 6, 0},
-		10 * time.Second: {6, 15*time.Second - cellTime},
+		cellTime:         {510 + 6, 0},
+		time.Second:      {6, 6 * time.Second},
+		10 * time.Second: {6, 15 * time.Second},
 	} {
 		c := newTailScene("orders/0")
 		c.arrivals = arrivals{}
@@ -226,5 +227,53 @@ func TestACalmTailHasNoLanes(t *testing.T) {
 	c.receive(0, "paid")
 	if got := see(c.Screen, 120, 36); strings.Contains(got, "Leader and writes") {
 		t.Error(got)
+	}
+}
+
+func TestTheTimeOnAnotherTabIsDrawnAsNotWatched(t *testing.T) {
+	c := newTailScene("orders/0")
+	c.arrivals = arrivals{}
+	reach := func(cell int, end int64, areNew bool) {
+		at := noon.Add(time.Duration(cell) * cellTime)
+		c.arrivals.add(&records.Batch{At: at, Progress: records.Progress{To: records.Place{0: end}}}, areNew)
+	}
+	reach(2, 0, false)
+	reach(2, 10, true)
+	c.arrivals.leftAt = c.arrivals.latest
+	reach(6, 50, false)
+	reach(6, 60, true)
+
+	drawn, legend := c.drawArrivals(c.lanes(3), noon, 7)
+	if got := drawn[0].Line().String(); !strings.HasPrefix(got, " ") || strings.Count(got, "?") != 3 || legend.String() != "? not watched" {
+		t.Errorf("got %q with the legend %q", got, legend)
+	}
+}
+
+func TestTheLegendSaysWhichWritesFail(t *testing.T) {
+	c := newTailScene("orders/0")
+	c.d.Outages.Spans = []outage.Span{{Condition: admin.TooFewInSync, From: noon, Partitions: []admin.TopicPartition{{Topic: "orders"}}}}
+	c.Update(c.d)
+	if _, legend := c.drawArrivals(c.lanes(3), noon, 4); legend.String() != themes.Waits+" no writes with acks=all" {
+		t.Errorf("got %q", legend)
+	}
+}
+
+func TestTheLanesLeaveWithTheirFault(t *testing.T) {
+	for age, want := range map[time.Duration]bool{10 * time.Second: true, 50 * time.Second: false} {
+		c := newTailScene("orders")
+		events := uitest.Fault()
+		story := recovery.FromEvents(events)[0]
+		story.Records[0].OverAt = uitest.Now
+		c.d = uitest.Healthy()
+		c.d.Now = uitest.Now.Add(age)
+		c.d.Story = (*failover.Story)(nil).Next(story, events)
+		c.d.Conclude()
+		c.receive(0, "paid")
+
+		f := frame(120, 36)
+		f.Data = c.data
+		if screen := c.View(f); strings.Contains(screen, "broker-3") != want || c.ShowsAnswer() != want {
+			t.Errorf("%v after the fault, want lanes: %t\n%s", age, want, screen)
+		}
 	}
 }

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 
 	"kdrill/admin/interests"
 	"kdrill/admin/operate"
@@ -32,6 +33,7 @@ type Screen struct {
 	lost       lost
 	events     events
 	arrivals   arrivals
+	laneTime   time.Duration // the length of the lanes in the last frame
 
 	epochs       records.Epochs // of the last batch, also after a restart
 	transactions transactions

@@ -15,12 +15,12 @@ func TestASearchFromTheEndIncludesTheRecordsOnTheScreen(t *testing.T) {
 	}
 }
 
-func TestASearchKeepsTheArrivalsAndOnlyALongOneLeavesAGap(t *testing.T) {
+func TestASearchKeepsTheArrivalsAndLeavesAGapIfItTakesLongerThanACell(t *testing.T) {
 	start := time.Unix(1000, 0)
 	batch := func(end int64, after time.Duration) *records.Batch {
 		return &records.Batch{Progress: records.Progress{To: records.Place{0: end}}, At: start.Add(after)}
 	}
-	for took, want := range map[time.Duration][]float64{2 * time.Second: {4, 0, 0}, 20 * time.Second: {4, -1, -1}} {
+	for took, want := range map[time.Duration][]float64{cellTime: {4, 0, 0}, 2 * time.Second: {4, -1, -1}, 20 * time.Second: {4, -1, -1}} {
 		var a arrivals
 		a.add(batch(1, -time.Second), false)
 		a.add(batch(5, 0), true)

@@ -16,9 +16,11 @@ import (
 // storyLines is the room that a fault needs beyond the calm pane: its answer and meaning, the writes and the time axis.
 const storyLines = 4
 
-// drawStory returns the lines of a partition during and after a fault. The least important ones are left out first.
-func (s *Screen) drawStory(f *contract.Frame, fault contract.Fault, p *admin.Partition, width, height int) []ui.Line {
-	answer := []ui.Line{failover.Headline(f.Names, fault, f.Facts.IsOfStep(), width)}
+// drawStory draws a partition during and after a fault: its logs in one pane, and the time axis in another. The least important lines are
+// left out first.
+func (s *Screen) drawStory(f *contract.Frame, logs ui.Pane, fault contract.Fault, p *admin.Partition) string {
+	width := f.Width - ui.Margin
+	answer := []ui.Line{failover.Headline(f.Names, fault, f.Facts.IsOfStep(), width-1)}
 	if !fault.Hang.IsZero() && !fault.Answer.Main.IsOfClient() {
 		answer = append(answer, ui.Styled(themes.Warn, fault.Hang.Long()))
 	}
@@ -31,15 +33,21 @@ func (s *Screen) drawStory(f *contract.Frame, fault contract.Fault, p *admin.Par
 	}
 	lanes := s.storyLanes(f, p, width)
 
-	free := height - len(bars)
+	const minLanes = 3 // the leader, the ISR and the times
+	free := f.Height - ui.Border - len(bars)
+	hasAxis := free >= ui.Border+minLanes
 	take := func(lines []ui.Line) []ui.Line {
 		lines = lines[:max(min(len(lines), free), 0)]
 		free -= len(lines)
 		return lines
 	}
-	first := take(answer[:1])
-	lanes = take(lanes)
-	answer = slices.Concat(first, take(answer[1:]))
+	if hasAxis {
+		lanes = slices.Delete(lanes, min(len(lanes), free-ui.Border)-1, len(lanes)-1)
+		free -= ui.Border + len(lanes)
+		lanes = slices.Concat(take(answer[1:]), lanes)
+	} else {
+		answer = take(answer)
+	}
 	watermark := take(pointers[:min(1, len(pointers))])
 	meaningLines := take(failover.Shorten(f.Names, meaning, width, 1))
 	groups := take(pointers[min(1, len(pointers)):])
@@ -48,8 +56,19 @@ func (s *Screen) drawStory(f *contract.Frame, fault contract.Fault, p *admin.Par
 		meaningLines = whole
 	}
 
-	gap := take([]ui.Line{nil})
-	return slices.Concat(answer, meaningLines, gap, scale, bars, watermark, groups, make([]ui.Line, max(free, 0)), lanes)
+	lines := slices.Concat(meaningLines, take([]ui.Line{nil}), scale, bars, watermark, groups)
+	footer := failover.Footer(fault.Caveats, f.Width, nil)
+	if !hasAxis {
+		logs.Footer = footer
+		return logs.Lines(f.Area(), slices.Concat(answer, lines)...)
+	}
+	return drawAbove(f.Area(), logs, lines, ui.Pane{Title: answer[0], Footer: footer}, lanes)
+}
+
+// drawAbove draws the offsets above the time axis. In one frame, they would seem to share a scale.
+func drawAbove(a ui.Area, logs ui.Pane, offsets []ui.Line, history ui.Pane, lanes []ui.Line) string {
+	height := ui.Border + len(lanes)
+	return logs.Lines(a.Sized(a.Width, a.Height-height), offsets...) + "\n" + history.Lines(a.Sized(a.Width, height), lanes...)
 }
 
 // meaningLine returns the warning of a partition, or else what its state means.

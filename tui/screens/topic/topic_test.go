@@ -11,8 +11,10 @@ import (
 
 	"kdrill/admin"
 	"kdrill/cluster"
+	"kdrill/cluster/fault/recovery"
 	"kdrill/themes"
 	"kdrill/tui/contract"
+	"kdrill/tui/shared/failover"
 	"kdrill/tui/testkit/uitest"
 	"kdrill/tui/widgets/ui"
 )
@@ -207,6 +209,24 @@ func TestTheCursorBeginsOnAHotPartition(t *testing.T) {
 		}
 		if got := s.partitions.Selection(); got != c.want {
 			t.Errorf("%s: partition %s is selected, want %s", name, got, c.want)
+		}
+	}
+}
+
+func TestOffsetsAndTimeHaveSeparateFrames(t *testing.T) {
+	failed := uitest.Failed()
+	failed.Story = (*failover.Story)(nil).Next(recovery.FromEvents(uitest.Fault())[0], uitest.Fault())
+	failed.Conclude()
+	for _, d := range []contract.Data{uitest.Healthy(), failed} {
+		for width, height := range map[int]int{80: 20, 120: 32} {
+			s := New("orders")
+			d.Columns = width
+			s.Update(d)
+			view := ansi.Strip(s.View(uitest.Frame(d, width, height)))
+			_, below, _ := strings.Cut(view, "high watermark")
+			if between, _, hasLanes := strings.Cut(below, "ISR size"); !hasLanes || !strings.Contains(between, "╭") {
+				t.Errorf("want a frame between the offsets and the lanes:\n%s", view)
+			}
 		}
 	}
 }

@@ -10,7 +10,6 @@ import (
 	"kdrill/internal/human"
 	"kdrill/themes"
 	"kdrill/tui/contract"
-	"kdrill/tui/shared/failover"
 	"kdrill/tui/shared/panes"
 	"kdrill/tui/shared/wording"
 	"kdrill/tui/widgets/ui"
@@ -170,22 +169,29 @@ func (s *Screen) drawPartition(f contract.Frame) string {
 	facts := fmt.Sprintf("replicas %s  first offset %s%s  %s", admin.IDs(p.Replicas), human.Count(p.Start), describeSize(p.Size), epoch)
 	pane.Note = ui.FirstFitting(width-pane.Title.Width()-ui.Margin, ui.Styled(themes.Dim, facts), ui.Styled(themes.Dim, epoch))
 	if fault := f.Facts.OfPartition(s.at(p).Topic, p); fault != nil {
-		pane.Footer = failover.Footer(fault.Caveats, f.Width, nil)
-		return pane.Lines(f.Area(), s.drawStory(&f, fault.Fault, p, width, height)...)
+		return s.drawStory(&f, pane, fault.Fault, p)
 	}
 
 	lines := s.endLines(&f.Data, p, width)
 	if succession := s.successionLines(p); succession != nil {
 		lines = append([]ui.Line{nil}, succession...)
 	}
-	below := append([]ui.Line{s.warning(p)}, s.historyLines(p, width)...)
-	if len(lines)+len(below) > height {
+	history, warning := s.historyLines(p, width), s.warning(p)
+	room := height - ui.Border - len(history)
+	hasHistory := room > len(p.Replicas) // for the bars and the high watermark
+	if !hasHistory {
+		room = height
+	}
+	if len(lines)+min(len(warning), 1) > room {
 		lines = lines[1:] // the labels of the scale
 	}
-	if free := height - len(lines) - len(below); free >= 0 {
-		pane.Footer = ui.Styled(themes.Faint, "last 2 minutes")
-		return pane.Lines(f.Area(), slices.Concat(lines, make([]ui.Line, free), below)...)
+	if len(lines) < room {
+		lines = append(lines, warning)
+	} else {
+		pane.Footer = warning.Cut(width - 1)
 	}
-	pane.Footer = below[0].Cut(width - 1)
-	return pane.Lines(f.Area(), slices.Concat(lines, below[1:])...)
+	if !hasHistory {
+		return pane.Lines(f.Area(), lines...)
+	}
+	return drawAbove(f.Area(), pane, lines, ui.Titled("Last 2 minutes"), history)
 }

@@ -19,7 +19,11 @@ func (signs Signs) Legend(except ...contract.ReplicaState) (line ui.Line) {
 		contract.Leads, contract.LeadsSinceFailover, contract.InSync, contract.CatchingUp, contract.Observer, contract.Out,
 	} {
 		if signs[s.Glyph().Text] && !slices.Contains(except, s) {
-			line = append(line.Gap(2*min(len(line), 1)), s.Glyph()).Dim(" " + s.String())
+			meaning := s.String()
+			if s == contract.Out {
+				meaning = "out of sync"
+			}
+			line = append(line.Gap(2*min(len(line), 1)), s.Glyph()).Dim(" " + meaning)
 		}
 	}
 	return line
