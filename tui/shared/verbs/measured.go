@@ -15,7 +15,7 @@ import (
 	"kdrill/tui/widgets/ui"
 )
 
-// MeasuredPager draws the result of a measurement: the answers to its faults with their chart, the verdict, the records and the
+// MeasuredPager draws the result of a measurement: the verdict, the records, the answers to its faults with their chart, and the
 // longest wait.
 func MeasuredPager(v *measure.Verdict, d *contract.Data) *ui.Pager {
 	chart := chartOf(v, d)
@@ -26,16 +26,15 @@ func MeasuredPager(v *measure.Verdict, d *contract.Data) *ui.Pager {
 		copied = recovery.Paragraph(chart.Answers, place, Conclude(v).String())
 	}
 	return &ui.Pager{Title: "Result of the test clients", Copy: copied, Lines: func(width int) []ui.Line {
-		var lines []ui.Line
+		lines := slices.Concat(Conclude(v).Wrap(width), countRecords(v).Wrap(width))
 		if chart != nil {
 			const maxLines = 10
-			lines = chart.Lines(width, maxLines)
+			lines = slices.Concat(lines, []ui.Line{nil}, chart.Lines(width, maxLines))
 			for _, timeout := range recovery.DescribeTimeouts(chart.Answers) {
 				lines = append(lines, ui.Wrap(themes.Dim, timeout, width)...)
 			}
 			lines = append(lines, nil)
 		}
-		lines = slices.Concat(lines, Conclude(v).Wrap(width), countRecords(v).Wrap(width))
 		lines = append(lines, describeLongestWait(v, width)...)
 		for _, group := range v.KeptGroups {
 			lines = append(lines, ui.Wrap(themes.Warn, ui.Clean(human.Sentence(measure.DescribeKept(group))), width)...)
@@ -47,18 +46,19 @@ func MeasuredPager(v *measure.Verdict, d *contract.Data) *ui.Pager {
 	}}
 }
 
-// Conclude returns the verdict of a measurement in plain words.
+// Conclude returns the verdict of a measurement in plain words. It begins with whether records were lost.
 func Conclude(v *measure.Verdict) ui.Line {
 	var line ui.Line
 	switch {
 	case v.Lost > 0:
 		line = ui.Styled(themes.Bad, "Acknowledged records were lost.")
-	case v.Verdict == measure.Broken:
-		line = ui.Styled(themes.Bad, "A promise was broken.")
-	case v.Verdict != measure.Held:
-		line = ui.Styled(themes.Warn, "Not everything could be checked.")
 	case v.NoWriter:
-		line = ui.Styled(themes.Text, "No writer ran, so it is unknown whether records were lost.")
+		role := map[measure.Outcome]themes.Role{measure.Broken: themes.Bad, measure.Inconclusive: themes.Warn}[v.Verdict]
+		line = ui.Styled(role, "No writer ran, so it is unknown whether records were lost.")
+	case v.Verdict == measure.Broken:
+		line = ui.Styled(themes.Bad, "No loss was found, but a promise was broken.")
+	case v.Verdict != measure.Held:
+		line = ui.Styled(themes.Warn, "No loss was found, but not everything could be checked.")
 	default:
 		line = ui.Styled(themes.Good, "No acknowledged record was lost.")
 	}

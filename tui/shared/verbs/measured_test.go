@@ -25,12 +25,18 @@ func TestTheResultOfAMeasurementClaimsOnlyWhatWasMeasured(t *testing.T) {
 			Verdict: measure.Held, Acknowledged: 900, Read: 900, Stalls: measure.Stalls{wait}, Writes: writes,
 		},
 		"Acknowledged records were lost.|lost 7":                     {Verdict: measure.Held, Lost: 7}, // acks=1 promises nothing
+		"No loss was found, but a promise was broken.":               {Verdict: measure.Broken},
 		"No writer ran|acknowledged 0   lost ?|longest wait unknown": {Verdict: measure.Held, NoWriter: true},
-		"Not everything could be checked. It was paused.":            {Verdict: measure.Inconclusive, Doubts: []string{"it was paused"}},
+		"No loss was found, but not everything could be checked.|paused": {
+			Verdict: measure.Inconclusive, Doubts: []string{"it was paused"},
+		},
 	} {
 		text := ""
 		for _, line := range MeasuredPager(&v, &contract.Data{Stories: stories, Now: start.Add(time.Minute)}).Lines(80) {
 			text += line.String() + "\n"
+		}
+		if first, _, _ := strings.Cut(wanted, "|"); !strings.HasPrefix(text, first) {
+			t.Errorf("%q is not first in\n%s", first, text)
 		}
 		for want := range strings.SplitSeq(wanted, "|") {
 			if !strings.Contains(text, want) {
