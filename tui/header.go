@@ -1,6 +1,7 @@
 package tui
 
 import (
+	"cmp"
 	"fmt"
 	"net"
 	"strings"
@@ -169,7 +170,12 @@ func (h header) verdict(width int, namesLoss bool) (level, reasons string, role 
 	case failing != "":
 		return string(checked.Level), failing, role
 	case checked.Level != health.Healthy && urgent+muted > 0:
-		return countProblems(urgent, 0, muted) + "; " + string(checked.Level), checked.Why, role
+		level = " " + themes.Upright + " " + string(checked.Level)
+		problems := countProblems(urgent, 0, muted)
+		if named := nameUrgent(h.feed.Shown()); urgent == 1 && muted == 0 && ui.Width(named+level+": "+checked.Why) <= width {
+			problems = cmp.Or(named, problems)
+		}
+		return problems + level, checked.Why, role
 	case checked.Level != health.Healthy:
 		return string(checked.Level), checked.Why, role
 	case len(waiting) > 0 && urgent == 0:
@@ -200,6 +206,16 @@ func nameOnlyFinding(d *contract.Data, width int) string {
 		return ""
 	}
 	return " (" + d.Names.Short(all[0].Subject, room) + ": " + kind + ")"
+}
+
+// nameUrgent returns a text such as "urgent: billing stuck" for the first urgent finding that is no loss, or "".
+func nameUrgent(d *contract.Data) string {
+	for _, f := range d.Findings().Folded {
+		if f.Urgent && f.Kind != admin.Truncated {
+			return "urgent: " + ui.Clean(f.Subject) + " " + strings.ToLower(wording.FindingKind(f).Text)
+		}
+	}
+	return ""
 }
 
 func countProblems(urgent, risks, mutedUrgent int) string {

@@ -22,3 +22,19 @@ func TestTheHeaderCountsMutedProblemsOnlyIfTheyAreUrgent(t *testing.T) {
 		})
 	}
 }
+
+func TestTheHeaderSeparatesAnUrgentProblemFromTheHealth(t *testing.T) {
+	for group, want := range map[string]string{
+		"billing":                  " urgent: billing stuck │ degraded: broker-2 is down ",
+		"billing-of-the-next-year": " 1 urgent problem │ degraded: broker-2 is down ",
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			c, d := open(t, func(*tui.Config) {}), uitest.Failed()
+			d.Snapshot.Judgement.Findings = []admin.Finding{{Kind: admin.Stuck, Subject: group, Urgent: true}}
+			c.data(d)
+			if header, _, _ := strings.Cut(c.screen(), "\n"); !strings.Contains(header, want) {
+				t.Errorf("got %q, want %q", header, want)
+			}
+		})
+	}
+}
