@@ -21,6 +21,14 @@ const (
 	Inconclusive Outcome = "inconclusive" // no broken promise was found, but not everything could be checked
 )
 
+// Word returns the outcome for a reader. JSON has the outcome itself.
+func (o Outcome) Word() string {
+	if o == Held {
+		return "passed"
+	}
+	return string(o)
+}
+
 // Verdict is the result of a measurement. Counts are in records, and times in milliseconds.
 type Verdict struct {
 	Verdict Outcome `json:"verdict"`

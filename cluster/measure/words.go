@@ -13,7 +13,7 @@ import (
 // String returns the verdict in lines: the outcome, the counts, and a row for each partition.
 func (v Verdict) String() string {
 	var out strings.Builder
-	fmt.Fprint(&out, v.Verdict)
+	fmt.Fprint(&out, v.Verdict.Word())
 	if why := append(v.Reasons[:len(v.Reasons):len(v.Reasons)], v.Doubts...); len(why) > 0 {
 		fmt.Fprintf(&out, ": %s", strings.Join(why, "; "))
 	}

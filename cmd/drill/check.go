@@ -55,7 +55,7 @@ address is fixed, add --port.
 A program that reads a topic and writes topics needs only --sample. Add --results if it writes elsewhere, and --post or --append if it gets
 its records from elsewhere.
 
-The exit status is 0 if every tested case held, 3 if one is broken, and 4 if kdrill cannot tell.`,
+The exit status is 0 if every tested case passed, 3 if one is broken, and 4 if kdrill cannot tell.`,
 		Example: "  kdrill check --sample order.json -- java -jar billing.jar\n" +
 			"  kdrill check --sample order.json -- BROKERS='$BOOTSTRAP_SERVERS' ./billing\n" +
 			"  kdrill check --sample order.json --results \"sqlite3 shop.db 'select * from orders'\" -- python store.py\n" +

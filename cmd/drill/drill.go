@@ -94,7 +94,7 @@ func listRuns(w *cli.Streams) error {
 		tabular.Text.Titled("on").Optional(1),
 	)
 	for _, r := range runs {
-		table.Add(r.ID, r.Verdict, report.Headline(r), r.Cluster)
+		table.Add(r.ID, r.Verdict.Word(), report.Headline(r), r.Cluster)
 	}
 	fmt.Fprintln(w.Out)
 	cli.PrintTable(w.Out, table)

@@ -54,7 +54,7 @@ undone, so kdrill asks before it runs them on a cluster that the drill did not c
 
 The built-in drill "upgrade" starts a temporary cluster with --engine, and upgrades it to --to, one node at a time.
 
-The exit status is 0 if every case held, 3 if one is broken, and 4 if the result is inconclusive.`,
+The exit status is 0 if every case passed, 3 if one is broken, and 4 if the result is inconclusive.`,
 		Example: "  kdrill drill run tutorial\n  kdrill drill run survive-loss --like shop-prod\n" +
 			"  kdrill drill run client-errors --run ./my-app\n  kdrill drill run ours.yaml --repeat 5 --report drill.md,drill.xml\n" +
 			"  kdrill drill run upgrade --like shop-prod --engine apache-3.9.1 --to apache-4.4.0",

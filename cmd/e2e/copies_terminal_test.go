@@ -21,7 +21,7 @@ func TestADrillOnACopyKeepsItsProgressInOneLine(t *testing.T) {
 	c := &localCluster{prepare(t)}
 	s := c.openTerminalConsole("drill", "run", "survive-loss", "--like", source, "--coordinators", "1", "--case", "broker-1 dies")
 	s.waitFor("1 of 1  broker-1 dies")
-	s.waitFor("survive-loss: held")
+	s.waitFor("survive-loss: passed")
 	if before, _, _ := strings.Cut(s.String(), "CASE"); strings.Count(before, "\n") != 1 {
 		t.Errorf("the progress has left these lines:\n%s", before)
 	}

@@ -10,7 +10,6 @@ import (
 	"kdrill/cluster/drill/play"
 	"kdrill/cluster/drill/report"
 	"kdrill/tui/contract"
-	"kdrill/tui/shared/wording"
 )
 
 // RunMsg is the progress of the current drill.
@@ -69,5 +68,5 @@ func (b *Backend) play(d contract.PlayDrill) (result string, err error) {
 	if errors.Is(err, context.Canceled) {
 		return "The drill was stopped and the cluster healed.", nil
 	}
-	return report.HeadlineWith(run, wording.Verdict) + ".", err
+	return report.Headline(run) + ".", err
 }

@@ -57,31 +57,12 @@ func AnswerLines(r play.Run) (lines []string) {
 }
 
 // Conclusion says in plain words what a run has shown: whether the promises were kept, and the worst effects on clients.
-func Conclusion(r play.Run) string { return conclude(r, readersWords) }
-
-// ReleasedConclusion is [Conclusion] in the words of JSON and JUnit.
-func ReleasedConclusion(r play.Run) string { return conclude(r, releasedWords) }
-
-// waitWords has the words for the longest waits. Those for readers must not look like the outage of a partition, which is shorter.
-type waitWords struct{ write, read, readToo, noWrite, noRead, neither string }
-
-var (
-	readersWords = waitWords{
-		"writers waited up to ", "readers waited up to ", ", readers up to ",
-		"no writer waited", "no reader waited", "no writer or reader waited",
-	}
-	releasedWords = waitWords{ // of JSON and JUnit
-		"writes stopped for up to ", "reads stopped for up to ", ", reads for up to ",
-		"writes did not stop", "reads did not stop", "writes and reads did not stop",
-	}
-)
-
-func conclude(r play.Run, words waitWords) string {
+func Conclusion(r play.Run) string {
 	if r.Check != nil {
 		return checkConclusion(r)
 	}
 	text := judgeLimits(r)
-	switch effects := effectsIn(r.Cases, words); {
+	switch effects := Effects(r.Cases); {
 	case effects == "":
 	case len(r.Cases) > 1:
 		text += " Over all cases, " + effects + "."
@@ -167,10 +148,8 @@ func EffectsOf(r play.Run, name string) string {
 
 // Effects describes the worst effects of some cases on clients: writers waited up to 3.0 s, and nothing was lost. It is empty if nothing
 // was measured.
-func Effects(cases []play.Case) string { return effectsIn(cases, readersWords) }
-
-func effectsIn(cases []play.Case, words waitWords) string {
-	parts := slices.Concat(words.describe(cases), describeDamage(cases), []string{partitionEffects(cases)})
+func Effects(cases []play.Case) string {
+	parts := slices.Concat(describeLongestWaits(cases), describeDamage(cases), []string{partitionEffects(cases)})
 	parts = slices.DeleteFunc(parts, func(text string) bool { return text == "" })
 	if last := len(parts) - 1; last > 0 {
 		return strings.Join(parts[:last], ", ") + ", and " + parts[last]
@@ -189,25 +168,26 @@ func worstOf(cases []play.Case, measures ...script.Measure) (most int64, isKnown
 	return most, isKnown
 }
 
-func (w waitWords) describe(cases []play.Case) (parts []string) {
+// describeLongestWaits names the clients, so that a wait does not look like the outage of a partition, which is shorter.
+func describeLongestWaits(cases []play.Case) (parts []string) {
 	write, hasWritten := worstOf(cases, script.ClusterStall, script.ClientStall)
 	read, hasRead := worstOf(cases, script.ReadStall)
 	switch {
 	case write > 0 && read > 0:
-		return []string{w.write + millis(write) + w.readToo + millis(read)}
+		return []string{"writers waited up to " + millis(write) + ", readers up to " + millis(read)}
 	case write > 0:
-		parts = append(parts, w.write+millis(write))
+		parts = append(parts, "writers waited up to "+millis(write))
 	case read > 0:
-		parts = append(parts, w.read+millis(read))
+		parts = append(parts, "readers waited up to "+millis(read))
 	case hasWritten && hasRead:
-		return []string{w.neither}
+		return []string{"no writer or reader waited"}
 	}
 
 	if hasWritten && write == 0 {
-		parts = append(parts, w.noWrite)
+		parts = append(parts, "no writer waited")
 	}
 	if hasRead && read == 0 {
-		parts = append(parts, w.noRead)
+		parts = append(parts, "no reader waited")
 	}
 	return parts
 }

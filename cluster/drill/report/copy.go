@@ -36,7 +36,7 @@ func qualifications(r play.Run) (text string) {
 	return text
 }
 
-// Coverage returns what "held" means on a copy, or "" if no case has held on one.
+// Coverage returns what a passed case shows on a copy, or "" if no case has passed on one.
 func Coverage(r play.Run) string {
 	hasHeld := slices.ContainsFunc(r.Cases, func(c play.Case) bool { return c.Outcome == measure.Held })
 	if len(r.Differences) == 0 || !hasHeld {
@@ -52,7 +52,7 @@ func Coverage(r play.Run) string {
 			untried = slices.Insert(untried, 0, "the addresses of listener "+strings.Join(d.Names, " and of listener "))
 		}
 	}
-	return `On a copy, "held" covers leaders, ISR and quorum. Not tried: ` + human.And(untried) + "."
+	return "A copy tests leaders, ISR and quorum. Not tried: " + human.And(untried) + "."
 }
 
 // differences returns a line for each difference of the copy on which a run took place.

@@ -69,7 +69,7 @@ func TestAVerdictNamesShortTimeoutsAndUnmeasuredLosses(t *testing.T) {
 	held := play.Case{Name: "quiet", Outcome: measure.Held, Unexamined: []script.Measure{script.Lost}}
 	r := play.Run{Drill: "d", Verdict: measure.Held, Planned: 1, HasShortTimeouts: true, Cases: []play.Case{held}}
 	b := written(t, r, ".xml")
-	for _, want := range []string{"1 of 1 case held, with short timeouts", `name="timeouts" value="short"`, "Losses were not measured"} {
+	for _, want := range []string{"1 case, with short timeouts", `name="timeouts" value="short"`, "Losses were not measured"} {
 		if !strings.Contains(b.String(), want) {
 			t.Errorf("%s lacks %q", &b, want)
 		}

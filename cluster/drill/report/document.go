@@ -41,7 +41,7 @@ func Paragraph(r play.Run) string {
 func Of(r play.Run, chart Chart) Report {
 	d := document.Document{Title: "Drill " + r.Drill}
 	d.Add(
-		document.Paragraph{Text: human.Capital(cmp.Or(string(r.Verdict), "running")) + ". " + Conclusion(r), Tone: document.Lead},
+		document.Paragraph{Text: human.Capital(cmp.Or(r.Verdict.Word(), "running")) + ". " + Conclusion(r), Tone: document.Lead},
 		document.Paragraph{Text: introduction(r), Tone: document.Dim},
 	)
 	for _, found := range defectsOf(r) {
@@ -63,7 +63,7 @@ func Of(r play.Run, chart Chart) Report {
 
 	d.AddSection("Evidence and limits", document.List(limits(r)))
 	d.AddSection("Differences from the original", document.List(differences(r)))
-	return Report{Document: d, Run: r, Conclusion: ReleasedConclusion(r)}
+	return Report{Document: d, Run: r, Conclusion: Conclusion(r)}
 }
 
 func introduction(r play.Run) string {
@@ -126,7 +126,7 @@ func toneOf(o measure.Outcome) document.Tone {
 }
 
 func addCase(d *document.Document, r play.Run, c play.Case, chart Chart) {
-	d.Add(document.Heading{Text: title(c) + ": " + cmp.Or(string(c.Outcome), "running")})
+	d.Add(document.Heading{Text: title(c) + ": " + cmp.Or(c.Outcome.Word(), "running")})
 	d.Add(document.Paragraph{Text: strings.Join(Answers(c), " ")})
 	for _, why := range c.Explanations() {
 		d.Add(document.Paragraph{Text: why, Tone: toneOf(c.Outcome)})
@@ -138,7 +138,7 @@ func addCase(d *document.Document, r play.Run, c play.Case, chart Chart) {
 			tabular.Verdict.Titled(""),
 		)
 		for _, k := range Promises(r, c.Name) {
-			promises.AddIn(toneOf(k.Outcome), k.What, k.Promised, k.Measured, k.Outcome)
+			promises.AddIn(toneOf(k.Outcome), k.What, k.Promised, k.Measured, k.Outcome.Word())
 		}
 		d.Add(promises)
 	}

@@ -1,6 +1,8 @@
 package report
 
 import (
+	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -29,7 +31,7 @@ func storyOf(records ...recovery.Record) recovery.Story {
 
 func TestTheIntroductionHasTheTitleAndWhyTheDrillEnded(t *testing.T) {
 	t.Parallel()
-	const headline = "d: broken, 1 of 3 cases held"
+	const headline = "d: broken, 1 of 3 cases passed"
 	for title, want := range map[string]string{"": "", "Lose a leader": "Lose a leader. ", "Who leads?": "Who leads? "} {
 		r := played()
 		r.Title = title
@@ -122,6 +124,21 @@ func TestTheLimitsOfARunSayEachThingOnce(t *testing.T) {
 	} {
 		if got := strings.Join(limits(r), "|"); got != want {
 			t.Errorf("got %q, want %q", got, want)
+		}
+	}
+}
+
+func TestOnlyJSONCallsAPassedCaseHeld(t *testing.T) {
+	c := play.Case{Name: "dies", Outcome: measure.Held, Measured: &play.Measured{}, Promised: []play.Promise{{What: script.Lost}}}
+	r := Of(play.Run{Drill: "d", Verdict: measure.Held, Planned: 1, Cases: []play.Case{c}}, nil)
+	for name, want := range map[string]bool{"r.txt": false, "r.md": false, "r.html": false, "r.json": true} {
+		path := filepath.Join(t.TempDir(), name)
+		if err := r.Write(path); err != nil {
+			t.Fatal(err)
+		}
+		text, _ := os.ReadFile(path)
+		if strings.Contains(strings.ToLower(string(text)), "held") != want {
+			t.Errorf("%s:\n%s", name, text)
 		}
 	}
 }

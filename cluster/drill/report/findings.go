@@ -86,7 +86,7 @@ func Findings(r play.Run) (lines []string) {
 			held = append(held, row.Case)
 		}
 	}
-	label := string(measure.Held)
+	label := measure.Held.Word()
 	for _, names := range joinInLines(held) {
 		add(label, names)
 		label = ""

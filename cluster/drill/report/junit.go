@@ -57,7 +57,7 @@ func because(why string) *fault { return &fault{why, why} }
 // summary returns the effects of a case, its promises and the reasons for long stalls, each in a line.
 func summary(r play.Run, c play.Case) (lines []string) {
 	lines = storedAnswers(c)
-	if effects := effectsIn([]play.Case{c}, releasedWords); effects != "" {
+	if effects := Effects([]play.Case{c}); effects != "" {
 		lines = append(lines, human.Capital(effects)+".")
 	}
 	for _, k := range Promises(r, c.Name) {

@@ -47,7 +47,7 @@ func TestATestHasTheEffectsAndTheEvidenceOfItsCase(t *testing.T) {
 	t.Parallel()
 	measured := &play.Measured{Evidence: []measure.Observation{{What: "a failover"}}}
 	s := suiteOf(t, play.Run{Drill: "d", Cases: []play.Case{{Name: "a", Measured: measured}}})
-	if want := "Writes and reads did not stop, and nothing was lost.\nObserved: a failover."; s.Cases[0].Out != want {
+	if want := "No writer or reader waited, and nothing was lost.\nObserved: a failover."; s.Cases[0].Out != want {
 		t.Errorf("got %q, want %q", s.Cases[0].Out, want)
 	}
 }

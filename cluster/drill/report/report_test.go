@@ -126,11 +126,11 @@ func TestConclusion(t *testing.T) {
 	t.Parallel()
 	r := played()
 	want := "Promises were broken in 1 case: the leader dies. " +
-		"Over all cases, writes stopped for up to 3.4 s, reads for up to 900 ms, and nothing was lost."
+		"Over all cases, writers waited up to 3.4 s, readers up to 900 ms, and nothing was lost."
 	for i := range r.Cases[:2] {
 		r.Cases[i].ReadStall = 900
 	}
-	if got := ReleasedConclusion(r); got != want {
+	if got := Conclusion(r); got != want {
 		t.Errorf("%s\nwant %s", got, want)
 	}
 	if got := Conclusion(r); !strings.Contains(got, "writers waited up to 3.4 s, readers up to 900 ms") {
@@ -140,14 +140,16 @@ func TestConclusion(t *testing.T) {
 		t.Errorf("the paragraph is %q", got)
 	}
 	for want, v := range map[string]*measure.Verdict{
-		"writes and reads did not stop, and nothing was lost":                                                     {},
-		"writes did not stop, and nothing was lost":                                                               {NoGroup: true},
-		"writes stopped for up to 2.0 s, reads did not stop, 1 record was lost, and 7 records were written twice": {ClientStall: 2000, Lost: 1, Duplicated: 7},
+		"no writer or reader waited, and nothing was lost": {},
+		"no writer waited, and nothing was lost":           {NoGroup: true},
+		"writers waited up to 2.0 s, no reader waited, 1 record was lost, and 7 records were written twice": {
+			ClientStall: 2000, Lost: 1, Duplicated: 7,
+		},
 		"": nil,
 
-		"reads did not stop": {NoWriter: true, Programs: []measure.Program{{ReadStall: new(int64)}}},
+		"no reader waited": {NoWriter: true, Programs: []measure.Program{{ReadStall: new(int64)}}},
 	} {
-		if got := effectsIn([]play.Case{{Measured: v}}, releasedWords); got != want {
+		if got := Effects([]play.Case{{Measured: v}}); got != want {
 			t.Errorf("%+v: %q, want %q", v, got, want)
 		}
 	}

@@ -27,21 +27,6 @@ type Row struct {
 	Costs   []string        // see [Row.Figures]
 	Why     []string
 	Clients []string // what the user's programs and others behind the proxy felt
-
-	rounds      int
-	worstRounds int // those with the worst outcome
-}
-
-// VerdictWith returns the verdict with other names for the outcomes. It is empty for a case that has not begun.
-func (r Row) VerdictWith(name func(measure.Outcome) string) string {
-	text := cmp.Or(name(r.Outcome), "running")
-	switch r.rounds {
-	case 0:
-		return ""
-	case 1:
-		return text
-	}
-	return fmt.Sprintf("%s %d of %d", text, r.worstRounds, r.rounds)
 }
 
 // Table returns a row for each case. For repeated cases, it has the least and the greatest figures. With an earlier run, it also has the figures
@@ -52,9 +37,11 @@ func Table(r play.Run, earlier *play.Run) (rows []Row) {
 			continue
 		}
 		rounds := roundsOf(&r, c.Name)
-		row := Row{Case: c.Name, rounds: len(rounds)}
-		row.Outcome, row.worstRounds = worstOutcome(rounds)
-		row.Verdict = row.VerdictWith(storedName)
+		worst, count := worstOutcome(rounds)
+		row := Row{Case: c.Name, Outcome: worst, Verdict: cmp.Or(worst.Word(), "running")}
+		if len(rounds) > 1 {
+			row.Verdict += fmt.Sprintf(" %d of %d", count, len(rounds))
+		}
 		for _, m := range allMeasures {
 			cost := spread(rounds, m)
 			if earlier != nil {
@@ -189,21 +176,18 @@ func Clients(r play.Run) string {
 }
 
 // Headline summarizes a run in a line.
-func Headline(r play.Run) string { return HeadlineWith(r, storedName) }
-
-// storedName returns an outcome as files and commands call it.
-func storedName(o measure.Outcome) string { return string(o) }
-
-// HeadlineWith is [Headline] with other names for the outcomes.
-func HeadlineWith(r play.Run, name func(measure.Outcome) string) string {
+func Headline(r play.Run) string {
 	held := 0
 	for _, c := range r.Cases {
 		if c.Outcome == measure.Held {
 			held++
 		}
 	}
-	verdict := cmp.Or(name(r.Verdict), "running")
-	text := fmt.Sprintf("%s: %s, %d of %s %s", r.Drill, verdict, held, human.Plural(r.Planned, "case"), name(measure.Held))
+	cases := human.Plural(r.Planned, "case")
+	if r.Planned != 1 && (r.Verdict != measure.Held || held != r.Planned) {
+		cases = fmt.Sprintf("%d of %s passed", held, cases)
+	}
+	text := r.Drill + ": " + cmp.Or(r.Verdict.Word(), "running") + ", " + cases
 	if !r.Ended.IsZero() {
 		text += " in " + human.Age(r.Ended.Sub(r.Began))
 	}

@@ -165,7 +165,7 @@ func (s *Source) ownRuns() (runs []*play.Run) {
 func ofDrill(r *play.Run) Fault {
 	return Fault{
 		At: r.Began, What: "drill " + r.Drill + ": " + string(r.Verdict), By: "drill " + r.Drill, State: Recovered, OverAt: r.Ended, Took: r.Ended.Sub(r.Began).Milliseconds(),
-		Answer: report.Opening(*r), Recovery: report.ReleasedConclusion(*r), Remarks: r.Remarks, Drill: r.ID, Run: *r,
+		Answer: report.Opening(*r), Recovery: report.Conclusion(*r), Remarks: r.Remarks, Drill: r.ID, Run: *r,
 	}
 }
 

@@ -125,7 +125,7 @@ func TestADrillHasTheWordsOfItsRun(t *testing.T) {
 	if got := f.Impact(); !strings.Contains(got, "Writers waited up to 2.0 s") {
 		t.Errorf("the impact is %q", got)
 	}
-	if got := f.Paragraph(); !strings.HasPrefix(got, "Drill tutorial: held") {
+	if got := f.Paragraph(); !strings.HasPrefix(got, "Drill tutorial: passed") {
 		t.Errorf("the paragraph is %q", got)
 	}
 	if got := f.Report(nil, false).Document.Title; got != "Drill tutorial" {

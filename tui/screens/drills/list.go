@@ -133,7 +133,7 @@ func outcome(r *play.Run) string {
 	if r.Ended.IsZero() {
 		return fmt.Sprintf("case %d of %d", len(r.Cases), r.Planned)
 	}
-	return wording.Verdict(r.Verdict)
+	return r.Verdict.Word()
 }
 
 // Keys implements contract.Screen.

@@ -120,7 +120,7 @@ func (r *Run) fill() {
 	for _, t := range results {
 		cells := []ui.Cell{
 			{Text: t.Case, Role: themes.Strong},
-			{Text: t.VerdictWith(wording.Verdict), Role: wording.VerdictRole(t.Outcome)},
+			{Text: t.Verdict, Role: wording.VerdictRole(t.Outcome)},
 		}
 		for _, cost := range t.Figures(r.measures...) {
 			role := themes.Text

@@ -146,7 +146,7 @@ func stepLines(f contract.Frame, run *play.Run) []ui.Line {
 }
 
 func describeOutcome(c *play.Case) ui.Line {
-	line := ui.Styled(wording.VerdictRole(c.Outcome), wording.Verdict(string(c.Outcome)))
+	line := ui.Styled(wording.VerdictRole(c.Outcome), c.Outcome.Word())
 	why := c.Explanations()
 	if effects := report.Effects([]play.Case{*c}); len(why) == 0 && effects != "" {
 		why = []string{effects}

@@ -136,5 +136,5 @@ func describeResult(c *play.Case) ui.Span {
 	case answer.IsDecided():
 		return ui.Span{Role: themes.Warn, Text: "a surprise"}
 	}
-	return ui.Span{Role: wording.VerdictRole(c.Outcome), Text: wording.Verdict(string(c.Outcome))}
+	return ui.Span{Role: wording.VerdictRole(c.Outcome), Text: c.Outcome.Word()}
 }

@@ -12,7 +12,6 @@ import (
 	"kdrill/tui/contract"
 	"kdrill/tui/shared/panes"
 	"kdrill/tui/shared/verbs"
-	"kdrill/tui/shared/wording"
 	"kdrill/tui/widgets/ui"
 )
 
@@ -51,7 +50,7 @@ func (p *Page) Update(msg any) []ui.Request {
 		for _, c := range report.Table(f.Run, nil) {
 			rows = append(rows, ui.Row{ID: c.Case, Cells: []ui.Cell{
 				{Text: c.Case, Role: themes.Strong},
-				{Text: c.VerdictWith(wording.Verdict), Role: verdict(c.Outcome)},
+				{Text: c.Verdict, Role: verdict(c.Outcome)},
 				{Text: report.EffectsOf(f.Run, c.Case), Role: themes.Dim},
 			}})
 		}

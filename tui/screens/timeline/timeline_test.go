@@ -174,9 +174,9 @@ func TestACopyHasTheMarkedRowsOrTheSelectedOne(t *testing.T) {
 		keys, want string
 		hasMarks   bool
 	}{
-		{"", "Drill loss: held", false},
+		{"", "Drill loss: passed", false},
 		{"right", `"subject":"during"`, false},
-		{"space", "UTC  Drill loss: held", true},
+		{"space", "UTC  Drill loss: passed", true},
 		{"F right down space", "(3 partitions)", true},
 	} {
 		u := openTimeline(t)
@@ -189,7 +189,7 @@ func TestACopyHasTheMarkedRowsOrTheSelectedOne(t *testing.T) {
 		}
 	}
 
-	for id, want := range map[string]string{"f1": "Drill loss: held", "f9": "f9"} {
+	for id, want := range map[string]string{"f1": "Drill loss: passed", "f9": "f9"} {
 		page := NewPage(id)
 		page.Update(contract.Faults{All: openTimeline(t).all})
 		if got := page.Copied(); !strings.Contains(got, want) {
@@ -239,8 +239,8 @@ func TestTwoMarkedFaultsAreComparedAndCopied(t *testing.T) {
 	u.expects("two marks", keyOf(u.Screen, "enter").Not, "others are marked", "no fault")
 	comparison := pagerText(u.presses("="))
 	u.expects("both", comparison, "fault broker-2 killed broker-3 paused\n", "")
-	u.expects("its result", comparison, "Drill pause: held", "")
-	u.expects("the copy", u.Copied(), "Drill pause: held", "")
+	u.expects("its result", comparison, "Drill pause: passed", "")
+	u.expects("the copy", u.Copied(), "Drill pause: passed", "")
 	if lines := strings.Split(u.Copied(), "\n"); len(lines) != 3 {
 		t.Errorf("got %q, want a line for each fault and one for their cluster", lines)
 	}

@@ -43,5 +43,5 @@ func (r result) String() string {
 	if len(parts) > 0 {
 		return strings.Join(parts, ", ")
 	}
-	return fmt.Sprintf("held in all %d cases with a verdict", r.Held)
+	return fmt.Sprintf("passed all %d cases with a verdict", r.Held)
 }

@@ -68,7 +68,7 @@ for fault in kill pause; do
   eventually '^running$' docker container inspect --format '{{.State.Status}}' kafka-1
   healthy
 done
-shows 'a broker hangs +held' kdrill drill run drill.yaml --yes --targets t.yaml --retries 3
+shows 'a broker hangs +passed' kdrill drill run drill.yaml --yes --targets t.yaml --retries 3
 shows 'no longer records' kdrill down --targets t.yaml
 "${remove[@]}" kafka-0 kafka-1 kafka-2 connect
 

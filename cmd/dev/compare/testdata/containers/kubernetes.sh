@@ -94,4 +94,4 @@ shows 'broker-2 paused' kdrill pause broker-2 --yes --targets t.yaml
 shows 'no longer records' kdrill down --targets t.yaml
 eventually '^healthy.3 brokers' kdrill status --bootstrap-server 127.0.0.1:19092
 healthy
-shows 'a broker hangs +held' kdrill drill run drill.yaml --yes --targets t.yaml
+shows 'a broker hangs +passed' kdrill drill run drill.yaml --yes --targets t.yaml
