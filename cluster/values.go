@@ -83,6 +83,21 @@ func (s State) Runs() bool {
 	return s == Starting || s == Serving || s == Paused || s == Stopping
 }
 
+// Of returns the state of a node as a clause, such as "broker-2 has exited".
+func (s State) Of(node string) string {
+	switch s {
+	case Waiting:
+		return node + " is waiting for a quorum"
+	case Exited:
+		return node + " has exited"
+	case BackOff:
+		return node + " is waiting for its restart"
+	case Unseen:
+		return node + " is in an unknown state"
+	}
+	return node + " is " + string(s)
+}
+
 // NodeStatus is the status of a node, as its supervisor reports it.
 type NodeStatus struct {
 	Name       string        `json:"name"` // broker-1, coordinator-2
@@ -265,7 +280,7 @@ const Itself = "itself"
 func (s *Status) NotServing() (names []string) {
 	for _, n := range s.Nodes {
 		if n.Role.Member() && n.State != Serving {
-			names = append(names, fmt.Sprintf("%s is %s", n.Name, n.State))
+			names = append(names, n.State.Of(n.Name))
 		}
 	}
 	return names

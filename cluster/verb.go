@@ -42,19 +42,19 @@ func (verb Verb) Possible(node string, state State) error {
 	switch verb {
 	case Kill:
 		if !state.Runs() {
-			return fmt.Errorf("%s does not run: it is %s", node, state)
+			return fmt.Errorf("%s does not run: %s", node, state.Of("it"))
 		}
 	case Stop:
 		if !state.Runs() && !pending || state == Stopping {
-			return fmt.Errorf("%s is %s already", node, state)
+			return fmt.Errorf("%s already", state.Of(node))
 		}
 	case Pause, Hang:
 		if state != Serving && state != Starting {
-			return fmt.Errorf("%s cannot be paused: it is %s", node, state)
+			return fmt.Errorf("%s cannot be paused: %s", node, state.Of("it"))
 		}
 	case Resume:
 		if state != Paused {
-			return fmt.Errorf("%s is not paused: it is %s", node, state)
+			return fmt.Errorf("%s is not paused: %s", node, state.Of("it"))
 		}
 	case Restart:
 		if state == Stopping {
@@ -62,11 +62,11 @@ func (verb Verb) Possible(node string, state State) error {
 		}
 	case Start:
 		if state.Runs() {
-			return fmt.Errorf("%s runs already: it is %s", node, state)
+			return fmt.Errorf("%s runs already: %s", node, state.Of("it"))
 		}
 	case Starve, Fill, PauseReplication:
 		if state != Serving && state != Starting {
-			return fmt.Errorf("%s does not run: it is %s", node, state)
+			return fmt.Errorf("%s does not run: %s", node, state.Of("it"))
 		}
 	case Cut, Slow, Throttle, Reset:
 	default:

@@ -36,7 +36,7 @@ func TestGroupsThatWaitForABrokerBecomeItsEvidence(t *testing.T) {
 	if !slices.Equal(keys, []string{"down:broker-2", "stuck:earlier", "stuck:elsewhere"}) {
 		t.Fatalf("findings: %v", keys)
 	}
-	if evidence := strings.Join(listing.Lines(&got)[0].Evidence, "\n"); !strings.Contains(evidence, "As a result, waiting is stuck") {
+	if evidence := strings.Join(listing.Lines(&got)[0].Evidence, "\n"); !strings.Contains(evidence, "Effect on waiting (stuck)") {
 		t.Errorf("evidence: %s", evidence)
 	}
 }

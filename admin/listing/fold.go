@@ -43,7 +43,7 @@ func foldEffects(all []*admin.Finding) []*admin.Finding {
 	for i, f := range all {
 		if results := effects[f.Key()]; len(results) > 0 {
 			cause := *f
-			cause.Evidence = slices.Concat(f.Evidence, listFindings("As a result, ", results, len(results)))
+			cause.Evidence = slices.Concat(f.Evidence, listFindings("Effect on ", results, len(results)))
 			lines[i] = &cause
 			isShown[f.Key()] = true
 		}
@@ -102,7 +102,7 @@ func listFindings(prefix string, all []*admin.Finding, most int) (lines []string
 		if more := len(all) - i; i == most && more > 1 {
 			return append(lines, "and "+human.More(more, ""))
 		}
-		lines = append(lines, fmt.Sprintf("%s%s is %s: %s", prefix, f.Subject, f.Kind, f.Summary))
+		lines = append(lines, fmt.Sprintf("%s%s (%s): %s", prefix, f.Subject, f.Kind, f.Summary))
 	}
 	return lines
 }

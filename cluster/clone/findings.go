@@ -67,7 +67,7 @@ func (s *Shape) noteFindings(from *admin.Snapshot) {
 	}
 	var lacking []string
 	for _, f := range found {
-		if name := f.Subject + " is " + string(f.Kind); s.lacks(f) && !slices.Contains(lacking, name) {
+		if name := f.Subject + " (" + string(f.Kind) + ")"; s.lacks(f) && !slices.Contains(lacking, name) {
 			lacking = append(lacking, name)
 		}
 	}

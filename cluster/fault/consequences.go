@@ -23,15 +23,15 @@ func consequences(f Kind, extent cluster.Extent, nodes []cluster.NodeStatus, sta
 	case CourseOf(f, extent) == KeepsMembership:
 		return []Fact{effect(f, extent)}
 	case f.Verb == cluster.Restart && len(nodes) > 1:
-		facts := []Fact{{"", "One at a time: each node waits until the one before has caught up and the cluster can do without it.", Plain}}
+		facts := []Fact{{"", "One node at a time. The next one stops when the cluster can do without it.", Plain}}
 		if slices.ContainsFunc(running, func(n cluster.NodeStatus) bool { return n.Role == cluster.Broker }) {
 			facts = append(facts, Fact{"clients", "find the new leader within " + toFindLeaders() + ", each time a broker stops", Plain})
 		}
 		return append(facts, inTurn(running, s)...)
 	case slices.ContainsFunc(running, func(n cluster.NodeStatus) bool { return n.Role == cluster.Relaying }):
-		return []Fact{{"", "The nodes cannot reach each other until it runs again.", Warn}}
+		return []Fact{{"", "The nodes cannot reach each other until the relay runs again.", Warn}}
 	case len(running) == 1 && running[0].Role == cluster.Registry:
-		const text = "Applications cannot register or fetch schemas until it runs again. Schemas that they have cached keep working."
+		const text = "Applications cannot register or fetch schemas until the registry runs again. Cached schemas keep working."
 		return []Fact{{"", text, Warn}}
 	case !slices.ContainsFunc(running, func(n cluster.NodeStatus) bool { return n.Role.Member() }):
 		return append(silenced(f, running, s), Fact{"", "The brokers are not affected.", Plain})
@@ -87,7 +87,7 @@ func describeSilent(s *admin.Snapshot, lost []admin.Missing) []Fact {
 	if len(names) == 0 {
 		return nil
 	}
-	return []Fact{{"no answer", human.And(names) + ": counted as down; clients that ask it wait for their request timeout", Warn}}
+	return []Fact{{"no answer", human.And(names) + ": counted as down; requests wait for their timeout", Warn}}
 }
 
 // members returns the running nodes that make up the cluster.
@@ -180,7 +180,11 @@ func clients(f Kind, nodes []cluster.NodeStatus, b predict.Blast) (facts []Fact)
 		if len(b.BelowMinISR)+len(b.Offline) > 0 {
 			where = " in " + strings.Replace(counted(waiting), " ", " other ", 1)
 		}
-		facts = append(facts, Fact{"the cluster", "blocks acks=all writes " + needs + where, Plain})
+		extent := " " + needs + where
+		if b.Failover.IsOutage() || b.Quorum != nil && !b.Quorum.Holds() { // or the quorum would seem to return in the partitions
+			extent = where + " " + needs
+		}
+		facts = append(facts, Fact{"the cluster", "blocks acks=all writes" + extent, Plain})
 	}
 	if f.Verb == cluster.Pause || f.Verb == cluster.Hang {
 		return append(facts, Fact{"clients", "open requests hang for " + Unanswered(), Warn})
@@ -224,9 +228,9 @@ func shortages(b predict.Blast) (facts []Fact) {
 		facts = append(facts, noneBelowMinISR)
 	}
 	if len(b.Unknown) > 0 {
-		why := "the brokers did not report their ISR or min.insync.replicas"
+		why := "the brokers did not report the ISR or min.insync.replicas"
 		if b.Failover.State != admin.FailoverWorks {
-			why = "they need a failover"
+			why = "the result depends on a failover"
 		}
 		facts = append(facts, Fact{"unknown", some(b.Unknown) + ": " + why, Warn})
 	}
@@ -312,11 +316,11 @@ func quorum(q *predict.Quorum, ensemble string, running int) []Fact {
 	case q.Loses == 0:
 		return nil
 	}
-	facts := []Fact{{"quorum", fmt.Sprintf("remains: %d of %d %s serve, and %d are needed", q.Serving, q.Size, ensemble, q.Needed), Plain}}
+	facts := []Fact{{"quorum", fmt.Sprintf("remains: %d of %d %s serve, %d needed", q.Serving, q.Size, ensemble, q.Needed), Plain}}
 	if q.Leader {
-		return append(facts, Fact{"election", "yes, because it leads the quorum", Plain})
+		return append(facts, Fact{"election", "yes: the quorum loses its leader", Plain})
 	}
-	return append(facts, Fact{"election", "none, because it is a follower", Plain})
+	return append(facts, Fact{"election", "none: the quorum keeps its leader", Plain})
 }
 
 // silenced describes what a fault does to the groups of consumers.

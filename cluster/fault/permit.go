@@ -94,7 +94,7 @@ func tooMany(status *cluster.Status, hit map[string]bool, together int) []string
 func away(status *cluster.Status, but map[string]bool) (down []string) {
 	for _, n := range status.Nodes {
 		if n.IsRemote() && n.State != cluster.Serving && !but[n.Name] {
-			down = append(down, n.Name+" is "+string(n.State))
+			down = append(down, n.State.Of(n.Name))
 		}
 	}
 	return down

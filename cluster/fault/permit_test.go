@@ -22,8 +22,18 @@ func TestWhatSpeaksAgainstAFaultOnOtherHosts(t *testing.T) {
 	}{
 		{"nothing", cluster.Kill, []string{"broker-1"}, nil, ""},
 		{"more than may be down", cluster.Kill, []string{"broker-1", "broker-2"}, nil, "max_down is 1"},
-		{"one is down", cluster.Pause, []string{"broker-1"}, func(s *stage) { s.node("broker-3", cluster.Exited, -1) }, "broker-3 is exited, max_down is 1"},
-		{"one cannot be seen", cluster.Stop, []string{"broker-1"}, func(s *stage) { s.node("coordinator-1", cluster.Unseen, -1) }, "coordinator-1 is unseen, max_down is 1"},
+		{
+			"one is down", cluster.Pause,
+			[]string{"broker-1"},
+			func(s *stage) { s.node("broker-3", cluster.Exited, -1) },
+			"broker-3 has exited, max_down is 1",
+		},
+		{
+			"one cannot be seen", cluster.Stop,
+			[]string{"broker-1"},
+			func(s *stage) { s.node("coordinator-1", cluster.Unseen, -1) },
+			"coordinator-1 is in an unknown state, max_down is 1",
+		},
 		{"a replica is behind", cluster.Kill, []string{"broker-1"}, func(s *stage) { s.now.Topics[0].Partitions[1].ISR = []int32{2} }, "the cluster is not healthy"},
 		{"below min ISR", cluster.Kill, []string{"broker-1"}, func(s *stage) { s.now.Topics[0].MinISR = 3 }, "would be below min ISR"},
 		{"no broker answers", cluster.Kill, []string{"broker-1"}, func(s *stage) { s.now.Problem = "no broker answers" }, "no broker answers"},

@@ -64,16 +64,16 @@ failover: impossible: 1 of 3 ZooKeeper nodes serve
 A broker that is stopped now cannot come back before ZooKeeper does, and its partitions get no new leaders.
 leader changes: none
 offline: 1 partition (+1 internal): orders/2
-the cluster: blocks acks=all writes until a quorum returns in 2 other partitions (+2 internal)
+the cluster: blocks acks=all writes in 2 other partitions (+2 internal) until a quorum returns
 quorum: lost: only 1 of 3 ZooKeeper nodes would run; a failover needs 2`},
 		{"a coordinator that follows", cluster.Kill, []string{"coordinator-1"}, nil, `Kill coordinator-1 (SIGKILL, pid 11), a ZooKeeper node
-quorum: remains: 2 of 3 ZooKeeper nodes serve, and 2 are needed
-election: none, because it is a follower`},
+quorum: remains: 2 of 3 ZooKeeper nodes serve, 2 needed
+election: none: the quorum keeps its leader`},
 		{"a consumer does not leave its group", cluster.Kill, []string{"reader-1"}, nil, `Kill reader-1 (SIGKILL, pid 11)
 its partitions: stay unread for up to 45.0 s (session timeout); then billing rebalances
 The brokers are not affected.`},
 		{"several are restarted one by one", cluster.Restart, []string{"broker-1", "broker-2"}, nil, `Restart broker-1 and broker-2 (SIGTERM, then start)
-One at a time: each node waits until the one before has caught up and the cluster can do without it.
+One node at a time. The next one stops when the cluster can do without it.
 clients: find the new leader within 1 s (Java, librdkafka) or 5 s (franz-go), each time a broker stops`},
 		{"a dead node is only started", cluster.Restart, []string{"broker-1"}, []string{"broker-1"}, `Start broker-1
 Starts the node, which joins the cluster again.`},

@@ -52,7 +52,7 @@ func (t Team) ChangeRate(ctx context.Context, c RateChange) (string, error) {
 		does = "reads at most " + human.Counted(int(c.Rate), "record") + " a second"
 	}
 	if !n.State.Runs() || n.State == cluster.Paused {
-		return fmt.Sprintf("%s is %s. When it runs again, it %s.", n.Name, n.State, does), nil
+		return fmt.Sprintf("%s. When it runs again, it %s.", n.State.Of(n.Name), does), nil
 	}
 	return n.Name + " " + does + ".", t.awaitRate(ctx, c)
 }

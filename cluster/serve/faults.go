@@ -197,7 +197,7 @@ func (a *API) check(ctx context.Context) (h health.Health) {
 	}
 	for _, n := range status.Nodes {
 		if n.State != cluster.Serving && n.Role != cluster.Measuring && !h.Impaired() {
-			h.Level, h.Why = health.Degraded, fmt.Sprintf("%s is %s", n.Name, n.State)
+			h.Level, h.Why = health.Degraded, n.State.Of(n.Name)
 		}
 	}
 	return h

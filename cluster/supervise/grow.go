@@ -75,7 +75,7 @@ func (s *Supervisor) addToSpec(a cluster.Request) (cluster.Node, error) {
 	}
 	for _, m := range s.local() {
 		if m.Role == cluster.Coordinator && m.State != cluster.Serving {
-			return cluster.Node{}, fmt.Errorf("%s is %s, and a new ZooKeeper node needs all others: run kdrill heal first", m.Name, m.State)
+			return cluster.Node{}, fmt.Errorf("%s, and a new ZooKeeper node needs all others: run kdrill heal first", m.State.Of(m.Name))
 		}
 	}
 	return s.spec.AddCoordinator()

@@ -44,7 +44,7 @@ func badDay(groups int) page {
 func TestTwelveIncidentsFitOnOneScreen(t *testing.T) {
 	l := layout{columns: 80, rows: 23, now: noon}
 	for groups, want := range map[int][]string{
-		0: {"URGENT  broker-3  slow: ", "As a result, victim-0 is stuck: orders/0 at 7 (and 7 similar)", "not checked:"},
+		0: {"URGENT  broker-3  slow: ", "Effect on victim-0 (stuck): orders/0 at 7 (and 7 similar)", "not checked:"},
 		11: {
 			"\nrisk    group-10  stuck: a long summary", "summary ~", " (1 more) 1m39s\n",
 			"groups suffer", "--details", "1 thing not checked",

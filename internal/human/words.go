@@ -91,6 +91,17 @@ func Counted(n int, one string) string {
 	return Count(int64(n)) + " " + noun
 }
 
+// All names every one of n things: the only partition, both partitions, all 3 partitions.
+func All(n int, one string) string {
+	switch n {
+	case 1:
+		return "the only " + one
+	case 2:
+		return "both " + one + "s"
+	}
+	return "all " + Counted(n, one)
+}
+
 // FirstClauses returns the longest start of a text that fits and ends with a clause. It returns false if even the first clause is too long.
 func FirstClauses(text string, fits func(string) bool) (string, bool) {
 	for !fits(text) {

@@ -41,7 +41,8 @@ func findEmptied(out *Report, s *admin.Snapshot, t *admin.Topic) {
 		return
 	}
 	at := admin.TopicPartition{Topic: t.Name, Partition: suspect.ID}
-	const evidence = "Its only replica has no record from before the broker's last start. It ends at %d, but partition %d at %d."
+	const evidence = "Its only replica has no record from before the broker's last start. " +
+		"It ends at offset %d, but partition %d ends at %d."
 	signal := out.add(admin.Finding{
 		Kind: admin.Truncated, Subject: at.String(), Record: &admin.Position{TopicPartition: at},
 		Summary:  admin.NodeName(suspect.Leader) + " may have started with an empty disk",

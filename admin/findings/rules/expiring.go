@@ -26,7 +26,7 @@ func findExpiring(out *Report, s *admin.Snapshot) {
 		effect := "No client can then open a connection to this broker."
 		if c.Owner == admin.Login {
 			what = "your certificate"
-			effect = "Brokers then refuse the logins with it."
+			effect = "Brokers then refuse logins with this certificate."
 		}
 		if c.Authority {
 			what = "the authority of " + what

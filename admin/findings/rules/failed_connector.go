@@ -26,8 +26,12 @@ func findFailedConnectors(out *Report, s *admin.Snapshot) {
 		}
 
 		summary := "the connector has failed"
-		if v.State == verdict.ConnectorTaskFailed {
-			summary = fmt.Sprintf("%d of %s failed", len(v.In(verdict.ConnectorFailed)), human.Plural(len(c.Tasks), "task"))
+		switch failed := len(v.In(verdict.ConnectorFailed)); {
+		case v.State != verdict.ConnectorTaskFailed:
+		case failed == len(c.Tasks):
+			summary = human.All(failed, "task") + " failed"
+		default:
+			summary = fmt.Sprintf("%d of %s failed", failed, human.Plural(len(c.Tasks), "task"))
 		}
 		signal := addForConnector(out, s, c, admin.Failed, strings.TrimSuffix(summary+": "+v.Problem, ": "))
 		signal.Urgent = true

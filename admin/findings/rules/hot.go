@@ -41,8 +41,8 @@ func findHot(out *Report, s *admin.Snapshot, t *admin.Topic) {
 		Kind: admin.Hot, Subject: t.Name, Since: spread.Since, Summary: fmt.Sprintf("partition %d gets all records", at.Partition),
 		Record: &admin.Position{TopicPartition: at, Offset: -1},
 		Evidence: []string{
-			fmt.Sprintf("Within %s, partition %d got %s, and the other %d together %s.",
-				human.Age(spread.Over), at.Partition, records(spread.Records), others, human.Count(spread.Others)),
+			fmt.Sprintf("Within %s, partition %d got %s, and the rest of the topic got %s.",
+				human.Age(spread.Over), at.Partition, records(spread.Records), human.Count(spread.Others)),
 			fmt.Sprintf("It has been the busiest partition for at least %s.", human.Age(s.At.Sub(spread.Since))),
 		},
 		Advice: "Count the keys of its records to find the busy one. More partitions do not help against a single key.",

@@ -35,6 +35,9 @@ func findLosing(out *Report, s *admin.Snapshot, g *admin.Group) {
 		f.Evidence = append(f.Evidence, describeDanger(s, first))
 	}
 	f.Summary = records(missed) + " were deleted before it committed them"
+	if missed == 1 {
+		f.Summary = "1 record was deleted before the group committed it"
+	}
 	if missed > 0 {
 		f.Evidence = append(f.Evidence, "Kafka only shows commits: a consumer may have read these records without committing them.")
 	} else {

@@ -148,6 +148,9 @@ func addIsolated(out *Report, s *admin.Snapshot, blamed suspect) {
 	}
 	if len(blamed.leaders) == 0 { // nothing shows a cut in the other direction
 		f.Summary = brokerNames(blamed.followers) + " do not fetch from it"
+		if len(blamed.followers) == 1 {
+			f.Summary = brokerNames(blamed.followers) + " does not fetch from it"
+		}
 	}
 	if len(blamed.followers) > 0 {
 		const text = "It leads %s whose ISR has lost %s, although all these brokers run."

@@ -143,7 +143,7 @@ func describeAwaited(s *admin.Snapshot, t *admin.Topic, p *admin.Partition) stri
 	case len(names) == 1:
 		return fmt.Sprintf("%s waits for %s.", at, names[0])
 	case slices.ContainsFunc(u.Awaited, mayLead):
-		return fmt.Sprintf("%s needs %s: one of them if it has stopped cleanly, and all of them after crashes.", at, human.And(names))
+		return fmt.Sprintf("%s needs %s. One is enough if it stopped cleanly. After crashes, each is needed.", at, human.And(names))
 	}
-	return fmt.Sprintf("%s needs %s, because all of them have crashed.", at, human.And(names))
+	return fmt.Sprintf("%s needs %s, because each has crashed.", at, human.And(names))
 }

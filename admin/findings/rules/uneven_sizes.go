@@ -51,7 +51,7 @@ func findUnevenSizes(out *Report, s *admin.Snapshot) {
 		out.add(admin.Finding{
 			Kind: admin.Skewed, Subject: subject, Advice: advice, Remedy: admin.RemedyBalance,
 			Summary:  fmt.Sprintf(text, admin.NodeName(b.ID), human.Bytes(b.LogBytes), human.Bytes(othersThan(b))),
-			Evidence: []string{fmt.Sprintf("All %d brokers together store %s.", len(members), human.Bytes(sum))},
+			Evidence: []string{human.Capital(human.All(len(members), "broker")) + " together store " + human.Bytes(sum) + "."},
 		})
 	}
 	most := slices.MaxFunc(members, byBytes)

@@ -191,7 +191,7 @@ func TestPartitionsAreAlikeOnlyIfTheirWritesAreKnown(t *testing.T) {
 		return &flow{TopicPartition: admin.TopicPartition{Topic: topic}, writes: Curve{{noon.Add(-time.Minute), 0}, {noon, records}}}
 	}
 	for want, all := range map[string]flows{
-		"in all 2 partitions":                        {written("pay", 600), {}},
+		"in both partitions":                         {written("pay", 600), {}},
 		"with 90 % of the writes in partition pay/0": {written("pay", 900), written("mail", 100)},
 	} {
 		if got := (&Result{At: noon}).describeSpread(all); got != want {

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"kdrill/admin"
+	"kdrill/internal/human"
 )
 
 // trait is something that partitions can have in common.
@@ -87,13 +88,13 @@ func (r *Result) describeSpread(all flows) string {
 
 	switch {
 	case sum < 0:
-		return fmt.Sprintf("in all %d partitions", len(all))
+		return "in " + human.All(len(all), "partition")
 	case most*float64(len(all)-1) > hotTimes*(sum-most):
 		return fmt.Sprintf("with %.0f %% of the writes in partition %s", 100*most/sum, nameAmong(busiest, all))
 	case most > unevenTimes*least:
 		return fmt.Sprintf("in %d unevenly written partitions", len(all))
 	}
-	return fmt.Sprintf("in all %d partitions alike", len(all))
+	return "in " + human.All(len(all), "partition") + " alike"
 }
 
 // nameAmong returns the number of a partition, with its topic if the others have several.

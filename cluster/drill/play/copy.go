@@ -96,7 +96,7 @@ func (p *Player) awaitHealthy(ctx context.Context) error {
 	err := p.awaitState(ctx, func(status cluster.Status, s *admin.Snapshot) error {
 		for _, n := range status.Nodes {
 			if n.State != cluster.Serving && !n.Finished() && !slices.Contains(p.copy.weaknesses.Down, n.Name) {
-				return fmt.Errorf("%s is %s", n.Name, n.State)
+				return errors.New(n.State.Of(n.Name))
 			}
 		}
 		if f := s.Failover(); f.State != admin.FailoverWorks {

@@ -65,7 +65,8 @@ func (p *Player) expandCases(ctx context.Context, repeat int) error {
 		return fmt.Errorf("%w, or play the drill on a copy with --like", err)
 	}
 	if len(brokers) < s.Members() {
-		return fmt.Errorf("the drill needs all %d brokers, but kdrill controls %d: complete the targets file", s.Members(), len(brokers))
+		return fmt.Errorf("the drill needs all brokers, but kdrill controls %d of %d: complete the targets file",
+			len(brokers), s.Members())
 	}
 	parts := p.partsOf(s, fault.Names(brokers))
 	playable := p.Drill

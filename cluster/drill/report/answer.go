@@ -2,6 +2,7 @@ package report
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 	"time"
 
@@ -103,6 +104,21 @@ func Score(r *play.Run) (right, decided int) {
 		}
 	}
 	return right, decided
+}
+
+// DescribeScore returns a [Score] as a sentence.
+func DescribeScore(right, decided int) string {
+	switch {
+	case decided == 1 && right == 1:
+		return "Your prediction was right."
+	case decided == 1:
+		return "Your prediction was wrong."
+	case right == decided:
+		return human.Capital(human.All(decided, "prediction")) + " were right."
+	case right == 0:
+		return human.Capital(human.All(decided, "prediction")) + " were wrong."
+	}
+	return fmt.Sprintf("You got %d of %d predictions right.", right, decided)
 }
 
 func measureAnswer(c *play.Case) int {

@@ -67,9 +67,21 @@ func TestReasonsFollowOnePartitionUntilTheRepair(t *testing.T) {
 		{At: second(4), Kind: admin.KindExit, Subject: "coordinator-2"},
 		{At: second(11), Kind: admin.KindISR, Subject: "a/0", Old: "3", New: "3,1"},
 	}
-	const want = "With 1 of its 3 nodes, the quorum could store no new leader or ISR. The ISR of a/0 changed from 1,2,3 to 3.\n" +
-		"Of 500 acknowledged records, Kafka lost none, and stored none twice."
+	const want = "The quorum lost its majority (1 of 3 running), so no leader or ISR could change. " +
+		"The ISR of a/0 changed from 1,2,3 to 3.\n" +
+		"Kafka acknowledged 500 records. It lost none, and stored none twice."
 	if got := strings.Join(Reasons(c), "\n"); got != want {
 		t.Errorf("got\n%s\nwant\n%s", got, want)
+	}
+}
+
+func TestAScoreIsASentenceForEachNumber(t *testing.T) {
+	for want, score := range map[string][2]int{
+		"Your prediction was right.": {1, 1}, "Your prediction was wrong.": {0, 1}, "Both predictions were right.": {2, 2},
+		"All 3 predictions were wrong.": {0, 3}, "You got 1 of 2 predictions right.": {1, 2},
+	} {
+		if got := DescribeScore(score[0], score[1]); got != want {
+			t.Errorf("%v: got %q, want %q", score, got, want)
+		}
 	}
 }

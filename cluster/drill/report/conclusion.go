@@ -99,7 +99,7 @@ func judgeLimits(r play.Run) string {
 	case hasHarm(r.Cases):
 		text = "No limit was exceeded."
 	case open != "":
-		text = "The limits that were checked were kept."
+		text = "No checked limit was exceeded."
 	}
 	return text
 }

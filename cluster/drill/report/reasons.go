@@ -60,7 +60,7 @@ func describeQuorum(events []admin.Event, voters []string) string {
 	case majority.Holds(fewest, len(voters)):
 		return fmt.Sprintf("%d of the quorum's %d nodes kept running, which is a majority.", fewest, len(voters))
 	}
-	return fmt.Sprintf("With %d of its %d nodes, the quorum could store no new leader or ISR.", fewest, len(voters))
+	return fmt.Sprintf("The quorum lost its majority (%d of %d running), so no leader or ISR could change.", fewest, len(voters))
 }
 
 // describePartition has a sentence for each of the latest changes of a partition. It joins successive changes of the ISR.
@@ -92,7 +92,7 @@ func describeChange(e admin.Event) string {
 	case e.Kind == admin.KindOffline:
 		return e.Subject + " had no leader."
 	case e.Kind == admin.KindBelowMinISR:
-		return "That is below min ISR."
+		return "The ISR was then below min ISR."
 	case e.Kind == admin.KindLost:
 		return "The new leader lacked " + admin.AtLeast + e.New + "."
 	}
@@ -103,11 +103,11 @@ func describeRecords(c *play.Case) string {
 	if c.NoWriter || c.Acknowledged == 0 {
 		return ""
 	}
-	text := "Of " + human.Plural(int(c.Acknowledged), "acknowledged record") + ", "
+	text := "Kafka acknowledged " + human.Counted(int(c.Acknowledged), "record") + ". "
 	if aspectOf(c) == script.AboutDeliveries && !c.NoGroup {
-		return text + "the groups missed " + countOrNone(c.Unread) + ", and got " + countOrNone(c.Redelivered) + " again."
+		return text + "The groups missed " + countOrNone(c.Unread) + ", and got " + countOrNone(c.Redelivered) + " twice."
 	}
-	text += "Kafka lost " + countOrNone(c.Lost) + ", and stored " + countOrNone(c.Duplicated) + " twice."
+	text += "It lost " + countOrNone(c.Lost) + ", and stored " + countOrNone(c.Duplicated) + " twice."
 	switch {
 	case c.Lost > 0 && allWriters(c, func(w measure.Client) bool { return w.Acks == "1" }):
 		text += " With acks=1, a leader acknowledges records that no follower has yet."
@@ -116,7 +116,7 @@ func describeRecords(c *play.Case) string {
 	case c.Duplicated == 0 && c.Lesson.LosesResponse && len(c.Doubts) == 0 && allWriters(c, isIdempotent):
 		text += " The write without a response was sent again, and the broker recognised it by its sequence number."
 	case c.Redelivered > 0 && aspectOf(c) == script.AboutReads:
-		text += " The groups got " + human.Count(c.Redelivered) + " again: a new reader begins at the last commit."
+		text += " The groups got " + human.Counted(int(c.Redelivered), "record") + " twice, because a new reader begins at the last commit."
 	}
 	return text
 }

@@ -218,7 +218,7 @@ func TestAReportStatesSharedEvidenceOnceAndNamesNoKeyOfACause(t *testing.T) {
 	s.Judgement.Findings = append(s.Judgement.Findings, effect)
 
 	text := presentOf(s, s.At, false).Document.Text(0)
-	if strings.Count(text, method) != 1 || !strings.Contains(text, "As a result, billing") || strings.Contains(text, effect.Advice) {
+	if strings.Count(text, method) != 1 || !strings.Contains(text, "Effect on billing") || strings.Contains(text, effect.Advice) {
 		t.Error(text)
 	}
 }

@@ -2,7 +2,6 @@ package overview
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
 	"strings"
 
@@ -32,7 +31,7 @@ func summarySlot(f contract.Frame, run *play.Run) ui.Slot {
 
 func conclusionLines(run *play.Run, width int) (lines []ui.Line) {
 	if right, decided := report.Score(run); decided > 0 {
-		lines = ui.Wrap(themes.Strong, fmt.Sprintf("%d of your %s came true.", right, human.Plural(decided, "prediction")), width)
+		lines = ui.Wrap(themes.Strong, report.DescribeScore(right, decided), width)
 	}
 	if run.Problem != "" {
 		lines = append(lines, ui.Wrap(themes.Warn, "The drill ended early: "+run.Problem, width)...)

@@ -28,7 +28,11 @@ func (s *Screen) Title(f contract.Frame) (left, right ui.Line) {
 		left = append(ui.Line{}.Dim("Topics > "), s.table().Heading(s.name)...)
 	}
 	if f.Predicted != nil {
-		return left, ui.Styled(themes.Bad, "if "+human.And(f.Predicted.Nodes)+" is "+f.Predicted.Became)
+		verb := " is "
+		if len(f.Predicted.Nodes) > 1 {
+			verb = " are "
+		}
+		return left, ui.Styled(themes.Bad, "if "+human.And(f.Predicted.Nodes)+verb+f.Predicted.Became)
 	}
 	right = panes.Views(s.tab, tabNames[:]...)
 	return left, ui.FirstFitting(f.Width-left.Width()-2*ui.Margin, right, panes.Views(0, tabNames[s.tab]))
