@@ -2,6 +2,7 @@ package admin
 
 import (
 	"slices"
+	"time"
 
 	"kdrill/internal/human"
 )
@@ -47,6 +48,14 @@ func (c Condition) Words(partitions int) string {
 	return conditionWords[c].ofSeveral
 }
 
+// Predicate is [Condition.Words] where the state itself is meant, and not its effect.
+func (c Condition) Predicate(partitions int) string {
+	if c == TooFewInSync {
+		return c.Label()
+	}
+	return c.Words(partitions)
+}
+
 // Count returns "3 partitions refuse writes".
 func (c Condition) Count(partitions int) string {
 	return human.Counted(partitions, "partition") + " " + c.Words(partitions)
@@ -60,3 +69,6 @@ func (c Condition) StopsReads() bool { return c.Fails() && c != TooFewInSync && 
 
 // Rank is lower for a worse condition.
 func (c Condition) Rank() int { return slices.Index(Conditions, c) }
+
+// Polled is the longest time until kdrill notices a new leader or ISR on a cluster that it did not start.
+const Polled = 2 * time.Second

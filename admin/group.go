@@ -252,6 +252,17 @@ type Member struct {
 	IsClassic bool `json:"-"`
 }
 
+// Partitions returns the assigned partitions in their order.
+func (m *Member) Partitions() (all []TopicPartition) {
+	for topic, ids := range m.Assigned {
+		for _, id := range ids {
+			all = append(all, TopicPartition{Topic: topic, Partition: id})
+		}
+	}
+	slices.SortFunc(all, TopicPartition.Compare)
+	return all
+}
+
 // IsAway reports whether a static member has closed. It keeps its partitions until its session ends. Only the protocols in which the
 // broker assigns partitions show that, by the epoch -2 (KIP-848).
 func (m *Member) IsAway() bool { return m.Epoch == -2 }

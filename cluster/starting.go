@@ -15,7 +15,7 @@ const (
 // IsStarting reports whether kdrill was starting the whole cluster at a time. Missing brokers and leaders are then no trouble. The
 // status may be nil.
 func (s *Status) IsStarting(at time.Time) bool {
-	if s == nil || s.Attached != nil || s.Problem != "" || len(s.Faults) > 0 {
+	if s == nil || s.Attached != nil || s.Problem != "" || len(s.LatestFaults) > 0 {
 		return false
 	}
 	isRecent := false

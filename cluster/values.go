@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"kdrill/admin"
+	"kdrill/admin/failure"
 	"kdrill/cluster/host"
 )
 
@@ -214,11 +215,11 @@ type Status struct {
 	StoppedWriters map[string]time.Time `json:"stopped_writers,omitempty"`
 	// ReplicaLag is how long each leader waits for a follower, 0 if that is unknown or differs.
 	ReplicaLag time.Duration `json:"replica_lag,omitempty"`
-	// Faults has the clocks of the open and the latest faults, and Story their whole records, for those that follow the status. Both
-	// are known until FaultsAt. Package recovery writes and reads them.
-	Faults   json.RawMessage `json:"faults,omitempty"`
-	Story    json.RawMessage `json:"story,omitempty"`
-	FaultsAt time.Time       `json:"faults_at,omitzero"`
+	// LatestFaults has the open faults with those that overlap, or else the latest ones. Spans has their [failure.Spans], which may be
+	// large, and so come only on request. Both are known until FaultsAt.
+	LatestFaults []failure.Fault `json:"latest_faults,omitempty"`
+	Spans        json.RawMessage `json:"spans,omitempty"`
+	FaultsAt     time.Time       `json:"faults_at,omitzero"`
 	// FullDisk is a sentence with the folder while nodes have exited and the disk of this computer is full.
 	FullDisk string `json:"full_disk,omitempty"`
 	// Problem explains in one sentence why the supervisor does not answer. The other fields then have its last values.

@@ -11,7 +11,6 @@ import (
 	"kdrill/admin/health"
 	"kdrill/admin/listing"
 	"kdrill/admin/reassign"
-	"kdrill/admin/statement"
 	"kdrill/internal/human"
 	"kdrill/themes"
 	"kdrill/tui/contract"
@@ -93,8 +92,8 @@ func (h header) particulars() (all []string) {
 // badge draws the verdict in at most width cells.
 func (h header) badge(width int) ui.Line {
 	width = min(width-2, max(h.width*2/3, 40))
-	lost := h.feed.Shown().Facts.Loss
-	loss, isCertain := lost.Label(), lost.Condition == statement.Lost
+	facts := &h.feed.Shown().Facts
+	loss, isCertain := facts.LossLabel(), facts.Loss.IsCommitted
 
 	room := width
 	if loss != "" {
@@ -179,7 +178,7 @@ func (h header) verdict(width int, namesLoss bool) (level, reasons string, role 
 	case checked.Level != health.Healthy:
 		return string(checked.Level), checked.Why, role
 	case len(waiting) > 0 && urgent == 0:
-		return waiting[0].Long(), "", role
+		return waiting[0].Text, "", role
 	case muted > 0:
 		return countProblems(urgent, risks, muted), "", role
 	case urgent+risks > 0:
@@ -254,11 +253,12 @@ func countFailing(d *contract.Data, width int) string {
 		cause = d.Snapshot.LostQuorum() + ", "
 	}
 
-	text := failing[0].Long()
-	for _, s := range failing[1:] {
-		text += ", " + s.Short()
+	all := failing[0].Partitions
+	text := human.Counted(all, "partition") + " " + failing[0].State.Predicate(all)
+	for _, c := range failing[1:] {
+		text, all = text+", "+human.Count(int64(c.Partitions))+" "+c.State.Predicate(c.Partitions), all+c.Partitions
 	}
-	for _, sum := range d.Facts.AllFailing().Forms() {
+	for _, sum := range []string{human.Counted(all, "partition") + " take no writes", human.Count(int64(all)) + " take no writes"} {
 		if len(failing) > 1 && ui.Width(cause+text) > width {
 			text = sum
 		}
@@ -269,10 +269,10 @@ func countFailing(d *contract.Data, width int) string {
 			text += more
 		}
 	}
-	if topic := failing[0].Cause.Name; topic != "" {
+	if topic := d.Facts.FailingTopic; topic != "" {
 		addIfItFits(" in topic " + ui.Clean(topic))
 	}
-	if len(failing) == 1 && failing[0].Cause.State == admin.TooFewInSync {
+	if len(failing) == 1 && failing[0].State == admin.TooFewInSync {
 		addIfItFits(", so acks=all fails")
 	}
 	return cause + text

@@ -4,6 +4,7 @@ import (
 	"strings"
 
 	"kdrill/cluster/drill/play"
+	"kdrill/cluster/fault/impact"
 	"kdrill/internal/human"
 	"kdrill/themes"
 	"kdrill/tui/contract"
@@ -34,7 +35,7 @@ func (m *Model) noticeLines() (lines []ui.Line) {
 		notices = append(notices, ui.Wrap(themes.Bad, human.Sentence(s.FullDisk), m.terminal.Width()-2)...)
 	}
 	fault := m.feed.Shown().Facts.Shown()
-	repeatsFault := fault != nil && m.notice.Text == fault.What+"." // the time axis or the status line has that
+	repeatsFault := fault != nil && m.notice.Text == impact.What(fault.Fault)+"." // the time axis or the status line has that
 	if isOutOfPlace := m.notice.isOfPresent && m.feed.IsEarlier(); !repeatsFault && !isOutOfPlace {
 		notices = append(notices, ui.Wrap(m.notice.Role, m.notice.Text, m.terminal.Width()-2)...)
 	}

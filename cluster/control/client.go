@@ -150,9 +150,9 @@ func (c *Client) Spec() (cluster.Spec, error) { return cluster.ReadSpec(c.dir) }
 // Status returns the state of all nodes.
 func (c *Client) Status(ctx context.Context) (cluster.Status, error) { return c.status(ctx, "") }
 
-// StatusWithStory is [Client.Status] with the records of the faults, which may be large.
-func (c *Client) StatusWithStory(ctx context.Context) (cluster.Status, error) {
-	return c.status(ctx, "?story=true")
+// StatusWithSpans is [Client.Status] with the spans of the faults, which may be large.
+func (c *Client) StatusWithSpans(ctx context.Context) (cluster.Status, error) {
+	return c.status(ctx, "?spans=true")
 }
 
 func (c *Client) status(ctx context.Context, query string) (cluster.Status, error) {

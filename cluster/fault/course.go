@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"kdrill/admin"
 	"kdrill/cluster"
 )
 
@@ -38,3 +39,6 @@ func CourseOf(f Kind, e cluster.Extent) Course {
 func keepsMetadata(word string) bool {
 	return strings.HasPrefix(word, string(cluster.Coordinator)) || strings.HasPrefix(word, string(cluster.Controller))
 }
+
+// CourseOfEvent returns the course of the fault on a line of the timeline.
+func CourseOfEvent(e admin.Event) Course { return CourseOf(Of(cluster.Verb(e.New)), ExtentOf(e)) }

@@ -2,11 +2,9 @@ package fault
 
 import (
 	"context"
-	"encoding/json"
 	"slices"
 	"strconv"
 	"strings"
-	"time"
 
 	"kdrill/admin"
 	"kdrill/cluster"
@@ -14,18 +12,11 @@ import (
 
 // Open returns the faults whose recovery the supervisor has not seen, and that nothing has resumed or healed. The newest is last.
 func Open(status *cluster.Status) (all []admin.Event) {
-	var clocks []struct { // package recovery writes them
-		Fault   admin.Event   `json:"fault"`
-		Resumed time.Duration `json:"resumed"`
-		OverAt  time.Time     `json:"over_at"`
-	}
-	if status == nil || json.Unmarshal(status.Faults, &clocks) != nil {
-		return nil
-	}
-
-	for _, c := range clocks {
-		if c.Resumed == 0 && c.OverAt.IsZero() {
-			all = append(all, c.Fault)
+	for i := 0; status != nil && i < len(status.LatestFaults); i++ {
+		for _, t := range status.LatestFaults[i].Targets {
+			if t.IsOpen() && !t.IsUndone {
+				all = append(all, t.Event)
+			}
 		}
 	}
 	return all

@@ -35,6 +35,7 @@ var unrecorded = []string{
 	"Snapshot.FailedReads", "Snapshot.Bugs", "Snapshot.Judgement.Bugs", "Snapshot.Judgement.NeededHistory",
 	"Snapshot.Brokers.History.AcceptsConnections", "Snapshot.Brokers.History.WritesStoppedAt",
 	"Snapshot.Judgement.Findings.HeldUntil", "Snapshot.Judgement.Undecided.HeldUntil", "Snapshot.Judgement.Unchecked.HeldUntil",
+	"Status.LatestFaults", "Status.Spans", "Status.FaultsAt", // the failures have files of their own
 	"Status.FullDisk", "Status.Nodes.Traffic.Sample", "Status.Nodes.Traffic.Twins", "Status.Nodes.Traffic.KeepsGroup",
 	"Status.Directory", "Status.Socket", "Status.PID", "Status.Nodes.Log", "Status.Nodes.Reason", "Status.Attached.Flags", "Status.Attached.Properties",
 	"Status.Attached.Route", "Status.Attached.Kube", "Status.Attached.Tokens",

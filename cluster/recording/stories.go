@@ -18,8 +18,8 @@ const (
 	maxStoryBytes = 32 << 20 // in all its files
 )
 
-// SaveStory stores or replaces the records of some faults in the folder of a cluster. id is that of the first one.
-func SaveStory(dir, id string, contents []byte) error {
+// SaveFailure stores or replaces the records of some faults in the folder of a cluster. id is that of the first one.
+func SaveFailure(dir, id string, contents []byte) error {
 	folder := filepath.Join(dir, storiesFolder)
 	path := filepath.Join(folder, filepath.Base(id)+".json")
 	if _, err := os.Stat(path); err != nil { // a new one
@@ -56,8 +56,8 @@ func pruneStories(folder string) error {
 	return err
 }
 
-// Stories returns what [SaveStory] has stored, in any order.
-func (r *Recording) Stories() ([][]byte, error) {
+// Failures returns what [SaveFailure] has stored, in any order.
+func (r *Recording) Failures() ([][]byte, error) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	return r.stories()

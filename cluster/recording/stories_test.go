@@ -13,7 +13,7 @@ import (
 func withStory(t *testing.T) (dir string) {
 	t.Helper()
 	dir = t.TempDir()
-	if err := SaveStory(dir, "f1", []byte("first")); err != nil {
+	if err := SaveFailure(dir, "f1", []byte("first")); err != nil {
 		t.Fatal(err)
 	}
 	return dir
@@ -22,7 +22,7 @@ func withStory(t *testing.T) (dir string) {
 func expectStories(t *testing.T, r *Recording, want string) {
 	t.Helper()
 	defer r.Close()
-	if got, err := r.Stories(); err != nil || fmt.Sprintf("%.20s", got) != want {
+	if got, err := r.Failures(); err != nil || fmt.Sprintf("%.20s", got) != want {
 		t.Errorf("got %.20s, want %s: %v", got, want, err)
 	}
 }
@@ -61,7 +61,7 @@ func TestANewStoryRemovesThoseBeyondTheLimit(t *testing.T) {
 	if err := os.Truncate(filepath.Join(dir, storiesFolder, "f1.json"), maxStoryBytes+1); err != nil {
 		t.Fatal(err)
 	}
-	if err := SaveStory(dir, "f2", []byte("second")); err != nil {
+	if err := SaveFailure(dir, "f2", []byte("second")); err != nil {
 		t.Fatal(err)
 	}
 	expectStories(t, Of(dir), "[second]")
@@ -72,7 +72,7 @@ func TestAnUnreadableStoryDoesNotHideTheOthers(t *testing.T) {
 	if err := os.Mkdir(filepath.Join(dir, storiesFolder, "f2.json"), 0o700); err != nil {
 		t.Fatal(err)
 	}
-	if got, err := Of(dir).Stories(); len(got) != 1 || err == nil {
+	if got, err := Of(dir).Failures(); len(got) != 1 || err == nil {
 		t.Errorf("got %s, %v", got, err)
 	}
 }

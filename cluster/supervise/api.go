@@ -137,7 +137,7 @@ func writeJSON(w http.ResponseWriter, value any) error {
 // currentStatus returns the status with the current memory and CPU time of the processes.
 func (s *Supervisor) currentStatus() cluster.Status {
 	status, _ := s.view.get()
-	status.Story = nil // it may be large, and commands read its file
+	status.Spans = nil // they may be large, and commands read their file
 	return s.measure(status)
 }
 
@@ -183,7 +183,7 @@ func (s *Supervisor) getStatus(w http.ResponseWriter, r *http.Request) error {
 	if !wantsFollow(r) {
 		s.lookedAt(r.Context())
 		s.tracked(r.Context())
-		if r.FormValue("story") == "" {
+		if r.FormValue("spans") == "" {
 			return writeJSON(w, s.currentStatus())
 		}
 		status, _ := s.view.get()

@@ -17,6 +17,7 @@ import (
 	"time"
 
 	"kdrill/admin"
+	"kdrill/admin/failure"
 	"kdrill/cluster"
 	"kdrill/cluster/control"
 	"kdrill/cluster/engine"
@@ -56,7 +57,8 @@ type Supervisor struct {
 	purging             bool            // the files will be deleted, so nodes need no clean shutdown
 	links               []cluster.Link  // only links with faults
 	session             int64           // see Observes
-	faults, story       json.RawMessage // see ShowFaults
+	faults              []failure.Fault // see ShowFaults
+	spans               json.RawMessage
 	faultsAt            time.Time
 	interrupted         bool
 	tracking            tracking // of the faults
@@ -372,8 +374,8 @@ func (s *Supervisor) status() cluster.Status {
 	}
 	status := cluster.Describe(&s.spec, s.dir, lives)
 	status.PID, status.Socket, status.API, status.At = s.self.PID, s.socket, cluster.APIVersion, time.Now()
-	status.ZooKeeperSession, status.Faults, status.Links = s.session, s.faults, s.links
-	status.Story, status.FaultsAt = s.story, s.faultsAt
+	status.ZooKeeperSession, status.LatestFaults, status.Links = s.session, s.faults, s.links
+	status.Spans, status.FaultsAt = s.spans, s.faultsAt
 	status.StoppedWriters = s.stoppedWriters
 	if slices.ContainsFunc(s.local(), (*member).hasFailed) {
 		status.FullDisk = host.FullDisk(s.dir)

@@ -6,6 +6,8 @@ import (
 	"encoding/json"
 	"sync/atomic"
 	"time"
+
+	"kdrill/admin/failure"
 )
 
 // tracking compares the timeline with the faults in the status. A tracker derives the faults from the timeline, a moment later.
@@ -16,10 +18,11 @@ type tracking struct {
 }
 
 // ShowFaults takes the faults of a status. They include the first events of the timeline, up to the given number.
-func (s *Supervisor) ShowFaults(faults, story json.RawMessage, at time.Time, events int) {
+func (s *Supervisor) ShowFaults(faults []failure.Fault, spans json.RawMessage, at time.Time, events int) {
 	s.post(func() {
-		if !at.Equal(s.faultsAt) || !bytes.Equal(faults, s.faults) || !bytes.Equal(story, s.story) {
-			s.faults, s.story, s.faultsAt = faults, story, at
+		isSame := failure.Failure{Faults: faults}.IsSame(failure.Failure{Faults: s.faults}) && bytes.Equal(spans, s.spans)
+		if !isSame || !at.Equal(s.faultsAt) {
+			s.faults, s.spans, s.faultsAt = faults, spans, at
 			s.view.set(s.status())
 		}
 		s.tracking.included.Store(int64(events))

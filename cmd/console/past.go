@@ -65,13 +65,13 @@ func (p *past) Moments(from, to time.Time, each func(recording.Moment)) error {
 	return r.Moments(from, to, each)
 }
 
-// Stories implements tui.Past.
-func (p *past) Stories() ([][]byte, error) {
+// Failures implements tui.Past.
+func (p *past) Failures() ([][]byte, error) {
 	r, err := p.open()
 	if err != nil {
 		return nil, err
 	}
-	return r.Stories()
+	return r.Failures()
 }
 
 func (p *past) open() (*recording.Recording, error) {

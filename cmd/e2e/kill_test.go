@@ -37,7 +37,7 @@ func TestStatusIncludesFaultsBeforeTheRequest(t *testing.T) {
 		if clocks := recovery.Clocks(&status); len(clocks) != 1 || !step.has(clocks[0]) {
 			t.Errorf("%s: %s", step.verb, status.Faults)
 		}
-		if whole, err := client.StatusWithStory(t.Context()); err != nil || len(whole.Story) == 0 || len(status.Story) > 0 {
+		if whole, err := client.StatusWithSpans(t.Context()); err != nil || len(whole.Story) == 0 || len(status.Story) > 0 {
 			t.Errorf("%s: the story is %q on request, and %q otherwise: %v", step.verb, whole.Story, status.Story, err)
 		}
 	}

@@ -174,7 +174,7 @@ func fits(b admin.Beginning, from, to time.Time) bool {
 }
 
 func (r *lateTrial) checkAbsences() {
-	var listed []history.Fault
+	var listed []history.Entry
 	r.ask(&listed, "faults", "--since", "1h")
 	events := r.Events(r.began)
 	found := 0

@@ -21,7 +21,7 @@ func (r *summaryTrial) watchDurations() (check func()) {
 	var watcher background.Group
 	watcher.Go(func() {
 		for sleep.For(ctx, poll/2) == nil {
-			var all []history.Fault
+			var all []history.Entry
 			out, _, _ := r.Try("faults", "-o", "json")
 			_ = json.Unmarshal([]byte(out), &all) // a suspended supervisor gives no answer
 			for _, f := range all {
@@ -37,7 +37,7 @@ func (r *summaryTrial) watchDurations() (check func()) {
 		cancel()
 		watcher.Wait()
 		var longest time.Duration
-		var all []history.Fault
+		var all []history.Entry
 		if err := json.Unmarshal([]byte(r.Run("faults", "-o", "json")), &all); err != nil {
 			r.T.Fatal(err)
 		}

@@ -100,11 +100,11 @@ func TestACutBesideAnotherFaultLastsFromItsCommandToItsRepair(t *testing.T) {
 		lengths = append(lengths, lengthOfLastFault(t, trial.Run("events", "-o", "json")))
 	}
 	trial.Run("heal")
-	var all []history.Fault
+	var all []history.Entry
 	if err := json.Unmarshal([]byte(trial.Run("faults", "-o", "json")), &all); err != nil || len(all) != len(lengths)+1 {
 		t.Fatal(all, err)
 	}
-	slices.SortFunc(all, func(a, b history.Fault) int { return a.At.Compare(b.At) })
+	slices.SortFunc(all, func(a, b history.Entry) int { return a.At.Compare(b.At) })
 	for i, f := range all[1:] {
 		outage := time.Duration(f.LongestOutage) * time.Millisecond
 		if !races.Enabled && (lengths[i]-outage).Abs() > time.Second/4 {
@@ -140,7 +140,7 @@ func TestAQuickRestartDoesNotShortenAnOutage(t *testing.T) {
 			})
 			c.Run("kill", "broker-1", "--yes")
 			c.Run("start", "broker-1")
-			var all []history.Fault
+			var all []history.Entry
 			eventually(t, "the cluster has recovered", func() bool {
 				err := json.Unmarshal([]byte(c.Run("faults", "-o", "json")), &all)
 				return err == nil && len(all) == 1 && all[0].State == history.Recovered
@@ -420,11 +420,11 @@ func (r *summaryTrial) checkAnswers(text string) {
 func (r *summaryTrial) checkResult() { r.checkOutages(asInAnswers(r.console.String())) }
 
 // listFaults returns the commands of the sequence, as "faults" lists them.
-func (r *summaryTrial) listFaults() (all []history.Fault) {
+func (r *summaryTrial) listFaults() (all []history.Entry) {
 	if err := json.Unmarshal([]byte(r.Run("faults", "-o", "json")), &all); err != nil {
 		r.T.Fatal(err)
 	}
-	return slices.DeleteFunc(all, func(f history.Fault) bool { return f.At.Before(r.from) || f.Command != "" && f.Command != f.ID })
+	return slices.DeleteFunc(all, func(f history.Entry) bool { return f.At.Before(r.from) || f.Command != "" && f.Command != f.ID })
 }
 
 // checkFaults compares the first answers with the client. The table and the reports must have the figures of the final ones.

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"slices"
 	"strings"
 	"time"
 
@@ -15,6 +14,7 @@ import (
 	"kdrill/cluster/control"
 	"kdrill/cluster/drill/play"
 	"kdrill/cluster/drill/report"
+	"kdrill/cluster/fault"
 	"kdrill/cluster/fault/history"
 	"kdrill/cluster/fault/recovery"
 	"kdrill/cluster/recording"
@@ -88,7 +88,7 @@ type reportFlags struct {
 }
 
 // faultHistory returns the faults of the cluster, or those in a file with a recording.
-func faultHistory(ctx context.Context, a *cli.App, file string) ([]history.Fault, error) {
+func faultHistory(ctx context.Context, a *cli.App, file string) ([]history.Entry, error) {
 	if file != "" {
 		return recordedFaults(file)
 	}
@@ -104,7 +104,7 @@ func faultHistory(ctx context.Context, a *cli.App, file string) ([]history.Fault
 }
 
 // historyOf returns the recorded faults of a cluster, with some absences that may be nil.
-func historyOf(ctx context.Context, a *cli.App, client *control.Client, source history.Source) (_ []history.Fault, err error) {
+func historyOf(ctx context.Context, a *cli.App, client *control.Client, source history.Source) (_ []history.Entry, err error) {
 	recorded := recording.Of(client.Directory())
 	defer recorded.Close()
 	source.Cluster, source.Now = client.Name(), time.Now()
@@ -112,7 +112,7 @@ func historyOf(ctx context.Context, a *cli.App, client *control.Client, source h
 	if source.Events, err = timelineOf(ctx, client); err != nil {
 		return nil, a.Advise(err)
 	}
-	if source.Stories, err = recovery.Load(recorded, source.Events, &status); err != nil {
+	if source.Failures, err = recovery.Load(recorded, source.Events, &status); err != nil {
 		return nil, err
 	}
 	source.Runs, err = savedRuns()
@@ -137,36 +137,21 @@ func savedRuns() ([]play.Run, error) {
 	return play.Runs(stateDir).All()
 }
 
-func printFaults(w *cli.Streams, all []history.Fault) error {
+func printFaults(w *cli.Streams, all []history.Entry) error {
 	if w.Output != "json" { // JSON has an entry for each node
 		all = history.ByCommand(all)
 	}
-	if w.Output != "json" && cli.ColumnsOf(w.Out) > 0 {
-		return printImpacts(w, all)
-	}
-
-	var columns []tabular.Column
-	for _, title := range []string{"fault", "began", "what", "answer", "recovery", "clients", "longest wait", "by", "remarks"} {
-		columns = append(columns, tabular.Value.Titled(title))
-	}
-	return cli.PrintRows(w, all, func(f history.Fault) []any {
-		return []any{f.ID, f.Began(time.Now()), f.What, f.Answer, f.Duration(), f.Affected(), f.Wait(), f.By, f.Caveats()}
-	}, columns...)
-}
-
-// printImpacts lists the faults for a terminal, in the words of the console. Scripts search those of a pipe.
-func printImpacts(w *cli.Streams, all []history.Fault) error {
-	return cli.PrintRows(w, all, func(f history.Fault) []any {
-		return []any{f.ID, f.Began(time.Now()), f.Name(), f.Impact(), f.Lasted(), f.Affected(), f.ClientWait(), f.By}
+	return cli.PrintRows(w, all, func(f history.Entry) []any {
+		return []any{f.ID, f.Began(time.Now()), f.Name(), f.Impact(), f.Duration(), f.Affected(), f.Wait(), f.By, f.Caveats()}
 	},
 		tabular.Value.Titled("fault"), tabular.Value.Titled("began"), tabular.Column{Title: "what", Kind: tabular.Text, Max: 24},
-		tabular.Column{Title: "impact", Kind: tabular.Text, Max: 46}, tabular.Value.Titled("lasted").Optional(1),
+		tabular.Column{Title: "answer", Kind: tabular.Text, Max: 46}, tabular.Value.Titled("recovery").Optional(1),
 		tabular.Value.Titled("clients").Optional(3), tabular.Value.Titled("longest wait").Optional(2),
-		tabular.Value.Titled("by").Optional(4),
+		tabular.Value.Titled("by").Optional(4), tabular.Value.Titled("remarks").Optional(5),
 	)
 }
 
-func printFault(w *cli.Streams, all []history.Fault, id string, reports reportFlags) error {
+func printFault(w *cli.Streams, all []history.Entry, id string, reports reportFlags) error {
 	f, found := history.Find(history.ByCommand(all), id)
 	if !found {
 		return cli.Usagef("there is no fault %s: kdrill faults lists them", id)
@@ -189,18 +174,17 @@ func printFault(w *cli.Streams, all []history.Fault, id string, reports reportFl
 type damagedRecording struct{ error }
 
 // recordedFaults returns the faults in a file with a recording.
-func recordedFaults(path string) ([]history.Fault, error) {
+func recordedFaults(path string) ([]history.Entry, error) {
 	r, latest, err := recording.OpenAtEnd(path)
 	if err != nil {
 		return nil, cli.Usagef("--recording %s: %w", path, err)
 	}
 	events, err := r.Events()
-	isInFile := func(c recovery.Clock) bool { return !c.Fault.At.Before(latest.From) }
-	if len(events) == 0 && latest.Damage == "" && slices.ContainsFunc(recovery.Clocks(latest.Status), isInFile) {
+	if len(events) == 0 && latest.Damage == "" && latest.Status != nil && len(fault.Missing(latest.Status)) > 0 {
 		return nil, cli.Usagef("--recording %s: it lacks the events of its faults: save a whole one with kdrill record --export FILE", path)
 	}
-	stories, unread := recovery.Load(r, events, latest.Status)
-	source := history.Source{Cluster: latest.ClusterName(path), Events: events, Stories: stories, Now: latest.To}
+	failures, unread := recovery.Load(r, events, latest.Status)
+	source := history.Source{Cluster: latest.ClusterName(path), Events: events, Failures: failures, Now: latest.To}
 	if n := len(events); n > 0 && events[n-1].At.After(source.Now) { // the events of each hour are stored before its moments
 		source.Now = events[n-1].At.In(source.Now.Location())
 	}

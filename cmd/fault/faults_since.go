@@ -69,8 +69,8 @@ func readAbsences(ctx context.Context, a *cli.App, since time.Time) (found histo
 }
 
 // printFaultsSince lists the faults since a time, and says what the logs could show. It fails if nothing could.
-func printFaultsSince(w *cli.Streams, all []history.Fault, found *admin.Absences, since time.Time, isRecorded bool) error {
-	all = slices.DeleteFunc(all, func(f history.Fault) bool { return f.State != history.Open && f.At.Before(since) })
+func printFaultsSince(w *cli.Streams, all []history.Entry, found *admin.Absences, since time.Time, isRecorded bool) error {
+	all = slices.DeleteFunc(all, func(f history.Entry) bool { return f.State != history.Open && f.At.Before(since) })
 	reach := plain.Line(phrases.AbsencesReach(found, time.Now()))
 	isUnknown := found.Sampled == 0 && !isRecorded
 	if len(all) > 0 || (w.Output == "json" && !isUnknown) {

@@ -13,20 +13,20 @@ import (
 )
 
 func TestTheFaultsOfAPeriodSayWhatTheLogsCouldShow(t *testing.T) {
-	ago := func(id string, age time.Duration, state history.State) history.Fault {
-		return history.Fault{ID: id, At: time.Now().Add(-age), State: state, What: "broker-2 killed"}
+	ago := func(id string, age time.Duration, state history.State) history.Entry {
+		return history.Entry{ID: id, At: time.Now().Add(-age), State: state, What: "broker-2 killed"}
 	}
 	recent, old := ago("f3", time.Minute, history.Recovered), ago("f1", 9*time.Hour, history.Recovered)
 	lasting := ago("f2", 8*time.Hour, history.Open)
 	for name, test := range map[string]struct {
-		faults       []history.Fault
+		faults       []history.Entry
 		sampled      int
 		isRecorded   bool
 		output       string
 		want, absent string
 	}{
-		"a recent fault":        {[]history.Fault{recent, old}, 4, false, "", "f3", "f1"},
-		"one that still lasts":  {[]history.Fault{lasting, old}, 4, false, "", "f2", "f1"},
+		"a recent fault":        {[]history.Entry{recent, old}, 4, false, "", "f3", "f1"},
+		"one that still lasts":  {[]history.Entry{lasting, old}, 4, false, "", "f2", "f1"},
 		"none":                  {nil, 4, false, "", "out: No earlier failure found", "error: T"},
 		"none, as JSON":         {nil, 4, false, "json", "out: []\nerr: No earlier failure found", "error: T"},
 		"nothing can show them": {nil, 0, false, "", "error: The past is unknown", "out: T"},
@@ -73,7 +73,7 @@ func TestSinceRefusesWhatItCannotSearch(t *testing.T) {
 
 func TestAPipeGetsTheColumnsThatScriptsSearch(t *testing.T) {
 	var out strings.Builder
-	err := printFaults(&cli.Streams{Out: &out}, []history.Fault{{ID: "f1", What: "broker-2 killed"}})
+	err := printFaults(&cli.Streams{Out: &out}, []history.Entry{{ID: "f1", What: "broker-2 killed"}})
 	if err != nil || !strings.Contains(out.String(), "RECOVERY") {
 		t.Errorf("got %v and:\n%s", err, &out)
 	}

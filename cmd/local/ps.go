@@ -11,9 +11,12 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"kdrill/admin/failure"
 	"kdrill/cluster"
 	"kdrill/cluster/clone"
 	"kdrill/cluster/fault"
+	"kdrill/cluster/fault/history"
+	"kdrill/cluster/fault/impact"
 	"kdrill/cluster/fault/recovery"
 	"kdrill/cmd/cli"
 	"kdrill/internal/document"
@@ -38,7 +41,7 @@ func ps(ctx context.Context, a *cli.App) error {
 	if err != nil {
 		return err
 	}
-	status, err := client.Status(ctx)
+	status, err := client.StatusWithSpans(ctx)
 	switch {
 	case errors.Is(err, cluster.ErrDown):
 		status = client.Idle()
@@ -47,7 +50,7 @@ func ps(ctx context.Context, a *cli.App) error {
 	}
 	tellOutdated(a, status)
 	if a.Output == "json" {
-		return a.PrintJSON(status)
+		return a.PrintJSON(withEntries(status))
 	}
 	if status.Attached != nil && a.Targets == nil {
 		fmt.Fprintln(a.Err, "kdrill did not start this cluster: the list only shows the test clients that run on this machine")
@@ -150,11 +153,28 @@ func printNodes(out io.Writer, s cluster.Status) {
 	cli.PrintTable(out, table)
 }
 
+// listedStatus is a status with the entries of "kdrill faults" for its open and its latest faults.
+type listedStatus struct {
+	cluster.Status
+	Faults []history.Entry `json:"faults,omitempty"`
+}
+
+func withEntries(status cluster.Status) listedStatus {
+	entries := history.Of(history.Source{Cluster: status.Name, Failures: []failure.Failure{recovery.Of(&status)}, Now: status.At})
+	status.LatestFaults, status.Spans = nil, nil
+	return listedStatus{status, entries}
+}
+
 func printOpenFaults(a *cli.App, status cluster.Status) {
-	for _, r := range recovery.StoryOf(&status).Where(func(r *recovery.Record) bool { return r.Open() }).Records {
-		fmt.Fprintf(a.Out, "%s %s ago: %s\n", r.What(), human.Age(status.At.Sub(r.Fault.At)), a.Advice(r.Summary()))
-		for _, caveat := range r.Result().Clauses() {
-			fmt.Fprintln(a.Out, "  "+caveat)
+	for _, f := range impact.All(recovery.Of(&status)) {
+		if !f.Fault.IsOpen() {
+			continue
+		}
+		fmt.Fprintf(a.Out, "%s %s ago: %s\n", impact.What(f.Fault), human.Age(status.At.Sub(f.Fault.Begin())), f.Cost())
+		for _, line := range slices.Concat([]string{f.Clients(), f.Hang()}, f.Why(), []string{f.Course(f.AsOf).Sentence, f.Timeout().Sentence()}) {
+			if line != "" {
+				fmt.Fprintln(a.Out, "  "+a.Advice(line))
+			}
 		}
 	}
 }

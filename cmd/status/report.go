@@ -4,9 +4,9 @@ import (
 	"path/filepath"
 
 	"kdrill/admin"
+	"kdrill/admin/failure"
 	"kdrill/cluster/drill/report"
 	"kdrill/cluster/fault/history"
-	"kdrill/cluster/fault/recovery"
 	"kdrill/cmd/cli"
 )
 
@@ -27,5 +27,5 @@ func writeReports(a *cli.App, s *admin.Snapshot, paths []string, hasDetails bool
 	if len(paths) == 0 {
 		return nil
 	}
-	return history.Present(a.Name(), s, s.At.Local(), recovery.Story{}, nil).Report(nil, hasDetails).Write(paths...)
+	return history.Present(a.Name(), s, s.At.Local(), failure.Failure{}, nil).Report(nil, hasDetails).Write(paths...)
 }

@@ -102,6 +102,14 @@ func All(n int, one string) string {
 	return "all " + Counted(n, one)
 }
 
+// Be returns "is" or "are" for a number of things.
+func Be(n int) string {
+	if n == 1 {
+		return "is"
+	}
+	return "are"
+}
+
 // FirstClauses returns the longest start of a text that fits and ends with a clause. It returns false if even the first clause is too long.
 func FirstClauses(text string, fits func(string) bool) (string, bool) {
 	for !fits(text) {

@@ -134,7 +134,7 @@ func (b *Backend) sendStatus() {
 	}
 	ctx, cancel := context.WithTimeout(b.ctx, time.Second)
 	defer cancel()
-	if status, err := b.with.Nodes.StatusWithStory(ctx); err == nil {
+	if status, err := b.with.Nodes.StatusWithSpans(ctx); err == nil {
 		b.send(StatusMsg(status))
 	}
 }

@@ -34,7 +34,7 @@ type tellingNodes struct{ Nodes }
 
 func (tellingNodes) Status(context.Context) (cluster.Status, error) { return cluster.Status{}, nil }
 
-func (tellingNodes) StatusWithStory(context.Context) (cluster.Status, error) {
+func (tellingNodes) StatusWithSpans(context.Context) (cluster.Status, error) {
 	return cluster.Status{Story: []byte(`{}`)}, nil
 }
 

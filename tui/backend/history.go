@@ -8,6 +8,7 @@ import (
 	tea "charm.land/bubbletea/v2"
 
 	"kdrill/admin"
+	"kdrill/admin/failure"
 	"kdrill/cluster/drill/play"
 	"kdrill/cluster/fault/history"
 	"kdrill/cluster/fault/recovery"
@@ -16,7 +17,7 @@ import (
 
 var errNoTimeline = errors.New("this cluster is not recorded")
 
-// ReadFaults reads the faults of a source that has the shown story, its time and its events, and returns [contract.Faults]. In the
+// ReadFaults reads the faults of a source that has the shown failure, its time and its events, and returns [contract.Faults]. In the
 // past, they end at that time. It answers again after a search in the logs.
 func (b *Backend) ReadFaults(r contract.ReadFaults, source history.Source, past bool) tea.Cmd {
 	source.Cluster = b.with.Cluster
@@ -40,7 +41,7 @@ func (b *Backend) ReadFaults(r contract.ReadFaults, source history.Source, past 
 }
 
 // faults returns only those from the logs if the timeline cannot be read.
-func (b *Backend) faults(source history.Source, readsRuns, past bool) ([]history.Fault, error) {
+func (b *Backend) faults(source history.Source, readsRuns, past bool) ([]history.Entry, error) {
 	if b.with.Archive == nil {
 		return source.Inferred(), errNoTimeline
 	}
@@ -56,8 +57,8 @@ func (b *Backend) faults(source history.Source, readsRuns, past bool) ([]history
 		source.Events = slices.DeleteFunc(slices.Clone(events), func(e admin.Event) bool { return !e.At.Before(until) })
 		source.Runs = slices.DeleteFunc(slices.Clone(runs), func(r play.Run) bool { return r.Ended.After(until) })
 	}
-	stories, unread := recovery.Load(b.with.Archive, source.Events, nil)
-	source.Stories = withShown(stories, source.Stories)
+	failures, unread := recovery.Load(b.with.Archive, source.Events, nil)
+	source.Failures = withShown(failures, source.Failures)
 	return history.Of(source), errors.Join(err, unread)
 }
 
@@ -73,17 +74,17 @@ func (b *Backend) savedRuns(again bool) ([]play.Run, error) {
 	return b.runs, err
 }
 
-// withShown replaces stored records by those on the screen, which are newer, or of the shown moment.
-func withShown(stored, shown []recovery.Story) (all []recovery.Story) {
+// withShown replaces stored faults by those on the screen, which are newer, or of the shown moment.
+func withShown(stored, shown []failure.Failure) (all []failure.Failure) {
 	isShown := map[string]bool{}
 	for i := range shown {
-		shown[i] = shown[i].Where(func(r *recovery.Record) bool { return r.ID() != "" })
-		for _, r := range shown[i].Records {
-			isShown[r.ID()] = true
+		shown[i] = shown[i].Where(func(f *failure.Fault) bool { return f.ID() != "" })
+		for _, f := range shown[i].Faults {
+			isShown[f.ID()] = true
 		}
 	}
 	for _, s := range stored {
-		all = append(all, s.Where(func(r *recovery.Record) bool { return !isShown[r.ID()] }))
+		all = append(all, s.Where(func(f *failure.Fault) bool { return !isShown[f.ID()] }))
 	}
 	return append(all, shown...)
 }

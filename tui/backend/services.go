@@ -91,7 +91,7 @@ type Browser interface {
 // Nodes is the supervisor of a local cluster.
 type Nodes interface {
 	fault.Healer
-	StatusWithStory(context.Context) (cluster.Status, error)
+	StatusWithSpans(context.Context) (cluster.Status, error)
 	Log(ctx context.Context, node string, lines int, follow bool) iter.Seq2[string, error]
 }
 

@@ -7,47 +7,50 @@ import (
 
 	"kdrill/admin"
 	"kdrill/admin/apps/waits"
-	"kdrill/admin/outage"
-	"kdrill/cluster/fault/recovery"
+	"kdrill/admin/failure"
 	"kdrill/tui/shared/failover"
 )
-
-// A chart draws times, and not statements. These methods give it those, so that no screen handles the evidence.
 
 // FillStates sets the rows of the time axis: since the first shown fault, or else since partitions fail beyond a failover.
 func (d *Data) FillStates(states *failover.States) {
 	begin := d.Facts.Begin()
 	if begin.IsZero() {
-		begin = d.beginOfFailure()
+		begin = d.beginOfTrouble()
 	}
 	if unseen := d.Facts.Unseen; len(unseen) > 0 && unseen[0].Absence.Began.Kind == admin.Inferred {
 		begin = unseen[0].Absence.Began.Earliest
 	}
-	states.Fill(d.shownOutages(), begin)
+	states.Fill(d.Failure().Spans, begin)
 }
 
-// shownOutages returns the states that the shown records have. The console's own readings only show trouble without a fault.
-func (d *Data) shownOutages() outage.History {
-	if d.Story != nil {
-		return d.Story.Outages
+// Failure returns the open faults with those that overlap, or else the latest ones, whether they are shown or not.
+func (d *Data) Failure() failure.Failure {
+	if n := len(d.Failures); n > 0 {
+		return d.Failures[n-1]
 	}
-	return d.Outages
+	return failure.Failure{}
+}
+
+// FailuresBetween joins the faults that began in a period. Either time may be zero.
+func (d *Data) FailuresBetween(from, to time.Time) failure.Failure {
+	return failure.Join(d.Failures, from, to)
 }
 
 // ChartBetween returns the chart of the faults that began in a period, or nil. to may be zero.
 func (d *Data) ChartBetween(from, to time.Time) *failover.Chart {
-	return failover.ChartOf(recovery.Between(d.Stories, from, to), d.Events, cmp.Or(to, d.Now))
+	return failover.ChartOf(d.FailuresBetween(from, to), d.Events, cmp.Or(to, d.Now))
 }
 
-func (d *Data) beginOfFailure() (begin time.Time) {
-	for _, span := range d.Outages.Spans {
-		isLasting := span.IsOpen() && span.Condition.Fails() && !span.IsPassing
-		if isLasting && (begin.IsZero() || span.From.Before(begin)) {
-			begin = span.From
+// beginOfTrouble returns since when partitions are known to fail beyond a failover, or zero.
+func (d *Data) beginOfTrouble() (begin time.Time) {
+	spans := d.Failure().Spans
+	for _, s := range spans.In(failure.Failing...).Open() {
+		if !s.IsTransient && (begin.IsZero() || s.Begin().Before(begin)) {
+			begin = s.Begin()
 		}
 	}
-	if !begin.IsZero() && begin.Before(d.Outages.From) {
-		return d.Outages.From
+	if unwatched := spans.In(failure.NotWatching); !begin.IsZero() && len(unwatched) > 0 && unwatched[0].From.IsZero() {
+		return failure.Later(begin, unwatched[0].To.Moment())
 	}
 	return begin
 }
@@ -74,43 +77,11 @@ func (d *Data) AxisOf(at admin.TopicPartition, width int) failover.Axis {
 	return d.Story.AxisOf(at, d.Now, width)
 }
 
-// Stop is a time in which a partition took no writes, or in which only a producer waited for it.
-type Stop struct {
-	Partition int32
-	From, To  time.Time       // To is zero while it lasts
-	State     admin.Condition // Works for the wait of a producer
-}
-
-// StopsIn returns the stops in a topic that had not ended at a time, the worst last.
-func (d *Data) StopsIn(topic string, since time.Time) (all []Stop) {
-	for _, w := range cmp.Or(d.Story, &failover.Story{}).AllWaits {
-		stop := Stop{Partition: w.Number, From: w.From, State: admin.Works}
-		if !w.Open {
-			stop.To = w.End()
-		}
-		if w.Does == waits.Write && w.Topic == topic && (w.Open || stop.To.After(since)) {
-			all = append(all, stop)
-		}
-	}
-
-	for _, span := range d.shownOutages().Since(since).WithoutHandovers().Spans {
-		for _, at := range span.Partitions {
-			if at.Topic == topic && span.Condition.Fails() {
-				all = append(all, Stop{at.Partition, span.From, span.To, span.Condition})
-			}
-		}
-	}
-	slices.SortStableFunc(all, func(a, b Stop) int { return b.State.Rank() - a.State.Rank() })
-	return all
-}
-
 // Explain adds their causes to the waits of clients.
 func (d *Data) Explain(all []waits.Wait) []waits.Wait {
-	return waits.Past(slices.Values(d.Events)).With(d.Outages).ExplainAll(all)
-}
-
-// ClocksOf returns the faults of some nodes, from all stories that the console has seen.
-func (d *Data) ClocksOf(nodes []string) []recovery.Clock {
-	hasHit := func(r *recovery.Record) bool { return slices.Contains(nodes, r.Fault.Subject) }
-	return recovery.Between(d.Stories, time.Time{}, time.Time{}).Where(hasHit).Clocks()
+	var outages []waits.Outage
+	for _, f := range d.Failures {
+		outages = append(outages, f.Spans.ForWaits()...)
+	}
+	return waits.Past(slices.Values(d.Events)).With(outages).ExplainAll(all)
 }

@@ -1,11 +1,15 @@
 package contract
 
 import (
+	"cmp"
 	"slices"
 
 	"kdrill/admin"
+	"kdrill/admin/failure"
 	"kdrill/admin/listing"
 	"kdrill/cluster"
+	"kdrill/cluster/fault/impact"
+	"kdrill/tui/shared/failover"
 )
 
 // FindingLists has the findings of a judgement after the user's mutes, the worst first. Screens share the lists, and must not change them.
@@ -45,9 +49,9 @@ func (d Data) Findings() FindingLists {
 
 // harmedByUser returns the brokers in the shown story whose faults the user has caused.
 func (d Data) harmedByUser() (names []string) {
-	for i := 0; d.Story != nil && i < len(d.Story.All); i++ {
-		if c := &d.Story.All[i]; c.Broker >= 0 && !c.Marked() && c.Fault.By != cluster.Itself {
-			names = append(names, c.Fault.Subject)
+	for _, t := range failure.TargetsOf(cmp.Or(d.Story, &failover.Story{}).Faults) {
+		if t.Event.Broker() >= 0 && !impact.IsMarked(t) && t.Event.By != cluster.Itself {
+			names = append(names, t.Node())
 		}
 	}
 	return names

@@ -36,7 +36,7 @@ type ShowMoment struct {
 
 // Faults has the faults and drills of the cluster, the newest first.
 type Faults struct {
-	All []history.Fault
+	All []history.Entry
 	Err error
 
 	Searching string          // the progress of a search in the logs

@@ -6,13 +6,12 @@ import (
 
 	"kdrill/admin"
 	"kdrill/admin/apps"
+	"kdrill/admin/failure"
 	"kdrill/admin/health"
 	"kdrill/admin/interests"
 	"kdrill/admin/listing"
-	"kdrill/admin/outage"
 	"kdrill/cluster"
 	"kdrill/cluster/drill/play"
-	"kdrill/cluster/fault/recovery"
 	"kdrill/themes"
 	"kdrill/tui/shared/failover"
 	"kdrill/tui/shared/takeover"
@@ -127,7 +126,7 @@ type Visited interface {
 // Data is what the console knows. It is immutable.
 type Data struct {
 	Snapshot *admin.Snapshot // nil before the first one
-	Counted  *admin.Snapshot // the part of it that the numbers of partitions are for, see [outage.Counted]
+	Counted  *admin.Snapshot // the part of it that the numbers of partitions are for, see [health.Counted]
 	Health   health.Health   // of that part
 	Names    *ui.Names       // of the snapshot
 	Status   *cluster.Status // nil without a supervisor
@@ -139,13 +138,13 @@ type Data struct {
 	Columns  int  // of the terminal
 	IsPast   bool // Now is a recorded moment
 	// Facts has the statements about the shown faults, and about what fails now. [Data.Conclude] draws them from the evidence.
-	Facts recovery.Conclusions
+	Facts failover.Facts
 
 	// The evidence, which only the feed and the charts read.
-	Troubles health.Troubles  // of Counted
-	Story    *failover.Story  // the shown faults, or nil
-	Outages  outage.History   // the states of the partitions over time
-	Stories  []recovery.Story // that the console has seen, the latest last
+	Troubles health.Troubles // of Counted
+	Story    *failover.Story // the shown faults, or nil
+	// Failures has those that the console has seen. The last one is the present, and may have spans without faults.
+	Failures []failure.Failure
 
 	// Predicted is only set in a [Frame], while the question before a fault is open.
 	Predicted *Prediction
@@ -194,7 +193,7 @@ func (d *Data) SetSnapshot(s *admin.Snapshot) {
 	names := namesIn(s)
 	names.Continue(d.Names)
 	d.Snapshot, d.Names = s, names
-	d.Counted = outage.Counted(s)
+	d.Counted = health.Counted(s)
 	d.Troubles = health.TroublesOf(d.Counted)
 	d.setHealth()
 	d.Conclude()
@@ -219,13 +218,6 @@ func (d *Data) setHealth() {
 		d.Health = all
 		d.Health.Why += " in internal topics"
 	}
-}
-
-// Observe is [Data.SetSnapshot] for a snapshot that continues the history of the outages.
-func (d *Data) Observe(s *admin.Snapshot, at time.Time) {
-	d.SetSnapshot(s)
-	d.Outages = d.Outages.With(d.Counted, d.Troubles, at)
-	d.Conclude()
 }
 
 // Access has the reasons why something is not allowed here, empty if it is allowed.

@@ -1,27 +1,25 @@
 package contract
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
 	"time"
 
 	"kdrill/admin"
+	"kdrill/admin/apps/waits"
 	"kdrill/admin/health"
 	"kdrill/admin/predict"
-	"kdrill/admin/statement"
 	"kdrill/admin/verdict"
 	"kdrill/cluster"
 	"kdrill/cluster/fault/history"
-	"kdrill/cluster/fault/recovery"
+	"kdrill/cluster/fault/impact"
 	"kdrill/internal/human"
 	"kdrill/themes"
 	"kdrill/tui/shared/failover"
 	"kdrill/tui/widgets/ui"
 )
-
-// Fault has the statements about one shown fault.
-type Fault = recovery.Fault
 
 // Prediction is the expected result of a fault whose question is open.
 type Prediction struct {
@@ -35,7 +33,7 @@ func (d *Data) Leaders(t *admin.Topic, p *admin.Partition) (former, present int3
 	if d.Predicted != nil {
 		return p.Leader, d.Predicted.Loss.NextLeader(t, p)
 	}
-	if d.Story == nil || d.Story.IsOfClients {
+	if d.Story == nil || d.Story.IsOfClients() {
 		return p.Leader, p.Leader
 	}
 	if former, hasChanged := d.Story.FormerLeaders[admin.TopicPartition{Topic: t.Name, Partition: p.ID}]; hasChanged {
@@ -46,12 +44,12 @@ func (d *Data) Leaders(t *admin.Topic, p *admin.Partition) (former, present int3
 
 // HasSeveralFaults reports whether the former leaders of [Data.Leaders] are those before more than one fault.
 func (d *Data) HasSeveralFaults() bool {
-	return d.Predicted == nil && d.Story != nil && len(d.Story.Together) > 1
+	return d.Predicted == nil && d.Story != nil && len(d.Story.Faults) > 1
 }
 
 // Progress returns the cell about a group's progress: the one from its commits, unless the console knows better.
 func (d *Data) Progress(g *admin.Group, byCommits ui.Cell) ui.Cell {
-	isWaiting := func(s statement.Statement) bool { return s.Subject.Name == g.ID && s.IsOfReads() }
+	isWaiting := func(w failover.Waiting) bool { return w.Client == g.ID && w.Does == waits.Read }
 	lacksLeader := func(l admin.GroupLag) bool { return d.conditionOf(l).StopsReads() }
 	mayHideEnd := func(l admin.GroupLag) bool { return d.conditionOf(l) == admin.TooFewInSync } // a new leader then reports none
 	withoutReader, hasReader := describeReader(g, byCommits)
@@ -81,7 +79,11 @@ func (d *Data) Progress(g *admin.Group, byCommits ui.Cell) ui.Cell {
 func (d *Data) hasJustRebalanced(g *admin.Group) bool {
 	const untilCommit = 10 * time.Second // twice the default of auto.commit.interval.ms
 	s := d.Story
-	return s != nil && s.Cursor == nil && s.Group == g.ID && s.HasRebalanced() && d.Now.Sub(s.OverAt) < untilCommit
+	if s == nil || s.Cursor != nil {
+		return false
+	}
+	t := s.Faults[s.Shown()].Main()
+	return t.Group == g.ID && impact.HasRebalanced(s.Failure, t) && d.Now.Sub(t.End.At) < untilCommit
 }
 
 func (d *Data) conditionOf(l admin.GroupLag) admin.Condition {
@@ -133,31 +135,18 @@ func (d *Data) HasFailed(g *admin.Group, m admin.Member) bool {
 
 // Conclude sets the facts. It follows each change of the evidence or of the time.
 func (d *Data) Conclude() {
-	e := d.Story.View(d.Local(d.Now))
-	e.Status, e.Snapshot, e.Counted = d.Status, d.Snapshot, d.Counted
-	e.Health, e.Troubles = d.Health, d.Troubles
-	e.Outages = d.Outages
-	if step := d.Step(); step != nil {
-		e.Outages = d.shownOutages().Until(step.Settled)
-	}
-	d.Facts = recovery.Conclude(e)
-}
-
-// ConditionRole returns the colour of a partition's condition.
-func ConditionRole(c admin.Condition) themes.Role {
-	return failover.Role(statement.SeverityOf(c), themes.Dim)
+	d.Facts = failover.Conclude(failover.View{
+		Now: d.Local(d.Now), Story: d.Story, Status: d.Status, Snapshot: d.Snapshot, Counted: d.Counted, Health: d.Health, Troubles: d.Troubles,
+	})
 }
 
 // Incident returns the shown faults with the present state, for a paragraph or a report. It needs a snapshot.
 func (d *Data) Incident() *history.Incident {
-	var story recovery.Story
-	if d.Story != nil {
-		story = recovery.Story{Records: d.Story.Together, Outages: d.Story.Outages, AsOf: d.Story.Together[0].AsOf}
-	}
-	return history.Present(d.Cluster, d.Snapshot, d.Local(d.Now), story, d.Events)
+	return history.Present(d.Cluster, d.Snapshot, d.Local(d.Now), cmp.Or(d.Story, &failover.Story{}).Failure, d.Events)
 }
 
-// ParagraphOf returns the paragraph of one fault, whose answer may be that for some partitions.
-func (d *Data) ParagraphOf(f Fault) string {
-	return recovery.Paragraph([]Fault{f}, recovery.Place{Cluster: d.Cluster, Setup: f.Setup, At: d.Local(f.Began)})
+// ParagraphOf returns the paragraph of some faults, with further sentences.
+func (d *Data) ParagraphOf(faults []impact.Impact, ending ...string) string {
+	first := faults[0].Fault
+	return impact.Paragraph(faults, impact.Place{Cluster: d.Cluster, Setup: first.Main().Event.Setup, At: d.Local(first.Begin())}, ending...)
 }

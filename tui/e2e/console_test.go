@@ -611,7 +611,7 @@ func (b *fakeBrowser) Run(ctx context.Context) error {
 
 func (f *fake) Status(context.Context) (cluster.Status, error) { return *uitest.Status(), nil }
 
-func (f *fake) StatusWithStory(ctx context.Context) (cluster.Status, error) { return f.Status(ctx) }
+func (f *fake) StatusWithSpans(ctx context.Context) (cluster.Status, error) { return f.Status(ctx) }
 
 // Await returns a node that shows the effect.
 func (f *fake) Await(_ context.Context, node string, holds func(cluster.NodeStatus) bool) (cluster.NodeStatus, error) {

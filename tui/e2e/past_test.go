@@ -53,7 +53,7 @@ func dateElections(s *admin.Snapshot) {
 }
 
 // Events returns those of the fixtures.
-func (fakePast) Stories() ([][]byte, error) { return nil, nil }
+func (fakePast) Failures() ([][]byte, error) { return nil, nil }
 
 func (p fakePast) Events() ([]admin.Event, error) {
 	if len(p.moments) == 0 {

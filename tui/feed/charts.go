@@ -225,9 +225,9 @@ func (f *Feed) chartInterest(i interests.Interest) interests.Interest {
 	}
 
 	i.AllOffsets = true
-	for _, s := range d.Outages.Spans {
-		isRecent := s.IsOpen() && f.now.Sub(s.From) < atMostFor || f.now.Sub(s.To) < moment
-		i.QuickEnds = i.QuickEnds || isRecent && s.Condition.Fails()
+	for _, s := range d.Failure().Spans {
+		isRecent := s.IsOpen() && f.now.Sub(s.Begin()) < atMostFor || f.now.Sub(s.To.Moment()) < moment
+		i.QuickEnds = i.QuickEnds || isRecent && s.State.Fails()
 	}
 	return i
 }

@@ -4,7 +4,6 @@ import (
 	"time"
 
 	"kdrill/cluster/drill/play"
-	"kdrill/cluster/fault/recovery"
 	"kdrill/internal/human"
 	"kdrill/tui/contract"
 	"kdrill/tui/widgets/ui"
@@ -36,7 +35,7 @@ func (f *Feed) followDrill() time.Time {
 	case run == nil:
 	case run.Pause == play.AfterResult:
 		return run.Last().Ended
-	case !f.Playing() && !recovery.Between(f.data.Stories, run.Ended, time.Time{}).IsZero():
+	case !f.Playing() && !f.data.FailuresBetween(run.Ended, time.Time{}).IsZero():
 		f.CloseDrill()
 	}
 	return f.data.Now

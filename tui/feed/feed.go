@@ -9,7 +9,6 @@ import (
 	"kdrill/admin"
 	"kdrill/admin/findings"
 	"kdrill/admin/health"
-	"kdrill/admin/outage"
 	"kdrill/cluster"
 	"kdrill/cluster/fault"
 	"kdrill/cluster/fault/recovery"
@@ -27,7 +26,6 @@ type Feed struct {
 	seen      *admin.Snapshot // as the brokers describe the cluster
 	missing   []admin.Missing // nodes that do not run, from the supervisor
 	meters    meters
-	outages   fault.Outages   // its history is that of the newest data
 	ledger    recovery.Ledger // without a supervisor
 	dismissed time.Time       // the user has dismissed the results from before
 
@@ -133,7 +131,7 @@ func (f *Feed) AddSnapshot(s *admin.Snapshot) {
 func (f *Feed) AddStatus(s *cluster.Status) {
 	before := f.Newest().Status
 	f.Newest().Status = s
-	f.readStory(before, s)
+	f.readFailure(before, s)
 	if !slices.Equal(fault.MissingIn(f.seen, s), f.missing) {
 		f.combine()
 		if d := f.Newest(); d.Snapshot != nil { // the last reading may only have waited for a broker that is now known to be dead
@@ -149,13 +147,7 @@ func (f *Feed) combine() {
 	}
 	d := f.Newest()
 	f.missing = fault.MissingIn(f.seen, d.Status)
-	analyse("the history of outages", func() {
-		judge(d, f.seen, f.missing)
-		f.outages.History = d.Outages
-		f.outages.AddJudged(f.seen, d.Counted, d.Troubles, d.Status, f.now)
-		d.Outages = f.outages.History
-	}, func() {
-		d.Outages = outage.History{}
+	analyse("the states of the partitions", func() { judge(d, f.seen, f.missing) }, func() {
 		d.Snapshot = f.seen
 		d.Counted = f.seen
 		d.Troubles = nil

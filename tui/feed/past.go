@@ -4,7 +4,7 @@ import (
 	"time"
 
 	"kdrill/admin/apps"
-	"kdrill/admin/outage"
+	"kdrill/admin/failure"
 	"kdrill/cluster/fault"
 	"kdrill/cluster/fault/recovery"
 	"kdrill/cluster/recording"
@@ -29,7 +29,7 @@ type recorded struct {
 }
 
 // showRecorded replaces the data of the screens with those of a recorded moment.
-func (f *Feed) showRecorded(past recording.Past, story recovery.Story, isReplay bool) {
+func (f *Feed) showRecorded(past recording.Past, then failure.Failure, isReplay bool) {
 	f.holdAt(&recorded{Past: past, isReplay: isReplay})
 	d := f.hold.newest
 	d.Page, d.Columns = f.data.Page, f.data.Columns
@@ -37,9 +37,8 @@ func (f *Feed) showRecorded(past recording.Past, story recovery.Story, isReplay 
 	d.Status, d.Events, d.Now = past.Status, past.Events, past.At()
 	d.IsPast = true
 	judge(&d, d.Snapshot, fault.MissingIn(d.Snapshot, d.Status))
-	d.Outages = outage.History{}.With(d.Counted, d.Troubles, d.Now)
-	d.Stories = nil
-	addStory(&d, story)
+	d.Failures = nil
+	addFailure(&d, then)
 	d.Apps, d.Rates = apps.View{}, map[string][]float64{}
 	d.RateTimes = nil
 	new(meters).addRates(&d, d.Snapshot)

@@ -6,6 +6,7 @@ import (
 
 	tea "charm.land/bubbletea/v2"
 
+	"kdrill/admin/failure"
 	"kdrill/cluster/fault/recovery"
 	"kdrill/cluster/recording"
 	"kdrill/internal/human"
@@ -50,7 +51,7 @@ func NewPlayback(f *Feed, screens Screens, recording Recording, isReplay bool) *
 // PastMsg has a moment that was read from the recording.
 type PastMsg struct {
 	recording.Past
-	story  recovery.Story
+	then   failure.Failure
 	err    error
 	asked  int
 	wanted time.Time // zero for a step from another moment
@@ -162,7 +163,7 @@ func (p *Playback) Look(at time.Time, steps int) ui.Request {
 	asked := p.asked
 	return tea.Cmd(func() tea.Msg {
 		past, err := p.recording.Look(at, steps)
-		msg := PastMsg{Past: past, story: recovery.StoryAt(p.recording, past), err: err, asked: asked}
+		msg := PastMsg{Past: past, then: recovery.At(p.recording, past), err: err, asked: asked}
 		if steps == 0 {
 			msg.wanted = at
 		}
@@ -203,7 +204,7 @@ func (p *Playback) OnPast(msg PastMsg) ui.Request {
 	if p.feed.recorded() == nil {
 		p.screens.Renew()
 	}
-	p.feed.showRecorded(msg.Past, msg.story, p.isReplay)
+	p.feed.showRecorded(msg.Past, msg.then, p.isReplay)
 	requests = append(requests, p.screens.Enter())
 	if more != 0 {
 		requests = append(requests, ui.Next(func() ui.Request { return p.stepRecording(more) }))

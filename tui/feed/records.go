@@ -2,11 +2,14 @@ package feed
 
 import (
 	"bytes"
+	"reflect"
 	"slices"
 	"strings"
 	"time"
 
+	"kdrill/admin/failure"
 	"kdrill/cluster"
+	"kdrill/cluster/fault/impact"
 	"kdrill/cluster/fault/recovery"
 	"kdrill/tui/contract"
 )
@@ -14,34 +17,34 @@ import (
 // resultTime is how long the result is visible after the last recovery.
 const resultTime = 3 * time.Minute
 
-// maxStories limits the memory of a console.
-const maxStories = 32
+// maxFailures limits the memory of a console.
+const maxFailures = 32
 
-// addStory takes the latest version of the present story.
-func addStory(d *contract.Data, s recovery.Story) {
-	s = s.Where(func(r *recovery.Record) bool { return r.Abandoned == "" }) // it has no times to show
-	all := slices.DeleteFunc(slices.Clone(d.Stories), func(old recovery.Story) bool {
-		return old.IsZero() || old.IsOpen() || !s.IsZero() && old.Begin().Equal(s.Begin())
+// addFailure takes the latest version of the present failure. It leaves out the faults that have no times to show.
+func addFailure(d *contract.Data, f failure.Failure) {
+	if isMeasured := func(one *failure.Fault) bool { return one.End().Unmeasured == "" }; len(f.Where(isMeasured).Faults) < len(f.Faults) {
+		f = f.Where(isMeasured)
+	}
+	all := slices.DeleteFunc(slices.Clone(d.Failures), func(old failure.Failure) bool {
+		return old.IsZero() || old.IsOpen() || old.Begin().Equal(f.Begin())
 	})
-	d.Stories = append(all[max(len(all)-maxStories, 0):], s)
+	d.Failures = append(all[max(len(all)-maxFailures, 0):], f)
 }
 
-// storyOf returns the open faults of some data with all that overlap, or else the latest ones.
-func storyOf(d *contract.Data) recovery.Story {
-	if n := len(d.Stories); n > 0 {
-		return d.Stories[n-1]
-	}
-	return recovery.Story{}
-}
-
-// readStory takes the records of the supervisor. It parses them only if they have changed.
-func (f *Feed) readStory(before, s *cluster.Status) {
+// readFailure takes the failure of the supervisor. It parses the spans only if they have changed.
+func (f *Feed) readFailure(before, s *cluster.Status) {
 	d := f.Newest()
-	if isSame := before != nil && len(s.Story) > 0 && bytes.Equal(before.Story, s.Story); !isSame {
-		addStory(d, recovery.StoryOf(s))
-	} else if !s.FaultsAt.Equal(before.FaultsAt) {
-		addStory(d, storyOf(d).KnownUntil(s.FaultsAt))
+	if before == nil || len(s.Spans) == 0 || !bytes.Equal(before.Spans, s.Spans) {
+		addFailure(d, recovery.Of(s))
+		return
 	}
+
+	known := d.Failure()
+	known.AsOf = s.FaultsAt
+	if !reflect.DeepEqual(before.LatestFaults, s.LatestFaults) {
+		known.Faults = s.LatestFaults
+	}
+	addFailure(d, known)
 }
 
 // observe gives evidence to the console's own ledger, which runs only without a supervisor.
@@ -56,18 +59,18 @@ func (f *Feed) observe(all ...recovery.Evidence) {
 			e.Now = f.now
 			f.ledger.Observe(e)
 		}
-		for _, s := range append(f.ledger.Ended(), f.ledger.Story()) {
-			addStory(d, s)
+		for _, one := range append(f.ledger.Ended(), f.ledger.Failure()) {
+			addFailure(d, one)
 		}
-	}, func() { f.ledger, d.Stories = recovery.Ledger{}, nil })
+	}, func() { f.ledger, d.Failures = recovery.Ledger{}, nil })
 }
 
-// visible returns the shown story, unless its results are old or dismissed.
-func (f *Feed) visible(now time.Time) recovery.Story {
-	s := storyOf(&f.data)
+// visible returns the shown failure, unless its results are old or dismissed.
+func (f *Feed) visible(now time.Time) failure.Failure {
+	s := f.data.Failure()
 	isDismissed := f.recorded() == nil && !s.End().After(f.dismissed)
 	if !s.IsOpen() && (isDismissed || now.Sub(s.End()) > resultTime) {
-		return recovery.Story{}
+		return failure.Failure{}
 	}
 	return s
 }
@@ -83,18 +86,21 @@ func (f *Feed) dismiss(now time.Time) bool {
 
 // IsCounting reports whether a time on the screen changes every tenth of a second.
 func (f *Feed) IsCounting() bool {
-	now := f.data.Now
-	return f.recorded() == nil && slices.ContainsFunc(storyOf(&f.data).Records, func(r recovery.Record) bool {
-		return r.Open() && now.Sub(r.Fault.At) < time.Minute && (r.Left(now) > 0 || !r.AwaitsUser())
+	now, present := f.data.Now, f.data.Failure()
+	isRunning := slices.ContainsFunc(present.Spans, func(s failure.Span) bool {
+		return s.IsOpen() && (s.IsTransient || s.State == failure.CatchingUp || s.State == failure.NoReader)
+	})
+	return f.recorded() == nil && slices.ContainsFunc(failure.TargetsOf(present.Faults), func(t *failure.Target) bool {
+		return t.IsOpen() && now.Sub(t.Event.At) < time.Minute && (isRunning || t.IsOfFollower || impact.SessionLeft(present, t, now) > 0)
 	})
 }
 
 // OpenFaults names the open faults: broker-2 killed, broker-3 paused. It is empty if there is none.
 func (f *Feed) OpenFaults() string {
 	var all []string
-	for _, r := range storyOf(&f.data).Records {
-		if r.Open() {
-			all = append(all, r.What())
+	for _, one := range f.data.Failure().Faults {
+		if one.IsOpen() {
+			all = append(all, impact.What(&one))
 		}
 	}
 	return strings.Join(all, ", ")

@@ -5,9 +5,9 @@ import (
 	"slices"
 	"time"
 
-	"kdrill/admin/statement"
+	"kdrill/admin/failure"
 	"kdrill/cluster/fault/history"
-	"kdrill/cluster/fault/recovery"
+	"kdrill/cluster/fault/impact"
 	"kdrill/internal/human"
 	"kdrill/themes"
 	"kdrill/tui/contract"
@@ -25,7 +25,7 @@ func (f *Feed) FollowFault() {
 }
 
 func conclude(d *contract.Data) {
-	analyse("the statements about faults", d.Conclude, func() { d.Facts = recovery.Conclusions{} })
+	analyse("the facts about faults", d.Conclude, func() { d.Facts = failover.Facts{} })
 }
 
 // FaultStatus describes a fault that lasts or has lost records, with the key that undoes one. Beside an answer, it has only the key.
@@ -36,9 +36,9 @@ func (f *Feed) FaultStatus(width int, offersUndo, hasAxis bool) ui.Line {
 		undo = ui.Styled(themes.Flash, ui.Keyed(" {U} ")).Text(" " + f.nextRepair().describe() + " ")
 	}
 	if shown := f.data.Facts.Shown(); shown != nil && !hasAxis {
-		hasLoss := !f.data.Facts.Loss.IsZero() && shown.Answer.IsOfLoss()
-		if shown.IsOpen() || hasLoss || f.lasts(&f.data.Story.Clock) {
-			if len(undo) > 0 && (hasLoss || ui.Width(shown.Line())+undo.Width()+gaps > width) { // the line names the node
+		hasLoss := !f.data.Facts.Loss.IsZero() && shown.Loss.IsHarmful
+		if shown.Fault.IsOpen() || hasLoss || f.lasts(shown.Fault.Main()) {
+			if len(undo) > 0 && (hasLoss || ui.Width(shown.Headline())+undo.Width()+gaps > width) { // the line names the node
 				undo = ui.Line{undo[0]}.Text(" heal ")
 			}
 			line = f.faultLine(shown, width-undo.Width()-gaps)
@@ -50,21 +50,14 @@ func (f *Feed) FaultStatus(width int, offersUndo, hasAxis bool) ui.Line {
 	return ui.Justify(line, undo, width)
 }
 
-// faultLine returns the line of a fault, and then as much of the present as fits.
-func (f *Feed) faultLine(shown *recovery.Fault, width int) ui.Line {
+// faultLine returns the headline of a fault, and then as much of the present as fits.
+func (f *Feed) faultLine(shown *impact.Impact, width int) ui.Line {
 	const gap, minWidth = 3, 30
 	if width < minWidth {
 		return nil
 	}
 
-	placed := *shown
-	if shown.Answer.IsOfLoss() { // it names its partition, because the screen may show another topic
-		placed.Answer.Main = shown.Loss
-	}
-	line := failover.Line(f.data.Names, &placed, width)
-	if !shown.StandsAlone && !shown.Answer.IsOfLoss() {
-		line = ui.Styled(themes.Strong, ui.Cut(ui.Clean(shown.What), width, true))
-	}
+	line := failover.Line(f.data.Names, shown, width)
 	for _, fact := range presentFacts(shown, f.data.Facts.Waiting, f.data.Now) {
 		if fact.Text != "" && line.Width()+gap+ui.Width(fact.Text) <= width {
 			line = append(line.Gap(gap), fact)
@@ -74,25 +67,23 @@ func (f *Feed) faultLine(shown *recovery.Fault, width int) ui.Line {
 }
 
 // presentFacts returns what may follow the line of the shown fault, the most important first.
-func presentFacts(f *recovery.Fault, waiting []statement.Statement, now time.Time) (all []ui.Span) {
-	if len(waiting) > 0 && (!f.StandsAlone || !f.Impact().Main.IsOfClient()) {
-		w := slices.MaxFunc(waiting, func(a, b statement.Statement) int { return cmp.Compare(a.Duration.Length, b.Duration.Length) })
-		all = append(all, ui.Span{Role: themes.Bad, Text: ui.Clean(w.Long()) + " (" + human.Seconds(w.Duration.Length) + " so far)"})
+func presentFacts(f *impact.Impact, waiting []failover.Waiting, now time.Time) (all []ui.Span) {
+	if len(waiting) > 0 && impact.IsOfCluster(f.Fault.Main()) {
+		w := slices.MaxFunc(waiting, func(a, b failover.Waiting) int { return cmp.Compare(a.Took, b.Took) })
+		all = append(all, ui.Span{Role: themes.Bad, Text: ui.Clean(w.Text) + " (" + human.Seconds(w.Took) + " so far)"})
 	}
-	if f.Wait.IsZero() {
-		all = append(all, ui.Span{Role: themes.Warn, Text: f.Hang.Label()})
+	if f.Hang() != "" {
+		all = append(all, ui.Span{Role: themes.Warn, Text: failover.ClientsCanHang})
 	}
-	if progress := cmp.Or(f.Hindrance, f.Course); progress.Severity() == statement.Risk {
-		all = append(all, ui.Span{Role: themes.Warn, Text: ui.Clean(progress.Long())})
-	}
-	if !f.Answer.Main.Duration.IsOpen { // otherwise the outage has that time
-		all = append(all, ui.Span{Role: themes.Dim, Text: human.Ago(max(now.Sub(f.Began), 0))})
+	all = append(all, ui.Span{Role: themes.Warn, Text: ui.Clean(f.Course(now).Label)})
+	if !f.IsSevere() || !f.Loss.IsZero() { // otherwise the headline has that time
+		all = append(all, ui.Span{Role: themes.Dim, Text: human.Ago(max(now.Sub(f.Fault.Begin()), 0))})
 	}
 	return all
 }
 
-// History returns the present story, the console's events and the time for the list of faults.
+// History returns the present failure, the console's events and the time for the list of faults.
 func (f *Feed) History() history.Source {
 	d := &f.data
-	return history.Source{Snapshot: d.Snapshot, Stories: []recovery.Story{storyOf(d)}, Events: d.Events, Now: d.Local(d.Now)}
+	return history.Source{Snapshot: d.Snapshot, Failures: []failure.Failure{d.Failure()}, Events: d.Events, Now: d.Local(d.Now)}
 }

@@ -5,9 +5,10 @@ import (
 	"slices"
 
 	"kdrill/admin"
+	"kdrill/admin/failure"
 	"kdrill/cluster"
 	"kdrill/cluster/fault"
-	"kdrill/cluster/fault/recovery"
+	"kdrill/cluster/fault/impact"
 	"kdrill/internal/majority"
 	"kdrill/tui/contract"
 	"kdrill/tui/widgets/ui"
@@ -84,12 +85,11 @@ func (f *Feed) nextRepair() repair {
 	return all[0]
 }
 
-// lastingFaults returns the faults that are not undone, the newest first, and then the harmed nodes, which may have no clock.
+// lastingFaults returns the faults that are not undone, the newest first, and then the harmed nodes, which may have no fault.
 func (f *Feed) lastingFaults() (all []repair) {
-	story := storyOf(f.Newest())
-	clocks := story.Clocks()
-	for _, command := range slices.Backward(story.Records) {
-		if r := f.repairOf(&command, clocks); len(r.nodes) > 0 {
+	faults := f.Newest().Failure().Faults
+	for _, command := range slices.Backward(faults) {
+		if r := f.repairOf(&command, failure.TargetsOf(faults)); len(r.nodes) > 0 {
 			all = append(all, r)
 		}
 	}
@@ -106,30 +106,30 @@ func (f *Feed) lastingFaults() (all []repair) {
 }
 
 // repairOf returns the part of a command that is not undone.
-func (f *Feed) repairOf(command *recovery.Record, clocks []recovery.Clock) (r repair) {
+func (f *Feed) repairOf(command *failure.Fault, targets []*failure.Target) (r repair) {
 	mayEndOthers := false
-	for i := range clocks {
-		switch c := &clocks[i]; {
-		case !f.lasts(c):
-		case command.Includes(c):
-			r.nodes = append(r.nodes, c.Fault.Subject)
-			r.ids = append(r.ids, c.Fault.Fault)
-		case c.Open():
-			isOfLinks := fault.Of(cluster.Verb(c.Fault.New)).Links() // they have two ends
-			mayEndOthers = mayEndOthers || isOfLinks || slices.Contains(command.Nodes, c.Fault.Subject)
+	for _, t := range targets {
+		switch {
+		case !f.lasts(t):
+		case command.HasKey(t.Key()):
+			r.nodes = append(r.nodes, t.Node())
+			r.ids = append(r.ids, t.Event.Fault)
+		case t.IsOpen():
+			isOfLinks := impact.KindOf(t).Links() // they have two ends
+			mayEndOthers = mayEndOthers || isOfLinks || slices.Contains(command.Nodes(), t.Node())
 		}
 	}
-	if !mayEndOthers || !command.Open() || command.Marked() {
+	if !mayEndOthers || !command.IsOpen() || impact.IsMarked(command.Main()) {
 		r.ids = nil
 	}
 
 	switch {
-	case len(r.nodes) == len(command.Nodes) && command.PausesFollower():
+	case len(r.nodes) == len(command.Nodes()) && command.Main().IsOfFollower:
 		r.name = "the follower"
-	case len(r.nodes) == len(command.Nodes):
-		r.name = command.Fault.Subject
+	case len(r.nodes) == len(command.Nodes()):
+		r.name = impact.Subject(command)
 	case len(r.nodes) > 0:
-		r.name = recovery.Name(r.nodes)
+		r.name = impact.NameNodes(r.nodes)
 	}
 	return r
 }
@@ -150,12 +150,12 @@ func withStoppedRoll(all []repair, changed []string) []repair {
 }
 
 // lasts reports whether a fault is not undone. A group recovers while its consumer stays dead.
-func (f *Feed) lasts(c *recovery.Clock) bool {
-	if fault.Of(cluster.Verb(c.Fault.New)).KeepsRunning || c.Fault.Subject == admin.Applications {
-		return c.Open() && c.Resumed == 0
+func (f *Feed) lasts(t *failure.Target) bool {
+	if impact.KindOf(t).KeepsRunning || t.Node() == admin.Applications {
+		return t.IsOpen() && !t.IsUndone
 	}
-	n, isKnown := f.Newest().Node(c.Fault.Subject)
-	return isKnown && isDown(n) && !c.IsOfFollower()
+	n, isKnown := f.Newest().Node(t.Node())
+	return isKnown && isDown(n) && !t.IsOfFollower
 }
 
 func isDown(n cluster.NodeStatus) bool {

@@ -4,7 +4,6 @@ import (
 	"time"
 
 	"kdrill/admin"
-	"kdrill/admin/outage"
 )
 
 // absence is a time in which a broker cannot serve.
@@ -17,7 +16,7 @@ type absence struct {
 }
 
 // covers reports whether an effect at a time may belong to the absence. Effects can be reported shortly after its end.
-func (a absence) covers(at time.Time) bool { return a.to.IsZero() || at.Sub(a.to) <= outage.Polled }
+func (a absence) covers(at time.Time) bool { return a.to.IsZero() || at.Sub(a.to) <= admin.Polled }
 
 // absences are those of one broker, the oldest first.
 type absences []absence

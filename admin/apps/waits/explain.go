@@ -10,7 +10,6 @@ import (
 
 	"kdrill/admin"
 	"kdrill/admin/apps/library"
-	"kdrill/admin/outage"
 	"kdrill/internal/human"
 )
 
@@ -142,7 +141,7 @@ func (h History) explain(w Wait, outages, probed []period) Wait {
 func (d *division) takeOutages(w Wait, outages []period) {
 	// A reader's wait begins with the first record of the new leader, and so after the outage.
 	if w.Does == Read && slices.ContainsFunc(outages, func(p period) bool {
-		return !p.Cause.isOfReplicas() && !p.to.After(w.From) && w.From.Sub(p.to) < outage.Polled
+		return !p.Cause.isOfReplicas() && !p.to.After(w.From) && w.From.Sub(p.to) < admin.Polled
 	}) {
 		d.leaderMoved = w.From
 	}
@@ -153,7 +152,7 @@ func (d *division) takeOutages(w Wait, outages []period) {
 	}
 	for _, p := range slices.SortedStableFunc(slices.Values(outages), func(a, b period) int { return rank(a) - rank(b) }) {
 		leavesReads := w.Does == Read && p.Cause == TooFewInSync
-		if !leavesReads && p.seen.Before(w.End().Add(outage.Polled)) {
+		if !leavesReads && p.seen.Before(w.End().Add(admin.Polled)) {
 			d.take(p)
 		}
 	}

@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"kdrill/admin"
-	"kdrill/admin/outage"
 )
 
 var (
@@ -31,12 +30,12 @@ func failover(died, elected float64) []admin.Event {
 }
 
 // observed returns a history in which orders/0 was in a condition. A negative end means that it lasts.
-func observed(c admin.Condition, from, to float64, node string) outage.History {
-	s := outage.Span{Condition: c, From: at(from), Partitions: []admin.TopicPartition{{Topic: "orders"}}, Node: node}
+func observed(c admin.Condition, from, to float64, node string) []Outage {
+	s := Outage{Condition: c, From: at(from), Partitions: []admin.TopicPartition{{Topic: "orders"}}, Nodes: []string{node}}
 	if to >= 0 {
 		s.To = at(to)
 	}
-	return outage.History{Spans: []outage.Span{s}}
+	return []Outage{s}
 }
 
 // No election and no ISR change ends these failures, so only the observed states show them.
@@ -45,7 +44,7 @@ func TestObservedStatesExplainWaits(t *testing.T) {
 	for name, tt := range map[string]struct {
 		wait     Wait
 		events   []admin.Event
-		observed outage.History
+		observed []Outage
 		want     string
 	}{
 		"a second broker dies, and the first one returns late": {

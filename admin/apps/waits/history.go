@@ -7,13 +7,12 @@ import (
 	"time"
 
 	"kdrill/admin"
-	"kdrill/admin/outage"
 )
 
 // History has the events that explain why the cluster made clients wait. Its zero value has none.
 type History struct {
 	timeline failures
-	observed outage.History
+	observed []Outage
 	faults   []period // for applications
 }
 

@@ -5,12 +5,19 @@ import (
 	"time"
 
 	"kdrill/admin"
-	"kdrill/admin/outage"
 )
+
+// Outage is a time in which readings have shown that some partitions fail.
+type Outage struct {
+	Condition  admin.Condition
+	From, To   time.Time // To is zero while it lasts
+	Partitions []admin.TopicPartition
+	Nodes      []string // that they lack or wait for
+}
 
 // With returns the history with the observed states of the partitions. They decide the cluster's share of a wait. The events add the
 // reasons, and the failures that only their repair has shown.
-func (h History) With(observed outage.History) History {
+func (h History) With(observed []Outage) History {
 	h.observed = observed
 	return h
 }
@@ -21,22 +28,22 @@ func Extent(all []Wait) (from, to time.Time) {
 		if i == 0 || w.From.Before(from) {
 			from = w.From
 		}
-		to = later(to, w.End().Add(outage.Polled))
+		to = later(to, w.End().Add(admin.Polled))
 	}
 	return from, to
 }
 
 // spansOf returns the failing spans of the partitions that some waits are for.
-func (h History) spansOf(all []Wait) map[Partition][]*outage.Span {
-	spans := map[Partition][]*outage.Span{}
+func (h History) spansOf(all []Wait) map[Partition][]*Outage {
+	spans := map[Partition][]*Outage{}
 	for _, w := range all {
 		spans[w.Partition] = nil
 	}
-	for i := range h.observed.Spans {
-		s := &h.observed.Spans[i]
+	for i := range h.observed {
+		s := &h.observed[i]
 		for _, at := range s.Partitions {
 			p := Partition{at.Topic, at.Partition}
-			if earlier, isAwaited := spans[p]; isAwaited && s.Condition.Fails() {
+			if earlier, isAwaited := spans[p]; isAwaited {
 				spans[p] = append(earlier, s)
 			}
 		}
@@ -45,7 +52,7 @@ func (h History) spansOf(all []Wait) map[Partition][]*outage.Span {
 }
 
 // outages returns the periods in which a partition did not work, the observed ones first.
-func (h History) outages(at Partition, observed []*outage.Span) (all []period) {
+func (h History) outages(at Partition, observed []*Outage) (all []period) {
 	failures := h.timeline.byPartition[admin.TopicPartition{Topic: at.Topic, Partition: at.Number}]
 	for _, s := range observed {
 		all = append(all, period{from: s.From, seen: s.From, to: s.To, Part: h.reasonOf(at, s, failures)})
@@ -61,23 +68,23 @@ func (h History) outages(at Partition, observed []*outage.Span) (all []period) {
 // isHandover reports whether a short wait began as its partition moved from one working leader to another.
 func (h History) isHandover(w Wait) bool {
 	const maxHandover = 3 * time.Second // followers and the client each retry within about a second
-	beginsWait := func(f *failure) bool { return f.IsHandover && f.Seen.Sub(w.From).Abs() < outage.Polled }
+	beginsWait := func(f *failure) bool { return f.IsHandover && f.Seen.Sub(w.From).Abs() < admin.Polled }
 	changes := h.timeline.byPartition[admin.TopicPartition{Topic: w.Topic, Partition: w.Number}]
 	return w.Took() < maxHandover && slices.ContainsFunc(changes, beginsWait)
 }
 
 // reasonOf returns why a partition did not work in a span.
-func (h History) reasonOf(at Partition, s *outage.Span, failures []*failure) Part {
+func (h History) reasonOf(at Partition, s *Outage, failures []*failure) Part {
 	switch s.Condition {
 	case admin.TooFewInSync:
 		part := partOf(TooFewInSync)
 		part.Settings = "min.insync.replicas of " + at.Topic
 		return part
 	case admin.AwaitsFollower:
-		return awaiting(h.timeline.hadExited(admin.ParseBroker(s.Node), s.From))
+		return awaiting(slices.ContainsFunc(s.Nodes, func(node string) bool { return h.timeline.hadExited(admin.ParseBroker(node), s.From) }))
 	}
 	for _, f := range failures {
-		if overlaps := (f.To.IsZero() || f.To.After(s.From)) && (s.IsOpen() || f.From.Before(s.To)); overlaps && f.IsOnlyReplica {
+		if overlaps := (f.To.IsZero() || f.To.After(s.From)) && (s.To.IsZero() || f.From.Before(s.To)); overlaps && f.IsOnlyReplica {
 			return reasonOfFailure(f)
 		}
 	}

@@ -5,6 +5,8 @@ import (
 	"slices"
 	"time"
 
+	"kdrill/admin/failure"
+	"kdrill/cluster/fault/impact"
 	"kdrill/cluster/fault/recovery"
 	"kdrill/cluster/recording"
 )
@@ -12,12 +14,12 @@ import (
 // Answer is the cost of one fault of a case.
 type Answer struct {
 	Fault string `json:"fault"` // broker-2 killed
-	Text  string `json:"text"`  // 12 of 18 partitions took no writes for 17.3 s: below min ISR
+	Text  string `json:"text"`  // writes stopped for 17.3 s on 12 of 18 partitions
 }
 
 func (a Answer) String() string { return a.Fault + ": " + a.Text }
 
-// addAnswers takes the records of the faults in the running case from the supervisor.
+// addAnswers takes the failure of the running case from the supervisor.
 func (p *Player) addAnswers(ctx context.Context) {
 	p.mu.Lock()
 	timeline := p.run.Last().Timeline
@@ -26,18 +28,17 @@ func (p *Player) addAnswers(ctx context.Context) {
 	status, _ := p.Cluster.Status(ctx) // without it, the stored records may be a moment older
 	recorded := recording.Of(p.Cluster.Directory())
 	defer recorded.Close()
-	stories, _ := recovery.Load(recorded, timeline, &status) // without them, each answer says that nothing was observed
-	story := recovery.Between(stories, time.Time{}, time.Time{})
+	all, _ := recovery.Load(recorded, timeline, &status) // without them, each answer says that nothing was observed
+	joined := failure.Join(all, time.Time{}, time.Time{})
 
-	faults := recovery.Conclude(recovery.View{Now: story.AsOf, Faults: story.Records}).Faults
-	faults = slices.DeleteFunc(faults, func(f recovery.Fault) bool { return !f.IsOfCluster })
+	impacts := ImpactsOn(joined)
 	p.change(func(r *Run) {
 		c := r.Last()
-		c.Answers, c.Story = nil, story
-		for _, f := range faults {
-			c.Answers = append(c.Answers, Answer{f.What, f.Answer.String()})
+		c.Answers, c.Failure = nil, joined
+		for i := range impacts {
+			c.Answers = append(c.Answers, Answer{impact.What(impacts[i].Fault), impacts[i].Cost()})
 		}
-		for _, timeout := range recovery.DescribeTimeouts(faults) {
+		for _, timeout := range impact.Timeouts(impacts) {
 			if !slices.Contains(r.Remarks, timeout) {
 				r.Remarks = append(slices.Clip(r.Remarks), timeout)
 			}
@@ -45,23 +46,34 @@ func (p *Player) addAnswers(ctx context.Context) {
 	})
 }
 
-// Faults returns the records of the case. Until it has those of the supervisor, they are what its timeline and its answers show.
-func (c *Case) Faults() recovery.Story {
-	if !c.Story.IsZero() {
-		return c.Story
+// ImpactsOn returns the impacts of the faults that have hit the cluster itself.
+func ImpactsOn(f failure.Failure) []impact.Impact {
+	return slices.DeleteFunc(impact.All(f), func(i impact.Impact) bool { return !impact.IsOfCluster(i.Fault.Main()) })
+}
+
+// Faults returns the failure of the case with its impacts. Until it has that of the supervisor, it has what its timeline and its answers
+// show.
+func (c *Case) Faults() (failure.Failure, []impact.Impact) {
+	if !c.Failure.IsZero() {
+		return c.Failure, impact.All(c.Failure)
 	}
 
-	story := recovery.Between(recovery.FromEvents(c.Timeline), time.Time{}, time.Time{})
+	f := failure.Join(recovery.FromEvents(c.Timeline), time.Time{}, time.Time{})
 	if c.Measured != nil {
-		story = story.WithWaits(c.Stalls)
+		spans := f.Spans.Where(func(s *failure.Span) bool { return s.Wait == nil })
+		for _, w := range c.Stalls {
+			if !w.Cluster {
+				spans = append(spans, failure.OfWait(w))
+			}
+		}
+		f.Spans = failure.Attribute(failure.TargetsOf(f.Faults), spans, f.AsOf)
 	}
 
-	left := c.Answers // a case may repeat a fault
-	for i := range story.Records {
-		r := &story.Records[i]
-		if at := slices.IndexFunc(left, func(a Answer) bool { return a.Fault == r.What() }); at >= 0 {
-			r.Saved, left = left[at].Text, left[at+1:]
+	impacts, left := impact.All(f), c.Answers // a case may repeat a fault
+	for i := range impacts {
+		if at := slices.IndexFunc(left, func(a Answer) bool { return a.Fault == impact.What(impacts[i].Fault) }); at >= 0 {
+			impacts[i], left = impacts[i].Saved(left[at].Text), left[at+1:]
 		}
 	}
-	return story
+	return f, impacts
 }

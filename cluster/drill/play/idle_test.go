@@ -49,7 +49,7 @@ func TestAStoppedFollowerOfAnIdlePartitionIsNoOutage(t *testing.T) {
 		idle := map[admin.TopicPartition]bool{}
 		findIdle(t.Context(), tt.leader, awaitingGoneFollowers(s)[2], idle)
 		s = withServingISR(s, idle)
-		log := newOutageLog(time.Second)
+		log := newLimitJudge(time.Second)
 		log.add(s, tt.missing, time.Unix(1, 0))
 		log.add(s, tt.missing, time.Unix(60, 0))
 		if got := log.result(); len(got.Outages) != tt.outages || len(got.Unknown) > 0 {

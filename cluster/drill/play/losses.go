@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"kdrill/admin"
+	"kdrill/admin/failure"
 	"kdrill/cluster/drill/script"
 	"kdrill/cluster/measure"
 	"kdrill/internal/human"
@@ -44,12 +45,11 @@ func (c *Case) judgeLosses(planned script.Case) {
 
 // uncountedLosses returns the losses of the faults in the partitions without numbered records.
 func (c *Case) uncountedLosses() map[string]admin.LostRecords {
-	losses := map[string]admin.LostRecords{}
-	for i := range c.Story.Records {
-		for partition, loss := range c.Story.Records[i].Losses {
-			losses[partition] = losses[partition].Add(loss)
-		}
+	var all []failure.Loss
+	for i := range c.Failure.Faults {
+		all = append(all, c.Failure.Faults[i].Losses()...)
 	}
+	losses := failure.ByPartition(all)
 	if _, isCounted := c.Cost(script.Lost); isCounted {
 		for _, p := range c.Measured.Partitions {
 			if !p.NoWriter {

@@ -2,6 +2,7 @@ package play
 
 import (
 	"kdrill/cluster"
+	"kdrill/cluster/fault/recovery"
 	"kdrill/internal/stored"
 )
 
@@ -9,6 +10,7 @@ var runMigrations = []stored.Migration[Run]{
 	{To: 12, Apply: (*Run).hideSecrets},
 	{To: 12, Apply: (*Run).migrateTimelines},
 	{To: 12, Apply: (*Run).markUserPrograms},
+	{To: 13, Apply: (*Run).migrateStories},
 }
 
 func (r *Run) hideSecrets() {
@@ -34,5 +36,12 @@ func (r *Run) markUserPrograms() {
 		for i := range c.Programs {
 			c.Programs[i].User = c.Programs[i].User || c.NoWriter && c.NoGroup
 		}
+	}
+}
+
+func (r *Run) migrateStories() {
+	for i := range r.Cases {
+		c := &r.Cases[i]
+		c.Failure, c.Story = recovery.FromStory(c.Story), nil
 	}
 }

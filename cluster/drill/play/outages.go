@@ -8,8 +8,9 @@ import (
 	"time"
 
 	"kdrill/admin"
-	"kdrill/admin/health"
+	"kdrill/admin/failure"
 	"kdrill/cluster/drill/script"
+	"kdrill/cluster/fault/source"
 	"kdrill/internal/human"
 )
 
@@ -103,11 +104,11 @@ func (p *Partitions) violations(limits []script.Limit) (lines []string) {
 	return lines
 }
 
-// outageLog decides which partitions count for the limits of a case: those whose state no failover ends. It measures no outage.
-type outageLog struct {
+// limitJudge decides which partitions count for the limits of a case: those whose state no failover ends. It measures no outage.
+type limitJudge struct {
 	timeout time.Duration // of a failover
 
-	troubledSince    map[admin.TopicPartition]troubled
+	source           source.Partitions
 	undecided        int // partitions of the last snapshot that neither work nor have a verdict
 	failingOver      int // those of them in an ordinary failover
 	lasting, unknown map[admin.TopicPartition]admin.PartitionState
@@ -120,8 +121,8 @@ type outageLog struct {
 	outBefore map[admin.TopicPartition][]int32
 }
 
-func newOutageLog(timeout time.Duration) *outageLog {
-	return &outageLog{
+func newLimitJudge(timeout time.Duration) *limitJudge {
+	return &limitJudge{
 		timeout:     timeout,
 		harmed:      map[int32]bool{},
 		unexplained: map[admin.TopicPartition]admin.PartitionState{},
@@ -131,7 +132,7 @@ func newOutageLog(timeout time.Duration) *outageLog {
 }
 
 // add records a snapshot to which the missing nodes have been applied.
-func (l *outageLog) add(s *admin.Snapshot, missing []admin.Missing, now time.Time) {
+func (l *limitJudge) add(s *admin.Snapshot, missing []admin.Missing, now time.Time) {
 	if slices.Contains(s.Hidden, admin.HiddenTopics) || s.Unread[admin.UnreadTopics] != "" {
 		l.unseen = "some topics may be hidden: the drill needs the permission Describe on all topics"
 	}
@@ -139,11 +140,10 @@ func (l *outageLog) add(s *admin.Snapshot, missing []admin.Missing, now time.Tim
 		l.harmed[m.ID] = true
 	}
 	l.examined = max(l.examined, s.PartitionCount())
-	l.follow(health.TroublesOf(s), now)
 	l.undecided = 0
 	l.failingOver = 0
 	states := s.States()
-	for at, first := range l.troubledSince {
+	for at, since := range troubledSince(l.source.Add(s, now), now) {
 		t, _ := s.Topic(at.Topic)
 		p, _ := s.Partition(at)
 		state := states.AfterShrink(t, p)
@@ -152,34 +152,28 @@ func (l *outageLog) add(s *admin.Snapshot, missing []admin.Missing, now time.Tim
 			isCertain = false
 			l.unexplained[at] = state
 		}
-		since := first.trouble
-		if state.Condition.Fails() {
-			since = first.failure
-		}
 		l.judge(at, state, isCertain || now.Sub(since) > l.timeout)
 	}
 }
 
-// troubled has the first readings in which a partition did not work, and in which it failed. Its state may have been unknown since.
-type troubled struct{ trouble, failure time.Time }
-
-func (l *outageLog) follow(troubles health.Troubles, now time.Time) {
-	before := l.troubledSince
-	l.troubledSince = map[admin.TopicPartition]troubled{}
-	for _, t := range troubles {
-		for _, at := range t.Partitions {
-			since := before[at]
-			since.trouble = cmp.Or(since.trouble, now)
-			if t.Condition.Fails() {
-				since.failure = cmp.Or(since.failure, now)
-			}
-			l.troubledSince[at] = since
+// troubledSince returns for each partition that does not work since when it has failed, or else since when its state is unknown.
+func troubledSince(spans failure.Spans, now time.Time) map[admin.TopicPartition]time.Time {
+	since := map[admin.TopicPartition]time.Time{}
+	for _, s := range spans.Open() {
+		for _, at := range s.Partitions {
+			since[at] = s.Begin()
 		}
 	}
+	for _, o := range spans.Outages(now) {
+		if o.IsOpen {
+			since[o.Partition] = o.From.Moment()
+		}
+	}
+	return since
 }
 
 // judge records the verdict of a partition. isDecided means that no failover can end its state, or that none has ended it in time.
-func (l *outageLog) judge(at admin.TopicPartition, state admin.PartitionState, isDecided bool) {
+func (l *limitJudge) judge(at admin.TopicPartition, state admin.PartitionState, isDecided bool) {
 	worst, hasFailed := l.lasting[at]
 	switch isWorse := !state.IsPassing && state.Condition.StopsReads() && !worst.Condition.StopsReads(); {
 	case !isDecided && state.IsPassing:
@@ -195,12 +189,12 @@ func (l *outageLog) judge(at admin.TopicPartition, state admin.PartitionState, i
 }
 
 // isSettled reports whether each partition works, or has its verdict. With exceptPassing, ordinary failovers may still be running.
-func (l *outageLog) isSettled(exceptPassing bool) bool {
+func (l *limitJudge) isSettled(exceptPassing bool) bool {
 	return l.undecided == 0 || exceptPassing && l.undecided == l.failingOver
 }
 
 // expectOut records the replicas that are out of sync before the first fault, as in the copy of a weak cluster.
-func (l *outageLog) expectOut(s *admin.Snapshot) {
+func (l *limitJudge) expectOut(s *admin.Snapshot) {
 	l.outBefore = map[admin.TopicPartition][]int32{}
 	for _, t := range s.Topics {
 		for _, p := range t.Partitions {
@@ -212,7 +206,7 @@ func (l *outageLog) expectOut(s *admin.Snapshot) {
 }
 
 // explainsRefusal reports whether the faults leave too few replicas. On a busy computer, further ones drop out of the ISR for a moment.
-func (l *outageLog) explainsRefusal(t *admin.Topic, p *admin.Partition) bool {
+func (l *limitJudge) explainsRefusal(t *admin.Topic, p *admin.Partition) bool {
 	left := len(p.Replicas) - int(p.Adding)
 	for _, id := range p.Out() {
 		if l.harmed[id] || slices.Contains(l.outBefore[admin.TopicPartition{Topic: t.Name, Partition: p.ID}], id) {
@@ -235,7 +229,7 @@ func hasCandidate(s *admin.Snapshot, p *admin.Partition, missing []admin.Missing
 	})
 }
 
-func (l *outageLog) result() *Partitions {
+func (l *limitJudge) result() *Partitions {
 	for at := range l.lasting {
 		delete(l.unexplained, at)
 	}
@@ -247,7 +241,7 @@ func (l *outageLog) result() *Partitions {
 	return &Partitions{Examined: l.examined, Outages: l.group(l.lasting), Unknown: unknown, Unseen: l.unseen}
 }
 
-func (l *outageLog) group(states map[admin.TopicPartition]admin.PartitionState) []Outage {
+func (l *limitJudge) group(states map[admin.TopicPartition]admin.PartitionState) []Outage {
 	all := []Outage{}
 	byID := func(a, b admin.TopicPartition) int { return cmp.Compare(a.Partition, b.Partition) }
 	for _, at := range slices.SortedFunc(maps.Keys(states), byID) {

@@ -53,7 +53,7 @@ func TestOutagesAreToldFromFailovers(t *testing.T) {
 		{"hidden topics", hidden, 0, script.Offline, measure.Inconclusive, "may be hidden"},
 		{"no topics", &admin.Snapshot{}, 0, script.Offline, measure.Inconclusive, "has no topics"},
 	} {
-		log := newOutageLog(timeout)
+		log := newLimitJudge(timeout)
 		began := time.Unix(1, 0)
 		log.add(tt.cluster.Without(dead...), dead, began)
 		log.add(tt.cluster.Without(dead...), dead, began.Add(tt.lasts))

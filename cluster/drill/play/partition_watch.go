@@ -48,7 +48,7 @@ type partitionWatch struct {
 	isStrict      bool // the cluster is the copy of one that is [admin.Snapshot.Strict]
 
 	mu       sync.Mutex // guards the rest
-	log      *outageLog
+	judge    *limitJudge
 	readAt   time.Time // when the last recorded reading began
 	isSubtle bool      // a node runs with a fault, whose effect may come late
 }
@@ -58,13 +58,13 @@ func watchPartitions(ctx context.Context, c *control.Client, planned script.Case
 	if err != nil {
 		return nil, err
 	}
-	w := &partitionWatch{cluster: c, log: newOutageLog(cmp.Or(planned.FailoverTimeout, failoverTimeout(status))), rereadsMinISR: true}
+	w := &partitionWatch{cluster: c, judge: newLimitJudge(cmp.Or(planned.FailoverTimeout, failoverTimeout(status))), rereadsMinISR: true}
 	w.isStrict = original != nil && original.Original.IsStrict
 	if w.last, err = w.readWithMinISR(ctx, status); err != nil {
 		return nil, fmt.Errorf("read the partitions: %w", err)
 	}
 	w.first = w.last
-	w.log.expectOut(w.first)
+	w.judge.expectOut(w.first)
 	mayChange := slices.ContainsFunc(planned.Steps, mayChangeMinISR)
 	w.rereadsMinISR = w.minISR.Differs() || mayChange
 	w.recallsMinISR = status.Attached == nil && !mayChange
@@ -150,8 +150,8 @@ func (w *partitionWatch) read(ctx context.Context, began time.Time) {
 	defer w.mu.Unlock()
 	w.readAt = began
 	w.isSubtle = slices.ContainsFunc(status.Nodes, cluster.NodeStatus.IsImpaired)
-	w.log.hasSlowed = w.log.hasSlowed || w.isSubtle
-	w.log.add(s, missing, began)
+	w.judge.hasSlowed = w.judge.hasSlowed || w.isSubtle
+	w.judge.add(s, missing, began)
 }
 
 func areAllDown(brokers []admin.Broker, missing []admin.Missing) bool {
@@ -173,12 +173,12 @@ func (w *partitionWatch) settle(ctx context.Context, lastFault time.Time, except
 func (w *partitionWatch) isSettled(began, lastFault time.Time, exceptPassing bool) bool {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	if time.Since(began) > 3*(w.log.timeout+readTimeout) {
-		w.log.unseen = "the states of the partitions kept changing"
+	if time.Since(began) > 3*(w.judge.timeout+readTimeout) {
+		w.judge.unseen = "the states of the partitions kept changing"
 		return true
 	}
-	mayWorsen := w.isSubtle && !exceptPassing && w.readAt.Sub(lastFault) < w.log.timeout
-	return w.readAt.After(began) && !mayWorsen && w.log.isSettled(exceptPassing)
+	mayWorsen := w.isSubtle && !exceptPassing && w.readAt.Sub(lastFault) < w.judge.timeout
+	return w.readAt.After(began) && !mayWorsen && w.judge.isSettled(exceptPassing)
 }
 
 // stop returns the result, or nil for a nil watch.
@@ -188,5 +188,5 @@ func (w *partitionWatch) stop() *Partitions {
 	}
 	w.cancel()
 	w.reading.Wait()
-	return w.log.result()
+	return w.judge.result()
 }

@@ -22,12 +22,13 @@ import (
 	"sync"
 	"time"
 
+	"kdrill/admin/failure"
 	"kdrill/admin/kclient"
 	"kdrill/cluster"
 	"kdrill/cluster/control"
 	"kdrill/cluster/drill/script"
 	"kdrill/cluster/fault"
-	"kdrill/cluster/fault/recovery"
+	"kdrill/cluster/fault/impact"
 	"kdrill/cluster/measure"
 	"kdrill/internal/background"
 	"kdrill/internal/human"
@@ -137,14 +138,14 @@ func (p *Player) play(ctx context.Context) (err error) {
 	return p.playCases(ctx, repeat)
 }
 
-// closeMarks ends the marked faults that a healthy cluster has not noticed. Their clocks would claim the effects of the drill's faults.
+// closeMarks ends the marked faults that a healthy cluster has not noticed. They would claim the effects of the drill's faults.
 func (p *Player) closeMarks(ctx context.Context) error {
 	status, err := p.Cluster.Status(ctx)
-	for _, c := range recovery.Clocks(&status) {
-		if err == nil && c.Marked() && c.Open() {
+	for _, t := range failure.TargetsOf(status.LatestFaults) {
+		if err == nil && impact.IsMarked(t) && t.IsOpen() {
 			err = p.Cluster.Record(ctx, cluster.Event{
-				Kind: cluster.KindRecovered, Subject: c.Fault.Subject, By: p.by(), Note: "the cluster was healthy when a drill began",
-				Scope: c.Fault.Scope,
+				Kind: cluster.KindRecovered, Subject: t.Node(), By: p.by(), Note: "the cluster was healthy when a drill began",
+				Scope: t.Event.Scope,
 			})
 		}
 	}

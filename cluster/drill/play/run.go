@@ -13,10 +13,10 @@ import (
 	"time"
 
 	"kdrill/admin"
+	"kdrill/admin/failure"
 	"kdrill/cluster/clone/fidelity"
 	"kdrill/cluster/drill/check"
 	"kdrill/cluster/drill/script"
-	"kdrill/cluster/fault/recovery"
 	"kdrill/cluster/measure"
 	"kdrill/internal/atomicfile"
 	"kdrill/internal/human"
@@ -90,9 +90,11 @@ type Case struct {
 	// Unexamined are the measures whose built-in limits could not be checked without one of kdrill's writers.
 	Unexamined []script.Measure `json:"unexamined,omitempty"`
 
-	// Answers has the cost of each fault, and Story their records. Older runs have no answers.
-	Answers []Answer       `json:"answers,omitempty"`
-	Story   recovery.Story `json:"records_of_faults,omitzero"`
+	// Answers has the cost of each fault, and Failure their spans. Older runs have no answers.
+	Answers []Answer        `json:"answers,omitempty"`
+	Failure failure.Failure `json:"failure,omitzero"`
+	// Story is only read: see migrate.go.
+	Story json.RawMessage `json:"records_of_faults,omitempty"`
 
 	Steps    []Step        `json:"steps"`
 	Timeline []admin.Event `json:"timeline"`

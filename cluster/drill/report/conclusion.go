@@ -9,13 +9,12 @@ import (
 
 	"kdrill/cluster/drill/play"
 	"kdrill/cluster/drill/script"
-	"kdrill/cluster/fault/recovery"
 	"kdrill/cluster/measure"
 	"kdrill/internal/human"
 	"kdrill/internal/plain"
 )
 
-// Opening returns the answers of a run with one case in the words of JSON, and otherwise "".
+// Opening returns the answers of a run with one case, and otherwise "".
 func Opening(r play.Run) string {
 	if len(r.Cases) != 1 {
 		return ""
@@ -23,15 +22,13 @@ func Opening(r play.Run) string {
 	return strings.Join(storedAnswers(r.Cases[0]), " ")
 }
 
-// Answers returns the line of each fault of a case as a sentence. Older runs have only the words of their answers.
+// Answers returns the headline of each fault of a case as a sentence. Older runs have only the words of their answers.
 func Answers(c play.Case) (sentences []string) {
-	if c.Story.IsZero() {
+	if c.Failure.IsZero() {
 		return storedAnswers(c)
 	}
-	for _, f := range recovery.Conclude(recovery.View{Now: c.Story.AsOf, Faults: c.Story.Records}).Faults {
-		if f.IsOfCluster {
-			sentences = append(sentences, f.Line()+".")
-		}
+	for _, i := range play.ImpactsOn(c.Failure) {
+		sentences = append(sentences, i.Headline()+".")
 	}
 	return sentences
 }

@@ -7,9 +7,10 @@ import (
 	"time"
 
 	"kdrill/admin"
+	"kdrill/admin/failure"
 	"kdrill/cluster/drill/play"
 	"kdrill/cluster/drill/script"
-	"kdrill/cluster/fault/recovery"
+	"kdrill/cluster/fault/impact"
 	"kdrill/cluster/measure"
 	"kdrill/internal/document"
 	"kdrill/internal/human"
@@ -17,21 +18,21 @@ import (
 )
 
 // Chart draws faults until a time, as the console does. It may be nil.
-type Chart func(story recovery.Story, events []admin.Event, until time.Time) document.Chart
+type Chart func(f failure.Failure, events []admin.Event, until time.Time) document.Chart
 
 // Draw returns the chart, which may be empty.
-func (c Chart) Draw(story recovery.Story, events []admin.Event, until time.Time) document.Chart {
+func (c Chart) Draw(f failure.Failure, events []admin.Event, until time.Time) document.Chart {
 	if c == nil {
 		return nil
 	}
-	return c(story, events, until)
+	return c(f, events, until)
 }
 
 // Paragraph returns the verdict of a drill with as much of its conclusion as a paragraph takes, and a line for its place.
 func Paragraph(r play.Run) string {
 	place := "Played on " + r.Cluster + ", " + r.Began.Format("2 January 2006, 15:04 MST.")
 	text := "Drill " + Headline(r) + ". " + Conclusion(r)
-	for len(strings.Fields(text+" "+place)) > recovery.MaxWords && human.WithoutLastSentence(text) != "" {
+	for len(strings.Fields(text+" "+place)) > impact.MaxWords && human.WithoutLastSentence(text) != "" {
 		text = human.WithoutLastSentence(text)
 	}
 	return text + "\n" + place
@@ -148,7 +149,7 @@ func addCase(d *document.Document, r play.Run, c play.Case, chart Chart) {
 	d.Add(document.List(Programs(r, c)))
 
 	_, until := c.Span(r.Ended)
-	d.Add(chart.Draw(c.Story, c.Timeline, until), document.Listing{Title: "steps and events", Rows: Timeline(c)})
+	d.Add(chart.Draw(c.Failure, c.Timeline, until), document.Listing{Title: "steps and events", Rows: Timeline(c)})
 }
 
 // limits returns what a run has observed and what it has not, each once.
@@ -161,8 +162,8 @@ func limits(r play.Run) (lines []string) {
 		lines = append(lines, clients)
 	}
 
-	if slices.ContainsFunc(r.Cases, func(c play.Case) bool { return c.Measured != nil && !c.Story.IsZero() }) {
-		lines = append(lines, "The line of a fault has the outage that the brokers reported. The waits are those of test clients.")
+	if slices.ContainsFunc(r.Cases, func(c play.Case) bool { return c.Measured != nil && !c.Failure.IsZero() }) {
+		lines = append(lines, "The headline of a fault has the outage that the brokers reported. The waits are those of test clients.")
 	}
 
 	var seen []string

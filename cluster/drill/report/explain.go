@@ -5,8 +5,8 @@ import (
 	"time"
 
 	"kdrill/admin/apps/waits"
+	"kdrill/admin/failure"
 	"kdrill/cluster/drill/play"
-	"kdrill/cluster/fault/recovery"
 )
 
 // long is the length from which a wait is explained.
@@ -32,7 +32,7 @@ func ShownWaits(c play.Case) []waits.Group {
 }
 
 func hasOutage(c play.Case) bool {
-	return slices.ContainsFunc(c.Story.Records, func(r recovery.Record) bool { return r.Answer.HasOutage() })
+	return len(c.Failure.Spans.In(failure.Failing...).Notable().OfUsers().Where(func(s *failure.Span) bool { return s.Cause != "" })) > 0
 }
 
 // LongWaits returns the waits that [Stalls] describes.

@@ -25,7 +25,7 @@ type milestone struct {
 // course returns the events, with the changes of leaders and ISRs folded as on the Overview.
 func (i *Incident) course() *document.Table {
 	t := document.NewTable(tabular.Figure.Titled("time"), tabular.Text.Titled("event"))
-	if i.story.IsZero() {
+	if i.failure.IsZero() {
 		return t
 	}
 
@@ -41,7 +41,7 @@ func (i *Incident) course() *document.Table {
 		if m.others > 0 {
 			m.text += " (and " + human.More(m.others, "") + ")"
 		}
-		t.Add(fmt.Sprintf("%+.1f s", m.at.Sub(i.story.Begin()).Seconds()), m.text)
+		t.Add(fmt.Sprintf("%+.1f s", m.at.Sub(i.failure.Begin()).Seconds()), m.text)
 	}
 	return t
 }

@@ -1,6 +1,6 @@
 // Package history lists what happened to a cluster: faults that a user caused, faults that nobody ordered, and drills.
 //
-// [Of] words the stored records of package recovery, on a running cluster and on a recording. Each [Fault] has a line,
+// [Of] words the stored failures, on a running cluster and on a recording. Each [Entry] has a line,
 // a paragraph and a report. The last two come from an [Incident], which [Present] also builds for the state of a cluster.
 package history
 
@@ -9,9 +9,10 @@ import (
 	"time"
 
 	"kdrill/admin"
+	"kdrill/admin/failure"
 	"kdrill/cluster/drill/play"
 	"kdrill/cluster/drill/report"
-	"kdrill/cluster/fault/recovery"
+	"kdrill/cluster/fault/impact"
 )
 
 // State says whether the cluster has recovered from a fault.
@@ -25,8 +26,8 @@ const (
 	Unknown   State = "unknown" // nothing measured the recovery to its end
 )
 
-// Fault is a fault or a drill, with its effects.
-type Fault struct {
+// Entry is a fault or a drill, with its effects.
+type Entry struct {
 	ID       string    `json:"id"` // f3
 	At       time.Time `json:"at"`
 	What     string    `json:"what"`         // broker-2 killed
@@ -37,10 +38,10 @@ type Fault struct {
 	Recovery string    `json:"recovery"`          // the details in words
 	// EndedBy is the id of the fault that has ended this one, as a kill ends a pause.
 	EndedBy string `json:"ended_by,omitempty"`
-	// Answer is the cost of the whole command in words. Command is the id of its first fault, if it has hit several nodes.
+	// Answer is the cost of the whole command, as in its headline. Command is the id of its first fault, if it has hit several nodes.
 	Answer  string `json:"answer,omitempty"`
 	Command string `json:"command,omitempty"`
-	// Remarks are sentences on what the answer leaves out: hanging clients, groups, unmeasured waits, and the timeout that it depends on.
+	// Remarks are sentences on what the answer leaves out: clients, reasons, other partitions, limits, and the timeout.
 	Remarks []string `json:"remarks,omitempty"`
 	// Clients are the clients, applications and groups that had to wait, as far as they were observed.
 	Clients []string `json:"clients,omitempty"`
@@ -64,38 +65,37 @@ type Fault struct {
 	Run play.Run `json:"-"`
 
 	clientWait  time.Duration // the longest one
-	away        time.Duration // of a broker, until its return
+	away        string        // the absence of its node
 	isRebalance bool          // only the group of a consumer has recovered
-	isEndUnseen bool          // the durations may include a gap in the recording
 
 	briefly string
 	end     string         // of an absence
-	result  recovery.Fault // that Answer and Remarks word; a drill has none
+	impact  *impact.Impact // of the whole command; nil for a drill
 
 	ids   []string // of the timeline
-	whole *Fault   // of the command, if it has hit several nodes
+	whole *Entry   // of the command, if it has hit several nodes
 }
 
 // Source is what is known about the past of a cluster.
 type Source struct {
-	Cluster string           // its name
-	Events  []admin.Event    // oldest first
-	Stories []recovery.Story // the result of [recovery.Load]
-	Runs    []play.Run       // saved runs of drills on any cluster
-	Now     time.Time
+	Cluster  string            // its name
+	Events   []admin.Event     // oldest first
+	Failures []failure.Failure // the result of recovery.Load
+	Runs     []play.Run        // saved runs of drills on any cluster
+	Now      time.Time
 	// Absences come from Kafka's logs, and may be nil. The events win for the time that they cover.
 	Absences *admin.Absences
 	Snapshot *admin.Snapshot // has the present of those that last; may be nil
 }
 
 // Of returns the faults and the drills of a cluster, the newest first.
-func Of(s Source) (all []Fault) {
+func Of(s Source) (all []Entry) {
 	runs := s.ownRuns()
 	drills := map[string]int{} // by run, the index in all
 	events := indexEvents(s.Events)
-	var faults []Fault
-	for _, story := range s.Stories {
-		faults = append(faults, s.faultsOf(story, events)...)
+	var faults []Entry
+	for _, f := range s.Failures {
+		faults = append(faults, s.entriesOf(f, events)...)
 	}
 	for _, f := range faults {
 		n := slices.IndexFunc(runs, func(r *play.Run) bool { return !f.At.Before(r.Began) && !f.At.After(r.Ended) })
@@ -112,12 +112,12 @@ func Of(s Source) (all []Fault) {
 		all[at].add(f)
 	}
 	all = append(all, s.Inferred()...)
-	slices.SortStableFunc(all, func(a, b Fault) int { return b.At.Compare(a.At) })
+	slices.SortStableFunc(all, func(a, b Entry) int { return b.At.Compare(a.At) })
 	return all
 }
 
 // ByCommand returns one entry for each command or key, however many nodes it has hit.
-func ByCommand(all []Fault) (commands []Fault) {
+func ByCommand(all []Entry) (commands []Entry) {
 	for _, f := range all {
 		if f.whole == nil {
 			commands = append(commands, f)
@@ -129,10 +129,10 @@ func ByCommand(all []Fault) (commands []Fault) {
 }
 
 // Find returns the fault with an id. The id of a fault in a drill finds the drill.
-func Find(all []Fault, id string) (Fault, bool) {
-	i := slices.IndexFunc(all, func(f Fault) bool { return slices.Contains(f.ids, id) || f.Drill == id && id != "" })
+func Find(all []Entry, id string) (Entry, bool) {
+	i := slices.IndexFunc(all, func(f Entry) bool { return slices.Contains(f.ids, id) || f.Drill == id && id != "" })
 	if i < 0 {
-		return Fault{}, false
+		return Entry{}, false
 	}
 	return all[i], true
 }
@@ -144,9 +144,9 @@ func (s *Source) ownRuns() (runs []*play.Run) {
 		node string
 	}
 	known := map[cause]bool{}
-	for _, story := range s.Stories {
-		for _, c := range story.Clocks() {
-			known[cause{c.Fault.At.UnixNano(), c.Fault.Subject}] = true
+	for _, f := range s.Failures {
+		for _, t := range failure.TargetsOf(f.Faults) {
+			known[cause{t.Event.At.UnixNano(), t.Node()}] = true
 		}
 	}
 	for n := range s.Runs {
@@ -162,15 +162,16 @@ func (s *Source) ownRuns() (runs []*play.Run) {
 }
 
 // ofDrill returns the entry of a drill, without its faults.
-func ofDrill(r *play.Run) Fault {
-	return Fault{
-		At: r.Began, What: "drill " + r.Drill + ": " + string(r.Verdict), By: "drill " + r.Drill, State: Recovered, OverAt: r.Ended, Took: r.Ended.Sub(r.Began).Milliseconds(),
+func ofDrill(r *play.Run) Entry {
+	return Entry{
+		At: r.Began, What: "drill " + r.Drill + ": " + r.Verdict.Word(), By: "drill " + r.Drill,
+		State: Recovered, OverAt: r.Ended, Took: r.Ended.Sub(r.Began).Milliseconds(),
 		Answer: report.Opening(*r), Recovery: report.Conclusion(*r), Remarks: r.Remarks, Drill: r.ID, Run: *r,
 	}
 }
 
 // add adds a fault to the entry of its drill.
-func (f *Fault) add(o Fault) {
+func (f *Entry) add(o Entry) {
 	if f.ID == "" {
 		f.ID = o.ID
 	}
@@ -185,4 +186,12 @@ func (f *Fault) add(o Fault) {
 	f.Leaderless, f.Longest = max(f.Leaderless, o.Leaderless), max(f.Longest, o.Longest)
 	f.Failed = max(f.Failed, o.Failed)
 	f.LongestOutage = max(f.LongestOutage, o.LongestOutage)
+}
+
+// Outage has the partitions that a fault has put into one state.
+type Outage struct {
+	State      admin.Condition `json:"state"`
+	Partitions int             `json:"partitions"`
+	Shortest   int64           `json:"shortest_ms"` // of one partition
+	Longest    int64           `json:"longest_ms"`
 }

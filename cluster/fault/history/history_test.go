@@ -252,7 +252,7 @@ func TestAKillEndsAPauseAndBothAreListed(t *testing.T) {
 }
 
 func TestTheWaitOfAClientIsNotTheOutageOfOtherPartitions(t *testing.T) {
-	f := Fault{LongestOutage: 12_700}
+	f := Entry{LongestOutage: 12_700}
 	f.addWaits([]waits.Wait{{Client: "writer-1", Seconds: 2.2}})
 	if got := f.ClientWait(); got != "2.2 s" {
 		t.Errorf("writer-1 has waited for %s, want 2.2 s", got)
@@ -284,7 +284,7 @@ func TestEachReportOfAPauseSaysWhatWasNotMeasured(t *testing.T) {
 }
 
 // ofEvents lists the faults that only a timeline has.
-func ofEvents(s Source) []Fault {
+func ofEvents(s Source) []Entry {
 	s.Stories = recovery.FromEvents(s.Events)
 	return Of(s)
 }
@@ -303,7 +303,7 @@ func storyOf(records ...recovery.Record) recovery.Story {
 	return recovery.Story{Records: records, AsOf: at(30)}
 }
 
-func entryOf(r recovery.Record, events ...admin.Event) Fault {
+func entryOf(r recovery.Record, events ...admin.Event) Entry {
 	return Of(Source{Events: events, Stories: []recovery.Story{storyOf(r)}, Now: at(30)})[0]
 }
 
@@ -371,7 +371,7 @@ func TestTheRunOfAFaultHasItsSetupAndTheEventsOfItsWaits(t *testing.T) {
 func TestOnlyReadingsCountThePartitionsInEachState(t *testing.T) {
 	offline := outage.Span{Condition: admin.Leaderless, From: start, To: at(2), Partitions: []admin.TopicPartition{{Topic: "orders"}}}
 	for isOfElections, want := range map[bool][]Outage{false: {{admin.Leaderless, 1, 2000, 2000}}, true: nil} {
-		var f Fault
+		var f Entry
 		f.addOutages(outage.History{To: at(9), Spans: []outage.Span{offline}}, isOfElections)
 		if !slices.Equal(f.Outages, want) || f.Failed != len(want) || f.Leaderless != 1 {
 			t.Errorf("only elections %v: got %+v, with %d failed and %d without a leader", isOfElections, f.Outages, f.Failed, f.Leaderless)

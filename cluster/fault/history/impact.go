@@ -11,8 +11,8 @@ import (
 
 	"kdrill/admin"
 	"kdrill/admin/apps/waits"
-	"kdrill/admin/statement"
-	"kdrill/cluster/fault/recovery"
+	"kdrill/admin/failure"
+	"kdrill/cluster/fault/impact"
 	"kdrill/internal/document"
 	"kdrill/internal/human"
 	"kdrill/internal/tabular"
@@ -26,7 +26,7 @@ type impactTable struct {
 	rest  []string // sentences that count the others
 }
 
-func (i *Incident) impact(hasDetails bool) (_ *document.Table, rest []string) {
+func (i *Incident) impactTable(hasDetails bool) (_ *document.Table, rest []string) {
 	t := impactTable{most: maxRows, Table: document.NewTable(
 		tabular.Text.Titled("fault"), tabular.Text.Titled("affected"), tabular.Text.Titled("impact"), tabular.Text.Titled("why"),
 	)}
@@ -34,22 +34,21 @@ func (i *Incident) impact(hasDetails bool) (_ *document.Table, rest []string) {
 		t.most = math.MaxInt
 	}
 
-	for n := range i.story.Records {
-		f := &i.results[n]
+	for n := range i.failure.Faults {
+		f := &i.impacts[n]
 		t.fault = f.Names[len(f.Names)-1]
-		t.addStandstill(f)
-		t.addTopics(&i.story.Records[n])
-		t.addGroups(f)
-		t.addClients(&i.story.Records[n])
+		t.addTopics(f)
+		t.addSilences(f)
+		t.addClients(f)
 	}
-	if i.snapshot != nil && (i.story.IsZero() || len(i.departures) > 0) {
+	if i.snapshot != nil && (i.failure.IsZero() || len(i.departures) > 0) {
 		t.fault = "now"
 		t.addPresent(i.snapshot, i.departures)
 	}
 
 	isTelling := func(column int) bool {
 		hasText := slices.ContainsFunc(t.Rows, func(r document.Row) bool { return r.Cells[column] != "" })
-		return hasText && (column > 0 || len(i.results) > 1 && !i.story.IsZero())
+		return hasText && (column > 0 || len(i.impacts) > 1 && !i.failure.IsZero())
 	}
 	return t.Where(isTelling), t.rest
 }
@@ -67,67 +66,74 @@ func (t *impactTable) count(others int, noun string) {
 	}
 }
 
-func (t *impactTable) addStandstill(f *recovery.Fault) {
-	if still := f.Answer.Main; still.Condition == statement.StoodStill {
-		t.add("producers", still.Long(), "they resumed later than the cluster")
+func (t *impactTable) addTopics(f *impact.Impact) {
+	topics := impact.TopicsOf(f)
+	for _, topic := range topics[:min(len(topics), t.most)] {
+		share := f.Share(func(at admin.TopicPartition) bool { return at.Topic == topic })
+		t.add("topic "+topic, share.Harm(), cmp.Or(strings.TrimSuffix(share.WhyStopped(), "."), describeFailover(&share)))
 	}
+	t.count(len(topics)-t.most, "topic")
+	t.rest = append(t.rest, impact.Rest(f)...)
 }
 
-func (t *impactTable) addTopics(r *recovery.Record) {
-	worst, others := r.ByTopic(t.most)
-	for _, topic := range worst {
-		impact := statement.Answer{Main: topic.Answer.Main, Notes: slices.DeleteFunc(topic.Answer.Notes, statement.Statement.IsDoubt)}
-		t.add("topic "+topic.Topic, impact.Words(), topic.Answer.Reason())
+// describeFailover divides the partitions of an ordinary failover by what they have waited for.
+func describeFailover(share *impact.Impact) string {
+	leaderless := len(share.Spans.Notable().Where(func(s *failure.Span) bool { return s.State.LacksLeader() }).Outages(share.AsOf))
+	others := share.Outage.Worst.Count + share.Outage.Shorter.Count - leaderless
+	switch {
+	case leaderless > 0 && others > 0:
+		return fmt.Sprintf("%d waited for a leader, and %d for a follower's ack", leaderless, others)
+	case leaderless > 0:
+		return "waited for a leader"
+	case others > 0:
+		return "waited for a follower's ack"
 	}
-	t.count(others, "topic")
-
-	if worked, _ := r.Answer.Unaccounted(); worked > 0 && r.Answer.HasOutage() {
-		t.rest = append(t.rest, human.Counted(worked, "other partition")+" had no outage by "+cmp.Or(r.ID(), "this fault")+".")
-	}
+	return ""
 }
 
-func (t *impactTable) addGroups(f *recovery.Fault) {
-	active := slices.DeleteFunc(slices.Clone(f.Groups), func(g recovery.GroupResult) bool { return g.Commit.IsZero() && !g.HasRebalanced })
-	for _, g := range active[:min(len(active), t.most)] {
-		impact := g.Commit.Long()
-		if g.HasRebalanced {
-			impact = strings.TrimPrefix(impact+"; rebalanced", "; ")
+// addSilences adds the partitions without records, and the groups without commits.
+func (t *impactTable) addSilences(f *impact.Impact) {
+	if sentence := f.NoRecords(); sentence != "" {
+		t.add("producers", strings.TrimSuffix(sentence, "."), "they resumed later than the cluster")
+	}
+
+	groups := f.Groups()
+	for _, g := range groups[:min(len(groups), t.most)] {
+		why := "its partitions failed"
+		if len(g.Nodes) > 0 {
+			why = "it lost its coordinator"
 		}
-		t.add("group "+g.Name, impact, "it lost its coordinator")
+		t.add("group "+g.Name, "no commit for "+g.Length(f.AsOf).String(), why)
 	}
-	t.count(len(active)-t.most, "group")
-
-	if idle := len(f.Groups) - len(active); idle > 0 {
-		t.rest = append(t.rest, human.Plural(idle, "idle group")+" also lost the coordinator.")
-	}
+	t.count(len(groups)-t.most, "group")
 }
 
 // addClients gives the causes of a wait no durations: they are those of one partition, and would compete with the outage.
-func (t *impactTable) addClients(r *recovery.Record) {
-	all := waits.Fold(slices.DeleteFunc(slices.Clone(r.Waits), func(w waits.Wait) bool { return w.Took() < time.Second }))
+func (t *impactTable) addClients(f *impact.Impact) {
+	all := waits.Fold(slices.DeleteFunc(f.Spans.Waits(f.AsOf), func(w waits.Wait) bool { return w.Took() < time.Second }))
 	for _, g := range all[:min(len(all), t.most)] {
-		impact := "could not " + g.Does + " for " + human.Seconds(g.Took())
+		text := "could not " + g.Does + " for " + human.Seconds(g.Took())
 		if g.Open || g.Unfinished {
-			impact += " or more"
+			text += " or more"
 		}
 		if g.Topic != "" {
-			impact += " on " + g.Partition.String()
+			text += " on " + g.Partition.String()
 		}
 		if n := len(g.Partitions()); n > 1 {
-			impact += ", the longest of " + human.Counted(n, "partition")
+			text += ", the longest of " + human.Counted(n, "partition")
 		}
 
 		var causes []string
 		for _, part := range g.Parts {
 			causes = append(causes, strings.TrimSuffix(part.Why+" ("+part.Settings+")", " ()"))
 		}
-		t.add(g.Who(), impact, strings.Join(slices.Compact(causes), "; then "))
+		t.add(g.Who(), text, strings.Join(slices.Compact(causes), "; then "))
 	}
 	t.count(len(all)-t.most, "client")
 }
 
 // addPresent adds the topics with partitions that fail now, and the groups that have paused or read them.
-func (t *impactTable) addPresent(s *admin.Snapshot, departures []recovery.Fault) {
+func (t *impactTable) addPresent(s *admin.Snapshot, departures []impact.Impact) {
 	failing := map[admin.TopicPartition]bool{}
 	rows, working := 0, 0
 	for _, topic := range s.Topics {
@@ -159,14 +165,12 @@ func (t *impactTable) addPresent(s *admin.Snapshot, departures []recovery.Fault)
 func describeStates(byState map[admin.Condition]int, total int) string {
 	var clauses []string
 	for _, state := range slices.SortedFunc(maps.Keys(byState), func(a, b admin.Condition) int { return a.Rank() - b.Rank() }) {
-		subject := statement.Subject{Count: byState[state], Total: total}
-		failing := statement.Statement{Condition: statement.Failing, Subject: subject, Cause: statement.Cause{State: state}}
-		clauses = append(clauses, failing.Long())
+		clauses = append(clauses, fmt.Sprintf("%d of %s %s", byState[state], human.Counted(total, "partition"), state.Predicate(byState[state])))
 	}
 	return strings.Join(clauses, "; ")
 }
 
-func (t *impactTable) addReaders(s *admin.Snapshot, departures []recovery.Fault, failing map[admin.TopicPartition]bool) {
+func (t *impactTable) addReaders(s *admin.Snapshot, departures []impact.Impact, failing map[admin.TopicPartition]bool) {
 	impacts := map[string][]string{}
 	for n := range departures {
 		for _, p := range departures[n].Absence.Pauses {

@@ -7,11 +7,10 @@ import (
 	"time"
 
 	"kdrill/admin"
-	"kdrill/admin/statement"
-	"kdrill/cluster"
+	"kdrill/admin/failure"
 	"kdrill/cluster/drill/play"
 	"kdrill/cluster/drill/report"
-	"kdrill/cluster/fault/recovery"
+	"kdrill/cluster/fault/impact"
 	"kdrill/internal/document"
 	"kdrill/internal/human"
 	"kdrill/internal/shell"
@@ -19,13 +18,13 @@ import (
 
 // Incident is what a paragraph or a report is about: some faults that overlap, the present state of their cluster, or both.
 type Incident struct {
-	place   recovery.Place
-	story   recovery.Story
-	results []recovery.Fault // of the records, and then of the departures
+	place   impact.Place
+	failure failure.Failure
+	impacts []impact.Impact // of its faults, and then of the departures
 	events  []admin.Event
 
 	snapshot   *admin.Snapshot // may be nil
-	departures []recovery.Fault
+	departures []impact.Impact
 	now        time.Time
 
 	// run and conclusion are for JSON, which has the layout of a drill.
@@ -35,17 +34,17 @@ type Incident struct {
 
 // Paragraph says what happened, why, and what it cost. Its second line has the place.
 func (i *Incident) Paragraph() string {
-	if len(i.results) == 0 {
-		return recovery.Paragraph(nil, i.place, append([]string{i.conclusion}, i.run.Remarks...)...)
+	if len(i.impacts) == 0 {
+		return impact.Paragraph(nil, i.place, append([]string{i.conclusion}, i.run.Remarks...)...)
 	}
-	return recovery.Paragraph(i.results, i.place)
+	return impact.Paragraph(i.impacts, i.place)
 }
 
 // Report returns a post-mortem. With details, it also lists all events and partitions.
 func (i *Incident) Report(chart report.Chart, hasDetails bool) report.Report {
 	var names []string
-	for n := range i.results {
-		names = append(names, i.results[n].Names[0])
+	for n := range i.impacts {
+		names = append(names, i.impacts[n].Names[0])
 	}
 	d := document.Document{Title: cmp.Or(strings.Join(human.Shorten(names, 3), "; "), i.run.Title)}
 	lead, place, _ := strings.Cut(i.Paragraph(), "\n")
@@ -54,9 +53,9 @@ func (i *Incident) Report(chart report.Chart, hasDetails bool) report.Report {
 		d.Add(document.Paragraph{Text: "Incomplete: " + i.run.Problem + ".", Tone: document.Warn})
 	}
 
-	table, rest := i.impact(hasDetails)
+	table, rest := i.impactTable(hasDetails)
 	d.AddSection("Impact", table, document.Paragraph{Text: strings.Join(rest, " ")})
-	d.AddSection("Course", chart.Draw(i.story, i.events, i.end()), i.course())
+	d.AddSection("Course", chart.Draw(i.failure, i.events, i.end()), i.course())
 	d.AddSection("State, and what to do", document.List(i.state()))
 	d.AddSection("Evidence and limits", document.List(i.limits(hasDetails)))
 
@@ -84,44 +83,38 @@ func shortened(lines []string, hasDetails bool) []string {
 
 // end returns when the last fault and the last wait have ended, as far as that is known.
 func (i *Incident) end() time.Time {
-	if i.story.IsOpen() {
-		return i.story.AsOf
+	if i.failure.IsOpen() {
+		return i.failure.AsOf
 	}
-	end := i.story.End()
-	for _, w := range i.story.AllWaits() {
-		if w.End().After(end) {
-			end = w.End()
-		}
+	end := i.failure.End()
+	for _, s := range i.failure.Spans.In(failure.Waiting...) {
+		end = failure.Later(end, s.End(i.failure.AsOf))
 	}
 	return end
 }
 
 // state returns how far each fault is, and the findings.
 func (i *Incident) state() (lines []string) {
-	for n := range i.story.Records {
-		r, name := &i.story.Records[n], i.results[n].Names[0]
-		switch {
-		case r.IsReplaced && !r.Marked() && r.EndedBy != "":
-			lines = append(lines, name+": ended by "+r.EndedBy+" after "+human.Seconds(r.OverAt.Sub(r.Fault.At))+".")
-		case r.Abandoned != "" || r.IsReplaced:
-			lines = append(lines, name+": "+r.Course(r.AsOf).Long()+".")
-		case !r.Open():
-			lines = append(lines, name+": over; "+r.Course(r.AsOf).Long()+".")
-		case i.run.Problem != "": // the rest of its recording is missing
-			lines = append(lines, name+": its end is unknown.")
-		default:
-			text := name + ": still open after " + human.Seconds(max(r.AsOf.Sub(r.Fault.At), 0)) + "; " + r.Pending(r.AsOf).Long() + "."
-			if !r.Marked() && r.BackAfter() == 0 {
-				text += " To heal it: " + shell.Command("kdrill heal").String()
-			}
-			lines = append(lines, text)
+	for n := range i.failure.Faults {
+		f := &i.impacts[n]
+		text := f.Course(f.AsOf).Sentence
+		if len(i.failure.Faults) > 1 {
+			text = f.Names[0] + ": " + text
 		}
+		switch t := f.Fault.Main(); {
+		case !f.Fault.IsOpen():
+		case i.run.Problem != "": // the rest of its recording is missing
+			text = "The end of the fault is unknown."
+		case !impact.IsMarked(t) && len(f.Spans.In(failure.Harmed...).Open()) > 0:
+			text += " To heal it: " + shell.Command("kdrill heal").String()
+		}
+		lines = append(lines, text)
 	}
 	if i.snapshot == nil {
 		return lines
 	}
 
-	if len(i.results) > 0 { // otherwise the paragraph has it
+	if len(i.impacts) > 0 { // otherwise the paragraph has it
 		lines = append(lines, describeHealth(i.snapshot))
 	}
 	return slices.Concat(lines, describeBrokers(i.snapshot, downOf(i.departures), i.now), i.advice())
@@ -137,57 +130,49 @@ func (i *Incident) limits(hasDetails bool) (lines []string) {
 		}
 	}
 
-	if len(i.results) == 0 { // the paragraph may lack room for them
+	if len(i.impacts) == 0 { // the paragraph may lack room for them
 		add(i.run.Remarks...)
 	}
-	for n := range i.story.Records {
-		add(limitsOf(&i.results[n])...)
-	}
-	if setup := i.place.Setup; setup != nil {
-		add(cluster.DescribeSetup(setup) + ".")
-	}
-	if i.snapshot != nil {
-		add(shortened(i.evidence(hasDetails), hasDetails)...)
-		if slices.ContainsFunc(i.departures, func(d recovery.Fault) bool { return wasSearched(d.Absence) }) {
-			add(logsShowNoWaits)
+	faults := i.impacts[:len(i.failure.Faults)]
+	for n := range faults {
+		if !faults[n].Outage.IsZero() {
+			add("An outage is the time in which a partition took no writes with acks=all.")
 		}
-		for _, line := range i.snapshot.Judgement.Unjudged {
-			add("Not checked: " + line + ".")
-		}
+		add(impact.Limits(&faults[n])...)
+		add(faults[n].Timeout().Advice())
+	}
+	if i.snapshot == nil {
+		return lines
+	}
+
+	add(shortened(i.evidence(hasDetails), hasDetails)...)
+	if slices.ContainsFunc(i.departures, func(d impact.Impact) bool { return wasSearched(d.Absence) }) {
+		add(logsShowNoWaits)
+	}
+	for n := 0; len(faults) == 0 && n < len(i.snapshot.Judgement.Unjudged); n++ { // they are no limits of a fault
+		add("Not checked: " + i.snapshot.Judgement.Unjudged[n] + ".")
 	}
 	return lines
 }
 
-func limitsOf(f *recovery.Fault) (lines []string) {
-	for _, s := range f.Answer.All() {
-		if s.IsDoubt() && s != f.Answer.Main {
-			lines = append(lines, s.Sentence())
-		}
-	}
-	if f.HasOutage {
-		lines = append(lines, "An outage is the time in which a partition took no writes with acks=all.")
-	}
-	return append(lines, f.Hang.Sentences(), f.Neighbours.Sentences(), f.Coverage.Sentences(), f.DescribeTimeout())
-}
-
 func (i *Incident) allEvents() []string {
-	if i.story.IsZero() {
+	if i.failure.IsZero() {
 		return nil
 	}
-	return report.Timeline(play.Case{Began: i.story.Begin(), Steps: orders(i.events), Timeline: i.events})
+	return report.Timeline(play.Case{Began: i.failure.Begin(), Steps: orders(i.events), Timeline: i.events})
 }
 
 // allPartitions returns the outage of each partition, or else its present state.
 func (i *Incident) allPartitions() (lines []string) {
-	if i.story.IsZero() && i.snapshot != nil {
+	if i.failure.IsZero() && i.snapshot != nil {
 		return describePartitions(i.snapshot, isHitBy(downOf(i.departures)))
 	}
-	for n := range i.story.Records {
-		r := &i.story.Records[n]
-		for _, span := range r.Outages.Notable().Spans {
-			for _, at := range span.Partitions {
-				from, to := span.From.Sub(i.story.Begin()), cmp.Or(span.To, r.AsOf).Sub(i.story.Begin())
-				lines = append(lines, at.String()+" "+statement.Predicate(span.Condition, 1)+": "+human.Since(from)+" to "+human.Since(to))
+	begin := i.failure.Begin()
+	for n := range i.failure.Faults {
+		for _, s := range i.impacts[n].Spans.In(failure.Conditions...).Notable() {
+			times := human.Since(s.Begin().Sub(begin)) + " to " + human.Since(s.End(i.failure.AsOf).Sub(begin))
+			for _, at := range s.Partitions {
+				lines = append(lines, at.String()+" "+admin.Condition(s.State).Predicate(1)+": "+times)
 			}
 		}
 	}

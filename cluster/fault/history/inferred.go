@@ -9,7 +9,7 @@ import (
 	"kdrill/admin/health"
 	"kdrill/admin/phrases"
 	"kdrill/cluster/drill/play"
-	"kdrill/cluster/fault/recovery"
+	"kdrill/cluster/fault/impact"
 	"kdrill/internal/human"
 )
 
@@ -21,7 +21,7 @@ type Inferred struct {
 }
 
 // Inferred returns the entries of the absences that the timeline lacks, the newest first.
-func (s *Source) Inferred() (all []Fault) {
+func (s *Source) Inferred() (all []Entry) {
 	if s.Absences == nil {
 		return nil
 	}
@@ -32,12 +32,12 @@ func (s *Source) Inferred() (all []Fault) {
 			unobserved = append(unobserved, s.withLaterEnd(a))
 		}
 	}
-	view := recovery.View{Now: s.Now, Snapshot: s.Snapshot}
+	present := impact.Present{Now: s.Now, Snapshot: s.Snapshot}
 	if s.Snapshot != nil && slices.ContainsFunc(unobserved, func(a admin.Absence) bool { return a.End == admin.StillDown }) {
-		view.Troubles = health.TroublesOf(s.Snapshot)
+		present.Troubles = health.TroublesOf(s.Snapshot)
 	}
-	for _, result := range slices.Backward(view.Absent(recovery.RecordsOf(unobserved, s.Absences.To))) {
-		all = append(all, s.ofAbsence(result))
+	for _, result := range slices.Backward(impact.OfAbsences(unobserved, s.Absences.To, present)) {
+		all = append(all, s.ofAbsence(&result))
 	}
 	return all
 }
@@ -98,12 +98,12 @@ func (s *Source) withLaterEnd(a admin.Absence) admin.Absence {
 	return a
 }
 
-func (s *Source) ofAbsence(result recovery.Fault) Fault {
+func (s *Source) ofAbsence(result *impact.Impact) Entry {
 	a, zone := result.Absence, s.Now.Location()
-	f := Fault{
-		ID: result.ID, At: result.Began.In(zone), What: result.What, State: Unknown, Unobserved: true, Answer: result.Answer.String(),
-		Inferred: &Inferred{Kind: "broker_failure", Brokers: result.Brokers, Absence: *a},
-		briefly:  result.Names[len(result.Names)-1], end: phrases.AbsenceEnd(a, s.Now), result: result, ids: []string{result.ID},
+	f := Entry{
+		ID: result.Fault.ID(), At: result.Fault.Begin().In(zone), What: result.Names[0], State: Unknown, Unobserved: true,
+		Answer: result.Cost(), Inferred: &Inferred{Kind: "broker_failure", Brokers: impact.BrokersOf(result.Fault), Absence: *a},
+		briefly: result.Names[len(result.Names)-1], end: phrases.AbsenceEnd(a, s.Now), impact: result, ids: []string{result.Fault.ID()},
 	}
 	if a.Broker < 0 {
 		f.Inferred.Kind, f.Inferred.Brokers = "unknown", nil
@@ -112,12 +112,15 @@ func (s *Source) ofAbsence(result recovery.Fault) Fault {
 		f.Clients, f.clientWait = append(f.Clients, p.Group), max(f.clientWait, p.To.Sub(p.From))
 	}
 	f.Longest = f.clientWait.Milliseconds()
+	if pause := result.Clients(); pause != "" {
+		f.Remarks = append(f.Remarks, pause)
+	}
 	for _, clause := range phrases.AbsenceRemarks(a) {
 		f.Remarks = append(f.Remarks, human.Capital(clause)+".")
 	}
 
 	f.Recovery = f.What + ": " + f.Answer + "."
-	if result.IsOpen() {
+	if result.Fault.IsOpen() {
 		f.State = Open
 	} else {
 		f.Recovery += " Lost its leaders " + phrases.Began(a.Began, s.Now) + "; " + f.end + "."
@@ -145,7 +148,7 @@ func describeCost(a *admin.Absence) (lines []string) {
 		}
 	}
 	for _, p := range a.Pauses {
-		lines = append(lines, recovery.PauseOf(p).Long())
+		lines = append(lines, describePause(p))
 	}
 	return lines
 }
@@ -160,4 +163,8 @@ func describeEvidenceOf(a *admin.Absence, zone *time.Location) []string {
 		lines = append(lines, e.String()+": "+phrases.EpochEnd(e, zone))
 	}
 	return lines
+}
+
+func describePause(p admin.GroupPause) string {
+	return "group " + p.Group + " made no commit for " + human.Seconds(p.To.Sub(p.From))
 }

@@ -8,33 +8,33 @@ import (
 	"time"
 
 	"kdrill/admin"
+	"kdrill/admin/failure"
 	"kdrill/admin/health"
 	"kdrill/admin/listing"
 	"kdrill/admin/phrases"
 	"kdrill/cluster/drill/play"
-	"kdrill/cluster/fault/recovery"
+	"kdrill/cluster/fault/impact"
 	"kdrill/internal/human"
 )
 
-// Present returns the incident of a cluster as it is: the faults of a story, which may be zero, the other brokers that are down, and the
+// Present returns the incident of a cluster as it is: the faults of a failure, which may be zero, the other brokers that are down, and the
 // findings.
-func Present(cluster string, s *admin.Snapshot, now time.Time, story recovery.Story, events []admin.Event) *Incident {
-	i := &Incident{place: recovery.Place{Cluster: cluster, At: now}, story: story, snapshot: s, now: now}
-	i.results = recovery.Conclude(recovery.View{Now: now, Faults: story.Records}).Faults
-	if !story.IsZero() {
-		i.place.At, i.place.Setup = story.Begin().In(now.Location()), story.Records[0].Fault.Setup
+func Present(cluster string, s *admin.Snapshot, now time.Time, f failure.Failure, events []admin.Event) *Incident {
+	i := &Incident{place: impact.Place{Cluster: cluster, At: now}, failure: f, impacts: impact.All(f), snapshot: s, now: now}
+	if !f.IsZero() {
+		end := i.end()
+		i.place.At, i.place.Setup = f.Begin().In(now.Location()), f.Faults[0].Main().Event.Setup
 		i.events = slices.DeleteFunc(slices.Clone(events), func(e admin.Event) bool {
-			mayCause := func(r recovery.Record) bool { return r.MayCause(e) && !e.At.Before(r.Fault.At) }
-			return !slices.ContainsFunc(story.Records, mayCause) || !story.IsOpen() && e.At.After(i.end())
+			mayCause := func(one failure.Fault) bool { return one.MayCause(e) }
+			return !slices.ContainsFunc(f.Faults, mayCause) || !f.IsOpen() && e.At.After(end)
 		})
 	}
 
-	e := recovery.View{Now: now, Snapshot: s, Troubles: health.TroublesOf(s)}
-	i.departures = slices.DeleteFunc(e.Departures(), func(d recovery.Fault) bool {
-		hasRecord := func(r recovery.Record) bool { return r.Open() && slices.Contains(r.Nodes, admin.NodeName(d.Broker)) }
-		return slices.ContainsFunc(story.Records, hasRecord)
+	i.departures = impact.Departures(impact.Present{Now: now, Snapshot: s, Troubles: health.TroublesOf(s)}, func(b *admin.Broker) bool {
+		hasFault := func(t *failure.Target) bool { return t.IsOpen() && t.Event.Broker() == b.ID }
+		return s.Loads()[b.ID].Replicas > 0 && !slices.ContainsFunc(failure.TargetsOf(f.Faults), hasFault)
 	})
-	i.results = append(i.results, i.departures...)
+	i.impacts = append(i.impacts, i.departures...)
 	i.run = i.presentRun()
 	i.conclusion = i.run.Recovery
 	return i
@@ -46,9 +46,8 @@ func (i *Incident) presentRun() play.Run {
 	r := play.Run{ID: now.Format("20060102-150405"), Cluster: i.place.Cluster, Began: now}
 
 	var sentences, titles []string
-	for n := range i.results {
-		f := &i.results[n]
-		sentences, titles = append(sentences, f.What+": "+f.Answer.String()+"."), append(titles, f.What)
+	for n := range i.impacts {
+		sentences, titles = append(sentences, i.impacts[n].Headline()+"."), append(titles, i.impacts[n].Names[0])
 	}
 	r.Title = cmp.Or(strings.Join(titles, "; "), "Status of "+r.Cluster)
 	r.Recovery = strings.Join(append(sentences, describeHealth(s)), " ")
@@ -64,9 +63,9 @@ func (i *Incident) presentRun() play.Run {
 	return r
 }
 
-func downOf(all []recovery.Fault) (brokers []int32) {
+func downOf(all []impact.Impact) (brokers []int32) {
 	for i := range all {
-		brokers = append(brokers, all[i].Brokers...)
+		brokers = append(brokers, impact.BrokersOf(all[i].Fault)...)
 	}
 	return brokers
 }
@@ -143,7 +142,7 @@ func withLines(all ...play.Section) []play.Section {
 
 func describeHealth(s *admin.Snapshot) string {
 	h := health.Check(s)
-	return strings.TrimSuffix(fmt.Sprintf("The cluster's health is %s: %s", h.Level, h.Why), ": ") + "."
+	return strings.TrimSuffix(fmt.Sprintf("The cluster is %s: %s", h.Level, h.Why), ": ") + "."
 }
 
 func describeBrokers(s *admin.Snapshot, down []int32, now time.Time) (lines []string) {
@@ -162,7 +161,7 @@ func describeBrokers(s *admin.Snapshot, down []int32, now time.Time) (lines []st
 	return lines
 }
 
-func describeEvidence(all []recovery.Fault, zone *time.Location) (lines []string) {
+func describeEvidence(all []impact.Impact, zone *time.Location) (lines []string) {
 	for i := range all {
 		if a := all[i].Absence; wasSearched(a) {
 			lines = append(lines, describeEvidenceOf(a, zone)...)
@@ -219,10 +218,10 @@ func describePartitions(s *admin.Snapshot, isMeant func(p *admin.Partition, fail
 	return slices.Concat(failing, working, internal)
 }
 
-func describeGroups(s *admin.Snapshot, departures []recovery.Fault, down []int32) (lines []string) {
+func describeGroups(s *admin.Snapshot, departures []impact.Impact, down []int32) (lines []string) {
 	for i := range departures {
 		for _, p := range departures[i].Absence.Pauses {
-			lines = append(lines, recovery.PauseOf(p).Long())
+			lines = append(lines, describePause(p))
 		}
 		lines = append(lines, departures[i].Absence.Unexamined...)
 	}

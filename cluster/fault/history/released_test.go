@@ -15,7 +15,7 @@ import (
 const released = "testdata/released"
 
 func TestTheFaultsOfTheLastReleaseKeepTheirFigures(t *testing.T) {
-	var figures map[string][]Fault
+	var figures map[string][]Entry
 	contents, err := os.ReadFile(filepath.Join(released, "figures.json"))
 	if err != nil || json.Unmarshal(contents, &figures) != nil || len(figures) < 30 {
 		t.Fatalf("%d stories: %v", len(figures), err)
@@ -35,7 +35,7 @@ func TestTheFaultsOfTheLastReleaseKeepTheirFigures(t *testing.T) {
 	}
 }
 
-func faultsIn(t *testing.T, path string) []Fault {
+func faultsIn(t *testing.T, path string) []Entry {
 	t.Helper()
 	r, latest, err := recording.OpenAtEnd(path)
 	if err != nil {
@@ -52,7 +52,7 @@ func faultsIn(t *testing.T, path string) []Fault {
 }
 
 // figuresOf leaves out the words of a fault, and takes the durations of another one where they agree to 0.1 s.
-func figuresOf(f, other Fault) Fault {
+func figuresOf(f, other Entry) Entry {
 	near := func(got, want int64) int64 {
 		if max(got-want, want-got) <= 100 {
 			return want
@@ -63,7 +63,7 @@ func figuresOf(f, other Fault) Fault {
 		o := &f.Outages[i]
 		o.Shortest, o.Longest = near(o.Shortest, other.Outages[i].Shortest), near(o.Longest, other.Outages[i].Longest)
 	}
-	return Fault{
+	return Entry{
 		ID: f.ID, What: f.What, State: f.State, EndedBy: f.EndedBy, Command: f.Command, Clients: f.Clients, Unobserved: f.Unobserved,
 		Leaderless: f.Leaderless, Failed: f.Failed, Outages: f.Outages,
 		Took: near(f.Took, other.Took), Longest: near(f.Longest, other.Longest), LongestOutage: near(f.LongestOutage, other.LongestOutage),

@@ -35,7 +35,7 @@ func TestAParagraphSaysWhatHappenedWhyAndWhatItCost(t *testing.T) {
 	}
 }
 
-func allReleased(t *testing.T) (all []Fault) {
+func allReleased(t *testing.T) (all []Entry) {
 	t.Helper()
 	paths, _ := filepath.Glob(filepath.Join(released, "*.kdrill"))
 	for _, path := range paths {

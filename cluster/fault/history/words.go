@@ -8,26 +8,25 @@ import (
 
 	"kdrill/admin"
 	"kdrill/admin/phrases"
-	"kdrill/admin/statement"
 	"kdrill/cluster/drill/report"
-	"kdrill/cluster/fault/recovery"
+	"kdrill/cluster/fault/impact"
 	"kdrill/internal/human"
 )
 
 // Name returns What for a column, without the partitions of a paused follower.
-func (f *Fault) Name() string { return cmp.Or(f.briefly, f.What) }
+func (f *Entry) Name() string { return cmp.Or(f.briefly, f.What) }
 
 // Absent returns the brokers of an inferred fault, or its suspects.
-func (f *Fault) Absent() string {
+func (f *Entry) Absent() string {
 	names := []string{phrases.Absent(&f.Inferred.Absence)}
-	for _, id := range f.result.Brokers[1:] {
+	for _, id := range impact.BrokersOf(f.impact.Fault)[1:] {
 		names = append(names, admin.NodeName(id))
 	}
 	return human.Some(names, 2)
 }
 
 // Began returns the time of the fault, with its date unless that is today.
-func (f *Fault) Began(now time.Time) string {
+func (f *Entry) Began(now time.Time) string {
 	if f.Inferred != nil {
 		return phrases.Began(f.Inferred.Began, now)
 	}
@@ -39,7 +38,7 @@ func (f *Fault) Began(now time.Time) string {
 }
 
 // Duration returns the time until the recovery, or that there was none.
-func (f *Fault) Duration() string {
+func (f *Entry) Duration() string {
 	if f.Inferred != nil {
 		return f.end
 	}
@@ -52,27 +51,24 @@ func (f *Fault) Duration() string {
 		if f.isRebalance {
 			return "rebalance " + millis(f.Took)
 		}
-		if f.away > 0 { // the user has chosen that part
-			return millis(f.Took) + " (away " + human.Seconds(f.away) + ")"
+		if f.away != "" { // the user has chosen that part
+			return millis(f.Took) + " (away " + f.away + ")"
 		}
 		return millis(f.Took)
 	}
 	return unknown
 }
 
-// Impact returns the greatest harm of the fault, or the conclusion of a drill.
-func (f *Fault) Impact() string {
-	switch {
-	case f.Drill != "":
+// Impact returns the cost in the headline of the fault, or the conclusion of a drill.
+func (f *Entry) Impact() string {
+	if f.Drill != "" {
 		return report.Conclusion(f.Run)
-	case f.result.Answer.Main.IsZero():
-		return f.Answer
 	}
-	return f.result.Impact().Words()
+	return f.Answer
 }
 
 // Paragraph returns the result in two lines: what happened with its cause and its cost, and where and when.
-func (f *Fault) Paragraph() string {
+func (f *Entry) Paragraph() string {
 	if f.Drill != "" {
 		return report.Paragraph(f.Run)
 	}
@@ -80,24 +76,25 @@ func (f *Fault) Paragraph() string {
 }
 
 // Report returns the report of the fault or the drill.
-func (f *Fault) Report(chart report.Chart, hasDetails bool) report.Report {
+func (f *Entry) Report(chart report.Chart, hasDetails bool) report.Report {
 	if f.Drill != "" {
 		return report.Of(f.Run, chart)
 	}
 	return f.incident().Report(chart, hasDetails)
 }
 
-func (f *Fault) incident() *Incident {
-	i := &Incident{place: recovery.Place{Cluster: f.Run.Cluster, Setup: f.result.Setup, At: f.At}, run: f.Run}
+func (f *Entry) incident() *Incident {
+	i := &Incident{place: impact.Place{Cluster: f.Run.Cluster, At: f.At}, run: f.Run}
 	i.conclusion = strings.TrimSpace(report.Opening(f.Run) + " " + cmp.Or(f.Run.Course, f.Recovery))
 	if len(f.Run.Cases) > 0 {
-		i.story, i.events, i.results = f.Run.Cases[0].Story, f.Run.Cases[0].Timeline, []recovery.Fault{f.result}
+		i.place.Setup = f.impact.Fault.Main().Event.Setup
+		i.failure, i.events, i.impacts = f.Run.Cases[0].Failure, f.Run.Cases[0].Timeline, []impact.Impact{*f.impact}
 	}
 	return i
 }
 
-// Lasted is [Fault.Duration] for a column that names the length of the fault.
-func (f *Fault) Lasted() string {
+// Lasted is [Entry.Duration] for a column that names the length of the fault.
+func (f *Entry) Lasted() string {
 	if f.Inferred != nil {
 		return f.end
 	}
@@ -113,11 +110,11 @@ func (f *Fault) Lasted() string {
 // unknown stands for an unknown value.
 const unknown = "?"
 
-// mostClients is how many clients [Fault.Affected] names. Of more, it returns the number.
+// mostClients is how many clients [Entry.Affected] names. Of more, it returns the number.
 const mostClients = 2
 
 // Affected names the clients that had to wait.
-func (f *Fault) Affected() string {
+func (f *Entry) Affected() string {
 	names := f.Clients
 	if len(names) > mostClients {
 		names = []string{human.Plural(len(names), "client")}
@@ -126,7 +123,7 @@ func (f *Fault) Affected() string {
 		return ""
 	}
 	if len(names) == 0 && !f.IsMeasured() {
-		return f.result.Coverage.Label()
+		return string(f.impact.Coverage())
 	}
 	if len(names) == 0 && f.Unobserved {
 		return unknown
@@ -138,50 +135,42 @@ func (f *Fault) Affected() string {
 }
 
 // IsMeasured is false if no test client is known to have used the partitions that the fault has stopped.
-func (f *Fault) IsMeasured() bool {
-	return f.result.Coverage.IsZero() || f.result.Coverage.Condition == statement.NoWaitSeen
-}
+func (f *Entry) IsMeasured() bool { return f.impact == nil || f.impact.Coverage() == impact.Measured }
 
-// Caveats returns the most important remarks as clauses, for a column.
-func (f *Fault) Caveats() string {
-	if f.Inferred != nil {
+// Caveats returns the most important remarks, for a column.
+func (f *Entry) Caveats() string {
+	switch {
+	case f.Inferred != nil:
 		return strings.Join(phrases.AbsenceRemarks(&f.Inferred.Absence), "; ")
+	case f.impact == nil:
+		return ""
 	}
 
-	clauses := f.result.Clauses()
-	if groups := f.result.GroupsAnswer(); !groups.Main.IsZero() {
-		clauses = slices.Insert(clauses, 0, groups.String())
+	all := []string{f.impact.Hang(), f.impact.Timeout().Sentence()}
+	if len(f.Clients) == 0 { // otherwise their columns have it
+		all = slices.Insert(all, 0, f.impact.Clients())
 	}
-	return strings.Join(clauses, "; ")
+	return strings.Join(slices.DeleteFunc(slices.Concat(f.impact.Why(), all), func(text string) bool { return text == "" }), " ")
 }
 
 // Wait returns the longest outage of a partition, or wait of a client. It is empty if none was observed.
-func (f *Fault) Wait() string {
-	if f.isEndUnseen {
-		return unknown
-	}
-	if still := f.result.Answer.Main; len(f.Clients) == 0 && still.Condition == statement.StoodStill {
-		return human.Seconds(still.Duration.Length)
-	}
-	if stated := f.result.Answer.LongestOutage(); len(f.Clients) == 0 && stated > 0 {
-		if !f.result.Hang.IsZero() && !f.IsMeasured() { // clients may have waited for the whole pause
-			return "at least " + human.Seconds(stated)
-		}
-		return human.Seconds(stated)
-	}
-	if longest := max(f.Longest, f.LongestOutage); longest > 0 {
-		return millis(longest)
-	}
-	return ""
-}
-
-// ClientWait returns the longest wait of the clients that [Fault.Affected] names. Without them, it is [Fault.Wait].
-func (f *Fault) ClientWait() string {
-	if len(f.Clients) == 0 {
+func (f *Entry) Wait() string {
+	longest := max(f.Longest, f.LongestOutage)
+	switch isOutage := f.impact != nil && !f.impact.Outage.IsZero() && f.LongestOutage >= f.clientWait.Milliseconds(); {
+	case isOutage && f.impact.Hang() != "" && !f.IsMeasured(): // clients may have waited for the whole pause
+		return admin.AtLeast + human.Seconds(f.impact.Outage.Worst.Longest.Length().Min)
+	case isOutage:
+		return f.impact.Outage.Worst.Length()
+	case longest == 0:
 		return ""
 	}
-	if f.clientWait == 0 || f.isEndUnseen {
-		return f.Wait()
+	return millis(longest)
+}
+
+// ClientWait returns the longest wait of the clients that [Entry.Affected] names, or "".
+func (f *Entry) ClientWait() string {
+	if len(f.Clients) == 0 {
+		return ""
 	}
 	return human.Seconds(f.clientWait)
 }

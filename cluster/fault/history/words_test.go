@@ -20,10 +20,10 @@ func TestTheColumnsOfAFault(t *testing.T) {
 	})
 	const stopped = "12:00:00|writes stopped for 2.0 s on 2 partitions|"
 	hang, unmeasured, calm := said(statement.ClientsCanHang), said(statement.NotMeasured), said(statement.NoWaitSeen)
-	measured := func(caveats recovery.Caveats) Fault {
-		return Fault{result: recovery.Fault{Answer: outage, Caveats: caveats}}
+	measured := func(caveats recovery.Caveats) Entry {
+		return Entry{result: recovery.Fault{Answer: outage, Caveats: caveats}}
 	}
-	for want, f := range map[string]Fault{
+	for want, f := range map[string]Entry{
 		stopped + "none seen|2.0 s":             measured(recovery.Caveats{Coverage: calm, Hang: hang}),
 		stopped + "not measured|2.0 s":          measured(recovery.Caveats{Coverage: unmeasured}),
 		stopped + "not measured|at least 2.0 s": measured(recovery.Caveats{Coverage: unmeasured, Hang: hang}),
@@ -47,7 +47,7 @@ func TestTheColumnsOfAFault(t *testing.T) {
 }
 
 func TestTheCaveatsOfAFaultNameItsGroups(t *testing.T) {
-	f := Fault{result: recovery.Fault{Groups: []recovery.GroupResult{{GroupCost: recovery.GroupCost{Name: "billing"}}}}}
+	f := Entry{result: recovery.Fault{Groups: []recovery.GroupResult{{GroupCost: recovery.GroupCost{Name: "billing"}}}}}
 	if got := f.Caveats(); !strings.HasPrefix(got, "group billing lost its coordinator") {
 		t.Error(got)
 	}
@@ -63,7 +63,7 @@ func TestAStandstillIsTheLongestWaitAndPartOfTheImpact(t *testing.T) {
 	still := statement.Statement{
 		Condition: statement.StoodStill, Subject: statement.Partitions(2), Duration: statement.Exactly(10 * time.Second),
 	}
-	f := Fault{result: recovery.Fault{Names: []string{"broker-1 paused"}, Answer: statement.Only(still)}}
+	f := Entry{result: recovery.Fault{Names: []string{"broker-1 paused"}, Answer: statement.Only(still)}}
 	if got := f.Wait(); got != "10.0 s" {
 		t.Errorf("the longest wait is %q", got)
 	}
@@ -102,7 +102,7 @@ func TestACourseFoldsOnlySimilarEventsOfOneSecond(t *testing.T) {
 
 func TestAClientsWaitIsLongerThanAStandstill(t *testing.T) {
 	still := statement.Statement{Condition: statement.StoodStill, Duration: statement.Exactly(5 * time.Second)}
-	f := Fault{Clients: []string{"writer-1"}, Longest: 9000, result: recovery.Fault{Answer: statement.Only(still)}}
+	f := Entry{Clients: []string{"writer-1"}, Longest: 9000, result: recovery.Fault{Answer: statement.Only(still)}}
 	if got := f.Wait(); got != "9.0 s" {
 		t.Errorf("the longest wait is %q", got)
 	}

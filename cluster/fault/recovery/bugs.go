@@ -8,24 +8,20 @@ import (
 	"kdrill/internal/background"
 )
 
-// analyse runs code that times faults. If it panics, the open faults end without times, because their clocks have missed something.
-// The next fault gets a clock as usual.
+// analyse runs code that measures faults. If it panics, the open faults end without times, because their spans may be incomplete. The
+// next fault is measured as usual.
 func (t *Tracker) analyse(analysis func()) {
-	if background.Contain("the clock of a fault", analysis) == nil {
+	if background.Contain("the measurement of a fault", analysis) == nil {
 		return
 	}
-	const why = "not measured: a bug in kdrill stopped its clock"
-	for _, c := range t.ledger.clocks {
-		if c.Open() {
-			t.supervisor.Record(cluster.Event(c.closingEvent(time.Now(), why)))
-			c.abandon(time.Now(), why)
-		}
+	for _, open := range t.ledger.faults.open() {
+		t.supervisor.Record(cluster.Event(t.ledger.abandon(open, time.Now(), "a bug in kdrill stopped the measurement")))
 	}
 
 	broken := t.ledger
 	t.ledger = Ledger{}
-	_ = background.Contain("the record of a fault", func() { // the bug may lie in telling it
-		broken.endStory()
+	_ = background.Contain("the record of a fault", func() { // the bug may lie in composing it
+		broken.endFailure(time.Now())
 		t.ledger.ended = broken.ended
 	})
 }

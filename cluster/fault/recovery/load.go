@@ -2,157 +2,164 @@ package recovery
 
 import (
 	"cmp"
+	"encoding/json"
 	"maps"
 	"slices"
+	"time"
 
 	"kdrill/admin"
-	"kdrill/admin/outage"
+	"kdrill/admin/failure"
 	"kdrill/cluster"
-	"kdrill/cluster/fault"
 	"kdrill/cluster/recording"
 	"kdrill/internal/stored"
 )
 
+// Of returns the open faults of a cluster with those that overlap, or else the latest ones. The status may be nil. It has their spans
+// only if it was requested with them.
+func Of(status *cluster.Status) (f failure.Failure) {
+	if status == nil {
+		return f
+	}
+	f = failure.Failure{Faults: status.LatestFaults, AsOf: status.FaultsAt}
+	if json.Unmarshal(status.Spans, &f.Spans) != nil {
+		f.Spans = failure.Spans{{State: failure.NotWatching}}
+	}
+	return checked(f)
+}
+
+// checked leaves out what no ledger writes, so that a damaged file causes no panic.
+func checked(f failure.Failure) failure.Failure {
+	f.Spans = slices.DeleteFunc(f.Spans, func(s failure.Span) bool { return s.Wait == nil && slices.Contains(failure.Waiting, s.State) })
+	return f.Where(func(one *failure.Fault) bool { return len(one.Targets) > 0 })
+}
+
+// Publish puts a failure into a status.
+func Publish(f failure.Failure, status *cluster.Status) (err error) {
+	status.LatestFaults, status.Spans, status.FaultsAt = f.Faults, nil, f.AsOf
+	if len(f.Faults)+len(f.Spans) > 0 {
+		status.Spans, err = json.Marshal(f.Spans)
+	}
+	return err
+}
+
 // Archive is a recording, or the folder of a cluster.
 type Archive interface {
 	recording.Source
-	// Stories returns the contents that the tracker has stored.
-	Stories() ([][]byte, error)
+	// Failures returns the contents that the tracker has stored.
+	Failures() ([][]byte, error)
 }
 
-// Load returns the stories of the faults in some events, the oldest first. The archive and the status may be nil. The status has the
-// time until which the latest story is known.
-func Load(a Archive, events []admin.Event, status *cluster.Status) (all []Story, err error) {
+// Load returns the failures of the faults in some events, the oldest first. The archive and the status may be nil. The status has the
+// time until which the latest failure is known.
+func Load(a Archive, events []admin.Event, status *cluster.Status) (all []failure.Failure, err error) {
 	isListed := map[string]bool{}
 	for i := range events {
 		if events[i].Kind == admin.KindFault {
 			isListed[events[i].Fault] = false
 		}
 	}
-	add := func(s Story) {
-		s = s.Where(func(r *Record) bool {
-			wasListed, exists := isListed[r.ID()]
+	add := func(f failure.Failure) {
+		f = f.Where(func(one *failure.Fault) bool {
+			wasListed, exists := isListed[one.ID()]
 			return exists && !wasListed
 		})
-		for _, c := range s.Clocks() {
-			for _, id := range c.IDs() {
+		for _, t := range failure.TargetsOf(f.Faults) {
+			for _, id := range t.IDs() {
 				isListed[id] = true
 			}
 		}
-		if !s.IsZero() {
-			all = append(all, s)
+		if !f.IsZero() {
+			all = append(all, f)
 		}
 	}
 
-	saved, err := storedStories(a)
-	for i, s := range saved {
-		if i == 0 && status != nil && status.FaultsAt.After(s.AsOf) && slices.ContainsFunc(Clocks(status), s.Records[0].Clocks[0].isSame) {
-			s = s.KnownUntil(status.FaultsAt)
-		}
-		add(s)
+	saved, err := storedFailures(a)
+	if len(saved) > 0 && status != nil {
+		saved[0].AsOf = knownUntil(saved[0], status)
+	}
+	for _, f := range saved {
+		add(f)
 	}
 	if slices.Contains(slices.Collect(maps.Values(isListed)), false) {
-		for _, s := range convert(a, events, func(r Record) bool { return !isListed[r.ID()] }) {
-			add(s)
+		for _, f := range rebuild(a, events, func(one failure.Fault) bool { return !isListed[one.ID()] }) {
+			add(f)
 		}
 	}
 
-	slices.SortStableFunc(all, func(a, b Story) int { return a.Begin().Compare(b.Begin()) })
+	slices.SortStableFunc(all, func(a, b failure.Failure) int { return a.Begin().Compare(b.Begin()) })
 	return all, err
 }
 
-// storedStory is the content of a file.
-type storedStory struct {
-	Story Story `json:"story"`
+// knownUntil returns until when the latest file holds. The tracker writes it only after a change. A recorded status has no faults, and
+// shows only that the supervisor still ran.
+func knownUntil(f failure.Failure, status *cluster.Status) time.Time {
+	switch {
+	case slices.ContainsFunc(status.LatestFaults, func(one failure.Fault) bool { return one.ID() == f.Faults[0].ID() }):
+		return failure.Later(f.AsOf, status.FaultsAt)
+	case status.FaultsAt.IsZero() && f.IsOpen() && status.Problem == "":
+		return failure.Later(f.AsOf, status.At)
+	}
+	return f.AsOf
 }
 
-// storedStories returns the latest one first. It leaves out a damaged one, whose faults the timeline still has.
-func storedStories(a Archive) (all []Story, err error) {
+// storedFailures returns the latest one first. It leaves out a damaged one, whose faults the timeline still has.
+func storedFailures(a Archive) (all []failure.Failure, err error) {
 	if a == nil {
 		return nil, nil
 	}
 
-	contents, err := a.Stories()
+	contents, err := a.Failures()
 	for _, data := range contents {
-		var file storedStory
-		switch failed := stored.DecodeJSON(data, &file); {
+		var file storedFile
+		switch failed := stored.DecodeJSON(data, &file, fileMigrations...); {
 		case stored.IsNewer(failed):
 			err = failed
-		case failed == nil && !file.Story.IsZero():
-			all = append(all, file.Story)
+		case failed == nil && !checked(file.Failure).IsZero():
+			all = append(all, checked(file.Failure))
 		}
 	}
-	slices.SortStableFunc(all, func(a, b Story) int {
-		return cmp.Or(b.AsOf.Compare(a.AsOf), b.Records[len(b.Records)-1].Fault.At.Compare(a.Records[len(a.Records)-1].Fault.At))
+	slices.SortStableFunc(all, func(a, b failure.Failure) int {
+		return cmp.Or(b.AsOf.Compare(a.AsOf), b.Faults[len(b.Faults)-1].Begin().Compare(a.Faults[len(a.Faults)-1].Begin()))
 	})
 	return all, err
 }
 
-// Resume continues the story of another process. The events give the clocks their private state again, and the story has all that only
-// snapshots showed.
-func (l *Ledger) Resume(s Story, events []admin.Event, status *cluster.Status) {
-	former := s.Clocks()
-	for _, e := range events {
-		isOwn := slices.ContainsFunc(former, func(c Clock) bool { return slices.Contains(c.IDs(), e.Fault) })
-		if e.Kind != admin.KindFault || isOwn {
-			l.addEvent(e, cmp.Or(status, unsupervised))
-		}
-	}
-	l.adopt(former)
-	l.outages, l.asOf, l.ended = fault.Outages{History: s.Outages}, s.AsOf, nil
-
-	for i := range s.Records {
-		r := &s.Records[i]
-		for _, still := range r.Standstills {
-			still.cause, still.IsOpen = &r.Clocks[0], false
-			l.flows.standstills = append(l.flows.standstills, still)
-		}
-		for _, p := range r.NoQuorum {
-			if n := len(l.noQuorum); n == 0 || p.From.After(l.noQuorum[n-1].From) {
-				l.noQuorum = append(l.noQuorum, p)
-			}
-		}
-	}
-}
-
-// adopt takes from another process what it has measured. The figures of a fault that has ended there are final.
-func (l *Ledger) adopt(former []Clock) {
-	for _, c := range l.clocks {
-		i := slices.IndexFunc(former, c.isSame)
-		if i < 0 {
-			continue
-		}
-
-		f := &former[i]
-		c.Session, c.Idleness = cmp.Or(f.Session, c.Session), f.Idleness
-		c.Late, c.Heard, c.Unseen = f.Late, f.Heard, f.Unseen
-		c.Detected, c.Gone = cmp.Or(f.Detected, c.Detected), cmp.Or(f.Gone, c.Gone)
-		if f.Group != "" {
-			c.Consumer, c.ReadStall = f.Consumer, max(c.ReadStall, f.ReadStall)
-		}
-		if !f.Open() && !c.Open() && f.IsReplaced == c.IsReplaced {
-			c.Times, c.Progress, c.Answer, c.gaps = f.Times, f.Progress, f.Answer, nil
-			c.isFinal = f.Answer != outage.Answer{} && !f.Answer.IsOpen()
-			c.completeReturn()
-		}
-	}
-}
-
-// latest returns the story of the last fault in some events.
-func latest(a Archive, events []admin.Event) Story {
+// latest returns the failure of the last fault in some events, or else the last stored one that began until a time.
+func latest(a Archive, events []admin.Event, until time.Time) failure.Failure {
 	var id string
 	for i := range events {
 		if events[i].Kind == admin.KindFault {
 			id = events[i].Fault
 		}
 	}
-	isLast := func(r Record) bool {
-		return slices.ContainsFunc(r.Clocks, func(c Clock) bool { return slices.Contains(c.IDs(), id) })
+	isLast := func(one failure.Fault) bool {
+		return slices.ContainsFunc(one.Targets, func(t failure.Target) bool { return slices.Contains(t.IDs(), id) })
 	}
 
-	all, _ := storedStories(a) // the timeline has the faults, too
-	if len(all) == 0 || !slices.ContainsFunc(all[0].Records, isLast) {
-		all = append(convert(a, events, isLast), Story{})
+	all, _ := storedFailures(a) // the timeline has the faults, too
+	for _, f := range all {
+		if slices.ContainsFunc(f.Faults, isLast) || id == "" && !f.Begin().After(until) {
+			return f
+		}
 	}
-	return all[0]
+	return append(rebuild(a, events, isLast), failure.Failure{})[0]
+}
+
+// At returns the failure of a recorded moment, as it was then. Without a fault, it has the partitions that fail in that moment.
+func At(a Archive, past recording.Past) failure.Failure {
+	f := latest(a, past.Events, past.At().Add(time.Millisecond)) // times of moments are rounded down
+	f = f.AsAt(past.At().Add(time.Millisecond))
+	if f.IsOpen() {
+		f.AsOf = past.At()
+	}
+	if f.IsOpen() || !f.IsZero() && past.At().Sub(f.End()) < followedFor {
+		return f
+	}
+
+	var l Ledger
+	l.Update(Evidence{Snapshot: past.Snapshot, Status: past.Status})
+	if trouble := l.Failure(); len(trouble.Spans) > 0 {
+		return trouble
+	}
+	return f
 }

@@ -5,7 +5,9 @@ import (
 	"time"
 
 	"kdrill/admin"
+	"kdrill/admin/failure"
 	"kdrill/cluster"
+	"kdrill/cluster/fault"
 	"kdrill/cluster/recording"
 	"kdrill/internal/background"
 	"kdrill/internal/human"
@@ -38,15 +40,15 @@ func (m *memory) add(moment recording.Moment) {
 	}
 }
 
-func (m *memory) save(s Story) error {
+func (m *memory) save(f failure.Failure) error {
 	if m.dir == "" {
 		return nil
 	}
-	contents, err := stored.EncodeJSON(storedStory{s})
+	contents, err := stored.EncodeJSON(fault.Stored{Failure: f})
 	if err != nil {
 		return err
 	}
-	return recording.SaveStory(m.dir, s.Records[0].ID(), contents)
+	return recording.SaveFailure(m.dir, f.Faults[0].ID(), contents)
 }
 
 func (m *memory) noteChange(at time.Time) {

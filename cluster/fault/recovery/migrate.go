@@ -7,176 +7,229 @@ import (
 	"time"
 
 	"kdrill/admin"
-	"kdrill/admin/outage"
+	"kdrill/admin/apps/waits"
+	"kdrill/admin/failure"
 	"kdrill/cluster"
 	"kdrill/cluster/fault"
-	"kdrill/cluster/recording"
+	"kdrill/cluster/fault/source"
 	"kdrill/internal/stored"
 )
 
-// Until format 11, a recording had no records of faults. They are written when it is loaded: a ledger gets its events and moments, and
-// then the figures that the supervisor had published in its status.
+// Until format 11, a failure had no file: see rebuild.go. Format 12 stored a story, which had a record for each command with a clock for
+// each node.
 
-// clockMigrations apply to the clocks of every status, because these have no number.
-var clockMigrations = []stored.Migration[Clock]{
-	{To: 12, Apply: (*Clock).completeReturn}, // a supervisor left it out after it had taken over
+// storedFile is [fault.Stored] in any format.
+type storedFile struct {
+	fault.Stored
+	Story json.RawMessage `json:"story"`
 }
 
-// lateEnd is how long after a recovery the recording is read. A recovery is dated back, and its answer may still be revised.
-const lateEnd = 10 * time.Second
-
-// StoryAt returns the story of a recorded moment, as it was then.
-func StoryAt(a Archive, past recording.Past) Story {
-	clocks := Clocks(past.Status)
-	if len(clocks) == 0 || len(past.Status.Story) > 0 {
-		return StoryOf(past.Status)
-	}
-
-	until := func(from, to time.Time, each func(recording.Moment)) error {
-		return a.Moments(from, slices.MinFunc([]time.Time{to, past.At()}, time.Time.Compare), each)
-	}
-	all := convert(sourceFunc(until), past.Events, func(r Record) bool { return r.Includes(&clocks[len(clocks)-1]) })
-	if len(all) == 0 { // a moment has only the latest events
-		return StoryOf(past.Status)
-	}
-	return all[len(all)-1]
+var fileMigrations = []stored.Migration[storedFile]{
+	{To: 13, Apply: func(f *storedFile) { f.Failure = FromStory(f.Story) }},
 }
 
-type sourceFunc func(from, to time.Time, each func(recording.Moment)) error
-
-func (f sourceFunc) Moments(from, to time.Time, each func(recording.Moment)) error {
-	return f(from, to, each)
-}
-
-// FromEvents returns the stories that some events show without a recording.
-func FromEvents(events []admin.Event) []Story {
-	var l Ledger
-	for _, e := range migrateEvents(events) {
-		l.Update(Evidence{Event: &e})
-	}
-	return l.all()
-}
-
-func (l *Ledger) all() []Story {
-	return slices.DeleteFunc(append(l.Ended(), l.Story()), Story.IsZero)
-}
-
-// convert returns the stories with a wanted record. The recording may be nil.
-func convert(r recording.Source, events []admin.Event, isWanted func(Record) bool) (all []Story) {
-	for _, draft := range FromEvents(events) {
-		if !slices.ContainsFunc(draft.Records, isWanted) {
-			continue
+type story struct {
+	Records []struct {
+		Clocks []clock
+		Answer struct{ Total int }
+		Waits  []waits.Wait
+		// These have the times of spans.
+		NoQuorum    []storedPeriod `json:"no_quorum"`
+		Standstills []struct {
+			storedPeriod
+			Partition admin.TopicPartition
+			Open      bool
 		}
-		if r != nil {
-			draft = replay(r, draft, events)
+		Groups []struct {
+			Name         string
+			From         time.Time
+			Watched      bool
+			CommittedAt  time.Time `json:"committed_at"`
+			WatchedUntil time.Time `json:"watched_until"`
 		}
-		all = append(all, draft)
+	}
+	Outages struct {
+		From   time.Time
+		Gaps   []admin.Gap
+		Topics []string
+		Spans  []struct {
+			storedPeriod
+			State      failure.State
+			Partitions [][2]int32
+			Node       string
+			Causes     []string
+			Passing    bool
+			OfCut      bool `json:"of_cut"`
+			OfPause    bool `json:"of_pause"`
+		}
+	}
+	AsOf time.Time `json:"as_of"`
+}
+
+type storedPeriod struct{ From, To time.Time }
+
+func (p storedPeriod) span(state failure.State, subject failure.Subject) failure.Span {
+	return failure.Span{Subject: subject, State: state, From: failure.At(p.From), To: failure.At(p.To)}
+}
+
+// clock has the steps of one node as times since its fault. 0 means "not yet".
+type clock struct {
+	Fault   admin.Event
+	Session time.Duration
+	Late    bool
+	Earlier []string
+	Losses  map[string]admin.LostRecords
+
+	Exited, Started, Resumed, Detected, Gone, Quorum, Returned time.Duration
+
+	Group      string
+	Partitions int
+
+	OverAt    time.Time `json:"over_at"`
+	Then      string
+	Replaced  bool
+	EndedBy   string `json:"ended_by"`
+	Abandoned string
+	Hindrance string
+}
+
+// FromStory returns the failure in a story of format 12. It is zero if the story is damaged.
+func FromStory(data json.RawMessage) (f failure.Failure) {
+	var s story
+	if json.Unmarshal(data, &s) != nil {
+		return f
+	}
+	spans, err := s.spansOfPartitions()
+	if err != nil {
+		return f
+	}
+
+	for n, r := range s.Records {
+		one := failure.Fault{Partitions: r.Answer.Total}
+		for i := range r.Clocks {
+			one.Targets, spans = append(one.Targets, r.Clocks[i].target()), append(spans, r.Clocks[i].spans()...)
+		}
+		if len(one.Targets) > 0 {
+			f.Faults, spans = append(f.Faults, one), append(spans, s.spansOfRecord(n, one.Nodes())...)
+		}
+	}
+	for _, p := range s.noQuorum() {
+		spans = append(spans, p.span(failure.NoQuorum, failure.Subject{}))
+	}
+	f.Spans, f.AsOf = failure.Attribute(failure.TargetsOf(f.Faults), spans, s.AsOf), s.AsOf
+	return f
+}
+
+func (s *story) spansOfPartitions() (all failure.Spans, err error) {
+	all = failure.Spans{{State: failure.NotWatching, To: failure.At(s.Outages.From)}}
+	for _, gap := range s.Outages.Gaps {
+		all = append(all, storedPeriod{gap.From, gap.To}.span(failure.NotWatching, failure.Subject{}))
+	}
+
+	for _, old := range s.Outages.Spans {
+		span := old.span(old.State, failure.Subject{})
+		span.Nodes, span.IsTransient, span.IsSuspect = old.Causes, old.Passing, old.OfCut || old.OfPause
+		if len(span.Nodes) == 0 && old.Node != "" {
+			span.Nodes = []string{old.Node}
+		}
+		for _, gap := range s.Outages.Gaps { // a change right after a gap may have happened in it
+			if !span.IsOpen() && old.To.Sub(gap.To).Abs() < admin.Polled {
+				span.To = failure.Between(failure.Later(gap.From, old.From), old.To)
+			}
+		}
+		if span.Partitions, err = failure.PartitionsOf(old.Partitions, s.Outages.Topics); err != nil {
+			return nil, err
+		}
+		all = append(all, span)
+	}
+	return all, nil
+}
+
+// noQuorum returns each period once. All records that overlapped with one had a copy of it.
+func (s *story) noQuorum() (all []storedPeriod) {
+	for _, r := range s.Records {
+		for _, p := range r.NoQuorum {
+			if !slices.ContainsFunc(all, func(known storedPeriod) bool { return known.From.Equal(p.From) }) {
+				all = append(all, p)
+			}
+		}
 	}
 	return all
 }
 
-// replay adds the moments of a recording to a story that has only events. After an error, it has those before the damage.
-func replay(r recording.Source, draft Story, events []admin.Event) Story {
-	from, to := draft.Begin(), draft.End().Add(lateEnd)
-	if draft.Records[0].Late {
-		from = from.Add(-outage.BeforeLeaving)
+func (s *story) spansOfRecord(n int, nodes []string) (all failure.Spans) {
+	r := &s.Records[n]
+	for _, w := range r.Waits {
+		span := failure.OfWait(w)
+		span.Nodes = []string{w.Client}
+		all = append(all, span)
 	}
-	if draft.IsOpen() {
-		to = time.Unix(1<<40, 0)
+	for _, still := range r.Standstills {
+		at := still.Partition
+		all = append(all, still.span(failure.NoRecords, failure.Subject{Name: at.String(), Partitions: []admin.TopicPartition{at}}))
 	}
-
-	p := replayed{own: draft.Clocks(), events: migrateEvents(events)}
-	_ = r.Moments(from, to, func(m recording.Moment) { // the answers say what is unknown
-		if m.At().Sub(from) < recording.MaxRebuilt || to.Sub(m.At()) < recording.MaxRebuilt {
-			p.addMoment(m)
+	for _, g := range r.Groups {
+		span := storedPeriod{g.From, g.CommittedAt}.span(failure.NoCommit, failure.Subject{Name: g.Name})
+		span.Nodes, span.To = nodes, cmp.Or(span.To, failure.After(g.WatchedUntil))
+		if g.Watched {
+			all = append(all, span)
 		}
-	})
-	if p.ledger.last == nil || p.ledger.outages.From.After(draft.End()) && !draft.IsOpen() {
-		return draft
 	}
-
-	p.addEvents(to, nil)
-	p.ledger.adopt(p.former)
-	if !draft.IsOpen() {
-		p.ledger.endStory()
-	}
-	if all := p.ledger.all(); len(all) > 0 {
-		return Between(all, time.Time{}, time.Time{})
-	}
-	return draft
+	return all
 }
 
-// replayed feeds a ledger with the faults of one story.
-type replayed struct {
-	ledger Ledger
-	own    []Clock
-	events []admin.Event // that are still to come
-	former []Clock       // the supervisor's latest ones
-	parsed string
+func (c *clock) target() failure.Target {
+	t := newTarget(&c.Fault, nil, unsupervised)
+	t.Group, t.Session, t.IsLate, t.EarlierIDs, t.Hindrance = c.Group, c.Session, c.Late, c.Earlier, c.Hindrance
+	t.IsUndone, t.End = c.Resumed > 0, failure.End{At: c.OverAt, Unmeasured: c.Abandoned}
+	if c.Replaced {
+		t.End.Next = &admin.Event{At: c.OverAt, Kind: admin.KindFault, Subject: c.Fault.Subject, New: c.Then, Fault: c.EndedBy}
+	}
+	for partition, records := range c.Losses {
+		t.Losses = append(t.Losses, failure.Loss{At: c.at(c.Detected), Partition: partition, Records: records, Leader: c.Fault.Subject})
+	}
+	slices.SortFunc(t.Losses, func(a, b failure.Loss) int { return cmp.Compare(a.Partition, b.Partition) })
+	return t
 }
 
-func (p *replayed) addMoment(m recording.Moment) {
-	seen := *m.Snapshot // the next moment overwrites these
-	seen.Brokers, seen.Coordinators, seen.Groups = slices.Clone(seen.Brokers), slices.Clone(seen.Coordinators), slices.Clone(seen.Groups)
-	p.addEvents(m.At(), m.Status)
-	p.ledger.Update(Evidence{Snapshot: &seen, Status: m.Status})
-	if m.Status != nil && string(m.Status.Faults) != p.parsed {
-		p.parsed = string(m.Status.Faults)
-		p.addPublished(m.Status)
+// at returns the time of a step, or zero.
+func (c *clock) at(since time.Duration) time.Time {
+	if since == 0 {
+		return time.Time{}
 	}
+	return c.Fault.At.Add(since)
 }
 
-// addEvents takes the events until a time, in the order of the timeline.
-func (p *replayed) addEvents(until time.Time, status *cluster.Status) {
-	for ; len(p.events) > 0 && !p.events[0].At.After(until); p.events = p.events[1:] {
-		e := p.events[0]
-		isOwn := slices.ContainsFunc(p.own, func(c Clock) bool { return slices.Contains(c.IDs(), e.Fault) })
-		if e.Kind == admin.KindFault && e.Setup == nil && status != nil {
-			e.Setup = status.SetupOf(e.Subject)
-		}
-		if e.Kind == admin.KindDown {
-			p.holdUntil(e.At)
-		}
-		if e.Kind != admin.KindFault || isOwn {
-			p.ledger.Update(Evidence{Event: &e, Status: status})
+// spans returns those of the node. Each ends with the fault at the latest.
+func (c *clock) spans() (all failure.Spans) {
+	node := c.Fault.Subject
+	add := func(state failure.State, subject failure.Subject, from, to time.Time) {
+		if !from.IsZero() {
+			all = append(all, storedPeriod{from, cmp.Or(to, c.OverAt)}.span(state, subject))
 		}
 	}
-}
+	process, part := failure.Subject{Name: node}, failure.Subject{Name: node, Scope: c.Fault.Scope}
 
-// holdUntil lets the last moment last until the cluster was taken down. A recording leaves out the readings that show no change.
-func (p *replayed) holdUntil(down time.Time) {
-	if l := &p.ledger; l.last != nil && down.After(l.asOf) && down.Sub(l.asOf) < lateEnd {
-		l.asOf, l.outages.To = down, down
+	if state := source.ImpairmentOf(&c.Fault); state != "" {
+		add(state, part, c.Fault.At, cmp.Or(c.at(c.Resumed), c.at(c.Returned)))
+	} else if c.Fault.New == string(cluster.Pause) || c.Fault.New == string(cluster.Hang) {
+		add(failure.Paused, process, c.Fault.At, cmp.Or(c.at(c.Resumed), c.at(c.Exited)))
 	}
-}
-
-// addPublished keeps the latest clock of each fault. The newest clock of a status had the answers of those that were gone.
-func (p *replayed) addPublished(status *cluster.Status) {
-	for _, c := range Clocks(status) {
-		switch i := slices.IndexFunc(p.former, c.isSame); {
-		case i < 0:
-			p.former = append(p.former, c)
-		case c.Partitions >= p.former[i].Partitions: // a supervisor forgot those of a consumer when it took over
-			p.former[i] = c
-		}
+	add(failure.Dead, process, c.at(c.Exited), c.at(c.Started))
+	add(failure.CatchingUp, part, c.at(cmp.Or(max(c.Started, c.Resumed), c.Returned)), time.Time{})
+	if c.Quorum > 0 {
+		add(failure.Electing, failure.Subject{}, c.Fault.At, c.at(c.Quorum))
+	}
+	if c.Group == "" {
+		add(failure.Unregistered, process, c.at(c.Gone), c.at(c.Returned))
+		return all
 	}
 
-	var clocks []struct {
-		Published []struct {
-			FaultAt time.Time     `json:"fault_at"`
-			Answer  outage.Answer `json:"answer"`
-		} `json:"published"`
-	}
-	if json.Unmarshal(status.Faults, &clocks) != nil || len(clocks) == 0 {
-		return
-	}
-	for _, published := range clocks[len(clocks)-1].Published {
-		for i := range p.former {
-			if p.former[i].Fault.At.Equal(published.FaultAt) {
-				p.former[i].Answer = published.Answer
-			}
-		}
-	}
+	add(failure.Unregistered, process, c.at(c.Detected), time.Time{})
+	unknown := make([]admin.TopicPartition, min(max(c.Partitions, 0), 1<<20)) // the story has only their number
+	add(failure.NoReader, failure.Subject{Name: c.Group, Scope: node, Partitions: unknown}, c.Fault.At, time.Time{})
+	all[len(all)-1].Nodes = []string{node}
+	return all
 }
 
 // migrateEvents handles the faults without a scope under which a node kept running. The timeline took a reset for the same fault, and

@@ -1,7 +1,6 @@
 package recovery
 
 import (
-	"bytes"
 	"cmp"
 	"context"
 	"encoding/json"
@@ -14,12 +13,15 @@ import (
 	"time"
 
 	"kdrill/admin"
+	"kdrill/admin/failure"
 	"kdrill/admin/health"
 	"kdrill/admin/interests"
 	"kdrill/admin/observe"
 	"kdrill/admin/phrases"
 	"kdrill/cluster"
 	"kdrill/cluster/fault"
+	"kdrill/cluster/fault/impact"
+	"kdrill/cluster/fault/source"
 	"kdrill/cluster/measure"
 	"kdrill/cluster/recording"
 	"kdrill/internal/background"
@@ -39,6 +41,7 @@ type Tracker struct {
 
 	events   int              // of the timeline that the ledger has got
 	shown    cluster.Status   // has only the faults that the supervisor has
+	saved    failure.Failure  // the source of those
 	nextShow time.Time        // the earliest time for the next ones
 	changed  <-chan time.Time // fires then if there is news, nil otherwise
 }
@@ -48,7 +51,7 @@ type Supervisor interface {
 	Status() cluster.Status
 	Record(cluster.Event)
 	Observes(session int64)
-	ShowFaults(faults, story json.RawMessage, at time.Time, events int)
+	ShowFaults(faults []failure.Fault, spans json.RawMessage, at time.Time, events int)
 	EarlierEvents() (first, end int)
 	Interrupted() bool
 	Events(ctx context.Context, from int) iter.Seq2[cluster.Event, error]
@@ -109,7 +112,7 @@ func (t *Tracker) Run(ctx context.Context) {
 	}
 }
 
-// resume continues the story of the last supervisor.
+// resume continues the failure of the last supervisor.
 func (t *Tracker) resume(ctx context.Context, dir string) {
 	first, end := t.supervisor.EarlierEvents()
 	t.events = end
@@ -119,13 +122,15 @@ func (t *Tracker) resume(ctx context.Context, dir string) {
 		defer archive.Close()
 
 		status := t.supervisor.Status()
-		story := latest(archive, events)
-		t.ledger.Resume(story, events, &status)
-		last = later(last, story.AsOf)
+		f := latest(archive, events, time.Time{})
+		last = failure.Later(last, f.AsOf)
+		if f.IsOpen() || last.Sub(f.End()) < followedFor { // the recording shows that nothing has changed since the file was written
+			f.AsOf = last
+		}
+		t.ledger.Resume(f, events, &status)
 	}
 	if t.supervisor.Interrupted() {
 		t.recordGap(admin.Gap{From: last, To: time.Now()}, "its process had ended")
-		t.ledger.outages.History = t.ledger.outages.WithGap(t.gap)
 	}
 	t.show()
 }
@@ -187,14 +192,16 @@ func (t *Tracker) steer(ctx context.Context, observer *observe.Observer, before 
 	l, status, now := &t.ledger, t.supervisor.Status(), time.Now()
 	observer.SetEnsemble(status.ZooKeeper)
 	observer.SetStoppedWriters(status.StoppedWriters)
-	observer.SetFaults(orderedFaults(l.told.Clocks(), status))
-	if l.hasOpenFault() {
+	observer.SetFaults(OrderedFaults(status))
+	if len(l.faults.open()) > 0 {
 		observer.NoteUse()
 	}
-	t.readLogs(ctx, slices.ContainsFunc(l.clocks, func(c *Clock) bool { return c.mayLoseAt(now) }))
+	t.readLogs(ctx, slices.ContainsFunc(failure.TargetsOf(l.faults), func(t *failure.Target) bool {
+		return t.Event.Broker() >= 0 && !t.IsOfFollower && (t.IsOpen() || now.Sub(t.End.At) < failure.RevisedFor)
+	}))
 
 	d := demand{links: status.Links}
-	d.exactTimes = slices.ContainsFunc(l.clocks, func(c *Clock) bool { return c.expectsChange() || c.mayDropPeer(l.last) })
+	d.exactTimes = slices.ContainsFunc(l.faults.open(), l.expectsChange)
 	d.quickEnds = status.Attached == nil && l.isCounting(now)
 	if d.exactTimes != before.exactTimes || d.quickEnds != before.quickEnds || !slices.Equal(d.links, before.links) {
 		observer.SetInterest(d.interest())
@@ -202,16 +209,35 @@ func (t *Tracker) steer(ctx context.Context, observer *observe.Observer, before 
 	return d
 }
 
-// isCounting reports whether a young fault of a small cluster stops writes, so that frequent readings are worth their cost.
+// expectsChange reports whether the cluster will soon notice that a node is gone, or that it is back.
+func (l *Ledger) expectsChange(t *failure.Target) bool {
+	spans := l.sources.OfOthers()
+	hasLeft := func(node string) bool {
+		return len(spans.Of(node).In(failure.Unregistered).During(t.Event.At, time.Time{})) > 0
+	}
+	own := spans.Of(t.Node()).Open()
+	isReturning := len(own.In(failure.CatchingUp)) > 0
+	switch {
+	case t.Event.Scope == source.StuckScope || !impact.IsOfCluster(t) && t.Group == "":
+		return false
+	case t.Event.Broker() >= 0:
+		return !hasLeft(t.Node()) || isReturning && len(own.In(failure.Unregistered)) > 0
+	}
+	mayLeave := func(peer string) bool { return !t.IsUndone && admin.ParseBroker(peer) >= 0 && !hasLeft(peer) }
+	return isReturning || len(spans.In(failure.Electing).Open()) > 0 || slices.ContainsFunc(t.Peers, mayLeave)
+}
+
+// isCounting reports whether a young fault of a small cluster stops writes, so that frequent readings of the ends are worth their cost.
 func (l *Ledger) isCounting(now time.Time) bool {
 	const young, beginning = time.Minute, 5 * time.Second
-	if len(l.clocks) == 0 || l.last == nil || l.last.Large() {
+	if len(l.faults) == 0 || l.sources.Last() == nil || l.sources.Last().Large() {
 		return false
 	}
 
-	age := now.Sub(l.clocks[len(l.clocks)-1].Fault.At)
-	isStopped := len(l.outages.Open().Spans) > 0 || slices.ContainsFunc(l.flows.standstills, func(s Standstill) bool { return s.IsOpen })
-	return l.hasOpenFault() && age < beginning || age < young && (isStopped || l.waits.isOpen())
+	targets := failure.TargetsOf(l.faults)
+	age := now.Sub(targets[len(targets)-1].Event.At)
+	isStopped := l.sources.HasTrouble() || len(l.sources.OfOthers().In(failure.NoRecords).Open()) > 0 || l.hasWaitingClient()
+	return len(l.faults.open()) > 0 && age < beginning || age < young && isStopped
 }
 
 // followClients records the waits of measuring clients and of applications until ctx ends.
@@ -272,7 +298,7 @@ func (t *Tracker) update(e Evidence) {
 }
 
 func (t *Tracker) onSnapshot(s *admin.Snapshot) {
-	last, before := t.ledger.last, t.ledger.Outages()
+	last := t.ledger.sources.Last()
 	if s.Controller >= 0 && (last == nil || last.Controller < 0) {
 		t.log.Info("controller seen", "controller", phrases.ControllerName(s), "epoch", s.ControllerEpoch)
 	}
@@ -280,18 +306,18 @@ func (t *Tracker) onSnapshot(s *admin.Snapshot) {
 		t.supervisor.Observes(s.OwnSession)
 	}
 	s = t.withGap(s)
-	if t.ledger.hasOpenFault() {
+	if len(t.ledger.faults.open()) > 0 {
 		t.pace.noteActivity(s.At)
 	}
 	t.pace.noteSnapshot(s)
 
 	status := t.supervisor.Status()
 	t.update(Evidence{Snapshot: s, Status: &status})
+	if t.ledger.isStale && len(t.ledger.faults) > 0 { // a file may be lost, and the moments then date the spans
+		t.memory.noteChange(s.At)
+	}
 	if !time.Now().Before(t.nextShow) {
 		t.show()
-	}
-	if !t.ledger.Outages().HasSameSpans(before) {
-		t.memory.noteChange(s.At)
 	}
 
 	if status.IsStarting(s.At) && health.Check(s).Impaired() { // a console or a command would continue these findings
@@ -299,7 +325,6 @@ func (t *Tracker) onSnapshot(s *admin.Snapshot) {
 		unjudged.Judgement = admin.Judgement{}
 		s = &unjudged
 	}
-	status.Faults, status.Story, status.FaultsAt = t.shown.Faults, t.shown.Story, t.shown.FaultsAt
 	t.memory.add(recording.Moment{Snapshot: s, Status: &status})
 }
 
@@ -308,21 +333,21 @@ func (t *Tracker) show() {
 	began := time.Now()
 	t.changed = nil
 	t.analyse(func() {
-		story, before := t.ledger.Story(), t.shown.Story
-		changed := t.ledger.Ended()
-		err := story.Publish(&t.shown)
-		if !story.IsZero() && (!bytes.Equal(before, t.shown.Story) || t.events == math.MaxInt) {
-			changed = append(changed, story)
+		f, changed := t.ledger.Failure(), t.ledger.Ended()
+		var err error
+		t.shown.FaultsAt = f.AsOf
+		if !f.IsSame(t.saved) || t.events == math.MaxInt {
+			t.saved, changed, err = f, append(changed, f), Publish(f, &t.shown)
 		}
-		for _, s := range changed {
-			err = errors.Join(err, t.memory.save(s))
+		for _, one := range slices.DeleteFunc(changed, failure.Failure.IsZero) {
+			err = errors.Join(err, t.memory.save(one))
 		}
 		if err != nil {
 			t.log.Error("the record of a fault is not stored", "err", err)
 		}
 	})
-	t.supervisor.ShowFaults(t.shown.Faults, t.shown.Story, t.shown.FaultsAt, t.events)
+	t.supervisor.ShowFaults(t.shown.LatestFaults, t.shown.Spans, t.shown.FaultsAt, t.events)
 
-	const busyShare = 5 // the story of a dead rack is large
+	const busyShare = 5 // the failure of a dead rack is large
 	t.nextShow = began.Add(max(showEvery, busyShare*time.Since(began)))
 }

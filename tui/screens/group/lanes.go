@@ -37,7 +37,7 @@ func (s *Screen) latestDeparture() *takeover.Departure {
 
 // ShowsAnswer implements contract.Answering.
 func (s *Screen) ShowsAnswer() bool {
-	return s.data.Facts.HasFaults() && s.data.Facts.Shown().Group == s.id && s.latestDeparture() != nil
+	return s.data.Facts.HasFaults() && s.data.Facts.Shown().Fault.Main().Group == s.id && s.latestDeparture() != nil
 }
 
 func answerLine(d *takeover.Departure, now time.Time) ui.Line {

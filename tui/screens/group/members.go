@@ -47,7 +47,7 @@ func (s *Screen) followMembers() {
 			events = append(events, *e)
 		}
 	}
-	s.departures = slices.DeleteFunc(s.history.Departures(s.data.ClocksOf(own), events), func(d takeover.Departure) bool {
+	s.departures = slices.DeleteFunc(s.history.Departures(s.data.FailuresBetween(time.Time{}, time.Time{}), events), func(d takeover.Departure) bool {
 		return s.data.Now.Sub(d.At()) > departuresShownFor
 	})
 }

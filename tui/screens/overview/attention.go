@@ -62,7 +62,7 @@ func (a *attention) fill(d contract.Data) {
 	}
 	a.table.SetRows(rows, d.Now, d.Page)
 	a.unexplained = ""
-	isOnAxis := d.Facts.HasFaults() || len(d.Facts.Meaning) > 0
+	isOnAxis := d.Facts.HasFaults() || !d.Facts.Meaning.IsZero()
 	if d.Health.Level == health.Broken && d.Snapshot.Problem == "" && len(a.trouble) == 0 && !isOnAxis {
 		a.unexplained = "broken: " + d.Health.Why
 	}
@@ -329,9 +329,9 @@ func describeNoFindings(d *contract.Data) string {
 	unchecked := describeUnchecked(d)
 	switch waiting := d.Facts.Waiting; {
 	case len(waiting) > 0:
-		return ui.Clean(waiting[0].Subject.Name) + " is waiting"
+		return ui.Clean(waiting[0].Client) + " is waiting"
 	case !d.Health.Impaired() && !d.Facts.Loss.IsZero():
-		return ui.Clean(d.Facts.Loss.Label())
+		return ui.Clean(d.Facts.LossLabel())
 	case d.Health.Impaired(): // the header has the reason
 		return unchecked
 	case unchecked != "":

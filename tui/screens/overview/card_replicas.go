@@ -4,10 +4,10 @@ import (
 	"slices"
 
 	"kdrill/admin"
-	"kdrill/admin/statement"
 	"kdrill/internal/tabular"
 	"kdrill/themes"
 	"kdrill/tui/contract"
+	"kdrill/tui/shared/failover"
 	"kdrill/tui/widgets/ui"
 )
 
@@ -45,7 +45,7 @@ func replicaRows(d *contract.Data, broker int32) []ui.Row {
 }
 
 func replicaRow(t *admin.Topic, p *admin.Partition, replica contract.ReplicaState, state admin.PartitionState) ui.Row {
-	words := statement.Predicate(state.Condition, 1)
+	words := state.Condition.Predicate(1)
 	if why := state.Why(); why != "" {
 		words += ": " + why
 	}
@@ -54,6 +54,6 @@ func replicaRow(t *admin.Topic, p *admin.Partition, replica contract.ReplicaStat
 		{Text: replica.Glyph().Text + " " + replica.String(), Role: replica.Glyph().Role},
 		{Text: admin.NodeName(p.Leader)},
 		{Text: admin.IDs(p.ISR), Role: themes.Dim},
-		{Text: words, Role: contract.ConditionRole(state.Condition)},
+		{Text: words, Role: failover.ConditionRole(state.Condition)},
 	}}
 }

@@ -235,7 +235,7 @@ func (s *Screen) cardTop(d *contract.Data, cells int) (top float64) {
 // precedesFault reports whether the interval of the latest rates began before the shown fault.
 func precedesFault(d *contract.Data) bool {
 	n := len(d.RateTimes)
-	return d.Facts.HasFaults() && n > 1 && d.RateTimes[n-2].Before(d.Facts.Shown().Began)
+	return d.Facts.HasFaults() && n > 1 && d.RateTimes[n-2].Before(d.Facts.Shown().Fault.Begin())
 }
 
 // chooseCardTopics returns the topics that are not internal. Those of tools come last, and a small card leaves them out.

@@ -1,12 +1,11 @@
 package overview
 
 import (
-	"cmp"
 	"slices"
 	"time"
 
 	"kdrill/admin/operate"
-	"kdrill/admin/statement"
+	"kdrill/cluster/fault/impact"
 	"kdrill/themes"
 	"kdrill/tui/contract"
 	"kdrill/tui/shared/failover"
@@ -42,29 +41,28 @@ func (s *Screen) failoverPane(d *contract.Data, width int) ui.Pane {
 	}
 
 	pane := ui.Titled("Follower fault")
-	if slices.ContainsFunc(d.Facts.Faults, func(f contract.Fault) bool { return !f.PausesFollower }) {
+	if slices.ContainsFunc(d.Facts.Faults, func(f impact.Impact) bool { return !f.Fault.Main().IsOfFollower }) {
 		pane = ui.Titled("Failover")
 	}
 	last := ui.Hint("< >", "replay")
 	switch {
 	case d.Facts.IsOfStep():
 		pane.Mood = themes.Accent
-	case !shown.IsOpen() && d.ShownDrill() == nil:
+	case !shown.Fault.IsOpen() && d.ShownDrill() == nil:
 		pane.Title = pane.Title.Dim("  " + describeEnd(d))
 		last = append(last.Gap(3), ui.Hint("esc", "close")...)
 	}
 
 	hints := s.incidentHints()
 	pane.Note = ui.FirstFitting(width-pane.Title.Width()-2*ui.Margin, slices.Concat(hints, last), hints, nil)
-	pane.Footer = failover.Footer(d.Facts.Caveats(), width, nil)
+	pane.Footer = failover.Footer(d.Facts.Timeout(), width, nil)
 	return pane
 }
 
 // describeEnd returns when the last fault ended.
 func describeEnd(d *contract.Data) string {
-	last := slices.MaxFunc(d.Facts.Faults, func(a, b contract.Fault) int { return a.Ended.Compare(b.Ended) })
-	at := d.Local(last.Ended).Format(time.TimeOnly)
-	if slices.ContainsFunc(d.Facts.Faults, func(f contract.Fault) bool { return f.Group != "" }) { // its consumer may still be dead
+	at := d.Local(d.Story.End()).Format(time.TimeOnly)
+	if slices.ContainsFunc(d.Facts.Faults, func(f impact.Impact) bool { return f.Fault.Main().Group != "" }) { // its consumer may still be dead
 		return "ended at " + at
 	}
 	return "all recovered at " + at
@@ -72,32 +70,40 @@ func describeEnd(d *contract.Data) string {
 
 // warningLine has the sentences about records in danger, about a node that cannot return, and about clients that no answer covers.
 func warningLine(d *contract.Data) ui.Line {
-	line := failover.MeaningLine(d.Facts.Danger)
-	if shown := d.Facts.Shown(); shown != nil && !cmp.Or(shown.Exit, shown.Hindrance).IsZero() {
-		line = line.Gap(min(len(line), 1)).Add(themes.Bad, ui.Clean(cmp.Or(shown.Exit, shown.Hindrance).Sentence()))
+	line := d.Facts.Danger.Line()
+	add := func(role themes.Role, sentence string) {
+		if sentence != "" {
+			line = line.Gap(min(len(line), 1)).Add(role, ui.Clean(sentence))
+		}
 	}
 
-	isMeasured := slices.ContainsFunc(d.Facts.Faults, func(f contract.Fault) bool { return f.Answer.Main.IsOfClient() })
-	if hang := d.Facts.Caveats().Hang; !hang.IsZero() && !isMeasured {
-		line = line.Gap(min(len(line), 1)).Add(themes.Warn, hang.Long())
+	if shown := d.Facts.Shown(); shown != nil && shown.Fault.IsOpen() {
+		add(themes.Bad, shown.Exit())
+		if impact.Hindrance(shown.Fault) != "" {
+			add(themes.Bad, shown.Course(d.Now).Sentence)
+		}
+	}
+	if i := slices.IndexFunc(d.Facts.Faults, func(f impact.Impact) bool { return f.Hang() != "" }); i >= 0 {
+		add(themes.Warn, d.Facts.Faults[i].Hang())
 	}
 	return line
 }
 
 // meaningLine has the sentences about the state of the cluster, with the key that helps.
 func (s *Screen) meaningLine(d *contract.Data) ui.Line {
-	line, verdict := failover.NowLine(d.Facts.Meaning, "Now"), d.Facts.Meaning.Verdict()
+	meaning := d.Facts.Meaning
 	mayElect := s.canElect && d.Access.NoWrites == "" && d.ShownDrill() == nil
-	switch {
-	case verdict.IsZero():
-	case d.Facts.IsOfStep(): // the answers above it stay final
-		return failover.NowLine(d.Facts.Meaning, "At this step")
-	case verdict.Condition == statement.NextWriteWaits:
+	switch line := meaning.Line(); {
+	case meaning.IsZero():
+		return nil
+	case d.Facts.IsOfStep(): // the headlines above it stay final
+		return append(ui.Styled(themes.Dim, "At this step: "), line...)
+	case meaning.AwaitsWrite:
 		return line.Text(ui.Keyed(" {+} starts a writer."))
-	case verdict.Severity() == statement.Good && mayElect:
+	case meaning.Verdict.Role == themes.Good && mayElect:
 		return append(line.Gap(1), ui.Hint("E", "moves the leaders back.")...)
 	}
-	return line
+	return meaning.Line()
 }
 
 // fillStates lets the cursor reach the answers, and the writes while partitions fail.
@@ -107,7 +113,7 @@ func (s *Screen) fillStates() {
 
 	var ids []string
 	for i := range d.Facts.Faults {
-		ids = append(ids, d.Facts.Faults[i].ID)
+		ids = append(ids, d.Facts.Faults[i].Fault.ID())
 	}
 	var rows []ui.Row
 	for _, id := range append(ids, s.states.OpenID()) {
@@ -122,7 +128,7 @@ func (s *Screen) fillStates() {
 func (s *Screen) electsFormerLeader(d *contract.Data) bool {
 	var former []int32
 	for i := range d.Facts.Faults {
-		if id := d.Facts.Faults[i].Broker; s.leaders[id].now < s.leaders[id].before && d.Snapshot.Serves(id) {
+		if id := d.Facts.Faults[i].Fault.Main().Event.Broker(); s.leaders[id].now < s.leaders[id].before && d.Snapshot.Serves(id) {
 			former = append(former, id)
 		}
 	}

@@ -6,6 +6,7 @@ import (
 
 	"kdrill/admin"
 	"kdrill/cluster/fault/history"
+	"kdrill/cluster/fault/impact"
 	"kdrill/internal/human"
 	"kdrill/themes"
 	"kdrill/tui/contract"
@@ -122,7 +123,7 @@ func (s *Screen) drawEarlier(f contract.Frame, pane ui.Pane) string {
 // unseenChanges says what the brokers that are still down have lost.
 func unseenChanges(d *contract.Data, width int) (lines []ui.Line) {
 	for i := range d.Facts.Unseen {
-		for _, id := range d.Facts.Unseen[i].Brokers {
+		for _, id := range impact.BrokersOf(d.Facts.Unseen[i].Fault) {
 			load := d.Snapshot.Loads()[id]
 			text := "Earlier, " + admin.NodeName(id) + " left the cluster."
 			if load.Ceded > 0 {

@@ -176,7 +176,7 @@ func TestOnlyFinishedAbsencesAreListedAsEarlier(t *testing.T) {
 	open.State = history.Open
 	s := New()
 	s.Update(d)
-	s.Update(contract.Faults{All: []history.Fault{{State: history.Recovered}, open, over, over}, Searched: found})
+	s.Update(contract.Faults{All: []history.Entry{{State: history.Recovered}, open, over, over}, Searched: found})
 	if len(s.earlier) != 2 {
 		t.Errorf("got %q, want two absences", s.earlier)
 	}

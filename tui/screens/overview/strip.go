@@ -7,10 +7,10 @@ import (
 
 	"kdrill/admin"
 	"kdrill/admin/predict"
-	"kdrill/admin/statement"
 	"kdrill/internal/human"
 	"kdrill/themes"
 	"kdrill/tui/contract"
+	"kdrill/tui/shared/failover"
 	"kdrill/tui/shared/panes"
 	"kdrill/tui/shared/wording"
 	"kdrill/tui/widgets/ui"
@@ -168,8 +168,8 @@ func (s *Screen) chip(f contract.Frame, n contract.Node) ui.Line {
 // isWaiting reports whether a client cannot write, or its group cannot read. The partitions of a failed member stop no other one.
 func isWaiting(d *contract.Data, client string) bool {
 	n, _ := d.Node(client)
-	return slices.ContainsFunc(d.Facts.Waiting, func(w statement.Statement) bool {
-		isOfWholeGroup := n.Group != "" && w.Subject.Name == n.Group && w.Condition != statement.CannotReadSome
-		return w.Subject.Name == client || isOfWholeGroup
+	return slices.ContainsFunc(d.Facts.Waiting, func(w failover.Waiting) bool {
+		isOfWholeGroup := n.Group != "" && w.Client == n.Group && w.Unread == 0
+		return w.Client == client || isOfWholeGroup
 	})
 }

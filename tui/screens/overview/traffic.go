@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"kdrill/admin"
-	"kdrill/admin/outage"
+	"kdrill/admin/health"
 	"kdrill/internal/human"
 	"kdrill/themes"
 	"kdrill/tui/contract"
@@ -22,7 +22,7 @@ func hasTraffic(d contract.Data) bool {
 func (s *Screen) drawTraffic(f contract.Frame) string {
 	pane := ui.Titled("Traffic")
 	pane.Focused = s.focus() == topicsPane
-	if n := outage.Size(f.Snapshot); n > 0 {
+	if n := health.UserPartitions(f.Snapshot); n > 0 {
 		topics := human.Counted(s.ownTopics, wording.Visible(f.Snapshot, admin.HiddenTopics)+"topic")
 		pane.Footer = ui.Styled(themes.Dim, topics+", "+human.Counted(n, "partition"))
 	}

@@ -118,7 +118,7 @@ func (s *Screen) hasFailover() bool { return !s.states.Begin().IsZero() }
 func (s *Screen) changesSlot(f contract.Frame, p places) ui.Slot {
 	left := s.drawChanges
 	if p.attention == 0 {
-		isFailingOver := f.Facts.HasFaults() && f.Facts.Shown().IsOpen()
+		isFailingOver := f.Facts.HasFaults() && f.Facts.Shown().Fault.IsOpen()
 		if s.focus() == findingsPane || len(s.attention.trouble) > 0 || !isFailingOver && !s.attention.isEmpty() {
 			left = s.drawFindings
 		}

@@ -7,11 +7,11 @@ import (
 	"strings"
 
 	"kdrill/admin"
-	"kdrill/admin/statement"
 	"kdrill/internal/human"
 	"kdrill/internal/tabular"
 	"kdrill/themes"
 	"kdrill/tui/contract"
+	"kdrill/tui/shared/failover"
 	"kdrill/tui/shared/verbs"
 	"kdrill/tui/shared/wording"
 	"kdrill/tui/widgets/ui"
@@ -98,7 +98,7 @@ func (r replica) row(state admin.PartitionState, busiest float64, isHot bool) ui
 
 	var problem ui.Cell
 	if state.Condition != admin.Works {
-		problem = ui.Cell{Text: statement.Predicate(state.Condition, 1), Role: contract.ConditionRole(state.Condition)}
+		problem = ui.Cell{Text: state.Condition.Predicate(1), Role: failover.ConditionRole(state.Condition)}
 	}
 
 	glyph := r.state.Glyph()

@@ -13,11 +13,11 @@ import (
 	"kdrill/admin"
 	"kdrill/admin/health"
 	"kdrill/admin/interests"
-	"kdrill/admin/statement"
 	"kdrill/internal/human"
 	"kdrill/internal/tabular"
 	"kdrill/themes"
 	"kdrill/tui/contract"
+	"kdrill/tui/shared/failover"
 	"kdrill/tui/shared/panes"
 	"kdrill/tui/shared/wording"
 	"kdrill/tui/widgets/ui"
@@ -133,8 +133,8 @@ func (s *Screen) row(t *admin.Topic, p *admin.Partition, state admin.PartitionSt
 	return ui.Row{ID: name, Cells: []ui.Cell{
 		{Text: name},
 		{
-			Text:  statement.Predicate(state.Condition, 1),
-			Role:  contract.ConditionRole(state.Condition),
+			Text:  state.Condition.Predicate(1),
+			Role:  failover.ConditionRole(state.Condition),
 			Order: float64(state.Condition.Rank()),
 		},
 		{Text: since, Role: themes.Dim},
@@ -222,7 +222,7 @@ func (s *Screen) Title(contract.Frame) (left, right ui.Line) {
 	if s.internal > 0 && s.Filter() == "" {
 		left = left.Dim(" incl. " + human.Count(int64(s.internal)) + " internal")
 	}
-	return left, ui.Styled(themes.Dim, cmp.Or(statement.Predicate(admin.Condition(s.only), 0), s.only, "worst first"))
+	return left, ui.Styled(themes.Dim, cmp.Or(admin.Condition(s.only).Predicate(0), s.only, "worst first"))
 }
 
 // DrawsPanes implements contract.Paned.
@@ -244,8 +244,8 @@ func (s *Screen) addSelected(d *panes.Detail) {
 	}
 	name := s.Selection()
 	state := s.data.Snapshot.StateOf(t, p)
-	d.Text(panes.Named(name, statement.Predicate(state.Condition, 1)), panes.WidePane, func(sheet *panes.Sheet) {
-		sheet.Note(contract.ConditionRole(state.Condition), state.Why())
+	d.Text(panes.Named(name, state.Condition.Predicate(1)), panes.WidePane, func(sheet *panes.Sheet) {
+		sheet.Note(failover.ConditionRole(state.Condition), state.Why())
 		for _, id := range p.Replicas {
 			replica := d.Replica(t, p, id)
 			sheet.Fact(admin.NodeName(id), replica.Glyph().Text+" "+replica.String(), replica.Glyph().Role)

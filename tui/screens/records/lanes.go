@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"kdrill/admin"
-	"kdrill/admin/statement"
+	"kdrill/cluster/fault/impact"
 	"kdrill/internal/human"
 	"kdrill/themes"
 	"kdrill/tui/contract"
@@ -46,16 +46,8 @@ func (s *Screen) laneStateOf(topic *admin.Topic, p *admin.Partition) laneState {
 	state := laneState{condition: s.data.Snapshot.StateOf(topic, p).Condition, hidesFormer: s.data.HasSeveralFaults()}
 	state.former, state.leader = s.data.Leaders(topic, p)
 
-	label := func(s statement.Statement) ui.Span {
-		return ui.Span{Role: failover.Role(s.Severity(), themes.Dim), Text: s.Label()}
-	}
 	meaning := s.data.Facts.MeaningFor(topic, p)
-	if meaning.Verdict().Label() != "" {
-		state.trouble = label(meaning.Verdict())
-	}
-	if len(meaning) > 1 && meaning[1].Label() != "" {
-		state.margin = label(meaning[1])
-	}
+	state.trouble, state.margin = meaning.Trouble, meaning.Margin
 	return state
 }
 
@@ -184,11 +176,11 @@ func (s *Screen) drawLanes(f contract.Frame) string {
 	}
 
 	pane := ui.Pane{Title: s.headline(&f), Note: ui.Styled(themes.Dim, "last "+human.Age(length)), Footer: legend}
-	if worst := f.Facts.OfWorst(s.topic, s.shownPartitions(), s.targetID()); worst != nil { // its answer has replaced the title
+	if fault := s.shownFault(); fault != nil { // its headline has replaced the title
 		rows := append(ui.Styled(themes.Dim, "rows: partitions").Gap(min(len(legend), 1)*columnGap), legend...)
-		pane.Footer = failover.Footer(worst.Caveats, f.Width, rows, legend)
-		if !worst.Hang.IsZero() && !worst.Answer.Main.IsOfClient() {
-			pane.Note = ui.Styled(themes.Warn, worst.Hang.Label())
+		pane.Footer = failover.Footer(fault.Timeout(), f.Width, rows, legend)
+		if fault.Hang() != "" {
+			pane.Note = ui.Styled(themes.Warn, failover.ClientsCanHang)
 		}
 	}
 	return pane.Lines(f.Area(), lines...)
@@ -197,31 +189,16 @@ func (s *Screen) drawLanes(f contract.Frame) string {
 // drawArrivals draws all lanes on one scale. A cell without arrivals shows the outage of its partitions, or else a producer's wait.
 func (s *Screen) drawArrivals(lanes []lane, from time.Time, cells int) (drawn []ui.Lane, legend ui.Line) {
 	sums := make([][]float64, len(lanes))
-	laneOf := map[int32]int{}
+	spans := s.data.Failure().Spans.During(from, time.Time{})
+	spans = spans.OfPartitions(func(at admin.TopicPartition) bool { return at.Topic == s.topic })
 	for i, l := range lanes {
 		sums[i] = s.arrivals.sums(l.partitions, from, cells)
-		for _, p := range l.partitions {
-			laneOf[p] = i
-		}
+		drawn = append(drawn, ui.NewLane(cells, ui.Span{}))
+		isOwn := func(at admin.TopicPartition) bool { return slices.Contains(l.partitions, at.Partition) }
+		failover.Paint(drawn[i], spans.OfPartitions(isOwn), from, cellTime)
 	}
 
 	top := clampPeaks(sums)
-	stopped, waits := ui.Span{Role: themes.Bad, Text: themes.Stopped}, ui.Span{Role: themes.Warn, Text: themes.Waits}
-	awaited := ui.Span{Role: themes.Warn, Text: themes.Delayed}
-	for range lanes {
-		drawn = append(drawn, ui.NewLane(cells, ui.Span{}))
-	}
-	for _, stop := range s.data.StopsIn(s.topic, from) {
-		look := awaited
-		if stop.State.StopsReads() {
-			look = stopped
-		} else if stop.State.Fails() {
-			look = waits
-		}
-		if i, isShown := laneOf[stop.Partition]; isShown {
-			paintPeriod(drawn[i], from, stop.From, stop.To, look)
-		}
-	}
 	unwatched := ui.Span{Role: themes.Faint, Text: "?"}
 	for i := range drawn {
 		for x, bar := range []rune(ui.Trend(sums[i], top, cells)) {
@@ -236,8 +213,7 @@ func (s *Screen) drawArrivals(lanes []lane, from time.Time, cells int) (drawn []
 			}
 		}
 	}
-	return drawn, ui.Legend(drawn, ui.Line{stopped}.Dim(" no leader"), ui.Line{waits}.Dim(" no writes with acks=all"),
-		ui.Line{awaited}.Dim(" "+statement.ProducerWaits.Label()), ui.Line{unwatched}.Dim(" not watched"))
+	return drawn, ui.Legend(drawn, append(slices.Clip(failover.PaintLegend), ui.Line{unwatched}.Dim(" not watched"))...)
 }
 
 // clampPeaks limits values to twice the usual one of the busiest lane, and returns that limit. Otherwise the backlog after an outage
@@ -257,16 +233,6 @@ func clampPeaks(lanes [][]float64) (top float64) {
 	return top
 }
 
-// paintPeriod paints a part of a lane that begins at origin. A period without an end still lasts.
-func paintPeriod(l ui.Lane, origin, from, to time.Time, look ui.Span) {
-	cellAt := func(t time.Time) int { return int(t.Sub(origin).Round(cellTime) / cellTime) }
-	end := len(l)
-	if !to.IsZero() {
-		end = cellAt(to)
-	}
-	l.Paint(max(cellAt(from), 0), end, look)
-}
-
 // ShowsAnswer implements contract.Answering.
 func (s *Screen) ShowsAnswer() bool {
 	return s.follow && s.focus == onList && !s.readsNewest() && s.hasFault()
@@ -274,13 +240,18 @@ func (s *Screen) ShowsAnswer() bool {
 
 // hasFault reports whether a shown fault has hit one of the partitions, and has not yet left the time of the lanes.
 func (s *Screen) hasFault() bool {
-	worst := s.data.Facts.OfWorst(s.topic, s.shownPartitions(), s.targetID())
-	return worst != nil && (worst.Ended.IsZero() || s.data.ShownTime().Sub(worst.Ended) < s.laneTime)
+	fault := s.shownFault()
+	return fault != nil && (fault.Fault.IsOpen() || s.data.ShownTime().Sub(fault.Fault.End().At) < s.laneTime)
+}
+
+// shownFault returns the latest fault that has hit one of the partitions, or nil.
+func (s *Screen) shownFault() *impact.Impact {
+	return s.data.Facts.Hitting(s.topic, s.shownPartitions()...)
 }
 
 func (s *Screen) headline(f *contract.Frame) ui.Line {
-	if worst := f.Facts.OfWorst(s.topic, s.shownPartitions(), s.targetID()); worst != nil {
-		return failover.Headline(f.Names, worst.Fault, f.Facts.IsOfStep(), f.Width-ui.Border-ui.Margin)
+	if fault := s.shownFault(); fault != nil {
+		return failover.Headline(f.Names, fault, f.Facts.IsOfStep(), f.Width-ui.Border-ui.Margin)
 	}
 	return ui.Styled(themes.Strong, "Leader and writes of each partition")
 }

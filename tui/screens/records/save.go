@@ -9,6 +9,7 @@ import (
 	"slices"
 
 	"kdrill/admin/records"
+	"kdrill/cluster/fault/impact"
 	"kdrill/internal/human"
 	"kdrill/internal/plain"
 	"kdrill/themes"
@@ -145,12 +146,12 @@ func (s *Screen) copy() []ui.Request {
 
 // copyResultKeys returns the key that copies the paragraph of the shown fault, or nothing without one.
 func (s *Screen) copyResultKeys(key string) []ui.Key {
-	worst := s.data.Facts.OfWorst(s.topic, s.shownPartitions(), s.targetID())
-	if worst == nil {
+	fault := s.shownFault()
+	if fault == nil {
 		return nil
 	}
 	return []ui.Key{{Keys: key, Does: "copy the fault's result", Act: func() []ui.Request {
-		return []ui.Request{ui.Copy{Text: s.data.ParagraphOf(worst.Fault)}}
+		return []ui.Request{ui.Copy{Text: s.data.ParagraphOf([]impact.Impact{*fault})}}
 	}}}
 }
 

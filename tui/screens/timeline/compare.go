@@ -32,7 +32,7 @@ type aspect struct {
 	role       themes.Role
 }
 
-func (s *Screen) aspectsOf(f *history.Fault) []aspect {
+func (s *Screen) aspectsOf(f *history.Entry) []aspect {
 	result, place, _ := strings.Cut(f.Paragraph(), "\n")
 	return []aspect{
 		{"fault", f.What, themes.Strong},

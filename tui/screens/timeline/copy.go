@@ -66,7 +66,7 @@ func (s *Screen) withPlace(text string) string {
 }
 
 // markedFaults returns the marked faults, the oldest first.
-func (s *Screen) markedFaults() (marked []*history.Fault) {
+func (s *Screen) markedFaults() (marked []*history.Entry) {
 	for i := range slices.Backward(s.all) {
 		if s.faults.IsMarked(s.all[i].ID) {
 			marked = append(marked, &s.all[i])

@@ -45,7 +45,7 @@ func newAbsenceTable() ui.Table {
 // fillFaults lists the faults. A cursor on the first row stays on the newest one, unless the user reads its events.
 func (s *Screen) fillFaults() {
 	isFollowing := s.faults.First() && !s.onEvents
-	isObserved := func(f history.Fault) bool { return f.Inferred == nil }
+	isObserved := func(f history.Entry) bool { return f.Inferred == nil }
 	if onlyAbsences := len(s.all) > 0 && !slices.ContainsFunc(s.all, isObserved); onlyAbsences != s.listsAbsences {
 		s.listsAbsences, s.faults.Columns = onlyAbsences, newFaultTable().Columns
 		if onlyAbsences {
@@ -72,7 +72,7 @@ func (s *Screen) fillFaults() {
 	}
 }
 
-func (s *Screen) row(f *history.Fault) ui.Row {
+func (s *Screen) row(f *history.Entry) ui.Row {
 	clients, wait := ui.Cell{Text: f.Affected()}, ui.Cell{Text: f.ClientWait(), Order: float64(f.Longest)}
 	switch {
 	case len(f.Clients) > 0, f.Inferred != nil:
@@ -95,7 +95,7 @@ func (s *Screen) row(f *history.Fault) ui.Row {
 	}}
 }
 
-func (s *Screen) absenceRow(f *history.Fault) ui.Row {
+func (s *Screen) absenceRow(f *history.Entry) ui.Row {
 	a := &f.Inferred.Absence
 	end, meanwhile := ui.Cell{Text: f.Lasted(), Order: float64(a.Ended.Latest.Unix())}, ui.Cell{Text: f.Answer}
 	switch a.End {
@@ -126,7 +126,7 @@ func (s *Screen) absenceRow(f *history.Fault) ui.Row {
 	}}
 }
 
-func (s *Screen) began(f *history.Fault) string {
+func (s *Screen) began(f *history.Entry) string {
 	if f.Inferred == nil {
 		return f.Began(s.data.Local(s.data.Now))
 	}
@@ -157,8 +157,8 @@ func (s *Screen) shortTime(b admin.Beginning) string {
 }
 
 // subject returns the fault whose events are listed, nil for all events.
-func (s *Screen) subject() *history.Fault {
-	i := slices.IndexFunc(s.all, func(f history.Fault) bool { return f.ID == s.faults.Selection() })
+func (s *Screen) subject() *history.Entry {
+	i := slices.IndexFunc(s.all, func(f history.Entry) bool { return f.ID == s.faults.Selection() })
 	if i < 0 || s.all[i].Inferred != nil || s.showsAll || s.Filter() != "" {
 		return nil
 	}
@@ -191,7 +191,7 @@ func (s *Screen) ShowsAnswer() bool { return len(s.all) > 0 }
 // wholeAnswer returns the paragraph of the selected fault. It always has the same number of lines, so that the panes stay in place.
 func (s *Screen) wholeAnswer(width int) []ui.Line {
 	const maxLines = 4
-	wrap := func(f *history.Fault) []ui.Line {
+	wrap := func(f *history.Entry) []ui.Line {
 		text, _, _ := strings.Cut(f.Paragraph(), "\n")
 		return ui.Styled(look(f.State), ui.Clean(text)).WrapInto(width, maxLines)
 	}

@@ -157,7 +157,7 @@ func look(s history.State) themes.Role {
 const lanesTitle = "What happened"
 
 // selected returns the case that is drawn.
-func (p *Page) selected(f history.Fault) (c play.Case) {
+func (p *Page) selected(f history.Entry) (c play.Case) {
 	for _, played := range f.Run.Cases {
 		if c.Name == "" || played.Name == p.cases.Selection() {
 			c = played

@@ -17,7 +17,7 @@ import (
 // source has the faults for a screen, and asks for them again when they may have changed.
 type source struct {
 	data  contract.Data
-	all   []history.Fault
+	all   []history.Entry
 	err   error
 	read  bool
 	asked bool      // the answer has not arrived yet
@@ -73,7 +73,7 @@ func (s *source) update(msg any) []ui.Request {
 	switch msg := msg.(type) {
 	case contract.Data:
 		s.data = msg
-		isMeasured := func(f history.Fault) bool { return f.State == history.Open && f.Inferred == nil }
+		isMeasured := func(f history.Entry) bool { return f.State == history.Open && f.Inferred == nil }
 		open := s.searching != "" || slices.ContainsFunc(s.all, isMeasured)
 		if s.read && !s.asked && (s.mayLookBack() || s.latest() != s.last || open && s.data.Now.Sub(s.at) >= readAgain) {
 			return s.ask(false)
@@ -89,7 +89,7 @@ func (s *source) update(msg any) []ui.Request {
 	return nil
 }
 
-func (s *source) find(id string) (f history.Fault, none string) {
+func (s *source) find(id string) (f history.Entry, none string) {
 	f, found := history.Find(s.all, id)
 	if !found {
 		return f, "there is no fault " + id
@@ -109,7 +109,7 @@ func (s *source) missing(f contract.Frame, screen contract.Screen) string {
 }
 
 // keys are those of both screens.
-func keys(f history.Fault, none string) []ui.Key {
+func keys(f history.Entry, none string) []ui.Key {
 	view := ui.Key{
 		Keys: "o",
 		Does: "show the cluster when the fault began", Label: "show the cluster then",
@@ -125,7 +125,7 @@ func keys(f history.Fault, none string) []ui.Key {
 	return []ui.Key{view, saveKey(f, none)}
 }
 
-func saveKey(f history.Fault, none string) ui.Key {
+func saveKey(f history.Entry, none string) ui.Key {
 	save := verbs.SaveReportKey(func() verbs.Result { return &f })
 	save.Not = none
 	return save

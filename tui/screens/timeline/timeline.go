@@ -221,7 +221,7 @@ func (s *Screen) drawEvents(f contract.Frame) string {
 		list.Pane.Focused = false
 		list.Detail = func(*panes.Detail) {}
 	}
-	if !slices.ContainsFunc(s.all, func(f history.Fault) bool { return f.Inferred == nil }) {
+	if !slices.ContainsFunc(s.all, func(f history.Entry) bool { return f.Inferred == nil }) {
 		list.Above = s.latestAnswers(f)
 	}
 	if reach := s.reachLines(f); len(s.faults.Rows()) == 0 && len(reach) > 0 {

@@ -65,7 +65,7 @@ func TestKafkasLogsAreSearchedOnceTheClusterAnswers(t *testing.T) {
 }
 
 func TestFaultsAreReadAgainWhileTheyMayChange(t *testing.T) {
-	open := contract.Faults{All: []history.Fault{{ID: "f1", State: history.Open}}}
+	open := contract.Faults{All: []history.Entry{{ID: "f1", State: history.Open}}}
 	for name, test := range map[string]struct {
 		answer any
 		after  time.Duration
@@ -74,7 +74,7 @@ func TestFaultsAreReadAgainWhileTheyMayChange(t *testing.T) {
 		"a fault is open":       {open, time.Second, true},
 		"it was just read":      {open, time.Millisecond, false},
 		"the logs are searched": {contract.Faults{Searching: "Searching."}, time.Second, true},
-		"all have recovered":    {contract.Faults{All: []history.Fault{{ID: "f1", State: history.Recovered}}}, time.Minute, false},
+		"all have recovered":    {contract.Faults{All: []history.Entry{{ID: "f1", State: history.Recovered}}}, time.Minute, false},
 	} {
 		s, d := New(), uitest.Empty()
 		s.Update(d)
@@ -110,8 +110,8 @@ func openTimeline(t *testing.T) *user {
 	run := play.Run{ID: "f1", Drill: "loss", Verdict: "held", Title: "broker-2 killed"}
 	run.Cases = []play.Case{{Timeline: created(u.now, "during")}}
 	u.Update(u.now)
-	drill := history.Fault{ID: "f1", Drill: "f1", What: run.Title, Answer: "no outage", State: history.Recovered, Run: run}
-	u.Update(contract.Faults{All: []history.Fault{drill}})
+	drill := history.Entry{ID: "f1", Drill: "f1", What: run.Title, Answer: "no outage", State: history.Recovered, Run: run}
+	u.Update(contract.Faults{All: []history.Entry{drill}})
 	return u
 }
 
@@ -226,7 +226,7 @@ func TestTwoMarkedFaultsAreComparedAndCopied(t *testing.T) {
 	first, second := u.all[0], u.all[0]
 	second.ID, second.Drill, second.What = "f2", "f2", "broker-3 paused"
 	second.Run.Drill = "pause"
-	u.Update(contract.Faults{All: []history.Fault{second, first}})
+	u.Update(contract.Faults{All: []history.Entry{second, first}})
 
 	u.presses("space")
 	u.expects("one mark", fmt.Sprint(u.presses("=")), "First mark two faults", "broker")
@@ -331,7 +331,7 @@ func TestAFoldedRowOpensEachOfItsEvents(t *testing.T) {
 }
 
 func TestTheClientsOfAFaultAreNamed(t *testing.T) {
-	for want, f := range map[string]history.Fault{
+	for want, f := range map[string]history.Entry{
 		"writer-1": {Clients: []string{"writer-1"}}, "no wait recorded": {}, "?": {Unobserved: true},
 	} {
 		if got := New().row(&f).Cells[5].Text; got != want {
@@ -358,7 +358,7 @@ func TestATimeSaysHowWellItIsKnown(t *testing.T) {
 func TestAnOpenAbsenceIsNotReadAgainEverySecond(t *testing.T) {
 	for inferred, want := range map[*history.Inferred]int{nil: 1, {}: 0} {
 		d := foreignCluster()
-		s := source{read: true, hasLooked: true, at: d.Now.Add(-readAgain), all: []history.Fault{{State: history.Open, Inferred: inferred}}}
+		s := source{read: true, hasLooked: true, at: d.Now.Add(-readAgain), all: []history.Entry{{State: history.Open, Inferred: inferred}}}
 		if got := s.update(d); len(got) != want {
 			t.Errorf("only the logs show it: %t; got the requests %v", inferred != nil, got)
 		}

@@ -6,11 +6,9 @@ import (
 	"time"
 
 	"kdrill/admin"
-	"kdrill/admin/statement"
 	"kdrill/internal/human"
 	"kdrill/themes"
 	"kdrill/tui/contract"
-	"kdrill/tui/shared/failover"
 	"kdrill/tui/shared/wording"
 	"kdrill/tui/widgets/ui"
 )
@@ -232,8 +230,8 @@ func (s *Screen) endLines(d *contract.Data, p *admin.Partition, width int) []ui.
 
 // warning returns why a partition takes no writes, or else its latest loss of records. It is nil for a sound partition.
 func (s *Screen) warning(p *admin.Partition) ui.Line {
-	if meaning := s.data.Facts.MeaningFor(s.topic(), p); meaning.Verdict().Severity() == statement.Harm {
-		return failover.MeaningLine(meaning)
+	if meaning := s.data.Facts.MeaningFor(s.topic(), p); meaning.Verdict.Role == themes.Bad {
+		return meaning.Line()
 	}
 
 	name := s.at(p).String()

@@ -103,7 +103,7 @@ func (s *Screen) rows(d *contract.Data, t *admin.Topic) []ui.Row {
 		rows[i] = ui.Row{ID: strconv.Itoa(int(p.ID)), Old: d.Stale(d.Snapshot.TopicsAt) > 0, Cells: append(cells,
 			isrCell(d, p, condition),
 			number(p.End, themes.Text),
-			s.writes.cell(p, d.Facts.WriteIn(condition)),
+			s.writes.cell(p, condition),
 			wording.Rate(p.PerSecond, wording.HotPartition.StandsOut(p.PerSecond, median)),
 			lags[p.ID],
 			members[p.ID],

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"kdrill/admin"
-	"kdrill/admin/statement"
+	"kdrill/cluster/fault/impact"
 	"kdrill/themes"
 	"kdrill/tui/contract"
 	"kdrill/tui/shared/failover"
@@ -18,11 +18,14 @@ const storyLines = 4
 
 // drawStory draws a partition during and after a fault: its logs in one pane, and the time axis in another. The least important lines are
 // left out first.
-func (s *Screen) drawStory(f *contract.Frame, logs ui.Pane, fault contract.Fault, p *admin.Partition) string {
+func (s *Screen) drawStory(f *contract.Frame, logs ui.Pane, fault *impact.Impact, p *admin.Partition) string {
 	width := f.Width - ui.Margin
 	answer := []ui.Line{failover.Headline(f.Names, fault, f.Facts.IsOfStep(), width-1)}
-	if !fault.Hang.IsZero() && !fault.Answer.Main.IsOfClient() {
-		answer = append(answer, ui.Styled(themes.Warn, fault.Hang.Long()))
+	if share := fault.DescribeShare("this partition", failover.Includes(s.name, *p)); share != "" {
+		answer = append(answer, ui.Plain(ui.Clean(share)).Shorten(width))
+	}
+	if hang := fault.Hang(); hang != "" {
+		answer = append(answer, ui.Styled(themes.Warn, hang))
 	}
 	meaning := s.meaningLine(p)
 	ends := s.endLines(&f.Data, p, width)
@@ -57,7 +60,7 @@ func (s *Screen) drawStory(f *contract.Frame, logs ui.Pane, fault contract.Fault
 	}
 
 	lines := slices.Concat(meaningLines, take([]ui.Line{nil}), scale, bars, watermark, groups)
-	footer := failover.Footer(fault.Caveats, f.Width, nil)
+	footer := failover.Footer(fault.Timeout(), f.Width, nil)
 	if !hasAxis {
 		logs.Footer = footer
 		return logs.Lines(f.Area(), slices.Concat(answer, lines)...)
@@ -78,8 +81,8 @@ func (s *Screen) meaningLine(p *admin.Partition) ui.Line {
 	}
 
 	meaning := s.data.Facts.MeaningFor(s.topic(), p)
-	line := failover.MeaningLine(meaning)
-	if meaning.Verdict().Condition == statement.NextWriteWaits {
+	line := meaning.Line()
+	if meaning.AwaitsWrite {
 		return line.Text(ui.Keyed(" {p} writes a record."))
 	}
 	return line
@@ -152,8 +155,8 @@ func laneAt(times []time.Time, value func(time.Time) string, draw func(value str
 // Copied implements contract.Copier. Beside the result of a fault, it returns its paragraph, unless partitions are marked.
 func (s *Screen) Copied() string {
 	if p := s.selected(); p != nil && s.tab == onPartitions && s.partitions.Marked() == 0 {
-		if fault := s.data.Facts.OfPartition(s.name, p); fault != nil {
-			return s.data.ParagraphOf(fault.Fault)
+		if fault := s.data.Facts.Hitting(s.name, *p); fault != nil {
+			return s.data.ParagraphOf([]impact.Impact{*fault}, fault.DescribeShare(s.at(p).String(), failover.Includes(s.name, *p)))
 		}
 	}
 	return strings.Join(s.Chosen(), "\n")

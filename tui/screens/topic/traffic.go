@@ -1,11 +1,11 @@
 package topic
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
 	"kdrill/admin"
-	"kdrill/admin/statement"
 	"kdrill/themes"
 	"kdrill/tui/contract"
 	"kdrill/tui/shared/failover"
@@ -53,9 +53,11 @@ func (w *writes) sample(d *contract.Data, shown []admin.TopicPartition) {
 	}
 }
 
-func (w *writes) cell(p *admin.Partition, write statement.Statement) ui.Cell {
-	if !write.IsZero() {
-		return ui.Cell{Text: ui.Fit(write.Long(), trendWidth, false), Role: failover.Role(write.Severity(), themes.Dim)}
+// cell has the recent writes of a partition, or else what happens to a write with acks=all in its state.
+func (w *writes) cell(p *admin.Partition, state admin.Condition) ui.Cell {
+	if state.Fails() {
+		text := cmp.Or(map[admin.Condition]string{admin.TooFewInSync: "refused", admin.AwaitsFollower: "blocked"}[state], "no leader")
+		return ui.Cell{Text: ui.Fit(text, trendWidth, false), Role: failover.ConditionRole(state)}
 	}
 	return ui.Cell{Text: w.trend(p.ID), Role: themes.Accent, Order: p.PerSecond}
 }

@@ -172,8 +172,8 @@ func (s *Screen) drawPartition(f contract.Frame) string {
 	}
 	facts := fmt.Sprintf("replicas %s  first offset %s%s  %s", admin.IDs(p.Replicas), human.Count(p.Start), describeSize(p.Size), epoch)
 	pane.Note = ui.FirstFitting(width-pane.Title.Width()-ui.Margin, ui.Styled(themes.Dim, facts), ui.Styled(themes.Dim, epoch))
-	if fault := f.Facts.OfPartition(s.at(p).Topic, p); fault != nil {
-		return s.drawStory(&f, pane, fault.Fault, p)
+	if fault := f.Facts.Hitting(s.name, *p); fault != nil {
+		return s.drawStory(&f, pane, fault, p)
 	}
 
 	lines := s.endLines(&f.Data, p, width)

@@ -3,12 +3,15 @@ package topics
 import (
 	"slices"
 
+	"kdrill/admin"
+	"kdrill/cluster/fault/impact"
+	"kdrill/themes"
 	"kdrill/tui/contract"
 	"kdrill/tui/shared/failover"
 	"kdrill/tui/widgets/ui"
 )
 
-// costLines returns the line with the cost of the shown fault for the selected branch, or for the topics that pass the filter. It keeps
+// costLines returns the share of the shown fault for the selected branch, or for the topics that pass the filter. It keeps
 // its place without a fault, so that no row moves.
 func (s *Screen) costLines(f contract.Frame) []ui.Line {
 	if s.tree == nil && s.Filter() == "" {
@@ -24,9 +27,15 @@ func (s *Screen) costLines(f contract.Frame) []ui.Line {
 	} else {
 		names = slices.Collect(s.table.Shown())
 	}
-	fault := f.Facts.OfTopics(names)
-	if fault == nil {
-		return []ui.Line{nil}
+	isSelected := map[string]bool{}
+	for _, name := range names {
+		isSelected[name] = true
 	}
-	return []ui.Line{failover.Headline(f.Names, *fault, f.Facts.IsOfStep(), f.Width-ui.Margin-ui.Indent)}
+
+	fault, width := f.Facts.Shown(), f.Width-ui.Margin-ui.Indent
+	share := fault.DescribeShare("these topics", func(at admin.TopicPartition) bool { return isSelected[at.Topic] })
+	if share == "" || !impact.IsOfCluster(fault.Fault.Main()) {
+		return []ui.Line{failover.Headline(f.Names, fault, f.Facts.IsOfStep(), width)}
+	}
+	return []ui.Line{ui.Styled(themes.Strong, ui.Clean(fault.Names[len(fault.Names)-1])+". ").Text(ui.Clean(share)).Shorten(width)}
 }

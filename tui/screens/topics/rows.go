@@ -6,10 +6,10 @@ import (
 	"slices"
 
 	"kdrill/admin"
-	"kdrill/admin/statement"
 	"kdrill/internal/human"
 	"kdrill/themes"
 	"kdrill/tui/contract"
+	"kdrill/tui/shared/failover"
 	"kdrill/tui/shared/wording"
 	"kdrill/tui/widgets/ui"
 )
@@ -161,8 +161,8 @@ func state(sum admin.Totals, f failure) ui.Cell {
 	}
 	switch {
 	case f.partitions > 0:
-		text := fmt.Sprintf("%d %s", f.partitions, statement.Predicate(f.condition, f.partitions))
-		return ui.Cell{Text: text, Role: contract.ConditionRole(f.condition), Order: float64(f.condition.Rank() - len(admin.Conditions))}
+		text := fmt.Sprintf("%d %s", f.partitions, f.condition.Predicate(f.partitions))
+		return ui.Cell{Text: text, Role: failover.ConditionRole(f.condition), Order: float64(f.condition.Rank() - len(admin.Conditions))}
 	case sum.UnderReplicated > 0:
 		return ui.Cell{Text: fmt.Sprintf("%d under-replicated", sum.UnderReplicated), Role: themes.Warn, Order: -1}
 	case sum.Opaque > 0:

@@ -7,9 +7,10 @@ import (
 	"slices"
 	"strings"
 
+	"kdrill/admin/failure"
 	"kdrill/cluster"
 	"kdrill/cluster/fault"
-	"kdrill/cluster/fault/recovery"
+	"kdrill/cluster/fault/impact"
 	"kdrill/tui/contract"
 	"kdrill/tui/widgets/form"
 	"kdrill/tui/widgets/ui"
@@ -22,8 +23,8 @@ func MarkKey(d contract.Data, node, none string) ui.Key {
 	if node == "" {
 		k.Not = none
 	}
-	isOpen := func(c recovery.Clock) bool { return c.Fault.Subject == node && c.Open() && c.Marked() }
-	if slices.ContainsFunc(recovery.Clocks(d.Status), isOpen) {
+	isOpen := func(t *failure.Target) bool { return t.Node() == node && t.IsOpen() && impact.IsMarked(t) }
+	if d.Status != nil && slices.ContainsFunc(failure.TargetsOf(d.Status.LatestFaults), isOpen) {
 		k.Does, k.Act = "record the end of the fault", func() []ui.Request { return []ui.Request{contract.Mark{Node: node, Over: true}} }
 	}
 	return k

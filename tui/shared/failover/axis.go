@@ -7,7 +7,7 @@ import (
 	"strconv"
 	"time"
 
-	"kdrill/cluster/fault/recovery"
+	"kdrill/admin/failure"
 	"kdrill/internal/human"
 	"kdrill/themes"
 	"kdrill/tui/widgets/ui"
@@ -82,34 +82,27 @@ func scenesOf(s *Story, lanes []lane, now time.Duration) (all []period) {
 		all = append(all, period{max(from, 0).Truncate(time.Second), max(to, 1)})
 	}
 	add(0, usualFailover)
-	var faults []recovery.Clock
-	if s != nil {
-		faults = s.All
-	}
-	for _, j := range faults {
-		at := j.Fault.At.Sub(s.Begin)
-		if at < 0 {
-			continue
-		}
-		add(at, at+usualFailover)
-		if j.IsReplaced {
-			continue
-		}
-		if back := cmp.Or(j.Started, j.Resumed, j.Returned); back > 0 {
-			end := now
-			if !j.Open() {
-				end = j.OverAt.Sub(s.Begin)
+	for i := 0; s != nil && i < len(s.Faults); i++ {
+		for n := range s.Faults[i].Targets {
+			t := &s.Faults[i].Targets[n]
+			at, end := s.since(t.Event.At), now
+			if !t.IsOpen() {
+				end = s.since(t.End.At)
 			}
-			add(at+back, max(at+back, end))
-		}
-		if j.Group != "" { // with the time in which the lag shrinks
-			add(at, min(now, at+cmp.Or(max(j.Returned, j.BackAfter()), forever)+catchUp))
+
+			add(at, at+usualFailover)
+			if start := s.Spans.Of(t.Node()).In(failure.CatchingUp).During(t.Event.At, time.Time{}); len(start) > 0 && t.End.Next == nil {
+				add(s.since(start[0].Begin()), max(s.since(start[0].Begin()), end))
+			}
+			if t.Group != "" { // with the time in which the lag shrinks
+				add(at, min(now, end+catchUp))
+			}
 		}
 	}
 	for _, l := range lanes {
 		for _, part := range l.parts {
-			if part.look != nothing && !l.isOfNodes {
-				add(part.from, min(part.to+l.aftermath, max(part.to, now)))
+			if end := min(part.to, max(now, part.from)); part.look != nothing && !l.isOfNodes {
+				add(part.from, min(end+l.aftermath, max(end, now)))
 			}
 		}
 	}
@@ -170,50 +163,41 @@ func (a axis) paint(cells ui.Lane, p period, look ui.Span) {
 	}
 }
 
-// draw returns the rows of a lane from top to bottom.
-func (a axis) draw(l lane, height int) []ui.Lane {
-	rows := []ui.Lane{ui.NewLane(len(a.cells), l.usual)}
+// draw returns the cells of a lane.
+func (a axis) draw(l lane) ui.Lane {
+	cells := ui.NewLane(len(a.cells), l.usual)
 	if l.usual == (ui.Span{}) {
-		rows = a.drawColumns(l, height)
+		cells = a.drawColumns(l)
 	}
 	for _, part := range slices.Backward(l.parts) { // earlier parts cover later ones
-		a.paint(rows[len(rows)-1], part.period, part.look)
+		a.paint(cells, part.period, part.look)
 	}
-	for _, cells := range rows {
-		for i, cell := range a.cells {
-			if isGap := cell == (period{}); isGap || cell.from > a.now {
-				cells[i] = nothing
-			}
-		}
-		if a.cursor >= 0 {
-			cells[a.cursor] = ui.Span{Role: themes.Flash, Text: themes.Upright}
+
+	for i, cell := range a.cells {
+		if isGap := cell == (period{}); isGap || cell.from > a.now {
+			cells[i] = nothing
 		}
 	}
-	return rows
+	if a.cursor >= 0 {
+		cells[a.cursor] = ui.Span{Role: themes.Flash, Text: themes.Upright}
+	}
+	return cells
 }
 
 // drawColumns gives each cell the value of its time. Every value above zero has two steps, because one looks like zero.
-func (a axis) drawColumns(l lane, height int) []ui.Lane {
+func (a axis) drawColumns(l lane) ui.Lane {
 	levels := []rune(themes.Levels)
 	values := a.means(l.columns)
 	full := cmp.Or(l.full, max(slices.Max(values), 1))
-	rows := make([]ui.Lane, height)
-	for i := range rows {
-		rows[i] = ui.NewLane(len(a.cells), nothing)
-	}
+	cells := ui.NewLane(len(a.cells), nothing)
 	for x, value := range values {
-		if value == 0 {
-			rows[height-1][x] = zero
-			continue
-		}
-		const role = themes.Accent
-		steps := max(int(math.Ceil(value/full*float64(height*len(levels)))), 2)
-		for y := height - 1; y >= 0 && steps > 0 && value >= 0; y-- {
-			rows[y][x] = ui.Span{Role: role, Text: string(levels[min(steps, len(levels))-1])}
-			steps -= len(levels)
+		if steps := max(int(math.Ceil(value/full*float64(len(levels)))), 2); value > 0 {
+			cells[x] = ui.Span{Role: themes.Accent, Text: string(levels[min(steps, len(levels))-1])}
+		} else if value == 0 {
+			cells[x] = zero
 		}
 	}
-	return rows
+	return cells
 }
 
 // means returns the mean of the columns in each cell, or -1 if they cover less than a third of it.

@@ -3,23 +3,23 @@ package failover
 import (
 	"cmp"
 	"slices"
+	"strings"
 	"time"
 
-	"kdrill/admin/statement"
-	"kdrill/cluster/fault/recovery"
+	"kdrill/cluster/fault/impact"
 	"kdrill/internal/human"
 	"kdrill/themes"
 	"kdrill/tui/shared/traffic"
 	"kdrill/tui/widgets/ui"
 )
 
-// Chart draws faults: first their lines and the present state, and then on one time axis the nodes, the writes and the clients that have
+// Chart draws faults: first their headlines, their clients and the present state, and then on one time axis the nodes, the writes and the clients that have
 // waited. The Overview, the reports and the result of a measurement all use it.
 type Chart struct {
 	Names   *ui.Names // may be nil
 	Story   *Story    // nil if partitions fail without a known fault
 	States  *States
-	Answers []recovery.Fault
+	Answers []impact.Impact
 	Traffic []traffic.Sample
 	Now     time.Time
 
@@ -45,10 +45,9 @@ func (b *budget) take(n int) int {
 
 // Lines draws the chart in at most height lines. The most important part takes its lines first.
 func (c *Chart) Lines(width, height int) []ui.Line {
-	const tallWrites = 3
 	now := max(c.Now.Sub(c.States.begin), 1)
-	free, clients := budget(height), c.clientLanes(now)
-	nodes := c.nodesLanes(now)
+	free, clients := budget(height), c.clientLanes()
+	nodes, second := c.nodesLanes(), c.clientsLine()
 
 	answers := free.take(min(len(c.Answers), 1))
 	warning := free.take(min(len(c.Warning), 1))
@@ -57,6 +56,7 @@ func (c *Chart) Lines(width, height int) []ui.Line {
 	meaning := free.take(min(len(c.Meaning), 1))
 	nodes = nodes[:free.take(len(nodes))]
 	scale := free.take(1)
+	secondLine := free.take(min(len(second), 1))
 	waiting := free.take(min(len(clients), 1))
 	answers += free.take(len(c.Answers) - answers)
 	warning += free.take(min(len(c.Warning), len(c.Warning.Wrap(width))-1))
@@ -65,18 +65,19 @@ func (c *Chart) Lines(width, height int) []ui.Line {
 	gap := free.take(min(answers+meaning, 1))
 
 	writesLanes := []lane{c.writesLane(now)}[:writes]
-	if writes > 0 && len(writesLanes[0].columns) > 0 {
-		writesLanes[0].extraRows = free.take(tallWrites - 1)
-	}
 	axis := c.drawLanes(slices.Concat(nodes, writesLanes, foldClients(clients, waiting)), now, width)
 	return slices.Concat(
-		c.answerLines(answers, width), Shorten(c.Names, c.Warning, width, warning), Shorten(c.Names, c.Meaning, width, meaning),
+		c.answerLines(answers, width), Shorten(c.Names, second, width, secondLine),
+		Shorten(c.Names, c.Warning, width, warning), Shorten(c.Names, c.Meaning, width, meaning),
 		make([]ui.Line, gap), axis[:len(axis)-1+scale],
 	)
 }
 
 // Shorten wraps sentences into some lines. It leaves out the last ones that do not fit.
 func Shorten(names *ui.Names, text ui.Line, width, lines int) []ui.Line {
+	if lines == 0 {
+		return nil
+	}
 	if all := names.Fit(text, width*lines).Wrap(width); len(all) <= lines {
 		return all
 	}
@@ -107,10 +108,10 @@ func (c *Chart) writesLane(now time.Duration) lane {
 	case len(c.Traffic) > 0 && !c.Traffic[0].At.After(c.Now): // otherwise the fault is older than the console
 		var stills []period
 		if c.Story != nil {
-			stills = standstills(c.States.stopped, c.Story.Answer.Total, begin)
+			stills = standstills(c.States.stopped, c.Story.Faults[c.Story.Shown()].Partitions, begin)
 		}
 		l = append(trafficLanes(c.Traffic, stills, begin, c.shown(), standstills(c.States.stopped, 1, begin)...), l)[0]
-		if !l.hasDip || c.Story != nil && !c.Story.Open() { // the cards have the rate
+		if !l.hasDip || c.Story != nil && !c.Story.IsOpen() { // the cards have the rate
 			l.result = nil
 		}
 	}
@@ -119,19 +120,18 @@ func (c *Chart) writesLane(now time.Duration) lane {
 	l.aftermath = returnOfTraffic
 	c.States.addTo(&l, now, c.shown())
 	if c.Story != nil {
-		c.Story.addUnseen(&l, c.States.outages.From)
+		c.Story.addUnseen(&l)
 	}
 	return l
 }
 
 // nodesLanes has the lane of the faulty nodes, if they are known.
-func (c *Chart) nodesLanes(now time.Duration) []lane {
+func (c *Chart) nodesLanes() []lane {
 	switch {
 	case c.Story != nil:
-		l := c.Story.nodesLane(now)
-		course := c.Story.Together[recovery.IndexOfShown(c.Story.Together)].Course(c.Now)
-		if course.Severity() == statement.Risk && c.Story.Cursor == nil {
-			l.result = []ui.Line{ui.Styled(themes.Warn, course.Long()), ui.Styled(themes.Warn, course.Short())}
+		l := c.Story.nodesLane()
+		if label := c.Story.Impacts[c.Story.Shown()].Course(c.Now).Label; label != "" && c.Story.Cursor == nil {
+			l.result = append(plain(themes.Warn, label), plain(themes.Warn, strings.TrimPrefix(label, "session "))...)
 		}
 		return []lane{l}
 	case c.late != nil && len(c.late.Departures) > 0:
@@ -152,13 +152,9 @@ func (c *Chart) drawLanes(lanes []lane, now time.Duration, width int) (lines []u
 	a := c.axis(lanes, now, max(width-nameWidth-resultWidth-resultGap, minAxis))
 
 	for _, l := range lanes {
-		rows := a.draw(l, 1+l.extraRows)
-		last := rows[len(rows)-1]
+		cells := a.draw(l)
 		if l.isOfNodes {
-			c.Story.writeMarks(last, a)
-		}
-		for _, row := range rows[:l.extraRows] {
-			lines = append(lines, append(ui.Line{}.Gap(nameWidth), row.Line()...))
+			c.Story.writeMarks(cells, a)
 		}
 
 		role := themes.Text
@@ -166,7 +162,7 @@ func (c *Chart) drawLanes(lanes []lane, now time.Duration, width int) (lines []u
 			role = themes.Flash
 		}
 		name := ui.Styled(role, ui.Fit(names.Label(l.name, nameWidth-1), nameWidth-1, false)).Gap(1)
-		lines = append(lines, slices.Concat(name, last.Line().Gap(resultGap), ui.FirstFitting(resultWidth, append(l.result, nil)...)))
+		lines = append(lines, slices.Concat(name, cells.Line().Gap(resultGap), ui.FirstFitting(resultWidth, append(l.result, nil)...)))
 	}
 	return append(lines, ui.Line{}.Gap(nameWidth).Add(themes.Faint, string(a.labels)))
 }

@@ -3,71 +3,59 @@ package failover
 import (
 	"cmp"
 	"slices"
-	"time"
 
 	"kdrill/admin/apps/waits"
-	"kdrill/cluster/fault/recovery"
+	"kdrill/admin/failure"
+	"kdrill/cluster/fault/impact"
 	"kdrill/internal/human"
 	"kdrill/themes"
+	"kdrill/tui/widgets/ui"
 )
 
 // clientLanes has a lane for each client and group that has waited, the worst first.
-func (c *Chart) clientLanes(now time.Duration) (all []lane) {
+func (c *Chart) clientLanes() (all []lane) {
 	if c.late != nil {
 		return c.late.pauseLanes(c.States.begin)
 	}
-	if c.Story == nil {
+	s := c.Story
+	if s == nil {
 		return nil
 	}
 
-	for _, w := range slices.SortedStableFunc(slices.Values(c.Story.Waits), recovery.WorseFirst) {
-		all = append(all, c.Story.clientLane(w, now))
+	for _, w := range slices.SortedStableFunc(slices.Values(impact.Worst(waitsIn(s.Spans, s.AsOf))), impact.WorseFirst) {
+		all = append(all, s.clientLane(w))
 	}
-	return c.Story.withPauses(all)
-}
 
-// withPauses adds the times in which groups made no commit, because they had lost their coordinator.
-func (s *Story) withPauses(lanes []lane) []lane {
-	var pauses []recovery.GroupResult
-	for i := range s.Together {
-		pauses = append(pauses, s.Together[i].WorstGroups()...)
-	}
-	slices.SortStableFunc(pauses, func(g, h recovery.GroupResult) int {
-		return cmp.Compare(h.Commit.Duration.Length, g.Commit.Duration.Length)
-	})
-
-	waited := len(lanes) // the waits of a measured group say more than its commits
-	for _, g := range pauses {
-		took, i := g.Commit.Duration.Length, slices.IndexFunc(lanes, func(l lane) bool { return l.name == g.Name })
-		if took == 0 || i >= 0 && i < waited {
-			continue
+	pauses := s.Spans.In(failure.NoCommit)
+	slices.SortStableFunc(pauses, func(a, b failure.Span) int { return cmp.Compare(b.Length(s.AsOf).Likely, a.Length(s.AsOf).Likely) })
+	for _, longest := range pauses {
+		if !slices.ContainsFunc(all, func(l lane) bool { return l.name == longest.Name }) { // a measured wait says more than commits
+			l := lane{name: longest.Name, usual: works}
+			l.result = []ui.Line{ui.Plain("no commit ").Strong(longest.Length(s.AsOf).String()), ui.Plain("no commit")}
+			l.addSpans(pauses.Of(longest.Name), s.Begin())
+			all = append(all, l)
 		}
-		if i < 0 {
-			i, lanes = len(lanes), append(lanes, lane{name: g.Name, usual: works, result: timed(themes.Text, "no commit", took)})
-		}
-		lanes[i].add(g.From.Sub(s.Begin), g.From.Sub(s.Begin)+took, waiting)
 	}
-	return lanes
+	return all
 }
 
 // clientLane draws all waits of a client. w is its worst.
-func (s *Story) clientLane(w waits.Wait, now time.Duration) lane {
+func (s *Story) clientLane(w waits.Wait) lane {
 	l := lane{name: cmp.Or(w.Client, "a client"), usual: works, result: timed(themes.Text, "waited", w.Took())}
 	switch {
 	case w.Open:
-		l.add(w.From.Sub(s.Begin), now, stopped)
 		l.result = append(timed(themes.Bad, "cannot "+w.Does+" for", w.Took()), plain(themes.Bad, "cannot "+w.Does)...)
 	case w.Unfinished: // the proxy has lost sight of the client
 		l.result = append(timed(themes.Text, "waited at least", w.Took()), timed(themes.Text, "at least", w.Took())...)
 	}
 
-	for _, other := range s.AllWaits {
-		if other.Client == w.Client && other.Does == w.Does && !other.Open {
-			l.add(other.From.Sub(s.Begin), other.End().Sub(s.Begin), waiting)
-		}
+	own := s.Spans.Of(w.Client).In(failure.CannotWrite)
+	if w.Does == waits.Read {
+		own = s.Spans.Of(w.Client).In(failure.CannotRead, failure.NoReader)
 	}
+	l.addSpans(append(own.Open(), own...), s.Begin())
 	if exit, hasExited := s.Exits[w.Client]; hasExited {
-		l.add(exit.Sub(s.Begin), forever, nothing)
+		l.add(s.since(exit), forever, nothing)
 	}
 	return l
 }

@@ -5,7 +5,8 @@ import (
 	"time"
 
 	"kdrill/admin"
-	"kdrill/cluster/fault/recovery"
+	"kdrill/admin/failure"
+	"kdrill/cluster/fault/impact"
 	"kdrill/themes"
 	"kdrill/tui/shared/traffic"
 	"kdrill/tui/widgets/ui"
@@ -16,8 +17,8 @@ import (
 
 // Late makes a chart one of a trouble whose beginning nothing has observed. Its axis has the time of day.
 type Late struct {
-	Departures []recovery.Fault // may be empty
-	Looked     time.Time        // since when the cluster is observed
+	Departures []impact.Impact // may be empty
+	Looked     time.Time       // since when the cluster is observed
 	Zone       *time.Location
 }
 
@@ -35,8 +36,8 @@ func (l *Late) hasObserved(at time.Time) bool {
 // brokersLane shows since when the brokers are known to be down.
 func (l *Late) brokersLane(begin time.Time) lane {
 	first := &l.Departures[0]
-	row := lane{name: admin.NodeName(first.Broker), usual: nothing}
-	if len(l.Departures) > 1 || len(first.Brokers) > 1 {
+	row := lane{name: first.Fault.Main().Node(), usual: nothing}
+	if len(l.Departures) > 1 || len(first.Fault.Targets) > 1 {
 		row.name = "brokers"
 	}
 
@@ -46,7 +47,7 @@ func (l *Late) brokersLane(begin time.Time) lane {
 		}
 	}
 	a := first.Absence
-	row.add(a.Began.At().Sub(begin), forever, down)
+	row.addSpans(first.Spans.In(failure.LeadsNothing), begin)
 	if a.Began.Kind == admin.Before {
 		row.result = plain(themes.Dim, "beginning unknown")
 		return row
@@ -78,10 +79,10 @@ func (l *Late) trafficLanes(counted []traffic.Sample, begin, now time.Time) []la
 func (l *Late) pauseLanes(begin time.Time) (all []lane) {
 	const maxLanes = 3
 	for i := range l.Departures {
-		for _, p := range l.Departures[i].Absence.Pauses {
-			row := lane{name: p.Group, usual: nothing, result: timed(themes.Dim, "no commit for", p.To.Sub(p.From))}
-			row.result = append(row.result, timed(themes.Dim, "paused", p.To.Sub(p.From))...)
-			row.add(p.From.Sub(begin), p.To.Sub(begin), ui.Span{Role: themes.Dim, Text: themes.Waits})
+		for _, pause := range l.Departures[i].Groups() {
+			took := pause.Length(l.Looked).Likely
+			row := lane{name: pause.Name, usual: nothing, result: append(timed(themes.Dim, "no commit for", took), timed(themes.Dim, "paused", took)...)}
+			row.addSpans(failure.Spans{pause}, begin)
 			all = append(all, row)
 		}
 	}

@@ -9,7 +9,7 @@ import (
 
 // effects are the facts of a story that come from events. A dead rack has an event for each partition, so stories share them.
 type effects struct {
-	Begin time.Time // of the first fault
+	begin time.Time // of the first fault
 	// FormerLeaders has the leader before the faults of each partition that has changed since.
 	FormerLeaders map[admin.TopicPartition]int32
 	// Exits has the time at which each node has last exited, unless it has started again.
@@ -26,10 +26,10 @@ type eventKey struct{ kind, subject string }
 // read replaces the effects with those since begin.
 func (e *effects) read(events []admin.Event, begin time.Time) {
 	isSame := len(events) == len(e.events) && len(events) > 0 && &events[0] == &e.events[0]
-	if isSame && begin.Equal(e.Begin) {
+	if isSame && begin.Equal(e.begin) {
 		return
 	}
-	*e = effects{Begin: begin, events: events, FormerLeaders: make(map[admin.TopicPartition]int32, len(e.FormerLeaders))}
+	*e = effects{begin: begin, events: events, FormerLeaders: make(map[admin.TopicPartition]int32, len(e.FormerLeaders))}
 	e.Exits = map[string]time.Time{}
 	e.newTopics = map[string]time.Time{}
 	e.later = map[eventKey]bool{}
@@ -66,7 +66,16 @@ func (e *effects) isLatest(of eventKey) bool {
 
 // eventsByTime returns the events of the story, the oldest first.
 func (e *effects) eventsByTime() []admin.Event {
-	all := slices.DeleteFunc(slices.Clone(e.events), func(event admin.Event) bool { return event.At.Before(e.Begin) })
+	all := slices.DeleteFunc(slices.Clone(e.events), func(event admin.Event) bool { return event.At.Before(e.begin) })
 	slices.SortStableFunc(all, func(a, b admin.Event) int { return a.At.Compare(b.At) })
 	return all
+}
+
+func (e *effects) hasLostLeaders(broker int32) bool {
+	for _, former := range e.FormerLeaders {
+		if former == broker {
+			return true
+		}
+	}
+	return false
 }

@@ -4,27 +4,27 @@ import (
 	"time"
 
 	"kdrill/admin"
-	"kdrill/cluster/fault/recovery"
+	"kdrill/admin/failure"
 	"kdrill/internal/document"
 	"kdrill/tui/widgets/ui"
 )
 
-// ChartOf returns the chart of a story until a time, or nil if it has no records.
-func ChartOf(told recovery.Story, events []admin.Event, until time.Time) *Chart {
-	s := (*Story)(nil).Next(told, events)
+// ChartOf returns the chart of a failure until a time, or nil if it has no faults.
+func ChartOf(f failure.Failure, events []admin.Event, until time.Time) *Chart {
+	s := (*Story)(nil).Next(f, events)
 	if s == nil {
 		return nil
 	}
 
-	c := &Chart{Story: s, States: &States{}, Answers: recovery.Conclude(s.View(until)).Faults, Now: until}
-	c.States.Fill(told.Outages, s.Begin)
+	c := &Chart{Story: s, States: &States{}, Answers: s.Impacts, Now: until}
+	c.States.Fill(f.Spans, f.Begin())
 	return c
 }
 
 // ReportChart draws the chart of a report. It leaves out the answers, with which a report begins.
-func ReportChart(story recovery.Story, events []admin.Event, until time.Time) (lines document.Chart) {
+func ReportChart(f failure.Failure, events []admin.Event, until time.Time) (lines document.Chart) {
 	const maxLines = 24
-	chart := ChartOf(story, events, until)
+	chart := ChartOf(f, events, until)
 	if chart == nil {
 		return nil
 	}

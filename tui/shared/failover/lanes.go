@@ -1,11 +1,11 @@
 package failover
 
 import (
-	"slices"
 	"strconv"
 	"time"
 
-	"kdrill/cluster/fault/recovery"
+	"kdrill/admin/failure"
+	"kdrill/cluster/fault/impact"
 	"kdrill/internal/human"
 	"kdrill/themes"
 	"kdrill/tui/widgets/ui"
@@ -22,7 +22,6 @@ type lane struct {
 	hasDip  bool      // the latest rate is far below the usual one
 
 	aftermath time.Duration // the axis also shows this time after each part
-	extraRows int           // for taller columns
 
 	isOfNodes  bool // it has the marks of the faults, and does not decide which times the axis shows
 	isSelected bool
@@ -38,20 +37,6 @@ type lanePart struct {
 	period
 	look ui.Span
 }
-
-// The looks of a lane's cells.
-var (
-	works    = ui.Span{Role: themes.Good, Text: themes.Works}
-	down     = ui.Span{Role: themes.Bad, Text: themes.Dot}
-	noLeader = ui.Span{Role: themes.Bad, Text: themes.Stopped}
-	waiting  = ui.Span{Role: themes.Warn, Text: themes.Waits}
-	catching = ui.Span{Role: themes.Warn, Text: themes.Rule}
-	stopped  = ui.Span{Role: themes.Bad, Text: themes.Waits}
-	mark     = ui.Span{Role: themes.Bad, Text: themes.Mark}
-	zero     = ui.Span{Role: themes.Dim, Text: themes.Zero}
-	nothing  = ui.Span{Text: " "}
-	unknown  = ui.Span{Role: themes.Faint, Text: "?"}
-)
 
 // returnOfTraffic is the aftermath of an outage.
 const returnOfTraffic = 2 * time.Second
@@ -75,46 +60,35 @@ func timed(role themes.Role, text string, d time.Duration) []ui.Line {
 func plain(role themes.Role, text string) []ui.Line { return []ui.Line{ui.Styled(role, text)} }
 
 // nodesLane shows when any node was away, or was catching up.
-func (s *Story) nodesLane(now time.Duration) lane {
+func (s *Story) nodesLane() lane {
 	l := lane{name: "faults", usual: works, isOfNodes: true}
-	if len(s.Together) == 1 {
-		l.name = s.Fault.Subject
+	if len(s.Faults) == 1 {
+		l.name = impact.Subject(&s.Faults[0])
 	}
 	l.add(longAgo, 0, nothing)
-	var returns lane
-	for i := range s.All {
-		c := &s.All[i]
-		at := c.Fault.At.Sub(s.Begin)
-		end := now
-		if !c.Open() && (c.Broker >= 0 || c.IsReplaced) {
-			end = c.OverAt.Sub(s.Begin)
+	for _, t := range failure.TargetsOf(s.Faults) {
+		absence := s.Absence(t)
+		if absence == nil { // a process that shuts down has not exited yet
+			absence = &failure.Span{State: failure.Dead, To: failure.At(t.End.At)}
 		}
-		switch back := c.BackAfter(); {
-		case at < 0:
-		case back == 0:
-			l.add(at, end, down)
-		case c.Broker < 0:
-			l.add(at, at+back, down)
-		default:
-			l.add(at, at+back, down)
-			returns.add(at+back, end, catching)
-		}
+		absence.From = failure.At(t.Event.At)
+		l.addSpans(failure.Spans{*absence}, s.Begin())
 	}
-	l.parts = append(l.parts, returns.parts...)
+	l.addSpans(s.Spans.In(failure.CatchingUp), s.Begin())
 	return l
 }
 
-// writeMarks adds the mark of each fault to the cells of [Story.nodesLane], with its number if there are several.
+// writeMarks adds the mark of each fault to the cells of [Story.nodesLane], with its letter if there are several.
 func (s *Story) writeMarks(cells ui.Lane, a axis) {
-	for i := range s.All {
-		if c := &s.All[i]; c.Fault.Turn > 0 { // the nodes of a rolling restart fail at different times
-			cells[a.cellOf(c.Fault.At.Sub(s.Begin))] = mark
+	for _, t := range failure.TargetsOf(s.Faults) {
+		if t.Event.Turn > 0 { // the nodes of a rolling restart fail at different times
+			cells[a.cellOf(s.since(t.Event.At))] = mark
 		}
 	}
-	for i := range s.Together {
-		x := a.cellOf(s.Together[i].Fault.At.Sub(s.Begin))
+	for i := range s.Faults {
+		x := a.cellOf(s.since(s.Faults[i].Begin()))
 		cells[x] = mark
-		if len(s.Together) > 1 {
+		if len(s.Faults) > 1 {
 			cells.Write(x+1, themes.Bad, letterOf(i))
 		}
 	}
@@ -129,14 +103,11 @@ func letterOf(index int) string {
 	return strconv.Itoa(index + 1)
 }
 
-// addUnseen marks the beginning of a fault that nothing has observed, so that the lane does not claim that all worked.
-func (s *Story) addUnseen(l *lane, observedFrom time.Time) {
+// addUnseen marks the times that nothing has observed, so that the lane does not claim that all worked.
+func (s *Story) addUnseen(l *lane) {
 	const moment = time.Second
-	unseen := observedFrom.Sub(s.Begin)
-	mayHideOutage := func(a recovery.Record) bool {
-		return a.Answer.HasOutage() || a.Answer.IsPartial || a.Answer.Unknown > 0
+	if s.Faults[0].Main().IsLate {
+		l.add(longAgo, 0, unknown)
 	}
-	if s.Late || unseen >= moment && slices.ContainsFunc(s.Together, mayHideOutage) { // the supervisor has seen a calm fault whole
-		l.add(longAgo, max(unseen, 0), unknown)
-	}
+	l.addSpans(s.Spans.In(failure.NotWatching).During(s.Begin().Add(moment), time.Time{}), s.Begin())
 }

@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"kdrill/admin"
-	"kdrill/admin/outage"
+	"kdrill/admin/failure"
 	"kdrill/themes"
 	"kdrill/tui/shared/traffic"
 	"kdrill/tui/widgets/ui"
@@ -15,16 +15,17 @@ import (
 type Axis struct {
 	axis
 	begin   time.Time
-	outages outage.History // from all faults of the story
+	outages failure.Spans // from all faults of the story
 	stills  []period
 }
 
 // AxisOf returns an axis for the faults and for the outages of a partition.
 func (s *Story) AxisOf(at admin.TopicPartition, now time.Time, width int) Axis {
-	a := Axis{begin: s.Begin, outages: s.Outages.Since(s.Begin).Of(at)}
-	a.stills = standstills(stoppedSteps(a.outages), 1, s.Begin)
+	isMeant := func(other admin.TopicPartition) bool { return other == at }
+	a := Axis{begin: s.Begin(), outages: s.Spans.In(failure.Failing...).During(s.Begin(), time.Time{}).OfPartitions(isMeant)}
+	a.stills = standstills(stoppedSteps(a.outages), 1, s.Begin())
 
-	length := max(now.Sub(s.Begin), 1)
+	length := max(s.since(now), 1)
 	failing := lane{aftermath: returnOfTraffic}
 	for _, still := range a.stills {
 		failing.add(still.from, min(still.to, length), waiting)
@@ -35,7 +36,7 @@ func (s *Story) AxisOf(at admin.TopicPartition, now time.Time, width int) Axis {
 
 // AwaitsFollower reports whether the leader was waiting for a follower at a time.
 func (a Axis) AwaitsFollower(at time.Time) bool {
-	return a.outages.Until(at).Count(admin.AwaitsFollower) > 0
+	return len(a.outages.In(failure.AwaitsFollower).AsAt(at).Open()) > 0
 }
 
 // Times returns the middle of each cell. It is zero for the future, and where the axis leaves out a calm time.
@@ -58,7 +59,7 @@ func (a Axis) Written(samples []traffic.Sample, shown time.Time, resultWidth int
 	if lanes == nil || samples[0].From.After(a.begin) { // the screen was opened after the fault
 		return nil
 	}
-	bars := a.draw(lanes[0], 1)[0].Line()
+	bars := a.draw(lanes[0]).Line()
 	if strings.TrimSpace(bars.String()) == "" { // no reading lies within the axis
 		return nil
 	}

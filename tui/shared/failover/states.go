@@ -6,63 +6,66 @@ import (
 	"time"
 
 	"kdrill/admin"
-	"kdrill/admin/outage"
+	"kdrill/admin/failure"
 	"kdrill/internal/human"
-	"kdrill/themes"
 	"kdrill/tui/widgets/ui"
 )
 
 // state is one look of the lane of the writes, with the number of its partitions over time.
 type state struct {
-	label      string
-	look       ui.Span
-	conditions []admin.Condition
-	steps      []outage.Step
+	label  string
+	states []failure.State
+	spans  failure.Spans
+	steps  []failure.Step
 }
+
+func (s *state) look() ui.Span { return lookOf(&s.spans[0]) }
 
 // allStates has the worst state first. The steps of an ordinary failover are one.
 var allStates = []state{
-	{label: admin.Leaderless.Label(), look: noLeader, conditions: []admin.Condition{admin.Leaderless}},
-	{label: admin.TooFewInSync.Label(), look: noLeader, conditions: []admin.Condition{admin.TooFewInSync}},
-	{label: admin.StaleLeader.Label(), look: ui.Span{Role: themes.Bad, Text: "?"}, conditions: []admin.Condition{admin.StaleLeader}},
-	{label: "stopped", look: waiting, conditions: []admin.Condition{admin.AwaitsElection, admin.UnawareLeader, admin.AwaitsFollower}},
-	{label: admin.ConditionUnknown.Label(), look: unknown, conditions: []admin.Condition{admin.ConditionUnknown}},
+	{label: admin.Leaderless.Label(), states: []failure.State{failure.Offline}},
+	{label: admin.TooFewInSync.Label(), states: []failure.State{failure.TooFewInSync}},
+	{label: admin.StaleLeader.Label(), states: []failure.State{failure.StaleLeader}},
+	{label: "stopped", states: []failure.State{failure.AwaitsElection, failure.UnawareLeader, failure.AwaitsFollower}},
+	{label: admin.ConditionUnknown.Label(), states: []failure.State{failure.Unknown}},
 }
 
 // States has the states of the partitions over time, without internal topics. A dead rack has many partitions, so they are summed up only
 // after a change. The zero value has none.
 type States struct {
 	seen          []state
-	stopped       []outage.Step // the partitions that take no writes
+	stopped       []failure.Step // the partitions that take no writes
 	isHiddenByCut bool
 
-	begin   time.Time
-	outages outage.History
+	begin time.Time
+	spans failure.Spans
 }
 
-// Fill sets the states for the outages since a time.
-func (s *States) Fill(outages outage.History, begin time.Time) {
-	if outages.HasSameSpans(s.outages) && begin.Equal(s.begin) {
+// Fill sets the states for the spans since a time.
+func (s *States) Fill(spans failure.Spans, begin time.Time) {
+	if (failure.Failure{Spans: spans}).IsSame(failure.Failure{Spans: s.spans}) && begin.Equal(s.begin) {
 		return
 	}
-	*s = States{begin: begin, outages: outages}
+	*s = States{begin: begin, spans: spans}
 	if begin.IsZero() {
 		return
 	}
 
-	shown := outages.Since(begin).Notable().WithoutHandovers().OfUsers()
+	shown := spans.In(failure.Conditions...).During(begin, time.Time{}).Notable().OfUsers()
 	for _, one := range allStates {
-		if one.steps = shown.In(one.conditions...).Steps(); len(one.steps) > 0 {
+		one.spans = shown.In(one.states...)
+		if len(one.spans) > 0 {
+			one.steps = one.spans.Steps()
 			s.seen = append(s.seen, one)
 		}
 	}
-	s.isHiddenByCut = slices.ContainsFunc(shown.Spans, func(span outage.Span) bool { return span.IsOfCut })
+	s.isHiddenByCut = slices.ContainsFunc(shown, func(span failure.Span) bool { return span.IsSuspect })
 	s.stopped = stoppedSteps(shown)
 }
 
 // stoppedSteps leaves out a cut-off leader, which may accept writes.
-func stoppedSteps(h outage.History) []outage.Step {
-	return h.Where(func(s *outage.Span) bool { return s.Condition.Fails() && s.Condition != admin.StaleLeader }).Steps()
+func stoppedSteps(spans failure.Spans) []failure.Step {
+	return spans.Where(func(s *failure.Span) bool { return s.State.Fails() && s.State != failure.StaleLeader }).Steps()
 }
 
 // Begin returns the beginning of the axis, or zero if there is nothing to show.
@@ -72,8 +75,8 @@ func (s *States) Begin() time.Time { return s.begin }
 func (s *States) OpenID() string {
 	var all []string
 	for _, one := range s.seen {
-		for i := 0; one.steps[len(one.steps)-1].Partitions > 0 && i < len(one.conditions); i++ {
-			all = append(all, string(one.conditions[i]))
+		for i := 0; one.steps[len(one.steps)-1].Partitions > 0 && i < len(one.states); i++ {
+			all = append(all, string(one.states[i]))
 		}
 	}
 	return strings.Join(all, ",")
@@ -84,12 +87,10 @@ func (s *States) OpenID() string {
 func (s *States) addTo(l *lane, now time.Duration, shown time.Time) {
 	var past []state
 	for _, one := range s.seen {
-		if one.look == unknown && now-one.steps[0].At.Sub(s.begin) < outage.NotablyUnknown && !s.isHiddenByCut {
+		if one.look() == unknown && now-one.steps[0].At.Sub(s.begin) < failure.NotablyUnknown && !s.isHiddenByCut {
 			continue
 		}
-		for _, p := range standstills(one.steps, 1, s.begin) {
-			l.add(max(p.from, 0), min(p.to, max(now, p.from+1)), one.look)
-		}
+		l.addSpans(one.spans, s.begin)
 		if !one.steps[0].At.After(shown) {
 			past = append(past, one)
 		}
@@ -100,7 +101,7 @@ func (s *States) addTo(l *lane, now time.Duration, shown time.Time) {
 	case len(present) > 0:
 		l.result = s.count(present, shown)
 	case len(past) > 0:
-		l.result = []ui.Line{ui.Line{past[0].look}.Dim(" " + past[0].label)}
+		l.result = []ui.Line{ui.Line{past[0].look()}.Dim(" " + past[0].label)}
 	}
 }
 
@@ -112,20 +113,20 @@ func (s *States) count(present []state, at time.Time) (all []ui.Line) {
 	}
 	for _, one := range present {
 		text := human.Count(int64(partitionsAt(one.steps, at))) + " " + one.label
-		if each = append(each, text); one.look.Text == unknown.Text {
+		if each = append(each, text); one.look().Text == unknown.Text {
 			summed = append(summed, text)
 		}
 	}
 
-	look := present[0].look
+	look := present[0].look()
 	for _, texts := range [][]string{each, summed, summed[:min(len(summed), 1)]} {
 		all = append(all, ui.Line{look}.Add(look.Role, " "+strings.Join(texts, ", ")))
 	}
 	return all
 }
 
-func partitionsAt(steps []outage.Step, at time.Time) int {
-	until, _ := slices.BinarySearchFunc(steps, at.Add(1), func(s outage.Step, at time.Time) int { return s.At.Compare(at) })
+func partitionsAt(steps []failure.Step, at time.Time) int {
+	until, _ := slices.BinarySearchFunc(steps, at.Add(1), func(s failure.Step, at time.Time) int { return s.At.Compare(at) })
 	if until == 0 {
 		return 0
 	}

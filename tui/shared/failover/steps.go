@@ -5,9 +5,10 @@ import (
 	"time"
 
 	"kdrill/admin"
+	"kdrill/admin/failure"
 	"kdrill/cluster"
 	"kdrill/cluster/fault"
-	"kdrill/cluster/fault/recovery"
+	"kdrill/cluster/fault/impact"
 )
 
 // Step is a moment of a story.
@@ -25,16 +26,16 @@ const together = 500 * time.Millisecond
 // Steps returns the moments at which something happened, beginning with the fault.
 func (s *Story) Steps() []Step {
 	var all []Step
-	for _, j := range s.Together {
-		all = append(all, Step{At: j.Fault.At, Text: j.What(), Node: j.Nodes[0]})
+	for _, f := range s.Faults {
+		all = append(all, Step{At: f.Begin(), Text: impact.What(&f), Node: f.Targets[0].Node()})
 	}
 	for _, e := range s.eventsByTime() {
-		mayCause := func(a recovery.Record) bool { return !a.Fault.At.After(e.At) && a.MayCause(e) }
-		if text := describe(e); text != "" && slices.ContainsFunc(s.Together, mayCause) {
+		mayCause := func(f failure.Fault) bool { return f.MayCause(e) }
+		if text := describe(e); text != "" && slices.ContainsFunc(s.Faults, mayCause) {
 			all = append(all, Step{At: e.At, Text: text, Node: NodeOf(e)})
 		}
 	}
-	for _, w := range s.Waits {
+	for _, w := range impact.Worst(s.Spans.Waits(s.AsOf)) {
 		if !w.Open {
 			all = append(all, Step{At: w.End(), Text: w.Client + " can " + w.Does + " again"})
 		}
@@ -117,31 +118,37 @@ func (s *Story) Rewind(to Step, now *admin.Snapshot, status *cluster.Status) (*a
 	earlier := *status
 	earlier.Nodes = slices.Clone(status.Nodes)
 	for i := range earlier.Nodes {
-		earlier.Nodes[i].PausedFollowers = nil // each pause has a clock
-		for _, c := range slices.Backward(s.All) {
-			rewindNode(&earlier.Nodes[i], &c, to.At)
+		earlier.Nodes[i].PausedFollowers = nil // each pause has a span
+		for _, t := range slices.Backward(failure.TargetsOf(s.Faults)) {
+			if t.Node() == earlier.Nodes[i].Name {
+				rewindNode(&earlier.Nodes[i], t, s.Spans, to.At)
+			}
 		}
 	}
 	return then.Without(fault.Missing(&earlier)...), &earlier
 }
 
-func rewindNode(n *cluster.NodeStatus, c *recovery.Clock, at time.Time) {
-	since := at.Sub(c.Fault.At)
-	if n.Name == c.Fault.Subject && c.PausesFollower() {
-		n.PausedFollowers = append(n.PausedFollowers, pausesAt(c, since)...)
+// rewindNode gives a node the state that a fault had caused at a time. The process fails a moment after the event of its fault.
+func rewindNode(n *cluster.NodeStatus, t *failure.Target, spans failure.Spans, at time.Time) {
+	if at.Before(t.Event.At) {
+		n.State, n.Hurt = cluster.Serving, false
+		return
 	}
+
+	own := spans.Where(func(s *failure.Span) bool { return s.Cause == t.Key() }).In(failure.Harmed...).During(at, time.Time{})
 	switch {
-	case n.Name != c.Fault.Subject:
-	case since < 0:
-		n.State = cluster.Serving
-		n.Hurt = false
-	case c.Exited > 0 && since < c.Started:
-		n.State = cluster.Exited
-		n.PID = 0
-		rewindExit(n, cluster.Verb(c.Fault.New))
-	case c.Fault.New != string(cluster.Pause):
-	case since < c.Resumed, c.Resumed == 0 && at.Before(c.OverAt): // a kill ends a pause, too
+	case len(own) == 0:
+	case own[0].State == failure.Paused:
 		n.State = cluster.Paused
+	case own[0].State == failure.NotFetching && len(t.Followed) == 0:
+		n.PausedFollowers = append(n.PausedFollowers, cluster.ReplicationPause{Since: t.Event.At})
+	case own[0].State == failure.NotFetching:
+		for _, partition := range t.Followed {
+			n.PausedFollowers = append(n.PausedFollowers, cluster.ReplicationPause{Partition: partition, Since: t.Event.At})
+		}
+	case own[0].State == failure.Dead:
+		n.State, n.PID = cluster.Exited, 0
+		rewindExit(n, cluster.Verb(t.Event.New))
 	}
 }
 
@@ -153,21 +160,6 @@ func rewindExit(n *cluster.NodeStatus, verb cluster.Verb) {
 	if verb == cluster.Stop || verb == cluster.Restart {
 		n.State = cluster.Stopped
 	}
-}
-
-// pausesAt returns the paused followers of a fault's broker at a time since the fault.
-func pausesAt(c *recovery.Clock, since time.Duration) (all []cluster.ReplicationPause) {
-	if since < 0 || c.Resumed > 0 && since >= c.Resumed {
-		return nil
-	}
-
-	for _, partition := range fault.ExtentOf(c.Fault).Partitions {
-		all = append(all, cluster.ReplicationPause{Partition: partition, Since: c.Fault.At})
-	}
-	if all == nil {
-		all = []cluster.ReplicationPause{{Since: c.Fault.At}}
-	}
-	return all
 }
 
 func undo(s *admin.Snapshot, e admin.Event, copied map[string]*admin.Topic) {

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"time"
 
-	"kdrill/admin/outage"
+	"kdrill/admin/failure"
 	"kdrill/internal/human"
 	"kdrill/themes"
 	"kdrill/tui/shared/traffic"
@@ -18,7 +18,7 @@ const beforeFault = 10 * time.Second
 const slowRate = 10
 
 // standstills returns the times since begin in which at least some partitions failed together.
-func standstills(steps []outage.Step, partitions int, begin time.Time) (all []period) {
+func standstills(steps []failure.Step, partitions int, begin time.Time) (all []period) {
 	for i, step := range steps {
 		if partitions == 0 || step.Partitions < partitions {
 			continue

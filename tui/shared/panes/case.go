@@ -28,11 +28,14 @@ func (d *Detail) caseChart(title string, c play.Case, hasAnswers bool) {
 	}
 	began, until := c.Span(d.Now)
 	var chart *failover.Chart
-	if c.Story.IsZero() && d.ShowsDrill && !c.Began.IsZero() { // it runs on this cluster
+	if c.Failure.IsZero() && d.ShowsDrill && !c.Began.IsZero() { // it runs on this cluster
 		chart = d.ChartBetween(began, c.Ended)
 	}
 	if chart == nil {
-		chart = failover.ChartOf(c.Faults(), c.Timeline, until)
+		f, impacts := c.Faults()
+		if chart = failover.ChartOf(f, c.Timeline, until); chart != nil {
+			chart.Answers = impacts
+		}
 	}
 	if chart == nil {
 		d.Chart(pane, WidePane, 1, func(p *Sheet) { p.Note(themes.Dim, "No fault has happened.") })

@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"kdrill/admin"
+	"kdrill/admin/failure"
 	"kdrill/cluster"
-	"kdrill/cluster/fault/recovery"
 )
 
 // Departure is a member that has failed or left, and the fate of its partitions.
@@ -27,7 +27,7 @@ type Departure struct {
 	IsLast     bool         // the group has no members now
 	HasGap     bool         // readings are missing, so the durations are unknown
 
-	recoveredAt time.Time // by the record of its fault
+	recoveredAt time.Time // by the span of its partitions
 	joinedAfter time.Time // the last reading without it
 	lastPhase   int
 	commits     commits
@@ -37,16 +37,16 @@ type Departure struct {
 // maxDepartures limits the work for a group that restarts hundreds of members.
 const maxDepartures = 20
 
-// Departures returns the latest members that have left, or that a fault has hit, the oldest first. The clocks are those of the records.
-// They and the events name kdrill's own nodes, whose names are their client ids.
-func (h History) Departures(clocks []recovery.Clock, events []admin.Event) (all []Departure) {
+// Departures returns the latest members that have left, or that a fault has hit, the oldest first. The targets of the failure
+// and the events name kdrill's own nodes, whose names are their client ids.
+func (h History) Departures(f failure.Failure, events []admin.Event) (all []Departure) {
 	for _, d := range h.members() {
 		if next := d.lastPhase + 1; next < len(h) {
 			d.LeftAt = h[next].From
 			d.hasClosed = h[next].closed[d.Member.ID]
 		}
 		d.findStop(events)
-		d.findFault(clocks)
+		d.findFault(f)
 		if !d.LeftAt.IsZero() || d.IsOwn() {
 			all = append(all, *d)
 		}
@@ -100,30 +100,33 @@ func (d *Departure) findStop(events []admin.Event) {
 }
 
 // findFault takes the first fault that has silenced the member for good.
-func (d *Departure) findFault(clocks []recovery.Clock) {
-	i := slices.IndexFunc(clocks, func(c recovery.Clock) bool {
-		hasResumed := c.Resumed > 0 && d.wasMemberAt(c.Fault.At.Add(c.Resumed))
-		return c.Fault.Subject == d.Member.ClientID && cluster.Verb(c.Fault.New).Silences() && d.wasMemberAt(c.Fault.At) && !hasResumed
-	})
-	if i < 0 {
-		return
-	}
+func (d *Departure) findFault(f failure.Failure) {
+	for _, t := range failure.TargetsOf(f.Faults) {
+		if t.Node() != d.Member.ClientID || !cluster.Verb(t.Event.New).Silences() || !d.wasMemberAt(t.Event.At) {
+			continue
+		}
+		own := f.Spans.Of(t.Node()).During(t.Event.At, time.Time{})
+		pause, hasExited := own.In(failure.Paused), len(own.In(failure.Dead)) > 0
+		if t.IsUndone && len(pause) > 0 && d.wasMemberAt(pause[0].To.Moment()) && !hasExited {
+			continue
+		}
 
-	c := &clocks[i]
-	d.Fault = c.Fault
-	switch isPause := c.Fault.New == string(cluster.Pause); {
-	case isPause && c.Then == cluster.Kill:
-		d.then = cluster.Kill
-	case isPause && c.Exited > 0:
-		d.then = cluster.Stop
-	}
-	if !c.IsReplaced && c.Abandoned == "" {
-		d.recoveredAt = c.OverAt
+		d.Fault = t.Event
+		switch isPause := t.Event.New == string(cluster.Pause); {
+		case isPause && t.End.Next != nil && t.End.Next.New == string(cluster.Kill):
+			d.then = cluster.Kill
+		case isPause && hasExited:
+			d.then = cluster.Stop
+		}
+		if t.End.IsRecovery() {
+			d.recoveredAt = t.End.At
+		}
+		return
 	}
 }
 
 func (d *Departure) findSuccessors(h History, names map[string]string) {
-	had := partitionsOf(&d.Member)
+	had := d.Member.Partitions()
 	for _, p := range h[d.lastPhase+1:] {
 		d.HasGap = d.HasGap || p.FollowsGap
 		d.IsLast = len(p.Members) == 0

@@ -121,7 +121,7 @@ func nextCommits(before map[string]commits, g *admin.Group) map[string]commits {
 func (p *Phase) Owners() map[admin.TopicPartition]*admin.Member {
 	owners := map[admin.TopicPartition]*admin.Member{}
 	for i := range p.Members {
-		for _, at := range partitionsOf(&p.Members[i]) {
+		for _, at := range p.Members[i].Partitions() {
 			owners[at] = &p.Members[i]
 		}
 	}
@@ -131,17 +131,8 @@ func (p *Phase) Owners() map[admin.TopicPartition]*admin.Member {
 // hasDropped reports whether the members have settled without a topic. Only those of a classic group report their subscriptions.
 func (p *Phase) hasDropped(topic string) bool {
 	wantsTopic := func(m admin.Member) bool { return len(m.Assigned[topic]) > 0 || slices.Contains(m.Subscribed, topic) }
-	isKnown := func(m admin.Member) bool { return len(m.Subscribed) > 0 || len(partitionsOf(&m)) > 0 }
+	isKnown := func(m admin.Member) bool { return len(m.Subscribed) > 0 || len(m.Partitions()) > 0 }
 	return !p.IsRebalancing && slices.ContainsFunc(p.Members, isKnown) && !slices.ContainsFunc(p.Members, wantsTopic)
-}
-
-func partitionsOf(m *admin.Member) (all []admin.TopicPartition) {
-	for topic, ids := range m.Assigned {
-		for _, id := range ids {
-			all = append(all, admin.TopicPartition{Topic: topic, Partition: id})
-		}
-	}
-	return all
 }
 
 // Names returns a name for each member id: its instance or client id. If two members of one phase share that, the id's end follows.

@@ -30,7 +30,7 @@ func (d *Departure) isRestart() bool {
 
 // Answer returns the fate of the member's partitions.
 func (d *Departure) Answer(now time.Time) string {
-	had := len(partitionsOf(&d.Member))
+	had := len(d.Member.Partitions())
 	partitions := human.Plural(had, "partition")
 	switch {
 	case had == 0:

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"kdrill/admin/apps/waits"
-	"kdrill/cluster/fault/recovery"
+	"kdrill/cluster/fault/impact"
 	"kdrill/cluster/measure"
 	"kdrill/internal/human"
 	"kdrill/themes"
@@ -21,16 +21,14 @@ func MeasuredPager(v *measure.Verdict, d *contract.Data) *ui.Pager {
 	chart := chartOf(v, d)
 	copied := v.String()
 	if chart != nil && len(chart.Answers) > 0 {
-		first := &chart.Answers[0]
-		place := recovery.Place{Cluster: d.Cluster, Setup: first.Setup, At: d.Local(first.Began)}
-		copied = recovery.Paragraph(chart.Answers, place, Conclude(v).String())
+		copied = d.ParagraphOf(chart.Answers, Conclude(v).String())
 	}
 	return &ui.Pager{Title: "Result of the test clients", Copy: copied, Lines: func(width int) []ui.Line {
 		lines := slices.Concat(Conclude(v).Wrap(width), countRecords(v).Wrap(width))
 		if chart != nil {
 			const maxLines = 10
 			lines = slices.Concat(lines, []ui.Line{nil}, chart.Lines(width, maxLines))
-			for _, timeout := range recovery.DescribeTimeouts(chart.Answers) {
+			for _, timeout := range impact.Timeouts(chart.Answers) {
 				lines = append(lines, ui.Wrap(themes.Dim, timeout, width)...)
 			}
 			lines = append(lines, nil)

@@ -10,7 +10,7 @@ import (
 
 	"kdrill/admin"
 	"kdrill/admin/phrases"
-	"kdrill/cluster/fault/recovery"
+	"kdrill/cluster/fault/impact"
 	"kdrill/internal/human"
 )
 
@@ -238,7 +238,7 @@ func ofNodes(events []admin.Event) EventText {
 		names = append(names, e.Subject)
 	}
 	all := last
-	all.Subject = recovery.Name(names)
+	all.Subject = impact.NameNodes(names)
 	t := Describe(all)
 	t.Note = strings.Join(names, ", ")
 	switch last.Kind {

@@ -9,7 +9,6 @@ import (
 	"time"
 
 	"kdrill/admin"
-	"kdrill/admin/outage"
 	"kdrill/cluster"
 	"kdrill/cluster/fault/recovery"
 	"kdrill/tui/contract"

@@ -1,0 +1,144 @@
+package failure
+
+import (
+	"slices"
+	"time"
+
+	"kdrill/admin"
+	"kdrill/admin/apps/waits"
+)
+
+// State is an abnormal state of a subject. Its value is stored.
+type State string
+
+// The states of a node. The subject has its name.
+const (
+	Dead        State = "dead"
+	Paused      State = "paused"
+	CutOff      State = "cut_off"
+	Slow        State = "slow"
+	DiskFull    State = "disk_full"
+	NotFetching State = "not_fetching" // as a follower
+	Faulty      State = "faulty"       // by a user's mark or a symptom, in a way that kdrill does not know
+	// Unregistered means that the cluster, or the group of a consumer, has given the node up.
+	Unregistered State = "unregistered"
+	// CatchingUp follows each of the other states, until the node is a member with all its replicas in sync. Its length may be zero.
+	CatchingUp State = "catching_up"
+	// NothingToFetch accompanies NotFetching while the follower has all records, so that no write waits for it.
+	NothingToFetch State = "nothing_to_fetch"
+	// LeadsNothing is all that Kafka's logs show of a broker's absence.
+	LeadsNothing State = "leads_nothing"
+)
+
+// The states of partitions. All but the last one are those of [admin.Condition].
+const (
+	Offline        = State(admin.Leaderless)
+	StaleLeader    = State(admin.StaleLeader)
+	TooFewInSync   = State(admin.TooFewInSync)
+	AwaitsElection = State(admin.AwaitsElection)
+	UnawareLeader  = State(admin.UnawareLeader)
+	AwaitsFollower = State(admin.AwaitsFollower)
+	Unknown        = State(admin.ConditionUnknown)
+	// NoRecords means that steady writes have ceased. The partition may work, while its producer still waits for a former leader.
+	NoRecords State = "no_records"
+)
+
+// The states of the quorum: the ZooKeeper nodes, or the KRaft controllers.
+const (
+	NoQuorum State = "no_quorum"
+	Electing State = "electing"
+)
+
+// The states of a group. The subject has its name, and the partitions that are meant.
+const (
+	NoCommit State = "no_commit" // its Nodes has the group coordinator if that has failed
+	NoReader State = "no_reader" // its Nodes has the member that has failed
+)
+
+// The states of a client that kdrill measures. The subject has its name, and the partition if that is known.
+const (
+	CannotWrite State = "cannot_write"
+	CannotRead  State = "cannot_read"
+)
+
+// NotWatching is the state of kdrill itself while it has no readings. Other spans may be missing in that time. The span before the
+// first reading has no beginning.
+const NotWatching State = "not_watching"
+
+// Sets of states, for [Spans.In].
+var (
+	// Harmed has the states that a fault itself gives its node.
+	Harmed = []State{Dead, Paused, CutOff, Slow, DiskFull, NotFetching, Faulty}
+	// Failing has the states in which a partition takes no writes with acks=all, the worst first.
+	Failing = []State{Offline, StaleLeader, TooFewInSync, AwaitsElection, UnawareLeader, AwaitsFollower}
+	// Conditions has the states of a partition that is not known to work.
+	Conditions = append(slices.Clip(Failing), Unknown)
+	// Waiting has the states of clients.
+	Waiting = []State{CannotWrite, CannotRead}
+)
+
+// Fails reports whether a partition in the state takes no writes with acks=all.
+func (s State) Fails() bool { return slices.Contains(Failing, s) }
+
+// LacksLeader reports whether no broker serves a partition in the state.
+func (s State) LacksLeader() bool { return s.Fails() && admin.Condition(s).StopsReads() }
+
+// Subject is what a span is about. The quorum and kdrill have the zero value.
+type Subject struct {
+	Name       string                 `json:"name,omitempty"`  // of a node, a group or a client
+	Scope      string                 `json:"scope,omitempty"` // the part of a node, as in [admin.Event.Scope], or the member of a group
+	Partitions []admin.TopicPartition `json:"-"`               // entered the state together, and left it together
+}
+
+// Span is a time in which a subject was not in its normal state.
+type Span struct {
+	Subject
+	State State `json:"state"`
+	From  Time  `json:"from"`
+	To    Time  `json:"to,omitzero"` // zero while it lasts
+
+	// Nodes are those that the subject lacks or waits for, as far as its source knows.
+	Nodes []string `json:"nodes,omitempty"`
+	// Cause is the key of a [Target], or empty. Only [Attribute] sets it.
+	Cause string `json:"cause,omitempty"`
+
+	// IsTransient reports that partitions are in a step of an ordinary failover, which ends by itself.
+	IsTransient bool `json:"transient,omitempty"`
+	// IsSuspect reports that the unknown state of partitions is probably an outage, as beside a cut link.
+	IsSuspect bool `json:"suspect,omitempty"`
+	// Wait has the steps and the explanation of a client's wait.
+	Wait *waits.Wait `json:"wait,omitempty"`
+}
+
+// IsOpen reports whether the span lasts.
+func (s *Span) IsOpen() bool { return s.To.IsZero() }
+
+// Begin returns the moment at which the span began.
+func (s *Span) Begin() time.Time { return s.From.Moment() }
+
+// End returns the moment at which the span ended, or asOf while it lasts.
+func (s *Span) End(asOf time.Time) time.Time {
+	if s.IsOpen() {
+		return Later(asOf, s.Begin())
+	}
+	return s.To.Moment()
+}
+
+// Length returns how long the span has lasted. An open one counts until asOf.
+func (s *Span) Length(asOf time.Time) Length {
+	if s.IsOpen() {
+		return s.From.Until(At(s.End(asOf)))
+	}
+	return s.From.Until(s.To)
+}
+
+// Overlaps reports whether the span shares a time with a period. A zero to means that the period lasts.
+func (s *Span) Overlaps(from, to time.Time) bool {
+	return (s.IsOpen() || s.To.Moment().After(from)) && (to.IsZero() || s.Begin().Before(to))
+}
+
+// overlap returns for how long two spans lasted together. It is negative if they did not.
+func (s *Span) overlap(other *Span, asOf time.Time) time.Duration {
+	begin := Later(s.Begin(), other.Begin())
+	return min(s.End(asOf).Sub(begin), other.End(asOf).Sub(begin))
+}

@@ -1,0 +1,217 @@
+package history
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	"kdrill/admin"
+	"kdrill/admin/apps/waits"
+	"kdrill/admin/failure"
+	"kdrill/cluster"
+	"kdrill/cluster/drill/play"
+	"kdrill/cluster/fault/impact"
+	"kdrill/cluster/fault/source"
+	"kdrill/cluster/measure"
+	"kdrill/internal/human"
+)
+
+// entriesOf returns an entry for each node that the faults of a failure have hit.
+func (s *Source) entriesOf(f failure.Failure, events eventIndex) (all []Entry) {
+	for _, command := range impact.All(f) {
+		if t := command.Fault.Main(); source.IsSymptom(&t.Event) && t.End.Next != nil && t.End.Next.New == string(cluster.Mark) {
+			continue // the user has said what happened, and the next fault has that
+		}
+
+		whole := s.entry(f, &command, command.Fault, events)
+		if len(command.Fault.Targets) == 1 {
+			all = append(all, whole)
+			continue
+		}
+		for n := range command.Fault.Targets {
+			own := s.entry(f, &command, command.Fault.Only(n), events)
+			own.Command, own.whole = whole.ID, &whole
+			all = append(all, own)
+		}
+	}
+	return all
+}
+
+// entry returns the entry of a command, or of a part of it with one node. Its run has one case, without promises.
+func (s *Source) entry(f failure.Failure, command *impact.Impact, part *failure.Fault, index eventIndex) Entry {
+	own, t := *command, part.Main()
+	if part != command.Fault {
+		own = impact.Of(f, part)
+	}
+	clients := command.Spans.Waits(f.AsOf) // they have waited for all nodes that failed together
+	if t.Event.Turn > 0 {
+		clients = own.Spans.Waits(f.AsOf)
+	}
+
+	events := index.of(part, clients)
+	e := Entry{
+		ID: part.ID(), At: part.Begin().In(s.Now.Location()), What: impact.What(part), By: t.Event.By, OverAt: part.End().At,
+		Answer: command.Cost(), Remarks: impact.Remarks(command), impact: command,
+		Unobserved: own.IsUnobserved() || part.End().Unmeasured != "" || slices.ContainsFunc(events, isOfMissedEvents),
+	}
+	for i := range part.Targets {
+		e.ids = append(e.ids, part.Targets[i].IDs()...)
+	}
+	if t.Event.New == cluster.KindExit {
+		e.By = cluster.Itself
+	}
+	if t.IsOfFollower || impact.IsMarked(t) {
+		e.briefly = own.Names[max(len(own.Names)-2, 0)]
+	}
+
+	course := own.Course(f.AsOf).Sentence
+	e.setState(f, &own)
+	e.Recovery = strings.TrimSpace(course + " " + human.Sentence(e.Answer) + " " + command.Clients())
+	e.addWaits(clients)
+	all := append(e.addOutages(own.Spans.OfUsers(), f.AsOf), clients...)
+
+	end := cmp.Or(e.OverAt, f.AsOf)
+	for _, w := range all {
+		end = failure.Later(end, w.End()) // clients may wait longer than the cluster
+	}
+	played := play.Case{
+		Name: e.What, Began: e.At, Ended: end, Steps: orders(events), Answers: []play.Answer{{Fault: command.Names[0], Text: e.Answer}},
+		Measured: measure.Seen(all, waits.Past(slices.Values(events)).With(own.Spans.ForWaits())),
+		Timeline: slices.DeleteFunc(events, admin.Event.Internal), Failure: f.Alone(part),
+	}
+	e.Run = play.Run{
+		ID: e.ID, Title: e.What, Recovery: e.Recovery, Course: course, Cluster: s.Cluster, Began: e.At, Ended: e.OverAt, Planned: 1,
+		Cases: []play.Case{played}, Remarks: e.Remarks,
+	}
+	if t.Event.Setup != nil {
+		e.Run.Setup = cluster.DescribeSetup(t.Event.Setup)
+	}
+	return e
+}
+
+func isOfMissedEvents(e admin.Event) bool {
+	return e.Kind == admin.KindObserver && e.Note != admin.AnswersAgain && (e.Subject == admin.EventsMissed || e.Subject == "cluster")
+}
+
+func (f *Entry) setState(whole failure.Failure, own *impact.Impact) {
+	switch t, end := own.Fault.Main(), own.Fault.End(); {
+	case own.Fault.IsOpen():
+		f.State = Open
+	case end.Unmeasured != "", end.Next != nil && impact.IsMarked(t): // a marked fault may still have lasted
+		f.State = Unknown
+	case end.Next != nil:
+		f.State, f.EndedBy = Ended, end.Next.Fault
+	default:
+		f.State, f.Took, f.isRebalance = Recovered, end.At.Sub(own.Fault.Begin()).Milliseconds(), impact.HasRebalanced(whole, t)
+		if away, hasReturned := own.Away(); hasReturned && impact.IsOfCluster(t) && !t.IsLate && !impact.KindOf(t).KeepsRunning {
+			f.away = away.String()
+		}
+	}
+}
+
+// addOutages sums up the spans of the user's partitions. It returns the times in which they took no writes.
+func (f *Entry) addOutages(spans failure.Spans, asOf time.Time) (all []waits.Wait) {
+	spans = spans.Where(func(s *failure.Span) bool { return s.IsTransient && s.State.Fails() || s.IsNotable() })
+	for _, o := range spans.Where(func(s *failure.Span) bool { return s.State.LacksLeader() }).Outages(asOf) {
+		f.Leaderless, f.Longest = f.Leaderless+1, max(f.Longest, o.Length().Likely.Milliseconds())
+	}
+	for _, o := range spans.Outages(asOf) {
+		f.Failed, f.LongestOutage = f.Failed+1, max(f.LongestOutage, o.Length().Likely.Milliseconds())
+		all = append(all, waits.Wait{
+			Does: waits.Write, Cluster: true, Partition: waits.Partition{Topic: o.Partition.Topic, Number: o.Partition.Partition},
+			From: o.From.Moment(), Seconds: o.Length().Likely.Seconds(), Open: o.IsOpen,
+		})
+	}
+
+	for _, state := range failure.Conditions {
+		sums := map[admin.TopicPartition]time.Duration{} // an election interrupts a refusal without ending it
+		for _, s := range spans.In(state) {
+			for _, at := range s.Partitions {
+				sums[at] += s.Length(asOf).Likely
+			}
+		}
+		if sorted := slices.Sorted(maps.Values(sums)); len(sorted) > 0 {
+			f.Outages = append(f.Outages, Outage{admin.Condition(state), len(sorted), sorted[0].Milliseconds(), sorted[len(sorted)-1].Milliseconds()})
+		}
+	}
+	return all
+}
+
+// eventIndex finds the events of a fault.
+type eventIndex struct {
+	byFault map[string][]admin.Event
+	byWait  map[waitKey][]admin.Event
+}
+
+type waitKey struct {
+	client, does string
+	at           waits.Partition
+	from         int64
+}
+
+func keyOf(w waits.Wait) waitKey { return waitKey{w.Client, w.Does, w.Partition, w.From.UnixMilli()} }
+
+func indexEvents(all []admin.Event) eventIndex {
+	x := eventIndex{map[string][]admin.Event{}, map[waitKey][]admin.Event{}}
+	for _, e := range all {
+		if e.Kind == admin.KindWriteStall || e.Kind == admin.KindReadStall {
+			key := keyOf(waits.Of(e))
+			x.byWait[key] = append(x.byWait[key], e)
+		} else if e.Fault != "" {
+			x.byFault[e.Fault] = append(x.byFault[e.Fault], e)
+		}
+	}
+	return x
+}
+
+// of returns the events that the timeline has assigned to a fault, and those of some waits.
+func (x eventIndex) of(f *failure.Fault, clients []waits.Wait) (all []admin.Event) {
+	for i := range f.Targets {
+		for _, id := range f.Targets[i].IDs() {
+			all = append(all, x.byFault[id]...)
+		}
+	}
+	all = slices.DeleteFunc(all, func(e admin.Event) bool { return !f.MayCause(e) })
+	for _, w := range clients {
+		all = append(all, x.byWait[keyOf(w)]...)
+	}
+	slices.SortStableFunc(all, func(a, b admin.Event) int { return cmp.Compare(a.At.UnixMilli(), b.At.UnixMilli()) })
+	return all
+}
+
+func (f *Entry) addWaits(all []waits.Wait) {
+	for _, w := range all {
+		f.Longest = max(f.Longest, w.Took().Milliseconds())
+		f.clientWait = max(f.clientWait, w.Took())
+		f.Clients = append(f.Clients, w.Client)
+	}
+	slices.Sort(f.Clients)
+	f.Clients = slices.Compact(f.Clients)
+}
+
+// orders returns the faults as steps.
+func orders(events []admin.Event) (steps []play.Step) {
+	for _, e := range events {
+		if e.Kind == admin.KindFault {
+			steps = append(steps, play.Step{At: e.At, Text: order(e)})
+		}
+	}
+	return steps
+}
+
+// order describes a fault by the command that causes it, if there is one.
+func order(e admin.Event) string {
+	text := e.Note
+	switch e.New {
+	case cluster.KindExit:
+		text = strings.TrimSuffix(e.Subject+" exited on its own: "+e.Note, ": ")
+	case string(cluster.Mark):
+		text = e.Subject + ": " + e.Note
+	}
+	if e.By != "" {
+		text += " (" + e.By + ")"
+	}
+	return text
+}

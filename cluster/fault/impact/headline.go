@@ -1,0 +1,244 @@
+package impact
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"kdrill/admin"
+	"kdrill/admin/failure"
+	"kdrill/cluster/fault"
+	"kdrill/internal/human"
+)
+
+// Headline returns the fault with its cost: "broker-2 killed: writes stopped for 1.5 s on all 6 partitions".
+func (i *Impact) Headline() string { return i.Names[0] + ": " + i.Cost() }
+
+// Cost returns the part of the headline after the name.
+func (i *Impact) Cost() string { return i.Costs()[0] }
+
+// Costs returns [Impact.Cost], and its shorter forms for a narrow place. Each of them has the loss.
+func (i *Impact) Costs() []string {
+	t := i.Fault.Main()
+	switch {
+	case i.cost != "":
+		return []string{i.cost}
+	case IsOfConsumer(t):
+		return i.costsForGroup()
+	case !IsOfCluster(t):
+		if slowest := i.Spans.In(failure.Waiting...).Longest(i.AsOf); slowest != nil {
+			return []string{describeWait(slowest.Name, slowest, i.AsOf)}
+		}
+		return []string{noClientWaited}
+	}
+
+	outages := i.describeOutage(i.Fault.Partitions)
+	if len(outages) == 0 && !i.Loss.IsHarmful {
+		outages = []string{i.describeCalm()}
+	}
+	if i.Loss.IsZero() {
+		return outages
+	}
+	return withLoss(outages, i.Loss, i.Outage.Worst)
+}
+
+// IsSevere reports whether acknowledged records are gone, or the harm in the headline lasts.
+func (i *Impact) IsSevere() bool {
+	lasting := []failure.State{failure.NoQuorum, failure.NoReader}
+	if !IsOfCluster(i.Fault.Main()) {
+		lasting = append(lasting, failure.Waiting...)
+	}
+	return i.Loss.IsHarmful || i.Outage.Worst.Longest.IsOpen || len(i.Spans.In(lasting...).Open()) > 0
+}
+
+// withLoss joins a loss with each form of an outage. Records that no known writer misses come last, because followers often truncate some.
+func withLoss(outages []string, loss Loss, worst Partitions) (all []string) {
+	isNamed := worst.Count == 1 && worst.Longest.Partition.String() == loss.Partition
+	for _, outage := range outages {
+		if loss.IsHarmful {
+			all = append(all, loss.describe(!isNamed)+", and "+outage)
+		} else {
+			all = append(all, outage+", and "+loss.describe(false))
+		}
+	}
+	return slices.Compact(append(all, loss.describe(true), loss.describe(false)))
+}
+
+// describe words a loss, perhaps with its partition.
+func (l Loss) describe(withPlace bool) string {
+	records := human.Counted(int(l.Records), "record")
+	if l.Acknowledged == l.Records {
+		records = human.Counted(int(l.Records), "acknowledged record")
+	}
+	switch {
+	case l.Records == 0: // Apache's brokers log a truncation without its size
+		records = "records"
+	case l.IsAtLeast:
+		records = admin.AtLeast + records
+	}
+
+	switch {
+	case l.IsCommitted && withPlace && l.Partition != "":
+		return fmt.Sprintf(recordsLost, records) + " in " + l.Partition
+	case l.IsCommitted:
+		return fmt.Sprintf(recordsLost, records)
+	case l.IsHarmful:
+		return fmt.Sprintf(recordsLostWeakly, records)
+	}
+	if l.Records == 1 {
+		return fmt.Sprintf(recordsTruncated, records, "was")
+	}
+	return fmt.Sprintf(recordsTruncated, records, "were")
+}
+
+// describeOutage returns the forms of what the cluster could not do, or none if nothing was seen to fail.
+func (i *Impact) describeOutage(total int) []string {
+	o := i.Outage
+	quorum := i.Spans.In(failure.NoQuorum).Longest(i.AsOf)
+	switch {
+	case !o.IsZero():
+	case quorum != nil && quorum.IsOpen():
+		return []string{fmt.Sprintf(hasNoQuorum, quorumName(i.Fault.Main()), quorum.Length(i.AsOf))}
+	case quorum != nil:
+		return []string{fmt.Sprintf(hadNoQuorum, quorumName(i.Fault.Main()), quorum.Length(i.AsOf))}
+	case o.Unjudged > 0:
+		return []string{fmt.Sprintf(stateUnknown, someOf(o.Unjudged, total))}
+	default:
+		return nil
+	}
+
+	places := []string{someOf(o.Worst.Count, total), someOf(o.Worst.Count, 0)}
+	switch {
+	case o.Worst.Count == 1:
+		places = []string{o.Worst.Longest.Partition.String(), places[1]}
+	case o.Worst.Count < total && i.isBeginningUnseen():
+		places = []string{admin.AtLeast + places[1]}
+	}
+
+	var forms []string
+	for _, place := range slices.Compact(places) {
+		switch {
+		case o.Reason == failure.StaleLeader:
+			forms = append(forms, fmt.Sprintf(cutOffLeader, place, o.Worst.Length()))
+		case o.Worst.Longest.IsOpen:
+			forms = append(forms, fmt.Sprintf(writesStopping, o.Worst.Length(), place))
+		default:
+			forms = append(forms, fmt.Sprintf(writesStopped, o.Worst.Length(), place))
+		}
+	}
+	return forms
+}
+
+// Length words for how long the partitions have failed. A lower limit holds for all of them.
+func (p Partitions) Length() string {
+	longest := p.Longest.Length()
+	switch {
+	case p.Shortest.Max == failure.Unlimited:
+		return p.Shortest.String()
+	case longest.Likely-p.Shortest.Likely <= max(400*time.Millisecond, longest.Likely/50):
+		return longest.String()
+	case longest.String() == human.Seconds(longest.Likely):
+		return "up to " + longest.String()
+	}
+	return "up to " + human.Seconds(longest.Max)
+}
+
+// describeCalm words a fault without an outage. Good news needs evidence: kdrill must have watched it, and the states must show its effect.
+func (i *Impact) describeCalm() string {
+	t := i.Fault.Main()
+	switch course := CourseOf(t); {
+	case t.IsLate || i.isBeginningUnseen():
+		return notObserved
+	case len(i.Spans.In(failure.NothingToFetch).Open()) > 0 && i.AsOf.Sub(t.Event.At) > admin.StalledAfter:
+		return awaitsWrite
+	case i.isTooEarly():
+		return notKnownYet
+	case i.Fault.Partitions == 0:
+		return noPartitions
+	case i.Outage.Otherwise > 0:
+		return noFurtherOutage
+	case IsMarked(t), course == fault.ExitsLater, course == fault.Isolated, i.hasLongGap():
+		return noOutageSeen
+	case course == fault.KeepsMembership: // writes can be slow while all states look well
+		return writesContinued
+	}
+	return fmt.Sprintf(stayedWritable, someOf(i.Fault.Partitions, i.Fault.Partitions))
+}
+
+// firstReadings is how long readings after a fault may still show the state before it.
+const firstReadings = time.Second
+
+// isTooEarly reports whether the readings may be older than the fault, or the failover is still to come.
+func (i *Impact) isTooEarly() bool {
+	t := i.Fault.Main()
+	failsOver := t.Event.Broker() >= 0 && CourseOf(t) <= fault.Controlled && !IsMarked(t)
+	awaitsFailover := failsOver && !t.IsUndone && i.whole.Detection(t).IsZero()
+	return t.IsOpen() && (i.AsOf.Sub(t.Event.At) < firstReadings || awaitsFailover)
+}
+
+// gaps returns the times during the fault without readings.
+func (i *Impact) gaps() failure.Spans {
+	return i.whole.Spans.In(failure.NotWatching).During(i.Fault.Begin().Add(firstReadings), i.Fault.End().At)
+}
+
+// isBeginningUnseen reports whether a gap, or the end of the watch, may hide the failover.
+func (i *Impact) isBeginningUnseen() bool {
+	t := i.Fault.Main()
+	failover := t.Event.At.Add(max(t.Session, firstReadings))
+	isCutShort := t.End.Unmeasured != "" && i.AsOf.Sub(t.Event.At) < firstReadings
+	return isCutShort || len(i.gaps().During(time.Time{}, failover)) > 0
+}
+
+// hasLongGap ignores a gap as short as the takeover by a new supervisor.
+func (i *Impact) hasLongGap() bool {
+	const takeover = 4 * time.Second
+	gap := i.gaps().Longest(i.AsOf)
+	return gap != nil && gap.Length(i.AsOf).Likely > takeover
+}
+
+// IsUnobserved reports whether kdrill has missed a part of the fault, so that it may have cost more.
+func (i *Impact) IsUnobserved() bool { return i.isBeginningUnseen() || i.hasLongGap() }
+
+func (i *Impact) costsForGroup() []string {
+	unread := i.Spans.In(failure.NoReader).Last()
+	if unread == nil {
+		return []string{notObserved}
+	}
+
+	partitions, sentence := "its partitions", groupGotNothing
+	if len(unread.Partitions) > 0 {
+		partitions = human.Counted(len(unread.Partitions), "partition")
+	}
+	if unread.IsOpen() {
+		sentence = groupGetsNothing
+	}
+	length := unread.Length(i.AsOf)
+	return []string{fmt.Sprintf(sentence, unread.Name, partitions, length), partitions + " unread for " + length.String()}
+}
+
+// Harm words the loss and the outage of a [Impact.Share]. It is empty if it has neither.
+func (i *Impact) Harm() string {
+	var outages []string
+	if !i.Outage.IsZero() || i.Outage.Unjudged > 0 {
+		outages = i.describeOutage(0)
+	}
+	if !i.Loss.IsZero() {
+		return withLoss(outages, i.Loss, i.Outage.Worst)[0]
+	}
+	return append(outages, "")[0]
+}
+
+// DescribeShare returns a sentence on the partitions that a screen shows, under a name such as "this topic". It is empty if it would only
+// repeat the headline, or if their fate is unknown.
+func (i *Impact) DescribeShare(name string, includes func(admin.TopicPartition) bool) string {
+	share := i.Share(includes)
+	switch harm := share.Harm(); {
+	case share.Outage.Worst.Count == i.Outage.Worst.Count && share.Loss == i.Loss && share.Outage.Worst.Length() == i.Outage.Worst.Length():
+		return ""
+	case harm != "":
+		return "In " + name + ", " + harm + "."
+	case share.Outage.Otherwise > 0 || i.IsUnobserved() || i.Fault.Main().IsLate:
+		return ""
+	}
+	return "In " + name + ", " + writesContinued + "."
+}

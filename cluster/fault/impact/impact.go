@@ -1,0 +1,194 @@
+// Package impact says what a fault has cost, in figures and in sentences.
+//
+// An [Impact] has fixed places, and nothing chooses among them by comparing figures of different kinds:
+//
+//	loss     records that are gone                          first in the headline
+//	outage   partitions that took no writes with acks=all   in the headline
+//	clients  the longest wait of a client or a group        the second line
+//	why      the election, the quorum, the timeout          the paragraph
+//
+// The target of the fault decides the headline. For a node, it has the cluster's loss and outage. For a consumer, it has its group, and
+// for a fault in the proxy, the application. Every screen, command and report shows that same headline.
+//
+// All sentences are in sentences.go, each of them whole. The package has only pure functions.
+package impact
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"kdrill/admin"
+	"kdrill/admin/failure"
+)
+
+// Impact is the cost of one fault.
+type Impact struct {
+	Fault *failure.Fault
+	Names []string      // of the fault, the longest first: "broker-2 killed"
+	Spans failure.Spans // that it has caused
+	AsOf  time.Time
+
+	Loss   Loss
+	Outage Outage
+
+	// Absence is nil unless only Kafka's logs show the fault.
+	Absence *admin.Absence
+
+	whole failure.Failure
+	cost  string // replaces that of the figures
+}
+
+// Loss sums up the records that are gone.
+type Loss struct {
+	admin.LostRecords
+	Partitions int
+	Partition  string // if it is the only one
+	// IsHarmful is false if only writers with acks=1 would miss the records, and kdrill knows of none.
+	IsHarmful bool
+}
+
+// Outage sums up the user's partitions that took no writes with acks=all.
+type Outage struct {
+	// Worst has those that still fail, or else those with about the longest outage. Shorter has the rest.
+	Worst, Shorter Partitions
+	// Reason is the most frequent one of the worst partitions. It is empty for an ordinary failover.
+	Reason failure.State
+
+	Unjudged  int // their state was unknown, and they were not seen to fail
+	Otherwise int // have failed meanwhile, but not by this fault
+	Internal  int // of internal topics, have failed beyond a failover
+}
+
+// Partitions are some partitions with their outages.
+type Partitions struct {
+	Count    int
+	Longest  failure.Outage
+	Shortest failure.Length // its Max is the greatest one
+}
+
+// IsZero reports whether no partition was seen to fail.
+func (o Outage) IsZero() bool { return o.Worst.Count == 0 }
+
+// All returns the impact of each fault of a failure.
+func All(f failure.Failure) []Impact {
+	all := make([]Impact, len(f.Faults))
+	for i := range all {
+		all[i] = Of(f, &f.Faults[i])
+	}
+	return all
+}
+
+// Of returns the impact of one fault of a failure.
+func Of(f failure.Failure, one *failure.Fault) Impact {
+	i := Impact{Fault: one, Names: namesOf(one), Spans: f.CausedBy(one), AsOf: f.AsOf, Loss: SumLosses(one.Losses()), whole: f}
+	i.Outage = sumOutages(i.Spans, f.Spans.During(one.Begin(), one.End().At), f.AsOf)
+	return i
+}
+
+// Saved returns the impact with a cost of which only the words were stored.
+func (i Impact) Saved(cost string) Impact {
+	i.cost = cost
+	return i
+}
+
+// Share returns the impact on some partitions.
+func (i Impact) Share(includes func(admin.TopicPartition) bool) Impact {
+	isOther := func(l failure.Loss) bool {
+		at, _ := admin.ParsePartition(l.Partition)
+		return !includes(at)
+	}
+	i.Spans, i.Loss = i.Spans.OfPartitions(includes), SumLosses(slices.DeleteFunc(i.Fault.Losses(), isOther))
+	i.Outage = sumOutages(i.Spans, i.whole.Spans.During(i.Fault.Begin(), i.Fault.End().At).OfPartitions(includes), i.AsOf)
+	return i
+}
+
+// SumLosses adds up the records that are known to be gone.
+func SumLosses(all []failure.Loss) (sum Loss) {
+	for partition, records := range failure.ByPartition(all) {
+		sum.LostRecords, sum.Partition, sum.Partitions = sum.Add(records), partition, sum.Partitions+1
+	}
+	if sum.Partitions > 1 {
+		sum.Partition = ""
+	}
+	sum.IsHarmful = slices.ContainsFunc(all, failure.Loss.IsHarmful)
+	return sum
+}
+
+// sumOutages sums up the spans of one fault. meanwhile has all spans in its time.
+func sumOutages(own, meanwhile failure.Spans, asOf time.Time) (sum Outage) {
+	var outages []failure.Outage
+	isCounted := map[admin.TopicPartition]bool{}
+	for _, o := range own.Outages(asOf) {
+		switch {
+		case !o.IsNotable():
+		case !o.Partition.IsInternal():
+			outages, isCounted[o.Partition] = append(outages, o), true
+		case o.Reason != "":
+			sum.Internal++
+		}
+	}
+	sum.divide(outages)
+
+	isNew := func(at admin.TopicPartition) bool {
+		wasCounted := isCounted[at] || at.IsInternal()
+		isCounted[at] = true
+		return !wasCounted
+	}
+	for _, s := range meanwhile.In(failure.Failing...).Notable() {
+		sum.Otherwise += count(s.Partitions, isNew)
+	}
+	for at := range meanwhile.Unjudged(asOf) {
+		if isNew(at) {
+			sum.Unjudged++
+		}
+	}
+	return sum
+}
+
+func count[T any](all []T, matches func(T) bool) (n int) {
+	for _, one := range all {
+		if matches(one) {
+			n++
+		}
+	}
+	return n
+}
+
+// divide separates the worst outages from the others. Thousands of partitions recover one after another, and still count as one group.
+func (sum *Outage) divide(outages []failure.Outage) {
+	if len(outages) == 0 {
+		return
+	}
+	hasOpen := slices.ContainsFunc(outages, func(o failure.Outage) bool { return o.IsOpen })
+	first := slices.MaxFunc(outages, func(a, b failure.Outage) int { return cmp.Compare(a.Length().Likely, b.Length().Likely) })
+	longest, reasons := first.Length().Likely, map[failure.State]int{}
+	for _, o := range outages {
+		isNearLongest := longest-o.Length().Likely <= max(time.Second, longest/5)
+		if o.IsOpen || !hasOpen && isNearLongest {
+			sum.Worst.add(o)
+			reasons[o.Reason]++
+		} else {
+			sum.Shorter.add(o)
+		}
+	}
+	for _, state := range failure.Failing {
+		if reasons[state] > 0 && (sum.Reason == "" || reasons[state] > reasons[sum.Reason]) {
+			sum.Reason = state
+		}
+	}
+}
+
+func (p *Partitions) add(o failure.Outage) {
+	length := o.Length()
+	if p.Count == 0 {
+		p.Longest, p.Shortest = o, length
+	}
+	if length.Likely > p.Longest.Length().Likely {
+		p.Longest = o
+	}
+	p.Shortest = failure.Length{
+		Min: min(p.Shortest.Min, length.Min), Likely: min(p.Shortest.Likely, length.Likely), Max: max(p.Shortest.Max, length.Max),
+	}
+	p.Count++
+}

@@ -1,0 +1,120 @@
+package impact
+
+import (
+	"slices"
+	"strings"
+	"time"
+
+	"kdrill/admin"
+	"kdrill/admin/failure"
+	"kdrill/cluster"
+	"kdrill/internal/human"
+)
+
+// MaxWords limits a paragraph.
+const MaxWords = 70
+
+// Place is where and when something happened.
+type Place struct {
+	Cluster string
+	Setup   *admin.Setup // may be nil
+	At      time.Time    // in the reader's zone
+}
+
+func (p Place) String() string {
+	when := p.At.Format("2 January 2006, 15:04 MST.")
+	switch {
+	case p.Setup == nil || p.Setup.Engine == "":
+		return "Cluster " + p.Cluster + ", " + when
+	case p.Setup.Engine == cluster.Embedded:
+		return "Local cluster " + p.Cluster + ", kdrill's own brokers, " + when
+	}
+	return "Local cluster " + p.Cluster + ", engine " + p.Setup.Engine + ", " + when
+}
+
+// A sentence gets the room of a paragraph by its rank, the lowest first.
+type sentence struct {
+	text string
+	rank int
+}
+
+const (
+	rankOfHeadline = iota
+	rankOfClients
+	rankOfCause
+	rankOfRest
+)
+
+// Paragraph says what happened, what it cost, and why, in at most [MaxWords] words. The faults overlap, the oldest first. It ends with
+// some sentences, such as the state of the cluster, and with a line for the place.
+func Paragraph(faults []Impact, place Place, ending ...string) string {
+	const maxFaults = 3
+	var all []sentence
+	if earlier := len(faults) - maxFaults; earlier > 0 {
+		faults = faults[earlier:]
+		all = append(all, sentence{"After " + human.Plural(earlier, "earlier fault") + ":", rankOfHeadline})
+	}
+	for i := range faults {
+		for _, s := range sentencesOf(&faults[i]) {
+			if i > 0 && s.rank == rankOfHeadline {
+				s.text = "Then " + s.text
+			}
+			if s.text != "" && !slices.Contains(all, s) { // faults share their timeout
+				all = append(all, s)
+			}
+		}
+	}
+	for i, text := range ending {
+		all = append(all, sentence{text, min(rankOfClients+i, rankOfRest)})
+	}
+
+	place.Cluster = firstWords(place.Cluster, MaxWords/4)
+	return fitSentences(all, MaxWords-countWords(place.String())) + "\n" + place.String()
+}
+
+// sentencesOf returns all that a paragraph could say about a fault.
+func sentencesOf(i *Impact) []sentence {
+	const maxName = 12 // words; the note of a mark may be long
+	name := i.Names[max(slices.IndexFunc(i.Names, func(name string) bool { return countWords(name) <= maxName }), 0)]
+	all := []sentence{{name + ": " + i.Cost() + ".", rankOfHeadline}, {i.Clients(), rankOfClients}}
+	if commits := i.describeNoCommit(); commits != i.Clients() && len(i.Spans.In(failure.Waiting...)) == 0 {
+		all = append(all, sentence{commits, rankOfRest})
+	}
+	all = append(all, sentence{i.Hang(), rankOfClients})
+	for _, why := range i.Why() {
+		all = append(all, sentence{why, rankOfCause})
+	}
+
+	if Hindrance(i.Fault) != "" || i.Fault.End().Unmeasured != "" || wasUnnoticed(i.whole, i.Fault.Main()) {
+		all = append(all, sentence{i.Course(i.AsOf).Sentence, rankOfCause})
+	}
+	if awaitedNode := i.Outage.Reason == failure.Offline || i.Outage.Reason == failure.TooFewInSync; !awaitedNode && i.Absence == nil {
+		all = append(all, sentence{i.Timeout().Sentence(), rankOfCause})
+	}
+	return all
+}
+
+// fitSentences joins the most important sentences that fit, in their order.
+func fitSentences(all []sentence, words int) string {
+	texts, free := make([]string, len(all)), words
+	for rank := range rankOfRest + 1 {
+		for i, s := range slices.Backward(all) { // the latest fault matters most
+			if n := countWords(s.text); s.rank == rank && n <= free {
+				texts[i], free = s.text, free-n
+			}
+		}
+	}
+	if free == words && len(all) > 0 { // a stored cost can have any length
+		return firstWords(all[0].text, words)
+	}
+	return strings.Join(withoutEmpty(texts), " ")
+}
+
+func countWords(text string) int { return len(strings.Fields(text)) }
+
+func firstWords(text string, n int) string {
+	if words := strings.Fields(text); len(words) > n {
+		return strings.Join(words[:n], " ") + "..."
+	}
+	return text
+}

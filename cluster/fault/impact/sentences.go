@@ -1,0 +1,82 @@
+package impact
+
+// The costs, which follow the name of a fault in its headline. testdata/sentences.txt shows all sentences with real values.
+const (
+	writesStopped  = "writes stopped for %s on %s"
+	writesStopping = "writes stopped for %s so far on %s"
+	cutOffLeader   = "%s had only a cut-off leader for %s"
+	stateUnknown   = "the state of %s was unknown"
+	hadNoQuorum    = "%s had no quorum for %s"
+	hasNoQuorum    = "%s has had no quorum for %s"
+
+	recordsLost       = "%s lost"
+	recordsLostWeakly = "%s lost for writers with acks=1"
+	recordsTruncated  = "%s %s truncated (lost if acks=1)"
+
+	stayedWritable  = "%s stayed writable"
+	noFurtherOutage = "no further partition failed"
+	writesContinued = "writes continued"
+	noOutageSeen    = "no outage was seen"
+	awaitsWrite     = "nothing happens until the next write"
+	notKnownYet     = "its effect is not known yet"
+	notObserved     = "its effect on partitions was not observed"
+	noPartitions    = "the cluster has no partitions"
+
+	groupGotNothing  = "group %s got no records from %s for %s"
+	groupGetsNothing = "group %s has got no records from %s for %s"
+	noClientWaited   = "no client was seen to wait"
+
+	mustHaveBeen     = "%s must have been %s"
+	ledByOthers      = "other brokers lead %s instead"
+	hadOtherReplicas = "its partitions had other replicas"
+)
+
+// The second line, about clients.
+const (
+	couldNot       = "%s could not %s for %s"
+	cannot         = "%s has been unable to %s for %s"
+	gotNoRecords   = "%s got no records for %s."
+	madeNoCommit   = "Group %s made no commit for %s."
+	clientsCanHang = "Connected clients can wait until their request timeout."
+)
+
+// The reasons.
+const (
+	uncleanElection = "An unclean election chose %s, which lacked the records."
+	mayHaveLost     = "An unclean election chose %s, so records may be lost."
+	mayHaveLostWeak = "A new leader was behind, so records with acks=1 may be lost."
+	lackedQuorum    = "Nothing could fail over while %s had no quorum."
+	tooFewInSync    = "Too few replicas were in sync without %s."
+	noneInSync      = "No replica in sync was left to take over."
+	leaderUnaware   = "The new leader had not heard of its election."
+	awaitedFollower = "Writes with acks=all waited for %s as a follower."
+	prolonged       = "The next fault prolonged the outage."
+	continued       = "The outage had begun with an earlier fault."
+	exited          = "%s exited: %s."
+	quorumElected   = "The quorum had a new leader after %s."
+	shorterTimeout  = "The %s is %s here, and %s with Apache's defaults."
+	timeoutIs       = "The %s is %s."
+)
+
+// The course of a recovery.
+const (
+	sessionEndsIn   = "The session of %s ends in %s."
+	stillActive     = "The fault is still active."
+	catchingUp      = "%s %s catching up."
+	inSyncAgain     = "%s returned after %s, and %s in sync."
+	backInTime      = "%s returned after %s, before the cluster noticed."
+	wasOver         = "The fault ended after %s."
+	rebalanced      = "The group rebalanced after %s."
+	replaced        = "Another fault of %s followed after %s."
+	recoveryUnknown = "The recovery is unknown, because %s."
+)
+
+// What a report adds.
+const (
+	othersKeptWorking = "The other %s kept working."
+	othersStopped     = "Writes stopped for %s on %s."
+	failedOtherwise   = "%s failed for another reason."
+	notWatched        = "kdrill did not watch the whole fault."
+	notMeasured       = "The waits of clients were not measured, because no test client wrote to these partitions."
+	neighboursWait    = "A producer can also wait for the leader's other partitions, which share its connection."
+)

@@ -1,0 +1,202 @@
+package source
+
+import (
+	"maps"
+	"slices"
+	"time"
+
+	"kdrill/admin"
+	"kdrill/admin/failure"
+	"kdrill/cluster"
+	"kdrill/internal/human"
+)
+
+// losses finds the records that partitions have lost, and the leaders that had them.
+//
+// There are two witnesses: the next leader lacks records below a known high watermark, and a broker logs that it truncates its log.
+// Records above the high watermark vanish without a trace in the protocol. So the source also notes the elections of replicas that were
+// last seen to lack records, although they may have fetched those since.
+type losses struct {
+	evidence  []evidence
+	deposals  map[string][]deposal     // by partition, the oldest first
+	unclean   map[string]deposal       // by partition, the latest unclean election with its winner
+	possible  []failure.Loss           // without a partition
+	compared  admin.ReplicaComparisons // the latest of each partition, also after its leader has failed
+	inTrouble []admin.TopicPartition   // in the last reading
+
+	hasChanged bool
+}
+
+type evidence struct {
+	admin.Event
+	hasWeakWriter bool
+}
+
+// deposal is an election, with a broker that it concerns.
+type deposal struct {
+	broker string
+	at     time.Time
+}
+
+func (l *losses) addEvent(e *admin.Event, status *cluster.Status) {
+	switch e.Kind {
+	case admin.KindLeader, admin.KindOffline:
+		if former, _ := e.Leaders(); former >= 0 {
+			if l.deposals == nil {
+				l.deposals = map[string][]deposal{}
+			}
+			l.deposals[e.Subject] = append(l.deposals[e.Subject], deposal{e.Old, e.At})
+			l.hasChanged = l.hasChanged || len(l.evidence) > 0
+		}
+	case admin.KindLost, admin.KindTruncated:
+		at, _ := admin.ParsePartition(e.Subject)
+		writesWeakly := func(n cluster.NodeStatus) bool { return n.Traffic.HasWeakAcks && slices.Contains(n.Writes, at.Topic) }
+		l.evidence, l.hasChanged = append(l.evidence, evidence{*e, slices.ContainsFunc(status.Nodes, writesWeakly)}), true
+	}
+}
+
+// all merges the evidence about the same records.
+func (l *losses) all() (found []failure.Loss) {
+	byPartition := map[string][]int{}
+	for _, e := range l.evidence {
+		loss := failure.Loss{At: e.At, Partition: e.Subject, Records: e.LostRecords(), HasWeakWriter: e.hasWeakWriter}
+		isCounted := func(d deposal) int {
+			return slices.IndexFunc(byPartition[e.Subject], func(i int) bool { return found[i].DeposedAt.Equal(d.at) })
+		}
+		leader := l.leaderOf(e.Event, func(d deposal) bool { return isCounted(d) >= 0 })
+		loss.Leader, loss.DeposedAt = leader.broker, leader.at
+		loss.Records.IsAtLeast = loss.Records.IsAtLeast || leader.broker != e.By // a follower may have had only some of them
+
+		// The winner of an unclean election was outside of the ISR. So no record that it lacks had to wait for it, whatever its acks.
+		if u := l.unclean[e.Subject]; !u.at.IsZero() && leader.at.Before(u.at.Add(time.Second)) && u.at.Before(e.At.Add(admin.Polled)) {
+			loss.UncleanLeader, loss.Records.IsCommitted = u.broker, true
+		}
+
+		switch i := isCounted(leader); {
+		case e.Internal() && !loss.Records.IsCommitted: // Kafka writes its own topics with acks=all
+		case i >= 0:
+			known := &found[byPartition[e.Subject][i]]
+			known.Records, known.UncleanLeader = known.Records.Merge(loss.Records), max(known.UncleanLeader, loss.UncleanLeader)
+		default:
+			byPartition[e.Subject], found = append(byPartition[e.Subject], len(found)), append(found, loss)
+		}
+	}
+	return append(found, l.possible...)
+}
+
+// leaderOf returns the leader whose records an event is about, or zero. That is the broker which truncates them, if it has led.
+// Otherwise it is the leader that was deposed last.
+//
+// A broker that returns late may truncate committed records whose loss a later leader has caused. They must not count twice.
+func (l *losses) leaderOf(e admin.Event, isCounted func(deposal) bool) (leader deposal) {
+	var own, counted deposal
+	for _, d := range l.deposals[e.Subject] {
+		if d.at.Sub(e.At) > time.Second { // a log can be read before the election is seen
+			break
+		}
+		leader = d
+		if d.broker == e.By {
+			own, counted = d, deposal{}
+		} else if isCounted(d) {
+			counted = d
+		}
+	}
+
+	switch {
+	case own.broker == "":
+		return leader
+	case counted.broker != "" && e.LostRecords().IsCommitted && !isCounted(own):
+		return counted
+	}
+	return own
+}
+
+// addReading compares the new leaders with what was last known under the former ones. If a paused follower takes over, it returns the
+// loss at once, because the former leader truncates its log only when it returns.
+func (l *losses) addReading(r reading) (news []admin.Event) {
+	for _, at := range l.inTrouble {
+		before, existed := r.before.Partition(at)
+		if now, exists := r.seen.Partition(at); existed && exists && admin.ElectedOutsider(before, now) {
+			l.addUnclean(at.String(), deposal{admin.NodeName(now.Leader), r.seen.At})
+			l.addPossible(failure.Loss{At: r.seen.At, UncleanLeader: admin.NodeName(now.Leader)})
+		}
+	}
+	l.inTrouble = l.inTrouble[:0]
+	for _, t := range r.troubles {
+		l.inTrouble = append(l.inTrouble, t.Partitions...)
+	}
+
+	compared := slices.Clone(r.seen.Comparisons)
+	for _, c := range l.compared {
+		switch p, exists := r.seen.Partition(c.TopicPartition); {
+		case !exists:
+		case !p.Offline() && p.Leader != c.Leader:
+			news = append(news, l.addElection(r, c, p)...)
+		case !r.running.Serves(c.Leader) || r.seen.At.Sub(c.At) < admin.Polled: // its silence takes a moment to show
+			compared = append(compared, c)
+		}
+	}
+	slices.SortStableFunc(compared, func(a, b admin.ReplicaComparison) int { return a.Compare(b.TopicPartition) })
+	l.compared = slices.CompactFunc(compared, func(a, b admin.ReplicaComparison) bool { return a.TopicPartition == b.TopicPartition })
+	return news
+}
+
+// addElection takes a new leader, with its last comparison as a follower.
+func (l *losses) addElection(r reading, c admin.ReplicaComparison, p *admin.Partition) []admin.Event {
+	f, isCompared := c.Follower(p.Leader)
+	if !isCompared || f.End >= c.LeaderEnd {
+		return nil
+	}
+
+	former, next := admin.NodeName(c.Leader), admin.NodeName(p.Leader)
+	isBlocked := !c.Standstill.From.IsZero() && c.At.Sub(c.Standstill.To) < admin.Polled
+	if isBlocked || !f.WasInISR || c.StuckFor(p.Leader) > 0 { // it was behind for longer than the moment between a write and its fetch
+		loss := failure.Loss{At: r.seen.At, Leader: former, DeposedAt: r.seen.At}
+		if before, existed := r.before.Partition(c.TopicPartition); existed && admin.ElectedOutsider(before, p) {
+			loss.UncleanLeader = next
+		}
+		l.addPossible(loss)
+	}
+
+	if node, _ := r.status.Node(next); !node.PausesFollower(c.TopicPartition.String()) || r.running.Serves(c.Leader) {
+		return nil
+	}
+	return []admin.Event{{
+		At: r.seen.At, Kind: admin.KindTruncated, Subject: c.TopicPartition.String(), By: former,
+		New: admin.AtLeast + human.Plural(int(c.LeaderEnd-f.End), "record"), Note: next + " became the leader without them",
+	}}
+}
+
+func (l *losses) addUnclean(partition string, winner deposal) {
+	if l.unclean == nil {
+		l.unclean = map[string]deposal{}
+	}
+	l.unclean[partition], l.hasChanged = winner, true
+}
+
+func (l *losses) addPossible(loss failure.Loss) {
+	if !slices.Contains(l.possible, loss) {
+		l.possible, l.hasChanged = append(l.possible, loss), true
+	}
+}
+
+// restore takes what only readings have shown. The events have the rest.
+func (l *losses) restore(all []failure.Loss) {
+	for _, loss := range all {
+		if loss.Partition == "" {
+			l.addPossible(loss)
+		} else if loss.UncleanLeader != "" {
+			l.addUnclean(loss.Partition, deposal{loss.UncleanLeader, loss.At})
+		}
+	}
+}
+
+func (l *losses) forget(before time.Time) {
+	l.evidence = slices.DeleteFunc(l.evidence, func(e evidence) bool { return e.At.Before(before) })
+	l.possible = slices.DeleteFunc(l.possible, func(loss failure.Loss) bool { return loss.At.Before(before) })
+	maps.DeleteFunc(l.unclean, func(_ string, d deposal) bool { return d.at.Before(before) })
+	for partition, all := range l.deposals {
+		l.deposals[partition] = slices.DeleteFunc(all, func(d deposal) bool { return d.at.Before(before) })
+	}
+	maps.DeleteFunc(l.deposals, func(_ string, all []deposal) bool { return len(all) == 0 })
+}
