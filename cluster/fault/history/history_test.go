@@ -10,7 +10,7 @@ import (
 
 	"kdrill/admin"
 	"kdrill/admin/apps/waits"
-	"kdrill/admin/outage"
+	"kdrill/admin/failure"
 	"kdrill/cluster"
 	"kdrill/cluster/drill/play"
 	"kdrill/cluster/fault/recovery"
@@ -64,19 +64,19 @@ func TestFaults(t *testing.T) {
 	}{
 		"recovered": {
 			slices.Concat(killed, recovers(8, "f1", "broker-2")), "f1|broker-2 killed|console|8.0 s (away 7.9 s)|writer-1|2.5 s",
-			"broker-2 killed: over; away for 7.9 s, in sync 100 ms later.",
+			"broker-2 returned after 7.9 s, and is in sync.",
 		},
-		"open": {killed, "f1|broker-2 killed|console|not yet|writer-1|2.5 s", "still open after"},
+		"open": {killed, "f1|broker-2 killed|console|not yet|writer-1|2.5 s", "The fault is still active."},
 		"taken down": {
 			append(killed, admin.Event{At: at(9), Kind: admin.KindDown, Subject: "cluster"}), "f1|broker-2 killed|console|?|writer-1|2.5 s",
 			"The recovery is unknown, because the cluster was taken down.",
 		},
 		"on its own": {
-			fault(0, "f1", "broker-2", cluster.KindExit, ""), "f1|broker-2 died|itself|not yet|?|", "still open after",
+			fault(0, "f1", "broker-2", cluster.KindExit, ""), "f1|broker-2 died|itself|not yet|?|", "The fault is still active.",
 		},
 		"nobody waited": {
 			slices.Concat(fault(0, "f1", "broker-2", cluster.Kill, "console"), recovers(8, "f1", "broker-2")),
-			"f1|broker-2 killed|console|8.0 s (away 7.9 s)|none seen|", "",
+			"f1|broker-2 killed|console|8.0 s (away 7.9 s)|?|", "",
 		},
 		"a client waits longer than the cluster": {
 			slices.Concat(fault(0, "f1", "broker-2", cluster.Kill, "console"), recovers(8, "f1", "broker-2"), []admin.Event{
@@ -85,8 +85,8 @@ func TestFaults(t *testing.T) {
 			"f1|broker-2 killed|console|8.0 s (away 7.9 s)|billing|4.0 s", "billing could not write for 4.0 s",
 		},
 		"a partition still has no leader": {
-			killed[:3], "f1|broker-2 killed|console|not yet|none seen|2.0 s",
-			"1 partition lost its leader",
+			killed[:3], "f1|broker-2 killed|console|not yet|?|2.0 s",
+			"waited for a leader",
 		},
 		"events were missed": {
 			slices.Concat(killed[:2], []admin.Event{
@@ -117,23 +117,6 @@ func TestFaults(t *testing.T) {
 		if text := f.Report(nil, false).Document.Text(0); !strings.Contains(text, c.says) || strings.Contains(text, "Drill") {
 			t.Errorf("%s: the report does not say %q:\n%s", name, c.says, text)
 		}
-	}
-}
-
-// The supervisor knows how far an open fault has recovered.
-func TestOpenFault(t *testing.T) {
-	events := fault(0, "f1", "broker-2", cluster.Kill, "console")
-	clock := recovery.Clock{
-		Fault:    events[0],
-		Broker:   2,
-		Times:    recovery.Times{Detected: 2 * time.Second, Led: 2 * time.Second, Outage: 2 * time.Second},
-		Progress: recovery.Progress{ToLead: 3, LedAgain: 3},
-	}
-	clock.Answer = outage.Answer{Total: 9, Worst: outage.Share{Partitions: 3, Shortest: 2 * time.Second, Longest: 2 * time.Second}}
-	f := Of(Source{Events: events, Stories: []recovery.Story{recovery.Tell([]recovery.Clock{clock}, outage.History{}, nil, at(5))}})[0]
-	const want = "Not recovered yet, after 5.0 s: failure detected after 2.0 s; 3 of 9 partitions took no writes for 2.0 s."
-	if f.Recovery != want || f.State != Open {
-		t.Errorf("%s: %q, want %q", f.State, f.Recovery, want)
 	}
 }
 
@@ -171,7 +154,7 @@ func TestDrill(t *testing.T) {
 		Cases: []play.Case{{Timeline: []admin.Event{{At: at(0.5), Kind: admin.KindFault, Subject: "broker-1"}}}},
 	}
 	for saved, want := range map[bool]string{
-		true:  "f2 drill tutorial: held 21.0 s, f1 broker-1 killed 8.0 s (away 7.9 s)",
+		true:  "f2 drill tutorial: passed 21.0 s, f1 broker-1 killed 8.0 s (away 7.9 s)",
 		false: "f3 broker-3 killed 8.0 s (away 7.9 s), f2 broker-2 killed 8.0 s (away 7.9 s), f1 broker-1 killed 8.0 s (away 7.9 s)",
 	} {
 		source := Source{Events: events, Runs: []play.Run{elsewhere}, Now: at(40)}
@@ -197,7 +180,7 @@ func TestTheElectionsOfInternalPartitionsAreNotInAnAnswer(t *testing.T) {
 	for _, name := range []string{"orders/0", "__consumer_offsets/7"} {
 		events = append(events, admin.Event{At: at(2), Kind: admin.KindLeader, Subject: name, Old: "broker-2", New: "broker-1"})
 	}
-	const want = "at least 1 partition had no leader, the longest for 2.0 s"
+	const want = "writes stopped for 2.0 s on orders/0"
 	if got := ofEvents(Source{Events: events, Now: at(30)})[0]; got.Answer != want || got.Leaderless != 1 {
 		t.Errorf("got %q with %d partitions, want %q", got.Answer, got.Leaderless, want)
 	}
@@ -219,22 +202,11 @@ func TestAnOlderTimelineLeavesNoFaultOpen(t *testing.T) {
 	}
 }
 
-func TestTheLongestWaitWithoutClientsIsThatOfTheAnswer(t *testing.T) {
-	events := fault(0, "f1", "broker-2", cluster.Kill, "console")
-	for isPartial, want := range map[bool]string{true: "7.0 s", false: "8.0 s"} {
-		worst := outage.Share{Partitions: 2, Shortest: 7 * time.Second, Longest: 8 * time.Second}
-		clock := recovery.Clock{Broker: 2, Fault: events[0], Answer: outage.Answer{Total: 3, Worst: worst, IsPartial: isPartial}}
-		f := Of(Source{Events: events, Stories: []recovery.Story{recovery.Tell([]recovery.Clock{clock}, outage.History{}, nil, at(30))}})[0]
-		if f.Wait() != want || !strings.Contains(f.Answer, want) {
-			t.Errorf("got %q beside %q, want %s", f.Wait(), f.Answer, want)
-		}
-	}
-}
-
 func TestAKillEndsAPauseAndBothAreListed(t *testing.T) {
 	events := slices.Concat(
 		[]admin.Event{
 			fault(0, "f1", "broker-2", cluster.Pause, "console")[0],
+			{At: start, Kind: admin.KindPaused, Subject: "broker-2", Fault: "f1"},
 			{At: at(2), Kind: admin.KindOffline, Subject: "orders/0", Old: "broker-2", Fault: "f1"},
 		},
 		fault(3, "f2", "broker-2", cluster.Kill, "console"),
@@ -251,20 +223,13 @@ func TestAKillEndsAPauseAndBothAreListed(t *testing.T) {
 	}
 }
 
-func TestTheWaitOfAClientIsNotTheOutageOfOtherPartitions(t *testing.T) {
-	f := Entry{LongestOutage: 12_700}
-	f.addWaits([]waits.Wait{{Client: "writer-1", Seconds: 2.2}})
-	if got := f.ClientWait(); got != "2.2 s" {
-		t.Errorf("writer-1 has waited for %s, want 2.2 s", got)
-	}
-}
-
 func TestEachReportOfAPauseSaysWhatWasNotMeasured(t *testing.T) {
 	events := slices.Concat(fault(0, "f1", "broker-2", cluster.Pause, "console")[:1], recovers(8, "f1", "broker-2"))
 	events[0].Setup = &admin.Setup{Engine: "apache-3.9.1", Version: "v1", Mode: "zookeeper", Timing: "brisk", Session: 2 * time.Second}
 	f := ofEvents(Source{Cluster: "shop", Events: events, Now: at(30)})[0]
 
-	const caveats = "connected clients can wait until their request timeout; session timeout 2 s; Apache's default is 18 s"
+	const caveats = "Connected clients can wait until their request timeout. " +
+		"The session timeout is 2 s here, and 18 s with Apache's defaults."
 	if f.Affected() != "not measured" || f.Caveats() != caveats {
 		t.Errorf("got %q and %q", f.Affected(), f.Caveats())
 	}
@@ -274,7 +239,7 @@ func TestEachReportOfAPauseSaysWhatWasNotMeasured(t *testing.T) {
 		for _, want := range []string{
 			"Local cluster shop, engine apache-3.9.1, 1 March 2026, 12:00 UTC.",
 			"Engine apache-3.9.1, ZooKeeper mode, short timeouts, kdrill v1.",
-			"until their request timeout", "were not measured", "default is 18 s", "--timing apache",
+			"until their request timeout", "were not measured", "18 s with Apache", "--timing apache",
 		} {
 			if !strings.Contains(got, want) {
 				t.Errorf("no %q in\n%s", want, got)
@@ -285,68 +250,8 @@ func TestEachReportOfAPauseSaysWhatWasNotMeasured(t *testing.T) {
 
 // ofEvents lists the faults that only a timeline has.
 func ofEvents(s Source) []Entry {
-	s.Stories = recovery.FromEvents(s.Events)
+	s.Failures = recovery.FromEvents(s.Events)
 	return Of(s)
-}
-
-// killed returns the record of a kill of broker-2 at the start, known for 30 s. change may be nil.
-func killed(change func(*recovery.Record)) recovery.Record {
-	clock := recovery.Clock{Fault: fault(0, "f1", "broker-2", cluster.Kill, "console")[0], Broker: 2}
-	r := recovery.Tell([]recovery.Clock{clock}, outage.History{From: at(-9)}, nil, at(30)).Records[0]
-	if change != nil {
-		change(&r)
-	}
-	return r
-}
-
-func storyOf(records ...recovery.Record) recovery.Story {
-	return recovery.Story{Records: records, AsOf: at(30)}
-}
-
-func entryOf(r recovery.Record, events ...admin.Event) Entry {
-	return Of(Source{Events: events, Stories: []recovery.Story{storyOf(r)}, Now: at(30)})[0]
-}
-
-func TestAFaultIsUnobservedIfAnyPartOfItWasMissed(t *testing.T) {
-	aboutCluster := func(kind admin.Kind, note string) admin.Event {
-		return admin.Event{Kind: kind, Subject: "cluster", Note: note, Fault: "f1"}
-	}
-	for name, test := range map[string]struct {
-		change func(*recovery.Record)
-		event  admin.Event
-		want   bool
-	}{
-		"it is being read":     {nil, admin.Event{}, false},
-		"a gap":                {func(r *recovery.Record) { r.Answer.HasGap = true }, admin.Event{}, true},
-		"an abandoned clock":   {func(r *recovery.Record) { r.Abandoned, r.OverAt = "a bug", at(9) }, admin.Event{}, true},
-		"no broker answered":   {nil, aboutCluster(admin.KindObserver, "no broker answers"), true},
-		"the brokers answered": {nil, aboutCluster(admin.KindObserver, admin.AnswersAgain), false},
-		"a finding":            {nil, aboutCluster(admin.KindFinding, "one rack"), false},
-	} {
-		if got := entryOf(killed(test.change), test.event).Unobserved; got != test.want {
-			t.Errorf("%s: unobserved: %v", name, got)
-		}
-	}
-}
-
-func TestTheNameAndTheDurationOfARecoveredFault(t *testing.T) {
-	rebalance := admin.Event{Kind: admin.KindGroup, Rebalance: "m1 left", Fault: "f1"}
-	for want, change := range map[string]func(*recovery.Record){
-		"broker-2 killed: 9.0 s (away 8.0 s)": func(*recovery.Record) {},
-		"broker-2 (a cable): 9.0 s":           func(r *recovery.Record) { r.Fault.New, r.Fault.Note, r.Late = "mark", "a cable", true },
-		"writer-1 killed: 9.0 s":              func(r *recovery.Record) { r.Fault.Subject, r.Broker = "writer-1", -1 },
-
-		"broker-2 paused as a follower: 9.0 s (away 8.0 s)": func(r *recovery.Record) {
-			r.Fault.New, r.Fault.Extent = string(cluster.PauseReplication), "orders/0"
-		},
-	} {
-		r := killed(change)
-		r.Resumed, r.OverAt = 8*time.Second, at(9)
-		f := entryOf(r, rebalance)
-		if got := f.Name() + ": " + f.Duration(); got != want || f.Command != "" {
-			t.Errorf("got %q of the command %q, want %q", got, f.Command, want)
-		}
-	}
 }
 
 func TestAMarkReplacesTheSymptomThatItExplains(t *testing.T) {
@@ -368,13 +273,52 @@ func TestTheRunOfAFaultHasItsSetupAndTheEventsOfItsWaits(t *testing.T) {
 	}
 }
 
-func TestOnlyReadingsCountThePartitionsInEachState(t *testing.T) {
-	offline := outage.Span{Condition: admin.Leaderless, From: start, To: at(2), Partitions: []admin.TopicPartition{{Topic: "orders"}}}
-	for isOfElections, want := range map[bool][]Outage{false: {{admin.Leaderless, 1, 2000, 2000}}, true: nil} {
-		var f Entry
-		f.addOutages(outage.History{To: at(9), Spans: []outage.Span{offline}}, isOfElections)
-		if !slices.Equal(f.Outages, want) || f.Failed != len(want) || f.Leaderless != 1 {
-			t.Errorf("only elections %v: got %+v, with %d failed and %d without a leader", isOfElections, f.Outages, f.Failed, f.Leaderless)
+// killed returns the failure of a kill of broker-2 at the start, known for 30 s, with further spans. change may be nil.
+func killed(change func(*failure.Target), spans ...failure.Span) failure.Failure {
+	target := failure.Target{Event: fault(0, "f1", "broker-2", cluster.Kill, "console")[0]}
+	if change != nil {
+		change(&target)
+	}
+	f := failure.Failure{Faults: []failure.Fault{{Targets: []failure.Target{target}, Partitions: 9}}, AsOf: at(30)}
+	dead := failure.Span{Subject: failure.Subject{Name: target.Node()}, State: failure.Dead, From: failure.At(start), To: failure.At(target.End.At)}
+	f.Spans = failure.Attribute(failure.TargetsOf(f.Faults), append(spans, dead), f.AsOf)
+	return f
+}
+
+func overAt(seconds float64) func(*failure.Target) {
+	return func(t *failure.Target) { t.End.At = at(seconds) }
+}
+
+// span returns a span of some partitions of orders.
+func span(state failure.State, from, to float64, partitions int32) failure.Span {
+	s := failure.Span{State: state, From: failure.At(at(from)), To: failure.At(at(to))}
+	for id := range partitions {
+		s.Partitions = append(s.Partitions, admin.TopicPartition{Topic: "orders", Partition: id})
+	}
+	return s
+}
+
+func TestAFaultIsUnobservedIfAnyPartOfItWasMissed(t *testing.T) {
+	aboutCluster := func(kind admin.Kind, note string) admin.Event {
+		return admin.Event{At: at(3), Kind: kind, Subject: "cluster", Note: note, Fault: "f1"}
+	}
+	for name, test := range map[string]struct {
+		failure failure.Failure
+		event   admin.Event
+		want    bool
+	}{
+		"it is being read":     {killed(nil), admin.Event{}, false},
+		"a gap":                {killed(nil, span(failure.NotWatching, 10, 20, 0)), admin.Event{}, true},
+		"a takeover":           {killed(nil, span(failure.NotWatching, 10, 12, 0)), admin.Event{}, false},
+		"its beginning":        {killed(nil, span(failure.NotWatching, -1, 2, 0)), admin.Event{}, true},
+		"no recovery":          {killed(func(t *failure.Target) { t.End = failure.End{At: at(9), Unmeasured: "a bug"} }), admin.Event{}, true},
+		"no broker answered":   {killed(nil), aboutCluster(admin.KindObserver, "no broker answers"), true},
+		"the brokers answered": {killed(nil), aboutCluster(admin.KindObserver, admin.AnswersAgain), false},
+		"a finding":            {killed(nil), aboutCluster(admin.KindFinding, "one rack"), false},
+	} {
+		source := Source{Events: []admin.Event{test.event}, Failures: []failure.Failure{test.failure}, Now: at(30)}
+		if got := Of(source)[0].Unobserved; got != test.want {
+			t.Errorf("%s: unobserved: %v", name, got)
 		}
 	}
 }

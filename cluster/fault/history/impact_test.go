@@ -1,20 +1,18 @@
 package history
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 	"testing"
 
 	"kdrill/admin"
 	"kdrill/admin/apps/waits"
+	"kdrill/admin/failure"
 	"kdrill/cluster/drill/play"
-	"kdrill/cluster/fault/recovery"
+	"kdrill/cluster/fault/impact"
 	"kdrill/internal/document"
 )
-
-func incidentOf(records ...recovery.Record) *Incident {
-	return &Incident{story: storyOf(records...), results: recovery.Conclude(recovery.View{Now: at(30), Faults: records}).Faults}
-}
 
 func rowsOf(table *document.Table) (text string) {
 	for _, row := range table.Rows {
@@ -24,54 +22,16 @@ func rowsOf(table *document.Table) (text string) {
 }
 
 func impactOf(i *Incident, hasDetails bool) string {
-	table, rest := i.impact(hasDetails)
+	table, rest := i.impactTable(hasDetails)
 	return rowsOf(table) + strings.Join(rest, " ")
 }
 
-func TestTheImpactOfAFaultListsWhatHasSuffered(t *testing.T) {
-	waiting := func(all ...waits.Wait) func(*recovery.Record) {
-		return func(r *recovery.Record) {
-			for _, w := range all {
-				w.Client, w.Does, w.From, w.Seconds = "shop", waits.Write, start, 3
-				r.Waits = append(r.Waits, w)
-			}
-		}
-	}
-	stopping := func(partitions int) func(*recovery.Record) {
-		return func(r *recovery.Record) { r.Answer.Total, r.Answer.Worst.Partitions = 9, partitions }
-	}
-	first, second := waits.Wait{Partition: waits.PartitionNamed("orders/0")}, waits.Wait{Partition: waits.PartitionNamed("orders/1")}
-	const waited, lost = "shop|could not write for 3.0 s", "|it lost its coordinator\n"
-	for name, test := range map[string]struct {
-		change func(*recovery.Record)
-		want   string
-	}{
-		"no outage":          {stopping(0), ""},
-		"some partitions":    {stopping(2), "7 other partitions had no outage by f1."},
-		"all partitions":     {stopping(9), ""},
-		"a partition's wait": {waiting(first), waited + " on orders/0\n"},
-		"two partitions":     {waiting(first, second), waited + " on orders/0, the longest of 2 partitions\n"},
-		"an open wait":       {waiting(waits.Wait{Open: true}), waited + " or more\n"},
-		"an unfinished wait": {waiting(waits.Wait{Unfinished: true}), waited + " or more\n"},
-		"groups": {
-			func(r *recovery.Record) {
-				r.Groups = []recovery.GroupCost{
-					{Name: "idle"}, {Name: "mail", HasRebalanced: true}, {Name: "pay", From: start, CommittedAt: at(5)},
-				}
-			},
-			"group pay|next commit within 5.0 s" + lost + "group mail|rebalanced" + lost + "1 idle group also lost the coordinator.",
-		},
-	} {
-		if got := impactOf(incidentOf(killed(test.change)), false); got != test.want {
-			t.Errorf("%s:\n got %q\nwant %q", name, got, test.want)
-		}
-	}
-}
-
 func TestOnlyDetailsListAllThatHasSuffered(t *testing.T) {
-	i := incidentOf(killed(func(r *recovery.Record) {
-		r.Groups = slices.Repeat([]recovery.GroupCost{{Name: "mail", HasRebalanced: true}}, maxRows+2)
-	}))
+	var pauses failure.Spans
+	for n := range maxRows + 2 {
+		pauses = append(pauses, noCommit(fmt.Sprint("mail-", n)))
+	}
+	i := incidentOf(killed(nil, pauses...))
 	i.run.Sections = []play.Section{{Title: "Evidence", Lines: slices.Repeat([]string{"an epoch"}, maxRows+2)}}
 	for hasDetails, want := range map[bool]int{false: maxRows, true: maxRows + 2} {
 		got := i.Report(nil, hasDetails).Document.Text(0)
@@ -85,25 +45,25 @@ func TestOnlyDetailsListAllThatHasSuffered(t *testing.T) {
 func TestTheImpactOfThePresent(t *testing.T) {
 	const offline = "topic orders|1 of 3 partitions offline\n"
 	const working = "Under-replicated, but writable: 2 partitions, counting internal topics."
-	other := storyOf(killed(func(r *recovery.Record) { r.Nodes = []string{"broker-3"} }))
+	other := killed(func(t *failure.Target) { t.Event.Subject = "broker-3" })
 	for name, test := range map[string]struct {
 		change func(*admin.Snapshot)
-		story  recovery.Story
+		story  failure.Failure
 		want   string
 	}{
 		"a reader": {
 			func(s *admin.Snapshot) { s.Groups[0].Partitions[0].Partition = 2 },
-			recovery.Story{},
+			failure.Failure{},
 			offline + "group billing|reads 1 failing partition; 0 members, lag 7\n" + working,
 		},
-		"a silent leader": {func(s *admin.Snapshot) { s.Brokers[0].Error = "timeout" }, recovery.Story{}, offline},
-		"no groups":       {func(s *admin.Snapshot) { s.Groups, s.GroupsAt = nil, s.At }, recovery.Story{}, offline + working},
-		"no departure":    {func(s *admin.Snapshot) { s.Groups, s.Brokers[1].Registered = nil, true }, recovery.Story{}, offline + working},
+		"a silent leader": {func(s *admin.Snapshot) { s.Brokers[0].Error = "timeout" }, failure.Failure{}, offline},
+		"no groups":       {func(s *admin.Snapshot) { s.Groups, s.GroupsAt = nil, s.At }, failure.Failure{}, offline + working},
+		"no departure":    {func(s *admin.Snapshot) { s.Groups, s.Brokers[1].Registered = nil, true }, failure.Failure{}, offline + working},
 		"two departures": {
 			func(s *admin.Snapshot) {
 				s.Brokers, s.Topics[1].Partitions[2].Replicas = append(s.Brokers, admin.Broker{ID: 3}), []int32{2, 3}
 			},
-			recovery.Story{},
+			failure.Failure{},
 			offline + working,
 		},
 		"beside a fault": {func(*admin.Snapshot) {}, other, "now|" + offline + working},
@@ -111,6 +71,41 @@ func TestTheImpactOfThePresent(t *testing.T) {
 		s := withDeadBroker()
 		test.change(s)
 		if got := impactOf(Present("shop", s, s.At, test.story, nil), false); got != test.want {
+			t.Errorf("%s:\n got %q\nwant %q", name, got, test.want)
+		}
+	}
+}
+
+func incidentOf(f failure.Failure) *Incident { return &Incident{failure: f, impacts: impact.All(f)} }
+
+func noCommit(group string) failure.Span {
+	s := span(failure.NoCommit, 0, 5, 0)
+	s.Name, s.Nodes = group, []string{"broker-2"}
+	return s
+}
+
+func TestTheImpactOfAFaultListsWhatHasSuffered(t *testing.T) {
+	waiting := func(w waits.Wait) failure.Span {
+		w.Client, w.Does, w.From, w.Seconds = "shop", waits.Write, start, 3
+		return failure.OfWait(w)
+	}
+	first, second := waits.Wait{Partition: waits.PartitionNamed("orders/0")}, waits.Wait{Partition: waits.PartitionNamed("orders/1")}
+	const waited = "shop|could not write for 3.0 s"
+	for name, test := range map[string]struct {
+		spans failure.Spans
+		want  string
+	}{
+		"no outage": {nil, ""},
+		"some partitions": {
+			failure.Spans{span(failure.AwaitsElection, 0, 2, 2)},
+			"topic orders|writes stopped for 2.0 s on 2 partitions|waited for a leader\nThe other 7 partitions kept working.",
+		},
+		"a partition's wait": {failure.Spans{waiting(first)}, waited + " on orders/0\n"},
+		"two partitions":     {failure.Spans{waiting(first), waiting(second)}, waited + " on orders/0, the longest of 2 partitions\n"},
+		"an unfinished wait": {failure.Spans{waiting(waits.Wait{Unfinished: true})}, waited + " or more\n"},
+		"a group":            {failure.Spans{noCommit("pay")}, "group pay|no commit for 5.0 s|it lost its coordinator\n"},
+	} {
+		if got := impactOf(incidentOf(killed(nil, test.spans...)), false); got != test.want {
 			t.Errorf("%s:\n got %q\nwant %q", name, got, test.want)
 		}
 	}

@@ -8,6 +8,7 @@ import (
 
 	"kdrill/admin"
 	"kdrill/admin/failure"
+	"kdrill/cluster"
 	"kdrill/cluster/drill/play"
 	"kdrill/cluster/drill/report"
 	"kdrill/cluster/fault/impact"
@@ -140,6 +141,9 @@ func (i *Incident) limits(hasDetails bool) (lines []string) {
 		}
 		add(impact.Limits(&faults[n])...)
 		add(faults[n].Timeout().Advice())
+	}
+	if setup := i.place.Setup; setup != nil {
+		add(cluster.DescribeSetup(setup) + ".")
 	}
 	if i.snapshot == nil {
 		return lines

@@ -7,9 +7,8 @@ import (
 	"time"
 
 	"kdrill/admin"
-	"kdrill/cluster"
+	"kdrill/admin/failure"
 	"kdrill/cluster/drill/report"
-	"kdrill/cluster/fault/recovery"
 )
 
 // withDeadBroker is a cluster whose broker-2 died at the start, five minutes before the first look.
@@ -53,13 +52,13 @@ func withDeadBroker() *admin.Snapshot {
 }
 
 func presentOf(s *admin.Snapshot, now time.Time, hasDetails bool) report.Report {
-	return Present("shop", s, now, recovery.Story{}, nil).Report(nil, hasDetails)
+	return Present("shop", s, now, failure.Failure{}, nil).Report(nil, hasDetails)
 }
 
 func TestTheReportOfABrokerThatIsStillDown(t *testing.T) {
 	const want = `broker-2 down since about 13:00:00
 
-broker-2 down since about 13:00:00: orders/2 offline. 1 partition has a substitute leader. 2 replicas are out of sync.
+broker-2 down since about 13:00:00: orders/2 offline.
 
 Cluster shop, 1 March 2026, 13:05 CET.
 
@@ -70,7 +69,7 @@ topic orders  1 of 3 partitions offline
 Under-replicated, but writable: 2 partitions, counting internal topics.
 
 State, and what to do
-- The cluster's health is broken: 1 partition offline: broker-2 must return first.
+- The cluster is broken: 1 partition offline: broker-2 must return first.
 - broker-2: address kafka-2:9092, rack b, 3 replicas, down for 5m00s
 - broker-2 (down, urgent; since about 13:00:00): it has left. Start it.
 - broker-1 (slow; began before 13:05:00): it is late.
@@ -281,13 +280,13 @@ func TestAStatusReportHasOnlyTheEventsOfItsFaults(t *testing.T) {
 		{At: at(3), Kind: admin.KindISR, Subject: "shrunk"},
 		{At: at(40), Kind: admin.KindISR, Subject: "later"},
 	}
-	for want, change := range map[string]func(*recovery.Record){
+	for want, change := range map[string]func(*failure.Target){
 		"elected shrunk later ": nil,
-		"elected shrunk ":       func(r *recovery.Record) { r.OverAt = at(9) },
-		"shrunk later ":         func(r *recovery.Record) { r.Fault.New = string(cluster.PauseReplication) },
+		"elected shrunk ":       overAt(9),
+		"shrunk later ":         func(t *failure.Target) { t.IsOfFollower = true },
 	} {
 		got := ""
-		for _, e := range Present("shop", withDeadBroker(), at(300), storyOf(killed(change)), events).events {
+		for _, e := range Present("shop", withDeadBroker(), at(300), killed(change), events).events {
 			got += e.Subject + " "
 		}
 		if got != want {
@@ -297,10 +296,10 @@ func TestAStatusReportHasOnlyTheEventsOfItsFaults(t *testing.T) {
 }
 
 func TestOnlyAnOpenFaultExplainsABrokerThatIsDown(t *testing.T) {
-	for overAt, want := range map[time.Time]int{{}: 0, at(9): 1} {
-		story := storyOf(killed(func(r *recovery.Record) { r.OverAt = overAt }))
+	for end, want := range map[time.Time]int{{}: 0, at(9): 1} {
+		story := killed(func(t *failure.Target) { t.End.At = end })
 		if got := Present("shop", withDeadBroker(), at(300), story, nil).departures; len(got) != want {
-			t.Errorf("recovered at %v: got %d departures, want %d", overAt, len(got), want)
+			t.Errorf("recovered at %v: got %d departures, want %d", end, len(got), want)
 		}
 	}
 }

@@ -5,8 +5,13 @@ import (
 	"os"
 	"path/filepath"
 	"reflect"
+	"slices"
+	"strings"
 	"testing"
+	"time"
 
+	"kdrill/admin"
+	"kdrill/admin/failure"
 	"kdrill/cluster/fault/recovery"
 	"kdrill/cluster/recording"
 )
@@ -14,22 +19,97 @@ import (
 // released has recordings of real clusters from release a19e18e1, and the figures of its "faults -o json" on the running cluster.
 const released = "testdata/released"
 
-func TestTheFaultsOfTheLastReleaseKeepTheirFigures(t *testing.T) {
-	var figures map[string][]Entry
-	contents, err := os.ReadFile(filepath.Join(released, "figures.json"))
-	if err != nil || json.Unmarshal(contents, &figures) != nil || len(figures) < 30 {
-		t.Fatalf("%d stories: %v", len(figures), err)
-	}
+// stories has the same from release bf136e94, which stored its failures in format 12. client.json has the times in which an independent
+// producer got no acknowledgement.
+const stories = "testdata/stories"
 
+func readJSON[T any](t *testing.T, path string) (byStory map[string]T) {
+	t.Helper()
+	contents, err := os.ReadFile(path)
+	if err != nil || json.Unmarshal(contents, &byStory) != nil || len(byStory) < 30 {
+		t.Fatalf("%d stories: %v", len(byStory), err)
+	}
+	return byStory
+}
+
+func TestTheFaultsOfEarlierReleasesKeepTheirFigures(t *testing.T) {
+	for _, folder := range []string{released, stories} {
+		compareFigures(t, folder)
+	}
+}
+
+// withoutFiles is a recording whose failures must be found again from its events and moments.
+type withoutFiles struct{ *recording.Recording }
+
+func (withoutFiles) Failures() ([][]byte, error) { return nil, nil }
+
+// In these stories, a client waits on its open connection to a broker, even while the partition takes the writes of others.
+var withOpenConnections = []string{"pause", "cutquorum", "slow", "proxy"}
+
+// The ledger gets the evidence of each story. A client cannot have written during an outage, and the outages explain its longest wait.
+func TestTheOutagesInRecordedEvidenceAgreeWithAClient(t *testing.T) {
+	const tolerance, retry = 300 * time.Millisecond, 1500 * time.Millisecond
+	for name, gaps := range readJSON[map[string][][2]time.Time](t, filepath.Join(stories, "client.json")) {
+		r, latest, err := recording.OpenAtEnd(filepath.Join(stories, name+".kdrill"))
+		if err != nil {
+			t.Fatal(err)
+		}
+		events, _ := r.Events() // without them, no outage is found
+		all, _ := recovery.Load(withoutFiles{r}, events, latest.Status)
+		r.Close()
+
+		f := failure.Join(all, time.Time{}, time.Time{})
+		spans := f.Spans.OfPartitions(func(at admin.TopicPartition) bool { return at.Topic == "orders" })
+		for _, o := range spans.Outages(f.AsOf) {
+			if waited := longestWait(gaps[o.Partition.String()]); o.Length().Min > waited+tolerance {
+				t.Errorf("%s: %s failed for %s, but the client waited for only %s", name, o.Partition, o.Length(), waited)
+			}
+		}
+		if _, story, _ := strings.Cut(name, "-"); slices.Contains(withOpenConnections, story) {
+			continue
+		}
+
+		explained := map[string]time.Duration{}
+		for _, s := range spans.In(failure.Failing...) {
+			for _, at := range s.Partitions {
+				explained[at.String()] += s.Length(f.AsOf).Max
+			}
+		}
+		for partition := range gaps {
+			if waited := longestWait(gaps[partition]); explained[partition] < waited-retry {
+				t.Errorf("%s: the client waited for %s on %s, and outages explain %s", name, waited, partition, explained[partition])
+			}
+		}
+	}
+}
+
+// longestWait joins gaps that touch: a write that a broker stored before an outage can be acknowledged during it.
+func longestWait(gaps [][2]time.Time) (longest time.Duration) {
+	var from, to time.Time
+	for _, gap := range gaps {
+		if gap[0].Sub(to) > time.Millisecond {
+			from = gap[0]
+		}
+		to = gap[1]
+		longest = max(longest, to.Sub(from))
+	}
+	return longest
+}
+
+func compareFigures(t *testing.T, folder string) {
+	t.Helper()
+	figures := readJSON[[]Entry](t, filepath.Join(folder, "figures.json"))
 	for name, wanted := range figures {
-		all := faultsIn(t, filepath.Join(released, name+".kdrill"))
+		all := faultsIn(t, filepath.Join(folder, name+".kdrill"))
 		if len(all) != len(wanted) {
 			t.Errorf("%s has %d faults, want %d", name, len(all), len(wanted))
 			continue
 		}
 		for i, want := range wanted {
 			if got := figuresOf(all[i], want); !reflect.DeepEqual(got, want) {
-				t.Errorf("%s:\n got %+v\nwant %+v", name, got, want)
+				gotText, _ := json.Marshal(got)
+				wantText, _ := json.Marshal(want)
+				t.Errorf("%s:\n got %s\nwant %s", name, gotText, wantText)
 			}
 		}
 	}
@@ -44,11 +124,11 @@ func faultsIn(t *testing.T, path string) []Entry {
 	defer r.Close()
 
 	events, err := r.Events()
-	stories, unread := recovery.Load(r, events, latest.Status)
+	failures, unread := recovery.Load(r, events, latest.Status)
 	if err != nil || unread != nil {
 		t.Fatal(err, unread)
 	}
-	return Of(Source{Events: events, Stories: stories, Now: latest.To})
+	return Of(Source{Events: events, Failures: failures, Now: latest.To})
 }
 
 // figuresOf leaves out the words of a fault, and takes the durations of another one where they agree to 0.1 s.

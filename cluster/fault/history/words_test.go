@@ -4,72 +4,14 @@ import (
 	"slices"
 	"strings"
 	"testing"
-	"time"
 
 	"kdrill/admin"
-	"kdrill/admin/statement"
 	"kdrill/cluster/drill/play"
-	"kdrill/cluster/fault/recovery"
 )
-
-func TestTheColumnsOfAFault(t *testing.T) {
-	noon := time.Date(2026, 3, 1, 12, 0, 0, 0, time.UTC)
-	said := func(c statement.Condition) statement.Statement { return statement.Statement{Condition: c} }
-	outage := statement.Only(statement.Statement{
-		Condition: statement.NoWrites, Subject: statement.Partitions(2), Duration: statement.Exactly(2 * time.Second),
-	})
-	const stopped = "12:00:00|writes stopped for 2.0 s on 2 partitions|"
-	hang, unmeasured, calm := said(statement.ClientsCanHang), said(statement.NotMeasured), said(statement.NoWaitSeen)
-	measured := func(caveats recovery.Caveats) Entry {
-		return Entry{result: recovery.Fault{Answer: outage, Caveats: caveats}}
-	}
-	for want, f := range map[string]Entry{
-		stopped + "none seen|2.0 s":             measured(recovery.Caveats{Coverage: calm, Hang: hang}),
-		stopped + "not measured|2.0 s":          measured(recovery.Caveats{Coverage: unmeasured}),
-		stopped + "not measured|at least 2.0 s": measured(recovery.Caveats{Coverage: unmeasured, Hang: hang}),
-		"12:00:00|still open|none seen|":        {State: Open, isRebalance: true, Answer: "still open"},
-		"12:00:00|no rebalance|none seen|":      {State: Recovered, Answer: "no rebalance"},
-		"before 12:00:00|||":                    {Inferred: &Inferred{Absence: admin.Absence{Began: admin.BeganBefore(noon)}}},
-		stopped + "writer-1|9.0 s":              {Clients: []string{"writer-1"}, Longest: 9000, result: recovery.Fault{Answer: outage}},
-		"before 12:00:00||billing|9.0 s": {
-			Inferred: &Inferred{Absence: admin.Absence{Began: admin.BeganBefore(noon)}}, Clients: []string{"billing"}, Longest: 9000,
-			result: recovery.Fault{Answer: statement.Answer{Main: statement.Statement{Condition: statement.Nothing}}},
-		},
-		"12:00:00||writer-1|": {
-			Clients: []string{"writer-1"}, result: recovery.Fault{Caveats: recovery.Caveats{Coverage: unmeasured}},
-		},
-	} {
-		f.At = noon
-		if got := strings.Join([]string{f.Began(noon), f.Impact(), f.Affected(), f.Wait()}, "|"); got != want {
-			t.Errorf("got %q, want %q", got, want)
-		}
-	}
-}
-
-func TestTheCaveatsOfAFaultNameItsGroups(t *testing.T) {
-	f := Entry{result: recovery.Fault{Groups: []recovery.GroupResult{{GroupCost: recovery.GroupCost{Name: "billing"}}}}}
-	if got := f.Caveats(); !strings.HasPrefix(got, "group billing lost its coordinator") {
-		t.Error(got)
-	}
-}
 
 func TestUnreadGroupsMatterOnlyBesideAMissingBroker(t *testing.T) {
 	if got := describeGroups(&admin.Snapshot{}, nil, nil); len(got) > 0 {
 		t.Errorf("got %q", got)
-	}
-}
-
-func TestAStandstillIsTheLongestWaitAndPartOfTheImpact(t *testing.T) {
-	still := statement.Statement{
-		Condition: statement.StoodStill, Subject: statement.Partitions(2), Duration: statement.Exactly(10 * time.Second),
-	}
-	f := Entry{result: recovery.Fault{Names: []string{"broker-1 paused"}, Answer: statement.Only(still)}}
-	if got := f.Wait(); got != "10.0 s" {
-		t.Errorf("the longest wait is %q", got)
-	}
-	i := Incident{story: recovery.Story{Records: make([]recovery.Record, 1)}, results: []recovery.Fault{f.result}}
-	if table, _ := i.impact(false); !strings.Contains(table.CSV(), "2 partitions got no records for 10.0 s") {
-		t.Errorf("the impact is:\n%s", table.CSV())
 	}
 }
 
@@ -97,14 +39,6 @@ func TestACourseFoldsOnlySimilarEventsOfOneSecond(t *testing.T) {
 		if !slices.EqualFunc(rows, test.others, func(m milestone, others int) bool { return m.others == others }) {
 			t.Errorf("%s: got %+v, want rows with %v further events", name, rows, test.others)
 		}
-	}
-}
-
-func TestAClientsWaitIsLongerThanAStandstill(t *testing.T) {
-	still := statement.Statement{Condition: statement.StoodStill, Duration: statement.Exactly(5 * time.Second)}
-	f := Entry{Clients: []string{"writer-1"}, Longest: 9000, result: recovery.Fault{Answer: statement.Only(still)}}
-	if got := f.Wait(); got != "9.0 s" {
-		t.Errorf("the longest wait is %q", got)
 	}
 }
 
