@@ -1,6 +1,6 @@
 package impact
 
-// The costs, which follow the name of a fault in its headline. testdata/sentences.txt shows all sentences with real values.
+// The costs, which follow the name of a fault in its headline. testdata/sentences.txt shows sentences with real values.
 const (
 	writesStopped  = "writes stopped for %s on %s"
 	writesStopping = "writes stopped for %s so far on %s"
