@@ -86,8 +86,18 @@ func (n *nodes) addEvent(l *list, e *admin.Event, last *admin.Snapshot) {
 	case admin.KindJoined:
 		register(l, p, at)
 	case admin.KindRecovered: // another process has seen the readings
-		for _, state := range append([]failure.State{failure.CatchingUp, failure.Unregistered}, impairments...) {
-			l.end(p.in(state), at)
+		endTrouble(l, p, e)
+	}
+}
+
+// endTrouble takes the end of a fault. Without a measured recovery, no event has shown when the process of a member ran again.
+func endTrouble(l *list, p part, end *admin.Event) {
+	for _, state := range append([]failure.State{failure.CatchingUp, failure.Unregistered}, impairments...) {
+		l.end(p.in(state), failure.At(end.At))
+	}
+	for _, state := range []failure.State{failure.Dead, failure.Paused} {
+		if s := l.open(p.in(state)); s != nil && end.Unmeasured() && IsMember(p.node) && s.Begin().Before(end.At) {
+			l.close(s, failure.Between(s.Begin(), end.At))
 		}
 	}
 }
