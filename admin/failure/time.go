@@ -72,7 +72,7 @@ func (l Length) String() string {
 		return "at least " + human.Seconds(l.Min)
 	case doubt <= max(negligible, l.Likely/10):
 		return human.Seconds(l.Likely)
-	case doubt <= l.Likely+negligible:
+	case 2*max(l.Likely-l.Min, l.Max-l.Likely) <= l.Likely+negligible: // it errs by half at most
 		return "about " + human.Seconds(l.Likely)
 	case l.Min < negligible:
 		return "at most " + human.Seconds(l.Max)
