@@ -54,9 +54,19 @@ func (q *quorum) addReading(l *list, r reading) {
 	election := l.open(electing)
 	for i := 0; election != nil && i < len(r.running.Coordinators); i++ {
 		if m := &r.running.Coordinators[i]; m.Leads() && m.Answered.After(election.Begin()) {
-			l.end(electing, failure.Between(election.Begin(), r.seen.At))
+			l.end(electing, failure.Between(failure.Later(election.Begin(), r.answerBefore(m)), r.seen.At))
 		}
 	}
+}
+
+// answerBefore returns when a voter had last answered at the previous reading, or zero.
+func (r reading) answerBefore(voter *admin.Coordinator) time.Time {
+	for i := 0; r.before != nil && i < len(r.before.Coordinators); i++ {
+		if m := &r.before.Coordinators[i]; m.ID == voter.ID && m.Address == voter.Address {
+			return m.Answered
+		}
+	}
+	return time.Time{}
 }
 
 // VoterOf returns a node as a member of the quorum, or nil if it is none. The snapshot may be nil.
