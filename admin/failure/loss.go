@@ -10,7 +10,8 @@ import (
 // Loss has the records that a partition has lost with one of its leaders.
 type Loss struct {
 	At time.Time `json:"at"` // of the first evidence
-	// Partition is empty, and Records is zero, if no log shows the loss. The election of a replica that was behind then makes it possible.
+	// Records is zero if no log shows the loss, which the election of a replica that was behind makes possible. Partition is then
+	// empty, unless that election was unclean.
 	Partition string            `json:"partition,omitempty"`
 	Records   admin.LostRecords `json:"records,omitzero"`
 

@@ -19,7 +19,7 @@ import (
 type losses struct {
 	evidence  []evidence
 	deposals  map[string][]deposal     // by partition, the oldest first
-	unclean   map[string]deposal       // by partition, the latest unclean election with its winner
+	unclean   []failure.Loss           // the unclean elections, each with its partition and its winner
 	possible  []failure.Loss           // without a partition
 	compared  admin.ReplicaComparisons // the latest of each partition, also after its leader has failed
 	inTrouble []admin.TopicPartition   // in the last reading
@@ -57,7 +57,11 @@ func (l *losses) addEvent(e *admin.Event, status *cluster.Status) {
 
 // all merges the evidence about the same records.
 func (l *losses) all() (found []failure.Loss) {
-	byPartition := map[string][]int{}
+	byPartition, unclean := map[string][]int{}, map[string][]failure.Loss{}
+	for _, u := range l.unclean {
+		unclean[u.Partition] = append(unclean[u.Partition], u)
+	}
+
 	for _, e := range l.evidence {
 		loss := failure.Loss{At: e.At, Partition: e.Subject, Records: e.LostRecords(), HasWeakWriter: e.hasWeakWriter}
 		isCounted := func(d deposal) int {
@@ -68,8 +72,9 @@ func (l *losses) all() (found []failure.Loss) {
 		loss.Records.IsAtLeast = loss.Records.IsAtLeast || leader.broker != e.By // a follower may have had only some of them
 
 		// The winner of an unclean election was outside of the ISR. So no record that it lacks had to wait for it, whatever its acks.
-		if u := l.unclean[e.Subject]; !u.at.IsZero() && leader.at.Before(u.at.Add(time.Second)) && u.at.Before(e.At.Add(admin.Polled)) {
-			loss.UncleanLeader, loss.Records.IsCommitted = u.broker, true
+		isCause := func(u failure.Loss) bool { return leader.at.Before(u.At.Add(time.Second)) && u.At.Before(e.At.Add(admin.Polled)) }
+		if i := slices.IndexFunc(unclean[e.Subject], isCause); i >= 0 {
+			loss.UncleanLeader, loss.Records.IsCommitted = unclean[e.Subject][i].UncleanLeader, true
 		}
 
 		switch i := isCounted(leader); {
@@ -81,7 +86,7 @@ func (l *losses) all() (found []failure.Loss) {
 			byPartition[e.Subject], found = append(byPartition[e.Subject], len(found)), append(found, loss)
 		}
 	}
-	return append(found, l.possible...)
+	return slices.Concat(found, l.unclean, l.possible)
 }
 
 // leaderOf returns the leader whose records an event is about, or zero. That is the broker which truncates them, if it has led.
@@ -117,8 +122,8 @@ func (l *losses) addReading(r reading) (news []admin.Event) {
 	for _, at := range l.inTrouble {
 		before, existed := r.before.Partition(at)
 		if now, exists := r.seen.Partition(at); existed && exists && admin.ElectedOutsider(before, now) {
-			l.addUnclean(at.String(), deposal{admin.NodeName(now.Leader), r.seen.At})
-			l.addPossible(failure.Loss{At: r.seen.At, UncleanLeader: admin.NodeName(now.Leader)})
+			election := failure.Loss{At: r.seen.At, Partition: at.String(), UncleanLeader: admin.NodeName(now.Leader)}
+			l.unclean, l.hasChanged = append(l.unclean, election), true
 		}
 	}
 	l.inTrouble = l.inTrouble[:0]
@@ -167,13 +172,6 @@ func (l *losses) addElection(r reading, c admin.ReplicaComparison, p *admin.Part
 	}}
 }
 
-func (l *losses) addUnclean(partition string, winner deposal) {
-	if l.unclean == nil {
-		l.unclean = map[string]deposal{}
-	}
-	l.unclean[partition], l.hasChanged = winner, true
-}
-
 func (l *losses) addPossible(loss failure.Loss) {
 	if !slices.Contains(l.possible, loss) {
 		l.possible, l.hasChanged = append(l.possible, loss), true
@@ -185,8 +183,8 @@ func (l *losses) restore(all []failure.Loss) {
 	for _, loss := range all {
 		if loss.Partition == "" {
 			l.addPossible(loss)
-		} else if loss.UncleanLeader != "" {
-			l.addUnclean(loss.Partition, deposal{loss.UncleanLeader, loss.At})
+		} else if loss.Records.IsZero() {
+			l.unclean = append(l.unclean, loss)
 		}
 	}
 }
@@ -194,7 +192,7 @@ func (l *losses) restore(all []failure.Loss) {
 func (l *losses) forget(before time.Time) {
 	l.evidence = slices.DeleteFunc(l.evidence, func(e evidence) bool { return e.At.Before(before) })
 	l.possible = slices.DeleteFunc(l.possible, func(loss failure.Loss) bool { return loss.At.Before(before) })
-	maps.DeleteFunc(l.unclean, func(_ string, d deposal) bool { return d.at.Before(before) })
+	l.unclean = slices.DeleteFunc(l.unclean, func(loss failure.Loss) bool { return loss.At.Before(before) })
 	for partition, all := range l.deposals {
 		l.deposals[partition] = slices.DeleteFunc(all, func(d deposal) bool { return d.at.Before(before) })
 	}
