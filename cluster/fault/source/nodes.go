@@ -82,12 +82,20 @@ func (n *nodes) addEvent(l *list, e *admin.Event, last *admin.Snapshot) {
 	case admin.KindHealed:
 		release(l, p, at, impairments...)
 	case admin.KindSession:
-		n.unregister(l, p, at, last)
+		n.unregister(l, p, observedAt(e, last), last)
 	case admin.KindJoined:
-		register(l, p, at)
+		register(l, p, observedAt(e, last))
 	case admin.KindRecovered: // another process has seen the readings
 		endTrouble(l, p, e)
 	}
+}
+
+// observedAt returns the time of an observer's event. A poll, or the first reading after a gap, only shows its upper limit.
+func observedAt(e *admin.Event, last *admin.Snapshot) failure.Time {
+	if e.AtKind == admin.Before || last != nil && !last.Watching {
+		return failure.Between(readingOf(last), e.At)
+	}
+	return failure.At(e.At)
 }
 
 // endTrouble takes the end of a fault. Without a measured recovery, no event has shown when the process of a member ran again.

@@ -38,6 +38,8 @@ func (r reading) sincePreviousReading(recorded time.Time) failure.Time {
 		return failure.Before(r.seen.At)
 	case recorded.IsZero() || recorded.After(r.seen.At):
 		return failure.Between(readingOf(r.before), r.seen.At)
+	case r.before != nil && !r.seen.Watching: // it may be the time of the poll
+		return failure.Between(readingOf(r.before), recorded)
 	}
 	return failure.At(recorded)
 }
@@ -60,7 +62,7 @@ func (n *nodes) checkRegistration(l *list, r reading, b *admin.Broker) {
 	case known != nil && !r.seen.At.After(known.End(time.Time{})): // an event was quicker
 	case !b.Registered && (known == nil || !known.IsOpen()):
 		from := r.sincePreviousReading(b.GoneAt)
-		if known != nil && !from.Moment().After(known.To.Moment()) {
+		if b.IsGoneAtBound || known != nil && !from.Moment().After(known.To.Moment()) {
 			from = r.sincePreviousReading(time.Time{})
 		}
 		n.unregister(l, p, from, r.before)
