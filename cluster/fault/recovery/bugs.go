@@ -15,13 +15,13 @@ func (t *Tracker) analyse(analysis func()) {
 		return
 	}
 	for _, open := range t.ledger.faults.open() {
-		t.supervisor.Record(cluster.Event(t.ledger.abandon(open, time.Now(), "a bug in kdrill stopped the measurement")))
+		t.supervisor.Record(cluster.Event(t.ledger.abandon(open, t.now(), "a bug in kdrill stopped the measurement")))
 	}
 
 	broken := t.ledger
 	t.ledger = Ledger{}
 	_ = background.Contain("the record of a fault", func() { // the bug may lie in composing it
-		broken.endFailure(time.Now())
+		broken.endFailure(t.now())
 		t.ledger.ended = broken.ended
 	})
 }

@@ -130,7 +130,7 @@ func (t *Tracker) resume(ctx context.Context, dir string) {
 		t.ledger.Resume(f, events, &status)
 	}
 	if t.supervisor.Interrupted() {
-		t.recordGap(admin.Gap{From: last, To: time.Now()}, "its process had ended")
+		t.recordGap(admin.Gap{From: last, To: t.now()}, "its process had ended")
 	}
 	t.show()
 }
