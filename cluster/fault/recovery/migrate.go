@@ -227,9 +227,9 @@ func (c *clock) spans() (all failure.Spans) {
 
 	add(failure.Unregistered, process, c.at(c.Detected), time.Time{})
 	unknown := make([]admin.TopicPartition, min(max(c.Partitions, 0), 1<<20)) // the story has only their number
-	add(failure.NoReader, failure.Subject{Name: c.Group, Scope: node, Partitions: unknown}, c.Fault.At, time.Time{})
-	all[len(all)-1].Nodes = []string{node}
-	return all
+	unread := storedPeriod{c.Fault.At, c.OverAt}.span(failure.NoReader, failure.Subject{Name: c.Group, Scope: node, Partitions: unknown})
+	unread.Nodes = []string{node}
+	return append(all, unread)
 }
 
 // migrateEvents handles the faults without a scope under which a node kept running. The timeline took a reset for the same fault, and
