@@ -21,7 +21,7 @@ func Of(status *cluster.Status) (f failure.Failure) {
 		return f
 	}
 	f = failure.Failure{Faults: status.LatestFaults, AsOf: status.FaultsAt}
-	if json.Unmarshal(status.Spans, &f.Spans) != nil {
+	if json.Unmarshal(status.Spans, &f.Spans) != nil && !f.IsZero() {
 		f.Spans = failure.Spans{{State: failure.NotWatching}}
 	}
 	return checked(f)
