@@ -1,28 +1,23 @@
 package recovery
 
 import (
-	"strings"
 	"testing"
 
-	"kdrill/cluster"
 	"kdrill/cluster/recording"
 	"kdrill/internal/background"
 )
 
-func TestAClockThatPanicsEndsWithoutTimesAndTheRecordingContinues(t *testing.T) {
+func TestAPanicEndsTheOpenFaultAndTheNextOneIsMeasured(t *testing.T) {
 	t.Setenv(background.ModeVariable, "contain")
 	t.Setenv("XDG_CACHE_HOME", t.TempDir())
-	dir := t.TempDir()
-	s := newStage()
-	s.memory = memory{log: s.log, writer: recording.NewWriter(dir + "/" + recording.Folder)}
-	defer s.memory.writer.Close()
-	s.fault(0, "broker-1", cluster.Kill)
-	s.analyse(func() { panic("in a clock") })
-	s.look(1, func() {})
-	if got := s.recovery("broker-1"); !strings.Contains(got, "not measured") || len(s.clocks) > 0 {
-		t.Errorf("the fault ends with %q, and %d clocks remain", got, len(s.clocks))
-	}
-	if latest := recording.Latest(dir); latest == nil || !latest.At.Equal(after(1)) {
-		t.Errorf("the recording has %+v", latest)
+	s := newStage(t, t.TempDir()).play("0 kill broker-1; 1.5 end")
+	s.tracker.analyse(func() { panic("in a source") })
+	s.play("3 start broker-1; 10 kill broker-2; 13 start broker-2")
+
+	expect(t, s.failures(), `
+		f1 broker-1 killed: writes stopped for at least 1.4 s on all 3 partitions (a bug in kdrill stopped the measurement)
+		f2 broker-2 killed: writes stopped for 2.0 s on all 3 partitions (over at 14.6)`)
+	if latest := recording.Latest(s.dir); latest == nil || latest.At.Before(after(13)) {
+		t.Errorf("the recording ends with %+v", latest)
 	}
 }

@@ -85,8 +85,8 @@ func (l logging) Log(ctx context.Context, node string, _ int, _ bool) iter.Seq2[
 
 func TestTheLogsOfBrokersAreReadOnceAndOnlyDuringAFault(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		l := logging{newStage(), make(chan string, 100)}
-		tracker := NewTracker(l, l.log)
+		l := logging{newStage(t, ""), make(chan string, 100)}
+		tracker := NewTracker(l, l.tracker.log)
 		const truncated = "broker-1: 50 records, broker-2: 50 records, broker-3: 50 records"
 		const closed = "broker-1 is closed, broker-2 is closed, broker-3 is closed"
 		for i, step := range []struct {
@@ -105,4 +105,18 @@ func TestTheLogsOfBrokersAreReadOnceAndOnlyDuringAFault(t *testing.T) {
 			}
 		}
 	})
+}
+
+func TestTheStepsOfOneTruncationAddUp(t *testing.T) {
+	log := newTruncations("broker-1")
+	for _, step := range [][3]string{
+		{"00.100", "from=130 to=100", "30 records"},
+		{"00.110", "from=100 to=80", "50 records"},
+		{"09.000", "from=80 to=75", "5 records"},
+	} {
+		e, _ := log.read("time=2026-03-01T12:00:" + step[0] + `Z level=INFO msg="follower diverged" partition=orders/0 ` + step[1])
+		if e.New != step[2] {
+			t.Errorf("%s: got %q, want %q", step[1], e.New, step[2])
+		}
+	}
 }

@@ -17,12 +17,12 @@ func TestARecordingThatFailsIsLoggedOnceAndContinues(t *testing.T) {
 		t.Fatal(err)
 	}
 	var log strings.Builder
-	s := newStage()
-	s.memory = memory{log: slog.New(slog.NewTextHandler(&log, nil)), writer: recording.NewWriter(folder)}
-	defer s.memory.writer.Close()
+	s := newStage(t, "")
+	s.tracker.memory = memory{log: slog.New(slog.NewTextHandler(&log, nil)), writer: recording.NewWriter(folder)}
+	defer s.tracker.memory.writer.Close()
 
-	s.look(60, nothing)
-	s.look(120, nothing)
+	s.read(after(60))
+	s.read(after(120))
 	if got := log.String(); strings.Count(got, "\n") != 1 || !strings.Contains(got, "is not recorded") {
 		t.Errorf("after two errors, the log has %q", got)
 	}
@@ -31,8 +31,8 @@ func TestARecordingThatFailsIsLoggedOnceAndContinues(t *testing.T) {
 		t.Fatal(err)
 	}
 	log.Reset()
-	s.look(180, nothing)
-	s.look(240, nothing)
+	s.read(after(180))
+	s.read(after(240))
 	if got := log.String(); strings.Count(got, "\n") != 1 || !strings.Contains(got, "is recorded again") || recording.Latest(dir) == nil {
 		t.Errorf("after the repair, the log has %q", got)
 	}
@@ -40,10 +40,11 @@ func TestARecordingThatFailsIsLoggedOnceAndContinues(t *testing.T) {
 
 func TestEachReturnOfAControllerIsLogged(t *testing.T) {
 	var log strings.Builder
-	s := newStage()
-	s.log = slog.New(slog.NewTextHandler(&log, nil))
-	for i, controller := range []int32{1, -1, -1, 2, 2} {
-		s.look(float64(i), func() { s.now.Controller = controller })
+	s := newStage(t, "")
+	s.tracker.log = slog.New(slog.NewTextHandler(&log, nil))
+	for i, controller := range []int32{-1, -1, 2, 2} {
+		s.state.Controller = controller
+		s.read(after(float64(i)))
 	}
 	if got := log.String(); strings.Count(got, "controller seen") != 1 || !strings.Contains(got, "broker-2") {
 		t.Errorf("the log has %q, want one line about broker-2", got)
