@@ -81,7 +81,8 @@ func (h History) reasonOf(at Partition, s *Outage, failures []*failure) Part {
 		part.Settings = "min.insync.replicas of " + at.Topic
 		return part
 	case admin.AwaitsFollower:
-		return awaiting(slices.ContainsFunc(s.Nodes, func(node string) bool { return h.timeline.hadExited(admin.ParseBroker(node), s.From) }))
+		hadExited := func(node string) bool { return h.timeline.hadExited(admin.ParseBroker(node), s.From) }
+		return awaiting(slices.ContainsFunc(s.Nodes, hadExited))
 	}
 	for _, f := range failures {
 		if overlaps := (f.To.IsZero() || f.To.After(s.From)) && (s.To.IsZero() || f.From.Before(s.To)); overlaps && f.IsOnlyReplica {

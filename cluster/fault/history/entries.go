@@ -133,7 +133,8 @@ func (f *Entry) addOutages(spans failure.Spans, asOf time.Time) (all []waits.Wai
 			}
 		}
 		if sorted := slices.Sorted(maps.Values(sums)); len(sorted) > 0 {
-			f.Outages = append(f.Outages, Outage{admin.Condition(state), len(sorted), sorted[0].Milliseconds(), sorted[len(sorted)-1].Milliseconds()})
+			shortest, longest := sorted[0].Milliseconds(), sorted[len(sorted)-1].Milliseconds()
+			f.Outages = append(f.Outages, Outage{admin.Condition(state), len(sorted), shortest, longest})
 		}
 	}
 	return all

@@ -280,7 +280,8 @@ func killed(change func(*failure.Target), spans ...failure.Span) failure.Failure
 		change(&target)
 	}
 	f := failure.Failure{Faults: []failure.Fault{{Targets: []failure.Target{target}, Partitions: 9}}, AsOf: at(30)}
-	dead := failure.Span{Subject: failure.Subject{Name: target.Node()}, State: failure.Dead, From: failure.At(start), To: failure.At(target.End.At)}
+	node := failure.Subject{Name: target.Node()}
+	dead := failure.Span{Subject: node, State: failure.Dead, From: failure.At(start), To: failure.At(target.End.At)}
 	f.Spans = failure.Attribute(failure.TargetsOf(f.Faults), append(spans, dead), f.AsOf)
 	return f
 }
@@ -311,7 +312,7 @@ func TestAFaultIsUnobservedIfAnyPartOfItWasMissed(t *testing.T) {
 		"a gap":                {killed(nil, span(failure.NotWatching, 10, 20, 0)), admin.Event{}, true},
 		"a takeover":           {killed(nil, span(failure.NotWatching, 10, 12, 0)), admin.Event{}, false},
 		"its beginning":        {killed(nil, span(failure.NotWatching, -1, 2, 0)), admin.Event{}, true},
-		"no recovery":          {killed(func(t *failure.Target) { t.End = failure.End{At: at(9), Unmeasured: "a bug"} }), admin.Event{}, true},
+		"no recovery":          {killed(func(t *failure.Target) { t.End.At, t.End.Unmeasured = at(9), "a bug" }), admin.Event{}, true},
 		"no broker answered":   {killed(nil), aboutCluster(admin.KindObserver, "no broker answers"), true},
 		"the brokers answered": {killed(nil), aboutCluster(admin.KindObserver, admin.AnswersAgain), false},
 		"a finding":            {killed(nil), aboutCluster(admin.KindFinding, "one rack"), false},

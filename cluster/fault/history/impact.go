@@ -165,7 +165,8 @@ func (t *impactTable) addPresent(s *admin.Snapshot, departures []impact.Impact) 
 func describeStates(byState map[admin.Condition]int, total int) string {
 	var clauses []string
 	for _, state := range slices.SortedFunc(maps.Keys(byState), func(a, b admin.Condition) int { return a.Rank() - b.Rank() }) {
-		clauses = append(clauses, fmt.Sprintf("%d of %s %s", byState[state], human.Counted(total, "partition"), state.Predicate(byState[state])))
+		n := byState[state]
+		clauses = append(clauses, fmt.Sprintf("%d of %s %s", n, human.Counted(total, "partition"), state.Predicate(n)))
 	}
 	return strings.Join(clauses, "; ")
 }

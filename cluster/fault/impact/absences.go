@@ -71,7 +71,8 @@ func (i *Impact) addAbsence(a *admin.Absence) {
 	i.Fault.Targets, i.Spans = append(i.Fault.Targets, t), append(i.Spans, s)
 
 	for _, p := range a.Pauses {
-		pause := failure.Span{Subject: failure.Subject{Name: p.Group}, State: failure.NoCommit, From: failure.At(p.From), To: failure.At(p.To)}
+		group := failure.Subject{Name: p.Group}
+		pause := failure.Span{Subject: group, State: failure.NoCommit, From: failure.At(p.From), To: failure.At(p.To)}
 		i.Spans = append(i.Spans, pause)
 	}
 }

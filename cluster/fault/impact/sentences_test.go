@@ -58,7 +58,8 @@ func (s story) impact() Impact {
 	for i := range spans {
 		spans[i].Cause = "f1"
 	}
-	return All(failure.Failure{Faults: []failure.Fault{{Targets: []failure.Target{target}, Partitions: 300}}, Spans: spans, AsOf: after(20).Moment()})[0]
+	faults := []failure.Fault{{Targets: []failure.Target{target}, Partitions: 300}}
+	return All(failure.Failure{Faults: faults, Spans: spans, AsOf: after(20).Moment()})[0]
 }
 
 func killed(title string, change func(*failure.Target), spans ...failure.Span) story {
@@ -82,13 +83,15 @@ func withCount(n int) []story {
 	return []story{
 		killed("a failover", nil, failover),
 		killed("no replica is left", nil, span(orders(0, n), failure.Offline, 0, open, "broker-2")),
-		killed("below min ISR", nil, span(orders(0, n), failure.TooFewInSync, 0, 9, "broker-2"), span(orders(n, 1), failure.AwaitsElection, 0, 2)),
+		killed("below min ISR", nil,
+			span(orders(0, n), failure.TooFewInSync, 0, 9, "broker-2"), span(orders(n, 1), failure.AwaitsElection, 0, 2)),
 		killed("states that kdrill could not read", nil, span(orders(0, n), failure.Unknown, 0, 9)),
 		killed("an unclean election", losing(failure.Loss{
 			Records: admin.LostRecords{Records: records, Acknowledged: records, IsCommitted: true}, UncleanLeader: "broker-3",
 		}), failover),
 		killed("a truncation", losing(failure.Loss{Records: admin.LostRecords{Records: records}}), failover),
-		killed("a truncation with a writer that uses acks=1", losing(failure.Loss{Records: admin.LostRecords{Records: records}, HasWeakWriter: true})),
+		killed("a truncation with a writer that uses acks=1",
+			losing(failure.Loss{Records: admin.LostRecords{Records: records}, HasWeakWriter: true})),
 		{"a consumer", "kill", "reader-1", failure.Spans{span(unread, failure.NoReader, 0, 6)}, func(t *failure.Target) {
 			t.Group, t.End.At = "billing", after(6).Moment()
 		}},
@@ -114,7 +117,8 @@ func withoutCount() []story {
 			span(orders(0, 3), failure.AwaitsElection, 0, 2),
 		}, recovered},
 		{"a short pause", "pause", "broker-2", failure.Spans{
-			span(broker, failure.Paused, 0, 1), span(broker, failure.CatchingUp, 1, 1), span(orders(0, 3), failure.AwaitsFollower, 0, 1, "broker-2"),
+			span(broker, failure.Paused, 0, 1), span(broker, failure.CatchingUp, 1, 1),
+			span(orders(0, 3), failure.AwaitsFollower, 0, 1, "broker-2"),
 		}, recovered},
 		{"the quorum is lost", "kill", "coordinator-1", failure.Spans{
 			span(named("coordinator-1"), failure.Dead, 0, open), span(failure.Subject{}, failure.NoQuorum, 0, open),

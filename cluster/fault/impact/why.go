@@ -123,7 +123,8 @@ func (i *Impact) Timeout() (timeout Timeout) {
 	switch course := CourseOf(t); {
 	case setup == nil, course == fault.Controlled, wasAway, wasUnnoticed(i.whole, t), awaitedQuorum(i):
 	case IsOfConsumer(t):
-		timeout = Timeout{"consumer's session timeout", setup.Session, library.Named("java").SessionTimeout, "kdrill client start --like java"}
+		const try = "kdrill client start --like java"
+		timeout = Timeout{"consumer's session timeout", setup.Session, library.Named("java").SessionTimeout, try}
 	case t.Event.Broker() < 0:
 	case course != fault.KeepsMembership || !detected.IsZero() && !t.IsOfFollower:
 		timeout = Timeout{Name: "session timeout", Value: setup.Session, Default: cluster.DefaultSession(cluster.Metadata(setup.Mode))}
