@@ -50,6 +50,7 @@ const (
 	noneInSync      = "No replica in sync was left to take over."
 	leaderUnaware   = "The new leader had not heard of its election."
 	awaitedFollower = "Writes with acks=all waited for %s as a follower."
+	awaitedSeveral  = "Writes with acks=all waited for %s as followers."
 	prolonged       = "The next fault prolonged the outage."
 	continued       = "The outage had begun with an earlier fault."
 	exited          = "%s exited: %s."

@@ -104,7 +104,21 @@ func withoutCount() []story {
 	waited.Wait = &waits.Wait{Does: "write"}
 	recovered := func(t *failure.Target) { t.IsUndone, t.End.At = true, after(9).Moment() }
 
+	stalled := span(orders(0, 1), failure.AwaitsFollower, 0, 5, "broker-2")
+	stalled.IsTransient = true
+
 	return []story{
+		{
+			"a follower does not fetch", "pause", "broker-2",
+			failure.Spans{span(broker, failure.NotFetching, 0, open), stalled},
+			func(t *failure.Target) { t.IsOfFollower = true },
+		},
+		{"two brokers wait for each other", "cut", "broker-2", failure.Spans{
+			span(orders(0, 1), failure.AwaitsFollower, 0, 5, "broker-2"), span(orders(1, 1), failure.AwaitsFollower, 0, 5, "broker-1"),
+		}, func(t *failure.Target) { t.Peers = []string{"broker-1"} }},
+		{"only one of them still waits", "cut", "broker-2", failure.Spans{
+			span(orders(0, 1), failure.AwaitsFollower, 0, open, "broker-2"), span(orders(1, 1), failure.AwaitsFollower, 0, 5, "broker-1"),
+		}, func(t *failure.Target) { t.Peers = []string{"broker-1"} }},
 		killed("no partition fails", nil),
 		killed("a client waits longer than the cluster", nil, span(orders(0, 3), failure.AwaitsElection, 0, 2), waited),
 		killed("a group pauses", nil, span(orders(0, 3), failure.AwaitsElection, 0, 2), span(named("billing"), failure.NoCommit, 0, 12)),

@@ -56,14 +56,22 @@ func whyLost(i *Impact) (sentence string) {
 
 // WhyStopped returns the reason for the worst outages. It is empty for an ordinary failover.
 func (i *Impact) WhyStopped() string {
+	reason := i.Outage.Reason
+	if reason == "" && i.Fault.Main().IsOfFollower && !i.Outage.IsZero() {
+		reason = failure.AwaitsFollower
+	}
+
 	var lacked []string
-	for _, s := range i.Spans.In(i.Outage.Reason).OfUsers() {
-		lacked = append(lacked, s.Nodes...)
+	for _, s := range i.Spans.In(reason).OfUsers() {
+		if s.IsOpen() || !i.Outage.Worst.Longest.IsOpen {
+			lacked = append(lacked, s.Nodes...)
+		}
 	}
 	slices.Sort(lacked)
-	nodes := human.Some(slices.Compact(lacked), 3)
+	lacked = slices.Compact(lacked)
+	nodes := human.Some(lacked, 3)
 
-	switch reason := i.Outage.Reason; {
+	switch {
 	case awaitedQuorum(i):
 		return fmt.Sprintf(lackedQuorum, quorumName(i.Fault.Main()))
 	case reason == failure.Offline:
@@ -73,6 +81,8 @@ func (i *Impact) WhyStopped() string {
 	case len(lacked) == 0:
 	case reason == failure.TooFewInSync:
 		return fmt.Sprintf(tooFewInSync, nodes)
+	case reason == failure.AwaitsFollower && len(lacked) > 1:
+		return fmt.Sprintf(awaitedSeveral, nodes)
 	case reason == failure.AwaitsFollower:
 		return fmt.Sprintf(awaitedFollower, nodes)
 	}
