@@ -176,6 +176,9 @@ func endImpairmentsOf(l *list, node string, at failure.Time) {
 
 // unregister notes that the cluster has given a broker up. An event knows the time better than the reading that came first.
 func (n *nodes) unregister(l *list, p part, from failure.Time, last *admin.Snapshot) {
+	if hasRegisteredAfter(l, p, from.Moment()) {
+		return
+	}
 	if s := l.open(p.in(failure.Unregistered)); s != nil && from.Moment().Before(s.Begin()) {
 		s.From, l.hasChanged = from, true
 	}
@@ -184,8 +187,7 @@ func (n *nodes) unregister(l *list, p part, from failure.Time, last *admin.Snaps
 
 // register notes a new registration. It proves that the old one had ended, also if no reading has shown that.
 func register(l *list, p part, at failure.Time) {
-	known := l.last(p.in(failure.Unregistered))
-	if trouble := latestHarm(l, p.node); trouble != nil && (known == nil || !known.Overlaps(trouble.Begin(), time.Time{})) {
+	if trouble := latestHarm(l, p.node); trouble != nil && trouble.Begin().Before(at.Moment()) && !hasLeftSince(l, p.node, trouble.Begin()) {
 		l.begin(p.span(failure.Unregistered, failure.Between(trouble.Begin(), at.Moment())))
 	}
 	if !l.end(p.in(failure.Unregistered), at) {
@@ -196,6 +198,10 @@ func register(l *list, p part, at failure.Time) {
 	if !isTroubled(l, p) {
 		l.begin(p.span(failure.CatchingUp, at))
 	}
+}
+
+func hasRegisteredAfter(l *list, p part, at time.Time) bool {
+	return slices.ContainsFunc(l.spans, func(s failure.Span) bool { return keyOf(&s) == p.in(failure.Unregistered) && s.To.Moment().After(at) })
 }
 
 // latestHarm returns the last span in which a node had a fault, or nil.
