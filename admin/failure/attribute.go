@@ -125,14 +125,14 @@ func (a *attribution) ofNodes(s *Span) *Target {
 // fault. So the span must name a failed node, or overlap with an outage of its partitions.
 func (a *attribution) ofSilence(s *Span) *Target {
 	const pollsAndCommit = 3 * time.Second
-	t := a.ofNodes(s)
-	if t == nil {
-		t = a.ofLongestOutage(s, s.Partitions)
+	if t := a.ofNodes(s); t != nil {
+		return t
 	}
-	if t != nil && !t.IsLate && t.Event.At.Sub(s.Begin()) > pollsAndCommit { // it was silent before the fault
-		return nil
-	}
-	return t
+
+	wasSilentBefore := func(t *Target) bool { return !t.IsLate && t.Event.At.Sub(s.Begin()) > pollsAndCommit }
+	earlier := *a
+	earlier.targets = slices.DeleteFunc(slices.Clone(a.targets), wasSilentBefore)
+	return earlier.ofLongestOutage(s, s.Partitions)
 }
 
 // ofWait returns the fault whose outage overlaps longest with a wait. Another partition can hold up the client's connection, so the
@@ -152,18 +152,20 @@ func (a *attribution) ofWait(s *Span) *Target {
 }
 
 // ofLongestOutage returns the cause of the outage that shares the most time with a span. Without partitions, all of them count.
-func (a *attribution) ofLongestOutage(s *Span, partitions []admin.TopicPartition) *Target {
+func (a *attribution) ofLongestOutage(s *Span, partitions []admin.TopicPartition) (cause *Target) {
 	isMeant := func(at admin.TopicPartition) bool { return len(partitions) == 0 || slices.Contains(partitions, at) }
 	var longest time.Duration
-	var key string
 	for i := range a.failing {
 		failing := &a.failing[i]
 		shared := s.overlap(failing, a.asOf)
-		if shared > longest && failing.Cause != "" && slices.ContainsFunc(failing.Partitions, isMeant) {
-			longest, key = shared, failing.Cause
+		if shared <= longest || !slices.ContainsFunc(failing.Partitions, isMeant) {
+			continue
+		}
+		if t := a.last(func(t *Target) bool { return t.Key() == failing.Cause }); t != nil {
+			longest, cause = shared, t
 		}
 	}
-	return a.last(func(t *Target) bool { return t.Key() == key })
+	return cause
 }
 
 // hits reports whether the target is a node, or has cut a link to it.
