@@ -56,7 +56,7 @@ func (f *flows) follow(l *list, at admin.TopicPartition, p *admin.Partition, rea
 	case now.isSilent() && !before.isSilent():
 		subject := failure.Subject{Name: at.String(), Partitions: []admin.TopicPartition{at}}
 		l.begin(failure.Span{Subject: subject, State: failure.NoRecords, From: failure.At(now.grewAt)})
-	case before.isSilent() && !now.isSilent():
+	case before.isSilent() && !now.isSilent(), before.grewAt.IsZero() && !now.grewAt.IsZero(): // another process may have begun it
 		l.end(key{name: at.String(), state: failure.NoRecords}, failure.Between(before.readAt, readAt))
 	}
 }
