@@ -20,7 +20,7 @@ func Attribute(targets []*Target, spans Spans, asOf time.Time) Spans {
 	for _, s := range spans.In(Conditions...) {
 		a.addPartitions(s, nil)
 	}
-	a.failing = a.spans.In(Failing...)
+	a.failing = a.spans.Where(func(s *Span) bool { return s.State.Fails() && s.Cause != "" })
 
 	for _, s := range spans.Where(func(s *Span) bool { return !slices.Contains(Conditions, s.State) }) {
 		t := a.causeOf(&s)
@@ -35,7 +35,7 @@ type attribution struct {
 	targets []*Target
 	asOf    time.Time
 	spans   Spans // the result so far
-	failing Spans // its spans of failing partitions, once they are complete
+	failing Spans // its spans of failing partitions with a cause, once they are complete
 	latest  map[admin.TopicPartition]outageEnd
 }
 
@@ -122,17 +122,24 @@ func (a *attribution) ofNodes(s *Span) *Target {
 }
 
 // ofSilence returns the fault that has stopped the commits of a group, or the records of a partition. Traffic also ceases without a
-// fault. So the span must name a failed node, or overlap with an outage of its partitions.
+// fault. So the span must name a failed node, or overlap with an outage of its partitions. The first such outage has begun it.
 func (a *attribution) ofSilence(s *Span) *Target {
 	const pollsAndCommit = 3 * time.Second
 	if t := a.ofNodes(s); t != nil {
 		return t
 	}
 
-	wasSilentBefore := func(t *Target) bool { return !t.IsLate && t.Event.At.Sub(s.Begin()) > pollsAndCommit }
-	earlier := *a
-	earlier.targets = slices.DeleteFunc(slices.Clone(a.targets), wasSilentBefore)
-	return earlier.ofLongestOutage(s, s.Partitions)
+	var first *Span
+	for i := range a.failing {
+		failing := &a.failing[i]
+		if s.overlap(failing, a.asOf) > 0 && failing.hasAny(s.Partitions) && (first == nil || failing.Begin().Before(first.Begin())) {
+			first = failing
+		}
+	}
+	return a.last(func(t *Target) bool {
+		wasSilentBefore := !t.IsLate && t.Event.At.Sub(s.Begin()) > pollsAndCommit
+		return first != nil && t.Key() == first.Cause && !wasSilentBefore
+	})
 }
 
 // ofWait returns the fault whose outage overlaps longest with a wait. Another partition can hold up the client's connection, so the
@@ -152,20 +159,23 @@ func (a *attribution) ofWait(s *Span) *Target {
 }
 
 // ofLongestOutage returns the cause of the outage that shares the most time with a span. Without partitions, all of them count.
-func (a *attribution) ofLongestOutage(s *Span, partitions []admin.TopicPartition) (cause *Target) {
-	isMeant := func(at admin.TopicPartition) bool { return len(partitions) == 0 || slices.Contains(partitions, at) }
+func (a *attribution) ofLongestOutage(s *Span, partitions []admin.TopicPartition) *Target {
 	var longest time.Duration
+	var key string
 	for i := range a.failing {
 		failing := &a.failing[i]
 		shared := s.overlap(failing, a.asOf)
-		if shared <= longest || !slices.ContainsFunc(failing.Partitions, isMeant) {
-			continue
-		}
-		if t := a.last(func(t *Target) bool { return t.Key() == failing.Cause }); t != nil {
-			longest, cause = shared, t
+		if shared > longest && failing.hasAny(partitions) {
+			longest, key = shared, failing.Cause
 		}
 	}
-	return cause
+	return a.last(func(t *Target) bool { return t.Key() == key })
+}
+
+// hasAny reports whether the span has one of some partitions, or any if none is given.
+func (s *Span) hasAny(partitions []admin.TopicPartition) bool {
+	isMeant := func(at admin.TopicPartition) bool { return slices.Contains(partitions, at) }
+	return len(partitions) == 0 || slices.ContainsFunc(s.Partitions, isMeant)
 }
 
 // hits reports whether the target is a node, or has cut a link to it.
