@@ -1,9 +1,10 @@
 package cluster
 
 import (
-	"encoding/json"
 	"testing"
 	"time"
+
+	"kdrill/admin/failure"
 )
 
 func TestOnlyTheStartOfAWholeClusterIsStarting(t *testing.T) {
@@ -22,7 +23,7 @@ func TestOnlyTheStartOfAWholeClusterIsStarting(t *testing.T) {
 		"one never serves":      {Status{Nodes: []NodeStatus{broker(Starting, 2*time.Minute)}}, false},
 		"one has died":          {Status{Nodes: []NodeStatus{broker(Starting, 0), broker(Exited, 0)}}, false},
 		"one was added":         {Status{Nodes: []NodeStatus{broker(Serving, time.Hour), broker(Starting, 0)}}, false},
-		"after a fault":         {Status{Nodes: []NodeStatus{broker(Starting, 0)}, Faults: json.RawMessage("[{}]")}, false},
+		"after a fault":         {Status{Nodes: []NodeStatus{broker(Starting, 0)}, LatestFaults: make([]failure.Fault, 1)}, false},
 	} {
 		if got := c.status.IsStarting(now); got != c.want {
 			t.Errorf("%s: %v", name, got)

@@ -26,7 +26,7 @@ type kafka struct {
 	now    time.Time
 	status cluster.Status
 	state  admin.Snapshot
-	seen *admin.Snapshot // the last reading
+	seen   *admin.Snapshot // the last reading
 
 	// options has the words with which a story has changed the model, such as "busy", or "stuck broker-2".
 	options map[string]bool
@@ -79,7 +79,9 @@ func (k *kafka) fetches(p *admin.Partition, follower int32) bool {
 	return k.runs(follower) && (follower == p.Leader || !isPaused && !k.isCut(name, admin.NodeName(p.Leader)))
 }
 
-func nameOf(p *admin.Partition) string { return admin.TopicPartition{Topic: "orders", Partition: p.ID}.String() }
+func nameOf(p *admin.Partition) string {
+	return admin.TopicPartition{Topic: "orders", Partition: p.ID}.String()
+}
 
 // react lets the cluster do the work of one tick.
 func (k *kafka) react() {

@@ -67,9 +67,9 @@ func TestWhichFaultsShareAFailure(t *testing.T) {
 func TestWhatHindersARecovery(t *testing.T) {
 	for script, want := range map[string]string{
 		"0 kill broker-1": "",
-		"0 kill coordinator-1,coordinator-2; 1 kill broker-1":               "no quorum, so no failover: only 1 of 3 ZooKeeper nodes run",
-		"0 kill broker-1,broker-2; 5 kill broker-3":                         "restart broker-3 first: it has all records of 3 partitions",
-		"0 kill broker-1,broker-2; 5 kill broker-3; 10 start broker-3":      "",
+		"0 kill coordinator-1,coordinator-2; 1 kill broker-1":          "no quorum, so no failover: only 1 of 3 ZooKeeper nodes run",
+		"0 kill broker-1,broker-2; 5 kill broker-3":                    "restart broker-3 first: it has all records of 3 partitions",
+		"0 kill broker-1,broker-2; 5 kill broker-3; 10 start broker-3": "",
 	} {
 		got := ""
 		for _, f := range newStage(t, "").play(script).shown.LatestFaults {

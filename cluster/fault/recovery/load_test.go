@@ -22,10 +22,10 @@ import (
 
 // The second kill still stops the writes. Its file is older than the status.
 const (
-	twoKills    = "0 kill broker-1; 3 start broker-1; 20 kill broker-2; 21.5 end"
-	firstKill   = "f1 broker-1 killed: writes stopped for 2.0 s on all 3 partitions (over at 4.6)\n"
-	secondKill  = "f2 broker-2 killed: writes stopped for 1.4 s so far on all 3 partitions (open)"
-	storedKill  = "f2 broker-2 killed: … so far on all 3 partitions (open)"
+	twoKills     = "0 kill broker-1; 3 start broker-1; 20 kill broker-2; 21.5 end"
+	firstKill    = "f1 broker-1 killed: writes stopped for 2.0 s on all 3 partitions (over at 4.6)\n"
+	secondKill   = "f2 broker-2 killed: writes stopped for 1.4 s so far on all 3 partitions (open)"
+	storedKill   = "f2 broker-2 killed: … so far on all 3 partitions (open)"
 	storedFaults = "faults"
 )
 
@@ -56,10 +56,10 @@ func TestStoredFailuresNeedNoRecording(t *testing.T) {
 func TestADamagedFileIsRebuiltAndANewerOneIsRefused(t *testing.T) {
 	s := newStage(t, t.TempDir()).play(twoKills)
 	for contents, isNewer := range map[string]bool{
-		``:                               false,
-		`{"failure": {"fau`:              false,
-		`{"format": 12, "story": [1]}`:   false,
-		`{"format": 13, "failure": {"faults": [{}]}}`: false,
+		``:                             false,
+		`{"failure": {"fau`:            false,
+		`{"format": 12, "story": [1]}`: false,
+		`{"format": 13, "failure": {"faults": [{}]}}`:                               false,
 		`{"format": 13, "failure": {"spans": {"all": [{"partitions": [[7, 0]]}]}}}`: false,
 		`{"format": 9999}`: true,
 	} {
@@ -216,7 +216,7 @@ func FuzzFromStory(f *testing.F) {
 // files is an archive without moments.
 type files [][]byte
 
-func (f files) Failures() ([][]byte, error)                            { return f, nil }
+func (f files) Failures() ([][]byte, error)                          { return f, nil }
 func (files) Moments(_, _ time.Time, _ func(recording.Moment)) error { return nil }
 
 func FuzzLoad(f *testing.F) {

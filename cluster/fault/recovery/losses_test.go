@@ -14,35 +14,59 @@ func TestLosses(t *testing.T) {
 		stopped = "f1 rack a stopped: no further partition failed (open)\n"
 	)
 	playAll(t, []scenario{
-		{"uncommitted records", failover + "9 truncate broker-1 orders/0 122",
-			killed + outage + ", and 122 records were truncated (lost if acks=1) (over at 9.6)"},
-		{"a writer with acks=1", "weak-writer;" + failover + "9 truncate broker-1 orders/0 122",
-			killed + "122 records lost for writers with acks=1, and " + outage + " (over at 9.6)"},
-		{"committed records", failover + "9 truncate-committed broker-1 orders/0 122",
-			killed + "122 records lost in orders/0, and " + outage + " (over at 9.6)"},
-		{"two witnesses count once", "0 kill broker-1; 3 lost orders/0 105; 8 start broker-1; 9 truncate broker-1 orders/0 122",
-			killed + "122 records lost in orders/0, and " + outage + " (over at 9.6)"},
-		{"the next leader shows a lower limit", "0 kill broker-1; 3 lost orders/0 105",
-			killed + "at least 105 acknowledged records lost in orders/0, and " + outage + " (open)"},
-		{"a follower shows a lower limit", "0 kill broker-1; 3 truncate broker-3 orders/0 7",
-			killed + outage + ", and at least 7 records were truncated (lost if acks=1) (open)"},
-		{"the log is read before the election is seen", "0 kill broker-1; 2 truncate broker-3 orders/0 7",
-			killed + outage + ", and at least 7 records were truncated (lost if acks=1) (open)"},
-		{"the log is read after the recovery", failover + "11 truncate broker-1 orders/0 7",
-			killed + outage + ", and 7 records were truncated (lost if acks=1) (over at 9.6)"},
-		{"an internal topic has no writer with acks=1", failover + "9 truncate broker-1 __consumer_offsets/0 7",
-			killed + outage + " (over at 9.6)"},
-		{"a later fault does not own it", "min-isr 1; 0 kill broker-1; 5 kill broker-3; 8 start broker-1; 9 truncate broker-1 orders/0 7",
-			killed + outage + ", and 7 records were truncated (lost if acks=1) (over at 9.6)\n f2 broker-3 killed: " + outage + " (open)"},
+		{
+			"uncommitted records", failover + "9 truncate broker-1 orders/0 122",
+			killed + outage + ", and 122 records were truncated (lost if acks=1) (over at 9.6)",
+		},
+		{
+			"a writer with acks=1", "weak-writer;" + failover + "9 truncate broker-1 orders/0 122",
+			killed + "122 records lost for writers with acks=1, and " + outage + " (over at 9.6)",
+		},
+		{
+			"committed records", failover + "9 truncate-committed broker-1 orders/0 122",
+			killed + "122 records lost in orders/0, and " + outage + " (over at 9.6)",
+		},
+		{
+			"two witnesses count once", "0 kill broker-1; 3 lost orders/0 105; 8 start broker-1; 9 truncate broker-1 orders/0 122",
+			killed + "122 records lost in orders/0, and " + outage + " (over at 9.6)",
+		},
+		{
+			"the next leader shows a lower limit", "0 kill broker-1; 3 lost orders/0 105",
+			killed + "at least 105 acknowledged records lost in orders/0, and " + outage + " (open)",
+		},
+		{
+			"a follower shows a lower limit", "0 kill broker-1; 3 truncate broker-3 orders/0 7",
+			killed + outage + ", and at least 7 records were truncated (lost if acks=1) (open)",
+		},
+		{
+			"the log is read before the election is seen", "0 kill broker-1; 2 truncate broker-3 orders/0 7",
+			killed + outage + ", and at least 7 records were truncated (lost if acks=1) (open)",
+		},
+		{
+			"the log is read after the recovery", failover + "11 truncate broker-1 orders/0 7",
+			killed + outage + ", and 7 records were truncated (lost if acks=1) (over at 9.6)",
+		},
+		{
+			"an internal topic has no writer with acks=1", failover + "9 truncate broker-1 __consumer_offsets/0 7",
+			killed + outage + " (over at 9.6)",
+		},
+		{
+			"a later fault does not own it", "min-isr 1; 0 kill broker-1; 5 kill broker-3; 8 start broker-1; 9 truncate broker-1 orders/0 7",
+			killed + outage + ", and 7 records were truncated (lost if acks=1) (over at 9.6)\n f2 broker-3 killed: " + outage + " (open)",
+		},
 		{"the pause owns it, not the kill", "0 pause broker-1; 5 kill broker-1; 8 start broker-1; 9 truncate broker-1 orders/0 7", `
 			f1 broker-1 paused: ` + outage + `, and 7 records were truncated (lost if acks=1) (replaced at 5)
 			f2 broker-1 killed: all 3 partitions stayed writable (over at 9.6)`},
-		{"each leader loses its own records", twoLeaders + "21 truncate broker-1 orders/0 3",
+		{
+			"each leader loses its own records", twoLeaders + "21 truncate broker-1 orders/0 3",
 			killed + outage + `, and 3 records were truncated (lost if acks=1) (over at 21.6)
-			f2 broker-2 killed: ` + outage + ", and 7 records were truncated (lost if acks=1) (over at 11.6)"},
-		{"a late replica does not count them again", twoLeaders + "21 truncate-committed broker-1 orders/0 3",
+			f2 broker-2 killed: ` + outage + ", and 7 records were truncated (lost if acks=1) (over at 11.6)",
+		},
+		{
+			"a late replica does not count them again", twoLeaders + "21 truncate-committed broker-1 orders/0 3",
 			killed + outage + ` (over at 21.6)
-			f2 broker-2 killed: 7 records lost in orders/0, and ` + outage + " (over at 11.6)"},
+			f2 broker-2 killed: 7 records lost in orders/0, and ` + outage + " (over at 11.6)",
+		},
 		{"a paused follower is elected", "with busy; -2 pause-replication broker-2 orders/0; 0 kill broker-1", `
 			f1 broker-2 paused as a follower of orders/0: writes stopped for 2.0 s on orders/0 (open)
 			f1 orders/0 got no records for 4.2 s.
@@ -50,17 +74,23 @@ func TestLosses(t *testing.T) {
 		{"an idle paused follower is elected", "-2 pause-replication broker-2 orders/0; 0 kill broker-1", `
 			f1 broker-2 paused as a follower of orders/0: no further partition failed (open)
 			f2 broker-1 killed: ` + outage + " (open)"},
-		{"an unclean election", unclean + "10 start broker-1; 11 truncate broker-1 orders/0 50",
-			stopped + "f3 broker-1 killed: 50 records lost in orders/0, and writes stopped for 6.1 s on all 3 partitions (over at 11.6)"},
-		{"an unclean election before a takeover", unclean + "8 crash; 9 take-over; 10 start broker-1; 11 truncate broker-1 orders/0 50",
-			stopped + "f3 broker-1 killed: 50 records lost in orders/0, and writes stopped for 6.1 s on all 3 partitions (over at 11.6)"},
+		{
+			"an unclean election", unclean + "10 start broker-1; 11 truncate broker-1 orders/0 50",
+			stopped + "f3 broker-1 killed: 50 records lost in orders/0, and writes stopped for 6.1 s on all 3 partitions (over at 11.6)",
+		},
+		{
+			"an unclean election before a takeover", unclean + "8 crash; 9 take-over; 10 start broker-1; 11 truncate broker-1 orders/0 50",
+			stopped + "f3 broker-1 killed: 50 records lost in orders/0, and writes stopped for 6.1 s on all 3 partitions (over at 11.6)",
+		},
 		{"a second unclean election", unclean + `10 start broker-1; 11 truncate broker-1 orders/0 50; 12 stop broker-1; 15 kill broker-2
 			20 start broker-3`, `f1 rack a stopped: no further partition failed (over at 21.1)
 			f3 broker-1 killed: 50 records lost in orders/0, and writes stopped for 6.1 s on all 3 partitions (over at 11.6)
 			f4 broker-1 stopped: no further partition failed (open)
 			f5 broker-2 killed: writes stopped for 6.1 s on all 3 partitions (open)`},
-		{"a takeover counts nothing again", "0 kill broker-1; 3 lost orders/0 105; 4 crash; 5 take-over",
-			killed + "at least 105 acknowledged records lost in orders/0, and " + outage + " (open)"},
+		{
+			"a takeover counts nothing again", "0 kill broker-1; 3 lost orders/0 105; 4 crash; 5 take-over",
+			killed + "at least 105 acknowledged records lost in orders/0, and " + outage + " (open)",
+		},
 	})
 }
 
@@ -74,19 +104,34 @@ func TestGapsInTheWatch(t *testing.T) {
 		{"a takeover after the recovery", "0 kill broker-1; 3 start broker-1; 8 crash; 9 take-over", killed + `(over at 4.6)
 			unregistered broker-1 2..4.1 f1
 			catching_up broker-1 3..4.6 f1`},
-		{"a takeover within an outage", "0 kill broker-1,broker-2; 5 crash; 6 take-over; 10 start broker-1,broker-2",
-			"f1 rack a killed: writes stopped for 11.6 s on all 3 partitions (over at 11.6)"},
-		{"an outage ends in the gap", "0 kill broker-1; 1 crash; 30 take-over",
-			"f1 broker-1 killed: writes stopped for at most 30.1 s on all 3 partitions (open)"},
+		{"a takeover lists each absence once", "0 kill broker-2; 0 kill broker-1; 3 start broker-1; 6 kill broker-1; 9 crash; take-over", `
+			f1 broker-2 killed: … (open)
+			f2 broker-1 killed: … (over at 4.6)
+			f3 broker-1 killed: … (open)
+			unregistered broker-2 2.. f1
+			unregistered broker-1 2..4.1 f2
+			unregistered broker-1 8.. f3`},
+		{
+			"a takeover within an outage", "0 kill broker-1,broker-2; 5 crash; 6 take-over; 10 start broker-1,broker-2",
+			"f1 rack a killed: writes stopped for 11.6 s on all 3 partitions (over at 11.6)",
+		},
+		{
+			"an outage ends in the gap", "0 kill broker-1; 1 crash; 30 take-over",
+			"f1 broker-1 killed: writes stopped for at most 30.1 s on all 3 partitions (open)",
+		},
 		{"a broker returns in the gap", "0 kill broker-1; 5 start broker-1; 5.5 crash; 30 take-over", killed + "(over at 6.6)"},
 		{"a lost quorum stays one span", "0 kill coordinator-1,coordinator-3; 3 crash; 4 take-over; 10 start coordinator-1,coordinator-3", `
 			f1 rack a killed: the cluster had no quorum for 11.1 s (over at 11)
 			no_quorum 0..10.95~11.05 f2`},
 		{"held up during the failover", "0 kill broker-1; with held up; 3 continue", killed + "(open)"},
-		{"held up during a pause", "0 pause broker-1; with held up; 3 continue",
-			"f1 broker-1 paused: writes stopped for 2.0 s on all 3 partitions (open)"},
-		{"a gap is no good news", "0 stop broker-1; with held up; 10 continue",
-			"f1 broker-1 stopped: its effect on partitions was not observed (open)\n not_watching -0.05..10"},
+		{
+			"held up during a pause", "0 pause broker-1; with held up; 3 continue",
+			"f1 broker-1 paused: writes stopped for 2.0 s on all 3 partitions (open)",
+		},
+		{
+			"a gap is no good news", "0 stop broker-1; with held up; 10 continue",
+			"f1 broker-1 stopped: its effect on partitions was not observed (open)\n not_watching -0.05..10",
+		},
 		{"a later gap leaves a doubt", "0 stop broker-1; 5 with held up; 15 continue", "f1 broker-1 stopped: no outage was seen (open)"},
 	})
 }

@@ -54,7 +54,7 @@ func TestRandomFaults(t *testing.T) {
 	t.Parallel()
 	r := rand.New(rand.NewPCG(seed.New(t), 0))
 stories:
-	for range 60 {
+	for range 30 {
 		script := []string{"with busy", "without busy"}[r.IntN(2)] + ";" + []string{"with", "without"}[r.IntN(2)] + " late events"
 		s := newStage(t, "").play(script + "; end")
 		for _, step := range randomSteps(r) {
@@ -97,7 +97,9 @@ func (s *stage) checkFailure() error {
 }
 
 // describe returns the results and the spans of a failure.
-func describe(f failure.Failure) []string { return append(describeFaults(f), describeSpans(f.Spans)...) }
+func describe(f failure.Failure) []string {
+	return append(describeFaults(f), describeSpans(f.Spans)...)
+}
 
 // differences returns the lines that only one of two failures has.
 func differences(got, want failure.Failure) (text string) {

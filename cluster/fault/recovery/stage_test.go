@@ -26,7 +26,9 @@ import (
 var start = time.Date(2026, 3, 1, 12, 0, 0, 0, time.UTC)
 
 // after returns a time in seconds after the first fault.
-func after(seconds float64) time.Time { return start.Add(time.Duration(math.Round(seconds*1000)) * time.Millisecond) }
+func after(seconds float64) time.Time {
+	return start.Add(time.Duration(math.Round(seconds*1000)) * time.Millisecond)
+}
 
 // stage is the supervisor and the observer of a [kafka], with a tracker. It reads the cluster in the middle of each tick.
 type stage struct {
@@ -37,7 +39,7 @@ type stage struct {
 	timeline []admin.Event
 	shown    cluster.Status
 
-	delayed   []admin.Event   // of the last reading
+	delayed   []admin.Event // of the last reading
 	pollEvery time.Duration
 }
 

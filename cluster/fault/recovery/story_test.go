@@ -56,7 +56,9 @@ func expect(t *testing.T, all []failure.Failure, lines string) {
 	want = slices.DeleteFunc(want, func(line string) bool { return strings.HasPrefix(line, "no ") })
 	isMissing := func(pattern string) bool {
 		head, tail, hasGap := strings.Cut(pattern, "…")
-		matches := func(line string) bool { return line == pattern || hasGap && strings.HasPrefix(line, head) && strings.HasSuffix(line, tail) }
+		matches := func(line string) bool {
+			return line == pattern || hasGap && strings.HasPrefix(line, head) && strings.HasSuffix(line, tail)
+		}
 		return !slices.ContainsFunc(got, matches)
 	}
 	if len(got) != len(want) || slices.ContainsFunc(want, isMissing) {

@@ -72,7 +72,9 @@ func (l *losses) all() (found []failure.Loss) {
 		loss.Records.IsAtLeast = loss.Records.IsAtLeast || leader.broker != e.By // a follower may have had only some of them
 
 		// The winner of an unclean election was outside of the ISR. So no record that it lacks had to wait for it, whatever its acks.
-		isCause := func(u failure.Loss) bool { return leader.at.Before(u.At.Add(time.Second)) && u.At.Before(e.At.Add(admin.Polled)) }
+		isCause := func(u failure.Loss) bool {
+			return leader.at.Before(u.At.Add(time.Second)) && u.At.Before(e.At.Add(admin.Polled))
+		}
 		if i := slices.IndexFunc(unclean[e.Subject], isCause); i >= 0 {
 			loss.UncleanLeader, loss.Records.IsCommitted = unclean[e.Subject][i].UncleanLeader, true
 		}
