@@ -109,7 +109,7 @@ func withoutCount() []story {
 
 	return []story{
 		{
-			"a follower does not fetch", "pause", "broker-2",
+			"a follower does not fetch", "pause-replication", "broker-2",
 			failure.Spans{span(broker, failure.NotFetching, 0, open), stalled},
 			func(t *failure.Target) { t.IsOfFollower = true },
 		},
