@@ -131,7 +131,8 @@ func TestFailuresAreJoinedForAPeriod(t *testing.T) {
 	of := func(node string, from float64) Failure {
 		targets := []*Target{target(node, from, 0)}
 		asOf := after(from + 5)
-		return Failure{Faults: []Fault{{Targets: []Target{*targets[0]}}}, Spans: Attribute(targets, Spans{span(Offline, from, 0)}, asOf), AsOf: asOf}
+		spans := Attribute(targets, Spans{span(Offline, from, 0)}, asOf)
+		return Failure{Faults: []Fault{{Targets: []Target{*targets[0]}}}, Spans: spans, AsOf: asOf}
 	}
 	joined := Join([]Failure{of("broker-1", 0), of("broker-2", 10), of("broker-3", 20), of("broker-4", 30)}, after(5), after(25))
 	var got []string

@@ -1,12 +1,12 @@
 package fault
 
 import (
-	"encoding/json"
 	"errors"
 	"strings"
 	"testing"
 
 	"kdrill/admin"
+	"kdrill/admin/failure"
 	"kdrill/admin/selector"
 	"kdrill/cluster"
 	"kdrill/cluster/host"
@@ -86,15 +86,13 @@ func TestARoleWithoutNodesNamesTheReason(t *testing.T) {
 func TestResumingARoleEndsItsLatestPause(t *testing.T) {
 	t.Parallel()
 	const role = "leader:orders/0"
-	pause := func(node string) map[string]admin.Event {
-		return map[string]admin.Event{"fault": {Kind: admin.KindFault, Subject: node, New: string(cluster.Pause), Role: role}}
+	pause := func(node string) failure.Fault {
+		e := admin.Event{Kind: admin.KindFault, Subject: node, New: string(cluster.Pause), Role: role}
+		return failure.Fault{Targets: []failure.Target{{Event: e}}}
 	}
-	clocks, err := json.Marshal([]any{pause("broker-1"), pause("broker-2")})
-	if err != nil {
-		t.Fatal(err)
-	}
+	faults := []failure.Fault{pause("broker-1"), pause("broker-2")}
 
-	o := Recall(cluster.Order{Verb: cluster.Resume, Words: []string{role}}, &cluster.Status{Faults: clocks})
+	o := Recall(cluster.Order{Verb: cluster.Resume, Words: []string{role}}, &cluster.Status{LatestFaults: faults})
 	if got := strings.Join(o.Words, " "); got != "broker-2" {
 		t.Errorf("resumes %s, want broker-2", got)
 	}

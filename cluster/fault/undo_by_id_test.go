@@ -2,30 +2,20 @@ package fault
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
 	"slices"
 	"strings"
 	"testing"
-	"time"
 
 	"kdrill/admin"
+	"kdrill/admin/failure"
 	"kdrill/cluster"
 )
 
-// publishedClock has the fields of a clock that [Open] reads.
-type publishedClock struct {
-	Fault   admin.Event   `json:"fault"`
-	Resumed time.Duration `json:"resumed"`
-	OverAt  time.Time     `json:"over_at"`
-}
-
-func statusWithClocks(t *testing.T, clocks ...publishedClock) cluster.Status {
-	t.Helper()
+func statusWithFaults(targets ...failure.Target) cluster.Status {
 	status := newStage().status
-	var err error
-	if status.Faults, err = json.Marshal(clocks); err != nil {
-		t.Fatal(err)
+	for _, t := range targets {
+		status.LatestFaults = append(status.LatestFaults, failure.Fault{Targets: []failure.Target{t}})
 	}
 	return status
 }
@@ -58,13 +48,13 @@ func TestUndoEndsAllNamedFaultsOrNone(t *testing.T) {
 	event := func(id, node string, verb cluster.Verb) admin.Event {
 		return admin.Event{Kind: admin.KindFault, Fault: id, Subject: node, New: string(verb)}
 	}
-	status := statusWithClocks(t,
-		publishedClock{Fault: event("f1", "broker-1", cluster.Pause)},
-		publishedClock{Fault: event("f2", "broker-1", cluster.PauseReplication)},
-		publishedClock{Fault: event("f3", "broker-2", cluster.Pause), Resumed: time.Second},
-		publishedClock{Fault: event("f4", "broker-2", cluster.Kill), OverAt: start},
-		publishedClock{Fault: event("f5", "broker-3", cluster.Mark)},
-		publishedClock{Fault: event("f6", "billing", cluster.Kill)},
+	status := statusWithFaults(
+		failure.Target{Event: event("f1", "broker-1", cluster.Pause)},
+		failure.Target{Event: event("f2", "broker-1", cluster.PauseReplication)},
+		failure.Target{Event: event("f3", "broker-2", cluster.Pause), IsUndone: true},
+		failure.Target{Event: event("f4", "broker-2", cluster.Kill), End: failure.End{At: start}},
+		failure.Target{Event: event("f5", "broker-3", cluster.Mark)},
+		failure.Target{Event: event("f6", "billing", cluster.Kill)},
 	)
 	for ids, want := range map[string]string{
 		"f2": "f2@broker-1", "f1 f2": "f1@broker-1 f2@broker-1", "f3": "", "f4": "", "f5": "", "f6": "", "f1 f9": "",
@@ -80,11 +70,11 @@ func TestUndoEndsAllNamedFaultsOrNone(t *testing.T) {
 
 func TestOnlyAResumeRecallsThePauseOfARole(t *testing.T) {
 	const ofFollower = string(cluster.PauseReplication)
-	status := statusWithClocks(t,
-		publishedClock{Fault: admin.Event{Subject: "broker-1", New: "pause", Role: "controller"}},
-		publishedClock{Fault: admin.Event{Subject: "broker-2", New: "kill", Role: "controller"}},
-		publishedClock{Fault: admin.Event{Subject: "broker-2", New: ofFollower, Extent: "orders/0"}},
-		publishedClock{Fault: admin.Event{Subject: "broker-3", New: ofFollower, Extent: "orders/1", Role: "leader:pay/0"}},
+	status := statusWithFaults(
+		failure.Target{Event: admin.Event{Subject: "broker-1", New: "pause", Role: "controller"}},
+		failure.Target{Event: admin.Event{Subject: "broker-2", New: "kill", Role: "controller"}},
+		failure.Target{Event: admin.Event{Subject: "broker-2", New: ofFollower, Extent: "orders/0"}},
+		failure.Target{Event: admin.Event{Subject: "broker-3", New: ofFollower, Extent: "orders/1", Role: "leader:pay/0"}},
 	)
 	for _, test := range []struct {
 		verb                    cluster.Verb

@@ -2,12 +2,12 @@ package fault
 
 import (
 	"context"
-	"encoding/json"
 	"fmt"
 	"strings"
 	"testing"
 
 	"kdrill/admin"
+	"kdrill/admin/failure"
 	"kdrill/cluster"
 )
 
@@ -32,16 +32,15 @@ func (p *pausedFollowers) Await(_ context.Context, node string, _ func(cluster.N
 // newPausedFollowers takes pauses such as "broker-2 rs/0 rs/1".
 func newPausedFollowers(pauses []string) *pausedFollowers {
 	p := &pausedFollowers{status: newStage().status}
-	var clocks []map[string]admin.Event
 	for _, pause := range pauses {
 		node, extent, _ := strings.Cut(pause, " ")
-		clocks = append(clocks, map[string]admin.Event{"fault": {Subject: node, New: string(cluster.PauseReplication), Extent: extent}})
+		e := admin.Event{Subject: node, New: string(cluster.PauseReplication), Extent: extent}
+		p.status.LatestFaults = append(p.status.LatestFaults, failure.Fault{Targets: []failure.Target{{Event: e}}})
 		n := &p.status.Nodes[2*(admin.ParseBroker(node)-1)]
 		for name := range strings.SplitSeq(extent, " ") {
 			n.PausedFollowers = append(n.PausedFollowers, cluster.ReplicationPause{Partition: name})
 		}
 	}
-	p.status.Faults, _ = json.Marshal(clocks)
 	return p
 }
 

@@ -61,7 +61,8 @@ func TestWhatClientsSuffer(t *testing.T) {
 	const busy = "with busy; group reader-1;"
 	playAll(t, []scenario{
 		{
-			"the slowest client", "0 kill broker-1; 1 waits writer-1 orders/0 0; 2.1 waited writer-2 orders/1 0; 2.6 waited writer-1 orders/0 0",
+			"the slowest client",
+			"0 kill broker-1; 1 waits writer-1 orders/0 0; 2.1 waited writer-2 orders/1 0; 2.6 waited writer-1 orders/0 0",
 			killed + `f1 The slowest client, writer-1, could not write for 2.6 s.
 			cannot_write writer-1 0..2.6 f1
 			cannot_write writer-2 0..2.1 f1`,
@@ -101,7 +102,8 @@ func TestWhatClientsSuffer(t *testing.T) {
 		},
 		{"a producer stops long after the failover", "with busy; 0 kill broker-1; 10 with hanging orders/0; 20 end", killed},
 		{
-			"chance gaps in slow traffic", "-9 write; -7.5 write; -4 write; -3.5 write; -1 write; 0 kill broker-1; 6 write; 8 write; 15 write",
+			"chance gaps in slow traffic",
+			"-9 write; -7.5 write; -4 write; -3.5 write; -1 write; 0 kill broker-1; 6 write; 8 write; 15 write",
 			killed + "no no_records",
 		},
 		{"a burst before the fault", "-2 with busy; 0 kill broker-1; without busy; 15 end", killed + "no no_records"},

@@ -65,7 +65,8 @@ func (all faults) open() []*failure.Target {
 
 // has reports whether the list has the event of a fault.
 func (all faults) has(e *admin.Event) bool {
-	return e.Fault != "" && slices.ContainsFunc(failure.TargetsOf(all), func(t *failure.Target) bool { return slices.Contains(t.IDs(), e.Fault) })
+	hasID := func(t *failure.Target) bool { return slices.Contains(t.IDs(), e.Fault) }
+	return e.Fault != "" && slices.ContainsFunc(failure.TargetsOf(all), hasID)
 }
 
 // isContinuedBy reports whether a target is the next node of the latest command. No command hits a node twice.

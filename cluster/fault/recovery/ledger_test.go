@@ -23,7 +23,8 @@ func TestWhatTheTrackerAddsToTheTimeline(t *testing.T) {
 			"0 kill broker-1; 3 start broker-1", admin.KindRecovered, "4.6 broker-1 4.6 s: writes stopped for 2.0 s on all 3 partitions",
 		},
 		"a takeover repeats no recovery": {
-			"0 stop broker-1; 3 start broker-1; 6 crash; take-over", admin.KindRecovered, "4.6 broker-1 4.6 s: all 3 partitions stayed writable",
+			"0 stop broker-1; 3 start broker-1; 6 crash; take-over", admin.KindRecovered,
+			"4.6 broker-1 4.6 s: all 3 partitions stayed writable",
 		},
 		"more records may be lost": {
 			"0 stop broker-1; 3 start broker-1; 4 truncate-committed broker-1 orders/0 7", admin.KindRecovered,

@@ -172,7 +172,8 @@ func TestManyFaultsBesideAnOpenOneAreAllKept(t *testing.T) {
 
 // oldStory is a kill and the pause of a consumer, as format 12 has stored them.
 const oldStory = `{"as_of": "2026-03-01T12:00:20Z", "records": [
-	{"answer": {"total": 3}, "waits": [{"client": "writer-1", "does": "write", "from": "2026-03-01T12:00:00Z", "seconds": 2.6}], "clocks": [{
+	{"answer": {"total": 3}, "waits": [{"client": "writer-1", "does": "write", "from": "2026-03-01T12:00:00Z", "seconds": 2.6}],
+	"clocks": [{
 		"fault": {"at": "2026-03-01T12:00:00Z", "kind": "fault", "subject": "broker-1", "new": "kill", "fault": "f1"},
 		"exited": 1000000, "gone": 2000000000, "detected": 2000000000, "started": 8000000000, "returned": 9000000000,
 		"losses": {"orders/0": {"records": 7, "committed": true}}, "over_at": "2026-03-01T12:00:10Z"}]},

@@ -51,7 +51,8 @@ func TestLosses(t *testing.T) {
 			killed + outage + " (over at 9.6)",
 		},
 		{
-			"a later fault does not own it", "min-isr 1; 0 kill broker-1; 5 kill broker-3; 8 start broker-1; 9 truncate broker-1 orders/0 7",
+			"a later fault does not own it",
+			"min-isr 1; 0 kill broker-1; 5 kill broker-3; 8 start broker-1; 9 truncate broker-1 orders/0 7",
 			killed + outage + ", and 7 records were truncated (lost if acks=1) (over at 9.6)\n f2 broker-3 killed: " + outage + " (open)",
 		},
 		{"the pause owns it, not the kill", "0 pause broker-1; 5 kill broker-1; 8 start broker-1; 9 truncate broker-1 orders/0 7", `

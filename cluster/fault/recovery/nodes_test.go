@@ -193,7 +193,8 @@ func TestFaultsThatKdrillDidNotCause(t *testing.T) {
 			f1 coordinator-1 (power off): no outage was seen (over at 4.05)`},
 		{"a removed broker", "with attached; 0 left broker-4; 70 end", `
 			f1 broker-4 left the cluster: … (broker-4 has no replicas, and counts as removed from the cluster)`},
-		{"a remote broker returns unseen", "remote broker-1; 0 kill broker-1; 5 crash; 8 recreate broker-1; 20 take-over; 30 kill broker-1", `
+		{"a remote broker returns unseen", `remote broker-1; 0 kill broker-1; 5 crash; 8 recreate broker-1; 20 take-over
+			30 kill broker-1`, `
 			f1 broker-1 killed: writes stopped for 2.0 s on all 3 partitions (kdrill did not observe how broker-1 returned)
 			f2 broker-1 killed: writes stopped for 2.0 s on all 3 partitions (open)
 			dead broker-1 0..0~23.05 f1

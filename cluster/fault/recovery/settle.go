@@ -138,8 +138,8 @@ func (l *Ledger) abandon(t *failure.Target, at time.Time, why string) admin.Even
 // runs, are created again together with their cluster, or are removed for good.
 func (l *Ledger) abandonMissed(s *admin.Snapshot, status *cluster.Status) (news []admin.Event) {
 	wait := missedAfter
-	if s.Mode == admin.ModeZooKeeper && len(s.Coordinators) > 0 && !s.Watching { // ZooKeeper knows when a broker registered, but may be slow
-		wait *= 10
+	if s.Mode == admin.ModeZooKeeper && len(s.Coordinators) > 0 && !s.Watching {
+		wait *= 10 // ZooKeeper knows when a broker registered, but may be slow
 	}
 
 	before := l.recoveries.wellSince

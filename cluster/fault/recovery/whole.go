@@ -24,8 +24,8 @@ type Observed interface {
 	StatusWithSpans(context.Context) (cluster.Status, error)
 }
 
-// AwaitHealthy waits until all nodes serve, all replicas are in sync and no fault is open. If ctx ends first, or if the user has to restart a node,
-// the error says what is missing.
+// AwaitHealthy waits until all nodes serve, all replicas are in sync and no fault is open. If ctx ends first, or if the user has to
+// restart a node, the error says what is missing.
 func AwaitHealthy(ctx context.Context, supervisor Observed) error {
 	var missing error
 	for missing == nil || ctx.Err() == nil {

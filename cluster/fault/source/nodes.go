@@ -187,7 +187,8 @@ func (n *nodes) unregister(l *list, p part, from failure.Time, last *admin.Snaps
 
 // register notes a new registration. It proves that the old one had ended, also if no reading has shown that.
 func register(l *list, p part, at failure.Time) {
-	if trouble := latestHarm(l, p.node); trouble != nil && trouble.Begin().Before(at.Moment()) && !hasLeftSince(l, p.node, trouble.Begin()) {
+	trouble := latestHarm(l, p.node)
+	if trouble != nil && trouble.Begin().Before(at.Moment()) && !hasLeftSince(l, p.node, trouble.Begin()) {
 		l.begin(p.span(failure.Unregistered, failure.Between(trouble.Begin(), at.Moment())))
 	}
 	if !l.end(p.in(failure.Unregistered), at) {
@@ -201,7 +202,8 @@ func register(l *list, p part, at failure.Time) {
 }
 
 func hasRegisteredAfter(l *list, p part, at time.Time) bool {
-	return slices.ContainsFunc(l.spans, func(s failure.Span) bool { return keyOf(&s) == p.in(failure.Unregistered) && s.To.Moment().After(at) })
+	absence := p.in(failure.Unregistered)
+	return slices.ContainsFunc(l.spans, func(s failure.Span) bool { return keyOf(&s) == absence && s.To.Moment().After(at) })
 }
 
 // latestHarm returns the last span in which a node had a fault, or nil.

@@ -235,10 +235,10 @@ func inSyncSince(r reading, broker int32, notBefore time.Time, passes replicaChe
 
 // voterCaughtUp returns since when a ZooKeeper node or a controller serves in a quorum with a leader, or zero.
 func voterCaughtUp(_ *list, r reading, s *failure.Span) failure.Time {
-	hasLeader := slices.ContainsFunc(r.seen.Coordinators, func(m admin.Coordinator) bool { return m.Leads() && m.Answered.After(s.Begin()) })
+	leads := func(m admin.Coordinator) bool { return m.Leads() && m.Answered.After(s.Begin()) }
 	node, isSupervised := r.status.Node(s.Name)
 	switch {
-	case !hasLeader || !answersAsVoter(r, s.Name):
+	case !slices.ContainsFunc(r.seen.Coordinators, leads) || !answersAsVoter(r, s.Name):
 		return failure.Time{}
 	case !isSupervised:
 		return failure.Between(s.Begin(), r.seen.At)

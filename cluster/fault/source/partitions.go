@@ -153,7 +153,8 @@ func (p *partitions) addReading(r reading) {
 	now := r.seen.At
 	var paused []string
 	for _, n := range r.status.Nodes {
-		if n.State == cluster.Serving && r.seen.At.Sub(n.Since) > admin.Polled && n.Since.After(p.downSince[n.Name]) { // an event was missed
+		hasServed := n.State == cluster.Serving && r.seen.At.Sub(n.Since) > admin.Polled
+		if hasServed && n.Since.After(p.downSince[n.Name]) { // an event was missed
 			delete(p.downSince, n.Name)
 		}
 		if n.State == cluster.Paused {

@@ -87,7 +87,8 @@ func play(steps []step) *All {
 	for _, step := range append([]step{at(-0.5)}, steps...) {
 		orders := *s.Topics[0]
 		orders.Partitions = slices.Clone(orders.Partitions)
-		s.At, s.Topics, s.Brokers, status.Nodes = after(step.at), []*admin.Topic{&orders}, slices.Clone(s.Brokers), slices.Clone(status.Nodes)
+		s.At, s.Topics = after(step.at), []*admin.Topic{&orders}
+		s.Brokers, status.Nodes = slices.Clone(s.Brokers), slices.Clone(status.Nodes)
 		for _, change := range step.changes {
 			change(&s, &status)
 		}
@@ -142,7 +143,8 @@ func TestWhenAPartitionFails(t *testing.T) {
 			[]step{at(0.1, traffic(50, 10), pauseFollower), at(0.6, resumeFollower)}, "waits_for_follower 0..0.6",
 		},
 		"the last record is unconfirmed": {
-			[]step{at(0.1, traffic(0, 9), pauseFollower), at(2.5, compared(10)), at(3.6, partition(3.5, 1, 1, 3))}, "waits_for_follower 0..3.5",
+			[]step{at(0.1, traffic(0, 9), pauseFollower), at(2.5, compared(10)), at(3.6, partition(3.5, 1, 1, 3))},
+			"waits_for_follower 0..3.5",
 		},
 		"the high watermark was outdated": {
 			[]step{at(0.1, traffic(0, 9), pauseFollower), at(1.2, compared(10)), at(1.6, traffic(0, 10)), at(2.8, compared(10))}, "",
