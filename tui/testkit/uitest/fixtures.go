@@ -1,8 +1,6 @@
 package uitest
 
 import (
-	"cmp"
-	"encoding/json"
 	"fmt"
 	"math"
 	"slices"
@@ -10,7 +8,6 @@ import (
 
 	"kdrill/admin"
 	"kdrill/cluster"
-	"kdrill/cluster/fault/recovery"
 	"kdrill/tui/contract"
 )
 
@@ -71,59 +68,6 @@ func Failed() contract.Data {
 	return d
 }
 
-// Supervise adds to the clocks in a status the records that a supervisor has for them.
-func Supervise(status *cluster.Status, outages outage.History, events []admin.Event, now time.Time) cluster.Status {
-	told, clocks := *status, recovery.Clocks(status)
-	for i := range clocks {
-		clocks[i].Fault.Setup = cmp.Or(clocks[i].Fault.Setup, status.SetupOf(clocks[i].Fault.Subject))
-	}
-	_ = recovery.Tell(clocks, outages, events, now).Publish(&told) // it has only plain values
-	return told
-}
-
-// Watched returns the history that a supervisor has after it has watched the first fault in a status, until its election. before is the
-// cluster before that fault.
-func Watched(status *cluster.Status, before, after *admin.Snapshot) outage.History {
-	clocks := recovery.Clocks(status)
-	if len(clocks) == 0 || after == nil {
-		return outage.History{}
-	}
-	first := recovery.Join(clocks)[0]
-	var d contract.Data
-	d.Observe(before, first.Fault.At.Add(-time.Second))
-	if first.Led == 0 {
-		return d.Outages
-	}
-	var missing []admin.Missing
-	for _, c := range clocks[:len(first.Nodes)] {
-		missing = append(missing, admin.Missing{ID: c.Broker, Broker: true, Since: c.Fault.At.UnixMilli()})
-	}
-	d.Observe(before.Without(missing...), first.Fault.At)
-	d.Observe(after.Without(missing...), first.Fault.At.Add(first.Led))
-	return d.Outages
-}
-
-// Hurt adds faults to the status of the supervisor.
-func Hurt(d *contract.Data, clocks ...recovery.Clock) {
-	status := *d.Status
-	status.Faults, _ = json.Marshal(clocks)
-	d.Status = &status
-}
-
-// Killed is the clock of broker-2, which was killed five seconds ago. All of its partitions have a new leader.
-func Killed() recovery.Clock {
-	const failover = 2101 * time.Millisecond
-	return recovery.Clock{
-		Fault: Fault()[0], Broker: 2, Session: 2 * time.Second,
-		Times: recovery.Times{
-			Exited: 3 * time.Millisecond, Detected: 2021 * time.Millisecond, Gone: 2021 * time.Millisecond,
-			Controller: 2052 * time.Millisecond, Led: failover, Outage: failover,
-		},
-		Progress: recovery.Progress{MoveController: true, ToLead: 9, LedAgain: 9, ToSync: 26},
-		Answer:   outage.Answer{Total: 9, Worst: outage.Share{Partitions: 9, Shortest: failover, Longest: failover}},
-	}
-}
-
 // CutOff is a cluster with a relay. For five seconds, broker-3 has not reached its ZooKeeper nodes.
 func CutOff() contract.Data {
 	d := Healthy()
@@ -138,18 +82,10 @@ func CutOff() contract.Data {
 	s.Brokers = slices.Clone(s.Brokers)
 	s.Brokers[2].Registered = false
 	d.SetSnapshot(&s)
-	Hurt(&d, recovery.Clock{
-		Fault:  admin.Event{At: Now.Add(-5 * time.Second), Kind: admin.KindFault, Subject: "broker-3", New: string(cluster.Cut), Extent: "coordinators"},
-		Broker: 3, Session: 2 * time.Second,
-		Times:    recovery.Times{Detected: 2 * time.Second, Gone: 2 * time.Second, Led: 2100 * time.Millisecond},
-		Progress: recovery.Progress{ToLead: 9, LedAgain: 9, ToSync: 26},
-	})
+	cut := CourseOf(admin.Event{At: Now.Add(-5 * time.Second), Subject: "broker-3", New: string(cluster.Cut), Extent: "coordinators"})
+	cut.Session, cut.Gone = 2*time.Second, 2*time.Second
+	Hurt(&d, cut)
 	return d
-}
-
-// Paused is the clock of broker-3, which was paused a second ago.
-func Paused() recovery.Clock {
-	return recovery.Clock{Fault: Second()[0], Broker: 3, Session: 2 * time.Second, Progress: recovery.Progress{ToLead: 17, ToSync: 26}}
 }
 
 // Fault are the events of a killed broker.
@@ -205,9 +141,9 @@ func Second() []admin.Event {
 func Resumed() contract.Data {
 	d := Failed()
 	c := Paused()
-	c.Resumed, c.Unnoticed, c.OverAt = 800*time.Millisecond, true, c.Fault.At.Add(800*time.Millisecond)
+	c.Undone, c.End.At = 800*time.Millisecond, c.Event.At.Add(800*time.Millisecond)
 	Hurt(&d, Killed(), c)
-	d.Events = []admin.Event{{At: c.OverAt, Kind: admin.KindResumed, Subject: "broker-3", Fault: "f2", Since: c.Resumed}}
+	d.Events = []admin.Event{{At: c.End.At, Kind: admin.KindResumed, Subject: "broker-3", Fault: "f2", Since: c.Undone}}
 	return d
 }
 
