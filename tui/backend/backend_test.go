@@ -35,7 +35,7 @@ type tellingNodes struct{ Nodes }
 func (tellingNodes) Status(context.Context) (cluster.Status, error) { return cluster.Status{}, nil }
 
 func (tellingNodes) StatusWithSpans(context.Context) (cluster.Status, error) {
-	return cluster.Status{Story: []byte(`{}`)}, nil
+	return cluster.Status{Spans: []byte(`{}`)}, nil
 }
 
 // Otherwise a fault would lose its outages and waits, also in the result of the test clients.
@@ -43,7 +43,7 @@ func TestTheStatusAfterAChangeHasTheStory(t *testing.T) {
 	var sent StatusMsg
 	b := New(Services{Nodes: tellingNodes{}, FollowsStatus: true})
 	b.send = func(msg tea.Msg) { sent, _ = msg.(StatusMsg) }
-	if b.sendStatus(); len(sent.Story) == 0 {
+	if b.sendStatus(); len(sent.Spans) == 0 {
 		t.Error("the status has no story")
 	}
 }

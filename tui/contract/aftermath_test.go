@@ -5,17 +5,18 @@ import (
 	"time"
 
 	"kdrill/admin"
+	"kdrill/admin/failure"
 	"kdrill/cluster"
 	"kdrill/themes"
-	"kdrill/tui/shared/failover"
 	"kdrill/tui/widgets/ui"
 )
 
 func TestAGroupDoesNotKeepUpRightAfterItsRebalance(t *testing.T) {
-	d := Data{Snapshot: &admin.Snapshot{}, Story: &failover.Story{}}
-	d.Story.Group, d.Story.Detected, d.Story.Returned, d.Story.OverAt = "g", time.Second, time.Second, time.Unix(1000, 0)
+	kill := failure.Target{Event: admin.Event{Subject: "reader-1", New: "kill"}, Group: "g", End: failure.End{At: time.Unix(1000, 0)}}
+	d := Data{Snapshot: &admin.Snapshot{}}
+	d.Story = d.Story.Next(failure.Failure{Faults: []failure.Fault{{Targets: []failure.Target{kill}}}}, nil)
 	for after, want := range map[time.Duration]string{2 * time.Second: "rebalanced", 11 * time.Second: "keeps up"} {
-		d.Now = d.Story.OverAt.Add(after)
+		d.Now = kill.End.At.Add(after)
 		g := admin.Group{ID: "g", State: "Stable", Lag: 1000, At: d.Now}
 		if got := d.Progress(&g, ui.Cell{Text: "keeps up", Role: themes.Dim}).Text; got != want {
 			t.Errorf("after %s: got %q, want %q", after, got, want)

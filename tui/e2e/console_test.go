@@ -187,17 +187,8 @@ func (c *console) data(d contract.Data) {
 		seen = new(laterSnapshot(*d.Snapshot, now))
 	}
 	if d.Status != nil {
-		status := laterStatus(*d.Status, now)
-		outages := uitest.Watched(&status, uitest.Snapshot(), seen)
-		if seen != nil && len(status.Faults) > 0 {
-			watched := contract.Data{Outages: outages}
-			watched.Observe(seen.Without(fault.MissingIn(seen, &status)...), seen.At)
-			outages = watched.Outages
-		}
-		if len(recovery.Clocks(&status)) > 0 {
-			status = uitest.Supervise(&status, outages, events, time.Now())
-		}
-		c.send(backend.StatusMsg(status))
+		uitest.Supervise(&d)
+		c.send(backend.StatusMsg(laterStatus(*d.Status, now)))
 	}
 	if seen != nil {
 		c.send(tui.SnapshotMsg{Snapshot: seen})
@@ -216,15 +207,10 @@ func laterStatus(s cluster.Status, by time.Duration) cluster.Status {
 	for i := range s.Nodes {
 		s.Nodes[i].Started = s.Nodes[i].Started.Add(by)
 	}
-	clocks := recovery.Clocks(&s)
-	for i := range clocks {
-		clocks[i].Fault.At = clocks[i].Fault.At.Add(by)
-		if !clocks[i].Open() {
-			clocks[i].OverAt = clocks[i].OverAt.Add(by)
-		}
-	}
 	shifted := contract.Data{Status: &s}
-	uitest.Hurt(&shifted, clocks...)
+	if f := recovery.Of(&s); !f.IsZero() {
+		uitest.Publish(&shifted, uitest.Later(f, by))
+	}
 	return *shifted.Status
 }
 

@@ -108,7 +108,7 @@ func TestTheGroupsScreenShowsWhatTheFaultOfACoordinatorCost(t *testing.T) {
 	for _, role := range []string{"group-coordinator:billing", ""} {
 		synctest.Test(t, func(t *testing.T) {
 			d, pause := uitest.Failed(), uitest.Killed()
-			pause.Fault.Role, pause.Fault.New, pause.Exited = role, "pause", 0
+			pause.Event.Role, pause.Event.New = role, "pause"
 			uitest.Hurt(&d, pause)
 			d.Events = append(d.Events, admin.Event{At: d.Now, Kind: admin.KindGroup, Subject: "billing", Old: "broker-2", New: "broker-1"})
 

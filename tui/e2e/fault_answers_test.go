@@ -12,7 +12,6 @@ import (
 
 	"kdrill/admin"
 	"kdrill/cluster"
-	"kdrill/cluster/fault/recovery"
 	"kdrill/internal/testkit/synctest"
 	"kdrill/tui"
 	"kdrill/tui/contract"
@@ -168,12 +167,12 @@ func TestAnElectionIsNoEffectOfADeadConsumer(t *testing.T) {
 	for subject, isMarked := range map[string]bool{"broker-1": true, "consumer-1": false} {
 		synctest.Test(t, func(t *testing.T) {
 			c, d := open(t, nil), withLeader(2)
-			clock := recovery.Clock{Broker: admin.ParseBroker(subject), Fault: admin.Event{
+			kill := uitest.CourseOf(admin.Event{
 				At: uitest.Now.Add(-time.Second), Kind: admin.KindFault, Fault: "f1", Subject: subject, New: string(cluster.Kill),
-			}}
-			uitest.Hurt(&d, clock)
+			})
+			uitest.Hurt(&d, kill)
 			election := admin.Event{At: uitest.Now, Kind: admin.KindLeader, Subject: "orders/0", Old: "broker-1", New: "broker-2"}
-			d.Events = []admin.Event{clock.Fault, election}
+			d.Events = []admin.Event{kill.Event, election}
 			c.data(d)
 			if got := strings.Contains(c.screen(), "orders      ◆"); got != isMarked {
 				t.Errorf("after the kill of %s, the mark of a new leader is %v:\n%s", subject, got, c.screen())

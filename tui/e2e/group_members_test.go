@@ -48,7 +48,7 @@ func pressInGroup(s *group.Screen, key string) []ui.Request {
 
 func TestAMemberRowShowsItsState(t *testing.T) {
 	kill := func(d *contract.Data) {
-		d.Stories = recovery.FromEvents([]admin.Event{eventOfMember("b", 0.5, admin.KindFault, "kill")})
+		d.Failures = recovery.FromEvents([]admin.Event{eventOfMember("b", 0.5, admin.KindFault, "kill")})
 	}
 	silent := func(d *contract.Data) {
 		p := &d.Snapshot.Groups[0].Partitions[1]

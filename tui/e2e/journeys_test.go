@@ -18,7 +18,6 @@ import (
 	"kdrill/admin/records"
 	"kdrill/cluster"
 	"kdrill/cluster/fault"
-	"kdrill/cluster/fault/recovery"
 	"kdrill/internal/testkit/synctest"
 	"kdrill/tui"
 	"kdrill/tui/contract"
@@ -188,7 +187,7 @@ func (s sentence) Error() string { return string(s) }
 // withoutQuorum returns a cluster in which one command has killed two ZooKeeper nodes, and a later one a broker.
 func withoutQuorum() contract.Data {
 	d := uitest.Failed()
-	var clocks []recovery.Clock
+	var kills []uitest.Course
 	for i := range d.Status.Nodes {
 		n := &d.Status.Nodes[i]
 		if n.Name != "coordinator-1" && n.Name != "coordinator-2" {
@@ -197,9 +196,9 @@ func withoutQuorum() contract.Data {
 		n.State = cluster.Exited
 		n.PID = 0
 		killed := admin.Event{At: uitest.Now.Add(-time.Minute), Subject: n.Name, New: "kill", AllNodes: "coordinator-majority"}
-		clocks = append(clocks, recovery.Clock{Fault: killed, Broker: -1})
+		kills = append(kills, uitest.CourseOf(killed))
 	}
-	uitest.Hurt(&d, append(clocks, uitest.Killed())...)
+	uitest.Hurt(&d, append(kills, uitest.Killed())...)
 	return d
 }
 

@@ -45,16 +45,16 @@ func dateElections(s *admin.Snapshot) {
 	killed := uitest.Killed()
 	for _, topic := range s.Topics {
 		for i := range topic.Partitions {
-			if p := &topic.Partitions[i]; slices.Contains(p.Replicas, killed.Broker) {
-				p.ChangedAt = killed.Fault.At.Add(killed.Led)
+			if p := &topic.Partitions[i]; slices.Contains(p.Replicas, killed.Event.Broker()) {
+				p.ChangedAt = killed.Event.At.Add(killed.Led)
 			}
 		}
 	}
 }
 
-// Events returns those of the fixtures.
 func (fakePast) Failures() ([][]byte, error) { return nil, nil }
 
+// Events returns those of the fixtures.
 func (p fakePast) Events() ([]admin.Event, error) {
 	if len(p.moments) == 0 {
 		return nil, nil

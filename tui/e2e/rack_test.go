@@ -13,7 +13,6 @@ import (
 	"kdrill/admin/predict"
 	"kdrill/cluster"
 	"kdrill/cluster/fault"
-	"kdrill/cluster/fault/recovery"
 	"kdrill/internal/testkit/synctest"
 	"kdrill/themes"
 	"kdrill/tui"
@@ -57,26 +56,23 @@ func deadRack() contract.Data {
 	killed := d.Now.Add(-5 * time.Second)
 	before, after := threeRacks(), threeRacks()
 	d.Status.Nodes = slices.DeleteFunc(d.Status.Nodes, func(n cluster.NodeStatus) bool { return n.Role == cluster.Broker })
-	var clocks []recovery.Clock
+	var kills []uitest.Course
 	for i, b := range before.Brokers {
 		n := cluster.NodeStatus{Name: admin.NodeName(b.ID), ID: int(b.ID), Role: cluster.Broker, State: cluster.Serving, PID: 1}
 		if b.Rack == "c" {
 			n.State, n.PID, n.Exit, n.Since = cluster.Exited, 0, "signal 9", killed
 			after.Brokers[i].Registered = false
-			c := recovery.Clock{Broker: b.ID, Fault: admin.Event{At: killed, Subject: n.Name, New: "kill", AllNodes: "rack:c"}}
-			c.Times = recovery.Times{Exited: 1, Detected: noticed, Gone: noticed, Led: noticed, Outage: noticed}
-			c.ToLead, c.LedAgain = 333, 333
-			clocks = append(clocks, c)
+			c := uitest.CourseOf(admin.Event{At: killed, Subject: n.Name, New: "kill", AllNodes: "rack:c"})
+			c.Gone, c.Led = noticed, noticed
+			kills = append(kills, c)
 		}
 		d.Status.Nodes = append(d.Status.Nodes, n)
 	}
 	failOver(after, predict.Lose(before, fault.Missing(d.Status)...), killed.Add(noticed))
 	d.Events = diff.Between(before, after)
 	d.SetSnapshot(after)
-	uitest.Hurt(&d, clocks...)
-	d.Outages = uitest.Watched(d.Status, before, after)
-	d.Observe(after.Without(fault.Missing(d.Status)...), after.At)
-	d.Status = new(uitest.Supervise(d.Status, d.Outages, d.Events, after.At))
+	uitest.Publish(&d, uitest.Failure(before, kills...))
+	uitest.Supervise(&d)
 	return d
 }
 

@@ -6,9 +6,9 @@ import (
 	"testing"
 	"time"
 
-	"kdrill/admin/outage"
-	"kdrill/cluster/fault"
+	"kdrill/admin/failure"
 	"kdrill/cluster/fault/history"
+	"kdrill/cluster/fault/impact"
 	"kdrill/cluster/fault/recovery"
 	"kdrill/cluster/recording"
 	"kdrill/internal/testkit/synctest"
@@ -33,11 +33,11 @@ func openRecording(t *testing.T, path string) *recording.Recording {
 	return r
 }
 
-// describeSpans lists the spans that have not ended before a time.
-func describeSpans(h outage.History, since time.Time) (all []string) {
-	for _, s := range h.Since(since).Spans {
+// describeSpans lists the states of partitions that have not ended before a time.
+func describeSpans(spans failure.Spans, since time.Time) (all []string) {
+	for _, s := range spans.In(failure.Conditions...).During(since, time.Time{}) {
 		for _, at := range s.Partitions {
-			all = append(all, fmt.Sprint(at, " ", s.Condition, " ", s.From.Format(time.StampMilli), " ", s.To.Format(time.StampMilli)))
+			all = append(all, fmt.Sprint(at, " ", s.State, " ", s.Begin().Format(time.StampMilli), " ", s.To.Moment().Format(time.StampMilli)))
 		}
 	}
 	return slices.Sorted(slices.Values(all))
@@ -46,14 +46,22 @@ func describeSpans(h outage.History, since time.Time) (all []string) {
 func TestARecordingGivesTheSpansOfItsSupervisor(t *testing.T) {
 	for _, path := range recordedFaults {
 		moments := recordedMoments(t, path)
-		var watched fault.Outages
+		var supervisor recovery.Ledger
+		sent := 0
 		for _, m := range moments {
-			watched.Add(m.Snapshot, m.Snapshot.Without(fault.MissingIn(m.Snapshot, m.Status)...), m.Status)
+			for ; sent < len(m.Events); sent++ {
+				supervisor.Update(recovery.Evidence{Event: &m.Events[sent], Status: m.Status})
+			}
+			supervisor.Update(recovery.Evidence{Snapshot: m.Snapshot, Status: m.Status})
+		}
+		describe := func(all []failure.Failure) []string {
+			joined := failure.Join(all, time.Time{}, time.Time{})
+			return describeSpans(joined.Spans.Where(func(s *failure.Span) bool { return s.Cause != "" }), time.Time{})
 		}
 
-		rebuilt, err := fault.Rebuild(openRecording(t, path), moments[1].At(), moments[len(moments)-1].At())
-		got, want := describeSpans(rebuilt, time.Time{}), describeSpans(watched.History, time.Time{})
-		if err != nil || !slices.Equal(got, want) {
+		rebuilt, err := recovery.Load(openRecording(t, path), moments[len(moments)-1].Events, nil)
+		got, want := describe(rebuilt), describe(append(supervisor.Ended(), supervisor.Failure()))
+		if err != nil || len(got) == 0 || !slices.Equal(got, want) {
 			t.Errorf("%s: %v\nonly rebuilt: %q\nonly watched: %q", path, err, without(got, want), without(want, got))
 		}
 	}
@@ -64,8 +72,7 @@ func without(all, others []string) []string {
 }
 
 func TestTheConsoleContradictsNeitherTheListOfFaultsNorAReplay(t *testing.T) {
-	for i, path := range recordedFaults {
-		hasWholeClocks := i >= 2 // early supervisors counted no losses, and had one clock for two faults of a node
+	for _, path := range recordedFaults {
 		t.Run(path, func(t *testing.T) {
 			moments, r := recordedMoments(t, path), openRecording(t, path)
 			synctest.Test(t, func(t *testing.T) {
@@ -74,9 +81,7 @@ func TestTheConsoleContradictsNeitherTheListOfFaultsNorAReplay(t *testing.T) {
 					replay.run(replay.model.Do(contract.ShowMoment{At: m.At()}))
 					replay.settle()
 					compareWithReplay(t, live, replay.model.State().Data)
-					if hasWholeClocks {
-						compareWithList(t, live, r, m)
-					}
+					compareWithList(t, live, r, m)
 				})
 			})
 		})
@@ -119,7 +124,7 @@ func endsCalm(moments []recording.Past, i int) bool {
 
 func describeResults(d *contract.Data) (all []string) {
 	for _, f := range d.Facts.Faults {
-		all = append(all, fmt.Sprint(f.What, ": ", f.Answer, "; ", f.Course.Long(), f.Remarks()))
+		all = append(all, fmt.Sprint(f.Headline(), "; ", f.Course(d.Now).Sentence, impact.Remarks(&f)))
 	}
 	return all
 }
@@ -129,7 +134,7 @@ func compareWithReplay(t *testing.T, live, replayed *contract.Data) {
 	if got, want := describeResults(live), describeResults(replayed); !slices.Equal(got, want) {
 		t.Errorf("at %s, the console says\n%q\nand the replay\n%q", live.Now, got, want)
 	}
-	got, want := describeSpans(live.Story.Outages, live.Facts.Begin()), describeSpans(replayed.Story.Outages, live.Facts.Begin())
+	got, want := describeSpans(live.Story.Spans, live.Facts.Begin()), describeSpans(replayed.Story.Spans, live.Facts.Begin())
 	if !slices.Equal(got, want) {
 		t.Errorf("at %s, only the console has\n%q\nand only the replay\n%q", live.Now, without(got, want), without(want, got))
 	}
@@ -137,13 +142,13 @@ func compareWithReplay(t *testing.T, live, replayed *contract.Data) {
 
 func compareWithList(t *testing.T, live *contract.Data, r *recording.Recording, m recording.Past) {
 	t.Helper()
-	stories := []recovery.Story{recovery.StoryAt(r, m)}
-	listed := history.ByCommand(history.Of(history.Source{Events: m.Events, Stories: stories, Now: live.Now}))
+	failures := []failure.Failure{recovery.At(r, m)}
+	listed := history.ByCommand(history.Of(history.Source{Events: m.Events, Failures: failures, Now: live.Now}))
 	for _, f := range live.Facts.Faults {
-		want, _ := history.Find(listed, f.ID)
-		if got := f.Answer.String(); got != want.Answer || !slices.Equal(f.Remarks(), want.Remarks) {
+		want, _ := history.Find(listed, f.Fault.ID())
+		if got := f.Cost(); got != want.Answer || !slices.Equal(impact.Remarks(&f), want.Remarks) {
 			t.Errorf("at %s, the console says of %s\n%s %q\nand the list\n%s %q",
-				live.Now, f.What, got, f.Remarks(), want.Answer, want.Remarks)
+				live.Now, f.Names[0], got, impact.Remarks(&f), want.Answer, want.Remarks)
 		}
 	}
 }

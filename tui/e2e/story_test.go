@@ -10,9 +10,8 @@ import (
 	tea "charm.land/bubbletea/v2"
 
 	"kdrill/admin"
+	"kdrill/admin/failure"
 	"kdrill/admin/findings/rules"
-	"kdrill/cluster"
-	"kdrill/cluster/fault/recovery"
 	"kdrill/internal/testkit/synctest"
 	"kdrill/tui"
 	"kdrill/tui/screens"
@@ -37,7 +36,7 @@ func TestAFaultOfAnotherClusterIsFollowedByItsEvents(t *testing.T) {
 		c.sees("catching up: 0 of 26 in sync")
 		poll(*uitest.Snapshot(), 2*time.Second)
 		poll(*uitest.Snapshot(), 3*time.Second)
-		c.sees("Now: writes work.", "all replicas are in sync")
+		c.sees("Writes work.", "all replicas are in sync")
 	})
 }
 
@@ -46,7 +45,7 @@ func TestTheBadgeNamesALossWhileItsAnswerIsShown(t *testing.T) {
 		c := open(t, nil)
 		c.send(tea.WindowSizeMsg{Width: 140, Height: 40})
 		killed := uitest.Killed()
-		killed.Losses = map[string]admin.LostRecords{"orders/0": {Records: 122}}
+		killed.Losses = []failure.Loss{{At: uitest.Now, Partition: "orders/0", Records: admin.LostRecords{Records: 122}}}
 		failed := uitest.Failed()
 		uitest.Hurt(&failed, killed)
 		c.data(failed)
@@ -54,19 +53,17 @@ func TestTheBadgeNamesALossWhileItsAnswerIsShown(t *testing.T) {
 			t.Errorf("no writer with acks=1 is known:\n%s", c.screen())
 		}
 
-		writer := cluster.NodeStatus{Name: "writer-1", Role: cluster.Measuring, State: cluster.Serving, Writes: []string{"orders"}}
-		writer.Traffic.HasWeakAcks = true
-		failed.Status.Nodes = append(failed.Status.Nodes, writer)
+		killed.Losses[0].HasWeakWriter = true
+		uitest.Hurt(&failed, killed)
 		c.data(failed)
-		c.sees("failover truncated 122 records (lost if acks=1)", "possible loss with acks=1; degraded")
+		c.sees("122 records lost for writers with acks=1", "possible loss with acks=1; degraded")
 
-		killed.OverAt = uitest.Now
+		killed.End.At = uitest.Now
 		healed := uitest.Healthy()
 		uitest.Hurt(&healed, killed)
-		healed.Status.Nodes = append(healed.Status.Nodes, writer)
 		healed.Snapshot.Judgement.At = uitest.Now
 		c.data(healed)
-		c.sees("failover truncated 122 records (lost if acks=1)", "possible loss with acks=1")
+		c.sees("122 records lost for writers with acks=1", "possible loss with acks=1")
 		if header, _, _ := strings.Cut(c.screen(), "\n"); strings.Contains(header, "healthy") {
 			t.Errorf("the header contradicts the answer: %s", header)
 		}
@@ -149,10 +146,10 @@ func TestAnOlderOpenFaultForbidsGoodNewsAboutWrites(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		d := uitest.Failed()
 		filled := admin.Event{At: uitest.Now.Add(-time.Minute), Kind: admin.KindFault, Subject: "broker-3", New: "fill"}
-		uitest.Hurt(&d, recovery.Clock{Fault: filled, Broker: 3}, uitest.Killed())
+		uitest.Hurt(&d, uitest.CourseOf(filled), uitest.Killed())
 		c := open(t, nil)
 		c.data(d)
-		c.sees("▼B broker-2 killed", "Clients may still be delayed")
+		c.sees("▼B broker-2 killed", "but clients may still be delayed")
 	})
 }
 

@@ -270,10 +270,7 @@ func TestAFaultSaysNothingAboutALaterTopic(t *testing.T) {
 func TestAHarmlessFaultDoesNotHideTheCostOfAnOpenOne(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		d := uitest.Failed()
-		second := uitest.Killed()
-		second.Fault.At = uitest.Now
-		second.Fault.Subject, second.Fault.New, second.Fault.Fault = "broker-3", string(cluster.PauseReplication), "f2"
-		second.Broker = 3
+		second := uitest.CourseOf(admin.Event{At: uitest.Now, Subject: "broker-3", New: string(cluster.PauseReplication), Fault: "f2"})
 		uitest.Hurt(&d, uitest.Killed(), second)
 
 		c := openTail(t, d)

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"kdrill/admin"
+	"kdrill/admin/failure"
 	"kdrill/cluster/fault/recovery"
 	"kdrill/tui/shared/takeover"
 )
@@ -18,9 +19,9 @@ func eventOfMember(name string, at float64, kind admin.Kind, what string) admin.
 	return admin.Event{At: secondsAfterNoon(at), Kind: kind, Subject: name, New: what, Fault: "f1"}
 }
 
-// withClocks returns some events with the clocks of their faults.
-func withClocks(events []admin.Event) ([]recovery.Clock, []admin.Event) {
-	return recovery.Between(recovery.FromEvents(events), time.Time{}, time.Time{}).Clocks(), events
+// withFailure returns some events with the failure of their faults.
+func withFailure(events []admin.Event) (failure.Failure, []admin.Event) {
+	return failure.Join(recovery.FromEvents(events), time.Time{}, time.Time{}), events
 }
 
 func TestADepartureHasOnlyTheFaultOfItsOwnMember(t *testing.T) {
@@ -46,7 +47,7 @@ func TestADepartureHasOnlyTheFaultOfItsOwnMember(t *testing.T) {
 		"two ends":           {[]admin.Event{fault(2, "pause"), fault(3, "kill"), exit("status 0")}, "paused, then killed"},
 		"an exit much later": {[]admin.Event{fault(2, "pause"), eventOfMember("b", 9, admin.KindExit, "status 0")}, "paused, then stopped"},
 	} {
-		all := readGroup(noon, "A01,A01,A0 B1,A0 B1,A01").Departures(withClocks(test.events))
+		all := readGroup(noon, "A01,A01,A0 B1,A0 B1,A01").Departures(withFailure(test.events))
 		if len(all) != 1 || all[0].Verb() != test.want {
 			t.Errorf("%s: the departures are %+v, want one that has %s", name, all, test.want)
 		}
@@ -71,7 +72,7 @@ func TestATakeoverHasTheTimeOfItsOwnRecovery(t *testing.T) {
 		recovered := eventOfMember("b", 3.5, admin.KindRecovered, "2.5 s")
 		test.change(&recovered)
 		all := readGroup(noon, test.readings).Departures(
-			withClocks([]admin.Event{eventOfMember("b", 1, admin.KindFault, "kill"), recovered}))
+			withFailure([]admin.Event{eventOfMember("b", 1, admin.KindFault, "kill"), recovered}))
 		if got := all[0].Answer(secondsAfterNoon(10)); !strings.HasSuffix(got, test.want) {
 			t.Errorf("%s: got %q, want %s", name, got, test.want)
 		}
@@ -85,7 +86,7 @@ func TestADepartureNamesItsSuccessorsBriefly(t *testing.T) {
 		"B0,,,A0":                  "a took over",
 		"A0 B1,A0 B1,?,?,?,A0,A01": "partition$",
 	} {
-		if got := readGroup(noon, readings).Departures(nil, nil)[0].Answer(noon) + "$"; !strings.Contains(got, want) {
+		if got := readGroup(noon, readings).Departures(failure.Failure{}, nil)[0].Answer(noon) + "$"; !strings.Contains(got, want) {
 			t.Errorf("%s: got %q, want %q", readings, got, want)
 		}
 	}
@@ -95,7 +96,7 @@ func TestAMemberThatReturnsIsNotItsOwnSuccessor(t *testing.T) {
 	h := readGroup(noon, "B0,B0,")
 	g := admin.Group{State: "Stable", At: secondsAfterNoon(3), Members: []admin.Member{h[0].Members[0]}}
 	g.Members[0].ID = "b-new"
-	if got := h.With(&g, time.Minute).Departures(nil, nil)[0].Answer(g.At); !strings.Contains(got, "rejoined") {
+	if got := h.With(&g, time.Minute).Departures(failure.Failure{}, nil)[0].Answer(g.At); !strings.Contains(got, "rejoined") {
 		t.Errorf("got %q", got)
 	}
 }
@@ -107,7 +108,7 @@ func TestThePartitionsOfADroppedTopicAwaitNoMember(t *testing.T) {
 		assigned := map[string][]int32{"bills": {0}}
 		next := admin.Member{ID: "b-new", ClientID: "b", Assigned: assigned, Subscribed: strings.Fields(subscribed)}
 		g := admin.Group{State: "Stable", At: secondsAfterNoon(3), Members: []admin.Member{next}}
-		if got := readGroup(noon, "B01,B01,").With(&g, time.Minute).Departures(nil, nil)[0].Answer(g.At); !strings.HasSuffix(got, want) {
+		if got := readGroup(noon, "B01,B01,").With(&g, time.Minute).Departures(failure.Failure{}, nil)[0].Answer(g.At); !strings.HasSuffix(got, want) {
 			t.Errorf("subscribed to %q: got %q, want %q", subscribed, got, want)
 		}
 	}
@@ -117,7 +118,7 @@ func TestThePartitionsOfADroppedTopicAwaitNoMember(t *testing.T) {
 func TestTheStopOfAStaticMemberWaitsForItsSession(t *testing.T) {
 	h := readGroup(noon, "A0 B1,A0 B1,A0 B1")
 	h[0].Members[1].InstanceID = "b"
-	d := h.Departures(withClocks([]admin.Event{eventOfMember("b", 1, admin.KindExit, "status 0")}))[0]
+	d := h.Departures(withFailure([]admin.Event{eventOfMember("b", 1, admin.KindExit, "status 0")}))[0]
 	if got := d.Reason(45 * time.Second); !strings.Contains(got, "45") {
 		t.Errorf("got %q, want the session timeout", got)
 	}
@@ -129,7 +130,7 @@ func TestOnlyNewReadingsOfAConsumerGroupCount(t *testing.T) {
 		"a share group": {At: secondsAfterNoon(2), Type: admin.Share},
 		"an old one":    {At: secondsAfterNoon(1)},
 	} {
-		if all := readGroup(noon, "A0,A0").With(&g, time.Minute).Departures(nil, nil); len(all) > 0 {
+		if all := readGroup(noon, "A0,A0").With(&g, time.Minute).Departures(failure.Failure{}, nil); len(all) > 0 {
 			t.Errorf("%s: the departures are %+v, want none", name, all)
 		}
 	}
@@ -141,14 +142,14 @@ func TestTheReasonOfAForeignDepartureRestsOnItsCommits(t *testing.T) {
 		calm + "A0 b1,A0 b1,a0,A01": "short session timeout",
 		"A0 B1,A01":                 "unknown",
 	} {
-		if got := readGroup(noon, readings).Departures(nil, nil)[0].Reason(0); !strings.Contains(got, want) {
+		if got := readGroup(noon, readings).Departures(failure.Failure{}, nil)[0].Reason(0); !strings.Contains(got, want) {
 			t.Errorf("%s: got %q, want %q", readings, got, want)
 		}
 	}
 }
 
 func TestAMemberWithTheSamePartitionsCanBeAnotherOne(t *testing.T) {
-	if all := readGroup(noon, "A0,B0").Departures(nil, nil); len(all) != 1 || all[0].Name != "a" {
+	if all := readGroup(noon, "A0,B0").Departures(failure.Failure{}, nil); len(all) != 1 || all[0].Name != "a" {
 		t.Errorf("the departures are %+v, want only a", all)
 	}
 }
@@ -160,7 +161,7 @@ func TestTheLatestCommitOfAnyPartitionIsASignOfLife(t *testing.T) {
 	partitions := []admin.GroupLag{lag(5, 1, 2), lag(-1, 0, 19), lag(5, 0, 1)}
 	g := admin.Group{At: secondsAfterNoon(20), Members: []admin.Member{{ID: "a"}}, Partitions: partitions}
 	h := takeover.History{}.With(&g, time.Minute).With(&admin.Group{At: secondsAfterNoon(21)}, time.Minute)
-	if got := h.Departures(nil, nil)[0].SilentSince(); !got.Equal(secondsAfterNoon(2)) {
+	if got := h.Departures(failure.Failure{}, nil)[0].SilentSince(); !got.Equal(secondsAfterNoon(2)) {
 		t.Errorf("silent since %s, want second 2", got)
 	}
 }
@@ -170,7 +171,7 @@ func TestAStaticMemberThatReturnsInTimeHasOnlyRestarted(t *testing.T) {
 	h[0].Members[0].InstanceID = "b"
 	g := admin.Group{State: "Stable", At: secondsAfterNoon(2), Members: []admin.Member{h[0].Members[0]}}
 	g.Members[0].ID = "b-new"
-	d := h.With(&g, time.Minute).Departures(nil, nil)[0]
+	d := h.With(&g, time.Minute).Departures(failure.Failure{}, nil)[0]
 	if got := d.Verb() + ", " + d.Answer(g.At) + ". " + d.Reason(0); !strings.HasPrefix(got, "restarted, it kept its 1 partition. Static") {
 		t.Errorf("got %q", got)
 	}

@@ -23,15 +23,15 @@ import (
 var contradictions = [][2]string{
 	{`cannot read`, `keeps up`},
 	{`cannot (read|write)|killed \d+s ago|paused \d+s ago`, ` healthy `},
-	{`partitions? offline|below min ISR:|unreachable`, `still work|(W|Now: w)rites work`},
+	{`partitions? offline|below min ISR:|unreachable`, `still work|Writes work`},
 	{`under-replicated|unreachable|broken:.*offline`, `all replicas are in sync`},
-	{`cannot write`, `(W|Now: w)rites work`},
+	{`cannot write`, `Writes work`},
 	{`broken: no quorum`, `may fail`},
 	{`unreachable`, `keeps up`},
 	{`killed`, `killed +in sync|broker-\d none`},
-	{`refuses? writes|partitions? below min ISR|waits? for a (follower|new leader)|cut-off leader`, `(W|Now: w)rites work| healthy `},
-	{`is cut off`, `serves nothing|has left the cluster|still work|(W|Now: w)rites work`},
-	{`writes( stopped)? for .* so far on`, `(W|Now: w)rites work| healthy |No problems found`},
+	{`refuses? writes|partitions? below min ISR|waits? for a (follower|new leader)|cut-off leader`, `Writes work| healthy `},
+	{`is cut off`, `serves nothing|has left the cluster|still work|Writes work`},
+	{`writes( stopped)? for .* so far on`, `Writes work| healthy |No problems found`},
 }
 
 // figures has texts that must all have the same number in one frame.
@@ -187,11 +187,11 @@ func recordedMoments(t *testing.T, path string) (all []recording.Past) {
 	}
 	slices.Reverse(all)
 
-	for i := range all { // the status of today's supervisor has the records
+	for i := range all { // the status of today's supervisor has the spans
 		if m := &all[i]; m.Status != nil {
-			story := recovery.StoryAt(r, *m)
+			then := recovery.At(r, *m)
 			m.Status = new(*m.Status)
-			if err := story.Publish(m.Status); err != nil {
+			if err := recovery.Publish(then, m.Status); err != nil {
 				t.Fatal(err)
 			}
 		}

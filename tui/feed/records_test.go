@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"kdrill/admin"
-	"kdrill/admin/outage"
+	"kdrill/admin/failure"
 	"kdrill/cluster/drill/play"
 	"kdrill/cluster/fault/recovery"
 	"kdrill/cluster/recording"
@@ -13,75 +13,76 @@ import (
 	"kdrill/tui/testkit/uitest"
 )
 
-// faultAt returns the story of a kill some seconds before now. It is open unless it took some time.
-func faultAt(ago, took time.Duration) recovery.Story {
-	c := recovery.Clock{Broker: 2, Fault: admin.Event{At: uitest.Now.Add(-ago), Kind: admin.KindFault, Subject: "broker-2", New: "kill"}}
+// faultAt returns the failure of a kill some seconds before now. It is open unless it took some time.
+func faultAt(ago, took time.Duration) failure.Failure {
+	c := uitest.CourseOf(admin.Event{At: uitest.Now.Add(-ago), Subject: "broker-2", New: "kill"})
 	if took > 0 {
-		c.OverAt = c.Fault.At.Add(took)
+		c.End.At = c.Event.At.Add(took)
 	}
-	return recovery.Tell([]recovery.Clock{c}, outage.History{}, nil, uitest.Now)
+	return uitest.Failure(uitest.Snapshot(), c)
 }
 
-func TestOnlyFinishedStoriesAreKeptAndEachOnce(t *testing.T) {
+func TestOnlyFinishedFailuresAreKeptAndEachOnce(t *testing.T) {
 	finished, open := faultAt(time.Hour, time.Second), faultAt(time.Hour, 0)
 	for name, test := range map[string]struct {
-		old, next recovery.Story
+		old, next failure.Failure
 		want      int
 	}{
 		"another fault":       {finished, faultAt(time.Minute, 0), 2},
-		"no fault":            {finished, recovery.Story{}, 2},
+		"no fault":            {finished, failure.Failure{}, 2},
 		"the same fault":      {finished, finished, 1},
 		"an outdated version": {open, faultAt(time.Minute, 0), 1},
 	} {
-		d := contract.Data{Stories: []recovery.Story{test.old}}
-		if addStory(&d, test.next); len(d.Stories) != test.want {
-			t.Errorf("%s: %d stories, want %d", name, len(d.Stories), test.want)
+		d := contract.Data{Failures: []failure.Failure{test.old}}
+		if addFailure(&d, test.next); len(d.Failures) != test.want {
+			t.Errorf("%s: %d failures, want %d", name, len(d.Failures), test.want)
 		}
 	}
 }
 
-func TestAnUnchangedStoryIsKnownUntilTheLatestStatus(t *testing.T) {
+func TestAnUnchangedFailureIsKnownUntilTheLatestStatus(t *testing.T) {
 	f, status := New(Config{Data: uitest.Empty()}), uitest.Status()
-	if err := faultAt(time.Minute, 0).Publish(status); err != nil {
+	if err := recovery.Publish(faultAt(time.Minute, 0), status); err != nil {
 		t.Fatal(err)
 	}
 	later := *status
 	later.FaultsAt = uitest.Now.Add(time.Second)
 	f.AddStatus(status)
 	f.AddStatus(&later)
-	if got := storyOf(f.Newest()).AsOf; !got.Equal(later.FaultsAt) {
+	if got := f.Newest().Failure().AsOf; !got.Equal(later.FaultsAt) {
 		t.Errorf("it is known until %v, want %v", got, later.FaultsAt)
 	}
 }
 
-func showing(s recovery.Story) *Feed {
+func showing(s failure.Failure) *Feed {
 	f := New(Config{Data: uitest.Empty()})
 	f.SetTime(uitest.Now)
-	f.data.Stories = []recovery.Story{s}
+	f.data.Failures = []failure.Failure{s}
 	return f
 }
 
 func (f *Feed) showNowAsRecorded() {
 	s := uitest.Snapshot()
 	s.At = uitest.Now
-	f.showRecorded(recording.Past{Moment: recording.Moment{Snapshot: s}}, storyOf(&f.data), false)
+	f.showRecorded(recording.Past{Moment: recording.Moment{Snapshot: s}}, f.data.Failure(), false)
 }
 
 func TestTheScreenCountsOnlyWhileTheClusterIsAboutToAct(t *testing.T) {
+	electing := uitest.Troubles(uitest.Snapshot().Without(admin.Missing{ID: 2, Broker: true}), uitest.Fault()[0].At, time.Time{})
 	for name, test := range map[string]struct {
-		change func(*recovery.Record)
+		change func(*uitest.Course)
+		spans  failure.Spans
 		want   bool
 	}{
-		"an election is due":     {func(*recovery.Record) {}, true},
-		"it is over":             {func(r *recovery.Record) { r.OverAt = uitest.Now }, false},
-		"it began long ago":      {func(r *recovery.Record) { r.Fault.At = uitest.Now.Add(-time.Hour) }, false},
-		"it waits for a restart": {func(r *recovery.Record) { r.Detected, r.Gone, r.Led, r.LedAgain = 1, 1, 2, r.ToLead }, false},
-		"a session times out":    {func(r *recovery.Record) { r.Broker, r.Group, r.Empty, r.Session = -1, "g", true, time.Minute }, true},
+		"an election is due":     {func(*uitest.Course) {}, electing, true},
+		"it is over":             {func(c *uitest.Course) { c.End.At = uitest.Now }, electing, false},
+		"it began long ago":      {func(c *uitest.Course) { c.Event.At = uitest.Now.Add(-time.Hour) }, electing, false},
+		"it waits for a restart": {func(c *uitest.Course) { c.Gone, c.Led = time.Second, 2*time.Second }, nil, false},
+		"a session times out":    {func(c *uitest.Course) { c.Event.Subject, c.Group, c.Session = "reader-1", "g", time.Minute }, nil, true},
 	} {
-		s := faultAt(5*time.Second, 0)
-		s.Records[0].ToLead = 3
-		test.change(&s.Records[0])
-		if got := showing(s).IsCounting(); got != test.want {
+		c := uitest.CourseOf(uitest.Fault()[0])
+		test.change(&c)
+		if got := showing(uitest.With(uitest.Failure(uitest.Snapshot(), c), test.spans...)).IsCounting(); got != test.want {
 			t.Errorf("%s: got %t", name, got)
 		}
 	}

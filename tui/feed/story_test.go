@@ -6,39 +6,43 @@ import (
 	"time"
 
 	"kdrill/admin"
-	"kdrill/admin/statement"
+	"kdrill/admin/apps/waits"
+	"kdrill/admin/failure"
 	"kdrill/cluster"
-	"kdrill/cluster/fault/recovery"
+	"kdrill/cluster/fault/impact"
+	"kdrill/tui/shared/failover"
 	"kdrill/tui/testkit/uitest"
 	"kdrill/tui/widgets/ui"
 )
 
+// impactOf returns the impact of one fault with further spans.
+func impactOf(c uitest.Course, spans ...failure.Span) *impact.Impact {
+	return &impact.All(uitest.With(uitest.Failure(uitest.Snapshot(), c), spans...))[0]
+}
+
 func TestTheStatusLineBeginsWithTheOutageOfAGroupsCoordinator(t *testing.T) {
-	outage := statement.Statement{Condition: statement.NoWrites, Subject: statement.Partitions(2), Duration: statement.Exactly(time.Second)}
-	commit := statement.Statement{Condition: statement.NextCommit, Duration: statement.Exactly(2 * time.Second)}
-	kill := recovery.Fault{
-		Names: []string{"broker-2 killed"}, Answer: statement.Only(outage), HasOutage: true, StandsAlone: true,
-		Groups: []recovery.GroupResult{{GroupCost: recovery.GroupCost{Name: "billing"}, Commit: commit}},
-	}
-	const want = " broker-2 killed: writes stopped for 1.0 s on 2 partitions"
-	if got := new(Feed).faultLine(&kill, 60).String(); got != want {
+	kill := uitest.Killed()
+	kill.Event.Role = "group-coordinator:billing"
+	commit := failure.Span{State: failure.NoCommit, From: failure.At(kill.Event.At), To: failure.At(uitest.Now)}
+	commit.Name, commit.Nodes = "billing", []string{"broker-2"}
+
+	const want = " broker-2 killed: writes stopped for 2.1 s on all 9 partitions"
+	if got := new(Feed).faultLine(impactOf(kill, commit), 64).String(); got != want {
 		t.Errorf("got %q, want %q", got, want)
 	}
 }
 
 func TestOnlyAShownResultIsDismissed(t *testing.T) {
-	now := time.Date(2026, 3, 1, 12, 0, 0, 0, time.UTC)
 	for name, test := range map[string]struct {
-		records []recovery.Record
-		want    bool
+		shown failure.Failure
+		want  bool
 	}{
-		"no fault":      {nil, false},
-		"an open fault": {[]recovery.Record{{}}, false},
-		"a result":      {[]recovery.Record{{Clock: recovery.Clock{OverAt: now.Add(-time.Second)}}}, true},
-		"an old result": {[]recovery.Record{{Clock: recovery.Clock{OverAt: now.Add(-2 * resultTime)}}}, false},
+		"no fault":      {failure.Failure{}, false},
+		"an open fault": {faultAt(time.Minute, 0), false},
+		"a result":      {faultAt(2*time.Second, time.Second), true},
+		"an old result": {faultAt(2*resultTime, time.Second), false},
 	} {
-		var f Feed
-		f.data.Now, f.data.Stories = now, []recovery.Story{{Records: test.records}}
+		f := showing(test.shown)
 		if first, second := f.Dismiss(), f.Dismiss(); first != test.want || second {
 			t.Errorf("%s: got %t and then %t, want %t and then false", name, first, second, test.want)
 		}
@@ -57,10 +61,10 @@ func TestTheStatusLineHasAFaultWhileItOrItsLossLasts(t *testing.T) {
 		f := newFeedWith(func(s *faultScene) {
 			c := s.cause(cluster.Kill, "broker-2", "")
 			if test.isOver {
-				c.OverAt = uitest.Now.Add(-time.Second)
+				c.End.At = uitest.Now.Add(-time.Second)
 			}
 			if test.hasLoss {
-				c.Losses = map[string]admin.LostRecords{"orders/0": {Records: 40, IsCommitted: true}}
+				c.Losses = fortyLost
 			}
 			if test.isRestarted {
 				*s.node("broker-2") = uitest.Status().Nodes[1]
@@ -92,33 +96,37 @@ func TestTheUndoHintGivesWayToTheFaultAndThenTakesItsRoom(t *testing.T) {
 }
 
 func TestTheFactsBesideAFaultDoNotRepeatIt(t *testing.T) {
-	waiting := statement.Statement{Condition: statement.CouldNotWrite, Subject: statement.Named("shop")}
-	lasting := statement.Statement{Condition: statement.NoWrites, Duration: statement.Duration{Length: time.Second, IsOpen: true}}
-	catchingUp := statement.Statement{Condition: statement.CatchingUp, Replicas: statement.Replicas{InSync: 1, All: 4}}
+	waiting := []failover.Waiting{{Client: "shop", Does: waits.Write, Took: time.Second, Text: "shop cannot write"}}
+	kill, restarted := uitest.Killed(), uitest.Killed()
+	restarted.Undone = 3 * time.Second
+	lasting := uitest.Outage(failure.Offline, kill.Event.At, time.Time{}, admin.TopicPartition{Topic: "audit"})
+	ofProxy := uitest.CourseOf(admin.Event{At: kill.Event.At, Subject: admin.Applications, New: string(cluster.Cut)})
 	for name, test := range map[string]struct {
-		fault recovery.Fault
+		fault *impact.Impact
 		text  string
 		want  bool
 	}{
-		"a wait beside an outage": {recovery.Fault{StandsAlone: true, Answer: statement.Only(lasting)}, "so far", true},
-		"a wait as the answer":    {recovery.Fault{StandsAlone: true, Answer: statement.Only(waiting)}, "so far", false},
-		"an answer that is left":  {recovery.Fault{Answer: statement.Only(waiting)}, "so far", true},
-		"a risk":                  {recovery.Fault{Course: catchingUp}, catchingUp.Long(), true},
-		"the age":                 {recovery.Fault{}, "ago", true},
-		"an outage has the age":   {recovery.Fault{Answer: statement.Only(lasting)}, "ago", false},
+		"a wait beside an outage": {impactOf(kill, lasting), "so far", true},
+		"a wait as the headline":  {impactOf(ofProxy), "so far", false},
+		"a risk":                  {impactOf(restarted), "catching up", true},
+		"the age":                 {impactOf(kill), "ago", true},
+		"an outage has the age":   {impactOf(kill, lasting), "ago", false},
 	} {
-		test.fault.Began = uitest.Now.Add(-time.Minute)
-		got := ui.Line(presentFacts(&test.fault, []statement.Statement{waiting}, uitest.Now)).String()
+		got := ui.Line(presentFacts(test.fault, waiting, uitest.Now)).String()
 		if strings.Contains(got, test.text) != test.want {
 			t.Errorf("%s: got %q", name, got)
 		}
 	}
 }
 
-func TestALossIsNamedEvenBesideOtherFaults(t *testing.T) {
-	loss := statement.Statement{Condition: statement.Lost, Subject: statement.Named("orders/0"), Loss: admin.LostRecords{Records: 40}}
-	kill := recovery.Fault{What: "broker-2 killed", Names: []string{"broker-2 killed"}, Answer: statement.Only(loss), Loss: loss}
-	if got := new(Feed).faultLine(&kill, 100).String(); !strings.Contains(got, "40 records") {
-		t.Errorf("got %q", got)
+var fortyLost = []failure.Loss{{At: uitest.Now, Partition: "orders/0", Records: admin.LostRecords{Records: 40, IsCommitted: true}}}
+
+func TestTheStatusLineNamesALossInEveryWidth(t *testing.T) {
+	kill := uitest.Killed()
+	kill.Losses = fortyLost
+	for width := 30; width <= 120; width++ {
+		if got := new(Feed).faultLine(impactOf(kill), width).String(); !strings.Contains(got, "40 records lost") {
+			t.Errorf("in %d cells: got %q", width, got)
+		}
 	}
 }

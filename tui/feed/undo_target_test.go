@@ -19,7 +19,7 @@ import (
 // faultScene is the healthy cluster with some faults, which have the ids f1, f2 and so on.
 type faultScene struct {
 	status *cluster.Status
-	clocks []recovery.Clock
+	faults []uitest.Course
 }
 
 func (s *faultScene) node(name string) *cluster.NodeStatus {
@@ -31,8 +31,8 @@ func (s *faultScene) node(name string) *cluster.NodeStatus {
 	return &cluster.NodeStatus{}
 }
 
-// cause adds a fault, and returns its clock.
-func (s *faultScene) cause(verb cluster.Verb, node, extent string) *recovery.Clock {
+// cause adds a fault, and returns its course.
+func (s *faultScene) cause(verb cluster.Verb, node, extent string) *uitest.Course {
 	switch n := s.node(node); verb {
 	case cluster.Kill:
 		n.State, n.PID = cluster.Exited, 0
@@ -43,12 +43,12 @@ func (s *faultScene) cause(verb cluster.Verb, node, extent string) *recovery.Clo
 	case cluster.PauseReplication:
 		n.PausedFollowers = append(n.PausedFollowers, cluster.ReplicationPause{Partition: extent})
 	}
-	count := len(s.clocks) + 1
-	s.clocks = append(s.clocks, recovery.Clock{Broker: admin.ParseBroker(node), Fault: admin.Event{
+	count := len(s.faults) + 1
+	s.faults = append(s.faults, uitest.CourseOf(admin.Event{
 		At: uitest.Now.Add(time.Duration(count-10) * time.Second), Kind: admin.KindFault, Fault: fmt.Sprint("f", count),
 		Subject: node, New: string(verb), Extent: extent,
-	}})
-	return &s.clocks[count-1]
+	}))
+	return &s.faults[count-1]
 }
 
 func (s *faultScene) kill(nodes ...string) {
@@ -59,7 +59,7 @@ func (s *faultScene) kill(nodes ...string) {
 
 func (s *faultScene) publish(f *Feed) {
 	d := contract.Data{Status: s.status}
-	uitest.Hurt(&d, s.clocks...)
+	uitest.Hurt(&d, s.faults...)
 	f.AddStatus(d.Status)
 }
 
@@ -85,12 +85,12 @@ func undone(f *Feed) ui.Request {
 func heal(words ...string) ui.Request { return contract.Heal{Nodes: words} }
 
 func TestUndoEndsOnlyTheLatestFault(t *testing.T) {
-	pauseFollower := func(s *faultScene, node, partition string) *recovery.Clock {
+	pauseFollower := func(s *faultScene, node, partition string) *uitest.Course {
 		return s.cause(cluster.PauseReplication, node, partition)
 	}
 	killTogether := func(s *faultScene) {
-		s.cause(cluster.Kill, "broker-1", "").Fault.AllNodes = "broker-1 broker-3"
-		s.cause(cluster.Kill, "broker-3", "").Fault.AllNodes = "broker-1 broker-3"
+		s.cause(cluster.Kill, "broker-1", "").Event.AllNodes = "broker-1 broker-3"
+		s.cause(cluster.Kill, "broker-3", "").Event.AllNodes = "broker-1 broker-3"
 	}
 	for name, test := range map[string]struct {
 		faults func(*faultScene)
@@ -106,7 +106,7 @@ func TestUndoEndsOnlyTheLatestFault(t *testing.T) {
 		"the latest node runs again": {
 			func(s *faultScene) { s.kill("broker-1", "broker-3"); *s.node("broker-3") = uitest.Status().Nodes[2] }, heal("broker-1"),
 		},
-		"a crash without a clock": {func(s *faultScene) { s.node("broker-2").PID = 0 }, heal("broker-2")},
+		"a crash without a fault": {func(s *faultScene) { s.node("broker-2").PID = 0 }, heal("broker-2")},
 		"a kill and a crash":      {func(s *faultScene) { s.kill("broker-3"); s.node("broker-2").PID = 0 }, heal("broker-3")},
 		"followers on two brokers": {
 			func(s *faultScene) {
@@ -123,7 +123,7 @@ func TestUndoEndsOnlyTheLatestFault(t *testing.T) {
 		"a follower that catches up": {
 			func(s *faultScene) {
 				s.kill("broker-3")
-				pauseFollower(s, "broker-2", "orders/0").Resumed = time.Second
+				pauseFollower(s, "broker-2", "orders/0").Undone = time.Second
 				s.node("broker-2").PausedFollowers = nil
 			},
 			heal("broker-3"),
@@ -176,8 +176,8 @@ func TestUndoActsOnThePresentWhileAnotherTimeIsShown(t *testing.T) {
 		want ui.Request
 	}{
 		"a frozen display":  {func(f *Feed) { f.holdAt(nil) }, heal("broker-3")},
-		"a recorded moment": {func(f *Feed) { f.showRecorded(past, recovery.StoryOf(past.Status), false) }, heal("broker-3")},
-		"a replay":          {func(f *Feed) { f.showRecorded(past, recovery.StoryOf(past.Status), true) }, nil},
+		"a recorded moment": {func(f *Feed) { f.showRecorded(past, recovery.Of(past.Status), false) }, heal("broker-3")},
+		"a replay":          {func(f *Feed) { f.showRecorded(past, recovery.Of(past.Status), true) }, nil},
 		"no faults allowed": {func(f *Feed) { f.Shown().Access.NoFaults = "read-only" }, nil},
 	} {
 		f := newFeedWith(func(s *faultScene) { s.kill("broker-1") })
@@ -217,10 +217,10 @@ func TestTheUndoHintNamesItsEffect(t *testing.T) {
 
 func TestALossStaysInANarrowStatusLine(t *testing.T) {
 	f := newFeedWith(func(s *faultScene) {
-		s.cause(cluster.Kill, "broker-2", "").Losses = map[string]admin.LostRecords{"orders/0": {Records: 40, IsCommitted: true}}
+		s.cause(cluster.Kill, "broker-2", "").Losses = fortyLost
 	})
 	f.FollowFault()
-	const loss = "40 records are lost in orders/0 "
+	const loss = "40 records lost in orders/0 "
 	for width, want := range map[int]string{120: "broker-2 killed: " + loss, 60: loss} {
 		if got := f.FaultStatus(width, true, false).String(); !strings.Contains(got, want) {
 			t.Errorf("in %d cells: got %q, want %q", width, got, want)

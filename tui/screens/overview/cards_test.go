@@ -7,9 +7,8 @@ import (
 	"time"
 
 	"kdrill/admin"
-	"kdrill/admin/outage"
+	"kdrill/admin/failure"
 	"kdrill/admin/predict"
-	"kdrill/cluster/fault/recovery"
 	"kdrill/tui/contract"
 	"kdrill/tui/shared/failover"
 	"kdrill/tui/testkit/uitest"
@@ -17,14 +16,11 @@ import (
 
 func TestACardHasARateOnlyIfItIsOfThePresent(t *testing.T) {
 	failing := func(s *Screen, d *contract.Data) {
-		span := outage.Span{Condition: admin.Leaderless, From: d.Now.Add(-time.Minute)}
-		span.Partitions = []admin.TopicPartition{{Topic: "orders"}}
-		s.states.Fill(outage.History{From: span.From, To: d.Now, Spans: []outage.Span{span}}, span.From)
+		from := d.Now.Add(-time.Minute)
+		s.states.Fill(failure.Spans{uitest.Outage(failure.Offline, from, time.Time{}, admin.TopicPartition{Topic: "orders"})}, from)
 	}
 	justKilled := func(_ *Screen, d *contract.Data) {
-		kill := recovery.Clock{Broker: 2, Fault: admin.Event{At: d.Now, Subject: "broker-2", New: "kill"}}
-		d.Story = d.Story.Next(recovery.Tell([]recovery.Clock{kill}, d.Outages, nil, d.Now), nil)
-		d.Conclude()
+		uitest.Show(d, uitest.Failure(d.Snapshot, uitest.CourseOf(admin.Event{At: d.Now, Subject: "broker-2", New: "kill"})))
 	}
 	atStep := func(_ *Screen, d *contract.Data) {
 		d.Story.Cursor = &failover.Step{At: d.Now, Settled: d.Now}

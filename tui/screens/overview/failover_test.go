@@ -17,14 +17,13 @@ func TestAnElectionIsOfferedOnlyIfItWouldMoveALeader(t *testing.T) {
 		orders.Partitions[0].Leader = 3
 		d.Snapshot.Topics = []*admin.Topic{orders}
 		d.SetSnapshot(d.Snapshot)
-		clock := uitest.Killed()
-		clock.Started, clock.Returned, clock.InSync = 3*time.Second, 3*time.Second, 4*time.Second
-		clock.OverAt = clock.Fault.At.Add(clock.InSync)
-		uitest.Hurt(&d, clock)
+		kill := uitest.Killed()
+		kill.Undone, kill.Returned, kill.End.At = 3*time.Second, 3*time.Second, kill.Event.At.Add(4*time.Second)
+		uitest.Hurt(&d, kill)
 		d.Events = uitest.Fault() // orders/0 moves from broker-2 to broker-3
 
 		screen := draw(watched(d), 160, 45)
-		if !strings.Contains(screen, "Now: writes work.") || strings.Contains(screen, "leaders back") != want {
+		if !strings.Contains(screen, "Writes work.") || strings.Contains(screen, "leaders back") != want {
 			t.Errorf("broker-%d is preferred, so the offer must be %v:\n%s", preferred, want, screen)
 		}
 	}

@@ -8,32 +8,31 @@ import (
 
 	"kdrill/admin/diff"
 	"kdrill/cluster/fault/history"
+	"kdrill/cluster/fault/impact"
 
 	"kdrill/admin"
-	"kdrill/cluster/fault/recovery"
 	"kdrill/tui/contract"
 	"kdrill/tui/testkit/uitest"
 	"kdrill/tui/widgets/ui"
 )
 
 // withUnseenDeparture returns a cluster that broker-2 had left before the console opened.
-func withUnseenDeparture(change func(*contract.Data, *recovery.Fault)) contract.Data {
+func withUnseenDeparture(change func(*contract.Data, *impact.Impact)) contract.Data {
 	d := uitest.Healthy()
 	d.Events, d.Snapshot.Looks = nil, admin.Looks{d.Now}
 	at := d.Now.Add(-time.Minute)
-	d.Facts.Unseen = []recovery.Fault{{
-		Names: []string{"broker-2 down"}, Broker: 2, Brokers: []int32{2}, Absence: &admin.Absence{Began: admin.InferredBetween(at, at)},
-	}}
+	absence := admin.Absence{Broker: 2, Began: admin.InferredBetween(at, at), End: admin.StillDown}
+	d.Facts.Unseen = impact.OfAbsences([]admin.Absence{absence}, d.Now, impact.Present{Now: d.Now})
 	change(&d, &d.Facts.Unseen[0])
 	return d
 }
 
 func TestAnUnobservedFailureSaysWhereItsChartComesFrom(t *testing.T) {
-	for want, change := range map[string]func(*contract.Data, *recovery.Fault){
-		"the failure is inferred from what Kafka remembers": func(*contract.Data, *recovery.Fault) {},
-		"Earlier, broker-2 left the cluster.":               func(*contract.Data, *recovery.Fault) {},
-		"c copy":                                            func(*contract.Data, *recovery.Fault) {},
-		"Earlier, 1 leader moved from broker-2.": func(d *contract.Data, _ *recovery.Fault) {
+	for want, change := range map[string]func(*contract.Data, *impact.Impact){
+		"the failure is inferred from what Kafka remembers": func(*contract.Data, *impact.Impact) {},
+		"Earlier, broker-2 left the cluster.":               func(*contract.Data, *impact.Impact) {},
+		"c copy":                                            func(*contract.Data, *impact.Impact) {},
+		"Earlier, 1 leader moved from broker-2.": func(d *contract.Data, _ *impact.Impact) {
 			p := admin.Partition{Leader: 1, Replicas: []int32{2, 1}, ISR: []int32{1}}
 			orders := &admin.Topic{Name: "orders", Partitions: []admin.Partition{p}}
 			d.Snapshot = &admin.Snapshot{Brokers: d.Snapshot.Brokers, Topics: []*admin.Topic{orders}}
@@ -44,16 +43,16 @@ func TestAnUnobservedFailureSaysWhereItsChartComesFrom(t *testing.T) {
 		}
 	}
 
-	undated := withUnseenDeparture(func(d *contract.Data, gone *recovery.Fault) { gone.Absence.Began = admin.BeganBefore(d.Now) })
+	undated := withUnseenDeparture(func(d *contract.Data, gone *impact.Impact) { gone.Absence.Began = admin.BeganBefore(d.Now) })
 	if got := New().latePane(&undated, 160).Footer.String(); got != "observed since "+timeOf(undated, undated.Now) {
 		t.Errorf("without evidence, the footer is %q", got)
 	}
 }
 
 func TestWhenTheOverviewCopiesAndSavesItsIncident(t *testing.T) {
-	unseen := withUnseenDeparture(func(*contract.Data, *recovery.Fault) {})
+	unseen := withUnseenDeparture(func(*contract.Data, *impact.Impact) {})
 	recorded := twoFaults()
-	recorded.Facts.Faults[0].ID = "f1"
+	recorded.Facts.Faults[0].Fault.Main().Event.Fault = "f1"
 	for name, test := range map[string]struct {
 		data      contract.Data
 		hasChosen bool
@@ -114,7 +113,7 @@ func TestEarlierAbsencesStayUntilTheNextSearch(t *testing.T) {
 func TestTheIncidentHasTheKeysUnlessTheUserChoosesSomethingElse(t *testing.T) {
 	const withKeys, shown, hidden = "with its keys", "shown", "hidden"
 	unseen := func(change func(*contract.Data)) contract.Data {
-		return withUnseenDeparture(func(d *contract.Data, _ *recovery.Fault) { change(d) })
+		return withUnseenDeparture(func(d *contract.Data, _ *impact.Impact) { change(d) })
 	}
 	calm := func(*contract.Data) {}
 	urgent := func(d *contract.Data) {

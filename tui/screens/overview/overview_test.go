@@ -18,18 +18,10 @@ import (
 // watched returns the data of a console that has watched their faults.
 func watched(d contract.Data) contract.Data {
 	if d.Snapshot != nil {
-		d.Outages = uitest.Watched(d.Status, uitest.Snapshot(), d.Snapshot)
-		d.Observe(d.Snapshot, d.Now)
+		d.SetSnapshot(d.Snapshot)
 	}
-	return told(d)
-}
-
-// told adds the records that a supervisor has for the outages and the events.
-func told(d contract.Data) contract.Data {
-	if d.Status != nil {
-		d.Story = d.Story.Next(recovery.StoryOf(new(uitest.Supervise(d.Status, d.Outages, d.Events, d.Now))), d.Events)
-	}
-	d.Conclude()
+	uitest.Supervise(&d)
+	uitest.Show(&d, recovery.Of(d.Status))
 	return d
 }
 

@@ -9,11 +9,10 @@ import (
 
 	"kdrill/admin"
 	"kdrill/admin/apps/waits"
+	"kdrill/admin/failure"
 	"kdrill/admin/health"
-	"kdrill/admin/statement"
 	"kdrill/cluster"
 	"kdrill/cluster/drill/play"
-	"kdrill/cluster/fault/recovery"
 	"kdrill/themes"
 	"kdrill/tui/contract"
 	"kdrill/tui/shared/failover"
@@ -35,20 +34,16 @@ func twoFaults() contract.Data {
 	d := uitest.Healthy()
 	begin := d.Now.Add(-time.Minute)
 	failing := []admin.TopicPartition{{Topic: "strict"}, {Topic: "wide"}, {Topic: "wide", Partition: 1}}
-	for _, step := range [][2]int{{-1, 0}, {0, 1}, {32, 3}, {40, 0}} {
-		troubles := health.Troubles{{Condition: admin.TooFewInSync, Partitions: failing[:step[1]]}}
-		d.Outages = d.Outages.With(d.Snapshot, troubles, begin.Add(time.Duration(step[0])*time.Second))
-	}
-	var clocks []recovery.Clock
+	var kills []uitest.Course
 	for i, after := range []time.Duration{0, 32 * time.Second} {
-		c := recovery.Clock{Broker: int32(i + 1), OverAt: begin.Add(41 * time.Second)}
-		c.Fault = admin.Event{At: begin.Add(after), Subject: admin.NodeName(c.Broker), New: "kill"}
-		c.InSync = c.OverAt.Sub(c.Fault.At)
-		c.Returned = c.InSync - time.Second
-		clocks = append(clocks, c)
+		c := uitest.CourseOf(admin.Event{At: begin.Add(after), Subject: admin.NodeName(int32(i + 1)), New: "kill"})
+		c.Undone, c.End.At = 40*time.Second-after, begin.Add(41*time.Second)
+		kills = append(kills, c)
 	}
-	d.Story = d.Story.Next(recovery.Tell(clocks, d.Outages, nil, d.Now), nil)
-	d.Conclude()
+	end := begin.Add(40 * time.Second)
+	uitest.Show(&d, uitest.With(uitest.Failure(d.Snapshot, kills...),
+		uitest.Outage(failure.TooFewInSync, begin, end, failing[0]),
+		uitest.Outage(failure.TooFewInSync, kills[1].Event.At, end, failing[1:]...)))
 	return d
 }
 
@@ -76,7 +71,7 @@ func TestTheOnlyFailingPartitionIsNamed(t *testing.T) {
 		{Condition: admin.Leaderless, Why: "the only replica is on broker-2", Partitions: []admin.TopicPartition{{Topic: "audit"}}},
 	}
 	d.Conclude()
-	if screen := draw(d, 120, 32); !strings.Contains(screen, "Now: offline: the only replica is on broker-2 (audit/0).") {
+	if screen := draw(d, 120, 32); !strings.Contains(screen, "audit/0 is offline: the only replica is on broker-2.") {
 		t.Error(screen)
 	}
 }
@@ -84,8 +79,9 @@ func TestTheOnlyFailingPartitionIsNamed(t *testing.T) {
 func TestEachFaultHasItsOwnAnswer(t *testing.T) {
 	screen := draw(twoFaults(), 120, 32)
 	for _, want := range []string{
-		"▼A broker-1 killed: writes stopped for 40.0 s on 1 of 9 partitions; below min ISR",
-		"▼B broker-2 killed: writes stopped for 8.0 s on 2 of 9 partitions; below min ISR",
+		"▼A broker-1 killed: writes stopped for 40.0 s on strict/0",
+		"▼B broker-2 killed: writes stopped for 8.0 s on 2 of 9 partitions",
+		"below min ISR",
 	} {
 		if !strings.Contains(screen, want) {
 			t.Errorf("%q is missing:\n%s", want, screen)
@@ -105,12 +101,10 @@ func TestCardsShowAChangeOfLeadersOnlyForASingleFault(t *testing.T) {
 }
 
 func TestNoRowClaimsAnythingWhileAllBrokersAreSilent(t *testing.T) {
-	d := watched(uitest.Failed())
-	silent := *d.Snapshot
-	silent.Problem = "no broker answers"
-	d.Observe(&silent, d.Now)
+	d := uitest.Failed()
+	d.Snapshot.Problem = "no broker answers"
 	d.Now = d.Now.Add(5 * time.Second)
-	screen := draw(told(d), 120, 32)
+	screen := draw(watched(d), 120, 32)
 	if !regexp.MustCompile(`writes +\S+\?\? +\? 9 unknown`).MatchString(screen) || strings.Contains(screen, "work") {
 		t.Error(screen)
 	}
@@ -169,7 +163,7 @@ func TestTheLagListsTheLargestOfManySmallLags(t *testing.T) {
 func TestAClientThatWaitsIsNotGreen(t *testing.T) {
 	d := uitest.Failed()
 	killed := uitest.Killed()
-	since := waits.Wait{From: killed.Fault.At}.Details()
+	since := waits.Wait{From: killed.Event.At}.Details()
 	d.Events = append(d.Events, admin.Event{At: d.Now, Kind: admin.KindWriteStall, Subject: "orders/0", By: "writer-1", Wait: since},
 		admin.Event{At: d.Now, Kind: admin.KindReadStall, Subject: "billing", Wait: since})
 	d.Status.Nodes = append(d.Status.Nodes, cluster.NodeStatus{Name: "reader-1", Group: "billing"},
@@ -222,14 +216,14 @@ func TestTheMeaningOffersOnlyAKeyThatWorks(t *testing.T) {
 		"leaders have moved": {func(*contract.Data) {}, "moves the leaders back."},
 		"it is read-only":    {func(d *contract.Data) { d.Access.NoWrites = "read-only" }, ""},
 		"a drill is shown":   {func(d *contract.Data) { d.Drill, d.ShowsDrill = &play.Run{}, true }, ""},
-		"an idle pause":      {func(d *contract.Data) { d.Facts.Meaning[0].Condition = statement.NextWriteWaits }, "+ starts a writer."},
+		"an idle pause":      {func(d *contract.Data) { d.Facts.Meaning.AwaitsWrite = true }, "+ starts a writer."},
 	} {
 		d := uitest.Healthy()
-		d.Facts.Meaning = statement.Meaning{{Condition: statement.WritesWork}}
+		d.Facts.Meaning = failover.Meaning{Verdict: ui.Span{Role: themes.Good, Text: "Writes work."}}
 		test.change(&d)
 		s := New()
 		s.canElect = true
-		got := strings.TrimPrefix(s.meaningLine(&d).String(), failover.NowLine(d.Facts.Meaning, "Now").String())
+		got := strings.TrimPrefix(s.meaningLine(&d).String(), d.Facts.Meaning.Line().String())
 		if !strings.HasSuffix(got, test.want) || (got == "") != (test.want == "") {
 			t.Errorf("%s: the meaning ends with %q, want %q", name, got, test.want)
 		}

@@ -10,7 +10,7 @@ import (
 
 	"kdrill/admin"
 	"kdrill/admin/apps/waits"
-	"kdrill/admin/outage"
+	"kdrill/admin/failure"
 	"kdrill/admin/records"
 	"kdrill/cluster/fault/recovery"
 	"kdrill/themes"
@@ -71,19 +71,18 @@ func TestALaneShowsOnlyTheOutagesOfItsPartitions(t *testing.T) {
 	cell := func(n int) time.Time { return noon.Add(time.Duration(n) * cellTime) }
 	own := admin.TopicPartition{Topic: "orders"}
 	for name, test := range map[string]struct {
-		condition admin.Condition
-		at        admin.TopicPartition
-		to        time.Time
-		want      string
+		state failure.State
+		at    admin.TopicPartition
+		to    time.Time
+		want  string
 	}{
-		"no leader":         {admin.Leaderless, own, cell(3), "." + stopped + stopped + "."},
-		"an open outage":    {admin.TooFewInSync, own, time.Time{}, "." + waits + waits + waits},
-		"another topic":     {admin.Leaderless, admin.TopicPartition{Topic: "pay"}, cell(3), "...."},
-		"another partition": {admin.Leaderless, admin.TopicPartition{Topic: "orders", Partition: 1}, cell(3), "...."},
+		"no leader":         {failure.Offline, own, cell(3), "." + stopped + stopped + "."},
+		"an open outage":    {failure.AwaitsElection, own, time.Time{}, "." + waits + waits + waits},
+		"another topic":     {failure.Offline, admin.TopicPartition{Topic: "pay"}, cell(3), "...."},
+		"another partition": {failure.Offline, admin.TopicPartition{Topic: "orders", Partition: 1}, cell(3), "...."},
 	} {
 		c := newTailScene("orders/0")
-		span := outage.Span{Condition: test.condition, From: cell(1), To: test.to, Partitions: []admin.TopicPartition{test.at}}
-		c.d.Outages.Spans = []outage.Span{span}
+		c.fails(uitest.Outage(test.state, cell(1), test.to, test.at))
 		c.Update(c.d)
 		drawn, _ := c.drawArrivals(c.lanes(3), noon, 4)
 		if got := outageCells(drawn[0]); got != test.want {
@@ -97,17 +96,16 @@ func TestAWorkingPartitionIsNotIdleWhileAProducerWaitsForIt(t *testing.T) {
 	cell := func(n int) time.Time { return noon.Add(time.Duration(n) * cellTime) }
 	c := newTailScene("orders")
 	c.orders.Partitions = uitest.Topic("orders", 6, 3, false).Partitions
-	wait := func(partition string, from int, isOpen bool) waits.Wait {
+	wait := func(partition string, from int, isOpen bool) failure.Span {
 		at := waits.PartitionNamed(partition)
-		return waits.Wait{
+		return failure.OfWait(waits.Wait{
 			Client: "writer-1", Does: waits.Write, Partition: at, From: cell(from), Seconds: 2 * cellTime.Seconds(),
 			Open: isOpen,
-		}
+		})
 	}
-	told := recovery.Tell([]recovery.Clock{{Fault: admin.Event{At: noon, Subject: "broker-2"}}}, outage.History{}, nil, c.d.Now)
-	told.Records[0].Waits = []waits.Wait{wait("orders/3", 2, true), wait("pay/2", 0, true), wait("orders/1", 1, false)}
-	c.d.Story = (*failover.Story)(nil).Next(told, nil)
-	c.d.Conclude()
+	shown := uitest.Failure(c.d.Snapshot, uitest.CourseOf(admin.Event{At: noon, Subject: "broker-2", New: "kill"}))
+	shown.AsOf = c.d.Now
+	uitest.Show(&c.d, uitest.With(shown, wait("orders/3", 2, true), wait("pay/2", 0, true), wait("orders/1", 1, false)))
 	c.Update(c.d)
 
 	lanes := c.lanes(4)
@@ -126,6 +124,11 @@ func TestAWorkingPartitionIsNotIdleWhileAProducerWaitsForIt(t *testing.T) {
 	}
 }
 
+// fails shows an outage without a known fault.
+func (c *tailScene) fails(outage failure.Span) {
+	c.d.Failures = []failure.Failure{{Spans: failure.Spans{outage}, AsOf: c.d.Now}}
+}
+
 func outageCells(l ui.Lane) (cells string) {
 	for _, cell := range l {
 		if cell.Text != themes.Stopped && cell.Text != themes.Waits && cell.Text != themes.Delayed {
@@ -139,11 +142,11 @@ func outageCells(l ui.Lane) (cells string) {
 func TestArrivalsAreDrawnOverAnOutage(t *testing.T) {
 	c := newTailScene("orders/0")
 	from := c.d.Now.Truncate(cellTime)
-	c.d.Outages.Spans = []outage.Span{{Condition: admin.TooFewInSync, From: from, Partitions: []admin.TopicPartition{{Topic: "orders"}}}}
+	c.fails(uitest.Outage(failure.TooFewInSync, from, time.Time{}, admin.TopicPartition{Topic: "orders"}))
 	c.receive(0)
 	c.receive(0, "written with acks=1")
 	drawn, _ := c.drawArrivals(c.lanes(3), from, 6)
-	if got, want := outageCells(drawn[0]), strings.Repeat(themes.Waits, 4)+"."+themes.Waits; got != want {
+	if got, want := outageCells(drawn[0]), strings.Repeat(themes.Stopped, 4)+"."+themes.Stopped; got != want {
 		t.Errorf("got %s, want %s", got, want)
 	}
 }
@@ -209,12 +212,12 @@ func TestAMixedLaneHasTheSameTimeAxis(t *testing.T) {
 	c.orders.Partitions = uitest.Topic("orders", 6, 3, false).Partitions
 	c.orders.Partitions[5].ISR = []int32{3, 1}
 	all := []admin.TopicPartition{{Topic: "orders"}, {Topic: "orders", Partition: 1}}
-	c.d.Outages.Spans = []outage.Span{{Condition: admin.TooFewInSync, From: c.d.Now.Add(-time.Second), Partitions: all}}
+	c.fails(uitest.Outage(failure.TooFewInSync, c.d.Now.Add(-time.Second), time.Time{}, all...))
 	c.receive(0)
 
 	screen := see(c.Screen, 80, 20)
 	column := func(label string) int {
-		before, _, _ := strings.Cut(lineWith(screen, label), themes.Waits)
+		before, _, _ := strings.Cut(lineWith(screen, label), themes.Stopped)
 		return ui.Width(before)
 	}
 	if mixed, other := column("leaders vary"), column("0, 3"); mixed != other || mixed >= 80 {
@@ -251,9 +254,9 @@ func TestTheTimeOnAnotherTabIsDrawnAsNotWatched(t *testing.T) {
 
 func TestTheLegendSaysWhichWritesFail(t *testing.T) {
 	c := newTailScene("orders/0")
-	c.d.Outages.Spans = []outage.Span{{Condition: admin.TooFewInSync, From: noon, Partitions: []admin.TopicPartition{{Topic: "orders"}}}}
+	c.fails(uitest.Outage(failure.TooFewInSync, noon, time.Time{}, admin.TopicPartition{Topic: "orders"}))
 	c.Update(c.d)
-	if _, legend := c.drawArrivals(c.lanes(3), noon, 4); legend.String() != themes.Waits+" no writes with acks=all" {
+	if _, legend := c.drawArrivals(c.lanes(3), noon, 4); legend.String() != themes.Stopped+" acks=all fails" {
 		t.Errorf("got %q", legend)
 	}
 }
@@ -263,7 +266,7 @@ func TestTheLanesLeaveWithTheirFault(t *testing.T) {
 		c := newTailScene("orders")
 		events := uitest.Fault()
 		story := recovery.FromEvents(events)[0]
-		story.Records[0].OverAt = uitest.Now
+		story.Faults[0].Main().End.At = uitest.Now
 		c.d = uitest.Healthy()
 		c.d.Now = uitest.Now.Add(age)
 		c.d.Story = (*failover.Story)(nil).Next(story, events)

@@ -6,9 +6,7 @@ import (
 
 	"kdrill/admin"
 	"kdrill/admin/apps/waits"
-	"kdrill/admin/outage"
 	"kdrill/cluster"
-	"kdrill/cluster/fault/recovery"
 )
 
 func TestAStepShowsEffectsThatWerePolledLater(t *testing.T) {
@@ -23,12 +21,10 @@ func TestAStepShowsEffectsThatWerePolledLater(t *testing.T) {
 }
 
 func TestAWaitThatBeganBeforeTheFaultCountsForItsPartition(t *testing.T) {
-	start := time.Unix(1000, 0)
-	kill := recovery.Clock{Fault: admin.Event{At: start, Kind: admin.KindFault, Subject: "broker-2", New: string(cluster.Kill)}}
-	stall := admin.Event{At: start, Kind: admin.KindWriteStall, Subject: "orders/3", Old: "2s", By: "writer-1"}
-	stall.Wait = waits.Wait{From: start.Add(-2 * time.Second)}.Details()
-	got := (*Story)(nil).Next(recovery.Tell([]recovery.Clock{kill}, outage.History{}, []admin.Event{stall}, start), nil).AllWaits
-	if len(got) != 1 || got[0].Number != 3 || !got[0].Open {
+	stall := admin.Event{At: faultTime, Kind: admin.KindWriteStall, Subject: "orders/3", Old: "2s", By: "writer-1"}
+	stall.Wait = waits.Wait{From: atSecond(-2)}.Details()
+	s := storyOf(faultAt(0, cluster.Kill, "broker-2"), stall)
+	if got := s.Spans.Waits(s.AsOf); len(got) != 1 || got[0].Number != 3 || !got[0].Open {
 		t.Errorf("got %+v", got)
 	}
 }

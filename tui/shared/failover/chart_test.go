@@ -9,10 +9,8 @@ import (
 
 	"kdrill/admin"
 	"kdrill/admin/apps/waits"
-	"kdrill/admin/outage"
-	"kdrill/admin/statement"
+	"kdrill/admin/failure"
 	"kdrill/cluster"
-	"kdrill/cluster/fault/recovery"
 	"kdrill/themes"
 	"kdrill/tui/widgets/ui"
 )
@@ -22,12 +20,11 @@ func TestOnlyAFaultThatIsOverIsCalledEarlier(t *testing.T) {
 		ended          time.Time
 		isAtStep, want bool
 	}{
-		"over":      {ended: faultTime, want: true},
+		"over":      {ended: atSecond(5), want: true},
 		"open":      {},
-		"at a step": {ended: faultTime, isAtStep: true},
+		"at a step": {ended: atSecond(5), isAtStep: true},
 	} {
-		kill := recovery.Fault{Names: []string{"broker-2 killed"}, Ended: test.ended}
-		kill.Answer = noWrites(statement.Named("orders/0"), statement.Exactly(time.Second))
+		kill := killedUntil(test.ended).with(outageOf(failure.AwaitsElection, faultTime, atSecond(1), 0)).first()
 		if got := Headline(nil, kill, test.isAtStep, 120).String(); strings.HasPrefix(got, "Earlier") != test.want {
 			t.Errorf("%s: got %q", name, got)
 		}
@@ -35,8 +32,11 @@ func TestOnlyAFaultThatIsOverIsCalledEarlier(t *testing.T) {
 }
 
 func TestFaultsWithoutRoomAreCounted(t *testing.T) {
-	c := Chart{Answers: []recovery.Fault{{Names: []string{"first"}}, {Names: []string{"second"}}, {Names: []string{"third"}}}}
-	for rows, want := range map[int][]string{3: {"A first", "B second", "C third"}, 2: {"2 earlier faults", "C third"}, 1: {"C third"}} {
+	s := storyOf(faultAt(0, cluster.Kill, "broker-1"), faultAt(1, cluster.Kill, "broker-2"), faultAt(2, cluster.Kill, "broker-3"))
+	c := Chart{Answers: s.Impacts}
+	for rows, want := range map[int][]string{
+		3: {"A broker-1", "B broker-2", "C broker-3"}, 2: {"2 earlier faults", "C broker-3"}, 1: {"C broker-3"},
+	} {
 		isWanted := func(l ui.Line, text string) bool {
 			return strings.Contains(l.String(), text) && l[0].Role != themes.Flash
 		}
@@ -48,13 +48,12 @@ func TestFaultsWithoutRoomAreCounted(t *testing.T) {
 
 // statesOf returns the states of a minute in which a partition is in each condition, until a time or the present.
 func statesOf(to time.Time, conditions ...admin.Condition) *States {
-	h := outage.History{From: atSecond(0), To: atSecond(60)}
+	var spans failure.Spans
 	for i, c := range conditions {
-		at := admin.TopicPartition{Topic: "orders", Partition: int32(i)}
-		h.Spans = append(h.Spans, outage.Span{Condition: c, From: atSecond(0), To: to, Partitions: []admin.TopicPartition{at}})
+		spans = append(spans, outageOf(failure.State(c), faultTime, to, int32(i)))
 	}
 	var s States
-	s.Fill(h, atSecond(0))
+	s.Fill(spans, atSecond(0))
 	return &s
 }
 
@@ -74,17 +73,19 @@ func TestOnlyPartitionsThatAreKnownToTakeNoWritesCountAsStopped(t *testing.T) {
 
 func TestAnUnknownStateIsLeftOutOnlyInItsFirstMoment(t *testing.T) {
 	for name, test := range map[string]struct {
-		look          ui.Span
+		state         failure.State
 		now           time.Duration
 		isOfCut, want bool
 	}{
-		"its first moment": {look: unknown, now: time.Millisecond},
-		"later":            {look: unknown, now: outage.NotablyUnknown, want: true},
-		"behind a cut":     {look: unknown, now: time.Millisecond, isOfCut: true, want: true},
-		"no leader":        {look: noLeader, now: time.Millisecond, want: true},
+		"its first moment": {state: failure.Unknown, now: time.Millisecond},
+		"later":            {state: failure.Unknown, now: failure.NotablyUnknown, want: true},
+		"behind a cut":     {state: failure.Unknown, now: time.Millisecond, isOfCut: true, want: true},
+		"no leader":        {state: failure.Offline, now: time.Millisecond, want: true},
 	} {
-		steps := []outage.Step{{At: faultTime, Partitions: 1}}
-		s := States{begin: faultTime, isHiddenByCut: test.isOfCut, seen: []state{{look: test.look, steps: steps}}}
+		span := outageOf(test.state, faultTime, time.Time{}, 0)
+		span.IsSuspect = test.isOfCut
+		var s States
+		s.Fill(failure.Spans{span}, faultTime)
 		var l lane
 		if s.addTo(&l, test.now, faultTime.Add(test.now)); (len(l.parts) > 0) != test.want {
 			t.Errorf("%s: the lane has %v", name, l.parts)
@@ -110,23 +111,17 @@ func TestTheWritesCanBeSelectedOnlyWhilePartitionsFail(t *testing.T) {
 	}
 }
 
-func storyOf(clocks ...recovery.Clock) *Story {
-	return (*Story)(nil).Next(recovery.Tell(clocks, outage.History{From: atSecond(0)}, nil, atSecond(60)), nil)
-}
-
 func TestTheRateIsNamedOnlyDuringADip(t *testing.T) {
-	open := clockOf(cluster.Kill, "broker-1", "", 0, recovery.Times{})
-	over := open
-	over.OverAt = atSecond(5)
+	open, over := killedUntil(time.Time{}), killedUntil(atSecond(5))
 	for name, test := range map[string]struct {
 		story *Story
 		rate  float64
 		want  bool
 	}{
-		"a dip":              {storyOf(open), 10, true},
+		"a dip":              {open, 10, true},
 		"without a fault":    {nil, 10, true},
-		"the usual rate":     {storyOf(open), 100, false},
-		"after the recovery": {storyOf(over), 10, false},
+		"the usual rate":     {open, 100, false},
+		"after the recovery": {over, 10, false},
 	} {
 		rates := slices.Concat(slices.Repeat([]float64{test.rate}, 10), slices.Repeat([]float64{100}, 10))
 		c := Chart{Story: test.story, States: statesOf(time.Time{}), Now: atSecond(10), Traffic: steadyTraffic(atSecond(10), rates...)}
@@ -136,13 +131,17 @@ func TestTheRateIsNamedOnlyDuringADip(t *testing.T) {
 	}
 }
 
+// restart has the events of a broker that is killed, and then catches up.
+var restart = []admin.Event{
+	faultAt(0, cluster.Kill, "broker-1"), eventAt(0, admin.KindExit, "broker-1"), eventAt(1, admin.KindSession, "broker-1"),
+	eventAt(2, admin.KindStarted, "broker-1"), eventAt(3, admin.KindJoined, "broker-1"),
+}
+
 func TestTheLaneOfANodeNamesARiskOfThePresent(t *testing.T) {
-	catchingUp := clockOf(cluster.Kill, "broker-1", "", 0, recovery.Times{Gone: time.Second, Returned: 3 * time.Second})
-	catchingUp.ToSync = 4
 	for cursor, want := range map[*Step]bool{nil: true, {At: atSecond(1)}: false} {
-		c := Chart{Story: storyOf(catchingUp), Now: atSecond(10)}
+		c := Chart{Story: storyOf(restart...), Now: atSecond(10)}
 		c.Story.Cursor = cursor
-		if got := c.nodesLanes(10 * time.Second)[0].result; (len(got) > 0) != want {
+		if got := c.nodesLanes()[0].result; (len(got) > 0) != want {
 			t.Errorf("at the step %v: the result is %v", cursor, got)
 		}
 	}
@@ -150,11 +149,12 @@ func TestTheLaneOfANodeNamesARiskOfThePresent(t *testing.T) {
 
 func TestEachTurnOfARollingRestartHasAMark(t *testing.T) {
 	for turn, want := range []int{1, 2} {
-		s := storyOf(clockOf(cluster.Stop, "broker-1", "", 0, recovery.Times{}))
-		s.All = append(s.All, clockOf(cluster.Stop, "broker-2", "", 5, recovery.Times{}))
-		s.All[1].Fault.Turn = turn
+		s := storyOf(faultAt(0, cluster.Stop, "broker-1"))
+		next := failure.Target{Event: faultAt(5, cluster.Stop, "broker-2")}
+		next.Event.Turn = turn
+		s.Faults[0].Targets = append(s.Faults[0].Targets, next)
 		c := Chart{Story: s, States: statesOf(time.Time{})}
-		got := c.drawLanes([]lane{s.nodesLane(8 * time.Second)}, 8*time.Second, 100)[0].String()
+		got := c.drawLanes([]lane{s.nodesLane()}, 8*time.Second, 100)[0].String()
 		if strings.Count(got, themes.Mark) != want {
 			t.Errorf("turn %d: want %d marks in %q", turn, want, got)
 		}
@@ -181,21 +181,29 @@ func TestTheAxisShowsOnlyTheTroubleOfWritesAndClients(t *testing.T) {
 
 func TestTheUnobservedBeginningOfAFaultIsUnknown(t *testing.T) {
 	for name, test := range map[string]struct {
-		isLate, isPartial bool
-		observed          int
-		want              bool
+		isLate   bool
+		observed int // since this second
+		want     bool
 	}{
 		"recorded late":           {isLate: true, want: true},
-		"it may hide an outage":   {isPartial: true, observed: 5, want: true},
-		"the supervisor has seen": {observed: 5},
+		"it may hide an outage":   {observed: 5, want: true},
+		"the supervisor has seen": {observed: -5},
 	} {
-		s := storyOf(clockOf(cluster.Kill, "broker-1", "", 0, recovery.Times{}))
-		s.Late, s.Together[0].Answer = test.isLate, outage.Answer{IsPartial: test.isPartial}
+		s := killedUntil(time.Time{}).with(failure.Span{State: failure.NotWatching, To: failure.At(atSecond(test.observed))})
+		s.Faults[0].Main().IsLate = test.isLate
 		var l lane
-		if s.addUnseen(&l, atSecond(test.observed)); (len(l.parts) > 0) != test.want {
+		if s.addUnseen(&l); (len(l.parts) > 0) != test.want {
 			t.Errorf("%s: the lane has %v", name, l.parts)
 		}
 	}
+}
+
+func waitingAfterKill(all ...waits.Wait) *Story {
+	s := killedUntil(time.Time{})
+	for _, w := range all {
+		s = s.with(failure.OfWait(w))
+	}
+	return s
 }
 
 func TestTheLaneOfAClientHasOnlyItsOwnWaits(t *testing.T) {
@@ -204,53 +212,53 @@ func TestTheLaneOfAClientHasOnlyItsOwnWaits(t *testing.T) {
 	}
 	worst, open := wait("shop", waits.Write, 1), wait("shop", waits.Write, 7)
 	worst.Unfinished, open.Open = true, true
-	s := &Story{AllWaits: []waits.Wait{worst, wait("mail", waits.Write, 3), wait("shop", waits.Read, 5), open}}
-	s.Begin, s.Exits = faultTime, map[string]time.Time{"shop": atSecond(9)}
+	s := waitingAfterKill(worst, wait("mail", waits.Write, 3), wait("shop", waits.Read, 5), open)
+	s.Exits = map[string]time.Time{"shop": atSecond(9)}
 
-	l := s.clientLane(worst, time.Minute)
-	want := []lanePart{{period{time.Second, 2 * time.Second}, waiting}, {period{9 * time.Second, forever}, nothing}}
+	l := s.clientLane(worst)
+	want := []lanePart{
+		{period{7 * time.Second, forever}, stopped},
+		{period{time.Second, 2 * time.Second}, waiting},
+		{period{9 * time.Second, forever}, nothing},
+	}
 	if !slices.Equal(l.parts, want) || l.result[0].String() != "waited at least 1.0 s" {
 		t.Errorf("got %v with %q, want %v and a lower limit", l.parts, l.result[0], want)
 	}
 }
 
-func TestTheCommitsOfAGroupHaveALaneUnlessItWasMeasuredOrIdle(t *testing.T) {
-	pause := func(name string, second int) recovery.GroupCost {
-		return recovery.GroupCost{Name: name, From: atSecond(second), CommittedAt: atSecond(second + 2)}
+func TestTheCommitsOfAGroupHaveALaneUnlessItWasMeasured(t *testing.T) {
+	pause := func(name string, second int) failure.Span {
+		s := outageOf(failure.NoCommit, atSecond(second), atSecond(second+2))
+		s.Name, s.Nodes = name, []string{"broker-2"}
+		return s
 	}
-	s := &Story{Together: []recovery.Record{
-		{Groups: []recovery.GroupCost{pause("measured", 0), pause("billing", 0), {Name: "idle"}}},
-		{Groups: []recovery.GroupCost{pause("billing", 5)}},
-	}}
-	s.Begin = faultTime
+	measured := waitingAfterKill(waits.Wait{Client: "measured", Does: waits.Read, From: faultTime, Seconds: 1})
+	c := Chart{Story: measured.with(pause("measured", 0), pause("billing", 0), pause("billing", 5))}
 
 	var got []string
-	for _, l := range s.withPauses([]lane{{name: "measured"}}) {
+	for _, l := range c.clientLanes() {
 		got = append(got, fmt.Sprint(l.name, " ", len(l.parts)))
 	}
-	if want := []string{"measured 0", "billing 2"}; !slices.Equal(got, want) {
+	if want := []string{"measured 1", "billing 2"}; !slices.Equal(got, want) {
 		t.Errorf("got %q, want %q", got, want)
 	}
 }
 
 func TestAnElectionBeforeAKillIsNoStepOfIt(t *testing.T) {
-	clocks := []recovery.Clock{
-		clockOf(cluster.PauseReplication, "broker-1", "orders/0", 0, recovery.Times{}),
-		clockOf(cluster.Kill, "broker-2", "", 5, recovery.Times{}),
-	}
+	pause, kill := pausedFollower(0, "broker-1", "orders/0"), faultAt(5, cluster.Kill, "broker-2")
 	for second, want := range map[int]int{2: 2, 7: 3} {
-		events := []admin.Event{{At: atSecond(second), Kind: admin.KindLeader, Subject: "pay/0", Old: "broker-2", New: "broker-3"}}
-		if got := (*Story)(nil).Next(recovery.Tell(clocks, outage.History{}, nil, atSecond(9)), events).Steps(); len(got) != want {
+		election := admin.Event{At: atSecond(second), Kind: admin.KindLeader, Subject: "pay/0", Old: "broker-2", New: "broker-3"}
+		if got := storyOf(pause, kill, election).Steps(); len(got) != want {
 			t.Errorf("an election after %d s: got %+v, want %d steps", second, got, want)
 		}
 	}
 }
 
 func TestTheLaneOfARecoveredNodeHasNoResult(t *testing.T) {
-	recovered := clockOf(cluster.Kill, "broker-1", "", 0, recovery.Times{Gone: time.Second, Returned: 3 * time.Second})
-	recovered.OverAt = atSecond(4)
-	c := Chart{Story: storyOf(recovered), Now: atSecond(10)}
-	if got := c.nodesLanes(10 * time.Second)[0].result; len(got) > 0 {
+	recovered := eventAt(4, admin.KindRecovered, "broker-1")
+	recovered.Fault, recovered.New = "f1", "4.0 s"
+	c := Chart{Story: storyOf(append(slices.Clip(restart), recovered)...), Now: atSecond(10)}
+	if got := c.nodesLanes()[0].result; len(got) > 0 {
 		t.Errorf("the result is %v", got)
 	}
 }

@@ -53,7 +53,8 @@ func (s *Story) clientLane(w waits.Wait) lane {
 	if w.Does == waits.Read {
 		own = s.Spans.Of(w.Client).In(failure.CannotRead, failure.NoReader)
 	}
-	l.addSpans(append(own.Open(), own...), s.Begin())
+	l.addSpans(own.Open(), s.Begin())
+	l.addSpans(own.Where(func(wait *failure.Span) bool { return !wait.IsOpen() }), s.Begin())
 	if exit, hasExited := s.Exits[w.Client]; hasExited {
 		l.add(s.since(exit), forever, nothing)
 	}

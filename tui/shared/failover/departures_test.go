@@ -7,20 +7,20 @@ import (
 
 	"kdrill/admin"
 	"kdrill/admin/apps/waits"
-	"kdrill/cluster/fault/recovery"
+	"kdrill/cluster/fault/impact"
 	"kdrill/tui/shared/traffic"
 )
 
 var lookedAt = time.Date(2026, 5, 4, 12, 0, 0, 0, time.UTC)
 
 // departedAgo returns the failure of broker-2 at an exact time before kdrill looked.
-func departedAgo(d time.Duration) recovery.Fault {
+func departedAgo(d time.Duration) admin.Absence {
 	at := lookedAt.Add(-d)
-	a := &admin.Absence{Broker: 2, Began: admin.InferredBetween(at, at), HasBrokerTime: true}
-	return recovery.Fault{Names: []string{"broker-2 down"}, Broker: 2, Brokers: []int32{2}, Absence: a}
+	return admin.Absence{Broker: 2, Began: admin.InferredBetween(at, at), End: admin.StillDown, HasBrokerTime: true}
 }
 
-func drawLate(departures ...recovery.Fault) string {
+func drawLate(absences ...admin.Absence) string {
+	departures := impact.OfAbsences(absences, lookedAt, impact.Present{Now: lookedAt})
 	c := Chart{States: &States{begin: lookedAt.Add(-time.Minute)}, Now: lookedAt}
 	if len(departures) > 0 {
 		c.States.begin = departures[0].Absence.Began.At()
@@ -34,11 +34,11 @@ func drawLate(departures ...recovery.Fault) string {
 }
 
 func TestTheChartOfAnUnobservedFailureNamesItsEvidence(t *testing.T) {
-	type departures = []recovery.Fault
+	type departures = []admin.Absence
 	usual := departedAgo(time.Minute)
-	changed := func(change func(*admin.Absence)) recovery.Fault {
+	changed := func(change func(*admin.Absence)) admin.Absence {
 		d := departedAgo(time.Minute)
-		change(d.Absence)
+		change(&d)
 		return d
 	}
 	undated := changed(func(a *admin.Absence) { a.Began = admin.BeganBefore(lookedAt) })
@@ -47,8 +47,7 @@ func TestTheChartOfAnUnobservedFailureNamesItsEvidence(t *testing.T) {
 	paused := changed(func(a *admin.Absence) {
 		a.Pauses = []admin.GroupPause{{Group: "billing", From: a.Began.At(), To: a.Began.At().Add(9 * time.Second)}}
 	})
-	pair := usual
-	pair.Brokers = []int32{2, 3}
+	other := changed(func(a *admin.Absence) { a.Broker = 3 })
 	for name, test := range map[string]struct {
 		departures   departures
 		want, absent string
@@ -58,7 +57,7 @@ func TestTheChartOfAnUnobservedFailureNamesItsEvidence(t *testing.T) {
 		"its last fetch":      {departures{fetched}, "last fetch 11:59:00", "epochs"},
 		"nothing dates it":    {departures{undated}, "beginning unknown", mark.Text},
 		"its moment":          {departures{usual}, mark.Text, "/s"},
-		"two together":        {departures{pair}, "\nbrokers ", "\nbroker-2  "},
+		"two together":        {departures{usual, other}, "\nbrokers ", "\nbroker-2  "},
 		"two in turn":         {departures{usual, departedAgo(time.Second)}, "\nbrokers ", "\nbroker-2  "},
 		"no question marks":   {departures{undated}, "beginning unknown", "?"},
 		"a range":             {departures{vague}, "timestamps", "?"},
@@ -95,15 +94,15 @@ func TestOnlyWholeReadingsAreDrawnAsWrites(t *testing.T) {
 }
 
 func TestAClientWaitsAtAStepOnlyBetweenTheEndsOfItsWait(t *testing.T) {
-	from := func(d time.Duration) time.Time { return lookedAt.Add(d * time.Second) }
-	s := &Story{Cursor: &Step{At: lookedAt}, Together: []recovery.Record{{Waits: []waits.Wait{
-		{Client: "ended", From: from(-9), Seconds: 2},
-		{Client: "during", From: from(-1), Seconds: 2},
-		{Client: "open", From: from(-1), Open: true},
-		{Client: "later", From: from(1), Open: true},
-	}}}}
-	got := recovery.Conclude(s.View(from(60))).Waiting
-	if len(got) != 2 || got[0].Subject.Name != "during" || got[1].Subject.Name != "open" {
+	s := waitingAfterKill(
+		waits.Wait{Client: "ended", From: atSecond(1), Seconds: 2},
+		waits.Wait{Client: "during", From: atSecond(9), Seconds: 2},
+		waits.Wait{Client: "open", From: atSecond(9), Open: true},
+		waits.Wait{Client: "later", From: atSecond(11), Open: true},
+	)
+	s.Cursor = &Step{At: atSecond(10), Settled: atSecond(10)}
+	got := Conclude(View{Now: atSecond(60), Story: s}).Waiting
+	if len(got) != 2 || got[0].Client != "during" || got[1].Client != "open" {
 		t.Errorf("these wait: %+v; want during and open", got)
 	}
 }

@@ -11,17 +11,17 @@ import (
 )
 
 func TestClientsWithoutRoomShareALane(t *testing.T) {
-	c := Chart{Story: &Story{Waits: []waits.Wait{
-		{Client: "billing", Does: waits.Write, Seconds: 1},
-		{Client: "checkout", Does: waits.Write, Seconds: 3},
-		{Client: "mailer", Does: waits.Read, Seconds: 2, Open: true},
-	}}}
+	c := Chart{Story: waitingAfterKill(
+		waits.Wait{Client: "billing", Does: waits.Write, From: faultTime, Seconds: 1},
+		waits.Wait{Client: "checkout", Does: waits.Write, From: faultTime, Seconds: 3},
+		waits.Wait{Client: "mailer", Does: waits.Read, From: atSecond(58), Open: true},
+	)}
 	for rows, want := range []string{
 		"", "3 clients cannot read for 2.0 s", "mailer cannot read for 2.0 s; 2 clients waited 3.0 s",
 		"mailer cannot read for 2.0 s; checkout waited 3.0 s; billing waited 1.0 s",
 	} {
 		var got []string
-		for _, l := range foldClients(c.clientLanes(time.Second), rows) {
+		for _, l := range foldClients(c.clientLanes(), rows) {
 			got = append(got, l.name+" "+l.result[0].String())
 		}
 		if strings.Join(got, "; ") != want {

@@ -4,52 +4,42 @@ import (
 	"fmt"
 	"slices"
 	"testing"
-	"time"
 
 	"kdrill/admin"
 	"kdrill/cluster"
-	"kdrill/cluster/fault/recovery"
 )
 
-var faultTime = time.Unix(1000, 0)
-
-func atSecond(n int) time.Time { return faultTime.Add(time.Duration(n) * time.Second) }
-
-func clockOf(verb cluster.Verb, node, extent string, second int, times recovery.Times) recovery.Clock {
-	fault := admin.Event{At: atSecond(second), Kind: admin.KindFault, Subject: node, New: string(verb), Extent: extent}
-	return recovery.Clock{Fault: fault, Broker: admin.ParseBroker(node), Times: times}
-}
-
 // rewound returns broker-1 and broker-2 at an earlier second. Both are serving now.
-func rewound(second int, clocks ...recovery.Clock) []cluster.NodeStatus {
+func rewound(second int, events ...admin.Event) []cluster.NodeStatus {
 	status := &cluster.Status{}
 	for id := 1; id <= 2; id++ {
 		n := cluster.NodeStatus{Name: admin.NodeName(int32(id)), Role: cluster.Broker, ID: id, State: cluster.Serving, PID: 40 + id}
 		status.Nodes = append(status.Nodes, n)
 	}
-	_, then := (&Story{All: clocks}).Rewind(Step{At: atSecond(second)}, &admin.Snapshot{}, status)
+	_, then := storyOf(events...).Rewind(Step{At: atSecond(second)}, &admin.Snapshot{}, status)
 	return then.Nodes
 }
 
 func TestAStepShowsANodeAsItsFaultLeftIt(t *testing.T) {
-	restarted := recovery.Times{Exited: time.Millisecond, Started: 5 * time.Second}
 	for _, test := range []struct {
-		verb  cluster.Verb
-		times recovery.Times
-		state cluster.State
-		exit  string
+		verb         cluster.Verb
+		begins, ends admin.Kind
+		state        cluster.State
+		exit         string
 	}{
-		{cluster.Kill, restarted, cluster.Exited, "signal 9"},
-		{cluster.Stop, restarted, cluster.Stopped, ""},
-		{cluster.Restart, restarted, cluster.Stopped, ""},
-		{cluster.Pause, recovery.Times{Resumed: 5 * time.Second}, cluster.Paused, ""},
+		{cluster.Kill, admin.KindExit, admin.KindStarted, cluster.Exited, "signal 9"},
+		{cluster.Stop, admin.KindExit, admin.KindStarted, cluster.Stopped, ""},
+		{cluster.Restart, admin.KindExit, admin.KindStarted, cluster.Stopped, ""},
+		{cluster.Pause, admin.KindPaused, admin.KindResumed, cluster.Paused, ""},
 	} {
-		c := clockOf(test.verb, "broker-2", "", 0, test.times)
-		during := rewound(4, c)
+		c := []admin.Event{faultAt(0, test.verb, "broker-2"), eventAt(0, test.begins, "broker-2"), eventAt(5, test.ends, "broker-2")}
+		during := rewound(4, c...)
 		if n := during[1]; n.State != test.state || n.Exit != test.exit || (n.PID > 0) != (test.verb == cluster.Pause) {
 			t.Errorf("%s: broker-2 is %s with the exit %q and the pid %d", test.verb, n.State, n.Exit, n.PID)
 		}
-		for when, n := range map[string]cluster.NodeStatus{"before": rewound(-1, c)[1], "after": rewound(5, c)[1], "during": during[0]} {
+		for when, n := range map[string]cluster.NodeStatus{
+			"before": rewound(-1, c...)[1], "after": rewound(5, c...)[1], "during": during[0],
+		} {
 			if n.State != cluster.Serving {
 				t.Errorf("%s the %s, %s is %s", when, test.verb, n.Name, n.State)
 			}
@@ -58,11 +48,9 @@ func TestAStepShowsANodeAsItsFaultLeftIt(t *testing.T) {
 }
 
 func TestAStepShowsTheFollowersThatWerePausedThen(t *testing.T) {
-	clocks := []recovery.Clock{
-		clockOf(cluster.PauseReplication, "broker-2", "orders/0", 0, recovery.Times{Resumed: 4 * time.Second}),
-		clockOf(cluster.PauseReplication, "broker-2", "orders/1", 2, recovery.Times{}),
-		clockOf(cluster.PauseReplication, "broker-1", "", 6, recovery.Times{}),
-	}
+	first, healed := pausedFollower(0, "broker-2", "orders/0"), eventAt(4, admin.KindHealed, "broker-2")
+	healed.Scope = first.Scope
+	events := []admin.Event{first, pausedFollower(2, "broker-2", "orders/1"), healed, pausedFollower(6, "broker-1", "")}
 	for second, want := range map[int][]string{
 		-1: nil,
 		0:  {"2:orders/0"},
@@ -71,7 +59,7 @@ func TestAStepShowsTheFollowersThatWerePausedThen(t *testing.T) {
 		6:  {"1:", "2:orders/1"},
 	} {
 		var got []string
-		for _, n := range rewound(second, clocks...) {
+		for _, n := range rewound(second, events...) {
 			for _, pause := range n.PausedFollowers {
 				got = append(got, fmt.Sprint(n.ID, ":", pause.Partition))
 			}
@@ -101,11 +89,12 @@ func TestAnEventLeadsToTheLogOfItsNode(t *testing.T) {
 }
 
 func TestABrokerThatIsKilledInAPauseWasPausedUntilThen(t *testing.T) {
-	pause := clockOf(cluster.Pause, "broker-2", "", 0, recovery.Times{})
-	pause.IsReplaced, pause.OverAt = true, atSecond(5)
-	kill := clockOf(cluster.Kill, "broker-2", "", 5, recovery.Times{Exited: time.Millisecond, Started: 5 * time.Second})
+	events := []admin.Event{
+		faultAt(0, cluster.Pause, "broker-2"), eventAt(0, admin.KindPaused, "broker-2"),
+		faultAt(5, cluster.Kill, "broker-2"), eventAt(5, admin.KindExit, "broker-2"), eventAt(10, admin.KindStarted, "broker-2"),
+	}
 	for second, want := range map[int]cluster.State{-1: cluster.Serving, 2: cluster.Paused, 7: cluster.Exited, 12: cluster.Serving} {
-		if got := rewound(second, pause, kill)[1].State; got != want {
+		if got := rewound(second, events...)[1].State; got != want {
 			t.Errorf("after %d s, broker-2 is %s, want %s", second, got, want)
 		}
 	}

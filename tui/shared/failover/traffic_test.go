@@ -5,9 +5,7 @@ import (
 	"time"
 
 	"kdrill/admin"
-	"kdrill/admin/outage"
-	"kdrill/cluster"
-	"kdrill/cluster/fault/recovery"
+	"kdrill/admin/failure"
 	"kdrill/tui/shared/traffic"
 )
 
@@ -39,14 +37,11 @@ func (k killedLeader) chart(pace, offset time.Duration) *Chart {
 		}
 	}
 
-	stopped := outage.Span{
-		Condition: admin.AwaitsElection, From: k.begin, To: k.begin.Add(k.length), IsPassing: true,
-		Partitions: []admin.TopicPartition{{Topic: "orders"}},
-	}
-	history := outage.History{From: k.begin.Add(-time.Minute), To: c.Now, Spans: []outage.Span{stopped}}
-	fault := admin.Event{At: k.begin, Kind: admin.KindFault, Subject: "broker-1", New: string(cluster.Kill)}
-	c.Story = new(Story).Next(recovery.Tell([]recovery.Clock{{Fault: fault, Broker: 1}}, history, nil, c.Now), nil)
-	c.States.Fill(history, k.begin)
+	stopped := outageOf(failure.AwaitsElection, k.begin, k.begin.Add(k.length), 0)
+	stopped.IsTransient = true
+	c.Story = killedUntil(time.Time{}).with(stopped)
+	c.Story.Faults[0].Partitions = 1
+	c.States.Fill(c.Story.Spans, k.begin)
 	return c
 }
 
@@ -66,12 +61,12 @@ func TestTheWrittenLaneAgreesWithTheAnswer(t *testing.T) {
 func checkWrittenLane(t *testing.T, c *Chart, mustShowZero bool) {
 	t.Helper()
 	const tolerance = 500 * time.Millisecond
-	length := c.Story.Answer.Worst.Longest
-	now := c.Now.Sub(c.Story.Begin)
+	length := c.Story.first().Outage.Worst.Longest.Length().Likely
+	now := c.Now.Sub(c.Story.Begin())
 	writes := c.writesLane(now)
 	a := newAxis(c.Story, []lane{writes}, now, 100)
 	writes.parts = nil // a topic's screen shows the records that they cover
-	cells := a.draw(writes, 1)[0]
+	cells := a.draw(writes)
 
 	for x, cell := range a.cells {
 		isWithin := cell.from >= tolerance && cell.to <= length-tolerance

@@ -23,10 +23,10 @@ func TestACaseShowsTheConsolesFaultsOnlyWhileItRunsHere(t *testing.T) {
 		"it runs here":      {play.Case{Began: began}, true, "broker-2 killed"},
 		"it runs elsewhere": {play.Case{Began: began}, false, "No fault has happened"},
 		"it has not begun":  {play.Case{}, true, "No fault has happened"},
-		"it has its record": {play.Case{Began: began, Story: recorded}, true, "broker-3 paused"},
+		"it has its record": {play.Case{Began: began, Failure: recorded}, true, "broker-3 paused"},
 	} {
 		data := uitest.Healthy()
-		data.Stories, data.ShowsDrill = recovery.FromEvents(uitest.Fault()), test.showsDrill
+		data.Failures, data.ShowsDrill = recovery.FromEvents(uitest.Fault()), test.showsDrill
 		d := &Detail{Frame: uitest.Frame(data, 120, 20)}
 		d.CaseChart("case", test.c)
 		if got := ansi.Strip(d.Draw(d.Area())); !strings.Contains(got, test.want) {

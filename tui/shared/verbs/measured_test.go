@@ -7,10 +7,12 @@ import (
 
 	"kdrill/admin"
 	"kdrill/admin/apps/waits"
+	"kdrill/admin/failure"
 	"kdrill/cluster"
 	"kdrill/cluster/fault/recovery"
 	"kdrill/cluster/measure"
 	"kdrill/tui/contract"
+	"kdrill/tui/testkit/uitest"
 	"kdrill/tui/widgets/ui"
 )
 
@@ -19,7 +21,7 @@ func TestTheResultOfAMeasurementClaimsOnlyWhatWasMeasured(t *testing.T) {
 	wait := waits.Wait{Client: "writer-1", Does: waits.Write, Partition: waits.Partition{Topic: "bills"}, From: start, Seconds: 2.5}
 	writes := []measure.Answered{{At: start}, {At: start.Add(time.Minute)}}
 	killed := []admin.Event{{At: start, Kind: admin.KindFault, Subject: "broker-1", New: "kill", Fault: "f1"}}
-	stories := []recovery.Story{recovery.FromEvents(killed)[0].WithWaits([]waits.Wait{wait})}
+	failures := []failure.Failure{uitest.With(recovery.FromEvents(killed)[0], failure.OfWait(wait))}
 	for wanted, v := range map[string]measure.Verdict{
 		"No acknowledged record was lost.|acknowledged 900   consumed 900   lost 0|slowest write 2.5 s|broker-1 killed|waited 2.5 s": {
 			Verdict: measure.Held, Acknowledged: 900, Read: 900, Stalls: measure.Stalls{wait}, Writes: writes,
@@ -32,7 +34,7 @@ func TestTheResultOfAMeasurementClaimsOnlyWhatWasMeasured(t *testing.T) {
 		},
 	} {
 		text := ""
-		for _, line := range MeasuredPager(&v, &contract.Data{Stories: stories, Now: start.Add(time.Minute)}).Lines(80) {
+		for _, line := range MeasuredPager(&v, &contract.Data{Failures: failures, Now: start.Add(time.Minute)}).Lines(80) {
 			text += line.String() + "\n"
 		}
 		if first, _, _ := strings.Cut(wanted, "|"); !strings.HasPrefix(text, first) {
@@ -49,7 +51,7 @@ func TestTheResultOfAMeasurementClaimsOnlyWhatWasMeasured(t *testing.T) {
 func TestTheCopyOfAMeasurementIsTheParagraphOfItsFault(t *testing.T) {
 	start := time.Date(2026, 3, 14, 12, 0, 0, 0, time.UTC)
 	killed := []admin.Event{{At: start, Kind: admin.KindFault, Subject: "broker-1", New: "kill", Fault: "f1"}}
-	d := contract.Data{Cluster: "shop", Stories: recovery.FromEvents(killed), Now: start.Add(time.Minute)}
+	d := contract.Data{Cluster: "shop", Failures: recovery.FromEvents(killed), Now: start.Add(time.Minute)}
 	v := measure.Verdict{Verdict: measure.Held, Lost: 7, Writes: []measure.Answered{{At: start}, {At: d.Now}}}
 
 	got := MeasuredPager(&v, &d).Copy

@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"kdrill/admin"
-	"kdrill/cluster/fault/recovery"
+	"kdrill/cluster/fault/impact"
 	"kdrill/tui/contract"
 	"kdrill/tui/testkit/uitest"
 	"kdrill/tui/widgets/ui"
@@ -42,7 +42,7 @@ func TestHotSpots(t *testing.T) {
 	finding := func(kind admin.FindingKind) func(*contract.Data) {
 		return func(d *contract.Data) { d.Snapshot.Judgement.Findings = []admin.Finding{{Kind: kind, Subject: "pay"}} }
 	}
-	withFault := func(d *contract.Data) { d.Facts.Faults = make([]recovery.Fault, 1) }
+	withFault := func(d *contract.Data) { d.Facts.Faults = make([]impact.Impact, 1) }
 	twoDown := func(d *contract.Data) {
 		d.Snapshot.Brokers[1].Registered, d.Snapshot.Brokers[2].Registered = false, false
 	}
