@@ -29,7 +29,7 @@ func TestAnAcceptedChangeOfAConnectorIsAResult(t *testing.T) {
 	}
 }
 
-// tellingNodes is a supervisor that sends the story only on request.
+// tellingNodes is a supervisor that sends the spans only on request.
 type tellingNodes struct{ Nodes }
 
 func (tellingNodes) Status(context.Context) (cluster.Status, error) { return cluster.Status{}, nil }
@@ -39,11 +39,11 @@ func (tellingNodes) StatusWithSpans(context.Context) (cluster.Status, error) {
 }
 
 // Otherwise a fault would lose its outages and waits, also in the result of the test clients.
-func TestTheStatusAfterAChangeHasTheStory(t *testing.T) {
+func TestTheStatusAfterAChangeHasTheSpans(t *testing.T) {
 	var sent StatusMsg
 	b := New(Services{Nodes: tellingNodes{}, FollowsStatus: true})
 	b.send = func(msg tea.Msg) { sent, _ = msg.(StatusMsg) }
 	if b.sendStatus(); len(sent.Spans) == 0 {
-		t.Error("the status has no story")
+		t.Error("the status has no spans")
 	}
 }

@@ -136,7 +136,8 @@ func (d *Data) HasFailed(g *admin.Group, m admin.Member) bool {
 // Conclude sets the facts. It follows each change of the evidence or of the time.
 func (d *Data) Conclude() {
 	d.Facts = failover.Conclude(failover.View{
-		Now: d.Local(d.Now), Story: d.Story, Status: d.Status, Snapshot: d.Snapshot, Counted: d.Counted, Health: d.Health, Troubles: d.Troubles,
+		Now: d.Local(d.Now), Story: d.Story, Status: d.Status, Snapshot: d.Snapshot,
+		Counted: d.Counted, Health: d.Health, Troubles: d.Troubles,
 	})
 }
 
@@ -148,5 +149,6 @@ func (d *Data) Incident() *history.Incident {
 // ParagraphOf returns the paragraph of some faults, with further sentences.
 func (d *Data) ParagraphOf(faults []impact.Impact, ending ...string) string {
 	first := faults[0].Fault
-	return impact.Paragraph(faults, impact.Place{Cluster: d.Cluster, Setup: first.Main().Event.Setup, At: d.Local(first.Begin())}, ending...)
+	place := impact.Place{Cluster: d.Cluster, Setup: first.Main().Event.Setup, At: d.Local(first.Begin())}
+	return impact.Paragraph(faults, place, ending...)
 }

@@ -205,7 +205,11 @@ func laterStatus(s cluster.Status, by time.Duration) cluster.Status {
 	s.At = s.At.Add(by)
 	s.Nodes = slices.Clone(s.Nodes)
 	for i := range s.Nodes {
-		s.Nodes[i].Started = s.Nodes[i].Started.Add(by)
+		n := &s.Nodes[i]
+		n.Started = n.Started.Add(by)
+		if n.State == cluster.Serving && !n.Since.IsZero() {
+			n.Since = n.Since.Add(by)
+		}
 	}
 	shifted := contract.Data{Status: &s}
 	if f := recovery.Of(&s); !f.IsZero() {

@@ -46,7 +46,7 @@ func TestAFaultIsCopiedAsItsParagraphAndMarkedRowsAsLines(t *testing.T) {
 
 		c.keys("space", "space", "right", "space")
 		rows, place, _ := strings.Cut(c.copied(), "\nLocal cluster default, kdrill's own brokers, ")
-		if !strings.HasPrefix(place, "3 January 2027") || !strings.Contains(rows, "stopped: caused no outage") {
+		if !strings.HasPrefix(place, "3 January 2027") || !strings.Contains(rows, "stopped: no further partition failed") {
 			t.Errorf("want the cluster, the date and the impact:\n%s", c.copied())
 		}
 
@@ -61,12 +61,15 @@ func TestAFaultIsCopiedAsItsParagraphAndMarkedRowsAsLines(t *testing.T) {
 }
 
 func TestACopiedResultStandsAlone(t *testing.T) {
-	const session = "Session timeout 2 s; Apache's default is 9 s."
+	const session = "The session timeout is 2 s here, and 9 s with Apache's defaults."
 	newestFirst := [][]string{
-		{"consumer-1 killed: group billing got no records", "Consumer's session timeout 6 s; Apache's default is 45 s."},
-		{"broker-1 paused: writer-1 could not write for 8.3 s.", "The cluster itself failed only for", session},
-		{"Group billing lost its coordinator, and committed again within 3.2 s.", session},
-		{"writer-1 could not write to 2 partitions for 4.3 s.", "Only 1 of 6", "replica.lag.time.max.ms 3 s; Apache's default is 30 s."},
+		{"consumer-1 killed: group billing got no records", "The consumer's session timeout is 6 s here, and 45 s with Apache's defaults."},
+		{"broker-1 paused: writes stopped for 1.9 s on all 6 partitions", "writer-1 could not write for 8.3 s.", session},
+		{"broker-2 killed: writes stopped for 1.9 s", "Group billing made no commit for about 3.2 s.", session},
+		{
+			"writes stopped for 4.7 s on parcels/0.", "writer-1 could not write for 4.3 s.",
+			"The replica lag timeout is 3 s here, and 30 s with Apache's defaults.",
+		},
 	}
 	replayTimelineOf(t, withClients, func(t *testing.T, c *console) {
 		c.sees("c copy", "space mark", "= compare")
@@ -85,21 +88,21 @@ func TestTheOverviewOfAKilledCoordinatorShowsItsGroup(t *testing.T) {
 	replayTimelineOf(t, withClients, func(t *testing.T, c *console) {
 		c.command("at 03:43:35")
 		c.keys("1")
-		c.sees("no commit 3.2 s", "Apache's default is 9 s")
-		if got := c.copiedBy(); !strings.Contains(got, "committed again within 3.2 s") {
+		c.sees("no commit about 3.2 s", "Apache's default is 9 s")
+		if got := c.copiedBy(); !strings.Contains(got, "billing made no commit for about 3.2 s") {
 			t.Errorf("c copies %q", got)
 		}
 
 		c.send(tea.WindowSizeMsg{Width: 160, Height: 45})
-		c.seesLines(`billing +━+▒+━+ +no commit 3.2 s`)
+		c.seesLines(`billing +━+▒+━+ +no commit about 3.2 s`)
 
 		c.command("at 03:43:53")
 		c.command("topic parcels")
-		c.sees("Connected clients can wait until their request timeout.", "Apache's default is 9 s")
+		c.sees("writer-1 has been unable to write for", "Apache's default is 9 s")
 		c.keys("1")
-		c.sees("Connected clients can wait until their request timeout.")
+		c.sees("writer-1 has been unable to write for")
 		c.command("at 03:43:57")
-		c.sees("broker-1 paused: writer-1 has been unable to write for")
+		c.seesLines("broker-1 paused: writes stopped for", "writer-1 has been unable to write for")
 	})
 }
 

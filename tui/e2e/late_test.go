@@ -84,7 +84,7 @@ func TestTheOverviewHandsAnIncidentToAColleague(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := openLate(t, 120, 36, withDetails)
 		text := c.copiedBy()
-		for _, want := range []string{"broker-3 down since about", "Cluster shop-prod, ", "Group billing did not commit for 14.0 s"} {
+		for _, want := range []string{"broker-3 down since about", "Cluster shop-prod, ", "Group billing made no commit for 14.0 s"} {
 			if !strings.Contains(text, want) {
 				t.Errorf("%q is not in the paragraph:\n%s", want, text)
 			}

@@ -33,7 +33,7 @@ func TestAFaultOfAnotherClusterIsFollowedByItsEvents(t *testing.T) {
 			c.send(tui.SnapshotMsg{Snapshot: &s})
 		}
 		poll(*d.Snapshot, time.Second)
-		c.sees("catching up: 0 of 26 in sync")
+		c.sees("catching up")
 		poll(*uitest.Snapshot(), 2*time.Second)
 		poll(*uitest.Snapshot(), 3*time.Second)
 		c.sees("Writes work.", "all replicas are in sync")

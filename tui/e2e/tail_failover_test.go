@@ -274,7 +274,7 @@ func TestAHarmlessFaultDoesNotHideTheCostOfAnOpenOne(t *testing.T) {
 		uitest.Hurt(&d, uitest.Killed(), second)
 
 		c := openTail(t, d)
-		c.sees("─ broker-2 killed: writes stopped for", "on all 3 partitions", "no writes with acks=all  ? not watched")
+		c.sees("─ broker-2 killed: writes stopped for", "on all 9 partitions", "acks=all writes wait  ? not watched")
 	})
 }
 

@@ -1,6 +1,7 @@
 package e2e_test
 
 import (
+	"fmt"
 	"strings"
 	"testing"
 	"time"
@@ -25,7 +26,11 @@ func withFailure(events []admin.Event) (failure.Failure, []admin.Event) {
 }
 
 func TestADepartureHasOnlyTheFaultOfItsOwnMember(t *testing.T) {
-	fault := func(at float64, verb string) admin.Event { return eventOfMember("b", at, admin.KindFault, verb) }
+	fault := func(at float64, verb string) admin.Event {
+		e := eventOfMember("b", at, admin.KindFault, verb)
+		e.Fault = fmt.Sprint("f", 2*at)
+		return e
+	}
 	exit := func(status string) admin.Event { return eventOfMember("b", 3.5, admin.KindExit, status) }
 	for name, test := range map[string]struct {
 		events []admin.Event

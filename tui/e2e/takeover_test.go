@@ -80,6 +80,7 @@ func TestAJoinAndAShortPauseAreNoDeparture(t *testing.T) {
 	begin := time.Unix(1e9, 0)
 	events := []admin.Event{
 		{Kind: admin.KindFault, Subject: "a", New: "pause", At: begin.Add(time.Second)},
+		{Kind: admin.KindPaused, Subject: "a", At: begin.Add(time.Second)},
 		{Kind: admin.KindResumed, Subject: "a", At: begin.Add(2 * time.Second)},
 	}
 	if all := readGroup(begin, "A01,a01,A01,a b~,A0 B1").Departures(withFailure(events)); len(all) > 0 {

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"kdrill/admin"
+	"kdrill/admin/failure"
 	"kdrill/admin/predict"
 	"kdrill/cluster"
 	"kdrill/internal/human"
@@ -47,7 +48,9 @@ func (s *Screen) followMembers() {
 			events = append(events, *e)
 		}
 	}
-	s.departures = slices.DeleteFunc(s.history.Departures(s.data.FailuresBetween(time.Time{}, time.Time{}), events), func(d takeover.Departure) bool {
+	hitsOwn := func(f *failure.Fault) bool { return slices.Contains(own, f.Main().Node()) } // any client can have the id of a node
+	faults := s.data.FailuresBetween(time.Time{}, time.Time{}).Where(hitsOwn)
+	s.departures = slices.DeleteFunc(s.history.Departures(faults, events), func(d takeover.Departure) bool {
 		return s.data.Now.Sub(d.At()) > departuresShownFor
 	})
 }

@@ -62,7 +62,8 @@ func (s *Screen) failoverPane(d *contract.Data, width int) ui.Pane {
 // describeEnd returns when the last fault ended.
 func describeEnd(d *contract.Data) string {
 	at := d.Local(d.Story.End()).Format(time.TimeOnly)
-	if slices.ContainsFunc(d.Facts.Faults, func(f impact.Impact) bool { return f.Fault.Main().Group != "" }) { // its consumer may still be dead
+	isOfConsumer := func(f impact.Impact) bool { return f.Fault.Main().Group != "" }
+	if slices.ContainsFunc(d.Facts.Faults, isOfConsumer) { // its consumer may still be dead
 		return "ended at " + at
 	}
 	return "all recovered at " + at

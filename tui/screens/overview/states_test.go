@@ -105,7 +105,8 @@ func TestNoRowClaimsAnythingWhileAllBrokersAreSilent(t *testing.T) {
 	d.Snapshot.Problem = "no broker answers"
 	d.Now = d.Now.Add(5 * time.Second)
 	screen := draw(watched(d), 120, 32)
-	if !regexp.MustCompile(`writes +\S+\?\? +\? 9 unknown`).MatchString(screen) || strings.Contains(screen, "work") {
+	rest := strings.Replace(screen, "It is unknown whether writes work", "", 1)
+	if !regexp.MustCompile(`writes +\S+\?\? +\? 9 unknown`).MatchString(screen) || strings.Contains(rest, "work") {
 		t.Error(screen)
 	}
 }

@@ -256,7 +256,7 @@ func TestTheLegendSaysWhichWritesFail(t *testing.T) {
 	c := newTailScene("orders/0")
 	c.fails(uitest.Outage(failure.TooFewInSync, noon, time.Time{}, admin.TopicPartition{Topic: "orders"}))
 	c.Update(c.d)
-	if _, legend := c.drawArrivals(c.lanes(3), noon, 4); legend.String() != themes.Stopped+" acks=all fails" {
+	if _, legend := c.drawArrivals(c.lanes(3), noon, 4); legend.String() != themes.Stopped+" acks=all writes fail" {
 		t.Errorf("got %q", legend)
 	}
 }

@@ -20,13 +20,7 @@ const storyLines = 4
 // left out first.
 func (s *Screen) drawStory(f *contract.Frame, logs ui.Pane, fault *impact.Impact, p *admin.Partition) string {
 	width := f.Width - ui.Margin
-	answer := []ui.Line{failover.Headline(f.Names, fault, f.Facts.IsOfStep(), width-1)}
-	if share := fault.DescribeShare("this partition", failover.Includes(s.name, *p)); share != "" {
-		answer = append(answer, ui.Plain(ui.Clean(share)).Shorten(width))
-	}
-	if hang := fault.Hang(); hang != "" {
-		answer = append(answer, ui.Styled(themes.Warn, hang))
-	}
+	answer := s.answerLines(f, fault, p, width)
 	meaning := s.meaningLine(p)
 	ends := s.endLines(&f.Data, p, width)
 	firstPointer := len(ends) - len(s.pointers(p))
@@ -66,6 +60,25 @@ func (s *Screen) drawStory(f *contract.Frame, logs ui.Pane, fault *impact.Impact
 		return logs.Lines(f.Area(), slices.Concat(answer, lines)...)
 	}
 	return drawAbove(f.Area(), logs, lines, ui.Pane{Title: answer[0], Footer: footer}, lanes)
+}
+
+// answerLines returns the headline of a fault, its effect on clients, and the share of a partition if the headline does not imply that.
+func (s *Screen) answerLines(f *contract.Frame, fault *impact.Impact, p *admin.Partition, width int) []ui.Line {
+	lines := []ui.Line{failover.Headline(f.Names, fault, f.Facts.IsOfStep(), width-1)}
+	add := func(role themes.Role, sentence string) {
+		if sentence != "" {
+			lines = append(lines, f.Names.Shorten(ui.Styled(role, ui.Clean(sentence)), width))
+		}
+	}
+	add(themes.Warn, fault.Hang())
+	add(themes.Text, fault.Clients())
+
+	isShown, worst := failover.Includes(s.name, *p), fault.Outage.Worst
+	hasHitAllAlike := worst.Count == fault.Fault.Partitions && fault.Share(isShown).Outage.Worst.Length() == worst.Length()
+	if !hasHitAllAlike || !fault.Loss.IsZero() {
+		add(themes.Text, fault.DescribeShare("this partition", isShown))
+	}
+	return lines
 }
 
 // drawAbove draws the offsets above the time axis. In one frame, they would seem to share a scale.

@@ -33,9 +33,19 @@ func (s *Screen) costLines(f contract.Frame) []ui.Line {
 	}
 
 	fault, width := f.Facts.Shown(), f.Width-ui.Margin-ui.Indent
-	share := fault.DescribeShare("these topics", func(at admin.TopicPartition) bool { return isSelected[at.Topic] })
+	name := "these topics"
+	if len(names) == 1 {
+		name = "this topic"
+	}
+	share := fault.DescribeShare(name, func(at admin.TopicPartition) bool { return isSelected[at.Topic] })
 	if share == "" || !impact.IsOfCluster(fault.Fault.Main()) {
 		return []ui.Line{failover.Headline(f.Names, fault, f.Facts.IsOfStep(), width)}
 	}
-	return []ui.Line{ui.Styled(themes.Strong, ui.Clean(fault.Names[len(fault.Names)-1])+". ").Text(ui.Clean(share)).Shorten(width)}
+
+	sentence, earlier := ui.Plain(ui.Clean(share)), ""
+	if !fault.Fault.IsOpen() && !f.Facts.IsOfStep() {
+		earlier = "Earlier, "
+	}
+	named := append(ui.Styled(themes.Strong, earlier+ui.Clean(fault.Names[0])+". "), sentence...)
+	return []ui.Line{ui.FirstFitting(width, named, sentence).Shorten(width)}
 }

@@ -17,7 +17,7 @@ func Line(known *ui.Names, i *impact.Impact, width int) ui.Line {
 }
 
 func lineWith(known *ui.Names, i *impact.Impact, names []string, width int) ui.Line {
-	role, costs := themes.Text, i.Costs()
+	role, costs := themes.Text, costsOf(i)
 	if i.IsSevere() {
 		role = themes.Bad
 	}
@@ -35,6 +35,23 @@ func lineWith(known *ui.Names, i *impact.Impact, names []string, width int) ui.L
 	cost := ui.Styled(role, ui.Clean(costs[len(costs)-1]))
 	name := ui.Cut(ui.Clean(names[len(names)-1]), max(width-cost.Width()-len(": "), width/5), true)
 	return known.Shorten(append(ui.Styled(themes.Strong, name+": "), cost...), width)
+}
+
+// costsOf returns the forms of a cost, the longest first. Followers often truncate records that no known writer misses, so such a
+// truncation is abbreviated before the outage is left out.
+func costsOf(i *impact.Impact) []string {
+	costs := i.Costs()
+	if i.Loss.IsZero() || i.Loss.IsHarmful || i.Outage.IsZero() {
+		return costs
+	}
+
+	withoutLoss := *i
+	withoutLoss.Loss = impact.Loss{}
+	var abbreviated []string
+	for _, outage := range withoutLoss.Costs() {
+		abbreviated = append(abbreviated, outage+"; loss if acks=1")
+	}
+	return slices.Insert(costs, min(len(abbreviated), len(costs)), abbreviated...)
 }
 
 // Headline is [Line] for a screen on which nothing else shows that a fault is over. Its name says that, except at a step of the past.

@@ -10,6 +10,7 @@ import (
 	"kdrill/cluster"
 	"kdrill/cluster/fault/impact"
 	"kdrill/themes"
+	"kdrill/tui/widgets/ui"
 )
 
 func pausedFollower(second int, node, partition string) admin.Event {
@@ -80,5 +81,12 @@ func TestANarrowLineKeepsATruncationBesideTheOutage(t *testing.T) {
 		if got := Line(nil, kill, width).String(); got != "broker-2 killed: "+want {
 			t.Errorf("in %d cells: got %q, want %q", width, got, want)
 		}
+	}
+}
+
+func TestASentenceWithoutRoomIsLeftOutWhole(t *testing.T) {
+	m := Meaning{Verdict: ui.Span{Text: "Writes work, with 2 of 3 replicas in sync."}, Details: nextRefuses}
+	if got := Shorten(nil, m.Line(), 76, 1); len(got) != 1 || got[0].String() != m.Verdict.Text {
+		t.Errorf("got %v, want only the verdict", got)
 	}
 }

@@ -13,8 +13,8 @@ import (
 	"kdrill/tui/widgets/ui"
 )
 
-// Chart draws faults: first their headlines, their clients and the present state, and then on one time axis the nodes, the writes and the clients that have
-// waited. The Overview, the reports and the result of a measurement all use it.
+// Chart draws faults: first their headlines, their clients and the present state, and then on one time axis the nodes, the writes and the
+// clients that have waited. The Overview, the reports and the result of a measurement all use it.
 type Chart struct {
 	Names   *ui.Names // may be nil
 	Story   *Story    // nil if partitions fail without a known fault
@@ -86,6 +86,9 @@ func Shorten(names *ui.Names, text ui.Line, width, lines int) []ui.Line {
 		shorter[last].Text = human.WithoutLastSentence(text[last].Text)
 		if shorter[last].Text != "" {
 			return Shorten(names, shorter, width, lines)
+		}
+		if strings.HasSuffix(strings.TrimSpace(text[:last].String()), ".") {
+			return Shorten(names, text[:last], width, lines)
 		}
 	}
 	return names.WrapInto(text, width, lines)

@@ -81,7 +81,8 @@ func (l *Late) pauseLanes(begin time.Time) (all []lane) {
 	for i := range l.Departures {
 		for _, pause := range l.Departures[i].Groups() {
 			took := pause.Length(l.Looked).Likely
-			row := lane{name: pause.Name, usual: nothing, result: append(timed(themes.Dim, "no commit for", took), timed(themes.Dim, "paused", took)...)}
+			row := lane{name: pause.Name, usual: nothing}
+			row.result = append(timed(themes.Dim, "no commit for", took), timed(themes.Dim, "paused", took)...)
 			row.addSpans(failure.Spans{pause}, begin)
 			all = append(all, row)
 		}

@@ -132,7 +132,8 @@ func waitsIn(spans failure.Spans, asOf time.Time) []waits.Wait {
 	all := spans.Waits(asOf)
 	for _, s := range spans.In(failure.NoReader).Open() {
 		if len(s.Partitions) > 0 {
-			all = append(all, waits.Wait{Client: s.Name, Does: waits.Read, From: s.Begin(), Seconds: s.Length(asOf).Likely.Seconds(), Open: true})
+			took := s.Length(asOf).Likely
+			all = append(all, waits.Wait{Client: s.Name, Does: waits.Read, From: s.Begin(), Seconds: took.Seconds(), Open: true})
 		}
 	}
 	return all
@@ -211,8 +212,8 @@ func (f *Facts) Timeout() (timeout impact.Timeout) {
 // stopped them. A topic that is younger than the fault has none.
 func (f *Facts) Hitting(topic string, partitions ...admin.Partition) (latest *impact.Impact) {
 	isShown := Includes(topic, partitions...)
-	harms := func(i *impact.Impact) bool {
-		return len(i.Spans.In(failure.Failing...).Notable().OfPartitions(isShown)) > 0
+	harms := func(i *impact.Impact) bool { // an earlier topic of the same name does not count
+		return len(i.Spans.In(failure.Failing...).During(f.view.Story.newTopics[topic], time.Time{}).Notable().OfPartitions(isShown)) > 0
 	}
 	for n := range f.Faults {
 		i := &f.Faults[n]

@@ -87,6 +87,6 @@ func Paint(cells ui.Lane, spans failure.Spans, from time.Time, perCell time.Dura
 
 // PaintLegend has the meanings of the signs that [Paint] uses.
 var PaintLegend = []ui.Line{
-	ui.Line{refusing}.Dim(" writes refused"), ui.Line{waiting}.Dim(" writes wait"), ui.Line{doubtful}.Dim(" cut-off leader"),
-	ui.Line{delayed}.Dim(" " + ProducerWaits),
+	ui.Line{refusing}.Dim(" acks=all writes fail"), ui.Line{waiting}.Dim(" acks=all writes wait"),
+	ui.Line{doubtful}.Dim(" cut-off leader"), ui.Line{delayed}.Dim(" " + ProducerWaits),
 }

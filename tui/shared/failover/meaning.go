@@ -32,11 +32,11 @@ const (
 
 	partitionWorks = "Partition %d takes writes now."
 	producerWaits  = "Partition %d takes writes now, but %s still waits."
-	isOffline      = "Clients can neither write nor read."
+	isOffline      = "The partition is offline, so clients can neither write nor read."
 	startFirst     = "The partition is offline: start %s first."
 	refuses        = "Writes with acks=all fail now: %s in sync, and %d are needed."
 	allInSync      = "All replicas are in sync."
-	outOfSync      = "%s out of sync."
+	outOfSync      = "%s %s out of sync."
 	nextStopsAll   = "If the last replica in sync fails, reads and writes stop."
 	nextRefuses    = "If one more replica fails, writes with acks=all fail."
 )
@@ -121,8 +121,8 @@ func lastingFailure(t *health.Trouble) Meaning {
 		own, noun = t.Partitions, "internal partition"
 	}
 	subject := human.Counted(len(own), noun)
-	if len(own) <= 2 { // with many topics, no card shows them
-		subject = human.And([]string{own[0].String(), own[len(own)-1].String()}[:len(own)])
+	if n := len(own); n == 1 || n == 2 { // with many topics, no card shows them
+		subject = human.And([]string{own[0].String(), own[n-1].String()}[:n])
 	}
 	return failing(subject, len(own), t.Condition, t.Why)
 }
@@ -250,7 +250,11 @@ func (f *Facts) MeaningFor(t *admin.Topic, p *admin.Partition) Meaning {
 
 	m.Verdict.Role = themes.Warn
 	m.Margin = ui.Span{Role: themes.Warn, Text: fmt.Sprintf("%d of %d in sync", len(p.ISR), len(p.Replicas))}
-	missing := fmt.Sprintf(outOfSync, admin.NodeNames(p.Out())+" "+human.Be(len(p.Out())))
+	var out []string
+	for _, id := range p.Out() {
+		out = append(out, admin.NodeName(id))
+	}
+	missing := fmt.Sprintf(outOfSync, human.And(out), human.Be(len(out)))
 	m.Details = strings.TrimSpace(missing + " " + nextFailure(len(p.ISR), t.Needs(p)))
 	return m
 }
@@ -263,9 +267,8 @@ func failureOf(s *admin.Snapshot, t *admin.Topic, p *admin.Partition, state admi
 	switch first := s.Awaits(t, p); {
 	case s.Problem == "" && len(first) > 0:
 		m, label = means(themes.Bad, startFirst, admin.NodeNames(first)), admin.Leaderless.Label()
-	case s.Problem == "" && p.Offline():
-		m, label = means(themes.Bad, "The partition is offline."), admin.Leaderless.Label()
-		m.Details = isOffline
+	case state.Condition == admin.Leaderless:
+		m = means(themes.Bad, isOffline)
 	case s.Problem == "" && state.Condition == admin.TooFewInSync:
 		m = means(themes.Bad, refuses, human.Plural(len(p.ISR), "replica")+" "+human.Be(len(p.ISR)), t.Needs(p))
 	case !state.Condition.Fails():

@@ -176,7 +176,7 @@ func Later(f failure.Failure, by time.Duration) (moved failure.Failure) {
 		return []byte(`"` + at.Add(by).Format(time.RFC3339Nano) + `"`)
 	})
 	must(json.Unmarshal(data, &moved))
-	return moved
+	return With(moved) // the key of a fault without an id has its time
 }
 
 func must(err error) {
