@@ -34,10 +34,23 @@ func newPast() fakePast {
 		}
 		s := *d.Snapshot
 		s.At = uitest.Now.Add(time.Duration(10*i-40) * time.Second)
+		commit(&s, int64(i-4)*1000)
 		d.Snapshot = &s
 		p.moments = append(p.moments, d)
 	}
 	return p
+}
+
+// commit lets the groups of a snapshot move on by some records. A running broker coordinates them.
+func commit(s *admin.Snapshot, records int64) {
+	for i := range s.Groups {
+		g := &s.Groups[i]
+		g.At, g.Coordinator = s.At, 1
+		for n := range g.Partitions {
+			g.Partitions[n].Committed += records
+			g.Partitions[n].End += records
+		}
+	}
 }
 
 // dateElections gives the partitions of the killed broker the time of their change, as ZooKeeper does.

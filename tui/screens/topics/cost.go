@@ -47,5 +47,5 @@ func (s *Screen) costLines(f contract.Frame) []ui.Line {
 		earlier = "Earlier, "
 	}
 	named := append(ui.Styled(themes.Strong, earlier+ui.Clean(fault.Names[0])+". "), sentence...)
-	return []ui.Line{ui.FirstFitting(width, named, sentence).Shorten(width)}
+	return []ui.Line{f.Names.Shorten(f.Names.FirstFitting(width, named, sentence), width)}
 }

@@ -4,14 +4,15 @@ import (
 	"slices"
 	"strings"
 
+	"kdrill/admin/failure"
 	"kdrill/cluster/fault/impact"
 	"kdrill/internal/human"
 	"kdrill/themes"
 	"kdrill/tui/widgets/ui"
 )
 
-// Line returns the headline of a fault in a width. A narrow one loses words of its name, then the total of the partitions, and last the
-// outage. It never loses a loss.
+// Line returns the headline of a fault in a width. A narrow one loses words of its name, then the number of the partitions, and last
+// the outage. It never loses a loss.
 func Line(known *ui.Names, i *impact.Impact, width int) ui.Line {
 	return lineWith(known, i, i.Names, width)
 }
@@ -33,16 +34,27 @@ func lineWith(known *ui.Names, i *impact.Impact, names []string, width int) ui.L
 	}
 
 	cost := ui.Styled(role, ui.Clean(costs[len(costs)-1]))
-	name := ui.Cut(ui.Clean(names[len(names)-1]), max(width-cost.Width()-len(": "), width/5), true)
-	return known.Shorten(append(ui.Styled(themes.Strong, name+": "), cost...), width)
+	name := ui.Cut(ui.Clean(impact.Subject(i.Fault)), max(width-cost.Width()-len(": "), width/5), true)
+	line := known.Fit(append(ui.Styled(themes.Strong, name+": "), cost...), width)
+	last := &line[len(line)-1]
+	last.Text = ui.Cut(last.Text, max(ui.Width(last.Text)+width-line.Width(), 0), true)
+	return line
 }
 
 // costsOf returns the forms of a cost, the longest first. Followers often truncate records that no known writer misses, so such a
 // truncation is abbreviated before the outage is left out.
 func costsOf(i *impact.Impact) []string {
 	costs := i.Costs()
-	if i.Loss.IsZero() || i.Loss.IsHarmful || i.Outage.IsZero() {
+	switch worst := i.Outage.Worst; {
+	case i.Loss.IsHarmful, i.Outage.IsZero():
 		return costs
+	case !i.Loss.IsZero():
+	case i.Outage.Reason == failure.StaleLeader:
+		return costs
+	case worst.Longest.IsOpen:
+		return append(costs, "writes stopped for "+worst.Length()+" so far")
+	default:
+		return append(costs, "writes stopped for "+worst.Length())
 	}
 
 	withoutLoss := *i

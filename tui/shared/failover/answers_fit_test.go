@@ -90,3 +90,12 @@ func TestASentenceWithoutRoomIsLeftOutWhole(t *testing.T) {
 		t.Errorf("got %v, want only the verdict", got)
 	}
 }
+
+func TestAVeryNarrowHeadlineKeepsItsCost(t *testing.T) {
+	kill := killedUntil(time.Time{}).with(outageOf(failure.AwaitsElection, faultTime, atSecond(2), 0, 1)).first()
+	for width, want := range map[int]string{45: "broker-2 killed: writes stopped for 2.0 s", 35: "broker-2: writes stopped for 2.0 s"} {
+		if got := Line(nil, kill, width).String(); got != want {
+			t.Errorf("in %d cells: got %q, want %q", width, got, want)
+		}
+	}
+}
