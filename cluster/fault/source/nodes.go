@@ -82,12 +82,30 @@ func (n *nodes) addEvent(l *list, e *admin.Event, last *admin.Snapshot) {
 	case admin.KindHealed:
 		release(l, p, at, impairments...)
 	case admin.KindSession:
-		n.unregister(l, p, at, last)
+		n.unregister(l, p, observedAt(e, last), last)
 	case admin.KindJoined:
-		register(l, p, at)
+		register(l, p, observedAt(e, last))
 	case admin.KindRecovered: // another process has seen the readings
-		for _, state := range append([]failure.State{failure.CatchingUp, failure.Unregistered}, impairments...) {
-			l.end(p.in(state), at)
+		endTrouble(l, p, e)
+	}
+}
+
+// observedAt returns the time of an observer's event. A poll, or the first reading after a gap, only shows its upper limit.
+func observedAt(e *admin.Event, last *admin.Snapshot) failure.Time {
+	if e.AtKind == admin.Before || last != nil && !last.Watching {
+		return failure.Between(readingOf(last), e.At)
+	}
+	return failure.At(e.At)
+}
+
+// endTrouble takes the end of a fault. Without a measured recovery, no event has shown when the process of a member ran again.
+func endTrouble(l *list, p part, end *admin.Event) {
+	for _, state := range append([]failure.State{failure.CatchingUp, failure.Unregistered}, impairments...) {
+		l.end(p.in(state), failure.At(end.At))
+	}
+	for _, state := range []failure.State{failure.Dead, failure.Paused} {
+		if s := l.open(p.in(state)); s != nil && end.Unmeasured() && IsMember(p.node) && s.Begin().Before(end.At) {
+			l.close(s, failure.Between(s.Begin(), end.At))
 		}
 	}
 }
@@ -158,6 +176,9 @@ func endImpairmentsOf(l *list, node string, at failure.Time) {
 
 // unregister notes that the cluster has given a broker up. An event knows the time better than the reading that came first.
 func (n *nodes) unregister(l *list, p part, from failure.Time, last *admin.Snapshot) {
+	if hasRegisteredAfter(l, p, from.Moment()) {
+		return
+	}
 	if s := l.open(p.in(failure.Unregistered)); s != nil && from.Moment().Before(s.Begin()) {
 		s.From, l.hasChanged = from, true
 	}
@@ -166,8 +187,7 @@ func (n *nodes) unregister(l *list, p part, from failure.Time, last *admin.Snaps
 
 // register notes a new registration. It proves that the old one had ended, also if no reading has shown that.
 func register(l *list, p part, at failure.Time) {
-	known := l.last(p.in(failure.Unregistered))
-	if trouble := latestHarm(l, p.node); trouble != nil && (known == nil || !known.Overlaps(trouble.Begin(), time.Time{})) {
+	if trouble := latestHarm(l, p.node); trouble != nil && trouble.Begin().Before(at.Moment()) && !hasLeftSince(l, p.node, trouble.Begin()) {
 		l.begin(p.span(failure.Unregistered, failure.Between(trouble.Begin(), at.Moment())))
 	}
 	if !l.end(p.in(failure.Unregistered), at) {
@@ -178,6 +198,10 @@ func register(l *list, p part, at failure.Time) {
 	if !isTroubled(l, p) {
 		l.begin(p.span(failure.CatchingUp, at))
 	}
+}
+
+func hasRegisteredAfter(l *list, p part, at time.Time) bool {
+	return slices.ContainsFunc(l.spans, func(s failure.Span) bool { return keyOf(&s) == p.in(failure.Unregistered) && s.To.Moment().After(at) })
 }
 
 // latestHarm returns the last span in which a node had a fault, or nil.
