@@ -31,7 +31,7 @@ var layers = []string{
 	"admin/interests", "admin/optional", "admin/selector", // what callers ask for
 	"admin/verdict",                                                                                   // about connectors
 	"admin/internal", "admin/phrases", "admin/listing", "admin/health", "admin/predict", "admin/diff", // about snapshots alone
-	"admin/statement", "admin/outage", "admin/apps", "admin/security/access", "admin/findings", // conclusions from values
+	"admin/apps", "admin/failure", "admin/security/access", "admin/findings", // conclusions from values
 	"admin/security", "admin/zookeeper", "admin/kclient", "admin/contexts", // connections
 	"admin/records", "admin/observe", "admin/inspect", // reading
 	"admin/reassign", "admin/operate", "admin/doctor", // changing, and advice
@@ -39,7 +39,8 @@ var layers = []string{
 	"node/shop", "node/registry", "node/container",
 	"cluster/host", "cluster/engine/apache", "cluster", // describe
 	"cluster/engine", "cluster/host/targets", "cluster/host/destination", "cluster/control", // run
-	"cluster/clone/fidelity", "cluster/recording", "cluster/demo", "cluster/fault", "cluster/measure", // observe and disturb
+	"cluster/clone/fidelity", "cluster/recording", "cluster/demo", "cluster/fault", // observe and disturb
+	"cluster/fault/source", "cluster/fault/impact", "cluster/measure", // measure
 	"cluster/fault/recovery", "cluster/drill", "cluster/fault/history", "cluster/serve", "cluster/clone", // rehearse
 	"tui/shared/traffic", "tui/shared/takeover", "tui/shared/failover", // values in the data of a screen
 	"tui/contract",

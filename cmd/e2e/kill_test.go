@@ -3,6 +3,7 @@ package e2e
 import (
 	"testing"
 
+	"kdrill/admin/failure"
 	"kdrill/cluster"
 	"kdrill/cluster/control"
 	"kdrill/cluster/fault/recovery"
@@ -17,12 +18,12 @@ func TestStatusIncludesFaultsBeforeTheRequest(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, step := range []struct {
-		verb  cluster.Verb
-		state cluster.State
-		has   func(recovery.Clock) bool
+		verb   cluster.Verb
+		state  cluster.State
+		isDead bool
 	}{
-		{cluster.Kill, cluster.Exited, func(c recovery.Clock) bool { return c.Exited > 0 }},
-		{cluster.Start, cluster.Serving, func(c recovery.Clock) bool { return c.Started > 0 }},
+		{cluster.Kill, cluster.Exited, true},
+		{cluster.Start, cluster.Serving, false},
 	} {
 		if err := client.Do(t.Context(), "broker-1", cluster.Order{Verb: step.verb, By: "test"}); err != nil {
 			t.Fatal(err)
@@ -30,15 +31,16 @@ func TestStatusIncludesFaultsBeforeTheRequest(t *testing.T) {
 		if _, err := client.Await(t.Context(), "broker-1", func(n cluster.NodeStatus) bool { return n.State == step.state }); err != nil {
 			t.Fatal(err)
 		}
-		status, err := client.Status(t.Context())
+		whole, err := client.StatusWithSpans(t.Context())
 		if err != nil {
 			t.Fatal(err)
 		}
-		if clocks := recovery.Clocks(&status); len(clocks) != 1 || !step.has(clocks[0]) {
-			t.Errorf("%s: %s", step.verb, status.Faults)
+		f := recovery.Of(&whole)
+		if dead := f.Spans.Of("broker-1").In(failure.Dead); len(f.Faults) != 1 || len(dead) != 1 || dead[0].IsOpen() != step.isDead {
+			t.Errorf("%s: %+v", step.verb, f)
 		}
-		if whole, err := client.StatusWithSpans(t.Context()); err != nil || len(whole.Story) == 0 || len(status.Story) > 0 {
-			t.Errorf("%s: the story is %q on request, and %q otherwise: %v", step.verb, whole.Story, status.Story, err)
+		if status, err := client.Status(t.Context()); err != nil || len(status.LatestFaults) != 1 || len(status.Spans) > 0 {
+			t.Errorf("%s: a plain status has the faults %+v, and the spans %s: %v", step.verb, status.LatestFaults, status.Spans, err)
 		}
 	}
 }

@@ -14,9 +14,11 @@ import (
 	"testing"
 	"time"
 
+	"kdrill/admin/failure"
 	"kdrill/admin/health"
 	"kdrill/admin/phrases"
 	"kdrill/cluster"
+	"kdrill/cluster/control"
 	"kdrill/cluster/drill/play"
 	"kdrill/cluster/fault/history"
 	"kdrill/cluster/fault/recovery"
@@ -145,13 +147,27 @@ func TestAQuickRestartDoesNotShortenAnOutage(t *testing.T) {
 				err := json.Unmarshal([]byte(c.Run("faults", "-o", "json")), &all)
 				return err == nil && len(all) == 1 && all[0].State == history.Recovered
 			})
-			noticed := recovery.Clocks(new(c.Status()))[0].Detected
+			noticed := detectedAfter(c)
 			outage := time.Duration(all[0].LongestOutage) * time.Millisecond
 			if all[0].Failed != 3 || (noticed-outage).Abs() > time.Second/2 {
 				t.Errorf("%d partitions failed for %s, but the session ended after %s", all[0].Failed, outage, noticed)
 			}
 		})
 	}
+}
+
+// detectedAfter returns the time from the latest fault until the cluster gave its node up.
+func detectedAfter(c *localCluster) time.Duration {
+	client, err := control.Open(c.State, cluster.DefaultName)
+	if err != nil {
+		c.T.Fatal(err)
+	}
+	status, err := client.StatusWithSpans(c.T.Context())
+	if err != nil {
+		c.T.Fatal(err)
+	}
+	f := recovery.Of(&status)
+	return f.Detection(f.Faults[0].Main()).Moment().Sub(f.Begin())
 }
 
 // The wait for the next poll must not make the end of an outage unknown.
@@ -439,7 +455,7 @@ func (r *summaryTrial) checkFaults() {
 	dir := r.Status().Directory
 	eventually(r.T, "the supervisor no longer revises the answers", func() bool {
 		s := recording.Latest(dir)
-		return s != nil && s.At.Sub(r.to) >= recovery.RevisedFor
+		return s != nil && s.At.Sub(r.to) >= failure.RevisedFor
 	})
 	all, table := r.listFaults(), r.Run("faults")
 	for _, f := range all {

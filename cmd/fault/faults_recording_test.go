@@ -13,7 +13,6 @@ import (
 
 	"kdrill/admin"
 	"kdrill/cluster"
-	"kdrill/cluster/fault/recovery"
 	"kdrill/cluster/recording"
 )
 
@@ -40,18 +39,18 @@ func TestADamagedRecordingIsKnownUntilItsLastReading(t *testing.T) {
 func TestAFileWithoutEventsIsRefusedOnlyIfItLacksAFault(t *testing.T) {
 	read := time.Date(2026, 3, 1, 12, 0, 0, 0, time.UTC)
 	for name, test := range map[string]struct {
-		faultAt time.Time
-		ending  string
-		want    string
+		state  cluster.State
+		ending string
+		want   string
 	}{
-		"a fault in its time": {read, "", "it lacks the events of its faults"},
-		"an earlier fault":    {read.Add(-time.Hour), "", "<nil>"},
-		"a damaged file":      {read, strings.Repeat("x", 40), "the recording is damaged"},
+		"a broker is down":        {cluster.Exited, "", "it lacks the events of its faults"},
+		"the broker has returned": {cluster.Serving, "", "<nil>"},
+		"a damaged file":          {cluster.Exited, strings.Repeat("x", 40), "the recording is damaged"},
 	} {
-		clocks, _ := json.Marshal([]recovery.Clock{{Fault: admin.Event{At: test.faultAt, Kind: admin.KindFault, Subject: "broker-1"}}})
+		broker := cluster.NodeStatus{Name: "broker-1", ID: 1, Role: cluster.Broker, State: test.state}
 		dir := t.TempDir()
 		w := recording.NewWriter(filepath.Join(dir, recording.Folder))
-		err := w.Add(recording.Moment{Snapshot: &admin.Snapshot{At: read}, Status: &cluster.Status{Faults: clocks}})
+		err := w.Add(recording.Moment{Snapshot: &admin.Snapshot{At: read}, Status: &cluster.Status{Nodes: []cluster.NodeStatus{broker}}})
 		w.Close()
 		var exported bytes.Buffer
 		err = cmp.Or(err, recording.Of(dir).Export(&exported))

@@ -47,7 +47,7 @@ func TestTheFaultsOfAPeriodSayWhatTheLogsCouldShow(t *testing.T) {
 func TestAPrintedReportBeginsWithItsParagraph(t *testing.T) {
 	now := time.Now()
 	killed := []admin.Event{{At: now.Add(-time.Minute), Kind: admin.KindFault, Subject: "broker-2", New: "kill", Fault: "f1"}}
-	all := history.Of(history.Source{Events: killed, Stories: recovery.FromEvents(killed), Now: now})
+	all := history.Of(history.Source{Events: killed, Failures: recovery.FromEvents(killed), Now: now})
 
 	var out strings.Builder
 	err := printFault(&cli.Streams{Out: &out}, all, "f1", reportFlags{})

@@ -6,22 +6,23 @@ import (
 
 	"kdrill/admin"
 	"kdrill/admin/apps/waits"
-	"kdrill/cluster/fault/recovery"
+	"kdrill/admin/failure"
 )
 
-func TestACaseWithoutRecordsTakesItsFaultsFromItsTimeline(t *testing.T) {
+func TestACaseWithoutAFailureTakesItsFaultsFromItsTimeline(t *testing.T) {
 	start := time.Date(2026, 3, 1, 12, 0, 0, 0, time.UTC)
 	c := Case{
 		Timeline: []admin.Event{{At: start, Kind: admin.KindFault, Subject: "broker-2", New: "kill"}},
 		Answers:  []Answer{{"broker-1 killed", "of another fault"}, {"broker-2 killed", "nothing stopped"}},
 		Measured: &Measured{Stalls: []waits.Wait{{Client: "shop", Does: waits.Write, From: start.Add(time.Second), Seconds: 3}}},
 	}
-	if got := c.Faults().Records; len(got) != 1 || got[0].Saved != "nothing stopped" || len(got[0].Waits) != 1 {
+	if f, got := c.Faults(); len(got) != 1 || got[0].Cost() != "nothing stopped" || len(got[0].Spans.Waits(f.AsOf)) != 1 {
 		t.Errorf("got %+v", got)
 	}
 
-	c.Story.Records = []recovery.Record{{Saved: "of the supervisor"}}
-	if got := c.Faults().Records; got[0].Saved != "of the supervisor" {
-		t.Errorf("with records: got %+v", got)
+	paused := admin.Event{At: start, Kind: admin.KindFault, Subject: "broker-3", New: "pause"}
+	c.Failure.Faults = []failure.Fault{{Targets: []failure.Target{{Event: paused}}}}
+	if _, got := c.Faults(); len(got) != 1 || got[0].Names[0] != "broker-3 paused" {
+		t.Errorf("with the failure of the supervisor: got %+v", got)
 	}
 }

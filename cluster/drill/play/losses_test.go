@@ -16,10 +16,16 @@ import (
 	"kdrill/cluster/control"
 
 	"kdrill/admin"
+	"kdrill/admin/failure"
 	"kdrill/cluster/drill/script"
-	"kdrill/cluster/fault/recovery"
 	"kdrill/cluster/measure"
 )
+
+// lossIn returns a failure whose only fault has lost some records.
+func lossIn(partition string, records admin.LostRecords) failure.Failure {
+	target := failure.Target{Losses: []failure.Loss{{Partition: partition, Records: records}}}
+	return failure.Failure{Faults: []failure.Fault{{Targets: []failure.Target{target}}}}
+}
 
 func TestALossThatNoWriterCountsStillDecidesTheCase(t *testing.T) {
 	t.Parallel()
@@ -53,8 +59,7 @@ func TestALossThatNoWriterCountsStillDecidesTheCase(t *testing.T) {
 			program("bills"), truncated, script.Case{}, measure.Inconclusive, "bills/0, which app wrote with acks=1",
 		},
 	} {
-		c := Case{Outcome: measure.Held, Measured: tt.measured, Story: recovery.Story{Records: make([]recovery.Record, 1)}}
-		c.Story.Records[0].Losses = map[string]admin.LostRecords{"bills/0": tt.loss}
+		c := Case{Outcome: measure.Held, Measured: tt.measured, Failure: lossIn("bills/0", tt.loss)}
 		c.judgeLosses(tt.planned)
 		if c.Outcome != tt.want || !strings.Contains(strings.Join(c.Why, "; "), tt.why) {
 			t.Errorf("%s: got %s %q, want %s %q", name, c.Outcome, c.Why, tt.want, tt.why)
@@ -65,8 +70,7 @@ func TestALossThatNoWriterCountsStillDecidesTheCase(t *testing.T) {
 func TestAPossibleLossLeavesABrokenCaseBroken(t *testing.T) {
 	t.Parallel()
 	c := Case{Outcome: measure.Broken, Measured: &Measured{Programs: []measure.Program{{Name: "app", WeakTopics: []string{"bills"}}}}}
-	c.Story.Records = make([]recovery.Record, 1)
-	c.Story.Records[0].Losses = map[string]admin.LostRecords{"bills/0": {Records: 9}}
+	c.Failure = lossIn("bills/0", admin.LostRecords{Records: 9})
 	if c.judgeLosses(script.Case{}); c.Outcome != measure.Broken {
 		t.Errorf("got %s %q, want %s", c.Outcome, c.Why, measure.Broken)
 	}

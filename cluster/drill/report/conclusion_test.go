@@ -11,10 +11,10 @@ import (
 
 func TestTheAnswersAreThoseOfTheClustersFaultsInTheFirstRound(t *testing.T) {
 	t.Parallel()
-	story := storyOf(killOf("broker-2", 2, 0), killOf("writer", -1, 0))
+	killed := killOf(0, "broker-2", "writer")
 	r := play.Run{Cases: []play.Case{
-		{Name: "new", Round: 1, Story: story},
-		{Name: "new", Round: 2, Story: story},
+		{Name: "new", Round: 1, Failure: killed},
+		{Name: "new", Round: 2, Failure: killed},
 		{Name: "old", Answers: []play.Answer{{Fault: "broker-1 killed", Text: "nothing stopped"}}},
 	}}
 	got := AnswerLines(r)

@@ -8,25 +8,29 @@ import (
 	"testing"
 
 	"kdrill/admin"
-	"kdrill/admin/outage"
+	"kdrill/admin/failure"
 	"kdrill/cluster/drill/check"
 	"kdrill/cluster/drill/play"
 	"kdrill/cluster/drill/script"
-	"kdrill/cluster/fault/recovery"
+	"kdrill/cluster/fault/impact"
 	"kdrill/cluster/measure"
 	"kdrill/internal/document"
 )
 
-// killOf returns the record of a kill that has stopped some partitions. A client has the broker -1.
-func killOf(node string, broker int32, stopped int) recovery.Record {
-	clock := recovery.Clock{Fault: admin.Event{At: at(3), Kind: admin.KindFault, Subject: node, New: "kill"}, Broker: broker}
-	r := recovery.Tell([]recovery.Clock{clock}, outage.History{From: start}, nil, at(30)).Records[0]
-	r.Answer.Worst.Partitions = stopped
-	return r
-}
-
-func storyOf(records ...recovery.Record) recovery.Story {
-	return recovery.Story{Records: records, AsOf: at(30)}
+// killOf returns the failure of some killed nodes. The first one has stopped the writes to some partitions.
+func killOf(stopped int32, nodes ...string) failure.Failure {
+	f := failure.Failure{AsOf: at(30)}
+	for _, node := range nodes {
+		killed := admin.Event{At: at(3), Kind: admin.KindFault, Subject: node, New: "kill"}
+		f.Faults = append(f.Faults, failure.Fault{Targets: []failure.Target{{Event: killed}}})
+	}
+	for n := range stopped {
+		f.Spans = append(f.Spans, failure.Span{
+			Subject: failure.Subject{Partitions: []admin.TopicPartition{{Topic: "orders", Partition: n}}},
+			State:   failure.AwaitsElection, From: failure.At(at(3)), To: failure.At(at(5)), Cause: f.Faults[0].Main().Key(),
+		})
+	}
+	return f
 }
 
 func TestTheIntroductionHasTheTitleAndWhyTheDrillEnded(t *testing.T) {
@@ -44,7 +48,7 @@ func TestTheIntroductionHasTheTitleAndWhyTheDrillEnded(t *testing.T) {
 func TestAParagraphKeepsItsFirstSentenceHoweverLongItIs(t *testing.T) {
 	t.Parallel()
 	r := played()
-	r.Cluster = strings.Repeat("broker ", recovery.MaxWords)
+	r.Cluster = strings.Repeat("broker ", impact.MaxWords)
 	if got, _, _ := strings.Cut(Paragraph(r), "\n"); got != "Drill "+Headline(r)+"." {
 		t.Errorf("got %q", got)
 	}
@@ -87,7 +91,7 @@ func TestANarrowTerminalHidesOnlyColumnsWithoutACost(t *testing.T) {
 func TestTheWaitOfTheClusterIsLeftOutOnlyBesideAnOutage(t *testing.T) {
 	t.Parallel()
 	calm := play.Case{Measured: &play.Measured{}}
-	hit := play.Case{Measured: &play.Measured{ClusterStall: 2000}, Story: storyOf(killOf("broker-2", 2, 1))}
+	hit := play.Case{Measured: &play.Measured{ClusterStall: 2000}, Failure: killOf(1, "broker-2")}
 	if !slices.Contains(reportedColumns(play.Run{Cases: []play.Case{calm}}), script.ClusterStall) {
 		t.Error("a run without an outage lacks the column")
 	}
@@ -100,7 +104,7 @@ func TestTheWaitOfTheClusterIsLeftOutOnlyBesideAnOutage(t *testing.T) {
 	if got := ShownWaits(c); len(got) != 2 {
 		t.Errorf("without an outage: %+v", got)
 	}
-	c.Story = hit.Story
+	c.Failure = hit.Failure
 	if got := ShownWaits(c); len(got) != 1 || got[0].Client != "g1" {
 		t.Errorf("beside an outage: %+v", got)
 	}
@@ -111,16 +115,16 @@ func TestTheLimitsOfARunSayEachThingOnce(t *testing.T) {
 	saw := func(name, what string) play.Case {
 		return play.Case{Name: name, Measured: &play.Measured{Evidence: []measure.Observation{{What: what}}}}
 	}
-	story := storyOf(killOf("broker-2", 2, 1))
+	killed := killOf(1, "broker-2")
 	for want, r := range map[string]play.Run{
 		"a and b. Observed: a failover.|c. Observed: a restart.": {
 			Cases: []play.Case{saw("a", "a failover"), saw("a", "a failover"), saw("b", "a failover"), saw("c", "a restart")},
 		},
 		"The clients waited like those of Java.": {Cases: []play.Case{{Measured: &play.Measured{Like: []string{"java"}}}}},
-		"The line of a fault has the outage that the brokers reported. The waits are those of test clients.": {
-			Cases: []play.Case{{Measured: &play.Measured{}, Story: story}},
+		"The headline of a fault has the outage that the brokers reported. The waits are those of test clients.": {
+			Cases: []play.Case{{Measured: &play.Measured{}, Failure: killed}},
 		},
-		"": {Check: &play.Checked{}, Cases: []play.Case{{Story: story}, {Measured: &play.Measured{}}}},
+		"": {Check: &play.Checked{}, Cases: []play.Case{{Failure: killed}, {Measured: &play.Measured{}}}},
 	} {
 		if got := strings.Join(limits(r), "|"); got != want {
 			t.Errorf("got %q, want %q", got, want)

@@ -18,9 +18,9 @@ import (
 
 	"kdrill/admin"
 	"kdrill/admin/apps/waits"
+	"kdrill/admin/failure"
 	"kdrill/cluster/drill/play"
 	"kdrill/cluster/drill/script"
-	"kdrill/cluster/fault/recovery"
 	"kdrill/cluster/measure"
 	"kdrill/internal/document"
 )
@@ -191,10 +191,9 @@ func TestAReportHasOneFigureForAnOutage(t *testing.T) {
 			t.Errorf("%s: has the cluster wait: %v, want %v", when, got, want)
 		}
 	}
-	expect("without the record of the fault", true)
+	expect("without the failure", true)
 
-	r.Cases[0].Story.Records = make([]recovery.Record, 1)
-	r.Cases[0].Story.Records[0].Answer.Worst.Partitions = 1
+	r.Cases[0].Failure = killOf(1, "broker-2")
 	expect("beside the outage", false)
 
 	r.Cases[0].Promised = []play.Promise{{What: script.ClusterStall, Most: 3000}}
@@ -225,7 +224,7 @@ func TestPromisesBesideFigures(t *testing.T) {
 // written returns the report of a run in one format. Its chart has a text of the user.
 func written(t *testing.T, r play.Run, extension string) (text bytes.Buffer) {
 	t.Helper()
-	chart := func(recovery.Story, []admin.Event, time.Time) document.Chart {
+	chart := func(failure.Failure, []admin.Event, time.Time) document.Chart {
 		return document.Chart{{{Text: r.Drill, Width: 9, Tone: "text"}}}
 	}
 	path := filepath.Join(t.TempDir(), "report"+extension)
