@@ -15,7 +15,7 @@ type Stored struct {
 // OutagesDuring returns the stored outages in the time of some waits, given the folder of a cluster. It leaves out a file that cannot be
 // read, so that only the timeline explains those waits.
 func OutagesDuring(dir string, all []waits.Wait) (found []waits.Outage) {
-	if len(all) == 0 {
+	if len(all) == 0 || dir == "" {
 		return nil
 	}
 	r := recording.Of(dir)

@@ -19,7 +19,7 @@ var sentenceReaders = map[string][]string{
 		"admin/kclient/connect", "admin/doctor/visit.go", "admin/zookeeper/ensemble", "admin/kclient/answer.go", "admin/kclient/ask.go",
 		"admin/kclient/unsupported.go", "admin/operate/create_topic.go", "admin/records/schemas/avro/avrofiles.go",
 		"admin/records/schemas/protobuf/protofile.go", "admin/records/schemas/subjects.go",
-		"admin/security/awssdk", "admin/security/krb5", "cluster/host", "cluster/fault/recovery/words.go",
+		"admin/security/awssdk", "admin/security/krb5", "cluster/host", "cluster/fault/impact/names.go",
 		"internal/certs", "internal/route", "internal/stored", "internal/strict", "themes/parse.go",
 	},
 	"the user's input, files and records": {

@@ -28,7 +28,7 @@ func (r *summaryTrial) watchDurations() (check func()) {
 				listed[f.ID] = max(listed[f.ID], time.Duration(f.LongestOutage)*time.Millisecond)
 			}
 			if screen := r.console.String(); len(all) > 0 && all[0].At.After(r.from) && strings.Contains(screen, all[0].What) {
-				shown = max(shown, longestOutageIn(asInAnswers(screen)))
+				shown = max(shown, longestOutageIn(screen))
 			}
 		}
 	})
@@ -50,10 +50,9 @@ func (r *summaryTrial) watchDurations() (check func()) {
 	}
 }
 
-func longestOutageIn(answers string) (longest time.Duration) {
-	for _, m := range stoppedPart.FindAllStringSubmatch(answers, -1) {
-		took, _ := time.ParseDuration(strings.ReplaceAll(m[4], " ", "")) // the pattern matches only durations
-		longest = max(longest, took)
+func longestOutageIn(text string) (longest time.Duration) {
+	for _, o := range outagesIn(text) {
+		longest = max(longest, o.length)
 	}
 	return longest
 }

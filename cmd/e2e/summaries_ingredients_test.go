@@ -13,7 +13,7 @@ import (
 const (
 	// suspendStep holds the supervisor up. A broker after it dies meanwhile, without kdrill.
 	suspendStep = "suspend"
-	gapInAnswer = "the recording has a gap"
+	gapInAnswer = "kdrill did not watch the whole fault"
 )
 
 // TestTheAnswersToAKillAgreeWithAClient is one short sequence of [TestSummariesAgreeWithAClient].
@@ -66,6 +66,7 @@ func (r *summaryTrial) suspendSupervisor(victims []string) {
 	}
 
 	status := r.Status()
+	r.wasSuspended = true
 	signal(status.PID, syscall.SIGSTOP)
 	for _, name := range victims {
 		if n, _ := status.Node(name); n.PID > 0 {
@@ -95,10 +96,10 @@ func (r *summaryTrial) checkAttached() {
 	}
 	seen := r.witness.gaps(r.from, time.Now())
 	tolerance := r.witness.tolerance(r.from) + time.Second
-	for _, m := range stoppedPart.FindAllStringSubmatch(asInAnswers(screen), -1) {
-		took, _ := time.ParseDuration(strings.ReplaceAll(m[4], " ", ""))
+	for _, o := range outagesIn(screen) {
 		r.outages++
-		r.claimTime(withGapOf(max(took-tolerance, shortestGap), seen) > 0, "attached: %q, but the client saw %v\n%s", m[0], seen, screen)
+		hasHappened := withGapOf(max(o.length-tolerance, shortestGap), seen) > 0
+		r.claimTime(hasHappened, "attached: %q, but the client saw %v\n%s", o.text, seen, screen)
 	}
 	r.claim(!strings.Contains(screen, "stayed writable"), "attached: the beginning of the fault was not seen:\n%s", screen)
 }

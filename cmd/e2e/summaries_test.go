@@ -21,6 +21,7 @@ import (
 	"kdrill/cluster/control"
 	"kdrill/cluster/drill/play"
 	"kdrill/cluster/fault/history"
+	"kdrill/cluster/fault/impact"
 	"kdrill/cluster/fault/recovery"
 	"kdrill/cluster/recording"
 	"kdrill/internal/testkit/need"
@@ -184,7 +185,8 @@ func TestAnOutageThatARestartEndsHasAnExactLength(t *testing.T) {
 				trial.observe(2 * time.Second)
 			}
 			table := trial.Run("faults")
-			if strings.Count(table, "of 16 partitions took no writes") != restarts || strings.Contains(table, "at least") {
+			exact := regexp.MustCompile(`writes stopped for (up to )?[\d.]+ s on \d+ of 16 partitions`)
+			if len(exact.FindAllString(table, -1)) != restarts || strings.Contains(table, "at least") {
 				t.Error(table)
 			}
 		})
@@ -194,9 +196,10 @@ func TestAnOutageThatARestartEndsHasAnExactLength(t *testing.T) {
 type summaryTrial struct {
 	hasStrictDefault bool // of min ISR
 	*stateTrial
-	witness  *witness
-	attached *terminalConsole // knows only the addresses of the brokers; may be nil
-	from, to time.Time        // of the sequence
+	witness      *witness
+	attached     *terminalConsole // knows only the addresses of the brokers; may be nil
+	from, to     time.Time        // of the sequence
+	wasSuspended bool             // the supervisor, during the sequence
 
 	claims, falseClaims int
 	presents            int // moments during the faults that were compared
@@ -271,7 +274,7 @@ func (r *summaryTrial) awaitCalm() {
 func (r *summaryTrial) playSequence(steps [][]string, asDrill bool) {
 	r.awaitCalm()
 	r.T.Log(steps, "as a drill:", asDrill)
-	r.from = time.Now()
+	r.from, r.wasSuspended = time.Now(), false
 	defer r.logSequence(r.falseClaims)
 	defer r.watchDurations()()
 	if asDrill {
@@ -329,28 +332,8 @@ var (
 	openState  = regexp.MustCompile(`(\d+) (offline|cut-off leader|below min ISR|stopped|unknown)`)
 	inHeader   = regexp.MustCompile(`(\d+) (?:partitions? )?` +
 		`(takes? no writes|offline|below min ISR|refuses? writes|waits? for|ha(?:s|ve) a cut-off|ha(?:s|ve) a leader)`)
-
-	// outageOnScreen is an outage that has ended, in the words for readers.
-	outageOnScreen = regexp.MustCompile(`(?:writes stopped|no writes) for (at most |at least |\S+ m?s to )?(\d+m\d+s|[\d.]+ m?s) ` +
-		`on (?:all )?(\d+)(?: of \d+)? partitions?`)
 	faultRow = regexp.MustCompile(`(?m)─ Failover .*\n. \S.*?: `)
-
-	// The parts of an answer. A cut-off leader may accept writes or not.
-	stoppedPart = regexp.MustCompile(`(?:(\d+)(?: of \d+)?(?: partitions?)?(?: took|:) no writes|(\d+) other partitions? took no writes) ` +
-		`for (at most |at least )?(\d+m\d+s|[\d.]+ m?s)`)
-	unsurePart = regexp.MustCompile(`(\d+)(?: of \d+)?(?: partitions?)? (?:had only a cut-off leader|could not be judged)`)
 )
-
-// asInAnswers returns the outages on a screen in the words of JSON, each in a line.
-func asInAnswers(screen string) (text string) {
-	for _, m := range outageOnScreen.FindAllStringSubmatch(screen, -1) {
-		if strings.HasSuffix(m[1], " to ") {
-			m[1] = "at most "
-		}
-		text += m[3] + " partitions took no writes for " + m[1] + m[2] + "\n"
-	}
-	return text
-}
 
 func number(text string) int {
 	n, _ := strconv.Atoi(text)
@@ -394,23 +377,23 @@ func (r *summaryTrial) checkPresent() {
 func (r *summaryTrial) checkOutages(text string) (explained time.Duration, named, unbounded int) {
 	seen := r.witness.gaps(r.from, r.to)
 	tolerance := r.witness.tolerance(r.from)
-	for _, m := range stoppedPart.FindAllStringSubmatch(text, -1) {
-		partitions := number(m[1] + m[2])
-		took, _ := time.ParseDuration(strings.ReplaceAll(m[4], " ", ""))
-		asLong := withGapOf(took-tolerance, seen)
-		switch m[3] {
-		case "": // durations that are this close count as the same
-			asLong = min(asLong*partitions, withGapOf(took-tolerance-max(400*time.Millisecond, took/50), seen))
-		case "at most ":
-			asLong = min(asLong*partitions, withGapOf(shortestGap, seen))
+	for _, o := range outagesIn(text) {
+		asLong := withGapOf(o.length-tolerance, seen)
+		switch {
+		case o.kind == lowerLimit:
+			unbounded += o.partitions
+		case o.kind == exactLength: // durations that are this close count as the same
+			asLong = min(asLong*o.partitions, withGapOf(o.length-tolerance-max(400*time.Millisecond, o.length/50), seen))
+		case o.kind == withinRange && r.wasSuspended: // only missing readings justify a range
+			asLong = withGapOf(o.shortest-tolerance, seen)
 		default:
-			unbounded += partitions
+			asLong = min(asLong*o.partitions, withGapOf(shortestGap, seen))
 		}
 		r.outages++
-		r.claimTime(asLong >= partitions, "%q, but the client saw %v within %s\n%s", m[0], seen, tolerance, text)
-		named += partitions
-		if m[1] != "" {
-			explained += took
+		r.claimTime(asLong >= o.partitions, "%q, but the client saw %v within %s\n%s", o.text, seen, tolerance, text)
+		named += o.partitions
+		if !o.isOfOthers {
+			explained += o.length
 		}
 	}
 	return explained, named, unbounded
@@ -420,10 +403,7 @@ func (r *summaryTrial) checkOutages(text string) (explained time.Duration, named
 func (r *summaryTrial) checkAnswers(text string) {
 	seen, tolerance := r.witness.gaps(r.from, r.to), r.witness.tolerance(r.from)
 	explained, named, unbounded := r.checkOutages(text)
-	unsure := 0
-	for _, m := range unsurePart.FindAllStringSubmatch(text, -1) {
-		unsure += number(m[1])
-	}
+	unsure := countUnsure(text)
 	if strings.Contains(text, gapInAnswer) { // such an answer has no upper limit
 		return
 	}
@@ -432,8 +412,8 @@ func (r *summaryTrial) checkAnswers(text string) {
 	r.claimTime(longer <= unsure+unbounded, "an outage was longer than %s: the client saw %v\n%s", explained, seen, text)
 }
 
-// checkResult takes the lines of the Overview, which have only the greatest harm of each fault.
-func (r *summaryTrial) checkResult() { r.checkOutages(asInAnswers(r.console.String())) }
+// checkResult takes the lines of the Overview, which have only the headline of each fault.
+func (r *summaryTrial) checkResult() { r.checkOutages(r.console.String()) }
 
 // listFaults returns the commands of the sequence, as "faults" lists them.
 func (r *summaryTrial) listFaults() (all []history.Entry) {
@@ -447,7 +427,7 @@ func (r *summaryTrial) listFaults() (all []history.Entry) {
 func (r *summaryTrial) checkFaults() {
 	var answers []string
 	for _, f := range r.listFaults() {
-		answers = append(answers, f.What+": "+f.Answer)
+		answers = append(answers, f.What+": "+f.Answer+". "+strings.Join(f.Remarks, " "))
 	}
 	r.checkAnswers(strings.Join(answers, "\n"))
 	r.checkOverviewAgrees()
@@ -460,18 +440,10 @@ func (r *summaryTrial) checkFaults() {
 	all, table := r.listFaults(), r.Run("faults")
 	for _, f := range all {
 		report := r.Run("faults", f.ID)
-		lead := strings.Split(report, "\n")[2]
-		r.claim(hasOutagesOf(f.Answer, lead), "the report of %s differs from %q:\n%s", f.ID, f.Answer, report)
+		lead, _, _ := strings.Cut(report, "\n\n")
+		r.claim(strings.Contains(inOneLine(lead), ": "+f.Answer+"."), "the report of %s differs from %q:\n%s", f.ID, f.Answer, report)
 		r.claim(strings.Contains(table, f.Answer), "the list lacks %q:\n%s", f.Answer, table)
 	}
-}
-
-// hasOutagesOf reports whether some answers have each outage that a text for readers states.
-func hasOutagesOf(answers, text string) bool {
-	stated := stoppedPart.FindAllStringSubmatch(answers, -1)
-	return !slices.ContainsFunc(stoppedPart.FindAllStringSubmatch(asInAnswers(text), -1), func(shown []string) bool {
-		return !slices.ContainsFunc(stated, func(m []string) bool { return slices.Equal(m[1:], shown[1:]) })
-	})
 }
 
 // checkOverviewAgrees requires the very figures of "faults" for each outage on the Overview, once the console has the latest status.
@@ -506,10 +478,14 @@ func (r *summaryTrial) playDrill(steps [][]string) {
 	}
 	r.awaitRecovery()
 	r.to = time.Now()
-	r.checkAnswers(fmt.Sprint(run.Cases[0].Answers))
+	var others []string
+	for _, i := range impact.All(run.Cases[0].Failure) {
+		others = slices.Concat(others, impact.Rest(&i), impact.Limits(&i))
+	}
+	r.checkAnswers(fmt.Sprint(run.Cases[0].Answers, others))
 	table := r.Run("faults")
-	for _, outage := range stoppedPart.FindAllString(fmt.Sprint(run.Cases[0].Answers), -1) {
-		r.claim(strings.Contains(table, outage), "the drill has %q, unlike the list:\n%s", outage, table)
+	for _, o := range outagesIn(fmt.Sprint(run.Cases[0].Answers)) {
+		r.claim(strings.Contains(table, o.text), "the drill has %q, unlike the list:\n%s", o.text, table)
 	}
 	r.checkResult()
 }
