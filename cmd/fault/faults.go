@@ -173,6 +173,14 @@ func printFault(w *cli.Streams, all []history.Entry, id string, reports reportFl
 // damagedRecording is the error that accompanies the faults from the readable part of a file.
 type damagedRecording struct{ error }
 
+// showsFault reports whether a node has a fault in one of the recorded moments.
+func showsFault(r *recording.Recording, from, to time.Time) (found bool) {
+	_ = r.Moments(from, to, func(m recording.Moment) { // the readable moments are enough
+		found = found || len(fault.Missing(m.Status)) > 0 && !m.Status.IsStarting(m.Snapshot.At)
+	})
+	return found
+}
+
 // recordedFaults returns the faults in a file with a recording.
 func recordedFaults(path string) ([]history.Entry, error) {
 	r, latest, err := recording.OpenAtEnd(path)
@@ -180,7 +188,7 @@ func recordedFaults(path string) ([]history.Entry, error) {
 		return nil, cli.Usagef("--recording %s: %w", path, err)
 	}
 	events, err := r.Events()
-	if len(events) == 0 && latest.Damage == "" && latest.Status != nil && len(fault.Missing(latest.Status)) > 0 {
+	if len(events) == 0 && latest.Damage == "" && showsFault(r, latest.From, latest.To) {
 		return nil, cli.Usagef("--recording %s: it lacks the events of its faults: save a whole one with kdrill record --export FILE", path)
 	}
 	failures, unread := recovery.Load(r, events, latest.Status)

@@ -39,18 +39,22 @@ func TestADamagedRecordingIsKnownUntilItsLastReading(t *testing.T) {
 func TestAFileWithoutEventsIsRefusedOnlyIfItLacksAFault(t *testing.T) {
 	read := time.Date(2026, 3, 1, 12, 0, 0, 0, time.UTC)
 	for name, test := range map[string]struct {
-		state  cluster.State
+		states []cluster.State // of a broker, in each moment
 		ending string
 		want   string
 	}{
-		"a broker is down":        {cluster.Exited, "", "it lacks the events of its faults"},
-		"the broker has returned": {cluster.Serving, "", "<nil>"},
-		"a damaged file":          {cluster.Exited, strings.Repeat("x", 40), "the recording is damaged"},
+		"a broker is down":        {[]cluster.State{cluster.Exited}, "", "it lacks the events of its faults"},
+		"the broker has returned": {[]cluster.State{cluster.Exited, cluster.Serving}, "", "it lacks the events of its faults"},
+		"no fault":                {[]cluster.State{cluster.Serving}, "", "<nil>"},
+		"a damaged file":          {[]cluster.State{cluster.Exited}, strings.Repeat("x", 40), "the recording is damaged"},
 	} {
-		broker := cluster.NodeStatus{Name: "broker-1", ID: 1, Role: cluster.Broker, State: test.state}
 		dir := t.TempDir()
 		w := recording.NewWriter(filepath.Join(dir, recording.Folder))
-		err := w.Add(recording.Moment{Snapshot: &admin.Snapshot{At: read}, Status: &cluster.Status{Nodes: []cluster.NodeStatus{broker}}})
+		var err error
+		for i, state := range test.states {
+			status := &cluster.Status{Nodes: []cluster.NodeStatus{{Name: "broker-1", ID: 1, Role: cluster.Broker, State: state}}}
+			err = cmp.Or(err, w.Add(recording.Moment{Snapshot: &admin.Snapshot{At: read.Add(time.Duration(i) * time.Minute)}, Status: status}))
+		}
 		w.Close()
 		var exported bytes.Buffer
 		err = cmp.Or(err, recording.Of(dir).Export(&exported))
