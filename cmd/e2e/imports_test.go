@@ -333,8 +333,8 @@ func TestPackageComments(t *testing.T) {
 	}
 }
 
-// evidence matches the fields of contract.Data from which the statements about faults are drawn.
-var evidence = regexp.MustCompile(`\.(Story|Outages|Published|Troubles)\b`)
+// evidence matches the fields of contract.Data from which the facts about faults are drawn.
+var evidence = regexp.MustCompile(`\.(Story|Failures|Troubles)\b`)
 
 func TestScreensKeepAwayFromTheEvidence(t *testing.T) {
 	files, err := filepath.Glob("../../tui/*.go") // the header and the status line
@@ -352,10 +352,10 @@ func TestScreensKeepAwayFromTheEvidence(t *testing.T) {
 			t.Fatal(err)
 		}
 		if found := evidence.Find(source); found != nil {
-			t.Errorf("%s reads %s: select a statement from Data.Facts, or add one to recovery.Conclude", file, found)
+			t.Errorf("%s reads %s: use Data.Facts, or add a fact to failover.Facts", file, found)
 		}
 		if bytes.Contains(source, []byte(`/cluster/fault/recovery"`)) {
-			t.Errorf("%s imports the clocks of faults: select a statement from Data.Facts", file)
+			t.Errorf("%s imports the ledger of faults: use Data.Facts", file)
 		}
 	}
 }

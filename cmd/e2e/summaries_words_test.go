@@ -46,7 +46,9 @@ type statedOutage struct {
 
 func outagesIn(text string) (all []statedOutage) {
 	for _, m := range endedOutage.FindAllStringSubmatch(text, -1) {
-		o := statedOutage{text: m[0], shortest: parseLength(m[2]), length: parseLength(m[3]), partitions: countIn(m[4]), isOfOthers: m[5] != ""}
+		o := statedOutage{
+			text: m[0], shortest: parseLength(m[2]), length: parseLength(m[3]), partitions: countIn(m[4]), isOfOthers: m[5] != "",
+		}
 		switch m[1] {
 		case "", "about ":
 		case "up to ":

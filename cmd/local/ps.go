@@ -171,7 +171,8 @@ func printOpenFaults(a *cli.App, status cluster.Status) {
 			continue
 		}
 		fmt.Fprintf(a.Out, "%s %s ago: %s\n", impact.What(f.Fault), human.Age(status.At.Sub(f.Fault.Begin())), f.Cost())
-		for _, line := range slices.Concat([]string{f.Clients(), f.Hang()}, f.Why(), []string{f.Course(f.AsOf).Sentence, f.Timeout().Sentence()}) {
+		lines := append([]string{f.Clients(), f.Hang()}, f.Why()...)
+		for _, line := range append(lines, f.Course(f.AsOf).Sentence, f.Timeout().Sentence()) {
 			if line != "" {
 				fmt.Fprintln(a.Out, "  "+a.Advice(line))
 			}
