@@ -31,7 +31,7 @@ var layers = []string{
 	"admin/interests", "admin/optional", "admin/selector", // what callers ask for
 	"admin/verdict",                                                                                   // about connectors
 	"admin/internal", "admin/phrases", "admin/listing", "admin/health", "admin/predict", "admin/diff", // about snapshots alone
-	"admin/statement", "admin/outage", "admin/apps", "admin/security/access", "admin/findings", // conclusions from values
+	"admin/apps", "admin/failure", "admin/security/access", "admin/findings", // conclusions from values
 	"admin/security", "admin/zookeeper", "admin/kclient", "admin/contexts", // connections
 	"admin/records", "admin/observe", "admin/inspect", // reading
 	"admin/reassign", "admin/operate", "admin/doctor", // changing, and advice
@@ -39,7 +39,8 @@ var layers = []string{
 	"node/shop", "node/registry", "node/container",
 	"cluster/host", "cluster/engine/apache", "cluster", // describe
 	"cluster/engine", "cluster/host/targets", "cluster/host/destination", "cluster/control", // run
-	"cluster/clone/fidelity", "cluster/recording", "cluster/demo", "cluster/fault", "cluster/measure", // observe and disturb
+	"cluster/clone/fidelity", "cluster/recording", "cluster/demo", "cluster/fault", // observe and disturb
+	"cluster/fault/source", "cluster/fault/impact", "cluster/measure", // measure
 	"cluster/fault/recovery", "cluster/drill", "cluster/fault/history", "cluster/serve", "cluster/clone", // rehearse
 	"tui/shared/traffic", "tui/shared/takeover", "tui/shared/failover", // values in the data of a screen
 	"tui/contract",
@@ -332,8 +333,8 @@ func TestPackageComments(t *testing.T) {
 	}
 }
 
-// evidence matches the fields of contract.Data from which the statements about faults are drawn.
-var evidence = regexp.MustCompile(`\.(Story|Outages|Published|Troubles)\b`)
+// evidence matches the fields of contract.Data from which the facts about faults are drawn.
+var evidence = regexp.MustCompile(`\.(Story|Failures|Troubles)\b`)
 
 func TestScreensKeepAwayFromTheEvidence(t *testing.T) {
 	files, err := filepath.Glob("../../tui/*.go") // the header and the status line
@@ -351,10 +352,10 @@ func TestScreensKeepAwayFromTheEvidence(t *testing.T) {
 			t.Fatal(err)
 		}
 		if found := evidence.Find(source); found != nil {
-			t.Errorf("%s reads %s: select a statement from Data.Facts, or add one to recovery.Conclude", file, found)
+			t.Errorf("%s reads %s: use Data.Facts, or add a fact to failover.Facts", file, found)
 		}
 		if bytes.Contains(source, []byte(`/cluster/fault/recovery"`)) {
-			t.Errorf("%s imports the clocks of faults: select a statement from Data.Facts", file)
+			t.Errorf("%s imports the ledger of faults: use Data.Facts", file)
 		}
 	}
 }
