@@ -66,13 +66,13 @@ func TestFaults(t *testing.T) {
 			slices.Concat(killed, recovers(8, "f1", "broker-2")), "f1|broker-2 killed|console|8.0 s (away 7.9 s)|writer-1|2.5 s",
 			"broker-2 returned after 7.9 s, and is in sync.",
 		},
-		"open": {killed, "f1|broker-2 killed|console|not yet|writer-1|2.5 s", "The fault is still active."},
+		"open": {killed, "f1|broker-2 killed|console|not yet|writer-1|2.5 s", "The fault is still active after 3.0 s."},
 		"taken down": {
 			append(killed, admin.Event{At: at(9), Kind: admin.KindDown, Subject: "cluster"}), "f1|broker-2 killed|console|?|writer-1|2.5 s",
 			"The recovery is unknown, because the cluster was taken down.",
 		},
 		"on its own": {
-			fault(0, "f1", "broker-2", cluster.KindExit, ""), "f1|broker-2 died|itself|not yet|?|", "The fault is still active.",
+			fault(0, "f1", "broker-2", cluster.KindExit, ""), "f1|broker-2 died|itself|not yet|?|", "The fault is still active after 10 ms.",
 		},
 		"nobody waited": {
 			slices.Concat(fault(0, "f1", "broker-2", cluster.Kill, "console"), recovers(8, "f1", "broker-2")),

@@ -14,9 +14,9 @@ import (
 
 func TestTheStateOfAFaultSaysWhatToDo(t *testing.T) {
 	for want, change := range map[string]func(*failure.Target){
-		"The fault is still active. To heal it: " + shell.Command("kdrill heal").String(): nil,
+		"The fault is still active after 30.0 s. To heal it: " + shell.Command("kdrill heal").String(): nil,
 
-		"The fault is still active.": func(t *failure.Target) { t.Event.New = "mark" },
+		"The fault is still active after 30.0 s.": func(t *failure.Target) { t.Event.New = "mark" },
 		"Another fault of broker-2 followed after 4.0 s.": func(t *failure.Target) {
 			t.End = failure.End{At: at(4), Next: &admin.Event{Subject: "broker-2"}}
 		},

@@ -32,7 +32,7 @@ func (i *Impact) Course(now time.Time) Course {
 		rest := human.Seconds(left.Round(100 * time.Millisecond))
 		return Course{fmt.Sprintf(sessionEndsIn, subject, rest), "session timeout in " + rest}
 	case isHarmed || len(i.Spans.In(failure.CatchingUp).Open()) == 0:
-		return Course{Sentence: stillActive}
+		return Course{Sentence: fmt.Sprintf(stillActive, human.Seconds(max(i.AsOf.Sub(i.Fault.Begin()), 0)))}
 	}
 	return Course{fmt.Sprintf(catchingUp, subject, human.Be(len(i.Fault.Targets))), "catching up"}
 }

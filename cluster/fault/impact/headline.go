@@ -101,7 +101,7 @@ func (i *Impact) describeOutage(total int) []string {
 		return []string{fmt.Sprintf(hasNoQuorum, quorumName(i.Fault.Main()), quorum.Length(i.AsOf))}
 	case quorum != nil:
 		return []string{fmt.Sprintf(hadNoQuorum, quorumName(i.Fault.Main()), quorum.Length(i.AsOf))}
-	case o.Unjudged > 0:
+	case o.Unjudged > 0 && !i.isTooEarly():
 		return []string{fmt.Sprintf(stateUnknown, someOf(o.Unjudged, total))}
 	default:
 		return nil

@@ -62,7 +62,7 @@ const (
 // The course of a recovery.
 const (
 	sessionEndsIn   = "The session of %s ends in %s."
-	stillActive     = "The fault is still active."
+	stillActive     = "The fault is still active after %s."
 	catchingUp      = "%s %s catching up."
 	inSyncAgain     = "%s returned after %s, and %s in sync."
 	backInTime      = "%s returned after %s, before the cluster noticed."

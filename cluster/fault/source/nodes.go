@@ -124,6 +124,9 @@ func (n *nodes) addFault(l *list, e *admin.Event, last *admin.Snapshot) {
 		return
 	}
 
+	if earlier := l.last(p.in(state)); earlier != nil && earlier.Begin().Before(e.At) && earlier.To.Moment().After(e.At) {
+		at = earlier.To // a mark can be dated back into an earlier fault
+	}
 	n.begin(l, p, state, at, last)
 	if e.New == string(cluster.Reset) { // it needs no healing
 		release(l, p, at, state)

@@ -57,6 +57,9 @@ func (l *lane) addSpans(spans failure.Spans, begin time.Time) {
 		if !s.From.IsZero() {
 			from = s.Begin().Sub(begin)
 		}
+		if s.Cause != "" && from.Abs() < failure.BetweenReadings { // no effect stands left of its cause
+			from = max(from, 0)
+		}
 		if !s.IsOpen() {
 			to = s.To.Moment().Sub(begin)
 		}
