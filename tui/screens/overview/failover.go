@@ -61,7 +61,8 @@ func (s *Screen) failoverPane(d *contract.Data, width int) ui.Pane {
 
 // describeEnd returns when the last fault ended.
 func describeEnd(d *contract.Data) string {
-	at := d.Local(d.Story.End()).Format(time.TimeOnly)
+	last := slices.MaxFunc(d.Facts.Faults, func(a, b impact.Impact) int { return a.Fault.End().At.Compare(b.Fault.End().At) })
+	at := d.Local(last.Fault.End().At).Format(time.TimeOnly)
 	if slices.ContainsFunc(d.Facts.Faults, func(f impact.Impact) bool { return f.Fault.Main().Group != "" }) { // its consumer may still be dead
 		return "ended at " + at
 	}

@@ -6,7 +6,11 @@ import (
 	"time"
 )
 
-const enter = "\r"
+const (
+	enter = "\r"
+	// endedOutage matches the headline of a fault once writes work again.
+	endedOutage = `writes stopped for (about |up to )?\S+ m?s on`
+)
 
 func story(s *studio) {
 	s.run("up")
@@ -109,7 +113,7 @@ func tailFailsOver(s *studio) {
 		s.press("K", `\[ Cancel \]`)
 		s.hold(3 * time.Second)
 		s.caption.Store("The records stop, until a follower takes over")
-		s.press("y"+enter, `writes stopped for \S+ m?s on`)
+		s.press("y"+enter, endedOutage)
 		s.hold(1500 * time.Millisecond)
 		s.picture("tail")
 		s.hold(2 * time.Second)
@@ -126,7 +130,7 @@ func brokerDies(s *studio) {
 	s.press("K", `\[ Cancel \]`)
 	s.hold(time.Second)
 	s.picture("question")
-	s.press("y"+enter, `writes stopped for \S+ m?s on`)
+	s.press("y"+enter, endedOutage)
 	s.hold(3 * time.Second)
 	s.picture("failover")
 	s.hold(3 * time.Second)
@@ -153,7 +157,7 @@ func followerFails(s *studio) {
 
 func twoBrokersDie(s *studio) {
 	s.run("kill", "broker-2")
-	s.press("1", `writes stopped for \S+ m?s on`)
+	s.press("1", endedOutage)
 	s.hold(3 * time.Second)
 	s.run("kill", "broker-3")
 	s.hold(6 * time.Second)
