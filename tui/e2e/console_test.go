@@ -187,17 +187,8 @@ func (c *console) data(d contract.Data) {
 		seen = new(laterSnapshot(*d.Snapshot, now))
 	}
 	if d.Status != nil {
-		status := laterStatus(*d.Status, now)
-		outages := uitest.Watched(&status, uitest.Snapshot(), seen)
-		if seen != nil && len(status.Faults) > 0 {
-			watched := contract.Data{Outages: outages}
-			watched.Observe(seen.Without(fault.MissingIn(seen, &status)...), seen.At)
-			outages = watched.Outages
-		}
-		if len(recovery.Clocks(&status)) > 0 {
-			status = uitest.Supervise(&status, outages, events, time.Now())
-		}
-		c.send(backend.StatusMsg(status))
+		uitest.Supervise(&d)
+		c.send(backend.StatusMsg(laterStatus(*d.Status, now)))
 	}
 	if seen != nil {
 		c.send(tui.SnapshotMsg{Snapshot: seen})
@@ -214,17 +205,16 @@ func laterStatus(s cluster.Status, by time.Duration) cluster.Status {
 	s.At = s.At.Add(by)
 	s.Nodes = slices.Clone(s.Nodes)
 	for i := range s.Nodes {
-		s.Nodes[i].Started = s.Nodes[i].Started.Add(by)
-	}
-	clocks := recovery.Clocks(&s)
-	for i := range clocks {
-		clocks[i].Fault.At = clocks[i].Fault.At.Add(by)
-		if !clocks[i].Open() {
-			clocks[i].OverAt = clocks[i].OverAt.Add(by)
+		n := &s.Nodes[i]
+		n.Started = n.Started.Add(by)
+		if n.State == cluster.Serving && !n.Since.IsZero() {
+			n.Since = n.Since.Add(by)
 		}
 	}
 	shifted := contract.Data{Status: &s}
-	uitest.Hurt(&shifted, clocks...)
+	if f := recovery.Of(&s); !f.IsZero() {
+		uitest.Publish(&shifted, uitest.Later(f, by))
+	}
 	return *shifted.Status
 }
 

@@ -34,10 +34,23 @@ func newPast() fakePast {
 		}
 		s := *d.Snapshot
 		s.At = uitest.Now.Add(time.Duration(10*i-40) * time.Second)
+		commit(&s, int64(i-4)*1000)
 		d.Snapshot = &s
 		p.moments = append(p.moments, d)
 	}
 	return p
+}
+
+// commit lets the groups of a snapshot move on by some records. A running broker coordinates them.
+func commit(s *admin.Snapshot, records int64) {
+	for i := range s.Groups {
+		g := &s.Groups[i]
+		g.At, g.Coordinator = s.At, 1
+		for n := range g.Partitions {
+			g.Partitions[n].Committed += records
+			g.Partitions[n].End += records
+		}
+	}
 }
 
 // dateElections gives the partitions of the killed broker the time of their change, as ZooKeeper does.
@@ -45,16 +58,16 @@ func dateElections(s *admin.Snapshot) {
 	killed := uitest.Killed()
 	for _, topic := range s.Topics {
 		for i := range topic.Partitions {
-			if p := &topic.Partitions[i]; slices.Contains(p.Replicas, killed.Broker) {
-				p.ChangedAt = killed.Fault.At.Add(killed.Led)
+			if p := &topic.Partitions[i]; slices.Contains(p.Replicas, killed.Event.Broker()) {
+				p.ChangedAt = killed.Event.At.Add(killed.Led)
 			}
 		}
 	}
 }
 
-// Events returns those of the fixtures.
 func (fakePast) Failures() ([][]byte, error) { return nil, nil }
 
+// Events returns those of the fixtures.
 func (p fakePast) Events() ([]admin.Event, error) {
 	if len(p.moments) == 0 {
 		return nil, nil

@@ -270,14 +270,11 @@ func TestAFaultSaysNothingAboutALaterTopic(t *testing.T) {
 func TestAHarmlessFaultDoesNotHideTheCostOfAnOpenOne(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		d := uitest.Failed()
-		second := uitest.Killed()
-		second.Fault.At = uitest.Now
-		second.Fault.Subject, second.Fault.New, second.Fault.Fault = "broker-3", string(cluster.PauseReplication), "f2"
-		second.Broker = 3
+		second := uitest.CourseOf(admin.Event{At: uitest.Now, Subject: "broker-3", New: string(cluster.PauseReplication), Fault: "f2"})
 		uitest.Hurt(&d, uitest.Killed(), second)
 
 		c := openTail(t, d)
-		c.sees("─ broker-2 killed: writes stopped for", "on all 3 partitions", "no writes with acks=all  ? not watched")
+		c.sees("─ broker-2 killed: writes stopped for", "on all 9 partitions", "acks=all writes wait  ? not watched")
 	})
 }
 

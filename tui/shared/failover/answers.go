@@ -4,20 +4,21 @@ import (
 	"slices"
 	"strings"
 
+	"kdrill/admin/failure"
 	"kdrill/cluster/fault/impact"
 	"kdrill/internal/human"
 	"kdrill/themes"
 	"kdrill/tui/widgets/ui"
 )
 
-// Line returns the headline of a fault in a width. A narrow one loses words of its name, then the total of the partitions, and last the
-// outage. It never loses a loss.
+// Line returns the headline of a fault in a width. A narrow one loses words of its name, then the number of the partitions, and last
+// the outage. It never loses a loss.
 func Line(known *ui.Names, i *impact.Impact, width int) ui.Line {
 	return lineWith(known, i, i.Names, width)
 }
 
 func lineWith(known *ui.Names, i *impact.Impact, names []string, width int) ui.Line {
-	role, costs := themes.Text, i.Costs()
+	role, costs := themes.Text, costsOf(i)
 	if i.IsSevere() {
 		role = themes.Bad
 	}
@@ -33,8 +34,36 @@ func lineWith(known *ui.Names, i *impact.Impact, names []string, width int) ui.L
 	}
 
 	cost := ui.Styled(role, ui.Clean(costs[len(costs)-1]))
-	name := ui.Cut(ui.Clean(names[len(names)-1]), max(width-cost.Width()-len(": "), width/5), true)
-	return known.Shorten(append(ui.Styled(themes.Strong, name+": "), cost...), width)
+	name := ui.Cut(ui.Clean(impact.Subject(i.Fault)), max(width-cost.Width()-len(": "), width/5), true)
+	line := known.Fit(append(ui.Styled(themes.Strong, name+": "), cost...), width)
+	last := &line[len(line)-1]
+	last.Text = ui.Cut(last.Text, max(ui.Width(last.Text)+width-line.Width(), 0), true)
+	return line
+}
+
+// costsOf returns the forms of a cost, the longest first. Followers often truncate records that no known writer misses, so such a
+// truncation is abbreviated before the outage is left out.
+func costsOf(i *impact.Impact) []string {
+	costs := i.Costs()
+	switch worst := i.Outage.Worst; {
+	case i.Loss.IsHarmful, i.Outage.IsZero():
+		return costs
+	case !i.Loss.IsZero():
+	case i.Outage.Reason == failure.StaleLeader:
+		return costs
+	case worst.Longest.IsOpen:
+		return append(costs, "writes stopped for "+worst.Length()+" so far")
+	default:
+		return append(costs, "writes stopped for "+worst.Length())
+	}
+
+	withoutLoss := *i
+	withoutLoss.Loss = impact.Loss{}
+	var abbreviated []string
+	for _, outage := range withoutLoss.Costs() {
+		abbreviated = append(abbreviated, outage+"; loss if acks=1")
+	}
+	return slices.Insert(costs, min(len(abbreviated), len(costs)), abbreviated...)
 }
 
 // Headline is [Line] for a screen on which nothing else shows that a fault is over. Its name says that, except at a step of the past.
