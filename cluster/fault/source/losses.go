@@ -165,11 +165,11 @@ func (l *losses) addElection(r reading, c admin.ReplicaComparison, p *admin.Part
 		l.addPossible(loss)
 	}
 
-	if node, _ := r.status.Node(next); !node.PausesFollower(c.TopicPartition.String()) || r.running.Serves(c.Leader) {
+	if node, _ := r.status.Node(next); !node.PausesFollower(c.String()) || r.running.Serves(c.Leader) {
 		return nil
 	}
 	return []admin.Event{{
-		At: r.seen.At, Kind: admin.KindTruncated, Subject: c.TopicPartition.String(), By: former,
+		At: r.seen.At, Kind: admin.KindTruncated, Subject: c.String(), By: former,
 		New: admin.AtLeast + human.Plural(int(c.LeaderEnd-f.End), "record"), Note: next + " became the leader without them",
 	}}
 }
