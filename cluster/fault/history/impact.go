@@ -79,7 +79,7 @@ func (t *impactTable) addTopics(f *impact.Impact) {
 // describeFailover divides the partitions of an ordinary failover by what they have waited for.
 func describeFailover(share *impact.Impact) string {
 	leaderless := len(share.Spans.Notable().Where(func(s *failure.Span) bool { return s.State.LacksLeader() }).Outages(share.AsOf))
-	others := share.Outage.Worst.Count + share.Outage.Shorter.Count - leaderless
+	others := share.Outage.Worst.Count + share.Outage.Shorter.Count + share.Outage.CutOff.Count - leaderless
 	switch {
 	case leaderless > 0 && others > 0:
 		return fmt.Sprintf("%d waited for a leader, and %d for a follower's ack", leaderless, others)

@@ -52,6 +52,8 @@ type Loss struct {
 type Outage struct {
 	// Worst has those that still fail, or else those with about the longest outage. Shorter has the rest.
 	Worst, Shorter Partitions
+	// CutOff had only a leader that was cut off, and may have taken writes. They are the worst ones only if no others have failed.
+	CutOff Partitions
 	// Reason is the most frequent one of the worst partitions. It is empty for an ordinary failover.
 	Reason failure.State
 
@@ -128,7 +130,7 @@ func sumOutages(own, meanwhile failure.Spans, asOf time.Time) (sum Outage) {
 			sum.Internal++
 		}
 	}
-	sum.divide(outages)
+	sum.divide(sum.withoutCutOff(outages))
 
 	isNew := func(at admin.TopicPartition) bool {
 		wasCounted := isCounted[at] || at.IsInternal()
@@ -153,6 +155,20 @@ func count[T any](all []T, matches func(T) bool) (n int) {
 		}
 	}
 	return n
+}
+
+// withoutCutOff sets the partitions with a cut-off leader apart from those whose writes have certainly stopped.
+func (sum *Outage) withoutCutOff(outages []failure.Outage) []failure.Outage {
+	isCutOff := func(o failure.Outage) bool { return o.Reason == failure.StaleLeader }
+	if count(outages, isCutOff) == len(outages) {
+		return outages
+	}
+	for _, o := range outages {
+		if isCutOff(o) {
+			sum.CutOff.add(o)
+		}
+	}
+	return slices.DeleteFunc(outages, isCutOff)
 }
 
 // divide separates the worst outages from the others. Thousands of partitions recover one after another, and still count as one group.

@@ -85,6 +85,10 @@ func withCount(n int) []story {
 		killed("no replica is left", nil, span(orders(0, n), failure.Offline, 0, open, "broker-2")),
 		killed("below min ISR", nil,
 			span(orders(0, n), failure.TooFewInSync, 0, 9, "broker-2"), span(orders(n, 1), failure.AwaitsElection, 0, 2)),
+		{"a cut-off leader", "cut", "broker-2", failure.Spans{span(orders(0, n), failure.StaleLeader, 0, 9)}, nil},
+		{"a cut-off leader beside an outage", "cut", "broker-2", failure.Spans{
+			span(orders(0, n), failure.StaleLeader, 0, 9), span(orders(n, 2), failure.TooFewInSync, 0, 9, "broker-2"),
+		}, nil},
 		killed("states that kdrill could not read", nil, span(orders(0, n), failure.Unknown, 0, 9)),
 		killed("an unclean election", losing(failure.Loss{
 			Records: admin.LostRecords{Records: records, Acknowledged: records, IsCommitted: true}, UncleanLeader: "broker-3",

@@ -204,6 +204,9 @@ func Rest(i *Impact) (all []string) {
 	if o.Shorter.Count > 0 {
 		all = append(all, fmt.Sprintf(othersStopped, o.Shorter.Length(), other(o.Shorter.Count)))
 	}
+	if o.CutOff.Count > 0 {
+		all = append(all, human.Sentence(fmt.Sprintf(cutOffLeader, other(o.CutOff.Count), o.CutOff.Length())))
+	}
 	if o.Unjudged > 0 && !o.IsZero() {
 		all = append(all, human.Sentence(fmt.Sprintf(stateUnknown, other(o.Unjudged))))
 	}
@@ -214,7 +217,7 @@ func Rest(i *Impact) (all []string) {
 		all = append(all, human.Counted(o.Internal, "partition")+" of internal topics failed, too.")
 	}
 
-	switch worked := i.Fault.Partitions - o.Worst.Count - o.Shorter.Count - o.Unjudged - o.Otherwise; {
+	switch worked := i.Fault.Partitions - o.Worst.Count - o.Shorter.Count - o.CutOff.Count - o.Unjudged - o.Otherwise; {
 	case o.IsZero() || i.IsUnobserved() || worked <= 0:
 	case worked == 1:
 		all = append(all, fmt.Sprintf(othersKeptWorking, "partition"))

@@ -83,10 +83,23 @@ func (n *nodes) addEvent(l *list, e *admin.Event, last *admin.Snapshot) {
 		release(l, p, at, impairments...)
 	case admin.KindSession:
 		n.unregister(l, p, observedAt(e, last), last)
+	case admin.KindLeader, admin.KindOffline:
+		n.addElection(l, e, last)
 	case admin.KindJoined:
 		register(l, p, observedAt(e, last))
 	case admin.KindRecovered: // another process has seen the readings
 		endTrouble(l, p, e)
+	}
+}
+
+// addElection notes the end of a session that no reading may show: a restarted broker registers as soon as its old process is given up.
+func (n *nodes) addElection(l *list, e *admin.Event, last *admin.Snapshot) {
+	p := part{node: e.Old}
+	if l.open(p.in(failure.CatchingUp)) == nil {
+		return
+	}
+	if dead := l.last(p.in(failure.Dead)); dead != nil && dead.Begin().Before(e.At) && !hasLeftSince(l, p.node, dead.Begin()) {
+		n.unregister(l, p, observedAt(e, last), last)
 	}
 }
 
