@@ -334,7 +334,7 @@ func TestPackageComments(t *testing.T) {
 }
 
 // evidence matches the fields of contract.Data from which the facts about faults are drawn.
-var evidence = regexp.MustCompile(`\.(Story|Failures|Troubles)\b`)
+var evidence = regexp.MustCompile(`\.(Story|Troubles)\b|(\b[df]|[dD]ata|Shown\(\))\.Failures\b`)
 
 func TestScreensKeepAwayFromTheEvidence(t *testing.T) {
 	files, err := filepath.Glob("../../tui/*.go") // the header and the status line

@@ -1,6 +1,7 @@
 package fault
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -142,7 +143,8 @@ func printFaults(w *cli.Streams, all []history.Entry) error {
 		all = history.ByCommand(all)
 	}
 	return cli.PrintRows(w, all, func(f history.Entry) []any {
-		return []any{f.ID, f.Began(time.Now()), f.Name(), f.Impact(), f.Duration(), f.Affected(), f.Wait(), f.By, f.Caveats()}
+		answer := cmp.Or(f.Answer, f.Impact()) // a drill with several cases has only a conclusion
+		return []any{f.ID, f.Began(time.Now()), f.Name(), answer, f.Duration(), f.Affected(), f.Wait(), f.By, f.Caveats()}
 	},
 		tabular.Value.Titled("fault"), tabular.Value.Titled("began"), tabular.Column{Title: "what", Kind: tabular.Text, Max: 24},
 		tabular.Column{Title: "answer", Kind: tabular.Text, Max: 46}, tabular.Value.Titled("recovery").Optional(1),

@@ -78,3 +78,12 @@ func TestAPipeGetsTheColumnsThatScriptsSearch(t *testing.T) {
 		t.Errorf("got %v and:\n%s", err, &out)
 	}
 }
+
+func TestTheRowOfADrillHasTheHeadlineOfItsFault(t *testing.T) {
+	const headline = "broker-2 killed: writes stopped for 1.5 s on all 6 partitions."
+	var out strings.Builder
+	err := printFaults(&cli.Streams{Out: &out}, []history.Entry{{ID: "f1", What: "drill d: passed", Drill: "d-1", Answer: headline}})
+	if err != nil || !strings.Contains(out.String(), headline) {
+		t.Errorf("got %v and:\n%s", err, &out)
+	}
+}
