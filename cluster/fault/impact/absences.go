@@ -170,6 +170,9 @@ func failingWithout(brokers []int32, p Present, later []Impact) string {
 			clauses = append(clauses, human.Counted(len(own), "partition")+" "+t.Condition.Predicate(len(own)))
 		}
 	}
+	if len(clauses) == 0 {
+		return ""
+	}
 	return human.And(clauses)
 }
 

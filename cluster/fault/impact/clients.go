@@ -37,7 +37,10 @@ func (i *Impact) describeSlowest() string {
 	}
 
 	name := cmp.Or(slowest.Name, "A client")
-	if len(all.Of(slowest.Name)) < len(all) {
+	switch hasOthers := len(all.Of(slowest.Name)) < len(all); {
+	case hasOthers && slowest.Name == "":
+		name = "The slowest client"
+	case hasOthers:
 		name = "The slowest client, " + name + ","
 	}
 	return describeWait(name, slowest, i.AsOf) + "."

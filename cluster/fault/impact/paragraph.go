@@ -77,7 +77,9 @@ func sentencesOf(i *Impact) []sentence {
 	const maxName = 12 // words; the note of a mark may be long
 	name := i.Names[max(slices.IndexFunc(i.Names, func(name string) bool { return countWords(name) <= maxName }), 0)]
 	all := []sentence{{name + ": " + i.Cost() + ".", rankOfHeadline}, {i.Clients(), rankOfClients}}
-	if commits := i.describeNoCommit(); commits != i.Clients() && len(i.Spans.In(failure.Waiting...)) == 0 {
+	groups := i.Groups()
+	hasLostCoordinator, isMeasured := len(groups) > 0 && len(groups[0].Nodes) > 0, len(i.Spans.In(failure.Waiting...)) > 0
+	if commits := i.describeNoCommit(); commits != i.Clients() && (hasLostCoordinator || !isMeasured) {
 		all = append(all, sentence{commits, rankOfRest})
 	}
 	all = append(all, sentence{i.Hang(), rankOfClients})
