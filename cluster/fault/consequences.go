@@ -172,19 +172,7 @@ func clients(f Kind, nodes []cluster.NodeStatus, b predict.Blast) (facts []Fact)
 		}
 	}
 	if waiting = withoutRefusing(append(waiting, b.Followers...), b.BelowMinISR); len(waiting) > 0 {
-		needs := failoverTime(cluster.SessionOf(nodes), b.Quorum)
-		if b.Failover.IsOutage() {
-			needs = needsQuorum
-		}
-		where := " in " + counted(waiting)
-		if len(b.BelowMinISR)+len(b.Offline) > 0 {
-			where = " in " + strings.Replace(counted(waiting), " ", " other ", 1)
-		}
-		extent := " " + needs + where
-		if b.Failover.IsOutage() || b.Quorum != nil && !b.Quorum.Holds() { // or the quorum would seem to return in the partitions
-			extent = where + " " + needs
-		}
-		facts = append(facts, Fact{"the cluster", "blocks acks=all writes" + extent, Plain})
+		facts = append(facts, Fact{"the cluster", "blocks acks=all writes" + extentOfBlock(nodes, waiting, b), Plain})
 	}
 	if f.Verb == cluster.Pause || f.Verb == cluster.Hang {
 		return append(facts, Fact{"clients", "open requests hang for " + Unanswered(), Warn})
@@ -193,6 +181,23 @@ func clients(f Kind, nodes []cluster.NodeStatus, b predict.Blast) (facts []Fact)
 		facts = append(facts, Fact{"clients", "may need another " + toFindLeaders() + " to find the new leader", Plain})
 	}
 	return facts
+}
+
+// extentOfBlock words for how long, and in how many partitions, writes will wait.
+func extentOfBlock(nodes []cluster.NodeStatus, waiting []admin.TopicPartition, b predict.Blast) string {
+	needs := failoverTime(cluster.SessionOf(nodes), b.Quorum)
+	if b.Failover.IsOutage() {
+		needs = needsQuorum
+	}
+	where := " in " + counted(waiting)
+	if len(b.BelowMinISR)+len(b.Offline) > 0 {
+		where = " in " + strings.Replace(counted(waiting), " ", " other ", 1)
+	}
+	extent := " " + needs + where
+	if b.Failover.IsOutage() || b.Quorum != nil && !b.Quorum.Holds() { // or the quorum would seem to return in the partitions
+		extent = where + " " + needs
+	}
+	return extent
 }
 
 // withoutRefusing leaves out the partitions whose outage does not end with the failover.

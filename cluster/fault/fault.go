@@ -62,9 +62,18 @@ var Faults = []Kind{
 		done: started, needless: cluster.State.Runs,
 	},
 	keepsRunning(Kind{Verb: cluster.Cut, Takes: linksOf, Does: "Cut the connection between a node and others; all of them keep running"}),
-	keepsRunning(Kind{Verb: cluster.Slow, Takes: linksOf + " DELAY", Does: "Delay the traffic between a node and others, for example by 100ms"}),
-	keepsRunning(Kind{Verb: cluster.Throttle, Takes: linksOf + " RATE", Does: "Limit the traffic between a node and others, for example to 1MB a second"}),
-	keepsRunning(Kind{Verb: cluster.Reset, Takes: linksOf, Does: "Reset the connections between a node and others; the nodes can connect again at once"}),
+	keepsRunning(Kind{
+		Verb: cluster.Slow, Takes: linksOf + " DELAY",
+		Does: "Delay the traffic between a node and others, for example by 100ms",
+	}),
+	keepsRunning(Kind{
+		Verb: cluster.Throttle, Takes: linksOf + " RATE",
+		Does: "Limit the traffic between a node and others, for example to 1MB a second",
+	}),
+	keepsRunning(Kind{
+		Verb: cluster.Reset, Takes: linksOf,
+		Does: "Reset the connections between a node and others; the nodes can connect again at once",
+	}),
 	keepsRunning(Kind{Verb: cluster.Starve, Takes: "NODE… [SHARE%]", Does: "Slow nodes down to a share of the CPU (default 10%)"}),
 	keepsRunning(Kind{Verb: cluster.Fill, Does: "Make the disk look full to nodes: their files cannot grow"}),
 	keepsRunning(Kind{

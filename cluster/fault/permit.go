@@ -136,7 +136,12 @@ func warnings(f Kind, nodes []cluster.NodeStatus, status *cluster.Status, s *adm
 	if f.Verb == cluster.Restart && len(hit) > 1 { // each waits until the cluster can do without it
 		return reasons
 	}
-	b := predict.BlastRadius(s, lost...)
+	voter := slices.ContainsFunc(nodes, func(n cluster.NodeStatus) bool { return hit[n.Name] && Votes(n) })
+	return append(reasons, foreseenHarm(s, status, predict.BlastRadius(s, lost...), voter)...)
+}
+
+// foreseenHarm returns what a fault would do to partitions and to the quorum. voter reports that it hits a member of the quorum.
+func foreseenHarm(s *admin.Snapshot, status *cluster.Status, b predict.Blast, voter bool) (reasons []string) {
 	if n := len(b.Offline); n > 0 {
 		reasons = append(reasons, some(b.Offline)+" would be offline")
 	}
@@ -148,7 +153,6 @@ func warnings(f Kind, nodes []cluster.NodeStatus, status *cluster.Status, s *adm
 	if n := len(b.BelowMinISR); n > 0 {
 		reasons = append(reasons, human.Plural(n, "partition")+" would be below min ISR")
 	}
-	voter := slices.ContainsFunc(nodes, func(n cluster.NodeStatus) bool { return hit[n.Name] && Votes(n) })
 	if voter && b.Quorum == nil {
 		reasons = append(reasons, "it is unknown if a quorum would remain")
 	}
