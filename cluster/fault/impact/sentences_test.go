@@ -123,8 +123,11 @@ func withoutCount() []story {
 		{"only one of them still waits", "cut", "broker-2", failure.Spans{
 			span(orders(0, 1), failure.AwaitsFollower, 0, open, "broker-2"), span(orders(1, 1), failure.AwaitsFollower, 0, 5, "broker-1"),
 		}, func(t *failure.Target) { t.Peers = []string{"broker-1"} }},
-		{"the first readings", "pause-replication", "broker-2", failure.Spans{span(orders(0, 1), failure.Unknown, 19.5, open)},
-			func(t *failure.Target) { t.Event.At = after(19.5).Moment() }},
+		{
+			"the first readings", "pause-replication", "broker-2",
+			failure.Spans{span(orders(0, 1), failure.Unknown, 19.5, open)},
+			func(t *failure.Target) { t.Event.At = after(19.5).Moment() },
+		},
 		killed("no partition fails", nil),
 		killed("a client waits longer than the cluster", nil, span(orders(0, 3), failure.AwaitsElection, 0, 2), waited),
 		killed("a group pauses", nil, span(orders(0, 3), failure.AwaitsElection, 0, 2), span(named("billing"), failure.NoCommit, 0, 12)),
