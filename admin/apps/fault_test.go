@@ -12,7 +12,10 @@ func TestInvalidFaults(t *testing.T) {
 	}{
 		{Injection{Request: "produced"}, "there is no request produced: did you mean produce?"},
 		{Injection{Request: "x"}, "there is no request x: use add-partitions-to-txn, "},
-		{Injection{Request: "produce", Error: "REBALANCE_IN_PROGRESS"}, "brokers do not return REBALANCE_IN_PROGRESS for produce: use CLUSTER_AUTHORIZATION_FAILED, "},
+		{
+			Injection{Request: "produce", Error: "REBALANCE_IN_PROGRESS"},
+			"brokers do not return REBALANCE_IN_PROGRESS for produce: use CLUSTER_AUTHORIZATION_FAILED, ",
+		},
 		{Injection{Request: "produce", Error: "not_enough_replica"}, "did you mean NOT_ENOUGH_REPLICAS?"},
 		{Injection{Error: "REQUEST_TIMED_OUT"}, "an error needs the name of a request"},
 		{Injection{Request: "metadata", Error: "REQUEST_TIMED_OUT"}, "no error can be returned for metadata"},

@@ -128,7 +128,8 @@ func ParseFault(words []string) (Injection, error) {
 	return Injection{}, fmt.Errorf(text, strings.Join(set.Args()[1:], " "))
 }
 
-// FlagsOf reads the fields of a fault that was posted to the HTTP API. They have the names and types of [Injection], or those of the flags: "delay_ms": 200
+// FlagsOf reads the fields of a fault that was posted to the HTTP API. They have the names and types of [Injection], or those of
+// the flags: "delay_ms": 200
 // or "delay": "200ms".
 func FlagsOf(fields map[string]json.RawMessage) (*Flags, error) {
 	f, set := &Flags{}, pflag.NewFlagSet("fail", pflag.ContinueOnError)

@@ -34,7 +34,10 @@ func TestWaitsOfAnApplicationAreOneEvent(t *testing.T) {
 		view(2, []waits.Wait{stall(0, 1, 1), stall(1, 1.2, 0.8)}, nil, apps.Injection{ID: 1, Request: "produce", For: 3000}),
 		view(3, []waits.Wait{stall(1, 1.2, 1.8)}, []waits.Wait{stall(0, 1, 1.9)}, apps.Injection{ID: 1, Request: "produce", For: 3000}),
 		view(5, nil, []waits.Wait{stall(0, 1, 1.9), stall(1, 1.2, 3.1)}),
-		view(6, nil, []waits.Wait{stall(0, 1, 1.9), stall(1, 1.2, 3.1)}, apps.Injection{ID: 2, Request: "end-txn", After: true, Times: 1, Hits: 1}),
+		view(6, nil, []waits.Wait{stall(0, 1, 1.9), stall(1, 1.2, 3.1)}, apps.Injection{
+			ID: 2, Request: "end-txn", After: true,
+			Times: 1, Hits: 1,
+		}),
 	} {
 		o.look(cluster.DefaultName, v)
 	}

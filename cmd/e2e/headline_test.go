@@ -82,7 +82,10 @@ func (r *headlineTrial) compareConsole(f history.Entry) {
 	headline := regexp.QuoteMeta(f.What + ": " + f.Answer)
 	asTitle := `(?m)^.─ ` + headline + ` ─`
 	for _, place := range []struct{ name, keys, screen, pattern string }{
-		{"the Failover pane", "1", "Leaders and ISR", `(?m)─ (?:Failover|Follower fault) .*\n(?:.*\n){0,3}?. (?:\S+ )?` + headline + `(?:  | .$)`},
+		{
+			"the Failover pane", "1", "Leaders and ISR",
+			`(?m)─ (?:Failover|Follower fault) .*\n(?:.*\n){0,3}?. (?:\S+ )?` + headline + `(?:  | .$)`,
+		},
 		{"the status line", "3", "Topics[", `(?m)^ ` + headline + `(?:  |$)`},
 		{"the topic's page", ":topic " + shop.Orders + "\r", "Topics > " + shop.Orders, asTitle},
 		{"the lanes above a tail", ":tail " + shop.Orders + "\r", "rows: partitions", asTitle},

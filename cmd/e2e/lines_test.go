@@ -170,8 +170,18 @@ func TestShownCommandLinesWorkInShell(t *testing.T) {
 		{clusters.Remove{Entry: clusters.Entry{Name: "next", Kind: clusters.Local}}, nil, map[string]string{"cluster": "next"}},
 		{clusters.Remove{Entry: clusters.Entry{Name: "next", Kind: clusters.Saved}}, []string{"next"}, nil},
 		{contract.Demo{Stop: true}, nil, nil},
-		{apps.Injection{Request: "fetch", Client: dashed, Group: quoted, Topic: awkward, Delay: 200, Share: 20, Times: 3, For: 30_000}, []string{"fetch"}, map[string]string{"client": dashed, "group": quoted, "topic": awkward, "delay": "200ms", "share": "20%", "times": "3", "for": "30s"}},
-		{apps.Injection{Broker: &broker, Error: "REQUEST_TIMED_OUT", Rate: 1e6, After: true, Times: 1}, []string{"broker-2"}, map[string]string{"error": "REQUEST_TIMED_OUT", "rate": "1000000", "after": "true", "once": "true"}},
+		{apps.Injection{
+			Request: "fetch", Client: dashed, Group: quoted, Topic: awkward, Delay: 200, Share: 20, Times: 3,
+			For: 30_000,
+		}, []string{"fetch"}, map[string]string{
+			"client": dashed, "group": quoted, "topic": awkward,
+			"delay": "200ms", "share": "20%", "times": "3", "for": "30s",
+		}},
+		{
+			apps.Injection{Broker: &broker, Error: "REQUEST_TIMED_OUT", Rate: 1e6, After: true, Times: 1},
+			[]string{"broker-2"},
+			map[string]string{"error": "REQUEST_TIMED_OUT", "rate": "1000000", "after": "true", "once": "true"},
+		},
 		{contract.Measure{Topic: dashed}, []string{dashed}, nil},
 		{contract.Mark{Node: "broker-2", What: quoted}, []string{"broker-2", quoted}, nil},
 		{contract.PlayDrill{Drill: awkward, Cases: []string{"the leader's death"}}, []string{awkward}, nil},

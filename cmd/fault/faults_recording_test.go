@@ -53,7 +53,10 @@ func TestAFileWithoutEventsIsRefusedOnlyIfItLacksAFault(t *testing.T) {
 		var err error
 		for i, state := range test.states {
 			status := &cluster.Status{Nodes: []cluster.NodeStatus{{Name: "broker-1", ID: 1, Role: cluster.Broker, State: state}}}
-			err = cmp.Or(err, w.Add(recording.Moment{Snapshot: &admin.Snapshot{At: read.Add(time.Duration(i) * time.Minute)}, Status: status}))
+			err = cmp.Or(err, w.Add(recording.Moment{
+				Snapshot: &admin.Snapshot{At: read.Add(time.Duration(i) * time.Minute)},
+				Status:   status,
+			}))
 		}
 		w.Close()
 		var exported bytes.Buffer

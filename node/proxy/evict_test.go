@@ -44,7 +44,10 @@ func TestRemovedConsumers(t *testing.T) {
 			}
 			write("two")
 			next("two")
-			if _, err := p.faults.add(t.Context(), apps.Injection{Request: apps.Consumer, Group: "mail", Redeliver: true, Times: 1}); err != nil {
+			if _, err := p.faults.add(t.Context(), apps.Injection{
+				Request: apps.Consumer, Group: "mail", Redeliver: true,
+				Times: 1,
+			}); err != nil {
 				t.Fatal(err)
 			}
 			if err := reader.CommitUncommittedOffsets(t.Context()); err == nil {

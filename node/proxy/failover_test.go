@@ -62,7 +62,10 @@ func TestAnotherBrokerTakesOver(t *testing.T) {
 	}
 	began := time.Now()
 	for _, silent := range []bool{false, true} {
-		f, err := p.faults.add(t.Context(), apps.Injection{Broker: &gone, Client: "billing", Silent: silent, Failover: int(failover.Milliseconds())})
+		f, err := p.faults.add(t.Context(), apps.Injection{
+			Broker: &gone, Client: "billing", Silent: silent,
+			Failover: int(failover.Milliseconds()),
+		})
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -208,7 +208,10 @@ func TestConsumersGetErrorsOfBrokers(t *testing.T) {
 	if got := reader.PollFetches(t.Context()).NumRecords(); got != 1 {
 		t.Fatalf("%d records", got)
 	}
-	if _, err := p.faults.add(t.Context(), apps.Injection{Request: "fetch", Topic: "orders", Error: "TOPIC_AUTHORIZATION_FAILED"}); err != nil {
+	if _, err := p.faults.add(t.Context(), apps.Injection{
+		Request: "fetch", Topic: "orders",
+		Error: "TOPIC_AUTHORIZATION_FAILED",
+	}); err != nil {
 		t.Fatal(err)
 	}
 	for {

@@ -83,7 +83,10 @@ func TestRecordsThatAGroupSkipsOrReadsAgain(t *testing.T) {
 		if c := observed(t, p, tt.id); c.Again == nil || *c.Again+*c.Skipped != 0 {
 			t.Fatalf("%s, before the fault: %+v", tt.id, c)
 		}
-		if _, err := p.faults.add(t.Context(), apps.Injection{Request: "fetch", Client: tt.id, Error: "OFFSET_OUT_OF_RANGE", Times: 1}); err != nil {
+		if _, err := p.faults.add(t.Context(), apps.Injection{
+			Request: "fetch", Client: tt.id, Error: "OFFSET_OUT_OF_RANGE",
+			Times: 1,
+		}); err != nil {
 			t.Fatal(err)
 		}
 		for deadline := time.Now().Add(10 * time.Second); ; write(1) {

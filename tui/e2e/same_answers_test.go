@@ -37,7 +37,8 @@ func openRecording(t *testing.T, path string) *recording.Recording {
 func describeSpans(spans failure.Spans, since time.Time) (all []string) {
 	for _, s := range spans.In(failure.Conditions...).During(since, time.Time{}) {
 		for _, at := range s.Partitions {
-			all = append(all, fmt.Sprint(at, " ", s.State, " ", s.Begin().Format(time.StampMilli), " ", s.To.Moment().Format(time.StampMilli)))
+			all = append(all, fmt.Sprint(at, " ", s.State, " ", s.Begin().Format(time.StampMilli), " ",
+				s.To.Moment().Format(time.StampMilli)))
 		}
 	}
 	return slices.Sorted(slices.Values(all))

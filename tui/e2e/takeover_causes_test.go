@@ -113,7 +113,8 @@ func TestThePartitionsOfADroppedTopicAwaitNoMember(t *testing.T) {
 		assigned := map[string][]int32{"bills": {0}}
 		next := admin.Member{ID: "b-new", ClientID: "b", Assigned: assigned, Subscribed: strings.Fields(subscribed)}
 		g := admin.Group{State: "Stable", At: secondsAfterNoon(3), Members: []admin.Member{next}}
-		if got := readGroup(noon, "B01,B01,").With(&g, time.Minute).Departures(failure.Failure{}, nil)[0].Answer(g.At); !strings.HasSuffix(got, want) {
+		if got := readGroup(noon, "B01,B01,").With(&g, time.Minute).Departures(failure.Failure{},
+			nil)[0].Answer(g.At); !strings.HasSuffix(got, want) {
 			t.Errorf("subscribed to %q: got %q, want %q", subscribed, got, want)
 		}
 	}

@@ -78,7 +78,10 @@ func TestTheScreenCountsOnlyWhileTheClusterIsAboutToAct(t *testing.T) {
 		"it is over":             {func(c *uitest.Course) { c.End.At = uitest.Now }, electing, false},
 		"it began long ago":      {func(c *uitest.Course) { c.Event.At = uitest.Now.Add(-time.Hour) }, electing, false},
 		"it waits for a restart": {func(c *uitest.Course) { c.Gone, c.Led = time.Second, 2*time.Second }, nil, false},
-		"a session times out":    {func(c *uitest.Course) { c.Event.Subject, c.Group, c.Session = "reader-1", "g", time.Minute }, nil, true},
+		"a session times out": {func(c *uitest.Course) {
+			c.Event.Subject, c.Group, c.Session = "reader-1", "g",
+				time.Minute
+		}, nil, true},
 	} {
 		c := uitest.CourseOf(uitest.Fault()[0])
 		test.change(&c)

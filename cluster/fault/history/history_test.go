@@ -72,7 +72,8 @@ func TestFaults(t *testing.T) {
 			"The recovery is unknown, because the cluster was taken down.",
 		},
 		"on its own": {
-			fault(0, "f1", "broker-2", cluster.KindExit, ""), "f1|broker-2 died|itself|not yet|?|", "The fault is still active after 10 ms.",
+			fault(0, "f1", "broker-2", cluster.KindExit, ""), "f1|broker-2 died|itself|not yet|?|",
+			"The fault is still active after 10 ms.",
 		},
 		"nobody waited": {
 			slices.Concat(fault(0, "f1", "broker-2", cluster.Kill, "console"), recovers(8, "f1", "broker-2")),

@@ -58,7 +58,11 @@ func TestTheImpactOfThePresent(t *testing.T) {
 		},
 		"a silent leader": {func(s *admin.Snapshot) { s.Brokers[0].Error = "timeout" }, failure.Failure{}, offline},
 		"no groups":       {func(s *admin.Snapshot) { s.Groups, s.GroupsAt = nil, s.At }, failure.Failure{}, offline + working},
-		"none has left":   {func(s *admin.Snapshot) { s.Groups, s.Brokers[1].Registered = nil, true }, failure.Failure{}, offline + working},
+		"none has left": {
+			func(s *admin.Snapshot) { s.Groups, s.Brokers[1].Registered = nil, true },
+			failure.Failure{},
+			offline + working,
+		},
 		"two departures": {
 			func(s *admin.Snapshot) {
 				s.Brokers, s.Topics[1].Partitions[2].Replicas = append(s.Brokers, admin.Broker{ID: 3}), []int32{2, 3}

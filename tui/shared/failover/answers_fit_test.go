@@ -53,7 +53,8 @@ func TestOnlyAShortenedTimeoutIsInTheFrame(t *testing.T) {
 	for timeout, want := range map[time.Duration]string{
 		2 * time.Second: "session timeout 2 s; Apache's default is 18 s", 18 * time.Second: "",
 	} {
-		if got := Footer(impact.Timeout{Name: "session timeout", Value: timeout, Default: 18 * time.Second}, 80, nil).String(); got != want {
+		if got := Footer(impact.Timeout{Name: "session timeout", Value: timeout, Default: 18 * time.Second}, 80,
+			nil).String(); got != want {
 			t.Errorf("got %q, want %q", got, want)
 		}
 	}

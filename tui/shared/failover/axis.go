@@ -99,14 +99,19 @@ func scenesOf(s *Story, lanes []lane, now time.Duration) (all []period) {
 			}
 		}
 	}
-	for _, l := range lanes {
-		for _, part := range l.parts {
-			if end := min(part.to, max(now, part.from)); part.look != nothing && !l.isOfNodes {
-				add(part.from, min(end+l.aftermath, max(end, now)))
-			}
-		}
+	for i := range lanes {
+		lanes[i].eachTrouble(now, add)
 	}
 	return all
+}
+
+// eachTrouble visits the times of a lane that the axis must show.
+func (l *lane) eachTrouble(now time.Duration, visit func(from, to time.Duration)) {
+	for _, part := range l.parts {
+		if end := min(part.to, max(now, part.from)); part.look != nothing && !l.isOfNodes {
+			visit(part.from, min(end+l.aftermath, max(end, now)))
+		}
+	}
 }
 
 // joinScenes joins scenes that are close to each other, until at most some remain.
