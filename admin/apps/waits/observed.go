@@ -43,7 +43,7 @@ func (h History) spansOf(all []Wait) map[Partition][]*Outage {
 		s := &h.observed[i]
 		for _, at := range s.Partitions {
 			p := Partition{at.Topic, at.Partition}
-			if earlier, isAwaited := spans[p]; isAwaited {
+			if earlier, isAwaited := spans[p]; isAwaited && s.Condition.Fails() {
 				spans[p] = append(earlier, s)
 			}
 		}
