@@ -334,7 +334,7 @@ func TestPackageComments(t *testing.T) {
 }
 
 // evidence matches the fields of contract.Data from which the facts about faults are drawn.
-var evidence = regexp.MustCompile(`\.(Story|Troubles)\b|(\b[df]|[dD]ata|Shown\(\))\.Failures\b`)
+var evidence = regexp.MustCompile(`\.(Story|Failures|Troubles)\b`)
 
 func TestScreensKeepAwayFromTheEvidence(t *testing.T) {
 	files, err := filepath.Glob("../../tui/*.go") // the header and the status line
@@ -351,6 +351,7 @@ func TestScreensKeepAwayFromTheEvidence(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
+		source = bytes.ReplaceAll(source, []byte("result.Failures"), nil) // those of a change are no evidence of a fault
 		if found := evidence.Find(source); found != nil {
 			t.Errorf("%s reads %s: use Data.Facts, or add a fact to failover.Facts", file, found)
 		}
