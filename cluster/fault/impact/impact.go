@@ -158,39 +158,39 @@ func count[T any](all []T, matches func(T) bool) (n int) {
 }
 
 // withoutCutOff sets the partitions with a cut-off leader apart from those whose writes have certainly stopped.
-func (sum *Outage) withoutCutOff(outages []failure.Outage) []failure.Outage {
-	isCutOff := func(o failure.Outage) bool { return o.Reason == failure.StaleLeader }
+func (o *Outage) withoutCutOff(outages []failure.Outage) []failure.Outage {
+	isCutOff := func(one failure.Outage) bool { return one.Reason == failure.StaleLeader }
 	if count(outages, isCutOff) == len(outages) {
 		return outages
 	}
-	for _, o := range outages {
-		if isCutOff(o) {
-			sum.CutOff.add(o)
+	for _, one := range outages {
+		if isCutOff(one) {
+			o.CutOff.add(one)
 		}
 	}
 	return slices.DeleteFunc(outages, isCutOff)
 }
 
 // divide separates the worst outages from the others. Thousands of partitions recover one after another, and still count as one group.
-func (sum *Outage) divide(outages []failure.Outage) {
+func (o *Outage) divide(outages []failure.Outage) {
 	if len(outages) == 0 {
 		return
 	}
-	hasOpen := slices.ContainsFunc(outages, func(o failure.Outage) bool { return o.IsOpen })
+	hasOpen := slices.ContainsFunc(outages, func(one failure.Outage) bool { return one.IsOpen })
 	first := slices.MaxFunc(outages, func(a, b failure.Outage) int { return cmp.Compare(a.Length().Likely, b.Length().Likely) })
 	longest, reasons := first.Length().Likely, map[failure.State]int{}
-	for _, o := range outages {
-		isNearLongest := longest-o.Length().Likely <= max(time.Second, longest/5)
-		if o.IsOpen || !hasOpen && isNearLongest {
-			sum.Worst.add(o)
-			reasons[o.Reason]++
+	for _, one := range outages {
+		isNearLongest := longest-one.Length().Likely <= max(time.Second, longest/5)
+		if one.IsOpen || !hasOpen && isNearLongest {
+			o.Worst.add(one)
+			reasons[one.Reason]++
 		} else {
-			sum.Shorter.add(o)
+			o.Shorter.add(one)
 		}
 	}
 	for _, state := range failure.Failing {
-		if reasons[state] > 0 && (sum.Reason == "" || reasons[state] > reasons[sum.Reason]) {
-			sum.Reason = state
+		if reasons[state] > 0 && (o.Reason == "" || reasons[state] > reasons[o.Reason]) {
+			o.Reason = state
 		}
 	}
 }
