@@ -17,7 +17,8 @@ func (a *attribution) addPartitions(s Span, fallback *Target) {
 		}
 		byCause[cause] = append(byCause[cause], at)
 
-		if cause != nil && len(a.targets) > 1 && (s.State.Fails() || a.ofOutageBefore(&s, at) != nil) {
+		isNeeded := len(a.targets) > 1 // a single fault gets the spans anyway
+		if cause != nil && isNeeded && (s.State.Fails() || a.ofOutageBefore(&s, at) != nil) {
 			a.latest[at] = outageEnd{s.End(a.asOf), cause}
 		}
 	}
@@ -49,9 +50,8 @@ func (a *attribution) addUntilRecovery(s Span, cause *Target) {
 
 // ofPartition returns the fault that has put a partition into the state of a span, or nil.
 //
-// The span names the brokers that the partition lacks. The latest of their faults has stopped it: with min ISR 2, that of the second
-// replica. A broker without a fault of its own suffers from another one, such as a lost quorum. That is the fault of the outage which the
-// span continues, or else the latest open fault.
+// It blames the latest fault among the brokers in s.Nodes. Such a broker may have no fault, as when it has left because the quorum was
+// lost. It then counts with the cause of the preceding outage, or else with the latest open fault.
 func (a *attribution) ofPartition(s *Span, at admin.TopicPartition) (cause *Target) {
 	indirect := a.ofOutageBefore(s, at)
 	if indirect != nil && s.State == Unknown {
@@ -76,7 +76,7 @@ func (a *attribution) ofPartition(s *Span, at admin.TopicPartition) (cause *Targ
 	if cause != nil {
 		return cause
 	}
-	return a.last(func(t *Target) bool { return len(s.Nodes) == 0 && t.mayHaveBegun(s) || t.mayStillBeSilent(s) })
+	return a.last(func(t *Target) bool { return len(s.Nodes) == 0 && t.mayExplainEarlier(s) || t.mayStillBeSilent(s) })
 }
 
 // ofOutageBefore returns the cause of the outage that a span continues, or nil.
@@ -93,7 +93,7 @@ func (a *attribution) ofBroker(s *Span, at admin.TopicPartition, node string) *T
 	if t := a.last(func(t *Target) bool { return t.hits(node) && t.mayCause(s, at) }); t != nil {
 		return t
 	}
-	return a.last(func(t *Target) bool { return t.hits(node) && t.mayHaveBegun(s) && t.reaches(s, at) })
+	return a.last(func(t *Target) bool { return t.hits(node) && t.mayExplainEarlier(s) && t.reaches(s, at) })
 }
 
 // anyOpen returns the latest fault that was open when a span began, or nil. It prefers one that has lasted as long as the span.
@@ -104,12 +104,13 @@ func (a *attribution) anyOpen(s *Span, at admin.TopicPartition) *Target {
 	return a.last(func(t *Target) bool { return t.mayCause(s, at) })
 }
 
+// mayCause reports whether the fault was open when a span began, and can reach the partition.
 func (t *Target) mayCause(s *Span, at admin.TopicPartition) bool {
 	return t.isOpenAt(s.Begin()) && !s.Begin().Equal(t.End.At) && t.reaches(s, at)
 }
 
-// reaches reports whether the target can put a partition into the state of a span. A follower costs no partition its leader, and a
-// fault of clients leaves all partitions alone.
+// reaches reports whether the target can put a partition into the state of a span. A paused follower cannot make a partition
+// leaderless, and a fault of clients affects no partition.
 func (t *Target) reaches(s *Span, at admin.TopicPartition) bool {
 	if !t.IsOfFollower {
 		return t.Group == "" && t.Node() != admin.Applications
@@ -129,5 +130,5 @@ func (t *Target) lastsThrough(s *Span) bool {
 // mayStillBeSilent reports whether a span shows that the broker did not answer yet at the moment of its recovery.
 func (t *Target) mayStillBeSilent(s *Span) bool {
 	since := s.Begin().Sub(t.End.At)
-	return s.State == Unknown && !s.IsTransient && slices.Contains(s.Nodes, t.Node()) && since >= 0 && since <= silenceShowsAfter
+	return s.State == Unknown && !s.IsTransient && slices.Contains(s.Nodes, t.Node()) && since >= 0 && since <= pollDeadline
 }

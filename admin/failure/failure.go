@@ -5,15 +5,15 @@ import (
 	"time"
 )
 
-// Failure has faults that overlap, and all that is known about them. Without faults, its spans are a trouble whose cause is unknown.
+// Failure is one fault, or several that overlap, with their spans. If partitions fail without a known fault, it has only spans.
 type Failure struct {
 	Faults []Fault `json:"faults,omitempty"` // the oldest first
 	Spans  Spans   `json:"spans,omitempty"`
-	// AsOf is the time of the latest reading. Whatever is still open counts until then, and never until now.
+	// AsOf is the time of the latest reading. An open span is measured up to AsOf, and not to the current time.
 	AsOf time.Time `json:"as_of,omitzero"`
 }
 
-// IsZero reports whether the failure has no faults.
+// IsZero reports whether the failure has no faults. It may still have spans.
 func (f Failure) IsZero() bool { return len(f.Faults) == 0 }
 
 // IsSame reports whether another failure has the very same faults and spans. It compares no contents, so that it is cheap.
@@ -36,7 +36,7 @@ func (f Failure) Begin() time.Time {
 	return f.Faults[0].Begin()
 }
 
-// End returns the time at which the last target has ended, or zero if none has.
+// End returns the latest end of a target, or zero. Other targets may still be open.
 func (f Failure) End() (end time.Time) {
 	for _, t := range TargetsOf(f.Faults) {
 		end = Later(end, t.End.At)
@@ -44,7 +44,7 @@ func (f Failure) End() (end time.Time) {
 	return end
 }
 
-// Shown returns the index of the newest open fault, or else of the newest one.
+// Shown returns the index of the fault that screens show first: the newest open one, or else the newest one. It is -1 without faults.
 func (f Failure) Shown() int {
 	for i := range slices.Backward(f.Faults) {
 		if f.Faults[i].IsOpen() {
@@ -56,11 +56,7 @@ func (f Failure) Shown() int {
 
 // CausedBy returns the spans of one fault.
 func (f Failure) CausedBy(one *Fault) Spans {
-	keys := make([]string, len(one.Targets))
-	for i := range keys {
-		keys[i] = one.Targets[i].Key()
-	}
-	return f.Spans.Where(func(s *Span) bool { return slices.Contains(keys, s.Cause) })
+	return f.Spans.Where(func(s *Span) bool { return one.HasKey(s.Cause) })
 }
 
 // Where returns the failure with only some of its faults. It keeps all spans, which show what else has failed meanwhile.
@@ -69,18 +65,18 @@ func (f Failure) Where(matches func(*Fault) bool) Failure {
 	return f
 }
 
-// Alone returns the failure of one fault, without the spans of other faults.
+// Alone returns a failure with one fault, the spans that it has caused, and the gaps in the readings.
 func (f Failure) Alone(one *Fault) Failure {
 	return Failure{Faults: []Fault{*one}, Spans: append(f.CausedBy(one), f.Spans.In(NotWatching)...), AsOf: f.AsOf}
 }
 
-// AsAt returns the failure as it was at an earlier time.
-func (f Failure) AsAt(at time.Time) Failure {
+// Rewind returns the failure as it was at an earlier time.
+func (f Failure) Rewind(at time.Time) Failure {
 	if !at.Before(f.AsOf) {
 		return f
 	}
 
-	then := Failure{Spans: f.Spans.AsAt(at), AsOf: at}
+	then := Failure{Spans: f.Spans.Rewind(at), AsOf: at}
 	for _, one := range f.Faults {
 		one.Targets = slices.DeleteFunc(slices.Clone(one.Targets), func(t Target) bool { return t.Event.At.After(at) })
 		for i := range one.Targets {
@@ -89,6 +85,8 @@ func (f Failure) AsAt(at time.Time) Failure {
 			if t.End.At.After(at) {
 				t.End = End{}
 			}
+			isHarmed := len(then.CausedBy(one.Only(i)).In(Harmed...).Open()) > 0
+			t.IsUndone, t.Hindrance = t.IsUndone && !isHarmed, "" // only the present hindrance is known
 		}
 		if len(one.Targets) > 0 {
 			then.Faults = append(then.Faults, one)
@@ -97,7 +95,7 @@ func (f Failure) AsAt(at time.Time) Failure {
 	return then
 }
 
-// Join returns the faults of some failures that began in a period, for one time axis. The failures are sorted, and to may be zero.
+// Join merges sorted failures for one time axis. It keeps the faults that began between from and to. A zero to means no limit.
 func Join(all []Failure, from, to time.Time) (joined Failure) {
 	for _, f := range all {
 		f = f.Where(func(one *Fault) bool { return !one.Begin().Before(from) && (to.IsZero() || !one.Begin().After(to)) })
@@ -114,8 +112,8 @@ func Join(all []Failure, from, to time.Time) (joined Failure) {
 	return joined
 }
 
-// Absence returns the span in which a target could not do its work, or nil if that has not begun. It ends when the node is resumed or
-// healed. A process that was dead is absent until it is a member again.
+// Absence returns the span in which a target could not do its work, or nil if that has not begun. It ends when a paused or impaired
+// node is released, or when a dead one has registered again.
 func (f Failure) Absence(t *Target) *Span {
 	key, own := t.Key(), f.Spans.Of(t.Node())
 	harmed := own.In(Harmed...).Where(func(s *Span) bool { return s.Cause == key })
@@ -138,12 +136,12 @@ func (f Failure) Absence(t *Target) *Span {
 	if unregistered := own.In(Unregistered).During(absence.To.Moment(), t.End.At).Last(); unregistered != nil {
 		absence.To = unregistered.To
 	} else if start := own.In(CatchingUp).During(absence.To.Moment(), t.End.At).Last(); start != nil {
-		absence.To = start.To // the cluster still counts on its last process, or it is no broker
+		absence.To = start.To // it has restarted before its session expired, or it never registers
 	}
 	return &absence
 }
 
-// Detection returns when the cluster or the group gave a target up, or zero if it has not. That may be before the fault.
+// Detection returns when the session of a target expired, or zero. That precedes the fault if the node had already left.
 func (f Failure) Detection(t *Target) Time {
 	if spans := f.Spans.Of(t.Node()).In(Unregistered).During(t.Event.At, t.End.At); len(spans) > 0 {
 		return spans[0].From
@@ -154,13 +152,13 @@ func (f Failure) Detection(t *Target) Time {
 // EndOf returns when the cluster had recovered from a target, or zero. Its node must have caught up after its last abnormal state. A
 // group recovers without its consumer, once other members read the partitions.
 func (all Spans) EndOf(t *Target) (end time.Time) {
-	required, lasting := CatchingUp, append([]State{Unregistered, CatchingUp}, Harmed...)
+	final, mustEnd := CatchingUp, append([]State{Unregistered, CatchingUp}, Harmed...)
 	if len(all.In(NoReader).Where(func(s *Span) bool { return s.Cause == t.Key() })) > 0 {
-		required, lasting = NoReader, []State{NoReader}
+		final, mustEnd = NoReader, []State{NoReader}
 	}
 
-	own := all.In(lasting...).Where(func(s *Span) bool { return s.Cause == t.Key() })
-	if len(own.In(required)) == 0 || len(own.Open()) > 0 {
+	own := all.In(mustEnd...).Where(func(s *Span) bool { return s.Cause == t.Key() })
+	if len(own.In(final)) == 0 || len(own.Open()) > 0 {
 		return time.Time{}
 	}
 	for i := range own {

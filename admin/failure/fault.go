@@ -12,17 +12,17 @@ import (
 // Fault is one command, such as the kill of a rack, or the first symptom of a failure that nobody has ordered.
 type Fault struct {
 	Targets []Target `json:"targets"` // one for each node, the oldest first
-	// Partitions counts those of the cluster, without internal topics.
+	// Partitions is the number of partitions in the cluster, without internal topics.
 	Partitions int `json:"partitions,omitempty"`
 }
 
 // Target is the part of a fault that has hit one node, or the applications behind the proxy.
 type Target struct {
-	// Event is the line of the timeline. Its Subject is the node, its New the verb, and its Fault the id.
+	// Event is the line of the timeline. Event.Subject is the node, Event.New the verb (kill), and Event.Fault the id of the target (f3).
 	Event admin.Event `json:"event"`
-	// EarlierIDs has the faults for applications that this one has continued.
+	// EarlierIDs has the ids of earlier faults in the proxy that were merged into this target.
 	EarlierIDs []string `json:"earlier_ids,omitempty"`
-	// IsLate reports that the failure had already begun when the event was recorded.
+	// IsLate reports that Event.At is when kdrill noticed the fault, and not when it began.
 	IsLate bool `json:"late,omitempty"`
 
 	Group   string        `json:"group,omitempty"`   // of a consumer
@@ -39,12 +39,12 @@ type Target struct {
 	Losses    []Loss `json:"losses,omitempty"`
 }
 
-// End is the end of a target's fault. With only a time, the cluster has recovered. It is zero while the fault is open.
+// End is the end of a target's fault. The cluster has recovered if only At is set. It is zero while the fault is open.
 type End struct {
 	At time.Time `json:"at"`
 	// Next is the fault of the same node that has replaced it, as a kill ends a pause.
 	Next *admin.Event `json:"next,omitempty"`
-	// Unmeasured says why nothing has measured the recovery. At is then the end of the measurement.
+	// Unmeasured is the reason why the recovery is unknown. At is then the end of the measurement.
 	Unmeasured string `json:"unmeasured,omitempty"`
 }
 
@@ -57,7 +57,7 @@ func (t *Target) Node() string { return t.Event.Subject }
 // IsOpen reports whether the cluster has not recovered yet.
 func (t *Target) IsOpen() bool { return t.End.At.IsZero() }
 
-// IDs returns the ids of the target on the timeline, the oldest first. The only one is empty if just a console has seen the fault.
+// IDs returns the ids of the target on the timeline, the oldest first. Without a supervisor, it returns one empty id.
 func (t *Target) IDs() []string { return append(slices.Clip(t.EarlierIDs), t.Event.Fault) }
 
 // Key distinguishes the target from all others, also without an id.
@@ -109,10 +109,15 @@ func (f *Fault) End() (end End) {
 
 // HasKey reports whether a key is that of one of the targets.
 func (f *Fault) HasKey(key string) bool {
-	return key != "" && slices.ContainsFunc(f.Targets, func(t Target) bool { return t.Key() == key })
+	for i := range f.Targets {
+		if f.Targets[i].Key() == key {
+			return true
+		}
+	}
+	return false
 }
 
-// Losses returns those of all targets.
+// Losses returns the losses of all targets.
 func (f *Fault) Losses() (all []Loss) {
 	for i := range f.Targets {
 		all = append(all, f.Targets[i].Losses...)
@@ -125,7 +130,7 @@ func (f *Fault) Only(target int) *Fault {
 	return &Fault{Targets: f.Targets[target : target+1], Partitions: f.Partitions}
 }
 
-// MayCause reports whether an event of the timeline can be a step of the fault. A follower that does not fetch moves no leader.
+// MayCause reports whether an event of the timeline can be an effect of the fault. A paused follower causes no election.
 func (f *Fault) MayCause(e admin.Event) bool {
 	isElection := e.Kind == admin.KindLeader || e.Kind == admin.KindOffline
 	return !e.At.Before(f.Begin().Truncate(time.Millisecond)) && (!f.Main().IsOfFollower || !isElection)

@@ -10,7 +10,7 @@ import (
 // Loss has the records that a partition has lost with one of its leaders.
 type Loss struct {
 	At time.Time `json:"at"` // of the first evidence
-	// Records is zero if no log shows the loss, which the election of a replica that was behind makes possible. Partition is then
+	// Records is zero if a loss is only possible: a lagging replica was elected, but no log shows a truncation. Partition is then
 	// empty, unless that election was unclean.
 	Partition string            `json:"partition,omitempty"`
 	Records   admin.LostRecords `json:"records,omitzero"`
@@ -24,7 +24,7 @@ type Loss struct {
 	HasWeakWriter bool `json:"weak_writer,omitempty"`
 }
 
-// IsHarmful reports whether records are gone that a writer takes for written. A writer with acks=all sends uncommitted records again.
+// IsHarmful reports whether acknowledged records are gone. A writer with acks=all sends uncommitted records again.
 func (l Loss) IsHarmful() bool {
 	return l.Records.IsCommitted || l.HasWeakWriter && !l.Records.IsZero()
 }
@@ -45,9 +45,13 @@ const RevisedFor = 5 * time.Second
 
 // AttributeLosses sets the losses of the targets, which are sorted by time.
 //
-// A loss belongs to the fault that has deposed its leader. If no election was seen, it belongs to the latest fault of that leader, and
-// committed records belong to the latest fault of any broker. Uncommitted records of other leaders have no cause, because followers also
-// truncate after a harmless election.
+// The first rule that applies decides:
+//
+//  1. A loss belongs to the fault that has deposed its leader.
+//  2. If no election was seen, it belongs to the latest fault of that leader.
+//  3. Committed records, and records of an unknown leader, belong to the latest fault of any broker.
+//
+// Other uncommitted records have no cause, because followers also truncate after a harmless election.
 func AttributeLosses(targets []*Target, losses []Loss) {
 	for _, t := range targets {
 		t.Losses = nil

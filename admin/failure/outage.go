@@ -9,18 +9,18 @@ import (
 )
 
 const (
-	// BetweenReadings is the length up to which a state may only be a step between two readings, such as the handover of a leader.
+	// BetweenReadings is the time that a handover of a leader may take. A shorter outage is not reported, and a shorter break ends none.
 	BetweenReadings = 100 * time.Millisecond
-	// NotablyUnknown is the time after which an unknown state is no step of an ordinary failover.
+	// NotablyUnknown is the longest time for which the state of a partition is unknown in an ordinary failover.
 	NotablyUnknown = 2 * time.Second
 	// hidesChange is the length from which an unknown state can hide the beginning or the end of an outage. For example, a broker with
 	// a full disk fails writes before it exits, and a starting one leads before it answers.
 	hidesChange = 400 * time.Millisecond
-	// silenceShowsAfter is the deadline of a poll. A broker counts as answering until a request has missed it.
-	silenceShowsAfter = time.Second
+	// pollDeadline is how long a broker that hangs still counts as answering.
+	pollDeadline = time.Second
 )
 
-// notableAfter returns the length from which the state of some partitions counts.
+// notableAfter returns the minimum length for which the state of partitions is reported.
 func (s *Span) notableAfter() time.Duration {
 	if s.State == Unknown && !s.IsSuspect {
 		return NotablyUnknown
@@ -38,7 +38,7 @@ type Outage struct {
 	Partition admin.TopicPartition
 	From, To  Time // for an open outage, To is its last reading
 	IsOpen    bool
-	// Reason is the state that it has now, or else had longest. It is empty for an ordinary failover.
+	// Reason is the current state of an open outage, or the longest state of an ended one. It is empty for an ordinary failover.
 	Reason State
 
 	reasonLasted time.Duration
@@ -50,13 +50,12 @@ func (o *Outage) Length() Length { return o.From.Until(o.To) }
 // IsNotable reports whether the outage is more than a step between two readings.
 func (o *Outage) IsNotable() bool { return o.IsOpen || o.Length().Likely >= BetweenReadings }
 
-// Outages returns the worst outage of each partition: the one that lasts, or else the longest one. They are sorted by partition.
+// Outages returns the worst outage of each partition: the open one, or else the longest one. They are sorted by partition.
 //
-// The failing spans of a partition are one outage if they touch, or if only a short unknown state lies between them. A longer unknown
-// state beside an outage leaves that end without a limit.
+// The failing spans of a partition are one outage if they touch, or if only a short unknown state lies between them. After or before a
+// longer unknown state, only the minimum length of an outage is known.
 func (all Spans) Outages(asOf time.Time) (found []Outage) {
-	sorted := all.In(Conditions...)
-	slices.SortStableFunc(sorted, func(a, b Span) int { return a.Begin().Compare(b.Begin()) })
+	sorted := all.In(Conditions...).sorted()
 	joiners := map[admin.TopicPartition]*joiner{}
 	for i := range sorted {
 		for _, at := range sorted[i].Partitions {
@@ -82,8 +81,8 @@ func (all Spans) Outages(asOf time.Time) (found []Outage) {
 // joiner joins the spans of one partition into outages. It takes them in the order of time.
 type joiner struct {
 	longest, latest Outage
-	continuesUntil  time.Time // a failing span that begins until then continues the latest outage
-	hiddenUntil     time.Time // a failing span that begins until then may have begun during an unknown state
+	continuesUntil  time.Time // a failing span that begins by this time continues the latest outage
+	hiddenUntil     time.Time // a failing span that begins by this time may have begun during an unknown state
 }
 
 func (j *joiner) add(s *Span, asOf time.Time) {
@@ -101,7 +100,8 @@ func (j *joiner) add(s *Span, asOf time.Time) {
 	}
 	o, end, lasted := &j.latest, s.End(asOf), s.Length(asOf).Likely
 	j.continuesUntil = end.Add(BetweenReadings)
-	if s.State == StaleLeader && !s.IsOpen() && continues && lasted < o.Length().Likely { // the cut-off leader may have accepted writes
+	// A short time with a cut-off leader after a longer outage only widens the end: that leader may have accepted writes.
+	if s.State == StaleLeader && !s.IsOpen() && continues && lasted < o.Length().Likely {
 		o.To = Between(o.To.Earliest, end)
 		return
 	}
@@ -112,11 +112,14 @@ func (j *joiner) add(s *Span, asOf time.Time) {
 	}
 }
 
+// addUnknown takes an unknown state. A short one bridges two failing spans. A long one, or the silence of a broker, may hide that the
+// outage before it went on, and that the outage after it had already begun.
 func (j *joiner) addUnknown(s *Span, asOf time.Time, continues bool) {
 	end, lasted, outageEnd := s.End(asOf), s.Length(asOf).Likely, j.latest.To.Moment()
 	isSilence := !s.IsTransient && lasted >= hidesChange // of a broker that does not answer
-	followsSoon := s.Begin().Sub(outageEnd) <= silenceShowsAfter
-	if !outageEnd.IsZero() && (continues && end.Sub(outageEnd) >= s.notableAfter() || isSilence && followsSoon) {
+	followsSoon := s.Begin().Sub(outageEnd) <= pollDeadline
+	hidesEnd := continues && end.Sub(outageEnd) >= s.notableAfter() || isSilence && followsSoon
+	if !outageEnd.IsZero() && hidesEnd {
 		j.latest.To = After(outageEnd)
 	}
 

@@ -11,7 +11,7 @@ import (
 	"kdrill/admin/apps/waits"
 )
 
-// Spans is a list of spans. Those of one subject are in the order of time. Each query returns a new list.
+// Spans is a list of spans. The spans of one subject are in the order of time. Filters return a new list.
 type Spans []Span
 
 // Where returns some of the spans.
@@ -34,10 +34,16 @@ func (all Spans) Of(name string) Spans {
 	return all.Where(func(s *Span) bool { return s.Name == name })
 }
 
-// Open returns the spans that last.
+// sorted sorts the list by the beginnings, and returns it.
+func (all Spans) sorted() Spans {
+	slices.SortStableFunc(all, func(a, b Span) int { return a.Begin().Compare(b.Begin()) })
+	return all
+}
+
+// Open returns the spans that have not ended.
 func (all Spans) Open() Spans { return all.Where((*Span).IsOpen) }
 
-// During returns the spans that share a time with a period. A zero to means that the period lasts.
+// During returns the spans that share a time with a period. A zero to means no limit.
 func (all Spans) During(from, to time.Time) Spans {
 	return all.Where(func(s *Span) bool { return s.Overlaps(from, to) })
 }
@@ -72,18 +78,18 @@ func (all Spans) OfPartitions(includes func(admin.TopicPartition) bool) Spans {
 	return some
 }
 
-// OfUsers returns the spans of partitions, without those of internal topics.
-func (all Spans) OfUsers() Spans {
+// WithoutInternal returns the spans of partitions, without those of internal topics.
+func (all Spans) WithoutInternal() Spans {
 	return all.OfPartitions(func(at admin.TopicPartition) bool { return !at.IsInternal() })
 }
 
-// Notable leaves out the states of partitions that were too short to count, so that a picture agrees with [Spans.Outages].
+// Notable leaves out the states of partitions that were too short to count, so that a time axis agrees with [Spans.Outages].
 func (all Spans) Notable() Spans {
 	return all.Where((*Span).IsNotable)
 }
 
-// AsAt returns the spans as they were at an earlier time.
-func (all Spans) AsAt(at time.Time) Spans {
+// Rewind returns the spans as they were at an earlier time.
+func (all Spans) Rewind(at time.Time) Spans {
 	then := all.Where(func(s *Span) bool { return !s.Begin().After(at) })
 	for i := range then {
 		if then[i].To.Moment().After(at) {

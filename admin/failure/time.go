@@ -34,20 +34,20 @@ func After(t time.Time) Time { return Time{Earliest: t} }
 // IsZero reports whether the time has not come.
 func (t Time) IsZero() bool { return t.Earliest.IsZero() && t.Latest.IsZero() }
 
-// Moment returns one moment for the time: the reading that has shown the change, or else the last one before it.
+// Moment returns Latest, or Earliest if Latest is unknown.
 func (t Time) Moment() time.Time { return cmp.Or(t.Latest, t.Earliest) }
 
 // Length is a duration, as exactly as it is known.
 type Length struct {
 	Min    time.Duration
-	Likely time.Duration // between the two moments
+	Likely time.Duration // from the Moment of the start to the Moment of the end
 	Max    time.Duration // Unlimited if an end has no limit
 }
 
 // Unlimited is the Max of a length that has only a lower limit.
 const Unlimited = time.Duration(math.MaxInt64)
 
-// Exactly returns a length without a doubt.
+// Exactly returns an exact length.
 func Exactly(d time.Duration) Length { return Length{d, d, d} }
 
 // Until returns the length from the time to a later one.
@@ -72,7 +72,7 @@ func (l Length) String() string {
 		return "at least " + human.Seconds(l.Min)
 	case doubt <= max(negligible, l.Likely/10):
 		return human.Seconds(l.Likely)
-	case 2*max(l.Likely-l.Min, l.Max-l.Likely) <= l.Likely+negligible: // it errs by half at most
+	case 2*max(l.Likely-l.Min, l.Max-l.Likely) <= l.Likely+negligible: // the error is at most about half of Likely
 		return "about " + human.Seconds(l.Likely)
 	case l.Min < negligible:
 		return "at most " + human.Seconds(l.Max)

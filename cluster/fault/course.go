@@ -41,4 +41,10 @@ func keepsMetadata(word string) bool {
 }
 
 // CourseOfEvent returns the course of the fault on a line of the timeline.
-func CourseOfEvent(e admin.Event) Course { return CourseOf(Of(cluster.Verb(e.New)), ExtentOf(e)) }
+func CourseOfEvent(e admin.Event) Course {
+	extent := ExtentOf(e)
+	if len(extent.Peers) > 0 { // a cut between a broker and the quorum may name either end first
+		extent.Peers = append(slices.Clip(extent.Peers), e.Subject)
+	}
+	return CourseOf(Of(cluster.Verb(e.New)), extent)
+}

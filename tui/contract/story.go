@@ -70,10 +70,13 @@ func (d *Data) Progress(g *admin.Group, byCommits ui.Cell) ui.Cell {
 	case !hasReader:
 		return withoutReader
 	case d.Health.Level == health.Broken && byCommits.Role == themes.Dim && slices.ContainsFunc(g.Partitions, mayHideEnd):
-		return ui.Cell{Text: "lag unknown", Role: themes.Warn}
+		return ui.Cell{Text: LagUnknown, Role: themes.Warn}
 	}
 	return byCommits
 }
+
+// LagUnknown is the progress of a group whose partitions may report an outdated end.
+const LagUnknown = "lag unknown"
 
 // hasJustRebalanced reports whether the commits of a group may still be those from before the fault of its member.
 func (d *Data) hasJustRebalanced(g *admin.Group) bool {

@@ -40,13 +40,17 @@ func storedAnswers(c play.Case) (sentences []string) {
 	return sentences
 }
 
-// AnswerLines returns the answers of a drill's first round, each after the name of its case.
+// AnswerLines returns the answers of a drill's first round, each between the name of its case and its reasons.
 func AnswerLines(r play.Run) (lines []string) {
 	for _, c := range r.Cases {
 		if c.Round > 1 {
 			continue
 		}
-		for _, answer := range Answers(c) {
+		impacts := play.ImpactsOn(c.Failure)
+		for n, answer := range Answers(c) {
+			if n < len(impacts) {
+				answer = strings.Join(append([]string{answer}, impacts[n].Why()...), " ")
+			}
 			lines = append(lines, plain.Text(c.Name+": "+answer))
 		}
 	}

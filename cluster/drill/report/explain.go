@@ -32,7 +32,7 @@ func ShownWaits(c play.Case) []waits.Group {
 }
 
 func hasOutage(c play.Case) bool {
-	return len(c.Failure.Spans.In(failure.Failing...).Notable().OfUsers().Where(func(s *failure.Span) bool { return s.Cause != "" })) > 0
+	return len(c.Failure.Spans.In(failure.Failing...).Notable().WithoutInternal().Where(func(s *failure.Span) bool { return s.Cause != "" })) > 0
 }
 
 // LongWaits returns the waits that [Stalls] describes.

@@ -70,7 +70,7 @@ func (s *Source) entry(f failure.Failure, command *impact.Impact, part *failure.
 	e.setState(f, &own)
 	e.Recovery = strings.TrimSpace(course + " " + human.Sentence(e.Answer) + " " + command.Clients())
 	e.addWaits(clients)
-	all := append(e.addOutages(own.Spans.OfUsers(), f.AsOf), clients...)
+	all := append(e.addOutages(own.Spans.WithoutInternal(), f.AsOf), clients...)
 
 	end := cmp.Or(e.OverAt, f.AsOf)
 	for _, w := range all {

@@ -70,7 +70,7 @@ func (t *impactTable) addTopics(f *impact.Impact) {
 	topics := impact.TopicsOf(f)
 	for _, topic := range topics[:min(len(topics), t.most)] {
 		share := f.Share(func(at admin.TopicPartition) bool { return at.Topic == topic })
-		t.add("topic "+topic, share.Harm(), cmp.Or(strings.TrimSuffix(share.WhyStopped(), "."), describeFailover(&share)))
+		t.add("topic "+topic, share.Harm(0), cmp.Or(strings.TrimSuffix(share.WhyStopped(), "."), describeFailover(&share)))
 	}
 	t.count(len(topics)-t.most, "topic")
 	t.rest = append(t.rest, impact.Rest(f)...)

@@ -136,7 +136,7 @@ func (i *Impact) Coverage() Coverage {
 		return Measured
 	}
 
-	stopped := i.Spans.In(failure.Conditions...).OfUsers()
+	stopped := i.Spans.In(failure.Conditions...).WithoutInternal()
 	written := stopped.OfPartitions(func(at admin.TopicPartition) bool { return slices.Contains(setup.Written, at.Topic) })
 	switch {
 	case len(written) > 0, len(stopped) == 0 && len(setup.Written) > 0:

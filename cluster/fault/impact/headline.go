@@ -3,6 +3,7 @@ package impact
 import (
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"kdrill/admin"
@@ -51,15 +52,19 @@ func (i *Impact) IsSevere() bool {
 	return i.Loss.IsHarmful || i.Outage.Worst.Longest.IsOpen || len(i.Spans.In(lasting...).Open()) > 0
 }
 
-// withLoss joins a loss with each form of an outage. Records that no known writer misses come last, because followers often truncate some.
+// withLoss joins a loss with each form of an outage. Followers often truncate records that no known writer misses. Such a truncation
+// comes last, and is abbreviated before the outage is left out.
 func withLoss(outages []string, loss Loss, worst Partitions) (all []string) {
 	isNamed := worst.Count == 1 && worst.Longest.Partition.String() == loss.Partition
 	for _, outage := range outages {
 		if loss.IsHarmful {
-			all = append(all, loss.describe(!isNamed)+", and "+outage)
+			all = append(all, loss.describe(!isNamed || !strings.Contains(outage, loss.Partition))+", and "+outage)
 		} else {
 			all = append(all, outage+", and "+loss.describe(false))
 		}
+	}
+	for i := 0; !loss.IsHarmful && worst.Count > 0 && i < len(outages); i++ {
+		all = append(all, fmt.Sprintf(truncatedBriefly, outages[i]))
 	}
 	return slices.Compact(append(all, loss.describe(true), loss.describe(false)))
 }
@@ -117,16 +122,23 @@ func (i *Impact) describeOutage(total int) []string {
 
 	var forms []string
 	for _, place := range slices.Compact(places) {
-		switch {
-		case o.Reason == failure.StaleLeader:
-			forms = append(forms, fmt.Sprintf(cutOffLeader, place, o.Worst.Length()))
-		case o.Worst.Longest.IsOpen:
-			forms = append(forms, fmt.Sprintf(writesStopping, o.Worst.Length(), place))
-		default:
-			forms = append(forms, fmt.Sprintf(writesStopped, o.Worst.Length(), place))
+		if o.Reason == failure.StaleLeader {
+			forms = append(forms, fmt.Sprintf(cutOffLeader, place, o.Worst.lengthSoFar()))
+		} else {
+			forms = append(forms, fmt.Sprintf(writesStopped, o.Worst.lengthSoFar(), place))
 		}
 	}
+	if o.Reason != failure.StaleLeader && i.Loss.IsZero() { // beside a loss, the place is the longer part
+		forms = append(forms, fmt.Sprintf(writesBriefly, o.Worst.lengthSoFar()))
+	}
 	return forms
+}
+
+func (p Partitions) lengthSoFar() string {
+	if p.Longest.IsOpen {
+		return p.Length() + soFar
+	}
+	return p.Length()
 }
 
 // Length words for how long the partitions have failed. A lower limit holds for all of them.
@@ -155,7 +167,7 @@ func (i *Impact) describeCalm() string {
 		return notKnownYet
 	case i.Fault.Partitions == 0:
 		return noPartitions
-	case i.Outage.Otherwise > 0:
+	case i.Outage.ByOtherCause > 0:
 		return noFurtherOutage
 	case IsMarked(t), course == fault.ExitsLater, course == fault.Isolated, i.hasLongGap():
 		return noOutageSeen
@@ -216,28 +228,34 @@ func (i *Impact) costsForGroup() []string {
 	return []string{fmt.Sprintf(sentence, unread.Name, partitions, length), partitions + " unread for " + length.String()}
 }
 
-// Harm words the loss and the outage of a [Impact.Share]. It is empty if it has neither.
-func (i *Impact) Harm() string {
+// Harm words the loss and the outage of a [Impact.Share] of some partitions, whose number may be 0 if it is unknown. It is empty if the
+// share has neither.
+func (i *Impact) Harm(partitions int) string {
 	var outages []string
 	if !i.Outage.IsZero() || i.Outage.Unjudged > 0 {
-		outages = i.describeOutage(0)
+		outages = i.describeOutage(partitions)
 	}
-	if !i.Loss.IsZero() {
+	switch {
+	case !i.Loss.IsZero():
 		return withLoss(outages, i.Loss, i.Outage.Worst)[0]
+	case len(outages) == 0:
+		return ""
+	case partitions == 1: // the reader knows which one
+		return outages[len(outages)-1]
 	}
-	return append(outages, "")[0]
+	return outages[0]
 }
 
 // DescribeShare returns a sentence on the partitions that a screen shows, under a name such as "this topic". It is empty if it would only
 // repeat the headline, or if their fate is unknown.
-func (i *Impact) DescribeShare(name string, includes func(admin.TopicPartition) bool) string {
+func (i *Impact) DescribeShare(name string, partitions int, includes func(admin.TopicPartition) bool) string {
 	share := i.Share(includes)
-	switch harm := share.Harm(); {
+	switch harm := share.Harm(partitions); {
 	case share.Outage.Worst.Count == i.Outage.Worst.Count && share.Loss == i.Loss && share.Outage.Worst.Length() == i.Outage.Worst.Length():
 		return ""
 	case harm != "":
 		return "In " + name + ", " + harm + "."
-	case share.Outage.Otherwise > 0 || i.IsUnobserved() || i.Fault.Main().IsLate:
+	case share.Outage.ByOtherCause > 0 || i.IsUnobserved() || i.Fault.Main().IsLate:
 		return ""
 	}
 	return "In " + name + ", " + writesContinued + "."

@@ -10,7 +10,7 @@
 // The target of the fault decides the headline. For a node, it has the cluster's loss and outage. For a consumer, it has its group, and
 // for a fault in the proxy, the application. Every screen, command and report shows that same headline.
 //
-// All sentences are in sentences.go, each of them whole. The package has only pure functions.
+// sentences.go has the sentences, and testdata/sentences.txt shows them with values. The package has only pure functions.
 package impact
 
 import (
@@ -36,7 +36,7 @@ type Impact struct {
 	Absence *admin.Absence
 
 	whole failure.Failure
-	cost  string // replaces that of the figures
+	cost  string // stored or inferred words, which [Impact.Cost] returns instead of its own
 }
 
 // Loss sums up the records that are gone.
@@ -54,19 +54,19 @@ type Outage struct {
 	Worst, Shorter Partitions
 	// CutOff had only a leader that was cut off, and may have taken writes. They are the worst ones only if no others have failed.
 	CutOff Partitions
-	// Reason is the most frequent one of the worst partitions. It is empty for an ordinary failover.
+	// Reason is the most frequent one of the worst partitions, not counting ordinary failovers. It is empty if they had only those.
 	Reason failure.State
 
-	Unjudged  int // their state was unknown, and they were not seen to fail
-	Otherwise int // have failed meanwhile, but not by this fault
-	Internal  int // of internal topics, have failed beyond a failover
+	Unjudged     int // their state was unknown, and they were not seen to fail
+	ByOtherCause int // have failed meanwhile, but not by this fault
+	Internal     int // of internal topics, have failed beyond a failover
 }
 
 // Partitions are some partitions with their outages.
 type Partitions struct {
 	Count    int
 	Longest  failure.Outage
-	Shortest failure.Length // its Max is the greatest one
+	Shortest failure.Length // the least Min and Likely of all outages, and their greatest Max
 }
 
 // IsZero reports whether no partition was seen to fail.
@@ -138,7 +138,7 @@ func sumOutages(own, meanwhile failure.Spans, asOf time.Time) (sum Outage) {
 		return !wasCounted
 	}
 	for _, s := range meanwhile.In(failure.Failing...).Notable() {
-		sum.Otherwise += count(s.Partitions, isNew)
+		sum.ByOtherCause += count(s.Partitions, isNew)
 	}
 	for at := range meanwhile.Unjudged(asOf) {
 		if isNew(at) {

@@ -52,22 +52,26 @@ func NameNodes(nodes []string) string {
 	return human.Plural(len(nodes), role)
 }
 
+var briefSymptoms = map[string]string{source.Left: "left", source.Silent: "silent", source.Stuck: "stuck"}
+
 // namesOf returns the names of a fault for a headline, the longest first.
 func namesOf(f *failure.Fault) []string {
 	t, subject := f.Main(), Subject(f)
+	names := []string{What(f)}
 	switch kind := KindOf(t); {
 	case source.IsSymptom(&t.Event):
-		return []string{subject + " " + t.Event.Note, subject}
+		return []string{subject + " " + t.Event.Note, subject + " " + briefSymptoms[t.Event.Note]}
 	case IsMarked(t): // its note may be long
 		return []string{subject + " (" + t.Event.Note + ")", subject}
 	case kind.Verb == cluster.PauseReplication:
 		return []string{What(f), subject + " " + kind.Past, subject + " paused"}
 	case kind.Verb == cluster.Cut && !fault.ExtentOf(t.Event).OneWay:
-		return []string{What(f), subject + " cut off"}
-	case strings.HasPrefix(subject, string(cluster.Coordinator)+"-"): // for Kafka's users, a coordinator is a broker
-		return []string{"ZooKeeper node " + What(f), What(f)}
+		names = append(names, subject+" cut off")
 	}
-	return []string{What(f)}
+	if strings.HasPrefix(subject, string(cluster.Coordinator)+"-") { // for Kafka's users, a coordinator is a broker
+		return slices.Insert(names, 0, "ZooKeeper node "+names[0])
+	}
+	return names
 }
 
 // KindOf returns the kind of a target's fault.

@@ -2,16 +2,18 @@ package impact
 
 // The costs, which follow the name of a fault in its headline. testdata/sentences.txt shows sentences with real values.
 const (
-	writesStopped  = "writes stopped for %s on %s"
-	writesStopping = "writes stopped for %s so far on %s"
-	cutOffLeader   = "%s had only a cut-off leader for %s"
-	stateUnknown   = "the state of %s was unknown"
-	hadNoQuorum    = "%s had no quorum for %s"
-	hasNoQuorum    = "%s has had no quorum for %s"
+	writesStopped = "writes stopped for %s on %s"
+	writesBriefly = "writes stopped for %s"
+	soFar         = " so far"
+	cutOffLeader  = "%s had only a cut-off leader for %s"
+	stateUnknown  = "the state of %s was unknown"
+	hadNoQuorum   = "%s had no quorum for %s"
+	hasNoQuorum   = "%s has had no quorum for %s"
 
 	recordsLost       = "%s lost"
 	recordsLostWeakly = "%s lost for writers with acks=1"
 	recordsTruncated  = "%s %s truncated (lost if acks=1)"
+	truncatedBriefly  = "%s; loss if acks=1"
 
 	stayedWritable  = "%s stayed writable"
 	noFurtherOutage = "no further partition failed"

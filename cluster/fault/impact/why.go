@@ -62,7 +62,7 @@ func (i *Impact) WhyStopped() string {
 	}
 
 	var lacked []string
-	for _, s := range i.Spans.In(reason).OfUsers() {
+	for _, s := range i.Spans.In(reason).WithoutInternal() {
 		if s.IsOpen() || !i.Outage.Worst.Longest.IsOpen {
 			lacked = append(lacked, s.Nodes...)
 		}
@@ -93,8 +93,7 @@ func (i *Impact) WhyStopped() string {
 func awaitedQuorum(i *Impact) bool {
 	o := i.Outage.Worst.Longest
 	return !i.Outage.IsZero() && slices.ContainsFunc(i.whole.Spans.In(failure.NoQuorum), func(s failure.Span) bool {
-		begin := failure.Later(s.Begin(), o.From.Moment())
-		return s.IsOpen() && o.IsOpen || min(s.End(i.AsOf).Sub(begin), o.To.Moment().Sub(begin)) > time.Second
+		return s.IsOpen() && o.IsOpen || s.Overlap(&failure.Span{From: o.From, To: o.To}, i.AsOf) > time.Second
 	})
 }
 
@@ -205,19 +204,19 @@ func Rest(i *Impact) (all []string) {
 		all = append(all, fmt.Sprintf(othersStopped, o.Shorter.Length(), other(o.Shorter.Count)))
 	}
 	if o.CutOff.Count > 0 {
-		all = append(all, human.Sentence(fmt.Sprintf(cutOffLeader, other(o.CutOff.Count), o.CutOff.Length())))
+		all = append(all, human.Sentence(fmt.Sprintf(cutOffLeader, other(o.CutOff.Count), o.CutOff.lengthSoFar())))
 	}
 	if o.Unjudged > 0 && !o.IsZero() {
 		all = append(all, human.Sentence(fmt.Sprintf(stateUnknown, other(o.Unjudged))))
 	}
-	if o.Otherwise > 0 {
-		all = append(all, fmt.Sprintf(failedOtherwise, human.Counted(o.Otherwise, "partition")))
+	if o.ByOtherCause > 0 {
+		all = append(all, fmt.Sprintf(failedOtherwise, human.Counted(o.ByOtherCause, "partition")))
 	}
 	if o.Internal > 0 {
 		all = append(all, human.Counted(o.Internal, "partition")+" of internal topics failed, too.")
 	}
 
-	switch worked := i.Fault.Partitions - o.Worst.Count - o.Shorter.Count - o.CutOff.Count - o.Unjudged - o.Otherwise; {
+	switch worked := i.Fault.Partitions - o.Worst.Count - o.Shorter.Count - o.CutOff.Count - o.Unjudged - o.ByOtherCause; {
 	case o.IsZero() || i.IsUnobserved() || worked <= 0:
 	case worked == 1:
 		all = append(all, fmt.Sprintf(othersKeptWorking, "partition"))
@@ -257,7 +256,7 @@ func Remarks(i *Impact) []string {
 // TopicsOf returns the user's topics that have suffered, the worst first.
 func TopicsOf(i *Impact) (topics []string) {
 	harm := map[string]time.Duration{}
-	for _, o := range i.Spans.OfUsers().Outages(i.AsOf) {
+	for _, o := range i.Spans.WithoutInternal().Outages(i.AsOf) {
 		if o.IsNotable() {
 			harm[o.Partition.Topic] = max(harm[o.Partition.Topic], o.Length().Likely)
 		}

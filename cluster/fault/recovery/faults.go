@@ -119,8 +119,8 @@ func (all *faults) add(next failure.Target, isSameCommand bool) {
 	command.Targets = append(command.Targets, next)
 }
 
-// addEvent takes the undoing of a fault, or an end that another process has recorded. It reports whether a fault has changed.
-func (all faults) addEvent(e *admin.Event) (hasChanged bool) {
+// addEvent takes the undoing of a fault, or an end that another process has recorded. It reports whether a fault may have changed.
+func (all faults) addEvent(e *admin.Event) bool {
 	if !slices.Contains([]admin.Kind{admin.KindHealed, admin.KindResumed, admin.KindRecovered, admin.KindDown}, e.Kind) {
 		return false
 	}

@@ -30,12 +30,12 @@ type Ledger struct {
 
 	latest  failure.Failure // the result of [Ledger.Failure]
 	isStale bool            // the faults or the spans have changed since
-	// isFinal reports that the latest failure follows the cluster no longer.
+	// isFinal reports that the latest failure is no longer updated.
 	isFinal bool
 	ended   []failure.Failure // see [Ledger.Ended]
 
 	recoveries recoveries
-	symptomAt  time.Time // when it last reported one
+	symptomAt  time.Time // when the ledger last reported a symptom
 	tidiedAt   time.Time
 }
 

@@ -148,7 +148,7 @@ func latest(a Archive, events []admin.Event, until time.Time) failure.Failure {
 // At returns the failure of a recorded moment, as it was then. Without a fault, it has the partitions that fail in that moment.
 func At(a Archive, past recording.Past) failure.Failure {
 	f := latest(a, past.Events, past.At().Add(time.Millisecond)) // times of moments are rounded down
-	f = f.AsAt(past.At().Add(time.Millisecond))
+	f = f.Rewind(past.At().Add(time.Millisecond))
 	if f.IsOpen() {
 		f.AsOf = past.At()
 	}

@@ -198,7 +198,7 @@ func readAll(f failure.Failure) {
 		_, _, _ = i.Headline(), i.Clients(), i.Course(f.AsOf)
 		_, _ = i.Away()
 	}
-	f.AsAt(f.Begin().Add(time.Second)).Spans.Steps()
+	f.Rewind(f.Begin().Add(time.Second)).Spans.Steps()
 	failure.Join([]failure.Failure{f, f}, time.Time{}, time.Time{}).Spans.Waits(f.AsOf)
 
 	var next Ledger

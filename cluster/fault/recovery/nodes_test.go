@@ -107,7 +107,7 @@ func TestFaultsOfLinks(t *testing.T) {
 			unregistered broker-1 2..8.1 f1`},
 		{"the voter is named first", `0 cut coordinator-1 broker-1; 0.1 cut coordinator-2 broker-1
 			8 heal coordinator-1 cut broker-1; 8 heal coordinator-2 cut broker-1`, `
-			f1 …coordinator-1 cut off from broker-1: writes continued (over at 8)
+			f1 ZooKeeper node coordinator-1 cut off from broker-1: no outage was seen (over at 8)
 			f2 … (over at 8.6)
 			unregistered broker-1 2.1..8.1 f2`},
 		{"reset", "0 reset broker-1", `

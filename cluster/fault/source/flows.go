@@ -21,7 +21,7 @@ type flow struct {
 
 func (f *flows) addReading(l *list, r reading) {
 	s := r.running
-	if s.Large() || len(f.byPartition) > s.PartitionCount() { // a topic was deleted
+	if s.Large() || len(f.byPartition) > s.PartitionCount() { // the ends are not all read, or a topic was deleted
 		l.eachOpen(func(silence failure.Span) { l.end(keyOf(&silence), failure.After(s.At)) }, failure.NoRecords)
 		f.byPartition = nil
 		return

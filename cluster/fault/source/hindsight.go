@@ -17,7 +17,7 @@ const (
 	longestDoubt = 10 * time.Second
 )
 
-// hindsight adds a failover to a history that has learnt of its effects before its cause. Snapshots and statuses have different
+// hindsight adds a failover to the states if its effects were seen before its cause. Snapshots and statuses have different
 // sources, and a busy machine can delay either of them until the cluster has replaced a dead broker.
 type hindsight struct {
 	last    *admin.Snapshot

@@ -162,16 +162,16 @@ func checkIdle(l *list, r reading, pause *failure.Span) {
 // brokerCaughtUp returns since when a broker is a member with all its replicas in sync, or zero.
 func (n *nodes) brokerCaughtUp(l *list, r reading, s *failure.Span) failure.Time {
 	b, isListed := r.seen.Broker(admin.ParseBroker(s.Name))
-	registered := l.last(key{name: s.Name, state: failure.Unregistered})
-	if !isListed || !b.Registered || !r.seen.At.After(s.Begin()) || registered != nil && registered.IsOpen() {
+	absence := l.last(key{name: s.Name, state: failure.Unregistered})
+	if !isListed || !b.Registered || !r.seen.At.After(s.Begin()) || absence != nil && absence.IsOpen() {
 		return failure.Time{}
 	}
 
 	harm := l.spans.Of(s.Name).In(failure.Harmed...).Where(func(h *failure.Span) bool { return h.Scope == s.Scope }).Last()
 	if harm == nil || hasLeftSince(l, s.Name, harm.Begin()) {
 		since := s.Begin()
-		if registered != nil {
-			since = failure.Later(since, registered.To.Moment())
+		if absence != nil {
+			since = failure.Later(since, absence.To.Moment())
 		}
 		return inSyncSince(r, b.ID, since, isInISR(b.ID))
 	}

@@ -11,7 +11,7 @@ import (
 	"kdrill/cluster"
 )
 
-// partitions turns the conditions of partitions into spans. Where no reading fell into a failover, the events of its elections count.
+// partitions turns the conditions of partitions into spans. If no snapshot shows a failover, its election events create the span.
 type partitions struct {
 	states
 	hindsight hindsight
@@ -19,7 +19,7 @@ type partitions struct {
 
 	downSince    map[string]time.Time // of the brokers whose process has ended or is paused
 	offlineSince map[string]time.Time // of partitions
-	elections    []run                // of their partitions, one each
+	elections    []run                // from events, with one partition each
 
 	hasChanged bool
 }
@@ -43,7 +43,7 @@ type run struct {
 	// If only a reading dates From or To, these have the reading before it.
 	fromDoubt, toDoubt doubt
 
-	// These are those of [admin.PartitionState].
+	// These are copied from [admin.PartitionState].
 	IsPassing, IsOfCut, IsOfPause bool
 	IfDead                        admin.Condition
 
@@ -81,17 +81,18 @@ func (p *partitions) spans() (all failure.Spans) {
 		all = append(all, p.runs[i].span())
 	}
 	for i := range p.elections {
-		if e := &p.elections[i]; !p.hasSeenFailure(e.From) { // a later reading may have shown it after all
+		if e := &p.elections[i]; !p.hasSeenFailure(e.Node, e.From) { // a later reading may have shown it after all
 			all = append(all, e.span())
 		}
 	}
 	return all
 }
 
-// hasSeenFailure reports whether a reading has shown partitions that failed in the moment after a time.
-func (p *partitions) hasSeenFailure(at time.Time) bool {
+// hasSeenFailure reports whether a reading has shown partitions that failed for lack of a broker in the moment after a time.
+func (p *partitions) hasSeenFailure(broker string, at time.Time) bool {
 	return slices.ContainsFunc(p.runs, func(r run) bool {
-		return r.Condition.Fails() && r.From.Sub(at) < time.Second && (r.IsOpen() || r.To.After(at))
+		isThen := r.From.Sub(at) < time.Second && (r.IsOpen() || r.To.After(at))
+		return isThen && r.Condition.Fails() && (r.Node == broker || slices.Contains(r.Causes, broker))
 	})
 }
 
@@ -117,7 +118,7 @@ func (p *partitions) addEvent(e *admin.Event) {
 		if e.Kind == admin.KindOffline && !since.IsZero() {
 			p.offlineSince[e.Subject] = since
 		}
-		if since.IsZero() || at.IsInternal() || e.At.Sub(since) < handover || p.hasSeenFailure(since) {
+		if since.IsZero() || at.IsInternal() || e.At.Sub(since) < handover || p.hasSeenFailure(e.Old, since) {
 			return
 		}
 

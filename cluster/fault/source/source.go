@@ -1,12 +1,11 @@
 // Package source turns events and snapshots into the spans of package admin/failure.
 //
-// Each kind of subject has one source, in a file with its name: nodes, partitions, the quorum, groups, clients, and the watch of kdrill
-// itself. A source only reports states. It knows no other source, and does not decide which fault has caused a span.
+// Each source has a file with its name: nodes, partitions, flows (partitions without records), the quorum, groups, clients, losses, and
+// the watch of kdrill itself. Most of them write to one shared list. A source reports states, and names the nodes that a subject lacks.
+// [failure.Attribute] then maps those nodes to faults.
 //
 // Events and snapshots take different ways, so either may show a change first. A source therefore ignores what it knows already, and
 // takes the better time. For the same reason, events can be given again after [All.Restore].
-//
-// To add a state, name it in admin/failure, begin and end its span in a source, and give it a cause in that package's attribute.go.
 //
 // A source has no clock, does no I/O, and belongs to one goroutine.
 package source
@@ -81,7 +80,7 @@ func (a *All) AddSnapshot(s *admin.Snapshot, status *cluster.Status) []admin.Eve
 // AsOf returns the time of the latest reading. Before the first one, it returns that of the latest event.
 func (a *All) AsOf() time.Time { return a.asOf }
 
-// HoldUntil takes the latest reading for one at a later time.
+// HoldUntil advances [All.AsOf] without a new reading.
 func (a *All) HoldUntil(at time.Time) { a.asOf = failure.Later(a.asOf, at) }
 
 // Last returns the latest snapshot, or nil.
@@ -96,7 +95,7 @@ func (a *All) Spans() failure.Spans {
 	return all
 }
 
-// OfOthers returns the spans of all subjects but partitions. It is cheap, because the caller must not keep or change them.
+// OfOthers returns the spans of all subjects but partitions. It returns the internal slice, which the caller must not keep or change.
 func (a *All) OfOthers() failure.Spans { return a.list.spans }
 
 // HasTrouble reports whether the latest reading has a partition that is not known to work.

@@ -199,7 +199,8 @@ func (t *transition) endOf(open run, at admin.TopicPartition) time.Time {
 	return end
 }
 
-// lastSeen returns the last reading of a standstill for a span that began with it, so that the span is a lower limit.
+// lastSeen returns the end of a span that only a standing high watermark has shown: the last reading at which it still stood. For other
+// spans, it returns now.
 func (t *transition) lastSeen(open run, at admin.TopicPartition) time.Time {
 	if p, exists := t.s.Partition(at); exists {
 		if still := t.s.Comparisons.Of(at, p.Leader).Standstill; still.From.Round(resolution).Equal(open.From) {

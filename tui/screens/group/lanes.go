@@ -7,9 +7,11 @@ import (
 	"time"
 
 	"kdrill/admin"
+	"kdrill/admin/failure"
 	"kdrill/internal/human"
 	"kdrill/themes"
 	"kdrill/tui/contract"
+	"kdrill/tui/shared/failover"
 	"kdrill/tui/shared/takeover"
 	"kdrill/tui/shared/wording"
 	"kdrill/tui/widgets/ui"
@@ -20,12 +22,6 @@ type lane struct {
 	partitions []admin.GroupLag
 	owners     []string // the member's id in each phase, "" for none
 }
-
-// The looks of a partition without a reader.
-var (
-	unread      = ui.Span{Role: themes.Bad, Text: themes.Stopped}
-	rebalancing = ui.Span{Role: themes.Warn, Text: themes.Waits}
-)
 
 // latestDeparture returns nil if no member has left lately.
 func (s *Screen) latestDeparture() *takeover.Departure {
@@ -148,7 +144,7 @@ func (s *Screen) drawReaders(f contract.Frame) string {
 	lines = append(lines, s.lagBars(axis, left, min(height-len(lines), maxLagRows))...)
 	axis.AddAges(themes.Dim)
 
-	pane.Footer = ui.Legend(drawn, ui.Line{unread}.Dim(" not read"), ui.Line{rebalancing}.Dim(" rebalancing"))
+	pane.Footer = ui.Legend(drawn, failover.ReadsLegend...)
 	if hidden > 0 {
 		pane.Footer = pane.Footer.Gap(2 * min(len(pane.Footer), 1)).Dim(human.More(hidden, "partition"))
 	}
@@ -167,32 +163,30 @@ func (s *Screen) endOf(phase int, now time.Time) time.Time {
 	return s.history[phase+1].From
 }
 
-// drawLane leaves the times without readings empty. Gaps are painted last, so that even a short one has a cell.
+// drawLane draws the members, covered by the spans without a reader. It leaves the times without readings empty.
 func (s *Screen) drawLane(l lane, axis *ui.Axis) ui.Lane {
 	drawn := ui.NewLane(axis.Cells, ui.Span{Text: " "})
 	names := ui.NewLane(axis.Cells, ui.Span{})
-	paint := func(from, to time.Time, look ui.Span, name string) {
-		if to.After(axis.From) {
+	var unread failure.Spans
+	for i, id := range l.owners {
+		from, to := s.history[i].From, s.endOf(i, axis.To)
+		if id != "" && to.After(axis.From) {
 			first, end := ui.CellOf(from, axis.From, axis.To, axis.Cells), ui.CellOf(to, axis.From, axis.To, axis.Cells)
-			drawn.Paint(first, end, look)
-			names.Paint(first, end, ui.Span{Role: look.Role, Text: name})
+			drawn.Paint(first, end, ui.Span{Role: s.colourOf(id), Text: themes.Works})
+			names.Paint(first, end, ui.Span{Role: s.colourOf(id), Text: s.names[id]})
+		}
+		if silent := s.silentSince(id); id == "" || !silent.IsZero() {
+			unread = append(unread, failure.Span{
+				State: failure.NoReader, From: failure.At(failure.Later(from, silent)), To: failure.At(to),
+				IsTransient: id == "" && s.history[i].IsRebalancing,
+			})
 		}
 	}
 
-	for i, id := range l.owners {
-		if id != "" {
-			paint(s.history[i].From, s.endOf(i, axis.To), ui.Span{Role: s.colourOf(id), Text: themes.Works}, s.names[id])
-		}
-	}
-	for i, id := range l.owners {
-		from, to := s.history[i].From, s.endOf(i, axis.To)
-		switch silent := s.silentSince(id); {
-		case id == "" && s.history[i].IsRebalancing:
-			paint(from, to, rebalancing, "")
-		case id == "":
-			paint(from, to, unread, "")
-		case !silent.IsZero() && silent.Before(to):
-			paint(slices.MaxFunc([]time.Time{from, silent}, time.Time.Compare), to, unread, "")
+	failover.Paint(drawn, unread, axis.From, axis.To.Sub(axis.From)/time.Duration(axis.Cells))
+	for x := range drawn {
+		if drawn[x].Text != themes.Works {
+			names[x] = ui.Span{}
 		}
 	}
 	s.writeNames(drawn, names)

@@ -165,6 +165,7 @@ func groupRow(d contract.Data, g *admin.Group, f *admin.Finding, top float64, tr
 	}
 	if f == nil {
 		state = d.Progress(g, state)
+		isWhole = isWhole && state.Text != contract.LagUnknown
 	}
 	lags := panes.LagsUntil(d.Lags[g.ID], at, lagCell, trendWidth)
 	trend := ui.Cell{Text: ui.Trend(lags, top, trendWidth), Role: themes.Accent}

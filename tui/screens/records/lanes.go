@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"kdrill/admin"
+	"kdrill/admin/failure"
 	"kdrill/cluster/fault/impact"
 	"kdrill/internal/human"
 	"kdrill/themes"
@@ -189,7 +190,7 @@ func (s *Screen) drawLanes(f contract.Frame) string {
 // drawArrivals draws all lanes on one scale. A cell without arrivals shows the outage of its partitions, or else a producer's wait.
 func (s *Screen) drawArrivals(lanes []lane, from time.Time, cells int) (drawn []ui.Lane, legend ui.Line) {
 	sums := make([][]float64, len(lanes))
-	spans := s.data.Failure().Spans.During(from, time.Time{})
+	spans := s.data.Failure().Spans.During(from, time.Time{}).Where(func(s *failure.Span) bool { return s.State != failure.NoReader })
 	spans = spans.OfPartitions(func(at admin.TopicPartition) bool { return at.Topic == s.topic })
 	for i, l := range lanes {
 		sums[i] = s.arrivals.sums(l.partitions, from, cells)
@@ -213,7 +214,7 @@ func (s *Screen) drawArrivals(lanes []lane, from time.Time, cells int) (drawn []
 			}
 		}
 	}
-	return drawn, ui.Legend(drawn, append(slices.Clip(failover.PaintLegend), ui.Line{unwatched}.Dim(" not watched"))...)
+	return drawn, ui.Legend(drawn, append(slices.Clip(failover.WritesLegend), ui.Line{unwatched}.Dim(" not watched"))...)
 }
 
 // clampPeaks limits values to twice the usual one of the busiest lane, and returns that limit. Otherwise the backlog after an outage

@@ -76,7 +76,7 @@ func (s *Screen) answerLines(f *contract.Frame, fault *impact.Impact, p *admin.P
 	isShown, worst := failover.Includes(s.name, *p), fault.Outage.Worst
 	hasHitAllAlike := worst.Count == fault.Fault.Partitions && fault.Share(isShown).Outage.Worst.Length() == worst.Length()
 	if !hasHitAllAlike || !fault.Loss.IsZero() {
-		add(themes.Text, fault.DescribeShare("this partition", isShown))
+		add(themes.Text, fault.DescribeShare("this partition", 1, isShown))
 	}
 	return lines
 }
@@ -169,7 +169,7 @@ func laneAt(times []time.Time, value func(time.Time) string, draw func(value str
 func (s *Screen) Copied() string {
 	if p := s.selected(); p != nil && s.tab == onPartitions && s.partitions.Marked() == 0 {
 		if fault := s.data.Facts.Hitting(s.name, *p); fault != nil {
-			return s.data.ParagraphOf([]impact.Impact{*fault}, fault.DescribeShare(s.at(p).String(), failover.Includes(s.name, *p)))
+			return s.data.ParagraphOf([]impact.Impact{*fault}, fault.DescribeShare(s.at(p).String(), 1, failover.Includes(s.name, *p)))
 		}
 	}
 	return strings.Join(s.Chosen(), "\n")

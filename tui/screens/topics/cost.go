@@ -27,9 +27,11 @@ func (s *Screen) costLines(f contract.Frame) []ui.Line {
 	} else {
 		names = slices.Collect(s.table.Shown())
 	}
-	isSelected := map[string]bool{}
+	isSelected, partitions := map[string]bool{}, 0
 	for _, name := range names {
-		isSelected[name] = true
+		if t, exists := f.Snapshot.Topic(name); exists && !t.Internal {
+			isSelected[name], partitions = true, partitions+len(t.Partitions)
+		}
 	}
 
 	fault, width := f.Facts.Shown(), f.Width-ui.Margin-ui.Indent
@@ -37,7 +39,7 @@ func (s *Screen) costLines(f contract.Frame) []ui.Line {
 	if len(names) == 1 {
 		name = "this topic"
 	}
-	share := fault.DescribeShare(name, func(at admin.TopicPartition) bool { return isSelected[at.Topic] })
+	share := fault.DescribeShare(name, partitions, func(at admin.TopicPartition) bool { return isSelected[at.Topic] })
 	if share == "" || !impact.IsOfCluster(fault.Fault.Main()) {
 		return []ui.Line{failover.Headline(f.Names, fault, f.Facts.IsOfStep(), width)}
 	}

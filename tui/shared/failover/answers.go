@@ -4,7 +4,6 @@ import (
 	"slices"
 	"strings"
 
-	"kdrill/admin/failure"
 	"kdrill/cluster/fault/impact"
 	"kdrill/internal/human"
 	"kdrill/themes"
@@ -18,7 +17,7 @@ func Line(known *ui.Names, i *impact.Impact, width int) ui.Line {
 }
 
 func lineWith(known *ui.Names, i *impact.Impact, names []string, width int) ui.Line {
-	role, costs := themes.Text, costsOf(i)
+	role, costs := themes.Text, i.Costs()
 	if i.IsSevere() {
 		role = themes.Bad
 	}
@@ -39,31 +38,6 @@ func lineWith(known *ui.Names, i *impact.Impact, names []string, width int) ui.L
 	last := &line[len(line)-1]
 	last.Text = ui.Cut(last.Text, max(ui.Width(last.Text)+width-line.Width(), 0), true)
 	return line
-}
-
-// costsOf returns the forms of a cost, the longest first. Followers often truncate records that no known writer misses, so such a
-// truncation is abbreviated before the outage is left out.
-func costsOf(i *impact.Impact) []string {
-	costs := i.Costs()
-	switch worst := i.Outage.Worst; {
-	case i.Loss.IsHarmful, i.Outage.IsZero():
-		return costs
-	case !i.Loss.IsZero():
-	case i.Outage.Reason == failure.StaleLeader:
-		return costs
-	case worst.Longest.IsOpen:
-		return append(costs, "writes stopped for "+worst.Length()+" so far")
-	default:
-		return append(costs, "writes stopped for "+worst.Length())
-	}
-
-	withoutLoss := *i
-	withoutLoss.Loss = impact.Loss{}
-	var abbreviated []string
-	for _, outage := range withoutLoss.Costs() {
-		abbreviated = append(abbreviated, outage+"; loss if acks=1")
-	}
-	return slices.Insert(costs, min(len(abbreviated), len(costs)), abbreviated...)
 }
 
 // Headline is [Line] for a screen on which nothing else shows that a fault is over. Its name says that, except at a step of the past.

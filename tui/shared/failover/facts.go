@@ -68,7 +68,7 @@ func Conclude(v View) Facts {
 		at := v.Story.AsOf
 		f.Faults, f.spans = v.Story.Impacts, v.Story.Spans
 		if step := v.Story.Cursor; step != nil {
-			at, f.spans = step.At, f.spans.AsAt(step.Settled)
+			at, f.spans = step.At, f.spans.Rewind(step.Settled)
 		}
 		f.Loss, f.Waiting = lossOf(v), waitingIn(f.spans.Open(), at)
 	}

@@ -18,7 +18,7 @@ var (
 	catching = ui.Span{Role: themes.Warn, Text: themes.Rule}
 	stopped  = ui.Span{Role: themes.Bad, Text: themes.Waits}
 	delayed  = ui.Span{Role: themes.Warn, Text: themes.Delayed}
-	doubtful = ui.Span{Role: themes.Bad, Text: "?"}
+	doubtful = ui.Span{Role: themes.Bad, Text: "x"}
 	mark     = ui.Span{Role: themes.Bad, Text: themes.Mark}
 	zero     = ui.Span{Role: themes.Dim, Text: themes.Zero}
 	nothing  = ui.Span{Text: " "}
@@ -36,7 +36,11 @@ func lookOf(s *failure.Span) ui.Span {
 		return unknown
 	case failure.CatchingUp:
 		return catching
-	case failure.CannotWrite, failure.CannotRead, failure.NoReader:
+	case failure.NoReader:
+		if !s.IsTransient {
+			return refusing
+		}
+	case failure.CannotWrite, failure.CannotRead:
 		if s.IsOpen() {
 			return stopped
 		}
@@ -67,12 +71,14 @@ func (l *lane) addSpans(spans failure.Spans, begin time.Time) {
 	}
 }
 
-// Paint draws the stops of some partitions into cells of equal length. Their outages cover the waits of producers.
+// Paint draws spans into cells of equal length. The outages of partitions cover the times without a reader, which cover the waits of
+// producers. It ignores other spans.
 func Paint(cells ui.Lane, spans failure.Spans, from time.Time, perCell time.Duration) {
 	var l lane
 	for _, state := range failure.Failing {
 		l.addSpans(spans.In(state).Notable(), from)
 	}
+	l.addSpans(spans.In(failure.NoReader), from)
 	outages := len(l.parts)
 	l.addSpans(spans.In(failure.CannotWrite), from)
 
@@ -88,8 +94,11 @@ func Paint(cells ui.Lane, spans failure.Spans, from time.Time, perCell time.Dura
 	}
 }
 
-// PaintLegend has the meanings of the signs that [Paint] uses.
-var PaintLegend = []ui.Line{
-	ui.Line{refusing}.Dim(" acks=all writes fail"), ui.Line{waiting}.Dim(" acks=all writes wait"),
-	ui.Line{doubtful}.Dim(" cut-off leader"), ui.Line{delayed}.Dim(" " + ProducerWaits),
-}
+// The meanings of the signs that [Paint] uses.
+var (
+	WritesLegend = []ui.Line{
+		ui.Line{refusing}.Dim(" acks=all writes fail"), ui.Line{waiting}.Dim(" acks=all writes wait"),
+		ui.Line{doubtful}.Dim(" cut-off leader"), ui.Line{delayed}.Dim(" " + ProducerWaits),
+	}
+	ReadsLegend = []ui.Line{ui.Line{refusing}.Dim(" not read"), ui.Line{waiting}.Dim(" rebalancing")}
+)

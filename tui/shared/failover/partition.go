@@ -36,7 +36,7 @@ func (s *Story) AxisOf(at admin.TopicPartition, now time.Time, width int) Axis {
 
 // AwaitsFollower reports whether the leader was waiting for a follower at a time.
 func (a Axis) AwaitsFollower(at time.Time) bool {
-	return len(a.outages.In(failure.AwaitsFollower).AsAt(at).Open()) > 0
+	return len(a.outages.In(failure.AwaitsFollower).Rewind(at).Open()) > 0
 }
 
 // Times returns the middle of each cell. It is zero for the future, and where the axis leaves out a calm time.

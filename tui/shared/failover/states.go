@@ -51,7 +51,7 @@ func (s *States) Fill(spans failure.Spans, begin time.Time) {
 		return
 	}
 
-	shown := spans.In(failure.Conditions...).During(begin, time.Time{}).Notable().OfUsers()
+	shown := spans.In(failure.Conditions...).During(begin, time.Time{}).Notable().WithoutInternal()
 	for _, one := range allStates {
 		one.spans = shown.In(one.states...)
 		if len(one.spans) > 0 {
@@ -113,7 +113,7 @@ func (s *States) count(present []state, at time.Time) (all []ui.Line) {
 	}
 	for _, one := range present {
 		text := human.Count(int64(partitionsAt(one.steps, at))) + " " + one.label
-		if each = append(each, text); one.look().Text == unknown.Text {
+		if each = append(each, text); one.look() == unknown || one.look() == doubtful {
 			summed = append(summed, text)
 		}
 	}
