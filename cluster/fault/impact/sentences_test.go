@@ -1,9 +1,11 @@
 package impact
 
 import (
+	"cmp"
 	"flag"
 	"fmt"
 	"os"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -48,6 +50,12 @@ type story struct {
 	change            func(*failure.Target)
 }
 
+// other marks a span that another fault has caused.
+func other(s failure.Span) failure.Span {
+	s.Cause = "f2"
+	return s
+}
+
 func (s story) impact() Impact {
 	setup := &admin.Setup{Mode: "zookeeper", Timing: "brisk", Session: 2 * time.Second, Written: []string{"orders"}}
 	target := failure.Target{Event: admin.Event{At: began, Kind: admin.KindFault, Subject: s.node, New: s.verb, Fault: "f1", Setup: setup}}
@@ -56,11 +64,16 @@ func (s story) impact() Impact {
 	}
 	spans := slices.Clone(s.spans)
 	for i := range spans {
-		spans[i].Cause = "f1"
+		spans[i].Cause = cmp.Or(spans[i].Cause, "f1")
 	}
-	faults := []failure.Fault{{Targets: []failure.Target{target}, Partitions: 300}}
+	faults := []failure.Fault{{Targets: []failure.Target{target}, Partitions: 300}, {Targets: []failure.Target{{}}}}
+	if s.title == emptyCluster {
+		faults[0].Partitions = 0
+	}
 	return All(failure.Failure{Faults: faults, Spans: spans, AsOf: after(20).Moment()})[0]
 }
+
+const emptyCluster = "the cluster is empty"
 
 func killed(title string, change func(*failure.Target), spans ...failure.Span) story {
 	down := failure.Spans{span(named("broker-2"), failure.Dead, 0, open), span(named("broker-2"), failure.Unregistered, 2, open)}
@@ -96,10 +109,76 @@ func withCount(n int) []story {
 		killed("a truncation", losing(failure.Loss{Records: admin.LostRecords{Records: records}}), failover),
 		killed("a truncation with a writer that uses acks=1",
 			losing(failure.Loss{Records: admin.LostRecords{Records: records}, HasWeakWriter: true})),
+		killed("partitions get no records", nil, slices.Concat(failure.Spans{failover}, silences(n))...),
+		killed("another fault has stopped partitions", nil, other(span(orders(0, n), failure.Offline, 0, open))),
+		{"a consumer that is not replaced yet", "kill", "reader-1", failure.Spans{span(unread, failure.NoReader, 0, open)}, nil},
 		{"a consumer", "kill", "reader-1", failure.Spans{span(unread, failure.NoReader, 0, 6)}, func(t *failure.Target) {
 			t.Group, t.End.At = "billing", after(6).Moment()
 		}},
 	}
+}
+
+func silences(n int) (all failure.Spans) {
+	for i := range n {
+		all = append(all, span(named(fmt.Sprint("orders/", i)), failure.NoRecords, 0, 12))
+	}
+	return all
+}
+
+// rareStories have the sentences that the usual faults lack.
+func rareStories() []story {
+	broker, voter, whole := named("broker-2"), named("coordinator-1"), failure.Subject{}
+	failover := span(orders(0, 3), failure.AwaitsElection, 0, 9)
+	earlier := failure.Span{Subject: orders(0, 3), State: failure.Offline, From: failure.At(began.Add(-time.Second)), To: after(0)}
+	waiting := span(named("shop"), failure.CannotWrite, 0, open)
+	waiting.Wait = &waits.Wait{Does: "write"}
+	follows := func(t *failure.Target) { t.IsOfFollower = true }
+	ends := func(end failure.End) func(*failure.Target) {
+		end.At = after(9).Moment()
+		return func(t *failure.Target) { t.End = end }
+	}
+
+	return []story{
+		killed(emptyCluster, nil),
+		killed("no quorum prevents the failover", nil, failover, other(span(whole, failure.NoQuorum, 0, 8))),
+		killed("a leader has missed its election", nil, span(orders(0, 3), failure.UnawareLeader, 0, 9)),
+		killed("a second fault follows", nil, failover, other(span(orders(0, 3), failure.TooFewInSync, 9, 12))),
+		killed("a first fault precedes", nil, failover, other(earlier)),
+		killed("no log shows the loss of an unclean election", losing(failure.Loss{UncleanLeader: "broker-3"}), failover),
+		killed("the cluster is taken down", ends(failure.End{Unmeasured: "the cluster was taken down"}), failover),
+		killed("Apache's timeouts", func(t *failure.Target) { t.Event.Setup.Session = 18 * time.Second }, failover),
+		{"a mark", "mark", "broker-2", nil, func(t *failure.Target) { t.Event.Note, t.Losses = "cable pulled", []failure.Loss{{}} }},
+		{"a crash", "exit", "broker-2", failure.Spans{failover}, func(t *failure.Target) { t.Event.Note = "no space left on device" }},
+		{"a kill ends a pause", "pause", "broker-2", failure.Spans{failover}, ends(failure.End{Next: &admin.Event{Subject: "broker-2"}})},
+		{"a broker returns", "kill", "broker-2", failure.Spans{failover, span(broker, failure.CatchingUp, 15, open)}, nil},
+		{"a slow link", "slow", "broker-2", nil, func(t *failure.Target) { t.Event.Extent, t.End.At = "100ms", after(9).Moment() }},
+		{"nothing is written", "pause-replication", "broker-2", failure.Spans{span(broker, failure.NothingToFetch, 0, open)}, follows},
+		{"no test client writes", "pause-replication", "broker-2", failure.Spans{failover}, func(t *failure.Target) {
+			t.IsOfFollower, t.Event.Setup.Written = true, nil
+		}},
+		{"the quorum elects", "kill", "coordinator-1", failure.Spans{span(voter, failure.Dead, 0, open), span(whole, failure.Electing, 0, 1)}, nil},
+		{"the quorum was lost", "kill", "coordinator-1", failure.Spans{span(whole, failure.NoQuorum, 0, 9)}, nil},
+		{"the proxy fails requests", "fail", admin.Applications, failure.Spans{waiting}, func(t *failure.Target) { t.Event.Extent = "produce" }},
+		{"nobody uses the proxy", "fail", admin.Applications, nil, func(t *failure.Target) { t.Event.Extent = "produce" }},
+	}
+}
+
+// fromLogs returns absences that only the logs of partitions show.
+func fromLogs() (all []Impact) {
+	moment := func(seconds float64) admin.Beginning {
+		return admin.Beginning{Kind: admin.Inferred, Earliest: after(seconds).Moment(), Latest: after(seconds).Moment()}
+	}
+	for _, n := range []int{0, 1, 2, 250} {
+		a := admin.Absence{Broker: 2, Began: moment(0), Ended: moment(9), End: admin.LedAgain}
+		if n > 0 {
+			a.Failed = []admin.FailedPartitions{{Condition: admin.Leaderless, Partitions: orders(0, n).Partitions}}
+		}
+		all = append(all, OfAbsences([]admin.Absence{a}, after(20).Moment(), Present{})...)
+	}
+
+	topic := &admin.Topic{Name: "orders", Partitions: []admin.Partition{{Leader: 1, Replicas: []int32{2, 1}, ISR: []int32{1}}}}
+	s := &admin.Snapshot{At: began, Brokers: []admin.Broker{{ID: 1, Registered: true}, {ID: 2, GoneAt: began}}, Topics: []*admin.Topic{topic}}
+	return append(all, Departures(Present{Now: after(20).Moment(), Snapshot: s}, func(*admin.Broker) bool { return true })...)
 }
 
 func withoutCount() []story {
@@ -151,11 +230,15 @@ func withoutCount() []story {
 
 func TestEachSentenceReadsWellForOneTwoAndMany(t *testing.T) {
 	var got strings.Builder
+	isShown := map[string]bool{} // each sentence stands once
 	tell := func(title string, s story) {
 		i := s.impact()
 		fmt.Fprintf(&got, "# %s\n%s\n", title, i.Headline())
-		for _, sentence := range append(Remarks(&i), i.Course(i.AsOf).Sentence) {
-			fmt.Fprintf(&got, "  %s\n", sentence)
+		for _, sentence := range slices.Concat(i.Costs()[1:], Remarks(&i), []string{i.Course(i.AsOf).Sentence}) {
+			if !isShown[sentence] {
+				fmt.Fprintf(&got, "  %s\n", sentence)
+			}
+			isShown[sentence] = true
 		}
 		got.WriteString("\n")
 	}
@@ -165,9 +248,14 @@ func TestEachSentenceReadsWellForOneTwoAndMany(t *testing.T) {
 			tell(fmt.Sprintf("%s, %d", s.title, count), s)
 		}
 	}
-	for _, s := range withoutCount() {
+	for _, s := range append(withoutCount(), rareStories()...) {
 		tell(s.title, s)
 	}
+	got.WriteString("# from the logs\n")
+	for _, i := range fromLogs() {
+		fmt.Fprintln(&got, i.Headline())
+	}
+	requireAllSentences(t, got.String())
 
 	const path = "testdata/sentences.txt"
 	if *update {
@@ -177,5 +265,17 @@ func TestEachSentenceReadsWellForOneTwoAndMany(t *testing.T) {
 	}
 	if want, err := os.ReadFile(path); err != nil || string(want) != got.String() {
 		t.Errorf("the sentences differ from %s (%v); compare them after a run with -update:\n%s", path, err, &got)
+	}
+}
+
+func requireAllSentences(t *testing.T, text string) {
+	source, err := os.ReadFile("sentences.go")
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, m := range regexp.MustCompile(`= "(.*)"`).FindAllStringSubmatch(string(source), -1) {
+		if !regexp.MustCompile(strings.ReplaceAll(regexp.QuoteMeta(m[1]), "%s", ".+")).MatchString(text) {
+			t.Errorf("no story shows %q", m[1])
+		}
 	}
 }
