@@ -106,10 +106,10 @@ func Hangs(t *failure.Target) bool {
 
 // systemErrors has what the errors of the operating system mean, and what the user can do.
 var systemErrors = []struct{ logged, means string }{
-	{"no space left on device", "its disk is full: free some space, then restart it"},
-	{"file too large", "its disk is full: it reached a limit on the size of files"},
-	{"disk quota exceeded", "its disk is full: it reached a quota"},
-	{"too many open files", "it has too many open files: raise the limit (ulimit -n)"},
+	{"no space left on device", "its disk is full. Free some space, then restart it"},
+	{"file too large", "its disk is full. A file has reached the size limit"},
+	{"disk quota exceeded", "its disk is full. It has reached a quota"},
+	{"too many open files", "it had too many open files. Raise the limit (ulimit -n)"},
 }
 
 // exitReason returns why a node exited on its own. It is empty for other faults, and if the log has no reason.
@@ -119,10 +119,13 @@ func exitReason(t *failure.Target) string {
 	}
 	for _, e := range systemErrors {
 		if strings.Contains(t.Event.Note, e.logged) {
-			return e.means
+			return "because " + e.means
 		}
 	}
-	return t.Event.Note
+	if t.Event.Note == "" {
+		return ""
+	}
+	return "and logged: " + t.Event.Note
 }
 
 // quorumName returns the name of the nodes that keep the metadata.

@@ -55,7 +55,7 @@ const (
 	awaitedSeveral  = "Writes with acks=all waited for %s as followers."
 	prolonged       = "The next fault prolonged the outage."
 	continued       = "The outage had begun with an earlier fault."
-	exited          = "%s exited: %s."
+	exited          = "%s exited, %s."
 	quorumElected   = "The quorum had a new leader after %s."
 	shorterTimeout  = "The %s is %s here, and %s with Apache's defaults."
 	timeoutIs       = "The %s is %s."
