@@ -333,6 +333,9 @@ func (s *Supervisor) Events(ctx context.Context, from int) iter.Seq2[cluster.Eve
 	return s.timeline.follow(ctx, s.ended, from)
 }
 
+// NextEvent returns a channel that is closed when the timeline gets another event.
+func (s *Supervisor) NextEvent() <-chan struct{} { return s.timeline.more() }
+
 // Log yields the last lines of a node's log as [control.Client.Log] does.
 func (s *Supervisor) Log(ctx context.Context, node string, lines int, follow bool) iter.Seq2[string, error] {
 	return func(yield func(string, error) bool) {

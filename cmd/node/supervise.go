@@ -75,10 +75,12 @@ func runSupervisor(ctx context.Context, a *cli.App, path string) error {
 // limitBetweenEvents limits an idle supervisor to one processor, until the next event such as a fault.
 func limitBetweenEvents(ctx context.Context, supervisor *supervise.Supervisor) {
 	limiter := idle.Start(ctx, idle.NodeCPU)
-	for _, err := range supervisor.Events(ctx, -1) {
-		if err != nil { // the limiter still notices work by its processor time
+	for {
+		select {
+		case <-supervisor.NextEvent():
+			limiter.NoteWork()
+		case <-ctx.Done():
 			return
 		}
-		limiter.NoteWork()
 	}
 }

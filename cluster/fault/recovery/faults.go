@@ -142,7 +142,7 @@ func (all faults) addEvent(e *admin.Event) bool {
 }
 
 // addSnapshot updates the size of the cluster and the hindrances of the open faults, and reports whether one has changed. A topic that
-// is created after an outage has not survived it, and does not count.
+// is created after an outage has not survived it, and does not count. The snapshot is without the nodes that do not run.
 func (all faults) addSnapshot(s *admin.Snapshot, status *cluster.Status, hasTrouble bool) (hasChanged bool) {
 	for i := range all {
 		f := &all[i]
@@ -173,7 +173,7 @@ func hindranceOf(t *failure.Target, s *admin.Snapshot, status *cluster.Status, h
 		return ""
 	}
 
-	awaited, _ := s.Without(fault.Missing(status)...).Awaited()
+	awaited, _ := s.Awaited()
 	if awaited[t.Event.Broker()] > 0 || len(awaited) == 0 {
 		return ""
 	}

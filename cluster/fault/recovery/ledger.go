@@ -116,7 +116,7 @@ func (l *Ledger) addFault(e *admin.Event, status *cluster.Status) {
 	if last := l.sources.Last(); last != nil && !isSameCommand {
 		l.faults[len(l.faults)-1].Partitions = health.UserPartitions(last)
 	}
-	l.isStale, l.isFinal = true, false
+	l.isStale, l.recoveries.isStale, l.isFinal = true, true, false
 }
 
 // lastsUntil reports whether the faults, or their effects on clients, last until a time.
@@ -131,7 +131,7 @@ func (l *Ledger) hasWaitingClient() bool {
 
 func (l *Ledger) addSnapshot(s *admin.Snapshot, status *cluster.Status) []admin.Event {
 	news := l.sources.AddSnapshot(s, status)
-	if l.faults.addSnapshot(s, status, l.sources.HasTrouble()) {
+	if l.faults.addSnapshot(l.sources.Running(), status, l.sources.HasTrouble()) {
 		l.isStale = true
 	}
 	if isIdle := len(l.faults) == 0 || l.isFinal; isIdle && s.At.Sub(l.tidiedAt) > followedFor && !l.sources.HasTrouble() {

@@ -26,7 +26,7 @@ const (
 
 // recoveries has what is needed to end the open targets, by their keys.
 type recoveries struct {
-	spans   failure.Spans // of nodes and groups, with their causes
+	ends    map[string]time.Time // by the spans of nodes and groups
 	isStale bool
 
 	seenAt    map[string]time.Time // when the spans first showed the recovery
@@ -59,13 +59,17 @@ func (l *Ledger) settle(now time.Time, status *cluster.Status) (news []admin.Eve
 	open, r := l.faults.open(), &l.recoveries
 	if r.isStale && len(open) > 0 {
 		ofNodes := l.sources.OfOthers().Where(func(s *failure.Span) bool { return s.Wait == nil })
-		r.spans, r.isStale = failure.Attribute(failure.TargetsOf(l.faults), ofNodes, l.sources.AsOf()), false
+		spans := failure.Attribute(failure.TargetsOf(l.faults), ofNodes, l.sources.AsOf())
+		r.ends, r.isStale = map[string]time.Time{}, false
+		for _, t := range open {
+			r.ends[t.Key()] = spans.EndOf(t)
+		}
 	}
 
 	before := r.seenAt
 	r.seenAt = map[string]time.Time{}
 	for _, t := range open {
-		end := r.spans.EndOf(t)
+		end := r.ends[t.Key()]
 		if end.IsZero() || isChanging(t, status) {
 			continue
 		}

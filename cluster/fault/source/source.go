@@ -31,8 +31,8 @@ type All struct {
 	flows      flows
 	losses     losses
 
-	last *admin.Snapshot
-	asOf time.Time
+	last, running *admin.Snapshot
+	asOf          time.Time
 }
 
 // reading is a snapshot, with what the supervisor knows at the same time.
@@ -73,7 +73,7 @@ func (a *All) AddSnapshot(s *admin.Snapshot, status *cluster.Status) []admin.Eve
 	a.quorum.addReading(&a.list, r)
 	a.flows.addReading(&a.list, r)
 	news := slices.Concat(a.groups.addReading(&a.list, r), a.losses.addReading(r))
-	a.last, a.asOf = s, failure.Later(a.asOf, s.At)
+	a.last, a.running, a.asOf = s, r.running, failure.Later(a.asOf, s.At)
 	return news
 }
 
@@ -85,6 +85,9 @@ func (a *All) HoldUntil(at time.Time) { a.asOf = failure.Later(a.asOf, at) }
 
 // Last returns the latest snapshot, or nil.
 func (a *All) Last() *admin.Snapshot { return a.last }
+
+// Running returns the latest snapshot without the nodes that are known not to run, or nil.
+func (a *All) Running() *admin.Snapshot { return a.running }
 
 // Spans returns the spans of all sources.
 func (a *All) Spans() failure.Spans {
