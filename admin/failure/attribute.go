@@ -61,10 +61,10 @@ func (a *attribution) add(s Span, cause *Target) {
 // narrowStart returns the start of a span whose cause has an exact time. No effect precedes its cause.
 func narrowStart(s *Span, caused time.Time) Time {
 	switch {
-	case s.From.Earliest.Before(caused) && s.Begin().After(caused):
-		return Between(caused, s.Begin())
 	case s.State == NoRecords: // its source dates it by the last record
 		return At(Later(caused, s.Begin()))
+	case s.From.Earliest.Before(caused):
+		return Between(caused, s.Begin())
 	}
 	return s.From
 }

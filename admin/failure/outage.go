@@ -28,9 +28,9 @@ func (s *Span) notableAfter() time.Duration {
 	return BetweenReadings
 }
 
-// IsNotable reports whether the state of some partitions is more than a step between two readings.
+// IsNotable reports whether the state of some partitions may be more than a step between two readings.
 func (s *Span) IsNotable() bool {
-	return s.IsOpen() || s.Length(time.Time{}).Likely >= s.notableAfter()
+	return s.IsOpen() || s.State.Fails() && s.To.Latest.IsZero() || s.Length(time.Time{}).Likely >= s.notableAfter()
 }
 
 // Outage is an uninterrupted time in which one partition took no writes with acks=all.
@@ -47,8 +47,8 @@ type Outage struct {
 // Length returns how long the outage has lasted.
 func (o *Outage) Length() Length { return o.From.Until(o.To) }
 
-// IsNotable reports whether the outage is more than a step between two readings.
-func (o *Outage) IsNotable() bool { return o.IsOpen || o.Length().Likely >= BetweenReadings }
+// IsNotable reports whether the outage may be more than a step between two readings.
+func (o *Outage) IsNotable() bool { return o.IsOpen || o.To.Latest.IsZero() || o.Length().Likely >= BetweenReadings }
 
 // Outages returns the worst outage of each partition: the open one, or else the longest one. They are sorted by partition.
 //

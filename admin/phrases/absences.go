@@ -77,7 +77,7 @@ func AbsencesReach(found *admin.Absences, now time.Time) string {
 	case found.Sampled == 0 && len(found.Unseen) > 0:
 		return "The past is unknown; " + strings.Join(found.Unseen, "; ") + "."
 	case found.Sampled == 0:
-		return "The past is unknown: no partition has a record of the last two minutes."
+		return "The past is unknown: no partition has recent records that can date a failure."
 	}
 
 	text := "From the logs of "

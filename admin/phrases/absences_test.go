@@ -32,8 +32,8 @@ func TestALookBackStatesItsReach(t *testing.T) {
 		"From the logs of 3 written partitions since 16:34:14; leaders changed for an unknown reason about 16:34:14.": {
 			Sampled: 3, To: now, Unexplained: []admin.Beginning{admin.InferredBetween(afternoon, afternoon)},
 		},
-		"The past is unknown; pay is denied.":                                     {To: now, Unseen: []string{"pay is denied"}},
-		"The past is unknown: no partition has a record of the last two minutes.": {To: now},
+		"The past is unknown; pay is denied.":                                           {To: now, Unseen: []string{"pay is denied"}},
+		"The past is unknown: no partition has recent records that can date a failure.": {To: now},
 	} {
 		found.From = afternoon
 		if found.Sampled > 0 {

@@ -66,7 +66,6 @@ func (r *summaryTrial) suspendSupervisor(victims []string) {
 	}
 
 	status := r.Status()
-	r.wasSuspended = true
 	signal(status.PID, syscall.SIGSTOP)
 	for _, name := range victims {
 		if n, _ := status.Node(name); n.PID > 0 {

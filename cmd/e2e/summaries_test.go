@@ -196,10 +196,9 @@ func TestAnOutageThatARestartEndsHasAnExactLength(t *testing.T) {
 type summaryTrial struct {
 	hasStrictDefault bool // of min ISR
 	*stateTrial
-	witness      *witness
-	attached     *terminalConsole // knows only the addresses of the brokers; may be nil
-	from, to     time.Time        // of the sequence
-	wasSuspended bool             // the supervisor, during the sequence
+	witness  *witness
+	attached *terminalConsole // knows only the addresses of the brokers; may be nil
+	from, to time.Time        // of the sequence
 
 	claims, falseClaims int
 	presents            int // moments during the faults that were compared
@@ -274,7 +273,7 @@ func (r *summaryTrial) awaitCalm() {
 func (r *summaryTrial) playSequence(steps [][]string, asDrill bool) {
 	r.awaitCalm()
 	r.T.Log(steps, "as a drill:", asDrill)
-	r.from, r.wasSuspended = time.Now(), false
+	r.from = time.Now()
 	defer r.logSequence(r.falseClaims)
 	defer r.watchDurations()()
 	if asDrill {
@@ -384,8 +383,6 @@ func (r *summaryTrial) checkOutages(text string) (explained time.Duration, named
 			unbounded += o.partitions
 		case o.kind == exactLength: // durations that are this close count as the same
 			asLong = min(asLong*o.partitions, withGapOf(o.length-tolerance-max(400*time.Millisecond, o.length/50), seen))
-		case o.kind == withinRange && r.wasSuspended: // only missing readings justify a range
-			asLong = withGapOf(o.shortest-tolerance, seen)
 		default:
 			asLong = min(asLong*o.partitions, withGapOf(shortestGap, seen))
 		}

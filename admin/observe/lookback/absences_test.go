@@ -420,7 +420,7 @@ func TestALookBackSaysWhatItCouldNotSee(t *testing.T) {
 				r.cluster.Topics[0].Partitions[i].Replicas = r.cluster.Topics[0].Partitions[i].Replicas[:1]
 			}
 		},
-		"The past is unknown: no partition has a record of the last two minutes.": func(r *reader) {
+		"The past is unknown: no partition has recent records that can date a failure.": func(r *reader) {
 			for i := range r.cluster.Topics[0].Partitions {
 				r.cluster.Topics[0].Partitions[i].Start, r.cluster.Topics[0].Partitions[i].End = 7, 7
 			}

@@ -1,6 +1,7 @@
 package history
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -79,8 +80,10 @@ func describeEvent(e admin.Event) string {
 		return order(e)
 	case admin.KindStarted:
 		return subject + " started"
-	case admin.KindTruncated, admin.KindLost: // an event has only a part of the number in the answer
-		return subject + ": records are gone"
+	case admin.KindTruncated: // an event has only a part of the number in the answer
+		return subject + ": " + cmp.Or(e.By, "a replica") + " truncated its log"
+	case admin.KindLost:
+		return subject + ": acknowledged records were lost"
 	case admin.KindGroup:
 		return strings.TrimSuffix("group "+subject+": "+change+", "+note, ", ")
 	}

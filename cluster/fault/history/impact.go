@@ -70,7 +70,8 @@ func (t *impactTable) addTopics(f *impact.Impact) {
 	topics := impact.TopicsOf(f)
 	for _, topic := range topics[:min(len(topics), t.most)] {
 		share := f.Share(func(at admin.TopicPartition) bool { return at.Topic == topic })
-		t.add("topic "+topic, share.Harm(0), cmp.Or(strings.TrimSuffix(share.WhyStopped(), "."), describeFailover(&share)))
+		why := cmp.Or(share.WhyLost(), share.WhyStopped(), describeFailover(&share))
+		t.add("topic "+topic, share.Harm(0), strings.TrimSuffix(why, "."))
 	}
 	t.count(len(topics)-t.most, "topic")
 	t.rest = append(t.rest, impact.Rest(f)...)
@@ -94,7 +95,7 @@ func describeFailover(share *impact.Impact) string {
 // addSilences adds the partitions without records, and the groups without commits.
 func (t *impactTable) addSilences(f *impact.Impact) {
 	if sentence := f.NoRecords(); sentence != "" {
-		t.add("producers", strings.TrimSuffix(sentence, "."), "they resumed later than the cluster")
+		t.add("producers", strings.TrimSuffix(sentence, "."), "they still waited for the old leader, or had stopped")
 	}
 
 	groups := f.Groups()

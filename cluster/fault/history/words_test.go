@@ -47,7 +47,7 @@ func TestACourseCountsTheEventsThatItFolds(t *testing.T) {
 	for _, partition := range []string{"orders/0", "orders/1"} {
 		i.events = append(i.events, admin.Event{At: at(3), Kind: admin.KindLost, Subject: partition})
 	}
-	if got, want := rowsOf(i.course()), "+3.0 s|orders/0: records are gone (and 1 more)\n"; got != want {
+	if got, want := rowsOf(i.course()), "+3.0 s|orders/0: acknowledged records were lost (and 1 more)\n"; got != want {
 		t.Errorf("got %q, want %q", got, want)
 	}
 }

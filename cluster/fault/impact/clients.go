@@ -61,17 +61,22 @@ func (i *Impact) silentPartitions() failure.Spans {
 	})
 }
 
-// NoRecords returns a sentence on the partitions whose writes have resumed much later than the cluster, or "".
+// NoRecords returns a sentence on the partitions that have got no records for much longer than the outage, or "".
 func (i *Impact) NoRecords() string {
 	silent := i.silentPartitions()
 	longest := silent.Longest(i.AsOf)
-	switch {
-	case longest == nil:
+	if longest == nil {
 		return ""
-	case len(silent) == 1:
-		return fmt.Sprintf(gotNoRecords, longest.Name, longest.Length(i.AsOf))
 	}
-	return fmt.Sprintf(gotNoRecords, human.Counted(len(silent), "partition"), "up to "+human.Seconds(longest.Length(i.AsOf).Likely))
+
+	subject, length := longest.Name, longest.Length(i.AsOf).String()
+	if len(silent) > 1 {
+		subject, length = human.Counted(len(silent), "partition"), "up to "+human.Seconds(longest.Length(i.AsOf).Likely)
+	}
+	if longest.IsOpen() {
+		length += soFar
+	}
+	return fmt.Sprintf(gotNoRecords, subject, length)
 }
 
 // Groups returns the longest pause of each group's commits. The group whose coordinator the user has named comes first, and then the worst.
@@ -124,7 +129,7 @@ type Coverage string
 // The values of a coverage, in the words of a cell.
 const (
 	Measured    Coverage = ""
-	OnlyProxy   Coverage = "none by proxy"
+	OnlyProxy   Coverage = "none seen by the proxy"
 	NotMeasured Coverage = "not measured"
 )
 

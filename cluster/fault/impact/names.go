@@ -63,6 +63,8 @@ func namesOf(f *failure.Fault) []string {
 		return []string{subject + " " + t.Event.Note, subject + " " + briefSymptoms[t.Event.Note]}
 	case IsMarked(t): // its note may be long
 		return []string{subject + " (" + t.Event.Note + ")", subject}
+	case t.Event.Turn > 0 && len(f.Targets) > 1:
+		return []string{What(f) + " in turn", What(f)}
 	case kind.Verb == cluster.PauseReplication:
 		return []string{What(f), subject + " " + kind.Past, subject + " paused"}
 	case kind.Verb == cluster.Cut && !fault.ExtentOf(t.Event).OneWay:

@@ -67,6 +67,9 @@ func (s story) impact() Impact {
 		spans[i].Cause = cmp.Or(spans[i].Cause, "f1")
 	}
 	faults := []failure.Fault{{Targets: []failure.Target{target}, Partitions: 300}, {Targets: []failure.Target{{}}}}
+	if target.Event.Turn > 0 {
+		faults[0].Targets = append(faults[0].Targets, target)
+	}
 	if s.title == emptyCluster {
 		faults[0].Partitions = 0
 	}
@@ -151,6 +154,9 @@ func rareStories() []story {
 		{"a crash", "exit", "broker-2", failure.Spans{failover}, func(t *failure.Target) { t.Event.Note = "no space left on device" }},
 		{"a kill ends a pause", "pause", "broker-2", failure.Spans{failover}, ends(failure.End{Next: &admin.Event{Subject: "broker-2"}})},
 		{"a broker returns", "kill", "broker-2", failure.Spans{failover, span(broker, failure.CatchingUp, 15, open)}, nil},
+		{"a rolling restart", "restart", "broker-2", failure.Spans{span(broker, failure.Dead, 0, 1)}, func(t *failure.Target) {
+			t.Event.Turn, t.End.At = 1, after(9).Moment()
+		}},
 		{"a slow link", "slow", "broker-2", nil, func(t *failure.Target) { t.Event.Extent, t.End.At = "100ms", after(9).Moment() }},
 		{"nothing is written", "pause-replication", "broker-2", failure.Spans{span(broker, failure.NothingToFetch, 0, open)}, follows},
 		{"no test client writes", "pause-replication", "broker-2", failure.Spans{failover}, func(t *failure.Target) {

@@ -54,6 +54,14 @@ func whyLost(i *Impact) (sentence string) {
 	return sentence
 }
 
+// WhyLost returns the unclean election that has lost records, or "".
+func (i *Impact) WhyLost() string {
+	if i.Loss.IsZero() {
+		return ""
+	}
+	return whyLost(i)
+}
+
 // WhyStopped returns the reason for the worst outages. It is empty for an ordinary failover.
 func (i *Impact) WhyStopped() string {
 	reason := i.Outage.Reason

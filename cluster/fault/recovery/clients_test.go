@@ -97,7 +97,7 @@ func TestWhatClientsSuffer(t *testing.T) {
 			15 without hanging orders/0`, killed + "f1 orders/0 got no records for 15.0 s."},
 		{
 			"a later outage does not hide a silence", "with busy; 0 kill broker-1; with hanging orders/0; 10 kill broker-2; 20 end",
-			killed + `f1 orders/0 got no records for 19.9 s.
+			killed + `f1 orders/0 got no records for 19.9 s so far.
 			f2 broker-2 killed: writes stopped for 9.9 s so far on all 3 partitions (open)`,
 		},
 		{"a producer stops long after the failover", "with busy; 0 kill broker-1; 10 with hanging orders/0; 20 end", killed},

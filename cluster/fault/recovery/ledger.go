@@ -174,6 +174,9 @@ func (l *Ledger) withoutFault() failure.Failure {
 func (l *Ledger) compose() failure.Failure {
 	f := failure.Failure{Faults: l.faults.clone(), AsOf: l.sources.AsOf()}
 	targets := failure.TargetsOf(f.Faults)
+	for _, t := range targets {
+		t.IsLate = t.IsLate || t.Event.New == cluster.KindExit && l.sources.FollowsGap(t.Event.At)
+	}
 	from := f.Begin().Add(-time.Second)
 	if slices.ContainsFunc(targets, func(t *failure.Target) bool { return t.IsLate }) {
 		from = from.Add(-failure.BeforeLeaving)

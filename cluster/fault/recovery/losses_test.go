@@ -118,7 +118,7 @@ func TestGapsInTheWatch(t *testing.T) {
 		},
 		{
 			"an outage ends in the gap", "0 kill broker-1; 1 crash; 30 take-over",
-			"f1 broker-1 killed: writes stopped for at most 30.1 s on all 3 partitions (open)",
+			"f1 broker-1 killed: writes stopped for at least 50 ms on all 3 partitions (open)",
 		},
 		{"a broker returns in the gap", "0 kill broker-1; 5 start broker-1; 5.5 crash; 30 take-over", killed + "(over at 6.6)"},
 		{"a lost quorum stays one span", "0 kill coordinator-1,coordinator-3; 3 crash; 4 take-over; 10 start coordinator-1,coordinator-3", `
@@ -132,6 +132,10 @@ func TestGapsInTheWatch(t *testing.T) {
 		{
 			"a gap is no good news", "0 stop broker-1; with held up; 10 continue",
 			"f1 broker-1 stopped: its effect on partitions was not observed (open)\n not_watching -0.05..10",
+		},
+		{
+			"a broker dies while the supervisor is held up", "0 with held up; 6 continue; 6 exit broker-1",
+			"f1 broker-1 died: writes stopped for at least 2.0 s on all 3 partitions (open)",
 		},
 		{"a later gap leaves a doubt", "0 stop broker-1; 5 with held up; 15 continue", "f1 broker-1 stopped: no outage was seen (open)"},
 	})

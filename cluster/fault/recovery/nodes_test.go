@@ -84,7 +84,7 @@ func TestFaultsOfSeveralBrokers(t *testing.T) {
 			f1 rack a killed: writes stopped for 9.6 s on all 3 partitions (open)`},
 		{"a rolling restart", `0 turn broker-1; 1 waited writer-1 orders/0 0; 1 start broker-1
 			5 turn broker-2; 6 start broker-2; 6.5 waited writer-1 orders/1 5; 10 turn broker-3; 11 start broker-3`, `
-			f1 3 brokers restarted: all 3 partitions stayed writable (over at 12.6)
+			f1 3 brokers restarted in turn: all 3 partitions stayed writable (over at 12.6)
 			f1 writer-1 could not write for 1.5 s.
 			cannot_write writer-1 0..1 f1
 			cannot_write writer-1 5..6.5 f2`},

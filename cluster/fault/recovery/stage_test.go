@@ -274,7 +274,7 @@ func (s *stage) order(verb string, args []string) {
 
 func (s *stage) signal(n *cluster.NodeStatus, verb cluster.Verb) {
 	switch verb {
-	case cluster.Kill:
+	case cluster.Kill, cluster.KindExit:
 		s.exit(n, cluster.Exited, "signal 9")
 	case cluster.Stop, cluster.Restart:
 		s.enter(n, cluster.Stopping)

@@ -91,7 +91,9 @@ func (a *All) Running() *admin.Snapshot { return a.running }
 
 // Spans returns the spans of all sources.
 func (a *All) Spans() failure.Spans {
-	all := append(a.partitions.spans(), a.list.spans...)
+	all := a.partitions.spans()
+	blur(all, a.list.spans.In(failure.NotWatching))
+	all = append(all, a.list.spans...)
 	if a.partitions.readAt.IsZero() {
 		all = append(all, failure.Span{State: failure.NotWatching})
 	}

@@ -22,7 +22,8 @@ type source struct {
 	read  bool
 	asked bool      // the answer has not arrived yet
 	last  time.Time // of the latest event that the faults include
-	at    time.Time // when they were requested
+	at    time.Time // of the latest request
+	asOf  time.Time // of the request that has returned the faults
 
 	looksBack bool // also into Kafka's logs
 	hasLooked bool
@@ -36,7 +37,15 @@ const readAgain = time.Second
 // Enter implements contract.Visited.
 func (s *source) Enter() []ui.Request {
 	s.hasLooked = false // an earlier request may have been about the past
+	if s.lacksLatest() {
+		s.all, s.read = nil, false
+	}
 	return s.ask(true)
+}
+
+// lacksLatest reports whether a fault has begun since the last reading. The list would show an earlier one as the latest.
+func (s *source) lacksLatest() bool {
+	return s.data.Story != nil && s.data.Story.Faults[len(s.data.Story.Faults)-1].Begin().After(s.asOf)
 }
 
 // Leave implements contract.Visited.
@@ -84,7 +93,7 @@ func (s *source) update(msg any) []ui.Request {
 		}
 	case contract.Faults:
 		s.all, s.err, s.read, s.asked = msg.All, msg.Err, true, false
-		s.searching, s.searched = msg.Searching, msg.Searched
+		s.asOf, s.searching, s.searched = s.at, msg.Searching, msg.Searched
 	}
 	return nil
 }

@@ -7,8 +7,10 @@ import (
 	"time"
 
 	"kdrill/admin"
+	"kdrill/admin/failure"
 	"kdrill/themes"
 	"kdrill/tui/contract"
+	"kdrill/tui/shared/failover"
 	"kdrill/tui/shared/wording"
 	"kdrill/tui/widgets/ui"
 )
@@ -191,7 +193,7 @@ func (s *Screen) leaderStroke(p *admin.Partition, leader string, cells int) ui.S
 	case leader == "":
 		return stroke(themes.Border, themes.Dot, cells)
 	case leader == admin.NodeName(-1):
-		return stroke(themes.Bad, themes.Stopped, cells, " no leader ")
+		return stateStroke(failure.Offline, cells, " no leader ")
 	case leader == admin.NodeName(p.Leader) && former != p.Leader:
 		role = themes.Changed
 	}
@@ -208,7 +210,8 @@ func (s *Screen) isrStroke(p *admin.Partition, size string, cells int) ui.Span {
 	case err != nil || p.Opaque():
 		return stroke(themes.Border, themes.Dot, cells)
 	case n < min(max(s.topic().MinISR, 1), len(p.Replicas)):
-		role, glyph = themes.Bad, themes.Waits
+		look := failover.LookOf(failure.TooFewInSync)
+		role, glyph = look.Role, look.Text
 	case n < len(p.Replicas):
 		role, glyph = themes.Warn, themes.Rule
 	}

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"kdrill/admin"
+	"kdrill/admin/failure"
 	"kdrill/cluster/fault/impact"
 	"kdrill/themes"
 	"kdrill/tui/contract"
@@ -101,8 +102,11 @@ func (s *Screen) meaningLine(p *admin.Partition) ui.Line {
 	return line
 }
 
-// awaited is the value of the ISR's lane while the leader waits for a follower.
-const awaited = "waits"
+// stateStroke draws a state of the partition as every time axis does.
+func stateStroke(state failure.State, cells int, labels ...string) ui.Span {
+	look := failover.LookOf(state)
+	return stroke(look.Role, look.Text, cells, labels...)
+}
 
 // storyLanes draws the leader, the ISR and the writes of a partition on the time axis of the fault.
 func (s *Screen) storyLanes(f *contract.Frame, p *admin.Partition, width int) []ui.Line {
@@ -111,24 +115,24 @@ func (s *Screen) storyLanes(f *contract.Frame, p *admin.Partition, width int) []
 	times := axis.Times()
 	leaders, sizes := s.phases(p)
 
-	leaderAt := func(at time.Time) string { return valueAt(leaders, at) }
-	sizeAt := func(at time.Time) string {
-		if axis.AwaitsFollower(at) {
-			return awaited
+	lane := func(phases []phase, draw func(*admin.Partition, string, int) ui.Span, wait failure.State, label string) ui.Line {
+		valueOrWait := func(at time.Time) string {
+			if axis.Had(wait, at) {
+				return string(wait)
+			}
+			return valueAt(phases, at)
 		}
-		return valueAt(sizes, at)
-	}
-	drawLeader := func(leader string, cells int) ui.Span { return s.leaderStroke(p, leader, cells) }
-	drawSize := func(size string, cells int) ui.Span {
-		if size == awaited {
-			return stroke(themes.Warn, themes.Waits, cells, " "+admin.AwaitsFollower.Label()+" ")
-		}
-		return s.isrStroke(p, size, cells)
+		return laneAt(times, valueOrWait, func(value string, cells int) ui.Span {
+			if value == string(wait) {
+				return stateStroke(wait, cells, " "+label+" ")
+			}
+			return draw(p, value, cells)
+		})
 	}
 
 	lines := []ui.Line{
-		append(laneName("leader"), laneAt(times, leaderAt, drawLeader)...),
-		append(laneName("ISR size"), laneAt(times, sizeAt, drawSize)...),
+		append(laneName("leader"), lane(leaders, s.leaderStroke, failure.AwaitsElection, "no leader")...),
+		append(laneName("ISR size"), lane(sizes, s.isrStroke, failure.AwaitsFollower, admin.AwaitsFollower.Label())...),
 	}
 	if written := axis.Written(s.writes.samples[p.ID], f.ShownTime(), rateWidth); written != nil {
 		lines = append(lines, append(laneName("written"), written...))

@@ -1,6 +1,7 @@
 package failover
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -74,10 +75,10 @@ func (c *Chart) answerLines(rows, width int) (lines []ui.Line) {
 	return lines
 }
 
-// clientsLine returns the second line of the latest fault that has one, or nil.
+// clientsLine returns the second line of the latest fault that has one, or nil. The reason for a loss comes before its clients.
 func (c *Chart) clientsLine() ui.Line {
 	for i := range slices.Backward(c.Answers) {
-		sentence := ui.Clean(c.Answers[i].Clients())
+		sentence := ui.Clean(cmp.Or(c.Answers[i].WhyLost(), c.Answers[i].Clients()))
 		switch {
 		case sentence == "":
 		case len(c.Answers) > 1:

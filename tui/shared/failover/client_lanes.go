@@ -7,7 +7,6 @@ import (
 	"kdrill/admin/apps/waits"
 	"kdrill/admin/failure"
 	"kdrill/cluster/fault/impact"
-	"kdrill/internal/human"
 	"kdrill/themes"
 	"kdrill/tui/widgets/ui"
 )
@@ -67,7 +66,10 @@ func foldClients(all []lane, n int) []lane {
 		return all[:min(len(all), n)]
 	}
 
-	rest := lane{name: human.Plural(len(all)-n+1, "client"), usual: works, result: all[n-1].result}
+	rest := lane{name: "other clients", usual: works, result: all[n-1].result} // a count would add up clients, groups and their directions
+	if n == 1 {
+		rest.name = "clients"
+	}
 	for _, l := range all[n-1:] {
 		rest.parts = append(rest.parts, slices.DeleteFunc(l.parts, func(p lanePart) bool { return p.look == nothing })...)
 	}

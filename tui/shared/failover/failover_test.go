@@ -17,7 +17,7 @@ func TestClientsWithoutRoomShareALane(t *testing.T) {
 		waits.Wait{Client: "mailer", Does: waits.Read, From: atSecond(58), Open: true},
 	)}
 	for rows, want := range []string{
-		"", "3 clients cannot read for 2.0 s", "mailer cannot read for 2.0 s; 2 clients waited 3.0 s",
+		"", "clients cannot read for 2.0 s", "mailer cannot read for 2.0 s; other clients waited 3.0 s",
 		"mailer cannot read for 2.0 s; checkout waited 3.0 s; billing waited 1.0 s",
 	} {
 		var got []string

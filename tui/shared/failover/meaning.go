@@ -177,7 +177,8 @@ func margin(f *Facts) Meaning {
 	for _, t := range f.view.Counted.Topics {
 		for i := 0; t.Totals().UnderReplicated > 0 && i < len(t.Partitions); i++ {
 			p := &t.Partitions[i]
-			if isTighter := all == 0 || len(p.ISR)-t.Needs(p) < inSync-needed; p.UnderReplicated() && isTighter {
+			isTighter := all == 0 || cmp.Or(len(p.ISR)-t.Needs(p)-(inSync-needed), len(p.ISR)-inSync) < 0
+			if p.UnderReplicated() && isTighter {
 				inSync, needed, all = len(p.ISR), t.Needs(p), len(p.Replicas)
 			}
 		}

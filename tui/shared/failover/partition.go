@@ -34,10 +34,13 @@ func (s *Story) AxisOf(at admin.TopicPartition, now time.Time, width int) Axis {
 	return a
 }
 
-// AwaitsFollower reports whether the leader was waiting for a follower at a time.
-func (a Axis) AwaitsFollower(at time.Time) bool {
-	return len(a.outages.In(failure.AwaitsFollower).Rewind(at).Open()) > 0
+// Had reports whether the partition was in a state at a time.
+func (a Axis) Had(state failure.State, at time.Time) bool {
+	return len(a.outages.In(state).Rewind(at).Open()) > 0
 }
+
+// LookOf returns the sign of a partition's state on every time axis.
+func LookOf(state failure.State) ui.Span { return lookOf(&failure.Span{State: state}) }
 
 // Times returns the middle of each cell. It is zero for the future, and where the axis leaves out a calm time.
 func (a Axis) Times() []time.Time {
