@@ -54,6 +54,14 @@ func New() *Screen {
 // IsLoading implements contract.Loader.
 func (s *Screen) IsLoading(string) bool { return !s.read }
 
+// Enter implements contract.Visited.
+func (s *Screen) Enter() []ui.Request {
+	requests := s.source.Enter()
+	s.fillFaults()
+	s.showEvents()
+	return requests
+}
+
 // Update implements contract.Screen.
 func (s *Screen) Update(msg any) []ui.Request {
 	requests := s.update(msg)

@@ -398,3 +398,21 @@ func TestOnlyTheNoteOfARebalanceJoinsItsEvent(t *testing.T) {
 		}
 	}
 }
+
+func TestAnEarlierFaultIsNotShownAsTheLatest(t *testing.T) {
+	s, d := New(), uitest.Empty()
+	d.Now = d.Now.Add(-time.Hour)
+	s.Update(d)
+	s.Enter()
+	s.Update(contract.Faults{All: []history.Entry{{ID: "f1", State: history.Recovered}}})
+	if s.Enter(); s.Selection() != "f1" {
+		t.Errorf("without a new fault, the selection is %q", s.Selection())
+	}
+
+	d = uitest.Empty()
+	d.Story = d.Story.Next(uitest.Failure(uitest.Snapshot(), uitest.Killed()), nil)
+	s.Update(d)
+	if s.Enter(); !s.IsLoading("") || s.Selection() == "f1" {
+		t.Errorf("after another fault, the selection is %q", s.Selection())
+	}
+}
