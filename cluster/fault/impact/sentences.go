@@ -81,6 +81,7 @@ const (
 	othersStopped     = "Writes stopped for %s on %s."
 	failedOtherwise   = "%s failed meanwhile, but not because of this fault."
 	notWatched        = "kdrill did not watch the whole fault."
+	noticedLate       = "The fault began before kdrill noticed it."
 	notMeasured       = "The waits of clients were not measured, because no test client wrote to these partitions."
 	neighboursWait    = "A producer can also wait for the leader's other partitions, which share its connection."
 )

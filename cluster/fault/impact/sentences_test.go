@@ -151,6 +151,7 @@ func rareStories() []story {
 		killed("the cluster is taken down", ends(failure.End{Unmeasured: "the cluster was taken down"}), failover),
 		killed("Apache's timeouts", func(t *failure.Target) { t.Event.Setup.Session = 18 * time.Second }, failover),
 		{"a mark", "mark", "broker-2", nil, func(t *failure.Target) { t.Event.Note, t.Losses = "cable pulled", []failure.Loss{{}} }},
+		killed("only its symptom shows a fault", func(t *failure.Target) { t.IsLate = true }, failover),
 		{"a crash", "exit", "broker-2", failure.Spans{failover}, func(t *failure.Target) { t.Event.Note = "no space left on device" }},
 		{"a kill ends a pause", "pause", "broker-2", failure.Spans{failover}, ends(failure.End{Next: &admin.Event{Subject: "broker-2"}})},
 		{"a broker returns", "kill", "broker-2", failure.Spans{failover, span(broker, failure.CatchingUp, 15, open)}, nil},

@@ -237,8 +237,10 @@ func Rest(i *Impact) (all []string) {
 // Limits returns what the figures of a fault leave out.
 func Limits(i *Impact) (all []string) {
 	t := i.Fault.Main()
-	if i.IsUnobserved() || t.IsLate {
+	if i.IsUnobserved() || t.IsLate && t.Event.New == cluster.KindExit {
 		all = append(all, notWatched)
+	} else if t.IsLate {
+		all = append(all, noticedLate)
 	}
 	if hangsLong(i.whole, t) {
 		all = append(all, clientsCanHang+" That is "+fault.Unanswered()+".")
