@@ -72,9 +72,54 @@ type openProducer struct {
 
 type coordinated = kmsg.DescribeTransactionsResponseTransactionState
 
-// run asks the leaders and the coordinators. It asks the leaders again about suspicious transactions, because one that
-// has just ended is unknown to its coordinator, too.
+// AreTransactionsInTime reports whether the open transactions that begin at some positions are known to have ended, or to be younger
+// than their timeout plus grace. If the coordinators hide one from the user, its producer must have written within [MaxTransactionTime].
+func AreTransactionsInTime(ctx context.Context, c *kclient.Client, open []admin.Position, grace time.Duration) bool {
+	q := &ownerQuery{client: c, byLeader: map[int32]history.PartitionList{}, offsets: map[admin.TopicPartition]int64{}}
+	var topics []string
+	for _, at := range open {
+		topics = append(topics, at.Topic)
+	}
+	m, err := c.Metadata(ctx, slices.Compact(topics)...)
+	if err != nil {
+		return false
+	}
+	w := newWorld(c.Config())
+	w.applyMetadata(m, time.Now())
+	for _, at := range open {
+		p := w.Partition(at.TopicPartition)
+		if p == nil || p.Offline() {
+			return false
+		}
+		q.byLeader[p.Leader] = q.byLeader[p.Leader].With(at.TopicPartition)
+		q.offsets[at.TopicPartition] = at.Offset
+	}
+	for _, b := range m.Brokers {
+		q.brokers = append(q.brokers, b.NodeID)
+	}
+
+	for _, o := range q.findOwners(ctx) {
+		isYoung := o.AskedAt.Sub(o.Started) < o.Timeout+grace
+		isWritten := o.Problem != "" && o.AskedAt.Sub(o.WroteAt) < MaxTransactionTime+grace
+		if !isYoung && !isWritten {
+			return false
+		}
+	}
+	return ctx.Err() == nil
+}
+
+// MaxTransactionTime is the default of transaction.max.timeout.ms.
+const MaxTransactionTime = 15 * time.Minute
+
 func (q *ownerQuery) run(ctx context.Context, post func(func(*world))) {
+	if owners := q.findOwners(ctx); ctx.Err() == nil {
+		post(func(w *world) { w.transactions.ApplyOwners(q.offsets, owners) })
+	}
+}
+
+// findOwners asks the leaders and the coordinators. It asks the leaders again about suspicious transactions, because one that
+// has just ended is unknown to its coordinator, too.
+func (q *ownerQuery) findOwners(ctx context.Context) map[admin.TopicPartition]admin.TransactionOwner {
 	producers := q.describeProducers(ctx)
 	known := q.describeTransactions(ctx, producers)
 	owners := q.ownersOf(producers, known)
@@ -84,7 +129,7 @@ func (q *ownerQuery) run(ctx context.Context, post func(func(*world))) {
 	if slices.ContainsFunc(slices.Collect(maps.Values(owners)), suspicious) {
 		q.checkVisibility(ctx)
 		if sleep.For(ctx, time.Second) != nil {
-			return
+			return nil
 		}
 		first := owners
 		owners = q.ownersOf(q.describeProducers(ctx), known)
@@ -93,9 +138,7 @@ func (q *ownerQuery) run(ctx context.Context, post func(func(*world))) {
 		}
 		q.addHeldGroups(ctx, owners)
 	}
-	if ctx.Err() == nil {
-		post(func(w *world) { w.transactions.ApplyOwners(q.offsets, owners) })
-	}
+	return owners
 }
 
 // describeProducers returns the producers of the transactions that are still open.

@@ -11,6 +11,7 @@ import (
 
 	"kdrill/admin/interests"
 	"kdrill/admin/kclient"
+	"kdrill/admin/observe"
 	"kdrill/admin/records"
 	"kdrill/admin/records/filter"
 	"kdrill/admin/records/recordio"
@@ -305,6 +306,9 @@ func (o CopyRecords) translator(from, to *kclient.Client, writes bool, warn func
 	}
 }
 
+// abortDelay is how long after its timeout a transaction may stay open. By default, coordinators look for such ones every 10 s.
+const abortDelay = 20 * time.Second
+
 // run copies with a producer, or counts if that is nil.
 func (o CopyRecords) run(
 	ctx context.Context, from, to *kclient.Client, producer *records.Producer, tell, lost func(string),
@@ -328,6 +332,12 @@ func (o CopyRecords) run(
 	}
 	c.MovesNewKeys = o.movesNewKeys(ctx, to)
 	tail.Lost = lost
+	began := time.Now()
+	tail.KeepsWaiting = func(open records.OpenTransaction) bool {
+		tell("waiting: " + open.Error())
+		mayEnd := time.Since(began) < observe.MaxTransactionTime+abortDelay
+		return mayEnd && observe.AreTransactionsInTime(ctx, from, open.Starts, abortDelay)
+	}
 	reported := time.Time{}
 	done, err := c.Run(ctx, tail, producer, func(done records.Copied, p records.Progress) {
 		if (p.Waits || time.Since(reported) > time.Second/2) && p.Of > 0 {

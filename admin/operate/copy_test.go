@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/twmb/franz-go/pkg/kgo"
+	"github.com/twmb/franz-go/pkg/kmsg"
 	"github.com/twmb/franz-go/pkg/sr"
 
 	"kdrill/admin/kclient"
@@ -123,12 +124,34 @@ func TestACopyKeepsNoIDBesideAnUnknownRegistry(t *testing.T) {
 	}
 }
 
-func TestACopyFailsAtAnOpenTransactionAndResumesAfterIt(t *testing.T) {
+func TestACopyWaitsOnlyForTheTransactionsThatWereOpenAtItsStart(t *testing.T) {
+	parallel.InShortRun(t)
+	s := newScene(t)
+	producer := s.begin()
+	write(50)(s)
+
+	reports := 0
+	beginNext := func(string) {
+		if reports++; reports == 2 { // the copy has decided to wait
+			s.must(errors.Join(producer.EndTransaction(t.Context(), kgo.TryCommit), producer.BeginTransaction()))
+			s.must(producer.ProduceSync(t.Context(), kgo.StringRecord("later")).FirstErr())
+		}
+	}
+	o := CopyRecords{From: "orders", To: "backup", Create: true}
+	done, err := o.Copy(t.Context(), s.client, s.client, beginNext, ignore)
+	if err != nil || done.Count() != 51 {
+		t.Errorf("copied %d records with the error %v, want 51", done.Count(), err)
+	}
+	s.must(producer.EndTransaction(t.Context(), kgo.TryCommit)) // it fails if the copy has waited for this timeout
+}
+
+func TestACopyFailsAtAHangingTransactionAndResumesAfterIt(t *testing.T) {
 	parallel.InShortRun(t)
 	s := newScene(t)
 	write(1)(s)
 	producer := s.begin()
 	write(50)(s)
+	answer(s, kmsg.ListTransactions, func(*kmsg.ListTransactionsResponse) {}) // no coordinator knows it
 
 	o := CopyRecords{From: "orders", To: "backup", Create: true}
 	done, err := o.Copy(t.Context(), s.client, s.client, ignore, ignore)

@@ -34,8 +34,9 @@ type cursor struct {
 	isEndAssumed bool // end is the high watermark of a leader that hides the end
 	isEndOpen    bool // an open transaction begins at stable, and hides later records
 
-	logStart int64 // as its leader has last reported it
-	stable   int64 // the last stable offset when the tail began
+	logStart  int64 // as its leader has last reported it
+	stable    int64 // the last stable offset when the tail began
+	watermark int64 // the high watermark then; only for [Spec.AwaitsTransactions]
 
 	start, end  int64 // the existing records that the tail may read
 	first       int64 // the beginning of the delivered records

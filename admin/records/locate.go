@@ -197,7 +197,7 @@ func (r *reading) position(c *cursor, p *surveyed) (err error) {
 	c.start, c.logStart = p.start, p.start
 	c.end = max(c.first, p.end)
 	c.isEndAssumed = p.isEndAssumed
-	c.isEndOpen, c.stable = p.end < p.watermark, p.end
+	c.isEndOpen, c.stable, c.watermark = p.end < p.watermark, p.end, p.watermark
 
 	switch r.phase {
 	case backwards:
@@ -268,9 +268,9 @@ func (r *reading) resume(c *cursor, p *surveyed) (int64, error) {
 // offset returns the first offset to read in a partition. If that does not exist, it returns the nearest one or an
 // error with the existing range.
 func (r *reading) offset(p *surveyed) (int64, error) {
-	wanted := r.spec.Start.Offset
+	wanted, end := r.spec.Start.Offset, max(p.end, p.watermark)
 	switch {
-	case wanted >= p.start && wanted < max(p.end, p.watermark), wanted == p.end && r.spec.Follow:
+	case wanted >= p.start && wanted < end, wanted == end && (r.spec.Follow || !r.spec.Partial && !r.spec.needsAll):
 		return wanted, nil
 	case r.spec.Partial:
 		return min(max(wanted, p.start), max(p.end-1, p.start)), nil

@@ -38,6 +38,7 @@ type reading struct {
 	deletedIDs map[[16]byte]bool // of topics that were created again
 	opened     time.Time
 	surveyedAt time.Time
+	watermarks map[partitionName]int64 // see [reading.beginAfterTransactions]
 
 	isFindingEnds bool // see [reading.findEnds]
 	heldBytes     int  // of all records that [reading.hold] has received
@@ -103,7 +104,7 @@ func (t *Tail) open(ctx context.Context) (*reading, error) {
 		r.batches.most = max(t.spec.Most, filterBytes)
 	}
 
-	if err := r.begin(ctx); err != nil {
+	if err := r.beginAfterTransactions(ctx, t.KeepsWaiting); err != nil {
 		r.close()
 		return nil, err
 	}

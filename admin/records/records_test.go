@@ -306,7 +306,8 @@ func TestAnOffsetThatIsNotThere(t *testing.T) {
 		said    string // by an error, if nothing is read
 	}{
 		{Start{Kind: StartOffset, Offset: 9}, false, "19", ""},
-		{Start{Kind: StartOffset, Offset: 10}, false, "", "orders/1 has no offset 10, only 7 to 9"},
+		{Start{Kind: StartOffset, Offset: 10}, false, "", ""},
+		{Start{Kind: StartOffset, Offset: 11}, false, "", "orders/1 has no offset 11, only 7 to 9"},
 		{Start{Kind: StartOffset, Offset: 3}, false, "", "orders/1 has no offset 3, only 7 to 9"},
 		{Start{Kind: StartOffset, Offset: 3}, true, "15 17 19", ""},
 		{Start{Kind: StartOffset, Offset: 99}, true, "19", ""},

@@ -56,8 +56,9 @@ type surveyor struct {
 	since, until int64                  // times in milliseconds, or latest
 	isFirst      bool                   // a topic that does not exist is an error
 
-	acceptsWatermark bool      // instead of a hidden end
-	awaitsUntil      time.Time // for open transactions; zero if they do not matter
+	acceptsWatermark bool                    // instead of a hidden end
+	awaitsUntil      time.Time               // for open transactions; zero if they do not matter
+	watermarks       map[partitionName]int64 // see [reading.beginAfterTransactions]
 }
 
 func (r *reading) newSurveyor() surveyor {
@@ -67,7 +68,7 @@ func (r *reading) newSurveyor() surveyor {
 		s.until = r.spec.until()
 	}
 	if r.spec.AwaitsTransactions && r.spec.Committed && !r.spec.Follow {
-		s.awaitsUntil = r.opened.Add(transactionWait)
+		s.awaitsUntil, s.watermarks = r.opened.Add(transactionWait), r.watermarks
 	}
 	s.acceptsWatermark = r.acceptsWatermark()
 	for _, c := range r.cursors {

@@ -104,6 +104,8 @@ type Tail struct {
 	Seen func(Progress)
 	// Idle is called before Each waits for a broker. It may be nil.
 	Idle func()
+	// KeepsWaiting extends the wait of [Spec.AwaitsTransactions] by another moment. It may be nil.
+	KeepsWaiting func(OpenTransaction) bool
 }
 
 // NewTail creates a tail whose connections use these options.
