@@ -83,7 +83,12 @@ func (s *Spec) checkSettings() (errs []error) {
 		}
 	}
 	for _, n := range s.Role(Broker) {
-		if own, set := s.SettingsOf(n)["listeners"]; set && !strings.Contains(own+",", fmt.Sprintf(":%d,", n.Port)) {
+		switch own, set := s.SettingsOf(n)["listeners"]; {
+		case !set || strings.Contains(own+",", fmt.Sprintf(":%d,", n.Port)):
+		case n.Address() == "": // the ports of a new cluster are chosen later
+			const text = "listeners of %s: add PLAINTEXT://127.0.0.1:PORT if they lack it, and name the port of broker-1 with --port"
+			errs = append(errs, fmt.Errorf(text, n.Name))
+		default:
 			errs = append(errs, fmt.Errorf("listeners of %s: add PLAINTEXT://%s, which kdrill uses", n.Name, n.Address()))
 		}
 	}

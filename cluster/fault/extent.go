@@ -44,10 +44,12 @@ func (f Kind) Read(words []string) (nodes []string, e cluster.Extent, err error)
 		return readResumed(words)
 	case cluster.Starve:
 		e.Share = defaultShare
-		if n := len(words); n > 0 && strings.HasSuffix(words[n-1], "%") {
+		given := len(words)
+		if given > 0 && strings.HasSuffix(words[given-1], "%") {
 			e.Share, err = strconv.Atoi(strings.TrimSuffix(last(), "%"))
 		}
-		if err != nil || e.Share < 1 || e.Share > 99 {
+		lacksPercent := len(words) > 1 && len(words) == given && withoutBareID(words[given-1]) != words[given-1] // starve broker-1 2
+		if err != nil || e.Share < 1 || e.Share > 99 || lacksPercent {
 			err = Misnamed("starve: the share of the CPU must be between 1% and 99%, such as 10%")
 		}
 		return words, e, err

@@ -62,6 +62,7 @@ func Mark(ctx context.Context, record Recorder, m Marked) (node string, err erro
 
 // nodeNamed returns the name of the node that a word stands for. Without a supervisor that has nodes, the word must be its name.
 func nodeNamed(ctx context.Context, status cluster.Status, word string) (string, error) {
+	word = withoutBareID(word)
 	if _, isOwn := status.Node(word); isOwn || len(status.Nodes) > 0 && !lacksTargets(status) {
 		targets, err := Resolve(ctx, status, []string{word})
 		switch {

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 
@@ -63,7 +64,7 @@ func (r resolver) resolve(ctx context.Context, words []string) ([]Target, error)
 	status := r.status
 	var targets []Target
 	for _, word := range words {
-		names := []string{word}
+		names := []string{withoutBareID(word)}
 		if strings.Contains(word, ":") && !selector.IsRole(word) {
 			return nil, Misnamed(selector.NoRole(word).Error())
 		}
@@ -87,6 +88,14 @@ func (r resolver) resolve(ctx context.Context, words []string) ([]Target, error)
 		}
 	}
 	return targets, nil
+}
+
+// withoutBareID returns broker-2 for 2, and any other word unchanged.
+func withoutBareID(word string) string {
+	if id, err := strconv.ParseUint(word, 10, 31); err == nil {
+		return admin.NodeName(int32(id))
+	}
+	return word
 }
 
 // lacksTargets reports whether kdrill can act on none of the nodes that others have started.
