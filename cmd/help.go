@@ -13,7 +13,7 @@ import (
 const shortHelp = `A terminal console for Kafka that is at its best when a broker dies.
 Usage: kdrill [COMMAND] [FLAGS]; without a command, it opens the console
 
-Explore a cluster:  kdrill --bootstrap-server HOST:9092
+Explore a cluster:  kdrill --bootstrap-server HOST:9092, or kdrill HOST:9092
 Fail a broker:      kdrill kill broker-2, then kdrill faults and kdrill heal
 Create and tail:    kdrill topic create orders, then kdrill tail orders -f
   in the console:   kdrill --command "tail orders"
@@ -25,7 +25,7 @@ Commands:
   doctor    Find out why a cluster is unreachable, and how to fix it
   topics    List topics; "kdrill topic" creates, changes and deletes them
   groups    List consumer groups with their lag
-  tail      Print the last records of a topic
+  tail      Print the last records of a topic; "kdrill consume" prints all
   produce   Send records from standard input
   kill      Kill nodes; other faults are stop, pause, hang, cut and slow
   faults    List the faults, each with its impact

@@ -95,6 +95,7 @@ func Main(args []string) int {
 		err = habits.Advise(Commands, args, hasInput(), err)
 	}
 	fmt.Fprintf(a.Err, "kdrill: %s\n", withoutProgram(root, args, cli.DescribeError(a, err)))
+	a.PrintWarning(cli.PointToKafka(ctx, a, err, cli.UsualAddress))
 	cli.PrintIncomplete(a, err)
 	return status
 }
@@ -158,7 +159,7 @@ func newRoot(a *cli.App) *cobra.Command {
 			clients.NewClient(a), proxy.NewProxy(a), proxy.NewFail(a), drill.NewDrill(a), drill.NewCheck(a), fault.NewFaults(a))...)
 	section("Kafka",
 		status.NewStatus(a), topic.NewTopics(a), topic.NewTopic(a),
-		records.NewTail(a), records.NewProduce(a), records.NewCopy(a),
+		records.NewTail(a), records.NewConsume(a), records.NewProduce(a), records.NewCopy(a),
 		group.NewGroups(a), group.NewGroup(a), topic.NewElect(a), recordings.NewEvents(a))
 	section("Access",
 		access.NewACLs(a), access.NewACL(a), access.NewUsers(a), access.NewUser(a), access.NewQuotas(a), access.NewQuota(a))
@@ -181,7 +182,9 @@ func newRoot(a *cli.App) *cobra.Command {
 }
 
 // repeatedCommands are run by monitoring jobs, and read the configs of topics only in passing.
-var repeatedCommands = []string{"status", "brokers", "topics", "groups", "group describe", "events", "produce", cli.DescribesTopic}
+var repeatedCommands = []string{
+	"status", "brokers", "topics", "topic list", "groups", "group list", "group describe", "events", "produce", cli.DescribesTopic,
+}
 
 func addReadConfigs(root *cobra.Command) {
 	for _, name := range repeatedCommands {

@@ -51,7 +51,7 @@ func addVersionFlag(root *cobra.Command) {
 		if *isWanted {
 			return errVersionWanted
 		}
-		return cli.NoArgs(c, args)
+		return cli.TakeAddress(c, args)
 	}
 }
 

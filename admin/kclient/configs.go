@@ -144,6 +144,8 @@ func sourceOf(s kmsg.ConfigSource) string {
 	switch s {
 	case kmsg.ConfigSourceDynamicTopicConfig:
 		return SourceTopic
+	case kmsg.ConfigSourceGroupConfig:
+		return SourceGroup
 	case kmsg.ConfigSourceDefaultConfig:
 		return sourceDefault
 	}

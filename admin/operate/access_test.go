@@ -174,7 +174,8 @@ func TestThePlanOfAQuotaShowsTheLimitInForce(t *testing.T) {
 func TestOnlyExistingQuotasAreRemoved(t *testing.T) {
 	all := []access.Quota{{Limits: map[string]float64{"producer_byte_rate": 1}}}
 	for want, o := range map[string]AlterQuota{
-		"[producer_byte_rate] <nil>": {All: true}, "there is no such quota": {Remove: []string{"consumer_byte_rate"}},
+		"[producer_byte_rate] <nil>": {All: true}, "[] <nil>": {Remove: []string{"consumer_byte_rate"}},
+		"there is no such quota": {Of: access.Client{User: "ann"}, All: true},
 	} {
 		checkSentence(t, want, fmt.Sprint(o.removals(all)), want)
 	}

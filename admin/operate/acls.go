@@ -265,9 +265,9 @@ func (o DeleteACLs) find(present []access.Rule) (found []access.Rule, err error)
 		return found, nil
 	}
 	if near := similar(present, wanted); near != "" {
-		return nil, errors.New("there is no such rule, but this one: " + near)
+		return nil, notFound{errors.New("there is no such rule, but this one: " + near)}
 	}
-	return nil, errors.New("no rule matches: kdrill acls lists all rules")
+	return nil, notFound{errors.New("no rule matches: kdrill acls lists all rules")}
 }
 
 // similar returns a rule that differs from a wanted one only in its operation or host, empty for none.

@@ -50,6 +50,9 @@ func (o AddPartitions) plan(s *admin.Snapshot, t *admin.Topic) (Plan, error) {
 		if err := o.check(len(t.Partitions)); err != nil {
 			return Plan{}, err
 		}
+		if int(o.Total) == len(t.Partitions) {
+			return Plan{}, nil
+		}
 		before = strconv.Itoa(len(t.Partitions))
 		plan.basis.noteTopic(t.Name, t.ID)
 		plan.alert(warnOfStreamsGrowth(s, t, int(o.Total)))
@@ -65,27 +68,27 @@ func (o AddPartitions) plan(s *admin.Snapshot, t *admin.Topic) (Plan, error) {
 }
 
 func (o AddPartitions) check(has int) error {
-	if int(o.Total) <= has {
+	if int(o.Total) < has {
 		return fmt.Errorf("cannot change %s to %d partitions: it has %d, and partitions cannot be removed", o.Topic, o.Total, has)
 	}
 	return checkPartitionCount(o.Total)
 }
 
-// checkGrowth returns an error if the topic already has that many partitions, or cannot have them.
-func (o AddPartitions) checkGrowth(ctx context.Context, c *kclient.Client) error {
+// checkGrowth reports whether the topic lacks partitions. It returns an error if the topic has more, or cannot have that many.
+func (o AddPartitions) checkGrowth(ctx context.Context, c *kclient.Client) (grows bool, err error) {
 	m, err := c.Metadata(ctx, o.Topic)
 	if err != nil {
-		return err
+		return false, err
 	}
 	for _, t := range m.Topics {
-		if err := o.check(len(t.Partitions)); err != nil {
-			return err
+		if err := o.check(len(t.Partitions)); err != nil || len(t.Partitions) == int(o.Total) {
+			return false, err
 		}
 		if len(t.Partitions) > 0 {
-			return checkZnode(ctx, c, int(o.Total), len(t.Partitions[0].Replicas))
+			return true, checkZnode(ctx, c, int(o.Total), len(t.Partitions[0].Replicas))
 		}
 	}
-	return nil
+	return true, nil
 }
 
 // maxPartitions is more than Kafka can create in one request. Controllers of ZooKeeper clusters place all partitions before they refuse,
@@ -101,7 +104,7 @@ func checkPartitionCount(n int32) error {
 
 // CheckNow implements Checked. The brokers check the number, for example with their policy for topics.
 func (o AddPartitions) CheckNow(ctx context.Context, c *kclient.Client) error {
-	if err := o.checkGrowth(ctx, c); err != nil {
+	if grows, err := o.checkGrowth(ctx, c); err != nil || !grows {
 		return err
 	}
 	return o.send(ctx, c, true)
@@ -122,8 +125,11 @@ func (o AddPartitions) send(ctx context.Context, c *kclient.Client, check bool) 
 
 // Do implements Operation. It waits until every partition has a leader.
 func (o AddPartitions) Do(ctx context.Context, c *kclient.Client) (string, error) {
-	if err := o.checkGrowth(ctx, c); err != nil {
+	switch grows, err := o.checkGrowth(ctx, c); {
+	case err != nil:
 		return "", err
+	case !grows:
+		return fmt.Sprintf("Nothing to change: topic %s already has %s.", o.Topic, human.Plural(int(o.Total), "partition")), nil
 	}
 	if err := o.send(ctx, c, false); err != nil {
 		return "", err

@@ -18,11 +18,12 @@ import (
 	"kdrill/internal/shell"
 )
 
-// AlterConfigs sets and removes configs of a topic, a broker or all brokers. For a removed config, the value of the next
-// source applies: that of the broker, of its file, or the default.
+// AlterConfigs sets and removes configs of a topic, a group, a broker or all brokers. For a removed config, the value of the
+// next source applies: that of the broker, of its file, or the default.
 type AlterConfigs struct {
 	Topic  string
 	Broker string // the ID of a broker or [kclient.AllBrokers], if it is not a topic's config
+	Group  string // instead of a topic
 	Set    map[string]string
 	Unset  []string
 
@@ -34,6 +35,9 @@ func (o AlterConfigs) Line() shell.Line {
 	line := shell.Command("kdrill topic alter", o.Topic)
 	switch o.Broker {
 	case "":
+		if o.Group != "" {
+			line = shell.Command("kdrill group alter", o.Group)
+		}
 	case kclient.AllBrokers:
 		line = shell.Command("kdrill broker alter").Add("--entity-default")
 	default:
@@ -45,10 +49,13 @@ func (o AlterConfigs) Line() shell.Line {
 	return withConfigs(line, withoutSecrets(o.Set)).With("--delete-config", o.Unset...)
 }
 
-// Owner returns the name of the topic or broker with these configs.
+// Owner returns the name of the topic, group or broker with these configs.
 func (o AlterConfigs) Owner() string {
 	if o.Broker != "" {
 		return kclient.BrokerWords(o.Broker)
+	}
+	if o.Group != "" {
+		return "group " + o.Group
 	}
 	return o.Topic
 }
@@ -140,7 +147,7 @@ func (o AlterConfigs) Interest() interests.Interest {
 
 // Plan implements Operation. A snapshot has no configs of brokers, so [AlterConfigs.PlanNow] plans their changes.
 func (o AlterConfigs) Plan(s *admin.Snapshot) (Plan, error) {
-	if o.Broker != "" {
+	if o.Broker != "" || o.Group != "" {
 		return o.changes(func(string) present { return present{value: human.Unknown, withoutWords: human.Unknown} }, o.judgeBroker)
 	}
 	t := &admin.Topic{}
@@ -215,6 +222,9 @@ func (o AlterConfigs) topicWarnings(s *admin.Snapshot, t *admin.Topic) string {
 func (o AlterConfigs) PlanNow(ctx context.Context, c *kclient.Client) (Plan, error) {
 	if o.Broker != "" {
 		return o.planBroker(ctx, c)
+	}
+	if o.Group != "" {
+		return o.planGroup(ctx, c)
 	}
 	s, err := observe.Once(ctx, c, o.Interest())
 	if err != nil {
@@ -296,6 +306,9 @@ func (o AlterConfigs) send(ctx context.Context, c *kclient.Client, check bool) e
 	}
 	if o.Broker != "" {
 		return o.sendBroker(ctx, c, configs, check)
+	}
+	if o.Group != "" {
+		return o.sendGroup(ctx, c, configs, check)
 	}
 	req := configsRequest(kmsg.ConfigResourceTypeTopic, map[string]map[string]*string{o.Topic: configs})
 	req.ValidateOnly = check

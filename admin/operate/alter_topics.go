@@ -114,7 +114,7 @@ func (o AlterTopics) PlanNow(ctx context.Context, c *kclient.Client) (Plan, erro
 	var known []*admin.Topic
 	for i, t := range described {
 		if t.Err == nil {
-			topics[i].Configs, topics[i].Inherited = splitBySource(t.Entries)
+			topics[i].Configs, topics[i].Inherited = SplitBySource(t.Entries)
 			known = append(known, &topics[i])
 		}
 	}
@@ -129,8 +129,8 @@ func (o AlterTopics) PlanNow(ctx context.Context, c *kclient.Client) (Plan, erro
 	return plan, err
 }
 
-// splitBySource returns the values that a topic sets, and those that apply without them.
-func splitBySource(entries []kclient.ConfigEntry) (own, inherited map[string]string) {
+// SplitBySource returns the values that a topic sets, and those that apply without them.
+func SplitBySource(entries []kclient.ConfigEntry) (own, inherited map[string]string) {
 	own, inherited = map[string]string{}, map[string]string{}
 	for _, e := range entries {
 		if e.Source != kclient.SourceTopic {

@@ -287,13 +287,28 @@ func OnceGone(ctx context.Context, create func() error) error {
 // Exists reports whether [CreateTopic] failed because its topic exists.
 func Exists(err error) bool { return errors.Is(err, kerr.TopicAlreadyExists) }
 
-// Matches reports whether a topic has all settings that the operation names.
-func (o CreateTopic) Matches(t *admin.Topic) bool {
-	configs, err := configValues(o.Configs)
-	for name, value := range configs {
-		if t.Configs[name] != value {
-			return false
-		}
+// Existing reads the topic, and returns a phrase for each setting in which it differs from the operation.
+func Existing(ctx context.Context, c *kclient.Client, o CreateTopic) (s *admin.Snapshot, differences []string, err error) {
+	if o, err = o.complete(ctx, c); err != nil {
+		return nil, nil, err
 	}
-	return err == nil && (o.Partitions == 0 || int(o.Partitions) == len(t.Partitions)) && (o.ReplicationFactor == 0 || int(o.ReplicationFactor) == t.Totals().Replicas)
+	if s, err = observe.Once(ctx, c, AlterConfigs{Topic: o.Topic}.Interest()); err != nil {
+		return nil, nil, err
+	}
+	t, exists := s.Topic(o.Topic)
+	if !exists {
+		return nil, nil, kclient.NoTopic(s, o.Topic)
+	}
+
+	if o.Partitions > 0 && int(o.Partitions) != len(t.Partitions) {
+		differences = append(differences, fmt.Sprintf("%s instead of %d", human.Plural(len(t.Partitions), "partition"), o.Partitions))
+	}
+	if replicas := t.Totals().Replicas; o.ReplicationFactor > 0 && int(o.ReplicationFactor) != replicas {
+		differences = append(differences, fmt.Sprintf("replication factor %d instead of %d", replicas, o.ReplicationFactor))
+	}
+	plan, err := AlterConfigs{Set: o.Configs}.planValues(nil, t)
+	for _, c := range plan.configs {
+		differences = append(differences, fmt.Sprintf("%s %s instead of %s", c.name, c.Before, c.After))
+	}
+	return s, differences, err
 }

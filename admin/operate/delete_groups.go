@@ -1,6 +1,7 @@
 package operate
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -30,7 +31,7 @@ func (o DeleteGroups) Line() shell.Line {
 func (o DeleteGroups) Interest() interests.Interest { return interestIn(o.Groups) }
 
 func interestIn(groups []string) interests.Interest {
-	if len(groups) == 1 {
+	if len(groups) == 1 && groups[0] != "" { // an interest cannot name the group with the empty name
 		return interests.Interest{Group: groups[0], Readers: true}
 	}
 	return interests.Interest{Groups: true, Readers: true}
@@ -63,7 +64,7 @@ func (o DeleteGroups) Plan(s *admin.Snapshot) (Plan, error) {
 			}
 		}
 		offsets := "offsets in " + human.Plural(len(g.Partitions), "partition")
-		plan.Changes = append(plan.Changes, Change{What: "group " + name, Before: offsets, After: "deleted"})
+		plan.Changes = append(plan.Changes, Change{What: "group " + groupWord(name), Before: offsets, After: "deleted"})
 		plan.subjects.add(riskIf(standalone.Text != "")-1/float64(len(g.Partitions)+2), name, offsets) // more offsets come first
 	}
 	plan.alert(streamsState(s, o.Groups, ": it is not deleted.", ""))
@@ -99,10 +100,13 @@ func (o DeleteGroups) Do(ctx context.Context, c *kclient.Client) (string, error)
 	case refused != nil:
 		return "", refused
 	case len(deleted) == 1:
-		return "Group " + deleted[0] + " deleted.", nil
+		return "Group " + groupWord(deleted[0]) + " deleted.", nil
 	}
 	return human.Plural(len(deleted), "group") + " deleted.", nil
 }
+
+// groupWord returns the name of a group for a sentence. Old Java clients use the empty name.
+func groupWord(name string) string { return cmp.Or(name, "''") }
 
 // errNoSuchGroup is the error for a group that certainly does not exist.
 var errNoSuchGroup = errors.New("there is no group")

@@ -87,7 +87,7 @@ func (o DeleteSchema) PlanNow(ctx context.Context, c *kclient.Client) (Plan, err
 func (o DeleteSchema) find(ctx context.Context, registry *schemas.Registry, subject string) (found []schemas.Registered, err error) {
 	all, err := registry.Versions(ctx, subject)
 	if schemas.IsMissing(err) {
-		return nil, fmt.Errorf("there is no subject %s", subject)
+		return nil, notFound{fmt.Errorf("there is no subject %s", subject)}
 	} else if err != nil {
 		return nil, err
 	}
@@ -101,9 +101,10 @@ func (o DeleteSchema) find(ctx context.Context, registry *schemas.Registry, subj
 		found = append(found, v)
 	}
 	if len(found) == 0 && !o.Permanent {
-		return nil, fmt.Errorf("%s has no such version, or it is already deleted: to delete it permanently, add --permanent", subject)
+		const text = "%s has no such version, or it is already deleted: to delete it permanently, add --permanent"
+		return nil, notFound{fmt.Errorf(text, subject)}
 	} else if len(found) == 0 {
-		return nil, fmt.Errorf("%s has no such version", subject)
+		return nil, notFound{fmt.Errorf("%s has no such version", subject)}
 	}
 	return found, nil
 }

@@ -21,6 +21,8 @@ import (
 // DeleteTopics deletes topics and their records.
 type DeleteTopics struct {
 	Topics []string
+	// IfExists counts a topic as deleted if the controller no longer knows it, while a broker still lists it.
+	IfExists bool
 
 	ids map[string]string // by name: only the topics with these ids are deleted
 }
@@ -128,7 +130,7 @@ func (o DeleteTopics) Do(ctx context.Context, c *kclient.Client) (string, error)
 	var deleted []string
 	var refused error
 	for _, name := range o.Topics {
-		if err := results[name]; err == nil {
+		if err := results[name]; err == nil || o.IfExists && errors.Is(err, kerr.UnknownTopicOrPartition) {
 			deleted = append(deleted, name)
 		} else if refused == nil {
 			refused = fmt.Errorf("delete topic %s: %w", name, orNoSuchTopic(name, err))

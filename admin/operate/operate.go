@@ -80,6 +80,9 @@ func planFromSnapshot(ctx context.Context, c *kclient.Client, o Operation) (Plan
 	if err != nil {
 		return Plan{}, err
 	}
+	if reset, ok := o.(ResetOffsets); ok {
+		reset.noteAbsentGroups(ctx, c, s)
+	}
 	return o.Plan(s)
 }
 

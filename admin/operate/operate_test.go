@@ -121,14 +121,14 @@ func TestTheLifeOfATopic(t *testing.T) {
 }
 
 func TestWhatABrokerRefusesIsOneSentence(t *testing.T) {
-	_, c := dial(t, kfake.SeedTopics(1, "orders", "bills"))
+	_, c := dial(t, kfake.SeedTopics(2, "orders", "bills"))
 	for want, o := range map[string]Operation{
 		"create topic orders: ": CreateTopic{Topic: "orders", Partitions: 1},
 		"delete topic nope: there is no topic nope: list all topics with kdrill topics": DeleteTopics{Topics: []string{"nope"}},
 		"delete topic gone: there is no topic gone: list all topics with kdrill topics (bills deleted)": DeleteTopics{
 			Topics: []string{"gone", "bills"},
 		},
-		"cannot change orders to 1 partitions: it has 1, and partitions cannot be removed": AddPartitions{"orders", 1},
+		"cannot change orders to 1 partitions: it has 2, and partitions cannot be removed": AddPartitions{"orders", 1},
 		"change nope to 3 partitions: there is no topic nope":                              AddPartitions{"nope", 3},
 		"alter topic nope: there is no topic nope": AlterConfigs{
 			Topic: "nope", Unset: []string{"retention.ms"},
@@ -194,7 +194,7 @@ func TestWhatCannotBeDoneIsKnownBefore(t *testing.T) {
 		"there is no topic nope: list all topics with kdrill topics": DeleteTopics{
 			Topics: []string{"orders", "nope"},
 		},
-		"cannot change orders to 3 partitions: it has 3, and partitions cannot be removed": AddPartitions{"orders", 3},
+		"cannot change orders to 2 partitions: it has 3, and partitions cannot be removed": AddPartitions{"orders", 2},
 		"there is no partition orders/3: kdrill topics lists all topics with their partitions": Elect{
 			Partitions: []admin.TopicPartition{{Topic: "orders", Partition: 3}},
 		},

@@ -31,12 +31,17 @@ func Permitted(ctx context.Context, c *kclient.Client, o Operation) error {
 	case Produce:
 		return c.MaySendForTopics(ctx, kmsg.Produce, o.Topic)
 	case AddPartitions:
+		if grows, err := o.checkGrowth(ctx, c); err == nil && !grows {
+			return nil
+		}
 		return c.MaySendForTopics(ctx, kmsg.CreatePartitions, o.Topic)
 	case AlterConfigs:
 		if o.Broker != "" {
 			return c.MaySendForCluster(ctx, kmsg.IncrementalAlterConfigs)
 		}
-		return c.MaySendForTopics(ctx, kmsg.IncrementalAlterConfigs, o.Topic)
+		if o.Group == "" {
+			return c.MaySendForTopics(ctx, kmsg.IncrementalAlterConfigs, o.Topic)
+		}
 	case UpdateFeatures:
 		return c.MaySendForCluster(ctx, kmsg.UpdateFeatures)
 	case AddACLs:

@@ -12,6 +12,7 @@ import (
 	"kdrill/admin"
 	"kdrill/admin/kclient"
 	"kdrill/admin/security/access"
+	"kdrill/internal/human"
 	"kdrill/internal/shell"
 )
 
@@ -74,15 +75,15 @@ func (o AlterQuota) PlanNow(ctx context.Context, c *kclient.Client) (Plan, error
 	return o.plan(all), err
 }
 
-// removals returns the limits to remove, or an error if the operation changes none.
+// removals returns the limits to remove, or an error if the quota to delete does not exist.
 func (o AlterQuota) removals(all []access.Quota) ([]string, error) {
 	present := o.ownLimits(all)
 	remove := slices.DeleteFunc(slices.Clone(o.Remove), func(name string) bool { _, limited := present[name]; return !limited })
 	if o.All {
 		remove = slices.Sorted(maps.Keys(present))
 	}
-	if len(remove)+len(o.Set) == 0 {
-		return nil, fmt.Errorf("there is no such quota for %s: kdrill quotas lists them", o.Of)
+	if o.All && len(remove)+len(o.Set) == 0 {
+		return nil, notFound{fmt.Errorf("there is no such quota for %s: kdrill quotas lists them", o.Of)}
 	}
 	return remove, nil
 }
@@ -178,6 +179,9 @@ func (o AlterQuota) Do(ctx context.Context, c *kclient.Client) (string, error) {
 	remove, err := o.removals(all)
 	if err != nil {
 		return "", err
+	}
+	if len(remove)+len(o.Set) == 0 {
+		return "Nothing to change: " + o.Of.String() + " has no " + human.And(o.Remove) + ".", nil
 	}
 	if _, err := c.Change(ctx, access.QuotaChange(o.Of, o.Set, remove)); err != nil {
 		return "", fmt.Errorf("change the quota of %s: %w", o.Of, err)

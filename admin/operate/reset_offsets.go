@@ -25,7 +25,8 @@ type ResetOffsets struct {
 	// OnlyNew refuses a group that exists, so that a copy of offsets overwrites nothing.
 	OnlyNew bool
 
-	planned map[string][]move // by group: only these moves are made
+	planned  map[string][]move // by group: only these moves are made
+	isExport bool              // nothing is committed
 }
 
 // Place is a topic, or some partitions of it.
@@ -94,6 +95,13 @@ func (o ResetOffsets) Interest() interests.Interest {
 	for _, p := range o.Only {
 		i.Offsets = append(i.Offsets, p.Topic)
 	}
+	for _, group := range o.Groups {
+		for at := range o.To.saved[group] {
+			if len(o.Only) == 0 && !slices.Contains(i.Offsets, at.Topic) {
+				i.Offsets = append(i.Offsets, at.Topic)
+			}
+		}
+	}
 	return i
 }
 
@@ -108,13 +116,13 @@ type move struct {
 
 // Plan implements Operation. For a single group it lists each partition, for several groups each group.
 func (o ResetOffsets) Plan(s *admin.Snapshot) (plan Plan, err error) {
-	if o.To, err = o.To.resolve(s); err != nil {
-		return Plan{}, err
-	}
 	planned := map[string][]move{}
 	var aboutSource string
 	var aboutRange, aboutConsumers []Consequence
 	for _, group := range o.Groups {
+		if o.To, err = o.To.resolve(s, group); err != nil {
+			return Plan{}, err
+		}
 		moves, err := o.targets(s, group)
 		if err != nil {
 			return Plan{}, err
@@ -172,7 +180,7 @@ func (o ResetOffsets) findNewGroups(s *admin.Snapshot) ([]string, error) {
 		_, exists := s.Group(name)
 		return exists
 	})
-	if len(created) == len(o.Groups) {
+	if len(created) == len(o.Groups) || o.To.Option == FromFile {
 		return created, nil
 	}
 	for _, name := range created {
@@ -191,7 +199,7 @@ func describeNewGroups(names []string) string {
 	case 0:
 		return ""
 	case 1:
-		return "Group " + names[0] + " is new."
+		return "Group " + groupWord(names[0]) + " is new."
 	}
 	return "Groups " + human.And(names) + " are new."
 }
@@ -214,7 +222,7 @@ func (o ResetOffsets) wantedOffset(m move) int64 {
 		return o.To.n
 	case ShiftBy:
 		return m.from + o.To.n
-	case ToGroup:
+	case ToGroup, FromFile:
 		return o.To.offsets[m.TopicPartition]
 	}
 	return m.to
@@ -311,7 +319,10 @@ func (o ResetOffsets) findGroup(s *admin.Snapshot, name string) (*admin.Group, e
 		return nil, fmt.Errorf("there is already a group %s: choose another name, or reset it without --only-new", name)
 	}
 	g, err := stopped(s, name)
-	mayBeNew := len(o.Only) > 0 || o.To.Option == ToGroup
+	if o.isExport {
+		g, err = known(s, name)
+	}
+	mayBeNew := len(o.Only) > 0 || o.To.Option == ToGroup || o.To.Option == FromFile
 	if mayBeNew && errors.Is(err, errNoSuchGroup) {
 		return nil, nil
 	}
@@ -338,7 +349,7 @@ func (o ResetOffsets) targets(s *admin.Snapshot, group string) (moves []move, er
 	if o.planned != nil {
 		return updateMoves(s, committed, o.planned[group])
 	}
-	if o.To, err = o.To.resolve(s); err != nil {
+	if o.To, err = o.To.resolve(s, group); err != nil {
 		return nil, err
 	}
 	if places, err = o.places(s, group, places); err != nil {
@@ -368,8 +379,8 @@ func (o ResetOffsets) places(s *admin.Snapshot, group string, own []admin.TopicP
 		return nil, err
 	case o.To.Option == ToGroup && o.To.Value == group:
 		return nil, fmt.Errorf("group %s cannot take its own offsets: name another group with --to-group", group)
-	case o.To.Option == ToGroup:
-		return o.To.sourcePlaces(o.Only)
+	case o.To.Option == ToGroup, o.To.Option == FromFile:
+		return o.To.sourcePlaces(group, o.Only)
 	case len(named) > 0:
 		return named, nil
 	case len(own) == 0:

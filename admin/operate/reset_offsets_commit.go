@@ -38,6 +38,7 @@ func (o ResetOffsets) Reset(ctx context.Context, c *kclient.Client) (done string
 		if err != nil {
 			return err
 		}
+		single.noteAbsentGroups(ctx, c, s)
 		if _, exists := s.Group(group); !exists {
 			created = append(created, group)
 		}
@@ -66,9 +67,9 @@ func (o ResetOffsets) describeResult(moved int) string {
 	case len(o.Groups) > 1:
 		return human.Plural(len(o.Groups), "group") + " have new offsets in " + human.Plural(moved, "partition") + "."
 	case moved == 0:
-		return "Nothing to change: group " + o.Groups[0] + " already has these offsets."
+		return "Nothing to change: group " + groupWord(o.Groups[0]) + " already has these offsets."
 	}
-	return "Group " + o.Groups[0] + " has new offsets in " + human.Plural(moved, "partition") + "."
+	return "Group " + groupWord(o.Groups[0]) + " has new offsets in " + human.Plural(moved, "partition") + "."
 }
 
 // reset sets the offsets of a group, and returns the moves that it has made.

@@ -15,13 +15,14 @@ import (
 
 // Target is the new position of a group, as in the options of Apache's kafka-consumer-groups.
 type Target struct {
-	Option string // earliest, latest, offset, datetime, duration, shift or group
+	Option string // earliest, latest, offset, datetime, duration, shift, group or file
 	Value  string // the text given by the user, empty for the first two
 
 	n  int64     // for offset and shift
 	at time.Time // for datetime and duration
 
-	offsets map[admin.TopicPartition]int64 // for group, after [Target.resolve]
+	offsets map[admin.TopicPartition]int64 // for group and file, after [Target.resolve]
+	saved   SavedOffsets                   // for file
 }
 
 // The options for a target on the command line.
@@ -33,6 +34,7 @@ const (
 	ByDuration = "by-duration"
 	ShiftBy    = "shift-by"
 	ToGroup    = "to-group"
+	FromFile   = "from-file"
 )
 
 // NewTarget parses the value of an option. As in Apache's tool, a time without a zone is UTC.
@@ -151,7 +153,7 @@ func (t Target) in(s *admin.Snapshot, at admin.TopicPartition, committed int64) 
 		if offset = since; since < 0 { // nothing was written after that time
 			return p.End, nil
 		}
-	case ToGroup:
+	case ToGroup, FromFile:
 		offset = t.offsets[at]
 	case ShiftBy:
 		if committed < 0 {

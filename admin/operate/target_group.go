@@ -2,6 +2,7 @@ package operate
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"slices"
 
@@ -9,9 +10,10 @@ import (
 	"kdrill/internal/human"
 )
 
-// resolve returns the target with the committed offsets of its group, if it names one.
-func (t Target) resolve(s *admin.Snapshot) (Target, error) {
+// resolve returns the target with the offsets for a group, if it takes them from another group or from a file.
+func (t Target) resolve(s *admin.Snapshot, group string) (Target, error) {
 	if t.Option != ToGroup {
+		t.offsets = t.saved[group]
 		return t, nil
 	}
 	source, err := known(s, t.Value)
@@ -27,8 +29,12 @@ func (t Target) resolve(s *admin.Snapshot) (Target, error) {
 	return t, nil
 }
 
-// sourcePlaces returns the partitions in which the group of a resolved target has offsets. Unless named is empty, it selects among them.
-func (t Target) sourcePlaces(named []Place) (places []admin.TopicPartition, err error) {
+// sourcePlaces returns the partitions in which a resolved target has offsets. Unless named is empty, it selects among them.
+func (t Target) sourcePlaces(group string, named []Place) (places []admin.TopicPartition, err error) {
+	lacks := "group " + t.Value + " has no committed offsets"
+	if t.Option == FromFile {
+		lacks = t.Value + " has no offsets of group " + group
+	}
 	for at := range t.offsets {
 		if len(named) == 0 || slices.ContainsFunc(named, func(p Place) bool { return p.has(at.Topic, at.Partition) }) {
 			places = append(places, at)
@@ -36,11 +42,11 @@ func (t Target) sourcePlaces(named []Place) (places []admin.TopicPartition, err 
 	}
 	for _, p := range named {
 		if !slices.ContainsFunc(places, func(at admin.TopicPartition) bool { return p.has(at.Topic, at.Partition) }) {
-			return nil, fmt.Errorf("group %s has no committed offsets in %s", t.Value, p)
+			return nil, fmt.Errorf("%s in %s", lacks, p)
 		}
 	}
 	if len(places) == 0 {
-		return nil, fmt.Errorf("group %s has no committed offsets", t.Value)
+		return nil, errors.New(lacks)
 	}
 	slices.SortFunc(places, func(a, b admin.TopicPartition) int {
 		return cmp.Or(cmp.Compare(a.Topic, b.Topic), cmp.Compare(a.Partition, b.Partition))
@@ -80,7 +86,7 @@ func (o ResetOffsets) findLeftOut(s *admin.Snapshot, group string) (names []stri
 	if o.To.Option != ToGroup || !exists {
 		return nil
 	}
-	source, err := o.To.resolve(s)
+	source, err := o.To.resolve(s, group)
 	if err != nil { // the reset reports it
 		return nil
 	}

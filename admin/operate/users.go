@@ -221,9 +221,9 @@ func (o DeleteUsers) find(ctx context.Context, c *kclient.Client, user string) (
 	}
 	switch {
 	case len(a.Credentials) == 0:
-		return nil, fmt.Errorf("there is no user %s that logs in with SCRAM: kdrill users lists them", user)
+		return nil, notFound{fmt.Errorf("there is no user %s that logs in with SCRAM: kdrill users lists them", user)}
 	case len(mechanisms) == 0:
-		return nil, fmt.Errorf("user %s has no password for %s", user, human.And(o.Mechanisms))
+		return nil, notFound{fmt.Errorf("user %s has no password for %s", user, human.And(o.Mechanisms))}
 	}
 	return mechanisms, nil
 }

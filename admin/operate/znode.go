@@ -1,6 +1,7 @@
 package operate
 
 import (
+	"bytes"
 	"context"
 	"errors"
 	"fmt"
@@ -75,6 +76,15 @@ func PreviewZnode(ctx context.Context, c *znodes.Client, o OnZnode) (Plan, error
 	return o.Plan(now)
 }
 
+// znodeExists is the error of a plan that creates an existing znode.
+type znodeExists struct{ error }
+
+// IsZnodeDone reports whether the plan of a creation or a deletion has failed because the znode already has that state.
+func IsZnodeDone(err error) bool {
+	_, exists := errors.AsType[znodeExists](err)
+	return exists || isNotFound(err)
+}
+
 // shown is how many bytes of a znode's data a plan contains.
 const shown = 60
 
@@ -108,7 +118,7 @@ func (z Znode) missing(at string, version int32) error {
 	}
 	switch {
 	case z.Node == nil:
-		return fmt.Errorf("there is no znode %s", at)
+		return notFound{fmt.Errorf("there is no znode %s", at)}
 	case version != znodes.AnyVersion && version != z.Stat.Version:
 		return fmt.Errorf("%s has changed since you read it: read it again", at)
 	}
@@ -140,7 +150,10 @@ func (o CreateZnode) Line() shell.Line {
 // Plan implements OnZnode.
 func (o CreateZnode) Plan(now Znode) (Plan, error) {
 	if now.Node != nil && !o.Sequential {
-		return Plan{}, fmt.Errorf("there is already a znode %s", o.Path)
+		if !bytes.Equal(now.Data, o.Data) {
+			return Plan{}, znodeExists{fmt.Errorf("there is already a znode %s, with other data", o.Path)}
+		}
+		return Plan{}, znodeExists{fmt.Errorf("there is already a znode %s", o.Path)}
 	}
 	holds := "no data"
 	if len(o.Data) > 0 {

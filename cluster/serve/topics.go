@@ -6,9 +6,7 @@ import (
 	"fmt"
 	"net/http"
 
-	"kdrill/admin/interests"
 	"kdrill/admin/kclient"
-	"kdrill/admin/observe"
 	"kdrill/admin/operate"
 	"kdrill/cluster/fault"
 )
@@ -48,15 +46,11 @@ func (a *API) createTopic(r *http.Request) (any, error) {
 		if created = err == nil; !operate.Exists(err) {
 			return err
 		}
-		s, unknown := observe.Once(r.Context(), client, interests.Interest{Configs: o.Topic, Only: []string{o.Topic}})
+		_, differences, unknown := operate.Existing(r.Context(), client, o)
 		if unknown != nil {
 			return errors.Join(err, unknown)
 		}
-		t, ok := s.Topic(o.Topic)
-		if !ok {
-			return err
-		}
-		if !o.Matches(t) {
+		if len(differences) > 0 {
 			return fmt.Errorf("topic %s already exists with other settings: delete it first, or use another name", o.Topic)
 		}
 		return nil

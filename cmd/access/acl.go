@@ -82,7 +82,7 @@ func newACLAdd(changer cli.Changer) *cobra.Command {
 	c.Flags().StringArrayVar(&o.Operations, "operation", nil, "operation, such as Read, Write or AlterConfigs (default All); may be repeated")
 	targetFlags(c, &o.Targets)
 	c.Flags().StringVar(&o.Pattern, "resource-pattern-type", access.Literal, "literal, or prefixed for all names that begin with the given ones")
-	return f.Define(c)
+	return f.IfNotExists(f.Define(c))
 }
 
 func newACLDelete(changer cli.Changer) *cobra.Command {
@@ -128,5 +128,5 @@ that match --principal, --host, --operation and the named resources. In a termin
 	}
 	o.flags(c)
 	by.flags(c, access.Literal)
-	return f.Define(c)
+	return f.IfExists(f.Define(c))
 }

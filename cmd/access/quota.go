@@ -117,5 +117,5 @@ func newQuotaDelete(changer cli.Changer) *cobra.Command {
 		},
 	}
 	q.flags(c)
-	return f.Define(c)
+	return f.IfExists(f.Define(c))
 }

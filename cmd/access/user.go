@@ -66,7 +66,7 @@ func newUserSet(a *cli.App) *cobra.Command {
 	c.Flags().Int32Var(&o.Iterations, "iterations", 0,
 		"iterations of the hash, up to 16384: more make it slower to guess the password (default: as before, or 4096)")
 	c.Flags().StringVar(&file, "password-file", "", "file with the password in its first line")
-	return complete.AccessFlags(a, f.Define(c))
+	return complete.AccessFlags(a, f.IfNotExists(f.Define(c)))
 }
 
 // maySetPassword returns the refusals that do not depend on the password, so that the user does not type it in vain.
@@ -106,7 +106,7 @@ func newUserDelete(changer cli.Changer) *cobra.Command {
 		},
 	}
 	mechanismFlag(c, &o.Mechanisms)
-	return f.Define(c)
+	return f.IfExists(f.Define(c))
 }
 
 // password reads a new password from a file, from a terminal without showing it, or from standard input.

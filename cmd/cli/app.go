@@ -20,7 +20,7 @@ import (
 type App struct {
 	Connection
 	Streams
-	ReadOnly bool // the console is read-only and must not start processes
+	ReadOnly bool // --read-only: the command changes no cluster, and starts no nodes
 
 	isCompleting    bool      // a shell asks for completions
 	isClusterNamed  bool      // see [NameCluster]

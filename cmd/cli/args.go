@@ -8,6 +8,8 @@ import (
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
+
+	"kdrill/internal/bootstrap"
 )
 
 // RefuseEmpty returns an error for an empty flag or argument. An unset shell variable must not select the default cluster, topic or file.
@@ -26,7 +28,9 @@ func RefuseEmpty(c *cobra.Command, args []string) (err error) {
 	}
 	names := strings.Fields(c.Use) // the command, then its arguments
 	for i, arg := range args {
-		if name := names[min(i+1, len(names)-1)]; arg == "" && err == nil && !strings.Contains(name, "DATA") {
+		name := names[min(i+1, len(names)-1)]
+		mayBeEmpty := strings.Contains(name, "DATA") || name == "GROUP…" // see [Matcher.Groups]
+		if arg == "" && err == nil && !mayBeEmpty {
 			err = Usagef("%s: %s is empty (is a variable unset?)", c.CommandPath(), strings.Trim(name, "[].…"))
 		}
 	}
@@ -56,6 +60,28 @@ func NoArgs(c *cobra.Command, args []string) error {
 		return Usage(WordError{problem, "kdrill help all lists them"})
 	}
 	return Usage(WordError{problem, c.CommandPath() + " --help lists them"})
+}
+
+// TakeAddress is [NoArgs] for the console, which takes the value of --bootstrap-server as its argument.
+func TakeAddress(c *cobra.Command, args []string) error {
+	if len(args) != 1 || !strings.Contains(args[0], ":") || bootstrap.Check(bootstrap.Split(args[0])) != nil {
+		return NoArgs(c, args)
+	}
+	if err := c.Flags().Set("bootstrap-server", args[0]); err != nil {
+		return flagError(c, err)
+	}
+	return nil
+}
+
+// SameAs annotates a command with the name of the command that it repeats.
+const SameAs = "same-as"
+
+// AsList turns a command such as topics into the subcommand list of its noun.
+func AsList(c *cobra.Command) *cobra.Command {
+	c.Annotations[SameAs], c.Short = c.Name(), "The same as kdrill "+c.Name()
+	c.Example = strings.ReplaceAll(c.Example, "kdrill "+c.Name(), "kdrill "+strings.TrimSuffix(c.Name(), "s")+" list")
+	c.Use, c.Aliases, c.SuggestFor = strings.Replace(c.Use, c.Name(), "list", 1), []string{"ls"}, nil
+	return c
 }
 
 // WordError is the error for a word that a command does not take. Its advice is general, and the corrected line may replace it.

@@ -221,10 +221,15 @@ func UseCluster(file *contexts.File, name string) error {
 	})
 }
 
+var errReadOnly = errors.New("--read-only allows no changes: leave it out to change the cluster")
+
 // changeCheck returns the check that runs before every change of the cluster; nil allows every change.
 func changeCheck(a *App) func() error {
 	if a.MayChange != nil {
 		return a.MayChange
+	}
+	if a.ReadOnly {
+		return func() error { return errReadOnly }
 	}
 	own := contextCheck(a)
 	if hasAddresses := a.Named == nil && a.Foreign() || a.scope == Services && namesService(&a.Connection); !hasAddresses {

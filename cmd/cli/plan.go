@@ -16,6 +16,7 @@ import (
 	"kdrill/admin/reassign/planner"
 	"kdrill/internal/document"
 	"kdrill/internal/human"
+	"kdrill/internal/plain"
 	"kdrill/internal/tabular"
 )
 
@@ -36,7 +37,7 @@ func (a *App) RefuseEarly() error {
 	if err := a.Settle(); err != nil {
 		return err
 	}
-	if a.Named != nil && (a.Named.Locked() || !a.Asks(false)) { // in both cases, the check asks nothing
+	if a.ReadOnly || a.Named != nil && (a.Named.Locked() || !a.Asks(false)) { // in these cases, the check asks nothing
 		return checkChange(a)
 	}
 	return nil
@@ -186,7 +187,37 @@ func printBrokerChanges(out io.Writer, brokers []planner.BrokerChange) {
 }
 
 // ChangeFlags has the flags of a command that shows its changes and asks for confirmation.
-type ChangeFlags struct{ Dry, Yes bool }
+type ChangeFlags struct {
+	Dry, Yes  bool
+	SkipsDone bool // --if-exists or --if-not-exists
+}
+
+// IfExists adds --if-exists to a command, and returns it.
+func (f *ChangeFlags) IfExists(c *cobra.Command) *cobra.Command {
+	c.Flags().BoolVar(&f.SkipsDone, "if-exists", false, "skip what does not exist, instead of failing")
+	return c
+}
+
+// IfNotExists adds --if-not-exists to a command, and returns it.
+func (f *ChangeFlags) IfNotExists(c *cobra.Command) *cobra.Command {
+	c.Flags().BoolVar(&f.SkipsDone, "if-not-exists", false, "leave what already exists unchanged, and succeed")
+	return c
+}
+
+// ReportNoChange prints the result of a change that has nothing left to do, after the reasons.
+func ReportNoChange(a *App, f ChangeFlags, skipped ...error) error {
+	printSkipped(a, skipped...)
+	if f.Dry {
+		return a.PrintPlan(operate.Plan{})
+	}
+	return a.Report("Nothing to change.", nil)
+}
+
+func printSkipped(a *App, reasons ...error) {
+	for _, reason := range reasons {
+		a.PrintWarning("skipped: " + plain.Line(DescribeError(a, reason)))
+	}
+}
 
 // Define adds --yes and --dry-run to a command, and returns it.
 func (f *ChangeFlags) Define(c *cobra.Command) *cobra.Command {
@@ -209,6 +240,16 @@ func (a *App) Change(c *cobra.Command, f ChangeFlags, o operate.Operation) error
 		return err
 	}
 	return a.WithClientFor(c.Context(), o, func(client *kclient.Client) error {
+		if f.SkipsDone {
+			rest, skipped, err := operate.Remaining(c.Context(), client, o)
+			if err != nil {
+				return err
+			}
+			if o = rest; rest == nil {
+				return ReportNoChange(a, f, skipped...)
+			}
+			printSkipped(a, skipped...)
+		}
 		return a.CarryOut(c.Context(), client, a.Propose(c.Context(), client, o), f)
 	})
 }

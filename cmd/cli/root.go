@@ -36,6 +36,9 @@ func NewRoot(a *App) *cobra.Command {
 					return err
 				}
 			}
+			if a.ReadOnly && changesProcesses(c) {
+				return errReadOnly
+			}
 			if follow, _ := c.Flags().GetBool("follow"); follow {
 				ctx, _ := WhileRead(c.Context(), a.Out) // ends with the program
 				c.SetContext(ctx)
@@ -51,7 +54,7 @@ func NewRoot(a *App) *cobra.Command {
 	flags.StringVar(&a.Context, "context", "", `name of a cluster from "kdrill context list"; `+ContextVariable+" sets the default")
 	a.Given = flags.Changed
 	a.warnOf, a.OnTakeOver = a.PrintWarning, a.PrintWarning
-	flags.StringSliceVar(&a.Bootstrap, "bootstrap-server", nil,
+	flags.StringSliceVarP(&a.Bootstrap, "bootstrap-server", "b", nil,
 		"addresses of brokers, as host:port,…, for a cluster that kdrill did not start")
 	flags.StringVar(&a.TargetsPath, "targets", "",
 		`file that lists nodes on other hosts, to cause faults there; see "kdrill targets --help"`)
@@ -71,6 +74,8 @@ func NewRoot(a *App) *cobra.Command {
 		"URL of the brokers' Prometheus metrics, such as http://{host}:7071/metrics, where {host} stands for each broker's host; "+
 			"needed to count the in-flight records of share groups")
 	RefuseSecondValues(flags, slices.Concat(clusterFlags, serviceFlags, []string{"command-config", "ssh", "socks", "kube-context"})...)
+	flags.BoolP("yes", "y", false, "do not ask for confirmation") // a command that asks has its own flag
+	flags.BoolVar(&a.ReadOnly, "read-only", false, "refuse every change and fault; --dry-run still shows them")
 	flags.StringVarP(&a.Output, "output", "o", "text", "output format: text or json; status also has prometheus, and tail csv")
 	return root
 }

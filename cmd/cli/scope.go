@@ -3,6 +3,7 @@ package cli
 import (
 	"cmp"
 	"slices"
+	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -52,6 +53,18 @@ func Prepare(conn *Connection, c *cobra.Command) {
 
 // sendsRequests reports whether a command needs only the addresses of a cluster, and none of its processes.
 func (s Scope) sendsRequests() bool { return s == Brokers || s == Services }
+
+// processReaders are the commands about processes that start, stop and disturb none of a cluster.
+var processReaders = []string{
+	"ps", "logs", "faults", "events", "record", "proxy clients", "proxy waits", "drill list", "drill show", "drill init", "drill check",
+}
+
+// changesProcesses reports whether a command line may change a cluster without a request to its servers, which would be checked.
+func changesProcesses(c *cobra.Command) bool {
+	isDry, _ := c.Flags().GetBool("dry-run")
+	isReader := slices.Contains(processReaders, strings.TrimPrefix(c.CommandPath(), "kdrill "))
+	return !scopeOf(c).sendsRequests() && scopeOf(c) != NoCluster && !isDry && !isReader
+}
 
 // clusterFlags are the flags that name a cluster.
 var clusterFlags = []string{"cluster", "context", "bootstrap-server", "zookeeper", "targets", "port-forward"}

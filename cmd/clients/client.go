@@ -83,7 +83,7 @@ chance. To see the spread, start several: --writers 5 --members 5.`,
 	flags.BoolVar(&choice.Transactional, "transactional", false, "also copy the records to a third topic in transactions, and compare the topics")
 	flags.StringVar(&choice.Run, "run", "", "also start this command; its environment variable BOOTSTRAP_SERVERS contains the addresses of the brokers")
 	flags.BoolVar(&choice.Itself, "on-topic", false, "write to TOPIC itself instead of TOPIC.kdrill")
-	flags.BoolVar(&yes, "yes", false, "do not ask for confirmation")
+	flags.BoolVarP(&yes, "yes", "y", false, "do not ask for confirmation")
 	return c
 }
 

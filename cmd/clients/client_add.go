@@ -93,7 +93,7 @@ func (f *addFlags) define(flags *pflag.FlagSet) {
 	flags.StringVar(&f.sample.Subjects.Value.Message, "message", "", "Protobuf message of the values, if their schema has several")
 	flags.StringVar(&f.sample.Subjects.Key.Name, "key-subject", "", "like --subject, for the keys")
 	flags.StringVar(&f.sample.Subjects.Key.Message, "key-message", "", "like --message, for the keys")
-	flags.BoolVar(&f.yes, "yes", false, "do not ask for confirmation")
+	flags.BoolVarP(&f.yes, "yes", "y", false, "do not ask for confirmation")
 }
 
 // A sample needs one of its sources. The details add to it.

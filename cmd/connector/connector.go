@@ -78,7 +78,7 @@ func newConnectorRestart(changer cli.Changer) *cobra.Command {
 
 func newConnectorDelete(changer cli.Changer) *cobra.Command {
 	var f cli.ChangeFlags
-	return f.Define(&cobra.Command{
+	return f.IfExists(f.Define(&cobra.Command{
 		Use:     "delete CONNECTOR…",
 		Short:   "Delete connectors; their offsets stay",
 		Example: "  kdrill connector delete orders-sink",
@@ -86,7 +86,7 @@ func newConnectorDelete(changer cli.Changer) *cobra.Command {
 		RunE: func(c *cobra.Command, names []string) error {
 			return changer.Change(c, f, operate.DeleteConnectors{Names: names})
 		},
-	})
+	}))
 }
 
 func newConnectorApply(changer cli.Changer) *cobra.Command {
@@ -115,7 +115,7 @@ func newConnectorApply(changer cli.Changer) *cobra.Command {
 		},
 	}
 	c.Flags().StringVar(&name, "name", "", "name of the connector (default: from the file)")
-	return f.Define(c)
+	return f.IfNotExists(f.Define(c))
 }
 
 func newConnectorAlter(changer cli.Changer) *cobra.Command {

@@ -49,19 +49,21 @@ func NewContext(a *cli.App) *cobra.Command {
 		Args:    cli.OneArg("name of a cluster"),
 		RunE:    func(cmd *cobra.Command, args []string) error { return useContext(cmd.Context(), a, args[0]) },
 	}
+	var f cli.ChangeFlags
 	remove := &cobra.Command{
 		Use:     "remove CLUSTER",
 		Short:   "Remove a cluster from the list; the cluster itself does not change",
 		Example: "  kdrill context remove staging",
 		Args:    cli.OneArg("name of a cluster"),
-		RunE:    func(_ *cobra.Command, args []string) error { return removeContext(a, args[0]) },
+		RunE:    func(_ *cobra.Command, args []string) error { return removeContext(a, args[0], f.SkipsDone) },
 	}
-	c.AddCommand(newContextAdd(a), list, choose, remove, newContextImport(a))
+	c.AddCommand(newContextAdd(a), list, choose, f.IfExists(remove), newContextImport(a))
 	return c
 }
 
 func newContextAdd(a *cli.App) *cobra.Command {
 	var c contexts.Context
+	var f cli.ChangeFlags
 	readOnly := true
 	add := &cobra.Command{
 		Use:   "add NAME",
@@ -78,6 +80,9 @@ func newContextAdd(a *cli.App) *cobra.Command {
 			}
 			if err := cli.CheckTheme(c.Theme); err != nil {
 				return cli.Usagef("--%w", err)
+			}
+			if file, err := cli.LoadContexts(); f.SkipsDone && err == nil && file.Contexts[args[0]] != nil {
+				return a.Done("kept", args[0])
 			}
 			return addContext(cmd.Context(), a, args[0], func(to *contexts.Context) {
 				given := cmd.Flags().Changed
@@ -102,7 +107,7 @@ func newContextAdd(a *cli.App) *cobra.Command {
 	a.AddFormat(flags)
 	flags.StringVar(&a.Format.Topic, "topic", "",
 		"topics to which --schema or --decoder applies: a name, or a pattern such as 'orders.*' (default: all)")
-	return add
+	return f.IfNotExists(add)
 }
 
 // addContext creates a context from the global flags, or changes the given parts of an existing one.
@@ -320,10 +325,13 @@ func useContext(ctx context.Context, a *cli.App, name string) error {
 	return a.Done("using", name)
 }
 
-func removeContext(a *cli.App, name string) error {
+func removeContext(a *cli.App, name string, ifExists bool) error {
 	file, err := cli.LoadContexts()
 	if err != nil {
 		return err
+	}
+	if ifExists && !cli.IsKnownCluster(file, name) {
+		return a.Done("already removed", name)
 	}
 	if file.Contexts[name] == nil {
 		return shell.Advise(cli.Usagef("there is no context %s", name), "to remove a local cluster, use", cli.PurgeCommand(name))

@@ -25,7 +25,7 @@ func TestConnectorCommandsReportARefusal(t *testing.T) {
 	defer worker.Close()
 	for _, command := range []string{
 		"alter sink --config a=b", "apply sink.json", "delete sink", "describe sink", "offsets sink", "pause sink", "reset sink",
-		"restart sink", "resume sink", "stop sink",
+		"restart sink", "resume sink", "stop sink", "delete sink --if-exists", "apply sink.json --if-not-exists",
 	} {
 		connectorCommands.Expect(t, testkit.Call{Command: "connector " + command, Fails: "refuses this user"}, "--connect", worker.URL)
 	}

@@ -17,13 +17,17 @@ func adviceFor(line string) string {
 
 func TestARefusedLineGetsTheLineThatWasMeant(t *testing.T) {
 	t.Parallel()
-	const lines = `topics -b kafka1 => topics --bootstrap-server kafka1:9092
+	const lines = `-b kafka1:9092 -L => topics -b kafka1:9092
 topics --bootstrap-servers a:1,b:2 --list => topics --bootstrap-server a:1,b:2
 bin/kafka-topics.sh --create --topic=orders --partition 3 => topic create orders --partitions 3
 topics --describe --under-replicated-partitions => status
 topics orders => topic describe orders
 topics create x retention.ms=1d => topic create x --config retention.ms=1d
-topic list => topics
+list topic => topic list
+consume --topic orders --max-messages 1 => consume orders --max 1
+configs --alter --entity-type groups --entity-name jobs --add-config a=b => group alter jobs --config a=b
+consumer-groups --group billing --reset-offsets --to-current --all-topics --export => group reset billing --export
+consumer-groups --group billing --reset-offsets --from-file f.csv --execute => group reset billing --from-file f.csv
 nodes => ps
 nodes -o json => ps -o json
 node ls => ps
@@ -96,11 +100,12 @@ func TestALineWithoutAnEquivalentGetsNoneToCopy(t *testing.T) {
 		"start --broker 3":                         "kdrill start --help",
 		"top broker-1":                             "kdrill help",
 		"elect orders/0 --uclean":                  "kdrill elect --help",
-		"consume from orders":                      "kdrill tail --help",
+		"consumer from orders":                     "kdrill tail --help",
 		"tail orders --limit 5 -o yaml":            "kdrill tail --help",
 		"delete orders --yes":                      "name the kind",
 		"reassign-partitions --cancel --reassignment-json-file p.json":    "cancels all moves",
 		"elect --election-type unclean --topic orders":                    "name each partition",
+		"groups --group a --reset-offsets --to-latest --export --execute": "--export changes nothing",
 		"groups --delete --all-groups":                                    "name the groups",
 		"-L -X sasl.password=hunter22":                                    "--command-config",
 		"configs --user a --add-config SCRAM-SHA-256=[password=hunter22]": "kdrill user set",

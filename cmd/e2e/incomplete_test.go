@@ -1,6 +1,7 @@
 package e2e
 
 import (
+	"cmp"
 	"encoding/json"
 	"errors"
 	"os/exec"
@@ -41,7 +42,7 @@ var readsOfOthers = []string{
 	"coordinators", "sessions", "znodes", "znode get", // ZooKeeper
 	"schemas", "schema describe", "schema versions", "schema diff", "schema topics", "schema check",
 	"connectors", "connector describe", "connector offsets",
-	"tail", "produce", "doctor", "events",
+	"tail", "consume", "produce", "doctor", "events",
 }
 
 func TestEachReadingCommandIsWalked(t *testing.T) {
@@ -52,10 +53,11 @@ func TestEachReadingCommandIsWalked(t *testing.T) {
 			top = top.Parent()
 		}
 		scope, name := cli.Scope(top.Annotations[cli.ScopeKey]), strings.TrimPrefix(c.CommandPath(), "kdrill ")
-		changes := c.Flags().Lookup("yes") != nil || c.Flags().Lookup("dry-run") != nil
+		changes := c.LocalNonPersistentFlags().Lookup("yes") != nil || c.Flags().Lookup("dry-run") != nil
 		if changes || c.HasSubCommands() || (scope != cli.Brokers && scope != cli.Services) {
 			continue
 		}
+		name = cmp.Or(c.Annotations[cli.SameAs], name)
 		isWalked := slices.Contains(readsOfOthers, name)
 		for line := range readStatuses {
 			isWalked = isWalked || strings.HasPrefix(line+" ", name+" ")

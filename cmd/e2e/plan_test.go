@@ -157,6 +157,7 @@ func abortUnderLibrdkafka(t *testing.T, c *localCluster) {
 
 func changeWithoutQuestion(t *testing.T, c *localCluster) {
 	c.Run("topic", "create", "plain", "--partitions", "1")
+	c.Run("topic", "create", "wide", "--partitions", "2")
 	c.Run("topic", "create", "compacted", "--config", "cleanup.policy=compact")
 	for _, step := range []struct{ acks, want string }{{"0", "1 of 1 records sent to plain"}, {"all", "written to plain/0"}} {
 		d := c.startDialogue(t, "produce plain --acks "+step.acks)
@@ -167,7 +168,7 @@ func changeWithoutQuestion(t *testing.T, c *localCluster) {
 	for _, step := range []struct{ line, want string }{
 		{"topic truncate plain missing --yes", "there is no topic missing"},
 		{"topic delete plain missing --yes", "there is no topic missing"},
-		{"topic alter plain --config retention.ms=1h --partitions 1 --yes", "partitions cannot be removed"},
+		{"topic alter wide --config retention.ms=1h --partitions 1 --yes", "partitions cannot be removed"},
 		{"group reset late --topic plain --to-offset 0 --yes", ""}, // a truncated topic would have no offset 0
 		{"group reset late --shift-by -4 --yes", "plain/0 has no offset -4, so group late gets the nearest one, 0."},
 		{"topic create thin --config min.insync.replicas=3", "min.insync.replicas 3 acts as 1"},
@@ -178,7 +179,7 @@ func changeWithoutQuestion(t *testing.T, c *localCluster) {
 			t.Errorf("%s: %q, want %q", step.line, errText, step.want)
 		}
 	}
-	if out := c.Run("topic", "describe", "plain"); strings.Contains(out, "retention.ms") {
+	if out := c.Run("topic", "describe", "wide"); strings.Contains(out, "retention.ms") {
 		t.Errorf("a part of a refused change was made:\n%s", out)
 	}
 }

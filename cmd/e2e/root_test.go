@@ -44,7 +44,7 @@ func TestFilesHaveTheNamesOfTheirCommands(t *testing.T) {
 	t.Parallel()
 	for _, c := range visibleCommands(cmd.Commands()) {
 		words := strings.Fields(strings.ReplaceAll(c.CommandPath(), "-", "_"))[1:]
-		if words[0] == "help" {
+		if words[0] == "help" || c.Annotations[cli.SameAs] != "" {
 			continue
 		}
 		want := []string{words[0] + ".go", strings.Join(words, "_") + ".go"}

@@ -21,10 +21,10 @@ func TestTailOfCommittedRecords(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	for flag, status := range map[string]int{"--committed": 0, "--committed=false": 4} {
+	for _, flag := range []string{"--committed", "--committed=false"} {
 		tail := limited(t, "kdrill", "--bootstrap-server", address, "tail", "orders", "--values", flag)
-		if got, err := tail.Output(); string(got) != "committed\n" || tail.ProcessState.ExitCode() != status {
-			t.Errorf("%s: %q, want only the committed record and the status %d: %v", flag, got, status, err)
+		if got, err := tail.Output(); string(got) != "committed\n" || err != nil {
+			t.Errorf("%s: %q, want only the committed record: %v", flag, got, err)
 		}
 	}
 }

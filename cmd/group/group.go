@@ -3,7 +3,10 @@ package group
 
 import (
 	"cmp"
+	"context"
+	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"strconv"
 	"strings"
@@ -30,82 +33,195 @@ import (
 func NewGroup(a *cli.App) *cobra.Command {
 	c := &cobra.Command{
 		Use:   "group",
-		Short: "Describe, reset or delete a consumer group",
+		Short: "List, describe, alter, reset or delete consumer groups",
 		Args:  cli.NoArgs,
 		RunE:  func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
 
 		Annotations: cli.ActsOn(cli.Brokers),
 	}
-	c.AddCommand(newGroupDescribe(a), newGroupReset(a), newGroupSkip(a, &a.Streams), newGroupDelete(a), newGroupDeleteOffsets(a),
-		newGroupRemoveMembers(a))
+	c.AddCommand(cli.AsList(NewGroups(a)), newGroupDescribe(a), newGroupAlter(a), newGroupReset(a), newGroupSkip(a, &a.Streams),
+		newGroupDelete(a), newGroupDeleteOffsets(a), newGroupRemoveMembers(a))
 	return c
 }
 
+// patternHelp is for the commands that take patterns of groups.
+const patternHelp = "A GROUP with * or ? is a pattern, such as 'shop-*', unless a group has this name. '' is the group with the empty name."
+
+// changePatternHelp is patternHelp for a change.
+const changePatternHelp = patternHelp + " Both need --yes in a script."
+
 func newGroupDescribe(a *cli.App) *cobra.Command {
+	var f cli.ChangeFlags
 	var period time.Duration
 	var shared status.MuteFile
 	c := &cobra.Command{
-		Use:   "describe GROUP",
+		Use:   "describe GROUP…",
 		Short: "Show the members of a group and its lag in each partition",
-		Long: `Show the members of a group, its lag in each partition, and its findings. The worst partition comes first.
+		Long: `Show the members of a group, its lag in each partition, its configs and its findings. The worst partition comes first.
 
 BEHIND is the age of the oldest unread record. RETENTION LEFT is the time until retention may delete that record.
 MISSED counts the records that were deleted before
 the group committed them; they are not part of the lag. kdrill groups --help explains READER.
 
-The rows below the tables compare writes and reads before and now. They come from the last 15 minutes of Kafka's logs.`,
-		Example: "  kdrill group describe billing\n  kdrill group describe billing --observe 1m",
-		Args:    cli.OneArg("name of the group"),
-		RunE: func(cmd *cobra.Command, args []string) error {
+The rows below the tables compare writes and reads before and now. They come from the last 15 minutes of Kafka's logs.
+
+` + patternHelp + " JSON has a line for each group.",
+		Example: "  kdrill group describe billing\n  kdrill group describe billing --observe 1m\n  kdrill group describe 'shop-*' -o json",
+		Args:    cli.SomeArgs("group"),
+		RunE: func(cmd *cobra.Command, words []string) error {
 			return a.WithClient(cmd.Context(), func(client *kclient.Client) error {
 				mutes, err := status.AllMutes(a, &shared)
 				if err != nil {
 					return err
 				}
-				e, err := status.ReadFindings(cmd.Context(), a, client, interests.Interest{Group: args[0]}, period)
+				names, unlisted := cli.Matcher{App: a, Flags: f}.Groups(cmd.Context(), client, words)
+				if len(names) == 0 {
+					return unlisted
+				}
+				interest := interests.Interest{Group: names[0]}
+				if len(names) > 1 || names[0] == "" {
+					interest = interests.Everything()
+				}
+				e, err := status.ReadFindings(cmd.Context(), a, client, interest, period)
 				if err != nil {
 					return err
 				}
-				s := e.Snapshot
-				g, ok := s.Group(args[0])
-				if !ok {
-					a.Warn(s)
-					return explainMissingGroup(s, args[0])
-				}
-				omissions := mutes.Unmuted(listing.OmittedInGroup(g))
-				defer a.Warn(s, omissions...)
-				found := status.SelectFindings(a, s.Judgement, mutes, func(f *admin.Finding) bool {
-					return listing.ConcernsGroup(&s.Judgement, f, g.ID)
-				})
-				unjudged, neededHistory := findings.Unjudged(s, g)
-				if a.Output == "json" {
-					return cmp.Or(a.PrintJSON(struct {
-						shownGroup
-						Findings []status.Finding `json:"findings"`
-						Unjudged []string         `json:"unjudged"`
-						Past     *admin.GroupPast `json:"past,omitempty"`
-
-						OnlyMarkers bool     `json:"only_markers,omitempty"`
-						Connector   *sink    `json:"connector,omitempty"`
-						Incomplete  []string `json:"incomplete,omitempty"`
-					}{
-						show(g), found, append([]string{}, unjudged...), g.CurrentPast(), g.LagsOnlyByMarkers(), sinkOf(s, g),
-						cli.Reasons(omissions),
-					}), cli.IncompleteFor(omissions))
-				}
-				printGroup(&a.Streams, s, s.WithAllPartitions(g))
-				printSink(&a.Streams, s, g)
-				past := describePast(a, g)
-				found = withoutLines(found, past)
-				notChecked := status.DescribeUnjudged(a, unjudged, neededHistory, s)
-				_, err = fmt.Fprint(a.Out, past, status.DescribeFindings(a.Out, found, s.At), notChecked)
-				return cmp.Or(err, cli.IncompleteFor(omissions))
+				return cmp.Or(showGroups(cmd.Context(), a, client, e.Snapshot, names, mutes), unlisted)
 			})
 		},
 	}
 	status.ObserveFlag(c, &period)
 	shared.Define(c.Flags())
-	return c
+	return f.IfExists(c)
+}
+
+// showGroups prints the groups that exist, and fails if one does not.
+func showGroups(
+	ctx context.Context, a *cli.App, client *kclient.Client, s *admin.Snapshot, names []string, mutes listing.Mutes,
+) (err error) {
+	var all []listing.Omission
+	for i, name := range names {
+		configs := ownConfigs(ctx, a, client, name)
+		if i > 0 && a.Output != "json" {
+			fmt.Fprintln(a.Out)
+		}
+		switch g, exists := s.Group(name); {
+		case exists:
+			omissions := mutes.Unmuted(listing.OmittedInGroup(g))
+			all = append(all, omissions...)
+			err = cmp.Or(err, showGroup(a, s, g, configs, mutes, omissions))
+		case len(configs) > 0 && operate.LacksGroup(ctx, client, s, name):
+			err = cmp.Or(err, showConfigs(a, name, configs))
+		default:
+			err = cmp.Or(err, explainMissingGroup(s, name))
+		}
+	}
+	a.Warn(s, all...)
+	return cmp.Or(err, cli.IncompleteFor(all))
+}
+
+// ownConfigs returns the configs that are set for a group, or nil if they are unknown. Most logins that read a group may not see them.
+func ownConfigs(ctx context.Context, a *cli.App, client *kclient.Client, group string) map[string]string {
+	if group == "" { // Kafka stores none for it
+		return nil
+	}
+	entries, err := client.GroupConfigs(ctx, group)
+	if err != nil {
+		if !errors.Is(err, kclient.ErrNoGroupConfigs) && !kclient.Denied(err) {
+			a.PrintWarning("unknown: " + plain.Line(err.Error()))
+		}
+		return nil
+	}
+	own := map[string]string{}
+	for _, e := range entries {
+		if e.Source == kclient.SourceGroup {
+			own[e.Name] = e.Value
+		}
+	}
+	return own
+}
+
+func configLines(configs map[string]string) (lines []string) {
+	for _, name := range slices.Sorted(maps.Keys(configs)) {
+		lines = append(lines, plain.Line(name+"="+configs[name]))
+	}
+	return lines
+}
+
+// showConfigs prints a group that has nothing but configs. They are often set before its first member joins.
+func showConfigs(a *cli.App, name string, configs map[string]string) error {
+	a.PrintWarning(plain.Line("group " + name + " has only configs, and neither members nor offsets"))
+	if a.Output == "json" {
+		return a.PrintJSON(map[string]any{"id": name, "configs": configs})
+	}
+	_, err := fmt.Fprintln(a.Out, strings.Join(configLines(configs), "\n"))
+	return err
+}
+
+func showGroup(
+	a *cli.App, s *admin.Snapshot, g *admin.Group, configs map[string]string, mutes listing.Mutes, omissions []listing.Omission,
+) error {
+	found := status.SelectFindings(a, s.Judgement, mutes, func(f *admin.Finding) bool {
+		return listing.ConcernsGroup(&s.Judgement, f, g.ID)
+	})
+	unjudged, neededHistory := findings.Unjudged(s, g)
+	if a.Output == "json" {
+		return a.PrintJSON(struct {
+			shownGroup
+			Findings []status.Finding `json:"findings"`
+			Unjudged []string         `json:"unjudged"`
+			Past     *admin.GroupPast `json:"past,omitempty"`
+
+			Configs     map[string]string `json:"configs"` // null if they are unknown
+			OnlyMarkers bool              `json:"only_markers,omitempty"`
+			Connector   *sink             `json:"connector,omitempty"`
+			Incomplete  []string          `json:"incomplete,omitempty"`
+		}{
+			show(g), found, append([]string{}, unjudged...), g.CurrentPast(), configs, g.LagsOnlyByMarkers(), sinkOf(s, g),
+			cli.Reasons(omissions),
+		})
+	}
+	printGroup(&a.Streams, s, s.WithAllPartitions(g))
+	for _, line := range configLines(configs) {
+		fmt.Fprintln(a.Out, line)
+	}
+	printSink(&a.Streams, s, g)
+	past := describePast(a, g)
+	found = withoutLines(found, past)
+	notChecked := status.DescribeUnjudged(a, unjudged, neededHistory, s)
+	_, err := fmt.Fprint(a.Out, past, status.DescribeFindings(a.Out, found, s.At), notChecked)
+	return err
+}
+
+func newGroupAlter(changer cli.Changer) *cobra.Command {
+	var f cli.ChangeFlags
+	var configs, deleted []string
+	c := &cobra.Command{
+		Use:   "alter GROUP",
+		Short: "Change the configs of a group, also before its first member joins (Kafka 4)",
+		Example: "  kdrill group alter jobs --config share.auto.offset.reset=earliest\n" +
+			"  kdrill group alter billing --delete-config consumer.session.timeout.ms",
+		Args: cli.OneArg("name of the group"),
+		RunE: func(c *cobra.Command, args []string) (err error) {
+			o := operate.AlterConfigs{Group: args[0]}
+			if o.Set, err = cli.ParseConfigs(configs); err != nil {
+				return err
+			}
+			if o.Unset, err = cli.ParseConfigNames(deleted); err != nil {
+				return err
+			}
+			switch {
+			case len(o.Set)+len(o.Unset) == 0:
+				return cli.Usagef("group alter: the change is missing: add --config name=value or --delete-config name")
+			case cli.IsGroupPattern(o.Group): // Kafka would store the configs under this name
+				return cli.Usagef("group alter takes no pattern: name one group")
+			}
+			return changer.Change(c, f, o)
+		},
+	}
+	c.Flags().StringArrayVar(&configs, "config", nil, "set a config, as NAME=VALUE; may be repeated")
+	c.Flags().StringArrayVar(&deleted, "delete-config", nil, "reset these configs to their defaults, as NAME,NAME; may be repeated")
+	return f.Define(c)
 }
 
 // sink is the connector that reads with a group.
@@ -171,7 +287,7 @@ func printGroup(w *cli.Streams, s *admin.Snapshot, g *admin.Group) {
 		epochs += "  "
 	}
 	fmt.Fprintf(w.Out, "%s  %s  %s  coordinator %s  %s  %slag %s\n",
-		g.ID, g.Type, g.State, admin.NodeName(g.Coordinator), phrases.DescribeMembers(g), epochs, phrases.Behind(g))
+		cmp.Or(g.ID, "''"), g.Type, g.State, admin.NodeName(g.Coordinator), phrases.DescribeMembers(g), epochs, phrases.Behind(g))
 	columns := []tabular.Column{
 		tabular.Name.Titled("topic"), tabular.Figure.Titled("#"), tabular.Figure.Titled("committed").Optional(2),
 		tabular.Figure.Titled("end").Optional(3), tabular.Figure.Titled("lag"),
@@ -282,20 +398,29 @@ while the command runs.`,
 	return f.Define(c)
 }
 
-func newGroupDelete(changer cli.Changer) *cobra.Command {
+func newGroupDelete(a *cli.App) *cobra.Command {
 	var f cli.ChangeFlags
-	return f.Define(&cobra.Command{
+	return f.IfExists(f.Define(&cobra.Command{
 		Use:   "delete GROUP…",
 		Short: "Delete groups and their committed offsets; stop their members first",
 		Long: "Delete groups and their committed offsets. Stop their members first.\n\n" +
 			"In a terminal, kdrill shows the changes and asks for confirmation. In a script, it deletes without a question,\n" +
-			"unless a sink of Kafka Connect would then skip its unread records.",
-		Example: "  kdrill group delete billing",
+			"unless a sink of Kafka Connect would then skip its unread records.\n\n" + changePatternHelp,
+		Example: "  kdrill group delete billing\n  kdrill group delete 'console-consumer-*' --if-exists --dry-run",
 		Args:    cli.SomeArgs("group"),
-		RunE: func(c *cobra.Command, names []string) error {
-			return changer.Change(c, f, operate.DeleteGroups{Groups: names})
+		RunE: func(c *cobra.Command, words []string) error {
+			if err := f.Refuse(a); err != nil {
+				return err
+			}
+			return a.WithClient(c.Context(), func(client *kclient.Client) error {
+				names, err := cli.Matcher{App: a, Purpose: cli.ToDelete, Flags: f}.Groups(c.Context(), client, words)
+				if err != nil || len(names) == 0 {
+					return err
+				}
+				return a.CarryOut(c.Context(), client, a.Propose(c.Context(), client, operate.DeleteGroups{Groups: names}), f)
+			})
 		},
-	})
+	}))
 }
 
 func newGroupDeleteOffsets(changer cli.Changer) *cobra.Command {
@@ -318,7 +443,7 @@ func newGroupDeleteOffsets(changer cli.Changer) *cobra.Command {
 		},
 	}
 	c.Flags().StringArrayVar(&topics, "topic", nil, "offsets to delete: TOPIC or TOPIC/PARTITION,…; may be repeated")
-	return f.Define(c)
+	return f.IfExists(f.Define(c))
 }
 
 func newGroupRemoveMembers(changer cli.Changer) *cobra.Command {

@@ -1,7 +1,9 @@
 package group
 
 import (
+	"cmp"
 	"context"
+	"encoding/csv"
 	"errors"
 	"io"
 	"strconv"
@@ -17,9 +19,8 @@ import (
 )
 
 func newGroupReset(a *cli.App) *cobra.Command {
-	var f cli.ChangeFlags
+	var r resetting
 	var topics []string
-	var onlyNew bool
 	c := &cobra.Command{
 		Use:   "reset GROUP…",
 		Short: "Change the committed offsets of groups",
@@ -28,10 +29,14 @@ func newGroupReset(a *cli.App) *cobra.Command {
 			"In a terminal, kdrill first shows how many records\n" +
 			"the group would skip or read again. The options are the same as in Apache's kafka-consumer-groups.\n\n" +
 			"--to-group takes the offsets of another group, so that a renamed application continues where it stopped. " +
-			"The group may be new; with --only-new, it must be.",
+			"The group may be new; with --only-new, it must be.\n\n" +
+			"--export saves offsets, also of groups with members, and --from-file restores them. Both use the CSV of Apache's tool. " +
+			"With --from-file, patterns select among the groups in the file.\n\n" + changePatternHelp,
 		Example: "  kdrill group reset billing --to-earliest --dry-run\n" +
 			"  kdrill group reset billing --topic orders/3 --shift-by -100\n" +
-			"  kdrill group reset billing-v2 --to-group billing --only-new",
+			"  kdrill group reset billing-v2 --to-group billing --only-new\n" +
+			"  kdrill group reset 'shop-*' --export > offsets.csv\n" +
+			"  kdrill group reset 'shop-*' --from-file offsets.csv",
 		Args: cli.SomeArgs("group"),
 	}
 	values := map[string]*string{}
@@ -43,67 +48,142 @@ func newGroupReset(a *cli.App) *cobra.Command {
 	value(operate.ByDuration, "move to the first record of a recent period, such as 90m or PT1H30M")
 	value(operate.ShiftBy, "move by a number of records: -100 reads 100 records again, 100 skips them")
 	value(operate.ToGroup, "move to the committed offsets of this group")
-	c.Flags().StringArrayVar(&topics, "topic", nil, "partitions to change: TOPIC or TOPIC/PARTITION,…; may be repeated")
-	c.Flags().BoolVar(&onlyNew, "only-new", false, "fail if the group exists, so that no offset is overwritten")
-	options := []string{
-		operate.ToEarliest, operate.ToLatest, operate.ToOffset, operate.ToDatetime, operate.ByDuration, operate.ShiftBy, operate.ToGroup,
-	}
-	c.RunE = func(c *cobra.Command, args []string) error {
-		o := operate.ResetOffsets{Groups: args, OnlyNew: onlyNew}
-		for _, option := range options {
-			if !cli.IsChosen(c, option) {
-				continue
-			}
-			if o.To.Option != "" {
-				return cli.Usagef("--%s and --%s exclude each other: give one of them", o.To.Option, option)
-			}
-			text := ""
-			if v := values[option]; v != nil {
-				text = *v
-			}
-			var err error
-			if o.To, err = operate.NewTarget(option, text, time.Now()); err != nil {
-				return cli.Usage(err)
-			}
-		}
-		if o.To.Option == "" {
-			return cli.Usagef("group reset: the new position is missing: " +
-				"add --to-earliest, --to-latest, --to-offset, --to-datetime, --by-duration, --shift-by or --to-group")
-		}
-		var err error
-		if o.Only, err = places(topics); err != nil {
+	value(operate.FromFile, "move to the offsets in a CSV file of --export; - for standard input")
+	c.Flags().StringArrayVar(&topics, "topic", nil, "partitions to change: TOPIC, a pattern, or TOPIC/PARTITION,…; may be repeated")
+	c.Flags().BoolVar(&r.OnlyNew, "only-new", false, "fail if the group exists, so that no offset is overwritten")
+	c.Flags().BoolVar(&r.export, "export", false,
+		"change nothing, and print the new offsets as CSV; without a position, the committed ones")
+	c.RunE = func(c *cobra.Command, args []string) (err error) {
+		if r.To, err = chooseTarget(c, values); err != nil {
 			return err
 		}
-		if note := o.To.ZoneNote(time.Now()); note != "" {
-			c.PrintErrln("kdrill:", note)
+		if r.Only, err = places(topics); err != nil {
+			return err
 		}
-		return reset(c.Context(), a, o, f)
+		if err := r.prepare(a, args); err != nil {
+			return err
+		}
+		return a.WithClient(c.Context(), func(client *kclient.Client) error { return r.run(c.Context(), a, client) })
 	}
-	return f.Define(c)
+	return r.flags.IfExists(r.flags.Define(c))
 }
 
-func reset(ctx context.Context, a *cli.App, o operate.ResetOffsets, f cli.ChangeFlags) error {
-	if err := f.Refuse(a); err != nil {
+// chooseTarget returns the zero value if no flag names a position. values has the flags that take one.
+func chooseTarget(c *cobra.Command, values map[string]*string) (to operate.Target, err error) {
+	for _, option := range []string{
+		operate.ToEarliest, operate.ToLatest, operate.ToOffset, operate.ToDatetime, operate.ByDuration, operate.ShiftBy, operate.ToGroup,
+		operate.FromFile,
+	} {
+		if !cli.IsChosen(c, option) {
+			continue
+		}
+		if to.Option != "" {
+			return to, cli.Usagef("--%s and --%s exclude each other: give one of them", to.Option, option)
+		}
+		if to, err = operate.NewTarget(option, *cmp.Or(values[option], new("")), time.Now()); err != nil {
+			return to, cli.Usage(err)
+		}
+	}
+	if note := to.ZoneNote(time.Now()); note != "" {
+		c.PrintErrln("kdrill:", note)
+	}
+	return to, nil
+}
+
+// resetting is a command line of group reset. Its groups and topics may still be patterns.
+type resetting struct {
+	operate.ResetOffsets
+	flags  cli.ChangeFlags
+	export bool
+	saved  operate.SavedOffsets // of --from-file
+}
+
+// namesOneGroup reports whether the rows of a file need no group.
+func (r resetting) namesOneGroup() bool {
+	return len(r.Groups) == 1 && !cli.IsGroupPattern(r.Groups[0])
+}
+
+// prepare does all that needs no broker.
+func (r *resetting) prepare(a *cli.App, groups []string) error {
+	r.Groups, r.flags.Dry = groups, r.flags.Dry || r.export
+	switch {
+	case r.export && a.Output == "json":
+		return cli.Usagef("--export prints CSV: leave out -o json, or use kdrill group describe -o json")
+	case r.To.Option == "" && !r.export:
+		return cli.Usagef("group reset: the new position is missing: " +
+			"add --to-earliest, --to-latest, --to-offset, --to-datetime, --by-duration, --shift-by, --to-group or --from-file")
+	case r.To.Option != operate.FromFile:
+		return r.flags.Refuse(a)
+	}
+	data, err := a.ReadInput(r.To.Value, r.flags)
+	if err != nil {
 		return err
 	}
-	return a.WithClientFor(ctx, o, func(client *kclient.Client) error {
-		p := a.Propose(ctx, client, o)
-		p.Do = func(bound operate.Operation) error {
-			done, changes, err := bound.(operate.ResetOffsets).Reset(ctx, client)
-			if err != nil && len(changes) == 0 {
-				return err
-			}
-			if a.Output == "json" {
-				changes = append([]operate.OffsetChange{}, changes...)
-				return errors.Join(err, a.PrintJSON(map[string]any{"done": done, "cluster": a.Name(), "offsets": changes}))
-			}
-			if wasShown := a.Asks(f.Yes) && len(o.Groups) == 1; !wasShown {
-				printOffsetChanges(a.Out, changes)
-			}
-			return a.Report(done, err)
+	if !r.namesOneGroup() {
+		groups = nil
+	}
+	if r.saved, err = operate.ParseOffsets(r.To.Value, data, groups); err != nil {
+		return cli.Usage(err)
+	}
+	r.To = r.saved.Target(r.To.Value)
+	return nil
+}
+
+func (r resetting) run(ctx context.Context, a *cli.App, client *kclient.Client) (err error) {
+	o, m := r.ResetOffsets, cli.Matcher{App: a, Purpose: cli.ToChange, Flags: r.flags}
+	if r.export {
+		m.Purpose = cli.ToRead
+	}
+	if r.saved != nil { // a restore also creates groups
+		o.Groups, err = m.GroupsAmong(r.saved.Groups(), o.Groups)
+	} else {
+		o.Groups, err = m.Groups(ctx, client, o.Groups)
+	}
+	if err != nil || len(o.Groups) == 0 {
+		return err
+	}
+
+	o.Only = nil
+	for _, p := range r.Only {
+		topics, err := cli.Matcher{App: a}.Topics(ctx, client, []string{p.Topic})
+		if err != nil {
+			return err
 		}
-		return a.CarryOut(ctx, client, p, f)
-	})
+		for _, p.Topic = range topics {
+			o.Only = append(o.Only, p)
+		}
+	}
+	if !r.export {
+		return reset(ctx, a, client, o, r.flags)
+	}
+
+	rows, err := operate.ExportOffsets(ctx, client, o)
+	if err != nil {
+		return err
+	}
+	for i := 0; i < len(rows) && r.namesOneGroup(); i++ {
+		rows[i] = rows[i][1:]
+	}
+	return csv.NewWriter(a.Out).WriteAll(rows)
+}
+
+func reset(ctx context.Context, a *cli.App, client *kclient.Client, o operate.ResetOffsets, f cli.ChangeFlags) error {
+	p := a.Propose(ctx, client, o)
+	p.Do = func(bound operate.Operation) error {
+		done, changes, err := bound.(operate.ResetOffsets).Reset(ctx, client)
+		if err != nil && len(changes) == 0 {
+			return err
+		}
+		if a.Output == "json" {
+			changes = append([]operate.OffsetChange{}, changes...)
+			return errors.Join(err, a.PrintJSON(map[string]any{"done": done, "cluster": a.Name(), "offsets": changes}))
+		}
+		if wasShown := a.Asks(f.Yes) && len(o.Groups) == 1; !wasShown {
+			printOffsetChanges(a.Out, changes)
+		}
+		return a.Report(done, err)
+	}
+	return a.CarryOut(ctx, client, p, f)
 }
 
 // printOffsetChanges prints numbers as --to-offset takes them, so that the reset can be undone.
@@ -120,7 +200,7 @@ func printOffsetChanges(out io.Writer, changes []operate.OffsetChange) {
 		if c.Old >= 0 {
 			old = strconv.FormatInt(c.Old, 10)
 		}
-		table.Add(c.Group, c.TopicPartition, old, strconv.FormatInt(c.New, 10))
+		table.Add(cmp.Or(c.Group, "''"), c.TopicPartition, old, strconv.FormatInt(c.New, 10))
 	}
 	cli.PrintTable(out, table)
 }

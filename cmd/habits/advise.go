@@ -188,9 +188,13 @@ func describe(format string, args ...any) error {
 	return cli.Usage(cli.DescribedError{Text: secret.Hide(fmt.Sprintf(format, args...))})
 }
 
-// RefuseFormats lets tail refuse kcat's -f FORMAT. It would follow the topics, and take the format for one of them.
+// RefuseFormats lets tail and consume refuse kcat's -f FORMAT. They would follow the topics, and take the format for one of them.
 func RefuseFormats(root *cobra.Command) {
-	tail := findCommand(root, "tail")
+	refuseFormats(findCommand(root, "tail"))
+	refuseFormats(findCommand(root, "consume"))
+}
+
+func refuseFormats(tail *cobra.Command) {
 	checkTopics := tail.Args
 	tail.Args = func(c *cobra.Command, topics []string) error {
 		if i := slices.IndexFunc(topics, func(topic string) bool { return strings.ContainsRune(topic, '%') }); i >= 0 {

@@ -17,10 +17,10 @@ type origin struct {
 	isKcatMode bool     // -G and -P take topics and files as arguments
 }
 
-// isHarmful reports whether a command needs more certainty than one that reads. All that can destroy something have --yes, which
-// produce needs only for unusual topics.
+// isHarmful reports whether a command needs more certainty than one that reads. All that can destroy something have their own --yes,
+// which produce needs only for unusual topics.
 func isHarmful(c *cobra.Command) bool {
-	return (lookUp(c, "--yes") != nil && c.Name() != "produce") || c.Name() == "up"
+	return (c.LocalNonPersistentFlags().Lookup("yes") != nil && c.Name() != "produce") || c.Name() == "up"
 }
 
 // isUnderstood reports whether each typed word has a certain place in the translated line.

@@ -97,10 +97,10 @@ func (l *line) combine(noun, verb string) string {
 	for _, verb := range []string{verb, verbs[verb]} {
 		switch {
 		case verb == "":
-		case l.isCommand(noun + " " + verb):
-			return noun + " " + verb
 		case verb == "list" && findCommand(l.root, noun+"s") != nil:
 			return noun + "s"
+		case l.isCommand(noun + " " + verb):
+			return noun + " " + verb
 		}
 	}
 	if near := l.nearestSubcommand(noun, verb); near != "" {

@@ -2,6 +2,7 @@ package local
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"os"
 	"strings"
@@ -61,16 +62,17 @@ func NewEngine(w *cli.Streams) *cobra.Command {
 			return withEngines(func(engines apache.Store) error { return checkEngines(c.Context(), w, engines, args) })
 		},
 	}
+	var f cli.ChangeFlags
 	remove := &cobra.Command{
 		Use:     "remove ENGINE",
 		Short:   "Remove a version of Apache Kafka and the files that kdrill unpacked for it",
 		Example: "  kdrill engine remove apache-3.9.1",
 		Args:    exactly(1, "engine remove: name one engine; kdrill engine list shows them"),
 		RunE: func(_ *cobra.Command, args []string) error {
-			return withEngines(func(engines apache.Store) error { return removeEngine(w, engines, args[0]) })
+			return withEngines(func(engines apache.Store) error { return removeEngine(w, engines, args[0], f.SkipsDone) })
 		},
 	}
-	engine.AddCommand(add, list, check, remove)
+	engine.AddCommand(add, list, check, f.IfExists(remove))
 	return engine
 }
 
@@ -248,7 +250,7 @@ func lacks(ctx context.Context, d apache.Distribution) (sentences []string) {
 	return sentences
 }
 
-func removeEngine(w *cli.Streams, engines apache.Store, name string) error {
+func removeEngine(w *cli.Streams, engines apache.Store, name string, ifExists bool) error {
 	stateDir, err := cluster.StateDir()
 	if err != nil {
 		return err
@@ -262,7 +264,9 @@ func removeEngine(w *cli.Streams, engines apache.Store, name string) error {
 			_ = os.Remove(d.ClassArchive(java))
 		}
 	}
-	if err := engines.Remove(name); err != nil {
+	if err := engines.Remove(name); ifExists && errors.Is(err, apache.ErrNoEngine) {
+		name += " was already"
+	} else if err != nil {
 		return err
 	}
 	_, err = fmt.Fprintf(w.Out, "%s removed\n", name)

@@ -31,6 +31,7 @@ another cluster; the target topic there has the same name as the source, unless 
 
 Keys, headers and timestamps do not change. With --value, each new value is encoded with the schema of the old one. Records that arrive
 during the copy are not copied. If the copy fails, the error message contains the --resume flag that continues it up to the same end.
+The copy first waits for the transactions that are open, at most until their timeout.
 
 Each record keeps its partition if the target has the same number of them. Otherwise its key chooses one. In a cluster with another
 schema registry, each record gets the id that its schema has there. If the target would replace newer values or delete the records, copy
@@ -97,7 +98,7 @@ If a record that matches the filters is left out, the status is 4.
 	flags.BoolVar(&o.KeepPartitions, "keep-partitions", false, "keep the partition of each record even if the target has more partitions")
 	flags.BoolVar(&o.SkipValidation, "skip-validation", false, "write the result of --value even if it breaks its JSON Schema")
 	flags.BoolVar(&o.Back, "back", false, "send dead letters back to their original topics")
-	flags.BoolVar(&f.Yes, "yes", false, "do not ask for confirmation")
+	flags.BoolVarP(&f.Yes, "yes", "y", false, "do not ask for confirmation")
 	flags.BoolVar(&f.Dry, "dry-run", false, "count the matching records without copying them")
 	return c
 }

@@ -5,10 +5,13 @@ import (
 	"fmt"
 	"io"
 	"strings"
+	"sync/atomic"
 	"testing"
 
 	"github.com/twmb/franz-go/pkg/kadm"
+	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
+	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kdrill/cmd/cli"
 )
@@ -58,8 +61,25 @@ func TestAnOpenTransactionEndsAnOutputWithoutMarks(t *testing.T) {
 	}
 	c.expect(t, "behind", "produce a", "written")
 
+	c.expectStatus(t, "", "tail a --values", cli.ExitOK, "before\n<nil>")
+
+	var isHidden atomic.Bool // from the login, as from most readers
+	c.ControlKey(int16(kmsg.DescribeTransactions), func(r kmsg.Request) (kmsg.Response, error, bool) {
+		c.KeepControl()
+		overdue := kmsg.DescribeTransactionsResponseTransactionState{TransactionalID: "x", StartTimestamp: 1, TimeoutMillis: 60_000}
+		overdue.ProducerID, _, _ = producer.ProducerID(t.Context())
+		overdue.Topics = []kmsg.DescribeTransactionsResponseTransactionStateTopic{{Topic: "a", Partitions: []int32{0}}}
+		if isHidden.Load() {
+			overdue = kmsg.DescribeTransactionsResponseTransactionState{ErrorCode: kerr.TransactionalIDAuthorizationFailed.Code}
+		}
+		resp := r.ResponseKind().(*kmsg.DescribeTransactionsResponse)
+		resp.TransactionStates = append(resp.TransactionStates, overdue)
+		return resp, nil, true
+	})
 	c.expectStatus(t, "", "tail a --values", cli.ExitInconclusive, "before\nthe answer is incomplete: an open transaction hides")
 	c.expectStatus(t, "", "tail a --latest", cli.ExitInconclusive, "an open transaction hides")
+	isHidden.Store(true)
+	c.expectStatus(t, "", "tail a --values", cli.ExitOK, "before\n<nil>")
 	c.expectStatus(t, "", "tail a --values --committed", cli.ExitOK, "before\n<nil>")
 	if err := producer.EndTransaction(t.Context(), kgo.TryAbort); err != nil {
 		t.Fatal(err)

@@ -14,6 +14,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"kdrill/admin/kclient"
+	"kdrill/admin/observe"
 	"kdrill/admin/records"
 	"kdrill/admin/records/filter"
 	"kdrill/admin/records/printer"
@@ -49,11 +50,13 @@ func NewTail(a *cli.App) *cobra.Command {
 	c := &cobra.Command{
 		Use:   "tail TOPIC…",
 		Short: "Print the last records of topics, or search them; with -f, also print new ones",
-		Long: "Print the last 10 records of a topic, or of several, merged by time. -f also prints new records.\n\n" +
+		Long: "Print the last 10 records of a topic, or of several, merged by time. -f also prints new records.\n" +
+			"A TOPIC can be a pattern, such as 'shop.*'. It selects among the topics that exist at the start.\n\n" +
 			"--filter takes any form below, and may be repeated. --key, --value and --header are short for their forms. " +
 			"--match is REGEX, and is never read as jq.\n\n" + filterHelp + "\n\n" +
 			"Text and JSON mark records of aborted and open transactions, and other outputs leave them out. " +
-			"If an open transaction hides later ones, or a filter cannot examine a record, the status is 4.",
+			"These outputs end at an open transaction. " +
+			"If it has outlived its timeout, or a filter cannot examine a record, the status is 4.",
 		Example: "  kdrill tail orders -f\n  kdrill tail orders payments --since 10m\n  kdrill tail --all-topics --filter ORD-10100\n" +
 			"  kdrill tail orders --since 13:00 --until 14:00 -o csv\n  kdrill tail orders --format '%o %k %h %s\\n'",
 		Annotations: map[string]string{cli.ScopeKey: string(cli.Brokers), cli.ExtraOutput: csvOutput},
@@ -95,7 +98,7 @@ func (f tailFlags) checkTopics(cmd *cobra.Command, topics []string) error {
 	switch {
 	case f.allTopics && len(topics) > 0:
 		return cli.Usagef("--all-topics takes no topic: leave out one of them")
-	case f.allTopics || len(topics) > 1:
+	case f.allTopics || len(topics) > 1 || slices.ContainsFunc(topics, cli.IsTopicPattern):
 		for _, flag := range []string{"offset", "record", "partition"} {
 			if cmd.Flags().Changed(flag) {
 				return cli.Usagef("--%s needs a single topic", flag)
@@ -120,6 +123,20 @@ func runTail(a *cli.App, cmd *cobra.Command, f tailFlags, args []string) error {
 	if err != nil {
 		return err
 	}
+	if _, err := f.output(&a.Streams, spec); err != nil { // before any connection
+		return err
+	}
+	return a.WithClient(cmd.Context(), func(client *kclient.Client) error {
+		if len(spec.Topics) > 0 {
+			if spec.Topics, err = (cli.Matcher{App: a}).Topics(cmd.Context(), client, spec.Topics); err != nil {
+				return err
+			}
+		}
+		return printRecords(cmd.Context(), a, client, f, spec, len(starts) > 0)
+	})
+}
+
+func printRecords(ctx context.Context, a *cli.App, client *kclient.Client, f tailFlags, spec records.Spec, hasStart bool) error {
 	out, err := f.output(&a.Streams, spec)
 	if err != nil {
 		return err
@@ -127,28 +144,26 @@ func runTail(a *cli.App, cmd *cobra.Command, f tailFlags, args []string) error {
 	spec.Most, spec.Whole = out.maxBytes, out.maxBytes == maxPassedOn
 	spec.Committed = f.committed || out.isCommitted
 	spec.AwaitsTransactions = !f.committed && (out.isCommitted || f.latest)
-	return a.WithClient(cmd.Context(), func(client *kclient.Client) error {
-		t, err := recordio.Tail(client, spec)
-		if err != nil {
-			return err
-		}
-		if f.record != "" {
-			return printValue(cmd.Context(), &a.Streams, t, cli.IsTerminal(a.Out))
-		}
-		printed, err := tail(cmd.Context(), &a.Streams, t, f, out, spec)
-		if _, isIncomplete := errors.AsType[cli.Incomplete](err); err != nil && !isIncomplete {
-			return err
-		}
-
-		expectsAll := len(starts) == 0 && (a.Output == csvOutput || f.until != "")
-		switch {
-		case expectsAll && isLimited(spec, printed):
-			a.PrintWarning(fmt.Sprintf("these are the last %d records; --from-beginning prints all", printed))
-		case cli.IsTerminal(a.Err):
-			a.PrintWarning(olderMatchesNotice(spec, printed))
-		}
+	t, err := recordio.Tail(client, spec)
+	if err != nil {
 		return err
-	})
+	}
+	if f.record != "" {
+		return printValue(ctx, &a.Streams, t, cli.IsTerminal(a.Out))
+	}
+	printed, err := tail(ctx, &a.Streams, client, t, f, out, spec)
+	if _, isIncomplete := errors.AsType[cli.Incomplete](err); err != nil && !isIncomplete {
+		return err
+	}
+
+	expectsAll := !hasStart && (a.Output == csvOutput || f.until != "")
+	switch {
+	case expectsAll && isLimited(spec, printed):
+		a.PrintWarning(fmt.Sprintf("these are the last %d records; --from-beginning prints all", printed))
+	case cli.IsTerminal(a.Err):
+		a.PrintWarning(olderMatchesNotice(spec, printed))
+	}
+	return err
 }
 
 // chosenStart returns the flags that choose where a tail starts, and an error if there are several.
@@ -230,7 +245,7 @@ func (f tailFlags) checkUntil() error {
 func (f tailFlags) spec(topics []string, offset bool, now time.Time) (records.Spec, error) {
 	spec := records.Spec{AllTopics: f.allTopics, Partitions: f.partitions, Follow: f.follow, Max: f.max, Committed: f.committed}
 	spec.Latest = f.latest
-	if len(topics) == 1 {
+	if len(topics) == 1 && !cli.IsTopicPattern(topics[0]) {
 		spec.Topic = topics[0]
 	} else {
 		spec.Topics = slices.Compact(slices.Sorted(slices.Values(topics)))
@@ -310,7 +325,9 @@ func parseFilters(texts []string) (all filter.List, err error) {
 }
 
 // tail prints the records of a tail, and returns their number.
-func tail(ctx context.Context, w *cli.Streams, t *records.Tail, f tailFlags, out output, spec records.Spec) (int, error) {
+func tail(
+	ctx context.Context, w *cli.Streams, client *kclient.Client, t *records.Tail, f tailFlags, out output, spec records.Spec,
+) (int, error) {
 	memory.Tune(searchHeapGrowth)
 	reading, stop := context.WithCancel(ctx)
 	defer stop()
@@ -344,7 +361,12 @@ func tail(ctx context.Context, w *cli.Streams, t *records.Tail, f tailFlags, out
 	})
 	var missing cli.Incomplete
 	if open, isOpen := errors.AsType[records.OpenTransaction](err); isOpen {
-		missing, err = cli.Incomplete{open.Error() + ": to accept this end, add --committed"}, nil
+		err = nil
+		if !observe.AreTransactionsInTime(ctx, client, open.Starts, 0) {
+			missing = cli.Incomplete{open.Error() + ", and may hang: to accept this end, add --committed"}
+		} else {
+			defer fmt.Fprintf(w.Err, "kdrill: %s, until its producer ends it\n", open) // after the records
+		}
 	}
 	if err != nil && found == 0 {
 		stream.Abandon()

@@ -164,7 +164,7 @@ func newSchemaRegister(changer cli.Changer, w *cli.Streams) *cobra.Command {
 		},
 	}
 	file.flags(c)
-	return f.Define(c)
+	return f.IfNotExists(f.Define(c))
 }
 
 func newSchemaCompatibility(lister cli.Lister, changer cli.Changer) *cobra.Command {
@@ -220,5 +220,5 @@ func newSchemaDelete(changer cli.Changer) *cobra.Command {
 	}
 	c.Flags().IntSliceVar(&o.Versions, "version", nil, "delete only these versions")
 	c.Flags().BoolVar(&o.Permanent, "permanent", false, "delete permanently")
-	return f.Define(c)
+	return f.IfExists(f.Define(c))
 }

@@ -7,7 +7,9 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strconv"
 	"strings"
+	"sync"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -33,21 +35,22 @@ import (
 func NewTopic(a *cli.App) *cobra.Command {
 	c := &cobra.Command{
 		Use:   "topic",
-		Short: "Create, describe, alter, move, truncate or delete a topic",
+		Short: "List, create, describe, alter, move, truncate or delete topics",
 		Args:  cli.NoArgs,
 		RunE:  func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
 
 		Annotations: cli.ActsOn(cli.Brokers),
 	}
-	c.AddCommand(cli.AddConfirmTimeout(a, newTopicCreate(a)), newTopicDescribe(a), cli.AddConfirmTimeout(a, newTopicAlter(a)),
-		newTopicMove(a), newTopicTruncate(a, &a.Streams), cli.AddConfirmTimeout(a, newTopicDelete(a)))
+	c.AddCommand(cli.AsList(NewTopics(a)), cli.AddConfirmTimeout(a, newTopicCreate(a)), newTopicDescribe(a),
+		cli.AddConfirmTimeout(a, newTopicAlter(a)), newTopicMove(a), newTopicTruncate(a, &a.Streams),
+		cli.AddConfirmTimeout(a, newTopicDelete(a)))
 	return c
 }
 
 func newTopicCreate(a *cli.App) *cobra.Command {
 	var o operate.CreateTopic
 	var configs []string
-	var dry bool
+	var f cli.ChangeFlags
 	c := &cobra.Command{
 		Use:   "create TOPIC",
 		Short: "Create a topic and wait until every partition has a leader",
@@ -73,32 +76,60 @@ func newTopicCreate(a *cli.App) *cobra.Command {
 				p := a.Propose(cmd.Context(), client, o)
 				p.IsRoutine = true
 				p.Do = func(operate.Operation) error { return createTopic(cmd.Context(), a, client, o) }
-				if !dry { // a new topic harms no other, and the brokers check the request itself
+				if !f.Dry { // a new topic harms no other, and the brokers check the request itself
 					p.Preview = func(operate.Operation) (operate.Plan, error) { return o.Plan(nil) }
 				}
-				return p.Run(a, cli.ChangeFlags{Dry: dry})
+				err := p.Run(a, f)
+				// The controller decides whether the topic exists, because a broker may still list a deleted one.
+				if f.SkipsDone && (operate.Exists(err) || kclient.Denied(err)) {
+					return keepTopic(cmd.Context(), a, client, o, f, err)
+				}
+				return err
 			})
 		},
 	}
-	c.Flags().Int32Var(&o.Partitions, "partitions", 0, "number of partitions (default: the brokers' num.partitions)")
-	c.Flags().Int16Var(&o.ReplicationFactor, "replication-factor", 0,
+	c.Flags().Int32VarP(&o.Partitions, "partitions", "p", 0, "number of partitions (default: the brokers' num.partitions)")
+	c.Flags().Int16VarP(&o.ReplicationFactor, "replication-factor", "r", 0,
 		"number of replicas of each partition (default: the brokers' default.replication.factor)")
 	c.Flags().StringArrayVar(&configs, "config", nil, "set a config, as NAME=VALUE, such as retention.ms=7d; may be repeated")
 	complete.ConfigFlag(a, c)
 	c.Flags().StringVar(&o.Like, "like", "", "copy partitions, replication factor and configs from this topic, unless other flags set them")
-	cli.DryRun(c, &dry)
-	return c
+	cli.DryRun(c, &f.Dry)
+	return f.IfNotExists(c)
+}
+
+// keepTopic reports that a topic exists, and how it differs from the command line. It returns refusal if it cannot read the topic.
+func keepTopic(ctx context.Context, a *cli.App, client *kclient.Client, o operate.CreateTopic, f cli.ChangeFlags, refusal error) error {
+	s, differences, err := operate.Existing(ctx, client, o)
+	if err != nil {
+		return refusal
+	}
+	if len(differences) > 0 {
+		a.PrintWarning("topic " + o.Topic + " differs from the command line: it has " + strings.Join(differences, ", "))
+	}
+	switch t, _ := s.Topic(o.Topic); {
+	case f.Dry:
+		return cli.ReportNoChange(a, f)
+	case a.Output == "json":
+		return a.PrintJSON(struct {
+			topicJSON
+			Existed     bool     `json:"existed"`
+			Differences []string `json:"differences,omitempty"`
+		}{newTopicJSON(s, t), true, differences})
+	}
+	return cli.Changed(a, "kept the existing topic", o.Topic)
 }
 
 func createTopic(ctx context.Context, a *cli.App, client *kclient.Client, o operate.CreateTopic) error {
 	if _, err := o.Do(ctx, client); err != nil {
 		return err
 	}
-	t, s, err := describe(ctx, client, o.Topic)
+	s, err := describe(ctx, client, o.Topic)
 	if err != nil {
 		const text = "topic %s was created, but a broker does not report it yet: check again with %s"
 		return operate.Unfinished(fmt.Sprintf(text, o.Topic, shell.Command("kdrill topic describe", o.Topic)))
 	}
+	t, _ := s.Topic(o.Topic)
 	policy := cmp.Or(t.Configs["cleanup.policy"], t.Inherited["cleanup.policy"])
 	a.PrintWarning(o.Warnings(policy, t.Totals().Replicas, s.Strict))
 	cluster := cli.ChangedCluster(a) // JSON has no remark on standard error
@@ -110,59 +141,105 @@ func createTopic(ctx context.Context, a *cli.App, client *kclient.Client, o oper
 	return nil
 }
 
-// describe reads one topic with its configs.
-func describe(ctx context.Context, client *kclient.Client, name string) (*admin.Topic, *admin.Snapshot, error) {
-	interest := interests.Interest{Offsets: []string{name}, LogDirs: true, Configs: name, Only: []string{name}, EachBroker: true}
-	s, err := observe.Once(ctx, client, interest)
+// describe reads topics, and the configs of the first one.
+func describe(ctx context.Context, client *kclient.Client, names ...string) (*admin.Snapshot, error) {
+	s, err := observe.Once(ctx, client, interests.Interest{Offsets: names, LogDirs: true, Configs: names[0], Only: names, EachBroker: true})
 	if err != nil {
-		return nil, nil, err
+		return nil, err
 	}
-	t, ok := s.Topic(name)
-	if !ok {
-		return nil, s, kclient.NoTopic(s, name)
+	for _, name := range names {
+		if _, exists := s.Topic(name); !exists {
+			return nil, kclient.NoTopic(s, name)
+		}
 	}
-	return t, s, nil
+	return s, nil
 }
+
+// patternHelp is for the commands that take patterns of topics.
+const patternHelp = "A TOPIC can be a pattern, such as 'shop.*', with *, ? and [a-z]. No pattern matches Kafka's internal topics."
+
+// changePatternHelp is patternHelp for a change.
+const changePatternHelp = patternHelp + " Names that begin with _ are only matched by a pattern that begins with _."
 
 func newTopicDescribe(a *cli.App) *cobra.Command {
-	return &cobra.Command{
-		Use:     "describe TOPIC",
-		Short:   "Show the partitions, configs and recent writes of a topic",
-		Example: "  kdrill topic describe orders",
-		Args:    cli.OneArg("name of the topic"),
-		RunE: func(cmd *cobra.Command, args []string) error {
+	var f cli.ChangeFlags
+	return f.IfExists(&cobra.Command{
+		Use:   "describe TOPIC…",
+		Short: "Show the partitions, configs and recent writes of topics",
+		Long: "Show the partitions and configs of topics, and the recent writes of a single one. JSON has a line for each topic.\n\n" +
+			patternHelp,
+		Example: "  kdrill topic describe orders\n  kdrill topic describe 'shop.*' -o json",
+		Args:    cli.SomeArgs("topic"),
+		RunE: func(cmd *cobra.Command, words []string) error {
 			return a.WithClient(cmd.Context(), func(client *kclient.Client) error {
-				return showTopic(cmd.Context(), a, client, args[0])
+				names, err := cli.Matcher{App: a, Flags: f}.Topics(cmd.Context(), client, words)
+				if err != nil || len(names) == 0 {
+					return err
+				}
+				return showTopics(cmd.Context(), a, client, names)
 			})
 		},
-	}
+	})
 }
 
-func showTopic(ctx context.Context, a *cli.App, client *kclient.Client, name string) error {
-	_, s, err := describe(ctx, client, name)
+func showTopics(ctx context.Context, a *cli.App, client *kclient.Client, names []string) error {
+	s, err := describe(ctx, client, names...)
 	if err != nil {
 		return err
 	}
 	s = status.WithKnownPast(ctx, a, s)
-	t, _ := s.Topic(name)
-	omissions := cli.Unmuted(a, listing.OmittedInTopics(s, t))
+	topics := withConfigs(ctx, client, s, names)
+	omissions := cli.Unmuted(a, listing.OmittedInTopics(s, topics...))
 	defer a.Warn(s, omissions...)
-	if t.MinISR == 0 && s.Failover().State == admin.FailoverLost {
-		t = s.RecallMinISR(t, a.Recorded(ctx))
+	if t := topics[0]; len(topics) == 1 && !client.Config().WithoutPast && t.End() > 0 {
+		s.TopicPasts = []admin.TopicPast{lookback.Read(ctx, client, s, nil, names).Topic(t)}
 	}
-	if !client.Config().WithoutPast && t.End() > 0 {
-		s.TopicPasts = []admin.TopicPast{lookback.Read(ctx, client, s, nil, []string{name}).Topic(t)}
-	}
-	if a.Output == "json" {
-		shown := newTopicJSON(s, t)
-		shown.Incomplete = cli.Reasons(omissions)
-		return cmp.Or(a.PrintJSON(shown), cli.IncompleteFor(omissions))
-	}
-	printTopic(&a.Streams, s, t)
-	if past := s.PastOf(t.Name); past != nil {
-		_, err = fmt.Fprint(a.Out, status.DescribePast(phrases.TopicRows(past, time.Time.Local)))
+
+	recorded := sync.OnceValue(func() *admin.Snapshot { return a.Recorded(ctx) })
+	for i, t := range topics {
+		if t.MinISR == 0 && s.Failover().State == admin.FailoverLost {
+			t = s.RecallMinISR(t, recorded())
+		}
+		if a.Output == "json" {
+			shown := newTopicJSON(s, t)
+			shown.Incomplete = cli.Reasons(omissions)
+			err = cmp.Or(err, a.PrintJSON(shown))
+			continue
+		}
+		if i > 0 {
+			fmt.Fprintln(a.Out)
+		}
+		printTopic(&a.Streams, s, t)
+		if past := s.PastOf(t.Name); past != nil {
+			_, err = fmt.Fprint(a.Out, status.DescribePast(phrases.TopicRows(past, time.Time.Local)))
+		}
 	}
 	return cmp.Or(err, cli.IncompleteFor(omissions))
+}
+
+// withConfigs returns topics of a snapshot from [describe], each with its configs. It notes in the snapshot why some are unknown.
+func withConfigs(ctx context.Context, client *kclient.Client, s *admin.Snapshot, names []string) []*admin.Topic {
+	topics := make([]*admin.Topic, len(names))
+	for i, name := range names {
+		t, _ := s.Topic(name)
+		topics[i] = new(*t)
+	}
+	if s.ConfigsSkipped { // the snapshot reports it
+		return topics
+	}
+	described, failure := client.ConfigsOfTopics(ctx, names[1:])
+	for i, t := range described {
+		if t.Err == nil {
+			topics[i+1].Configs, topics[i+1].Inherited = operate.SplitBySource(t.Entries)
+		}
+		failure = cmp.Or(failure, t.Err)
+	}
+	if failure != nil {
+		unread := map[string]string{"configs": failure.Error()}
+		maps.Copy(unread, s.Unread)
+		s.Unread = unread
+	}
+	return topics
 }
 
 func printTopic(w *cli.Streams, s *admin.Snapshot, t *admin.Topic) {
@@ -196,7 +273,7 @@ func printTopic(w *cli.Streams, s *admin.Snapshot, t *admin.Topic) {
 		table.Add(cells[:len(columns)]...)
 	}
 	cli.PrintTable(w.Out, table)
-	printTroubles(w, s)
+	printTroubles(w, s, t.Name)
 	for _, name := range slices.Sorted(maps.Keys(t.Configs)) {
 		fmt.Fprintf(w.Out, "%s=%s\n", name, t.Configs[name])
 	}
@@ -211,14 +288,18 @@ func describeOut(s *admin.Snapshot, p *admin.Partition) string {
 	return out
 }
 
-// printTroubles prints the partitions of the only topic in a snapshot that are not known to work, a line for each condition.
-func printTroubles(w *cli.Streams, s *admin.Snapshot) {
+// printTroubles prints the partitions of a topic that are not known to work, a line for each condition.
+func printTroubles(w *cli.Streams, s *admin.Snapshot, topic string) {
 	for _, trouble := range health.TroublesOf(s) {
 		var numbers []int32
 		for _, p := range trouble.Partitions {
-			numbers = append(numbers, p.Partition)
+			if p.Topic == topic {
+				numbers = append(numbers, p.Partition)
+			}
 		}
-		fmt.Fprintf(w.Out, "%s (%s): %s\n", trouble.Condition.Words(1), admin.IDs(numbers), trouble.Why)
+		if len(numbers) > 0 {
+			fmt.Fprintf(w.Out, "%s (%s): %s\n", trouble.Condition.Words(1), admin.IDs(numbers), trouble.Why)
+		}
 	}
 }
 
@@ -239,36 +320,40 @@ func newTopicTruncate(changer cli.Changer, w *cli.Streams) *cobra.Command {
 }
 
 func newTopicDelete(a *cli.App) *cobra.Command {
-	var yes, dry bool
-	c := &cobra.Command{
+	var f cli.ChangeFlags
+	return f.IfExists(f.Define(&cobra.Command{
 		Use:     "delete TOPIC…",
 		Short:   "Delete topics with all their records",
-		Example: "  kdrill topic delete orders",
+		Long:    "Delete topics with all their records.\n\n" + changePatternHelp,
+		Example: "  kdrill topic delete orders\n  kdrill topic delete 'tmp.*' --if-exists --dry-run",
 		Args:    cli.SomeArgs("topic"),
-		RunE: func(cmd *cobra.Command, names []string) error {
-			ctx, o := cmd.Context(), operate.DeleteTopics{Topics: names}
-			return a.WithClient(ctx, func(client *kclient.Client) error {
-				if dry {
-					return a.CarryOut(ctx, client, a.Propose(ctx, client, o), cli.ChangeFlags{Dry: true, Yes: yes})
-				}
-				return deleteTopics(ctx, a, client, o, yes)
+		RunE: func(cmd *cobra.Command, words []string) error {
+			return a.WithClient(cmd.Context(), func(client *kclient.Client) error {
+				return deleteTopics(cmd.Context(), a, client, words, f)
 			})
 		},
-	}
-	c.Flags().BoolVar(&yes, "yes", false, "do not ask for confirmation")
-	cli.DryRun(c, &dry)
-	return c
+	}))
 }
 
-func deleteTopics(ctx context.Context, a *cli.App, client *kclient.Client, o operate.DeleteTopics, yes bool) error {
-	if !yes && !cli.IsTerminal(a.In) {
-		return cli.Usagef("topic delete %s deletes all records, too: add --yes to confirm", strings.Join(o.Topics, " "))
+func deleteTopics(ctx context.Context, a *cli.App, client *kclient.Client, words []string, f cli.ChangeFlags) error {
+	if !f.Dry && !f.Yes && !cli.IsTerminal(a.In) {
+		return cli.Usagef("topic delete %s deletes all records, too: add --yes to confirm", strings.Join(words, " "))
+	}
+	names, err := cli.Matcher{App: a, Purpose: cli.ToDelete, Flags: f}.Topics(ctx, client, words)
+	if err != nil || len(names) == 0 {
+		return err
+	}
+	o := operate.DeleteTopics{Topics: names, IfExists: f.SkipsDone}
+	if f.Dry {
+		return a.CarryOut(ctx, client, a.Propose(ctx, client, o), f)
 	}
 	if err := a.MayDoOperation(ctx, client, o); err != nil {
 		return err
 	}
 	p := a.Propose(ctx, client, o)
-	p.Ask = func(plan operate.Plan) (bool, error) { return true, confirmDelete(ctx, a, o.Topics, plan) }
+	p.Ask = func(plan operate.Plan) (bool, error) {
+		return true, confirmDelete(ctx, a, names, plan, slices.ContainsFunc(words, cli.IsTopicPattern))
+	}
 	p.Do = func(bound operate.Operation) error {
 		if _, err := bound.Do(ctx, client); err != nil {
 			return err
@@ -280,15 +365,21 @@ func deleteTopics(ctx context.Context, a *cli.App, client *kclient.Client, o ope
 		}
 		return nil
 	}
-	p.AlwaysAsks = !yes // also if only the input is a terminal
-	return p.Run(a, cli.ChangeFlags{Yes: yes})
+	p.AlwaysAsks = !f.Yes // also if only the input is a terminal
+	return p.Run(a, f)
 }
 
-// confirmDelete shows the plan, and asks the user to type the name of each topic.
-func confirmDelete(ctx context.Context, a *cli.App, names []string, plan operate.Plan) error {
+// confirmDelete shows the plan, and asks the user to type the name of each topic, or the number of the matches of a pattern.
+func confirmDelete(ctx context.Context, a *cli.App, names []string, plan operate.Plan, hasPattern bool) error {
 	asker := a.Streams
 	if !cli.IsTerminal(a.Err) {
 		asker.Err = a.Out
+	}
+	if hasPattern && len(names) > 1 {
+		for _, c := range plan.Changes {
+			fmt.Fprintf(asker.Err, "%s has %s.\n", c.What, c.Before)
+		}
+		return asker.Typed(ctx, plan.Cost()+"\nType the number of these topics to delete them: ", strconv.Itoa(len(names)))
 	}
 	fmt.Fprintln(asker.Err, plan.Cost())
 	for i, name := range names {

@@ -17,52 +17,60 @@ import (
 )
 
 func newTopicAlter(a *cli.App) *cobra.Command {
-	var partitions operate.AddPartitions
-	var alter operate.AlterConfigs
+	var o operate.AlterTopics
 	var configs, deleted []string
 	var f cli.ChangeFlags
 	c := &cobra.Command{
 		Use:   "alter TOPIC…",
 		Short: "Add partitions to topics, or change their configs",
+		Long:  "Add partitions to topics, or change their configs. A value that a topic already has is no error.\n\n" + changePatternHelp,
 		Example: "  kdrill topic alter orders --partitions 12\n  kdrill topic alter orders --config retention.ms=7d\n" +
-			"  kdrill topic alter orders payments --config retention.ms=3d",
+			"  kdrill topic alter payments 'shop.*' --config retention.ms=3d",
 		Args: checkTopicArgs,
 		RunE: func(cmd *cobra.Command, args []string) error {
-			partitions.Topic, alter.Topic = args[0], args[0]
 			var err error
-			if alter.Set, err = cli.ParseConfigs(configs); err != nil {
+			if o.Set, err = cli.ParseConfigs(configs); err != nil {
 				return err
 			}
-			if alter.Unset, err = cli.ParseConfigNames(deleted); err != nil {
+			if o.Unset, err = cli.ParseConfigNames(deleted); err != nil {
 				return err
 			}
-			var all []operate.Operation
-			if len(alter.Set)+len(alter.Unset) > 0 {
-				all = append(all, alter)
-			}
-			if partitions.Total != 0 {
-				all = append(all, partitions)
-			}
-			if len(all) == 0 {
+			if len(o.ConfigNames()) == 0 && o.Partitions == 0 {
 				return cli.Usagef("topic alter: the change is missing: add --partitions, --config name=value or --delete-config name")
 			}
 			if err := f.Refuse(a); err != nil {
 				return err
 			}
 			return a.WithClient(cmd.Context(), func(client *kclient.Client) error {
-				if topics := slices.Compact(slices.Sorted(slices.Values(args))); len(topics) > 1 {
-					o := operate.AlterTopics{Topics: topics, Set: alter.Set, Unset: alter.Unset, Partitions: partitions.Total}
-					return alterTopics(cmd.Context(), a, client, o, f)
-				}
-				return alterTopic(cmd.Context(), a, client, alter.Topic, all, f)
+				return alterMatches(cmd.Context(), a, client, args, o, f)
 			})
 		},
 	}
-	c.Flags().Int32Var(&partitions.Total, "partitions", 0, "new total number of partitions; it can only increase")
+	c.Flags().Int32VarP(&o.Partitions, "partitions", "p", 0, "new total number of partitions; it can only increase")
 	c.Flags().StringArrayVar(&configs, "config", nil, "set a config, as NAME=VALUE, such as retention.ms=7d; may be repeated")
 	complete.ConfigFlag(a, c)
 	c.Flags().StringArrayVar(&deleted, "delete-config", nil, "reset these configs to their defaults, as NAME,NAME; may be repeated")
-	return f.Define(c)
+	return f.IfExists(f.Define(c))
+}
+
+// alterMatches makes a change in the topics that words stand for.
+func alterMatches(ctx context.Context, a *cli.App, client *kclient.Client, words []string, o operate.AlterTopics, f cli.ChangeFlags) error {
+	names, err := cli.Matcher{App: a, Purpose: cli.ToChange, Flags: f}.Topics(ctx, client, words)
+	if err != nil || len(names) == 0 {
+		return err
+	}
+	if o.Topics = slices.Sorted(slices.Values(names)); len(names) > 1 {
+		return alterTopics(ctx, a, client, o, f)
+	}
+
+	var all []operate.Operation
+	if len(o.ConfigNames()) > 0 {
+		all = append(all, operate.AlterConfigs{Topic: names[0], Set: o.Set, Unset: o.Unset})
+	}
+	if o.Partitions != 0 {
+		all = append(all, operate.AddPartitions{Topic: names[0], Total: o.Partitions})
+	}
+	return alterTopic(ctx, a, client, names[0], all, f)
 }
 
 // checkTopicArgs refuses a further argument that is a config without its flag.

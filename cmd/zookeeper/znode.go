@@ -125,14 +125,13 @@ func znodeData(a *cli.App, args []string, file string, dry bool) ([]byte, error)
 }
 
 // changeZnode is [cli.App.CarryOut] for znodes.
-func changeZnode(ctx context.Context, a *cli.App, o operate.OnZnode, dry, yes bool) error {
-	f := cli.ChangeFlags{Dry: dry, Yes: yes}
+func changeZnode(ctx context.Context, a *cli.App, o operate.OnZnode, f cli.ChangeFlags) error {
 	if err := f.Refuse(a); err != nil {
 		return err
 	}
 	_, creates := o.(operate.CreateZnode)
 	return withZnodes(ctx, a, func(client *znodes.Client) error {
-		return cli.Proposal[operate.OnZnode]{
+		err := cli.Proposal[operate.OnZnode]{
 			Operation: o,
 			Preview:   func(o operate.OnZnode) (operate.Plan, error) { return operate.PreviewZnode(ctx, client, o) },
 			Ask:       a.AskToContinue(ctx),
@@ -140,12 +139,17 @@ func changeZnode(ctx context.Context, a *cli.App, o operate.OnZnode, dry, yes bo
 			Allowed:   client.Allowed,
 			Do:        func(o operate.OnZnode) error { return a.Report(o.Do(ctx, client)) },
 		}.Run(a, f)
+		if f.SkipsDone && operate.IsZnodeDone(err) {
+			return cli.ReportNoChange(a, f, err)
+		}
+		return err
 	})
 }
 
 func newZnodeCreate(a *cli.App) *cobra.Command {
 	var file string
-	var sequential, dry, yes bool
+	var sequential bool
+	var f cli.ChangeFlags
 	c := &cobra.Command{
 		Use:     "create PATH [DATA]",
 		Short:   "Create a persistent znode with the ACL of its parent",
@@ -155,23 +159,21 @@ func newZnodeCreate(a *cli.App) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			data, err := znodeData(a, args, file, dry)
+			data, err := znodeData(a, args, file, f.Dry)
 			if err != nil {
 				return err
 			}
-			return changeZnode(cmd.Context(), a, operate.CreateZnode{Path: at, Data: data, Sequential: sequential}, dry, yes)
+			return changeZnode(cmd.Context(), a, operate.CreateZnode{Path: at, Data: data, Sequential: sequential}, f)
 		},
 	}
 	c.Flags().StringVar(&file, "file", "", "read the data from this file, or from standard input with -")
 	c.Flags().BoolVar(&sequential, "sequential", false, "let ZooKeeper append a sequence number to the name")
-	c.Flags().BoolVar(&yes, "yes", false, "do not ask for confirmation if the znode affects Kafka")
-	cli.DryRun(c, &dry)
-	return c
+	return f.IfNotExists(f.Define(c))
 }
 
 func newZnodeSet(a *cli.App) *cobra.Command {
 	var file string
-	var yes, dry bool
+	var f cli.ChangeFlags
 	version := znodes.AnyVersion
 	c := &cobra.Command{
 		Use:     "set PATH DATA",
@@ -185,22 +187,21 @@ func newZnodeSet(a *cli.App) *cobra.Command {
 			if len(args) < 2 && file == "" {
 				return cli.Usagef("the data is missing: write it after the path, or name a file with --file")
 			}
-			data, err := znodeData(a, args, file, dry)
+			data, err := znodeData(a, args, file, f.Dry)
 			if err != nil {
 				return err
 			}
-			return changeZnode(cmd.Context(), a, operate.SetZnode{Path: at, Data: data, Version: version}, dry, yes)
+			return changeZnode(cmd.Context(), a, operate.SetZnode{Path: at, Data: data, Version: version}, f)
 		},
 	}
 	c.Flags().StringVar(&file, "file", "", "read the data from this file, or from standard input with -")
 	c.Flags().Int32Var(&version, "version", version, "change the znode only if it has this version")
-	c.Flags().BoolVar(&yes, "yes", false, "do not ask for confirmation")
-	cli.DryRun(c, &dry)
-	return c
+	return f.Define(c)
 }
 
 func newZnodeDelete(a *cli.App) *cobra.Command {
-	var yes, dry, recursive bool
+	var recursive bool
+	var f cli.ChangeFlags
 	version := znodes.AnyVersion
 	c := &cobra.Command{
 		Use:     "delete PATH",
@@ -211,12 +212,10 @@ func newZnodeDelete(a *cli.App) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			return changeZnode(cmd.Context(), a, operate.DeleteZnode{Path: at, Version: version, Recursive: recursive}, dry, yes)
+			return changeZnode(cmd.Context(), a, operate.DeleteZnode{Path: at, Version: version, Recursive: recursive}, f)
 		},
 	}
 	c.Flags().BoolVar(&recursive, "recursive", false, "also delete all znodes below it")
 	c.Flags().Int32Var(&version, "version", version, "delete the znode only if it has this version")
-	c.Flags().BoolVar(&yes, "yes", false, "do not ask for confirmation")
-	cli.DryRun(c, &dry)
-	return c
+	return f.IfExists(f.Define(c))
 }

@@ -172,7 +172,10 @@ func (s Store) Newest(mode string) (Distribution, error) {
 // Remove removes a distribution from the store, and deletes the folder of an unpacked archive.
 func (s Store) Remove(name string) error {
 	if _, err := os.Stat(filepath.Join(s.dir, name, entryFile)); err != nil || !strings.HasPrefix(name, "apache-") {
-		return fmt.Errorf("no engine %s: kdrill engine list shows all engines", name)
+		return fmt.Errorf("%w %s: kdrill engine list shows all engines", ErrNoEngine, name)
 	}
 	return os.RemoveAll(filepath.Join(s.dir, name))
 }
+
+// ErrNoEngine is the error for the removal of an engine that does not exist.
+var ErrNoEngine = errors.New("no engine")

@@ -1,0 +1,188 @@
+package cli
+
+import (
+	"context"
+	"fmt"
+	"path"
+	"slices"
+	"strings"
+
+	"kdrill/admin"
+	"kdrill/admin/interests"
+	"kdrill/admin/kclient"
+	"kdrill/admin/observe"
+	"kdrill/admin/operate"
+	"kdrill/internal/human"
+	"kdrill/internal/plain"
+	"kdrill/internal/shell"
+)
+
+// Purpose is what a command does with the topics or groups that it names.
+type Purpose int
+
+// The purposes.
+const (
+	ToRead Purpose = iota
+	ToChange
+	ToDelete
+)
+
+// Matcher replaces the patterns among the arguments of a command with names. It does so once, before the plan, so a confirmed change
+// never includes a topic or group that was created meanwhile.
+//
+// Its methods return no names and no error if --if-exists has left nothing to do. They have then printed the result.
+type Matcher struct {
+	App     *App
+	Purpose Purpose
+	Flags   ChangeFlags
+
+	sparesNone bool // see [Matcher.expand]
+}
+
+// IsTopicPattern reports whether a word has *, ? or [, which no topic can contain.
+func IsTopicPattern(word string) bool { return strings.ContainsAny(word, "*?[") }
+
+// IsGroupPattern reports whether a word may be a pattern for groups. Brackets alone make none: once the group job[1] is deleted, its
+// name must not select job1.
+func IsGroupPattern(word string) bool { return strings.ContainsAny(word, "*?") }
+
+// Topics returns the topics that words stand for. No pattern matches Kafka's internal topics.
+func (m Matcher) Topics(ctx context.Context, client *kclient.Client, words []string) ([]string, error) {
+	var listed []string
+	if slices.ContainsFunc(words, IsTopicPattern) {
+		all, err := client.Metadata(ctx)
+		if err != nil {
+			return nil, err
+		}
+		all, _ = client.CompareMetadata(ctx, all)
+		for _, t := range all.Topics {
+			if t.Topic != nil && !t.IsInternal && !admin.IsInternalTopic(*t.Topic) {
+				listed = append(listed, *t.Topic)
+			}
+		}
+	}
+	lacks := func(string) bool { return false }
+	if named := slices.DeleteFunc(slices.Clone(words), IsTopicPattern); m.Flags.SkipsDone && len(named) > 0 {
+		s, err := observe.Once(ctx, client, interests.Interest{Only: named})
+		if err != nil {
+			return nil, err
+		}
+		lacks = func(name string) bool {
+			_, exists := s.Topic(name)
+			return !exists && s.Unread[admin.UnreadTopics] == ""
+		}
+	}
+	return m.match("topic", words, listed, IsTopicPattern, lacks)
+}
+
+// Groups returns the groups that words stand for. A word that is the name of a group is no pattern. If the brokers have not listed all
+// groups, a change gets an error, and a read gets the names with an [Incomplete].
+func (m Matcher) Groups(ctx context.Context, client *kclient.Client, words []string) ([]string, error) {
+	if !m.Flags.SkipsDone && !slices.ContainsFunc(words, IsGroupPattern) && !slices.Contains(words, "") {
+		return words, nil
+	}
+	s, err := observe.Once(ctx, client, interests.Interest{Groups: true})
+	if err != nil {
+		return nil, err
+	}
+	var listed []string
+	for i := range s.Groups {
+		listed = append(listed, s.Groups[i].ID)
+	}
+	isPattern := func(word string) bool {
+		return IsGroupPattern(word) && !slices.Contains(listed, word) && s.OtherGroups[word] == ""
+	}
+	if slices.Contains(words, "") && !slices.Contains(listed, "") && !m.Flags.SkipsDone {
+		return nil, Usagef("GROUP is empty, and no group with the empty name is listed (is a variable unset?)")
+	}
+
+	var incomplete error
+	if err := operate.CheckGroupList(s); err != nil && slices.ContainsFunc(words, isPattern) {
+		if incomplete = (Incomplete{"a pattern may match more groups: " + err.Error()}); m.Purpose != ToRead {
+			return nil, fmt.Errorf("nothing was changed, because a pattern may match more groups: %w", err)
+		}
+	}
+	names, err := m.match("group", words, listed, isPattern, func(name string) bool { return operate.LacksGroup(ctx, client, s, name) })
+	if incomplete != nil && ExitStatus(err) != ExitUsage {
+		err = incomplete
+	}
+	return names, err
+}
+
+// GroupsAmong is [Matcher.Groups] for the groups in a file. It spares none, so that a restore has all that was saved.
+func (m Matcher) GroupsAmong(listed, words []string) ([]string, error) {
+	m.sparesNone = true
+	isPattern := func(word string) bool { return IsGroupPattern(word) && !slices.Contains(listed, word) }
+	return m.match("group", words, listed, isPattern, func(name string) bool { return !slices.Contains(listed, name) })
+}
+
+// match returns the names without duplicates. lacks reports whether a name certainly does not exist.
+func (m Matcher) match(kind string, words, listed []string, isPattern, lacks func(string) bool) (names []string, err error) {
+	slices.Sort(listed)
+	for _, word := range words {
+		found, missing := []string{word}, fmt.Errorf("there is no %s %s", kind, shell.Quote(word))
+		if isPattern(word) {
+			found, err = m.expand(kind, word, listed)
+			missing = fmt.Errorf("no %s matches %q", kind, word)
+		} else if m.Flags.SkipsDone && lacks(word) {
+			found = nil
+		}
+		switch {
+		case err != nil:
+			return nil, err
+		case len(found) == 0 && m.Flags.SkipsDone:
+			printSkipped(m.App, missing)
+		case len(found) == 0:
+			return nil, shell.Suggest(missing, "list all "+kind+"s with", shell.Command("kdrill "+kind+"s"))
+		case isPattern(word) || word == "":
+			if err := m.checkUnattended(kind, word, found); err != nil {
+				return nil, err
+			}
+		}
+		names = append(names, slices.DeleteFunc(found, func(name string) bool { return slices.Contains(names, name) })...)
+	}
+	if len(names) == 0 && m.Purpose != ToRead {
+		return nil, ReportNoChange(m.App, m.Flags)
+	}
+	return names, nil
+}
+
+// expand returns the matches of a pattern. As a shell spares files that begin with a dot, a change spares names that begin with an
+// underscore, which belong to services, and the empty name.
+func (m Matcher) expand(kind, pattern string, listed []string) (found []string, err error) {
+	hideSlashes := strings.NewReplacer("/", "\x00") // groups may have them, and path.Match lets no wildcard match one
+	if _, err := path.Match(pattern, ""); err != nil {
+		return nil, Usagef("%q is neither a %s nor a pattern such as 'shop.*'", pattern, kind)
+	}
+	spares := m.Purpose != ToRead && !m.sparesNone
+	var spared []string
+	for _, name := range listed {
+		switch isMatch, _ := path.Match(hideSlashes.Replace(pattern), hideSlashes.Replace(name)); {
+		case !isMatch:
+		case spares && name == "", spares && name[0] == '_' && pattern[0] != '_':
+			spared = append(spared, shell.Quote(name))
+		default:
+			found = append(found, name)
+		}
+	}
+	if len(spared) > 0 {
+		m.App.PrintWarning(plain.Line(fmt.Sprintf("%q leaves out %s: to change such a %s, name it", pattern, human.Some(spared, 5), kind)))
+	}
+	if len(found) > 0 && m.Purpose != ToRead {
+		m.App.PrintWarning(plain.Line(fmt.Sprintf("%q matches %s: %s", pattern, human.Plural(len(found), kind), human.Some(found, 20))))
+	}
+	return found, nil
+}
+
+// checkUnattended refuses a word that may select more than a script means. An unset variable turns "$PREFIX*" into *, and "$GROUP" into
+// the empty name. Any pattern for groups may be the name of a group that no longer exists.
+func (m Matcher) checkUnattended(kind, word string, found []string) error {
+	switch {
+	case m.Purpose == ToRead || m.Flags.Dry || m.App.Asks(m.Flags.Yes):
+	case word == "*" && m.Purpose == ToDelete:
+		return Usagef("nothing was deleted, because * alone may come from an unset variable: to delete all %ss, write '?*'", kind)
+	case !m.Flags.Yes && (word == "*" || kind == "group"):
+		return Usagef("nothing was changed: %q selects %s: add --yes to confirm", word, human.Plural(len(found), kind))
+	}
+	return nil
+}
