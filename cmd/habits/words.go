@@ -147,7 +147,8 @@ func (l *line) placeArguments() {
 	if lookUp(c, "--config") != nil {
 		l.placeConfigs()
 	}
-	if takesNone := !strings.ContainsAny(c.Use, " "); !takesNone || len(l.args) != 1 {
+	listsAtAddress := (l.command == "topics" || l.command == "groups") && len(l.args) == 1 && address().MatchString(l.args[0])
+	if takesNone := !strings.ContainsAny(c.Use, " "); !listsAtAddress && (!takesNone || len(l.args) != 1) {
 		return
 	}
 
