@@ -97,10 +97,10 @@ func (l *line) combine(noun, verb string) string {
 	for _, verb := range []string{verb, verbs[verb]} {
 		switch {
 		case verb == "":
-		case l.isCommand(noun + " " + verb):
-			return noun + " " + verb
 		case verb == "list" && findCommand(l.root, noun+"s") != nil:
 			return noun + "s"
+		case l.isCommand(noun + " " + verb):
+			return noun + " " + verb
 		}
 	}
 	if near := l.nearestSubcommand(noun, verb); near != "" {
@@ -147,7 +147,8 @@ func (l *line) placeArguments() {
 	if lookUp(c, "--config") != nil {
 		l.placeConfigs()
 	}
-	if takesNone := !strings.ContainsAny(c.Use, " "); !takesNone || len(l.args) != 1 {
+	listsAtAddress := (l.command == "topics" || l.command == "groups") && len(l.args) == 1 && address().MatchString(l.args[0])
+	if takesNone := !strings.ContainsAny(c.Use, " "); !listsAtAddress && (!takesNone || len(l.args) != 1) {
 		return
 	}
 
