@@ -81,6 +81,8 @@ type GroupPast struct {
 	// FirstWrite and FirstEntry are the oldest records of its topics and of its log. They are zero unless the search began before them.
 	FirstWrite time.Time `json:"-"`
 	FirstEntry time.Time `json:"-"`
+	// BeganAt is when its first member ever joined. It is zero if the log does not reach back so far.
+	BeganAt time.Time `json:"-"`
 
 	Rebalances    int       `json:"rebalances,omitempty"`
 	LastRebalance Rebalance `json:"-"`

@@ -13,14 +13,18 @@ import (
 // No earlier pause excuses a group that has kept up for this time.
 const lastingServiceAfter = 30 * time.Minute
 
+// A group that has existed for less is somebody's experiment, such as a kcat -G. Kafka's logs are read for a little longer.
+const briefLife = 10 * time.Minute
+
 var unread = Rule{
 	Kind: admin.Unconsumed, group: findUnread,
 	When: when("A group has no readers, and records have piled up for %s. Urgent if it had kept up for %s, and no other group "+
 		"has replaced it. The problem lasts until the next commit. Special cases:\n"+
 		"- a stuck group keeps this problem when its members leave\n"+
+		"- a group that is known to have ended within %s of its beginning is only a risk\n"+
 		"- a group that has never had members gets %s for its first commit\n"+
 		"- after %s, a group counts as abandoned",
-		admin.UnreadAfter, admin.ServiceAfter, admin.FirstCheckpointWithin, admin.AbandonedAfter),
+		admin.UnreadAfter, admin.ServiceAfter, briefLife, admin.FirstCheckpointWithin, admin.AbandonedAfter),
 	Twin: "commits without members; a job with a known rhythm; console consumers and names with a UUID; a renamed group; mirrored offsets",
 }
 
@@ -54,7 +58,8 @@ func findUnread(out *Report, s *admin.Snapshot, g *admin.Group) {
 	isReplaced := sink == nil && g.Substitute.Successor != ""
 	// Records that began to arrive long after the group had left are the next batch of a job.
 	interrupted := !h.ActiveAt.IsZero() && g.At.Sub(h.ActiveAt)-oldest.Waited() < 5*time.Minute
-	urgent := isService && interrupted && (!withinRhythm || h.KeptUpFor >= lastingServiceAfter) && !isReplaced
+	isMissed := !isReplaced && (sink != nil || !hasLivedBriefly(g))
+	urgent := isService && interrupted && (!withinRhythm || h.KeptUpFor >= lastingServiceAfter) && isMissed
 	signal := out.add(admin.Finding{
 		Kind: admin.Unconsumed, Subject: g.ID, Since: g.At.Add(-away), Urgent: urgent,
 		Summary:  summarizeAbsence(g, oldest, away),
@@ -69,6 +74,16 @@ func findUnread(out *Report, s *admin.Snapshot, g *admin.Group) {
 	if sink != nil {
 		signal.Excuse, signal.Advice = "", "Repair its connector: "+shell.Command("kdrill connector describe", sink.Name).String()
 	}
+}
+
+// hasLivedBriefly reports whether a group ended soon after it began. Its log outranks an observer, which also sees an old group
+// appear when its coordinator returns.
+func hasLivedBriefly(g *admin.Group) bool {
+	began := g.History.AppearedAt
+	if g.HasLog() {
+		began = g.History.Past.BeganAt
+	}
+	return !began.IsZero() && g.History.ActiveAt.Sub(began) < briefLife
 }
 
 // noteSubstitute reports whether something else does the work of a group, and then names it.

@@ -30,6 +30,7 @@ func (r *Result) Group(g *admin.Group) *admin.GroupPast {
 	if len(log.Entries) > 0 && log.Entries[0].At.Sub(log.From) > time.Minute {
 		past.FirstEntry = log.Entries[0].At
 	}
+	past.BeganAt = log.beginning()
 	c := comparison{Result: r, group: g, past: past, all: all}
 	c.known = span{latest(latest(past.WritesFrom, past.FirstWrite), r.At.Add(-admin.PastWindow)), r.At}
 	c.knowsReads = len(log.Entries) > 0 && r.At.Sub(log.Entries[0].At) >= leastSpan

@@ -23,6 +23,18 @@ type Log struct {
 // unnamed is the label of a member that joined before a log begins.
 const unnamed = "a member"
 
+// beginning returns the time of the first entry if the group began with it: a classic group has its first generation then, and a newer
+// one gets a member after a silence. Otherwise it returns zero.
+func (l *Log) beginning() time.Time {
+	for i, e := range l.Entries {
+		isFirstJoin := i == 0 && e.Kind == Join && e.At.Sub(l.From) > time.Minute
+		if isFirstJoin || e.generation == 1 && e.At.Sub(l.Entries[0].At) < time.Minute {
+			return l.Entries[0].At
+		}
+	}
+	return time.Time{}
+}
+
 // FirstMembers returns the members before the first entry. current are those after the last one.
 func (l *Log) FirstMembers(current []admin.Member) []admin.Member {
 	members := current
