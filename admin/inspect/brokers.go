@@ -19,7 +19,9 @@ import (
 )
 
 // Brokers lists the brokers with the partitions that lack them, for rolling restarts and updates.
-type Brokers struct{}
+type Brokers struct {
+	Mutes listing.Mutes // fragile:TOPIC accepts the outage of a topic with one replica
+}
 
 // Broker is a broker with its effect on the partitions.
 type Broker struct {
@@ -37,6 +39,8 @@ type Broker struct {
 	// Cost is the effect of stopping the broker now, also on partitions that lack no replica. It is nil if the broker does
 	// not serve, or if the topics are unknown.
 	Cost *predict.Cost `json:"cost"`
+	// Unreplicated are its topics with one replica, which go offline with it. Like Cost, it leaves out the muted ones.
+	Unreplicated []string `json:"unreplicated,omitempty"`
 	// NoFailover is the reason why the cluster cannot replace the broker now, or why that is unknown. It is empty if it can.
 	NoFailover string `json:"no_failover,omitempty"`
 	// MayHaveHidden reports that the user may not see all topics, so that Needed and Cost may be too small.
@@ -53,7 +57,7 @@ type Broker struct {
 }
 
 // Read implements Page.
-func (Brokers) Read(ctx context.Context, c *kclient.Client) (*List, error) {
+func (p Brokers) Read(ctx context.Context, c *kclient.Client) (*List, error) {
 	s, err := observe.Once(ctx, c, interests.Interest{})
 	if err != nil {
 		return nil, err
@@ -69,12 +73,15 @@ func (Brokers) Read(ctx context.Context, c *kclient.Client) (*List, error) {
 		{Title: "restart now", Fill: true},
 	}, Notes: append(describeFailover(s), s.WhyUnread("")...)}
 	unread := s.Unread[admin.UnreadTopics] != ""
-	for _, b := range addDeparting(ctx, c, s, brokersOf(s)) {
+	for _, b := range addDeparting(ctx, c, s, brokersOf(s, p.Mutes...)) {
 		if unread {
 			b.Leads, b.Replicas, b.Lacking, b.Needed, b.Cost = -1, -1, nil, nil, nil
 		}
 		list.Rows = append(list.Rows, b.markDeparture(b.row()))
 		list.Notes = append(list.Notes, b.describeDeparture()...)
+	}
+	if slices.ContainsFunc(list.Rows, func(r Row) bool { return r.Value.(Broker).Unreplicated != nil }) && len(list.Rows) > 1 {
+		list.Notes = append(list.Notes, "To accept the outage of a topic with one replica, use kdrill status --mute fragile:TOPIC")
 	}
 	if !unread && s.MayHide(admin.HiddenTopics) {
 		why := cmp.Or(s.HiddenBy, kclient.Grant("Describe", "--topic", "*")+" shows them")
@@ -106,7 +113,7 @@ func describeFailover(s *admin.Snapshot) []string {
 }
 
 // brokersOf returns all brokers, also those that are only known from their replicas.
-func brokersOf(s *admin.Snapshot) (all []Broker) {
+func brokersOf(s *admin.Snapshot, mutes ...string) (all []Broker) {
 	at := map[int32]int{}
 	find := func(id int32) *Broker {
 		i, ok := at[id]
@@ -150,14 +157,35 @@ func brokersOf(s *admin.Snapshot) (all []Broker) {
 			all[i].Needed = needed
 		}
 	}
-	for _, r := range predict.Risks(s.Without(halted...)) {
+	counted, unreplicated := withoutAccepted(s.Without(halted...), mutes)
+	for _, r := range predict.Risks(counted) {
 		if b := find(r.Brokers[0]); r.Rack == "" && b.Serves {
-			b.Cost = &r.Cost
+			b.Cost, b.Unreplicated = &r.Cost, unreplicated[b.ID]
 			b.noteQuorum(r.Quorum)
 		}
 	}
 	slices.SortFunc(all, func(a, b Broker) int { return int(a.ID) - int(b.ID) })
 	return all
+}
+
+// withoutAccepted drops the topics with one replica that the user has muted, and returns the names of the others by broker. A mute
+// never drops a replicated topic, whose outage a later restart would avoid.
+func withoutAccepted(s *admin.Snapshot, mutes listing.Mutes) (_ *admin.Snapshot, unreplicated map[int32][]string) {
+	counted := *s
+	counted.Topics, unreplicated = nil, map[int32][]string{}
+	for _, t := range s.Topics {
+		isUnreplicated := !slices.ContainsFunc(t.Partitions, func(p admin.Partition) bool { return len(p.Replicas) != 1 || p.Opaque() })
+		if isUnreplicated && mutes.Match(&admin.Finding{Kind: admin.Fragile, Subject: t.Name, Alias: "fragile:cluster"}) != "" {
+			continue
+		}
+		counted.Topics = append(counted.Topics, t)
+		for i := 0; isUnreplicated && i < len(t.Partitions); i++ {
+			if id := t.Partitions[i].Leader; len(unreplicated[id]) == 0 || unreplicated[id][len(unreplicated[id])-1] != t.Name {
+				unreplicated[id] = append(unreplicated[id], t.Name)
+			}
+		}
+	}
+	return &counted, unreplicated
 }
 
 // noteQuorum records that the broker has a vote that the majority needs. after may be nil.
@@ -169,12 +197,12 @@ func (b *Broker) noteQuorum(after *predict.Quorum) {
 }
 
 // RestartVerdicts returns whether each broker can restart now, as the list says it.
-func RestartVerdicts(s *admin.Snapshot) map[int32]Cell {
+func RestartVerdicts(s *admin.Snapshot, mutes listing.Mutes) map[int32]Cell {
 	verdicts := map[int32]Cell{}
 	if s.Problem != "" || s.Unread[admin.UnreadTopics] != "" {
 		return verdicts
 	}
-	for _, b := range brokersOf(s) {
+	for _, b := range brokersOf(s, mutes...) {
 		_, verdicts[b.ID] = b.verdicts()
 	}
 	return verdicts
@@ -195,6 +223,9 @@ func (b Broker) verdicts() (state, restart Cell) {
 		restart = Cell{Text: "no: check " + b.outage + " first", State: Bad}
 	case b.Cost != nil && b.Cost.Harms():
 		restart = Cell{Text: "no: " + b.Cost.Harm(), State: Warn}
+		if b.Unreplicated != nil {
+			restart.Text += "; 1 replica: " + human.Some(b.Unreplicated, 3)
+		}
 	case b.holdsMajority:
 		restart = Cell{Text: "no: the quorum needs it", State: Warn}
 	case b.Cost == nil, b.Cost.Unknown > 0, b.NoFailover != "":

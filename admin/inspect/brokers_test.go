@@ -51,8 +51,28 @@ func TestRestartNowAgreesWithTheQuestionOfAFault(t *testing.T) {
 		cells := b.row().Cells
 		got = append(got, cells[len(cells)-1].Text)
 	}
-	if want := []string{"no: 1 partition goes offline, 1 refuses writes", "no: 1 partition refuses writes", "yes", "?"}; !reflect.DeepEqual(got, want) {
+	if want := []string{"no: 1 partition goes offline, 1 refuses writes; 1 replica: audit", "no: 1 partition refuses writes", "yes", "?"}; !reflect.DeepEqual(got, want) {
 		t.Errorf("%q, want %q", got, want)
+	}
+}
+
+func TestAMuteAcceptsOnlyTheOutageOfATopicWithOneReplica(t *testing.T) {
+	alone := admin.Partition{Leader: 1, Replicas: []int32{1}, ISR: []int32{1}}
+	s := &admin.Snapshot{Mode: admin.ModeKRaft, Brokers: []admin.Broker{{ID: 1, Registered: true}, {ID: 2, Registered: true}}}
+	s.Topics = []*admin.Topic{
+		{Name: "old-a", MinISR: 1, Partitions: []admin.Partition{alone, alone}},
+		{Name: "old-b", MinISR: 1, Partitions: []admin.Partition{alone}},
+		{Name: "orders", MinISR: 1, Partitions: []admin.Partition{{Leader: 2, Replicas: []int32{2, 1}, ISR: []int32{2}}}},
+	}
+	for mute, want := range map[string]string{
+		"unread:*":      "no: 3 partitions go offline; 1 replica: old-a and old-b",
+		"fragile:old-a": "no: 1 partition goes offline; 1 replica: old-b",
+		"fragile:*":     "yes",
+	} {
+		got := RestartVerdicts(s, []string{mute})
+		if got[1].Text != want || got[2].Text != "no: 1 partition goes offline" {
+			t.Errorf("with %s: got %v, want %q for broker-1", mute, got, want)
+		}
 	}
 }
 

@@ -15,7 +15,7 @@ func NewBrokers(a *cli.App) *cobra.Command {
 		Args:  cli.NoArgs,
 		RunE: func(c *cobra.Command, _ []string) error {
 			return a.WithStatusClient(c.Context(), func(client *kclient.Client) error {
-				list, err := inspect.Brokers{}.Read(c.Context(), client)
+				list, err := inspect.Brokers{Mutes: cli.Mutes(a)}.Read(c.Context(), client)
 				if err != nil {
 					return err
 				}

@@ -2,6 +2,7 @@ package cli
 
 import (
 	"fmt"
+	"os"
 	"strings"
 
 	"kdrill/admin/findings/mutecheck"
@@ -48,6 +49,15 @@ func ReadMuteFile(path string) (mutes listing.Mutes, warnings []string, err erro
 		}
 	}
 	return mutes, warnings, nil
+}
+
+// Mutes returns the cluster's mutes, and those of the file in [MuteFileVariable]. A wrong file mutes nothing.
+func Mutes(a *App) listing.Mutes {
+	shared, _, err := ReadMuteFile(os.Getenv(MuteFileVariable)) // status prints the warnings
+	if err != nil {
+		a.PrintWarning(err.Error())
+	}
+	return append(shared, OwnMutes(a)...)
 }
 
 // OwnMutes returns the keys of the cluster's muted findings. It warns if they cannot be read.

@@ -108,7 +108,7 @@ func (s *Screen) Update(msg any) []ui.Request {
 	}
 	s.data, s.nodes = d, contract.Nodes(d)
 	s.cpu.take(d.Status)
-	s.restarts.take(d.Snapshot, d.Health)
+	s.restarts.take(d.Snapshot, d.Health, slices.Concat(d.Muted, d.SharedMutes))
 	if d.Snapshot != nil {
 		s.internal = failover.InternalTotals(d.Snapshot).By
 	}

@@ -133,21 +133,22 @@ func (s *Screen) cells(n contract.Node) []ui.Cell {
 type restarts struct {
 	of       *admin.Snapshot
 	health   string
+	mutes    []string
 	byBroker map[int32]inspect.Cell
 }
 
 // take judges a new snapshot. That is slow in a large cluster, whose verdicts stay for some seconds unless its health changes.
-func (r *restarts) take(s *admin.Snapshot, h health.Health) {
+func (r *restarts) take(s *admin.Snapshot, h health.Health, mutes []string) {
 	const largeEvery = 5 * time.Second
-	if s == nil || s == r.of {
+	if s == nil || s == r.of && slices.Equal(mutes, r.mutes) {
 		return
 	}
 
 	health := string(h.Level) + h.Why + s.Problem
-	if r.of != nil && s.Large() && health == r.health && s.At.Sub(r.of.At).Abs() < largeEvery {
+	if r.of != nil && s.Large() && health == r.health && slices.Equal(mutes, r.mutes) && s.At.Sub(r.of.At).Abs() < largeEvery {
 		return
 	}
-	*r = restarts{of: s, health: health, byBroker: inspect.RestartVerdicts(s)}
+	*r = restarts{of: s, health: health, mutes: mutes, byBroker: inspect.RestartVerdicts(s, mutes)}
 }
 
 // conditional keeps the harm of a restart from reading like the present state.
