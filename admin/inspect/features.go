@@ -35,7 +35,7 @@ func (Features) Read(ctx context.Context, c *kclient.Client) (*List, error) {
 	list := &List{
 		Columns: []Column{{Title: "feature", Kind: tabular.Name, Fill: true}, {Title: "level", Kind: tabular.Figure}, {Title: "supported"}},
 	}
-	list.omit(omissions...)
+	list.omit(listing.Minor(omissions...)...) // each broker knows the levels
 	for _, f := range features {
 		list.Rows = append(list.Rows, f.row())
 	}

@@ -42,6 +42,11 @@ func omission(subject, sentence string) listing.Omission {
 	return listing.Omission{Subject: subject, Reason: sentence}
 }
 
+// minor returns an omission that does not fail the command.
+func minor(subject, sentence string) listing.Omission {
+	return listing.Omission{Subject: subject, Reason: sentence, IsMinor: true}
+}
+
 // Column describes the cells at one position.
 type Column = tabular.Column
 

@@ -65,7 +65,7 @@ func (p Producers) Read(ctx context.Context, c *kclient.Client) (*List, error) {
 		list.omit(omission("producers", human.Sentence("Some producers are unknown: "+problem.Error())))
 	}
 	if err := nameTransactions(ctx, c, all); err != nil {
-		list.omit(omission("transactions", human.Sentence("Some transactional IDs are unknown: "+err.Error())))
+		list.omit(minor("transactions", human.Sentence("Some transactional IDs are unknown: "+err.Error())))
 	}
 	slices.SortFunc(all, func(a, b Producer) int {
 		return cmp.Or(cmp.Compare(a.Partition, b.Partition), cmp.Compare(b.LastWrite, a.LastWrite))

@@ -132,7 +132,7 @@ func (p Versions) Read(ctx context.Context, c *kclient.Client) (*List, error) {
 	level, err := registry.Compatibility(ctx, p.Subject)
 	if err != nil {
 		level = schemas.Level{Name: human.Unknown}
-		list.omit(omission("schemas", human.Sentence("The compatibility level is unknown: "+err.Error())))
+		list.omit(minor("schemas", human.Sentence("The compatibility level is unknown: "+err.Error())))
 	}
 	if p.Only == Latest {
 		versions = latest(versions)
@@ -150,7 +150,7 @@ func (p Versions) Read(ctx context.Context, c *kclient.Client) (*List, error) {
 		}
 		if row.ReferencedBy, err = registry.ReferencedBy(ctx, p.Subject, v.Version); err != nil && !v.Deleted {
 			why := human.Sentence(fmt.Sprintf("It is unknown what refers to version %d: %v", v.Version, err))
-			list.omit(omission("schemas", why))
+			list.omit(minor("schemas", why))
 		}
 		list.Rows = append(list.Rows, row.row(v.Schema, level))
 	}

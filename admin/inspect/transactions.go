@@ -67,6 +67,9 @@ func (p Transactions) Read(ctx context.Context, c *kclient.Client) (*List, error
 		{Title: "epoch", Kind: tabular.Figure, Priority: 4},
 		{Title: "partitions", Kind: tabular.Figure},
 	}}
+	if len(p.IDs) > 0 && len(all) >= len(p.IDs) { // a silent broker has none of them
+		omissions = listing.Minor(omissions...)
+	}
 	list.omit(omissions...)
 	for _, t := range all {
 		list.Rows = append(list.Rows, t.row())
@@ -76,7 +79,7 @@ func (p Transactions) Read(ctx context.Context, c *kclient.Client) (*List, error
 	}
 	list.omit(omittedCoordinators(ctx, c)...)
 	if hidden := checkAllVisible(ctx, c); hidden != nil {
-		list.omit(omission("hidden-transactions", "The list may be incomplete: "+hidden.Error()+"."))
+		list.omit(minor("hidden-transactions", "The list may be incomplete: "+hidden.Error()+"."))
 	}
 	return list, nil
 }

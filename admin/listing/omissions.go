@@ -10,13 +10,25 @@ import (
 )
 
 // Omission is a part of the cluster that a read could not examine, although its answer depends on it. A command with one has no
-// success. A rule that only needs a longer observation is no omission.
+// success, unless it is minor. A rule that only needs a longer observation is no omission.
 type Omission struct {
 	// Subject lets a user mute it. Lasting causes and outages have different subjects, so that a mute for one never hides the other.
 	Subject string
 	Reason  string
 	// IsInJudgement reports that [admin.Judgement.Unjudged] has it in other words.
 	IsInJudgement bool
+	// IsMinor reports that the command has answered its question nevertheless: access rules hide other people's rows, or a cell is
+	// unknown that the command does not exist for. A verdict has no minor omissions.
+	IsMinor bool
+}
+
+// Minor returns omissions that do not fail a command.
+func Minor(all ...Omission) (minor []Omission) {
+	for _, o := range all {
+		o.IsMinor = true
+		minor = append(minor, o)
+	}
+	return minor
 }
 
 // Unchecked is the kind in the mute of an omission. No finding has it.
@@ -87,8 +99,17 @@ func OmittedQuorum(s *admin.Snapshot) []Omission {
 	return unreadOmissions(s, Quorum, admin.UnreadController)
 }
 
-// OmittedInTopics returns the missing figures of some topics, whose offsets and sizes were requested.
-func OmittedInTopics(s *admin.Snapshot, topics ...*admin.Topic) (all []Omission) {
+// OmittedInTopics returns what the description of some topics lacks. All of it is minor, except for configs that the user may see.
+func OmittedInTopics(s *admin.Snapshot, topics ...*admin.Topic) []Omission {
+	all := omittedFigures(s, topics)
+	for i := range all {
+		all[i].IsMinor = all[i].Subject != Configs || !s.ConfigsSkipped
+	}
+	return all
+}
+
+// omittedFigures returns the missing figures of some topics, whose offsets and sizes were requested.
+func omittedFigures(s *admin.Snapshot, topics []*admin.Topic) (all []Omission) {
 	var unknown []string
 	for _, t := range topics {
 		if slices.ContainsFunc(t.Partitions, func(p admin.Partition) bool { return p.End < 0 }) {
@@ -101,23 +122,15 @@ func OmittedInTopics(s *admin.Snapshot, topics ...*admin.Topic) (all []Omission)
 	return slices.Concat(all, OmittedConfigs(s), unreadOmissions(s, "sizes", admin.UnreadSizes))
 }
 
-// OmittedGroups returns why groups may be missing, and those whose values are.
+// OmittedGroups returns why groups may be missing. Those that access rules hide are minor.
 func OmittedGroups(s *admin.Snapshot) []Omission {
-	all := omittedFromGroupLists(s)
-	for i := range s.Groups {
-		all = append(all, OmittedInGroup(&s.Groups[i])...)
-	}
-	return all
-}
-
-func omittedFromGroupLists(s *admin.Snapshot) []Omission {
 	all := slices.Concat(OmittedBrokers(s), unreadOmissions(s, "groups", "groups"))
 	if why := s.WhyGroupsMayBeMissing(); why != "" {
 		all = append(all, Omission{Subject: "groups", Reason: "groups may be missing, because " + why})
 	}
 	if s.MayHide(admin.HiddenGroups) {
 		const reason = "the list may be incomplete: it only has groups that you are allowed to describe"
-		all = append(all, Omission{Subject: "hidden-groups", Reason: reason, IsInJudgement: true})
+		all = append(all, Omission{Subject: "hidden-groups", Reason: reason, IsInJudgement: true, IsMinor: true})
 	}
 	return all
 }
@@ -152,13 +165,19 @@ func lacksGroup(s *admin.Snapshot, id string) bool {
 		return false
 	}
 	_, exists := s.Group(id)
-	return !exists && len(omittedFromGroupLists(s)) == 0
+	return !exists && len(OmittedGroups(s)) == 0
 }
 
 // OmittedInCluster returns all that the health and the findings of a whole reading lack.
 func OmittedInCluster(s *admin.Snapshot) []Omission {
-	all := slices.Concat(OmittedTopics(s), OmittedGroups(s), OmittedInTopics(s, s.Topics...))
-	all = append(all, unreadOmissions(s, "metrics", "records in flight")...)
+	all := slices.Concat(OmittedTopics(s), OmittedGroups(s))
+	for i := range all {
+		all[i].IsMinor = false
+	}
+	for i := range s.Groups {
+		all = append(all, OmittedInGroup(&s.Groups[i])...)
+	}
+	all = slices.Concat(all, omittedFigures(s, s.Topics), unreadOmissions(s, "metrics", "records in flight"))
 	if !s.ConfigsSkipped || s.HasSilentZooKeeper() { // otherwise only the same request is missing
 		all = append(all, OmittedQuorum(s)...)
 	}

@@ -4,7 +4,6 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"os"
 	"slices"
 
 	"kdrill/admin/listing"
@@ -23,12 +22,13 @@ func (e omittedError) Error() string {
 	return "the answer is incomplete (" + plain.Line(e.keys) + "); kdrill status --mute KEY accepts a lasting gap"
 }
 
-// IncompleteFor returns the error of a read with omissions that are not muted, or nil if there are none.
+// IncompleteFor returns the error of a read with omissions that are not muted, or nil if all are minor.
 func IncompleteFor(unmuted []listing.Omission) error {
-	if len(unmuted) == 0 {
+	failing := slices.DeleteFunc(slices.Clone(unmuted), func(o listing.Omission) bool { return o.IsMinor })
+	if len(failing) == 0 {
 		return nil
 	}
-	return omittedError{Reasons(unmuted), listing.DescribeKeys(unmuted)}
+	return omittedError{Reasons(unmuted), listing.DescribeKeys(failing)}
 }
 
 // Reasons returns the reasons of omissions for JSON.
@@ -39,16 +39,12 @@ func Reasons(all []listing.Omission) (reasons []string) {
 	return slices.Compact(reasons)
 }
 
-// Unmuted returns the omissions that the user has not accepted. A wrong file of mutes accepts none.
+// Unmuted returns the omissions that the user has not accepted.
 func Unmuted(a *App, all []listing.Omission) []listing.Omission {
 	if len(all) == 0 {
 		return nil
 	}
-	shared, _, err := ReadMuteFile(os.Getenv(MuteFileVariable)) // status prints the warnings
-	if err != nil {
-		a.PrintWarning(err.Error())
-	}
-	return append(shared, OwnMutes(a)...).Unmuted(all)
+	return Mutes(a).Unmuted(all)
 }
 
 // Conclude returns the result of a read that has printed its answer, with printErr, and the reasons of its omissions.

@@ -18,17 +18,17 @@ import (
 var readStatuses = map[string][4]int{
 	"status":                         {1, 1, 4, 4},
 	"status --strict=urgent":         {1, 1, 4, 4},
-	"topics":                         {4, 4, 4, 4},
-	"topic describe far":             {4, 4, 1, 1},
-	"topic describe near":            {0, 0, 0, 4},
-	"groups":                         {4, 4, 4, 4},
+	"topics":                         {0, 0, 0, 0},
+	"topic describe far":             {0, 0, 1, 1},
+	"topic describe near":            {0, 0, 0, 0},
+	"groups":                         {4, 4, 0, 0},
 	"group describe billing":         {1, 1, 4, 1},
 	"brokers":                        {4, 0, 4, 4},
 	"broker describe broker-1":       {0, 0, 0, 1},
 	"log-dirs":                       {4, 4, 0, 1},
-	"features":                       {4, 0, 0, 0},
+	"features":                       {0, 0, 0, 0},
 	"producers far":                  {1, 1, 1, 1},
-	"transactions":                   {4, 0, 4, 4},
+	"transactions":                   {4, 0, 0, 0},
 	"transaction find-hanging":       {4, 4, 4, 4},
 	"acls":                           {0, 0, 0, 1},
 	"acl check --principal User:ann": {0, 0, 0, 1},
@@ -66,7 +66,7 @@ func TestEachReadingCommandIsWalked(t *testing.T) {
 	}
 }
 
-func TestAnIncompleteAnswerIsNoSuccess(t *testing.T) {
+func TestAReadFailsIfItLacksRowsOrItsMainFigure(t *testing.T) {
 	t.Parallel()
 	c := startLocal(t, "--brokers", "2", "--coordinators", "1", "--set", "broker.zookeeper.session.timeout.ms=120000",
 		"--set", "coordinator.maxSessionTimeout=120000", "--set", "broker.replica.lag.time.max.ms=120000",
@@ -118,7 +118,7 @@ func TestAnIncompleteAnswerIsNoSuccess(t *testing.T) {
 	eventually(t, "the rules apply", func() bool { return !isHealthy() })
 	walk("hidden", func(s [4]int) int { return s[2] })
 	c.Run("status", "--bootstrap-server", address, "--mute", "unchecked:*")
-	c.Run("topics", "--bootstrap-server", address)
+	c.Run("brokers", "--bootstrap-server", address)
 	if _, _, err := c.Try("status", "--bootstrap-server", address, "--unmute", "unchecked:*"); exitStatusOf(err) != cli.ExitInconclusive {
 		t.Errorf("without the mute: %v", err)
 	}

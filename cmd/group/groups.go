@@ -65,7 +65,10 @@ func NewGroups(a *cli.App) *cobra.Command {
 				if err != nil {
 					return err
 				}
-				omissions := append(listing.OmittedTopics(s), listing.OmittedGroups(s)...) // a lag leaves out hidden topics
+				omissions := append(listing.Minor(listing.OmittedTopics(s)...), listing.OmittedGroups(s)...) // a lag leaves out hidden topics
+				for i := range s.Groups {
+					omissions = append(omissions, listing.OmittedInGroup(&s.Groups[i])...)
+				}
 				defer a.Warn(s, omissions...)
 				all := make([]shownGroup, len(s.Groups))
 				for i := range all {

@@ -35,7 +35,7 @@ func NewTopics(a *cli.App) *cobra.Command {
 					return err
 				}
 				topics := slices.DeleteFunc(slices.Clone(s.Topics), func(t *admin.Topic) bool { return t.Internal && !internal })
-				omissions := append(listing.OmittedTopics(s), listing.OmittedInTopics(s, topics...)...)
+				omissions := listing.Minor(append(listing.OmittedTopics(s), listing.OmittedInTopics(s, topics...)...)...)
 				defer a.Warn(s, omissions...)
 				return cli.Conclude(a, listTopics(&a.Streams, s, topics), omissions)
 			})
