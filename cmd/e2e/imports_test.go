@@ -44,7 +44,7 @@ var layers = []string{
 	"cluster/fault/recovery", "cluster/drill", "cluster/fault/history", "cluster/serve", "cluster/clone", // rehearse
 	"tui/shared/traffic", "tui/shared/takeover", "tui/shared/failover", // values in the data of a screen
 	"tui/contract",
-	"tui/shared/wording", "tui/shared/panes", "tui/shared/verbs", "tui/shared/ask", // what screens share beyond that
+	"tui/shared/wording", "tui/shared/columns", "tui/shared/panes", "tui/shared/verbs", "tui/shared/ask", // what screens share beyond that
 	"tui/screens", "tui/dialogs", "tui/terminal", "tui/feed", "tui/backend", "tui/tasks", // the parts of the console
 	"tui",
 	"cluster/supervise", // everything else uses the supervisor's client

@@ -10,6 +10,7 @@ import (
 	"strconv"
 	"strings"
 
+	"kdrill/internal/human"
 	"kdrill/internal/plain"
 	"kdrill/internal/tabular"
 )
@@ -24,6 +25,15 @@ type Table struct {
 type Row struct {
 	Cells []string
 	Tone  Tone
+	// Values replace the cells in CSV and JSON, unless there are none. An unknown value is nil.
+	Values []any
+}
+
+func (r Row) value(column int) any {
+	if r.Values == nil {
+		return r.Cells[column]
+	}
+	return r.Values[column]
 }
 
 // NewTable returns a table without rows.
@@ -55,9 +65,9 @@ func (t *Table) CSV() string {
 	out := csv.NewWriter(&text)
 	for _, row := range slices.Concat([]Row{{Cells: t.titles()}}, t.Rows) {
 		cells := slices.Clone(row.Cells)
-		for i, cell := range cells {
-			if plain.NeedsApostrophe(cell) {
-				cells[i] = "'" + cell
+		for i := range cells {
+			if cells[i] = fmt.Sprint(cmp.Or[any](row.value(i), human.Unknown)); plain.NeedsApostrophe(cells[i]) {
+				cells[i] = "'" + cells[i]
 			}
 		}
 		_ = out.Write(cells) // a builder takes every write
@@ -75,18 +85,18 @@ func (t *Table) JSON() string {
 		}
 	}
 
-	objects := make([]map[string]string, len(t.Rows))
+	objects := make([]map[string]any, len(t.Rows))
 	for n, row := range t.Rows {
-		objects[n] = make(map[string]string, len(keys))
-		for i, cell := range row.Cells {
-			objects[n][keys[i]] = cell
+		objects[n] = make(map[string]any, len(keys))
+		for i := range row.Cells {
+			objects[n][keys[i]] = row.value(i)
 		}
 	}
 	var text bytes.Buffer
 	out := json.NewEncoder(&text)
 	out.SetEscapeHTML(false)
 	out.SetIndent("", "  ")
-	_ = out.Encode(objects) // it has only texts
+	_ = out.Encode(objects) // it has only texts and numbers
 	return text.String()
 }
 
@@ -99,7 +109,8 @@ func (t *Table) Where(stays func(column int) bool) *Table {
 		}
 		some.Columns = append(some.Columns, c)
 		for n, row := range t.Rows {
-			some.Rows[n] = Row{append(some.Rows[n].Cells, row.Cells[i]), row.Tone}
+			kept := some.Rows[n]
+			some.Rows[n] = Row{append(kept.Cells, row.Cells[i]), row.Tone, append(kept.Values, row.value(i))}
 		}
 	}
 	return some

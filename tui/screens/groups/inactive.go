@@ -6,9 +6,8 @@ import (
 
 	"kdrill/admin"
 	"kdrill/admin/inspect"
-	"kdrill/internal/human"
-	"kdrill/themes"
 	"kdrill/tui/contract"
+	"kdrill/tui/shared/columns"
 	"kdrill/tui/widgets/ui"
 )
 
@@ -27,7 +26,9 @@ type inactivity struct {
 	note    string // why some times are unknown
 }
 
-func isInactive(g *admin.Group) bool { return g.Error == "" && len(g.Members) == 0 && !g.HasReaders() }
+func (in *inactivity) row(g *admin.Group, d *contract.Data) *columns.Group {
+	return &columns.Group{Group: g, Snapshot: d.Snapshot, Now: d.Now, LastEntry: in.found[g.ID], HasShortState: true}
+}
 
 // ask requests the times of the groups that ended before the console saw them.
 func (in *inactivity) ask(d contract.Data) []ui.Request {
@@ -38,7 +39,7 @@ func (in *inactivity) ask(d contract.Data) []ui.Request {
 	page := inspect.LastActivity{Snapshot: d.Snapshot}
 	for i := range d.Snapshot.Groups {
 		g := &d.Snapshot.Groups[i]
-		if _, isFound := in.found[g.ID]; isInactive(g) && g.History.ActiveAt.IsZero() && !isFound && in.tried[g.ID].IsZero() {
+		if in.row(g, &d).LacksLastEntry() && in.tried[g.ID].IsZero() {
 			page.Groups = append(page.Groups, g)
 			in.tried[g.ID] = d.Now
 		}
@@ -66,46 +67,10 @@ func (in *inactivity) take(answer contract.Inspected) {
 	}
 }
 
-// since returns when a group was last at work. It is zero for one that works, or was not observed.
-func (in *inactivity) since(g *admin.Group) admin.Beginning {
-	entry, h := in.found[g.ID], &g.History
-	if entry.At.After(g.At) { // the user looks at an earlier moment
-		entry = inspect.LastEntry{}
-	}
-	switch {
-	case !isInactive(g):
-		return admin.Beginning{}
-	case h.ActiveAt.After(entry.At):
-		return admin.InferredBetween(h.ActiveAt, h.ActiveAt)
-	case entry.IsExact:
-		return admin.InferredBetween(entry.At, entry.At)
-	case !entry.At.IsZero():
-		return admin.InferredBetween(entry.At, g.At)
-	}
-	return admin.BeganBefore(h.Since)
-}
-
-// cell returns for how long a group has been inactive. A plus marks a lower limit.
-func (in *inactivity) cell(g *admin.Group, now time.Time) ui.Cell {
-	since := in.since(g)
-	at, before, after := since.Earliest, "", ""
-	switch {
-	case since.Latest.IsZero():
-		return ui.Cell{Order: -1}
-	case since.Kind == admin.Before:
-		at, after = since.Latest, "+"
-	case !since.IsExact():
-		before = "about "
-	}
-	age := max(now.Sub(at), 0)
-	text := before + human.SteadyAge(age) + after
-	return ui.Cell{Text: text, Role: themes.Dim, Order: float64(now.Unix() - at.Unix()), IsLowerLimit: since.Kind == admin.Before}
-}
-
 // describe returns the time of the last activity, and what it means.
 func (in *inactivity) describe(g *admin.Group, d *contract.Data) string {
 	const layout = "2006-01-02 15:04"
-	switch since := in.since(g); {
+	switch since := in.row(g, d).InactiveSince(); {
 	case since.Latest.IsZero():
 		return ""
 	case since.Kind == admin.Before && in.note != "":

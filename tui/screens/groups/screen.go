@@ -13,10 +13,10 @@ import (
 	"kdrill/admin/phrases"
 	"kdrill/admin/predict"
 	"kdrill/internal/human"
-	"kdrill/internal/tabular"
 	"kdrill/themes"
 	"kdrill/tui/contract"
 	"kdrill/tui/shared/ask"
+	"kdrill/tui/shared/columns"
 	"kdrill/tui/shared/panes"
 	"kdrill/tui/shared/verbs"
 	"kdrill/tui/shared/wording"
@@ -49,22 +49,14 @@ var _ interface {
 	contract.Visited
 } = (*Screen)(nil)
 
+var fields = ui.Fields[columns.Group]{
+	columns.GroupName, columns.GroupType, columns.GroupState, columns.Members, columns.GroupPartitions, columns.GroupLag, columns.Behind,
+	columns.Trend, columns.Inactive, columns.ReadRate, columns.Coordinator, columns.GroupNote,
+}
+
 // New returns the screen.
 func New() *Screen {
-	s := &Screen{table: ui.NewTable(
-		ui.Column{Title: "group", Kind: tabular.Name, Min: 20, Fill: true},
-		ui.Column{Title: "type", Min: 7, Priority: 6},
-		ui.Column{Title: "state", Min: wording.StateWidth, Priority: 2, Watch: true},
-		ui.Column{Title: "members", Kind: tabular.Figure, Watch: true, Priority: 3},
-		ui.Column{Title: "partitions", Kind: tabular.Figure, Priority: 5},
-		ui.Column{Title: "lag", Kind: tabular.Figure, Min: 8},
-		ui.Column{Title: "behind", Kind: tabular.Figure, Unit: tabular.Seconds, Min: 6, Priority: 2},
-		ui.Column{Title: "trend", Kind: tabular.Verdict, Min: 8},
-		ui.Column{Title: "inactive for", Kind: tabular.Figure, Unit: tabular.Seconds, Priority: 1},
-		ui.Column{Title: "read rate", Kind: tabular.Figure, Priority: 2},
-		ui.Column{Title: "coordinator", Watch: true, Min: 9, Priority: 4},
-		ui.Column{Title: "", Priority: 1},
-	)}
+	s := &Screen{table: fields.NewTable()}
 	s.table.Marks, s.table.Ranked = true, true
 	s.inactive = inactivity{tried: map[string]time.Time{}, found: map[string]inspect.LastEntry{}}
 	return s
@@ -138,32 +130,9 @@ func (s *Screen) row(g *admin.Group, f *admin.Finding) ui.Row {
 	} else {
 		trend = wording.WithFinding(trend, g.Trend, f)
 	}
-	partitions := len(d.Snapshot.WithAllPartitions(g).Partitions)
-	return ui.Row{ID: g.ID, Old: age > 0, Cells: []ui.Cell{
-		{Text: g.ID, Role: themes.Strong},
-		{Text: g.Type, Role: themes.Dim},
-		{Text: wording.State(g), Role: stateRole(g.State)},
-		{Text: human.Count(g.MemberCount()), Order: float64(g.MemberCount())},
-		{Text: human.Count(int64(partitions)), Role: themes.Dim, Order: float64(partitions)},
-		{Text: phrases.Behind(g), Order: float64(g.Lag), IsLowerLimit: g.MaybeUnread > 0},
-		wording.Delay(g.Delay()),
-		trend,
-		s.inactive.cell(g, d.Now),
-		{Text: human.Rate(g.PerSecond), Role: themes.Dim, Order: g.PerSecond},
-		{Text: admin.NodeName(g.Coordinator), Role: themes.Dim},
-		note,
-	}}
-}
-
-// stateRole returns the colour of a state. A group that rebalances consumes nothing; a group without members is normal.
-func stateRole(state string) themes.Role {
-	switch state {
-	case "Stable":
-		return themes.Text
-	case "Dead", "Empty":
-		return themes.Faint
-	}
-	return themes.Warn
+	row := s.inactive.row(g, d)
+	row.Trend, row.Note = trend, note
+	return ui.Row{ID: g.ID, Old: age > 0, Cells: fields.Cells(row)}
 }
 
 // DrawsPanes implements contract.Paned.

@@ -8,39 +8,31 @@ import (
 	"kdrill/internal/human"
 	"kdrill/internal/tabular"
 	"kdrill/themes"
+	"kdrill/tui/shared/columns"
+	"kdrill/tui/shared/failover"
 	"kdrill/tui/shared/panes"
 	"kdrill/tui/shared/wording"
 	"kdrill/tui/widgets/ui"
 )
 
-func treeColumns() []ui.Column {
-	return []ui.Column{
-		{Title: "topic", Kind: tabular.Name, Min: 18, Fill: true},
-		{Title: "topics", Kind: tabular.Figure, Priority: 2},
-		{Title: "partitions", Kind: tabular.Figure, Priority: 3},
-		{Title: "state", Kind: tabular.Verdict, Ranked: true, Min: 12},
-		{Title: "replica size", Kind: tabular.Figure, Unit: tabular.Bytes, Priority: 4, Min: 7},
-		{Title: "rate", Kind: tabular.Figure, Priority: 1, Min: 7},
-		{Title: "lag", Kind: tabular.Figure, Priority: 1, Min: 5},
-	}
+// treeFields are the columns of the tree. Their functions are for its leaves.
+var treeFields = ui.Fields[columns.Topic]{
+	columns.TopicName,
+	ui.NewField(tabular.Figure.Titled("topics").Optional(2), func(*columns.Topic) ui.Cell { return ui.Cell{Order: 1} }),
+	columns.Partitions, inTree(columns.TopicState, 0), inTree(columns.Size, 4), inTree(columns.WriteRate, 1), inTree(columns.TopicLag, 1),
 }
 
-// The columns of the list that the tree repeats.
-const (
-	partitionsColumn = 1
-	sizeColumn       = 6
-	rateColumn       = 7
-	lagColumn        = 10
-)
-
-const retentionColumn = 11
+func inTree(f *ui.Field[columns.Topic], priority int) *ui.Field[columns.Topic] {
+	column := f.Optional(priority)
+	column.Watch = false
+	return ui.NewField(column, f.Cell)
+}
 
 // leafCells returns the cells of a topic in a branch with some prefix.
 func (m *made) leafCells(prefix string) []ui.Cell {
-	c := m.row.Cells
-	label := ui.Cell{Text: cmp.Or(m.topic.Name[len(prefix):], m.topic.Name), Role: c[0].Role}
-	if m.leaf == nil || m.leaf[0] != label {
-		m.leaf = []ui.Cell{label, {Order: 1}, c[partitionsColumn], c[stateColumn], c[sizeColumn], c[rateColumn], c[lagColumn]}
+	if label := cmp.Or(m.topic.Name[len(prefix):], m.topic.Name); m.leaf == nil || m.leaf[0].Text != label {
+		m.leaf = treeFields.Cells(&m.topic)
+		m.leaf[0].Text = label
 	}
 	return m.leaf
 }
@@ -62,7 +54,7 @@ func (s sum) cell(format func(float64) string, role themes.Role) ui.Cell {
 	case !s.hasUnknown:
 		return ui.Cell{Text: format(s.known), Role: role, Order: s.known}
 	case s.known > 0:
-		return ui.Cell{Text: format(s.known) + "+", Role: role, Order: s.known}
+		return ui.Cell{Text: format(s.known) + "+", Role: role, Order: s.known, IsLowerLimit: true}
 	}
 	return ui.Cell{Text: human.Unknown, Role: themes.Faint, Order: -1}
 }
@@ -71,24 +63,24 @@ func (s sum) cell(format func(float64) string, role themes.Role) ui.Cell {
 func branchCells(label string, topics []*made) []ui.Cell {
 	var (
 		all        admin.Totals
-		worst      failure
+		worst      failover.Count
 		size, rate sum
-		readers    = use{shown: topics[0].use.shown, whole: topics[0].use.whole}
+		readers    = columns.Use{IsShown: topics[0].topic.Use.IsShown, IsWhole: topics[0].topic.Use.IsWhole}
 		partitions int
 		isHot      bool
 	)
 	for _, one := range topics {
-		own := totalsOf(one.topic)
+		own := one.topic.Totals()
 		partitions += len(one.topic.Partitions)
 		all.New += own.New
 		all.UnderReplicated += own.UnderReplicated
 		all.Opaque += own.Opaque
-		worst = worst.with(one.failure)
-		size.add(float64(own.Size))
+		worst = worse(worst, one.topic.Failure)
+		size.add(float64(one.topic.Size()))
 		rate.add(one.topic.PerSecond)
 
-		readers.add(one.use.TopicLag)
-		isHot = isHot || one.isHot
+		addLag(&readers.TopicLag, one.topic.Use.TopicLag)
+		isHot = isHot || one.topic.IsHot
 	}
 
 	writes := rate.cell(human.Rate, themes.Text)
@@ -97,17 +89,17 @@ func branchCells(label string, topics []*made) []ui.Cell {
 	}
 	return []ui.Cell{
 		{Text: label, Role: themes.Strong},
-		number(int64(len(topics))),
-		number(int64(partitions)),
-		state(all, worst),
+		columns.Number(int64(len(topics))),
+		columns.Number(int64(partitions)),
+		columns.StateOf(all, worst),
 		size.cell(func(bytes float64) string { return human.Bytes(int64(bytes)) }, themes.Dim),
 		writes,
-		readers.lagCell(),
+		readers.LagCell(),
 	}
 }
 
-// add sums the lags of topics. Those without a running group only count while no topic has one.
-func (u *use) add(topic admin.TopicLag) {
+// addLag sums the lags of topics. Those without a running group only count while no topic has one.
+func addLag(u *admin.TopicLag, topic admin.TopicLag) {
 	u.Groups += topic.Groups
 	u.Unknown += topic.Unknown
 	if topic.Running > 0 && u.Running == 0 {
@@ -119,15 +111,15 @@ func (u *use) add(topic admin.TopicLag) {
 	}
 }
 
-// with returns the worse of two failures, or the sum of equal ones.
-func (f failure) with(other failure) failure {
+// worse returns the worse of two failures, or the sum of equal ones.
+func worse(f, other failover.Count) failover.Count {
 	switch {
-	case other.partitions == 0:
+	case other.Partitions == 0:
 		return f
-	case f.partitions == 0, other.condition.Rank() < f.condition.Rank():
+	case f.Partitions == 0, other.State.Rank() < f.State.Rank():
 		return other
-	case other.condition == f.condition:
-		f.partitions += other.partitions
+	case other.State == f.State:
+		f.Partitions += other.Partitions
 	}
 	return f
 }
@@ -143,7 +135,7 @@ func (s *Screen) branchDetail(d *panes.Detail) {
 	written := slices.DeleteFunc(slices.Clone(topics), func(one *made) bool { return one.topic.PerSecond <= 0 })
 	slices.SortStableFunc(written, func(a, b *made) int { return cmp.Compare(b.topic.PerSecond, a.topic.PerSecond) })
 	for _, one := range written[:min(len(written), d.Height)] {
-		busiest = append(busiest, ui.Row{Cells: []ui.Cell{one.row.Cells[0], one.row.Cells[rateColumn]}})
+		busiest = append(busiest, ui.Row{Cells: []ui.Cell{columns.TopicName.Cell(&one.topic), columns.WriteRate.Cell(&one.topic)}})
 	}
 	d.Table("Busiest topics", len(written), busiest,
 		ui.Column{Title: "topic", Kind: tabular.Name, Max: 44, Fill: true}, ui.Column{Title: "rate", Kind: tabular.Figure, Min: 7})
@@ -156,7 +148,7 @@ func (s *Screen) branchDetail(d *panes.Detail) {
 // addBranchReaders lists each group once, with its lag in all topics of a branch.
 func addBranchReaders(d *panes.Detail, topics []*made) {
 	isOutside := func(p admin.GroupLag) bool {
-		_, isBelow := slices.BinarySearchFunc(topics, p.Topic, func(one *made, name string) int { return admin.ByName(one.topic, name) })
+		_, isBelow := slices.BinarySearchFunc(topics, p.Topic, func(one *made, name string) int { return admin.ByName(one.topic.Topic, name) })
 		return !isBelow
 	}
 

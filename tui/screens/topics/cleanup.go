@@ -1,19 +1,15 @@
 package topics
 
 import (
-	"math"
 	"slices"
-	"strconv"
 	"strings"
 	"time"
 
 	"kdrill/admin/inspect"
 	"kdrill/admin/kclient"
 	"kdrill/admin/operate"
-	"kdrill/admin/phrases"
-	"kdrill/internal/human"
-	"kdrill/themes"
 	"kdrill/tui/contract"
+	"kdrill/tui/shared/columns"
 	"kdrill/tui/widgets/ui"
 )
 
@@ -25,27 +21,8 @@ type cleanups struct {
 	isPending bool
 	readAt    time.Time // of all topics
 	notBefore time.Time // of the next request
-	byTopic   map[string]cleanup
+	byTopic   map[string]columns.Cleanup
 }
-
-// cleanup has the two cells of a topic. The zero value is empty.
-type cleanup struct{ retention, policy ui.Cell }
-
-var unknownCleanup = cleanup{
-	retention: ui.Cell{Text: human.Unknown, Role: themes.Faint, Order: -1},
-	policy:    ui.Cell{Text: human.Unknown, Role: themes.Faint, Order: -1},
-}
-
-const (
-	retentionTitle = "retention"
-	policyTitle    = "cleanup"
-
-	policyConfig         = "cleanup.policy"
-	retentionTimeConfig  = "retention.ms"
-	retentionBytesConfig = "retention.bytes"
-)
-
-var cleanupConfigs = []string{policyConfig, retentionTimeConfig, retentionBytesConfig}
 
 const (
 	cleanupRequest = "cleanup of topics"
@@ -57,7 +34,7 @@ const (
 // showsCleanup reports whether the user has asked for the columns, or sorts or filters by one.
 func (s *Screen) showsCleanup() bool {
 	order := strings.TrimPrefix(s.table.Order(), "-")
-	isAsked := s.cleanups.isWanted || order == retentionTitle || order == policyTitle || s.table.Compares(retentionColumn)
+	isAsked := s.cleanups.isWanted || order == columns.Retention.Title || order == columns.Policy.Title || s.compares(columns.Retention)
 	return isAsked && s.tree == nil && s.data.Snapshot != nil && !s.data.IsPast
 }
 
@@ -86,7 +63,7 @@ func (s *Screen) askCleanups() []ui.Request {
 		c.readAt = s.data.Now
 	}
 	c.isPending = true
-	page := inspect.TopicConfigs{Topics: topics, Names: cleanupConfigs}
+	page := inspect.TopicConfigs{Topics: topics, Names: columns.CleanupConfigs}
 	return []ui.Request{contract.Inspect{Name: cleanupRequest, Page: page}}
 }
 
@@ -100,7 +77,7 @@ func (s *Screen) takeCleanups(answer contract.Inspected) []ui.Request {
 	defer s.fill()
 
 	known := c.byTopic
-	c.byTopic = map[string]cleanup{}
+	c.byTopic = map[string]columns.Cleanup{}
 	if answer.Err != nil {
 		c.notBefore = s.data.Now.Add(cleanupsEvery)
 		return []ui.Request{ui.Warning("Retention and cleanup policy are unknown: " + kclient.Reason(answer.Err) + ".")}
@@ -111,7 +88,7 @@ func (s *Screen) takeCleanups(answer contract.Inspected) []ui.Request {
 		}
 	}
 	for _, t := range entriesIn(answer.List) {
-		c.byTopic[t.Topic] = describeCleanup(t)
+		c.byTopic[t.Topic] = columns.CleanupOf(t)
 	}
 	return nil
 }
@@ -127,7 +104,7 @@ func entriesIn(list *inspect.List) (all []kclient.TopicEntries) {
 
 // forget makes the values of changed topics unknown, until they are read again.
 func (c *cleanups) forget(o operate.AlterTopics, now time.Time) {
-	isShown := func(config string) bool { return slices.Contains(cleanupConfigs, config) }
+	isShown := func(config string) bool { return slices.Contains(columns.CleanupConfigs, config) }
 	if !slices.ContainsFunc(o.ConfigNames(), isShown) {
 		return
 	}
@@ -137,49 +114,14 @@ func (c *cleanups) forget(o operate.AlterTopics, now time.Time) {
 	c.notBefore = now.Add(configDelay)
 }
 
-func (c *cleanups) of(topic string) cleanup {
+func (c *cleanups) of(topic string) columns.Cleanup {
 	if !c.isShown {
-		return cleanup{}
+		return columns.Cleanup{}
 	}
 	if one, isRead := c.byTopic[topic]; isRead {
 		return one
 	}
-	return unknownCleanup
-}
-
-// describeCleanup orders by the time for which a topic keeps its records.
-func describeCleanup(t kclient.TopicEntries) cleanup {
-	if !slices.ContainsFunc(t.Entries, func(e kclient.ConfigEntry) bool { return e.Name == policyConfig }) {
-		return unknownCleanup
-	}
-	policy := strings.ReplaceAll(t.Value(policyConfig), " ", "")
-	c := cleanup{policy: ui.Cell{Text: policy}}
-	if policy == "" {
-		c.policy.Text = "none"
-	}
-
-	limit, err := strconv.ParseFloat(t.Value(retentionTimeConfig), 64)
-	switch {
-	case !slices.Contains(strings.Split(policy, ","), "delete"): // retention has no effect
-		c.retention = ui.Cell{Text: "-", Role: themes.Dim, Order: math.MaxFloat64}
-		return c
-	case err != nil:
-		c.retention = unknownCleanup.retention
-		return c
-	}
-
-	c.retention = ui.Cell{Text: phrases.ConfigWords(retentionTimeConfig, t.Value(retentionTimeConfig)), Order: limit / 1000}
-	if limit < 0 {
-		c.retention.Order = math.MaxFloat64
-	}
-	if bytes, err := strconv.ParseInt(t.Value(retentionBytesConfig), 10, 64); err == nil && bytes >= 0 {
-		size := phrases.ConfigWords(retentionBytesConfig, t.Value(retentionBytesConfig))
-		c.retention.Text += ", " + size
-		if limit < 0 {
-			c.retention = ui.Cell{Text: size, Order: math.MaxInt64}
-		}
-	}
-	return c
+	return columns.UnknownCleanup
 }
 
 // Refresh implements contract.Refreshable.

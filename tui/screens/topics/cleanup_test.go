@@ -12,6 +12,7 @@ import (
 	"kdrill/admin/kclient"
 	"kdrill/admin/operate"
 	"kdrill/tui/contract"
+	"kdrill/tui/shared/columns"
 	"kdrill/tui/widgets/ui"
 )
 
@@ -142,8 +143,8 @@ func TestTheRetentionThatIsInForce(t *testing.T) {
 		"cleanup.policy=delete":                                                   "?, delete",
 		"retention.ms=3600000":                                                    "?, ?",
 	} {
-		if c := describeCleanup(configsOf("a", strings.Fields(configs)...)); c.retention.Text+", "+c.policy.Text != want {
-			t.Errorf("%s: got %s, %s, want %s", configs, c.retention.Text, c.policy.Text, want)
+		if c := columns.CleanupOf(configsOf("a", strings.Fields(configs)...)); c.Retention.Text+", "+c.Policy.Text != want {
+			t.Errorf("%s: got %s, %s, want %s", configs, c.Retention.Text, c.Policy.Text, want)
 		}
 	}
 }

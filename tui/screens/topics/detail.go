@@ -12,6 +12,7 @@ import (
 	"kdrill/internal/human"
 	"kdrill/internal/tabular"
 	"kdrill/themes"
+	"kdrill/tui/shared/columns"
 	"kdrill/tui/shared/panes"
 	"kdrill/tui/shared/wording"
 	"kdrill/tui/widgets/ui"
@@ -52,14 +53,14 @@ const chartWidth = 26
 
 // addWrites draws the chart, below the figures that a narrow list leaves out.
 func (s *Screen) addWrites(p *panes.Sheet, t *admin.Topic, hides func(column string) bool) {
-	if size := t.Totals().Size; size > 0 && hides("replica size") {
+	if size := t.Totals().Size; size > 0 && hides(columns.Size.Title) {
 		p.Note(themes.Text, human.Bytes(size)+" per replica")
 	}
 	if t.IsCompacted() {
 		p.Note(themes.Dim, "records are counted before compaction")
 	}
-	if s.showsUsage() && t.PerSecond <= 0 && (s.tree != nil || hides("last write")) {
-		written, _ := s.usage.of(t, s.data.Now).cells()
+	if s.showsUsage() && t.PerSecond <= 0 && (s.tree != nil || hides(columns.LastWrite.Title)) {
+		written := s.usage.of(t, s.data.Now).WriteCell()
 		p.Indented(ui.Line{}.Dim("last write ").Add(written.Role, written.Text))
 	}
 	p.PlotWrites(t)
@@ -85,7 +86,7 @@ const maxDots = 9
 
 // addPartitions lists the partitions of a topic, those with problems first.
 func addPartitions(d *panes.Detail, t *admin.Topic) {
-	columns := []ui.Column{
+	titles := []ui.Column{
 		{Title: "#", Kind: tabular.Figure, Min: 3},
 		{Title: "leader", Min: 8},
 		{Title: "in sync", Min: 7},
@@ -93,9 +94,9 @@ func addPartitions(d *panes.Detail, t *admin.Topic) {
 	}
 	hasDots := len(d.Snapshot.Brokers) <= maxDots
 	if hasDots {
-		columns = columns[:2]
+		titles = titles[:2]
 		for _, b := range d.Snapshot.Brokers {
-			columns = append(columns, ui.Column{Title: strconv.Itoa(int(b.ID)), Kind: tabular.Figure})
+			titles = append(titles, ui.Column{Title: strconv.Itoa(int(b.ID)), Kind: tabular.Figure})
 		}
 	}
 
@@ -115,8 +116,8 @@ func addPartitions(d *panes.Detail, t *admin.Topic) {
 		cells = append(cells, ui.Cell{Text: human.Count(records)}, wording.Rate(p.PerSecond, isHot(p)))
 		rows = append(rows, ui.Row{Cells: cells})
 	}
-	columns = append(
-		columns,
+	titles = append(
+		titles,
 		ui.Column{Title: "records", Kind: tabular.Figure, Fill: true},
 		ui.Column{Title: "rate", Kind: tabular.Figure, Min: 6},
 	)
@@ -124,7 +125,7 @@ func addPartitions(d *panes.Detail, t *admin.Topic) {
 	if hasDots {
 		title += ", by broker"
 	}
-	d.Table(title, len(t.Partitions), rows, columns...)
+	d.Table(title, len(t.Partitions), rows, titles...)
 }
 
 // replicaCells returns a dot for each broker, as on the topic's screen, or else the brokers in sync and out of sync.

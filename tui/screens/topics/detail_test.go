@@ -34,7 +34,7 @@ func TestAHotTopicIsMarkedAsSoonAsItIsFound(t *testing.T) {
 }
 
 func TestTheDetailHasTheFiguresThatTheListLacks(t *testing.T) {
-	compact := func(s *admin.Snapshot) { s.Topics[0].Configs = map[string]string{policyConfig: "compact"} }
+	compact := func(s *admin.Snapshot) { s.Topics[0].Configs = map[string]string{"cleanup.policy": "compact"} }
 	for name, test := range map[string]struct {
 		change       func(*admin.Snapshot)
 		hidden, text string

@@ -15,7 +15,6 @@ import (
 	"kdrill/admin/interests"
 	"kdrill/admin/operate"
 	"kdrill/internal/human"
-	"kdrill/internal/tabular"
 	"kdrill/themes"
 	"kdrill/tui/contract"
 	"kdrill/tui/shared/panes"
@@ -70,21 +69,7 @@ func Pick() *Screen {
 
 // New returns the screen.
 func New() *Screen {
-	s := &Screen{table: ui.NewTable(
-		ui.Column{Title: "topic", Kind: tabular.Name, Min: 18, Fill: true},
-		ui.Column{Title: "partitions", Kind: tabular.Figure, Priority: 3},
-		ui.Column{Title: "RF", Kind: tabular.Figure, Priority: 5},
-		ui.Column{Title: "min ISR", Kind: tabular.Figure, Priority: 7},
-		ui.Column{Title: "state", Kind: tabular.Verdict, Ranked: true, Min: 12, Watch: true},
-		ui.Column{Title: "records", Kind: tabular.Figure, Priority: 4, Min: 9},
-		ui.Column{Title: "replica size", Kind: tabular.Figure, Unit: tabular.Bytes, Priority: 6, Min: 7},
-		ui.Column{Title: "rate", Kind: tabular.Figure, Priority: 2, Min: 7},
-		ui.Column{Title: "last write", Kind: tabular.Figure, Unit: tabular.Seconds, Priority: usagePriority},
-		ui.Column{Title: "read by", Kind: tabular.Figure, Unit: tabular.Rank, Min: 8, Priority: usagePriority},
-		ui.Column{Title: "lag", Kind: tabular.Figure, Min: 5, Priority: 2},
-		ui.Column{Title: retentionTitle, Kind: tabular.Figure, Unit: tabular.Seconds, Priority: 1},
-		ui.Column{Title: policyTitle, Priority: 1},
-	)}
+	s := &Screen{table: fields.NewTable()}
 	s.table.Marks, s.table.Ranked = true, true
 	s.table.OnSort = s.updateCleanup
 	s.table.Empty = ui.Keyed("There are no topics yet. Press {n} to create the first one.")

@@ -16,6 +16,8 @@ import (
 	"kdrill/internal/human"
 	"kdrill/themes"
 	"kdrill/tui/contract"
+	"kdrill/tui/shared/columns"
+	"kdrill/tui/shared/failover"
 	"kdrill/tui/testkit/uitest"
 	"kdrill/tui/widgets/ui"
 )
@@ -216,21 +218,21 @@ func TestARowIsRenewedWithItsTopicAndItsReaders(t *testing.T) {
 }
 
 func TestReadersAndTheirLagAreNotClaimedWithoutEvidence(t *testing.T) {
-	for want, u := range map[string]use{
-		"none -":            {whole: true},
+	for want, u := range map[string]columns.Use{
+		"none -":            {IsWhole: true},
 		"? ?":               {},
-		"2 groups 7":        {whole: true, TopicLag: admin.TopicLag{Groups: 2, Running: 1, Lag: 7}},
-		"2 groups 7+":       {whole: true, TopicLag: admin.TopicLag{Groups: 2, Running: 1, Lag: 7, IsPartial: true}},
+		"2 groups 7":        {IsWhole: true, TopicLag: admin.TopicLag{Groups: 2, Running: 1, Lag: 7}},
+		"2 groups 7+":       {IsWhole: true, TopicLag: admin.TopicLag{Groups: 2, Running: 1, Lag: 7, IsPartial: true}},
 		"1 group idle? 7+":  {TopicLag: admin.TopicLag{Groups: 1, Unknown: 1, Lag: 7}},
 		"1 stopped ?":       {TopicLag: admin.TopicLag{Groups: 1}},
-		"2 stopped idle 70": {whole: true, TopicLag: admin.TopicLag{Groups: 2, Lag: 70}},
+		"2 stopped idle 70": {IsWhole: true, TopicLag: admin.TopicLag{Groups: 2, Lag: 70}},
 	} {
-		u.shown = true
-		if _, read := u.cells(); read.Text+" "+u.lagCell().Text != want {
-			t.Errorf("%+v: got %s %s, want %s", u, read.Text, u.lagCell().Text, want)
+		u.IsShown = true
+		if read := u.ReadersCell(); read.Text+" "+u.LagCell().Text != want {
+			t.Errorf("%+v: got %s %s, want %s", u, read.Text, u.LagCell().Text, want)
 		}
 	}
-	if got := (use{}).lagCell().Text; got != "" {
+	if got := (columns.Use{}).LagCell().Text; got != "" {
 		t.Errorf("got the lag %q, although the groups are not read", got)
 	}
 }
@@ -450,19 +452,18 @@ func TestTheListFollowsItsTopics(t *testing.T) {
 
 func TestUnknownFiguresAreNotZero(t *testing.T) {
 	topic := &admin.Topic{Name: "orders", Partitions: []admin.Partition{{Leader: 1, Replicas: []int32{1}, ISR: []int32{1}, End: 50}}}
-	cells := (&made{topic: topic}).newRow().Cells
-	const minISRColumn = 3
-	if minISR := cells[minISRColumn]; minISR.Text != human.Unknown || minISR.Role != themes.Faint {
+	row := &columns.Topic{Topic: topic}
+	if minISR := columns.MinISR.Cell(row); minISR.Text != human.Unknown || minISR.Role != themes.Faint {
 		t.Errorf("min ISR: %+v", minISR)
 	}
-	if size := cells[sizeColumn].Text; size != human.Unknown {
+	if size := columns.Size.Cell(row).Text; size != human.Unknown {
 		t.Errorf("50 records have the size %s", size)
 	}
 }
 
 func TestANewPartitionWithoutALeaderIsOfflineUnlessOthersFail(t *testing.T) {
-	for want, f := range map[string]failure{"2 offline": {}, "3 below min ISR": {admin.TooFewInSync, 3}} {
-		if got := state(admin.Totals{New: 2}, f).Text; got != want {
+	for want, f := range map[string]failover.Count{"2 offline": {}, "3 below min ISR": {State: admin.TooFewInSync, Partitions: 3}} {
+		if got := columns.StateOf(admin.Totals{New: 2}, f).Text; got != want {
 			t.Errorf("got %q, want %q", got, want)
 		}
 	}
@@ -529,7 +530,7 @@ func TestASumStaysUncertainAfterAnUnknownValue(t *testing.T) {
 
 func TestARunningGroupIsNotDimmedBesideAnUnknownOne(t *testing.T) {
 	for running, isDim := range []bool{true, false} {
-		_, read := use{shown: true, TopicLag: admin.TopicLag{Groups: 2, Running: running, Unknown: 1}}.cells()
+		read := columns.Use{IsShown: true, TopicLag: admin.TopicLag{Groups: 2, Running: running, Unknown: 1}}.ReadersCell()
 		if (read.Role == themes.Dim) != isDim {
 			t.Errorf("%d running: %+v", running, read)
 		}
@@ -541,7 +542,7 @@ func TestATopicThatIsWrittenBehindAnotherScreenHasALastWrite(t *testing.T) {
 	for offsetsWhenAsked, wantsNone := range map[int64]bool{-1: false, 0: false, s.Topics[0].Totals().Records: true} {
 		u := usage{written: map[string]time.Time{"a": {}}, offsets: map[string]int64{"a": offsetsWhenAsked}}
 		u.noteWrites(s, s.At)
-		if written, _ := u.of(s.Topics[0], s.At).cells(); (written.Text == "none") != wantsNone {
+		if written := u.of(s.Topics[0], s.At).WriteCell(); (written.Text == "none") != wantsNone {
 			t.Errorf("with %d offsets before, the last write is %q", offsetsWhenAsked, written.Text)
 		}
 	}

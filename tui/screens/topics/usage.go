@@ -2,14 +2,12 @@ package topics
 
 import (
 	"slices"
-	"strconv"
 	"time"
 
 	"kdrill/admin"
 	"kdrill/admin/inspect"
-	"kdrill/internal/human"
-	"kdrill/themes"
 	"kdrill/tui/contract"
+	"kdrill/tui/shared/columns"
 	"kdrill/tui/widgets/ui"
 )
 
@@ -25,14 +23,6 @@ type usage struct {
 	whole   bool // all groups are known
 }
 
-// use is the usage of one topic, as coarse as its row shows it. The zero value has empty cells.
-type use struct {
-	shown, writeKnown, whole bool
-	hasRecords, isWritten    bool          // isWritten: records arrive now
-	idle                     time.Duration // since the last write
-	admin.TopicLag
-}
-
 // The name of the request for the last writes, and the time between two of them.
 const (
 	lastWrites      = "last writes"
@@ -42,7 +32,7 @@ const (
 // showsUsage reports whether the screen reads the usage. In a large cluster, that costs the brokers too much to do it
 // unasked.
 func (s *Screen) showsUsage() bool {
-	isAsked := s.usage.wanted || s.table.Compares(lagColumn) || s.table.Compares(readersColumn-1) || s.table.Compares(readersColumn)
+	isAsked := s.usage.wanted || s.compares(columns.TopicLag) || s.compares(columns.LastWrite) || s.compares(columns.ReadBy)
 	return s.data.Snapshot != nil && !s.data.IsPast && (isAsked || !s.data.Snapshot.Large())
 }
 
@@ -86,8 +76,7 @@ func (u *usage) take(answer contract.Inspected) {
 
 // count counts the readers again if the groups have changed.
 func (u *usage) count(s *admin.Snapshot) {
-	u.whole = !s.GroupsAt.IsZero() && len(s.WhyUnread("groups")) == 0 && !slices.Contains(s.Hidden, admin.HiddenGroups) &&
-		!slices.ContainsFunc(s.Groups, func(g admin.Group) bool { return g.Error != "" })
+	u.whole = columns.KnowsAllGroups(s)
 	if len(s.Groups) == len(u.groups) && (len(s.Groups) == 0 || &s.Groups[0] == &u.groups[0]) {
 		return
 	}
@@ -106,109 +95,25 @@ func (u *usage) noteWrites(s *admin.Snapshot, now time.Time) {
 	}
 }
 
-// of returns the usage of a topic.
-func (u *usage) of(t *admin.Topic, now time.Time) use {
-	at, known := u.written[t.Name]
-	if t.PerSecond > 0 {
-		at, known = now, true
+// of returns the usage of a topic, as coarse as its row shows it.
+func (u *usage) of(t *admin.Topic, now time.Time) columns.Use {
+	one := columns.Use{IsShown: true, IsWhole: u.whole, IsWritten: t.PerSecond > 0, TopicLag: u.readers[t.Name]}
+	if at, isKnown := u.written[t.Name]; one.IsWritten {
+		one.NoteWrite(now, now)
+	} else if isKnown {
+		one.NoteWrite(at, now)
 	}
-	if isStampedAhead := at.Sub(now) > time.Minute; isStampedAhead {
-		known = false
-	}
-	one := use{shown: true, writeKnown: known, hasRecords: !at.IsZero(), whole: u.whole, TopicLag: u.readers[t.Name]}
-	one.isWritten = t.PerSecond > 0
-	if one.hasRecords {
-		idle := max(now.Sub(at), 0)
-		one.idle = idle.Truncate(unitOf(idle))
-	}
+	one.Idle = one.Idle.Truncate(one.IdleUnit())
 	return one
 }
-
-const day = 24 * time.Hour
-
-func unitOf(d time.Duration) time.Duration {
-	switch {
-	case d >= day:
-		return day
-	case d >= time.Hour:
-		return time.Hour
-	}
-	return time.Minute
-}
-
-// never is longer than any time since a write.
-const never = 100 * 365 * day
-
-// cells returns the last write and the readers. Sorted by readers, topics with equal ones are in the order of their last
-// write, and those with unknown readers come last.
-func (u use) cells() (written, read ui.Cell) {
-	if !u.shown {
-		return written, read
-	}
-	idle := min(u.idle, never)
-	written = ui.Cell{Role: themes.Dim, Order: idle.Seconds()}
-	switch unit := unitOf(idle); {
-	case !u.writeKnown:
-		written = ui.Cell{Text: human.Unknown, Role: themes.Faint, Order: -1}
-	case !u.hasRecords:
-		idle, written.Text, written.Order = never, "none", never.Seconds()
-	case u.isWritten:
-		written.Text, written.Role = "now", themes.Text
-	case idle == 0:
-		written.Text, written.Order = "<1m ago", 1
-	default:
-		written.Text = strconv.Itoa(int(idle/unit)) + map[time.Duration]string{day: "d", time.Hour: "h", time.Minute: "m"}[unit] + " ago"
-	}
-	order := float64(u.Running)*1e4 + float64(u.Groups) + (1-idle.Seconds()/never.Seconds())/2
-	read = ui.Cell{Text: human.Plural(u.Groups, "group"), Order: order, Count: int32(u.Groups), IsLowerLimit: !u.whole}
-	switch {
-	case u.Groups == 0 && !u.whole:
-		read = ui.Cell{Text: human.Unknown, Role: themes.Faint, Order: 1e12}
-	case u.Groups == 0:
-		read.Text, read.Role = "none", themes.Dim
-	case u.Running == 0 && u.Unknown > 0:
-		read.Role = themes.Dim
-	case u.Running == 0:
-		read.Text, read.Role = strconv.Itoa(u.Groups)+" stopped", themes.Dim
-	}
-	return written, read
-}
-
-// lagCell returns the lag of the slowest running reader. Without one, it marks the lag of the slowest group. It may be a lower limit.
-func (u use) lagCell() ui.Cell {
-	isExact := u.whole && !u.IsPartial
-	switch {
-	case !u.shown:
-		return ui.Cell{}
-	case u.Groups == 0 && isExact:
-		return ui.Cell{Text: "-", Role: themes.Faint, Order: -1}
-	case u.Lag <= 0 && !isExact:
-		return ui.Cell{Text: human.Unknown, Role: themes.Faint, Order: -1}
-	}
-
-	cell := ui.Cell{Text: human.AtLeast(u.Lag, isExact), Order: float64(u.Lag), IsLowerLimit: !isExact}
-	switch {
-	case u.Running > 0, u.Lag == 0:
-	case u.Unknown > 0:
-		cell.Text, cell.Role = "idle? "+cell.Text, themes.Dim
-	default:
-		cell.Text, cell.Role = "idle "+cell.Text, themes.Dim
-	}
-	return cell
-}
-
-// readersColumn is the index of the readers.
-const readersColumn = 9
-
-// usagePriority leaves the usage out first on a narrow terminal, until the user asks for it.
-const usagePriority = 8
 
 func (s *Screen) unusedFirst() []ui.Request {
 	if s.tree != nil {
 		s.switchView()
 	}
 	s.usage.wanted = true
-	s.table.Columns[readersColumn-1].Priority, s.table.Columns[readersColumn].Priority = 1, 1
+	readersColumn := slices.Index(fields, columns.ReadBy)
+	s.table.Columns[slices.Index(fields, columns.LastWrite)].Priority, s.table.Columns[readersColumn].Priority = 1, 1
 	s.fill()
 	s.table.SortBy(readersColumn, false)
 	s.table.Move(-len(s.rows))
@@ -216,7 +121,7 @@ func (s *Screen) unusedFirst() []ui.Request {
 }
 
 func (s *Screen) unusedKey() ui.Key {
-	if s.shown().Order() != s.table.Columns[readersColumn].Title || !s.showsUsage() {
+	if s.shown().Order() != columns.ReadBy.Title || !s.showsUsage() {
 		return ui.Key{Does: "list unused topics first", Act: s.unusedFirst}
 	}
 	return ui.Key{Does: "stop listing unused topics first", Act: func() []ui.Request {

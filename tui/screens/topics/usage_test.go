@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"kdrill/admin"
+	"kdrill/tui/shared/columns"
 	"kdrill/tui/testkit/uitest"
 )
 
@@ -14,7 +15,7 @@ func TestATimestampInTheFutureSaysNothingAboutTheLastWrite(t *testing.T) {
 	now := time.Now()
 	for ahead, want := range map[time.Duration]string{time.Second: "<1m ago", time.Hour: "?", -time.Hour: "1h ago"} {
 		u := usage{written: map[string]time.Time{"orders": now.Add(ahead)}}
-		if written, _ := u.of(&admin.Topic{Name: "orders"}, now).cells(); written.Text != want {
+		if written := u.of(&admin.Topic{Name: "orders"}, now).WriteCell(); written.Text != want {
 			t.Errorf("%s ahead: %q, want %q", ahead, written.Text, want)
 		}
 	}
@@ -24,7 +25,7 @@ func TestTheLastWriteIsNowOnlyWhileRecordsArrive(t *testing.T) {
 	now := time.Now()
 	u := usage{written: map[string]time.Time{"orders": now.Add(-45 * time.Second)}}
 	for rate, want := range map[float64]string{0: "<1m ago", 2: "now"} {
-		if written, _ := u.of(&admin.Topic{Name: "orders", PerSecond: rate}, now).cells(); written.Text != want {
+		if written := u.of(&admin.Topic{Name: "orders", PerSecond: rate}, now).WriteCell(); written.Text != want {
 			t.Errorf("at %v/s: %q, want %q", rate, written.Text, want)
 		}
 	}
@@ -85,11 +86,11 @@ func TestTheLagOfABranchIsThatOfItsRunningReaders(t *testing.T) {
 		"0":        {reading(0)},
 		"idle 900": {stopped},
 	} {
-		branch := use{shown: true, whole: true}
+		branch := columns.Use{IsShown: true, IsWhole: true}
 		for _, lag := range topics {
-			branch.add(lag)
+			addLag(&branch.TopicLag, lag)
 		}
-		if got := branch.lagCell().Text; got != want {
+		if got := branch.LagCell().Text; got != want {
 			t.Errorf("got %q, want %q", got, want)
 		}
 	}

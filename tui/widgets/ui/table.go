@@ -81,6 +81,8 @@ type Table struct {
 	// OnSort follows a key that chooses the order, for a column that is only filled on demand. It may be nil.
 	OnSort func() []Request
 
+	savesValues bool // see [Fields.NewTable]
+
 	rows       []Row
 	shown      []int // indices of rows that pass the filter, in order
 	cursor     string

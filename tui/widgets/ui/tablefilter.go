@@ -116,13 +116,14 @@ func (t *Table) findColumn(words []string, accepts outcomes) (_ comparison, befo
 
 // columnNamed returns the figure with a title, or else the only one with such a word or such a beginning of a word, or -1.
 func (t *Table) columnNamed(name string) int {
-	name = strings.NewReplacer("_", " ", "-", " ").Replace(strings.ToLower(name))
+	spaces := strings.NewReplacer("_", " ", "-", " ")
+	name = spaces.Replace(strings.ToLower(name))
 	for _, fits := range []func(title string) bool{
 		func(title string) bool { return title == name },
 		func(title string) bool { return slices.Contains(strings.Fields(title), name) },
 		func(title string) bool { return strings.Contains(" "+title, " "+name) },
 	} {
-		isNamed := func(c Column) bool { return c.IsComparable() && fits(strings.ToLower(c.Title)) }
+		isNamed := func(c Column) bool { return c.IsComparable() && fits(spaces.Replace(strings.ToLower(c.Title))) }
 		if i := slices.IndexFunc(t.Columns, isNamed); i >= 0 && !slices.ContainsFunc(t.Columns[i+1:], isNamed) {
 			return i
 		}
@@ -142,20 +143,26 @@ func parseValue(unit tabular.Unit, value, after string) (_ float64, rest string,
 	return number, after, err
 }
 
-// compareCell judges one figure. A lower limit only decides if all greater values would give the same result.
-func (t *Table) compareCell(c comparison, cell *Cell) match {
-	isUnread := cell.Text == "" && cell.Order == 0 && t.widest[c.column] == 0 // the screen has not filled the column
+// figure returns the value of a cell, and whether it has one.
+func (t *Table) figure(column int, cell *Cell) (float64, match) {
+	isUnread := cell.Text == "" && cell.Order == 0 && t.widest[column] == 0 // the screen has not filled the column
 	lacksOrder := cell.Order == 0 && !cell.IsLowerLimit && strings.ContainsAny(cell.Text, "123456789")
 	switch {
 	case cell.Text == human.Unknown, isUnread, lacksOrder:
-		return unknownMatch
+		return 0, unknownMatch
 	case cell.Text == "", cell.Order < 0 && !strings.ContainsAny(cell.Text, "0123456789"): // the row has no such value
-		return noMatch
+		return 0, noMatch
+	case t.Columns[column].Unit == tabular.Rank:
+		return float64(cell.Count), isMatch
 	}
+	return cell.Order, isMatch
+}
 
-	value := cell.Order
-	if t.Columns[c.column].Unit == tabular.Rank {
-		value = float64(cell.Count)
+// compareCell judges one figure. A lower limit only decides if all greater values would give the same result.
+func (t *Table) compareCell(c comparison, cell *Cell) match {
+	value, has := t.figure(c.column, cell)
+	if has != isMatch {
+		return has
 	}
 	outcome := cmp.Compare(value, c.value) + 1
 	switch {
@@ -221,6 +228,19 @@ func (t *Table) applyFilter() {
 // Compares reports whether the filter compares a column, so that a screen can read figures that it only shows on demand.
 func (t *Table) Compares(column int) bool {
 	return slices.ContainsFunc(t.query.comparisons, func(c comparison) bool { return c.column == column })
+}
+
+// FilterProblem returns why the filter is searched as plain text, or "".
+func (t *Table) FilterProblem() string { return cmp.Or(t.query.problem, t.query.text.Problem()) }
+
+// Undecided returns the IDs of the rows that lack a figure for the filter.
+func (t *Table) Undecided() (ids []string) {
+	for i, m := range t.matches {
+		if m == unknownMatch {
+			ids = append(ids, t.rows[i].ID)
+		}
+	}
+	return ids
 }
 
 // explainNoMatch returns the sentence for a filter that hides all rows.

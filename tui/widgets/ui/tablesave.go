@@ -1,11 +1,15 @@
 package ui
 
 import (
+	"encoding/json"
+	"math"
 	"slices"
+	"strconv"
 	"strings"
 	"unicode"
 
 	"kdrill/internal/document"
+	"kdrill/internal/tabular"
 )
 
 // SaveList asks for the name of a file, and writes a table to it.
@@ -34,6 +38,9 @@ func (t *Table) asDocument() *document.Table {
 			cells[0] = row.ID
 		}
 		all.Add(cells...)
+		if t.savesValues {
+			all.Rows[len(all.Rows)-1].Values = t.valuesOf(row, all.Rows[len(all.Rows)-1].Cells)
+		}
 	}
 
 	isWordChar := func(r rune) bool { return unicode.IsLetter(r) || unicode.IsDigit(r) }
@@ -42,6 +49,24 @@ func (t *Table) asDocument() *document.Table {
 		hasWords := func(r document.Row) bool { return strings.ContainsFunc(r.Cells[i], isWordChar) }
 		return all.Columns[i].Title != "" || slices.ContainsFunc(all.Rows, hasWords)
 	})
+}
+
+// valuesOf returns a number for each figure, and nil for an unknown one. A figure that no number describes stays a text, such as "no
+// limit", and so does a lower limit, which ends in a plus.
+func (t *Table) valuesOf(row Row, texts []string) []any {
+	values := make([]any, len(texts))
+	for i, cell := range row.Cells {
+		switch number, has := t.figure(i, &cell); {
+		case t.Columns[i].Kind != tabular.Figure, has == noMatch, number >= math.MaxInt64:
+			values[i] = texts[i]
+		case has == unknownMatch:
+		case cell.IsLowerLimit:
+			values[i] = strconv.FormatFloat(number, 'f', -1, 64) + "+"
+		default:
+			values[i] = json.Number(strconv.FormatFloat(math.Round(number*1000)/1000, 'f', -1, 64))
+		}
+	}
+	return values
 }
 
 // withoutBars drops Unicode's block elements, of which sparklines and bars consist.

@@ -1,8 +1,12 @@
 package ui
 
 import (
+	"math"
 	"slices"
+	"strings"
 	"testing"
+
+	"kdrill/internal/tabular"
 )
 
 func TestASavedListHasWholeNamesAndNoPictures(t *testing.T) {
@@ -19,6 +23,41 @@ func TestASavedListHasWholeNamesAndNoPictures(t *testing.T) {
 	table.SetFilter("no such row")
 	if table.SaveKey().Not == "" {
 		t.Error("an empty list can be saved")
+	}
+}
+
+func TestASavedListOfFieldsHasValues(t *testing.T) {
+	type row struct {
+		name string
+		size Cell
+	}
+	fields := Fields[row]{
+		NewField(Column{Title: "topic"}, func(r *row) Cell { return Cell{Text: r.name} }),
+		NewField(Column{Title: "size", Kind: tabular.Figure, Unit: tabular.Bytes}, func(r *row) Cell { return r.size }),
+	}
+	var rows []Row
+	for _, r := range []row{
+		{"exact", Cell{Text: "1.2 GB", Order: 1234567890}},
+		{"unknown", Cell{Text: "?", Order: -1}},
+		{"partial", Cell{Text: "2.0 kB+", Order: 2000, IsLowerLimit: true}},
+		{"endless", Cell{Text: "no limit", Order: math.MaxFloat64}},
+	} {
+		rows = append(rows, Row{ID: r.name, Cells: fields.Cells(&r)})
+	}
+	table := fields.NewTable()
+	table.SetRows(rows, noon, 5)
+
+	saved := table.SaveKey().Press()[0].(SaveList).Table
+	for text, wanted := range map[string][]string{
+		saved.CSV():      {"exact,1234567890\nunknown,?\npartial,2000+\nendless,no limit\n"},
+		saved.JSON():     {`"size": 1234567890,`, `"size": null,`, `"size": "2000+",`},
+		saved.Markdown(): {"1.2 GB"},
+	} {
+		for _, want := range wanted {
+			if !strings.Contains(text, want) {
+				t.Errorf("%q is missing in\n%s", want, text)
+			}
+		}
 	}
 }
 
