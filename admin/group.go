@@ -41,6 +41,7 @@ type Group struct {
 	// IsStandalone reports that the group has no protocol type: no member has ever joined it. Its offsets come from consumers that
 	// call assign(), or from a tool.
 	IsStandalone bool       `json:"-"`
+	IsDenied     bool       `json:"-"` // Error is a missing permission
 	Substitute   Substitute `json:"-"`
 	// OffsetsRetention is offsets.retention.minutes of the coordinator, or 0 if it is unknown.
 	OffsetsRetention time.Duration `json:"-"`

@@ -175,9 +175,19 @@ func newRoot(a *cli.App) *cobra.Command {
 	complete.GlobalFlags(a, root)
 	addHelp(root)
 	addReadConfigs(root)
+	for _, name := range lists {
+		c, _, _ := root.Find(strings.Fields(name))
+		cli.OfferNames(c)
+	}
 	habits.RefuseFormats(root)
 	cli.UseDecimalNumbers(root)
 	return root
+}
+
+// lists have rows with names, for -o name. Those of a [cli.Selection] offer it themselves.
+var lists = []string{
+	"brokers", "acls", "users", "quotas", "transactions", "features", "schemas", "schema versions", "connectors", "coordinators", "sessions",
+	"znodes", "faults", "ps", "clusters", "context list", "engine list", "drill list",
 }
 
 // repeatedCommands are run by monitoring jobs, and read the configs of topics only in passing.

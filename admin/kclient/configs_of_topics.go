@@ -22,6 +22,17 @@ func (t TopicEntries) Value(name string) string {
 	return ""
 }
 
+// Overrides returns the configs that the topic sets itself. It is never nil.
+func (t TopicEntries) Overrides() map[string]string {
+	own := map[string]string{}
+	for _, e := range t.Entries {
+		if e.Source == SourceTopic {
+			own[e.Name] = e.Value
+		}
+	}
+	return own
+}
+
 // describedAtOnce limits a response with all configs to about 1 MB.
 const describedAtOnce = 500
 

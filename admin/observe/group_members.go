@@ -53,7 +53,7 @@ func (r round) describeGroups(ctx context.Context, c *kclient.Client, listed []k
 				continue // it was deleted after it was listed
 			}
 			if d.err != nil {
-				d.State, d.Error = states[d.ID], kclient.Plain(d.err)
+				d.State, d.Error, d.IsDenied = states[d.ID], kclient.Plain(d.err), kclient.Denied(d.err)
 			}
 			d.Type, d.Coordinator = kind, r.broker
 			slices.SortFunc(d.Members, func(a, b admin.Member) int { return cmp.Compare(a.ID, b.ID) })
@@ -113,6 +113,7 @@ func addOffsets(ctx context.Context, c *kclient.Client, addr string, groups []ad
 		filter.Note(g, offsets, only[g.ID] == nil)
 		if offsets.Err != nil {
 			g.Error = "committed offsets: " + kclient.Plain(offsets.Err)
+			g.IsDenied = kclient.Denied(offsets.Err)
 		} else {
 			g.Partitions = groupoffsets.LagOf(offsets, g.Members)
 		}

@@ -19,6 +19,9 @@ func NewBrokers(a *cli.App) *cobra.Command {
 				if err != nil {
 					return err
 				}
+				if a.Output == cli.NameOutput { // it has no verdicts
+					list.Notes, list.Omissions = nil, nil
+				}
 				for i, note := range list.Notes {
 					list.Notes[i] = a.Advice(note) // without its cluster, a command could retire a broker of another one
 				}

@@ -94,6 +94,6 @@ func (w *Streams) PrintList(l *inspect.List) error {
 		}
 		table.Add(cells...)
 	}
-	PrintTable(w.Out, table)
+	w.PrintNamed(table)
 	return nil
 }

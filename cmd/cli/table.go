@@ -3,7 +3,10 @@ package cli
 import (
 	"fmt"
 	"io"
+	"slices"
 	"strings"
+
+	"github.com/spf13/cobra"
 
 	"kdrill/internal/document"
 	"kdrill/internal/tabular"
@@ -18,8 +21,35 @@ func PrintRows[T any](w *Streams, values []T, cells func(T) []any, columns ...ta
 	for _, v := range values {
 		table.Add(cells(v)...)
 	}
-	PrintTable(w.Out, table)
+	w.PrintNamed(table)
 	return nil
+}
+
+// NameOutput is the value of --output that prints only the names in a list.
+const NameOutput = "name"
+
+// OfferNames lets a command accept [NameOutput]. It must print its list with [Streams.PrintNamed].
+func OfferNames(c *cobra.Command) {
+	if c.Annotations == nil {
+		c.Annotations = map[string]string{}
+	}
+	c.Annotations[ExtraOutput] = NameOutput
+}
+
+// PrintNamed prints a list, or with [NameOutput] each value of its first titled column once.
+func (w *Streams) PrintNamed(table *document.Table) {
+	if w.Output != NameOutput {
+		PrintTable(w.Out, table)
+		return
+	}
+	column := max(0, slices.IndexFunc(table.Columns, func(c tabular.Column) bool { return c.Title != "" }))
+	printed := map[string]bool{}
+	for _, row := range table.Rows {
+		if name := row.Cells[column]; !printed[name] {
+			printed[name] = true
+			fmt.Fprintln(w.Out, name)
+		}
+	}
 }
 
 // PrintTable prints a table. A pipe gets all columns, and a terminal those that fit.

@@ -65,7 +65,10 @@ func newDrillList(w *cli.Streams) *cobra.Command {
 				table.Add(name, human.Count(int64(len(d.Cases))), d.Title)
 			}
 			if w.Output != "json" {
-				cli.PrintTable(w.Out, table)
+				w.PrintNamed(table)
+			}
+			if w.Output == cli.NameOutput {
+				return nil
 			}
 			return listRuns(w)
 		},

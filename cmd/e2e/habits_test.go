@@ -21,7 +21,6 @@ func TestARefusedLineGetsTheLineThatWasMeant(t *testing.T) {
 topics --bootstrap-servers a:1,b:2 --list => topics --bootstrap-server a:1,b:2
 bin/kafka-topics.sh --create --topic=orders --partition 3 => topic create orders --partitions 3
 topics --describe --under-replicated-partitions => status
-topics orders => topic describe orders
 topics create x retention.ms=1d => topic create x --config retention.ms=1d
 topic list => topics
 nodes => ps

@@ -22,6 +22,8 @@ var readStatuses = map[string][4]int{
 	"topic describe far":             {0, 0, 1, 1},
 	"topic describe near":            {0, 0, 0, 0},
 	"groups":                         {4, 4, 0, 0},
+	"groups billing":                 {1, 1, 4, 1},
+	"topics --configs":               {0, 0, 0, 0},
 	"group describe billing":         {1, 1, 4, 1},
 	"brokers":                        {4, 0, 4, 4},
 	"broker describe broker-1":       {0, 0, 0, 1},

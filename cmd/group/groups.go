@@ -1,6 +1,10 @@
 package group
 
 import (
+	"cmp"
+	"context"
+	"slices"
+
 	"github.com/spf13/cobra"
 
 	"kdrill/admin"
@@ -8,10 +12,12 @@ import (
 	"kdrill/admin/kclient"
 	"kdrill/admin/listing"
 	"kdrill/admin/observe"
-	"kdrill/admin/phrases"
+	"kdrill/admin/observe/lookback"
+	"kdrill/admin/operate"
 	"kdrill/cmd/cli"
-	"kdrill/internal/human"
-	"kdrill/internal/tabular"
+	"kdrill/cmd/status"
+	"kdrill/tui/shared/columns"
+	"kdrill/tui/widgets/ui"
 )
 
 // shownGroup is a group in the output of a command, with the states of its readers.
@@ -51,43 +57,143 @@ const readerHelp = `READER says whether a partition is being read. A group has t
   unknown       no member, and too little history
   inactive      nothing arrives, abandoned, or a throwaway`
 
+// groupList is the command line of kdrill groups.
+type groupList struct {
+	cli.Selection[columns.Group]
+	topics []string
+}
+
 func NewGroups(a *cli.App) *cobra.Command {
-	return &cobra.Command{
-		Use:        "groups",
+	l := &groupList{Selection: cli.Selection[columns.Group]{
+		Shown: ui.Fields[columns.Group]{
+			columns.GroupName, columns.GroupType, columns.GroupState, columns.Coordinator, columns.Members, columns.GroupLag, columns.Reader,
+		},
+		Others: ui.Fields[columns.Group]{columns.GroupPartitions, columns.Behind, columns.Inactive},
+	}}
+	c := &cobra.Command{
+		Use:        "groups [GROUP…]",
 		SuggestFor: []string{"consumers", "lag", "offsets"},
 		Short:      "List consumer groups with their lag",
-		Long: "List consumer groups with their lag. Only kdrill status and kdrill group describe notice a stalled member.\n\n" +
-			readerHelp,
-		Args: cli.NoArgs,
-		RunE: func(cmd *cobra.Command, _ []string) error {
-			return a.WithClient(cmd.Context(), func(client *kclient.Client) error {
-				s, err := observe.Once(cmd.Context(), client, interests.Interest{Groups: true, Readers: true})
-				if err != nil {
-					return err
-				}
-				omissions := append(listing.Minor(listing.OmittedTopics(s)...), listing.OmittedGroups(s)...) // a lag leaves out hidden topics
-				for i := range s.Groups {
-					omissions = append(omissions, listing.OmittedInGroup(&s.Groups[i])...)
-				}
-				defer a.Warn(s, omissions...)
-				all := make([]shownGroup, len(s.Groups))
-				for i := range all {
-					all[i] = show(&s.Groups[i])
-				}
-				err = cli.PrintRows(&a.Streams, all, func(g shownGroup) []any {
-					return []any{
-						g.ID, g.Type, g.State, admin.NodeName(g.Coordinator),
-						human.Count(g.MemberCount()), phrases.Behind(g.Group), g.Reader,
-					}
-				},
-					tabular.Name.Titled("group"), tabular.Value.Titled("type").Optional(3), tabular.Verdict.Titled("state"),
-					tabular.Value.Titled("coordinator").Optional(2), tabular.Figure.Titled("members").Optional(1),
-					tabular.Figure.Titled("lag"), tabular.Text.Titled("reader"),
-				)
-				return cli.Conclude(a, err, omissions)
-			})
+		Long: `List consumer groups with their lag. A GROUP can be a pattern with *, ? and [a-z].
+Only kdrill status and kdrill group describe notice a stalled member.
+
+--filter compares the figures of the list, and also "partitions", "behind" (the age of the oldest unread record) and "inactive for".
+One word of a title is enough. Other words are a regular expression for the whole row, so select names with GROUP.
+
+` + readerHelp,
+		Example: "  kdrill groups --topic orders\n  kdrill groups 'shop-*' --filter 'lag>1000'\n  kdrill groups --filter 'inactive>30d' -o name",
+		Args:    cli.PatternArgs("group"),
+		RunE: func(cmd *cobra.Command, patterns []string) error {
+			if err := cli.Patterns(l.topics).Check(); err != nil {
+				return err
+			}
+			return a.WithClient(cmd.Context(), func(client *kclient.Client) error { return l.print(cmd.Context(), a, client, patterns) })
 		},
 
 		Annotations: cli.ActsOn(cli.Brokers),
 	}
+	c.Flags().StringSliceVar(&l.topics, "topic", nil,
+		"only groups with offsets or members in these topics or patterns; LAG still counts all their topics")
+	l.Define(c, "'lag>0' or 'inactive>30d'")
+	return c
+}
+
+func (l *groupList) read(ctx context.Context, a *cli.App, client *kclient.Client) (*admin.Snapshot, error) {
+	if !l.Compares(columns.Behind) {
+		return observe.Once(ctx, client, interests.Interest{Groups: true, Readers: a.Output != cli.NameOutput || l.IsFiltered()})
+	}
+	e, err := status.ReadFindings(ctx, a, client, interests.Interest{Groups: true}, 0) // it dates the unread records
+	return e.Snapshot, err
+}
+
+func (l *groupList) print(ctx context.Context, a *cli.App, client *kclient.Client, patterns cli.Patterns) error {
+	s, err := l.read(ctx, a, client)
+	if err != nil {
+		return err
+	}
+	if err := l.checkNames(s, patterns); err != nil {
+		a.Warn(s)
+		return err
+	}
+	omissions := append(listing.Minor(listing.OmittedTopics(s)...), listing.OmittedGroups(s)...) // a lag leaves out hidden topics
+	if len(patterns) > 0 && len(patterns.Names()) == len(patterns) {                             // all of them were found
+		omissions = listing.Minor(omissions...)
+	}
+
+	rows, unreadable := l.rowsOf(s, patterns)
+	if l.Compares(columns.Inactive) {
+		omissions = append(omissions, addLastEntries(ctx, client, s, rows)...)
+	}
+	rows, undecided := l.Filter(rows)
+	if l.IsFiltered() || len(l.topics) > 0 { // they might have matched
+		omissions = append(omissions, unreadable...)
+	}
+	for i := 0; a.Output != cli.NameOutput && i < len(rows); i++ {
+		omissions = append(omissions, omittedIn(rows[i].Group, patterns)...)
+	}
+	omissions = cli.Unmuted(a, append(omissions, undecided...))
+	defer a.Warn(s, omissions...)
+	return cmp.Or(l.Print(&a.Streams, rows, func(g *columns.Group) any { return show(g.Group) }), cli.IncompleteFor(omissions))
+}
+
+// omittedIn returns what a group lacks. A login that may describe the cluster gets the names of other people's groups, but nothing else.
+func omittedIn(g *admin.Group, patterns cli.Patterns) []listing.Omission {
+	if g.IsDenied && !slices.Contains(patterns, g.ID) {
+		return listing.Minor(listing.OmittedInGroup(g)...)
+	}
+	return listing.OmittedInGroup(g)
+}
+
+// checkNames returns an error for a group or topic that is named, but not listed.
+func (l *groupList) checkNames(s *admin.Snapshot, patterns cli.Patterns) error {
+	for _, name := range patterns.Names() {
+		if _, exists := s.Group(name); !exists {
+			return operate.NoGroup(s, name)
+		}
+	}
+	for _, name := range cli.Patterns(l.topics).Names() {
+		if _, exists := s.Topic(name); !exists {
+			return kclient.NoTopic(s, name)
+		}
+	}
+	return nil
+}
+
+// rowsOf returns the groups that the patterns and --topic select, and an omission for each group of the patterns that could not be read.
+func (l *groupList) rowsOf(s *admin.Snapshot, patterns cli.Patterns) (rows []*columns.Group, unreadable []listing.Omission) {
+	isChosen := func(p admin.GroupLag) bool { return cli.Patterns(l.topics).Match(p.Topic) }
+	for _, g := range s.Groups {
+		if !patterns.Match(g.ID) {
+			continue
+		}
+		if g.Error != "" {
+			unreadable = append(unreadable, omittedIn(&g, patterns)...)
+		}
+		if len(l.topics) == 0 || slices.ContainsFunc(g.Partitions, isChosen) {
+			g.History.Since = cmp.Or(g.History.Since, s.At) // without other evidence, it has been inactive since this reading at least
+			rows = append(rows, &columns.Group{Group: &g, Snapshot: s, Now: s.At})
+		}
+	}
+	return rows, unreadable
+}
+
+// addLastEntries dates the inactive groups by Kafka's log, and returns why it could not. The filter reports these groups.
+func addLastEntries(ctx context.Context, client *kclient.Client, s *admin.Snapshot, rows []*columns.Group) []listing.Omission {
+	var undated []*admin.Group
+	for _, row := range rows {
+		if row.LacksLastEntry() {
+			undated = append(undated, row.Group)
+		}
+	}
+	if undated == nil {
+		return nil
+	}
+	found, err := lookback.ReadLastEntries(ctx, client, s, undated)
+	for _, row := range rows {
+		row.LastEntry = found[row.ID]
+	}
+	if err == nil {
+		return nil
+	}
+	return listing.Minor(listing.Omission{Subject: "filter", Reason: "the last activity of some groups is unknown: " + kclient.Reason(err)})
 }

@@ -3,7 +3,6 @@ package local
 import (
 	"context"
 	"fmt"
-	"io"
 
 	"github.com/spf13/cobra"
 
@@ -46,7 +45,7 @@ func clusters(ctx context.Context, w *cli.Streams) error {
 		fmt.Fprintf(w.Err, "there is no local cluster in %s: kdrill up starts one\n", stateDir)
 		return nil
 	}
-	printClusters(w.Out, all)
+	printClusters(w, all)
 	for _, s := range all {
 		if s.Status.Problem != "" {
 			fmt.Fprintf(w.Err, "%s: %s\n", s.Name, s.Status.Problem)
@@ -55,7 +54,7 @@ func clusters(ctx context.Context, w *cli.Streams) error {
 	return nil
 }
 
-func printClusters(out io.Writer, all []control.Summary) {
+func printClusters(w *cli.Streams, all []control.Summary) {
 	table := document.NewTable(
 		tabular.Name.Titled("name"), tabular.Verdict.Titled("state"), tabular.Value.Titled("nodes"),
 		tabular.Value.Titled("engine").Optional(2), tabular.Value.Titled("timing").Optional(3),
@@ -76,5 +75,5 @@ func printClusters(out io.Writer, all []control.Summary) {
 			s.Status.Timing.Name(), bootstrap,
 			s.Status.Directory)
 	}
-	cli.PrintTable(out, table)
+	w.PrintNamed(table)
 }

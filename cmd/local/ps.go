@@ -52,6 +52,12 @@ func ps(ctx context.Context, a *cli.App) error {
 	if a.Output == "json" {
 		return a.PrintJSON(withEntries(status))
 	}
+	if a.Output == cli.NameOutput {
+		for _, n := range status.Nodes {
+			fmt.Fprintln(a.Out, n.Name)
+		}
+		return nil
+	}
 	if status.Attached != nil && a.Targets == nil {
 		fmt.Fprintln(a.Err, "kdrill did not start this cluster: the list only shows the test clients that run on this machine")
 	}

@@ -1,6 +1,8 @@
 package topic
 
 import (
+	"cmp"
+	"context"
 	"fmt"
 	"slices"
 	"strconv"
@@ -10,64 +12,168 @@ import (
 
 	"kdrill/admin"
 	"kdrill/admin/health"
+	"kdrill/admin/inspect"
 	"kdrill/admin/interests"
 	"kdrill/admin/kclient"
 	"kdrill/admin/listing"
 	"kdrill/admin/observe"
 	"kdrill/cmd/cli"
-	"kdrill/internal/document"
 	"kdrill/internal/human"
-	"kdrill/internal/tabular"
+	"kdrill/tui/shared/columns"
+	"kdrill/tui/shared/failover"
+	"kdrill/tui/widgets/ui"
 )
 
+// topicList is the command line of kdrill topics.
+type topicList struct {
+	cli.Selection[columns.Topic]
+	showsInternal, showsConfigs bool
+}
+
 func NewTopics(a *cli.App) *cobra.Command {
-	var internal bool
+	l := newTopicList()
 	c := &cobra.Command{
-		Use:   "topics",
+		Use:   "topics [TOPIC…]",
 		Short: "List topics with their partitions, records and size",
-		Long: "List topics with their partitions, records and size.\n\n" +
-			"RECORDS is the number of offsets from the start to the end of all partitions. A compacted topic has fewer records.",
-		Args: cli.NoArgs,
-		RunE: func(cmd *cobra.Command, _ []string) error {
-			return a.WithClient(cmd.Context(), func(client *kclient.Client) error {
-				s, err := observe.Once(cmd.Context(), client, interests.Interest{AllOffsets: true, LogDirs: true})
-				if err != nil {
-					return err
-				}
-				topics := slices.DeleteFunc(slices.Clone(s.Topics), func(t *admin.Topic) bool { return t.Internal && !internal })
-				omissions := listing.Minor(append(listing.OmittedTopics(s), listing.OmittedInTopics(s, topics...)...)...)
-				defer a.Warn(s, omissions...)
-				return cli.Conclude(a, listTopics(&a.Streams, s, topics), omissions)
-			})
+		Long: `List topics with their partitions, records and size. A TOPIC can be a pattern with *, ? and [a-z].
+
+RECORDS is the number of offsets from the start to the end of all partitions. A compacted topic has fewer records.
+
+--filter compares the figures of the list, and also "last write", "read by" (the number of groups), "lag" and "retention".
+One word of a title is enough. Other words are a regular expression for the whole row, so select names with TOPIC.`,
+		Example: "  kdrill topics 'shop.*' --configs\n  kdrill topics --filter 'RF<3' -o name\n  kdrill topics --filter 'write>30d read=0'",
+		Args:    cli.PatternArgs("topic"),
+		RunE: func(cmd *cobra.Command, patterns []string) error {
+			return a.WithClient(cmd.Context(), func(client *kclient.Client) error { return l.print(cmd.Context(), a, client, patterns) })
 		},
 
 		Annotations: cli.ActsOn(cli.Brokers),
 	}
-	c.Flags().BoolVar(&internal, "internal", false, "include internal topics")
+	c.Flags().BoolVar(&l.showsInternal, "internal", false, "include internal topics")
+	c.Flags().BoolVar(&l.showsConfigs, "configs", false, "add the configs that each topic overrides")
+	l.Define(c, "'RF<3' or 'size>1GB'")
 	return c
 }
 
-func listTopics(w *cli.Streams, s *admin.Snapshot, topics []*admin.Topic) error {
-	if w.Output == "json" {
-		all := []topicJSON{}
-		for _, t := range topics {
-			all = append(all, newTopicJSON(s, t))
+func newTopicList() *topicList {
+	return &topicList{Selection: cli.Selection[columns.Topic]{
+		Shown: ui.Fields[columns.Topic]{
+			columns.TopicName, columns.Partitions, columns.RF, columns.MinISR, columns.Records, columns.Size, columns.UnderReplicated,
+			columns.Offline,
+		},
+		Others: ui.Fields[columns.Topic]{columns.TopicState, columns.LastWrite, columns.ReadBy, columns.TopicLag, columns.Retention},
+	}}
+}
+
+func (l *topicList) print(ctx context.Context, a *cli.App, client *kclient.Client, patterns cli.Patterns) error {
+	hasFigures, needsGroups := a.Output != cli.NameOutput || l.IsFiltered(), l.Compares(columns.ReadBy, columns.TopicLag)
+	s, err := observe.Once(ctx, client, interests.Interest{AllOffsets: hasFigures, LogDirs: hasFigures, Groups: needsGroups, Readers: needsGroups})
+	if err != nil {
+		return err
+	}
+	for _, name := range patterns.Names() {
+		if _, exists := s.Topic(name); !exists {
+			return kclient.NoTopic(s, name)
 		}
-		return w.PrintJSON(all)
 	}
-	printTopics(w, topics)
-	if h := health.Check(s); h.Impaired() {
-		fmt.Fprintf(w.Err, "kdrill: the cluster is %s: %s\n", h.Level, h.Why)
+
+	rows := l.rowsOf(s, patterns)
+	omissions := listing.Minor(listing.OmittedTopics(s)...)
+	if l.Compares(columns.LastWrite) {
+		omissions = append(omissions, addLastWrites(ctx, client, rows)...)
 	}
-	return nil
+	if l.Compares(columns.Retention) {
+		omissions = append(omissions, listing.Minor(addConfigs(ctx, client, rows, columns.CleanupConfigs...)...)...)
+	}
+	rows, undecided := l.Filter(rows)
+	var last ui.Fields[columns.Topic]
+	if l.showsConfigs && a.Output != cli.NameOutput {
+		omissions, last = append(omissions, addConfigs(ctx, client, rows)...), append(last, columns.Overrides)
+	}
+	if hasFigures {
+		omissions = append(omissions, listing.Minor(listing.OmittedInTopics(s, topicsOf(rows)...)...)...)
+	}
+	omissions = cli.Unmuted(a, append(omissions, undecided...))
+	defer a.Warn(s, omissions...)
+
+	err = l.Print(&a.Streams, rows, func(t *columns.Topic) any { return newTopicJSON(s, t.Topic) }, last...)
+	if h := health.Check(s); h.Impaired() && a.Output == "text" {
+		fmt.Fprintf(a.Err, "kdrill: the cluster is %s: %s\n", h.Level, h.Why)
+	}
+	return cmp.Or(err, cli.IncompleteFor(omissions))
+}
+
+// rowsOf returns the selected topics, with the facts that a snapshot has about them. A pattern selects no internal topic by itself.
+func (l *topicList) rowsOf(s *admin.Snapshot, patterns cli.Patterns) (rows []*columns.Topic) {
+	failing, lags, knowsGroups := failover.FailingTopics(health.TroublesOf(s)), s.TopicLags(), columns.KnowsAllGroups(s)
+	for _, t := range s.Topics {
+		if !patterns.Match(t.Name) || t.Internal && !l.showsInternal && !slices.Contains(patterns, t.Name) {
+			continue
+		}
+		use := columns.Use{IsShown: l.Compares(columns.LastWrite, columns.ReadBy, columns.TopicLag), IsWhole: knowsGroups, TopicLag: lags[t.Name]}
+		rows = append(rows, &columns.Topic{Topic: t, Failure: failing[t.Name], Use: use})
+	}
+	return rows
+}
+
+func topicsOf(rows []*columns.Topic) (all []*admin.Topic) {
+	for _, row := range rows {
+		all = append(all, row.Topic)
+	}
+	return all
+}
+
+// addLastWrites returns why some are unknown. The filter reports these topics.
+func addLastWrites(ctx context.Context, client *kclient.Client, rows []*columns.Topic) (why []listing.Omission) {
+	list, err := inspect.LastWrites{}.Read(ctx, client)
+	if err != nil {
+		list = &inspect.List{Notes: []string{"the last writes are unknown: " + kclient.Reason(err)}}
+	}
+	for _, found := range list.Rows {
+		byName := func(row *columns.Topic, name string) int { return admin.ByName(row.Topic, name) }
+		if i, isListed := slices.BinarySearchFunc(rows, found.ID, byName); isListed {
+			rows[i].Use.NoteWrite(found.Value.(inspect.LastWrite).At, time.Now())
+		}
+	}
+	for _, note := range list.Notes {
+		why = append(why, listing.Omission{Subject: listing.Offsets, Reason: note, IsMinor: true})
+	}
+	return why
+}
+
+// addConfigs reads the cleanup of topics. Without the names of configs, it also reads their overrides.
+func addConfigs(ctx context.Context, client *kclient.Client, rows []*columns.Topic, configs ...string) []listing.Omission {
+	names := make([]string, len(rows))
+	for i, row := range rows {
+		names[i], row.Cleanup = row.Name, columns.UnknownCleanup
+	}
+	all, err := client.ConfigsOfTopics(ctx, names, configs...)
+	if err == nil {
+		names = nil
+	}
+	for i, t := range all {
+		if t.Err != nil {
+			names, err = append(names, t.Topic), cmp.Or(err, t.Err)
+			continue
+		}
+		if rows[i].Cleanup = columns.CleanupOf(t); configs == nil {
+			rows[i].Topic = new(*rows[i].Topic)
+			rows[i].Configs = t.Overrides()
+		}
+	}
+	if err == nil {
+		return nil
+	}
+	return []listing.Omission{{Subject: listing.Configs, Reason: "the configs of " + human.Some(names, 3) + " are unknown: " + kclient.Reason(err)}}
 }
 
 // topicJSON adds the times when the numbers of a topic were read.
 type topicJSON struct {
 	*admin.Topic
-	Partitions []partitionJSON  `json:"partitions"`
-	Past       *admin.TopicPast `json:"past,omitempty"`
-	Incomplete []string         `json:"incomplete,omitempty"`
+	Configs    map[string]string `json:"configs"`
+	Partitions []partitionJSON   `json:"partitions"`
+	Past       *admin.TopicPast  `json:"past,omitempty"`
+	Incomplete []string          `json:"incomplete,omitempty"`
 }
 
 // partitionJSON has null for unknown times.
@@ -82,7 +188,7 @@ type partitionJSON struct {
 }
 
 func newTopicJSON(s *admin.Snapshot, t *admin.Topic) topicJSON {
-	out := topicJSON{Topic: t, Partitions: make([]partitionJSON, len(t.Partitions)), Past: s.PastOf(t.Name)}
+	out := topicJSON{Topic: t, Configs: t.Configs, Partitions: make([]partitionJSON, len(t.Partitions)), Past: s.PastOf(t.Name)}
 	for i, p := range t.Partitions {
 		to := &out.Partitions[i]
 		to.Partition, to.ChangedAt = p, timeOrNull(p.ChangedAt)
@@ -105,21 +211,6 @@ func timeOrNull(t time.Time) *time.Time {
 		return nil
 	}
 	return &t
-}
-
-func printTopics(w *cli.Streams, topics []*admin.Topic) {
-	table := document.NewTable(
-		tabular.Name.Titled("topic"), tabular.Figure.Titled("partitions"), tabular.Figure.Titled("rf").Optional(3),
-		tabular.Figure.Titled("min isr").Optional(4), tabular.Figure.Titled("records").Optional(1),
-		tabular.Figure.Titled("size").Optional(2), tabular.Figure.Titled("under-replicated"),
-		tabular.Figure.Titled("offline"),
-	)
-	for _, t := range topics {
-		sum := t.Totals()
-		table.Add(t.Name, len(t.Partitions), sum.Replicas, minISR(t), human.Count(sum.Records), human.Bytes(sum.Size), sum.UnderReplicated,
-			sum.Offline+sum.New)
-	}
-	cli.PrintTable(w.Out, table)
 }
 
 // minISR returns min.insync.replicas, or [human.Unknown].

@@ -27,7 +27,10 @@ func TestTopicsHaveSameWordsInConsole(t *testing.T) {
 		{Name: "empty", MinISR: 2, Partitions: []admin.Partition{{Leader: 1, Replicas: []int32{1}, ISR: []int32{1}}}},
 	}
 	var printed bytes.Buffer
-	printTopics(&cli.Streams{Out: &printed}, all)
+	list := newTopicList()
+	if err := list.Print(&cli.Streams{Out: &printed}, list.rowsOf(&admin.Snapshot{Topics: all}, nil), nil); err != nil {
+		t.Fatal(err)
+	}
 	screen := topics.New()
 	data := contract.Data{Snapshot: &admin.Snapshot{Topics: all}}
 	screen.Update(data)

@@ -46,7 +46,7 @@ func NewSessions(a *cli.App) *cobra.Command {
 					}
 					table.Add(s.ID, s.Owner, timeout, s.Connected, s.Client, s.Server, strings.Join(s.Ephemerals, " "))
 				}
-				cli.PrintTable(a.Out, table)
+				a.PrintNamed(table)
 				return cli.Conclude(a, nil, omissions)
 			})
 		},

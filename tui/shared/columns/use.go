@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"kdrill/admin"
+	"kdrill/admin/listing"
 	"kdrill/internal/human"
 	"kdrill/themes"
 	"kdrill/tui/widgets/ui"
@@ -23,7 +24,7 @@ type Use struct {
 
 // KnowsAllGroups reports whether a topic without readers in a snapshot has none.
 func KnowsAllGroups(s *admin.Snapshot) bool {
-	return !s.GroupsAt.IsZero() && len(s.WhyUnread("groups")) == 0 && !s.MayHide(admin.HiddenGroups) &&
+	return !s.GroupsAt.IsZero() && len(listing.OmittedGroups(s)) == 0 &&
 		!slices.ContainsFunc(s.Groups, func(g admin.Group) bool { return g.Error != "" })
 }
 

@@ -245,9 +245,12 @@ func hits(f *failure.Fault, topic string, p *admin.Partition) bool {
 }
 
 // FailingTopics returns the worst state of each topic with partitions that fail now, also in an ordinary failover.
-func (f *Facts) FailingTopics() map[string]Count {
+func (f *Facts) FailingTopics() map[string]Count { return FailingTopics(f.view.Troubles) }
+
+// FailingTopics is [Facts.FailingTopics] for a single reading.
+func FailingTopics(troubles health.Troubles) map[string]Count {
 	all := map[string]Count{}
-	for _, t := range f.view.Troubles {
+	for _, t := range troubles {
 		for i := 0; t.Condition.Fails() && i < len(t.Partitions); i++ {
 			topic := t.Partitions[i].Topic
 			if known := all[topic]; known.Partitions == 0 || known.State == t.Condition {
