@@ -168,6 +168,8 @@ type Broker struct {
 	// AllEndsAt is the last time at which it reported all of them at once. It stays zero in a cluster whose topics take turns.
 	AllEndsAt time.Time `json:"-"`
 
+	Version string `json:"-"` // its release of Kafka, such as 4.1; empty unless it was requested and is known
+
 	Volume  Volume        `json:"-"`
 	History BrokerHistory `json:"-"`
 
@@ -218,6 +220,18 @@ func (s *Snapshot) Members() (n int) {
 		}
 	}
 	return n
+}
+
+// Versions returns the known releases of Kafka among the members of the cluster. There are several during an upgrade.
+func (s *Snapshot) Versions() []string {
+	all := []string{}
+	for i := range s.Brokers {
+		if b := &s.Brokers[i]; b.Registered && b.Version != "" && !slices.Contains(all, b.Version) {
+			all = append(all, b.Version)
+		}
+	}
+	slices.Sort(all)
+	return all
 }
 
 // Topic is one topic with its partitions.

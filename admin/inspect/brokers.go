@@ -28,6 +28,7 @@ type Broker struct {
 	ID       int32  `json:"id"`
 	Address  string `json:"address"` // empty if unknown
 	Rack     string `json:"rack,omitempty"`
+	Version  string `json:"version,omitempty"`
 	Serves   bool   `json:"serves"`
 	Leads    int    `json:"leads"` // -1 if the topics are unknown
 	Replicas int    `json:"replicas"`
@@ -58,13 +59,14 @@ type Broker struct {
 
 // Read implements Page.
 func (p Brokers) Read(ctx context.Context, c *kclient.Client) (*List, error) {
-	s, err := observe.Once(ctx, c, interests.Interest{})
+	s, err := observe.Once(ctx, c, interests.Interest{Versions: true})
 	if err != nil {
 		return nil, err
 	}
 	list := &List{Columns: []Column{
 		{Title: "broker"},
 		{Title: "address", Kind: tabular.Name, Priority: 3},
+		{Title: "version", Priority: 5},
 		{Title: "rack", Kind: tabular.Name, Priority: 4},
 		{Title: "state", Kind: tabular.Verdict},
 		{Title: "leads", Kind: tabular.Figure, Priority: 2},
@@ -77,7 +79,7 @@ func (p Brokers) Read(ctx context.Context, c *kclient.Client) (*List, error) {
 		if unread {
 			b.Leads, b.Replicas, b.Lacking, b.Needed, b.Cost = -1, -1, nil, nil, nil
 		}
-		list.Rows = append(list.Rows, b.markDeparture(b.row()))
+		list.Rows = append(list.Rows, b.markDeparture(b.row(), list.Columns))
 		list.Notes = append(list.Notes, b.describeDeparture()...)
 	}
 	if slices.ContainsFunc(list.Rows, func(r Row) bool { return r.Value.(Broker).Unreplicated != nil }) && len(list.Rows) > 1 {
@@ -125,7 +127,7 @@ func brokersOf(s *admin.Snapshot, mutes ...string) (all []Broker) {
 	}
 	for _, b := range s.Brokers {
 		found := find(b.ID)
-		found.Rack, found.Serves = b.Rack, s.Serves(b.ID)
+		found.Rack, found.Serves, found.Version = b.Rack, s.Serves(b.ID), b.Version
 		found.isCutOff = b.IsCutOff()
 		if b.Host != "" {
 			found.Address = net.JoinHostPort(b.Host, strconv.Itoa(int(b.Port)))
@@ -250,6 +252,7 @@ func (b Broker) row() Row {
 	r := Row{ID: admin.NodeName(b.ID), Value: b, Cells: []Cell{
 		{Text: admin.NodeName(b.ID), State: Strong, Order: float64(b.ID)},
 		{Text: b.Address, State: Faint},
+		{Text: cmp.Or(b.Version, human.Unknown), State: Faint},
 		{Text: b.Rack, State: Faint},
 		state,
 		Number(int64(b.Leads)), Number(int64(b.Replicas)), lacking, restart,

@@ -8,6 +8,7 @@ import (
 	"kdrill/admin"
 	"kdrill/admin/kclient"
 	"kdrill/internal/shell"
+	"kdrill/internal/tabular"
 )
 
 // addDeparting marks the brokers that are leaving or fenced. It adds those that metadata omits, because they have stopped and are empty.
@@ -43,8 +44,9 @@ func addDeparting(ctx context.Context, c *kclient.Client, s *admin.Snapshot, all
 func (b Broker) isStoppedAndEmpty() bool { return !b.Serves && !b.isSilent && b.Replicas == 0 }
 
 // markDeparture corrects the state and the advice in the row of a broker.
-func (b Broker) markDeparture(r Row) Row {
-	const state, restart = 3, 7
+func (b Broker) markDeparture(r Row, columns []Column) Row {
+	state := slices.IndexFunc(columns, func(c Column) bool { return c.Kind == tabular.Verdict })
+	restart := len(columns) - 1
 	switch {
 	case b.Leaving && b.Serves:
 		r.Cells[state] = Cell{Text: string(admin.Leaving), State: Warn}

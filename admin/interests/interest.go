@@ -35,6 +35,7 @@ type Interest struct {
 
 	Connectors bool // read the connectors of Kafka Connect more often; only observers with findings use it
 
+	Versions     bool // each broker's release of Kafka
 	Coordinators bool // details of every ZooKeeper node
 	Sessions     bool // ZooKeeper's sessions with their owners
 	ExactTimes   bool // measure to 25 ms when brokers or controllers join or leave

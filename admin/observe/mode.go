@@ -9,6 +9,7 @@ import (
 
 	"kdrill/admin"
 	"kdrill/admin/kclient"
+	"kdrill/internal/background"
 )
 
 // readMode determines where the cluster keeps its metadata, unless the user has set it, and the features of a KRaft
@@ -34,6 +35,27 @@ func readMode(ctx context.Context, c *kclient.Client, post func(func(*world))) {
 			w.features = featuresOf(versions)
 		}
 	})
+}
+
+// readVersions reads the release of some brokers. One that does not answer keeps its last value. Redpanda is no release of Kafka.
+func readVersions(ctx context.Context, c *kclient.Client, brokers []int32, post func(func(*world))) {
+	var asking background.Group
+	for _, id := range brokers {
+		asking.Go(func() {
+			resp, err := c.Ask(ctx, c.Addr(id), kclient.APIVersions())
+			post(func(w *world) {
+				if b := w.Brokers[id]; err == nil && b != nil && admin.RecogniseStorage(w.clusterID, nil).Replication == admin.ByISR {
+					b.Version = kclient.KafkaVersion(resp.(*kmsg.ApiVersionsResponse))
+				}
+			})
+		})
+	}
+	asking.Wait()
+}
+
+// answeringIDs returns the members of the cluster whose last request has not failed.
+func (w *world) answeringIDs() []int32 {
+	return slices.DeleteFunc(w.registeredIDs(), func(id int32) bool { return w.Brokers[id].Error != "" })
 }
 
 // dropUnusedZooKeeper believes brokers that use KRaft although the user has named a ZooKeeper, as after a migration.

@@ -48,6 +48,10 @@ func once(ctx context.Context, c *kclient.Client, interest interests.Interest, m
 		look.seekNamedGroup(ctx, c, interest.Group)
 	}
 	wanted := look.world.offsetsWanted(interest, nil)
+	if interest.Versions {
+		answering := look.world.answeringIDs()
+		look.ask(func() { readVersions(ctx, c, answering, look.post) })
+	}
 	zooKeeperNodes := slices.Clone(look.world.quorum.coordinators) // before readQuorum puts the KRaft controllers there
 	if urls := look.world.metricsURLs(interest.Group, c.Config().Metrics); len(urls) > 0 {
 		look.ask(func() { readInFlight(ctx, metrics.NewMetricsReader(c.Config()), interest.Group, urls, look.post) })

@@ -23,6 +23,7 @@ import (
 const (
 	askMetadata  = "metadata"
 	askMode      = "mode"
+	askVersions  = "versions"
 	askMinISR    = "min-isr"
 	askConfigs   = "configs"
 	askRights    = "rights"
@@ -88,6 +89,10 @@ func (o *observation) poll(ctx context.Context, askBrokers func(context.Context,
 	o.noteInterest(interest)
 	if interest.Sessions && o.world.mode != admin.ModeKRaft {
 		o.sessions(ctx, now)
+	}
+	if interest.Versions && o.isDue(askVersions, featuresEvery, now) {
+		brokers := o.world.answeringIDs()
+		o.start(ctx, askVersions, func(ctx context.Context, post func(func(*world))) { readVersions(ctx, o.client, brokers, post) })
 	}
 	o.world.endsRead = o.endsRead(interest)
 	interest = o.paced(interest, now)

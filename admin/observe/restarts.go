@@ -23,7 +23,7 @@ func (o *observation) noteRestarts(news []admin.Event) {
 	}
 
 	o.hasRestarts = true
-	for _, query := range []string{askMode, askRights, askConfigSets, askRetention} {
+	for _, query := range []string{askMode, askVersions, askRights, askConfigSets, askRetention} {
 		delete(o.due, query)
 	}
 }
@@ -41,7 +41,7 @@ func (o *observation) brokersForMinISR() []int32 {
 	if !hasReason {
 		return nil
 	}
-	return slices.DeleteFunc(o.world.registeredIDs(), func(id int32) bool { return o.world.Brokers[id].Error != "" })
+	return o.world.answeringIDs()
 }
 
 // readBrokerMinISR reads the default of some brokers. One that does not answer keeps its last value.

@@ -26,6 +26,18 @@ func LevelName(feature string, level int16) string {
 	return strconv.Itoa(int(level))
 }
 
+// ReleaseOf returns the release of Kafka that introduced a level of metadata.version: 3.9, or 4.4+ for a newer level.
+func ReleaseOf(level int16) string {
+	if level < 1 {
+		return ""
+	}
+	release, _, _ := strings.Cut(metadataReleases[min(int(level), len(metadataReleases))-1], "-")
+	if int(level) > len(metadataReleases) {
+		return release + "+"
+	}
+	return release
+}
+
 // LevelWords returns the level of a feature, with the release for metadata.version: 21 (3.9-IV0).
 func LevelWords(feature string, level int16) string {
 	text := strconv.Itoa(int(level))

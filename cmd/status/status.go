@@ -94,10 +94,11 @@ func ObserveFlag(c *cobra.Command, d *time.Duration) {
 // clusterStatus is the output of kdrill status.
 type clusterStatus struct {
 	health.Health
-	Brokers    int    `json:"brokers"` // that serve
-	Controller string `json:"controller,omitempty"`
-	Topics     int    `json:"topics"`
-	Partitions int    `json:"partitions"`
+	Brokers    int      `json:"brokers"` // that serve
+	Versions   []string `json:"versions"`
+	Controller string   `json:"controller,omitempty"`
+	Topics     int      `json:"topics"`
+	Partitions int      `json:"partitions"`
 
 	Findings  []Finding       `json:"findings"`
 	Unjudged  []string        `json:"unjudged"`   // a line for each reason, which names only the first subjects
@@ -239,6 +240,7 @@ func readStatus(ctx context.Context, a *cli.App, client *kclient.Client, f statu
 		client.ZooKeeperIsBack()
 	}
 	interest := interests.Everything()
+	interest.Versions = true
 	interest.FailureDetails = len(f.reports) > 0
 	e, err := ReadFindings(ctx, a, client, interest, f.observe)
 	if err != nil {
@@ -256,7 +258,7 @@ func readStatus(ctx context.Context, a *cli.App, client *kclient.Client, f statu
 		}
 	}
 	status := clusterStatus{
-		Health: health.Check(s), Topics: len(s.Topics), Partitions: s.PartitionCount(), snapshot: s,
+		Health: health.Check(s), Topics: len(s.Topics), Partitions: s.PartitionCount(), Versions: s.Versions(), snapshot: s,
 		Findings: SelectFindings(a, judgement, mutes, func(*admin.Finding) bool { return true }),
 		Unjudged: append([]string{}, judgement.Unjudged...), NotJudged: listing.AllDoubts(&judgement), HistoryError: historyError,
 		ConfigsSkipped: s.ConfigsSkipped,
@@ -391,6 +393,9 @@ func (s clusterStatus) summary(name string) string {
 		lines = append(lines, "healthy")
 	}
 	size := human.Plural(s.Brokers, "broker") + ", " + human.Plural(s.Topics, "topic") + " with " + human.Plural(s.Partitions, "partition")
+	if len(s.Versions) > 0 {
+		size = "Kafka " + human.And(s.Versions) + " on " + size
+	}
 	if s.Controller != "" {
 		size += ", controller " + s.Controller
 	}

@@ -63,7 +63,7 @@ func New() *Screen {
 
 // Interest implements contract.Interested. It needs the sizes and the rates of all topics.
 func (s *Screen) Interest() interests.Interest {
-	return interests.Interest{LogDirs: true, AllOffsets: true}
+	return interests.Interest{LogDirs: true, AllOffsets: true, Versions: true}
 }
 
 // Tables implements contract.Tabular.
@@ -112,7 +112,7 @@ func (s *Screen) Update(msg any) []ui.Request {
 	if d.Snapshot != nil {
 		s.internal = failover.InternalTotals(d.Snapshot).By
 	}
-	if isMixed := d.Status != nil && d.Status.HasMixedVersions(); isMixed != s.hasVersions {
+	if isMixed := d.Status != nil && d.Status.HasMixedVersions() || len(s.versions()) > 1; isMixed != s.hasVersions {
 		s.hasVersions = isMixed
 		s.table.ChangeColumns(columns(isMixed))
 	}
@@ -241,8 +241,11 @@ func (s *Screen) Title(f contract.Frame) (left, right ui.Line) {
 	for _, n := range s.nodes {
 		rss += n.RSS
 	}
+	if versions := s.versions(); len(versions) > 0 {
+		right = right.Dim("Kafka ").Text(human.And(versions))
+	}
 	if rss > 0 {
-		right = ui.Line{}.Dim("memory ").Text(human.Bytes(rss))
+		right = right.Gap(3 * min(len(right), 1)).Dim("memory ").Text(human.Bytes(rss))
 	}
 	return s.table.Heading("Nodes"), right
 }

@@ -80,7 +80,7 @@ func (s *Screen) fill() {
 		}
 		r := ui.Row{ID: n.Name, Group: titles[s.groupOf(n)], Cells: s.cells(n)}
 		if s.hasVersions {
-			r.Cells = slices.Insert(r.Cells, 1, ui.Cell{Text: s.data.Version(n.Name)})
+			r.Cells = slices.Insert(r.Cells, 1, ui.Cell{Text: s.version(n)})
 		}
 		rows = append(rows, r)
 	}
@@ -90,6 +90,22 @@ func (s *Screen) fill() {
 		s.table.Empty = ui.Keyed("No node has problems. Press {F} to see all.")
 	}
 	s.table.SetRows(rows, s.data.Now, s.data.Page)
+}
+
+// versions returns the releases of Kafka that the brokers run.
+func (s *Screen) versions() []string {
+	if s.data.Snapshot == nil {
+		return nil
+	}
+	return s.data.Snapshot.Versions()
+}
+
+// version prefers the engine of a local node, which also has the third number.
+func (s *Screen) version(n contract.Node) string {
+	if exact := s.data.Version(n.Name); exact != "" || n.Coordinator || s.data.Snapshot == nil {
+		return exact
+	}
+	return cmp.Or(admin.MustBroker(s.data.Snapshot, n.ID).Version, human.Unknown)
 }
 
 func (s *Screen) cells(n contract.Node) []ui.Cell {
