@@ -29,23 +29,22 @@ const (
 
 // Finding is a conclusion about a cluster that needs attention. Kind and subject identify it.
 type Finding struct {
-	Kind    FindingKind `json:"kind"`
-	Subject string      `json:"subject"`
+	Kind    FindingKind `json:"kind"`    // such as stuck or fragile
+	Subject string      `json:"subject"` // the topic, group or node
 	// Urgent is false for a risk, and for evidence that a healthy application can also produce.
 	Urgent   bool      `json:"urgent"`
-	Since    time.Time `json:"since"`   // its beginning, or when it was first observed
-	Summary  string    `json:"summary"` // one line that follows the subject
-	Evidence []string  `json:"evidence"`
-	Advice   string    `json:"advice"`
+	Since    time.Time `json:"since"`            // its beginning, or when it was first observed
+	Summary  string    `json:"summary"`          // one line that follows the subject
+	Evidence []string  `json:"evidence"`         // sentences
+	Advice   string    `json:"advice"`           // a sentence about what helps
 	Record   *Position `json:"record,omitempty"` // where it happens, nil if it concerns no single partition
 	Remedy   Remedy    `json:"-"`                // empty if kdrill has no operation for it
 
 	TransactionalID string `json:"transactional_id,omitempty"` // the owner of an open transaction, if it is known
 	CausedBy        string `json:"caused_by,omitempty"`        // the key of the finding that explains this one
 
-	// SinceKind says what Since is. SinceEarliest is only set if the beginning lies in a range that ends with Since.
-	SinceKind     BeginningKind `json:"since_kind,omitempty"`
-	SinceEarliest time.Time     `json:"since_earliest,omitzero"`
+	SinceKind     BeginningKind `json:"since_kind,omitempty"`    // observed, inferred, or before if it had begun by Since
+	SinceEarliest time.Time     `json:"since_earliest,omitzero"` // set if it began between this time and Since
 
 	// Stopped reports that work stands still. In a risk, a healthy application may explain that.
 	Stopped bool `json:"-"`
@@ -75,7 +74,7 @@ const AbandonedGroups = "unread:abandoned-groups"
 // Position is an offset in a partition.
 type Position struct {
 	TopicPartition
-	Offset int64 `json:"offset"`
+	Offset int64 `json:"offset"` // the offset of the record
 }
 
 // Beginning returns when the trouble began.

@@ -16,24 +16,23 @@ const (
 
 // Group is one consumer group.
 type Group struct {
-	ID       string `json:"id"`
+	ID       string `json:"id"`       // the name of the group
 	Type     string `json:"type"`     // classic, consumer, share or streams
 	State    string `json:"state"`    // as Kafka names it: Stable, PreparingRebalance, Empty …
 	Protocol string `json:"protocol"` // assignment strategy
-	// Epoch grows with every change of members or subscriptions. AssignmentEpoch reaches the same value when partitions
-	// are assigned. Classic groups have neither.
-	Epoch           int32        `json:"epoch,omitempty"`
-	AssignmentEpoch int32        `json:"assignment_epoch,omitempty"`
-	Coordinator     int32        `json:"coordinator"` // broker id, -1 unknown
-	Members         []Member     `json:"members"`
-	Partitions      []GroupLag   `json:"partitions"` // by topic, then partition
-	Lag             int64        `json:"lag"`        // sum over all partitions, -1 unknown
-	At              time.Time    `json:"at,omitzero"`
-	Trend           Trend        `json:"trend,omitzero"` // trend of the lag, while it is observed
-	Error           string       `json:"error,omitempty"`
-	PerSecond       float64      `json:"records_per_second"` // consumed records per second, -1 unknown
-	BehindMS        int64        `json:"behind_ms"`          // see [Group.Delay]; -1 unknown
-	Missed          int64        `json:"missed"`             // sum over all partitions, -1 unknown
+	// Classic groups have no epochs.
+	Epoch           int32        `json:"epoch,omitempty"`            // grows with every change of members or subscriptions
+	AssignmentEpoch int32        `json:"assignment_epoch,omitempty"` // reaches Epoch when the partitions are assigned
+	Coordinator     int32        `json:"coordinator"`                // broker id, -1 unknown
+	Members         []Member     `json:"members"`                    // empty or nil if it has none, or with Error
+	Partitions      []GroupLag   `json:"partitions"`                 // by topic, then partition
+	Lag             int64        `json:"lag"`                        // sum over all partitions, -1 unknown
+	At              time.Time    `json:"at,omitzero"`                // when it was read
+	Trend           Trend        `json:"trend,omitzero"`             // trend of the lag, while it is observed
+	Error           string       `json:"error,omitempty"`            // why its members or offsets are unknown
+	PerSecond       float64      `json:"records_per_second"`         // consumed records per second, -1 unknown
+	BehindMS        int64        `json:"behind_ms"`                  // the longest wait of an unread record; -1 unknown
+	Missed          int64        `json:"missed"`                     // offsets that were deleted before their commit, -1 unknown
 	History         GroupHistory `json:"-"`
 
 	// MaybeUnread counts the records beyond Lag in partitions without a commit. A member that begins at the latest offset skips them.
@@ -238,14 +237,14 @@ func (s *Snapshot) ReadPerSecond() (sum float64, whole bool) {
 
 // Member is one member of a group.
 type Member struct {
-	ID         string             `json:"id"`
-	ClientID   string             `json:"client_id"`
-	Host       string             `json:"host"`
-	InstanceID string             `json:"instance_id,omitempty"`
-	Assigned   map[string][]int32 `json:"assigned"`          // topic to partitions
-	Target     map[string][]int32 `json:"target,omitempty"`  // its final assignment, if the broker assigns partitions
-	Epoch      int32              `json:"epoch,omitempty"`   // epoch of its current assignment; lower than the group's while partitions move
-	Standby    []string           `json:"standby,omitempty"` // Kafka Streams tasks for which it keeps a copy of the state
+	ID         string             `json:"id"`                    // the member id
+	ClientID   string             `json:"client_id"`             // its client.id
+	Host       string             `json:"host"`                  // its address, as the broker sees it
+	InstanceID string             `json:"instance_id,omitempty"` // the group.instance.id of a static member
+	Assigned   map[string][]int32 `json:"assigned"`              // topic to partitions
+	Target     map[string][]int32 `json:"target,omitempty"`      // its final assignment, if the broker assigns partitions
+	Epoch      int32              `json:"epoch,omitempty"`       // epoch of its current assignment; lower than the group's while partitions move
+	Standby    []string           `json:"standby,omitempty"`     // Kafka Streams tasks for which it keeps a copy of the state
 
 	// Subscribed lists the topics that a member of a classic group has asked for. It is empty if they are unknown.
 	Subscribed []string `json:"-"`
@@ -275,35 +274,35 @@ func (m *Member) Ignores(topic string) bool {
 
 // GroupLag is the position of a group in one partition.
 type GroupLag struct {
-	Topic     string    `json:"topic"`
-	Partition int32     `json:"partition"`
+	Topic     string    `json:"topic"`     // the name of the topic
+	Partition int32     `json:"partition"` // the number of the partition
 	Committed int64     `json:"committed"` // -1 if no offset is committed
-	End       int64     `json:"end"`       // -1 unknown
+	End       int64     `json:"end"`       // the end of the partition, -1 unknown
 	Lag       int64     `json:"lag"`       // unread records; -1 unknown; negative if the committed offset is beyond the end
 	Gone      bool      `json:"-"`         // the topic no longer exists
 	Since     time.Time `json:"-"`         // when this value of Committed was first read
 	Trend     Trend     `json:"trend,omitzero"`
-	Member    string    `json:"member,omitempty"`
+	Member    string    `json:"member,omitempty"`    // the id of the member that has the partition
 	PerSecond float64   `json:"records_per_second"`  // consumed records per second, -1 unknown
 	InFlight  *int64    `json:"in_flight,omitempty"` // unacknowledged records of a share group; nil without metrics
 
 	// BehindMS is how long the oldest unread record has waited, in milliseconds: 0 if there is none, -1 unknown.
 	BehindMS int64 `json:"behind_ms"`
-	// Missed counts the offsets that were deleted before the group committed them, -1 unknown. It includes Passed.
-	Missed int64 `json:"missed"`
+	// Missed includes Passed.
+	Missed int64 `json:"missed"` // offsets that were deleted before their commit, -1 unknown
 	// Passed counts the deleted offsets that the group has jumped over lately, the last ones at PassedAt.
 	Passed   int64     `json:"-"`
 	PassedAt time.Time `json:"-"`
 	// DeletedAt is the earliest time at which retention may delete the oldest unread record. It is zero if there is no
 	// such record, if the time is unknown, or if the topic has no retention, which Kept reports.
-	DeletedAt time.Time `json:"deleted_at,omitzero"`
+	DeletedAt time.Time `json:"deleted_at,omitzero"` // when retention may delete the oldest unread record
 	Kept      bool      `json:"-"`
 	Next      Next      `json:"-"`
 
 	// Uncommitted counts the records that have arrived while a member had the partition, before its first commit. They are part of
 	// the group's lag, although Lag is -1. MaybeUnread counts the other records of such a partition.
-	Uncommitted int64 `json:"uncommitted,omitempty"`
-	MaybeUnread int64 `json:"maybe_unread,omitempty"`
+	Uncommitted int64 `json:"uncommitted,omitempty"`  // records that arrived for a member before its first commit
+	MaybeUnread int64 `json:"maybe_unread,omitempty"` // the other records of a partition without a commit
 	// EmptyUntil is the end of the offsets from Committed on that were seen to hold only markers and aborted records, or 0.
 	EmptyUntil int64 `json:"-"`
 

@@ -88,7 +88,7 @@ func (s *Snapshot) RecallMinISR(t *Topic, recorded *Snapshot) *Topic {
 // Eligible lists the replicas that may lead a partition although they are not in sync (KIP-966). They left the isr when
 // it was smaller than min.insync.replicas, so they have all records that acks=all has acknowledged.
 type Eligible struct {
-	Replicas []int32 `json:"replicas"`
+	Replicas []int32 `json:"replicas"` // those that may lead without a loss of records
 	// LastLeader is the last leader, or -1 while the partition has one. It may lead again once no replica is eligible.
 	LastLeader int32 `json:"last_leader"`
 }

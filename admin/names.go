@@ -9,8 +9,8 @@ import (
 
 // TopicPartition names a partition.
 type TopicPartition struct {
-	Topic     string `json:"topic"`
-	Partition int32  `json:"partition"`
+	Topic     string `json:"topic"`     // the name of the topic
+	Partition int32  `json:"partition"` // the number of the partition
 }
 
 func (t TopicPartition) String() string { return t.Topic + "/" + strconv.Itoa(int(t.Partition)) }

@@ -24,11 +24,11 @@ const (
 
 // Health summarises the condition of a cluster in one line.
 type Health struct {
-	Level           Level  `json:"level"`
-	Why             string `json:"why"` // empty if healthy, otherwise one line such as "2 partitions offline"
-	Offline         int    `json:"offline"`
-	BelowMinISR     int    `json:"below_min_isr"`
-	UnderReplicated int    `json:"under_replicated"`
+	Level           Level  `json:"level"`            // healthy, degraded, broken or unknown
+	Why             string `json:"why"`              // empty if healthy, otherwise one line such as "2 partitions offline"
+	Offline         int    `json:"offline"`          // partitions without a leader
+	BelowMinISR     int    `json:"below_min_isr"`    // partitions with fewer replicas in sync than min.insync.replicas
+	UnderReplicated int    `json:"under_replicated"` // partitions with a replica that is out of sync
 }
 
 // Impaired reports whether a problem is visible.

@@ -25,13 +25,13 @@ type Brokers struct {
 
 // Broker is a broker with its effect on the partitions.
 type Broker struct {
-	ID       int32  `json:"id"`
-	Address  string `json:"address"` // empty if unknown
-	Rack     string `json:"rack,omitempty"`
-	Version  string `json:"version,omitempty"`
-	Serves   bool   `json:"serves"`
-	Leads    int    `json:"leads"` // -1 if the topics are unknown
-	Replicas int    `json:"replicas"`
+	ID       int32  `json:"id"`                // the broker id
+	Address  string `json:"address"`           // host:port, empty if unknown
+	Rack     string `json:"rack,omitempty"`    // its broker.rack
+	Version  string `json:"version,omitempty"` // its release of Kafka, such as 4.1
+	Serves   bool   `json:"serves"`            // it is a member of the cluster, and answers
+	Leads    int    `json:"leads"`             // the partitions that it leads, -1 unknown
+	Replicas int    `json:"replicas"`          // the replicas that it has, -1 unknown
 	// Lacking are the partitions that are under-replicated because this broker is down or behind.
 	Lacking []string `json:"lacking"`
 	// Needed are the partitions that would have no leader or too few replicas in sync without this broker, while another

@@ -28,14 +28,14 @@ type Transactions struct {
 
 // Transaction is the current or last transaction of a transactional ID.
 type Transaction struct {
-	ID          string   `json:"transactional_id"`
-	State       string   `json:"state"` // in Kafka's words, such as Ongoing or CompleteCommit
-	Coordinator int32    `json:"coordinator"`
-	ProducerID  int64    `json:"producer_id"`
-	Epoch       int16    `json:"epoch"`   // -1 if unknown
-	Timeout     int64    `json:"timeout"` // ms, -1 if unknown
-	StartedAt   int64    `json:"started"` // ms since 1970, -1 if none is open
-	Partitions  []string `json:"partitions"`
+	ID          string   `json:"transactional_id"` // the producer's transactional.id
+	State       string   `json:"state"`            // in Kafka's words, such as Ongoing or CompleteCommit
+	Coordinator int32    `json:"coordinator"`      // broker id
+	ProducerID  int64    `json:"producer_id"`      // the id that the coordinator has assigned
+	Epoch       int16    `json:"epoch"`            // of the producer, -1 if unknown
+	Timeout     int64    `json:"timeout"`          // ms, -1 if unknown
+	StartedAt   int64    `json:"started"`          // ms since 1970, -1 if none is open
+	Partitions  []string `json:"partitions"`       // those of the open transaction
 
 	age time.Duration // of an open transaction, -1 for none
 }

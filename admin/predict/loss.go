@@ -157,12 +157,12 @@ func (l *Loss) elect(t *admin.Topic, p *admin.Partition) int32 {
 
 // Cost counts the partitions that a loss affects, including those of internal topics.
 type Cost struct {
-	Offline      int `json:"offline"`
+	Offline      int `json:"offline"`                 // partitions that lose their leader
 	NoWrites     int `json:"no_writes"`               // they keep a leader, but refuse writes with acks=all
-	Unknown      int `json:"unknown"`                 // see [FateUnknown]
+	Unknown      int `json:"unknown"`                 // partitions whose fate is unknown
 	Moves        int `json:"moves"`                   // they get another leader, whether or not they accept writes
 	Internal     int `json:"internal"`                // the part of Offline and NoWrites in internal topics
-	LosesRecords int `json:"loses_records,omitempty"` // see [Effect]
+	LosesRecords int `json:"loses_records,omitempty"` // partitions whose next leader lacks records
 	// Worst is a partition with the worst fate, of the user's own topics if possible. It is only set if the loss harms.
 	Worst admin.TopicPartition `json:"worst,omitzero"`
 

@@ -20,17 +20,20 @@ import (
 	"kdrill/tui/widgets/ui"
 )
 
+// JSON is the type of a group in the output, for the manual.
+type JSON = shownGroup
+
 // shownGroup is a group in the output of a command, with the states of its readers.
 type shownGroup struct {
 	*admin.Group
-	Partitions []shownPartition `json:"partitions"`
-	Reader     string           `json:"reader"`
-	Activity   string           `json:"activity"`
+	Partitions []shownPartition `json:"partitions"` // by topic, then partition
+	Reader     string           `json:"reader"`     // whether its partitions are being read; kdrill groups --help lists the values
+	Activity   string           `json:"activity"`   // running, trouble, inactive or unknown
 }
 
 type shownPartition struct {
 	*admin.GroupLag
-	Reader string `json:"reader"`
+	Reader string `json:"reader"` // whether this partition is being read
 }
 
 func show(g *admin.Group) shownGroup {

@@ -44,6 +44,19 @@ func TestEachThingThatWasNotCheckedHasOneLine(t *testing.T) {
 	}
 }
 
+func TestIncompleteHasEverythingThatWasNotChecked(t *testing.T) {
+	var out strings.Builder
+	s := clusterStatus{
+		Unjudged: []string{"sizes", "hot partitions"}, WriteSpeedUnchecked: true,
+		omissions: []listing.Omission{{Subject: "sizes", Reason: "sizes"}},
+	}
+	err := printStatus(&cli.App{Streams: cli.Streams{Out: &out, Output: "json"}}, s, false)
+	const want = `"incomplete":["sizes (unchecked:sizes)","hot partitions","the speed of writes:`
+	if err != nil || !strings.Contains(out.String(), want) || strings.Count(out.String(), "hot partitions") != 1 {
+		t.Errorf("got %v and %s", err, &out)
+	}
+}
+
 func TestOnlyACalmClusterOfOthersPointsToEarlierFailures(t *testing.T) {
 	urgent := []Finding{{Finding: admin.Finding{Kind: admin.Stuck, Subject: "billing", Urgent: true}}}
 	for name, test := range map[string]struct {

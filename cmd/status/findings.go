@@ -25,9 +25,9 @@ import (
 // Finding is a finding in the output of a command.
 type Finding struct {
 	admin.Finding
-	Command string `json:"command,omitempty"` // carries out the operation that helps
-	Muted   bool   `json:"muted,omitempty"`
-	MutedBy string `json:"muted_by,omitempty"` // the pattern
+	Command string `json:"command,omitempty"`  // carries out the operation that helps
+	Muted   bool   `json:"muted,omitempty"`    // the user has accepted it
+	MutedBy string `json:"muted_by,omitempty"` // the pattern that mutes it
 }
 
 // changingCommand matches the commands in the advice of findings that a read-only context refuses.

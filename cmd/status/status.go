@@ -91,27 +91,29 @@ func ObserveFlag(c *cobra.Command, d *time.Duration) {
 		"observe the cluster for this time first, such as 1m, for problems that need a history")
 }
 
+// JSON is the type of the output, for the manual.
+type JSON = clusterStatus
+
 // clusterStatus is the output of kdrill status.
 type clusterStatus struct {
 	health.Health
-	Brokers    int      `json:"brokers"` // that serve
-	Versions   []string `json:"versions"`
-	Controller string   `json:"controller,omitempty"`
-	Topics     int      `json:"topics"`
-	Partitions int      `json:"partitions"`
+	Brokers    int      `json:"brokers"`              // the number of brokers that serve
+	Versions   []string `json:"versions"`             // their releases of Kafka, such as 4.1
+	Controller string   `json:"controller,omitempty"` // the name of the active controller
+	Topics     int      `json:"topics"`               // the number of topics, including internal ones
+	Partitions int      `json:"partitions"`           // the number of their partitions
 
-	Findings  []Finding       `json:"findings"`
-	Unjudged  []string        `json:"unjudged"`   // a line for each reason, which names only the first subjects
-	NotJudged []listing.Doubt `json:"not_judged"` // an entry for each subject
+	Findings  []Finding       `json:"findings"`   // the problems, the worst first
+	Unjudged  []string        `json:"-"`          // a line for each reason, which names only the first subjects
+	NotJudged []listing.Doubt `json:"not_judged"` // the problems that could not be ruled out, by subject
 
-	// Incomplete has the parts that could not be read, unless they are muted.
-	Incomplete []string `json:"incomplete,omitempty"`
+	Incomplete []string `json:"incomplete,omitempty"` // everything that was not checked; a gap that can be muted ends with its key
 
 	// WriteSpeedUnchecked is a limit of every call, so it is no entry of NotJudged, whose length people alert on.
-	WriteSpeedUnchecked bool `json:"write_speed_unchecked,omitempty"`
+	WriteSpeedUnchecked bool `json:"write_speed_unchecked,omitempty"` // kdrill writes nothing, and may miss a slow broker
 
-	HistoryError   string `json:"history_error,omitempty"`   // why the next call cannot continue this reading
-	ConfigsSkipped bool   `json:"configs_skipped,omitempty"` // see [admin.Snapshot.ConfigsSkipped]
+	HistoryError   string `json:"-"`                         // why the next call cannot continue this reading
+	ConfigsSkipped bool   `json:"-"`                         // see [admin.Snapshot.ConfigsSkipped]
 	FoundZooKeeper string `json:"found_zookeeper,omitempty"` // the address, if kdrill has read the ZooKeeper that the brokers name
 
 	CopyOf *cluster.Origin `json:"copy_of,omitempty"`
@@ -172,7 +174,6 @@ func (s *clusterStatus) conclude(mutes listing.Mutes, more ...listing.Omission) 
 		omissions = append(omissions, listing.Omission{Subject: "replicas", Reason: s.Why})
 	}
 	s.omissions = mutes.Unmuted(omissions)
-	s.Incomplete = cli.Reasons(s.omissions)
 
 	for i := range s.Findings {
 		if f := &s.Findings[i]; !f.Muted {
@@ -290,11 +291,17 @@ func readStatus(ctx context.Context, a *cli.App, client *kclient.Client, f statu
 }
 
 func printStatus(a *cli.App, status clusterStatus, showsDetails bool) error {
+	unchecked := status.describeUnchecked()
 	if a.Output == "json" {
+		status.Incomplete = cli.Reasons(status.omissions)
+		for _, line := range unchecked {
+			if !slices.ContainsFunc(status.omissions, func(o listing.Omission) bool { return o.Reason == line }) {
+				status.Incomplete = append(status.Incomplete, line)
+			}
+		}
 		return a.PrintJSON(status)
 	}
 	s := status.snapshot
-	unchecked := status.describeUnchecked()
 	p := page{
 		verdict: status.summary(a.Name()), findings: status.Findings,
 		notes: describeHistory(s) + DescribeUnjudged(a, unchecked, s.Judgement.NeededHistory, s), unchecked: len(unchecked),

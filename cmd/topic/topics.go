@@ -167,24 +167,27 @@ func addConfigs(ctx context.Context, client *kclient.Client, rows []*columns.Top
 	return []listing.Omission{{Subject: listing.Configs, Reason: "the configs of " + human.Some(names, 3) + " are unknown: " + kclient.Reason(err)}}
 }
 
+// JSON is the type of a topic in the output, for the manual.
+type JSON = topicJSON
+
 // topicJSON adds the times when the numbers of a topic were read.
 type topicJSON struct {
 	*admin.Topic
-	Configs    map[string]string `json:"configs"`
-	Partitions []partitionJSON   `json:"partitions"`
+	Configs    map[string]string `json:"configs"`    // its overrides; nil if they were not requested, or are unknown
+	Partitions []partitionJSON   `json:"partitions"` // by id
 	Past       *admin.TopicPast  `json:"past,omitempty"`
-	Incomplete []string          `json:"incomplete,omitempty"`
+	Incomplete []string          `json:"incomplete,omitempty"` // only topic describe: what could not be read
 }
 
 // partitionJSON has null for unknown times.
 type partitionJSON struct {
 	admin.Partition
-	State       admin.Condition `json:"state"`
-	StateReason string          `json:"state_reason,omitempty"`
-	StateSince  time.Time       `json:"state_since,omitzero"`
-	ChangedAt   *time.Time      `json:"changed_at"`
-	OffsetsAt   *time.Time      `json:"offsets_at"` // when the end was read
-	SizeAt      *time.Time      `json:"size_at"`
+	State       admin.Condition `json:"state"`                  // works, unknown, or why writes with acks=all fail, such as no_leader
+	StateReason string          `json:"state_reason,omitempty"` // a sentence about the state
+	StateSince  time.Time       `json:"state_since,omitzero"`   // when that state began
+	ChangedAt   *time.Time      `json:"changed_at"`             // the last change of leader or ISR, nil unknown
+	OffsetsAt   *time.Time      `json:"offsets_at"`             // when the end was read, nil if it was not
+	SizeAt      *time.Time      `json:"size_at"`                // when the size was read, nil if it was not
 }
 
 func newTopicJSON(s *admin.Snapshot, t *admin.Topic) topicJSON {

@@ -20,15 +20,15 @@ const Default = "<default>"
 
 // Client is what a quota applies to: a user, a client id or both, or an address. An empty field is not part of it.
 type Client struct {
-	User     string `json:"user,omitempty"`
-	ClientID string `json:"client_id,omitempty"`
-	IP       string `json:"ip,omitempty"`
+	User     string `json:"user,omitempty"`      // the user to which it applies
+	ClientID string `json:"client_id,omitempty"` // the client.id to which it applies
+	IP       string `json:"ip,omitempty"`        // the address to which it applies
 }
 
 // Quota has the limits of a client on each broker.
 type Quota struct {
 	Client
-	Limits map[string]float64 `json:"limits"`
+	Limits map[string]float64 `json:"limits"` // the value of each limit, such as producer_byte_rate
 }
 
 // Limit is a kind of limit.

@@ -17,16 +17,16 @@ import (
 
 // Rule allows or denies an operation. Kafka calls it an ACL.
 type Rule struct {
-	Principal  string `json:"principal"` // such as User:ann; User:* stands for everyone
-	Host       string `json:"host"`      // an address; * stands for any
-	Permission string `json:"permission"`
-	Operation  string `json:"operation"`
+	Principal  string `json:"principal"`  // such as User:ann; User:* stands for everyone
+	Host       string `json:"host"`       // an address; * stands for any
+	Permission string `json:"permission"` // Allow or Deny
+	Operation  string `json:"operation"`  // such as Read or Write
 	Resource
 }
 
 // Resource is what a rule applies to.
 type Resource struct {
-	Type    string `json:"resource_type"`
+	Type    string `json:"resource_type"` // such as topic or group
 	Name    string `json:"resource_name"` // * with the pattern literal stands for all names
 	Pattern string `json:"pattern_type"`  // literal or prefixed
 }

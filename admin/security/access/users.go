@@ -15,14 +15,14 @@ import (
 
 // Account is a user whose password Kafka stores. Users that log in otherwise, for example with PLAIN, have none.
 type Account struct {
-	User        string       `json:"user"`
-	Credentials []Credential `json:"credentials"`
+	User        string       `json:"user"`        // the name of the user
+	Credentials []Credential `json:"credentials"` // one for each mechanism
 }
 
 // Credential is a password for one mechanism.
 type Credential struct {
-	Mechanism  string `json:"mechanism"`
-	Iterations int32  `json:"iterations"`
+	Mechanism  string `json:"mechanism"`  // SCRAM-SHA-256 or SCRAM-SHA-512
+	Iterations int32  `json:"iterations"` // of the hash function
 }
 
 // Mechanisms are the SCRAM mechanisms by their number in the protocol.

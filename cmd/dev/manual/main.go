@@ -1,7 +1,7 @@
 // Manual writes the reference of kdrill from its code: manual pages for a release, or the Markdown pages of commands and keys.
 //
 //	go run ./cmd/dev/manual FOLDER              a manual page for each command
-//	go run ./cmd/dev/manual -markdown docs      commands.md, keys.md, thresholds.md and the table in coming-from.md
+//	go run ./cmd/dev/manual -markdown docs      commands.md, keys.md, thresholds.md, json.md and the table in coming-from.md
 package main
 
 import (
@@ -16,7 +16,7 @@ import (
 )
 
 func main() {
-	markdown := flag.Bool("markdown", false, "write commands.md, keys.md and thresholds.md")
+	markdown := flag.Bool("markdown", false, "write commands.md, keys.md, thresholds.md and json.md")
 	flag.Parse()
 	if flag.NArg() != 1 {
 		fmt.Fprintln(os.Stderr, "usage: go run ./cmd/dev/manual [-markdown] FOLDER")
@@ -39,7 +39,9 @@ func manualPages(folder string) error {
 }
 
 // pages are the generated files in docs.
-var pages = map[string]func() string{"commands.md": commandsPage, "keys.md": keysPage, "thresholds.md": thresholdsPage}
+var pages = map[string]func() string{
+	"commands.md": commandsPage, "keys.md": keysPage, "thresholds.md": thresholdsPage, "json.md": fieldsPage,
+}
 
 func markdownPages(folder string) error {
 	for name, text := range pages {

@@ -87,3 +87,11 @@ func TestGeneratedPagesAreFresh(t *testing.T) {
 		}
 	}
 }
+
+func TestEachFieldOfJSONHasAMeaning(t *testing.T) {
+	for line := range strings.Lines(fieldsPage()) {
+		if strings.HasSuffix(line, "|  |\n") || regexp.MustCompile(`\[[A-Z]`).MatchString(line) {
+			t.Errorf("this field needs a comment that a user can read: %s", line)
+		}
+	}
+}
