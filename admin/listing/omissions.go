@@ -122,9 +122,17 @@ func omittedFigures(s *admin.Snapshot, topics []*admin.Topic) (all []Omission) {
 	return slices.Concat(all, OmittedConfigs(s), unreadOmissions(s, "sizes", admin.UnreadSizes))
 }
 
-// OmittedGroups returns why groups may be missing. Those that access rules hide are minor.
+// OmittedGroups returns why groups may be missing. Those that access rules hide are minor, and so is a silent broker that
+// coordinates none, as after a controlled shutdown.
 func OmittedGroups(s *admin.Snapshot) []Omission {
-	all := slices.Concat(OmittedBrokers(s), unreadOmissions(s, "groups", "groups"))
+	all := OmittedBrokers(s)
+	if offsets, isVisible := s.Topic(admin.OffsetsTopic); isVisible {
+		for i := range all {
+			leads := func(p admin.Partition) bool { return admin.NodeName(p.Leader) == all[i].Subject }
+			all[i].IsMinor = !slices.ContainsFunc(offsets.Partitions, leads)
+		}
+	}
+	all = append(all, unreadOmissions(s, "groups", "groups")...)
 	if why := s.WhyGroupsMayBeMissing(); why != "" {
 		all = append(all, Omission{Subject: "groups", Reason: "groups may be missing, because " + why})
 	}

@@ -82,6 +82,25 @@ func TestEachUnknownPartOfAClusterIsAnOmission(t *testing.T) {
 	}
 }
 
+func TestASilentBrokerHidesGroupsOnlyIfItMayCoordinateThem(t *testing.T) {
+	offsetsOn := func(leader int32) []*admin.Topic {
+		return []*admin.Topic{{Name: admin.OffsetsTopic, Partitions: []admin.Partition{{Leader: leader}}}}
+	}
+	for name, c := range map[string]struct {
+		topics  []*admin.Topic
+		isMinor bool
+	}{
+		"it leads the offsets":   {offsetsOn(1), false},
+		"another one leads them": {offsetsOn(2), true},
+		"they are hidden":        {nil, false},
+	} {
+		s := &admin.Snapshot{Brokers: []admin.Broker{{ID: 1, Registered: true, Error: "refuses connections"}}, Topics: c.topics}
+		if got := OmittedGroups(s); len(got) != 1 || got[0].IsMinor != c.isMinor || OmittedInCluster(s)[0].IsMinor {
+			t.Errorf("%s: got %+v", name, got)
+		}
+	}
+}
+
 func TestHiddenTopicsNameTheirRule(t *testing.T) {
 	got := OmittedTopics(&admin.Snapshot{Hidden: []string{admin.HiddenTopics}, HiddenBy: "a rule excludes you"})
 	if want := []Omission{{Subject: HiddenTopics, Reason: "topics may be missing: a rule excludes you"}}; !slices.Equal(got, want) {
