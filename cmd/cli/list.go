@@ -94,6 +94,6 @@ func (w *Streams) PrintList(l *inspect.List) error {
 		}
 		table.Add(cells...)
 	}
-	w.PrintNamed(table)
+	PrintNamed(w, table)
 	return nil
 }

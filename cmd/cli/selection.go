@@ -128,6 +128,6 @@ func (s *Selection[T]) Print(w *Streams, rows []*T, asJSON func(*T) any, last ..
 		}
 		table.Add(texts...)
 	}
-	w.PrintNamed(table)
+	PrintNamed(w, table)
 	return nil
 }

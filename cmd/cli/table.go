@@ -21,14 +21,14 @@ func PrintRows[T any](w *Streams, values []T, cells func(T) []any, columns ...ta
 	for _, v := range values {
 		table.Add(cells(v)...)
 	}
-	w.PrintNamed(table)
+	PrintNamed(w, table)
 	return nil
 }
 
 // NameOutput is the value of --output that prints only the names in a list.
 const NameOutput = "name"
 
-// OfferNames lets a command accept [NameOutput]. It must print its list with [Streams.PrintNamed].
+// OfferNames lets a command accept [NameOutput]. It must print its list with [PrintNamed].
 func OfferNames(c *cobra.Command) {
 	if c.Annotations == nil {
 		c.Annotations = map[string]string{}
@@ -37,7 +37,7 @@ func OfferNames(c *cobra.Command) {
 }
 
 // PrintNamed prints a list, or with [NameOutput] each value of its first titled column once.
-func (w *Streams) PrintNamed(table *document.Table) {
+func PrintNamed(w *Streams, table *document.Table) {
 	if w.Output != NameOutput {
 		PrintTable(w.Out, table)
 		return

@@ -65,7 +65,7 @@ func newDrillList(w *cli.Streams) *cobra.Command {
 				table.Add(name, human.Count(int64(len(d.Cases))), d.Title)
 			}
 			if w.Output != "json" {
-				w.PrintNamed(table)
+				cli.PrintNamed(w, table)
 			}
 			if w.Output == cli.NameOutput {
 				return nil

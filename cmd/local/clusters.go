@@ -75,5 +75,5 @@ func printClusters(w *cli.Streams, all []control.Summary) {
 			s.Status.Timing.Name(), bootstrap,
 			s.Status.Directory)
 	}
-	w.PrintNamed(table)
+	cli.PrintNamed(w, table)
 }

@@ -161,7 +161,7 @@ func listEngines(w *cli.Streams, engines apache.Store) error {
 		table.Add(d.Name, d.Version, zookeeper, strings.Join(d.Modes(), ","), d.Folder)
 	}
 	if w.Output != "json" {
-		w.PrintNamed(table)
+		cli.PrintNamed(w, table)
 	}
 	return nil
 }

@@ -152,7 +152,7 @@ func printCoordinators(w *cli.Streams, all []admin.Coordinator) error {
 		table.Add(c.Address, c.Role, zxid(c.Zxid), latency, human.Count(int64(c.Connections)),
 			human.Count(int64(c.Outstanding)), synced, human.Count(int64(c.Znodes)), human.Count(watches), c.Version)
 	}
-	w.PrintNamed(table)
+	cli.PrintNamed(w, table)
 	hidden := map[string][]string{}
 	for _, c := range all {
 		switch {
@@ -201,7 +201,7 @@ func PrintControllers(a *cli.App, s *admin.Snapshot) error {
 		}
 		table.Add(s.NameOf(c.ID), c.Address, role, human.Count(c.Zxid), human.Count(c.Lag), c.Error)
 	}
-	if a.PrintNamed(table); a.Output != cli.NameOutput {
+	if cli.PrintNamed(&a.Streams, table); a.Output != cli.NameOutput {
 		fmt.Fprintf(a.Out, "\nepoch %d  features %s\n", s.ControllerEpoch, cmp.Or(phrases.Agreed(s), human.Unknown))
 	}
 	return cli.Conclude(a, nil, omissions)

@@ -46,7 +46,7 @@ func NewSessions(a *cli.App) *cobra.Command {
 					}
 					table.Add(s.ID, s.Owner, timeout, s.Connected, s.Client, s.Server, strings.Join(s.Ephemerals, " "))
 				}
-				a.PrintNamed(table)
+				cli.PrintNamed(&a.Streams, table)
 				return cli.Conclude(a, nil, omissions)
 			})
 		},
