@@ -243,7 +243,7 @@ type Member struct {
 	InstanceID string             `json:"instance_id,omitempty"` // the group.instance.id of a static member
 	Assigned   map[string][]int32 `json:"assigned"`              // topic to partitions
 	Target     map[string][]int32 `json:"target,omitempty"`      // its final assignment, if the broker assigns partitions
-	Epoch      int32              `json:"epoch,omitempty"`       // epoch of its current assignment; lower than the group's while partitions move
+	Epoch      int32              `json:"epoch,omitempty"`       // of its assignment; lower than the group's while partitions move
 	Standby    []string           `json:"standby,omitempty"`     // Kafka Streams tasks for which it keeps a copy of the state
 
 	// Subscribed lists the topics that a member of a classic group has asked for. It is empty if they are unknown.

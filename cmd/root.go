@@ -186,8 +186,8 @@ func newRoot(a *cli.App) *cobra.Command {
 
 // lists have rows with names, for -o name. Those of a [cli.Selection] offer it themselves.
 var lists = []string{
-	"brokers", "acls", "users", "quotas", "transactions", "features", "schemas", "schema versions", "connectors", "coordinators", "sessions",
-	"znodes", "faults", "ps", "clusters", "context list", "engine list", "drill list",
+	"brokers", "acls", "users", "quotas", "transactions", "features", "schemas", "schema versions", "connectors", "coordinators",
+	"sessions", "znodes", "faults", "ps", "clusters", "context list", "engine list", "drill list",
 }
 
 // repeatedCommands are run by monitoring jobs, and read the configs of topics only in passing.

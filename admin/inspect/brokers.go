@@ -147,6 +147,13 @@ func brokersOf(s *admin.Snapshot, mutes ...string) (all []Broker) {
 			}
 		}
 	}
+	addCosts(s, all, mutes)
+	slices.SortFunc(all, func(a, b Broker) int { return int(a.ID) - int(b.ID) })
+	return all
+}
+
+// addCosts predicts the effect of stopping each broker that serves.
+func addCosts(s *admin.Snapshot, all []Broker, mutes listing.Mutes) {
 	var away []int32
 	var halted []admin.Missing
 	for _, b := range all {
@@ -161,13 +168,11 @@ func brokersOf(s *admin.Snapshot, mutes ...string) (all []Broker) {
 	}
 	counted, unreplicated := withoutAccepted(s.Without(halted...), mutes)
 	for _, r := range predict.Risks(counted) {
-		if b := find(r.Brokers[0]); r.Rack == "" && b.Serves {
+		if b := &all[slices.IndexFunc(all, func(b Broker) bool { return b.ID == r.Brokers[0] })]; r.Rack == "" && b.Serves {
 			b.Cost, b.Unreplicated = &r.Cost, unreplicated[b.ID]
 			b.noteQuorum(r.Quorum)
 		}
 	}
-	slices.SortFunc(all, func(a, b Broker) int { return int(a.ID) - int(b.ID) })
-	return all
 }
 
 // withoutAccepted drops the topics with one replica that the user has muted, and returns the names of the others by broker. A mute

@@ -51,7 +51,8 @@ func TestRestartNowAgreesWithTheQuestionOfAFault(t *testing.T) {
 		cells := b.row().Cells
 		got = append(got, cells[len(cells)-1].Text)
 	}
-	if want := []string{"no: 1 partition goes offline, 1 refuses writes; 1 replica: audit", "no: 1 partition refuses writes", "yes", "?"}; !reflect.DeepEqual(got, want) {
+	want := []string{"no: 1 partition goes offline, 1 refuses writes; 1 replica: audit", "no: 1 partition refuses writes", "yes", "?"}
+	if !reflect.DeepEqual(got, want) {
 		t.Errorf("%q, want %q", got, want)
 	}
 }

@@ -86,7 +86,8 @@ func (s *Selection[T]) IsFiltered() bool { return s.filter != "" }
 
 // Compares reports whether the filter needs one of some columns.
 func (s *Selection[T]) Compares(fields ...*ui.Field[T]) bool {
-	return slices.ContainsFunc(fields, func(f *ui.Field[T]) bool { return s.table.Compares(slices.Index(slices.Concat(s.Shown, s.Others), f)) })
+	all := slices.Concat(s.Shown, s.Others)
+	return slices.ContainsFunc(fields, func(f *ui.Field[T]) bool { return s.table.Compares(slices.Index(all, f)) })
 }
 
 // Filter returns the rows that match, and an omission for those that lack a figure of the filter.

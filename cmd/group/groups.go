@@ -69,7 +69,8 @@ type groupList struct {
 func NewGroups(a *cli.App) *cobra.Command {
 	l := &groupList{Selection: cli.Selection[columns.Group]{
 		Shown: ui.Fields[columns.Group]{
-			columns.GroupName, columns.GroupType, columns.GroupState, columns.Coordinator, columns.Members, columns.GroupLag, columns.Reader,
+			columns.GroupName, columns.GroupType, columns.GroupState, columns.Coordinator, columns.Members, columns.GroupLag,
+			columns.Reader,
 		},
 		Others: ui.Fields[columns.Group]{columns.GroupPartitions, columns.Behind, columns.Inactive},
 	}}
@@ -84,8 +85,9 @@ Only kdrill status and kdrill group describe notice a stalled member.
 One word of a title is enough. Other words are a regular expression for the whole row, so select names with GROUP.
 
 ` + readerHelp,
-		Example: "  kdrill groups --topic orders\n  kdrill groups 'shop-*' --filter 'lag>1000'\n  kdrill groups --filter 'inactive>30d' -o name",
-		Args:    cli.PatternArgs("group"),
+		Example: "  kdrill groups --topic orders\n  kdrill groups 'shop-*' --filter 'lag>1000'\n" +
+			"  kdrill groups --filter 'inactive>30d' -o name",
+		Args: cli.PatternArgs("group"),
 		RunE: func(cmd *cobra.Command, patterns []string) error {
 			if err := cli.Patterns(l.topics).Check(); err != nil {
 				return err

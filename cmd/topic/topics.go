@@ -67,7 +67,8 @@ func newTopicList() *topicList {
 
 func (l *topicList) print(ctx context.Context, a *cli.App, client *kclient.Client, patterns cli.Patterns) error {
 	hasFigures, needsGroups := a.Output != cli.NameOutput || l.IsFiltered(), l.Compares(columns.ReadBy, columns.TopicLag)
-	s, err := observe.Once(ctx, client, interests.Interest{AllOffsets: hasFigures, LogDirs: hasFigures, Groups: needsGroups, Readers: needsGroups})
+	interest := interests.Interest{AllOffsets: hasFigures, LogDirs: hasFigures, Groups: needsGroups, Readers: needsGroups}
+	s, err := observe.Once(ctx, client, interest)
 	if err != nil {
 		return err
 	}
@@ -106,11 +107,12 @@ func (l *topicList) print(ctx context.Context, a *cli.App, client *kclient.Clien
 // rowsOf returns the selected topics, with the facts that a snapshot has about them. A pattern selects no internal topic by itself.
 func (l *topicList) rowsOf(s *admin.Snapshot, patterns cli.Patterns) (rows []*columns.Topic) {
 	failing, lags, knowsGroups := failover.FailingTopics(health.TroublesOf(s)), s.TopicLags(), columns.KnowsAllGroups(s)
+	showsUse := l.Compares(columns.LastWrite, columns.ReadBy, columns.TopicLag)
 	for _, t := range s.Topics {
 		if !patterns.Match(t.Name) || t.Internal && !l.showsInternal && !slices.Contains(patterns, t.Name) {
 			continue
 		}
-		use := columns.Use{IsShown: l.Compares(columns.LastWrite, columns.ReadBy, columns.TopicLag), IsWhole: knowsGroups, TopicLag: lags[t.Name]}
+		use := columns.Use{IsShown: showsUse, IsWhole: knowsGroups, TopicLag: lags[t.Name]}
 		rows = append(rows, &columns.Topic{Topic: t, Failure: failing[t.Name], Use: use})
 	}
 	return rows
@@ -164,7 +166,8 @@ func addConfigs(ctx context.Context, client *kclient.Client, rows []*columns.Top
 	if err == nil {
 		return nil
 	}
-	return []listing.Omission{{Subject: listing.Configs, Reason: "the configs of " + human.Some(names, 3) + " are unknown: " + kclient.Reason(err)}}
+	reason := "the configs of " + human.Some(names, 3) + " are unknown: " + kclient.Reason(err)
+	return []listing.Omission{{Subject: listing.Configs, Reason: reason}}
 }
 
 // JSON is the type of a topic in the output, for the manual.

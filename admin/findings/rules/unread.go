@@ -55,11 +55,10 @@ func findUnread(out *Report, s *admin.Snapshot, g *admin.Group) {
 	if sink == nil && noteSubstitute(out, g) {
 		return
 	}
-	isReplaced := sink == nil && g.Substitute.Successor != ""
+	mayBeUnneeded := sink == nil && (g.Substitute.Successor != "" || hasLivedBriefly(g))
 	// Records that began to arrive long after the group had left are the next batch of a job.
 	interrupted := !h.ActiveAt.IsZero() && g.At.Sub(h.ActiveAt)-oldest.Waited() < 5*time.Minute
-	isMissed := !isReplaced && (sink != nil || !hasLivedBriefly(g))
-	urgent := isService && interrupted && (!withinRhythm || h.KeptUpFor >= lastingServiceAfter) && isMissed
+	urgent := isService && interrupted && (!withinRhythm || h.KeptUpFor >= lastingServiceAfter) && !mayBeUnneeded
 	signal := out.add(admin.Finding{
 		Kind: admin.Unconsumed, Subject: g.ID, Since: g.At.Add(-away), Urgent: urgent,
 		Summary:  summarizeAbsence(g, oldest, away),

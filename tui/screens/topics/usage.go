@@ -117,7 +117,8 @@ func (s *Screen) unusedFirst() []ui.Request {
 	s.fill()
 	s.table.SortBy(readersColumn, false)
 	s.table.Move(-len(s.rows))
-	return append(s.askUsage(), ui.Toast{Text: "Topics without readers come first, the oldest write first. Consumers without a group are not visible."})
+	const note = "Topics without readers come first, the oldest write first. Consumers without a group are not visible."
+	return append(s.askUsage(), ui.Toast{Text: note})
 }
 
 func (s *Screen) unusedKey() ui.Key {

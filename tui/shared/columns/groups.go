@@ -45,7 +45,8 @@ var (
 	Behind = ui.NewField(ui.Column{Title: "behind", Kind: tabular.Figure, Unit: tabular.Seconds, Min: 6, Priority: 2},
 		func(g *Group) ui.Cell { return wording.Delay(g.Delay()) })
 	Trend    = ui.NewField(ui.Column{Title: "trend", Kind: tabular.Verdict, Min: 8}, func(g *Group) ui.Cell { return g.Trend })
-	Inactive = ui.NewField(ui.Column{Title: "inactive for", Kind: tabular.Figure, Unit: tabular.Seconds, Priority: 1}, (*Group).inactiveCell)
+	Inactive = ui.NewField(ui.Column{Title: "inactive for", Kind: tabular.Figure, Unit: tabular.Seconds, Priority: 1},
+		(*Group).inactiveCell)
 	ReadRate = ui.NewField(ui.Column{Title: "read rate", Kind: tabular.Figure, Priority: 2},
 		func(g *Group) ui.Cell {
 			return ui.Cell{Text: human.Rate(g.PerSecond), Role: themes.Dim, Order: g.PerSecond}
