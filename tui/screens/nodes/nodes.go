@@ -56,7 +56,8 @@ var _ interface {
 
 // New returns the screen.
 func New() *Screen {
-	s := &Screen{table: ui.NewTable(columns(false)...)}
+	s := &Screen{}
+	s.table = s.fields().NewTable()
 	s.table.Marks = true
 	return s
 }
@@ -114,7 +115,7 @@ func (s *Screen) Update(msg any) []ui.Request {
 	}
 	if isMixed := d.Status != nil && d.Status.HasMixedVersions() || len(s.versions()) > 1; isMixed != s.hasVersions {
 		s.hasVersions = isMixed
-		s.table.ChangeColumns(columns(isMixed))
+		s.table.ChangeColumns(s.fields().Columns())
 	}
 	s.fill()
 	return nil

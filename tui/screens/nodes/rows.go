@@ -20,28 +20,37 @@ import (
 
 const restartTitle = "safe to restart"
 
-func columns(hasVersions bool) []ui.Column {
-	all := []ui.Column{
-		{Title: "node", Min: 14},
-		{Title: "address", Kind: tabular.Name, Priority: 7, Max: 24},
-		{Title: "rack", Kind: tabular.Name, Priority: 3, Max: 12},
-		{Title: "state", Kind: tabular.Verdict, Min: 12, Max: 26, Watch: true, Fill: true},
-		{Title: "role", Min: 10, Priority: 1, Watch: true},
-		{Title: "pid", Kind: tabular.Figure, Priority: 9},
-		{Title: "up", Kind: tabular.Figure, Unit: tabular.Seconds, Priority: 4, Min: 6},
-		{Title: "mem", Kind: tabular.Figure, Unit: tabular.Bytes, Priority: 8, Min: 4},
-		{Title: "cpu", Kind: tabular.Figure, Unit: tabular.Share, Priority: 6, Min: 4},
-		{Title: "restarts", Kind: tabular.Figure, Priority: 10},
-		{Title: "leads", Kind: tabular.Figure, Priority: 1},
-		{Title: "replicas", Kind: tabular.Figure, Priority: 3},
-		{Title: "writes", Kind: tabular.Figure, Priority: 2, Min: 7},
-		{Title: "size", Kind: tabular.Figure, Unit: tabular.Bytes, Priority: 6, Min: 7},
-		{Title: "disk", Kind: tabular.Figure, Unit: tabular.Share, Priority: 2},
-		{Title: restartTitle, Kind: tabular.Text, Priority: 5, Max: 24},
+// fields returns the columns. The versions only have one while they differ.
+func (s *Screen) fields() (all ui.Fields[contract.Node]) {
+	type node = *contract.Node
+	add := func(c ui.Column, cell func(node) ui.Cell) { all = append(all, ui.NewField(c, cell)) }
+	addFigure := func(title string, unit tabular.Unit, priority, width int, cell func(node) ui.Cell) {
+		add(ui.Column{Title: title, Kind: tabular.Figure, Unit: unit, Priority: priority, Min: width}, cell)
 	}
-	if hasVersions {
-		return slices.Insert(all, 1, ui.Column{Title: "version"})
+	of := func(l load) func(node) ui.Cell { return func(n node) ui.Cell { return s.loadCell(*n, l) } }
+
+	add(ui.Column{Title: "node", Min: 14}, func(n node) ui.Cell { return ui.Cell{Text: n.Name} })
+	if s.hasVersions {
+		add(ui.Column{Title: "version"}, func(n node) ui.Cell { return ui.Cell{Text: s.version(*n)} })
 	}
+	add(ui.Column{Title: "address", Kind: tabular.Name, Priority: 7, Max: 24},
+		func(n node) ui.Cell { return ui.Cell{Text: n.Address, Role: themes.Dim} })
+	add(ui.Column{Title: "rack", Kind: tabular.Name, Priority: 3, Max: 12},
+		func(n node) ui.Cell { return ui.Cell{Text: n.Rack, Role: themes.Dim} })
+	add(ui.Column{Title: "state", Kind: tabular.Verdict, Min: 12, Max: 26, Watch: true, Fill: true},
+		func(n node) ui.Cell { return ui.Cell{Text: n.State, Role: n.Look} })
+	add(ui.Column{Title: "role", Min: 10, Priority: 1, Watch: true}, s.roleCell)
+	addFigure("pid", tabular.Count, 9, 0, func(n node) ui.Cell { return countIf(n.PID > 0, n.PID) })
+	addFigure("up", tabular.Seconds, 4, 6, func(n node) ui.Cell { return figureIf(n.Up > 0, human.Age(n.Up), n.Up.Seconds()) })
+	addFigure("mem", tabular.Bytes, 8, 4, func(n node) ui.Cell { return figureIf(n.RSS > 0, human.Memory(n.RSS), float64(n.RSS)) })
+	addFigure("cpu", tabular.Share, 6, 4, func(n node) ui.Cell { return s.cpu.cell(n.PID) })
+	addFigure("restarts", tabular.Count, 10, 0, func(n node) ui.Cell { return countIf(n.PID > 0 || n.Restarts > 0, n.Restarts) })
+	addFigure("leads", tabular.Count, 1, 0, of(leaders))
+	addFigure("replicas", tabular.Count, 3, 0, func(n node) ui.Cell { return countIf(!n.Coordinator, n.Holds) })
+	addFigure("writes", tabular.Count, 2, 7, of(writes))
+	addFigure("size", tabular.Bytes, 6, 7, of(logBytes))
+	addFigure("disk", tabular.Share, 2, 0, of(diskShare))
+	add(ui.Column{Title: restartTitle, Kind: tabular.Text, Priority: 5, Max: 24}, func(n node) ui.Cell { return s.restartCell(*n) })
 	return all
 }
 
@@ -73,16 +82,12 @@ func (s *Screen) fill() {
 	}
 	slices.SortStableFunc(s.nodes, func(a, b contract.Node) int { return s.groupOf(a) - s.groupOf(b) })
 	s.findMedians()
-	rows := make([]ui.Row, 0, len(s.nodes))
+	fields, rows := s.fields(), make([]ui.Row, 0, len(s.nodes))
 	for _, n := range s.nodes {
 		if s.faulty && n.Look == themes.Text && n.Problem == "" {
 			continue
 		}
-		r := ui.Row{ID: n.Name, Group: titles[s.groupOf(n)], Cells: s.cells(n)}
-		if s.hasVersions {
-			r.Cells = slices.Insert(r.Cells, 1, ui.Cell{Text: s.version(n)})
-		}
-		rows = append(rows, r)
+		rows = append(rows, ui.Row{ID: n.Name, Group: titles[s.groupOf(n)], Cells: fields.Cells(&n)})
 	}
 
 	s.table.Empty = "No node is known yet."
@@ -108,42 +113,25 @@ func (s *Screen) version(n contract.Node) string {
 	return cmp.Or(admin.MustBroker(s.data.Snapshot, n.ID).Version, human.Unknown)
 }
 
-func (s *Screen) cells(n contract.Node) []ui.Cell {
-	role := themes.Dim
+func (s *Screen) roleCell(n *contract.Node) ui.Cell {
+	cell := ui.Cell{Text: n.Role, Role: themes.Dim}
 	if n.Role == "controller" || n.Role == "leader" {
-		role = themes.Accent
+		cell.Role = themes.Accent
 	}
-	some := func(shown bool, text string, order float64) ui.Cell {
-		if !shown {
-			return ui.Cell{Order: -1}
-		}
-		return ui.Cell{Text: text, Order: order}
-	}
-
 	if n.Coordinator && n.Role != "" && s.data.Snapshot != nil && s.data.Snapshot.Mode != admin.ModeKRaft {
-		n.Role = "ZK " + n.Role // its name suggests a group coordinator
+		cell.Text = "ZK " + n.Role // its name suggests a group coordinator
 	}
-
-	broker := !n.Coordinator
-	return []ui.Cell{
-		{Text: n.Name},
-		{Text: n.Address, Role: themes.Dim},
-		{Text: n.Rack, Role: themes.Dim},
-		{Text: n.State, Role: n.Look},
-		{Text: n.Role, Role: role},
-		some(n.PID > 0, fmt.Sprint(n.PID), float64(n.PID)),
-		some(n.Up > 0, human.Age(n.Up), n.Up.Seconds()),
-		some(n.RSS > 0, human.Memory(n.RSS), float64(n.RSS)),
-		s.cpu.cell(n.PID),
-		some(n.PID > 0 || n.Restarts > 0, fmt.Sprint(n.Restarts), float64(n.Restarts)),
-		s.loadCell(n, leaders),
-		some(broker, fmt.Sprint(n.Holds), float64(n.Holds)),
-		s.loadCell(n, writes),
-		s.loadCell(n, logBytes),
-		s.loadCell(n, diskShare),
-		s.restartCell(n),
-	}
+	return cell
 }
+
+func figureIf(applies bool, text string, value float64) ui.Cell {
+	if !applies {
+		return ui.Cell{Order: -1}
+	}
+	return ui.Cell{Text: text, Order: value}
+}
+
+func countIf(applies bool, n int) ui.Cell { return figureIf(applies, fmt.Sprint(n), float64(n)) }
 
 // restarts has the verdict of "kdrill brokers" on a restart of each broker.
 type restarts struct {
