@@ -148,7 +148,7 @@ func (s *Screen) branchDetail(d *panes.Detail) {
 // addBranchReaders lists each group once, with its lag in all topics of a branch.
 func addBranchReaders(d *panes.Detail, topics []*made) {
 	isOutside := func(p admin.GroupLag) bool {
-		_, isBelow := slices.BinarySearchFunc(topics, p.Topic, func(one *made, name string) int { return cmp.Compare(one.topic.Name, name) })
+		_, isBelow := slices.BinarySearchFunc(topics, p.Topic, func(m *made, name string) int { return cmp.Compare(m.topic.Name, name) })
 		return !isBelow
 	}
 
