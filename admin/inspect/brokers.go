@@ -19,16 +19,19 @@ import (
 )
 
 // Brokers lists the brokers with the partitions that lack them, for rolling restarts and updates.
-type Brokers struct{}
+type Brokers struct {
+	Mutes listing.Mutes // fragile:TOPIC accepts the outage of a topic with one replica
+}
 
 // Broker is a broker with its effect on the partitions.
 type Broker struct {
-	ID       int32  `json:"id"`
-	Address  string `json:"address"` // empty if unknown
-	Rack     string `json:"rack,omitempty"`
-	Serves   bool   `json:"serves"`
-	Leads    int    `json:"leads"` // -1 if the topics are unknown
-	Replicas int    `json:"replicas"`
+	ID       int32  `json:"id"`                // the broker id
+	Address  string `json:"address"`           // host:port, empty if unknown
+	Rack     string `json:"rack,omitempty"`    // its broker.rack
+	Version  string `json:"version,omitempty"` // its release of Kafka, such as 4.1
+	Serves   bool   `json:"serves"`            // it is a member of the cluster, and answers
+	Leads    int    `json:"leads"`             // the partitions that it leads, -1 unknown
+	Replicas int    `json:"replicas"`          // the replicas that it has, -1 unknown
 	// Lacking are the partitions that are under-replicated because this broker is down or behind.
 	Lacking []string `json:"lacking"`
 	// Needed are the partitions that would have no leader or too few replicas in sync without this broker, while another
@@ -37,6 +40,8 @@ type Broker struct {
 	// Cost is the effect of stopping the broker now, also on partitions that lack no replica. It is nil if the broker does
 	// not serve, or if the topics are unknown.
 	Cost *predict.Cost `json:"cost"`
+	// Unreplicated are its topics with one replica, which go offline with it. Like Cost, it leaves out the muted ones.
+	Unreplicated []string `json:"unreplicated,omitempty"`
 	// NoFailover is the reason why the cluster cannot replace the broker now, or why that is unknown. It is empty if it can.
 	NoFailover string `json:"no_failover,omitempty"`
 	// MayHaveHidden reports that the user may not see all topics, so that Needed and Cost may be too small.
@@ -53,14 +58,15 @@ type Broker struct {
 }
 
 // Read implements Page.
-func (Brokers) Read(ctx context.Context, c *kclient.Client) (*List, error) {
-	s, err := observe.Once(ctx, c, interests.Interest{})
+func (p Brokers) Read(ctx context.Context, c *kclient.Client) (*List, error) {
+	s, err := observe.Once(ctx, c, interests.Interest{Versions: true})
 	if err != nil {
 		return nil, err
 	}
 	list := &List{Columns: []Column{
 		{Title: "broker"},
 		{Title: "address", Kind: tabular.Name, Priority: 3},
+		{Title: "version", Priority: 5},
 		{Title: "rack", Kind: tabular.Name, Priority: 4},
 		{Title: "state", Kind: tabular.Verdict},
 		{Title: "leads", Kind: tabular.Figure, Priority: 2},
@@ -69,12 +75,15 @@ func (Brokers) Read(ctx context.Context, c *kclient.Client) (*List, error) {
 		{Title: "restart now", Fill: true},
 	}, Notes: append(describeFailover(s), s.WhyUnread("")...)}
 	unread := s.Unread[admin.UnreadTopics] != ""
-	for _, b := range addDeparting(ctx, c, s, brokersOf(s)) {
+	for _, b := range addDeparting(ctx, c, s, brokersOf(s, p.Mutes...)) {
 		if unread {
 			b.Leads, b.Replicas, b.Lacking, b.Needed, b.Cost = -1, -1, nil, nil, nil
 		}
-		list.Rows = append(list.Rows, b.markDeparture(b.row()))
+		list.Rows = append(list.Rows, b.markDeparture(b.row(), list.Columns))
 		list.Notes = append(list.Notes, b.describeDeparture()...)
+	}
+	if slices.ContainsFunc(list.Rows, func(r Row) bool { return r.Value.(Broker).Unreplicated != nil }) && len(list.Rows) > 1 {
+		list.Notes = append(list.Notes, "To accept the outage of a topic with one replica, use kdrill status --mute fragile:TOPIC")
 	}
 	if !unread && s.MayHide(admin.HiddenTopics) {
 		why := cmp.Or(s.HiddenBy, kclient.Grant("Describe", "--topic", "*")+" shows them")
@@ -106,7 +115,7 @@ func describeFailover(s *admin.Snapshot) []string {
 }
 
 // brokersOf returns all brokers, also those that are only known from their replicas.
-func brokersOf(s *admin.Snapshot) (all []Broker) {
+func brokersOf(s *admin.Snapshot, mutes ...string) (all []Broker) {
 	at := map[int32]int{}
 	find := func(id int32) *Broker {
 		i, ok := at[id]
@@ -118,7 +127,7 @@ func brokersOf(s *admin.Snapshot) (all []Broker) {
 	}
 	for _, b := range s.Brokers {
 		found := find(b.ID)
-		found.Rack, found.Serves = b.Rack, s.Serves(b.ID)
+		found.Rack, found.Serves, found.Version = b.Rack, s.Serves(b.ID), b.Version
 		found.isCutOff = b.IsCutOff()
 		if b.Host != "" {
 			found.Address = net.JoinHostPort(b.Host, strconv.Itoa(int(b.Port)))
@@ -138,6 +147,13 @@ func brokersOf(s *admin.Snapshot) (all []Broker) {
 			}
 		}
 	}
+	addCosts(s, all, mutes)
+	slices.SortFunc(all, func(a, b Broker) int { return int(a.ID) - int(b.ID) })
+	return all
+}
+
+// addCosts predicts the effect of stopping each broker that serves.
+func addCosts(s *admin.Snapshot, all []Broker, mutes listing.Mutes) {
 	var away []int32
 	var halted []admin.Missing
 	for _, b := range all {
@@ -150,14 +166,33 @@ func brokersOf(s *admin.Snapshot) (all []Broker) {
 			all[i].Needed = needed
 		}
 	}
-	for _, r := range predict.Risks(s.Without(halted...)) {
-		if b := find(r.Brokers[0]); r.Rack == "" && b.Serves {
-			b.Cost = &r.Cost
+	counted, unreplicated := withoutAccepted(s.Without(halted...), mutes)
+	for _, r := range predict.Risks(counted) {
+		if b := &all[slices.IndexFunc(all, func(b Broker) bool { return b.ID == r.Brokers[0] })]; r.Rack == "" && b.Serves {
+			b.Cost, b.Unreplicated = &r.Cost, unreplicated[b.ID]
 			b.noteQuorum(r.Quorum)
 		}
 	}
-	slices.SortFunc(all, func(a, b Broker) int { return int(a.ID) - int(b.ID) })
-	return all
+}
+
+// withoutAccepted drops the topics with one replica that the user has muted, and returns the names of the others by broker. A mute
+// never drops a replicated topic, whose outage a later restart would avoid.
+func withoutAccepted(s *admin.Snapshot, mutes listing.Mutes) (_ *admin.Snapshot, unreplicated map[int32][]string) {
+	counted := *s
+	counted.Topics, unreplicated = nil, map[int32][]string{}
+	for _, t := range s.Topics {
+		isUnreplicated := !slices.ContainsFunc(t.Partitions, func(p admin.Partition) bool { return len(p.Replicas) != 1 || p.Opaque() })
+		if isUnreplicated && mutes.Match(&admin.Finding{Kind: admin.Fragile, Subject: t.Name, Alias: "fragile:cluster"}) != "" {
+			continue
+		}
+		counted.Topics = append(counted.Topics, t)
+		for i := 0; isUnreplicated && i < len(t.Partitions); i++ {
+			if id := t.Partitions[i].Leader; len(unreplicated[id]) == 0 || unreplicated[id][len(unreplicated[id])-1] != t.Name {
+				unreplicated[id] = append(unreplicated[id], t.Name)
+			}
+		}
+	}
+	return &counted, unreplicated
 }
 
 // noteQuorum records that the broker has a vote that the majority needs. after may be nil.
@@ -169,12 +204,12 @@ func (b *Broker) noteQuorum(after *predict.Quorum) {
 }
 
 // RestartVerdicts returns whether each broker can restart now, as the list says it.
-func RestartVerdicts(s *admin.Snapshot) map[int32]Cell {
+func RestartVerdicts(s *admin.Snapshot, mutes listing.Mutes) map[int32]Cell {
 	verdicts := map[int32]Cell{}
 	if s.Problem != "" || s.Unread[admin.UnreadTopics] != "" {
 		return verdicts
 	}
-	for _, b := range brokersOf(s) {
+	for _, b := range brokersOf(s, mutes...) {
 		_, verdicts[b.ID] = b.verdicts()
 	}
 	return verdicts
@@ -195,6 +230,9 @@ func (b Broker) verdicts() (state, restart Cell) {
 		restart = Cell{Text: "no: check " + b.outage + " first", State: Bad}
 	case b.Cost != nil && b.Cost.Harms():
 		restart = Cell{Text: "no: " + b.Cost.Harm(), State: Warn}
+		if b.Unreplicated != nil {
+			restart.Text += "; 1 replica: " + human.Some(b.Unreplicated, 3)
+		}
 	case b.holdsMajority:
 		restart = Cell{Text: "no: the quorum needs it", State: Warn}
 	case b.Cost == nil, b.Cost.Unknown > 0, b.NoFailover != "":
@@ -219,6 +257,7 @@ func (b Broker) row() Row {
 	r := Row{ID: admin.NodeName(b.ID), Value: b, Cells: []Cell{
 		{Text: admin.NodeName(b.ID), State: Strong, Order: float64(b.ID)},
 		{Text: b.Address, State: Faint},
+		{Text: cmp.Or(b.Version, human.Unknown), State: Faint},
 		{Text: b.Rack, State: Faint},
 		state,
 		Number(int64(b.Leads)), Number(int64(b.Replicas)), lacking, restart,

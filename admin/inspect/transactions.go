@@ -28,14 +28,14 @@ type Transactions struct {
 
 // Transaction is the current or last transaction of a transactional ID.
 type Transaction struct {
-	ID          string   `json:"transactional_id"`
-	State       string   `json:"state"` // in Kafka's words, such as Ongoing or CompleteCommit
-	Coordinator int32    `json:"coordinator"`
-	ProducerID  int64    `json:"producer_id"`
-	Epoch       int16    `json:"epoch"`   // -1 if unknown
-	Timeout     int64    `json:"timeout"` // ms, -1 if unknown
-	StartedAt   int64    `json:"started"` // ms since 1970, -1 if none is open
-	Partitions  []string `json:"partitions"`
+	ID          string   `json:"transactional_id"` // the producer's transactional.id
+	State       string   `json:"state"`            // in Kafka's words, such as Ongoing or CompleteCommit
+	Coordinator int32    `json:"coordinator"`      // broker id
+	ProducerID  int64    `json:"producer_id"`      // the id that the coordinator has assigned
+	Epoch       int16    `json:"epoch"`            // of the producer, -1 if unknown
+	Timeout     int64    `json:"timeout"`          // ms, -1 if unknown
+	StartedAt   int64    `json:"started"`          // ms since 1970, -1 if none is open
+	Partitions  []string `json:"partitions"`       // those of the open transaction
 
 	age time.Duration // of an open transaction, -1 for none
 }
@@ -67,6 +67,9 @@ func (p Transactions) Read(ctx context.Context, c *kclient.Client) (*List, error
 		{Title: "epoch", Kind: tabular.Figure, Priority: 4},
 		{Title: "partitions", Kind: tabular.Figure},
 	}}
+	if len(p.IDs) > 0 && len(all) >= len(p.IDs) { // a silent broker has none of them
+		omissions = listing.Minor(omissions...)
+	}
 	list.omit(omissions...)
 	for _, t := range all {
 		list.Rows = append(list.Rows, t.row())
@@ -76,7 +79,7 @@ func (p Transactions) Read(ctx context.Context, c *kclient.Client) (*List, error
 	}
 	list.omit(omittedCoordinators(ctx, c)...)
 	if hidden := checkAllVisible(ctx, c); hidden != nil {
-		list.omit(omission("hidden-transactions", "The list may be incomplete: "+hidden.Error()+"."))
+		list.omit(minor("hidden-transactions", "The list may be incomplete: "+hidden.Error()+"."))
 	}
 	return list, nil
 }

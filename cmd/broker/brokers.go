@@ -15,9 +15,12 @@ func NewBrokers(a *cli.App) *cobra.Command {
 		Args:  cli.NoArgs,
 		RunE: func(c *cobra.Command, _ []string) error {
 			return a.WithStatusClient(c.Context(), func(client *kclient.Client) error {
-				list, err := inspect.Brokers{}.Read(c.Context(), client)
+				list, err := inspect.Brokers{Mutes: cli.Mutes(a)}.Read(c.Context(), client)
 				if err != nil {
 					return err
+				}
+				if a.Output == cli.NameOutput { // it has no verdicts
+					list.Notes, list.Omissions = nil, nil
 				}
 				for i, note := range list.Notes {
 					list.Notes[i] = a.Advice(note) // without its cluster, a command could retire a broker of another one

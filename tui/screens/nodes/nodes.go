@@ -56,14 +56,15 @@ var _ interface {
 
 // New returns the screen.
 func New() *Screen {
-	s := &Screen{table: ui.NewTable(columns(false)...)}
+	s := &Screen{}
+	s.table = s.fields().NewTable()
 	s.table.Marks = true
 	return s
 }
 
 // Interest implements contract.Interested. It needs the sizes and the rates of all topics.
 func (s *Screen) Interest() interests.Interest {
-	return interests.Interest{LogDirs: true, AllOffsets: true}
+	return interests.Interest{LogDirs: true, AllOffsets: true, Versions: true}
 }
 
 // Tables implements contract.Tabular.
@@ -108,13 +109,13 @@ func (s *Screen) Update(msg any) []ui.Request {
 	}
 	s.data, s.nodes = d, contract.Nodes(d)
 	s.cpu.take(d.Status)
-	s.restarts.take(d.Snapshot, d.Health)
+	s.restarts.take(d.Snapshot, d.Health, slices.Concat(d.Muted, d.SharedMutes))
 	if d.Snapshot != nil {
 		s.internal = failover.InternalTotals(d.Snapshot).By
 	}
-	if isMixed := d.Status != nil && d.Status.HasMixedVersions(); isMixed != s.hasVersions {
+	if isMixed := d.Status != nil && d.Status.HasMixedVersions() || len(s.versions()) > 1; isMixed != s.hasVersions {
 		s.hasVersions = isMixed
-		s.table.ChangeColumns(columns(isMixed))
+		s.table.ChangeColumns(s.fields().Columns())
 	}
 	s.fill()
 	return nil
@@ -241,8 +242,11 @@ func (s *Screen) Title(f contract.Frame) (left, right ui.Line) {
 	for _, n := range s.nodes {
 		rss += n.RSS
 	}
+	if versions := s.versions(); len(versions) > 0 {
+		right = right.Dim("Kafka ").Text(human.And(versions))
+	}
 	if rss > 0 {
-		right = ui.Line{}.Dim("memory ").Text(human.Bytes(rss))
+		right = right.Gap(3 * min(len(right), 1)).Dim("memory ").Text(human.Bytes(rss))
 	}
 	return s.table.Heading("Nodes"), right
 }
