@@ -3,7 +3,6 @@ package cli
 import (
 	"context"
 	"fmt"
-	"path"
 	"slices"
 	"strings"
 
@@ -150,15 +149,14 @@ func (m Matcher) match(kind string, words, listed []string, isPattern, lacks fun
 // expand returns the matches of a pattern. As a shell spares files that begin with a dot, a change spares names that begin with an
 // underscore, which belong to services, and the empty name.
 func (m Matcher) expand(kind, pattern string, listed []string) (found []string, err error) {
-	hideSlashes := strings.NewReplacer("/", "\x00") // groups may have them, and path.Match lets no wildcard match one
-	if _, err := path.Match(pattern, ""); err != nil {
-		return nil, Usagef("%q is neither a %s nor a pattern such as 'shop.*'", pattern, kind)
+	if err := (Patterns{pattern}).Check(); err != nil {
+		return nil, err
 	}
 	spares := m.Purpose != ToRead && !m.sparesNone
 	var spared []string
 	for _, name := range listed {
-		switch isMatch, _ := path.Match(hideSlashes.Replace(pattern), hideSlashes.Replace(name)); {
-		case !isMatch:
+		switch {
+		case !Patterns{pattern}.Match(name):
 		case spares && name == "", spares && name[0] == '_' && pattern[0] != '_':
 			spared = append(spared, shell.Quote(name))
 		default:

@@ -169,7 +169,6 @@ func showGroup(
 		return a.PrintJSON(struct {
 			shownGroup
 			Findings []status.Finding `json:"findings"`
-			Unjudged []string         `json:"unjudged"`
 			Past     *admin.GroupPast `json:"past,omitempty"`
 
 			Configs     map[string]string `json:"configs"` // null if they are unknown
@@ -177,8 +176,8 @@ func showGroup(
 			Connector   *sink             `json:"connector,omitempty"`
 			Incomplete  []string          `json:"incomplete,omitempty"`
 		}{
-			show(g), found, append([]string{}, unjudged...), g.CurrentPast(), configs, g.LagsOnlyByMarkers(), sinkOf(s, g),
-			cli.Reasons(omissions),
+			show(g), found, g.CurrentPast(), configs, g.LagsOnlyByMarkers(), sinkOf(s, g),
+			append(cli.Reasons(omissions), unjudged...),
 		})
 	}
 	printGroup(&a.Streams, s, s.WithAllPartitions(g))
