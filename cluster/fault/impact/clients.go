@@ -20,18 +20,17 @@ func (i *Impact) Clients() string {
 	if !IsOfCluster(i.Fault.Main()) && i.Absence == nil { // the headline has them
 		return ""
 	}
-	if sentence := i.describeSlowest(); sentence != "" {
+	if sentence := describeSlowest(i.Spans.In(failure.Waiting...), i.AsOf); sentence != "" {
 		return sentence
 	}
 	if sentence := i.NoRecords(); sentence != "" {
 		return sentence
 	}
-	return i.describeNoCommit()
+	return describeNoCommit(i.Groups(), i.AsOf)
 }
 
-func (i *Impact) describeSlowest() string {
-	all := i.Spans.In(failure.Waiting...)
-	slowest := all.Longest(i.AsOf)
+func describeSlowest(all failure.Spans, asOf time.Time) string {
+	slowest := all.Longest(asOf)
 	if slowest == nil {
 		return ""
 	}
@@ -43,7 +42,7 @@ func (i *Impact) describeSlowest() string {
 	case hasOthers:
 		name = "The slowest client, " + name + ","
 	}
-	return describeWait(name, slowest, i.AsOf) + "."
+	return describeWait(name, slowest, asOf) + "."
 }
 
 func describeWait(client string, s *failure.Span, asOf time.Time) string {
@@ -100,11 +99,11 @@ func (i *Impact) Groups() (all failure.Spans) {
 	return all
 }
 
-func (i *Impact) describeNoCommit() string {
-	if groups := i.Groups(); len(groups) > 0 {
-		return fmt.Sprintf(madeNoCommit, groups[0].Name, groups[0].Length(i.AsOf))
+func describeNoCommit(groups failure.Spans, asOf time.Time) string {
+	if len(groups) == 0 {
+		return ""
 	}
-	return ""
+	return fmt.Sprintf(madeNoCommit, groups[0].Name, groups[0].Length(asOf))
 }
 
 // Hang returns the warning that clients can wait longer than the partitions failed. It is empty unless a broker hangs beyond its

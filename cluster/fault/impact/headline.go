@@ -25,7 +25,7 @@ func (i *Impact) Costs() []string {
 	case i.cost != "":
 		return []string{i.cost}
 	case IsOfConsumer(t):
-		return i.costsForGroup()
+		return costsForGroup(i.Spans.In(failure.NoReader).Last(), i.AsOf)
 	case !IsOfCluster(t):
 		if slowest := i.Spans.In(failure.Waiting...).Longest(i.AsOf); slowest != nil {
 			return []string{describeWait(slowest.Name, slowest, i.AsOf)}
@@ -106,7 +106,7 @@ func (i *Impact) describeOutage(total int) []string {
 		return []string{fmt.Sprintf(hasNoQuorum, quorumName(i.Fault.Main()), quorum.Length(i.AsOf))}
 	case quorum != nil:
 		return []string{fmt.Sprintf(hadNoQuorum, quorumName(i.Fault.Main()), quorum.Length(i.AsOf))}
-	case o.Unjudged > 0 && !i.isTooEarly():
+	case o.Unjudged > 0 && !i.watch.isTooEarly:
 		return []string{fmt.Sprintf(stateUnknown, someOf(o.Unjudged, total))}
 	default:
 		return nil
@@ -116,7 +116,7 @@ func (i *Impact) describeOutage(total int) []string {
 	switch {
 	case o.Worst.Count == 1:
 		places = []string{o.Worst.Longest.Partition.String(), places[1]}
-	case o.Worst.Count < total && i.isBeginningUnseen():
+	case o.Worst.Count < total && i.watch.isBeginningUnseen:
 		places = []string{admin.AtLeast + places[1]}
 	}
 
@@ -159,17 +159,17 @@ func (p Partitions) Length() string {
 func (i *Impact) describeCalm() string {
 	t := i.Fault.Main()
 	switch course := CourseOf(t); {
-	case t.IsLate || i.isBeginningUnseen():
+	case t.IsLate || i.watch.isBeginningUnseen:
 		return notObserved
 	case len(i.Spans.In(failure.NothingToFetch).Open()) > 0 && i.AsOf.Sub(t.Event.At) > admin.StalledAfter:
 		return awaitsWrite
-	case i.isTooEarly():
+	case i.watch.isTooEarly:
 		return notKnownYet
 	case i.Fault.Partitions == 0:
 		return noPartitions
 	case i.Outage.ByOtherCause > 0:
 		return noFurtherOutage
-	case IsMarked(t), course == fault.ExitsLater, course == fault.Isolated, i.hasLongGap():
+	case IsMarked(t), course == fault.ExitsLater, course == fault.Isolated, i.watch.hasLongGap:
 		return noOutageSeen
 	case course == fault.KeepsMembership: // writes can be slow while all states look well
 		return writesContinued
@@ -177,42 +177,10 @@ func (i *Impact) describeCalm() string {
 	return fmt.Sprintf(stayedWritable, someOf(i.Fault.Partitions, i.Fault.Partitions))
 }
 
-// firstReadings is how long readings after a fault may still show the state before it.
-const firstReadings = time.Second
-
-// isTooEarly reports whether the readings may be older than the fault, or the failover is still to come.
-func (i *Impact) isTooEarly() bool {
-	t := i.Fault.Main()
-	failsOver := t.Event.Broker() >= 0 && CourseOf(t) <= fault.Controlled && !IsMarked(t)
-	awaitsFailover := failsOver && !t.IsUndone && i.whole.Detection(t).IsZero()
-	return t.IsOpen() && (i.AsOf.Sub(t.Event.At) < firstReadings || awaitsFailover)
-}
-
-// gaps returns the times during the fault without readings.
-func (i *Impact) gaps() failure.Spans {
-	return i.whole.Spans.In(failure.NotWatching).During(i.Fault.Begin().Add(firstReadings), i.Fault.End().At)
-}
-
-// isBeginningUnseen reports whether a gap, or the end of the watch, may hide the failover.
-func (i *Impact) isBeginningUnseen() bool {
-	t := i.Fault.Main()
-	failover := t.Event.At.Add(max(t.Session, firstReadings))
-	isCutShort := t.End.Unmeasured != "" && i.AsOf.Sub(t.Event.At) < firstReadings
-	return isCutShort || len(i.gaps().During(time.Time{}, failover)) > 0
-}
-
-// hasLongGap ignores a gap as short as the takeover by a new supervisor.
-func (i *Impact) hasLongGap() bool {
-	const takeover = 4 * time.Second
-	gap := i.gaps().Longest(i.AsOf)
-	return gap != nil && gap.Length(i.AsOf).Likely > takeover
-}
-
 // IsUnobserved reports whether kdrill has missed a part of the fault, so that it may have cost more.
-func (i *Impact) IsUnobserved() bool { return i.isBeginningUnseen() || i.hasLongGap() }
+func (i *Impact) IsUnobserved() bool { return i.watch.isBeginningUnseen || i.watch.hasLongGap }
 
-func (i *Impact) costsForGroup() []string {
-	unread := i.Spans.In(failure.NoReader).Last()
+func costsForGroup(unread *failure.Span, asOf time.Time) []string {
 	if unread == nil {
 		return []string{notObserved}
 	}
@@ -224,7 +192,7 @@ func (i *Impact) costsForGroup() []string {
 	if unread.IsOpen() {
 		sentence = groupGetsNothing
 	}
-	length := unread.Length(i.AsOf)
+	length := unread.Length(asOf)
 	return []string{fmt.Sprintf(sentence, unread.Name, partitions, length), partitions + " unread for " + length.String()}
 }
 

@@ -36,6 +36,7 @@ type Impact struct {
 	Absence *admin.Absence
 
 	whole failure.Failure
+	watch watch
 	cost  string // stored or inferred words, which [Impact.Cost] returns instead of its own
 }
 
@@ -84,7 +85,7 @@ func All(f failure.Failure) []Impact {
 // Of returns the impact of one fault of a failure.
 func Of(f failure.Failure, one *failure.Fault) Impact {
 	i := Impact{Fault: one, Names: namesOf(one), Spans: f.CausedBy(one), AsOf: f.AsOf, Loss: SumLosses(one.Losses()), whole: f}
-	i.Outage = sumOutages(i.Spans, f.Spans.During(one.Begin(), one.End().At), f.AsOf)
+	i.Outage, i.watch = sumOutages(i.Spans, f.Spans.During(one.Begin(), one.End().At), f.AsOf), watchOf(f, one)
 	return i
 }
 

@@ -79,7 +79,7 @@ func sentencesOf(i *Impact) []sentence {
 	all := []sentence{{name + ": " + i.Cost() + ".", rankOfHeadline}, {i.Clients(), rankOfClients}}
 	groups := i.Groups()
 	hasLostCoordinator, isMeasured := len(groups) > 0 && len(groups[0].Nodes) > 0, len(i.Spans.In(failure.Waiting...)) > 0
-	if commits := i.describeNoCommit(); commits != i.Clients() && (hasLostCoordinator || !isMeasured) {
+	if commits := describeNoCommit(i.Groups(), i.AsOf); commits != i.Clients() && (hasLostCoordinator || !isMeasured) {
 		all = append(all, sentence{commits, rankOfRest})
 	}
 	all = append(all, sentence{i.Hang(), rankOfClients})

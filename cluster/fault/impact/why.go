@@ -237,7 +237,7 @@ func Rest(i *Impact) (all []string) {
 // Limits returns what the figures of a fault leave out.
 func Limits(i *Impact) (all []string) {
 	t := i.Fault.Main()
-	if i.IsUnobserved() || t.IsLate && t.Event.New == cluster.KindExit {
+	if i.IsUnobserved() {
 		all = append(all, notWatched)
 	} else if t.IsLate {
 		all = append(all, noticedLate)
@@ -257,7 +257,7 @@ func Limits(i *Impact) (all []string) {
 // Remarks returns all sentences beside the headline and the course.
 func Remarks(i *Impact) []string {
 	all := []string{i.Clients()}
-	if commits := i.describeNoCommit(); commits != all[0] {
+	if commits := describeNoCommit(i.Groups(), i.AsOf); commits != all[0] {
 		all = append(all, commits)
 	}
 	return withoutEmpty(slices.Concat(all, i.Why(), Rest(i), Limits(i), Timeouts([]Impact{*i})))

@@ -201,7 +201,7 @@ func (t *Tracker) steer(ctx context.Context, observer *observe.Observer, before 
 	}))
 
 	d := demand{links: status.Links}
-	d.exactTimes = slices.ContainsFunc(l.faults.open(), l.expectsChange)
+	d.exactTimes = slices.ContainsFunc(l.faults.open(), func(t *failure.Target) bool { return expectsChange(l.sources.OfOthers(), t) })
 	d.quickEnds = status.Attached == nil && l.isCounting(now)
 	if d.exactTimes != before.exactTimes || d.quickEnds != before.quickEnds || !slices.Equal(d.links, before.links) {
 		observer.SetInterest(d.interest())
@@ -210,8 +210,7 @@ func (t *Tracker) steer(ctx context.Context, observer *observe.Observer, before 
 }
 
 // expectsChange reports whether the cluster will soon notice that a node is gone, or that it is back.
-func (l *Ledger) expectsChange(t *failure.Target) bool {
-	spans := l.sources.OfOthers()
+func expectsChange(spans failure.Spans, t *failure.Target) bool {
 	hasLeft := func(node string) bool {
 		return len(spans.Of(node).In(failure.Unregistered).During(t.Event.At, time.Time{})) > 0
 	}
