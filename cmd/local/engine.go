@@ -32,6 +32,7 @@ func NewEngine(w *cli.Streams) *cobra.Command {
 		Annotations: cli.ActsOn(cli.NoCluster),
 	}
 	var sha512 string
+	var f cli.ChangeFlags
 	add := &cobra.Command{
 		Use:   "add FOLDER|ARCHIVE",
 		Short: "Add a version of Apache Kafka from an archive or a folder",
@@ -41,7 +42,7 @@ func NewEngine(w *cli.Streams) *cobra.Command {
 		Example: "  kdrill engine add kafka_2.13-3.9.1.tgz",
 		Args:    exactly(1, "engine add: name one archive or folder, such as kdrill engine add kafka_2.13-3.9.1.tgz"),
 		RunE: func(c *cobra.Command, args []string) error {
-			return withEngines(func(engines apache.Store) error { return addEngine(c.Context(), w, engines, args[0], sha512) })
+			return withEngines(func(engines apache.Store) error { return addEngine(c.Context(), w, engines, args[0], sha512, f.SkipsDone) })
 		},
 	}
 	add.Flags().StringVar(&sha512, "sha512", "", "expected SHA-512 checksum of the archive: its digits, or the path of the .sha512 file")
@@ -62,7 +63,6 @@ func NewEngine(w *cli.Streams) *cobra.Command {
 			return withEngines(func(engines apache.Store) error { return checkEngines(c.Context(), w, engines, args) })
 		},
 	}
-	var f cli.ChangeFlags
 	remove := &cobra.Command{
 		Use:     "remove ENGINE",
 		Short:   "Remove a version of Apache Kafka and the files that kdrill unpacked for it",
@@ -72,7 +72,7 @@ func NewEngine(w *cli.Streams) *cobra.Command {
 			return withEngines(func(engines apache.Store) error { return removeEngine(w, engines, args[0], f.SkipsDone) })
 		},
 	}
-	engine.AddCommand(add, list, check, f.IfExists(remove))
+	engine.AddCommand(f.IfNotExists(add), list, check, f.IfExists(remove))
 	return engine
 }
 
@@ -93,8 +93,15 @@ func withEngines(do func(apache.Store) error) error {
 	return do(cluster.Engines(stateDir))
 }
 
-func addEngine(ctx context.Context, w *cli.Streams, engines apache.Store, source, sha512 string) error {
+func addEngine(ctx context.Context, w *cli.Streams, engines apache.Store, source, sha512 string, ifNotExists bool) error {
 	d, err := engines.Add(source, sha512)
+	if ifNotExists && errors.Is(err, apache.ErrExists) {
+		if w.Output == "json" {
+			return w.PrintJSON(d)
+		}
+		_, err = fmt.Fprintf(w.Out, "kept the existing engine %s, in %s\n", d.Name, d.Folder)
+		return err
+	}
 	if err != nil {
 		return err
 	}

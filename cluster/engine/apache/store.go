@@ -56,7 +56,7 @@ func (s Store) Add(source, sha512 string) (Distribution, error) {
 		return Distribution{}, err
 	}
 	if have, err := s.Get(d.Name); err == nil {
-		return Distribution{}, fmt.Errorf("%s exists already, in %s: run kdrill engine remove %s first", d.Name, have.Folder, d.Name)
+		return have, fmt.Errorf("%s %w, in %s: run kdrill engine remove %s first", d.Name, ErrExists, have.Folder, d.Name)
 	}
 	entry, err := yaml.Marshal(d)
 	if err != nil {
@@ -176,6 +176,9 @@ func (s Store) Remove(name string) error {
 	}
 	return os.RemoveAll(filepath.Join(s.dir, name))
 }
+
+// ErrExists is the error for an engine that was added before. [Store.Add] returns that engine with it.
+var ErrExists = errors.New("exists already")
 
 // ErrNoEngine is the error for the removal of an engine that does not exist.
 var ErrNoEngine = errors.New("no engine")
