@@ -118,6 +118,44 @@ func TestAScriptCanRunTwice(t *testing.T) {
 	s.has("orders parcels", "")
 }
 
+// While a coordinator changes, no broker lists its groups, and only a request by name fails.
+func TestAGroupWhoseCoordinatorChangesIsNotTakenForMissing(t *testing.T) {
+	s := newShop(t, admin.OffsetsTopic)
+	s.commit(1, "billing")
+	answer(s, kmsg.ListGroups, func(*kmsg.ListGroupsResponse) {})
+	answer(s, kmsg.DescribeGroups, func(resp *kmsg.DescribeGroupsResponse) {
+		resp.Groups = []kmsg.DescribeGroupsResponseGroup{{Group: "billing", ErrorCode: kerr.NotCoordinator.Code}}
+	})
+	s.expect([]testkit.Call{
+		{Command: "group list", Fails: "incomplete"},
+		{Command: "group reset * --export", Fails: "a pattern may match more groups"},
+		{Command: "group delete billing --if-exists", Fails: "could not look up group billing"},
+	}...)
+}
+
+func TestANewGroupIsConfirmedByItsCoordinator(t *testing.T) {
+	s := newShop(t)
+	s.commit(1, "billing")
+	answer(s, kmsg.ListGroups, func(*kmsg.ListGroupsResponse) {})
+	var previous int16 // only a request that follows the coordinator succeeds
+	s.kafka.Control(func(r kmsg.Request) (kmsg.Response, error, bool) {
+		s.kafka.KeepControl()
+		isAtCoordinator := previous == int16(kmsg.FindCoordinator)
+		if r.Key() != int16(kmsg.ApiVersions) {
+			previous = r.Key()
+		}
+		if r.Key() != int16(kmsg.OffsetFetch) || isAtCoordinator {
+			return nil, nil, false
+		}
+		resp := r.ResponseKind().(*kmsg.OffsetFetchResponse)
+		resp.Groups = []kmsg.OffsetFetchResponseGroup{{Group: "billing", ErrorCode: kerr.NotCoordinator.Code}}
+		return resp, nil, true
+	})
+	s.expect([]testkit.Call{
+		{Command: "group reset billing --topic orders --to-latest --only-new", Fails: "has offsets, but no broker has listed it"},
+	}...)
+}
+
 func TestAPatternSparesWhatItMayNotMean(t *testing.T) {
 	s := newShop(t, "shop.a", "shop.b", "shopping", "_schemas", "_tmp", admin.OffsetsTopic)
 	s.expect([]testkit.Call{
@@ -126,7 +164,8 @@ func TestAPatternSparesWhatItMayNotMean(t *testing.T) {
 		{Command: "topic describe shop.?", Want: "shop.a\nsegment.ms=86400000\nshop.b\nsegment.ms=86400000"},
 		{Command: "topic alter * --config retention.ms=1", Fails: "add --yes"},
 		{Command: "topic delete shop.* tmp.* --yes", Fails: `no topic matches "tmp.*"`},
-		{Command: "topic delete shop.[ --yes --if-exists", Fails: "neither a topic nor a pattern"},
+		{Command: "topic delete shopp.* --yes --if-exists", Want: "no regular expression here"},
+		{Command: "topic delete shop.[ --yes --if-exists", Fails: "neither a name nor a pattern"},
 		{Command: "topic delete shop.*", Fails: "add --yes"},
 		{Command: "topic delete * --yes", Fails: "unset variable"},
 		{Command: "topic delete * --dry-run", Want: "leaves out _schemas and _tmp\ntopic orders"},

@@ -22,7 +22,7 @@
 //  2. The span of partitions belongs to the latest fault among the brokers that they lack.
 //  3. If those brokers have no fault, it belongs to the cause of the outage that it continues, or else to the latest open fault.
 //  4. The wait of a client belongs to the fault whose failing partitions overlap longest with it.
-//  5. The silence of a group or of a partition belongs to the fault of its coordinator, or else to the first one that stopped its partitions.
+//  5. The silence of a group or of a partition belongs to the fault of its coordinator, or else to the first outage in it.
 //
 // # Figures
 //
@@ -45,8 +45,8 @@
 //	orders/0  waits_for_follower  1 s   3 s   broker-2            f2
 //	orders/0  too_few_in_sync     3 s   12 s  broker-1, broker-2  f2
 //
-// The election at 2 s leaves the partition waiting for broker-2, so that span begins with f2. The last span belongs to f2 by rule 2. The two
-// spans of f2 touch, and are one outage. So f1 has stopped the writes for 1 s, and f2 for 11 s.
+// The election at 2 s leaves the partition waiting for broker-2, so that span begins with f2. The last span belongs to f2 by rule 2.
+// The two spans of f2 touch, and are one outage. So f1 has stopped the writes for 1 s, and f2 for 11 s.
 // The time axis, and the wait of a client, show all 12 s.
 //
 // # A new state

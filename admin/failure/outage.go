@@ -48,7 +48,9 @@ type Outage struct {
 func (o *Outage) Length() Length { return o.From.Until(o.To) }
 
 // IsNotable reports whether the outage may be more than a step between two readings.
-func (o *Outage) IsNotable() bool { return o.IsOpen || o.To.Latest.IsZero() || o.Length().Likely >= BetweenReadings }
+func (o *Outage) IsNotable() bool {
+	return o.IsOpen || o.To.Latest.IsZero() || o.Length().Likely >= BetweenReadings
+}
 
 // Outages returns the worst outage of each partition: the open one, or else the longest one. They are sorted by partition.
 //

@@ -25,28 +25,11 @@ func Once(ctx context.Context, c *kclient.Client, interest interests.Interest) (
 
 // once is [Once]. It calls more, unless that is nil, before it creates the snapshot.
 func once(ctx context.Context, c *kclient.Client, interest interests.Interest, more func(*look)) (*admin.Snapshot, error) {
-	resp, err := metadataOf(ctx, c, interest)
+	look, resp, err := beginLook(ctx, c, interest, movingRetries)
 	if err != nil {
 		return nil, err
 	}
-	var cutOff []int32
-	if interest.Only == nil {
-		resp, cutOff = c.CompareMetadata(ctx, resp)
-	}
-	if interest.EachBroker || slices.ContainsFunc(c.Config().Missing, isCutFromPeer) {
-		resp = c.MetadataOfLeaders(ctx, resp, interest.Only)
-	}
-	look, prober := &look{world: newWorld(c.Config())}, c.Config().Prober()
-	if (interest.Groups || interest.Readers) && interest.Only != nil {
-		look.readGroupVisibility(ctx, c, resp)
-	}
-	look.world.applyMetadata(resp, time.Now())
-	look.world.markCutOff(cutOff)
-	if interest.Groups || interest.Group != "" { // groups first, because they determine the topics whose offsets are needed
-		look.world.otherGroups = map[string]string{}
-		look.rounds(ctx, c, func(r *round) { r.groups, r.group = interest.Groups, interest.Group })
-		look.seekNamedGroup(ctx, c, interest.Group)
-	}
+	prober := c.Config().Prober()
 	wanted := look.world.offsetsWanted(interest, nil)
 	if interest.Versions {
 		answering := look.world.answeringIDs()
@@ -103,6 +86,43 @@ func once(ctx context.Context, c *kclient.Client, interest interests.Interest, m
 	s := look.world.snapshot(time.Now())
 	s.EndsAt, s.OtherGroups = look.world.EndsAt, look.world.otherGroups // safe to share, because the world does not change any more
 	return s.Without(c.Config().Missing...), ctx.Err()
+}
+
+// A new coordinator usually loads its groups within these attempts.
+const (
+	movingRetries = 5
+	movingPause   = 300 * time.Millisecond
+)
+
+// beginLook reads the metadata and the groups. It begins again while groups move to another coordinator.
+func beginLook(ctx context.Context, c *kclient.Client, interest interests.Interest, retries int) (*look, *kmsg.MetadataResponse, error) {
+	resp, err := metadataOf(ctx, c, interest)
+	if err != nil {
+		return nil, nil, err
+	}
+	var cutOff []int32
+	if interest.Only == nil {
+		resp, cutOff = c.CompareMetadata(ctx, resp)
+	}
+	if interest.EachBroker || slices.ContainsFunc(c.Config().Missing, isCutFromPeer) {
+		resp = c.MetadataOfLeaders(ctx, resp, interest.Only)
+	}
+	look := &look{world: newWorld(c.Config())}
+	if (interest.Groups || interest.Readers) && interest.Only != nil {
+		look.readGroupVisibility(ctx, c, resp)
+	}
+	look.world.applyMetadata(resp, time.Now())
+	look.world.markCutOff(cutOff)
+	if interest.Groups || interest.Group != "" { // groups first, because they determine the topics whose offsets are needed
+		look.world.otherGroups = map[string]string{}
+		probes := probesOf(look.world)
+		look.rounds(ctx, c, func(r *round) { r.groups, r.group, r.probes = interest.Groups, interest.Group, probes })
+		if probes.hasMoved.Load() && retries > 0 && sleep.For(ctx, movingPause) == nil {
+			return beginLook(ctx, c, interest, retries-1)
+		}
+		look.seekNamedGroup(ctx, c, interest.Group)
+	}
+	return look, resp, nil
 }
 
 // addToOffsets makes a round also read the starts, the sizes and, for findings, the stable offsets of its partitions.

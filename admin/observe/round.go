@@ -35,6 +35,7 @@ type round struct {
 	groups  bool
 	group   string // read only this group
 	commits groupoffsets.CommitFilter
+	probes  *groupProbes // nil for an observer, which remembers the groups that a list lacks
 
 	hasAllEnds bool // offsets has all partitions that the broker leads, in one request
 }
@@ -384,6 +385,9 @@ func listGroups(ctx context.Context, c *kclient.Client, addr string) (kmsg.Respo
 
 // askGroups reads the groups that the broker coordinates.
 func (r round) askGroups(ctx context.Context, c *kclient.Client) (func(*world), error) {
+	if err := r.probes.check(ctx, c, r); err != nil {
+		return nil, err
+	}
 	resp, err := listGroups(ctx, c, r.addr)
 	if err != nil {
 		return nil, err
@@ -396,6 +400,9 @@ func (r round) askGroups(ctx context.Context, c *kclient.Client) (func(*world), 
 		return others[g.Group] != "" || !r.groups && g.Group != r.group
 	})
 	groups, err := r.describeGroups(ctx, c, listed)
+	if err == nil {
+		err = r.probes.check(ctx, c, r)
+	}
 	if err != nil {
 		return nil, err
 	}

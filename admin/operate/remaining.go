@@ -5,15 +5,12 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"time"
-
-	"github.com/twmb/franz-go/pkg/kerr"
 
 	"kdrill/admin"
 	"kdrill/admin/kclient"
 	"kdrill/admin/kclient/connect"
+	"kdrill/admin/observe/groupoffsets"
 	"kdrill/internal/human"
-	"kdrill/internal/sleep"
 )
 
 // notFound is the error of a plan whose subject certainly does not exist.
@@ -94,22 +91,25 @@ func CheckGroupList(s *admin.Snapshot) error {
 	return nil
 }
 
-// LacksGroup reports whether a group certainly does not exist. Brokers omit hidden groups from their lists, but they refuse to name the
-// coordinator of such a group.
+// LacksGroup reports whether a group certainly does not exist. Brokers omit hidden groups from their lists, but they refuse to
+// return the offsets of such a group.
 func LacksGroup(ctx context.Context, c *kclient.Client, s *admin.Snapshot, name string) bool {
 	if _, exists := s.Group(name); exists || s.OtherGroups[name] != "" || CheckGroupList(s) != nil {
 		return false
 	}
-	if !s.MayHide(admin.HiddenGroups) {
-		return true
+	return !s.MayHide(admin.HiddenGroups) || checkNoOffsets(ctx, c, name) == nil
+}
+
+// checkNoOffsets asks the coordinator of a group that no broker has listed. A list also lacks a group while its coordinator changes.
+func checkNoOffsets(ctx context.Context, c *kclient.Client, name string) error {
+	found, err := groupoffsets.FetchAtCoordinator(ctx, c, name)
+	switch {
+	case err != nil:
+		return fmt.Errorf("could not look up group %s: %w", name, err)
+	case len(found.Offsets) > 0:
+		return fmt.Errorf("group %s has offsets, but no broker has listed it, because its coordinator was changing: try again", name)
 	}
-	for range 10 { // the first request in a cluster creates the topic of the offsets
-		if _, _, err := c.FindCoordinator(ctx, name); !errors.Is(err, kerr.CoordinatorNotAvailable) {
-			return err == nil
-		}
-		_ = sleep.For(ctx, 200*time.Millisecond) // the next request reports the end
-	}
-	return false
+	return nil
 }
 
 // noteAbsentGroups lets a login that sees only some groups create those of a reset. It changes a snapshot that was read for the reset.

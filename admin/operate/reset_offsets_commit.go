@@ -80,7 +80,11 @@ func (o ResetOffsets) reset(ctx context.Context, c *kclient.Client, s *admin.Sna
 		return nil, err
 	}
 	req := commit(group, moves)
-	if g, ok := s.Group(group); ok && g.Type == admin.Share {
+	if g, exists := s.Group(group); !exists {
+		if err := checkNoOffsets(ctx, c, group); err != nil {
+			return nil, err
+		}
+	} else if g.Type == admin.Share {
 		req = alterShare(group, moves)
 	}
 	c.NoteReset(ctx, group)

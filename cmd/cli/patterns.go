@@ -3,6 +3,7 @@ package cli
 import (
 	"context"
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -122,7 +123,7 @@ func (m Matcher) match(kind string, words, listed []string, isPattern, lacks fun
 		found, missing := []string{word}, fmt.Errorf("there is no %s %s", kind, shell.Quote(word))
 		if isPattern(word) {
 			found, err = m.expand(kind, word, listed)
-			missing = fmt.Errorf("no %s matches %q", kind, word)
+			missing = fmt.Errorf("no %s matches %q%s", kind, word, explainRegexp(word, listed))
 		} else if m.Flags.SkipsDone && lacks(word) {
 			found = nil
 		}
@@ -144,6 +145,14 @@ func (m Matcher) match(kind string, words, listed []string, isPattern, lacks fun
 		return nil, ReportNoChange(m.App, m.Flags)
 	}
 	return names, nil
+}
+
+// explainRegexp returns a hint if a pattern without a match would have one in Apache's tools, which take regular expressions.
+func explainRegexp(pattern string, listed []string) string {
+	if asRegexp, err := regexp.Compile("^(" + pattern + ")$"); err != nil || !slices.ContainsFunc(listed, asRegexp.MatchString) {
+		return ""
+	}
+	return ", which is no regular expression here: * matches any text, and a dot only a dot"
 }
 
 // expand returns the matches of a pattern. As a shell spares files that begin with a dot, a change spares names that begin with an

@@ -43,13 +43,15 @@ func PrintNamed(w *Streams, table *document.Table) {
 		return
 	}
 	column := max(0, slices.IndexFunc(table.Columns, func(c tabular.Column) bool { return c.Title != "" }))
+	var names strings.Builder // a single write succeeds even if grep -q stops reading at its first match
 	printed := map[string]bool{}
 	for _, row := range table.Rows {
 		if name := row.Cells[column]; !printed[name] {
 			printed[name] = true
-			fmt.Fprintln(w.Out, name)
+			names.WriteString(name + "\n")
 		}
 	}
+	fmt.Fprint(w.Out, names.String())
 }
 
 // PrintTable prints a table. A pipe gets all columns, and a terminal those that fit.

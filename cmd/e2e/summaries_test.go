@@ -378,10 +378,10 @@ func (r *summaryTrial) checkOutages(text string) (explained time.Duration, named
 	tolerance := r.witness.tolerance(r.from)
 	for _, o := range outagesIn(text) {
 		asLong := withGapOf(o.length-tolerance, seen)
-		switch {
-		case o.kind == lowerLimit:
+		switch o.kind {
+		case lowerLimit:
 			unbounded += o.partitions
-		case o.kind == exactLength: // durations that are this close count as the same
+		case exactLength: // durations that are this close count as the same
 			asLong = min(asLong*o.partitions, withGapOf(o.length-tolerance-max(400*time.Millisecond, o.length/50), seen))
 		default:
 			asLong = min(asLong*o.partitions, withGapOf(shortestGap, seen))

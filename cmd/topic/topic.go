@@ -156,7 +156,8 @@ func describe(ctx context.Context, client *kclient.Client, names ...string) (*ad
 }
 
 // patternHelp is for the commands that take patterns of topics.
-const patternHelp = "A TOPIC can be a pattern, such as 'shop.*', with *, ? and [a-z]. No pattern matches Kafka's internal topics."
+const patternHelp = "A TOPIC can be a pattern, such as 'shop.*', with *, ? and [a-z], but no regular expression. " +
+	"No pattern matches Kafka's internal topics."
 
 // changePatternHelp is patternHelp for a change.
 const changePatternHelp = patternHelp + " Names that begin with _ are only matched by a pattern that begins with _."

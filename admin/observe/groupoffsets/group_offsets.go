@@ -103,6 +103,20 @@ func FetchCommits(ctx context.Context, c *kclient.Client, addr string, names []s
 	return all, nil
 }
 
+// FetchAtCoordinator returns all commits of one group. It follows a coordinator that changes, and may create __consumer_offsets.
+func FetchAtCoordinator(ctx context.Context, c *kclient.Client, name string) (Commits, error) {
+	answer, err := c.AtGroup(ctx, name, NamedPartitions{}.request(name))
+	if err != nil {
+		return Commits{}, err
+	}
+	resp := answer.(*kmsg.OffsetFetchResponse)
+	found := oldCommits(resp)
+	if len(resp.Groups) > 0 {
+		found = commitsOf(resp.Groups[0])
+	}
+	return found, found.Err
+}
+
 func commitsOf(g kmsg.OffsetFetchResponseGroup) Commits {
 	partitions := 0
 	for _, t := range g.Topics {

@@ -75,8 +75,9 @@ func selectedBy(text string) string {
 func filtersInManual(t *testing.T) (all []string) {
 	pages, _ := filepath.Glob("../../../docs/*.md") // the pattern is valid
 	flag := regexp.MustCompile(`kdrill.* --filter (?:'([^']+)'|([\w=-]+))|--filter '([^']+)'`)
+	ofLists := regexp.MustCompile(`kdrill (topics|groups|topic list|group list) .*`) // they compare columns, and not records
 	for _, page := range append(pages, "../../../README.md") {
-		for _, match := range flag.FindAllStringSubmatch(readPage(t, page), -1) {
+		for _, match := range flag.FindAllStringSubmatch(ofLists.ReplaceAllString(readPage(t, page), ""), -1) {
 			all = append(all, strings.Join(match[1:], ""))
 		}
 	}

@@ -32,7 +32,8 @@ func ShownWaits(c play.Case) []waits.Group {
 }
 
 func hasOutage(c play.Case) bool {
-	return len(c.Failure.Spans.In(failure.Failing...).Notable().WithoutInternal().Where(func(s *failure.Span) bool { return s.Cause != "" })) > 0
+	failing := c.Failure.Spans.In(failure.Failing...).Notable().WithoutInternal()
+	return len(failing.Where(func(s *failure.Span) bool { return s.Cause != "" })) > 0
 }
 
 // LongWaits returns the waits that [Stalls] describes.

@@ -163,9 +163,13 @@ func rareStories() []story {
 		{"no test client writes", "pause-replication", "broker-2", failure.Spans{failover}, func(t *failure.Target) {
 			t.IsOfFollower, t.Event.Setup.Written = true, nil
 		}},
-		{"the quorum elects", "kill", "coordinator-1", failure.Spans{span(voter, failure.Dead, 0, open), span(whole, failure.Electing, 0, 1)}, nil},
+		{"the quorum elects", "kill", "coordinator-1", failure.Spans{
+			span(voter, failure.Dead, 0, open), span(whole, failure.Electing, 0, 1),
+		}, nil},
 		{"the quorum was lost", "kill", "coordinator-1", failure.Spans{span(whole, failure.NoQuorum, 0, 9)}, nil},
-		{"the proxy fails requests", "fail", admin.Applications, failure.Spans{waiting}, func(t *failure.Target) { t.Event.Extent = "produce" }},
+		{"the proxy fails requests", "fail", admin.Applications, failure.Spans{waiting}, func(t *failure.Target) {
+			t.Event.Extent = "produce"
+		}},
 		{"nobody uses the proxy", "fail", admin.Applications, nil, func(t *failure.Target) { t.Event.Extent = "produce" }},
 	}
 }
@@ -184,7 +188,8 @@ func fromLogs() (all []Impact) {
 	}
 
 	topic := &admin.Topic{Name: "orders", Partitions: []admin.Partition{{Leader: 1, Replicas: []int32{2, 1}, ISR: []int32{1}}}}
-	s := &admin.Snapshot{At: began, Brokers: []admin.Broker{{ID: 1, Registered: true}, {ID: 2, GoneAt: began}}, Topics: []*admin.Topic{topic}}
+	brokers := []admin.Broker{{ID: 1, Registered: true}, {ID: 2, GoneAt: began}}
+	s := &admin.Snapshot{At: began, Brokers: brokers, Topics: []*admin.Topic{topic}}
 	return append(all, Departures(Present{Now: after(20).Moment(), Snapshot: s}, func(*admin.Broker) bool { return true })...)
 }
 

@@ -7,6 +7,7 @@ import (
 	"kdrill/admin"
 	"kdrill/admin/phrases"
 	"kdrill/cluster/fault/history"
+	"kdrill/cluster/fault/impact"
 	"kdrill/themes"
 	"kdrill/tui/contract"
 	"kdrill/tui/shared/panes"
@@ -45,7 +46,7 @@ func (s *source) Enter() []ui.Request {
 
 // lacksLatest reports whether a fault has begun since the last reading. The list would show an earlier one as the latest.
 func (s *source) lacksLatest() bool {
-	return s.data.Story != nil && s.data.Story.Faults[len(s.data.Story.Faults)-1].Begin().After(s.asOf)
+	return slices.ContainsFunc(s.data.Facts.Faults, func(i impact.Impact) bool { return i.Fault.Begin().After(s.asOf) })
 }
 
 // Leave implements contract.Visited.

@@ -12,6 +12,7 @@ import (
 	"kdrill/admin"
 	"kdrill/cluster/drill/play"
 	"kdrill/cluster/fault/history"
+	"kdrill/cluster/fault/impact"
 	"kdrill/tui/contract"
 	"kdrill/tui/shared/wording"
 	"kdrill/tui/testkit/uitest"
@@ -410,7 +411,7 @@ func TestAnEarlierFaultIsNotShownAsTheLatest(t *testing.T) {
 	}
 
 	d = uitest.Empty()
-	d.Story = d.Story.Next(uitest.Failure(uitest.Snapshot(), uitest.Killed()), nil)
+	d.Facts.Faults = impact.All(uitest.Failure(uitest.Snapshot(), uitest.Killed()))
 	s.Update(d)
 	if s.Enter(); !s.IsLoading("") || s.Selection() == "f1" {
 		t.Errorf("after another fault, the selection is %q", s.Selection())

@@ -1,0 +1,58 @@
+package observe
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"strconv"
+	"sync/atomic"
+
+	"github.com/twmb/franz-go/pkg/kerr"
+
+	"kdrill/admin"
+	"kdrill/admin/kclient"
+)
+
+// A broker lists only the groups that it has loaded. While a partition of __consumer_offsets changes its leader, as in a rolling restart,
+// no broker lists its groups, and none reports an error. A request for a group by name does report one. So each broker is asked about
+// an unused name in each partition that it leads, before and after its list.
+
+var errGroupsMove = errors.New("some of its groups are moving to another coordinator")
+
+// groupProbes has those names. The zero value asks nothing.
+type groupProbes struct {
+	byBroker map[int32][]string
+	hasMoved atomic.Bool
+}
+
+// probesOf returns no names if the user may not see the topic, or if the cluster maps groups to partitions in its own way.
+func probesOf(w *world) *groupProbes {
+	probes, t := &groupProbes{byBroker: map[int32][]string{}}, w.Topic(admin.OffsetsTopic)
+	if t == nil || admin.RecogniseStorage(w.clusterID, nil).Replication != admin.ByISR {
+		return probes
+	}
+	isCovered := map[int32]bool{}
+	for n := 0; len(isCovered) < len(t.Partitions) && n < 100*len(t.Partitions); n++ {
+		name := "kdrill-probe-" + strconv.Itoa(n)
+		if id := admin.OffsetsPartition(name, len(t.Partitions)); !isCovered[id] {
+			leader := t.Partitions[id].Leader
+			isCovered[id], probes.byBroker[leader] = true, append(probes.byBroker[leader], name)
+		}
+	}
+	return probes
+}
+
+// check returns an error if a broker does not coordinate all groups that it should. The receiver may be nil.
+func (p *groupProbes) check(ctx context.Context, c *kclient.Client, r round) error {
+	if p == nil || len(p.byBroker[r.broker]) == 0 {
+		return nil
+	}
+	answers, err := describeType(ctx, c, r.addr, admin.Classic, p.byBroker[r.broker])
+	if slices.ContainsFunc(answers, func(d describedGroup) bool {
+		return errors.Is(d.err, kerr.NotCoordinator) || errors.Is(d.err, kerr.CoordinatorLoadInProgress)
+	}) {
+		p.hasMoved.Store(true)
+		return errGroupsMove
+	}
+	return err
+}
