@@ -42,7 +42,9 @@ func NewEngine(w *cli.Streams) *cobra.Command {
 		Example: "  kdrill engine add kafka_2.13-3.9.1.tgz",
 		Args:    exactly(1, "engine add: name one archive or folder, such as kdrill engine add kafka_2.13-3.9.1.tgz"),
 		RunE: func(c *cobra.Command, args []string) error {
-			return withEngines(func(engines apache.Store) error { return addEngine(c.Context(), w, engines, args[0], sha512, f.SkipsDone) })
+			return withEngines(func(engines apache.Store) error {
+				return addEngine(c.Context(), w, engines, args[0], sha512, f.SkipsDone)
+			})
 		},
 	}
 	add.Flags().StringVar(&sha512, "sha512", "", "expected SHA-512 checksum of the archive: its digits, or the path of the .sha512 file")
