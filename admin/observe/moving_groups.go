@@ -19,7 +19,7 @@ import (
 
 var errGroupsMove = errors.New("some of its groups are moving to another coordinator")
 
-// groupProbes has those names. The zero value asks nothing.
+// groupProbes has those names.
 type groupProbes struct {
 	byBroker map[int32][]string
 	hasMoved atomic.Bool
@@ -27,7 +27,7 @@ type groupProbes struct {
 
 // probesOf returns no names if the user may not see the topic, or if the cluster maps groups to partitions in its own way.
 func probesOf(w *world) *groupProbes {
-	probes, t := &groupProbes{byBroker: map[int32][]string{}}, w.Topic(admin.OffsetsTopic)
+	probes, t := &groupProbes{byBroker: map[int32][]string{}}, w.Topics[admin.OffsetsTopic]
 	if t == nil || admin.RecogniseStorage(w.clusterID, nil).Replication != admin.ByISR {
 		return probes
 	}

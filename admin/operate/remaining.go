@@ -6,6 +6,8 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/twmb/franz-go/pkg/kerr"
+
 	"kdrill/admin"
 	"kdrill/admin/kclient"
 	"kdrill/admin/kclient/connect"
@@ -104,7 +106,7 @@ func LacksGroup(ctx context.Context, c *kclient.Client, s *admin.Snapshot, name 
 func checkNoOffsets(ctx context.Context, c *kclient.Client, name string) error {
 	found, err := groupoffsets.FetchAtCoordinator(ctx, c, name)
 	switch {
-	case err != nil:
+	case err != nil && !errors.Is(err, kerr.GroupIDNotFound):
 		return fmt.Errorf("could not look up group %s: %w", name, err)
 	case len(found.Offsets) > 0:
 		return fmt.Errorf("group %s has offsets, but no broker has listed it, because its coordinator was changing: try again", name)
