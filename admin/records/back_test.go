@@ -107,8 +107,8 @@ func TestTheLastRecordsAreReadAgainIfOnlyTheirPositionsWereHeld(t *testing.T) {
 
 	r.heldBytes = mostHeld
 	var got []Record
-	err = r.run(t.Context(), func(record Record) error {
-		got = append(got, record)
+	err = r.run(t.Context(), func(record *Record) error {
+		got = append(got, *record)
 		return nil
 	})
 	if want := "6 7 9 10"; err != nil || values(got) != want {

@@ -1,7 +1,6 @@
 package records
 
 import (
-	"bufio"
 	"encoding/binary"
 	"errors"
 	"fmt"
@@ -33,7 +32,8 @@ type batchReader struct {
 	whole  io.Writer // nil for none
 
 	unpacker
-	in      *bufio.Reader
+	in      window
+	lends   bool   // see [Tail.Lend]
 	current Record // all records are read into it, because copying and allocating them would take much of a tail's time
 }
 
@@ -87,7 +87,7 @@ func firstBatch(sent []byte) []byte {
 
 // one reads a batch of any format, and returns the offset after it. A record is only valid during the call.
 func (b *batchReader) one(batch []byte, partition int32, from int64, f func(*Record) error) (end int64, err error) {
-	defer func() { b.current = Record{} }() // it may be large
+	defer func() { b.current, b.in.data, b.in.more = Record{}, nil, nil }() // they may be large
 	if batch[formatAt] < 2 {
 		return b.messages(batch, partition, from, f)
 	}
@@ -140,7 +140,9 @@ func (b *batchReader) records(batch *kmsg.RecordBatch, partition int32, from int
 	if err != nil {
 		return from, err
 	}
-	b.in.Reset(unpacked)
+	if b.in.data, b.in.more = nil, unpacked; batch.Attributes&codecMask == 0 {
+		b.in.data, b.in.more = batch.Records, nil
+	}
 	for range batch.NumRecords {
 		record, err := b.record(batch, from)
 		if err != nil {
@@ -161,7 +163,7 @@ func (b *batchReader) records(batch *kmsg.RecordBatch, partition int32, from int
 
 // record reads the next record. If it is before the offset from, only the offset is set.
 func (b *batchReader) record(batch *kmsg.RecordBatch, from int64) (*Record, error) {
-	c := fields{in: b.in, left: binary.MaxVarintLen64}
+	c := fields{in: &b.in, lends: b.lends, left: binary.MaxVarintLen64}
 	c.left = c.varint()
 	c.skip(1) // attributes, which are unused
 	created := batch.FirstTimestamp + c.varint()

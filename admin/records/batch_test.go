@@ -1,7 +1,6 @@
 package records
 
 import (
-	"bufio"
 	"bytes"
 	"fmt"
 	"hash/crc32"
@@ -18,7 +17,7 @@ import (
 // reader reads batches of the topic orders. The list receives the problems.
 func reader(most int) (*batchReader, *[]string) {
 	var lost []string
-	return &batchReader{topic: "orders", most: most, in: bufio.NewReaderSize(nil, 4096), lost: func(s string) { lost = append(lost, s) }}, &lost
+	return &batchReader{topic: "orders", most: most, lost: func(s string) { lost = append(lost, s) }}, &lost
 }
 
 func TestEveryCodecIsUnpackedAsAStream(t *testing.T) {

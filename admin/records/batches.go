@@ -51,8 +51,8 @@ func (t *Tail) Run(ctx context.Context) error {
 		}
 	})
 	page := 0 // bytes
-	err = r.run(ctx, func(record Record) error {
-		c.add(record)
+	err = r.run(ctx, func(record *Record) error {
+		c.add(*record)
 		if page += record.Held(); t.spec.Max > 0 && page > mostPending/2 {
 			return errEnough
 		}

@@ -1,7 +1,6 @@
 package records
 
 import (
-	"bufio"
 	"cmp"
 	"errors"
 
@@ -13,7 +12,7 @@ import (
 func EachCommitted(topic string, sent *kmsg.FetchResponseTopicPartition, from int64, most int, f func(Record) error) (int64, error) {
 	var damage error
 	batches := batchReader{
-		topic: topic, most: most, committed: true, aborted: newAborted(sent.AbortedTransactions), in: bufio.NewReader(nil),
+		topic: topic, most: most, committed: true, aborted: newAborted(sent.AbortedTransactions),
 		lost: func(problem string) { damage = errors.New(problem) },
 	}
 	defer batches.close()

@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"context"
 	"encoding/hex"
-	"encoding/json"
 	"unicode"
 	"unicode/utf8"
 
@@ -59,75 +58,10 @@ func (s *Spec) unpackLimit() int {
 	return min(max(s.Most, packed.Limit), filterBytes)
 }
 
-// jsonRecord is a record as a line of JSON. A key or value is a string if it is text, otherwise base64, and null if it
-// is missing.
-type jsonRecord struct {
-	Topic     string  `json:"topic"`
-	Partition int32   `json:"partition"`
-	Offset    int64   `json:"offset"`
-	Time      *string `json:"time"` // null if the record has none
-	plainRecord
-	Key         any          `json:"key,omitempty"`
-	KeyBase64   []byte       `json:"key_base64,omitempty"`
-	Value       any          `json:"value,omitempty"`
-	ValueBase64 []byte       `json:"value_base64,omitempty"`
-	KeySchema   string       `json:"key_schema,omitempty"`
-	ValueSchema string       `json:"value_schema,omitempty"`
-	Headers     []jsonHeader `json:"headers,omitempty"`
-}
-
-type plainRecord Record
-
 type jsonHeader struct {
 	Key         string  `json:"key"`
 	Value       *string `json:"value"`
 	ValueBase64 []byte  `json:"value_base64,omitempty"`
-}
-
-// MarshalJSON writes the format that [ParseDraft] reads. Data with a schema is written twice: decoded, which can be
-// edited, and as bytes.
-func (r Record) MarshalJSON() ([]byte, error) {
-	var out jsonRecord
-	out.set(&r)
-	return json.Marshal(&out)
-}
-
-// AppendJSON appends a line with [Record.MarshalJSON] for each record. They share one encoder, which halves the time.
-func AppendJSON(out []byte, list []Record) []byte {
-	lines := bytes.NewBuffer(out)
-	encoder := json.NewEncoder(lines)
-	var line jsonRecord
-	for i := range list {
-		line.set(&list[i])
-		_ = encoder.Encode(&line) // it has only texts and numbers
-	}
-	return lines.Bytes()
-}
-
-func (out *jsonRecord) set(r *Record) {
-	*out = jsonRecord{Topic: r.Topic, Partition: r.Partition, Offset: r.Offset, plainRecord: plainRecord(*r)}
-	if r.Dated() {
-		out.Time = new(TimeText(r.Time))
-	}
-	out.Key, out.KeyBase64, out.KeySchema = r.KeyAs.fields(r.Key)
-	out.Value, out.ValueBase64, out.ValueSchema = r.ValueAs.fields(r.Value)
-	out.Headers = headersAsJSON(r.Headers)
-}
-
-func (d Decoded) fields(data []byte) (value any, raw []byte, schema string) {
-	if d.JSON != nil && d.Typed != nil { // a program may remove the bytes
-		if typed, _ := d.Typed(); typed != nil {
-			return string(typed), data, d.Schema
-		}
-	}
-	if d.JSON != nil {
-		return string(d.JSON), data, d.Schema
-	}
-	text, raw := textOrBytes(data)
-	if raw != nil {
-		return nil, raw, ""
-	}
-	return text, nil, "" // a nil pointer is null; a nil value is left out
 }
 
 func headersAsJSON(headers []Header) (all []jsonHeader) {

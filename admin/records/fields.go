@@ -1,7 +1,6 @@
 package records
 
 import (
-	"bufio"
 	"bytes"
 	"encoding/binary"
 	"errors"
@@ -11,9 +10,10 @@ import (
 
 // fields reads the fields of one record. After an error it reads nothing more.
 type fields struct {
-	in   *bufio.Reader
-	left int64 // unread bytes of the record
-	err  error
+	in    *window
+	lends bool  // the results point into the window
+	left  int64 // unread bytes of the record
+	err   error
 }
 
 var errLength = errors.New("a record contains wrong lengths")
@@ -42,11 +42,12 @@ func (f *fields) read(err error) {
 func (f *fields) varint() int64 {
 	var n uint64
 	for shift := 0; shift < 7*binary.MaxVarintLen64 && f.take(1); shift += 7 {
-		b, err := f.in.ReadByte()
-		if err != nil {
-			f.read(err)
-			return 0
+		if len(f.in.data) == 0 {
+			if f.read(f.in.fill()); f.err != nil {
+				return 0
+			}
 		}
+		b := f.in.next(1)[0]
 		if n |= uint64(b&0x7f) << shift; b < 0x80 {
 			return int64(n>>1) ^ -int64(n&1)
 		}
@@ -59,8 +60,7 @@ func (f *fields) varint() int64 {
 
 func (f *fields) skip(n int64) {
 	if f.take(n) {
-		_, err := f.in.Discard(int(n))
-		f.read(err)
+		f.read(f.in.skip(n))
 	}
 }
 
@@ -71,18 +71,17 @@ func (f *fields) bytes(most int) (data []byte, cut int64) {
 	if n < 0 || !f.take(n) {
 		return nil, 0
 	}
-	if n <= int64(min(most, f.in.Buffered())) && n > 0 { // unlike make, Clone does not clear the memory first
-		buffered, _ := f.in.Peek(int(n))
-		data = bytes.Clone(buffered)
-		_, _ = f.in.Discard(len(data)) // they are buffered
+	if n <= int64(min(most, len(f.in.data))) && n > 0 {
+		if data = f.in.next(n); !f.lends {
+			data = bytes.Clone(data) // unlike make, Clone does not clear the memory first
+		}
 		return slices.Clip(data), 0
 	}
 	data = make([]byte, min(n, int64(most)))
 	_, err := io.ReadFull(f.in, data)
 	f.read(err)
 	if cut = n - int64(len(data)); cut > 0 && f.err == nil {
-		_, err := f.in.Discard(int(cut))
-		f.read(err)
+		f.read(f.in.skip(cut))
 		data = Head(data, max(most-1, 0))
 	}
 	return data, n - int64(len(data))

@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"maps"
-	"reflect"
 	"slices"
 	"strconv"
 	"strings"
@@ -20,19 +19,15 @@ import (
 type given map[string]gjson.Result
 
 // origin lists the fields that say where a record was read. They are ignored when it is written.
-var origin = func() map[string]bool {
-	names := map[string]bool{"broker": true, "tstype": true} // used by kcat
-	for _, field := range reflect.VisibleFields(reflect.TypeFor[jsonRecord]()) {
-		if name, _, _ := strings.Cut(field.Tag.Get("json"), ","); name != "" && name != "-" {
-			names[name] = true
-		}
-	}
-	return names
-}()
+var origin = map[string]bool{
+	"topic": true, "offset": true, "time_type": true, "leader_epoch": true, "producer_id": true, "producer_epoch": true,
+	"transactional": true,
+	"broker":        true, "tstype": true, // used by kcat
+}
 
 // IsPrintedField reports whether kdrill tail --output json or kcat -J prints a field with this name.
 func IsPrintedField(name string) bool {
-	return origin[name] || slices.Contains([]string{"ts", "payload", "key_schema_id", "value_schema_id"}, name)
+	return origin[name] || written[name] || slices.Contains([]string{"ts", "payload", "key_schema_id", "value_schema_id"}, name)
 }
 
 // ParseDraft parses a record to be written, in the format of [Record.MarshalJSON] or kcat -J. A key or value is either a
@@ -130,7 +125,7 @@ func parseGiven(data []byte) (given, error) {
 	return g, nil
 }
 
-// written lists the fields of [jsonRecord] that affect the written record.
+// written lists the fields of [Record.AppendJSON] that affect the written record.
 var written = map[string]bool{
 	"key": true, "key_base64": true, "key_schema": true, "value": true, "value_base64": true, "value_schema": true,
 	"headers": true, "time": true, "cut": true, "transaction": true, "partition": true, "partitions": true,

@@ -1,7 +1,6 @@
 package records
 
 import (
-	"bufio"
 	"bytes"
 	"encoding/binary"
 	"hash/crc32"
@@ -131,7 +130,7 @@ func lengthOf(n int64) int {
 
 // split divides a batch that is too large for its topic. It returns nil for a single record.
 func (b *outgoing) split() (parts []*outgoing) {
-	all := batchReader{most: math.MaxInt32, in: bufio.NewReader(nil), lost: func(string) {}}
+	all := batchReader{most: math.MaxInt32, lost: func(string) {}}
 	defer all.close()
 	_, err := all.each(b.data, 0, 0, func(r Record) error {
 		if r.Cut != (Cut{}) {

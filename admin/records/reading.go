@@ -1,7 +1,6 @@
 package records
 
 import (
-	"bufio"
 	"context"
 	"errors"
 	"slices"
@@ -28,6 +27,7 @@ type reading struct {
 	spec     Spec
 	client   kafkaClient
 	batches  batchReader
+	mayLend  bool // see [Tail.Lend]
 	selector *selector
 	pipeline *pipeline
 
@@ -54,7 +54,7 @@ type reading struct {
 	merger merger
 	passed int // number of delivered records
 
-	deliver func(Record) error
+	deliver func(*Record) error
 	older   func([]Record) // receives the last records of one topic as they are found; with nil, deliver gets them at the end
 	seen    func()         // called after each answer
 	idle    func()         // called before waiting for an answer; may be nil
@@ -97,7 +97,7 @@ func (t *Tail) open(ctx context.Context) (*reading, error) {
 		r.isFindingEnds = !t.spec.Until.IsZero() && t.spec.Start.Place == nil
 	}
 
-	r.batches = batchReader{most: t.spec.Most, lost: r.skipDamaged, in: bufio.NewReaderSize(nil, 64<<10)}
+	r.batches = batchReader{most: t.spec.Most, lost: r.skipDamaged}
 	r.batches.committed, r.batches.onlyAborted = t.spec.Committed && !t.spec.OnlyAborted, t.spec.OnlyAborted
 	r.batches.headerLimit = t.spec.headerLimit
 	if t.spec.HasFilters() {
@@ -124,7 +124,7 @@ func (r *reading) close() {
 var errEnough = errors.New("enough")
 
 // run delivers the existing records and then, if the tail follows, the new ones.
-func (r *reading) run(ctx context.Context, deliver func(Record) error) error {
+func (r *reading) run(ctx context.Context, deliver func(*Record) error) error {
 	r.deliver = deliver
 	existing := r.forward
 	switch {
@@ -206,7 +206,7 @@ func (r *reading) sweep() bool {
 }
 
 func (r *reading) pass(record *Record) error {
-	if err := r.deliver(*record); err != nil {
+	if err := r.deliver(record); err != nil {
 		return err
 	}
 	if r.passed++; r.spec.Max > 0 && r.passed >= r.spec.Max {

@@ -352,7 +352,8 @@ func TestASampleHasTheLastRecordsOfTheLongestPartitions(t *testing.T) {
 
 func TestADumpHasTheTypesThatJSONWouldLose(t *testing.T) {
 	as := Decoded{JSON: []byte("5"), Typed: func() ([]byte, string) { return []byte(`{"long":5}`), "" }}
-	if got, _, _ := as.fields([]byte{2, 10}); got != `{"long":5}` {
-		t.Errorf("got %v, want the name of the type", got)
+	r := Record{Value: []byte{2, 10}, ValueAs: as}
+	if got := r.AppendJSON(nil); !strings.Contains(string(got), `"value":"{\"long\":5}"`) {
+		t.Errorf("got %s, want the name of the type", got)
 	}
 }

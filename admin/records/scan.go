@@ -26,6 +26,7 @@ func (r *reading) unpack(ctx context.Context, c *cursor) error {
 	r.batches.aborted = c.unread.aborted
 	r.batches.pending = c.unread.isPending
 	r.batches.fetchedAt = c.unread.at
+	r.batches.lends = r.lends()
 
 	s := scan{reading: r, cursor: c, next: c.next, weight: c.waiting.weight, limit: r.share()}
 	source := func(add func(*Record) error) (int64, error) { return s.run(ctx, add) }
@@ -33,6 +34,10 @@ func (r *reading) unpack(ctx context.Context, c *cursor) error {
 		c.reached = record.Time.UnixMilli()
 		if !isMatch {
 			return nil
+		}
+		if r.batches.lends && r.spec.HasFilters() {
+			record.own()
+			r.mayLend = r.mayLend && record.KeyAs.JSON == nil && record.ValueAs.JSON == nil // the decoded forms refer to the lent bytes
 		}
 		return r.take(c, record)
 	})
@@ -65,6 +70,21 @@ func (r *reading) keepUnread(c *cursor) {
 func (r *reading) dropUnread(c *cursor) {
 	r.merger.unread -= len(c.unread.data)
 	c.unread.data = nil
+}
+
+// lends reports whether records may point into their response. Records that wait for other partitions keep it in memory, so they must
+// make up most of it. A match of a filter is copied instead.
+func (r *reading) lends() bool {
+	const fewPartitions = 16
+	return r.mayLend && r.phase == forwards && (r.spec.HasFilters() || len(r.open) <= fewPartitions && r.spec.Most >= bytesWanted)
+}
+
+// own copies the bytes that a record has borrowed.
+func (r *Record) own() {
+	r.Key, r.Value = bytes.Clone(r.Key), bytes.Clone(r.Value)
+	for i := range r.Headers {
+		r.Headers[i].Value = bytes.Clone(r.Headers[i].Value)
+	}
 }
 
 // areMatchesRare reports whether the filters have left out nine records in ten.

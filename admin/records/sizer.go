@@ -1,7 +1,6 @@
 package records
 
 import (
-	"bufio"
 	"encoding/binary"
 	"io"
 
@@ -15,7 +14,7 @@ const mostMeasured = 128 << 20
 // Sizer measures the records of one response without keeping them. The zero value is ready for use.
 type Sizer struct {
 	unpacker
-	in       bufio.Reader
+	in       window
 	measured int64
 }
 
@@ -35,7 +34,7 @@ func (s *Sizer) Size(sent []byte, from int64) int64 {
 	}
 	allowed := &io.LimitedReader{R: unpacked, N: mostMeasured - s.measured}
 	defer func() { s.measured = mostMeasured - allowed.N }()
-	s.in.Reset(allowed)
+	s.in.data, s.in.more = nil, allowed
 	for range batch.NumRecords {
 		delta, size, err := measureRecord(&s.in)
 		if err != nil {
@@ -48,7 +47,7 @@ func (s *Sizer) Size(sent []byte, from int64) int64 {
 	return 0
 }
 
-func measureRecord(in *bufio.Reader) (offsetDelta, size int64, err error) {
+func measureRecord(in *window) (offsetDelta, size int64, err error) {
 	f := fields{in: in, left: binary.MaxVarintLen64}
 	f.left = f.varint()
 	f.skip(1)  // attributes

@@ -129,14 +129,23 @@ func NewTail(spec Spec, opts ...kgo.Opt) *Tail {
 // the order of their offsets. Existing records are sorted by time over all partitions. Each returns nil if it has read
 // everything requested.
 func (t *Tail) Each(ctx context.Context, f func(Record) error) error {
+	return t.each(ctx, false, func(r *Record) error { return f(*r) })
+}
+
+// Lend is a quicker [Tail.Each] for a caller that keeps only the latest records. The pointer is valid during the call. The bytes of a
+// record stay valid, but they may keep a whole response in memory.
+func (t *Tail) Lend(ctx context.Context, f func(*Record) error) error { return t.each(ctx, true, f) }
+
+func (t *Tail) each(ctx context.Context, mayLend bool, f func(*Record) error) error {
 	if t.spec.Latest {
-		return t.eachLatest(ctx, f)
+		return t.eachLatest(ctx, func(r Record) error { return f(&r) })
 	}
 	r, err := t.open(ctx)
 	if err != nil {
 		return err
 	}
 	defer r.close()
+	r.mayLend = mayLend
 	if t.Seen != nil {
 		r.seen = func() { t.Seen(r.progress()) }
 		r.seen()

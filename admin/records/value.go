@@ -25,8 +25,8 @@ func (t *Tail) one(ctx context.Context, w io.Writer) (found Record, err error) {
 	wanted := t.spec.Start.Offset
 	r.batches.whole, r.batches.wanted = w, wanted
 	there := false
-	err = r.run(ctx, func(record Record) error {
-		there, found = record.Offset == wanted, record
+	err = r.run(ctx, func(record *Record) error {
+		there, found = record.Offset == wanted, *record
 		return errEnough
 	})
 	switch {

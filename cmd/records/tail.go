@@ -348,16 +348,14 @@ func tail(
 
 	found, shortened := 0, 0
 	reported := map[string]bool{}
-	var current records.Record // a parameter whose address is taken would cost an allocation for each record
-	err := t.Each(reading, func(r records.Record) error {
+	err := t.Lend(reading, func(r *records.Record) error {
 		found++
-		current = r
-		warnOfRecord(w, &current, reported)
-		if spec.Whole && !current.IsWhole() {
+		warnOfRecord(w, r, reported)
+		if spec.Whole && !r.IsWhole() {
 			shortened++
 		}
-		out.prepare(&current)
-		return stream.Add(&current)
+		out.prepare(r)
+		return stream.Add(r)
 	})
 	var missing cli.Incomplete
 	if open, isOpen := errors.AsType[records.OpenTransaction](err); isOpen {

@@ -2,7 +2,9 @@ package plain
 
 import (
 	"bytes"
+	"encoding/binary"
 	"fmt"
+	"math/bits"
 	"slices"
 	"strings"
 	"unicode/utf8"
@@ -86,4 +88,43 @@ func escaped(text []byte) bool {
 		n++
 	}
 	return n%2 == 1
+}
+
+// AppendJSON appends a text as a string of JSON, in which each [Obeyed] character is escaped. Invalid UTF-8 becomes U+FFFD.
+func AppendJSON(out, text []byte) []byte {
+	const word = 8
+	out = append(slices.Grow(out, len(text)+len(text)/4+2*word), '"')
+	for len(text) > 0 {
+		if len(text) >= word {
+			eight := binary.LittleEndian.Uint64(text)
+			usual := bits.TrailingZeros64(specialBytes(eight)) / 8
+			out, text = binary.LittleEndian.AppendUint64(out, eight)[:len(out)+usual], text[usual:]
+			if usual == word {
+				continue
+			}
+		}
+		if c := text[0]; c == '"' || c == '\\' {
+			out, text = append(out, '\\', c), text[1:]
+			continue
+		}
+
+		r, size := utf8.DecodeRune(text)
+		if short := strings.IndexRune("\n\r\t", r); short >= 0 {
+			out = append(out, '\\', "nrt"[short])
+		} else if Obeyed(r) {
+			out = fmt.Appendf(out, `\u%04x`, r)
+		} else {
+			out = utf8.AppendRune(out, r)
+		}
+		text = text[size:]
+	}
+	return append(out, '"')
+}
+
+// specialBytes tests eight bytes at once. It sets the high bit of the first one that is a quote, a backslash, or no printable ASCII.
+// Subtracting a space sets that bit of a lower byte, adding 1 sets it for DEL, and subtracting 1 sets it for a byte that XOR has cleared.
+// A borrow or carry only reaches the bytes after such a one.
+func specialBytes(eight uint64) uint64 {
+	const each = 0x0101010101010101
+	return (eight | (eight - each*' ') | (eight + each) | ((eight ^ each*'"') - each) | ((eight ^ each*'\\') - each)) & (each * 0x80)
 }
