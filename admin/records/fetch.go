@@ -124,9 +124,12 @@ func (r *reading) request(cursors []*cursor, pending bool, wait time.Duration) *
 
 	wanted := kmsg.NewFetchRequestTopicPartition()
 	wanted.PartitionMaxBytes = ofPartition
+	if readsOn := r.phase == forwards && r.spec.Max == 0 && cursors[0].turn > 0; readsOn { // each response costs a round trip
+		wanted.PartitionMaxBytes = int32(max(ofPartition, bytesWanted/len(cursors)))
+	}
 	if r.phase == forwards && r.getsWholeBatches && !r.areMatchesRare() { // the answers for all partitions may have to wait
 		const minOfPartition = 32 << 10
-		wanted.PartitionMaxBytes = int32(min(max(r.share(), minOfPartition), ofPartition))
+		wanted.PartitionMaxBytes = int32(min(max(r.share(), minOfPartition), int(wanted.PartitionMaxBytes)))
 	}
 
 	at := map[string]int{}

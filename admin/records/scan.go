@@ -75,8 +75,7 @@ func (r *reading) dropUnread(c *cursor) {
 // lends reports whether records may point into their response. Records that wait for other partitions keep it in memory, so they must
 // make up most of it. A match of a filter is copied instead.
 func (r *reading) lends() bool {
-	const fewPartitions = 16
-	return r.mayLend && r.phase == forwards && (r.spec.HasFilters() || len(r.open) <= fewPartitions && r.spec.Most >= bytesWanted)
+	return r.mayLend && r.phase == forwards && (r.spec.HasFilters() || len(r.open) <= atOnce && r.spec.Most >= bytesWanted)
 }
 
 // own copies the bytes that a record has borrowed.
