@@ -6,8 +6,6 @@ import (
 	"strings"
 	"unicode"
 	"unicode/utf8"
-
-	"github.com/clipperhouse/displaywidth"
 )
 
 // NeedsASCII reports whether the locale in an environment has another character set than UTF-8. A locale that names none counts as UTF-8, because
@@ -27,8 +25,8 @@ func NeedsASCII(environment []string) bool {
 // ASCII replaces other characters by ASCII ones of the same width: "…" by "~", Braille patterns by signs of similar weight, and the rest by "?".
 func ASCII(text string) string {
 	var out strings.Builder
-	for g := displaywidth.StringGraphemes(text); g.Next(); {
-		cluster, width := g.Value(), g.Width()
+	for g := range graphemes(text) {
+		cluster, width := g.text, g.width()
 		switch r, _ := utf8.DecodeRuneInString(cluster); {
 		case r == '…':
 			cluster = "~"

@@ -11,6 +11,7 @@ import (
 
 	"kdrill/admin/operate"
 	"kdrill/cluster"
+	"kdrill/internal/plain"
 	"kdrill/themes"
 	"kdrill/tui/contract"
 	"kdrill/tui/widgets/form"
@@ -231,7 +232,7 @@ func dim(lines []string, box ui.Box, theme themes.Theme) {
 
 // Centre returns the first cell of a drawn box in the middle of a screen.
 func Centre(rows []string, width, height int) (x, y int) {
-	return max(0, (width-ansi.StringWidth(rows[0]))/2), max(0, (height-len(rows))/2)
+	return max(0, (width-plain.Width(rows[0]))/2), max(0, (height-len(rows))/2)
 }
 
 func coverBottom(lines []string, box ui.Box, f contract.Frame) {
@@ -248,7 +249,7 @@ func coverMiddle(lines []string, box ui.Box, f contract.Frame) {
 	}
 	// An edge of the box may cut a wide character in half: spaces fill the other half.
 	fill := func(cells int) string { return f.Theme.Paint(themes.Faint, ui.Spaces(cells)) }
-	width := ansi.StringWidth(rows[0])
+	width := plain.Width(rows[0])
 	x, y := Centre(rows, f.Width, len(lines))
 	if box.Low {
 		y = max(0, len(lines)-len(rows)-1)
@@ -257,8 +258,8 @@ func coverMiddle(lines []string, box ui.Box, f contract.Frame) {
 		if y+i >= len(lines) {
 			return
 		}
-		left, right := ansi.Truncate(lines[y+i], x, ""), ansi.TruncateLeft(lines[y+i], x+width, "")
-		lines[y+i] = left + fill(x-ansi.StringWidth(left)) + row + fill(f.Width-x-width-ansi.StringWidth(right)) + right
+		left, right := plain.Slice(lines[y+i], 0, x), plain.Slice(lines[y+i], x+width, f.Width)
+		lines[y+i] = left + fill(x-plain.Width(left)) + row + fill(f.Width-x-width-plain.Width(right)) + right
 	}
 }
 

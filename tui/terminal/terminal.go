@@ -220,14 +220,12 @@ func (t *Terminal) onModeReport(report tea.ModeReportMsg) {
 
 // Finish adapts a drawn screen to the terminal and the theme.
 func (t *Terminal) Finish(screen string) string {
-	if !t.joinsEmoji {
-		screen = ui.SimplifyEmoji(screen)
-	}
 	if t.ascii || t.asciiGlyphs {
 		screen = themes.WithoutGlyphs(screen)
 	}
 	if t.ascii {
 		screen = plain.ASCII(screen)
 	}
+	screen = plain.Align(screen, t.joinsEmoji)
 	return t.theme.Finish(screen)
 }

@@ -4,10 +4,9 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/charmbracelet/x/ansi"
-
 	"kdrill/admin/records"
 	"kdrill/admin/records/filter"
+	"kdrill/internal/plain"
 	"kdrill/themes"
 	"kdrill/tui/widgets/ui"
 )
@@ -33,7 +32,7 @@ func (s *Screen) withMatch(r *records.Record, content ui.Line, width int) (_ ui.
 	before, match := excerpt[0], excerpt[1]
 	room := max(width-ui.Width(match.Text), 0)
 	if extra := ui.Width(before.Text) - max(room*2/3, room-ui.Width(excerpt[2].Text)); extra > 0 {
-		before.Text = "~" + ansi.TruncateLeft(before.Text, extra+1, "")
+		before.Text = "~" + plain.Slice(before.Text, extra+1, ui.Width(before.Text))
 	}
 	return ui.Line{before, match, excerpt[2]}, true
 }

@@ -127,7 +127,7 @@ func Width(text string) int {
 		if isSimple(text[i:]) {
 			return utf8.RuneCountInString(text)
 		}
-		return displaywidth.String(text)
+		return plain.Width(text)
 	}
 	return len(text)
 }
@@ -139,10 +139,7 @@ func isSimple(text string) bool {
 		ascii++
 	}
 	for _, r := range text[ascii:] {
-		isASCII := ' ' <= r && r <= '~'
-		isDrawing := '─' <= r && r <= '◐' || r == '→' || r == '×' || r == '·' || r == '…'
-		isBraille := '\u2800' <= r && r <= '\u28ff'
-		if !isASCII && !isDrawing && !isBraille {
+		if !plain.IsOneCell(r) {
 			return false
 		}
 	}
@@ -154,11 +151,11 @@ func Cut(text string, width int, marked bool) string {
 	if width <= 0 {
 		return ""
 	}
-	tail := ""
-	if marked {
-		tail = mark
+	head := plain.Head(text, width)
+	if marked && len(head) < len(text) {
+		return plain.Head(head, width-len(mark)) + mark
 	}
-	return displaywidth.TruncateString(text, width, tail)
+	return head
 }
 
 // Fit returns text in exactly width cells.

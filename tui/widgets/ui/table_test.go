@@ -277,16 +277,6 @@ func TestAClickInAScrolledListSelectsTheRowAndKeepsItsLine(t *testing.T) {
 	}
 }
 
-func TestSimplifiedEmojiKeepTheirWidthOnEveryTerminal(t *testing.T) {
-	for text, want := range map[string]string{
-		"a👩\u200d🚀b": "a👩b", "❤\ufe0f|": "❤ |", "👍🏽": "👍", "주문 e\u0301 ه\u200d": "주문 e\u0301 ه\u200d",
-	} {
-		if got := SimplifyEmoji(text); got != want || ansi.StringWidthWc(got) != Width(text) {
-			t.Errorf("%q becomes %q, want %q", text, got, want)
-		}
-	}
-}
-
 func TestARankedTableKeepsTheSelectedRowInPlace(t *testing.T) {
 	table := NewTable(Column{Title: "name"})
 	table.Ranked = true

@@ -4,7 +4,7 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/charmbracelet/x/ansi"
+	"kdrill/internal/plain"
 )
 
 // Zones finds what is under the mouse. After a click, the console draws the screen once more, with marks around everything that can
@@ -34,7 +34,7 @@ func (z *Zones) Click(screen string, x, y int) (requests []Request) {
 	var open []int
 	for i, piece := range strings.Split(lines[y], zoneMark) {
 		if isText := i%2 == 0; isText {
-			if x -= ansi.StringWidth(piece); x < 0 {
+			if x -= plain.Width(piece); x < 0 {
 				break
 			}
 		} else if zone, err := strconv.Atoi(piece); err == nil {
