@@ -45,7 +45,7 @@ type Client struct {
 	Group   string // the consumer group, by default the name of the client
 	Members int    // the number of processes, by default 1
 	Rate    Rate   // for each process, by default 50 records a second
-	Keys    int    // the number of different keys, 0 for records without keys
+	Keys    int    // the number of different keys, 0 for a new one in each record
 	Acks    string // all, 1 or 0, by default all
 	// Idempotent is true by default for acks=all.
 	Idempotent *bool
@@ -144,7 +144,7 @@ func (c *Client) ownGroup() string {
 	return c.Joins()
 }
 
-// writesTestRecords reports whether the client sends numbered records. They have no key, and must all stay in the topic.
+// writesTestRecords reports whether the client sends numbered records. They must all stay in the topic.
 func (c *Client) writesTestRecords() bool {
 	return len(c.Produce) > 0 && c.traffic[cluster.SampleSetting] == ""
 }

@@ -77,7 +77,7 @@ chance. To see the spread, start several: --writers 5 --members 5.`,
 	flags.StringVar(&choice.Acks, "acks", "all", "acknowledgements that the writer waits for: all (idempotent), 1 or 0")
 	flags.IntVar(&choice.Writers, "writers", 1, "number of writers; the result has the longest wait of any of them")
 	flags.TextVar(&choice.Rate, "rate", measure.Rate(measuring.DefaultRate), "number of records that each writer sends per second")
-	flags.IntVar(&choice.Keys, "keys", 0, "number of different record keys (default: records without keys)")
+	flags.IntVar(&choice.Keys, "keys", 0, "number of different record keys (default: a new key for each record)")
 	flags.StringVar(&choice.Group, "group", "", "consumer group of the readers (default TOPIC.kdrill)")
 	flags.IntVar(&choice.Members, "members", 1, "number of readers that share the partitions")
 	flags.BoolVar(&choice.Transactional, "transactional", false, "also copy the records to a third topic in transactions, and compare the topics")

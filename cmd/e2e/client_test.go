@@ -56,11 +56,11 @@ func TestClientsFindRecordsLostWithAcks1(t *testing.T) {
 		if line == "test write by kdrill\n" { // a record of the probe
 			continue
 		}
-		var n int64
-		if _, err := fmt.Sscanf(line, "test record %d", &n); err != nil {
+		var value struct{ Seq int64 }
+		if err := json.Unmarshal([]byte(line), &value); err != nil {
 			t.Fatalf("%q: %v", line, err)
 		}
-		delete(missing, n)
+		delete(missing, value.Seq)
 	}
 	out, errText, err := c.Try("client", "stop", "--output", "json")
 	var verdict measure.Verdict

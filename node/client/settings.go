@@ -30,7 +30,7 @@ type settings struct {
 	group         string
 	acks          string
 	rate          *liveRate // 0 for a reader without a limit
-	keys          int64     // number of different keys, 0 for none
+	keys          int64     // number of different keys, 0 for a new one in each record
 	probes        bool      // run a probe beside the client
 	until         int64     // the end of the measurement in milliseconds since 1970, 0 for none
 	count         int64     // records after which the client ends, 0 for no limit

@@ -190,7 +190,7 @@ func (w *writer) testRecords() func(n int64) (*kgo.Record, int, error) {
 	choose := w.chooser()
 	return func(n int64) (*kgo.Record, int, error) {
 		key, to := choose(n)
-		return &kgo.Record{Key: key, Value: testValue(w.notes.run, w.next[to])}, to, nil
+		return &kgo.Record{Key: key, Value: testValue(w.notes.run, n, w.next[to])}, to, nil
 	}
 }
 
@@ -207,16 +207,13 @@ func (w *writer) sampleRecords(n int64) (*kgo.Record, int, error) {
 	return r, int(records.Partitioner{Hash: w.settings.encodings.KeyHash}.Partition(r.Key, len(w.partitions))), err
 }
 
-// chooser returns a function that selects the key and the partition of a record. If the writer has keys, the key
-// determines the partition. Otherwise the partitions take turns. Weights override both.
+// chooser returns a function that selects the key and the partition of a record. If the writer has a number of keys, the key
+// determines the partition. Otherwise the partitions take turns, and each record gets a new key that belongs there. Weights override both.
 func (w *writer) chooser() func(n int64) (key []byte, to int) {
 	if w.weights != nil {
 		choose := chooseByWeight(w.partitions, w.weights)
 		// Compacted topics need keys, and keep all records if these differ.
 		return func(n int64) ([]byte, int) { return fmt.Appendf(nil, "%x-%x", w.notes.run, n), choose(n) }
-	}
-	if w.keys == 0 {
-		return func(n int64) ([]byte, int) { return nil, int(n % int64(len(w.partitions))) }
 	}
 	first, count, hash := map[string]int{}, map[string]int{}, kgo.StickyKeyPartitioner(nil)
 	for i, p := range w.partitions {
@@ -224,10 +221,28 @@ func (w *writer) chooser() func(n int64) (key []byte, to int) {
 			first[p.topic] = i
 		}
 	}
+	partitionOf := func(topic string, key []byte) int {
+		return first[topic] + hash.ForTopic(topic).Partition(&kgo.Record{Key: key}, count[topic])
+	}
+	if w.keys > 0 {
+		return func(n int64) ([]byte, int) {
+			topic, n := w.settings.produce[n%int64(len(w.settings.produce))], n/int64(len(w.settings.produce))
+			key := fmt.Append(nil, n%w.keys)
+			return key, partitionOf(topic, key)
+		}
+	}
+	unused, keys := make([][][]byte, len(w.partitions)), 0
 	return func(n int64) ([]byte, int) {
-		topic, n := w.settings.produce[n%int64(len(w.settings.produce))], n/int64(len(w.settings.produce))
-		key := fmt.Append(nil, n%w.keys)
-		return key, first[topic] + hash.ForTopic(topic).Partition(&kgo.Record{Key: key}, count[topic])
+		to := int(n % int64(len(w.partitions)))
+		for len(unused[to]) == 0 { // keys of other partitions wait for their turn
+			keys++
+			key := fmt.Appendf(nil, "T%03d-%d", w.notes.run/1e3%1e3, keys)
+			own := partitionOf(w.partitions[to].topic, key)
+			unused[own] = append(unused[own], key)
+		}
+		key := unused[to][0]
+		unused[to] = unused[to][1:]
+		return key, to
 	}
 }
 

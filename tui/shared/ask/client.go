@@ -41,7 +41,7 @@ func ClientKey(d contract.Data, of ClientFor) ui.Key {
 	k.Act = func() []ui.Request {
 		options := clientOptions{data: d, proposed: a, selected: of.Record}
 		if t, exists := topicOf(&d, a.Topic); exists && t.IsCompacted() && a.IsWriter && a.Sample == nil {
-			options.proposed.Sample = &samples.Sample{} // the topic would refuse test records, which have no key
+			options.proposed.Sample = &samples.Sample{} // compaction could delete test records, which would count as lost
 			return options.read()
 		}
 		question := clientQuestion(&d, a, options.read)
