@@ -226,8 +226,10 @@ func (r *reading) position(c *cursor, p *surveyed) (err error) {
 // search goes backwards.
 func (r *reading) firstOffset(c *cursor, p *surveyed) (int64, error) {
 	switch start := r.spec.Start; {
-	case start.Kind == StartBeginning, c.isAdded:
+	case c.isAdded:
 		return p.start, nil
+	case start.Kind == StartBeginning:
+		return max(p.start, min(start.Commits[c.topic][c.partition], max(p.end, p.watermark))), nil
 	case start.Kind == StartTime, r.phase == following && start.Place == nil:
 		return p.since, nil
 	case start.Kind == StartSample:

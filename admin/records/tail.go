@@ -17,6 +17,8 @@ type Start struct {
 	Place  Place     // for StartPlace; for StartLast, search before this place, or from the end if nil
 	Strict bool      // StartPlace: a missing partition or an offset beyond the end is an error
 	Epochs Epochs    // StartPlace: of the tail that stopped there; may be zero
+
+	Commits map[string]Place // StartBeginning: skip the records before these offsets, by topic
 }
 
 // StartKind says where a tail starts.
