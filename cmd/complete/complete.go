@@ -34,6 +34,9 @@ func Arguments(a *cli.App, c *cobra.Command) {
 	for _, below := range c.Commands() {
 		Arguments(a, below)
 	}
+	if c.Flags().Lookup("unread-by") != nil {
+		_ = c.RegisterFlagCompletionFunc("unread-by", completeWith(a, groupNames)) // fails only for an unknown flag
+	}
 	for argument, names := range map[string]nameSource{
 		"NODE": nodeNames, "TOPIC": topicNames, "GROUP": groupNames, "CLUSTER": clusterNames, "ENGINE": engineNames,
 		"CLIENT": applicationNames, "SUBJECT": namesOf(inspect.Subjects{}), "CONNECTOR": namesOf(inspect.ConnectorNames{}),

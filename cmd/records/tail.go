@@ -37,6 +37,7 @@ type tailFlags struct {
 	patterns                  []fieldPatterns
 	offset                    int64
 	record                    string // PARTITION/OFFSET
+	unreadBy                  string // a group
 }
 
 // fieldPatterns are the regular expressions of one flag.
@@ -58,7 +59,7 @@ func NewTail(a *cli.App) *cobra.Command {
 			"These outputs end at an open transaction. " +
 			"If it has outlived its timeout, or a filter cannot examine a record, the status is 4.",
 		Example: "  kdrill tail orders -f\n  kdrill tail orders payments --since 10m\n  kdrill tail --all-topics --filter ORD-10100\n" +
-			"  kdrill tail orders --since 13:00 --until 14:00 -o csv\n  kdrill tail orders --format '%o %k %h %s\\n'",
+			"  kdrill tail --unread-by billing\n  kdrill tail orders --since 13:00 --until 14:00 -o csv\n  kdrill tail orders --format '%o %k %h %s\\n'",
 		Annotations: map[string]string{cli.ScopeKey: string(cli.Brokers), cli.ExtraOutput: csvOutput},
 		Args:        func(cmd *cobra.Command, topics []string) error { return f.checkTopics(cmd, topics) },
 		RunE:        func(cmd *cobra.Command, args []string) error { return runTail(a, cmd, f, args) },
@@ -70,6 +71,7 @@ func NewTail(a *cli.App) *cobra.Command {
 	flags.BoolVar(&f.beginning, "from-beginning", false, "start at the first record")
 	flags.StringVar(&f.since, "since", "", "start at a time: 10m ago, 13:00, 2006-01-02T15:04:05Z or milliseconds since 1970")
 	flags.StringVar(&f.until, "until", "", "end before a time, in the forms of --since")
+	flags.StringVar(&f.unreadBy, "unread-by", "", "start at the committed offsets of a group, in its topics if none is given; commits nothing")
 	flags.StringArrayVar(&f.filters, "filter", nil, "print only the records that match a filter")
 	for _, flag := range []struct{ name, field, usage string }{
 		{"key", "key", "the same as --filter key:REGEX"},
@@ -98,7 +100,9 @@ func (f tailFlags) checkTopics(cmd *cobra.Command, topics []string) error {
 	switch {
 	case f.allTopics && len(topics) > 0:
 		return cli.Usagef("--all-topics takes no topic: leave out one of them")
-	case f.allTopics || len(topics) > 1 || slices.ContainsFunc(topics, cli.IsTopicPattern):
+	case f.unreadBy == "" && cmd.Flags().Changed("unread-by"):
+		return cli.Usagef("--unread-by needs the name of a group (is a variable unset?)")
+	case f.allTopics || f.unreadBy != "" && len(topics) == 0 || len(topics) > 1 || slices.ContainsFunc(topics, cli.IsTopicPattern):
 		for _, flag := range []string{"offset", "record", "partition"} {
 			if cmd.Flags().Changed(flag) {
 				return cli.Usagef("--%s needs a single topic", flag)
@@ -129,6 +133,11 @@ func runTail(a *cli.App, cmd *cobra.Command, f tailFlags, args []string) error {
 	return a.WithClient(cmd.Context(), func(client *kclient.Client) error {
 		if len(spec.Topics) > 0 {
 			if spec.Topics, err = (cli.Matcher{App: a}).Topics(cmd.Context(), client, spec.Topics); err != nil {
+				return err
+			}
+		}
+		if f.unreadBy != "" {
+			if err := startAtCommits(cmd.Context(), a, client, f.unreadBy, &spec); err != nil {
 				return err
 			}
 		}
@@ -168,7 +177,7 @@ func printRecords(ctx context.Context, a *cli.App, client *kclient.Client, f tai
 
 // chosenStart returns the flags that choose where a tail starts, and an error if there are several.
 func chosenStart(cmd *cobra.Command) (flags []string, err error) {
-	for _, flag := range []string{"from-beginning", "offset", "since", "last", "record"} {
+	for _, flag := range []string{"from-beginning", "offset", "since", "last", "record", "unread-by"} {
 		if cli.IsChosen(cmd, flag) {
 			flags = append(flags, "--"+flag)
 		}
@@ -245,6 +254,7 @@ func (f tailFlags) checkUntil() error {
 func (f tailFlags) spec(topics []string, offset bool, now time.Time) (records.Spec, error) {
 	spec := records.Spec{AllTopics: f.allTopics, Partitions: f.partitions, Follow: f.follow, Max: f.max, Committed: f.committed}
 	spec.Latest = f.latest
+	spec.AllTopics = spec.AllTopics || f.unreadBy != "" && len(topics) == 0
 	if len(topics) == 1 && !cli.IsTopicPattern(topics[0]) {
 		spec.Topic = topics[0]
 	} else {
