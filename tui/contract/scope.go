@@ -1,6 +1,7 @@
 package contract
 
 import (
+	"net/url"
 	"strings"
 	"time"
 
@@ -77,6 +78,18 @@ func (s Scope) CountKey(not string) ui.Key {
 			return []ui.Request{ui.Open{Screen: KeysScreen, Arg: s.String()}}
 		},
 	}
+}
+
+const groupMark = "@group="
+
+// AsReadBy returns the subject of a tail that begins at a group's commit in a partition, such as orders/2.
+func AsReadBy(partition, group string) string { return partition + groupMark + url.QueryEscape(group) }
+
+// CutGroup is the inverse of [AsReadBy]. Another subject has no group.
+func CutGroup(subject string) (partition, group string) {
+	partition, group, _ = strings.Cut(subject, groupMark)
+	group, _ = url.QueryUnescape(group)
+	return partition, group
 }
 
 // AskFilter opens the line for the filter of the open screen.

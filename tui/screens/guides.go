@@ -288,7 +288,7 @@ var groupGuide = guide{
 		{"Look", []Entry{
 			{"v", "lag, or members"},
 			{"d", "the next record to read"},
-			{"t", "tail the partition"},
+			{"t", "tail from its commit"},
 			{"enter", "open the topic"},
 			{"T", "a longer time in the chart"},
 		}},
@@ -312,7 +312,7 @@ var recordsGuide = guide{
 	Page: []Section{
 		{"Read", []Entry{
 			{"f", "freeze, or follow"},
-			{"enter", "open the record"},
+			{"enter", "the record, and its groups"},
 			{"V", "show raw values, or fields"},
 			{"L", "the latest of each key"},
 			{"t", "another topic"},

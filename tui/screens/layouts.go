@@ -54,8 +54,8 @@ func (l *Layouts) placeOf(p Place) contexts.Place {
 	row := p.Row()
 	at := contexts.Place{Cluster: l.cluster, Screen: string(cmp.Or(row.LayoutOf, row.Name))}
 	if row.HasTopicLayout {
-		at.Topic = p.Arg
-		if one, ok := admin.ParsePartition(p.Arg); ok {
+		at.Topic, _ = contract.CutGroup(p.Arg)
+		if one, ok := admin.ParsePartition(at.Topic); ok {
 			at.Topic = one.Topic
 		}
 		if contract.IsScope(p.Arg) { // whatever the filter, and the order of the names

@@ -347,8 +347,8 @@ func (s *Screen) Keys() []ui.Key {
 		ui.Key{Keys: "enter", Does: "open the topic of the partition", Hint: "open topic", Not: none, Act: func() []ui.Request {
 			return s.Selected().Open(contract.TopicScreen, topic)
 		}},
-		ui.Key{Keys: "t", Does: "tail the partition", Hint: "tail", Not: none, Act: func() []ui.Request {
-			return []ui.Request{ui.Open{Screen: contract.RecordsScreen, Arg: s.tables[lagTab].Selection()}}
+		ui.Key{Keys: "t", Does: "tail the partition, from the group's commit", Hint: "tail", Not: none, Act: func() []ui.Request {
+			return s.Selected().Open(contract.RecordsScreen, contract.AsReadBy(s.tables[lagTab].Selection(), s.id))
 		}},
 	)
 	writes := s.data.Access.NoWrites

@@ -9,19 +9,32 @@ import (
 	"kdrill/tui/widgets/ui"
 )
 
-// coloured returns a line of indented JSON with colours for names, text and other values.
+// coloured returns a line of indented JSON with colours for names, texts and other values. Punctuation and folded values are dim.
 func coloured(line string) ui.Line {
-	value := strings.TrimLeft(line, " ")
-	out := make(ui.Line, 0, 5).Gap(2 + len(line) - len(value))
-	if n := quoted(value); strings.HasPrefix(value[n:], ": ") {
-		out, value = out.Add(themes.Accent, value[:n+2]), value[n+2:]
+	out := make(ui.Line, 0, 8).Gap(2)
+	for line != "" {
+		role, n := themes.Dim, quoted(line)
+		switch {
+		case n > 0 && strings.HasPrefix(line[n:], ":"):
+			role = themes.Accent
+		case n > 0:
+			role = themes.Good
+		case line[0] == '"': // the value was cut
+			role, n = themes.Good, len(line)
+		case strings.IndexByte(punctuation, line[0]) >= 0:
+			n = len(line) - len(strings.TrimLeft(line, punctuation))
+		default:
+			n = strings.IndexAny(line+"}", `]}"`)
+			if token, _, _ := strings.Cut(line[:n], ", "); !strings.Contains(token, " ") {
+				role, n = themes.Changed, len(strings.TrimRight(token, ","))
+			}
+		}
+		out, line = out.Add(role, line[:n]), line[n:]
 	}
-	role := themes.Strong // numbers, true, false, null
-	if strings.HasPrefix(value, `"`) || strings.Trim(value, "{}[],") == "" {
-		role = themes.Text
-	}
-	return out.Add(role, value)
+	return out
 }
+
+const punctuation = " {}[],:"
 
 // quoted returns the length of the string at the start of text, 0 if there is none.
 func quoted(text string) int {

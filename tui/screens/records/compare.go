@@ -72,9 +72,10 @@ func diffRecords(before, after *records.Record) (diff []schemas.DiffLine) {
 
 // comparedText returns the parts of a record as the open record shows them. Their sizes would only repeat a difference.
 func comparedText(r *records.Record, isRaw bool) string {
-	p := page{record: r, raw: isRaw, width: math.MaxInt32}
+	p := page{record: r, raw: isRaw, width: math.MaxInt32, height: math.MaxInt}
 	var texts []string
-	key, value := p.block("Key", r.Key, r.KeyAs, r.Cut.Key), p.block("Value", r.Value, r.ValueAs, r.Cut.Value)
+	key, _ := p.block("Key", r.Key, r.KeyAs, r.Cut.Key)
+	value, _ := p.block("Value", r.Value, r.ValueAs, r.Cut.Value)
 	for _, part := range [][]ui.Line{key, p.headers(), value} {
 		if len(part) > 1 {
 			part[0] = part[0][:1]

@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
+	"math"
 	"slices"
 	"strconv"
 	"strings"
@@ -22,44 +23,49 @@ import (
 
 // layout caches the lines of an open record, because a screen is drawn many times a second.
 type layout struct {
-	of     layoutKey
-	lines  []ui.Line
-	hidden int     // lines without room
-	note   ui.Line // the size and the kind of a previewed value
+	of       layoutKey
+	lines    []ui.Line
+	folded   int     // objects and arrays
+	groupsAt int     // the line of an open record before which its groups belong
+	hidden   int     // lines without room
+	note     ui.Line // the size and the kind of a previewed value
 }
 
 type layoutKey struct {
 	record        identity
 	raw, open     bool
+	unfolded      bool
 	width, height int
 	filter        string
 }
 
-func (s *Screen) detail(f contract.Frame) []ui.Line {
-	p := page{record: s.selected(), raw: s.raw && s.open, width: f.Width - ui.Margin, filters: s.filter}
-	of := layoutKey{identify(p.record), p.raw, s.open, p.width, f.Area().Inside().Height, s.text}
+func (s *Screen) detail(f contract.Frame, height int) []ui.Line {
+	p := page{record: s.selected(), raw: s.raw && s.open, unfolded: s.unfolded && s.open, width: f.Width - ui.Margin, filters: s.filter}
+	of := layoutKey{identify(p.record), p.raw, s.open, p.unfolded, p.width, height, s.text}
 	switch {
 	case s.cachedLayout.lines != nil && s.cachedLayout.of == of:
 	case s.open:
-		s.cachedLayout = layout{of: of, lines: p.whole(f.Data)}
+		s.cachedLayout = p.whole(f.Data, height)
 	default:
 		s.cachedLayout = p.preview(of.height)
-		s.cachedLayout.of = of
 	}
+	s.cachedLayout.of = of
 	return s.cachedLayout.lines
 }
 
 // page shows a record in lines of at most width cells. With raw, it shows bytes instead of text.
 type page struct {
-	record  *records.Record
-	raw     bool
-	isOpen  bool // not a preview
-	width   int
-	filters filter.List
+	record   *records.Record
+	raw      bool
+	isOpen   bool // not a preview
+	unfolded bool
+	width    int
+	height   int // the room for the value, beyond which JSON folds
+	filters  filter.List
 }
 
 // whole returns the failure, position, headers, key and value.
-func (p page) whole(d contract.Data) []ui.Line {
+func (p page) whole(d contract.Data, height int) layout {
 	p.isOpen = true
 	r := p.record
 	when := pair("time", "none")
@@ -82,8 +88,13 @@ func (p page) whole(d contract.Data) []ui.Line {
 	if failure := p.failure(); failure != nil {
 		lines = slices.Concat(failure, blank, lines)
 	}
-	return slices.Concat(lines, blank, p.headers(), blank,
-		p.block("Key", r.Key, r.KeyAs, r.Cut.Key), blank, p.block("Value", r.Value, r.ValueAs, r.Cut.Value))
+	groupsAt := len(lines) + 1
+	p.height = math.MaxInt
+	key, _ := p.block("Key", r.Key, r.KeyAs, r.Cut.Key)
+	lines = slices.Concat(lines, blank, p.headers(), blank, key, blank)
+	p.height = height - len(lines) - 1
+	value, folded := p.block("Value", r.Value, r.ValueAs, r.Cut.Value)
+	return layout{lines: append(lines, value...), groupsAt: groupsAt, folded: folded}
 }
 
 func (p page) headers() []ui.Line {
@@ -143,7 +154,7 @@ func heading(name string, n int) ui.Line {
 const mostShown = 64 << 10
 
 // block shows JSON with indents, other text unchanged, and everything else in hex. Of a large value, it shows the beginning.
-func (p page) block(name string, data []byte, decoded records.Decoded, cut int64) []ui.Line {
+func (p page) block(name string, data []byte, decoded records.Decoded, cut int64) (lines []ui.Line, folded int) {
 	head := records.Head(data, mostShown)
 	number, isNumber := decoded.Integer(data)
 	size := int64(len(data)) + cut
@@ -151,9 +162,9 @@ func (p page) block(name string, data []byte, decoded records.Decoded, cut int64
 	title := ui.Line{}.Add(themes.Strong, name)
 	switch {
 	case data == nil:
-		return []ui.Line{title.Dim("  none")}
+		return []ui.Line{title.Dim("  none")}, 0
 	case size == 0:
-		return []ui.Line{title.Dim("  empty")}
+		return []ui.Line{title.Dim("  empty")}, 0
 	}
 	if isNumber && !p.raw {
 		text, as = strconv.FormatInt(number, 10), "a number"
@@ -171,15 +182,19 @@ func (p page) block(name string, data []byte, decoded records.Decoded, cut int64
 	if more := size - int64(len(head)); more > 0 {
 		title = title.Add(themes.Warn, "  shown: the first "+human.Bytes(int64(len(head))))
 	}
-	lines := []ui.Line{title}
+	lines = []ui.Line{title}
 	if isNumber && decoded.Problem != "" {
 		decoded.Problem = "If this is no number: " + decoded.Problem
 	}
 	for _, l := range ui.Wrap(themes.Warn, decoded.Problem, p.width-2) {
 		lines = append(lines, append(ui.Line{}.Gap(2), l...))
 	}
-	lines = append(lines, p.textLines(strings.ToLower(name), text, as != asHex && as != asText)...)
-	return append(lines, p.cutMark(strings.ToLower(name), int64(len(head)), size)...)
+	isJSON := as != asHex && as != asText
+	if isJSON {
+		text, folded = p.fold(text)
+	}
+	lines = append(lines, p.textLines(strings.ToLower(name), text, isJSON)...)
+	return append(lines, p.cutMark(strings.ToLower(name), int64(len(head)), size)...), folded
 }
 
 // cutMark returns the last lines of an open key or value that is not shown whole.

@@ -72,17 +72,25 @@ func date(b *records.Batch, areNew bool) {
 	}
 }
 
-// listLine is a row of the list, a moment, or the number of moments without room.
+// listLine is a row of the list, a moment, a commit, or the number of moments without room.
 type listLine struct {
 	row     int // -1 for events
 	moment  *moments.Moment
 	omitted int
+	commit  ui.Line // of the group from which the tail was opened
 
 	isPinned bool // rows between it and the next line may be left out
 }
 
 // visibleLines returns the rows around the cursor, with the events between them.
 func (s *Screen) visibleLines(room int) []listLine {
+	if s.group != "" && len(s.partitions) == 1 && !s.latest && room > 1 {
+		return s.withCommit(s.rowsAndEvents(room - 1))
+	}
+	return s.rowsAndEvents(room)
+}
+
+func (s *Screen) rowsAndEvents(room int) []listLine {
 	cursor := s.cursor()
 	first, end := max(cursor-room, 0), min(cursor+room, len(s.rows))
 	pending := s.momentsFrom(first)
@@ -179,7 +187,9 @@ func drawEvent(f *contract.Frame, l listLine, width int) ui.Line {
 		text = append(text, m.Describe(width-text.Width()-lead-2)...)
 	}
 
-	if label := "  (earlier)"; l.isPinned && text.Width()+len(label) <= width-lead-2 {
+	if l.commit != nil {
+		role, text = themes.Accent, f.Names.Fit(l.commit, width-lead-2)
+	} else if label := "  (earlier)"; l.isPinned && text.Width()+len(label) <= width-lead-2 {
 		text = text.Dim(label)
 	}
 

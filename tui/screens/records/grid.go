@@ -19,7 +19,7 @@ func withGap(width int) int {
 // room returns the width for the fields, each with the gap after it.
 func (g *grid) room() int {
 	room := g.of.width - 1 - withGap(g.time) - withGap(g.key) - withGap(g.kind) - withGap(g.transaction)
-	room -= withGap(g.topic) + withGap(g.size) + withGap(g.wait)
+	room -= withGap(g.topic) + withGap(g.size) + withGap(g.wait) + withGap(g.pending)
 	if g.offset > 0 {
 		room -= partitionWidth + g.offset + 2*columnGap
 	}
@@ -44,6 +44,7 @@ func (g grid) grown(wanted grid) grid {
 	g.time = max(g.time, wanted.time)
 	g.key = max(g.key, wanted.key)
 	g.topic = max(g.topic, wanted.topic)
+	g.pending = max(g.pending, wanted.pending)
 	g.kind = max(g.kind, wanted.kind)
 	g.transaction = max(g.transaction, wanted.transaction)
 	if g.offset > 0 {

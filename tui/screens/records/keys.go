@@ -37,6 +37,10 @@ func (s *Screen) allKeys() []ui.Key {
 			ui.Key{Keys: "left", Does: "previous record", Hint: "previous", Act: step(-1)},
 			ui.Key{Keys: "end G", Does: "last line", Task: ui.Navigating, Act: func() []ui.Request { return s.move(most) }},
 			ui.Key{Keys: "esc q backspace", Does: "back to the list", Hint: "back", Act: s.closeRecord},
+			ui.Key{Keys: "enter", Does: "unfold or fold objects and arrays", Label: "unfold or fold", Act: func() []ui.Request {
+				s.unfolded = !s.unfolded
+				return nil
+			}},
 			ui.Key{Keys: "V", Does: "raw bytes or text", Hint: "bytes", Act: func() []ui.Request {
 				s.raw = !s.raw
 				return nil

@@ -12,7 +12,7 @@ const sizesView = "sizes"
 // Layout implements contract.Arranged.
 func (s *Screen) Layout() contract.Layout {
 	l := contract.Layout{Filter: s.text}
-	if s.isSearch() {
+	if s.isSearch() || s.group != "" {
 		l.Filter = s.several.storedFilter
 	}
 	if s.showsSizes {
@@ -30,7 +30,7 @@ func (s *Screen) Arrange(l contract.Layout) {
 		return
 	}
 	s.showsSizes, s.several.storedFilter = l.View == sizesView, l.Filter
-	if _, err := filter.Parse(l.Filter); err == nil && ui.Clean(l.Filter) == l.Filter && !s.isSearch() {
+	if _, err := filter.Parse(l.Filter); err == nil && ui.Clean(l.Filter) == l.Filter && !s.isSearch() && s.group == "" {
 		s.SetFilter(l.Filter)
 		s.restored = l.Filter
 	}

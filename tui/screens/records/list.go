@@ -23,6 +23,7 @@ type grid struct {
 	offset, time, key int
 	topic, size, wait int // wait is the time since the previous match
 	kind, transaction int // the type of the value, and the word for an uncommitted or lost record
+	pending           int // the groups that have not reached a match
 	columns           []*column
 	widths            []int
 	hidden            int  // fields without room
@@ -43,7 +44,7 @@ func (s *Screen) arrange(f contract.Frame, rows []*records.Record) grid {
 	g := grid{key: s.keyRoom(f), kind: s.shape.typeWidth(), columns: s.shownColumns()}
 	g.hasValue = len(s.columns) > 0 || !slices.ContainsFunc(g.columns, func(c *column) bool { return c.path != causePath })
 	g.of = gridKey{width: f.Width, field: s.field, order: s.shape.order, isRaw: s.rawRows, hasValue: g.hasValue}
-	s.addOptionalColumns(&g, f)
+	s.addOptionalColumns(&g, f, rows)
 	g.offset = max(s.offsetWidth, len("offset"))
 	for _, r := range rows {
 		if state := s.stateOf(r); state != "" {
@@ -70,8 +71,15 @@ func (s *Screen) arrange(f contract.Frame, rows []*records.Record) grid {
 	return g
 }
 
-// addOptionalColumns adds the topics of several, the waits between their matches, and the sizes if the user looks at them.
-func (s *Screen) addOptionalColumns(g *grid, f contract.Frame) {
+// addOptionalColumns adds the topics of several, the waits and the groups of their matches, and the sizes if the user looks at them.
+func (s *Screen) addOptionalColumns(g *grid, f contract.Frame, rows []*records.Record) {
+	if s.topic == "" && s.searchedFilter != "" && !f.Narrow() {
+		for _, r := range rows {
+			_, group, others := s.pendingCell(r)
+			s.pendingWidth = max(s.pendingWidth, ui.Width(group+others))
+		}
+		g.pending = max(min(s.pendingWidth, f.Width/5), len(pendingTitle))
+	}
 	if s.topic == "" {
 		g.topic = max(min(s.topicWidth, f.Width/4), len("topic"))
 	}
@@ -326,6 +334,9 @@ func (s *Screen) titles(g grid, hasFields bool, timeTitle string) ui.Line {
 		line = line.Add(role, ui.Fit(titles.Short(title, width), width, right)).Gap(columnGap)
 	}
 	add(keyPath, s.shape.ownTitle("key", "record"), g.key, false)
+	if g.pending > 0 {
+		line = line.Dim(ui.Fit(pendingTitle, g.pending, false)).Gap(columnGap)
+	}
 	if g.kind > 0 {
 		add("", s.shape.ownTitle("type", "value"), g.kind, false)
 	}
@@ -356,6 +367,10 @@ func (s *Screen) row(at int, f *contract.Frame, g grid) (_ ui.Line, isInColumns 
 	}
 	line := g.begin(mark, s.leadingCells(at, f, g), themes.Text)
 	line = line.Add(themes.Accent, ui.Fit(key(r), g.key, false)).Gap(columnGap)
+	if g.pending > 0 {
+		role, group, others := s.pendingCell(r)
+		line = line.Add(role, ui.Fit(ui.Clean(f.Names.Short(group, g.pending-len(others)))+others, g.pending, false)).Gap(columnGap)
+	}
 	if g.kind > 0 {
 		line = line.Text(ui.Fit(typeName(r), g.kind, false)).Gap(columnGap)
 	}

@@ -30,11 +30,12 @@ func (p page) preview(height int) layout {
 	headers, moreHeaders := p.headerParts(height * p.width / minHeaderCells)
 	add(p.labelled("headers", headers), (height-len(lines))/2)
 	omitted += moreHeaders // each has a line in the open record
-	value, note := p.previewValue(height - len(lines))
+	p.height = height - len(lines)
+	value, note, folded := p.previewValue()
 	lines = append(lines, value...)
 
 	shown := min(len(lines), height)
-	return layout{lines: lines[:shown], hidden: omitted + len(lines) - shown, note: note}
+	return layout{lines: lines[:shown], hidden: omitted + len(lines) - shown, note: note, folded: folded}
 }
 
 func (p page) keyParts() []ui.Line {
@@ -109,19 +110,21 @@ func (p page) flow(line ui.Line, parts []ui.Line, gapBefore func(part int) int) 
 }
 
 // previewValue returns the lines of the value, and its size and kind. JSON gets as many lines as the height allows.
-func (p page) previewValue(height int) (lines []ui.Line, note ui.Line) {
+func (p page) previewValue() (lines []ui.Line, note ui.Line, folded int) {
 	r := p.record
 	decoded := r.ValueAs.WithoutSchema(r.Value)
 	inner := p
 	if p.width >= minLabelled {
 		inner.width -= labelWidth - 2 // a block is indented by 2
+	} else {
+		inner.height-- // the label has a line
 	}
-	block := inner.block("Value", r.Value, decoded, r.Cut.Value)
+	block, folded := inner.block("Value", r.Value, decoded, r.Cut.Value)
 	switch {
 	case r.Value == nil:
-		return []ui.Line{label("value").Add(themes.Faint, "(tombstone)")}, nil
+		return []ui.Line{label("value").Add(themes.Faint, "(tombstone)")}, nil, 0
 	case len(block) == 1:
-		return []ui.Line{label("value").Add(themes.Faint, "(empty)")}, nil
+		return []ui.Line{label("value").Add(themes.Faint, "(empty)")}, nil, 0
 	}
 	note, lines = trimIndent(block[0][1:]), block[1:]
 
@@ -131,20 +134,20 @@ func (p page) previewValue(height int) (lines []ui.Line, note ui.Line) {
 		lines = slices.Insert(lines, 0, label("value"))
 	}
 	switch {
-	case isJSON && len(lines) > height:
-		if lines = p.flowJSON(content, true); len(lines) > height {
+	case isJSON && len(lines) > p.height:
+		if lines = p.flowJSON(content, true); len(lines) > p.height {
 			lines = p.flowJSON(content, false)
 		}
-		return lines, note
+		return lines, note, 0
 	case p.width < minLabelled:
-		return lines, note
+		return lines, note, folded
 	}
 	name := "value"
 	for i, line := range lines {
 		lines[i] = append(ui.Line{}.Dim(name).Gap(labelWidth-2-len(name)), line...)
 		name = ""
 	}
-	return lines, note
+	return lines, note, folded
 }
 
 // flowJSON puts as many fields into each line as fit. With lineByField, each outermost field begins a line.

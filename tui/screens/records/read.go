@@ -31,6 +31,8 @@ func (s *Screen) Enter() []ui.Request {
 	}
 	wasLeftEarly := s.searchedFilter == "" && len(s.window.records) == 0 && !s.progress.Live // before its first records came
 	switch {
+	case wasLeftEarly && s.group != "":
+		return s.startAtCommit()
 	case wasLeftEarly, s.window.to == nil && (!away || s.restored != "" || s.latest):
 		return s.restart(s.start)
 	case s.follow && s.stream == still:
@@ -51,7 +53,7 @@ func (s *Screen) Leave() []ui.Request {
 // restart reads from another position.
 func (s *Screen) restart(start records.Start) []ui.Request {
 	s.start, s.window, s.rows, s.waiting, s.found, s.searchedBefore, s.problem = start, window{}, nil, 0, 0, 0, ""
-	s.hiddenProbes = 0
+	s.hiddenProbes, s.tracksCommit = 0, false
 	s.counted, s.columnsProblem, s.startNote = nil, "", ""
 	s.lost.isOnly = false
 	if s.text != s.searchedFilter {
@@ -137,7 +139,7 @@ func (s *Screen) newest() []ui.Request {
 	if s.latest {
 		return s.choose(len(s.rows) - 1)
 	}
-	s.waiting = 0
+	s.waiting, s.tracksCommit = 0, false
 	isComplete := s.readsNewest() && !s.several.follows
 	if (s.stream == newer || isComplete) && s.progress.Live {
 		s.follow = true

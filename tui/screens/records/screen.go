@@ -22,7 +22,9 @@ type Screen struct {
 	topic      string // empty for several
 	several    several
 	partitions []int32 // the partition, nil for all
+	group      string  // from which the tail was opened
 	data       contract.Data
+	groups     map[string]topicGroups // cached for the data
 	start      records.Start
 	startNote  string // why reading started at another offset than requested
 	detour     detour
@@ -53,9 +55,11 @@ type Screen struct {
 	hiddenProbes   int      // in the window
 	follow         bool     // the latest record is selected, and new ones move the others up
 	chosen         identity // the selected record while follow is off
+	tracksCommit   bool     // the cursor moves with the commits of the group
 	waiting        int      // new rows since follow was switched off
 
 	topicWidth      int
+	pendingWidth    int
 	keyWidth        int // the widest key in cells
 	numericKeyWidth int
 	offsetWidth     int
@@ -98,6 +102,7 @@ type Screen struct {
 	open         bool // the selected record is open
 	scroll       int  // its first line
 	raw          bool
+	unfolded     bool
 	cachedLayout layout
 	page         int
 	hidden       bool // another screen is open
@@ -134,7 +139,7 @@ const (
 )
 
 // New returns the screen of "topic" or "topic/partition", which starts with the latest records, of "topic/partition@offset", or of the text
-// of a [contract.Scope].
+// of a [contract.Scope] or of [contract.AsReadBy].
 func New(name string) *Screen {
 	if contract.IsScope(name) {
 		return newForScope(name)
@@ -142,6 +147,7 @@ func New(name string) *Screen {
 	place, position, _ := strings.Cut(name, "@")
 	s := newTail(place)
 	s.name = name
+	_, s.group = contract.CutGroup(name)
 	if offset, err := strconv.ParseInt(position, 10, 64); err == nil && s.partitions != nil {
 		s.start = records.Start{Kind: records.StartOffset, Offset: offset}
 		s.wanted, s.named = &offset, &offset
@@ -163,14 +169,19 @@ func newTail(name string) *Screen {
 func (s *Screen) Update(msg any) []ui.Request {
 	switch msg := msg.(type) {
 	case contract.Data:
-		s.data, s.page = msg, max(msg.Page, 1)
+		s.data, s.page, s.groups = msg, max(msg.Page, 1), nil
 		s.events.opened = cmp.Or(s.events.opened, msg.Now)
 		if len(msg.Events) != s.events.read {
 			s.noteEvents()
 		}
-		return append(s.readStripOnce(), s.settleTransactions()...)
+		return slices.Concat(s.trackCommit(), s.readStripOnce(), s.settleTransactions())
 	case contract.Selection:
 		s.takeSelection(msg)
+		if s.group != "" && s.window.to != nil { // the user has opened it again
+			s.SetFilter("")
+			s.setPartitions(New(s.name).partitions)
+			return s.startAtCommit()
+		}
 		return s.selectNamed(msg)
 	case contract.Done:
 		s.noteSent(msg)
@@ -257,6 +268,7 @@ func (s *Screen) selected() *records.Record {
 
 // choose selects a row, and reads more records near the ends of the window.
 func (s *Screen) choose(to int) []ui.Request {
+	s.tracksCommit = false
 	if len(s.rows) == 0 {
 		switch {
 		case s.stream != still || !s.unfinished():
@@ -332,10 +344,10 @@ func (s *Screen) Raw() any {
 	return nil
 }
 
-// Interest implements contract.Interested. The title shows the topic's write rate.
+// Interest implements contract.Interested. The title shows the topic's write rate. Only an open record asks for the groups.
 func (s *Screen) Interest() interests.Interest {
 	if s.topic == "" {
-		return interests.Interest{}
+		return interests.Interest{Groups: s.open}
 	}
-	return interests.Interest{Offsets: []string{s.topic}}
+	return interests.Interest{Offsets: []string{s.topic}, Groups: s.open}
 }

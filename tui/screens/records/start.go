@@ -149,6 +149,9 @@ func (s *Screen) from() string {
 	if s.partitions != nil {
 		text = fmt.Sprintf("partition %d ", s.partitions[0])
 	}
+	if s.tracksCommit {
+		return strings.TrimSpace(text)
+	}
 	switch s.start.Kind {
 	case records.StartBeginning:
 		return text + "from the beginning"

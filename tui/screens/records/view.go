@@ -3,6 +3,8 @@ package records
 import (
 	"cmp"
 	"fmt"
+	"math"
+	"slices"
 	"strings"
 
 	"kdrill/admin/records"
@@ -34,6 +36,8 @@ func (s *Screen) Title(f contract.Frame) (left, right ui.Line) {
 	case s.problem != "":
 		left = left.Gap(2).Add(themes.Bad, "ended")
 	case s.readsNewest() && !s.several.follows && !s.latest:
+	case s.tracksCommit && !s.follow:
+		left = left.Gap(2).Add(themes.Good, "following the commit")
 	case s.follow:
 		left = left.Gap(2).Add(themes.Good, "following")
 	case s.latest:
@@ -156,7 +160,7 @@ func (s *Screen) View(f contract.Frame) string {
 	if s.follow && s.focus == onList {
 		top = s.lanesSlot(f)
 	}
-	const wideEnough, previewWidth, tallEnough = 160, 40, 32
+	const wideEnough, previewWidth, tallEnough = 160, 40, 28
 	hasFewMatches := s.searchedFilter != "" && len(s.rows) < f.Height/2
 	if s.follow && !hasFewMatches && f.Width < wideEnough && f.Page < tallEnough && !s.hasDeadLetters {
 		preview.Draw = nil
@@ -174,11 +178,18 @@ func (s *Screen) View(f contract.Frame) string {
 func (s *Screen) drawOpen(f contract.Frame) string {
 	pane := ui.Pane{Focused: true}
 	pane.Title, pane.Note = s.Title(f)
-	lines := s.detail(f)
+	groups := append(s.groupLines(s.selected(), f.Names, f.Width-ui.Margin, math.MaxInt), nil)
+	lines := s.detail(f, f.Area().Inside().Height-len(groups))
+	if len(groups) > 1 {
+		lines = slices.Concat(lines[:s.cachedLayout.groupsAt], groups, lines[s.cachedLayout.groupsAt:])
+	}
 	beyond := max(len(lines)-f.Area().Inside().Height, 0)
 	s.cachedLayout.hidden = beyond
 	if s.scroll < beyond {
 		pane.Footer = ui.Hint("j", human.More(beyond-s.scroll, "line"))
+	}
+	if s.cachedLayout.folded > 0 {
+		pane.Footer = append(ui.Hint("enter", "unfolds").Gap(min(len(pane.Footer), 1)*columnGap), pane.Footer...)
 	}
 	return pane.Lines(f.Area(), lines[min(s.scroll, beyond):]...)
 }
@@ -187,7 +198,15 @@ func (s *Screen) drawOpen(f contract.Frame) string {
 func (s *Screen) drawPreview(f contract.Frame) string {
 	r := s.selected()
 	pane := ui.Titled(fmt.Sprintf("Partition %d, offset %d", r.Partition, r.Offset))
-	lines := s.detail(f)
+	var groups []ui.Line
+	height := f.Area().Inside().Height
+	if !s.follow || s.searchedFilter != "" { // the newest record of a tail is newer than each known commit
+		groups = s.groupLines(r, f.Names, f.Width-ui.Margin, height/2)
+	}
+	if len(groups) > 0 && height > 12 {
+		groups = append(groups, nil)
+	}
+	lines := slices.Concat(groups, s.detail(f, max(height-len(groups), 1)))
 	pane.Note = s.cachedLayout.note
 	if s.topic == "" {
 		pane.Title = ui.Styled(themes.Strong, r.Topic).Dim(fmt.Sprintf("/%d offset %d", r.Partition, r.Offset))
@@ -197,6 +216,8 @@ func (s *Screen) drawPreview(f contract.Frame) string {
 	}
 	if more := s.cachedLayout.hidden; more > 0 {
 		pane.Footer = ui.Hint("enter", human.More(more, "line"))
+	} else if s.cachedLayout.folded > 0 {
+		pane.Footer = ui.Hint("enter", "shows more")
 	}
 	return pane.Lines(f.Area(), lines...)
 }
