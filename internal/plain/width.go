@@ -71,6 +71,9 @@ func Width(text string) (width int) {
 
 // Head returns the beginning of a text that fits into a width.
 func Head(text string, width int) string {
+	if head := text[:min(len(text), max(width, 0)+1)]; !strings.ContainsFunc(head, func(r rune) bool { return r < ' ' || r > '~' }) {
+		return head[:min(len(head), max(width, 0))] // most rows are cut in ASCII
+	}
 	end := 0
 	for g := range graphemes(text) {
 		if width -= g.width(); width < 0 {
