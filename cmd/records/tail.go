@@ -59,7 +59,8 @@ func NewTail(a *cli.App) *cobra.Command {
 			"These outputs end at an open transaction. " +
 			"If it has outlived its timeout, or a filter cannot examine a record, the status is 4.",
 		Example: "  kdrill tail orders -f\n  kdrill tail orders payments --since 10m\n  kdrill tail --all-topics --filter ORD-10100\n" +
-			"  kdrill tail --unread-by billing\n  kdrill tail orders --since 13:00 --until 14:00 -o csv\n  kdrill tail orders --format '%o %k %h %s\\n'",
+			"  kdrill tail --unread-by billing\n" +
+			"  kdrill tail orders --since 13:00 --until 14:00 -o csv\n  kdrill tail orders --format '%o %k %h %s\\n'",
 		Annotations: map[string]string{cli.ScopeKey: string(cli.Brokers), cli.ExtraOutput: csvOutput},
 		Args:        func(cmd *cobra.Command, topics []string) error { return f.checkTopics(cmd, topics) },
 		RunE:        func(cmd *cobra.Command, args []string) error { return runTail(a, cmd, f, args) },
@@ -71,7 +72,8 @@ func NewTail(a *cli.App) *cobra.Command {
 	flags.BoolVar(&f.beginning, "from-beginning", false, "start at the first record")
 	flags.StringVar(&f.since, "since", "", "start at a time: 10m ago, 13:00, 2006-01-02T15:04:05Z or milliseconds since 1970")
 	flags.StringVar(&f.until, "until", "", "end before a time, in the forms of --since")
-	flags.StringVar(&f.unreadBy, "unread-by", "", "start at the committed offsets of a group, in its topics if none is given; commits nothing")
+	flags.StringVar(&f.unreadBy, "unread-by", "",
+		"start at the committed offsets of a group, in its topics if none is given; commits nothing")
 	flags.StringArrayVar(&f.filters, "filter", nil, "print only the records that match a filter")
 	for _, flag := range []struct{ name, field, usage string }{
 		{"key", "key", "the same as --filter key:REGEX"},

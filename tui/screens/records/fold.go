@@ -54,8 +54,8 @@ func (o outline) oneLine(at int) string {
 	return line
 }
 
-// fold shortens indented JSON to the height of the page, and returns the number of folded objects and arrays. Small ones get a single line. The others
-// open from the outside in while they have room. The outermost one is always open, and so is each one with a match of the search.
+// fold shortens indented JSON to the height of the page, and returns the number of folded objects and arrays. Small ones get a single
+// line. The others open from the outside in while they have room. The outermost one is always open, and so is each one with a match.
 func (p page) fold(text string) (_ string, folded int) {
 	if strings.Count(text, "\n") < p.height {
 		return text, 0

@@ -45,9 +45,11 @@ func TestARecordListsTheGroupsOfItsTopic(t *testing.T) {
 		"share group, may have acknowledged it": {3, func(_ *admin.Snapshot, g *admin.Group, p *admin.GroupLag) {
 			g.Type, p.Lag = admin.Share, 1
 		}},
-		"billing unknown: timed out":    {10, func(_ *admin.Snapshot, g *admin.Group, _ *admin.GroupLag) { g.Error = "timed out" }},
-		"some groups could not be read": {10, func(_ *admin.Snapshot, g *admin.Group, _ *admin.GroupLag) { *g = admin.Group{Error: "denied"} }},
-		"groups not read yet":           {10, func(s *admin.Snapshot, _ *admin.Group, _ *admin.GroupLag) { *s = admin.Snapshot{} }},
+		"billing unknown: timed out": {10, func(_ *admin.Snapshot, g *admin.Group, _ *admin.GroupLag) { g.Error = "timed out" }},
+		"some groups could not be read": {10, func(_ *admin.Snapshot, g *admin.Group, _ *admin.GroupLag) {
+			*g = admin.Group{Error: "denied"}
+		}},
+		"groups not read yet": {10, func(s *admin.Snapshot, _ *admin.Group, _ *admin.GroupLag) { *s = admin.Snapshot{} }},
 		"your login may not see all groups": {10, func(s *admin.Snapshot, _ *admin.Group, _ *admin.GroupLag) {
 			s.Hidden = []string{admin.HiddenGroups}
 		}},
@@ -131,7 +133,9 @@ func TestLargeObjectsAndArraysFold(t *testing.T) {
 	}
 	s := open("")
 	got := see(s, 80, 24)
-	for _, want := range []string{`  "address": {"city": "Seoul", "zip": [1, 2]},`, `▸ "history": [30 items],`, `"paid": true`, "enter unfolds"} {
+	for _, want := range []string{
+		`  "address": {"city": "Seoul", "zip": [1, 2]},`, `▸ "history": [30 items],`, `"paid": true`, "enter unfolds",
+	} {
 		if !strings.Contains(got, want) {
 			t.Errorf("%q is missing in\n%s", want, got)
 		}
