@@ -87,8 +87,8 @@ func (m *Model) keys() []ui.Key {
 	}
 	help := func() []ui.Request { return ui.InOrder(m.router.help(m.keys())) }
 	menu := func() []ui.Request {
-		keys := append(m.router.screen().Keys(), m.filterKey(), m.lock.key())
-		return []ui.Request{ui.Ask{Overlay: ui.ScreenMenu(m.router.chosenName(), keys, m.router.here().Row().Guide.Menu)}}
+		keys := append(m.router.screen().Keys(), m.lock.key())
+		return []ui.Request{ui.Ask{Overlay: ui.ScreenMenu(m.router.chosenName(), keys)}}
 	}
 	freeze := func() []ui.Request { return ui.InOrder(m.playback.ToggleFreeze()) }
 	keys := []ui.Key{

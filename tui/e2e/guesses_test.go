@@ -86,7 +86,7 @@ func TestAStrayKeyNamesTheOneThatWasMeant(t *testing.T) {
 }
 
 func TestMenusBeginWithWhatIsNeededMost(t *testing.T) {
-	first := map[screens.Place]string{{Screen: contract.NodesScreen}: "K P X R", onOrders: "enter t p n a e", onTopics: "enter t p n"}
+	first := map[screens.Place]string{{Screen: contract.NodesScreen}: "enter l v", onOrders: "enter t", onTopics: "enter t"}
 	for p, want := range first {
 		onScreen(t, uitest.Healthy(), p, func(c *console) {
 			c.records(3)

@@ -142,8 +142,8 @@ func TestTheConsoleFollowsTheUsersKeys(t *testing.T) {
 		c.sees("No topic has problems. Press Q to see all.")
 		c.send(tea.WindowSizeMsg{Width: 80, Height: 30}) // so that the menu shows the key
 		c.keys("Q", "y")
-		c.sees("j      create a topic", "n down")
-		c.keys("j")
+		c.sees("j  create a topic")
+		c.keys("j", "enter")
 		c.sees("Create a topic")
 		c.keys("n", "j", "Z") // a form takes them as text
 		c.sees("njZ")

@@ -15,7 +15,7 @@ func TestOnlyHarmfulActsPreselectCancel(t *testing.T) {
 	for _, tt := range []struct{ data, keys, chosen, shownKeys string }{
 		{"healthy", "K", "[ Cancel ]", "y and then enter to confirm   esc cancel"},
 		{"healthy", "R", "[ Cancel ]", "y and then enter to confirm"},
-		{"healthy", "2 x enter f", "[ Cancel ]", "y and then enter to confirm"},
+		{"healthy", "2 x o t h e r enter f", "[ Cancel ]", "y and then enter to confirm"},
 		{"healthy", "3 D", "[ Cancel ]", "enter continue   esc cancel"},
 		{"healthy", "8 R", "[ Cancel ]", "y and then enter to confirm"},
 		{"healthy", "B", "[ Play it ]", "tab choose   enter confirm   esc cancel"},

@@ -180,7 +180,8 @@ func TestTextAfterASlashInTheMenuIsNoAction(t *testing.T) {
 		c.data(uitest.Healthy())
 
 		c.keys("3", "x", "/", "n", "t", "enter")
-		c.sees("(/nt)")
+		c.sees("/nt", "No action matches.")
+		c.did()
 	})
 }
 

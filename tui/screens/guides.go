@@ -10,8 +10,6 @@ type guide struct {
 	// Hints has default keys in the order of the footer, which shows the first [tui.maxHints] that can act. So the list also has the keys
 	// of other selections, and those that step in where a cluster allows no faults.
 	Hints string
-	// Menu has the keys that lead the menu, if the screen needs them more often than others do.
-	Menu string
 	Page []Section // the help, two sections side by side
 }
 
@@ -23,9 +21,6 @@ type Section struct {
 
 // Entry is a line of help. Its text fits into half of 80 columns.
 type Entry struct{ Keys, Text string }
-
-// nodeFaults lead the menu wherever the selection is a node.
-const nodeFaults = "K P X R"
 
 // The two steps of a measurement.
 var (
@@ -44,7 +39,6 @@ var Everywhere = Section{"Everywhere", []Entry{
 
 var overviewGuide = guide{
 	Hints: "K P X R F enter e d h N W n + l A / q",
-	Menu:  nodeFaults,
 	Page: []Section{
 		{"Fail the node", []Entry{
 			{"K", "kill it"},
@@ -76,7 +70,6 @@ var overviewGuide = guide{
 
 var nodesGuide = guide{
 	Hints: "K P X R enter l v I e /",
-	Menu:  nodeFaults,
 	Page: []Section{
 		{"Fail the node", []Entry{
 			{"K", "kill it"},
@@ -108,7 +101,6 @@ var nodesGuide = guide{
 
 var replicasGuide = guide{
 	Hints: "enter t / K P w e",
-	Menu:  nodeFaults,
 	Page: []Section{
 		{"Look", []Entry{
 			{"enter", "open the partition's topic"},
@@ -146,7 +138,6 @@ var logGuide = guide{
 
 var placementGuide = guide{
 	Hints: "right K P X enter v i /",
-	Menu:  nodeFaults,
 	Page: []Section{
 		{"What if it dies?", []Entry{
 			{"right left", "choose a broker or a rack"},
@@ -227,7 +218,6 @@ var pickGuide = guide{
 
 var topicGuide = guide{
 	Hints: "K P X R enter e u t p v + /",
-	Menu:  nodeFaults,
 	Page: []Section{
 		{"Fail a replica", []Entry{
 			{"left right", "choose the replica"},
@@ -308,7 +298,6 @@ var groupGuide = guide{
 
 var recordsGuide = guide{
 	Hints: "esc = f F / enter o O p K P J t left right c a",
-	Menu:  "= O o",
 	Page: []Section{
 		{"Read", []Entry{
 			{"f", "freeze, or follow"},
@@ -369,7 +358,6 @@ var timelineGuide = guide{
 
 var quorumGuide = guide{
 	Hints: "K P X R l v /",
-	Menu:  nodeFaults,
 	Page: []Section{
 		{"Fail the node", []Entry{
 			{"K", "kill it"},

@@ -157,7 +157,7 @@ func (s *Screen) Keys() []ui.Key {
 		},
 		ask.MarkKey(s.data, one, several),
 		ui.Key{
-			Keys: "m", Does: "move all replicas away from the broker, or from the marked ones", Task: ui.Rehearsing, Not: writes,
+			Keys: "m", Does: "move all replicas away from the broker, or from the marked ones", Task: ui.Changing, Not: writes,
 			Act: func() []ui.Request { return verbs.MoveOff(chosen) },
 		},
 		ui.Key{Keys: "F", Does: "show only nodes with problems, or all", Act: func() []ui.Request {
@@ -211,7 +211,7 @@ func (s *Screen) repairKeys(node, several string) []ui.Key {
 	}
 	return []ui.Key{
 		{
-			Does: "move the leaders away from the broker", Task: ui.Rehearsing,
+			Does: "move the leaders away from the broker", Task: ui.Changing,
 			Not: cmp.Or(s.data.Access.NoWrites, several, notBroker(s.nodes, node)),
 			Act: func() []ui.Request {
 				i := slices.IndexFunc(s.nodes, func(n contract.Node) bool { return n.Name == node })

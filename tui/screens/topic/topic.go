@@ -296,7 +296,7 @@ func (s *Screen) Keys() []ui.Key {
 	writes := s.data.Access.NoWrites
 	keys = append(keys,
 		ui.Key{
-			Keys: "t", Does: "tail its records", Hint: "tail",
+			Keys: "t", Does: "tail its records", Label: "tail the topic", Hint: "tail",
 			Act: func() []ui.Request { return s.Selected().Open(contract.RecordsScreen, s.name) },
 		},
 		contract.Scope{Topics: []string{s.name}}.CountKey(""),
@@ -359,7 +359,7 @@ func (s *Screen) partitionKeys() []ui.Key {
 		none = s.Selection() + " has no leader"
 	}
 	return []ui.Key{
-		{Keys: "enter", Does: "tail the records of the partition", Not: none, Act: func() []ui.Request {
+		{Keys: "enter", Does: "tail the records of the partition", Label: "tail the partition", Not: none, Act: func() []ui.Request {
 			return s.Selected().Open(contract.RecordsScreen, s.Selection())
 		}},
 		{
@@ -371,7 +371,7 @@ func (s *Screen) partitionKeys() []ui.Key {
 			Not: writes,
 			Act: func() []ui.Request { return verbs.AskElectUnclean(s.chosen()) },
 		},
-		{Keys: "m", Does: "move replicas to other brokers", Task: ui.Rehearsing, Not: writes, Act: s.move},
+		{Keys: "m", Does: "move replicas to other brokers", Task: ui.Changing, Not: writes, Act: s.move},
 	}
 }
 

@@ -75,7 +75,7 @@ func (s *Screen) Keys() []ui.Key {
 			Task: ui.Rehearsing, Not: writes, Act: s.elect,
 		},
 		{
-			Keys: "m", Does: "move replicas, or change their number", Task: ui.Rehearsing, Not: writes,
+			Keys: "m", Does: "move replicas, or change their number", Task: ui.Changing, Not: writes,
 			Act: func() []ui.Request {
 				return ask.MoveTopics(s.data, chosen, nil)
 			},

@@ -97,7 +97,7 @@ var Actions = []Action{
 	{"rehearse", "ctrl+t", "", Navigating, "try on a local copy, or go back"},
 
 	{"help", "?", "", Handling, "show the keys of the screen, and then all keys"},
-	{"menu", "x", "", Handling, "list the actions that are possible now, also those without a key"},
+	{"menu", "x", "", Handling, "list the possible actions, also those without a key; typing filters them"},
 	{"cancel", "", "esc backspace", Handling, "clear marks or a filter, or go back"},
 	{"back", "q", "", Handling, "go back, or quit"},
 	{"read-only", "ctrl+o", "", Handling, "allow changes on a read-only cluster, or make it read-only again"},

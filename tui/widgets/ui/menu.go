@@ -5,100 +5,132 @@ import (
 	"slices"
 	"strings"
 	"unicode"
+	"unicode/utf8"
 
 	tea "charm.land/bubbletea/v2"
-
-	"kdrill/internal/human"
-	"kdrill/themes"
 )
 
-// Menu is a list of choices. Their keys are its own, unless it is the menu of a screen.
+// Menu is a list of choices. If they have keys of their own, a key chooses. Otherwise, and in the menu of a screen, typing filters them.
 type Menu struct {
 	Title string
 	Items []Key
 	// OnDigit takes a digit that no item has, as the beginning of a number. It may be nil.
 	OnDigit func(digit string) []Request
 
-	at         int
-	typed      string // in a list of names
-	all        []Key  // that list without its filter
+	at         int // -1 if enter would choose nothing
+	typed      string
+	all        []Key // the items without the filter, also the actions of a screen that cannot act now
 	isOfScreen bool
-	hidden     []Key // the actions of the screen that cannot act now, and its filter
 }
 
 // NewMenu returns a menu of choices. It also lists those that are not possible, with the reason.
 func NewMenu(title string, choices []Key) *Menu { return &Menu{Title: title, Items: choices} }
 
 // byNeed has the keys in the order of how often their actions are needed. noKey stands for the actions that only the menu has.
-var byNeed = strings.Fields("enter t p n a e c f + l v d A * J L w space = F " + noKey + " K P X R I m E W")
+var byNeed = strings.Fields("= O o enter t p n a N e c f + l v d A * J L w space F K P X R " + noKey + " I m E W")
 
 const noKey = "(menu)"
 
-// need returns the place of an action in a menu. The keys of first precede all others, and what destroys comes last.
-func need(k Key, first []string) int {
-	order := slices.Concat(first, byNeed)
-	switch at := slices.Index(order, cmp.Or(k.first(), noKey)); {
-	case k.Destroys || k.Has("D"):
-		return len(order) + 1
+func (k Key) destroys() bool { return k.Destroys || k.Has("D") }
+
+// need returns the place of an action in its group. What destroys comes last.
+func need(k Key) int {
+	switch at := slices.Index(byNeed, cmp.Or(k.first(), noKey)); {
+	case k.destroys():
+		return len(byNeed) + 1
 	case at < 0:
-		return len(order)
+		return len(byNeed)
 	default:
 		return at
 	}
 }
 
-// ScreenMenu returns the menu of the actions of a screen that are possible now, the most needed ones first. first has the keys that
-// this screen needs more often than others do, separated by spaces.
-func ScreenMenu(title string, keys []Key, first string) *Menu {
-	m := &Menu{Title: title, isOfScreen: true}
-	for _, k := range keys {
-		switch {
-		case k.Has("/"): // otherwise the letters of a search would run actions
-			m.hidden = append(m.hidden, k)
-		case k.Task == Navigating || k.Does == "":
-		case k.Not != "":
-			m.hidden = append(m.hidden, k)
-		default:
-			m.Items = append(m.Items, k)
-		}
+// menuGroups are the headings in the menu of a screen.
+var menuGroups = []string{"Look", "Change", "Break"}
+
+// groupOf returns an index of menuGroups. Traffic, elections and lessons belong to a rehearsal, but break nothing.
+func groupOf(k Key) int {
+	switch {
+	case k.Task == Looking:
+		return 0
+	case k.Task == Rehearsing && !slices.Contains(strings.Fields("+ - W E B e n M"), k.first()):
+		return 2
 	}
-	leading := strings.Fields(first)
-	slices.SortStableFunc(m.Items, func(a, b Key) int { return need(a, leading) - need(b, leading) })
-	m.at = slices.IndexFunc(m.Items, func(k Key) bool { return !k.Destroys && !k.Has("D") })
+	return 1
+}
+
+// ScreenMenu returns the menu of the actions of a screen that are possible now. A filter also finds the others, with their reasons.
+func ScreenMenu(title string, keys []Key) *Menu {
+	m := &Menu{Title: title, isOfScreen: true}
+	m.all = slices.DeleteFunc(slices.Clone(keys), func(k Key) bool { return k.Task == Navigating || k.Does == "" })
+	slices.SortStableFunc(m.all, func(a, b Key) int { return cmp.Or(groupOf(a)-groupOf(b), need(a)-need(b)) })
+	m.setFilter("")
 	return m
 }
 
-// Press implements Overlay. The key of an item chooses it, too.
+// Press implements Overlay.
 func (m *Menu) Press(k tea.KeyPressMsg) (bool, []Request) {
-	if m.filter(k) {
+	switch {
+	case !m.filters():
+	case k.Code == tea.KeyBackspace:
+		_, size := utf8.DecodeLastRuneInString(m.typed)
+		m.setFilter(m.typed[:len(m.typed)-size])
+		return false, nil
+	case k.Text != "":
+		if m.isOfScreen { // its words are English, whatever the layout
+			k.Text = latin(k.Text)
+		}
+		m.setFilter(strings.TrimLeft(m.typed+k.Text, "/ "))
 		return false, nil
 	}
 	return m.choose(k)
 }
 
-// listsNames reports whether no item has a key. Typing then filters them.
-func (m *Menu) listsNames() bool {
-	return !m.isOfScreen && !slices.ContainsFunc(m.Items, func(k Key) bool { return k.Keys != "" })
+func (m *Menu) filters() bool {
+	return m.isOfScreen || !slices.ContainsFunc(m.Items, func(k Key) bool { return k.Keys != "" })
 }
 
-// filter reports whether a key belongs to a typed name. It ignores a letter that would leave no item.
-func (m *Menu) filter(k tea.KeyPressMsg) bool {
-	typed := m.typed + k.Text
-	if k.Code == tea.KeyBackspace {
-		typed = ""
-	}
-	if !m.listsNames() || typed == m.typed {
-		return false
-	}
-
+// setFilter lists the items that match, and selects the best one. Without a filter, it never selects one that destroys.
+func (m *Menu) setFilter(typed string) {
 	if m.all == nil {
 		m.all = m.Items
 	}
-	lacks := func(item Key) bool { return !strings.Contains(strings.ToLower(item.Does), strings.ToLower(typed)) }
-	if matches := slices.DeleteFunc(slices.Clone(m.all), lacks); len(matches) > 0 {
-		m.Items, m.typed, m.at = matches, typed, 0
+	m.typed, m.Items, m.at = typed, m.matches(typed), -1
+	for i, item := range m.Items {
+		if (typed != "" || !item.destroys()) && (m.at < 0 || m.fit(item, typed) > m.fit(m.Items[m.at], typed)) {
+			m.at = i
+		}
 	}
-	return true
+}
+
+func (m *Menu) matches(typed string) []Key {
+	return slices.DeleteFunc(slices.Clone(m.all), func(item Key) bool { return m.fit(item, typed) == 0 })
+}
+
+// fit returns 0 for an item that a filter hides, and a greater number for a better match.
+func (m *Menu) fit(item Key, typed string) int {
+	words := strings.Fields(strings.ToLower(typed))
+	hasWords := func(text string) bool {
+		text = " " + strings.ToLower(text)
+		return !slices.ContainsFunc(words, func(word string) bool { return !strings.Contains(text, " "+word) })
+	}
+	ascending := []bool{strings.Contains(strings.ToLower(item.Does), strings.ToLower(typed))}
+	switch {
+	case m.isOfScreen && typed == "":
+		ascending[0] = item.Not == ""
+	case m.isOfScreen:
+		inLabel := hasWords(item.Brief())
+		ascending = []bool{
+			hasWords(item.Brief() + " " + item.Does + " " + item.Hint + " " + menuGroups[groupOf(item)]), inLabel, inLabel && item.Not == "",
+			item.Not == "" && strings.HasPrefix(item.Brief(), strings.ToLower(typed)), typed == item.Shown(),
+		}
+	}
+	for i, holds := range slices.Backward(ascending) {
+		if holds {
+			return i + 1
+		}
+	}
+	return 0
 }
 
 func (m *Menu) choose(k tea.KeyPressMsg) (bool, []Request) {
@@ -109,35 +141,39 @@ func (m *Menu) choose(k tea.KeyPressMsg) (bool, []Request) {
 		return true, m.OnDigit(k.Text)
 	}
 
-	name := Meant(k)
-	if _, isTaken := Find(m.Items, name); !isTaken { // as in a table
-		name = cmp.Or(map[string]string{"g": "home", "G": "end"}[name], name)
-	}
-	switch name {
+	last := len(m.Items) - 1
+	switch Meant(k) {
 	case "esc", "q", "x":
 		return true, nil
 	case "j", "down":
-		m.at = max(0, min(m.at+1, len(m.Items)-1))
-		return false, nil
+		m.at = min(m.at+1, last)
 	case "k", "up":
-		m.at = max(m.at-1, 0)
-		return false, nil
-	case "home", "pgup":
-		m.at = 0
-		return false, nil
-	case "end", "pgdown":
-		m.at = max(0, len(m.Items)-1)
-		return false, nil
+		m.at = min(max(m.at-1, 0), last)
+	case "g", "home", "pgup":
+		m.at = min(0, last)
+	case "G", "end", "pgdown":
+		m.at = last
+	case "right":
+		m.stepGroup(1)
+	case "left":
+		m.stepGroup(-1)
 	case "enter":
-		if len(m.Items) == 0 || m.at < 0 {
-			return true, nil
+		if m.at < 0 || last < 0 { // the next letters must not reach the screen
+			return false, nil
 		}
 		return true, m.own(m.Items[m.at]).Press()
 	}
-	if item, ok := Find(slices.Concat(m.Items, m.hidden), name); ok && m.isOfScreen {
-		return true, item.Press()
-	}
 	return false, nil
+}
+
+// stepGroup selects the first item of the next or the previous group.
+func (m *Menu) stepGroup(by int) {
+	for i := m.at; m.isOfScreen && 0 <= i && i < len(m.Items); i += by {
+		if group := groupOf(m.Items[i]); group != groupOf(m.Items[m.at]) {
+			m.at = slices.IndexFunc(m.Items, func(k Key) bool { return groupOf(k) == group })
+			return
+		}
+	}
 }
 
 func (m *Menu) own(item Key) Key {
@@ -145,81 +181,18 @@ func (m *Menu) own(item Key) Key {
 	return item
 }
 
-// Box implements Overlay.
-func (m *Menu) Box(f Area) Box {
-	const minRows = 13
-	const around = Border + 1 // with the footer
-	notes := m.explanation(f)
-	lines, selected := m.lines(), max(m.at, 0)
-	room := max(1, min(f.Height-around-len(notes), max(f.Height*3/5, minRows)))
-	from := max(0, min(selected-room+1, len(lines)-room))
-
-	title := Styled(themes.Strong, m.Title)
-	if m.typed != "" {
-		title = title.Add(themes.Accent, "  /"+Clean(m.typed))
-	}
-	if below := len(lines) - from - room; below > 0 {
-		title = title.Dim("  " + human.More(below, "") + " below")
-	}
-	shown := lines[from:min(from+room, len(lines))]
-	widest := slices.MaxFunc(lines, func(a, b Line) int { return a.Width() - b.Width() }).Width()
-	shown[0] = shown[0].Gap(min(widest, f.Width-BoxMargins) - shown[0].Width()) // so that scrolling moves no border
-	return Box{Title: title, Lines: slices.Concat(shown, notes)}
-}
-
-func (m *Menu) lines() (lines []Line) {
-	if len(m.Items) == 0 {
-		return []Line{Styled(themes.Faint, "  No action is possible here.")}
-	}
-	width := 7
-	for _, item := range m.Items {
-		width = max(width, Width(m.own(item).Shown())+1)
-	}
-
-	for i, item := range m.Items {
-		line, role := Line{}.Text("  "), themes.Text
-		if i == m.at {
-			line, role = Line{}.Add(themes.Accent, "> "), themes.Strong
-		}
-		if item.Not != "" {
-			role = themes.Faint
-		}
-		lines = append(lines, line.Add(themes.Key, Fit(m.own(item).Shown(), width, false)).Add(role, item.Brief()))
-	}
-	return lines
-}
-
-// explanation returns what the selected item does, or why it has no effect. Its size is the same for all items, so that the menu stays
-// in place.
-func (m *Menu) explanation(f Area) (lines []Line) {
-	const usualWidth = 50
-	width := min(usualWidth, f.Width-BoxMargins)
-	for i, item := range m.Items {
-		wrapped := Wrap(themes.Warn, item.Not, width)
-		if item.Not == "" && (m.isOfScreen || item.Does != item.Brief()) {
-			wrapped = Wrap(themes.Dim, item.Does, width)
-		}
-		for len(lines) < len(wrapped) {
-			lines = append(lines, Line{}.Gap(width))
-		}
-		for y := 0; i == m.at && y < len(wrapped); y++ {
-			lines[y] = wrapped[y].Gap(width - wrapped[y].Width())
-		}
-	}
-	if lines == nil {
-		return nil
-	}
-	return append([]Line{Styled(themes.Faint, strings.Repeat(themes.Rule, width))}, lines...)
-}
-
 // Keys implements Overlay.
 func (m *Menu) Keys() []Key {
-	return []Key{{Keys: "enter", Hint: "select"}, m.moveHint("j", "down"), m.moveHint("k", "up"), {Keys: "esc", Hint: "close"}}
+	keys := []Key{{Keys: "enter", Hint: "select"}, m.moveHint("j", "down"), m.moveHint("k", "up"), {Keys: "esc", Hint: "close"}}
+	if m.filters() {
+		keys = slices.Replace(keys, 1, 3, Key{Keys: "arrows", Hint: "move", Own: true}, Key{Keys: "a-z", Hint: "filter", Own: true})
+	}
+	return keys
 }
 
 // moveHint names the arrow if the user's key for it chooses an item here.
 func (m *Menu) moveHint(key, arrow string) Key {
-	if _, isTaken := Find(m.Items, KeyFor(key)); (isTaken && !m.isOfScreen) || m.listsNames() {
+	if _, isTaken := Find(m.Items, KeyFor(key)); isTaken {
 		key = arrow
 	}
 	return Key{Keys: key, Hint: arrow}

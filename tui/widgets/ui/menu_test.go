@@ -17,7 +17,7 @@ func TestEnterInAFreshMenuDeletesNothing(t *testing.T) {
 	}
 	for want, keys := range map[string][]Key{"edit": {key("delete", true), key("edit", false)}, "": {key("delete", true)}} {
 		done = ""
-		if ScreenMenu("topic", keys, "").Press(tea.KeyPressMsg{Code: tea.KeyEnter}); done != want {
+		if ScreenMenu("topic", keys).Press(tea.KeyPressMsg{Code: tea.KeyEnter}); done != want {
 			t.Errorf("enter did %q, want %q", done, want)
 		}
 	}
@@ -57,14 +57,14 @@ func TestAMenuExplainsItsSelectedItem(t *testing.T) {
 		menu *Menu
 		want string
 	}{
-		"an action":        {ScreenMenu("topic", []Key{short}, ""), "edit"},
+		"an action":        {ScreenMenu("topic", []Key{short}), "edit"},
 		"a choice":         {NewMenu("topic", []Key{short}), ""},
 		"a choice's label": {NewMenu("topic", []Key{long}), "edit its configs"},
 		"a disabled item":  {NewMenu("topic", []Key{{Does: "edit", Not: "read-only"}}), "read-only"},
 		"a disabled label": {NewMenu("topic", []Key{{Does: "edit its configs", Label: "edit", Not: "read-only"}}), "read-only"},
 	} {
 		got := ""
-		if lines := test.menu.explanation(Area{Width: 80}); len(lines) > 0 {
+		if lines := test.menu.explanation(Area{Width: 80}, 0); len(lines) > 0 {
 			got = strings.TrimSpace(lines[len(lines)-1].String())
 		}
 		if got != test.want {
@@ -73,18 +73,21 @@ func TestAMenuExplainsItsSelectedItem(t *testing.T) {
 	}
 }
 
-func TestTheMenuOfAScreenEndsWithWhatDestroys(t *testing.T) {
-	keys := []Key{{Keys: "D", Does: "delete"}, {Does: "purge", Destroys: true}, {Keys: "%", Does: "count"}, {Keys: "K", Does: "kill"}}
+func TestEachGroupOfAMenuEndsWithWhatDestroys(t *testing.T) {
+	keys := []Key{
+		{Keys: "K", Does: "kill", Task: Rehearsing}, {Keys: "D", Does: "delete", Task: Changing}, {Does: "purge", Destroys: true, Task: Changing},
+		{Keys: "E", Does: "elect", Task: Rehearsing}, {Keys: "%", Does: "count"},
+	}
 	var order []string
-	for _, item := range ScreenMenu("topic", keys, "").Items {
+	for _, item := range ScreenMenu("topic", keys).Items {
 		order = append(order, item.Does)
 	}
-	if got, want := strings.Join(order, " "), "kill count delete purge"; got != want {
+	if got, want := strings.Join(order, " "), "count elect delete purge kill"; got != want {
 		t.Errorf("got %q, want %q", got, want)
 	}
 }
 
-func TestOnlyAMenuOfNamesIsFiltered(t *testing.T) {
+func TestAMenuWithKeysOfItsOwnIsNotFiltered(t *testing.T) {
 	names := []Key{{Does: "orders"}, {Does: "pay"}}
 	for name, test := range map[string]struct {
 		menu        *Menu
@@ -92,8 +95,9 @@ func TestOnlyAMenuOfNamesIsFiltered(t *testing.T) {
 		items       int
 	}{
 		"names":       {NewMenu("Open", names), "a y", "Open  /ay", 1},
-		"backspace":   {NewMenu("Open", names), "a y backspace", "Open", 2},
-		"a screen":    {ScreenMenu("Open", names, ""), "a y", "Open", 2},
+		"backspace":   {NewMenu("Open", names), "a y z backspace", "Open  /ay", 1},
+		"a screen":    {ScreenMenu("Open", names), "/ p", "Open  /p", 1},
+		"no match":    {NewMenu("Open", names), "a y z", "Open  /ayz", 0},
 		"a named key": {NewMenu("Open", []Key{{Keys: "o", Does: "orders"}, {Does: "pay"}}), "a y", "Open", 2},
 	} {
 		for pressed := range strings.FieldsSeq(test.keys) {
@@ -112,8 +116,8 @@ func TestAMenuNamesTheArrowIfItsLetterIsTaken(t *testing.T) {
 	}{
 		"other letters": {NewMenu("", []Key{{Keys: "y", Does: "yes"}}), "j"},
 		"a choice":      {NewMenu("", []Key{{Keys: "j", Does: "as JSON"}}), "down"},
-		"names":         {NewMenu("", []Key{{Does: "jobs"}}), "down"},
-		"a screen":      {ScreenMenu("", []Key{{Keys: "j", Does: "next"}}, ""), "j"},
+		"names":         {NewMenu("", []Key{{Does: "jobs"}}), "arrows"},
+		"a screen":      {ScreenMenu("", []Key{{Keys: "j", Does: "next"}}), "arrows"},
 	} {
 		if got := test.menu.Keys()[1].Keys; got != test.want {
 			t.Errorf("%s: the hint names %s, want %s", name, got, test.want)
