@@ -145,7 +145,9 @@ func (m *Model) route(msg tea.Msg) ui.Request {
 	switch msg := msg.(type) {
 	case tea.WindowSizeMsg:
 		return m.onResize(msg)
-	case tea.KeyPressMsg, tea.PasteMsg:
+	case tea.KeyPressMsg:
+		return m.onInput(ui.Normalize(msg))
+	case tea.PasteMsg:
 		return m.onInput(msg)
 	case keyWaitEnded:
 		return m.typeahead.onWaitEnded(msg)

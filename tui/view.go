@@ -43,6 +43,7 @@ func (m *Model) newView() tea.View {
 	v := tea.NewView(m.terminal.Finish(m.drawContained()))
 	v.Cursor = m.cursor()
 	v.AltScreen = true
+	v.KeyboardEnhancements.ReportAlternateKeys = true // with the kitty protocol, the Latin letter of a key in another layout
 	v.WindowTitle = m.terminal.Title("kdrill " + m.cfg.Cluster)
 	if m.cfg.Mouse {
 		v.MouseMode = tea.MouseModeCellMotion
