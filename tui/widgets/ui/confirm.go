@@ -34,6 +34,7 @@ type Confirm struct {
 	at         int // 0 is Cancel
 	isDisarmed bool
 	asksAgain  bool // an answer was ignored
+	isStray    bool // the last key has no meaning here
 	typed      Input
 	parts      questionParts
 	viewport   viewport
@@ -68,8 +69,7 @@ func (c *Confirm) Update(msg tea.Msg) {
 
 // Press implements Overlay.
 func (c *Confirm) Press(k tea.KeyPressMsg) (bool, []Request) {
-	switch k.String() {
-	case "esc":
+	if c.isStray = false; k.String() == "esc" {
 		return true, c.dismiss()
 	}
 	if c.Other.Has(KeyName(k)) && !c.isDisarmed {
@@ -106,6 +106,8 @@ func (c *Confirm) Press(k tea.KeyPressMsg) (bool, []Request) {
 			return false, nil
 		}
 		return true, []Request{c.Choices[c.at-1].Act}
+	default:
+		c.isStray = true
 	}
 	return false, nil
 }
@@ -124,9 +126,11 @@ func (c *Confirm) pressTyping(k tea.KeyPressMsg) (bool, []Request) {
 		return false, nil
 	}
 	if k.String() == "enter" {
-		if c.typed.Value() == c.Type && !k.IsRepeat {
+		c.isStray = c.typed.Value() != c.Type
+		if !c.isStray && !k.IsRepeat {
 			return true, []Request{c.Choices[0].Act}
 		}
+		c.asksAgain = c.asksAgain || !c.isStray
 		return false, nil
 	}
 	if !c.scrollBy(k.String()) {
@@ -135,9 +139,15 @@ func (c *Confirm) pressTyping(k tea.KeyPressMsg) (bool, []Request) {
 	return false, nil
 }
 
-// reminder returns the line above the answer, which is empty unless an answer was ignored.
+// reminder returns the line above the answer, which is empty unless a key was ignored.
 func (c *Confirm) reminder() Line {
 	switch {
+	case c.isStray && c.Type != "":
+		return Styled(themes.Warn, "Type the quoted text exactly, or press esc.")
+	case c.isStray && len(c.Choices) == 1 && c.Cancel == "":
+		return Styled(themes.Warn, "Answer first: y and enter, or esc.")
+	case c.isStray:
+		return Styled(themes.Warn, "Answer first: tab and enter, or esc.")
 	case !c.asksAgain:
 		return nil
 	case c.Type != "":
