@@ -6,9 +6,11 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	tea "charm.land/bubbletea/v2"
 
+	"kdrill/admin"
 	"kdrill/internal/testkit/synctest"
 	"kdrill/tui/contract"
 	"kdrill/tui/screens"
@@ -127,4 +129,28 @@ func TestNoKeyIsSilent(t *testing.T) {
 // opensEditor reports whether a key leaves the terminal to another program.
 func opensEditor(p screens.Place, key string) bool {
 	return p.Screen == contract.RecordsScreen && key == "e"
+}
+
+func TestOneKeySkipsARecordWhereverAStuckGroupIsSelected(t *testing.T) {
+	d := uitest.Troubled()
+	for i := range d.Snapshot.Judgement.Findings {
+		if f := &d.Snapshot.Judgement.Findings[i]; f.Kind == admin.Stuck {
+			f.Remedy = admin.RemedySkip
+		}
+	}
+	for _, way := range []string{"j", "j enter", "4 / f u l f enter"} {
+		onScreen(t, d, screens.Place{Screen: contract.OverviewScreen}, func(c *console) {
+			c.keys(strings.Fields(way)...)
+			c.sees("N skip the record")
+			if way == "j" {
+				c.keys("e")
+				c.sees("e: N skips the record")
+			} else if keys := footerKeys(c); slices.Contains(keys, "K") {
+				t.Errorf("the footer of a group offers to kill a broker: %q", keys)
+			}
+			c.keys("N")
+			c.pass(6 * time.Second) // these brokers return no record
+			c.sees("kdrill group skip fulfilment orders.created/4 42")
+		})
+	}
 }

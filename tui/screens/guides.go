@@ -10,7 +10,7 @@ type guide struct {
 	// Hints has default keys in the order of the footer, which shows the first [tui.maxHints] that can act. So the list also has the keys
 	// of other selections, and those that step in where a cluster allows no faults.
 	Hints string
-	Page []Section // the help, two sections side by side
+	Page  []Section // the help, two sections side by side
 }
 
 // Section is a group of keys on a page of help.
@@ -38,7 +38,7 @@ var Everywhere = Section{"Everywhere", []Entry{
 }}
 
 var overviewGuide = guide{
-	Hints: "K P X R F enter e d h N W n + l A / q",
+	Hints: "K P X R F enter e N d h W n + l A / q",
 	Page: []Section{
 		{"Fail the node", []Entry{
 			{"K", "kill it"},
@@ -62,7 +62,7 @@ var overviewGuide = guide{
 		{"Problems", []Entry{
 			{"A", "list all"},
 			{"d", "evidence and advice"},
-			{"e", "repair"},
+			{"e N", "repair; skip the record"},
 			{"h", "mute"},
 		}},
 	},
@@ -222,7 +222,7 @@ var topicGuide = guide{
 		{"Fail a replica", []Entry{
 			{"left right", "choose the replica"},
 			{"K", "kill its broker"},
-			{"P", "pause only this follower"},
+			{"P", "pause a follower"},
 			{"R", "start or restart its broker"},
 			{"E", "elect the preferred leader"},
 		}},
@@ -247,7 +247,7 @@ var topicGuide = guide{
 }
 
 var groupsGuide = guide{
-	Hints: "enter e F K / D",
+	Hints: "enter N e F / D",
 	Page: []Section{
 		{"Look", []Entry{
 			{"enter", "open the group"},
@@ -257,6 +257,7 @@ var groupsGuide = guide{
 		}},
 		{"Change", []Entry{
 			{"e", "reset its offsets"},
+			{"N", "skip the record it is stuck on"},
 			{"n", "copy them to a new group"},
 			{"D", "delete it"},
 			{"space", "mark several"},
@@ -273,7 +274,7 @@ var groupsGuide = guide{
 }
 
 var groupGuide = guide{
-	Hints: "v d t K + e P R N enter",
+	Hints: "v d N t K + e P R enter",
 	Page: []Section{
 		{"Look", []Entry{
 			{"v", "lag, or members"},

@@ -313,6 +313,13 @@ func (s *Screen) Keys() []ui.Key {
 	}
 	hint := map[int]string{lagTab: "show members", membersTab: "show lag"}[s.tab]
 	at, noRecord := s.position()
+	skip, reset := "", "reset offsets"
+	isStuckHere := func(f *admin.Finding) bool {
+		return f.Kind == admin.Stuck && f.Record != nil && f.Record.TopicPartition == at.TopicPartition
+	}
+	if slices.ContainsFunc(s.findings, isStuckHere) {
+		skip, reset = "skip the record", ""
+	}
 	keys := s.tables[s.tab].Keys()
 	for i, k := range keys { // the record follows the cursor
 		keys[i].Act = func() []ui.Request { return append(k.Act(), s.readNext(false)...) }
@@ -324,7 +331,7 @@ func (s *Screen) Keys() []ui.Key {
 			Not: noRecord, Act: func() []ui.Request { return s.readNext(true) },
 		},
 		ui.Key{
-			Keys: "N", Does: "skip the next record of the partition", Task: ui.Changing, Hint: "skip",
+			Keys: "N", Does: "skip the next record of the partition", Task: ui.Changing, Hint: skip,
 			Not: cmp.Or(s.data.Access.NoWrites, noRecord),
 			Act: func() []ui.Request {
 				if s.next.at == at && s.next.record != nil { // compaction may have removed the first offsets
@@ -358,7 +365,7 @@ func (s *Screen) Keys() []ui.Key {
 	}
 	keys = append(keys,
 		ui.Key{
-			Keys: "e", Does: "change the committed offsets of the group", Task: ui.Changing, Hint: "reset offsets",
+			Keys: "e", Does: "change the committed offsets of the group", Task: ui.Changing, Hint: reset,
 			Not: writes, Act: func() []ui.Request { return ask.ResetGroups(s.data, []string{s.id}) },
 		},
 		ask.CopyOffsetsKey(s.data, s.id, ""),

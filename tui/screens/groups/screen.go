@@ -214,7 +214,7 @@ func (s *Screen) Keys() []ui.Key {
 			},
 		},
 	)
-	keys = append(keys, ask.CopyOffsetsKey(s.data, one, several))
+	keys = append(keys, verbs.SkipKey(s.data, s.data.Findings().ByGroup[one]), ask.CopyOffsetsKey(s.data, one, several))
 	keys = append(keys, verbs.CoordinatorKeys(s.data, one, several)...)
 	selection := ask.ClientFor{Group: one, WantsConsumer: true}
 	if len(chosen) > 1 {

@@ -34,7 +34,11 @@ func explain(d contract.Data, findings []*admin.Finding, width int) explanation 
 		e.advice = wrap(ui.Styled(themes.Dim, ui.Clean(d.Advice(worst.Advice))), width)
 	}
 	if f := repairable(findings); f != nil && d.Access.NoWrites == "" {
-		e.remedy = []ui.Line{ui.Styled(themes.Key, ui.KeyFor("e")).Add(themes.Accent, " "+remedyHint(f))}
+		key := "e"
+		if f.Remedy == admin.RemedySkip {
+			key = "N"
+		}
+		e.remedy = []ui.Line{ui.Styled(themes.Key, ui.KeyFor(key)).Add(themes.Accent, " "+remedyHint(f))}
 	}
 	return e
 }

@@ -180,10 +180,11 @@ func repairable(findings []*admin.Finding) *admin.Finding {
 // findingKeys returns the keys for the selected finding. They have hints only while the cursor is on one.
 func (s *Screen) findingKeys() []ui.Key {
 	evidence := ui.Key{Keys: "d", Does: "show the evidence of the problem, and advice"}
-	repair := ui.Key{Keys: "e", Does: "repair the problem: skip the record, end the transaction, or elect leaders", Task: ui.Changing}
+	repair := ui.Key{Keys: "e", Does: "repair the problem: end the transaction, reset offsets, or elect leaders", Task: ui.Changing}
+	skip := verbs.SkipKey(s.data, s.attention.selected())
 	mute := ui.Key{Keys: "h", Does: "mute the problem for this cluster, or unmute it"}
 	if len(s.attention.selected()) == 0 {
-		keys := []ui.Key{evidence, repair, mute}
+		keys := []ui.Key{evidence, repair, skip, mute}
 		for i := range keys {
 			keys[i].Not = "first select a problem"
 		}
@@ -192,17 +193,18 @@ func (s *Screen) findingKeys() []ui.Key {
 	evidence.Hint = "details"
 	evidence.Act = func() []ui.Request { return verbs.Evidence(s.data, s.attention.selected()...) }
 	repair.Not = ui.Keyed("no single operation helps here: {d} shows the advice")
-	if found := repairable(s.attention.selected()); found != nil {
+	if found := repairable(s.attention.selected()); found != nil && found.Remedy == admin.RemedySkip {
+		repair.Not = ui.Keyed("{N} skips the record")
+	} else if found != nil {
 		repair.Hint = remedyHint(found)
 		repair.Not = s.data.Access.NoWrites
 		repair.Act = func() []ui.Request { return verbs.AskRemedy(found) }
 	}
 	f := s.finding()
-	if f == nil { // the pane of the evidence names d and e, wherever the cursor is
-		evidence.Hint = ""
-		repair.Hint = ""
+	if f == nil { // the pane of the evidence names these keys, wherever the cursor is
+		evidence.Hint, repair.Hint, skip.Hint = "", "", ""
 		mute.Not = "first select a problem"
-		return []ui.Key{evidence, repair, mute}
+		return []ui.Key{evidence, repair, skip, mute}
 	}
 	own := s.data.Muted.Match(f)
 	mute.Hint = "mute"
@@ -218,7 +220,7 @@ func (s *Screen) findingKeys() []ui.Key {
 	case own != "":
 		mute.Not = "the pattern " + own + s.data.Advice(" mutes it: kdrill status --unmute removes a pattern")
 	}
-	return []ui.Key{evidence, repair, mute}
+	return []ui.Key{evidence, repair, skip, mute}
 }
 
 // askMute asks first, because the key means "left" in vim and k9s, and a mute also silences the alerts of scripts.

@@ -27,8 +27,8 @@ func TestTheEvidenceShowsTheRecordOfAStuckGroup(t *testing.T) {
 	}
 	s.finding().Remedy = admin.RemedySkip
 	s.choose(nodesPane)
-	if repair, _ := ui.Find(s.Keys(), "e"); repair.Not != "" {
-		t.Errorf("e with the cursor on a node: %s", repair.Not)
+	if repair, _ := ui.Find(s.Keys(), "N"); repair.Not != "" {
+		t.Errorf("N with the cursor on a node: %s", repair.Not)
 	}
 	s.attention.table.Move(1)
 	if got := s.drawEvidence(f); strings.Contains(got, "NaN") {

@@ -1,6 +1,7 @@
 package verbs
 
 import (
+	"slices"
 	"strings"
 
 	"kdrill/admin"
@@ -84,4 +85,16 @@ func AskSkip(group string, at admin.Position) []ui.Request {
 		Title: "Let " + group + " skip a record", Verb: "Skip",
 		Of: operate.SkipRecord{Group: group, Position: at, Wait: operate.SkipWait},
 	}}
+}
+
+// SkipKey returns the key that skips the record on which a group is stuck. It only acts if one of the findings has that remedy.
+func SkipKey(d contract.Data, findings []*admin.Finding) ui.Key {
+	key := ui.Key{Keys: "N", Does: "skip the record on which the group is stuck", Label: "skip the record", Task: ui.Changing}
+	key.Not = "first select a stuck group"
+	for _, f := range slices.Backward(findings) {
+		if f.Remedy == admin.RemedySkip && f.Record != nil {
+			key.Hint, key.Not, key.Act = key.Label, d.Access.NoWrites, func() []ui.Request { return AskRemedy(f) }
+		}
+	}
+	return key
 }
