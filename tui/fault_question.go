@@ -15,7 +15,7 @@ import (
 	"kdrill/tui/widgets/ui"
 )
 
-// faultQuestion is the question before a fault. It leaves the cards in view, which show its prediction. A pause of a broker has two
+// faultQuestion is the question before a fault. It leaves the cards in view, which show its prediction. A pause has several
 // options, each with its own consequences.
 type faultQuestion struct {
 	options  []*faultOption
@@ -43,8 +43,9 @@ func (q *faultQuestion) Update(msg tea.Msg) {
 
 // Press implements ui.Overlay.
 func (q *faultQuestion) Press(k tea.KeyPressMsg) (bool, []ui.Request) {
-	if len(q.options) > 1 && slices.Contains([]string{"up", "down", "space", "j", "k"}, k.String()) {
-		q.selected = (q.selected + 1) % len(q.options)
+	steps := map[string]int{"down": 1, "space": 1, "j": 1, "up": -1, "k": -1}
+	if n := len(q.options); n > 1 && steps[k.String()] != 0 {
+		q.selected = (q.selected + steps[k.String()] + n) % n
 		return false, nil
 	}
 	return q.current().Press(k)
@@ -124,6 +125,47 @@ func choosePause(o cluster.Order, d *contract.Data) (c pauseChoice, ok bool) {
 		c.note = cluster.ApacheCannotPause + ". " + cluster.CutNeedsLinks + "."
 	}
 	return c, true
+}
+
+// pauseOption is one way to pause, with its name in the question.
+type pauseOption struct {
+	order      cluster.Order
+	name, note string
+}
+
+// pauseOptions returns the ways to pause a broker. For one partition, they are each follower, and then the processes of the ordered
+// follower and of the leader.
+func pauseOptions(o cluster.Order, choice pauseChoice, d *contract.Data) (all []pauseOption) {
+	const whole = "whole process (SIGSTOP)"
+	var p *admin.Partition
+	if len(o.Extent.Partitions) == 1 && d.Snapshot != nil {
+		at, _ := admin.ParsePartition(o.Extent.Partitions[0])
+		p, _ = d.Snapshot.Partition(at)
+	}
+	if id := admin.ParseBroker(o.Nodes[0]); p == nil || id == p.Leader || !slices.Contains(p.Replicas, id) {
+		return []pauseOption{{choice.follower, choice.name, choice.note}, {choice.process, whole, choice.note}}
+	}
+
+	var processes []pauseOption
+	var leader pauseOption
+	for _, id := range p.Replicas {
+		other, name := o, admin.NodeName(id)
+		other.Nodes, other.Words = []string{name}, nil
+		c, runs := choosePause(other, d)
+		switch follower := "follower " + name + ", "; {
+		case !runs:
+		case id == p.Leader:
+			leader = pauseOption{c.process, "leader " + name + ", " + whole, ""}
+		case name == o.Nodes[0]:
+			all = slices.Insert(all, 0, pauseOption{choice.follower, follower + c.name, c.note})
+			processes = slices.Insert(processes, 0, pauseOption{choice.process, follower + whole, c.note})
+		case c.follower.Verb == "":
+			processes = append(processes, pauseOption{c.process, follower + whole, c.note})
+		default:
+			all = append(all, pauseOption{c.follower, follower + c.name, c.note})
+		}
+	}
+	return slices.Concat(all, processes, []pauseOption{leader})
 }
 
 // leadersOf returns the leader of an order's only partition, or else all brokers.

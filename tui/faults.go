@@ -73,26 +73,25 @@ func (c *changes) onChangePlanned(msg changePlanned) ui.Request {
 
 // askPause asks whether to pause the replication of a broker or its process. The order decides which one is preselected.
 func (c *changes) askPause(o cluster.Order, choice pauseChoice) ui.Request {
-	orders := []cluster.Order{choice.follower, choice.process}
-	names := []string{choice.name, "whole process (SIGSTOP)"}
 	question := &faultQuestion{}
-	for i, order := range orders {
-		if order.Verb == "" {
+	for _, way := range pauseOptions(o, choice, c.feed.Newest()) {
+		if way.order.Verb == "" {
 			continue
 		}
-		order, asked, err := c.describeFault(order, fault.ChangePlan{})
-		if err != nil && order.Verb == o.Verb {
+		isOfNode := slices.Equal(way.order.Nodes, o.Nodes)
+		order, asked, err := c.describeFault(way.order, fault.ChangePlan{})
+		if err != nil && order.Verb == o.Verb && isOfNode {
 			return ui.Refusal(err.Error())
 		} else if err != nil {
 			continue
 		}
 
 		option := c.faultOption(order, fault.ChangePlan{}, asked)
-		option.name = names[i]
-		if choice.note != "" {
-			option.intro = ui.Wrap(themes.Dim, choice.note, c.factsWidth())
+		option.name = way.name
+		if way.note != "" {
+			option.intro = ui.Wrap(themes.Dim, way.note, c.factsWidth())
 		}
-		if o.Verb == cluster.Pause {
+		if isOfNode && (o.Verb == cluster.Pause || choice.follower.Verb == "") {
 			question.selected = len(question.options)
 		}
 		question.options = append(question.options, option)

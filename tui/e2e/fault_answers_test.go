@@ -51,12 +51,16 @@ func TestAPauseRunsTheSelectedOption(t *testing.T) {
 		want     string
 	}{
 		"the follower":         {false, "right P", ofFollower},
-		"its process":          {false, "right P down", "pause broker-2"},
-		"the follower again":   {false, "right P down down", ofFollower},
-		"the leader":           {false, "P", "pause broker-1"},
-		"the leader's fetches": {false, "P down", string(cluster.PauseReplication) + " broker-1"},
+		"its process":          {false, "right P down down", "pause broker-2"},
+		"the follower again":   {false, "right P down up", ofFollower},
+		"without a choice":     {false, "P", ofFollower},
+		"the other follower":   {false, "P down", string(cluster.PauseReplication) + " broker-3 orders/0"},
+		"in the list of all":   {false, "1 F P", ofFollower},
+		"the leader, last":     {false, "P up", "pause broker-1"},
+		"the chosen leader":    {false, "right left P", "pause broker-1"},
+		"the leader's fetches": {false, "right left P down", string(cluster.PauseReplication) + " broker-1"},
 		"Apache's follower":    {true, "right P", "cut broker-2 broker-1"},
-		"Apache's process":     {true, "right P down", "pause broker-2"},
+		"Apache's process":     {true, "right P down down", "pause broker-2"},
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			c, d := open(t, nil), uitest.Healthy()

@@ -19,8 +19,8 @@ func TestEachScreenTeachesItsJobAt80x24(t *testing.T) {
 		{Screen: "overview"}:               "K kill broker-1  P pause  X stop  enter open  n new topic",
 		{Screen: "nodes"}:                  "K kill broker-1  P pause  X stop  enter open  l log",
 		{Screen: "topics"}:                 "enter open  t tail  p produce  n new topic  / filter",
-		{Screen: "topic", Arg: "orders"}:   "K kill broker-1  P pause  X stop  t tail  p produce",
-		{Screen: "groups"}:                 "enter open  e reset offsets  K kill broker-2  / filter",
+		{Screen: "topic", Arg: "orders"}:   "K kill broker-1  P pause follower  X stop  t tail  p produce",
+		{Screen: "groups"}:                 "enter open  e reset offsets  / filter",
 		{Screen: "records", Arg: "orders"}: "f freeze  / search  enter open  p produce  K kill broker-1",
 		{Screen: "coordinators"}:           "K kill coordinator-1  P pause  X stop  l log  v znodes",
 	}
@@ -51,7 +51,7 @@ func TestEachScreenTeachesItsJobAt80x24(t *testing.T) {
 }
 
 func TestAGuideNamesOnlyKeysOfItsScreen(t *testing.T) {
-	inOtherStates := map[ui.ScreenName]string{"overview": "N", "topic": "u", "timeline": "right o =", "records": "n", "choose-topic": "n"}
+	inOtherStates := map[ui.ScreenName]string{"topic": "u", "timeline": "right o =", "records": "n", "choose-topic": "n"}
 	console, tables := tui.Keys(uitest.Healthy())
 	for i, row := range screens.All {
 		names := row.Guide.Hints

@@ -19,6 +19,7 @@ import (
 	"kdrill/tui/contract"
 	"kdrill/tui/shared/failover"
 	"kdrill/tui/shared/panes"
+	"kdrill/tui/shared/verbs"
 	"kdrill/tui/shared/wording"
 	"kdrill/tui/widgets/ui"
 )
@@ -209,6 +210,8 @@ func (s *Screen) Keys() []ui.Key {
 	}
 	if s.broker != "" {
 		keys = append(keys, s.brokerKeys()...)
+	} else if pause, exists := verbs.FollowerKey(s.data, s.Selected().Partition, ""); exists {
+		keys = append(keys, pause)
 	}
 	return s.table.With(keys)
 }

@@ -122,6 +122,10 @@ func (s *Screen) replicaKeys() []ui.Key {
 	keys := verbs.FaultKeysFor(s.data, "the replica's broker", node, role, not)
 	if p := s.partition(chosen); p != nil && not == "" {
 		verbs.PauseReplica(s.data, keys, node, s.at(p), node != admin.NodeName(p.Leader))
+		// The cursor begins on the leader, so the user has chosen a partition, and no replica.
+		if pause, exists := verbs.FollowerKey(s.data, s.at(p), ""); exists && role != "" && !s.cursor.isMoved {
+			keys[slices.IndexFunc(keys, func(k ui.Key) bool { return k.Has("P") })] = pause
+		}
 	}
 	node, _ = s.target(s.selected())
 	return append(keys,

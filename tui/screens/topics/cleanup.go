@@ -132,9 +132,9 @@ func (s *Screen) Refresh() []ui.Request {
 
 func (s *Screen) cleanupKey() ui.Key {
 	if s.showsCleanup() {
-		return ui.Key{Does: "hide retention and cleanup policy", Act: s.hideCleanup}
+		return ui.Key{Does: "hide retention and cleanup policy", Label: "hide retention and cleanup", Act: s.hideCleanup}
 	}
-	key := ui.Key{Does: "show retention and cleanup policy", Act: func() []ui.Request {
+	key := ui.Key{Does: "show retention and cleanup policy", Label: "show retention and cleanup", Act: func() []ui.Request {
 		if s.tree != nil {
 			s.switchView()
 		}

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 
 	"kdrill/admin"
 	"kdrill/cluster"
@@ -95,10 +96,45 @@ func PauseReplica(d contract.Data, keys []ui.Key, node string, at admin.TopicPar
 	}
 
 	keys[i].Does = "pause the follower, or its whole broker"
-	keys[i].Label = ""
+	keys[i].Label = "pause a follower"
 	if keys[i].Hint != "" {
 		keys[i].Hint = "pause follower"
 	}
+}
+
+// FollowerKey returns the key that pauses a follower of a partition, or resumes its paused replica. Unless the user has chosen a
+// follower, it prefers one in the ISR, and avoids the preferred leader, which Kafka may elect at any moment.
+func FollowerKey(d contract.Data, at admin.TopicPartition, chosen string) (_ ui.Key, exists bool) {
+	var p *admin.Partition
+	if d.Snapshot != nil {
+		p, _ = d.Snapshot.Partition(at)
+	}
+	follows := func(n cluster.NodeStatus) bool { return n.PID > 0 && int32(n.ID) != p.LastLeader() }
+	isInSync := func(n cluster.NodeStatus) bool { return follows(n) && slices.Contains(p.ISR, int32(n.ID)) }
+	for _, matches := range []func(cluster.NodeStatus) bool{
+		func(n cluster.NodeStatus) bool { return n.State == cluster.Paused || n.PausesFollower(at.String()) },
+		func(n cluster.NodeStatus) bool { return follows(n) && n.Name == chosen },
+		func(n cluster.NodeStatus) bool { return isInSync(n) && int32(n.ID) != p.Replicas[0] },
+		isInSync,
+		follows,
+	} {
+		if name := FindReplica(d, p, matches); name != "" {
+			keys := FaultKeysFor(d, "the replica's broker", name, "", "")
+			PauseReplica(d, keys, name, at, true)
+			return ui.Find(keys, "P")
+		}
+	}
+	return ui.Key{}, false
+}
+
+// FindReplica returns the first matching broker of a partition, which may be nil, or "".
+func FindReplica(d contract.Data, p *admin.Partition, matches func(cluster.NodeStatus) bool) string {
+	for i := 0; p != nil && i < len(p.Replicas); i++ {
+		if n, isKnown := d.Node(admin.NodeName(p.Replicas[i])); isKnown && matches(n) {
+			return n.Name
+		}
+	}
+	return ""
 }
 
 // forbidden returns why the targets file does not allow a fault, empty if it does.
@@ -170,9 +206,9 @@ func CoordinatorKeys(d contract.Data, group, none string) []ui.Key {
 	}
 	keys := FaultKeysFor(d, "the broker that coordinates the group", coordinator, "group-coordinator:"+group, none)
 	for i := range keys {
-		if keys[i].Hint != "" { // a verb alone would seem to act on the group
-			keys[i].Hint = keys[i].Label
+		if keys[i].Keys != "" && coordinator != "" {
+			keys[i].Label = strings.Replace(keys[i].Label, " ", " group coordinator ", 1)
 		}
 	}
-	return keys
+	return ui.WithoutHints(keys) // a footer offers the keys of the selection, and that is the group
 }

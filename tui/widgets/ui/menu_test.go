@@ -75,8 +75,11 @@ func TestAMenuExplainsItsSelectedItem(t *testing.T) {
 
 func TestEachGroupOfAMenuEndsWithWhatDestroys(t *testing.T) {
 	keys := []Key{
-		{Keys: "K", Does: "kill", Task: Rehearsing}, {Keys: "D", Does: "delete", Task: Changing}, {Does: "purge", Destroys: true, Task: Changing},
-		{Keys: "E", Does: "elect", Task: Rehearsing}, {Keys: "%", Does: "count"},
+		{Keys: "K", Does: "kill", Task: Rehearsing},
+		{Keys: "D", Does: "delete", Task: Changing},
+		{Does: "purge", Destroys: true, Task: Changing},
+		{Keys: "E", Does: "elect", Task: Rehearsing},
+		{Keys: "%", Does: "count"},
 	}
 	var order []string
 	for _, item := range ScreenMenu("topic", keys).Items {
