@@ -83,14 +83,12 @@ func (s *Screen) faultKeys() []ui.Key {
 	ofLeader := verbs.FaultKeysFor(s.data, "the partition's leader", leader, role, "the leader of "+at.String()+" is unknown")
 	keys := []ui.Key{keyFor(ofLeader, "K"), keyFor(ofLeader, "X")}
 
-	pause := keyFor(ofLeader, "P")
-	if follower := s.followerToPause(p); follower != "" {
-		ofFollower := verbs.FaultKeysFor(s.data, "the replica's broker", follower, "", "")
-		verbs.PauseReplica(s.data, ofFollower, follower, at, true)
-		pause = keyFor(ofFollower, "P")
+	pause, hasFollower := verbs.FollowerKey(s.data, at, s.chosenNode)
+	if !hasFollower {
+		pause = keyFor(ofLeader, "P")
 	}
 	restart := keyFor(ofLeader, "R")
-	if dead := s.findReplica(p, func(n cluster.NodeStatus) bool { return n.PID == 0 }); dead != "" {
+	if dead := verbs.FindReplica(s.data, p, func(n cluster.NodeStatus) bool { return n.PID == 0 }); dead != "" {
 		restart = keyFor(verbs.FaultKeysFor(s.data, "the replica's broker", dead, "", ""), "R")
 	}
 
@@ -104,40 +102,6 @@ func (s *Screen) faultKeys() []ui.Key {
 func keyFor(keys []ui.Key, name string) ui.Key {
 	key, _ := ui.Find(keys, name)
 	return key
-}
-
-// followerToPause returns a paused replica, so that the same key resumes it, or else a running follower. Unless the user has chosen
-// one, it prefers one in the ISR, and avoids the preferred leader, which Kafka may elect at any moment.
-func (s *Screen) followerToPause(p *admin.Partition) string {
-	follows := func(n cluster.NodeStatus) bool { return n.PID > 0 && int32(n.ID) != p.LastLeader() }
-	isInSync := func(n cluster.NodeStatus) bool { return follows(n) && slices.Contains(p.ISR, int32(n.ID)) }
-	for _, matches := range []func(cluster.NodeStatus) bool{
-		func(n cluster.NodeStatus) bool {
-			return n.State == cluster.Paused || n.PausesFollower(s.at(p.ID).String())
-		},
-		func(n cluster.NodeStatus) bool { return follows(n) && n.Name == s.chosenNode },
-		func(n cluster.NodeStatus) bool { return isInSync(n) && int32(n.ID) != p.Replicas[0] },
-		isInSync,
-		follows,
-	} {
-		if name := s.findReplica(p, matches); name != "" {
-			return name
-		}
-	}
-	return ""
-}
-
-// findReplica returns the first matching broker of a partition, which may be nil, or "".
-func (s *Screen) findReplica(p *admin.Partition, matches func(cluster.NodeStatus) bool) string {
-	if p == nil {
-		return ""
-	}
-	for _, id := range p.Replicas {
-		if n, isKnown := s.data.Node(admin.NodeName(id)); isKnown && matches(n) {
-			return n.Name
-		}
-	}
-	return ""
 }
 
 // writerKey starts a writer whose records appear in the list.
