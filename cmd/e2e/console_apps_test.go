@@ -51,7 +51,7 @@ func TestConsoleHurtsOneApplication(t *testing.T) {
 
 	s.press("/billing\r")
 	s.waitFor("[1 of 2]")
-	s.press("xa")
+	s.press("xall\r")
 	s.waitFor("kdrill fail brokers --client billing")
 	s.answer("Cause it")
 	s.waitFor("1 fault active")

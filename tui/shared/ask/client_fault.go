@@ -32,22 +32,22 @@ func HurtClient(d contract.Data, c apps.Client) []ui.Request {
 		member = "it is in no group"
 	}
 	return []ui.Request{ui.Ask{Overlay: &ui.Menu{Title: "What happens to " + c.Name() + "?", Items: []ui.Key{
-		{Keys: "a", Does: "all brokers are down", Act: fault(apps.Injection{})},
-		{Keys: "b", Does: "a broker is down", Act: chooseBroker(d, c, apps.Injection{})},
-		{Keys: "h", Does: "a broker hangs", Act: chooseBroker(d, c, apps.Injection{Silent: true})},
-		{Keys: "w", Does: "its writes fail with an error", Label: "its writes fail", Not: writes, Act: chooseError(d, c, "produce")},
-		{Keys: "r", Does: "its reads fail with an error", Label: "its reads fail", Not: reads, Act: chooseError(d, c, "fetch")},
+		{Does: "all brokers are down", Act: fault(apps.Injection{})},
+		{Does: "a broker is down", Act: chooseBroker(d, c, apps.Injection{})},
+		{Does: "a broker hangs", Act: chooseBroker(d, c, apps.Injection{Silent: true})},
+		{Does: "its writes fail with an error", Label: "its writes fail", Not: writes, Act: chooseError(d, c, "produce")},
+		{Does: "its reads fail with an error", Label: "its reads fail", Not: reads, Act: chooseError(d, c, "fetch")},
 		{
-			Keys: "l", Does: "one write succeeds, but the response is lost", Label: "a write's response is lost", Not: writes,
+			Does: "one write succeeds, but the response is lost", Label: "a write's response is lost", Not: writes,
 			Act: fault(apps.Injection{Request: "produce", After: true, Times: 1}),
 		},
-		{Keys: "c", Does: "it reads corrupt records", Not: reads, Act: fault(apps.Injection{Request: "fetch", Corrupt: true})},
+		{Does: "it reads corrupt records", Not: reads, Act: fault(apps.Injection{Request: "fetch", Corrupt: true})},
 		{
-			Keys: "u", Does: "it reads records with an unknown schema", Label: "it reads an unknown schema", Not: reads,
+			Does: "it reads records with an unknown schema", Label: "it reads an unknown schema", Not: reads,
 			Act: fault(apps.Injection{Request: "fetch", UnknownSchema: true}),
 		},
-		{Keys: "s", Does: "its requests are slow", Act: func() []ui.Request { return []ui.Request{ui.Ask{Overlay: delayForm(d, c)}} }},
-		{Keys: "g", Does: "its group removes it", Not: member, Act: fault(apps.Injection{Request: apps.Consumer, Times: 1})},
+		{Does: "its requests are slow", Act: func() []ui.Request { return []ui.Request{ui.Ask{Overlay: delayForm(d, c)}} }},
+		{Does: "its group removes it", Not: member, Act: fault(apps.Injection{Request: apps.Consumer, Times: 1})},
 	}}}}
 }
 

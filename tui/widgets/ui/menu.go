@@ -114,7 +114,7 @@ func (m *Menu) fit(item Key, typed string) int {
 		text = " " + strings.ToLower(text)
 		return !slices.ContainsFunc(words, func(word string) bool { return !strings.Contains(text, " "+word) })
 	}
-	ascending := []bool{strings.Contains(strings.ToLower(item.Does), strings.ToLower(typed))}
+	ascending := []bool{strings.Contains(strings.ToLower(item.Brief()+" "+item.Does), strings.ToLower(typed))}
 	switch {
 	case m.isOfScreen && typed == "":
 		ascending[0] = item.Not == ""
