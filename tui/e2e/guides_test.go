@@ -20,7 +20,7 @@ func TestEachScreenTeachesItsJobAt80x24(t *testing.T) {
 		{Screen: "nodes"}:                  "K kill broker-1  P pause  X stop  enter open  l log",
 		{Screen: "topics"}:                 "enter open  t tail  p produce  n new topic  / filter",
 		{Screen: "topic", Arg: "orders"}:   "K kill broker-1  P pause follower  X stop  t tail  p produce",
-		{Screen: "groups"}:                 "enter open  e reset offsets  / filter",
+		{Screen: "groups"}:                 "enter open  e reset offsets  / filter  : command",
 		{Screen: "records", Arg: "orders"}: "f freeze  / search  enter open  p produce  K kill broker-1",
 		{Screen: "coordinators"}:           "K kill coordinator-1  P pause  X stop  l log  v znodes",
 	}

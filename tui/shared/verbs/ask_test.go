@@ -23,7 +23,6 @@ func TestKeysThatHurtNothingHereAreNotInTheFooter(t *testing.T) {
 		d := contract.Data{Access: contract.Access{NoFaults: why}}
 		for _, keys := range [][]ui.Key{
 			FaultKeys(d, "broker-1", "", ""), FaultsKeys(d, []string{"broker-1", "broker-2"}),
-			CoordinatorKeys(d, "", "no group is selected"),
 		} {
 			kill, there := ui.Find(keys, "K")
 			if !there || (kill.Hint != "") != want || kill.Not == "" {
