@@ -29,6 +29,8 @@ type Column struct {
 	Fill bool // the column gets the free space
 	// Whole lets a name take the room of all optional columns before it loses a word.
 	Whole bool
+	// Yields lets a long name lose words before a column of at most this priority is left out.
+	Yields int
 	// Priority decides which columns are left out on a narrow terminal: the highest first. Columns with 0 always stay.
 	Priority int
 	// Ranked marks a verdict whose cells have their rank as their order: the worst is first in ascending order, whatever its colour.

@@ -2,6 +2,7 @@ package e2e
 
 import (
 	"slices"
+	"strings"
 	"testing"
 
 	"kdrill/internal/testkit/synctest"
@@ -29,4 +30,24 @@ func TestTopicsListsTheWorstFirst(t *testing.T) {
 		c.keys("1", "3")
 		listed("주문-내역", "orders", "payments")
 	})
+}
+
+func TestALongNameGivesWayBeforeTheFiguresOfItsTopic(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := openCompany(t, 120, 36, nil)
+		c.keys("3")
+		c.sees("partitions  RF  state", "records  replica size")
+	})
+}
+
+func TestAWideScreenGivesTheWritesOfATopicAWideChart(t *testing.T) {
+	for _, filter := range []string{"events.v2", "product-review.events.v2"} {
+		synctest.Test(t, func(t *testing.T) {
+			c := openCompany(t, 200, 50, nil)
+			c.keys("3", "/")
+			c.typed(filter)
+			c.keys("enter")
+			c.sees("╭─ Writes "+strings.Repeat("─", 30), "Groups", "Latest events")
+		})
+	}
 }

@@ -12,6 +12,7 @@ import (
 	"kdrill/internal/human"
 	"kdrill/internal/tabular"
 	"kdrill/themes"
+	"kdrill/tui/contract"
 	"kdrill/tui/shared/columns"
 	"kdrill/tui/shared/panes"
 	"kdrill/tui/shared/wording"
@@ -26,13 +27,23 @@ func (s *Screen) detail(d *panes.Detail) {
 		return
 	}
 	addPartitions(d, t)
-	chartLines := max(4, d.Height/4)
-	d.Plot(panes.Named("Writes", human.Rate(t.PerSecond)), chartWidth, chartLines, func(p *panes.Sheet) { s.addWrites(p, t, d.Hides) })
+	addChart := func(width int) {
+		d.Plot(panes.Named("Writes", human.Rate(t.PerSecond)), width, max(4, d.Height/4), func(p *panes.Sheet) { s.addWrites(p, t, d.Hides) })
+	}
+	// Beside a tall chart, the tables would be nearly empty.
+	hasOwnLines := d.Width >= configsFromWidth && s.shown().Lines() < d.Height/3
+	if !hasOwnLines {
+		addChart(max(chartWidth, d.Width/4))
+	}
 	if !d.Snapshot.Large() {
 		addReaders(d, t)
 	}
 	addConfigs(d, t)
-	d.Latest(func(e admin.Event) bool {
+	if hasOwnLines {
+		addChart(panes.WidePane)
+	}
+	const eventsWidth, eventLines = 110, 4 // on a wide screen, they share their lines with the configs
+	d.LatestIn(eventsWidth, eventLines, func(e admin.Event) bool {
 		topic, _, _ := strings.Cut(e.Subject, "/")
 		return topic == t.Name && e.Kind != admin.KindGroup
 	})
@@ -67,13 +78,15 @@ func (s *Screen) addWrites(p *panes.Sheet, t *admin.Topic, hides func(column str
 }
 
 func addReaders(d *panes.Detail, t *admin.Topic) {
-	const readerLagColumn = 3
 	rows := wording.Readers(d.Data, t.Name)
 	if len(rows) == 0 {
 		d.Sentence("Groups", themes.Dim, wording.NoReaders(d.Snapshot))
 		return
 	}
-	worst := ui.Greatest(rows, d.Height, func(r ui.Row) float64 { return r.Cells[readerLagColumn].Order })
+	worst := ui.Greatest(rows, d.Height, func(r ui.Row) float64 {
+		g, _ := d.Snapshot.Group(r.ID)
+		return wording.GroupRank(g, contract.Worst(d.Findings().ByGroup[r.ID]))
+	})
 	title := "Groups"
 	if d.Snapshot.MayHide(admin.HiddenGroups) {
 		title = "Visible groups"

@@ -33,12 +33,12 @@ type Topic struct {
 	IsHot   bool
 }
 
-// usePriority leaves the use of a topic out first on a narrow terminal.
-const usePriority = 8
+// A narrow terminal first leaves out the use of a topic. Long names then give way, before the size does.
+const usePriority, sizePriority = 8, 6
 
 // The columns of topics.
 var (
-	TopicName = ui.NewField(ui.Column{Title: "topic", Kind: tabular.Name, Min: 18, Fill: true}, func(t *Topic) ui.Cell {
+	TopicName = ui.NewField(ui.Column{Title: "topic", Kind: tabular.Name, Min: 18, Fill: true, Yields: sizePriority}, func(t *Topic) ui.Cell {
 		if t.Internal {
 			return ui.Cell{Text: t.Name, Role: themes.Dim}
 		}
@@ -55,7 +55,7 @@ var (
 		func(t *Topic) ui.Cell { return StateOf(t.Totals(), t.Failure) })
 	Records = ui.NewField(ui.Column{Title: "records", Kind: tabular.Figure, Priority: 4, Min: 9},
 		func(t *Topic) ui.Cell { return Number(t.Totals().Records) })
-	Size = ui.NewField(ui.Column{Title: "replica size", Kind: tabular.Figure, Unit: tabular.Bytes, Priority: 6, Min: 7},
+	Size = ui.NewField(ui.Column{Title: "replica size", Kind: tabular.Figure, Unit: tabular.Bytes, Priority: sizePriority, Min: 7},
 		func(t *Topic) ui.Cell {
 			return ui.Cell{Text: human.Bytes(t.Size()), Role: themes.Dim, Order: float64(t.Size())}
 		})

@@ -135,6 +135,7 @@ func (d *Detail) band(a ui.Area, sections []section) ui.Slot {
 		slots[i] = ui.Slot{Grow: 1, Draw: d.Draws(s.draw)}
 		if isUneven {
 			slots[i].Least = s.width
+			slots[i].Grow += s.grow // a chart can use the cells that a table leaves empty
 		}
 	}
 	lines := 1

@@ -57,7 +57,7 @@ func (t *Table) claim(column, width int) int {
 func (t *Table) least(column int) int { return max(t.Columns[column].Min, Width(t.title(column))) }
 
 // drop removes the least important column that neither orders nor filters the rows.
-// Of equally important ones, it removes the one on the right.
+// Of equally important ones, it removes the one on the right. If the names yield to that column, it narrows them instead.
 func (t *Table) drop(widths []int) bool {
 	worst := -1
 	for i, c := range t.Columns {
@@ -68,7 +68,13 @@ func (t *Table) drop(widths []int) bool {
 	if worst < 0 {
 		return false
 	}
-	widths[worst] = 0
+	const readable = 36 // cells for a name that gives way
+	name := t.NameColumn
+	if floor := max(readable, t.needed[name]); t.Columns[worst].Priority <= t.Columns[name].Yields && widths[name] > floor {
+		widths[name] = floor
+	} else {
+		widths[worst] = 0
+	}
 	return true
 }
 
