@@ -66,7 +66,7 @@ var partitionColumns = []ui.Column{
 }
 
 func partitionRows(d *panes.Detail, g *admin.Group) (rows []ui.Row) {
-	for _, l := range ui.Greatest(ui.Pointers(g.Partitions), d.Height, func(l *admin.GroupLag) float64 { return float64(l.Lag) }) {
+	for _, l := range g.WorstFirst()[:min(len(g.Partitions), d.Height)] { // the lags of healthy partitions change with each commit
 		trend := wording.ShortTrend(predict.OutlookOfPartition(g, l))
 		rows = append(rows, ui.Row{Old: d.StaleGroup(g) > 0, Cells: []ui.Cell{
 			{Text: l.At().String()},

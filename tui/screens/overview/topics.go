@@ -59,6 +59,10 @@ func (s *Screen) fillTopics(d contract.Data) {
 	if own > mostRows { // so many are a count, unless they are written
 		shown = shown[:min(len(shown), s.traffic.offline+s.traffic.written)]
 	}
+	const rateColumn = 2
+	earlier := ui.PlacesOf(slices.Values(s.topics.table.Rows()), rateColumn)
+	working := shown[min(s.traffic.offline, len(shown)):]
+	ui.Steady(working, earlier, true, func(t *admin.Topic) (string, float64) { return t.Name, t.PerSecond })
 	const otherCells, longestTrend = 16, 40
 	trendWidth := longestTrend
 	s.hasLongTopics = slices.ContainsFunc(all, func(t *admin.Topic) bool { return len(t.Name) > longName })

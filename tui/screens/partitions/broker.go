@@ -41,12 +41,16 @@ type replica struct {
 	state     contract.ReplicaState
 }
 
-// rank is rounded, so that rows with equal traffic keep their places. Internal topics come last: the broker's writes leave them out.
+// rank puts internal topics last: the broker's writes leave them out.
 func (r replica) rank() float64 {
 	if r.topic.Internal {
 		return math.Inf(-1)
 	}
-	return math.Ceil(r.partition.PerSecond)
+	return r.partition.PerSecond
+}
+
+func (r replica) name() string {
+	return admin.TopicPartition{Topic: r.topic.Name, Partition: r.partition.ID}.String()
 }
 
 func (s *Screen) fillBroker() {
@@ -64,6 +68,9 @@ func (s *Screen) fillBroker() {
 	}
 
 	slices.SortStableFunc(replicas, func(a, b replica) int { return cmp.Compare(b.rank(), a.rank()) })
+	const writesColumn = 2
+	earlier := ui.PlacesOf(slices.Values(s.table.Rows()), writesColumn)
+	ui.Steady(replicas, earlier, true, func(r replica) (string, float64) { return r.name(), r.rank() })
 	states := s.data.Snapshot.States()
 	hot := wording.FindHotSpots(&s.data)
 	rows := make([]ui.Row, len(replicas))
@@ -80,7 +87,7 @@ func (s *Screen) fillBroker() {
 
 func (r replica) row(state admin.PartitionState, busiest float64, isHot bool) ui.Row {
 	p := r.partition
-	name := ui.Cell{Text: admin.TopicPartition{Topic: r.topic.Name, Partition: p.ID}.String()}
+	name := ui.Cell{Text: r.name()}
 	if r.topic.Internal {
 		name.Role = themes.Dim
 	}

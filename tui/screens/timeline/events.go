@@ -38,7 +38,7 @@ type eventList struct {
 func newEventList(data *contract.Data) eventList {
 	return eventList{data: data, table: ui.NewTable(
 		ui.Column{Title: "time", Min: 12},
-		ui.Column{Title: "after fault", Kind: tabular.Figure, Min: 8, Priority: 1},
+		ui.Column{Title: "after fault", Kind: tabular.Figure, Unit: tabular.Seconds, Min: 8, Priority: 1},
 		ui.Column{Title: "subject", Kind: tabular.Name, Min: 14},
 		ui.Column{Title: "what", Kind: tabular.Verdict, Min: 24, Max: 32, Fill: true},
 		ui.Column{Title: "", Kind: tabular.Text, Max: 30, Priority: 3},
@@ -133,7 +133,7 @@ func (s *eventList) fill() {
 func (s *eventList) row(id string, run wording.Run) ui.Row {
 	e := s.events[run.Dated(s.events)]
 	t := wording.DescribeAll(s.eventsOf(id))
-	since, subject := "", ui.Cell{Text: t.Subject}
+	since, subject := ui.Cell{}, ui.Cell{Text: t.Subject}
 	clock := ui.Cell{Text: s.data.ClockOf(e), Role: themes.Dim, Order: float64(e.At.UnixMicro())}
 	note := ui.Cell{Text: t.Note, Role: themes.Faint}
 	switch {
@@ -141,7 +141,7 @@ func (s *eventList) row(id string, run wording.Run) ui.Row {
 		subject.Role = themes.Accent
 		clock.Role = themes.Strong
 	case e.Fault != "":
-		since = human.Since(e.Since) + " s"
+		since = ui.Cell{Text: human.Since(e.Since) + " s", Role: themes.Strong, Order: e.Since.Seconds()}
 		clock.Role = themes.Faint
 	}
 	what := ui.Cell{Text: t.What, Role: t.Look}
@@ -155,7 +155,7 @@ func (s *eventList) row(id string, run wording.Run) ui.Row {
 	if e.Kind == admin.KindRecovered && !e.Unmeasured() { // the list of faults has its answer
 		note.Text = ""
 	}
-	return ui.Row{ID: id, Cells: []ui.Cell{clock, {Text: since, Role: themes.Strong}, subject, what, note}}
+	return ui.Row{ID: id, Cells: []ui.Cell{clock, since, subject, what, note}}
 }
 
 // keys returns the keys for the selected event. Without a recording, enter only says how to start one.

@@ -81,8 +81,6 @@ type Table struct {
 	// OnSort follows a key that chooses the order, for a column that is only filled on demand. It may be nil.
 	OnSort func() []Request
 
-	savesValues bool // see [Fields.NewTable]
-
 	rows       []Row
 	shown      []int // indices of rows that pass the filter, in order
 	cursor     string
@@ -93,6 +91,7 @@ type Table struct {
 	at         int    // the position of the cursor in shown
 	sort       int    // column, -1 = as given
 	descending bool
+	places     Places // of the previous rows, while new ones are sorted by a figure
 	pending    string // the restored order of a table that has no columns yet
 	filter     Filter
 	query      query
@@ -130,6 +129,7 @@ func (t *Table) SetRows(rows []Row, now time.Time, page int) {
 	}
 	if recent {
 		t.note(rows, changed, aligned, now)
+		t.places = t.steadyPlaces()
 	}
 	if !aligned || !t.widen(rows, changed) {
 		t.widest = widest(rows, len(t.Columns))
@@ -145,6 +145,7 @@ func (t *Table) SetRows(rows []Row, now time.Time, page int) {
 	}
 	t.measure()
 	t.rearrange()
+	t.places = nil
 	if last {
 		t.Move(len(t.shown))
 	}

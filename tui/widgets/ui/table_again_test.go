@@ -15,7 +15,8 @@ import (
 // TestATableThatKeepsWhatDidNotChangeShowsWhatOneMadeAnewShows changes rows, filter and order at random.
 func TestATableThatKeepsWhatDidNotChangeShowsWhatOneMadeAnewShows(t *testing.T) {
 	random := rand.New(rand.NewPCG(3, 4))
-	columns := []Column{{Title: "name", Fill: true}, {Title: "state"}, {Title: "n", Kind: tabular.Figure}}
+	rank := Column{Title: "n", Kind: tabular.Figure, Unit: tabular.Rank} // other figures also depend on their earlier order
+	columns := []Column{{Title: "name", Fill: true}, {Title: "state"}, rank}
 	row := func(id int) Row {
 		n := random.IntN(1000)
 		return Row{ID: fmt.Sprint("row-", id), Cells: []Cell{{Text: fmt.Sprint("row-", id)}, {Text: []string{"in sync", "1 offline"}[n%2]}, {Text: fmt.Sprint(n), Order: float64(n)}}}

@@ -30,9 +30,5 @@ func (all Fields[T]) Cells(row *T) []Cell {
 	return cells
 }
 
-// NewTable returns a table that saves the values of its figures, and not their texts.
-func (all Fields[T]) NewTable() Table {
-	t := NewTable(all.Columns()...)
-	t.savesValues = true
-	return t
-}
+// NewTable returns a table with these columns.
+func (all Fields[T]) NewTable() Table { return NewTable(all.Columns()...) }

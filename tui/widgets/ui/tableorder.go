@@ -72,6 +72,7 @@ func (t *Table) sortSiblings(indices []int) {
 	isDeeper := func(i int) bool { return t.rows[i].Depth > t.rows[indices[0]].Depth }
 	if !slices.ContainsFunc(indices, isDeeper) {
 		slices.SortStableFunc(indices, t.compareRows)
+		Steady(indices, t.places, t.descending, t.sortedFigure)
 		return
 	}
 
@@ -87,7 +88,27 @@ func (t *Table) sortSiblings(indices []int) {
 		t.sortSiblings(family[1:])
 	}
 	slices.SortStableFunc(families, func(a, b []int) int { return t.compareRows(a[0], b[0]) })
+	Steady(families, t.places, t.descending, func(family []int) (string, float64) { return t.sortedFigure(family[0]) })
 	copy(indices, slices.Concat(families...))
+}
+
+// steadyPlaces returns nil unless the rows are sorted by a figure that wavers. Every change of a watched one is news.
+func (t *Table) steadyPlaces() Places {
+	if t.sort < 0 {
+		return nil
+	}
+	if c := t.Columns[t.sort]; c.Kind != tabular.Figure || c.Watch || c.Unit == tabular.Rank {
+		return nil
+	}
+	return PlacesOf(t.ShownRows(), t.sort)
+}
+
+func (t *Table) sortedFigure(row int) (id string, figure float64) {
+	figure = t.rows[row].Cells[t.sort].Order
+	if t.Columns[t.sort].Unit == tabular.Share {
+		figure *= 100
+	}
+	return t.rows[row].ID, figure
 }
 
 func (t *Table) compareRows(a, b int) int {

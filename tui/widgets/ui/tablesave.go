@@ -9,6 +9,7 @@ import (
 	"unicode"
 
 	"kdrill/internal/document"
+	"kdrill/internal/human"
 	"kdrill/internal/tabular"
 )
 
@@ -38,9 +39,8 @@ func (t *Table) asDocument() *document.Table {
 			cells[0] = row.ID
 		}
 		all.Add(cells...)
-		if t.savesValues {
-			all.Rows[len(all.Rows)-1].Values = t.valuesOf(row, all.Rows[len(all.Rows)-1].Cells)
-		}
+		saved := &all.Rows[len(all.Rows)-1]
+		saved.Values = t.valuesOf(row.Cells[:len(cells)], saved.Cells)
 	}
 
 	isWordChar := func(r rune) bool { return unicode.IsLetter(r) || unicode.IsDigit(r) }
@@ -53,11 +53,13 @@ func (t *Table) asDocument() *document.Table {
 
 // valuesOf returns a number for each figure, and nil for an unknown one. A figure that no number describes stays a text, such as "no
 // limit", and so does a lower limit, which ends in a plus.
-func (t *Table) valuesOf(row Row, texts []string) []any {
+func (t *Table) valuesOf(cells []Cell, texts []string) []any {
 	values := make([]any, len(texts))
-	for i, cell := range row.Cells {
-		switch number, has := t.figure(i, &cell); {
-		case t.Columns[i].Kind != tabular.Figure, has == noMatch, number >= math.MaxInt64:
+	for i, cell := range cells {
+		number, has := t.figure(i, &cell)
+		lacksNumber := number == 0 && cell.Text != "" && cell.Text != human.Unknown && !meansZero(t.Columns[i].Unit, &cell)
+		switch {
+		case t.Columns[i].Kind != tabular.Figure, has == noMatch, number >= math.MaxInt64, lacksNumber:
 			values[i] = texts[i]
 		case has == unknownMatch:
 		case cell.IsLowerLimit:
@@ -67,6 +69,14 @@ func (t *Table) valuesOf(row Row, texts []string) []any {
 		}
 	}
 	return values
+}
+
+// meansZero tells a figure of 0 from a cell that only has a text. Of the words, only an age ("now") and a rank ("none") are figures.
+func meansZero(unit tabular.Unit, cell *Cell) bool {
+	if strings.ContainsAny(cell.Text, "0123456789") {
+		return !strings.ContainsAny(cell.Text, "123456789")
+	}
+	return (unit == tabular.Seconds || unit == tabular.Rank) && cell.Order >= 0 && strings.ContainsFunc(cell.Text, unicode.IsLetter)
 }
 
 // withoutBars drops Unicode's block elements, of which sparklines and bars consist.

@@ -26,31 +26,29 @@ func TestASavedListHasWholeNamesAndNoPictures(t *testing.T) {
 	}
 }
 
-func TestASavedListOfFieldsHasValues(t *testing.T) {
-	type row struct {
+func TestASavedListHasValues(t *testing.T) {
+	var rows []Row
+	for _, r := range []struct {
 		name string
 		size Cell
-	}
-	fields := Fields[row]{
-		NewField(Column{Title: "topic"}, func(r *row) Cell { return Cell{Text: r.name} }),
-		NewField(Column{Title: "size", Kind: tabular.Figure, Unit: tabular.Bytes}, func(r *row) Cell { return r.size }),
-	}
-	var rows []Row
-	for _, r := range []row{
-		{"exact", Cell{Text: "1.2 GB", Order: 1234567890}},
+	}{
+		{"exact", Cell{Text: "! 1.2 GB", Order: 1234567890}},
 		{"unknown", Cell{Text: "?", Order: -1}},
 		{"partial", Cell{Text: "2.0 kB+", Order: 2000, IsLowerLimit: true}},
 		{"endless", Cell{Text: "no limit", Order: math.MaxFloat64}},
+		{"empty", Cell{Text: "0 B"}},
+		{"absent", Cell{Text: "-"}},
+		{"words", Cell{Text: "2 of 3"}},
 	} {
-		rows = append(rows, Row{ID: r.name, Cells: fields.Cells(&r)})
+		rows = append(rows, Row{ID: r.name, Cells: []Cell{{Text: r.name}, r.size}})
 	}
-	table := fields.NewTable()
+	table := NewTable(Column{Title: "topic"}, Column{Title: "size", Kind: tabular.Figure, Unit: tabular.Bytes})
 	table.SetRows(rows, noon, 5)
 
 	saved := table.SaveKey().Press()[0].(SaveList).Table
 	for text, wanted := range map[string][]string{
 		saved.CSV():      {"exact,1234567890\nunknown,?\npartial,2000+\nendless,no limit\n"},
-		saved.JSON():     {`"size": 1234567890,`, `"size": null,`, `"size": "2000+",`},
+		saved.JSON():     {`"size": 1234567890,`, `"size": null,`, `"size": "2000+",`, `"size": 0,`, `"size": "-",`, `"size": "2 of 3",`},
 		saved.Markdown(): {"1.2 GB"},
 	} {
 		for _, want := range wanted {
