@@ -79,6 +79,12 @@ func (o Outlook) KeepsUp() bool {
 	return word == keepsUp || word == noTraffic
 }
 
+// NeedsTime reports whether a lag is known, but was not observed for long enough to have a trend.
+func (o Outlook) NeedsTime() bool {
+	word, _ := o.Word()
+	return word == human.Unknown && o.Lag > 0
+}
+
 // LacksCommit reports whether records have waited for clearly longer than the usual pause between two commits.
 func (o Outlook) LacksCommit() bool {
 	word, _ := o.Word()

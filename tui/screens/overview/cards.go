@@ -90,7 +90,7 @@ func (s *Screen) drawCard(f contract.Frame, n contract.Node, width int, hasSumma
 	}
 	if !hasSummaryLine {
 		if len(pane.Footer) == 0 {
-			pane.Footer = s.cardLeaders[n.ID].line()
+			pane.Footer = s.leaders[n.ID].line()
 		}
 		return pane.Lines(f.Area(), s.replicaLines(f, n.ID, width-ui.Margin, f.Height-ui.Border)...)
 	}
@@ -202,10 +202,10 @@ func (s *Screen) summary(f contract.Frame, n contract.Node) ui.Line {
 	if len(s.cardTopics) == 0 {
 		return ui.Styled(themes.Faint, n.Address)
 	}
-	line := s.cardLeaders[n.ID].line()
+	line := s.leaders[n.ID].line()
 	isPresent := !f.Facts.IsOfStep()
-	if rates := f.Rates[contract.RatesOf(n.ID)]; len(rates) > 0 && slices.Max(rates) > 0 && s.cardLeaders[n.ID].now > 0 && isPresent {
-		const leadsWidth, rateWidth = 15, 8
+	if rates := f.Rates[contract.RatesOf(n.ID)]; len(rates) > 0 && slices.Max(rates) > 0 && s.leaders[n.ID].now > 0 && isPresent {
+		const leadsWidth, rateWidth = 17, 8
 		width := f.Width - ui.Margin
 		rate := n.In                             // as in Traffic, which shows the sum
 		if rate < 0 || s.states.OpenID() != "" { // an average would hide the outage

@@ -1,6 +1,7 @@
 package overview
 
 import (
+	"fmt"
 	"regexp"
 	"strings"
 	"testing"
@@ -39,7 +40,7 @@ func TestACardHasARateOnlyIfItIsOfThePresent(t *testing.T) {
 		"from before that outage": {[]change{failing, justKilled}, 50, ""},
 		"at a step of the past":   {[]change{justKilled, atStep}, 50, ""},
 		"no records":              {[]change{func(_ *Screen, d *contract.Data) { d.Rates[contract.RatesOf(1)] = []float64{0} }}, 0, ""},
-		"no leaders":              {[]change{func(s *Screen, _ *contract.Data) { delete(s.cardLeaders, 1) }}, 50, ""},
+		"no leaders":              {[]change{func(s *Screen, _ *contract.Data) { delete(s.leaders, 1) }}, 50, ""},
 	} {
 		d, s := seen(), New()
 		d.Rates[contract.RatesOf(1)] = []float64{30, 70}
@@ -54,17 +55,12 @@ func TestACardHasARateOnlyIfItIsOfThePresent(t *testing.T) {
 	}
 }
 
-func TestACardCountsTheLeadersOfInternalTopicsOnlyIfAsked(t *testing.T) {
-	d := watched(uitest.Failed())
-	for withInternal, want := range map[bool]int{false: 9, true: 26} {
-		before, now := 0, 0
-		for id, l := range countLeaders(&d, withInternal) {
-			if id >= 0 {
-				before, now = before+l.before, now+l.now
-			}
-		}
-		if before != want || now != want {
-			t.Errorf("with internal topics: %t; %d leaders before and %d now, want %d", withInternal, before, now, want)
+func TestACardCountsTheLeadersOfInternalTopicsAsNodesDoes(t *testing.T) {
+	d, s := seen(), New()
+	s.Update(d)
+	for _, n := range s.brokers {
+		if line := s.summary(uitest.Frame(d, 40, 10), n).String(); !strings.HasPrefix(line, fmt.Sprint(n.Leads, " leaders")) {
+			t.Errorf("%s leads %d partitions, but its card has %q", n.Name, n.Leads, line)
 		}
 	}
 }
@@ -98,7 +94,7 @@ func TestTheStateOfTheQuorumIsNamedUnlessItsSignsShowIt(t *testing.T) {
 func TestTheLeadersThatAnInternalTopicLosesAreCounted(t *testing.T) {
 	d := uitest.Healthy()
 	d.Predicted = &contract.Prediction{Loss: predict.Lose(d.Snapshot, admin.Missing{ID: 2, Broker: true})}
-	if got := countLeaders(&d, true)[2]; got.before != 9 || got.now != 0 {
+	if got := countLeaders(&d)[2]; got.before != 9 || got.now != 0 {
 		t.Errorf("broker-2 has %+v, want 9 leaders before and none after", got)
 	}
 }

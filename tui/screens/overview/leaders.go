@@ -6,7 +6,6 @@ import (
 	"kdrill/internal/human"
 	"kdrill/themes"
 	"kdrill/tui/contract"
-	"kdrill/tui/shared/failover"
 	"kdrill/tui/widgets/ui"
 )
 
@@ -22,15 +21,8 @@ func (by leadersByBroker) add(broker int32, before, now int) {
 	by[broker] = leaders{before: by[broker].before + before, now: by[broker].now + now}
 }
 
-// countLeaders counts all topics, as Nodes and "kdrill brokers" do. A card counts the signs that it draws, and has no internal topics.
-func (s *Screen) countLeaders(d *contract.Data) {
-	s.leaders = countLeaders(d, true)
-	if s.ownTopics <= mostCardTopics {
-		s.cardLeaders = countLeaders(d, false)
-	}
-}
-
-func countLeaders(d *contract.Data, withInternal bool) leadersByBroker {
+// countLeaders counts all topics, as Nodes and "kdrill brokers" do.
+func countLeaders(d *contract.Data) leadersByBroker {
 	by := leadersByBroker{}
 	if d.Snapshot == nil {
 		return by
@@ -38,15 +30,10 @@ func countLeaders(d *contract.Data, withInternal bool) leadersByBroker {
 	for id, load := range d.Snapshot.Loads() {
 		by.add(id, load.Leads, load.Leads)
 	}
-	if !withInternal {
-		for id, load := range failover.InternalTotals(d.Snapshot).By {
-			by.add(id, -load.Leads, -load.Leads)
-		}
-	}
 	if !d.Facts.HasFaults() && d.Predicted == nil {
 		return by
 	}
-	for m, n := range countMoves(d, withInternal) {
+	for m, n := range countMoves(d) {
 		by.add(m.counted, -n, -n)
 		by.add(m.former, n, 0)
 		by.add(m.present, 0, n)
@@ -61,10 +48,10 @@ func countLeaders(d *contract.Data, withInternal bool) leadersByBroker {
 // leaderMove has the leader of a partition in the snapshot, before a fault, and after it.
 type leaderMove struct{ counted, former, present int32 }
 
-func countMoves(d *contract.Data, withInternal bool) map[leaderMove]int {
+func countMoves(d *contract.Data) map[leaderMove]int {
 	moves := map[leaderMove]int{}
 	for _, t := range d.Snapshot.Topics {
-		for i := 0; i < len(t.Partitions) && (withInternal || !t.Internal); i++ {
+		for i := range t.Partitions {
 			p := &t.Partitions[i]
 			if former, present := d.Leaders(t, p); former != present {
 				moves[leaderMove{p.Leader, former, present}]++

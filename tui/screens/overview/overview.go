@@ -57,7 +57,6 @@ type Screen struct {
 	canElect      bool    // an election would undo the moves of leaders in the story
 	states        failover.States
 	leaders       leadersByBroker
-	cardLeaders   leadersByBroker
 	hot           wording.HotSpots
 	changes       []diff.Change
 	waves         []diff.Wave // the same changes, folded
@@ -189,7 +188,7 @@ func (s *Screen) Update(msg any) []ui.Request {
 	s.fillGroups(d)
 	s.fillTopics(d)
 	if d.Snapshot != s.data.Snapshot || !panes.SameEvents(s.data.Events, d.Events) || !showSameMoment(&d, &s.data) {
-		s.countLeaders(&d)
+		s.leaders = countLeaders(&d)
 	}
 	s.fillNodes(d)
 	if !panes.SameEvents(s.data.Events, d.Events) {

@@ -67,6 +67,9 @@ func (s *Screen) legends(d *contract.Data, hiddenTopics int) []ui.Line {
 	if absent := contract.NoReplica.Glyph(); signs[absent.Text] {
 		all = slices.Insert(all, 0, slices.Concat(whole, ui.Line{}.Gap(2), ui.Line{absent}.Dim(" no replica")))
 	}
+	if remark := failover.WithInternal(d.Snapshot); remark != "" && len(signs) > 0 { // a card counts more leaders than it has signs
+		all = slices.Insert(all, 0, slices.Concat(ui.Styled(themes.Faint, "leaders "+remark+"   "), all[0]))
+	}
 	if hiddenTopics > 0 {
 		more := ui.Styled(themes.Faint, human.Plural(hiddenTopics, "more topic")+"   ")
 		return append([]ui.Line{slices.Concat(more, whole), slices.Concat(more, short), slices.Concat(more, shortest)}, all...)

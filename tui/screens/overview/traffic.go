@@ -64,5 +64,5 @@ func describeReadRate(s *admin.Snapshot) string {
 	if rate := human.Rate(sum); isWhole || rate == human.Unknown {
 		return rate
 	}
-	return human.Rate(sum) + "+"
+	return "at least " + human.Rate(sum)
 }

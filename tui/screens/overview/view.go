@@ -77,7 +77,7 @@ func (s *Screen) View(f contract.Frame) string {
 	}
 	if f.Predicted != nil {
 		predicted := *s
-		predicted.countLeaders(&f.Data)
+		predicted.leaders = countLeaders(&f.Data)
 		s = &predicted
 	}
 	brokers := s.brokersSlot(f)

@@ -106,7 +106,7 @@ func (s *Screen) lossRows() (rows []ui.Row) {
 			name.Role = themes.Accent
 		}
 		if r.Host != "" && len(r.Brokers) == 1 {
-			name.Text = strings.Join(r.Names(), " + ")
+			name.Text = "host of " + admin.NodeName(r.Brokers[0]) + ", " + human.Plural(len(r.Names()), "node")
 		}
 		var unknown ui.Cell
 		if r.Unknown > 0 {

@@ -3,7 +3,6 @@ package panes
 import (
 	"fmt"
 	"slices"
-	"strings"
 
 	"kdrill/admin"
 	"kdrill/admin/predict"
@@ -49,8 +48,8 @@ func (d *Detail) Losses(cache *LossCache, name string, node admin.Missing) (fact
 	for _, domain := range slices.Backward(d.DomainsOf(name)) {
 		isDown := func(m admin.Missing) bool { return m.Broker && !s.Serves(m.ID) }
 		if nodes := slices.DeleteFunc(domain.Nodes(), isDown); len(nodes) > 1 {
-			kind, _, _ := strings.Cut(domain.String(), " ")
-			add("if "+kind+" fails", nodes...)
+			facts = append(facts, Fact{"location", ui.Span{Text: domain.String() + ", which runs " + human.Plural(len(nodes), "node")}})
+			add("if all fail", nodes...)
 		}
 	}
 	if slices.Contains(s.Hidden, admin.HiddenTopics) {

@@ -102,7 +102,7 @@ func MemberNames(g *admin.Group) map[string]string {
 // Trend returns a cell that describes how a lag changes.
 func Trend(o predict.Outlook) ui.Cell {
 	words, isWorse := o.Words()
-	return trendCell(o.Trend, words, isWorse)
+	return trendCell(o, words, isWorse)
 }
 
 // ShortTrend is [Trend] for a narrow column.
@@ -111,14 +111,17 @@ func ShortTrend(o predict.Outlook) ui.Cell {
 	if word == predict.BlockedLag {
 		word = "open txn"
 	}
-	return trendCell(o.Trend, word, isWorse)
+	return trendCell(o, word, isWorse)
 }
 
-func trendCell(t admin.Trend, words string, isWorse bool) ui.Cell {
+func trendCell(o predict.Outlook, words string, isWorse bool) ui.Cell {
 	if words == predict.SteadyLag { // beside "keeps up", it would sound as good
 		words = "stays behind"
 	}
-	c := ui.Cell{Text: words, Role: themes.Dim, Order: t.Change}
+	if o.NeedsTime() {
+		words = "measuring"
+	}
+	c := ui.Cell{Text: words, Role: themes.Dim, Order: o.Change}
 	if isWorse {
 		c.Role = themes.Warn
 	}

@@ -23,3 +23,11 @@ func TestAGroupNeverKeepsUpBesideALongDelay(t *testing.T) {
 		t.Errorf("got %q, want stays behind", got)
 	}
 }
+
+func TestATrendThatNeedsMoreTimeSaysSo(t *testing.T) {
+	for lag, want := range map[int64]string{429: "measuring", -1: "?"} {
+		if got := Trend(predict.Outlook{Lag: lag, Delay: 32 * time.Second}).Text; got != want {
+			t.Errorf("a lag of %d: %q, want %q", lag, got, want)
+		}
+	}
+}
