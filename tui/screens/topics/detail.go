@@ -42,7 +42,7 @@ func (s *Screen) detail(d *panes.Detail) {
 	if hasOwnLines {
 		addChart(panes.WidePane)
 	}
-	const eventsWidth, eventLines = 110, 4 // on a wide screen, they share their lines with the configs
+	const eventsWidth, eventLines = 76, 4 // on a wide screen, they share their lines with another pane
 	d.LatestIn(eventsWidth, eventLines, func(e admin.Event) bool {
 		topic, _, _ := strings.Cut(e.Subject, "/")
 		return topic == t.Name && e.Kind != admin.KindGroup
