@@ -46,7 +46,8 @@ func TestAHeldEnterOfTheKeypadConfirmsNothing(t *testing.T) {
 
 func TestCtrlWorksInOtherLayouts(t *testing.T) {
 	for name, k := range map[string]tea.KeyPressMsg{
-		"Russian": {Code: 'с', Mod: tea.ModCtrl}, "Greek": {Code: 'ψ', Mod: tea.ModCtrl}, "Hebrew": {Code: 'ב', BaseCode: 'c', Mod: tea.ModCtrl},
+		"Russian": {Code: 'с', Mod: tea.ModCtrl}, "Greek": {Code: 'ψ', Mod: tea.ModCtrl},
+		"Hebrew": {Code: 'ב', BaseCode: 'c', Mod: tea.ModCtrl},
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			c := open(t, nil)

@@ -28,7 +28,8 @@ func (s *Screen) detail(d *panes.Detail) {
 	}
 	addPartitions(d, t)
 	addChart := func(width int) {
-		d.Plot(panes.Named("Writes", human.Rate(t.PerSecond)), width, max(4, d.Height/4), func(p *panes.Sheet) { s.addWrites(p, t, d.Hides) })
+		pane := panes.Named("Writes", human.Rate(t.PerSecond))
+		d.Plot(pane, width, max(4, d.Height/4), func(p *panes.Sheet) { s.addWrites(p, t, d.Hides) })
 	}
 	// Beside a tall chart, the tables would be nearly empty.
 	hasOwnLines := d.Width >= configsFromWidth && s.shown().Lines() < d.Height/3

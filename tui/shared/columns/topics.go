@@ -36,9 +36,11 @@ type Topic struct {
 // A narrow terminal first leaves out the use of a topic. Long names then give way, before the size does.
 const usePriority, sizePriority = 8, 6
 
+var nameColumn = ui.Column{Title: "topic", Kind: tabular.Name, Min: 18, Fill: true, Yields: sizePriority}
+
 // The columns of topics.
 var (
-	TopicName = ui.NewField(ui.Column{Title: "topic", Kind: tabular.Name, Min: 18, Fill: true, Yields: sizePriority}, func(t *Topic) ui.Cell {
+	TopicName = ui.NewField(nameColumn, func(t *Topic) ui.Cell {
 		if t.Internal {
 			return ui.Cell{Text: t.Name, Role: themes.Dim}
 		}

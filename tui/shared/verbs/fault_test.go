@@ -31,7 +31,8 @@ func TestTheKeysOfANodeFollowItsState(t *testing.T) {
 }
 
 func TestOnlyTheMenuOffersAFaultOfAGroupsCoordinator(t *testing.T) {
-	if k, _ := ui.Find(CoordinatorKeys(uitest.Healthy(), "billing", ""), "K"); k.Hint != "" || k.Label != "kill group coordinator broker-2" {
+	k, _ := ui.Find(CoordinatorKeys(uitest.Healthy(), "billing", ""), "K")
+	if k.Hint != "" || k.Label != "kill group coordinator broker-2" {
 		t.Errorf("the hint is %q, and the label %q", k.Hint, k.Label)
 	}
 }

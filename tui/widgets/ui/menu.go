@@ -121,8 +121,11 @@ func (m *Menu) fit(item Key, typed string) int {
 	case m.isOfScreen:
 		inLabel := hasWords(item.Brief())
 		ascending = []bool{
-			hasWords(item.Brief() + " " + item.Does + " " + item.Hint + " " + menuGroups[groupOf(item)]), inLabel, inLabel && item.Not == "",
-			item.Not == "" && strings.HasPrefix(item.Brief(), strings.ToLower(typed)), typed == item.Shown(),
+			hasWords(item.Brief() + " " + item.Does + " " + item.Hint + " " + menuGroups[groupOf(item)]),
+			inLabel,
+			inLabel && item.Not == "",
+			item.Not == "" && strings.HasPrefix(item.Brief(), strings.ToLower(typed)),
+			typed == item.Shown(),
 		}
 	}
 	for i, holds := range slices.Backward(ascending) {
