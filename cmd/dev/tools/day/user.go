@@ -108,7 +108,8 @@ func (u *user) change() {
 		u.follow(&u.changing, armingTime)
 		return
 	case 2:
-		u.press(strings.Fields("x right " + strings.Repeat("right ", u.random.IntN(2)) + strings.Repeat("down ", u.random.IntN(8)) + "enter")...)
+		group := pick(u.random, "right ", "right right ") // Change or Break
+		u.press(strings.Fields("x " + group + strings.Repeat("down ", u.random.IntN(8)) + "enter")...)
 	case 3:
 		u.press(pick(u.random, changingKeys...))
 	default:
