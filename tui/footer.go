@@ -39,6 +39,9 @@ func (m *Model) screenHints(keys []ui.Key) []ui.Key {
 		filter.Hint = "search"
 	}
 	keys = append(keys, filter)
+	if m.router.here().Screen == contract.OverviewScreen {
+		keys = append(keys, searchKey)
+	}
 
 	hints := make([]ui.Key, 0, maxHints)
 	add := func(k ui.Key) {

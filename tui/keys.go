@@ -77,6 +77,10 @@ func (m *Model) pressOrExplain(key ui.Key, name string) []ui.Request {
 	return ui.InOrder(ui.Toast{Text: ui.KeyFor(name) + " (" + key.Brief() + ") changes nothing on the screen now.", Refusal: ui.NoEffect})
 }
 
+var searchKey = ui.Key{
+	Keys: "*", Does: "search all topics", Hint: "find a record", Act: func() []ui.Request { return ui.InOrder(screens.FindRecords("")) },
+}
+
 // keys returns the keys of the console itself.
 func (m *Model) keys() []ui.Key {
 	opens := func(screen ui.ScreenName) func() []ui.Request {
@@ -87,7 +91,7 @@ func (m *Model) keys() []ui.Key {
 	}
 	help := func() []ui.Request { return ui.InOrder(m.router.help(m.keys())) }
 	menu := func() []ui.Request {
-		keys := append(m.router.screen().Keys(), m.lock.key())
+		keys := append(m.router.screen().Keys(), m.feed.UndoKey(), m.lock.key())
 		return []ui.Request{ui.Ask{Overlay: ui.ScreenMenu(m.router.chosenName(), keys)}}
 	}
 	freeze := func() []ui.Request { return ui.InOrder(m.playback.ToggleFreeze()) }
@@ -125,7 +129,7 @@ func (m *Model) keys() []ui.Key {
 		},
 		{Keys: "!", Does: "list the faults, with their answers", Act: opens(contract.TimelineScreen)},
 		{Keys: "I", Does: "what if a broker dies? Nothing is changed", Act: m.whatIf},
-		{Keys: "*", Does: "search all topics", Act: func() []ui.Request { return ui.InOrder(screens.FindRecords("")) }},
+		searchKey,
 		m.feed.UndoKey(),
 		m.changes.repeatKey(),
 		m.rehearse.key(),

@@ -90,7 +90,7 @@ func escaped(text []byte) bool {
 	return n%2 == 1
 }
 
-// AppendJSON appends a text as a string of JSON, in which each [Obeyed] character is escaped. Invalid UTF-8 becomes U+FFFD.
+// AppendJSON appends a text as a string of JSON, with the escapes of encoding/json and of [EscapeJSON]. Invalid UTF-8 becomes U+FFFD.
 func AppendJSON(out, text []byte) []byte {
 	const word = 8
 	out = append(slices.Grow(out, len(text)+len(text)/4+2*word), '"')
@@ -109,9 +109,9 @@ func AppendJSON(out, text []byte) []byte {
 		}
 
 		r, size := utf8.DecodeRune(text)
-		if short := strings.IndexRune("\n\r\t", r); short >= 0 {
-			out = append(out, '\\', "nrt"[short])
-		} else if Obeyed(r) {
+		if short := strings.IndexRune("\n\r\t\b\f", r); short >= 0 {
+			out = append(out, '\\', "nrtbf"[short])
+		} else if Obeyed(r) || r == '<' || r == '>' || r == '&' || r == utf8.RuneError && size == 1 {
 			out = fmt.Appendf(out, `\u%04x`, r)
 		} else {
 			out = utf8.AppendRune(out, r)
@@ -121,10 +121,11 @@ func AppendJSON(out, text []byte) []byte {
 	return append(out, '"')
 }
 
-// specialBytes tests eight bytes at once. It sets the high bit of the first one that is a quote, a backslash, or no printable ASCII.
+// specialBytes tests eight bytes at once. It sets the high bit of the first one that is no printable ASCII, or is one of "&<>\.
 // Subtracting a space sets that bit of a lower byte, adding 1 sets it for DEL, and subtracting 1 sets it for a byte that XOR has cleared.
 // A borrow or carry only reaches the bytes after such a one.
 func specialBytes(eight uint64) uint64 {
 	const each = 0x0101010101010101
-	return (eight | (eight - each*' ') | (eight + each) | ((eight ^ each*'"') - each) | ((eight ^ each*'\\') - each)) & (each * 0x80)
+	quotes, angles, backslashes := (eight|each*4)^each*'&', (eight|each*2)^each*'>', eight^each*'\\' // " and &, < and > differ in one bit
+	return (eight | (eight - each*' ') | (eight + each) | (quotes - each) | (angles - each) | (backslashes - each)) & (each * 0x80)
 }

@@ -55,8 +55,9 @@ type Picker interface {
 	Filterable
 	// StartsName reports whether the text of a key begins the filter.
 	StartsName(text string) bool
-	// SelectName moves the cursor to the row with exactly this name, if there is one.
-	SelectName(name string)
+	// SelectName moves the cursor to the row with exactly this name, if there is one. It reports whether the name leaves no doubt:
+	// it is exact, or a single row is left.
+	SelectName(name string) (isClear bool)
 }
 
 // Searcher is a screen that can search for more rows than it has loaded. Search returns false if the filter is wrong, so that the

@@ -330,3 +330,20 @@ func TestNoVerdictOnGroupsThatWereNotRead(t *testing.T) {
 		c.sees("The groups are not checked yet")
 	})
 }
+
+func TestASpaceMarksOnlyATopicThatTheUserHasChosen(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := openCompany(t, 120, 36, nil)
+		c.run(c.model.GoTo(screens.Place{Screen: "choose-topic"}))
+		c.typed("prod.eu-west-1")
+		c.keys("space")
+		c.typed("order-placed")
+		c.lacks("1 marked")
+		c.keys("down", "space")
+		c.sees("1 marked")
+		c.keys("enter")
+		if arg := c.model.State().Place.Arg; !strings.Contains(arg, "prod.eu-west-1.checkout.order-placed") {
+			t.Errorf("the tail has %s", arg)
+		}
+	})
+}

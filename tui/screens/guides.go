@@ -38,7 +38,7 @@ var Everywhere = Section{"Everywhere", []Entry{
 }}
 
 var overviewGuide = guide{
-	Hints: "K P X R F enter e N d h W n + l A / q",
+	Hints: "K P X R F enter e N d h W n + l A / q *",
 	Page: []Section{
 		{"Fail the node", []Entry{
 			{"K", "kill it"},

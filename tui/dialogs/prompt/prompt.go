@@ -37,29 +37,36 @@ func New(target contract.Filterable, in *recall.Lists) *prompt {
 // picking is the prompt of a list to choose from. The keys that move, mark and choose act on the list.
 type picking struct {
 	*prompt
-	list contract.Picker
+	list    contract.Picker
+	isClear bool // the user has chosen the row at the cursor
 }
 
 // Pick returns the prompt for a name whose first letter the user has typed.
 func Pick(list contract.Picker, typed string) ui.Overlay {
-	p := picking{&prompt{input: ui.NewInput(typed), before: list.Filter(), target: list}, list}
+	p := &picking{prompt: &prompt{input: ui.NewInput(typed), before: list.Filter(), target: list}, list: list}
 	p.apply()
 	return p
 }
 
-func (p picking) apply() {
+func (p *picking) apply() {
 	p.list.SetFilter(p.input.Value())
-	p.list.SelectName(p.input.Value()) // orders must win against backorders
+	p.isClear = p.list.SelectName(p.input.Value()) // orders must win against backorders
 }
 
 // Press implements ui.Overlay.
-func (p picking) Press(k tea.KeyPressMsg) (bool, []ui.Request) {
+func (p *picking) Press(k tea.KeyPressMsg) (bool, []ui.Request) {
 	switch name := k.String(); name {
 	case "esc":
 		return p.prompt.Press(k)
 	case "enter", "up", "down":
+		p.isClear = true
 		return name == "enter", ui.InOrder(ui.Press{Key: name})
-	case "space": // the next letters begin another name
+	case "space":
+		if !p.isClear { // it separates the words of one name
+			p.input = ui.NewInput(p.input.Value() + ".*")
+			return false, nil
+		}
+		// The next letters begin another name.
 		p.input = ui.NewProposal(p.input.Value())
 		return false, ui.InOrder(ui.Press{Key: name})
 	}
@@ -70,7 +77,7 @@ func (p picking) Press(k tea.KeyPressMsg) (bool, []ui.Request) {
 }
 
 // Box implements ui.Overlay.
-func (p picking) Box(f ui.Area) ui.Box {
+func (p *picking) Box(f ui.Area) ui.Box {
 	line := append(ui.Line{}.Gap(1).Add(themes.Accent, "/"), p.input.Line(themes.Text, max(10, f.Width-50), true)...)
 	hints := ui.Hints([]ui.Key{
 		{Keys: "enter", Hint: "choose", Own: true}, {Keys: "space", Hint: "mark", Own: true}, {Keys: "esc", Hint: "clear", Own: true},

@@ -68,11 +68,11 @@ func reachOf(g *admin.Group, p *admin.GroupLag, offset int64) (reach, string) {
 		return committedPast, "has committed past it"
 	}
 
-	text := "is " + human.Count(offset-p.Committed) + " behind it"
+	text := "is " + human.Counted(int(offset-p.Committed), "offset") + " behind it"
 	if offset <= firstWaiting(p) {
 		text = "waits here"
 		if p.Delay() >= time.Second {
-			text += ", for " + human.Age(p.Delay())
+			text += ", written " + human.Age(p.Delay()) + " ago"
 		}
 	}
 	state := g.ReaderStateOf(p)

@@ -29,13 +29,13 @@ func TestARecordListsTheGroupsOfItsTopic(t *testing.T) {
 		change    change
 	}{
 		"billing has committed past it ┃":      {committed: 10},
-		"billing is 6 behind it ┃":             {committed: 3},
+		"billing is 6 offsets behind it ┃":     {committed: 3},
 		"billing has committed beyond the end": {committed: 70},
-		"billing waits here, for 36s":          {9, func(_ *admin.Snapshot, _ *admin.Group, p *admin.GroupLag) { p.BehindMS = 36000 }},
+		"billing waits here, written 36s ago":  {9, func(_ *admin.Snapshot, _ *admin.Group, p *admin.GroupLag) { p.BehindMS = 36000 }},
 		"billing waits here ┃":                 {8, func(_ *admin.Snapshot, _ *admin.Group, p *admin.GroupLag) { p.EmptyUntil = 9 }},
 		"billing has no offset in this":        {10, func(_ *admin.Snapshot, _ *admin.Group, p *admin.GroupLag) { p.Partition = 1 }},
 		"no group has offsets in this topic":   {10, func(_ *admin.Snapshot, _ *admin.Group, p *admin.GroupLag) { p.Topic = "other" }},
-		"is 6 behind it, no members": {3, func(_ *admin.Snapshot, g *admin.Group, p *admin.GroupLag) {
+		"is 6 offsets behind it, no members": {3, func(_ *admin.Snapshot, g *admin.Group, p *admin.GroupLag) {
 			g.Members, p.Member = nil, ""
 		}},
 		"past it (40 s old)": {10, func(_ *admin.Snapshot, g *admin.Group, _ *admin.GroupLag) { g.At = noon.Add(-40 * time.Second) }},

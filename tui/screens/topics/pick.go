@@ -19,7 +19,10 @@ func (s *Screen) StartsName(text string) bool {
 }
 
 // SelectName implements contract.Picker.
-func (s *Screen) SelectName(name string) { s.shown().Select(name) }
+func (s *Screen) SelectName(name string) bool {
+	s.shown().Select(name)
+	return s.shown().Selection() == name || len(slices.Collect(s.shown().Shown())) == 1
+}
 
 // withoutLetters leaves a list to choose from with the keys that choose, because letters type its filter.
 func (s *Screen) withoutLetters(keys []ui.Key) (kept []ui.Key) {
