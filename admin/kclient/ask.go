@@ -24,13 +24,23 @@ import (
 
 // Ask sends a read-only request to the broker at addr. It gives up when the broker has been silent for the deadline.
 func (c *Client) Ask(ctx context.Context, addr string, req kmsg.Request) (kmsg.Response, error) {
-	return c.pass(ctx, &brokerRequest{connKey: connKeyOf(addr, req), limit: c.cfg.Deadline, req: req})
+	return c.askInTurn(ctx, connKeyOf(addr, req), c.cfg.Deadline, req)
 }
 
 // AskAside is [Client.Ask] for a request that may take a while. It has a connection of its own, so that it delays no other request.
 func (c *Client) AskAside(ctx context.Context, addr string, req kmsg.Request) (kmsg.Response, error) {
-	key := connKey{addr, largeResponses}
-	return c.pass(ctx, &brokerRequest{connKey: key, limit: c.silenceLimit(key), req: req})
+	key := connKeyOf(addr, req)
+	if key.kind != fetches {
+		key.kind = largeResponses
+	}
+	return c.askInTurn(ctx, key, c.silenceLimit(key), req)
+}
+
+// Broker is [Client.To] for readers and writers of records, which give a broker more time.
+func (c *Client) Broker(id int32) Sender {
+	return func(ctx context.Context, req kmsg.Request) (kmsg.Response, error) {
+		return c.askInTurn(ctx, connKeyOf(c.Addr(id), req), max(c.cfg.Deadline, defaultConnectTimeout), req)
+	}
 }
 
 // Sender sends a request to one broker.
@@ -48,6 +58,7 @@ type brokerRequest struct {
 	req        kmsg.Request
 	allowed    kmsg.Request // the part of req that is sent; nil for all of it
 	isSentOnce bool
+	turn       *turn                    // nil unless it belongs to a step of [InOrder]
 	pings      atomic.Int32             // that the broker has answered while the response was overdue
 	isLate     atomic.Bool              // the deadline has passed
 	activity   atomic.Pointer[activity] // nil until there is a connection
@@ -118,7 +129,7 @@ func isBusy(err error) bool {
 }
 
 func (c *Client) sendOnce(ctx context.Context, q *brokerRequest, limit time.Duration) (kmsg.Response, error) {
-	w, err := c.conn(q.connKey)
+	w, release, err := c.connFor(q)
 	if err != nil {
 		return nil, err
 	}
@@ -131,8 +142,12 @@ func (c *Client) sendOnce(ctx context.Context, q *brokerRequest, limit time.Dura
 		background.Go(func() { c.pingWhileLate(limited, q, w.activity, limit) })
 	}
 	begun := time.Now()
-	resp, err := w.roundTrip(limited, cmp.Or(q.allowed, q.req))
-	c.release(q.connKey, w, err)
+	req := cmp.Or(q.allowed, q.req)
+	if q.turn.isOrdered() {
+		req = orderedRequest{req, q.turn}
+	}
+	resp, err := w.roundTrip(limited, req)
+	release(err)
 	if err != nil && ctx.Err() != nil {
 		return nil, ctx.Err()
 	}
@@ -146,6 +161,8 @@ func (c *Client) sendOnce(ctx context.Context, q *brokerRequest, limit time.Dura
 	c.recordResponse(q.addr, resp, err)
 	if err == nil {
 		c.throttle.apply(resp, w.activity)
+		c.roundTrip.Store(w.activity.roundTrip.Load())
+		w.activity.isOpening.Store(false)
 	}
 	if failed := security.Failure(err); failed != nil {
 		return nil, failed
@@ -179,8 +196,12 @@ func (c *Client) AskAny(ctx context.Context, request func() kmsg.Request, good f
 		}
 		return resp, good(resp)
 	}
-	addrs, answered := c.addrs()
-	long := c.isLarge(request())
+	req := request()
+	long := c.isLarge(req)
+	if long && req.Key() == int16(kmsg.Metadata) && c.awaitsTopics.Swap(false) {
+		long = false // a command cannot continue without its first metadata, so that may use the connection of [Dial]
+	}
+	addrs, answered := c.addrsFor(c.requestToAny("", req, long).kind)
 	if long && time.Since(answered) > c.cfg.Hedge {
 		if a := c.askFirst(ctx, addrs, true, func() kmsg.Request { return metadataOf([]string{}) }, checkJoined); a.err != nil {
 			return nil, a.err
@@ -232,7 +253,7 @@ func (c *Client) askFirst(
 		case <-ctx.Done():
 			return answer{err: ctx.Err()}
 		case <-next:
-			if wait := c.hedge(last, since); open > 0 && wait > 0 {
+			if wait := c.hedge(last, since, failed); open > 0 && wait > 0 {
 				timer.Reset(wait)
 				continue
 			}
@@ -243,7 +264,7 @@ func (c *Client) askFirst(
 				resp, err := c.pass(ctx, q)
 				answers <- answer{q.addr, resp, err}
 			})
-			timer.Reset(c.cfg.Hedge)
+			timer.Reset(min(c.cfg.Hedge, c.hedge(last, since, failed)))
 		case a := <-answers:
 			open--
 			if a.err == nil {
@@ -272,6 +293,11 @@ func (c *Client) requestToAny(addr string, req kmsg.Request, long bool) *brokerR
 	return q
 }
 
+// isLikelyEverywhere reports an error that brokers only disagree about during an upgrade. The others are then all asked at once.
+func isLikelyEverywhere(err error) bool {
+	return errors.Is(err, kerr.SecurityDisabled) || errors.Is(err, kerr.UnsupportedVersion)
+}
+
 func moreInformative(first, second error) error {
 	if first == nil || hasReason(second) && !hasReason(first) {
 		return second
@@ -285,17 +311,22 @@ func hasReason(err error) bool {
 }
 
 // hedge returns how much longer to wait before the next broker is asked. It allows for the round trip, and for all of a
-// large response.
-func (c *Client) hedge(q *brokerRequest, since time.Time) time.Duration {
-	if q == nil {
+// large response. failed is the error of the brokers before, or nil.
+func (c *Client) hedge(q *brokerRequest, since time.Time, failed error) time.Duration {
+	if q == nil || isLikelyEverywhere(failed) {
 		return 0
 	}
 	if c.isLarge(q.req) {
 		return c.cfg.Deadline - q.silent(since)
 	}
-	wait := c.cfg.Hedge
-	if activity := q.activity.Load(); activity != nil {
-		wait = min(wait+2*time.Duration(activity.roundTrip.Load()), max(wait, c.cfg.Deadline/2))
+	activity := q.activity.Load()
+	if activity == nil {
+		return c.cfg.Hedge - time.Since(since)
+	}
+	trip := cmp.Or(activity.roundTrip.Load(), c.roundTrip.Load())
+	wait := min(c.cfg.Hedge+2*time.Duration(trip), max(c.cfg.Hedge, c.cfg.Deadline/2))
+	if activity.isOpening.Load() { // that takes several round trips
+		return wait - activity.unexcused(since)
 	}
 	return wait - time.Since(since)
 }

@@ -25,8 +25,12 @@ type Client struct {
 	cfg           Config
 	secure        security.Settings
 	versions      *kversion.Versions
-	firstResponse time.Duration // time limit of a request that any broker can answer
-	smallMetadata atomic.Bool   // the metadata of all topics is a small response
+	firstResponse time.Duration          // time limit of a request that any broker can answer
+	awaitsTopics  atomic.Bool            // a command has not requested the metadata of many topics yet
+	roundTrip     atomic.Int64           // of the connection that has answered last
+	dialed        *kmsg.MetadataResponse // the response of [Dial]; nil for other clients
+	dialedAt      time.Time
+	smallMetadata atomic.Bool // the metadata of all topics is a small response
 	throttle      throttle
 	refusals      refusals
 	failedReads   failedReads
@@ -43,15 +47,16 @@ type Client struct {
 	end      context.CancelFunc
 	pending  background.Tasks
 
-	mu            sync.Mutex
-	isClosing     bool
-	decoder       Decoder // nil before its first use
-	conns         map[connKey][]*conn
-	addresses     map[int32]string     // by broker
-	responded     map[string]time.Time // time of the last response by address, removed after a failure
-	usesZooKeeper map[string]bool      // by address
-	accepted      map[string]bool      // the addresses that have answered a request that needs the login, if they have one
-	lateDisks     map[string]lateDisk  // by address
+	mu         sync.Mutex
+	isClosing  bool
+	checked    *controllerLink // nil unless the last request to the controller was a check
+	decoder    Decoder         // nil before its first use
+	conns      map[connKey][]*conn
+	addresses  map[int32]string                     // by broker
+	responded  map[string]time.Time                 // time of the last response by address, removed after a failure
+	versionsOf map[string]*kmsg.ApiVersionsResponse // by address
+	accepted   map[string]bool                      // the addresses that have answered a request that needs the login, if they have one
+	lateDisks  map[string]lateDisk                  // by address
 }
 
 // NewClient returns a client without any connection. A request that any broker can answer has the deadline of a single
@@ -80,7 +85,7 @@ func Open(cfg Config) (*Client, error) {
 	return &Client{
 		cfg: cfg, secure: secure, versions: maxVersions(), firstResponse: cfg.Deadline,
 		conns: map[connKey][]*conn{}, addresses: map[int32]string{}, responded: map[string]time.Time{},
-		usesZooKeeper: map[string]bool{}, accepted: map[string]bool{}, lateDisks: map[string]lateDisk{},
+		versionsOf: map[string]*kmsg.ApiVersionsResponse{}, accepted: map[string]bool{}, lateDisks: map[string]lateDisk{},
 		seed: maphash.MakeSeed(), lifetime: lifetime, end: end,
 	}, nil
 }
@@ -105,13 +110,21 @@ func Dial(ctx context.Context, cfg Config) (*Client, error) {
 		return nil, err
 	}
 	c.firstResponse = max(c.cfg.Deadline, commandTimeout)
-	if _, err := c.Brokers(ctx); err != nil {
+	topics := []string{}
+	if cfg.Topic != "" {
+		topics = append(topics, cfg.Topic)
+	}
+	first, err := c.metadata(ctx, topics)
+	if err != nil {
 		c.Close()
 		if cfg.Explain != nil && ctx.Err() == nil {
 			err = cfg.Explain(ctx, err)
 		}
 		return nil, err
 	}
+	c.dialed, c.dialedAt = first, time.Now()
+	c.awaitsTopics.Store(!cfg.KeepsRunning)
+	c.ConnectAheadToLeaders(kmsg.ListOffsets, first)
 	return c, nil
 }
 
@@ -149,6 +162,7 @@ func (c *Client) Close() {
 		closeConns(kept)
 	}
 	c.conns = nil
+	c.checked.close()
 	if c.decoder != nil {
 		c.decoder.Close()
 	}

@@ -1,12 +1,15 @@
 package kclient
 
 import (
+	"context"
 	"net"
 	"slices"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"kdrill/internal/background"
 )
 
 // connKey identifies the connection for one kind of requests to a broker. A broker answers the requests of a connection
@@ -22,14 +25,16 @@ const (
 	ordinary       requestKind = iota
 	forwarded                  // a KRaft broker forwards these to the controller, and holds them for a minute if there is none
 	largeResponses             // responses that grow with the cluster, or need a disk or ZooKeeper
+	fetches                    // franz-go has a separate connection for them in any case
 	pings                      // see [Client.pingWhileLate]
 )
 
 func connKeyOf(addr string, req kmsg.Request) connKey {
-	_, admin := req.(kmsg.AdminRequest)
-	_, log := req.(*kmsg.FetchRequest) // reading the metadata log from the controller
-	if admin || log {
+	switch req.(type) {
+	case kmsg.AdminRequest:
 		return connKey{addr, forwarded}
+	case *kmsg.FetchRequest:
+		return connKey{addr, fetches}
 	}
 	if cost := costOf(req); cost == storage || cost == thread {
 		return connKey{addr, largeResponses}
@@ -45,7 +50,7 @@ func (c *Client) silenceLimit(l connKey) time.Duration {
 	switch l.kind {
 	case forwarded:
 		return controllerTimeout
-	case largeResponses: // a broker needs time to create them
+	case largeResponses, fetches: // a broker needs time to create them
 		return max(c.firstResponse, commandTimeout)
 	}
 	return c.firstResponse
@@ -62,6 +67,81 @@ func (c *Client) isLarge(req kmsg.Request) bool {
 	}
 	return false
 }
+
+// ConnectAhead begins to open the connections that a kind of request will use, to some brokers or to all members. It sends no request
+// but those of the login, and does not wait. The requests themselves report a failure.
+func (c *Client) ConnectAhead(key kmsg.Key, brokers ...int32) {
+	var addrs []string
+	if v := c.cluster.Load(); v != nil && len(brokers) == 0 {
+		addrs = v.members
+	}
+	for _, id := range brokers {
+		if addr := c.Addr(id); addr != "" {
+			addrs = append(addrs, addr)
+		}
+	}
+	c.connectAhead(key, addrs...)
+}
+
+// ConnectAheadForAllTopics is [Client.ConnectAhead] for the configs of all topics, and optionally for their sizes.
+func (c *Client) ConnectAheadForAllTopics(ctx context.Context, withSizes bool) {
+	if c.cluster.Load() == nil {
+		return
+	}
+	addrs, _ := c.leastBurdenedFirst(ctx) // it only fails if the members are unknown
+	var needed []string
+	if withSizes {
+		needed = slices.Clone(c.cluster.Load().members)
+	}
+	if c.mayLoseThreads() && len(addrs) > 0 {
+		needed = append(needed, addrs[0])
+	}
+	c.connectAhead(kmsg.DescribeLogDirs, needed...) // configs use the same kind of connection
+}
+
+// ConnectAheadToLeaders is [Client.ConnectAhead] for the leaders in some metadata.
+func (c *Client) ConnectAheadToLeaders(key kmsg.Key, m *kmsg.MetadataResponse) {
+	leaders := map[int32]bool{}
+	for _, p := range partitionsOf(m) {
+		leaders[p.Leader] = true
+	}
+	for id := range leaders {
+		c.ConnectAhead(key, id)
+	}
+}
+
+func (c *Client) connectAhead(key kmsg.Key, addrs ...string) {
+	if c.cfg.Shortcut != nil {
+		return
+	}
+	for _, addr := range addrs {
+		l := connKeyOf(addr, key.Request())
+		if w, err := c.conn(l); err == nil {
+			defer c.release(l, w, nil) // an address that is named twice gets two connections
+			background.Go(func() { Connect(c.lifetime, w.broker, key) })
+		}
+	}
+}
+
+// Connect makes a broker of franz-go open its connection for a kind of request. franz-go connects before it chooses a version, and then
+// drops a request that has none.
+func Connect(ctx context.Context, broker kmsg.Requestor, key kmsg.Key) {
+	var req kmsg.Request = withoutVersion{key.Request()}
+	if _, isSlow := key.Request().(kmsg.TimeoutRequest); isSlow {
+		req = withTimeout{req}
+	}
+	_, _ = broker.Request(ctx, req)
+}
+
+type withoutVersion struct{ kmsg.Request }
+
+func (withoutVersion) MaxVersion() int16 { return -1 }
+
+// withTimeout selects the connection that franz-go keeps for requests with a timeout.
+type withTimeout struct{ kmsg.Request }
+
+func (withTimeout) Timeout() int32   { return 0 }
+func (withTimeout) SetTimeout(int32) {}
 
 // conn is the client for one connection, with its activity.
 type conn struct {
@@ -94,6 +174,7 @@ func (c *Client) conn(l connKey) (*conn, error) {
 	}
 	limit, activity := c.silenceLimit(l), newActivity()
 	activity.throttle = &c.throttle
+	activity.onVersions = func(r *kmsg.ApiVersionsResponse) { c.noteVersions(l.addr, r) }
 	cl, err := newBrokerClient(c, l.addr, limit, activity,
 		kgo.RequestTimeoutOverhead(limit), kgo.RetryTimeout(limit), kgo.ConnIdleTimeout(keptIdle))
 	if err != nil {

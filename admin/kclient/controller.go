@@ -17,6 +17,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kdrill/admin/security"
+	"kdrill/internal/background"
 	"kdrill/internal/human"
 	"kdrill/internal/route"
 )
@@ -48,7 +49,7 @@ func (c *Client) AtController(ctx context.Context, do func(context.Context, Cont
 	if err := c.cfg.Allowed(); err != nil {
 		return err
 	}
-	return c.atController(ctx, true, do)
+	return c.atController(ctx, true, nil, do)
 }
 
 // Controller sends a request to the controller. Its other methods are those of [kadm.Client].
@@ -61,12 +62,82 @@ type Controller interface {
 type adminClient struct {
 	kmsg.Requestor
 	*kadm.Client
+	seed kmsg.Requestor
 }
 
 func newAdminClient(cl *kgo.Client) adminClient {
 	k := kadm.NewClient(cl)
 	k.SetTimeoutMillis(int32(operationTimeout.Milliseconds()))
-	return adminClient{cl, k}
+	return adminClient{cl, k, cl.SeedBrokers()[0]}
+}
+
+// Request sends a request for the controller to the seed. franz-go would first look up the controller again, over another connection.
+func (a adminClient) Request(ctx context.Context, req kmsg.Request) (kmsg.Response, error) {
+	if _, isForController := req.(kmsg.AdminRequest); isForController {
+		return a.seed.Request(ctx, req)
+	}
+	return a.Requestor.Request(ctx, req)
+}
+
+// controllerLink is the connection for one change, and for the check before it.
+type controllerLink struct {
+	Controller
+	addr      string
+	to        *sentTo
+	end       func()
+	checkedAt time.Time
+}
+
+// close accepts a nil link.
+func (l *controllerLink) close() {
+	if l != nil {
+		l.end()
+	}
+}
+
+func (c *Client) newControllerLink(addr string) (*controllerLink, error) {
+	to := &sentTo{limit: operationTimeout + c.cfg.Deadline, activity: newActivity()}
+	to.silence = time.AfterFunc(maxResponseTime, func() {
+		if cancel := to.cancel.Load(); cancel != nil && !to.extendForLogin() {
+			(*cancel)(context.DeadlineExceeded)
+		}
+	})
+	to.silence.Stop()
+	cl, err := newBrokerClient(c, addr, connectTimeout, to.activity, kgo.WithHooks(to), kgo.RequestTimeoutOverhead(2*to.limit))
+	if err != nil {
+		return nil, err
+	}
+	return &controllerLink{Controller: newAdminClient(cl), addr: addr, to: to, end: cl.Close}, nil
+}
+
+// swapChecked keeps the link of a check, or none, and returns the one that was kept before.
+func (c *Client) swapChecked(next *controllerLink) (before *controllerLink) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.conns == nil { // the client is closed
+		return next
+	}
+	before, c.checked = c.checked, next
+	return before
+}
+
+// linkToController returns the link of a check that has just passed, or else a new one. An older connection may have died unnoticed,
+// and a change that is written to it would have an unknown outcome.
+func (c *Client) linkToController(ctx context.Context) (*controllerLink, error) {
+	checked := c.swapChecked(nil)
+	if checked != nil && time.Since(checked.checkedAt) < connectTimeout {
+		return checked, nil
+	}
+	checked.close()
+	m, err := c.RecentBrokers(ctx)
+	if err != nil {
+		return nil, err
+	}
+	addr := c.Addr(m.ControllerID)
+	if m.ControllerID < 0 || addr == "" {
+		return nil, ErrNoController
+	}
+	return c.newControllerLink(addr)
 }
 
 // Change is [Client.AtController] for a request that kadm does not have. If the broker refused some items of the request,
@@ -75,7 +146,7 @@ func (c *Client) Change(ctx context.Context, req kmsg.Request) (resp kmsg.Respon
 	if err := c.cfg.allowedTo(req); err != nil {
 		return nil, err
 	}
-	err = c.atController(ctx, true, func(ctx context.Context, cl Controller) (err error) {
+	err = c.atController(ctx, true, req, func(ctx context.Context, cl Controller) (err error) {
 		if resp, err = cl.Request(ctx, req); err != nil {
 			return explainUnsupported(req, err)
 		}
@@ -93,13 +164,14 @@ func (c *Client) Change(ctx context.Context, req kmsg.Request) (resp kmsg.Respon
 	return resp, err
 }
 
-func (c *Client) atController(ctx context.Context, isRationed bool, do changeFunc) error {
+// atController takes the request that do sends, or nil if that is unknown.
+func (c *Client) atController(ctx context.Context, isRationed bool, req kmsg.Request, do changeFunc) error {
 	deadline, stop := security.WithTimeout(context.WithoutCancel(ctx), 2*operationTimeout)
 	defer stop()
 	again := time.NewTicker(150 * time.Millisecond)
 	defer again.Stop()
 	for {
-		sent, err := c.askController(ctx, isRationed, do)
+		sent, err := c.askController(ctx, isRationed, req, do)
 		_, retry := errors.AsType[notSentError](err)
 		retry = retry || !sent && !TimedOut(err) && (errors.Is(err, syscall.ECONNREFUSED) || errors.Is(err, ErrNoController) ||
 			errors.Is(err, errNotJoined) || kgo.IsRetryableBrokerErr(err))
@@ -130,14 +202,22 @@ func (e notSentError) Unwrap() error { return e.error }
 
 // askController asks several brokers for the controller if the first is slow, so one hanging broker causes no long delay.
 // sent reports whether the request was sent.
-func (c *Client) askController(ctx context.Context, isRationed bool, do changeFunc) (sent bool, err error) {
-	m, err := c.Brokers(ctx)
+func (c *Client) askController(ctx context.Context, isRationed bool, req kmsg.Request, do changeFunc) (sent bool, err error) {
+	link, err := c.linkToController(ctx)
 	if err != nil {
 		return false, err
 	}
-	addr := c.Addr(m.ControllerID)
-	if m.ControllerID < 0 || addr == "" {
-		return false, ErrNoController
+	addr := link.addr
+	defer func() {
+		if err == nil && onlyChecks(req) {
+			link.checkedAt = time.Now()
+			link = c.swapChecked(link)
+		}
+		link.close()
+	}()
+	if _, isForController := req.(kmsg.AdminRequest); isForController {
+		seed := link.Controller.(adminClient).seed
+		background.Go(func() { Connect(ctx, seed, kmsg.Key(req.Key())) })
 	}
 	defer c.refusals.forget() // the change may grant a permission
 	addrs, _ := c.addrs()
@@ -147,13 +227,13 @@ func (c *Client) askController(ctx context.Context, isRationed bool, do changeFu
 	}
 	var pings atomic.Int32
 	if !isNeeded || !isRationed {
-		return c.sendChange(ctx, addr, &pings, do)
+		return c.sendChange(ctx, link, &pings, do)
 	}
 	a, err := c.awaitTurn(ctx, addr, true)
 	if err != nil {
 		return false, err
 	}
-	sent, err = c.sendChange(ctx, addr, &pings, do)
+	sent, err = c.sendChange(ctx, link, &pings, do)
 	a.IsStuck = pings.Load() > 0
 	c.settle(a, err)
 	if a.IsStuck && c.reachesZooKeeper(ctx, addr) {
@@ -166,25 +246,16 @@ func (c *Client) askController(ctx context.Context, isRationed bool, do changeFu
 // changeFunc sends one request to the controller.
 type changeFunc = func(context.Context, Controller) error
 
-// sendChange sends a change over a new connection. pings counts the ping that the broker answers after a timeout.
-func (c *Client) sendChange(ctx context.Context, addr string, pings *atomic.Int32, do changeFunc) (sent bool, err error) {
-	limit := operationTimeout + c.cfg.Deadline
+// sendChange sends a change. pings counts the ping that the broker answers after a timeout.
+func (c *Client) sendChange(ctx context.Context, link *controllerLink, pings *atomic.Int32, do changeFunc) (sent bool, err error) {
+	to, addr, limit := link.to, link.addr, link.to.limit
 	limited, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
-	to := sentTo{limit: limit, activity: newActivity()}
-	to.silence = time.AfterFunc(maxResponseTime, func() {
-		if !to.extendForLogin() {
-			cancel(context.DeadlineExceeded)
-		}
-	})
+	to.cancel.Store(&cancel)
+	to.broker.Store(nil)
 	to.connects()
 	defer to.silence.Stop()
-	cl, err := newBrokerClient(c, addr, connectTimeout, to.activity, kgo.WithHooks(&to), kgo.RequestTimeoutOverhead(2*limit))
-	if err != nil {
-		return false, err
-	}
-	defer cl.Close()
-	if err = do(limited, newAdminClient(cl)); err != nil && ctx.Err() == nil && limited.Err() != nil {
+	if err = do(limited, link.Controller); err != nil && ctx.Err() == nil && limited.Err() != nil {
 		err = context.Cause(limited)
 	}
 	if _, answered := errors.AsType[*kerr.Error](err); err == nil || answered {
@@ -262,6 +333,7 @@ type sentTo struct {
 	broker  atomic.Pointer[string]
 	limit   time.Duration // for the response to the change
 	silence *time.Timer
+	cancel  atomic.Pointer[context.CancelCauseFunc] // of the request that is under way
 
 	activity *activity
 }

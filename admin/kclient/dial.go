@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kgo"
+	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kdrill/admin/security"
 )
@@ -46,7 +47,7 @@ func dialOption(c Config, secure security.Settings, limit time.Duration, activit
 			}
 		}
 		conn = secure.Login.Watch(conn, address, activity.excuseLogin)
-		conn = c.Identity.Guard(conn, address, readOnly, activity.noteThrottle)
+		conn = c.Identity.Guard(conn, address, readOnly, activity.noteThrottle, activity.noteVersions)
 		if c.MayChange == nil {
 			return &gate{Conn: conn}, nil
 		}
@@ -153,16 +154,24 @@ func (c *idleTimeoutConn) Write(b []byte) (written int, err error) {
 // activity records when a broker last sent something, and its shortest response time. A nil activity records nothing.
 type activity struct {
 	begun        time.Time
-	last, sentAt atomic.Int64                  // relative to begun; sentAt is 0 unless a response is expected
-	roundTrip    atomic.Int64                  // shortest time from a request to the first byte of its response; 0 unknown
-	logins       atomic.Int32                  // logins that are under way; they have their own time limits
-	isConnected  atomic.Bool                   // the latest attempt to connect has succeeded
-	hasAnswered  atomic.Bool                   // the broker has sent data over the latest connection
-	ping         atomic.Pointer[brokerRequest] // the ping over another connection that is under way, or nil
-	throttle     *throttle                     // of the client; may be nil
+	last, sentAt atomic.Int64                    // relative to begun; sentAt is 0 unless a response is expected
+	roundTrip    atomic.Int64                    // shortest time from the first request of a connection to its response; 0 unknown
+	logins       atomic.Int32                    // logins that are under way; they have their own time limits
+	isConnected  atomic.Bool                     // the latest attempt to connect has succeeded
+	isOpening    atomic.Bool                     // the latest connection has not completed a request yet
+	hasAnswered  atomic.Bool                     // the broker has sent data over the latest connection
+	ping         atomic.Pointer[brokerRequest]   // the ping over another connection that is under way, or nil
+	onVersions   func(*kmsg.ApiVersionsResponse) // receives the first response of each connection; may be nil
+	throttle     *throttle                       // of the client; may be nil
 }
 
 func newActivity() *activity { return &activity{begun: time.Now()} }
+
+func (p *activity) noteVersions(versions *kmsg.ApiVersionsResponse) {
+	if p != nil && p.onVersions != nil {
+		p.onVersions(versions)
+	}
+}
 
 // sent records that a request is sent.
 func (p *activity) sent() {
@@ -175,6 +184,7 @@ func (p *activity) sent() {
 func (p *activity) dialing() {
 	if p != nil {
 		p.isConnected.Store(false)
+		p.isOpening.Store(true)
 	}
 }
 
@@ -192,10 +202,10 @@ func (p *activity) received() {
 	if p == nil {
 		return
 	}
-	p.hasAnswered.Store(true)
+	isFirst := !p.hasAnswered.Swap(true) // later responses may belong to earlier requests
 	now := int64(time.Since(p.begun))
 	p.last.Store(max(now, p.last.Load()))
-	if asked := p.sentAt.Swap(0); asked > 0 {
+	if asked := p.sentAt.Swap(0); asked > 0 && isFirst {
 		if trip := p.roundTrip.Load(); trip == 0 || now-asked < trip {
 			p.roundTrip.Store(now - asked)
 		}

@@ -43,8 +43,10 @@ func (c *Client) pingWhileLate(ctx context.Context, q *brokerRequest, on *activi
 // pingBeside reports whether a broker answers a ping. The other connection does not count as silent meanwhile.
 func (c *Client) pingBeside(ctx context.Context, addr string, other *activity, limit time.Duration) bool {
 	ping := &brokerRequest{connKey: connKey{addr, pings}, req: APIVersions()}
-	other.ping.Store(ping)
-	defer other.ping.CompareAndSwap(ping, nil)
+	if !other.ping.CompareAndSwap(nil, ping) { // one ping excuses all requests of a connection
+		return false
+	}
+	defer other.ping.Store(nil)
 	// A cancelled ping would close its connection, and the next one would need a login.
 	if _, err := c.sendOnce(context.WithoutCancel(ctx), ping, limit); err != nil {
 		return false

@@ -26,7 +26,7 @@ func (c *Client) recordResponse(addr string, resp kmsg.Response, err error) {
 	defer c.mu.Unlock()
 	if errors.Is(err, syscall.ECONNREFUSED) { // the next process at this address may differ
 		delete(c.lateDisks, addr)
-		delete(c.usesZooKeeper, addr)
+		delete(c.versionsOf, addr)
 		delete(c.accepted, addr)
 	}
 	if err != nil {
@@ -39,8 +39,35 @@ func (c *Client) recordResponse(addr string, resp kmsg.Response, err error) {
 	}
 	c.noteCoordinators(resp)
 	if versions, ok := resp.(*kmsg.ApiVersionsResponse); ok && versions.ErrorCode == 0 {
-		c.usesZooKeeper[addr] = UsesZooKeeper(versions)
+		c.versionsOf[addr] = versions
 	}
+}
+
+// noteVersions records the response with which a connection has begun.
+func (c *Client) noteVersions(addr string, versions *kmsg.ApiVersionsResponse) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.versionsOf[addr] = versions
+}
+
+// lately is how long a response shows that its broker is alive.
+const lately = 2 * time.Second
+
+// recentVersions returns the versions of a broker that has just answered a request, or nil.
+func (c *Client) recentVersions(addr string) *kmsg.ApiVersionsResponse {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if time.Since(c.responded[addr]) >= lately {
+		return nil
+	}
+	return c.versionsOf[addr]
+}
+
+// Offered returns the requests that any broker offers. It seldom has to ask, so the levels of features in the result may be old.
+func (c *Client) Offered(ctx context.Context) (*kmsg.ApiVersionsResponse, error) {
+	addrs, _ := c.addrs()
+	_, versions, err := c.firstAlive(ctx, addrs)
+	return versions, err
 }
 
 // UsesZooKeeper reports whether a broker supports LeaderAndIsr, which only a controller with ZooKeeper sends.
@@ -58,10 +85,13 @@ func (c *Client) isAccepted(addr string) bool {
 }
 
 // hasResponded reports whether the last request to an address got a response.
-func (c *Client) hasResponded(addr string) bool {
+func (c *Client) hasResponded(addr string) bool { return c.HasRespondedSince(addr, time.Time{}) }
+
+// HasRespondedSince reports whether the last request to an address got a response after a time.
+func (c *Client) HasRespondedSince(addr string, since time.Time) bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	return !c.responded[addr].IsZero()
+	return c.responded[addr].After(since)
 }
 
 // Addr returns the address of a broker, or "" if it is unknown.
@@ -73,7 +103,10 @@ func (c *Client) Addr(id int32) string {
 
 // addrs returns the broker addresses, beginning with the one that responded most recently, and the time of that response.
 // Brokers with outdated metadata come last.
-func (c *Client) addrs() (addrs []string, last time.Time) {
+func (c *Client) addrs() (addrs []string, last time.Time) { return c.addrsFor(ordinary) }
+
+// addrsFor is [Client.addrs] for a kind of request. Among the brokers that have just responded, it prefers those with a free connection.
+func (c *Client) addrsFor(kind requestKind) (addrs []string, last time.Time) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	addrs = slices.Compact(slices.Sorted(maps.Values(c.addresses)))
@@ -83,6 +116,12 @@ func (c *Client) addrs() (addrs []string, last time.Time) {
 		}
 	}
 	slices.SortStableFunc(addrs, func(a, b string) int { return c.responded[b].Compare(c.responded[a]) })
+	isReady := func(addr string) bool {
+		return time.Since(c.responded[addr]) < lately && len(c.conns[connKey{addr, kind}]) > 0
+	}
+	if i := slices.IndexFunc(addrs, isReady); i > 0 {
+		addrs[0], addrs[i] = addrs[i], addrs[0]
+	}
 	var outdated []string
 	if compared := c.outdated.Load(); compared != nil {
 		outdated = slices.Clone(*compared)
@@ -121,6 +160,14 @@ func (c *Client) MetadataOf(ctx context.Context, broker int32, topics ...string)
 // Brokers returns only the brokers and the controller.
 func (c *Client) Brokers(ctx context.Context) (*kmsg.MetadataResponse, error) {
 	return c.metadata(ctx, []string{})
+}
+
+// RecentBrokers is [Client.Brokers], but returns the response of [Dial] if that has just arrived.
+func (c *Client) RecentBrokers(ctx context.Context) (*kmsg.MetadataResponse, error) {
+	if time.Since(c.dialedAt) < c.cfg.Hedge {
+		return c.dialed, nil
+	}
+	return c.Brokers(ctx)
 }
 
 // metadata requests all topics if topics is nil.

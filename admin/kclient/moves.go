@@ -63,7 +63,7 @@ func (c *Client) Reassign(ctx context.Context, req kadm.AlterPartitionAssignment
 		for _, a := range some {
 			part.Assign(a.topic, a.partition, a.replicas)
 		}
-		return c.atController(ctx, startsMove, func(ctx context.Context, k Controller) error {
+		return c.atController(ctx, startsMove, nil, func(ctx context.Context, k Controller) error {
 			answered, err := k.AlterPartitionAssignments(ctx, part)
 			addAnswers(answers, answered)
 			return err

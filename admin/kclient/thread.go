@@ -43,12 +43,17 @@ func (c *Client) askOne(ctx context.Context, request func() kmsg.Request) (kmsg.
 	var withheld error
 	for len(addrs) > 0 {
 		var addr string
-		if addr, err = c.firstAlive(ctx, addrs); err != nil {
+		var versions *kmsg.ApiVersionsResponse
+		if addr, versions, err = c.firstAlive(ctx, addrs); err != nil {
 			break
 		}
-		key := connKey{addr, largeResponses}
+		q := &brokerRequest{connKey: connKey{addr, largeResponses}, req: request()}
+		q.limit = c.silenceLimit(q.connKey)
+		if !UsesZooKeeper(versions) && !c.isLarge(q.req) && !c.cfg.KeepsRunning { // the broker answers from its memory
+			q.kind = ordinary
+		}
 		var resp kmsg.Response
-		resp, err = c.pass(ctx, &brokerRequest{connKey: key, limit: c.silenceLimit(key), req: request()})
+		resp, err = c.pass(ctx, q)
 		if !c.mayAskAnother(err) {
 			return resp, err
 		}
@@ -79,24 +84,29 @@ func (c *Client) leastBurdenedFirst(ctx context.Context) ([]string, error) {
 	addrs := slices.SortedFunc(slices.Values(v.members), func(a, b string) int {
 		return cmp.Or(cmp.Compare(burden(a), burden(b)), cmp.Compare(maphash.String(c.seed, a), maphash.String(c.seed, b)))
 	})
+	isFreeAndConnected := func(addr string) bool {
+		versions := c.recentVersions(addr)
+		return versions != nil && !UsesZooKeeper(versions) && slices.Contains(c.cfg.Bootstrap, addr)
+	}
+	if i := slices.IndexFunc(addrs, isFreeAndConnected); i > 0 && !c.cfg.KeepsRunning { // with KRaft, no request keeps a thread
+		addrs[0], addrs[i] = addrs[i], addrs[0]
+	}
 	if slices.ContainsFunc(addrs, c.hasResponded) { // an alias leads to one of them, but has a count of its own
 		return addrs, nil
 	}
 	return append(addrs, v.aliases...), nil
 }
 
-// firstAlive returns the first broker that answers a ping, or has just answered another request.
-func (c *Client) firstAlive(ctx context.Context, addrs []string) (string, error) {
-	const lately = 2 * time.Second
-	c.mu.Lock()
-	_, isKnown := c.usesZooKeeper[addrs[0]]
-	isAlive := time.Since(c.responded[addrs[0]]) < lately
-	c.mu.Unlock()
-	if isKnown && isAlive {
-		return addrs[0], nil
+// firstAlive returns the first broker that answers a ping, or has just answered another request, with its versions.
+func (c *Client) firstAlive(ctx context.Context, addrs []string) (string, *kmsg.ApiVersionsResponse, error) {
+	if len(addrs) > 0 {
+		if versions := c.recentVersions(addrs[0]); versions != nil {
+			return addrs[0], versions, nil
+		}
 	}
 	a := c.askFirst(ctx, addrs, false, APIVersions, Answered)
-	return a.addr, a.err
+	versions, _ := a.resp.(*kmsg.ApiVersionsResponse)
+	return a.addr, versions, a.err
 }
 
 // needsZooKeeper reports whether the first broker that answers uses ZooKeeper. During a migration to KRaft, only some do.
@@ -104,10 +114,8 @@ func (c *Client) needsZooKeeper(ctx context.Context, addrs ...string) (bool, err
 	if !c.mayLoseThreads() {
 		return false, nil
 	}
-	addr, err := c.firstAlive(ctx, addrs)
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	return c.usesZooKeeper[addr], err
+	_, versions, err := c.firstAlive(ctx, addrs)
+	return err == nil && UsesZooKeeper(versions), err
 }
 
 // cameFromZooKeeper reports whether a response shows that ZooKeeper works. A broker refuses a request without it.

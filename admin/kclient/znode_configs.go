@@ -218,7 +218,7 @@ func (c *Client) configsOfAnyBroker(ctx context.Context, v *clusterView, addrs [
 	if len(addrs) == 0 {
 		return nil, errNoBroker
 	}
-	addr, err := c.firstAlive(ctx, addrs)
+	addr, _, err := c.firstAlive(ctx, addrs)
 	if err != nil {
 		return nil, err
 	}

@@ -48,7 +48,7 @@ func (c *Client) findZooKeeper(ctx context.Context, v *clusterView) (address str
 	brokers := c.membersByResponse(v)
 	var tried []string
 	for len(brokers) > 0 && len(tried) < mostFoundAddresses {
-		broker, err := c.firstAlive(ctx, brokers)
+		broker, _, err := c.firstAlive(ctx, brokers)
 		if err != nil {
 			break
 		}

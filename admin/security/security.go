@@ -203,7 +203,7 @@ func Dial(s Settings, over *route.Route, timeout time.Duration) DialFunc {
 		if err != nil {
 			return nil, err
 		}
-		return s.Identity.Guard(s.Login.Watch(conn, address, nil), address, nil, nil), nil
+		return s.Identity.Guard(s.Login.Watch(conn, address, nil), address, nil, nil, nil), nil
 	}
 }
 

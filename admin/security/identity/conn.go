@@ -23,15 +23,18 @@ import (
 //
 // After the login, it puts one Metadata request without topics before the first request of the client, and takes the response out again.
 // Requests for which readOnly is true follow at once, so they take no longer. Others wait for the result. readOnly may be nil.
-// throttled gets the delays that a quota announces in these first responses, and may be nil.
+// throttled gets the delays that a quota announces in these first responses, and offered gets the response to ApiVersions.
+// Both may be nil.
 //
 // A controller of KRaft does not serve Metadata, and is not checked. Nor is a broker before Kafka 1.0 that requires a login.
-func (p *Pin) Guard(conn net.Conn, address string, readOnly func(request []byte) bool, throttled func(time.Duration)) net.Conn {
+func (p *Pin) Guard(
+	conn net.Conn, address string, readOnly func(request []byte) bool, throttled func(time.Duration), offered func(*kmsg.ApiVersionsResponse),
+) net.Conn {
 	if p == nil {
 		return conn
 	}
 	return &guarded{
-		Conn: conn, pin: p, address: address, readOnly: readOnly, throttled: throttled,
+		Conn: conn, pin: p, address: address, readOnly: readOnly, throttled: throttled, offered: offered,
 		in: bufio.NewReaderSize(conn, 16), checked: make(chan struct{}), metadataVersion: -1,
 	}
 }
@@ -43,6 +46,7 @@ type guarded struct {
 	address   string
 	readOnly  func([]byte) bool
 	throttled func(time.Duration)
+	offered   func(*kmsg.ApiVersionsResponse)
 
 	reading sync.Mutex // guards in
 	in      *bufio.Reader
@@ -156,6 +160,9 @@ func (g *guarded) readVersions() {
 		return
 	}
 	g.reportThrottle(response.ThrottleMillis)
+	if g.offered != nil {
+		g.offered(&response)
+	}
 	g.metadataVersion = 0
 	for _, api := range response.ApiKeys {
 		if api.ApiKey == int16(kmsg.Metadata) {

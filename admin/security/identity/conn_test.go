@@ -57,7 +57,7 @@ func connect(t *testing.T, pin *Pin, b *broker, options ...kgo.Opt) *kgo.Client 
 		if err != nil {
 			return nil, err
 		}
-		return pin.Guard(conn, address, listsGroups, nil), nil
+		return pin.Guard(conn, address, listsGroups, nil, nil), nil
 	}
 	client, err := kgo.NewClient(append(options, kgo.SeedBrokers(b.address), kgo.Dialer(dial), kgo.RequestRetries(0))...)
 	if err != nil {
