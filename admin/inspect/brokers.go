@@ -14,6 +14,7 @@ import (
 	"kdrill/admin/listing"
 	"kdrill/admin/observe"
 	"kdrill/admin/predict"
+	"kdrill/internal/background"
 	"kdrill/internal/human"
 	"kdrill/internal/tabular"
 )
@@ -59,7 +60,15 @@ type Broker struct {
 
 // Read implements Page.
 func (p Brokers) Read(ctx context.Context, c *kclient.Client) (*List, error) {
+	var fenced []admin.Broker
+	var asking background.Group
+	asking.Go(func() {
+		if offered, err := c.Offered(ctx); err == nil && !kclient.UsesZooKeeper(offered) {
+			fenced, _ = c.Fenced(ctx)
+		}
+	})
 	s, err := observe.Once(ctx, c, interests.Interest{Versions: true})
+	asking.Wait()
 	if err != nil {
 		return nil, err
 	}
@@ -75,7 +84,7 @@ func (p Brokers) Read(ctx context.Context, c *kclient.Client) (*List, error) {
 		{Title: "restart now", Fill: true},
 	}, Notes: append(describeFailover(s), s.WhyUnread("")...)}
 	unread := s.Unread[admin.UnreadTopics] != ""
-	for _, b := range addDeparting(ctx, c, s, brokersOf(s, p.Mutes...)) {
+	for _, b := range addDeparting(c, s, fenced, brokersOf(s, p.Mutes...)) {
 		if unread {
 			b.Leads, b.Replicas, b.Lacking, b.Needed, b.Cost = -1, -1, nil, nil, nil
 		}

@@ -2,7 +2,6 @@ package inspect
 
 import (
 	"cmp"
-	"context"
 	"slices"
 
 	"kdrill/admin"
@@ -12,17 +11,13 @@ import (
 )
 
 // addDeparting marks the brokers that are leaving or fenced. It adds those that metadata omits, because they have stopped and are empty.
-func addDeparting(ctx context.Context, c *kclient.Client, s *admin.Snapshot, all []Broker) []Broker {
+func addDeparting(c *kclient.Client, s *admin.Snapshot, fenced []admin.Broker, all []Broker) []Broker {
 	find := func(id int32) *Broker {
 		i, found := slices.BinarySearchFunc(all, id, func(b Broker, id int32) int { return cmp.Compare(b.ID, id) })
 		if !found {
 			all = slices.Insert(all, i, newBroker(s, id))
 		}
 		return &all[i]
-	}
-	var fenced []admin.Broker
-	if s.Mode == admin.ModeKRaft {
-		fenced, _ = c.Fenced(ctx)
 	}
 	for _, registered := range fenced {
 		if b := find(registered.ID); !b.Serves {

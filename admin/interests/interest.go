@@ -31,6 +31,8 @@ type Interest struct {
 
 	EachBroker bool // observe.Once asks each broker for the metadata of Only, and believes the newest
 
+	WithoutQuorum bool // observe.Once does not ask for the controllers of KRaft
+
 	Replicas []admin.TopicPartition // the end of each replica of these partitions, into Snapshot.ReplicaEnds; only observers use it
 
 	Connectors bool // read the connectors of Kafka Connect more often; only observers with findings use it

@@ -43,24 +43,65 @@ func (r round) describeGroups(ctx context.Context, c *kclient.Client, listed []k
 		byType[kind] = append(byType[kind], g.Group)
 		states[g.Group] = g.GroupState
 	}
+	var steps []func(context.Context) error
+	var readers []string
 	for _, kind := range slices.Sorted(maps.Keys(byType)) {
-		some, err := describeType(ctx, c, r.addr, kind, byType[kind])
-		if err != nil {
+		if kind != admin.Share {
+			readers = append(readers, byType[kind]...)
+		}
+		steps = append(steps, func(ctx context.Context) error {
+			some, err := describeType(ctx, c, r.addr, kind, byType[kind])
+			groups = r.appendExisting(groups, some, kind, states)
+			return err
+		})
+	}
+	only := groupoffsets.NamedPartitions{}
+	if r.commits.IsLimiting() { // the partitions depend on the members
+		if err := kclient.InOrder(ctx, steps...); err != nil {
 			return nil, err
 		}
-		for _, d := range some {
-			if d.State == "Dead" && d.err == nil || errors.Is(d.err, kerr.GroupIDNotFound) {
-				continue // it was deleted after it was listed
-			}
-			if d.err != nil {
-				d.State, d.Error, d.IsDenied = states[d.ID], kclient.Plain(d.err), kclient.Denied(d.err)
-			}
-			d.Type, d.Coordinator = kind, r.broker
-			slices.SortFunc(d.Members, func(a, b admin.Member) int { return cmp.Compare(a.ID, b.ID) })
-			groups = append(groups, d.Group)
+		steps = nil
+		for i := range groups {
+			only[groups[i].ID] = r.commits.PartitionsOf(&groups[i])
 		}
 	}
-	return groups, addOffsets(ctx, c, r.addr, groups, r.commits)
+	var committed, shared map[string]groupoffsets.Commits
+	err := kclient.InOrder(ctx, append(steps, func(ctx context.Context) (err error) {
+		committed, err = groupoffsets.FetchCommits(ctx, c, r.addr, readers, only)
+		return err
+	}, func(ctx context.Context) (err error) {
+		shared, err = groupoffsets.FetchShareOffsets(ctx, c, r.addr, byType[admin.Share])
+		return err
+	}, r.probe(c))...)
+	if err != nil {
+		return nil, err
+	}
+	for i := range groups {
+		g := &groups[i]
+		offsets := committed[g.ID]
+		if g.Type == admin.Share {
+			offsets = shared[g.ID]
+		}
+		r.commits.Note(g, offsets, only[g.ID] == nil)
+		addOffsets(g, offsets)
+	}
+	return groups, nil
+}
+
+// appendExisting appends the described groups of a type, except those that were deleted after they were listed with their states.
+func (r round) appendExisting(groups []admin.Group, described []describedGroup, kind string, states map[string]string) []admin.Group {
+	for _, d := range described {
+		if d.State == "Dead" && d.err == nil || errors.Is(d.err, kerr.GroupIDNotFound) {
+			continue
+		}
+		if d.err != nil {
+			d.State, d.Error, d.IsDenied = states[d.ID], kclient.Plain(d.err), kclient.Denied(d.err)
+		}
+		d.Type, d.Coordinator = kind, r.broker
+		slices.SortFunc(d.Members, func(a, b admin.Member) int { return cmp.Compare(a.ID, b.ID) })
+		groups = append(groups, d.Group)
+	}
+	return groups
 }
 
 func describeType(ctx context.Context, c *kclient.Client, addr, kind string, names []string) (groups []describedGroup, err error) {
@@ -84,41 +125,14 @@ func describeType(ctx context.Context, c *kclient.Client, addr, kind string, nam
 	return groups, nil
 }
 
-// addOffsets adds the committed offsets of groups.
-func addOffsets(ctx context.Context, c *kclient.Client, addr string, groups []admin.Group, filter groupoffsets.CommitFilter) error {
-	only := groupoffsets.NamedPartitions{}
-	var readers, sharers []string
-	for _, g := range groups {
-		if g.Type == admin.Share {
-			sharers = append(sharers, g.ID)
-		} else {
-			readers = append(readers, g.ID)
-			only[g.ID] = filter.PartitionsOf(&g)
-		}
+// addOffsets adds the committed offsets of a group.
+func addOffsets(g *admin.Group, offsets groupoffsets.Commits) {
+	if offsets.Err != nil {
+		g.Error = "committed offsets: " + kclient.Plain(offsets.Err)
+		g.IsDenied = kclient.Denied(offsets.Err)
+	} else {
+		g.Partitions = groupoffsets.LagOf(offsets, g.Members)
 	}
-	committed, err := groupoffsets.FetchCommits(ctx, c, addr, readers, only)
-	if err != nil {
-		return err
-	}
-	shared, err := groupoffsets.FetchShareOffsets(ctx, c, addr, sharers)
-	if err != nil {
-		return err
-	}
-	for i := range groups {
-		g := &groups[i]
-		offsets := committed[g.ID]
-		if g.Type == admin.Share {
-			offsets = shared[g.ID]
-		}
-		filter.Note(g, offsets, only[g.ID] == nil)
-		if offsets.Err != nil {
-			g.Error = "committed offsets: " + kclient.Plain(offsets.Err)
-			g.IsDenied = kclient.Denied(offsets.Err)
-		} else {
-			g.Partitions = groupoffsets.LagOf(offsets, g.Members)
-		}
-	}
-	return nil
 }
 
 func newDescribedGroup(id, state, protocol string, code int16, message *string) describedGroup {

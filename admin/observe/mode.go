@@ -108,6 +108,12 @@ func modeOf(resp *kmsg.ApiVersionsResponse) admin.Mode {
 	return admin.ModeKRaft
 }
 
+// offersQuorum reports whether the brokers describe a quorum of KRaft. It seldom needs a request.
+func offersQuorum(ctx context.Context, c *kclient.Client) bool {
+	versions, err := c.Offered(ctx)
+	return err == nil && modeOf(versions) == admin.ModeKRaft && offers(versions, describeQuorum)
+}
+
 const describeQuorum = 55 // the API key
 
 func offers(resp *kmsg.ApiVersionsResponse, key int16) bool {

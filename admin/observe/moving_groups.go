@@ -42,17 +42,20 @@ func probesOf(w *world) *groupProbes {
 	return probes
 }
 
-// check returns an error if a broker does not coordinate all groups that it should. The receiver may be nil.
-func (p *groupProbes) check(ctx context.Context, c *kclient.Client, r round) error {
-	if p == nil || len(p.byBroker[r.broker]) == 0 {
-		return nil
+// probe returns a step that fails if a broker does not coordinate all groups that it should.
+func (r round) probe(c *kclient.Client) func(context.Context) error {
+	return func(ctx context.Context) error {
+		p := r.probes
+		if p == nil || len(p.byBroker[r.broker]) == 0 {
+			return nil
+		}
+		answers, err := describeType(ctx, c, r.addr, admin.Classic, p.byBroker[r.broker])
+		if slices.ContainsFunc(answers, func(d describedGroup) bool {
+			return errors.Is(d.err, kerr.NotCoordinator) || errors.Is(d.err, kerr.CoordinatorLoadInProgress)
+		}) {
+			p.hasMoved.Store(true)
+			return errGroupsMove
+		}
+		return err
 	}
-	answers, err := describeType(ctx, c, r.addr, admin.Classic, p.byBroker[r.broker])
-	if slices.ContainsFunc(answers, func(d describedGroup) bool {
-		return errors.Is(d.err, kerr.NotCoordinator) || errors.Is(d.err, kerr.CoordinatorLoadInProgress)
-	}) {
-		p.hasMoved.Store(true)
-		return errGroupsMove
-	}
-	return err
 }

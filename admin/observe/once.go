@@ -25,10 +25,21 @@ func Once(ctx context.Context, c *kclient.Client, interest interests.Interest) (
 
 // once is [Once]. It calls more, unless that is nil, before it creates the snapshot.
 func once(ctx context.Context, c *kclient.Client, interest interests.Interest, more func(*look)) (*admin.Snapshot, error) {
+	ConnectAhead(ctx, c, interest)
+	awaitMode := readEarly(func(post func(func(*world))) { readMode(ctx, c, post) })
+	var hasAskedQuorum bool
+	awaitQuorum := readEarly(func(post func(func(*world))) {
+		if hasAskedQuorum = !interest.WithoutQuorum && offersQuorum(ctx, c); hasAskedQuorum {
+			readQuorum(ctx, c, nil, post)
+		}
+	})
+	var isRestricted bool
+	awaitRights := readEarly(func(post func(func(*world))) { isRestricted = interest.Only == nil && readRights(ctx, c, post) })
 	look, resp, err := beginLook(ctx, c, interest, movingRetries)
 	if err != nil {
 		return nil, err
 	}
+	look.connectAheadForRecords(c, interest, more != nil)
 	prober := c.Config().Prober()
 	wanted := look.world.offsetsWanted(interest, nil)
 	if interest.Versions {
@@ -40,8 +51,11 @@ func once(ctx context.Context, c *kclient.Client, interest interests.Interest, m
 		look.ask(func() { readInFlight(ctx, metrics.NewMetricsReader(c.Config()), interest.Group, urls, look.post) })
 	}
 	look.ask(func() {
-		readMode(ctx, c, look.post)
-		if look.showsQuorum() {
+		awaitMode(look.post)
+		if interest.WithoutQuorum || !look.showsQuorum() {
+			return
+		}
+		if awaitQuorum(look.post); !hasAskedQuorum {
 			readQuorum(ctx, c, nil, look.post)
 		}
 	})
@@ -54,7 +68,11 @@ func once(ctx context.Context, c *kclient.Client, interest interests.Interest, m
 	}
 	look.ask(func() {
 		readBrokerMinISR(ctx, c, brokers, look.post)
-		look.readRightsAndConfigs(ctx, c, interest)
+		if awaitRights(look.post); isRestricted { // so that the configs of topics cause no denials
+			c.LearnDenials(ctx)
+		}
+		c.LookAtZooKeeper(ctx) // also if there is no topic
+		readMinISR(ctx, c, look.topics(), look.post)
 	})
 	if interest.Configs != "" {
 		look.ask(func() { readConfigs(ctx, c, interest.Configs, look.post) })
@@ -88,6 +106,49 @@ func once(ctx context.Context, c *kclient.Client, interest interests.Interest, m
 	return s.Without(c.Config().Missing...), ctx.Err()
 }
 
+// ConnectAhead begins to open the connections that every reading with an interest needs.
+func ConnectAhead(ctx context.Context, c *kclient.Client, interest interests.Interest) {
+	c.ConnectAhead(kmsg.Metadata)
+	if interest.Only == nil {
+		c.ConnectAheadForAllTopics(ctx, interest.LogDirs)
+	}
+}
+
+// connectAheadForRecords begins to open the connections for searches and probes, if the groups show that some will follow.
+func (l *look) connectAheadForRecords(c *kclient.Client, interest interests.Interest, isForFindings bool) {
+	brokers := map[int32]bool{}
+	for _, g := range l.world.Groups {
+		if !isForFindings && (!interest.Readers || len(g.Members) > 0) {
+			continue
+		}
+		brokers[g.Coordinator] = true
+		for i := range g.Partitions {
+			if p := l.world.Partition(g.Partitions[i].At()); p != nil {
+				brokers[p.Leader] = true
+			}
+		}
+	}
+	for id := range brokers {
+		c.ConnectAhead(kmsg.DescribeLogDirs, id) // searches by time use the same kind of connection
+		if !c.Config().WithoutRecords {
+			c.ConnectAhead(kmsg.Fetch, id)
+		}
+	}
+}
+
+// readEarly starts a read that needs no metadata, before there is a world. The result waits for the read, and posts its changes.
+func readEarly(read func(post func(func(*world)))) (await func(post func(func(*world)))) {
+	var changes []func(*world)
+	var reading background.Group
+	reading.Go(func() { read(func(apply func(*world)) { changes = append(changes, apply) }) })
+	return func(post func(func(*world))) {
+		reading.Wait()
+		for _, apply := range changes {
+			post(apply)
+		}
+	}
+}
+
 // A new coordinator usually loads its groups within these attempts.
 const (
 	movingRetries = 5
@@ -96,9 +157,13 @@ const (
 
 // beginLook reads the metadata and the groups. It begins again while groups move to another coordinator.
 func beginLook(ctx context.Context, c *kclient.Client, interest interests.Interest, retries int) (*look, *kmsg.MetadataResponse, error) {
+	begun := time.Now()
 	resp, err := metadataOf(ctx, c, interest)
 	if err != nil {
 		return nil, nil, err
+	}
+	if interest.LogDirs && interest.Only != nil {
+		c.ConnectAheadToLeaders(kmsg.DescribeLogDirs, resp)
 	}
 	var cutOff []int32
 	if interest.Only == nil {
@@ -107,7 +172,7 @@ func beginLook(ctx context.Context, c *kclient.Client, interest interests.Intere
 	if interest.EachBroker || slices.ContainsFunc(c.Config().Missing, isCutFromPeer) {
 		resp = c.MetadataOfLeaders(ctx, resp, interest.Only)
 	}
-	look := &look{world: newWorld(c.Config())}
+	look := &look{world: newWorld(c.Config()), begun: begun}
 	if (interest.Groups || interest.Readers) && interest.Only != nil {
 		look.readGroupVisibility(ctx, c, resp)
 	}
@@ -136,15 +201,6 @@ func (r *round) addToOffsets(interest interests.Interest, isForFindings bool) {
 	}
 }
 
-// readRightsAndConfigs reads the user's rights first, so that the configs of topics cause no denials.
-func (l *look) readRightsAndConfigs(ctx context.Context, c *kclient.Client, interest interests.Interest) {
-	if interest.Only == nil && readRights(ctx, c, l.post) {
-		c.LearnDenials(ctx)
-	}
-	c.LookAtZooKeeper(ctx) // also if there is no topic
-	readMinISR(ctx, c, l.topics(), l.post)
-}
-
 // isCutFromPeer reports a cut between two brokers. Both stay members, but one may miss the changes of an ISR.
 func isCutFromPeer(m admin.Missing) bool { return m.HasPeer }
 
@@ -162,6 +218,7 @@ func deniedTopic(resp *kmsg.MetadataResponse) error {
 type look struct {
 	mu      sync.Mutex
 	world   *world
+	begun   time.Time
 	waiting background.Group
 }
 
@@ -195,7 +252,7 @@ func (l *look) rounds(ctx context.Context, c *kclient.Client, fill func(*round))
 	var rounds []round
 	for id, b := range l.world.Brokers {
 		if addr := c.Addr(id); addr != "" && b.Error == "" {
-			r := round{broker: id, addr: addr}
+			r := round{broker: id, addr: addr, lookBegun: l.begun}
 			fill(&r)
 			rounds = append(rounds, r)
 		}

@@ -100,10 +100,15 @@ func (l *look) classifyAges(ctx context.Context, c *kclient.Client) {
 			continue
 		}
 		asking.Go(func() {
-			for class := history.SecondsOld; class < history.DaysOld && len(open) > 0; class++ {
-				firsts := searchByTime(ctx, c.To(c.Addr(leader)), open, time.Now().Add(-ageLimits[class]))
-				l.post(func(w *world) { open = w.backlog.ApplyAgeClass(open, class, firsts, time.Now()) })
+			var steps []func(context.Context) error
+			for class := history.SecondsOld; class < history.DaysOld; class++ {
+				steps = append(steps, func(ctx context.Context) error {
+					firsts := searchByTime(ctx, c.To(c.Addr(leader)), open, time.Now().Add(-ageLimits[class]))
+					l.post(func(w *world) { open = w.backlog.ApplyAgeClass(open, class, firsts, time.Now()) })
+					return nil
+				})
 			}
+			_ = kclient.InOrder(ctx, steps...) // no step fails
 		})
 	}
 	asking.Wait()

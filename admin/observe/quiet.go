@@ -194,7 +194,7 @@ func (o *observation) pingBrokers(ctx context.Context) {
 			ping = o.checkWitnesses(id)
 		}
 		o.start(ctx, askPing+strconv.Itoa(int(id)), func(ctx context.Context, post func(func(*world))) {
-			r.take(ctx, o.client, post, ping)
+			_ = r.take(ctx, o.client, post, ping) // it has posted the error
 		})
 	}
 }

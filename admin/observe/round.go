@@ -37,7 +37,8 @@ type round struct {
 	commits groupoffsets.CommitFilter
 	probes  *groupProbes // nil for an observer, which remembers the groups that a list lacks
 
-	hasAllEnds bool // offsets has all partitions that the broker leads, in one request
+	lookBegun  time.Time // of the single reading, which sends its requests together; zero for an observer
+	hasAllEnds bool      // offsets has all partitions that the broker leads, in one request
 }
 
 // run sends the requests and posts each answer as it arrives. The first unanswered request ends the round.
@@ -46,8 +47,16 @@ func (r round) run(ctx context.Context, c *kclient.Client, post func(func(*world
 	if len(steps) == 0 {
 		steps = append(steps, step{ask: r.ping})
 	}
-	for _, s := range steps {
-		if !r.take(ctx, c, post, s) {
+	takes := make([]func(context.Context) error, len(steps))
+	for i, s := range steps {
+		takes[i] = func(ctx context.Context) error { return r.take(ctx, c, post, s) }
+	}
+	if !r.lookBegun.IsZero() {
+		_ = kclient.InOrder(ctx, takes...) // take has posted the error
+		return
+	}
+	for _, take := range takes {
+		if take(ctx) != nil {
 			return
 		}
 	}
@@ -85,11 +94,11 @@ func (r round) steps() (steps []step) {
 	return steps
 }
 
-// take returns false if the broker did not answer.
-func (r round) take(ctx context.Context, c *kclient.Client, post func(func(*world)), s step) bool {
+// take returns an error if the broker did not answer.
+func (r round) take(ctx context.Context, c *kclient.Client, post func(func(*world)), s step) error {
 	apply, err := s.ask(ctx, c)
 	if ctx.Err() != nil {
-		return false
+		return ctx.Err()
 	}
 	if kclient.Late(err) && s.what == admin.UnreadSizes { // this shows nothing about the rest of the broker
 		post(func(w *world) { w.noteUnread(s.what+" of "+admin.NodeName(r.broker), err) })
@@ -126,7 +135,10 @@ func (r round) take(ctx context.Context, c *kclient.Client, post func(func(*worl
 			apply(w)
 		}
 	})
-	return answers
+	if answers {
+		return nil
+	}
+	return err
 }
 
 // reason returns why the broker has not answered.
@@ -148,6 +160,9 @@ func (w *world) tunnelFailed(err error) bool {
 
 // ping only checks that the broker answers.
 func (r round) ping(ctx context.Context, c *kclient.Client) (func(*world), error) {
+	if !r.lookBegun.IsZero() && c.HasRespondedSince(r.addr, r.lookBegun) {
+		return nil, nil
+	}
 	begun := time.Now()
 	if _, err := c.Ask(ctx, r.addr, kclient.APIVersions()); err != nil {
 		return nil, err
@@ -385,10 +400,11 @@ func listGroups(ctx context.Context, c *kclient.Client, addr string) (kmsg.Respo
 
 // askGroups reads the groups that the broker coordinates.
 func (r round) askGroups(ctx context.Context, c *kclient.Client) (func(*world), error) {
-	if err := r.probes.check(ctx, c, r); err != nil {
-		return nil, err
-	}
-	resp, err := listGroups(ctx, c, r.addr)
+	var resp kmsg.Response
+	err := kclient.InOrder(ctx, r.probe(c), func(ctx context.Context) (err error) {
+		resp, err = listGroups(ctx, c, r.addr)
+		return err
+	})
 	if err != nil {
 		return nil, err
 	}
@@ -400,9 +416,6 @@ func (r round) askGroups(ctx context.Context, c *kclient.Client) (func(*world), 
 		return others[g.Group] != "" || !r.groups && g.Group != r.group
 	})
 	groups, err := r.describeGroups(ctx, c, listed)
-	if err == nil {
-		err = r.probes.check(ctx, c, r)
-	}
 	if err != nil {
 		return nil, err
 	}

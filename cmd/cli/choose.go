@@ -8,8 +8,10 @@ import (
 	"os"
 	"strings"
 	"sync"
+	"sync/atomic"
 
 	"kdrill/admin/contexts"
+	"kdrill/admin/kclient"
 	"kdrill/admin/records/schemas"
 	"kdrill/admin/security"
 	"kdrill/admin/security/identity"
@@ -160,7 +162,10 @@ func (conn *Connection) Choose(file *contexts.File, name string) error {
 }
 
 // shownCluster has the ids with which a cluster first answered this process.
-type shownCluster struct{ brokers, zookeeper identity.Pin }
+type shownCluster struct {
+	brokers, zookeeper identity.Pin
+	client             atomic.Pointer[kclient.Client] // of the running command, or nil
+}
 
 // pinsOf returns the ids of the chosen cluster. A local cluster has its id in its folder, and a command may use several of them.
 func pinsOf(conn *Connection) *shownCluster {

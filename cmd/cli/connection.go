@@ -447,6 +447,9 @@ func (a *App) WithClientOf(ctx context.Context, cfg kclient.Config, do func(*kcl
 		return err
 	}
 	defer c.Close()
+	if pins := pinsOf(&a.Connection); cfg.Identity == &pins.brokers && pins.client.CompareAndSwap(nil, c) {
+		defer pins.client.Store(nil)
+	}
 	err = do(c)
 	if quota := c.DescribeThrottle(ctx, a.Settings().User); quota != "" {
 		fmt.Fprintln(a.Err, "kdrill: "+quota)

@@ -95,7 +95,7 @@ func checkServersAgree(a *App) error {
 	defer cancel()
 	var own, other string
 	err := withQuietClient(ctx, a, func(client *kclient.Client) error {
-		metadata, err := client.Brokers(ctx)
+		metadata, err := client.RecentBrokers(ctx)
 		if err != nil || metadata.ClusterID == nil {
 			return err
 		}

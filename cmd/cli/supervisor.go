@@ -128,7 +128,12 @@ func (a *App) Supervisor(ctx context.Context) (*control.Client, error) {
 	}
 	if err == nil {
 		cfg.Fallback.Warn = nil // a console may own the terminal
-		attached.ID, err = ClusterID(ctx, cfg)
+		if client := pinsOf(&a.Connection).client.Load(); client != nil {
+			cfg = client.Config()
+			attached.ID, err = clusterIDAt(ctx, client)
+		} else {
+			attached.ID, err = ClusterID(ctx, cfg)
+		}
 		attached.SetRoute(cfg.Route)
 		attached.Tokens = cfg.Tokens
 	}
@@ -163,7 +168,11 @@ func ClusterID(ctx context.Context, cfg kclient.Config) (string, error) {
 		return "", err
 	}
 	defer client.Close()
-	m, err := client.Brokers(ctx)
+	return clusterIDAt(ctx, client)
+}
+
+func clusterIDAt(ctx context.Context, client *kclient.Client) (string, error) {
+	m, err := client.RecentBrokers(ctx)
 	if err != nil || m.ClusterID == nil {
 		return "", err
 	}

@@ -47,6 +47,9 @@ type CommitFilter struct {
 	visible *admin.Snapshot
 }
 
+// IsLimiting reports whether [CommitFilter.PartitionsOf] may name partitions.
+func (f CommitFilter) IsLimiting() bool { return f.scopes != nil }
+
 // PartitionsOf returns the partitions to request for a group, by topic. It returns nil for all topics.
 func (f CommitFilter) PartitionsOf(g *admin.Group) map[string][]int32 {
 	if f.scopes == nil {

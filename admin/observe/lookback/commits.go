@@ -11,6 +11,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kdrill/admin"
+	"kdrill/admin/kclient"
 	"kdrill/admin/kclient/listoffsets"
 )
 
@@ -39,6 +40,7 @@ type walk struct {
 	first          int64     // all records from this offset on were read
 	from           time.Time // the same as a time
 	bytesPerOffset int
+	hasFailed      bool
 }
 
 func (r *reader) readLogs(ctx context.Context, groups []*admin.Group) {
@@ -100,32 +102,38 @@ func (r *reader) offsetsTopic(ctx context.Context) (*admin.Topic, error) {
 
 // walkAt completes the walks of one coordinator. Groups whose window shows no rhythm get a longer one.
 func (r *reader) walkAt(ctx context.Context, broker int32, all []*walk) {
-	all = r.advance(ctx, broker, all, listoffsets.Latest, func(w *walk, end int64) error {
-		w.first = end
+	readEnds := func(ctx context.Context) error {
+		r.advance(ctx, broker, all, listoffsets.Latest, func(_ context.Context, w *walk, end int64) error {
+			w.first = end
+			return nil
+		})
+		return nil // each log has its own error
+	}
+	_ = kclient.InOrder(ctx, readEnds, func(ctx context.Context) error {
+		for _, back := range []time.Duration{admin.PastWindow, 2 * admin.PastWindow, admin.PastAtMost} {
+			from := r.At.Add(-back)
+			r.advance(ctx, broker, all, from.UnixMilli(), func(ctx context.Context, w *walk, first int64) error {
+				return r.walkTo(ctx, broker, w, first, from)
+			})
+			all = those(all, func(w *walk) bool { return !w.hasFailed && w.needsMore() })
+		}
 		return nil
 	})
-	for _, back := range []time.Duration{admin.PastWindow, 2 * admin.PastWindow, admin.PastAtMost} {
-		from := r.At.Add(-back)
-		all = r.advance(ctx, broker, all, from.UnixMilli(), func(w *walk, first int64) error {
-			return r.walkTo(ctx, broker, w, first, from)
-		})
-		all = those(all, (*walk).needsMore)
-	}
 }
 
-// advance looks up an offset for each walk, and calls step with it. It returns the walks that can continue.
-func (r *reader) advance(ctx context.Context, broker int32, all []*walk, at int64, step func(*walk, int64) error) []*walk {
+// advance looks up an offset for each walk, and calls step with it, for all walks at the same time.
+func (r *reader) advance(ctx context.Context, broker int32, all []*walk, at int64, step func(context.Context, *walk, int64) error) {
 	var partitions []admin.TopicPartition
 	for _, w := range all {
-		if r.cluster.Serves(broker) {
+		if r.cluster.Serves(broker) && !w.hasFailed {
 			partitions = append(partitions, w.TopicPartition)
 		}
 	}
 	answers, failure := r.list(ctx, broker, listoffsets.Query{Partitions: slices.Values(partitions), Time: at, Committed: true})
-	return those(all, func(w *walk) bool {
+	kclient.Together(ctx, those(all, func(w *walk) bool { return !w.hasFailed }), func(ctx context.Context, w *walk) {
 		err := cmp.Or(failure, errNoLeader)
 		if found, isAnswered := answers[w.TopicPartition]; isAnswered {
-			err = step(w, found.Offset)
+			err = step(ctx, w, found.Offset)
 		}
 		for _, log := range w.logs {
 			log.From = w.from
@@ -133,7 +141,7 @@ func (r *reader) advance(ctx context.Context, broker int32, all []*walk, at int6
 				log.Err = err
 			}
 		}
-		return err == nil
+		w.hasFailed = err != nil
 	})
 }
 

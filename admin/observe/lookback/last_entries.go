@@ -50,9 +50,7 @@ func ReadLastEntries(ctx context.Context, c *kclient.Client, s *admin.Snapshot, 
 		led[t.Partitions[id].Leader] = append(led[t.Partitions[id].Leader], search)
 	}
 	eachBroker(led, func(broker int32, all []*entrySearch) {
-		for _, search := range all {
-			search.err = search.run(ctx, r, broker)
-		}
+		kclient.Together(ctx, all, func(ctx context.Context, search *entrySearch) { search.err = search.run(ctx, r, broker) })
 	})
 
 	found := map[string]LastEntry{}

@@ -8,7 +8,7 @@
 // epochs.go samples partitions and finds the ends of their leader epochs, cohorts.go joins the ends that happened together, causes.go
 // finds the failures and elections that explain them, and absences.go turns those into absences.
 //
-// Each of them sends one request at a time to each broker, and keeps no state.
+// Each of them keeps a broker busy with one request at a time, and has no state.
 package lookback
 
 import (

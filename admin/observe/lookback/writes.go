@@ -125,16 +125,49 @@ func (r *reader) checkSearchable(t *admin.Topic, budget int) error {
 // searchAt completes the searches of one leader.
 func (r *reader) searchAt(ctx context.Context, broker int32, all []*search) {
 	r.excludeTiered(ctx, broker, all)
-	r.ask(ctx, broker, all, listoffsets.Latest, func(s *search, found listoffsets.Result) { s.end = found.Offset })
-	for _, seconds := range searchAges {
-		age := seconds * time.Second
-		at := r.At.Add(-age)
-		isDue := func(s *search) bool { return age <= s.back && s.next.Before(at) }
-		r.ask(ctx, broker, those(all, isDue), at.UnixMilli(), func(s *search, found listoffsets.Result) { s.add(at, found, r.At) })
-	}
+	r.searchAges(ctx, broker, all)
 	r.dropDeletedStarts(ctx, broker, all)
 	r.confirmStops(ctx, broker, all)
 	r.refine(ctx, broker, all)
+}
+
+// searchAges reads the ends, and searches the logs from the oldest time to the newest. An answer can make later searches needless, as in
+// a topic that has fallen silent. So the rounds begin with one search, and grow only while all their searches are needed.
+func (r *reader) searchAges(ctx context.Context, broker int32, all []*search) {
+	steps := []func(context.Context) error{func(ctx context.Context) error {
+		r.ask(ctx, broker, all, listoffsets.Latest, func(s *search, found listoffsets.Result) { s.end = found.Offset })
+		return nil // each search has its own error
+	}}
+	sent, needed := 0, 0
+	for ages := searchAges; len(ages) > 0; steps = nil {
+		width := max(1, needed*needed)
+		if needed < sent {
+			width, sent, needed = 1, 0, 0
+		}
+		for ; len(ages) > 0 && width > 0; ages = ages[1:] {
+			age := ages[0] * time.Second
+			at := r.At.Add(-age)
+			isDue := func(s *search) bool { return s.err == nil && age <= s.back && s.next.Before(at) }
+			if !slices.ContainsFunc(all, isDue) {
+				continue
+			}
+			width, sent = width-1, sent+1
+			steps = append(steps, func(ctx context.Context) error {
+				isNeeded := false
+				r.ask(ctx, broker, those(all, isDue), at.UnixMilli(), func(s *search, found listoffsets.Result) {
+					if isDue(s) {
+						isNeeded = true
+						s.add(at, found, r.At)
+					}
+				})
+				if isNeeded {
+					needed++
+				}
+				return nil
+			})
+		}
+		_ = kclient.InOrder(ctx, steps...) // no step fails
+	}
 }
 
 // excludeTiered ends the searches in logs that begin in an object store, for topics whose configs are unknown.
@@ -191,10 +224,10 @@ func (r *reader) ask(ctx context.Context, broker int32, all []*search, at int64,
 	all = those(all, func(s *search) bool { return s.err == nil })
 	answers, err := r.list(ctx, broker, listoffsets.Query{Partitions: slices.Values(partitionsOf(all)), Time: at})
 	for _, s := range all {
-		if found, isAnswered := answers[s.TopicPartition]; isAnswered {
+		if found, isAnswered := answers[s.TopicPartition]; isAnswered && s.err == nil {
 			apply(s, found)
 		} else {
-			s.err = cmp.Or(err, errNoLeader)
+			s.err = cmp.Or(s.err, err, errNoLeader)
 		}
 	}
 }

@@ -45,6 +45,7 @@ type Reading struct {
 
 // Read reads the cluster with findings. With a time, it observes the cluster for so long first.
 func (c Cluster) Read(ctx context.Context, interest interests.Interest, d time.Duration) (Reading, error) {
+	observe.ConnectAhead(ctx, c.Client, interest)
 	history, keep := c.findHistory(ctx)
 	var err error
 	if d > 0 {
@@ -70,7 +71,7 @@ func (c Cluster) findHistory(ctx context.Context) (history *admin.Snapshot, keep
 	stateDir, err := cluster.StateDir()
 	var members *kmsg.MetadataResponse
 	if err == nil {
-		members, err = c.Client.Brokers(ctx)
+		members, err = c.Client.RecentBrokers(ctx)
 	}
 	if err != nil {
 		return history, func(*admin.Snapshot) error { return err }
