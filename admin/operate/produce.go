@@ -136,6 +136,7 @@ func (o Produce) Do(ctx context.Context, c *kclient.Client) (string, error) {
 	if partition := o.partition(); partition != nil {
 		spec.Partition = *partition
 	}
+	spec.IsWithoutKeys = o.Record.Key == nil
 	sample := recordio.NewSample(c, o.Topic, recordio.SampleTimeout)
 	spec.PartitionerOf = func(ctx context.Context, _ string) records.Partitioner {
 		if o.Partitioner.IsLearned() {
@@ -156,6 +157,7 @@ func (o Produce) Do(ctx context.Context, c *kclient.Client) (string, error) {
 	if err != nil {
 		return "", err
 	}
+	p.IdentifyAhead()
 	p.Send(ctx, o.Record)
 	sum, err := p.Close(ctx)
 	written := fmt.Sprintf("Written to %s/%d at offset %d.", o.Topic, sum.Last.Partition, sum.Last.Offset)

@@ -8,12 +8,13 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
-	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"kdrill/admin/kclient"
 	"kdrill/internal/background"
 )
 
@@ -42,10 +43,12 @@ type Produce struct {
 	KeepPartitions bool
 	// CompressesLarge compresses a record that would exceed the limit of its topic, as its first producer must have done.
 	CompressesLarge bool
+	// IsWithoutKeys shows before the first record which leader will get it.
+	IsWithoutKeys bool
 	// FailsFast fails a record at once if its partition has no leader or too few replicas in sync.
 	FailsFast bool
-	// Configs reads the configs of topics, which can keep a thread of a broker. With nil, the producer asks the brokers itself.
-	Configs kmsg.Requestor
+	// Cluster provides the metadata, and the configs of topics, which can keep a thread of a broker. With nil, the producer asks itself.
+	Cluster *kclient.Client
 	// PartitionerOf is called once for a topic, when a key first has to choose a partition. With nil, murmur2 does.
 	PartitionerOf func(ctx context.Context, topic string) Partitioner
 }
@@ -120,7 +123,8 @@ type Producer struct {
 	abort      func()
 	underWay   background.Tasks
 
-	byKey keyPartitioner
+	byKey   keyPartitioner
+	earlyID atomic.Pointer[chan identity] // see [Producer.IdentifyAhead]
 
 	mu         sync.Mutex
 	moved      sync.Cond // records were acknowledged or failed
@@ -182,7 +186,7 @@ func NewProducer(spec Produce, opts ...kgo.Opt) (*Producer, error) {
 		return nil, err
 	}
 	own = append(own, kgo.WithCompressor(p.compressor), kgo.WithHooks(p))
-	if p.client, err = newKafkaClient(opts, own...); err != nil {
+	if p.client, err = newKafkaClient(spec.Cluster, p, opts, own...); err != nil {
 		return nil, err
 	}
 	p.moved.L = &p.mu

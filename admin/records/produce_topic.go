@@ -1,7 +1,6 @@
 package records
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -13,6 +12,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kdrill/admin/security"
+	"kdrill/internal/background"
 )
 
 // target is a topic to which records are written.
@@ -125,15 +125,9 @@ func (p *Producer) topic(ctx context.Context, name string) (*target, error) {
 		}
 		missing := errors.Is(err, kerr.UnknownTopicOrPartition) // or too new for this broker
 		if err == nil && len(found.Partitions) > 0 {
-			leader := found.Partitions[0].Leader
-			t := &target{name: name, most: p.limit(asking, name, leader), messages: p.takesMessages(asking, leader)}
+			t := p.newTarget(asking, name, found)
 			p.mu.Lock()
 			defer p.mu.Unlock()
-			t.learn(found)
-			t.sticky = rand.IntN(len(t.partitions))
-			if t.partitions[t.sticky].leader < 0 {
-				t.turn()
-			}
 			p.topics[name] = t
 			return t, nil
 		}
@@ -152,6 +146,28 @@ func (p *Producer) topic(ctx context.Context, name string) (*target, error) {
 		case <-time.After(betweenAsks):
 		}
 	}
+}
+
+// newTarget reads the limits of a topic. Meanwhile, it connects to the leader of the first record, unless a key will choose that.
+func (p *Producer) newTarget(ctx context.Context, name string, found kmsg.MetadataResponseTopic) *target {
+	t := &target{name: name}
+	t.learn(found)
+	t.sticky = rand.IntN(len(t.partitions))
+	if t.partitions[t.sticky].leader < 0 {
+		t.turn()
+	}
+	switch at := int(p.spec.Partition); {
+	case at >= 0 && at < len(t.partitions):
+		p.client.ConnectAhead(p.ctx, kmsg.Produce, t.partitions[at].leader)
+	case p.spec.IsWithoutKeys || len(t.partitions) == 1:
+		p.client.ConnectAhead(p.ctx, kmsg.Produce, t.partitions[t.sticky].leader)
+	}
+	leader := found.Partitions[0].Leader
+	var asking background.Group
+	asking.Go(func() { t.messages = p.takesMessages(ctx, leader) })
+	t.most = p.limit(ctx, name, leader)
+	asking.Wait()
+	return t
 }
 
 // answerWithin is the deadline for a request that any broker can answer.
@@ -201,7 +217,10 @@ func (t *target) learn(found kmsg.MetadataResponseTopic) {
 func (p *Producer) limit(ctx context.Context, topic string, broker int32) int {
 	ctx, stop := security.WithTimeout(ctx, answerWithin)
 	defer stop()
-	via := cmp.Or[kmsg.Requestor](p.spec.Configs, p.client)
+	var via kmsg.Requestor = p.client
+	if p.spec.Cluster != nil {
+		via = p.spec.Cluster
+	}
 	n, isRefused := readNumber(ctx, via, kmsg.ConfigResourceTypeTopic, topic, "max.message.bytes")
 	if isRefused { // the user may only be allowed to read the configs of brokers
 		n, _ = readNumber(ctx, p.client, kmsg.ConfigResourceTypeBroker, strconv.Itoa(int(broker)), "message.max.bytes")
@@ -291,8 +310,29 @@ type identity struct {
 
 var nobody = identity{-1, -1}
 
+// IdentifyAhead begins to get the identity that the first write of an idempotent producer needs.
+func (p *Producer) IdentifyAhead() {
+	if p.spec.Idempotent {
+		early := make(chan identity, 1)
+		p.earlyID.Store(&early)
+		p.underWay.Go(func() {
+			id, _ := p.requestID(p.ctx) // identify tries again, and reports the error
+			early <- id
+		})
+	}
+}
+
 // identify returns a new identity.
 func (p *Producer) identify(ctx context.Context) (identity, error) {
+	if early := p.earlyID.Swap(nil); early != nil {
+		if id := <-*early; id != nobody {
+			return id, nil
+		}
+	}
+	return p.requestID(ctx)
+}
+
+func (p *Producer) requestID(ctx context.Context) (identity, error) {
 	request := kmsg.NewPtrInitProducerIDRequest()
 	ctx, stop := security.WithTimeout(ctx, answerWithin)
 	defer stop()

@@ -10,6 +10,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"kdrill/admin/kclient"
 	"kdrill/internal/background"
 )
 
@@ -71,8 +72,8 @@ type reading struct {
 // filterBytes is how much of a key, a value or all headers is read for filters, even if less of it is delivered.
 const filterBytes = 8 << 20
 
-func dialForReading(opts []kgo.Opt) (kafkaClient, error) {
-	return newKafkaClient(opts,
+func dialForReading(cluster *kclient.Client, opts []kgo.Opt) (kafkaClient, error) {
+	return newKafkaClient(cluster, nil, opts,
 		kgo.DialTimeout(2*time.Second), kgo.RequestTimeoutOverhead(2*time.Second),
 		kgo.MetadataMinAge(100*time.Millisecond), kgo.MetadataMaxAge(10*time.Second),
 	)

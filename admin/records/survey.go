@@ -108,6 +108,7 @@ func (s surveyor) survey(ctx context.Context) survey {
 	began := time.Now()
 	var asking background.Group
 	for leader, partitions := range led {
+		s.client.ConnectAhead(context.WithoutCancel(ctx), kmsg.Fetch, leader)
 		asking.Go(func() {
 			s.locate(ctx, leader, partitions)
 			if s.spec.isSample() && partitions[0].err == nil { // on a slow link, all leaders are slow
@@ -174,8 +175,13 @@ func (s surveyor) locate(ctx context.Context, leader int32, partitions []*survey
 	times := slices.Compact([]int64{s.since, s.until})
 	times = slices.DeleteFunc(times, func(at int64) bool { return at == latest })
 	for some := range slices.Chunk(partitions, 2*partitionsAtOnce) {
-		s.locateTime(ctx, leader, some, earliest)
-		s.locateEnds(ctx, leader, some)
+		_ = kclient.InOrder(ctx, func(ctx context.Context) error {
+			s.locateTime(ctx, leader, some, earliest)
+			return nil // each partition has its own error
+		}, func(ctx context.Context) error {
+			s.locateEnds(ctx, leader, some)
+			return nil
+		})
 		for _, at := range times {
 			s.locateTime(ctx, leader, some, at)
 		}
@@ -206,11 +212,13 @@ func (s surveyor) askOffsets(
 	for sent := range results.All {
 		if p := asked[sent.TopicPartition]; p != nil {
 			delete(asked, sent.TopicPartition)
-			take(p, sent)
+			if p.err == nil { // the response before may have arrived after this request was sent
+				take(p, sent)
+			}
 		}
 	}
 	for _, p := range asked {
-		p.err = cmp.Or(err, errNoOffset)
+		p.err = cmp.Or(p.err, err, errNoOffset)
 	}
 }
 

@@ -6,6 +6,8 @@ import (
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kgo"
+
+	"kdrill/admin/kclient"
 )
 
 // Start defines where a tail begins.
@@ -70,6 +72,9 @@ type Spec struct {
 	// ActivityUntil makes [Tail.Run] deliver the [Activity] up to this time instead of records. Start must be zero.
 	ActivityUntil time.Time
 
+	// Cluster provides the metadata and the connections for offsets. With nil, the tail has its own.
+	Cluster *kclient.Client
+
 	headerLimit int  // a stack trace may be long, and its root cause is at the end
 	needsAll    bool // stop at records that a remote store does not return
 }
@@ -121,7 +126,7 @@ func NewTail(spec Spec, opts ...kgo.Opt) *Tail {
 		spec.Most = 64 << 10
 		spec.headerLimit = 1 << 20
 	}
-	dial := func() (kafkaClient, error) { return dialForReading(opts) }
+	dial := func() (kafkaClient, error) { return dialForReading(spec.Cluster, opts) }
 	return &Tail{spec: spec, dial: dial, batches: make(chan Batch, 1), maxWaiting: mostHeld}
 }
 

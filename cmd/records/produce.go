@@ -85,7 +85,12 @@ The field value_base64 contains the original bytes of a value; kdrill sends thes
 			if err := f.takeMessages(&a.Format); err != nil {
 				return err
 			}
-			return a.WithClient(cmd.Context(), func(client *kclient.Client) error { return produce(cmd.Context(), a, client, f) })
+			cfg, err := a.AdminConfig(cmd.Context())
+			if err != nil {
+				return err
+			}
+			cfg.Topic = f.spec.Topic
+			return a.WithClientOf(cmd.Context(), cfg, func(client *kclient.Client) error { return produce(cmd.Context(), a, client, f) })
 		},
 
 		Annotations: cli.ActsOn(cli.Brokers),
@@ -159,13 +164,18 @@ func write(ctx context.Context, a *cli.App, client *kclient.Client, f produceFla
 	a.Extent.Set("nothing was sent")
 	f.spec.PartitionerOf = func(context.Context, string) records.Partitioner { return restored.byKey }
 	f.spec.KeepPartitions, f.spec.CompressesLarge = f.input.Format == "json", f.input.Format == "json"
+	f.spec.IsWithoutKeys = !f.hasKeys()
+	sampling, stopSampling := context.WithCancel(ctx)
+	var preparing background.Group
+	defer preparing.Wait()
+	defer stopSampling()
+	preparing.Go(func() { sample.Read(sampling) })
 	p, err := recordio.Producer(ctx, client, f.spec)
 	if err != nil {
 		return err
 	}
 	a.Extent.Follow(func() string { return describeExtent(f.spec, p.Progress()) })
-	var preparing background.Group // both wait for brokers
-	preparing.Go(func() { sample.Read(ctx) })
+	p.IdentifyAhead()
 	if most := p.Most(ctx, f.spec.Topic); most > 0 {
 		f.input.Most = max(most, 64<<20) // read records that are a little too large: only these are rejected, and the others are sent
 	}

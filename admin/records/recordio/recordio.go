@@ -3,6 +3,7 @@
 package recordio
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 
@@ -15,6 +16,7 @@ import (
 	"kdrill/admin/records"
 	"kdrill/admin/records/schemas"
 	"kdrill/admin/security"
+	"kdrill/internal/background"
 	"kdrill/internal/shell"
 )
 
@@ -45,7 +47,7 @@ func newTail(c *kclient.Client, spec records.Spec) (*records.Tail, error) {
 	if err != nil {
 		return nil, err
 	}
-	spec.Committed = spec.Committed || secure.Committed
+	spec.Committed, spec.Cluster = spec.Committed || secure.Committed, c
 	return records.NewTail(spec, append(opts, kgo.SeedBrokers(c.Config().Bootstrap...))...), nil
 }
 
@@ -56,10 +58,12 @@ func Producer(ctx context.Context, c *kclient.Client, spec records.Produce) (*re
 		return nil, err
 	}
 	if spec.Topic != "" {
-		if err := checkTarget(ctx, c, spec); err != nil {
-			return nil, err
-		}
-		if err := c.MaySendForTopics(ctx, kmsg.Produce, spec.Topic); err != nil {
+		var denial error
+		var asking background.Group
+		asking.Go(func() { denial = c.MaySendForTopics(ctx, kmsg.Produce, spec.Topic) })
+		err := checkTarget(ctx, c, spec)
+		asking.Wait()
+		if err = cmp.Or(err, denial); err != nil {
 			return nil, err
 		}
 	}
@@ -67,7 +71,7 @@ func Producer(ctx context.Context, c *kclient.Client, spec records.Produce) (*re
 	if err != nil {
 		return nil, err
 	}
-	spec.Configs = c
+	spec.Cluster = c
 	if spec.PartitionerOf == nil {
 		spec.PartitionerOf = func(ctx context.Context, topic string) records.Partitioner {
 			return NewSample(c, topic, SampleTimeout).Partitioner(ctx)
