@@ -162,7 +162,7 @@ func (o CreateTopic) Interest() interests.Interest {
 	if o.Like != "" {
 		only = append(only, o.Like)
 	}
-	return interests.Interest{Configs: o.Like, Only: only}
+	return interests.Interest{Configs: o.Like, Only: only, Optional: only[:1]}
 }
 
 // complete reads the topic that provides the missing settings, if there is one.
@@ -244,6 +244,7 @@ func (o CreateTopic) Do(ctx context.Context, c *kclient.Client) (string, error) 
 			return "", err
 		}
 	}
+	c.ConnectAhead(kmsg.Metadata) // each broker is asked whether it knows the topic
 	partitions := o.Partitions
 	err = OnceGone(ctx, func() error {
 		made, err := o.request(ctx, c, false)

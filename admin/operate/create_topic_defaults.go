@@ -19,14 +19,14 @@ func (o CreateTopic) withDefaults(ctx context.Context, c *kclient.Client) (Creat
 	if o.Partitions > 0 && o.ReplicationFactor > 0 {
 		return o, nil
 	}
-	offered, err := c.AskAny(ctx, kclient.APIVersions, kclient.Answered)
+	offered, err := c.Offered(ctx)
 	if err != nil {
 		return o, err
 	}
 	lacksDefaults := func(k kmsg.ApiVersionsResponseApiKey) bool {
 		return k.ApiKey == int16(kmsg.CreateTopics) && k.MaxVersion < 4
 	}
-	if !slices.ContainsFunc(offered.(*kmsg.ApiVersionsResponse).ApiKeys, lacksDefaults) {
+	if !slices.ContainsFunc(offered.ApiKeys, lacksDefaults) {
 		return o, nil
 	}
 	partitions, factor, err := readTopicDefaults(ctx, c)

@@ -18,6 +18,7 @@
 package operate
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"strings"
@@ -28,6 +29,7 @@ import (
 	"kdrill/admin/observe"
 	"kdrill/admin/reassign"
 	"kdrill/admin/reassign/planner"
+	"kdrill/internal/background"
 	"kdrill/internal/shell"
 )
 
@@ -67,17 +69,24 @@ func Preview(ctx context.Context, c *kclient.Client, o Operation) (Plan, error) 
 }
 
 func planFromSnapshot(ctx context.Context, c *kclient.Client, o Operation) (Plan, error) {
+	reading, cancel := context.WithCancel(ctx)
+	defer cancel()
+	var checking background.Group
+	var refusal error
 	if checked, ok := o.(Checked); ok {
-		if err := checked.CheckNow(ctx, c); err != nil {
-			return Plan{}, err
-		}
+		checking.Go(func() {
+			if refusal = checked.CheckNow(ctx, c); refusal != nil {
+				cancel()
+			}
+		})
 	}
 	var interest interests.Interest
 	if i, ok := o.(Interested); ok {
 		interest = i.Interest()
 	}
-	s, err := observe.Once(ctx, c, WithStreams(ctx, c, interest, o))
-	if err != nil {
+	s, err := observe.Once(reading, c, WithStreams(reading, c, interest, o))
+	checking.Wait()
+	if err = cmp.Or(refusal, err); err != nil {
 		return Plan{}, err
 	}
 	if reset, ok := o.(ResetOffsets); ok {

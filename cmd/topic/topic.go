@@ -124,7 +124,11 @@ func createTopic(ctx context.Context, a *cli.App, client *kclient.Client, o oper
 	if _, err := o.Do(ctx, client); err != nil {
 		return err
 	}
-	s, err := describe(ctx, client, o.Topic)
+	interest := interestIn(o.Topic)
+	if a.Output != "json" { // the sentence has no offsets, and all brokers have just agreed
+		interest = interests.Interest{Configs: o.Topic, Only: interest.Only, WithoutQuorum: true}
+	}
+	s, err := describe(ctx, client, interest)
 	if err != nil {
 		const text = "topic %s was created, but a broker does not report it yet: check again with %s"
 		return operate.Unfinished(fmt.Sprintf(text, o.Topic, shell.Command("kdrill topic describe", o.Topic)))
@@ -141,13 +145,18 @@ func createTopic(ctx context.Context, a *cli.App, client *kclient.Client, o oper
 	return nil
 }
 
-// describe reads topics, and the configs of the first one.
-func describe(ctx context.Context, client *kclient.Client, names ...string) (*admin.Snapshot, error) {
-	s, err := observe.Once(ctx, client, interests.Interest{Offsets: names, LogDirs: true, Configs: names[0], Only: names, EachBroker: true})
+// interestIn selects topics, and the configs of the first one.
+func interestIn(names ...string) interests.Interest {
+	return interests.Interest{Offsets: names, LogDirs: true, Configs: names[0], Only: names, EachBroker: true}
+}
+
+// describe reads topics that must exist.
+func describe(ctx context.Context, client *kclient.Client, interest interests.Interest) (*admin.Snapshot, error) {
+	s, err := observe.Once(ctx, client, interest)
 	if err != nil {
 		return nil, err
 	}
-	for _, name := range names {
+	for _, name := range interest.Only {
 		if _, exists := s.Topic(name); !exists {
 			return nil, kclient.NoTopic(s, name)
 		}
@@ -184,7 +193,7 @@ func newTopicDescribe(a *cli.App) *cobra.Command {
 }
 
 func showTopics(ctx context.Context, a *cli.App, client *kclient.Client, names []string) error {
-	s, err := describe(ctx, client, names...)
+	s, err := describe(ctx, client, interestIn(names...))
 	if err != nil {
 		return err
 	}

@@ -58,8 +58,11 @@ func (l *Link) Listen(network, address string) (net.Listener, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &listener{ln, l}, nil
+	return l.Before(ln), nil
 }
+
+// Before puts the link between a listener and its clients.
+func (l *Link) Before(ln net.Listener) net.Listener { return &listener{ln, l} }
 
 type listener struct {
 	net.Listener

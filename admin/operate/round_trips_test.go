@@ -1,0 +1,141 @@
+package operate
+
+import (
+	"context"
+	"fmt"
+	"net"
+	"os"
+	"path/filepath"
+	"testing"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kfake"
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"kdrill/admin/interests"
+	"kdrill/admin/kclient"
+	"kdrill/admin/observe"
+	"kdrill/admin/records"
+	"kdrill/admin/records/recordio"
+	"kdrill/admin/security/identity"
+	"kdrill/internal/route"
+	"kdrill/internal/testkit/link"
+	"kdrill/internal/testkit/synctest"
+)
+
+const roundTrip = 100 * time.Millisecond
+
+// distantCluster starts brokers on a network in memory. The topic orders has a record, and a group for each broker has read it.
+func distantCluster(t *testing.T, brokers int, hasLogin bool) kclient.Config {
+	t.Helper()
+	var network kfake.VirtualNetwork
+	far := &link.Link{Rate: 1 << 40, Delay: roundTrip / 2}
+	ports := make([]int, brokers)
+	for i := range ports {
+		ports[i] = 9092 + i
+	}
+	options := []kfake.Opt{kfake.Ports(ports...), kfake.SeedTopics(int32(4*brokers), "orders", "payments")}
+	options = append(options, kfake.ListenFn(func(kind, address string) (net.Listener, error) {
+		ln, err := network.Listen(kind, address)
+		return far.Before(ln), err
+	}))
+	cfg := kclient.Config{Identity: &identity.Pin{}}
+	cfg.Route = route.Over(func(ctx context.Context, address string) (net.Conn, error) {
+		return network.DialContext(ctx, "tcp", address)
+	})
+	if hasLogin {
+		options = append(options, kfake.EnableSASL(), kfake.Superuser("SCRAM-SHA-256", "ann", "secret"))
+		cfg.Properties = filepath.Join(t.TempDir(), "client.properties")
+		const settings = "security.protocol=SASL_PLAINTEXT\nsasl.mechanism=SCRAM-SHA-256\nsasl.username=ann\nsasl.password=secret\n"
+		if err := os.WriteFile(cfg.Properties, []byte(settings), 0o600); err != nil {
+			t.Fatal(err)
+		}
+	}
+	fake, err := kfake.NewCluster(options...)
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(fake.Close)
+	cfg.Bootstrap = fake.ListenAddrs()[:1]
+	countRoundTrips(t, cfg, func(ctx context.Context, c *kclient.Client) error {
+		_, err := Produce{Topic: "orders", Record: records.Record{Value: []byte("paid")}}.Do(ctx, c)
+		for i := 0; i < 4*brokers && err == nil; i++ {
+			commit := &kmsg.OffsetCommitRequest{Group: fmt.Sprint("billing-", i), Generation: -1}
+			commit.Topics = []kmsg.OffsetCommitRequestTopic{{Topic: "orders", Partitions: make([]kmsg.OffsetCommitRequestTopicPartition, 1)}}
+			_, err = c.AtGroup(ctx, commit.Group, commit)
+		}
+		return err
+	})
+	return cfg
+}
+
+// countRoundTrips runs the work of a command, from its first connection to its result.
+func countRoundTrips(t *testing.T, cfg kclient.Config, work func(context.Context, *kclient.Client) error) int {
+	t.Helper()
+	begun := time.Now()
+	c, err := kclient.Dial(t.Context(), cfg)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer c.Close()
+	if err := work(t.Context(), c); err != nil {
+		t.Fatal(err)
+	}
+	return int(time.Since(begun).Round(roundTrip) / roundTrip)
+}
+
+func reading(interest interests.Interest) func(context.Context, *kclient.Client) error {
+	return func(ctx context.Context, c *kclient.Client) error {
+		s, err := observe.Once(ctx, c, interest)
+		if err == nil && interest.Groups && len(s.Groups) != 4*len(s.Brokers) {
+			return fmt.Errorf("%d groups on %d brokers", len(s.Groups), len(s.Brokers))
+		}
+		return err
+	}
+}
+
+func doing(o Operation) func(context.Context, *kclient.Client) error {
+	return func(ctx context.Context, c *kclient.Client) error {
+		_, err := o.Do(ctx, c)
+		return err
+	}
+}
+
+func tailing(ctx context.Context, c *kclient.Client) error {
+	tail, err := recordio.Tail(c, records.Spec{Topic: "orders", Start: records.Start{Kind: records.StartLast, Last: 10}})
+	if err != nil {
+		return err
+	}
+	return tail.Each(ctx, func(records.Record) error { return nil })
+}
+
+// SCRAM adds three round trips to a connection. A command waits for two connections in a row: to its first broker, and to all others.
+func TestWorkOnADistantClusterTakesFewRoundTrips(t *testing.T) {
+	const twoLogins = 6
+	orders := []string{"orders"}
+	works := []struct {
+		name  string
+		trips int
+		work  func(context.Context, *kclient.Client) error
+	}{
+		{"names of topics", 7, reading(interests.Interest{})},
+		{"topics with figures", 7, reading(interests.Interest{AllOffsets: true, LogDirs: true})},
+		{"one topic", 7, reading(interests.Interest{Only: orders, Offsets: orders, LogDirs: true, Configs: "orders", EachBroker: true})},
+		{"groups with lag", 9, reading(interests.Interest{Groups: true})},
+		{"the last records", 8, tailing},
+		{"one record", 10, doing(Produce{Topic: "orders", Record: records.Record{Value: []byte("sent")}})},
+		{"a new topic", 9, doing(CreateTopic{Topic: "refunds"})},
+	}
+	for _, cluster := range []struct{ brokers, logins int }{{3, 0}, {12, 0}, {3, twoLogins}} {
+		t.Run(fmt.Sprint(cluster), func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				cfg := distantCluster(t, cluster.brokers, cluster.logins > 0)
+				for _, w := range works {
+					if got := countRoundTrips(t, cfg, w.work); got > w.trips+cluster.logins {
+						t.Errorf("%s: %d round trips, want %d", w.name, got, w.trips+cluster.logins)
+					}
+				}
+			})
+		})
+	}
+}
