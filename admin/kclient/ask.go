@@ -39,7 +39,11 @@ func (c *Client) AskAside(ctx context.Context, addr string, req kmsg.Request) (k
 // Broker is [Client.To] for readers and writers of records, which give a broker more time.
 func (c *Client) Broker(id int32) Sender {
 	return func(ctx context.Context, req kmsg.Request) (kmsg.Response, error) {
-		return c.askInTurn(ctx, connKeyOf(c.Addr(id), req), max(c.cfg.Deadline, defaultConnectTimeout), req)
+		key := connKeyOf(c.Addr(id), req)
+		if !c.cfg.KeepsRunning { // a command has nothing else to ask during a search by time
+			key.kind = ordinary
+		}
+		return c.askInTurn(ctx, key, max(c.cfg.Deadline, defaultConnectTimeout), req)
 	}
 }
 
@@ -201,7 +205,11 @@ func (c *Client) AskAny(ctx context.Context, request func() kmsg.Request, good f
 	if long && req.Key() == int16(kmsg.Metadata) && c.awaitsTopics.Swap(false) {
 		long = false // a command cannot continue without its first metadata, so that may use the connection of [Dial]
 	}
-	addrs, answered := c.addrsFor(c.requestToAny("", req, long).kind)
+	kind := ordinary
+	if !long {
+		kind = connKeyOf("", req).kind
+	}
+	addrs, answered := c.addrsFor(kind)
 	if long && time.Since(answered) > c.cfg.Hedge {
 		if a := c.askFirst(ctx, addrs, true, func() kmsg.Request { return metadataOf([]string{}) }, checkJoined); a.err != nil {
 			return nil, a.err

@@ -84,16 +84,16 @@ func (c *Client) ConnectAhead(key kmsg.Key, brokers ...int32) {
 }
 
 // ConnectAheadForAllTopics is [Client.ConnectAhead] for the configs of all topics, and optionally for their sizes.
-func (c *Client) ConnectAheadForAllTopics(ctx context.Context, withSizes bool) {
-	if c.cluster.Load() == nil {
+func (c *Client) ConnectAheadForAllTopics(withSizes bool) {
+	v := c.cluster.Load()
+	if v == nil {
 		return
 	}
-	addrs, _ := c.leastBurdenedFirst(ctx) // it only fails if the members are unknown
 	var needed []string
 	if withSizes {
-		needed = slices.Clone(c.cluster.Load().members)
+		needed = slices.Clone(v.members)
 	}
-	if c.mayLoseThreads() && len(addrs) > 0 {
+	if addrs := c.orderByBurden(v); c.mayLoseThreads() && len(addrs) > 0 {
 		needed = append(needed, addrs[0])
 	}
 	c.connectAhead(kmsg.DescribeLogDirs, needed...) // configs use the same kind of connection

@@ -73,28 +73,34 @@ func (c *Client) mayAskAnother(err error) bool {
 	return hasFailed && !Late(err)
 }
 
-// leastBurdenedFirst returns the addresses of the brokers. Each client has its own order, so that users do not all burden one broker.
+// leastBurdenedFirst returns the addresses of the brokers. With KRaft, no request keeps a thread, so a command does not wait for its
+// first choice if another broker has just responded.
 func (c *Client) leastBurdenedFirst(ctx context.Context) ([]string, error) {
 	v, err := c.view(ctx)
 	if err != nil {
 		return nil, err
 	}
+	addrs := c.orderByBurden(v)
+	i := slices.IndexFunc(addrs, func(addr string) bool { return c.recentVersions(addr) != nil })
+	if i > 0 && !c.cfg.KeepsRunning {
+		if versions := c.recentVersions(addrs[i]); versions != nil && !UsesZooKeeper(versions) {
+			addrs[0], addrs[i] = addrs[i], addrs[0]
+		}
+	}
+	return addrs, nil
+}
+
+// orderByBurden gives each client its own order, so that users do not all burden one broker.
+func (c *Client) orderByBurden(v *clusterView) []string {
 	l := v.ledger.Load()
 	burden := func(addr string) int { return l.burden(addr, v.idOf(addr)) }
 	addrs := slices.SortedFunc(slices.Values(v.members), func(a, b string) int {
 		return cmp.Or(cmp.Compare(burden(a), burden(b)), cmp.Compare(maphash.String(c.seed, a), maphash.String(c.seed, b)))
 	})
-	isFreeAndConnected := func(addr string) bool {
-		versions := c.recentVersions(addr)
-		return versions != nil && !UsesZooKeeper(versions) && slices.Contains(c.cfg.Bootstrap, addr)
-	}
-	if i := slices.IndexFunc(addrs, isFreeAndConnected); i > 0 && !c.cfg.KeepsRunning { // with KRaft, no request keeps a thread
-		addrs[0], addrs[i] = addrs[i], addrs[0]
-	}
 	if slices.ContainsFunc(addrs, c.hasResponded) { // an alias leads to one of them, but has a count of its own
-		return addrs, nil
+		return addrs
 	}
-	return append(addrs, v.aliases...), nil
+	return append(addrs, v.aliases...)
 }
 
 // firstAlive returns the first broker that answers a ping, or has just answered another request, with its versions.

@@ -25,7 +25,7 @@ func Once(ctx context.Context, c *kclient.Client, interest interests.Interest) (
 
 // once is [Once]. It calls more, unless that is nil, before it creates the snapshot.
 func once(ctx context.Context, c *kclient.Client, interest interests.Interest, more func(*look)) (*admin.Snapshot, error) {
-	ConnectAhead(ctx, c, interest)
+	ConnectAhead(c, interest)
 	awaitMode := readEarly(func(post func(func(*world))) { readMode(ctx, c, post) })
 	var hasAskedQuorum bool
 	awaitQuorum := readEarly(func(post func(func(*world))) {
@@ -107,10 +107,10 @@ func once(ctx context.Context, c *kclient.Client, interest interests.Interest, m
 }
 
 // ConnectAhead begins to open the connections that every reading with an interest needs.
-func ConnectAhead(ctx context.Context, c *kclient.Client, interest interests.Interest) {
+func ConnectAhead(c *kclient.Client, interest interests.Interest) {
 	c.ConnectAhead(kmsg.Metadata)
 	if interest.Only == nil {
-		c.ConnectAheadForAllTopics(ctx, interest.LogDirs)
+		c.ConnectAheadForAllTopics(interest.LogDirs)
 	}
 }
 
@@ -121,10 +121,9 @@ func (l *look) connectAheadForRecords(c *kclient.Client, interest interests.Inte
 		if !isForFindings && (!interest.Readers || len(g.Members) > 0) {
 			continue
 		}
-		brokers[g.Coordinator] = true
 		for i := range g.Partitions {
 			if p := l.world.Partition(g.Partitions[i].At()); p != nil {
-				brokers[p.Leader] = true
+				brokers[p.Leader], brokers[g.Coordinator] = true, true
 			}
 		}
 	}

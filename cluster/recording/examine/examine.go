@@ -45,7 +45,7 @@ type Reading struct {
 
 // Read reads the cluster with findings. With a time, it observes the cluster for so long first.
 func (c Cluster) Read(ctx context.Context, interest interests.Interest, d time.Duration) (Reading, error) {
-	observe.ConnectAhead(ctx, c.Client, interest)
+	observe.ConnectAhead(c.Client, interest)
 	history, keep := c.findHistory(ctx)
 	var err error
 	if d > 0 {
