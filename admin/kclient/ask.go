@@ -266,6 +266,7 @@ func (c *Client) askFirst(
 				continue
 			}
 			q := c.requestToAny(addrs[asked], request(), long)
+			q.limit = c.limitAfter(failed, q.limit)
 			last, since = q, time.Now()
 			asked, open = asked+1, open+1
 			background.Go(func() {
@@ -304,6 +305,14 @@ func (c *Client) requestToAny(addr string, req kmsg.Request, long bool) *brokerR
 // isLikelyEverywhere reports an error that brokers only disagree about during an upgrade. The others are then all asked at once.
 func isLikelyEverywhere(err error) bool {
 	return errors.Is(err, kerr.SecurityDisabled) || errors.Is(err, kerr.UnsupportedVersion)
+}
+
+// limitAfter returns how long the next broker may be silent. One that hangs must not hold up an answer that it would hardly change.
+func (c *Client) limitAfter(failed error, usual time.Duration) time.Duration {
+	if isLikelyEverywhere(failed) {
+		return min(usual, c.cfg.Deadline)
+	}
+	return usual
 }
 
 func moreInformative(first, second error) error {

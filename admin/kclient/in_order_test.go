@@ -3,11 +3,15 @@ package kclient
 import (
 	"context"
 	"errors"
+	"net"
 	"slices"
 	"testing"
+	"time"
 
+	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"kdrill/internal/route"
 	"kdrill/internal/testkit/synctest"
 )
 
@@ -54,6 +58,34 @@ func TestNoStepGetsAResponseAfterAFailure(t *testing.T) {
 		})
 		if !errors.Is(err, failure) || !errors.Is(later, context.Canceled) {
 			t.Errorf("got %v, and the later step got %v", err, later)
+		}
+	})
+}
+
+func TestAHangingBrokerDelaysARefusalOfTheOthersOnlyForItsDeadline(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		fake, cfg := newVirtualFake(t, 3)
+		network, hanging := cfg.Route, cfg.Bootstrap[2]
+		cfg.Bootstrap = cfg.Bootstrap[:1]
+		cfg.Route = route.Over(func(ctx context.Context, address string) (net.Conn, error) {
+			if address == hanging {
+				<-ctx.Done()
+				return nil, ctx.Err()
+			}
+			return network.Dial(ctx, address)
+		})
+		fake.ControlKey(int16(kmsg.DescribeACLs), func(r kmsg.Request) (kmsg.Response, error, bool) {
+			fake.KeepControl()
+			return &kmsg.DescribeACLsResponse{Version: r.GetVersion(), ErrorCode: kerr.SecurityDisabled.Code}, nil, true
+		})
+		c, err := Dial(t.Context(), cfg)
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer c.Close()
+		begun := time.Now()
+		if _, err := c.ACLs(t.Context()); err == nil || time.Since(begun) > c.Config().Deadline {
+			t.Errorf("got %v after %s", err, time.Since(begun))
 		}
 	})
 }

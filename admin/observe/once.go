@@ -26,13 +26,7 @@ func Once(ctx context.Context, c *kclient.Client, interest interests.Interest) (
 // once is [Once]. It calls more, unless that is nil, before it creates the snapshot.
 func once(ctx context.Context, c *kclient.Client, interest interests.Interest, more func(*look)) (*admin.Snapshot, error) {
 	ConnectAhead(c, interest)
-	awaitMode := readEarly(func(post func(func(*world))) { readMode(ctx, c, post) })
-	var hasAskedQuorum bool
-	awaitQuorum := readEarly(func(post func(func(*world))) {
-		if hasAskedQuorum = !interest.WithoutQuorum && offersQuorum(ctx, c); hasAskedQuorum {
-			readQuorum(ctx, c, nil, post)
-		}
-	})
+	awaitMode := readModeEarly(ctx, c, !interest.WithoutQuorum)
 	var isRestricted bool
 	awaitRights := readEarly(func(post func(func(*world))) { isRestricted = interest.Only == nil && readRights(ctx, c, post) })
 	look, resp, err := beginLook(ctx, c, interest, movingRetries)
@@ -50,15 +44,7 @@ func once(ctx context.Context, c *kclient.Client, interest interests.Interest, m
 	if urls := look.world.metricsURLs(interest.Group, c.Config().Metrics); len(urls) > 0 {
 		look.ask(func() { readInFlight(ctx, metrics.NewMetricsReader(c.Config()), interest.Group, urls, look.post) })
 	}
-	look.ask(func() {
-		awaitMode(look.post)
-		if interest.WithoutQuorum || !look.showsQuorum() {
-			return
-		}
-		if awaitQuorum(look.post); !hasAskedQuorum {
-			readQuorum(ctx, c, nil, look.post)
-		}
-	})
+	look.ask(func() { awaitMode(look) })
 	if interest.Only != nil {
 		look.post(func(w *world) { w.noteUnread(admin.UnreadTopics, deniedTopic(resp)) })
 	}
@@ -131,6 +117,25 @@ func (l *look) connectAheadForRecords(c *kclient.Client, interest interests.Inte
 		c.ConnectAhead(kmsg.DescribeLogDirs, id) // searches by time use the same kind of connection
 		if !c.Config().WithoutRecords {
 			c.ConnectAhead(kmsg.Fetch, id)
+		}
+	}
+}
+
+// readModeEarly is [readEarly] for the mode, and optionally for the quorum of KRaft.
+func readModeEarly(ctx context.Context, c *kclient.Client, withQuorum bool) (await func(*look)) {
+	awaitMode := readEarly(func(post func(func(*world))) { readMode(ctx, c, post) })
+	var hasAskedQuorum bool
+	awaitQuorum := readEarly(func(post func(func(*world))) {
+		if hasAskedQuorum = withQuorum && offersQuorum(ctx, c); hasAskedQuorum {
+			readQuorum(ctx, c, nil, post)
+		}
+	})
+	return func(l *look) {
+		if awaitMode(l.post); !withQuorum || !l.showsQuorum() {
+			return
+		}
+		if awaitQuorum(l.post); !hasAskedQuorum {
+			readQuorum(ctx, c, nil, l.post)
 		}
 	}
 }

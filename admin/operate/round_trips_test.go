@@ -61,7 +61,8 @@ func distantCluster(t *testing.T, brokers int, hasLogin bool) kclient.Config {
 		_, err := Produce{Topic: "orders", Record: records.Record{Value: []byte("paid")}}.Do(ctx, c)
 		for i := 0; i < 4*brokers && err == nil; i++ {
 			commit := &kmsg.OffsetCommitRequest{Group: fmt.Sprint("billing-", i), Generation: -1}
-			commit.Topics = []kmsg.OffsetCommitRequestTopic{{Topic: "orders", Partitions: make([]kmsg.OffsetCommitRequestTopicPartition, 1)}}
+			first := make([]kmsg.OffsetCommitRequestTopicPartition, 1)
+			commit.Topics = []kmsg.OffsetCommitRequestTopic{{Topic: "orders", Partitions: first}}
 			_, err = c.AtGroup(ctx, commit.Group, commit)
 		}
 		return err

@@ -39,7 +39,8 @@ func newKafkaClient(cluster *kclient.Client, producer kgo.HookBrokerWrite, opts 
 	case cluster == nil:
 		return franzClient{client}, nil
 	}
-	return &sharingClient{kafkaClient: franzClient{client}, cluster: cluster, producer: producer, opts: opts, links: map[string]brokerLink{}}, nil
+	links := map[string]brokerLink{}
+	return &sharingClient{kafkaClient: franzClient{client}, cluster: cluster, producer: producer, opts: opts, links: links}, nil
 }
 
 func (c franzClient) Broker(id int) kmsg.Requestor { return c.Client.Broker(id) }

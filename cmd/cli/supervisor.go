@@ -128,12 +128,7 @@ func (a *App) Supervisor(ctx context.Context) (*control.Client, error) {
 	}
 	if err == nil {
 		cfg.Fallback.Warn = nil // a console may own the terminal
-		if client := pinsOf(&a.Connection).client.Load(); client != nil {
-			cfg = client.Config()
-			attached.ID, err = clusterIDAt(ctx, client)
-		} else {
-			attached.ID, err = ClusterID(ctx, cfg)
-		}
+		attached.ID, cfg.Route, err = identify(ctx, a, cfg)
 		attached.SetRoute(cfg.Route)
 		attached.Tokens = cfg.Tokens
 	}
@@ -169,6 +164,16 @@ func ClusterID(ctx context.Context, cfg kclient.Config) (string, error) {
 	}
 	defer client.Close()
 	return clusterIDAt(ctx, client)
+}
+
+// identify returns the cluster id, and the route that has reached the brokers. It uses the client of the running command if there is one.
+func identify(ctx context.Context, a *App, cfg kclient.Config) (id string, _ *route.Route, err error) {
+	if client := pinsOf(&a.Connection).client.Load(); client != nil {
+		id, err = clusterIDAt(ctx, client)
+		return id, client.Config().Route, err
+	}
+	id, err = ClusterID(ctx, cfg)
+	return id, cfg.Route, err
 }
 
 func clusterIDAt(ctx context.Context, client *kclient.Client) (string, error) {

@@ -28,7 +28,8 @@ import (
 //
 // A controller of KRaft does not serve Metadata, and is not checked. Nor is a broker before Kafka 1.0 that requires a login.
 func (p *Pin) Guard(
-	conn net.Conn, address string, readOnly func(request []byte) bool, throttled func(time.Duration), offered func(*kmsg.ApiVersionsResponse),
+	conn net.Conn, address string, readOnly func(request []byte) bool,
+	throttled func(time.Duration), offered func(*kmsg.ApiVersionsResponse),
 ) net.Conn {
 	if p == nil {
 		return conn
