@@ -43,12 +43,17 @@ func (c *Client) askOne(ctx context.Context, request func() kmsg.Request) (kmsg.
 	var withheld error
 	for len(addrs) > 0 {
 		var addr string
-		if addr, err = c.firstAlive(ctx, addrs); err != nil {
+		var versions *kmsg.ApiVersionsResponse
+		if addr, versions, err = c.firstAlive(ctx, addrs); err != nil {
 			break
 		}
-		key := connKey{addr, largeResponses}
+		q := &brokerRequest{connKey: connKey{addr, largeResponses}, req: request()}
+		q.limit = c.silenceLimit(q.connKey)
+		if !UsesZooKeeper(versions) && !c.isLarge(q.req) && !c.cfg.KeepsRunning { // the broker answers from its memory
+			q.kind = ordinary
+		}
 		var resp kmsg.Response
-		resp, err = c.pass(ctx, &brokerRequest{connKey: key, limit: c.silenceLimit(key), req: request()})
+		resp, err = c.pass(ctx, q)
 		if !c.mayAskAnother(err) {
 			return resp, err
 		}
@@ -68,35 +73,46 @@ func (c *Client) mayAskAnother(err error) bool {
 	return hasFailed && !Late(err)
 }
 
-// leastBurdenedFirst returns the addresses of the brokers. Each client has its own order, so that users do not all burden one broker.
+// leastBurdenedFirst returns the addresses of the brokers. With KRaft, no request keeps a thread, so a command does not wait for its
+// first choice if another broker has just responded.
 func (c *Client) leastBurdenedFirst(ctx context.Context) ([]string, error) {
 	v, err := c.view(ctx)
 	if err != nil {
 		return nil, err
 	}
+	addrs := c.orderByBurden(v)
+	i := slices.IndexFunc(addrs, func(addr string) bool { return c.recentVersions(addr) != nil })
+	if i > 0 && !c.cfg.KeepsRunning {
+		if versions := c.recentVersions(addrs[i]); versions != nil && !UsesZooKeeper(versions) {
+			addrs[0], addrs[i] = addrs[i], addrs[0]
+		}
+	}
+	return addrs, nil
+}
+
+// orderByBurden gives each client its own order, so that users do not all burden one broker.
+func (c *Client) orderByBurden(v *clusterView) []string {
 	l := v.ledger.Load()
 	burden := func(addr string) int { return l.burden(addr, v.idOf(addr)) }
 	addrs := slices.SortedFunc(slices.Values(v.members), func(a, b string) int {
 		return cmp.Or(cmp.Compare(burden(a), burden(b)), cmp.Compare(maphash.String(c.seed, a), maphash.String(c.seed, b)))
 	})
 	if slices.ContainsFunc(addrs, c.hasResponded) { // an alias leads to one of them, but has a count of its own
-		return addrs, nil
+		return addrs
 	}
-	return append(addrs, v.aliases...), nil
+	return append(addrs, v.aliases...)
 }
 
-// firstAlive returns the first broker that answers a ping, or has just answered another request.
-func (c *Client) firstAlive(ctx context.Context, addrs []string) (string, error) {
-	const lately = 2 * time.Second
-	c.mu.Lock()
-	_, isKnown := c.usesZooKeeper[addrs[0]]
-	isAlive := time.Since(c.responded[addrs[0]]) < lately
-	c.mu.Unlock()
-	if isKnown && isAlive {
-		return addrs[0], nil
+// firstAlive returns the first broker that answers a ping, or has just answered another request, with its versions.
+func (c *Client) firstAlive(ctx context.Context, addrs []string) (string, *kmsg.ApiVersionsResponse, error) {
+	if len(addrs) > 0 {
+		if versions := c.recentVersions(addrs[0]); versions != nil {
+			return addrs[0], versions, nil
+		}
 	}
 	a := c.askFirst(ctx, addrs, false, APIVersions, Answered)
-	return a.addr, a.err
+	versions, _ := a.resp.(*kmsg.ApiVersionsResponse)
+	return a.addr, versions, a.err
 }
 
 // needsZooKeeper reports whether the first broker that answers uses ZooKeeper. During a migration to KRaft, only some do.
@@ -104,10 +120,8 @@ func (c *Client) needsZooKeeper(ctx context.Context, addrs ...string) (bool, err
 	if !c.mayLoseThreads() {
 		return false, nil
 	}
-	addr, err := c.firstAlive(ctx, addrs)
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	return c.usesZooKeeper[addr], err
+	_, versions, err := c.firstAlive(ctx, addrs)
+	return err == nil && UsesZooKeeper(versions), err
 }
 
 // cameFromZooKeeper reports whether a response shows that ZooKeeper works. A broker refuses a request without it.

@@ -128,7 +128,7 @@ func (a *App) Supervisor(ctx context.Context) (*control.Client, error) {
 	}
 	if err == nil {
 		cfg.Fallback.Warn = nil // a console may own the terminal
-		attached.ID, err = ClusterID(ctx, cfg)
+		attached.ID, cfg.Route, err = identify(ctx, a, cfg)
 		attached.SetRoute(cfg.Route)
 		attached.Tokens = cfg.Tokens
 	}
@@ -163,7 +163,21 @@ func ClusterID(ctx context.Context, cfg kclient.Config) (string, error) {
 		return "", err
 	}
 	defer client.Close()
-	m, err := client.Brokers(ctx)
+	return clusterIDAt(ctx, client)
+}
+
+// identify returns the cluster id, and the route that has reached the brokers. It uses the client of the running command if there is one.
+func identify(ctx context.Context, a *App, cfg kclient.Config) (id string, _ *route.Route, err error) {
+	if client := pinsOf(&a.Connection).client.Load(); client != nil {
+		id, err = clusterIDAt(ctx, client)
+		return id, client.Config().Route, err
+	}
+	id, err = ClusterID(ctx, cfg)
+	return id, cfg.Route, err
+}
+
+func clusterIDAt(ctx context.Context, client *kclient.Client) (string, error) {
+	m, err := client.RecentBrokers(ctx)
 	if err != nil || m.ClusterID == nil {
 		return "", err
 	}
