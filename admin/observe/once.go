@@ -33,6 +33,11 @@ func once(ctx context.Context, c *kclient.Client, interest interests.Interest, m
 	if err != nil {
 		return nil, err
 	}
+	if interest.NamesOnly {
+		awaitMode(look)
+		awaitRights(look.post)
+		return look.snapshot(c), ctx.Err()
+	}
 	look.connectAheadForRecords(c, interest, more != nil)
 	prober := c.Config().Prober()
 	wanted := look.world.offsetsWanted(interest, nil)
@@ -86,16 +91,21 @@ func once(ctx context.Context, c *kclient.Client, interest interests.Interest, m
 	} else if interest.Readers {
 		look.readReaders(ctx, c, interest)
 	}
-	look.world.ofClient = viewOf(c)
-	s := look.world.snapshot(time.Now())
-	s.EndsAt, s.OtherGroups = look.world.EndsAt, look.world.otherGroups // safe to share, because the world does not change any more
-	return s.Without(c.Config().Missing...), ctx.Err()
+	return look.snapshot(c), ctx.Err()
+}
+
+// snapshot ends a reading.
+func (l *look) snapshot(c *kclient.Client) *admin.Snapshot {
+	l.world.ofClient = viewOf(c)
+	s := l.world.snapshot(time.Now())
+	s.EndsAt, s.OtherGroups = l.world.EndsAt, l.world.otherGroups // safe to share, because the world does not change any more
+	return s.Without(c.Config().Missing...)
 }
 
 // ConnectAhead begins to open the connections that every reading with an interest needs.
 func ConnectAhead(c *kclient.Client, interest interests.Interest) {
 	c.ConnectAhead(kmsg.Metadata)
-	if interest.Only == nil {
+	if interest.Only == nil && !interest.NamesOnly {
 		c.ConnectAheadForAllTopics(interest.LogDirs)
 	}
 }

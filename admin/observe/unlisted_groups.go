@@ -38,14 +38,13 @@ func (o *observation) askUnlisted(ctx context.Context) {
 // seekNamedGroup reads a group if no broker has listed it. It asks each broker, because FindCoordinator can create a topic.
 func (l *look) seekNamedGroup(ctx context.Context, c *kclient.Client, name string) {
 	w := l.world
-	if name == "" || w.otherGroups[name] != "" {
+	if name == "" || w.otherGroups[name] != "" || w.Groups[name] != nil {
 		return
 	}
-	for _, broker := range w.registeredIDs() {
-		if w.Groups[name] == nil && w.hasListedGroups(broker) {
-			readUnlisted(ctx, c, broker, []string{name}, l.post)
-		}
+	for _, broker := range slices.DeleteFunc(w.registeredIDs(), func(id int32) bool { return !w.hasListedGroups(id) }) {
+		l.ask(func() { readUnlisted(ctx, c, broker, []string{name}, l.post) })
 	}
+	l.waiting.Wait()
 }
 
 // seekRecordedGroups reads the groups of the recorded moment that no broker has listed.

@@ -119,7 +119,9 @@ func TestWorkOnADistantClusterTakesFewRoundTrips(t *testing.T) {
 		trips int
 		work  func(context.Context, *kclient.Client) error
 	}{
-		{"names of topics", 7, reading(interests.Interest{})},
+		{"names of topics", 6, reading(interests.Interest{NamesOnly: true})},
+		{"names of groups", 8, reading(interests.Interest{Groups: true, NamesOnly: true})},
+		{"a group that no broker lists", 9, reading(interests.Interest{Group: "new"})},
 		{"topics with figures", 7, reading(interests.Interest{AllOffsets: true, LogDirs: true})},
 		{"one topic", 7, reading(interests.Interest{Only: orders, Offsets: orders, LogDirs: true, Configs: "orders", EachBroker: true})},
 		{"groups with lag", 9, reading(interests.Interest{Groups: true})},

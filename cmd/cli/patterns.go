@@ -81,7 +81,7 @@ func (m Matcher) Groups(ctx context.Context, client *kclient.Client, words []str
 	if !m.Flags.SkipsDone && !slices.ContainsFunc(words, IsGroupPattern) && !slices.Contains(words, "") {
 		return words, nil
 	}
-	s, err := observe.Once(ctx, client, interests.Interest{Groups: true})
+	s, err := observe.Once(ctx, client, interests.Interest{Groups: true, NamesOnly: true})
 	if err != nil {
 		return nil, err
 	}

@@ -104,21 +104,21 @@ func namesOf(page inspect.Page) nameSource {
 }
 
 func brokerNames(ctx context.Context, a *cli.App) (names []string) {
-	for _, b := range Snapshot(ctx, a, interests.Interest{}).Brokers {
+	for _, b := range Snapshot(ctx, a, interests.Interest{NamesOnly: true}).Brokers {
 		names = append(names, admin.NodeName(b.ID))
 	}
 	return names
 }
 
 func topicNames(ctx context.Context, a *cli.App) (names []string) {
-	for _, t := range Snapshot(ctx, a, interests.Interest{}).Topics {
+	for _, t := range Snapshot(ctx, a, interests.Interest{NamesOnly: true}).Topics {
 		names = append(names, t.Name)
 	}
 	return names
 }
 
 func groupNames(ctx context.Context, a *cli.App) (names []string) {
-	for _, g := range Snapshot(ctx, a, interests.Interest{Groups: true}).Groups {
+	for _, g := range Snapshot(ctx, a, interests.Interest{Groups: true, NamesOnly: true}).Groups {
 		names = append(names, g.ID)
 	}
 	return names
@@ -198,7 +198,7 @@ func ConfigFlag(a *cli.App, c *cobra.Command) {
 // configNames returns the names of topic configs with "=". A cluster without topics cannot list them, so the most common ones are built in.
 func configNames(ctx context.Context, a *cli.App) (names []string) {
 	_ = a.WithClient(ctx, func(client *kclient.Client) error {
-		s, err := observe.Once(ctx, client, interests.Interest{})
+		s, err := observe.Once(ctx, client, interests.Interest{NamesOnly: true})
 		if err != nil || len(s.Topics) == 0 {
 			return err
 		}

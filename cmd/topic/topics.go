@@ -67,7 +67,7 @@ func newTopicList() *topicList {
 
 func (l *topicList) print(ctx context.Context, a *cli.App, client *kclient.Client, patterns cli.Patterns) error {
 	hasFigures, needsGroups := a.Output != cli.NameOutput || l.IsFiltered(), l.Compares(columns.ReadBy, columns.TopicLag)
-	interest := interests.Interest{AllOffsets: hasFigures, LogDirs: hasFigures, Groups: needsGroups, Readers: needsGroups}
+	interest := interests.Interest{NamesOnly: !hasFigures, AllOffsets: true, LogDirs: true, Groups: needsGroups, Readers: needsGroups}
 	s, err := observe.Once(ctx, client, interest)
 	if err != nil {
 		return err
