@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"time"
 
@@ -12,6 +13,7 @@ import (
 
 	"kdrill/admin"
 	"kdrill/admin/kclient"
+	"kdrill/internal/background"
 	"kdrill/internal/human"
 	"kdrill/internal/tabular"
 )
@@ -105,24 +107,31 @@ func (p Producers) partitions(m *kmsg.MetadataResponse) (map[int32][]admin.Topic
 	return at, nil
 }
 
-// describeProducers returns the producers of partitions, and why some are missing.
-func describeProducers(ctx context.Context, c *kclient.Client, at map[int32][]admin.TopicPartition) (all []Producer, problems []error) {
+// describeProducers returns the producers of partitions, and why some are missing. It asks all brokers at the same time.
+func describeProducers(ctx context.Context, c *kclient.Client, at map[int32][]admin.TopicPartition) ([]Producer, []error) {
+	brokers := slices.Sorted(maps.Keys(at))
+	all, problems := make([][]Producer, len(brokers)), make([][]error, len(brokers))
+	var asking background.Group
+	for i, broker := range brokers {
+		asking.Go(func() { all[i], problems[i] = producersAt(ctx, c, broker, at[broker]) })
+	}
+	asking.Wait()
+	return slices.Concat(all...), slices.Concat(problems...)
+}
+
+func producersAt(ctx context.Context, c *kclient.Client, broker int32, wanted []admin.TopicPartition) (all []Producer, problems []error) {
 	const atOnce = 500 // as in Apache's kafka-transactions
-	for broker, partitions := range at {
-		if broker < 0 {
-			problems = append(problems, fmt.Errorf("%s has no leader", partitions[0]))
-			continue
+	if broker < 0 {
+		return nil, []error{fmt.Errorf("%s has no leader", wanted[0])}
+	}
+	for some := range slices.Chunk(wanted, atOnce) {
+		described, err := kclient.ReadProducers(ctx, c.To(c.Addr(broker)), slices.Values(some))
+		if err != nil {
+			return all, append(problems, err)
 		}
-		for some := range slices.Chunk(partitions, atOnce) {
-			described, err := kclient.ReadProducers(ctx, c.To(c.Addr(broker)), slices.Values(some))
-			if err != nil {
-				problems = append(problems, err)
-				break
-			}
-			found, err := producersIn(described)
-			if all = append(all, found...); err != nil {
-				problems = append(problems, err)
-			}
+		found, err := producersIn(described)
+		if all = append(all, found...); err != nil {
+			problems = append(problems, err)
 		}
 	}
 	return all, problems

@@ -12,6 +12,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kfake"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"kdrill/admin/inspect"
 	"kdrill/admin/interests"
 	"kdrill/admin/kclient"
 	"kdrill/admin/observe"
@@ -110,6 +111,11 @@ func tailing(ctx context.Context, c *kclient.Client) error {
 	return tail.Each(ctx, func(records.Record) error { return nil })
 }
 
+func listingProducers(ctx context.Context, c *kclient.Client) error {
+	_, err := inspect.Producers{Topic: "orders"}.Read(ctx, c)
+	return err
+}
+
 // SCRAM adds three round trips to a connection. A command waits for two connections in a row: to its first broker, and to all others.
 func TestWorkOnADistantClusterTakesFewRoundTrips(t *testing.T) {
 	const twoLogins = 6
@@ -125,6 +131,7 @@ func TestWorkOnADistantClusterTakesFewRoundTrips(t *testing.T) {
 		{"topics with figures", 7, reading(interests.Interest{AllOffsets: true, LogDirs: true})},
 		{"one topic", 7, reading(interests.Interest{Only: orders, Offsets: orders, LogDirs: true, Configs: "orders", EachBroker: true})},
 		{"groups with lag", 9, reading(interests.Interest{Groups: true})},
+		{"producers", 8, listingProducers},
 		{"the last records", 8, tailing},
 		{"one record", 10, doing(Produce{Topic: "orders", Record: records.Record{Value: []byte("sent")}})},
 		{"a new topic", 9, doing(CreateTopic{Topic: "refunds"})},
