@@ -14,6 +14,10 @@ import (
 // quorum follows the nodes that keep the metadata: whether they have a majority, and a leader.
 type quorum struct {
 	harmedAt time.Time // when a voter last failed
+
+	deposed   admin.Coordinator // the last voter that has stopped leading
+	deposedAt time.Time         // the first reading that has shown that
+	electedAt time.Time         // the first reading with the latest leader
 }
 
 // shownWithin is how long a reading may need to show that the failure of a voter has cost the majority.
@@ -33,13 +37,38 @@ func (q *quorum) addEvent(l *list, e *admin.Event, last *admin.Snapshot, status 
 			return
 		}
 		q.harmedAt = e.At
-		if m := VoterOf(last, status, e.Subject); m != nil && m.Leads() && e.Kind != admin.KindFault {
-			l.begin(failure.Span{State: failure.Electing, From: failure.At(e.At)})
+		if m := VoterOf(last, status, e.Subject); m != nil && e.Kind != admin.KindFault {
+			q.addElection(l, m, e.At)
 		}
 	}
 }
 
+// addElection begins an election if a voter has led until it failed. Readings may show its loss, and even its successor, before that event.
+func (q *quorum) addElection(l *list, voter *admin.Coordinator, failedAt time.Time) {
+	election := failure.Span{State: failure.Electing, From: failure.At(failedAt)}
+	switch {
+	case voter.Leads():
+	case !isSame(voter, &q.deposed) || failedAt.Sub(q.deposedAt).Abs() >= shownWithin:
+		return
+	case q.electedAt.After(failedAt):
+		election.To = failure.Between(failedAt, q.electedAt)
+	case !q.electedAt.Before(q.deposedAt): // it has handed over
+		return
+	}
+	l.begin(election)
+}
+
+func isSame(a, b *admin.Coordinator) bool { return a.ID == b.ID && a.Address == b.Address }
+
 func (q *quorum) addReading(l *list, r reading) {
+	for _, m := range r.seen.Coordinators {
+		if was := r.voterBefore(&m); was.Leads() && !m.Leads() {
+			q.deposed, q.deposedAt = m, r.seen.At
+		} else if !was.Leads() && m.Leads() {
+			q.electedAt = r.seen.At
+		}
+	}
+
 	now := r.sincePreviousReading(time.Time{})
 	switch isLost := r.running.Failover().State == admin.FailoverLost; {
 	case r.running.MajorityProven && !majority.Holds(r.running.ServingCoordinators(), len(r.running.Coordinators)):
@@ -54,19 +83,19 @@ func (q *quorum) addReading(l *list, r reading) {
 	election := l.open(electing)
 	for i := 0; election != nil && i < len(r.running.Coordinators); i++ {
 		if m := &r.running.Coordinators[i]; m.Leads() && m.Answered.After(election.Begin()) {
-			l.end(electing, failure.Between(failure.Later(election.Begin(), r.answerBefore(m)), r.seen.At))
+			l.end(electing, failure.Between(failure.Later(election.Begin(), r.voterBefore(m).Answered), r.seen.At))
 		}
 	}
 }
 
-// answerBefore returns when a voter had last answered at the previous reading, or zero.
-func (r reading) answerBefore(voter *admin.Coordinator) time.Time {
+// voterBefore returns a voter at the previous reading, or the zero value.
+func (r reading) voterBefore(voter *admin.Coordinator) admin.Coordinator {
 	for i := 0; r.before != nil && i < len(r.before.Coordinators); i++ {
-		if m := &r.before.Coordinators[i]; m.ID == voter.ID && m.Address == voter.Address {
-			return m.Answered
+		if m := &r.before.Coordinators[i]; isSame(m, voter) {
+			return *m
 		}
 	}
-	return time.Time{}
+	return admin.Coordinator{}
 }
 
 // VoterOf returns a node as a member of the quorum, or nil if it is none. The snapshot may be nil.
