@@ -10,7 +10,7 @@ import (
 // Interest selects the data that a screen needs in addition to the content of every snapshot (brokers, topics, leaders,
 // in-sync replicas, ZooKeeper nodes). Nothing else is requested.
 type Interest struct {
-	AllOffsets bool      // offsets and rates of all topics; in a large cluster, each refresh reads the topics in Offsets and some of the others in rotation
+	AllOffsets bool      // offsets and rates of all topics; a large cluster reads those that are not in Offsets in rotation
 	Offsets    []string  // offsets and rates of these topics, in every refresh
 	LogDirs    bool      // sizes; in a large cluster, sizes of the topics in Offsets are read more often
 	Groups     bool      // every group with its members, committed offsets and lag

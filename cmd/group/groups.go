@@ -105,7 +105,8 @@ One word of a title is enough. Other words are a regular expression for the whol
 
 func (l *groupList) read(ctx context.Context, a *cli.App, client *kclient.Client) (*admin.Snapshot, error) {
 	if !l.Compares(columns.Behind) {
-		return observe.Once(ctx, client, interests.Interest{Groups: true, Readers: true, NamesOnly: a.Output == cli.NameOutput && !l.IsFiltered()})
+		hasFigures := a.Output != cli.NameOutput || l.IsFiltered()
+		return observe.Once(ctx, client, interests.Interest{Groups: true, Readers: true, NamesOnly: !hasFigures})
 	}
 	e, err := status.ReadFindings(ctx, a, client, interests.Interest{Groups: true}, 0) // it dates the unread records
 	return e.Snapshot, err
