@@ -208,7 +208,8 @@ func (m *kraftMember) assign(ctx context.Context, old, now *image.Image) {
 	}
 }
 
-// directories returns the IDs of the log directories that this broker can use, and of the failed ones.
+// directories returns the IDs of the log directories that this broker can use, and of the failed ones. Like Apache's, a broker
+// halts without reporting its last directory.
 func (m *kraftMember) directories() (online, failed []record.UUID) {
 	for i, d := range m.dirs.All() {
 		if m.dirs.Failed(d) {
@@ -216,6 +217,9 @@ func (m *kraftMember) directories() (online, failed []record.UUID) {
 		} else {
 			online = append(online, m.dirIDs[i])
 		}
+	}
+	if len(online) == 0 {
+		return nil, nil
 	}
 	return online, failed
 }

@@ -35,7 +35,10 @@ func TestALogDirectoryFails(t *testing.T) {
 // Apache's broker halts without a log directory, so writes wait for its session.
 func TestABrokerWithoutALogDirectoryHandsOverNothing(t *testing.T) {
 	parallel.InShortRun(t)
-	with := func(_ *testCluster, _ int32, properties string) string {
+	with := func(_ *testCluster, id int32, properties string) string {
+		if id == 2 { // so that a heartbeat falls between the failure and the exit
+			properties += "broker.heartbeat.interval.ms=1\n"
+		}
 		return properties + "replica.high.watermark.checkpoint.interval.ms=100\n"
 	}
 	for name, start := range map[string]func(*testing.T) *testCluster{
