@@ -312,34 +312,13 @@ func (s *Screen) Keys() []ui.Key {
 		none = "first select a partition on the lag tab"
 	}
 	hint := map[int]string{lagTab: "show members", membersTab: "show lag"}[s.tab]
-	at, noRecord := s.position()
-	skip, reset := "", "reset offsets"
-	isStuckHere := func(f *admin.Finding) bool {
-		return f.Kind == admin.Stuck && f.Record != nil && f.Record.TopicPartition == at.TopicPartition
-	}
-	if slices.ContainsFunc(s.findings, isStuckHere) {
-		skip, reset = "skip the record", ""
-	}
 	keys := s.tables[s.tab].Keys()
 	for i, k := range keys { // the record follows the cursor
 		keys[i].Act = func() []ui.Request { return append(k.Act(), s.readNext(false)...) }
 	}
 	keys = append(keys, s.tables[s.tab].SaveKey())
+	keys = append(keys, s.recordKeys()...)
 	keys = append(keys,
-		ui.Key{
-			Keys: "d", Does: "show the next record of the partition, which the group may be stuck on", Hint: "first unread record",
-			Not: noRecord, Act: func() []ui.Request { return s.readNext(true) },
-		},
-		ui.Key{
-			Keys: "N", Does: "skip the next record of the partition", Task: ui.Changing, Hint: skip,
-			Not: cmp.Or(s.data.Access.NoWrites, noRecord),
-			Act: func() []ui.Request {
-				if s.next.at == at && s.next.record != nil { // compaction may have removed the first offsets
-					at.Offset = s.next.record.Offset
-				}
-				return verbs.AskSkip(s.id, at)
-			},
-		},
 		ui.Key{
 			Keys: "T", Does: "choose the time in the chart: half an hour, or three hours",
 			Label: "change the chart's time", Act: func() []ui.Request {
@@ -358,37 +337,7 @@ func (s *Screen) Keys() []ui.Key {
 			return s.Selected().Open(contract.RecordsScreen, contract.AsReadBy(s.tables[lagTab].Selection(), s.id))
 		}},
 	)
-	writes := s.data.Access.NoWrites
-	forget := writes
-	if forget == "" {
-		forget = none
-	}
-	keys = append(keys,
-		ui.Key{
-			Keys: "e", Does: "change the committed offsets of the group", Task: ui.Changing, Hint: reset,
-			Not: writes, Act: func() []ui.Request { return ask.ResetGroups(s.data, []string{s.id}) },
-		},
-		ask.CopyOffsetsKey(s.data, s.id, ""),
-		ui.Key{
-			Does: "delete the committed offsets for the topic", Destroys: true, Task: ui.Changing, Not: forget,
-			Act: func() []ui.Request {
-				o := operate.DeleteOffsets{Group: s.id, Of: []operate.Place{{Topic: topic}}}
-				return []ui.Request{contract.Preview{Title: "Delete the offsets of " + s.id, Verb: "Delete", Of: o}}
-			},
-		},
-		ui.Key{
-			Does: "remove the member from the group", Destroys: true, Task: ui.Changing,
-			Not: cmp.Or(writes, s.notMember()),
-			Act: func() []ui.Request {
-				remove := operate.RemoveMembers{Group: s.id, Members: []string{s.tables[membersTab].Selection()}}
-				return []ui.Request{contract.Preview{Title: "Remove a member of " + s.id, Verb: "Remove", Of: remove}}
-			},
-		},
-		ui.Key{
-			Keys: "D", Does: "delete the group", Task: ui.Changing, Hint: "delete", Not: writes,
-			Act: func() []ui.Request { return verbs.DropGroups([]string{s.id}) },
-		},
-	)
+	keys = append(keys, s.changeKeys(topic, none)...)
 	keys = append(append(keys, s.faultKeys()...), s.addKey(), ask.MeasureKey(s.data, ask.ClientFor{Group: s.id}))
 	if s.group == nil {
 		return ui.WithoutHints(keys)
@@ -397,6 +346,73 @@ func (s *Screen) Keys() []ui.Key {
 		keys = append(keys, verbs.ConnectorKeys(s.data, sink.Name)...)
 	}
 	return keys
+}
+
+// isStuckHere reports whether the group is stuck on a record of the selected partition.
+func (s *Screen) isStuckHere() bool {
+	at, _ := s.position()
+	return slices.ContainsFunc(s.findings, func(f *admin.Finding) bool {
+		return f.Kind == admin.Stuck && f.Record != nil && f.Record.TopicPartition == at.TopicPartition
+	})
+}
+
+// recordKeys returns the keys for the next record of the selected partition.
+func (s *Screen) recordKeys() []ui.Key {
+	at, noRecord := s.position()
+	skip := ""
+	if s.isStuckHere() {
+		skip = "skip the record"
+	}
+	return []ui.Key{
+		{
+			Keys: "d", Does: "show the next record of the partition, which the group may be stuck on", Hint: "first unread record",
+			Not: noRecord, Act: func() []ui.Request { return s.readNext(true) },
+		},
+		{
+			Keys: "N", Does: "skip the next record of the partition", Task: ui.Changing, Hint: skip,
+			Not: cmp.Or(s.data.Access.NoWrites, noRecord),
+			Act: func() []ui.Request {
+				if s.next.at == at && s.next.record != nil { // compaction may have removed the first offsets
+					at.Offset = s.next.record.Offset
+				}
+				return verbs.AskSkip(s.id, at)
+			},
+		},
+	}
+}
+
+// changeKeys returns the keys that change the group. noTopic is the reason if no topic is selected.
+func (s *Screen) changeKeys(topic, noTopic string) []ui.Key {
+	writes, reset := s.data.Access.NoWrites, "reset offsets"
+	if s.isStuckHere() {
+		reset = ""
+	}
+	return []ui.Key{
+		{
+			Keys: "e", Does: "change the committed offsets of the group", Task: ui.Changing, Hint: reset,
+			Not: writes, Act: func() []ui.Request { return ask.ResetGroups(s.data, []string{s.id}) },
+		},
+		ask.CopyOffsetsKey(s.data, s.id, ""),
+		{
+			Does: "delete the committed offsets for the topic", Destroys: true, Task: ui.Changing, Not: cmp.Or(writes, noTopic),
+			Act: func() []ui.Request {
+				o := operate.DeleteOffsets{Group: s.id, Of: []operate.Place{{Topic: topic}}}
+				return []ui.Request{contract.Preview{Title: "Delete the offsets of " + s.id, Verb: "Delete", Of: o}}
+			},
+		},
+		{
+			Does: "remove the member from the group", Destroys: true, Task: ui.Changing,
+			Not: cmp.Or(writes, s.notMember()),
+			Act: func() []ui.Request {
+				remove := operate.RemoveMembers{Group: s.id, Members: []string{s.tables[membersTab].Selection()}}
+				return []ui.Request{contract.Preview{Title: "Remove a member of " + s.id, Verb: "Remove", Of: remove}}
+			},
+		},
+		{
+			Keys: "D", Does: "delete the group", Task: ui.Changing, Hint: "delete", Not: writes,
+			Act: func() []ui.Request { return verbs.DropGroups([]string{s.id}) },
+		},
+	}
 }
 
 // Tables implements contract.Tabular.
