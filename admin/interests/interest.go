@@ -31,8 +31,7 @@ type Interest struct {
 
 	EachBroker bool // observe.Once asks each broker for the metadata of Only, and believes the newest
 
-	NamesOnly     bool // observe.Once stops after the metadata and the groups, and reads no configs or ends
-	WithoutQuorum bool // observe.Once does not ask for the controllers of KRaft
+	NamesOnly bool // observe.Once stops after the metadata and the groups, and reads no configs or ends
 
 	Replicas []admin.TopicPartition // the end of each replica of these partitions, into Snapshot.ReplicaEnds; only observers use it
 

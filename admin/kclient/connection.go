@@ -83,7 +83,8 @@ func (c *Client) ConnectAhead(key kmsg.Key, brokers ...int32) {
 	c.connectAhead(key, addrs...)
 }
 
-// ConnectAheadForAllTopics is [Client.ConnectAhead] for the configs of all topics, and optionally for their sizes.
+// ConnectAheadForAllTopics is [Client.ConnectAhead] for the configs of all topics, and optionally for their sizes or
+// searches by time.
 func (c *Client) ConnectAheadForAllTopics(withSizes bool) {
 	v := c.cluster.Load()
 	if v == nil {

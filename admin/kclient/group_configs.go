@@ -14,10 +14,17 @@ const SourceGroup = "group"
 // ErrNoGroupConfigs is the error of brokers before Kafka 4.0.
 var ErrNoGroupConfigs = errors.New("groups have configs only since Kafka 4.0, and these brokers are older")
 
-// GroupConfigs returns all configs of a group, which need not exist. It does not ask older brokers, which would log an error.
-func (c *Client) GroupConfigs(ctx context.Context, group string) (entries []ConfigEntry, err error) {
+// GroupConfigs returns all configs of a group, which need not exist.
+func (c *Client) GroupConfigs(ctx context.Context, group string) ([]ConfigEntry, error) {
+	all, err := c.ConfigsOfGroups(ctx, group)
+	return all[group], err
+}
+
+// ConfigsOfGroups is [Client.GroupConfigs] for many groups, in one request. It leaves out the groups that have an error, and returns one
+// of those errors, a denial only if there is no other. It does not ask older brokers, which would log an error.
+func (c *Client) ConfigsOfGroups(ctx context.Context, groups ...string) (map[string][]ConfigEntry, error) {
 	const metadataOfKafka4 = 13
-	switch m, err := c.Brokers(ctx); {
+	switch m, err := c.RecentBrokers(ctx); {
 	case err != nil:
 		return nil, err
 	case m.Version < metadataOfKafka4:
@@ -25,19 +32,24 @@ func (c *Client) GroupConfigs(ctx context.Context, group string) (entries []Conf
 	}
 	resp, err := c.AskAny(ctx, func() kmsg.Request {
 		req := kmsg.NewPtrDescribeConfigsRequest()
-		req.Resources = []kmsg.DescribeConfigsRequestResource{{ResourceType: kmsg.ConfigResourceTypeGroupConfig, ResourceName: group}}
+		for _, group := range groups {
+			resource := kmsg.DescribeConfigsRequestResource{ResourceType: kmsg.ConfigResourceTypeGroupConfig, ResourceName: group}
+			req.Resources = append(req.Resources, resource)
+		}
 		return req
 	}, Answered)
 	if err != nil {
 		return nil, err
 	}
+	all := map[string][]ConfigEntry{}
 	for _, r := range resp.(*kmsg.DescribeConfigsResponse).Resources {
-		if err := Permission(ProtocolError(r.ErrorCode, r.ErrorMessage), resp.Key(), group); err != nil {
-			return nil, fmt.Errorf("read the configs of group %s: %w", group, err)
+		failed := Permission(ProtocolError(r.ErrorCode, r.ErrorMessage), resp.Key(), r.ResourceName)
+		if failed != nil && (err == nil || Denied(err)) {
+			err = fmt.Errorf("read the configs of group %s: %w", r.ResourceName, failed)
 		}
-		for _, config := range r.Configs {
-			entries = append(entries, configEntry(config, sourceOf))
+		for i := 0; failed == nil && i < len(r.Configs); i++ {
+			all[r.ResourceName] = append(all[r.ResourceName], configEntry(r.Configs[i], sourceOf))
 		}
 	}
-	return entries, nil
+	return all, err
 }

@@ -1,11 +1,19 @@
 package kclient
 
 import (
+	"cmp"
 	"context"
+	"maps"
 	"math"
+	"slices"
+	"sync"
+	"time"
 
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"kdrill/admin"
+	"kdrill/internal/background"
 )
 
 // The functions in this file ask the brokers for the user's permissions (KIP-430), so that a change can be refused before the user has to
@@ -48,24 +56,72 @@ func (c *Client) MaySendForTopics(ctx context.Context, key kmsg.Key, topics ...s
 	return nil
 }
 
+// permission is the answer to a check, with its time.
+type permission struct {
+	mu      sync.Mutex
+	at      time.Time
+	refusal error
+}
+
+// MayFetchCommits checks the permission to read the topic of the offsets. It keeps the answer for a moment, so a reading can ask ahead.
+func (c *Client) MayFetchCommits(ctx context.Context) error {
+	const kept = 10 * time.Second
+	p := &c.fetchOfCommits
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if time.Since(p.at) > kept {
+		if p.refusal = c.MaySendForTopics(ctx, kmsg.Fetch, admin.OffsetsTopic); ctx.Err() == nil {
+			p.at = time.Now()
+		}
+	}
+	return p.refusal
+}
+
 // MaySendForGroups checks the permission to send a request that is about groups.
 func (c *Client) MaySendForGroups(ctx context.Context, key kmsg.Key, groups ...string) error {
-	for _, name := range groups {
-		_, addr, err := c.FindCoordinator(ctx, name)
-		if err != nil {
-			return nil
+	byCoordinator := c.coordinatorsOf(ctx, groups)
+	addrs := slices.Sorted(maps.Keys(byCoordinator))
+	refusals := make([]error, len(addrs))
+	var asking background.Group
+	for i, addr := range addrs {
+		asking.Go(func() { refusals[i] = c.maySendToCoordinator(ctx, key, addr, byCoordinator[addr]) })
+	}
+	asking.Wait()
+	return cmp.Or(refusals...)
+}
+
+// coordinatorsOf returns groups by the address of their coordinator, as far as it is found. The first search goes alone, because with
+// ZooKeeper it can keep a thread of the broker.
+func (c *Client) coordinatorsOf(ctx context.Context, groups []string) map[string][]string {
+	const atOnce = 100
+	addrs := make([]string, len(groups))
+	for from, to := 0, 1; from < len(groups) && (from == 0 || addrs[0] != ""); from, to = to, min(to+atOnce, len(groups)) {
+		var asking background.Group
+		for i := from; i < to; i++ {
+			asking.Go(func() { _, addrs[i], _ = c.FindCoordinator(ctx, groups[i]) }) // the change reports a failure
 		}
-		req := kmsg.NewPtrDescribeGroupsRequest()
-		req.Groups = []string{name}
-		req.IncludeAuthorizedOperations = true
-		resp, err := c.Ask(ctx, addr, req)
-		if err != nil {
-			return nil
+		asking.Wait()
+	}
+	byCoordinator := map[string][]string{}
+	for i, addr := range addrs {
+		if addr != "" {
+			byCoordinator[addr] = append(byCoordinator[addr], groups[i])
 		}
-		for _, g := range resp.(*kmsg.DescribeGroupsResponse).Groups {
-			if lacksPermission(g.AuthorizedOperations, key) {
-				return Permission(kerr.GroupAuthorizationFailed, int16(key), name)
-			}
+	}
+	return byCoordinator
+}
+
+func (c *Client) maySendToCoordinator(ctx context.Context, key kmsg.Key, addr string, groups []string) error {
+	req := kmsg.NewPtrDescribeGroupsRequest()
+	req.Groups = groups
+	req.IncludeAuthorizedOperations = true
+	resp, err := c.Ask(ctx, addr, req)
+	if err != nil {
+		return nil
+	}
+	for _, g := range resp.(*kmsg.DescribeGroupsResponse).Groups {
+		if lacksPermission(g.AuthorizedOperations, key) {
+			return Permission(kerr.GroupAuthorizationFailed, int16(key), g.Group)
 		}
 	}
 	return nil

@@ -26,7 +26,7 @@ func Once(ctx context.Context, c *kclient.Client, interest interests.Interest) (
 // once is [Once]. It calls more, unless that is nil, before it creates the snapshot.
 func once(ctx context.Context, c *kclient.Client, interest interests.Interest, more func(*look)) (*admin.Snapshot, error) {
 	ConnectAhead(c, interest)
-	awaitMode := readModeEarly(ctx, c, !interest.WithoutQuorum)
+	awaitMode := readModeEarly(ctx, c)
 	var isRestricted bool
 	awaitRights := readEarly(func(post func(func(*world))) { isRestricted = interest.Only == nil && readRights(ctx, c, post) })
 	look, resp, err := beginLook(ctx, c, interest, movingRetries)
@@ -38,7 +38,7 @@ func once(ctx context.Context, c *kclient.Client, interest interests.Interest, m
 		awaitRights(look.post)
 		return look.snapshot(c), ctx.Err()
 	}
-	look.connectAheadForRecords(c, interest, more != nil)
+	look.prepareForRecords(ctx, c, interest, more != nil)
 	prober := c.Config().Prober()
 	wanted := look.world.offsetsWanted(interest, nil)
 	if interest.Versions {
@@ -105,13 +105,18 @@ func (l *look) snapshot(c *kclient.Client) *admin.Snapshot {
 // ConnectAhead begins to open the connections that every reading with an interest needs.
 func ConnectAhead(c *kclient.Client, interest interests.Interest) {
 	c.ConnectAhead(kmsg.Metadata)
-	if interest.Only == nil && !interest.NamesOnly {
-		c.ConnectAheadForAllTopics(interest.LogDirs)
+	if interest.Only != nil || interest.NamesOnly {
+		return
+	}
+	searches := interest.Groups && interest.Readers // among all groups, nearly always one has no member
+	c.ConnectAheadForAllTopics(interest.LogDirs || searches)
+	if searches && !c.Config().WithoutRecords {
+		c.ConnectAhead(kmsg.Fetch)
 	}
 }
 
-// connectAheadForRecords begins to open the connections for searches and probes, if the groups show that some will follow.
-func (l *look) connectAheadForRecords(c *kclient.Client, interest interests.Interest, isForFindings bool) {
+// prepareForRecords begins to open the connections for searches and probes, if the groups show that some will follow.
+func (l *look) prepareForRecords(ctx context.Context, c *kclient.Client, interest interests.Interest, isForFindings bool) {
 	brokers := map[int32]bool{}
 	for _, g := range l.world.Groups {
 		if !isForFindings && (!interest.Readers || len(g.Members) > 0) {
@@ -129,19 +134,27 @@ func (l *look) connectAheadForRecords(c *kclient.Client, interest interests.Inte
 			c.ConnectAhead(kmsg.Fetch, id)
 		}
 	}
+	readsCommits := len(brokers) > 0 && (interest.Readers || interest.Group != "") && !c.Config().WithoutRecords && !c.Config().WithoutPast
+	if !readsCommits || l.world.Topics[offsetsTopic] == nil {
+		return
+	}
+	l.ask(func() { _ = c.MayFetchCommits(ctx) })                        // the reader of the commits gets the answer
+	if g := l.world.Groups[interest.Group]; g != nil && isForFindings { // its commits and its topics are searched at the same time
+		c.ConnectAhead(kmsg.DescribeLogDirs, g.Coordinator, g.Coordinator)
+	}
 }
 
-// readModeEarly is [readEarly] for the mode, and optionally for the quorum of KRaft.
-func readModeEarly(ctx context.Context, c *kclient.Client, withQuorum bool) (await func(*look)) {
+// readModeEarly is [readEarly] for the mode, and for the quorum of KRaft.
+func readModeEarly(ctx context.Context, c *kclient.Client) (await func(*look)) {
 	awaitMode := readEarly(func(post func(func(*world))) { readMode(ctx, c, post) })
 	var hasAskedQuorum bool
 	awaitQuorum := readEarly(func(post func(func(*world))) {
-		if hasAskedQuorum = withQuorum && offersQuorum(ctx, c); hasAskedQuorum {
+		if hasAskedQuorum = offersQuorum(ctx, c); hasAskedQuorum {
 			readQuorum(ctx, c, nil, post)
 		}
 	})
 	return func(l *look) {
-		if awaitMode(l.post); !withQuorum || !l.showsQuorum() {
+		if awaitMode(l.post); !l.showsQuorum() {
 			return
 		}
 		if awaitQuorum(l.post); !hasAskedQuorum {
@@ -179,10 +192,32 @@ func beginLook(ctx context.Context, c *kclient.Client, interest interests.Intere
 	if interest.LogDirs && interest.Only != nil {
 		c.ConnectAheadToLeaders(kmsg.DescribeLogDirs, resp)
 	}
-	var cutOff []int32
-	if interest.Only == nil {
-		resp, cutOff = c.CompareMetadata(ctx, resp)
+	first, cutOff := resp, []int32(nil)
+	unconfirmed, discard := context.WithCancel(ctx)
+	defer discard()
+	var comparing background.Group
+	if interest.Only == nil { // the brokers nearly always agree, so the groups are read meanwhile
+		comparing.Go(func() {
+			if resp, cutOff = c.CompareMetadata(ctx, first); resp != first || len(cutOff) > 0 {
+				discard()
+			}
+		})
 	}
+	look, probes := lookAtGroups(unconfirmed, c, interest, first, nil, begun)
+	if comparing.Wait(); unconfirmed.Err() != nil {
+		look, probes = lookAtGroups(ctx, c, interest, resp, cutOff, begun)
+	}
+	if probes.hasMoved.Load() && retries > 0 && sleep.For(ctx, movingPause) == nil {
+		return beginLook(ctx, c, interest, retries-1)
+	}
+	look.seekNamedGroup(ctx, c, interest.Group)
+	return look, resp, nil
+}
+
+// lookAtGroups makes a world from metadata, and adds the groups. They come first, because they determine whose offsets are needed.
+func lookAtGroups(
+	ctx context.Context, c *kclient.Client, interest interests.Interest, resp *kmsg.MetadataResponse, cutOff []int32, begun time.Time,
+) (*look, *groupProbes) {
 	if interest.EachBroker || slices.ContainsFunc(c.Config().Missing, isCutFromPeer) {
 		resp = c.MetadataOfLeaders(ctx, resp, interest.Only)
 	}
@@ -192,16 +227,14 @@ func beginLook(ctx context.Context, c *kclient.Client, interest interests.Intere
 	}
 	look.world.applyMetadata(resp, time.Now())
 	look.world.markCutOff(cutOff)
-	if interest.Groups || interest.Group != "" { // groups first, because they determine the topics whose offsets are needed
-		look.world.otherGroups = map[string]string{}
-		probes := probesOf(look.world)
-		look.rounds(ctx, c, func(r *round) { r.groups, r.group, r.probes = interest.Groups, interest.Group, probes })
-		if probes.hasMoved.Load() && retries > 0 && sleep.For(ctx, movingPause) == nil {
-			return beginLook(ctx, c, interest, retries-1)
-		}
-		look.seekNamedGroup(ctx, c, interest.Group)
+	if !interest.Groups && interest.Group == "" {
+		return look, &groupProbes{}
 	}
-	return look, resp, nil
+
+	look.world.otherGroups = map[string]string{}
+	probes := probesOf(look.world)
+	look.rounds(ctx, c, func(r *round) { r.groups, r.group, r.probes = interest.Groups, interest.Group, probes })
+	return look, probes
 }
 
 // addToOffsets makes a round also read the starts, the sizes and, for findings, the stable offsets of its partitions.

@@ -5,6 +5,7 @@ import (
 	"context"
 	"maps"
 	"slices"
+	"sync/atomic"
 	"time"
 
 	"kdrill/admin"
@@ -24,33 +25,36 @@ const (
 // probeBudget has what a single reading has spent at one broker.
 type probeBudget struct {
 	fetches, bytes int
-	open           int  // searches before the last request
-	wasEmpty       bool // the last response had no records
+	open           int  // searches before the last requests
+	wasEmpty       bool // the last responses had no records
+	mayBeRefused   bool // the first response has to show which topics the user may read, because each refusal is logged
 }
 
 // readBacklog reads the greatest timestamps, and sends probes until all have a result, or the budget is spent.
 func (l *look) readBacklog(ctx context.Context, c *kclient.Client, fetches int) {
-	var asking background.Group
+	var dating, asking background.Group
+	var isRestricted bool
 	l.post(func(w *world) {
+		isRestricted = len(w.Hidden) > 0
 		for leader, partitions := range w.groupHistory.NewestDue(time.Now(), time.Second) {
 			if w.Answers(leader) {
-				asking.Go(func() { readNewest(ctx, c, leader, partitions, l.post) })
+				dating.Go(func() { readNewest(ctx, c, leader, partitions, l.post) })
 			}
 		}
 	})
-	defer asking.Wait()
+	defer dating.Wait()
 	budgets := map[int32]*probeBudget{}
-	for round := range fetches {
+	for round := 0; ; round++ {
 		if round == 1 {
-			l.classifyAges(ctx, c)
+			l.classifyAges(ctx, c, budgets)
 		}
 		isDone := true
 		for leader, open := range l.openSearches() {
-			budget := cmp.Or(budgets[leader], &probeBudget{})
+			budget := cmp.Or(budgets[leader], &probeBudget{mayBeRefused: isRestricted})
 			budgets[leader] = budget
-			if searches := budget.choose(open); len(searches) > 0 {
+			if requests := budget.choose(open); len(requests) > 0 && budget.fetches < fetches {
 				isDone = false
-				asking.Go(func() { budget.charge(readProbes(ctx, c, leader, searches, l.post)) })
+				asking.Go(func() { budget.send(ctx, c, leader, requests, l.post) })
 			}
 		}
 		if isDone {
@@ -69,8 +73,9 @@ func (l *look) openSearches() (open map[int32][]history.Search) {
 	return open
 }
 
-// choose returns the searches of the next request, or none.
-func (b *probeBudget) choose(open []history.Search) []history.Search {
+// choose returns the searches of the next requests, or none. If the budget is tight, it chooses one request, whose answer may settle
+// the searches of the others.
+func (b *probeBudget) choose(open []history.Search) [][]history.Search {
 	hasStalled := b.wasEmpty && len(open) >= b.open
 	b.open = len(open)
 	if b.fetches >= leastFetches {
@@ -79,24 +84,50 @@ func (b *probeBudget) choose(open []history.Search) []history.Search {
 		}
 		open = slices.DeleteFunc(open, func(s history.Search) bool { return s.Rank == history.RankIsKnown || s.IsRemote })
 	}
-	return history.Affordable(open, history.MaxProbeBytes)
+	requests, areAll := b.pack(open)
+	if !areAll || b.mayBeRefused && len(requests) > 1 {
+		return requests[:1]
+	}
+	return requests
 }
 
-func (b *probeBudget) charge(bytes int) {
-	b.fetches++
-	b.bytes += bytes
-	b.wasEmpty = bytes == 0
+// pack puts searches into as many requests as the budget can spare, and reports whether all have fitted.
+func (b *probeBudget) pack(open []history.Search) (requests [][]history.Search, areAll bool) {
+	const reserve = 2 // for the searches that have to continue
+	open = slices.Clone(open)
+	for len(open) > 0 && len(requests) < max(1, leastFetches-reserve-b.fetches) {
+		some := history.Affordable(open, history.MaxProbeBytes)
+		isSent := make(map[admin.Position]bool, len(some))
+		for _, s := range some {
+			isSent[s.Position] = true
+		}
+		requests = append(requests, some)
+		open = slices.DeleteFunc(open, func(s history.Search) bool { return isSent[s.Position] })
+	}
+	return requests, len(open) == 0
+}
+
+// send sends requests to a leader in one round trip, and charges them.
+func (b *probeBudget) send(ctx context.Context, c *kclient.Client, leader int32, requests [][]history.Search, post func(func(*world))) {
+	var bytes atomic.Int64
+	kclient.Together(ctx, requests, func(ctx context.Context, searches []history.Search) {
+		bytes.Add(int64(readProbes(ctx, c, leader, searches, post)))
+	})
+	b.fetches += len(requests)
+	b.mayBeRefused = false
+	b.bytes += int(bytes.Load())
+	b.wasEmpty = bytes.Load() == 0
 }
 
 // ageLimits has the greatest age of each class but the last.
 var ageLimits = [...]time.Duration{history.SecondsOld: admin.TrendOver, history.MinutesOld: time.Hour, history.HoursOld: 24 * time.Hour}
 
 // classifyAges finds the rough ages of the next records where the budget may not suffice, so that it is spent on recent trouble.
-func (l *look) classifyAges(ctx context.Context, c *kclient.Client) {
+func (l *look) classifyAges(ctx context.Context, c *kclient.Client, budgets map[int32]*probeBudget) {
 	var asking background.Group
 	for leader, open := range l.openSearches() {
 		l.post(func(w *world) { open = w.backlog.Unclassified(open) })
-		if len(open) < leastFetches {
+		if _, fits := cmp.Or(budgets[leader], &probeBudget{}).pack(open); fits || len(open) < leastFetches {
 			continue
 		}
 		asking.Go(func() {

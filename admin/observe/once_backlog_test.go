@@ -4,9 +4,11 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
+	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kfake"
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -155,6 +157,31 @@ func TestRecentTroubleIsDatedFirstAndNoAgeIsForgotten(t *testing.T) {
 	}
 	if left := countUndated(b.read(s)); left > 0 {
 		t.Errorf("%d ages were forgotten", left)
+	}
+}
+
+func TestALimitedLoginIsRefusedOnlyOnce(t *testing.T) {
+	t.Parallel()
+	b := newBacklog(t, 1, kgo.NoCompression())
+	for i := range int64(3) {
+		b.write(recordOf(0, 30_000, time.Hour))
+		b.commit(fmt.Sprint("billing-", i), 0, i)
+	}
+	var refusals atomic.Int32
+	b.ControlKey(int16(kmsg.Fetch), func(r kmsg.Request) (kmsg.Response, error, bool) {
+		b.KeepControl()
+		refusals.Add(1)
+		resp, asked := r.ResponseKind().(*kmsg.FetchResponse), r.(*kmsg.FetchRequest).Topics[0]
+		refused := []kmsg.FetchResponseTopicPartition{{ErrorCode: kerr.TopicAuthorizationFailed.Code}}
+		resp.Topics = []kmsg.FetchResponseTopic{{Topic: asked.Topic, TopicID: asked.TopicID, Partitions: refused}}
+		return resp, nil, true
+	})
+	_, err := once(t.Context(), b.client, interests.Everything(), func(l *look) {
+		l.world.Hidden = []string{admin.HiddenTopics}
+		l.readGroupEvidence(t.Context(), b.client, interests.Everything())
+	})
+	if err != nil || refusals.Load() != 1 {
+		t.Errorf("%d refusals, %v", refusals.Load(), err)
 	}
 }
 

@@ -122,9 +122,9 @@ func (o CreateTopic) Plan(s *admin.Snapshot) (Plan, error) {
 	return plan, nil
 }
 
-// Warnings returns sentences about configs that cannot work with the topic's cleanup.policy and replication factor, which are "" and 0
+// warnings returns sentences about configs that cannot work with the topic's cleanup.policy and replication factor, which are "" and 0
 // if unknown. strict is [admin.Snapshot.Strict].
-func (o CreateTopic) Warnings(policy string, replicas int, strict bool) string {
+func (o CreateTopic) warnings(policy string, replicas int, strict bool) string {
 	var warnings []string
 	configs, _ := configValues(o.Configs) // already checked
 	for _, name := range slices.Sorted(maps.Keys(configs)) {
@@ -138,7 +138,7 @@ func (o CreateTopic) Warnings(policy string, replicas int, strict bool) string {
 
 // ownWarnings returns the warnings that follow from the operation alone. Strict brokers lead to a refusal instead.
 func (o CreateTopic) ownWarnings() string {
-	return o.Warnings(o.Configs[cleanupPolicy], int(o.ReplicationFactor), false)
+	return o.warnings(o.Configs[cleanupPolicy], int(o.ReplicationFactor), false)
 }
 
 // like fills in missing settings from another topic.
@@ -228,41 +228,77 @@ func (o CreateTopic) request(ctx context.Context, c *kclient.Client, check bool)
 
 // Do implements Operation. It waits until every partition has a leader.
 func (o CreateTopic) Do(ctx context.Context, c *kclient.Client) (string, error) {
-	if err := o.Check(); err != nil {
+	created, err := o.Create(ctx, c)
+	if created == nil {
 		return "", err
+	}
+	return sentences("Topic "+o.Topic+" created.", created.Warnings), err
+}
+
+// CreatedTopic is a new topic, with the brokers' defaults.
+type CreatedTopic struct {
+	Partitions, Replicas int
+	Warnings             string
+}
+
+// Create is [CreateTopic.Do] with the result as values. It returns both the topic and an error if the wait for its leaders fails.
+func (o CreateTopic) Create(ctx context.Context, c *kclient.Client) (*CreatedTopic, error) {
+	if err := o.Check(); err != nil {
+		return nil, err
 	}
 	o, err := o.complete(ctx, c)
 	if err != nil {
-		return "", err
+		return nil, err
 	}
-	if err := o.refuses(); err != nil {
-		offered, unknown := c.AskAny(ctx, kclient.APIVersions, kclient.Answered)
-		if unknown != nil {
-			return "", unknown
-		}
-		if !admin.ClampsMinISR(offered.(*kmsg.ApiVersionsResponse)) {
-			return "", err
-		}
+	isStrict, err := o.readStrictness(ctx, c)
+	if err != nil {
+		return nil, err
+	}
+	if err := o.refuses(); err != nil && isStrict {
+		return nil, err
 	}
 	c.ConnectAhead(kmsg.Metadata) // each broker is asked whether it knows the topic
-	partitions := o.Partitions
-	err = OnceGone(ctx, func() error {
-		made, err := o.request(ctx, c, false)
-		if err == nil {
-			partitions = max(partitions, made.NumPartitions)
-		}
+	var made kmsg.CreateTopicsResponseTopic
+	err = OnceGone(ctx, func() (err error) {
+		made, err = o.request(ctx, c, false)
 		return err
 	})
 	if err != nil {
-		return "", fmt.Errorf("create topic %s: %w", o.Topic, err)
+		return nil, fmt.Errorf("create topic %s: %w", o.Topic, err)
 	}
-	done := sentences("Topic "+o.Topic+" created.", o.ownWarnings())
+
+	created := &CreatedTopic{Replicas: int(o.ReplicationFactor)}
 	late := fmt.Sprintf("topic %s was created, but the brokers do not report a leader for each partition yet: check again with %s",
 		o.Topic, shell.Command("kdrill topic describe", o.Topic))
-	return done, untilEverywhere(ctx, c, late, func(m *kmsg.MetadataResponse) bool {
+	err = untilEverywhere(ctx, c, late, func(m *kmsg.MetadataResponse) bool {
 		led := led(m)
-		return led > 0 && led >= int(partitions)
+		if led == 0 || led < int(made.NumPartitions) {
+			return false
+		}
+		created.Partitions, created.Replicas = len(m.Topics[0].Partitions), len(m.Topics[0].Partitions[0].Replicas)
+		return true
 	}, o.Topic)
+	created.Warnings = o.warnings(cmp.Or(o.Configs[cleanupPolicy], policyOf(made)), created.Replicas, isStrict)
+	return created, err
+}
+
+// readStrictness returns [admin.Snapshot.Strict] if that decides a refusal or a warning.
+func (o CreateTopic) readStrictness(ctx context.Context, c *kclient.Client) (bool, error) {
+	if o.Configs[minInSync] == "" {
+		return false, nil
+	}
+	offered, err := c.AskAny(ctx, kclient.APIVersions, kclient.Answered)
+	return err == nil && !admin.ClampsMinISR(offered.(*kmsg.ApiVersionsResponse)), err
+}
+
+// policyOf returns the cleanup.policy of a new topic. It is unknown before Kafka 2.4 (KIP-525), or without the permission to see configs.
+func policyOf(t kmsg.CreateTopicsResponseTopic) string {
+	for _, c := range t.Configs {
+		if c.Name == cleanupPolicy && c.Value != nil {
+			return *c.Value
+		}
+	}
+	return ""
 }
 
 // OnceGone creates a topic as soon as the deletion of the previous one is complete. With ZooKeeper, the name stays in

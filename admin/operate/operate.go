@@ -68,6 +68,16 @@ func Preview(ctx context.Context, c *kclient.Client, o Operation) (Plan, error) 
 	return planFromSnapshot(ctx, c, o)
 }
 
+// ConnectAhead begins to open the connections for the plan of an operation, so that they are ready after the checks before it.
+func ConnectAhead(c *kclient.Client, o Operation) {
+	switch o := o.(type) {
+	case Mover:
+		observe.ConnectAhead(c, interests.Interest{LogDirs: true})
+	case Interested:
+		observe.ConnectAhead(c, o.Interest())
+	}
+}
+
 func planFromSnapshot(ctx context.Context, c *kclient.Client, o Operation) (Plan, error) {
 	reading, cancel := context.WithCancel(ctx)
 	defer cancel()

@@ -2,6 +2,7 @@ package operate
 
 import (
 	"context"
+	"crypto/rand"
 	"fmt"
 	"net"
 	"os"
@@ -26,7 +27,7 @@ import (
 
 const roundTrip = 100 * time.Millisecond
 
-// distantCluster starts brokers on a network in memory. The topic orders has a record, and a group for each broker has read it.
+// distantCluster starts brokers on a network in memory. Four groups for each broker have stopped at three records of orders/0.
 func distantCluster(t *testing.T, brokers int, hasLogin bool) kclient.Config {
 	t.Helper()
 	var network kfake.VirtualNetwork
@@ -58,11 +59,15 @@ func distantCluster(t *testing.T, brokers int, hasLogin bool) kclient.Config {
 	}
 	t.Cleanup(fake.Close)
 	cfg.Bootstrap = fake.ListenAddrs()[:1]
-	countRoundTrips(t, cfg, func(ctx context.Context, c *kclient.Client) error {
-		_, err := Produce{Topic: "orders", Record: records.Record{Value: []byte("paid")}}.Do(ctx, c)
+	countRoundTrips(t, cfg, func(ctx context.Context, c *kclient.Client) (err error) {
+		for i := 0; i < 3 && err == nil; i++ {
+			value := make([]byte, 8<<10) // a probe gets only one
+			_, _ = rand.Read(value)      // never fails
+			_, err = Produce{Topic: "orders", Partition: new(int32), Record: records.Record{Value: value}}.Do(ctx, c)
+		}
 		for i := 0; i < 4*brokers && err == nil; i++ {
 			commit := &kmsg.OffsetCommitRequest{Group: fmt.Sprint("billing-", i), Generation: -1}
-			first := make([]kmsg.OffsetCommitRequestTopicPartition, 1)
+			first := []kmsg.OffsetCommitRequestTopicPartition{{Offset: int64(i % 3), LeaderEpoch: -1}}
 			commit.Topics = []kmsg.OffsetCommitRequestTopic{{Topic: "orders", Partitions: first}}
 			_, err = c.AtGroup(ctx, commit.Group, commit)
 		}
@@ -116,6 +121,19 @@ func listingProducers(ctx context.Context, c *kclient.Client) error {
 	return err
 }
 
+func checkingGroups(ctx context.Context, c *kclient.Client) error {
+	m, err := c.RecentBrokers(ctx)
+	if err != nil {
+		return err
+	}
+	var o DeleteGroups
+	for i := range 4 * len(m.Brokers) {
+		o.Groups = append(o.Groups, fmt.Sprint("billing-", i))
+	}
+	ConnectAhead(c, o)
+	return Permitted(ctx, c, o)
+}
+
 // SCRAM adds three round trips to a connection. A command waits for two connections in a row: to its first broker, and to all others.
 func TestWorkOnADistantClusterTakesFewRoundTrips(t *testing.T) {
 	const twoLogins = 6
@@ -126,11 +144,13 @@ func TestWorkOnADistantClusterTakesFewRoundTrips(t *testing.T) {
 		work  func(context.Context, *kclient.Client) error
 	}{
 		{"names of topics", 6, reading(interests.Interest{NamesOnly: true})},
-		{"names of groups", 8, reading(interests.Interest{Groups: true, NamesOnly: true})},
-		{"a group that no broker lists", 9, reading(interests.Interest{Group: "new"})},
+		{"names of groups", 7, reading(interests.Interest{Groups: true, NamesOnly: true})},
+		{"a group that no broker lists", 8, reading(interests.Interest{Group: "new"})},
 		{"topics with figures", 7, reading(interests.Interest{AllOffsets: true, LogDirs: true})},
 		{"one topic", 7, reading(interests.Interest{Only: orders, Offsets: orders, LogDirs: true, Configs: "orders", EachBroker: true})},
-		{"groups with lag", 9, reading(interests.Interest{Groups: true})},
+		{"groups with lag", 8, reading(interests.Interest{Groups: true})},
+		{"groups with their readers", 9, reading(interests.Interest{Groups: true, Readers: true})},
+		{"the permission to delete all groups", 8, checkingGroups},
 		{"producers", 8, listingProducers},
 		{"the last records", 8, tailing},
 		{"one record", 10, doing(Produce{Topic: "orders", Record: records.Record{Value: []byte("sent")}})},

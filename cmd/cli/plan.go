@@ -74,6 +74,7 @@ func (a *App) Propose(ctx context.Context, client *kclient.Client, o operate.Ope
 
 // CarryOut is [Proposal.Run] after a check of the user's permissions. A dry run prints its plan before that check.
 func (a *App) CarryOut(ctx context.Context, client *kclient.Client, p Proposal[operate.Operation], f ChangeFlags) error {
+	operate.ConnectAhead(client, p.Operation)
 	if f.Dry {
 		if err := p.Run(a, f); err != nil {
 			return err

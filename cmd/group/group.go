@@ -24,6 +24,7 @@ import (
 	"kdrill/admin/verdict"
 	"kdrill/cmd/cli"
 	"kdrill/cmd/status"
+	"kdrill/internal/background"
 	"kdrill/internal/document"
 	"kdrill/internal/human"
 	"kdrill/internal/plain"
@@ -78,15 +79,11 @@ The rows below the tables compare writes and reads before and now. They come fro
 				if len(names) == 0 {
 					return unlisted
 				}
-				interest := interests.Interest{Group: names[0]}
-				if len(names) > 1 || names[0] == "" {
-					interest = interests.Everything()
-				}
-				e, err := status.ReadFindings(cmd.Context(), a, client, interest, period)
+				s, configs, err := readNamedGroups(cmd.Context(), a, client, names, period)
 				if err != nil {
 					return err
 				}
-				return cmp.Or(showGroups(cmd.Context(), a, client, e.Snapshot, names, mutes), unlisted)
+				return cmp.Or(showGroups(cmd.Context(), a, client, s, names, configs, mutes), unlisted)
 			})
 		},
 	}
@@ -95,13 +92,36 @@ The rows below the tables compare writes and reads before and now. They come fro
 	return f.IfExists(c)
 }
 
+// readNamedGroups reads groups with their findings, and meanwhile their configs.
+func readNamedGroups(
+	ctx context.Context, a *cli.App, client *kclient.Client, names []string, period time.Duration,
+) (*admin.Snapshot, groupConfigs, error) {
+	var configs groupConfigs
+	var unknown error
+	var reading background.Group
+	reading.Go(func() { configs, unknown = ownConfigs(ctx, client, names) })
+
+	interest := interests.Interest{Group: names[0]}
+	if len(names) > 1 || names[0] == "" {
+		interest = interests.Everything()
+	}
+	e, err := status.ReadFindings(ctx, a, client, interest, period)
+	if reading.Wait(); err != nil {
+		return nil, nil, err
+	}
+	if unknown != nil {
+		a.PrintWarning("unknown: " + plain.Line(unknown.Error()))
+	}
+	return e.Snapshot, configs, nil
+}
+
 // showGroups prints the groups that exist, and fails if one does not.
 func showGroups(
-	ctx context.Context, a *cli.App, client *kclient.Client, s *admin.Snapshot, names []string, mutes listing.Mutes,
+	ctx context.Context, a *cli.App, client *kclient.Client, s *admin.Snapshot, names []string, own groupConfigs, mutes listing.Mutes,
 ) (err error) {
 	var all []listing.Omission
 	for i, name := range names {
-		configs := ownConfigs(ctx, a, client, name)
+		configs := own[name]
 		if i > 0 && a.Output != "json" {
 			fmt.Fprintln(a.Out)
 		}
@@ -120,25 +140,29 @@ func showGroups(
 	return cmp.Or(err, cli.IncompleteFor(all))
 }
 
-// ownConfigs returns the configs that are set for a group, or nil if they are unknown. Most logins that read a group may not see them.
-func ownConfigs(ctx context.Context, a *cli.App, client *kclient.Client, group string) map[string]string {
-	if group == "" { // Kafka stores none for it
-		return nil
+// groupConfigs has the configs that are set, by group.
+type groupConfigs map[string]map[string]string
+
+// ownConfigs reads the configs that are set for some groups. A denial is no error: most logins that read a group may not see them.
+func ownConfigs(ctx context.Context, client *kclient.Client, groups []string) (groupConfigs, error) {
+	groups = slices.DeleteFunc(slices.Clone(groups), func(group string) bool { return group == "" }) // Kafka stores none for it
+	if len(groups) == 0 {
+		return nil, nil
 	}
-	entries, err := client.GroupConfigs(ctx, group)
-	if err != nil {
-		if !errors.Is(err, kclient.ErrNoGroupConfigs) && !kclient.Denied(err) {
-			a.PrintWarning("unknown: " + plain.Line(err.Error()))
+	all, err := client.ConfigsOfGroups(ctx, groups...)
+	if errors.Is(err, kclient.ErrNoGroupConfigs) || kclient.Denied(err) {
+		err = nil
+	}
+	own := groupConfigs{}
+	for group, entries := range all {
+		own[group] = map[string]string{}
+		for _, e := range entries {
+			if e.Source == kclient.SourceGroup {
+				own[group][e.Name] = e.Value
+			}
 		}
-		return nil
 	}
-	own := map[string]string{}
-	for _, e := range entries {
-		if e.Source == kclient.SourceGroup {
-			own[e.Name] = e.Value
-		}
-	}
-	return own
+	return own, err
 }
 
 func configLines(configs map[string]string) (lines []string) {

@@ -121,28 +121,25 @@ func keepTopic(ctx context.Context, a *cli.App, client *kclient.Client, o operat
 }
 
 func createTopic(ctx context.Context, a *cli.App, client *kclient.Client, o operate.CreateTopic) error {
-	if _, err := o.Do(ctx, client); err != nil {
+	created, err := o.Create(ctx, client)
+	if err != nil {
 		return err
 	}
-	interest := interestIn(o.Topic)
-	if a.Output != "json" { // the sentence has no offsets, and all brokers have just agreed
-		interest = interests.Interest{Configs: o.Topic, Only: interest.Only, WithoutQuorum: true}
+	a.PrintWarning(created.Warnings)
+	cluster := cli.ChangedCluster(a) // JSON has no remark on standard error
+	if a.Output != "json" {
+		fmt.Fprintf(a.Out, "created %s with %s, replication factor %d%s\n",
+			o.Topic, human.Plural(created.Partitions, "partition"), created.Replicas, cluster)
+		return nil
 	}
-	s, err := describe(ctx, client, interest)
+
+	s, err := describe(ctx, client, interestIn(o.Topic))
 	if err != nil {
 		const text = "topic %s was created, but a broker does not report it yet: check again with %s"
 		return operate.Unfinished(fmt.Sprintf(text, o.Topic, shell.Command("kdrill topic describe", o.Topic)))
 	}
 	t, _ := s.Topic(o.Topic)
-	policy := cmp.Or(t.Configs["cleanup.policy"], t.Inherited["cleanup.policy"])
-	a.PrintWarning(o.Warnings(policy, t.Totals().Replicas, s.Strict))
-	cluster := cli.ChangedCluster(a) // JSON has no remark on standard error
-	if a.Output == "json" {
-		return a.PrintJSON(newTopicJSON(s, t))
-	}
-	fmt.Fprintf(a.Out, "created %s with %s, replication factor %d%s\n",
-		t.Name, human.Plural(len(t.Partitions), "partition"), t.Totals().Replicas, cluster)
-	return nil
+	return a.PrintJSON(newTopicJSON(s, t))
 }
 
 // interestIn selects topics, and the configs of the first one.
@@ -166,7 +163,7 @@ func describe(ctx context.Context, client *kclient.Client, interest interests.In
 
 // patternHelp is for the commands that take patterns of topics.
 const patternHelp = "A TOPIC can be a pattern, such as 'shop.*', with *, ? and [a-z], but no regular expression. " +
-	"No pattern matches Kafka's internal topics."
+	"A pattern never matches Kafka's internal topics."
 
 // changePatternHelp is patternHelp for a change.
 const changePatternHelp = patternHelp + " Names that begin with _ are only matched by a pattern that begins with _."
@@ -176,8 +173,8 @@ func newTopicDescribe(a *cli.App) *cobra.Command {
 	return f.IfExists(&cobra.Command{
 		Use:   "describe TOPIC…",
 		Short: "Show the partitions, configs and recent writes of topics",
-		Long: "Show the partitions and configs of topics, and the recent writes of a single one. JSON has a line for each topic.\n\n" +
-			patternHelp,
+		Long: "Show the partitions and configs of topics. For a single topic, also show its recent writes. " +
+			"JSON has a line for each topic.\n\n" + patternHelp,
 		Example: "  kdrill topic describe orders\n  kdrill topic describe 'shop.*' -o json",
 		Args:    cli.SomeArgs("topic"),
 		RunE: func(cmd *cobra.Command, words []string) error {

@@ -8,8 +8,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/twmb/franz-go/pkg/kmsg"
-
 	"kdrill/admin"
 	"kdrill/admin/kclient"
 	"kdrill/admin/kclient/listoffsets"
@@ -97,7 +95,7 @@ func (r *reader) offsetsTopic(ctx context.Context) (*admin.Topic, error) {
 	case t.Storage.Remote:
 		return nil, errTiered
 	}
-	return t, r.client.MaySendForTopics(ctx, kmsg.Fetch, OffsetsTopic)
+	return t, r.client.MayFetchCommits(ctx)
 }
 
 // walkAt completes the walks of one coordinator. Groups whose window shows no rhythm get a longer one.

@@ -8,7 +8,7 @@
 // epochs.go samples partitions and finds the ends of their leader epochs, cohorts.go joins the ends that happened together, causes.go
 // finds the failures and elections that explain them, and absences.go turns those into absences.
 //
-// Each of them keeps a broker busy with one request at a time, and has no state.
+// None of them has state. Each keeps a broker busy with one request at a time, or with two if it reads commits beside writes.
 package lookback
 
 import (
@@ -62,16 +62,35 @@ type reader struct {
 
 // Read reads the past of some groups, of their topics, and of further topics. The first ones get the budget.
 func Read(ctx context.Context, c *kclient.Client, s *admin.Snapshot, groups []*admin.Group, topics []string) *Result {
-	r := newReader(c, s)
+	r, early := newReader(c, s), newReader(c, s)
+	// The log of a group shows how far back its topics are needed. For a group at work, that is nearly always the usual window.
+	mayHaveStopped := func(g *admin.Group) bool { return len(g.Members) == 0 || g.LongestWait() > admin.PastWindow/2 }
+	isUsual := !slices.ContainsFunc(groups, mayHaveStopped)
+	var searching background.Group
+	if isUsual {
+		searching.Go(func() { early.readWrites(ctx, early.reaches(groups, topics)) })
+	}
 	r.readAndMarkLogs(ctx, groups)
-	var wanted []reach
+	searching.Wait()
+
+	wanted := r.reaches(groups, topics)
+	if isUsual && !slices.ContainsFunc(wanted, reach.exceedsWindow) {
+		r.At, r.Writes, r.unknownWrites = early.At, early.Writes, early.unknownWrites
+	} else {
+		r.readWrites(ctx, wanted)
+	}
+	return r.Result
+}
+
+// reaches returns how far back some topics are needed, and the topics of groups, as far as their logs are known.
+func (r *reader) reaches(groups []*admin.Group, topics []string) (wanted []reach) {
 	for _, name := range topics {
 		wanted = append(wanted, reach{name, admin.PastWindow})
 	}
 	for _, g := range groups {
 		back := admin.PastWindow
-		if entries := r.Logs[g.ID].Entries; len(entries) > 0 {
-			back = max(back, r.At.Sub(entries[0].At))
+		if log := r.Logs[g.ID]; log != nil && len(log.Entries) > 0 {
+			back = max(back, r.At.Sub(log.Entries[0].At))
 		}
 		for rows := range g.ByTopic {
 			if !rows[0].GivenUp {
@@ -79,8 +98,7 @@ func Read(ctx context.Context, c *kclient.Client, s *admin.Snapshot, groups []*a
 			}
 		}
 	}
-	r.readWrites(ctx, wanted)
-	return r.Result
+	return wanted
 }
 
 // ReadSilences reads the writes of some topics for [Result.Silence], which also needs the minutes before the oldest silence.

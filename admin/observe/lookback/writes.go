@@ -44,6 +44,12 @@ type reach struct {
 	back  time.Duration
 }
 
+// exceedsWindow reports whether a reach needs more searches than the usual window.
+func (w reach) exceedsWindow() bool {
+	isFurther := func(age time.Duration) bool { return admin.PastWindow < age*time.Second && age*time.Second <= w.back }
+	return slices.ContainsFunc(searchAges, isFurther)
+}
+
 // search builds the curve of one partition.
 type search struct {
 	admin.TopicPartition
@@ -140,7 +146,7 @@ func (r *reader) searchAges(ctx context.Context, broker int32, all []*search) {
 	}}
 	sent, needed := 0, 0
 	for ages := searchAges; len(ages) > 0; steps = nil {
-		width := max(1, needed*needed)
+		width := (needed + 1) * (needed + 1)
 		if needed < sent {
 			width, sent, needed = 1, 0, 0
 		}
