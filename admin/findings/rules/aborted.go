@@ -10,8 +10,9 @@ const leastAborts = 2
 
 var aborted = Rule{
 	Kind: admin.Aborted, writes: findAborted, needsSurvey: true,
-	When: when("A partition ends with %d aborted transactions and no other record, and their producer's epoch has risen.",
-		leastAborts),
+	When: when("A topic is reported as `aborted` if its producer keeps restarting or timing out before it commits. The sign is a "+
+		"partition that ends with %d aborted transactions, with no other record between them, and whose producer's epoch "+
+		"has risen.", leastAborts),
 	Twin: "a producer that aborts some of its transactions; the epochs of Kafka 4, which rise with each transaction",
 }
 

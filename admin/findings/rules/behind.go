@@ -13,8 +13,8 @@ import (
 
 var behind = Rule{
 	Kind: admin.Behind, group: findBehind,
-	When: when("A group commits, but its oldest unread record has waited %s. That delay has grown for %s, or since the last reading.",
-		admin.TrendOver, (behindSteps-1)*admin.ProgressStep),
+	When: when("A group is `behind` if it still commits, but its oldest unread record has waited %s, and this delay is growing. "+
+		"kdrill must have seen the delay grow for %s, or since its previous run.", admin.TrendOver, (behindSteps-1)*admin.ProgressStep),
 	Twin: "the saw teeth between two commits; a backlog that gets older, but shrinks",
 }
 

@@ -9,8 +9,9 @@ import (
 
 var damaged = Rule{
 	Kind: admin.Damaged, broker: findDamaged,
-	When: when("A running broker reports a failed log directory. If kdrill cannot read its directories, offline replicas count "+
-		"instead, from %s after its start. Urgent if partitions have stopped, or writes are refused.", afterStart),
+	When: when("A broker is `damaged` if it is running, but reports a failed log directory. If kdrill cannot read the broker's "+
+		"directories, it takes offline replicas on the broker as the sign, once the broker has run for %s. The problem is "+
+		"urgent if partitions have stopped working, or writes are refused.", afterStart),
 	Twin: "the offline replicas of a broker that is down or starting",
 }
 

@@ -11,8 +11,9 @@ import (
 
 var deniedGroup = Rule{
 	Kind: admin.Denied, group: findDeniedGroup, needsSurvey: true,
-	When: when("A group has not read for %s, and stopped when it lost an ACL for itself or its topic. If kdrill did not see that "+
-		"change, it blames a missing or denying ACL for up to %s.", admin.SuspectAfter, deniedFor),
+	When: when("A group is `denied` if it has read nothing for %s, and stopped when it lost an ACL for the group or its topic. If "+
+		"kdrill did not see the ACLs change, it still blames an ACL that is missing or denies access, but only for up to "+
+		"%s.", admin.SuspectAfter, deniedFor),
 	Twin: "a group that reads without an ACL; a removed ACL that was not in use; no rule at all, while others work without one",
 }
 

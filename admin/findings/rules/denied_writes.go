@@ -8,10 +8,10 @@ import (
 
 var deniedWrites = Rule{
 	Kind: admin.Refused, writes: findDeniedWrites,
-	When: when("A topic has had no record for %s, and its writes stopped when it lost an ACL. If kdrill did not see that change, "+
-		"it blames one of these for up to %s:\n"+
-		"- an ACL that denies writes\n"+
-		"- a missing ACL, if the topic was written steadily for %s before",
+	When: when("A topic is also `refused` if it has had no new record for %s, and its writes stopped when it lost an ACL. If "+
+		"kdrill did not see the ACLs change, it still blames them for up to %s in these cases:\n"+
+		"- An ACL denies writes to the topic.\n"+
+		"- No ACL allows writes, and the topic had been written steadily for %s before it stopped.",
 		admin.SuspectAfter, deniedFor, busyFor),
 	Twin: "a topic that is written without an ACL, or that a super user has filled once; no rule at all, while others work without one",
 }

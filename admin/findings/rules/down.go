@@ -18,12 +18,13 @@ const lateAtMost = 4 * time.Second
 
 var down = Rule{
 	Kind: admin.Down, broker: findDown,
-	When: when("A broker with replicas has left the cluster, or has not answered for %s. Urgent if partitions have stopped, or "+
-		"may refuse writes. Also urgent if:\n"+
-		"- it runs, but is cut off from the quorum\n"+
-		"- it still leads after %s without an answer, or without its usual writes\n"+
-		"- it still leads, although other leaders have dropped it from their ISRs\n"+
-		"- it still leads, and the quorum is lost", lateAtMost, hangsAfter),
+	When: when("A broker is `down` if it has replicas and has left the cluster, or has not answered for %s. The problem is urgent "+
+		"if partitions have stopped working, or may refuse writes. It is also urgent in these cases:\n"+
+		"- The broker runs, but is cut off from ZooKeeper or the controllers.\n"+
+		"- The broker still leads partitions, but has not answered, or has not received its usual writes, for %s.\n"+
+		"- The broker still leads partitions, although other leaders have dropped it from their ISRs.\n"+
+		"- The broker still leads partitions, and cannot be replaced, because ZooKeeper or the controllers have no quorum.",
+		lateAtMost, hangsAfter),
 	Twin: "a rolling restart, a broker that only kdrill cannot reach, and a pause of a broker with quiet topics, are risks",
 }
 

@@ -12,10 +12,12 @@ const leastCompared = 1000
 
 var emptied = Rule{
 	Kind: admin.Truncated, topic: findEmptied,
-	When: when("A broker may have started with an empty disk. This is only a suspicion, and needs all of these signs:\n"+
-		"- a partition has one replica, which begins at offset 0 after the broker's last start\n"+
-		"- the topic's partitions on other brokers are older, and twice as long\n"+
-		"- each of those has %d records", leastCompared),
+	When: when("A partition is also reported as `truncated` if its broker may have started with an empty disk. This is only a "+
+		"suspicion, and needs all of these signs:\n"+
+		"- The partition has one replica, and its records, from offset 0 on, were all written after the broker's last "+
+		"start.\n"+
+		"- The topic's partitions on other brokers have older records, and are at least twice as long.\n"+
+		"- Each of those other partitions has at least %d records.", leastCompared),
 	Twin: "an ordinary restart; added partitions; partitions that get no records",
 }
 

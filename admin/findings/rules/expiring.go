@@ -11,7 +11,8 @@ import (
 
 var expiring = Rule{
 	Kind: admin.Expiring, cluster: findExpiring, needsSurvey: true,
-	When: when("A certificate expires within %s: yours, or one in a broker's chain. Urgent once it has expired.", certs.EndsSoon),
+	When: when("A TLS certificate is `expiring` if it expires within %s. kdrill checks your client certificate, and the "+
+		"certificate chain of each broker. The problem becomes urgent when the certificate has expired.", certs.EndsSoon),
 	Twin: "a certificate that was renewed",
 }
 

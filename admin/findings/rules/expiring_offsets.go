@@ -14,8 +14,9 @@ const offsetsExpireWithin = 24 * time.Hour
 
 var expiringOffsets = Rule{
 	Kind: admin.Losing, group: findExpiringOffsets,
-	When: when("Records pile up for a group without readers, and its offsets expire within %s. If half of "+
-		"`offsets.retention.minutes` is shorter, that is the limit.", offsetsExpireWithin),
+	When: when("A group is also `losing` if it has no consumers, unread records are piling up, and Kafka will delete its committed "+
+		"offsets within %s. If half of `offsets.retention.minutes` is shorter than that, kdrill warns only that long in "+
+		"advance.", offsetsExpireWithin),
 	Twin: "a job whose pauses are shorter than the retention; a group whose topics are no longer written; a renamed group",
 }
 

@@ -13,7 +13,8 @@ import (
 
 var failedConnector = Rule{
 	Kind: admin.Failed, cluster: findFailedConnectors, needsSurvey: true,
-	When: when("A connector or one of its tasks has failed. Urgent."),
+	When: when("A connector is `failed` if Kafka Connect reports that the connector or one of its tasks has failed. This is always " +
+		"urgent."),
 	Twin: "a paused or stopped connector",
 }
 

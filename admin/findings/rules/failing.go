@@ -12,7 +12,8 @@ const leastDeadLetters = 60
 
 var failing = Rule{
 	Kind: admin.Failing, writes: findFailing, needsSurvey: true,
-	When: when("A topic with `dlq`, `dlt` or `dead-letter` in its name got %d records in the last minute.", leastDeadLetters),
+	When: when("A dead-letter topic is `failing` if it got at least %d records in the last minute. kdrill recognises such a topic "+
+		"by `dlq`, `dlt` or `dead-letter` in its name.", leastDeadLetters),
 	Twin: "single dead letters; those of an earlier outage",
 }
 

@@ -12,8 +12,8 @@ const farBehindAfter = time.Minute
 
 var farBehind = Rule{
 	Kind: admin.Behind, group: findFarBehind,
-	When: when("A group commits, but a record has waited %s in a partition that is still written. This applies only if "+
-		"kdrill cannot see a trend.", farBehindAfter),
+	When: when("If kdrill cannot tell whether a group's delay is growing, it uses a simpler rule. The group is then `behind` if it "+
+		"still commits, but a record has waited %s in a partition that still gets new records.", farBehindAfter),
 	Twin: "the rest of a batch; a retry topic. A group that catches up is a risk until the next call",
 }
 

@@ -14,8 +14,9 @@ import (
 
 var fragile = Rule{
 	Kind: admin.Fragile, cluster: findFragile,
-	When: when("The loss of one broker or rack would stop a topic. Urgent if one broker's loss would stop an internal topic. " +
-		"While the cluster is degraded, `fragile` and `skewed` are not checked again."),
+	When: when("A topic is `fragile` if it would stop working after the loss of one broker or one rack. The problem is urgent if " +
+		"the loss of one broker would stop an internal topic, such as `__consumer_offsets`. While the cluster is degraded, " +
+		"kdrill does not check again for `fragile` and `skewed`."),
 	Twin: "a single broker or rack, where no placement would help",
 }
 

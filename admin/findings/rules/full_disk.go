@@ -25,10 +25,12 @@ const (
 
 var fullDisk = Rule{
 	Kind: admin.Full, broker: findFullDisk,
-	When: when("A disk is %g %% full, or will fill up within %s. The percentage counts only if Kafka owns a tenth of the data, "+
-		"or at most %s are free. A disk above that percentage is urgent if:\n"+
-		"- it is %g %% full\n"+
-		"- it will fill up within %s", 100*nearlyFullShare, longestForecast, human.Bytes(leastFree), 100*fullShare, urgentForecast),
+	When: when("A broker is `full` if its disk is %g %% full, or is growing so fast that it will be full within %s. kdrill ignores "+
+		"the percentage if Kafka owns less than a tenth of the data on the disk, and more than %s are free. A disk above "+
+		"that percentage is urgent in these cases:\n"+
+		"- The disk is %g %% full.\n"+
+		"- The disk will be full within %s.",
+		100*nearlyFullShare, longestForecast, human.Bytes(leastFree), 100*fullShare, urgentForecast),
 	Twin: "a well-filled computer on which Kafka stores little; growth between two deletions, or by replicas that have moved in",
 }
 

@@ -22,11 +22,12 @@ const longTransaction = 6 * time.Minute
 
 var hanging = Rule{
 	Kind: admin.Hanging, cluster: findHanging,
-	When: when("A transaction is %s old, and its producer has not written for %s. One that is still written counts after %s, if "+
-		"a group waits for it. Urgent if:\n"+
-		"- no coordinator knows it\n"+
-		"- it has outlived its timeout\n"+
-		"- it holds the offsets of a group that has stopped", HangsAfter, silentProducer, longTransaction),
+	When: when("A transaction is `hanging` if it has been open for %s, and its producer has written nothing for %s. If the "+
+		"producer is still writing, the transaction is reported only after %s, and only if a group is waiting for it. The "+
+		"problem is urgent in these cases:\n"+
+		"- No transaction coordinator knows the transaction.\n"+
+		"- The transaction has been open for longer than its timeout.\n"+
+		"- The transaction contains the offsets of a group, and that group has stopped.", HangsAfter, silentProducer, longTransaction),
 	Twin: "a job that commits its transaction at checkpoints; records with the times of old events",
 }
 

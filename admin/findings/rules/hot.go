@@ -19,10 +19,12 @@ const (
 
 var hot = Rule{
 	Kind: admin.Hot, topic: findHot,
-	When: when("One partition gets far more records than the others. For %s, it must get all of these:\n"+
-		"- %d records a second\n"+
-		"- %d times the mean of the others\n"+
-		"- three times as many as the next busiest", hotPeriods*admin.SpreadOver, hotRate, hotTimes),
+	When: when("A topic is `hot` if one of its partitions gets far more records than the others. For %s, that partition must meet "+
+		"all of these conditions:\n"+
+		"- It gets at least %d records a second.\n"+
+		"- It gets at least %d times the mean of the other partitions.\n"+
+		"- It gets at least three times as many records as the next busiest partition.",
+		hotPeriods*admin.SpreadOver, hotRate, hotTimes),
 	Twin: "bursts; a producer without keys that fills one partition after the other; a few keys that are equally busy",
 }
 

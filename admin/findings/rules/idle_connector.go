@@ -17,10 +17,11 @@ const reassignedWithin = 6 * time.Minute
 
 var idleConnector = Rule{
 	Kind: admin.Idle, cluster: findIdleConnectors, needsSurvey: true,
-	When: when("A running connector has no tasks, or one of its tasks does not work. That task is UNASSIGNED, missing from its group, "+
-		"or on a silent worker. Urgent if:\n"+
-		"- it is UNASSIGNED for %s\n"+
-		"- the group has no members, and records wait for %s", reassignedWithin, admin.UnreadAfter),
+	When: when("A connector is `idle` if it is running, but has no tasks, or has a task that does no work. A task does no work if "+
+		"it is UNASSIGNED, is missing from the connector's consumer group, or is on a worker that does not answer. The "+
+		"problem is urgent in these cases:\n"+
+		"- A task has been UNASSIGNED for %s.\n"+
+		"- The connector's consumer group has no members, and records have waited for %s.", reassignedWithin, admin.UnreadAfter),
 	Twin: "a paused, stopped or starting connector; a sink of another cluster; a connector without work is a risk",
 }
 

@@ -18,8 +18,8 @@ const (
 
 var lateReplication = Rule{
 	Kind: admin.Slow, cluster: findLate,
-	When: when("Records needed over %s to get from a leader to a follower, %d times within %s.",
-		admin.LateAfter, leastLate, admin.LateKept),
+	When: when("A broker is also `slow` if replication to or from it is late. That means that records needed more than %s to get "+
+		"from a leader to a follower, %d times within %s.", admin.LateAfter, leastLate, admin.LateKept),
 	Twin: "the pause of a follower after an election",
 }
 

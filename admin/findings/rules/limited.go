@@ -16,8 +16,9 @@ const nearQuota = 0.8
 
 var limited = Rule{
 	Kind: admin.Limited, group: findLimited, needsSurvey: true,
-	When: when("A group is %s behind, and its unread records arrived at over %g %% of its client id's `consumer_byte_rate`. A "+
-		"user's quota is only a suspicion.", admin.SuspectAfter, 100*nearQuota),
+	When: when("A group is `limited` if a quota keeps it from catching up. The group must be %s behind, and its unread records "+
+		"must have arrived at more than %g %% of the `consumer_byte_rate` for its client id. A quota for a user is reported "+
+		"only as a suspicion, because brokers do not report the user of a group's members.", admin.SuspectAfter, 100*nearQuota),
 	Twin: "a quota far above the traffic; a group that reads far less than its quota",
 }
 

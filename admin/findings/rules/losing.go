@@ -15,10 +15,11 @@ const losesWithin = 6 * time.Hour
 
 var losing = Rule{
 	Kind: admin.Losing, group: findLosing,
-	When: when("Records were deleted before the group committed them, or will be within %s. Urgent if:\n"+
-		"- a running group has missed records\n"+
-		"- the group has stopped, and that problem is urgent\n"+
-		"- the group falls further behind, and retention is about to overtake it", losesWithin),
+	When: when("A group is `losing` if records were deleted before the group committed them, or will be deleted within %s. The "+
+		"problem is urgent in these cases:\n"+
+		"- The group is running, and has already missed records.\n"+
+		"- The group has stopped, and kdrill reports that stop as urgent.\n"+
+		"- The group is falling further behind, and retention is about to delete its next record.", losesWithin),
 	Twin: "deleted markers and aborted records; a topic that the group has given up; a renamed group",
 }
 

@@ -9,7 +9,8 @@ import (
 
 var misdated = Rule{
 	Kind: admin.Misdated, writes: findMisdated, needsSurvey: true,
-	When: when("The newest timestamp of a topic with `retention.ms` lies in 1970."),
+	When: when("A topic is `misdated` if it has a `retention.ms`, and its newest record has a timestamp in 1970. Retention treats " +
+		"such records as decades old."),
 	Twin: "the old timestamps of a mirror; a topic without a limit by time",
 }
 

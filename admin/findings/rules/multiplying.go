@@ -13,7 +13,8 @@ const manyProducers = 300
 
 var multiplying = Rule{
 	Kind: admin.Multiplying, writes: findMultiplying, needsSurvey: true,
-	When: when("%d producers wrote at most ten records each within ten minutes, in a sample of eight partitions.", manyProducers),
+	When: when("A topic is `multiplying` if an application seems to create a new producer for every few records. The sign is that "+
+		"%d producers wrote at most ten records each within ten minutes. kdrill checks a sample of eight partitions.", manyProducers),
 	Twin: "short jobs",
 }
 

@@ -6,7 +6,7 @@ import (
 
 var noBroker = Rule{
 	Kind: admin.Unreachable, cluster: findNoBroker,
-	When: when("No broker answers. Urgent."),
+	When: when("A cluster is `unreachable` if no broker answers. This is always urgent."),
 	Twin: "a console that is still connecting",
 }
 

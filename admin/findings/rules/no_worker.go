@@ -13,7 +13,8 @@ const workersReturnWithin = 2 * time.Minute
 
 var noWorker = Rule{
 	Kind: admin.Unreachable, cluster: findNoWorker,
-	When: when("No worker of `--connect` can be read. Urgent after %s.", workersReturnWithin),
+	When: when("Kafka Connect is `unreachable` if kdrill can read none of the workers in `--connect`. The problem becomes urgent "+
+		"after %s.", workersReturnWithin),
 	Twin: "one of several workers restarts",
 }
 

@@ -11,8 +11,8 @@ import (
 
 var notFetching = Rule{
 	Kind: admin.Slow, broker: findNotFetching,
-	When: when("A follower in the ISR has copied none of its leader's new records for %s. Urgent. A follower that kdrill has "+
-		"paused is urgent only if writes are refused.", admin.StalledAfter),
+	When: when("A broker is `slow` if it is a follower in the ISR, but has copied none of its leader's new records for %s. This is "+
+		"urgent. If you paused the broker with kdrill, it is urgent only if writes are refused.", admin.StalledAfter),
 	Twin: "a producer that stops, or writes in bursts; an open transaction",
 }
 

@@ -11,7 +11,9 @@ import (
 
 var offline = Rule{
 	Kind: admin.Offline, topic: findOffline,
-	When: when("A partition has no leader, or [a stale or unaware one](faults.md#whether-a-partition-works). Urgent."),
+	When: when("A topic is `offline` if one of its partitions has no [working leader](faults.md#whether-a-partition-works). That " +
+		"includes a leader that is cut off from ZooKeeper or the controllers, and one that has not learned of its election. " +
+		"This is always urgent."),
 	Twin: "a partition with another leader than its preferred one",
 }
 

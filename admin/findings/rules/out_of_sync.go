@@ -18,8 +18,9 @@ const (
 
 var outOfSync = Rule{
 	Kind: admin.Isolated, cluster: findOutOfSync,
-	When: when("A broker's followers run, but are out of sync. Urgent if writes are refused. A broker gets %s after its start to "+
-		"catch up. One that fails only as a follower is `slow` instead, after %s.", afterStart, afterDrop),
+	When: when("A broker is `isolated` if the followers of its partitions are running, but are out of sync with it. The problem is "+
+		"urgent if writes are refused. A broker that has just started gets %s to catch up. If a broker works as a leader, "+
+		"but has been out of sync as a follower for %s, it is reported as `slow` instead.", afterStart, afterDrop),
 	Twin: "replicas that a move adds; a broker that has just started",
 }
 

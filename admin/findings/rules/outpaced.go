@@ -11,7 +11,8 @@ import (
 
 var outpaced = Rule{
 	Kind: admin.Behind, group: findOutpaced,
-	When: when("Kafka's logs show that a group reads less than is written. Its oldest unread record has waited %s.", admin.TrendOver),
+	When: when("A group is `behind` if the commits and records in Kafka's logs show that it reads less than is written, and its "+
+		"oldest unread record has waited %s.", admin.TrendOver),
 	Twin: "a burst that has ended; a group that catches up, commits rarely, or holds records for a fixed time",
 }
 

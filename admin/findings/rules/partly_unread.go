@@ -12,8 +12,9 @@ import (
 
 var partlyUnread = Rule{
 	Kind: admin.Unconsumed, group: findPartlyUnread,
-	When: when("A group commits without members, but the records of one partition have waited for %s. That time must also be "+
-		"twice its usual wait. Urgent if it commits in other partitions of that topic.", admin.UnreadAfter),
+	When: when("Some consumers, such as Flink, commit offsets without joining their group. Such a group is `unread` if the records "+
+		"of one partition have waited for %s, and for twice as long as they usually do. The problem is urgent if the group "+
+		"still commits in other partitions of that topic.", admin.UnreadAfter),
 	Twin: "commits at checkpoints; a job that works through one partition after the other",
 }
 
@@ -72,8 +73,8 @@ func copyRows(rows []*admin.GroupLag) (all []admin.GroupLag) {
 
 var unsubscribed = Rule{
 	Kind: admin.Unconsumed, group: findUnsubscribed,
-	When: when("A group has offsets in a topic that its members no longer read. Records have piled up there for %s.",
-		admin.UnreadAfter),
+	When: when("A group is also `unread` if it has committed offsets in a topic that its members no longer read, and records have "+
+		"piled up in that topic for %s.", admin.UnreadAfter),
 	Twin: "a restart of the only subscriber; a former topic that is no longer written",
 }
 

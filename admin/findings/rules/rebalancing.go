@@ -15,8 +15,8 @@ const rebalancesWithin = 5 * time.Second
 
 var rebalancing = Rule{
 	Kind: admin.Rebalancing, group: findRebalancing,
-	When: when("A group has been rebalancing for %s, and records have waited for %s. Urgent after %s without a commit.",
-		rebalancesWithin, admin.StuckAfter, admin.SilentMember),
+	When: when("A group is reported as `rebalancing` if a rebalance has lasted %s, and records have waited for %s. The problem "+
+		"becomes urgent after %s without a commit.", rebalancesWithin, admin.StuckAfter, admin.SilentMember),
 	Twin: "a deployment; a job that starts with a backlog",
 }
 

@@ -19,13 +19,14 @@ const (
 
 var restless = Rule{
 	Kind: admin.Restless, group: findRestless,
-	When: when("A group keeps rebalancing. Urgent if its work has stopped, or if one member disturbs others that stay. Each of "+
-		"these counts:\n"+
-		"- a member joined and left %d times within %s\n"+
-		"- the same members rebalanced %d times\n"+
-		"- members keep returning to a partition without a commit: a crash loop\n"+
-		"- the members changed, and nothing was committed for %s. This is only a suspicion, while the history is shorter "+
-		"than %s", briefMembers, admin.RebalancesKept, idleRebalances, admin.StuckAfter, ObserveFor),
+	When: when("A group is `restless` if it rebalances again and again. The problem is urgent if the group has stopped committing, "+
+		"or if one member keeps disturbing members that stay. Any of these signs is enough:\n"+
+		"- A member joined and left %d times within %s.\n"+
+		"- The group rebalanced %d times without a change of its members.\n"+
+		"- Members keep restarting and taking the same partition, but never commit in it, as in a crash loop.\n"+
+		"- The members changed, and nothing was committed for %s. kdrill uses this sign only while it has watched the group "+
+		"for less than %s, and reports it as a suspicion.",
+		briefMembers, admin.RebalancesKept, idleRebalances, admin.StuckAfter, ObserveFor),
 	Twin: "scaling; a deployment and its rollback; members that keep up, and are all replaced in turn after half a minute or more; " +
 		"jobs whose members come and go, as long as they commit",
 }

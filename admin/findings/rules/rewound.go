@@ -12,7 +12,8 @@ import (
 
 var rewound = Rule{
 	Kind: admin.Rewound, group: findRewound,
-	When: when("The offsets of a group went back or disappeared. The problem lasts %s.", admin.RewindKept),
+	When: when("A group is `rewound` if its committed offsets have moved back or disappeared. kdrill shows the problem for %s.",
+		admin.RewindKept),
 	Twin: "a topic that was created again; your own reset with kdrill. Another replay on purpose is a risk",
 }
 

@@ -25,10 +25,11 @@ const (
 
 var silent = Rule{
 	Kind: admin.Silent, writes: findSilent, needsSurvey: true,
-	When: when("A topic got at least %d record a second for %s, and then none for %s. The problem lasts %d times as long as the "+
-		"writes, between %s and %s. It needs Kafka 3.0. These count, too:\n"+
-		"- a silence of %s, after %s of writes\n"+
-		"- single partitions that are silent for %s, if the others have not taken over their records",
+	When: when("A topic is `silent` if its steady writes have stopped: it got at least %d record a second for %s, and then none "+
+		"for %s. kdrill shows the problem for %d times as long as the writes had lasted, but for at least %s and at most "+
+		"%s. This rule needs Kafka 3.0. A topic is also `silent` in these cases:\n"+
+		"- It has had no record for only %s, but the writes before had lasted %s.\n"+
+		"- Some of its partitions have had no record for %s, and the other partitions do not get those records instead.",
 		busyPerSecond, busyFor, admin.SilentAfter, timesTheRun, remembered, admin.SilentAtMost,
 		admin.QuietAfter, admin.SilentAfter, admin.SilentAfter),
 	Twin: "bursts; old or late timestamps; a topic that paused half as long on the day before; a producer without keys. " +

@@ -17,7 +17,8 @@ const (
 
 var slowResponses = Rule{
 	Kind: admin.Slow, cluster: findSlowResponses,
-	When: when("A broker answers %d times more slowly than the others, and %s more slowly than before.", slowTimes, leastSlowDelay),
+	When: when("A broker is also `slow` if it takes %d times as long to answer kdrill as the other brokers, and at least %s longer "+
+		"than it used to.", slowTimes, leastSlowDelay),
 	Twin: "a broker that is only far from kdrill",
 }
 

@@ -17,11 +17,12 @@ const silentStaticMember = 5*time.Minute + admin.SilentMember
 
 var stuck = Rule{
 	Kind: admin.Stuck, group: findStuck,
-	When: when("A partition has a member and unread records, but no commit for %s. That time must also be twice its usual wait. "+
-		"It can become urgent only if other partitions keep up, or if it had committed for %s before. It then does so:\n"+
-		"- at once, if its member commits in other partitions\n"+
-		"- after %s, if members crash, or several stopped together\n"+
-		"- otherwise after %s", admin.StuckAfter, admin.RhythmAfter, admin.SilentMember, admin.LongestJob),
+	When: when("A group is `stuck` if a partition has a member and unread records, but no commit for %s. That must also be twice "+
+		"as long as the partition's records usually wait. The problem stays a risk unless other partitions keep up, or the "+
+		"group had been committing in this partition for %s. If either is true, the problem becomes urgent:\n"+
+		"- at once, if the same member still commits in other partitions\n"+
+		"- after %s, if members keep crashing, or several members stopped at the same time\n"+
+		"- after %s in other cases", admin.StuckAfter, admin.RhythmAfter, admin.SilentMember, admin.LongestJob),
 	Twin: "rare commits, once one was seen; commits by size; markers and aborted records; a member in another backlog; own changelogs. " +
 		"A long job and a sink that drops records are risks. So is a group without any commit, until its members have outlasted a job",
 }

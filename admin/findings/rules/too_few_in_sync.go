@@ -9,9 +9,11 @@ import (
 
 var tooFewInSync = Rule{
 	Kind: admin.Refused, topic: findTooFewInSync,
-	When: when("A partition has fewer replicas in sync than `min.insync.replicas`. Urgent. These count, too:\n" +
-		"- it lacks a replica, and that config cannot be read\n" +
-		"- it waits for a follower that cannot leave the ISR, because its leader cannot reach a quorum or the controller"),
+	When: when("A topic is reported as `refused` if a partition has fewer replicas in sync than `min.insync.replicas`, so that " +
+		"writes with `acks=all` fail. This is always urgent. kdrill also reports `refused` in these cases:\n" +
+		"- A replica is out of sync, and kdrill cannot read `min.insync.replicas`.\n" +
+		"- Writes wait for a failed follower that cannot be removed from the ISR, because the leader cannot reach a quorum " +
+		"or the controller."),
 	Twin: "a partition that lacks a spare replica",
 }
 

@@ -14,8 +14,10 @@ import (
 
 var truncated = Rule{
 	Kind: admin.Truncated, cluster: findTruncations,
-	When: when("Acknowledged records are gone. Urgent if the loss is proven. An unclean election alone is a risk, and so is a "+
-		"commit that a person may have set. The problem lasts %s, or while a group's commit is beyond the end.", admin.TruncationsKept),
+	When: when("A partition is `truncated` if acknowledged records have disappeared from it. The problem is urgent if kdrill can "+
+		"prove the loss. It is only a risk if the only sign is an unclean election, or a committed offset beyond the end of "+
+		"the log that a person may have set. kdrill shows the problem for %s, or for as long as a group's committed offset "+
+		"is beyond the end.", admin.TruncationsKept),
 	Twin: "a clean election; a topic that was created again",
 }
 

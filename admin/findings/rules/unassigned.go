@@ -16,9 +16,10 @@ const noticedByClients = 6 * time.Minute
 
 var unassigned = Rule{
 	Kind: admin.Unconsumed, group: findUnassigned,
-	When: when("A classic group assigns a subscribed partition with records to no member. Urgent after %s, unless the assignor "+
-		"is custom. If it goes to a member that does not subscribe to its topic, that is urgent after %s.",
-		noticedByClients, admin.StuckAfter),
+	When: when("A group with the classic protocol is `unread` if it subscribes to a partition that has records, but assigns that "+
+		"partition to no member. The problem becomes urgent after %s, unless the group has a custom assignor, which may "+
+		"leave partitions out on purpose. If the partition is assigned to a member that does not subscribe to its topic, "+
+		"the problem becomes urgent after %s.", noticedByClients, admin.StuckAfter),
 	Twin: "the moment between the two rounds of a cooperative rebalance; new partitions are a risk",
 }
 

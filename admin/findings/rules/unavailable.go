@@ -13,10 +13,11 @@ const electsWithin = 10 * time.Second
 
 var unavailable = Rule{
 	Kind: admin.Unavailable, cluster: findUnavailable,
-	When: when("ZooKeeper or the majority of the controllers is [doubtful or lost](faults.md#whether-a-restart-is-safe). "+
-		"Urgent if it is lost, as after %s without an answer from any controller. A console allows %s for an election. "+
-		"A silent ZooKeeper is only a risk if kdrill [may not ask the brokers](guest.md#if-zookeeper-is-closed-to-kdrill) about it.",
-		admin.MajorityLostAfter, electsWithin),
+	When: when("ZooKeeper or the KRaft controllers are `unavailable` if their quorum is [lost or in "+
+		"doubt](faults.md#whether-a-restart-is-safe). The problem is urgent if the quorum is lost, for example when no "+
+		"controller has answered for %s. The console waits %s before it reports the problem, in case the controllers are "+
+		"only electing a leader. If ZooKeeper does not answer, and kdrill [cannot safely confirm that through the "+
+		"brokers](guest.md#if-zookeeper-is-closed-to-kdrill), the problem is only a risk.", admin.MajorityLostAfter, electsWithin),
 	Twin: "an election of the controllers",
 }
 

@@ -10,8 +10,9 @@ import (
 
 var uncompacted = Rule{
 	Kind: admin.Uncompacted, cluster: findUncompacted, needsSurvey: true,
-	When: when("A compacted replica is three times as large as another replica of its partition. Two segments and the dirty " +
-		"ratio are allowed for."),
+	When: when("A broker is `uncompacted` if its log cleaner seems to have stopped. The sign is a replica of a compacted topic " +
+		"that is three times as large as another replica of the same partition. kdrill ignores a difference that two " +
+		"segments and `min.cleanable.dirty.ratio` can explain."),
 	Twin: "replicas that were rolled and cleaned at different times",
 }
 

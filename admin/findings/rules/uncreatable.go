@@ -11,7 +11,8 @@ import (
 
 var uncreatable = Rule{
 	Kind: admin.Uncreatable, cluster: findUncreatable,
-	When: when("The topic for offsets or transactions does not exist, and needs more replicas than there are brokers. Urgent for offsets."),
+	When: when("Kafka's internal topic for offsets or for transactions is `uncreatable` if it does not exist yet, and its " +
+		"replication factor is higher than the number of brokers. The problem is urgent for the topic of offsets."),
 	Twin: "a cluster on which no group has read yet; a login that may not see the topic",
 }
 

@@ -10,8 +10,8 @@ import (
 
 var undeleted = Rule{
 	Kind: admin.Undeleted, writes: findUndeleted, needsSurvey: true,
-	When: when("A timestamp lies in the future, and blocks retention. It must be ahead by more than both `retention.ms` and %s.",
-		admin.FarAhead),
+	When: when("A topic is `undeleted` if a record has a timestamp in the future, which keeps retention from deleting old records. "+
+		"The timestamp must be ahead by more than `retention.ms`, and by more than %s.", admin.FarAhead),
 	Twin: "a clock that is a little ahead",
 }
 

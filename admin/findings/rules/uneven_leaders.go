@@ -20,9 +20,11 @@ const Leaders = "leaders"
 
 var unevenLeaders = Rule{
 	Kind: admin.Skewed, cluster: findUnevenLeaders,
-	When: when("A broker leads too few partitions, in one of two ways:\n"+
-		"- other brokers lead at least half of its preferred partitions, and at least %d\n"+
-		"- it leads less than a third of the mean, and the mean is at least %d", leastDisplaced, leastMean),
+	When: when("A cluster is `skewed` if a broker leads too few partitions. Either of these signs is enough:\n"+
+		"- Other brokers lead at least half of the partitions for which this broker is the preferred leader, and these are "+
+		"at least %d partitions.\n"+
+		"- The broker leads less than a third of the mean number of partitions per broker, and that mean is at least %d.",
+		leastDisplaced, leastMean),
 	Twin: "a small cluster; services that choose their own leaders; a broker that is leaving or cordoned",
 }
 

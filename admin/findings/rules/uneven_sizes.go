@@ -18,8 +18,9 @@ const (
 
 var unevenSizes = Rule{
 	Kind: admin.Skewed, cluster: findUnevenSizes,
-	When: when("A broker stores %d times the mean of the others, or less than 1/%d of it. The difference must be at least %s. A "+
-		"larger disk may hold more.", unevenTimes, emptyTimes, human.Bytes(leastExcess)),
+	When: when("A cluster is also `skewed` if a broker stores %d times as much data as the mean of the other brokers, or less than "+
+		"1/%d of that mean. The difference must be at least %s. A broker with a larger disk may store more.",
+		unevenTimes, emptyTimes, human.Bytes(leastExcess)),
 	Twin: "a cluster with little data; a broker that is leaving or cordoned",
 }
 

@@ -17,7 +17,8 @@ const (
 
 var unmoved = Rule{
 	Kind: admin.Unmoved, cluster: findUnmoved, needsSurvey: true,
-	When: when("A move has copied nothing for %s, or has come no closer to its end for %s.", unmovedAfter, overtakenAfter),
+	When: when("A topic is also `unmoved` if a reassignment has copied nothing for %s, or has come no closer to its end for %s.",
+		unmovedAfter, overtakenAfter),
 	Twin: "a throttled move that advances; a topic that waits while its new broker copies another",
 }
 

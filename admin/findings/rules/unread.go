@@ -18,12 +18,13 @@ const briefLife = 10 * time.Minute
 
 var unread = Rule{
 	Kind: admin.Unconsumed, group: findUnread,
-	When: when("A group has no readers, and records have piled up for %s. Urgent if it had kept up for %s, and no other group "+
-		"has replaced it. The problem lasts until the next commit. Special cases:\n"+
-		"- a stuck group keeps this problem when its members leave\n"+
-		"- a group that is known to have ended within %s of its beginning is only a risk\n"+
-		"- a group that has never had members gets %s for its first commit\n"+
-		"- after %s, a group counts as abandoned",
+	When: when("A group is `unread` if it has no consumers, and records have piled up for %s. The problem is urgent if the group "+
+		"had been keeping up for %s before it stopped, and no other group has taken over its work. The problem ends with "+
+		"the group's next commit. There are some special cases:\n"+
+		"- If a group was `stuck`, and its members then leave, it is reported as `unread`.\n"+
+		"- If a group stopped within %s of its creation, it was probably an experiment, and is only a risk.\n"+
+		"- A group that has never had members gets %s for its first commit.\n"+
+		"- After %s without consumers, a group counts as abandoned.",
 		admin.UnreadAfter, admin.ServiceAfter, briefLife, admin.FirstCheckpointWithin, admin.AbandonedAfter),
 	Twin: "commits without members; a job with a known rhythm; console consumers and names with a UUID; a renamed group; mirrored offsets",
 }

@@ -9,8 +9,8 @@ import (
 
 var unwritable = Rule{
 	Kind: admin.Fragile, topic: findUnwritable,
-	When: when("A topic has fewer replicas than `min.insync.replicas`, and its brokers are older than Kafka 3.7. " +
-		"They refuse its writes. Urgent."),
+	When: when("A topic is `fragile` if it has fewer replicas than `min.insync.replicas`, on brokers older than Kafka 3.7. These " +
+		"brokers refuse every write to it with `acks=all`, so the problem is urgent."),
 	Twin: "the same topic on later brokers",
 }
 

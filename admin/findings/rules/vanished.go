@@ -9,7 +9,8 @@ import (
 
 var vanished = Rule{
 	Kind: admin.Rewound, cluster: findVanished,
-	When: when("A group has disappeared with its offsets. The problem lasts %s.", admin.RewindKept),
+	When: when("A group is also `rewound` if the whole group has disappeared, together with its offsets. kdrill shows the problem "+
+		"for %s.", admin.RewindKept),
 	Twin: "the deletion of a group whose records were piling up, before its offsets were due to expire",
 }
 

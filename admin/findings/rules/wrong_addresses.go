@@ -9,8 +9,9 @@ import (
 
 var wrongAddresses = Rule{
 	Kind: admin.Unreachable, cluster: findWrongAddresses,
-	When: when("The bootstrap address answers, but no advertised address does. Urgent, unless kdrill reaches the brokers at " +
-		"their bootstrap addresses, as with Compose. Several brokers behind one address are urgent, too."),
+	When: when("A cluster is also `unreachable` if the bootstrap address answers, but none of the addresses that the brokers " +
+		"advertise does. The problem is urgent, unless kdrill can reach each broker at a bootstrap address instead, as with " +
+		"Docker Compose. It is also urgent if several brokers advertise the same address."),
 	Twin: "a service that reaches all leaders through one address",
 }
 

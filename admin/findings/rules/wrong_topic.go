@@ -12,8 +12,9 @@ import (
 
 var wrongTopic = Rule{
 	Kind: admin.Unconsumed, cluster: findWrongTopics,
-	When: when("Members subscribe to a topic that does not exist. A topic that has never had a record counts, too, if one with a " +
-		"similar name gets records and has no group. For example, `order.v2` is similar to `Orders`."),
+	When: when("A group is also `unread` if its members seem to subscribe to the wrong topic. Either that topic does not exist, or " +
+		"it has never had a record, while a topic with a similar name gets records and has no group. For example, " +
+		"`order.v2` is similar to `Orders`."),
 	Twin: "an empty topic for retries; the next version of a topic that is still read; topics that the ACLs hide",
 }
 
