@@ -60,8 +60,8 @@ func (u Use) WriteCell() ui.Cell {
 		return ui.Cell{}
 	case !u.IsWriteKnown:
 		return unknown
-	case !u.HasRecords:
-		return ui.Cell{Text: "none", Role: themes.Dim, Order: math.MaxFloat64}
+	case !u.HasRecords: // it may have been created or emptied a moment ago, and Kafka reports neither time
+		return ui.Cell{Text: "none", Role: themes.Dim, Order: math.MaxFloat64, IsAbsent: true}
 	case u.IsWritten:
 		return ui.Cell{Text: "now", Order: u.Idle.Seconds()}
 	case u.Idle < time.Minute:

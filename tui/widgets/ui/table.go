@@ -21,6 +21,8 @@ type Cell struct {
 	Role themes.Role
 	// IsLowerLimit marks a figure that may be greater than its Order.
 	IsLowerLimit bool
+	// IsAbsent marks a figure that the row does not have. Its Order only sorts, and no comparison matches it.
+	IsAbsent bool
 	// Count is the value for filters in a column of the unit [tabular.Rank].
 	Count int32
 	// Order sorts numbers; cells with the same Order are sorted by Text. In a figure, it is the value in the unit of its column.

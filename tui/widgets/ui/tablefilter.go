@@ -150,7 +150,7 @@ func (t *Table) figure(column int, cell *Cell) (float64, match) {
 	switch {
 	case cell.Text == human.Unknown, isUnread, lacksOrder:
 		return 0, unknownMatch
-	case cell.Text == "", cell.Order < 0 && !strings.ContainsAny(cell.Text, "0123456789"): // the row has no such value
+	case cell.IsAbsent, cell.Text == "", cell.Order < 0 && !strings.ContainsAny(cell.Text, "0123456789"): // the row has no such value
 		return 0, noMatch
 	case t.Columns[column].Unit == tabular.Rank:
 		return float64(cell.Count), isMatch
