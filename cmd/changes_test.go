@@ -102,6 +102,31 @@ func TestInternalTopicsAreListedOnRequest(t *testing.T) {
 	topicsAndGroups.Expect(t, testkit.Call{Command: "topics --internal", Want: admin.OffsetsTopic}, "--bootstrap-server", address)
 }
 
+func TestAScriptSetsNoTinyRetentionWithoutItsUnit(t *testing.T) {
+	newComputer(t)
+	client, address := testkit.Orders(t)
+	const alter, advice = "topic alter orders --config ", "A number without a unit means "
+	topicsAndGroups.Expect(t, testkit.Call{Command: alter + "retention.ms=3", Fails: advice}, "--bootstrap-server", address)
+	if err := client.ProduceSync(t.Context(), kgo.StringRecord("tea")).FirstErr(); err != nil {
+		t.Fatal(err)
+	}
+	for _, call := range []testkit.Call{
+		{Command: alter + "retention.ms=3", Fails: advice + "milliseconds: write the unit, as in 3d or 3ms"},
+		{Command: alter + "retention.ms=0", Fails: advice},
+		{Command: alter + "retention.ms=604800", Fails: advice},
+		{Command: alter + "retention.bytes=10", Fails: advice + "bytes"},
+		{Command: "topic describe orders -o json", Want: `"configs":{}`},
+		{Command: alter + "retention.ms=86400000", Want: "altered"},
+		{Command: alter + "retention.ms=60000", Want: "altered"},
+		{Command: alter + "retention.ms=1000 --yes", Want: "altered"},
+		{Command: alter + "retention.ms=3ms", Want: "altered"},
+		{Command: alter + "retention.ms=500", Want: "altered"}, // longer than before
+		{Command: alter + "retention.bytes=10B", Want: "altered"},
+	} {
+		topicsAndGroups.Expect(t, call, "--bootstrap-server", address)
+	}
+}
+
 func TestDeletedConfigsAreAListOfKnownNames(t *testing.T) {
 	newComputer(t)
 	_, address := testkit.Orders(t)

@@ -99,7 +99,10 @@ func (o AlterConfigs) judgeTopic(s *admin.Snapshot, t *admin.Topic, c configChan
 		return warning
 	}
 	effect := effectOf(c.name, c.before, c.after)
-	_, isAskedFor := o.Set[c.name]
+	typed, isAskedFor := o.Set[c.name]
+	if effect.Harm != "" && mayLackUnit(c.name, typed) {
+		return withUnitAdvice(effect, c.name, typed) // also in an empty topic, whose next records would be deleted
+	}
 	deletesByRetention := c.name == retentionMS || c.name == retentionBytes
 	if c.name == cleanupPolicy && beginsDeletion(c.before, c.after) {
 		deletesByRetention = strings.Contains(c.before, "compact") || !strings.Contains(c.after, "compact")
@@ -112,6 +115,32 @@ func (o AlterConfigs) judgeTopic(s *admin.Snapshot, t *admin.Topic, c configChan
 	if isAskedFor || (deletesByRetention && keepsAll) {
 		effect.Harm = ""
 	}
+	return effect
+}
+
+// mayLackUnit reports whether a retention limit was probably meant in a larger unit than Kafka's milliseconds or bytes.
+//
+// A short time that is meant in milliseconds is usually a whole number of minutes, such as 300000. Days, hours and seconds, such as 3,
+// 168 and 604800, are not. 0 is often meant as no limit.
+func mayLackUnit(name, typed string) bool {
+	n, err := strconv.ParseInt(strings.TrimSpace(typed), 10, 64)
+	switch {
+	case err != nil || n < 0:
+		return false
+	case name == retentionMS:
+		return n == 0 || (n < time.Hour.Milliseconds() && n%time.Minute.Milliseconds() != 0)
+	}
+	return name == retentionBytes && n < 1000
+}
+
+// withUnitAdvice adds how to write a limit for which [mayLackUnit] is true.
+func withUnitAdvice(effect Consequence, name, typed string) Consequence {
+	unit, small, large := "milliseconds", "ms", "3d"
+	if name == retentionBytes {
+		unit, small, large = "bytes", "B", "10GB"
+	}
+	const text = " A number without a unit means %s: write the unit, as in %s or %s."
+	effect.Text += fmt.Sprintf(text, unit, large, strings.TrimSpace(typed)+small)
 	return effect
 }
 
@@ -136,6 +165,9 @@ func (o AlterConfigs) judgeBroker(c configChange) (effect Consequence) {
 		}
 		if effect = effectOf(topic, c.before, c.after); effect.Text != "" {
 			effect.Text = "In topics without their own " + topic + ": " + effect.Text
+		}
+		if effect.Harm != "" && mayLackUnit(topic, o.Set[c.name]) {
+			return withUnitAdvice(effect, topic, o.Set[c.name])
 		}
 		if topic == cleanupPolicy {
 			return effect // it names neither the retention of these topics, nor their writers without keys

@@ -78,6 +78,15 @@ func TestTheEffectOfARemovedOrChangedConfigOfABroker(t *testing.T) {
 	}
 }
 
+func TestATinyDefaultRetentionNeedsItsUnit(t *testing.T) {
+	for typed, want := range map[string]Harm{"3": LosesData, "3ms": "", "3d": "", "-1": ""} {
+		plan, err := AlterConfigs{Broker: "1", Set: map[string]string{"log.retention.ms": typed}}.Plan(nil)
+		if got := firstHarm(plan); got != want || err != nil {
+			t.Errorf("log.retention.ms=%s: got the harm %q and %v, want %q", typed, got, err, want)
+		}
+	}
+}
+
 // snapshotAfter returns the snapshot that events have built.
 func snapshotAfter(t *testing.T, events ...any) *admin.Snapshot {
 	s := &scene{t: t}
