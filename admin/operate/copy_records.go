@@ -36,7 +36,7 @@ type CopyRecords struct {
 
 	KeepPartitions bool // also if the target has another number of partitions
 	SkipValidation bool // write a new value even if it breaks its JSON Schema
-	AcceptsHarm    bool // keep the ids of schemas if the registry of one cluster is unknown
+	KeepSchemaIDs  bool // keep the ids of schemas if the registry of one cluster is unknown
 
 	until   records.Place // the end of the dead letters that the plan has counted
 	counted bool          // the plan has shown the number of matches, so its check does not read the topic again
@@ -68,6 +68,9 @@ func (o CopyRecords) Line() shell.Line {
 	}
 	if o.KeepPartitions {
 		line = line.Add("--keep-partitions")
+	}
+	if o.KeepSchemaIDs {
+		line = line.Add("--keep-schema-ids")
 	}
 	if o.SkipValidation {
 		line = line.Add("--skip-validation")
@@ -280,7 +283,7 @@ func (o CopyRecords) DryRun(ctx context.Context, from, to *kclient.Client, tell,
 
 // translator returns the function that gives a record the schema ids of the target cluster, or nil if they are the same.
 func (o CopyRecords) translator(from, to *kclient.Client, writes bool, warn func(string)) records.Translate {
-	t := &schemas.Translator{From: recordio.Decoder(from), To: recordio.Decoder(to), KeepsIDs: o.AcceptsHarm}
+	t := &schemas.Translator{From: recordio.Decoder(from), To: recordio.Decoder(to), KeepsIDs: o.KeepSchemaIDs}
 	if !t.IsNeeded() {
 		return nil
 	}
@@ -300,7 +303,7 @@ func (o CopyRecords) translator(from, to *kclient.Client, writes bool, warn func
 	return func(ctx context.Context, r *records.Record, topic string) error {
 		err := t.Translate(ctx, r, topic)
 		if _, isUnknown := errors.AsType[schemas.UnknownRegistryError](err); isUnknown {
-			return fmt.Errorf("%w: give both contexts their --registry, or keep the ids with --yes", err)
+			return fmt.Errorf("%w: give both contexts their --registry, or copy the ids unchanged with --keep-schema-ids", err)
 		}
 		return inTarget(err)
 	}

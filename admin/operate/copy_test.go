@@ -117,9 +117,9 @@ func TestACopyKeepsNoIDBesideAnUnknownRegistry(t *testing.T) {
 		if !strings.Contains(fmt.Sprint(err), "the "+side+" is unknown: give both contexts their --registry") {
 			t.Errorf("without the registry of the %s: got %v", side, err)
 		}
-		o.AcceptsHarm = true
+		o.KeepSchemaIDs = true
 		if done, err := o.Copy(t.Context(), ends[0], ends[1], ignore, ignore); err != nil || done.Count() != 1 {
-			t.Errorf("with --yes: copied %d records, %v", done.Count(), err)
+			t.Errorf("with --keep-schema-ids: copied %d records, %v", done.Count(), err)
 		}
 	}
 }

@@ -96,6 +96,8 @@ If a record that matches the filters is left out, the status is 4.
 	flags.StringVar(&o.Resume, "resume", "", "continue a failed copy with the range in its error message, such as 0:15,1:14..0:90,1:87")
 	flags.BoolVar(&o.Create, "create", false, "create missing topics with the partitions and configs of FROM, and missing subjects")
 	flags.BoolVar(&o.KeepPartitions, "keep-partitions", false, "keep the partition of each record even if the target has more partitions")
+	flags.BoolVar(&o.KeepSchemaIDs, "keep-schema-ids", false,
+		"copy schema ids unchanged if only one of the two clusters has a known registry; the ids may mean other schemas in the target")
 	flags.BoolVar(&o.SkipValidation, "skip-validation", false, "write the result of --value even if it breaks its JSON Schema")
 	flags.BoolVar(&o.Back, "back", false, "send dead letters back to their original topics")
 	flags.BoolVarP(&f.Yes, "yes", "y", false, "do not ask for confirmation")
@@ -133,7 +135,6 @@ func sendBack(ctx context.Context, a *cli.App, client *kclient.Client, o operate
 
 // copyTo copies records to the cluster of a. A dry run counts them.
 func copyTo(ctx context.Context, a *cli.App, from, to *kclient.Client, o operate.CopyRecords, f cli.ChangeFlags) error {
-	o.AcceptsHarm = f.Yes
 	p := cli.Proposal[operate.CopyRecords]{Operation: o, IsRoutine: true, Ask: a.AskToContinue(ctx), Allowed: to.Config().Allowed}
 	p.Preview = func(o operate.CopyRecords) (operate.Plan, error) { return o.PlanBetween(ctx, from, to) }
 	p.Do = func(o operate.CopyRecords) error {
