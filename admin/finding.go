@@ -31,20 +31,20 @@ const (
 type Finding struct {
 	Kind    FindingKind `json:"kind"`    // such as stuck or fragile
 	Subject string      `json:"subject"` // the topic, group or node
-	// Urgent is false for a risk, and for evidence that a healthy application can also produce.
+	// Urgent is true if records are lost or work has stopped. It is false for a risk, or if a healthy application could look the same.
 	Urgent   bool      `json:"urgent"`
-	Since    time.Time `json:"since"`            // its beginning, or when it was first observed
-	Summary  string    `json:"summary"`          // one line that follows the subject
-	Evidence []string  `json:"evidence"`         // sentences
+	Since    time.Time `json:"since"`            // when the problem began, or when kdrill first saw it
+	Summary  string    `json:"summary"`          // the problem in one line, without the subject
+	Evidence []string  `json:"evidence"`         // sentences with the facts that show the problem
 	Advice   string    `json:"advice"`           // a sentence about what helps
-	Record   *Position `json:"record,omitempty"` // where it happens, nil if it concerns no single partition
+	Record   *Position `json:"record,omitempty"` // the place of the problem, nil unless it is in a single partition
 	Remedy   Remedy    `json:"-"`                // empty if kdrill has no operation for it
 
 	TransactionalID string `json:"transactional_id,omitempty"` // the owner of an open transaction, if it is known
-	CausedBy        string `json:"caused_by,omitempty"`        // the key of the finding that explains this one
+	CausedBy        string `json:"caused_by,omitempty"`        // the KIND:SUBJECT of the problem that causes this one
 
-	SinceKind     BeginningKind `json:"since_kind,omitempty"`    // observed, inferred, or before if it had begun by Since
-	SinceEarliest time.Time     `json:"since_earliest,omitzero"` // set if it began between this time and Since
+	SinceKind     BeginningKind `json:"since_kind,omitempty"`    // observed, inferred, or before (Since is only the latest possible time)
+	SinceEarliest time.Time     `json:"since_earliest,omitzero"` // if set, the problem began between this time and Since
 
 	// Stopped reports that work stands still. In a risk, a healthy application may explain that.
 	Stopped bool `json:"-"`

@@ -22,20 +22,21 @@ type Group struct {
 	Protocol string `json:"protocol"` // assignment strategy
 	// Classic groups have no epochs.
 	Epoch           int32        `json:"epoch,omitempty"`            // grows with every change of members or subscriptions
-	AssignmentEpoch int32        `json:"assignment_epoch,omitempty"` // reaches Epoch when the partitions are assigned
+	AssignmentEpoch int32        `json:"assignment_epoch,omitempty"` // equals Epoch once the new assignment is computed
 	Coordinator     int32        `json:"coordinator"`                // broker id, -1 unknown
-	Members         []Member     `json:"members"`                    // empty or nil if it has none, or with Error
+	Members         []Member     `json:"members"`                    // empty or nil if the group has no members, or if Error is set
 	Partitions      []GroupLag   `json:"partitions"`                 // by topic, then partition
 	Lag             int64        `json:"lag"`                        // sum over all partitions, -1 unknown
-	At              time.Time    `json:"at,omitzero"`                // when it was read
+	At              time.Time    `json:"at,omitzero"`                // when kdrill read the group
 	Trend           Trend        `json:"trend,omitzero"`             // trend of the lag, while it is observed
 	Error           string       `json:"error,omitempty"`            // why its members or offsets are unknown
 	PerSecond       float64      `json:"records_per_second"`         // consumed records per second, -1 unknown
-	BehindMS        int64        `json:"behind_ms"`                  // the longest wait of an unread record; -1 unknown
-	Missed          int64        `json:"missed"`                     // offsets that were deleted before their commit, -1 unknown
+	BehindMS        int64        `json:"behind_ms"`                  // age of the oldest unread record in milliseconds, -1 unknown
+	Missed          int64        `json:"missed"`                     // records deleted before the group committed them, -1 unknown
 	History         GroupHistory `json:"-"`
 
-	// MaybeUnread counts the records beyond Lag in partitions without a commit. A member that begins at the latest offset skips them.
+	// MaybeUnread counts the records that Lag leaves out, in partitions where the group has never committed. A member that begins at
+	// the latest offset skips these records.
 	MaybeUnread int64 `json:"maybe_unread,omitempty"`
 	// IsStandalone reports that the group has no protocol type: no member has ever joined it. Its offsets come from consumers that
 	// call assign(), or from a tool.
@@ -241,9 +242,9 @@ type Member struct {
 	ClientID   string             `json:"client_id"`             // its client.id
 	Host       string             `json:"host"`                  // its address, as the broker sees it
 	InstanceID string             `json:"instance_id,omitempty"` // the group.instance.id of a static member
-	Assigned   map[string][]int32 `json:"assigned"`              // topic to partitions
-	Target     map[string][]int32 `json:"target,omitempty"`      // its final assignment, if the broker assigns partitions
-	Epoch      int32              `json:"epoch,omitempty"`       // of its assignment; lower than the group's while partitions move
+	Assigned   map[string][]int32 `json:"assigned"`              // the member's partition numbers, by topic
+	Target     map[string][]int32 `json:"target,omitempty"`      // the partitions that it will have after the rebalance (KIP-848)
+	Epoch      int32              `json:"epoch,omitempty"`       // the member's epoch; below the group's until it has rebalanced
 	Standby    []string           `json:"standby,omitempty"`     // Kafka Streams tasks for which it keeps a copy of the state
 
 	// Subscribed lists the topics that a member of a classic group has asked for. It is empty if they are unknown.
@@ -276,7 +277,7 @@ func (m *Member) Ignores(topic string) bool {
 type GroupLag struct {
 	Topic     string    `json:"topic"`     // the name of the topic
 	Partition int32     `json:"partition"` // the number of the partition
-	Committed int64     `json:"committed"` // -1 if no offset is committed
+	Committed int64     `json:"committed"` // the committed offset, -1 if there is none
 	End       int64     `json:"end"`       // the end of the partition, -1 unknown
 	Lag       int64     `json:"lag"`       // unread records; -1 unknown; negative if the committed offset is beyond the end
 	Gone      bool      `json:"-"`         // the topic no longer exists
@@ -289,7 +290,7 @@ type GroupLag struct {
 	// BehindMS is how long the oldest unread record has waited, in milliseconds: 0 if there is none, -1 unknown.
 	BehindMS int64 `json:"behind_ms"`
 	// Missed includes Passed.
-	Missed int64 `json:"missed"` // offsets that were deleted before their commit, -1 unknown
+	Missed int64 `json:"missed"` // records deleted before the group committed them, -1 unknown
 	// Passed counts the deleted offsets that the group has jumped over lately, the last ones at PassedAt.
 	Passed   int64     `json:"-"`
 	PassedAt time.Time `json:"-"`
@@ -301,8 +302,8 @@ type GroupLag struct {
 
 	// Uncommitted counts the records that have arrived while a member had the partition, before its first commit. They are part of
 	// the group's lag, although Lag is -1. MaybeUnread counts the other records of such a partition.
-	Uncommitted int64 `json:"uncommitted,omitempty"`  // records that arrived for a member before its first commit
-	MaybeUnread int64 `json:"maybe_unread,omitempty"` // the other records of a partition without a commit
+	Uncommitted int64 `json:"uncommitted,omitempty"`  // without a commit: records that arrived while a member had the partition
+	MaybeUnread int64 `json:"maybe_unread,omitempty"` // without a commit: the records that Uncommitted does not count
 	// EmptyUntil is the end of the offsets from Committed on that were seen to hold only markers and aborted records, or 0.
 	EmptyUntil int64 `json:"-"`
 

@@ -88,8 +88,8 @@ func (s *Snapshot) RecallMinISR(t *Topic, recorded *Snapshot) *Topic {
 // Eligible lists the replicas that may lead a partition although they are not in sync (KIP-966). They left the isr when
 // it was smaller than min.insync.replicas, so they have all records that acks=all has acknowledged.
 type Eligible struct {
-	Replicas []int32 `json:"replicas"` // those that may lead without a loss of records
-	// LastLeader is the last leader, or -1 while the partition has one. It may lead again once no replica is eligible.
+	Replicas []int32 `json:"replicas"` // the replicas that can become leader without a loss of records
+	// LastLeader is the broker that last led the partition, or -1 while there is a leader. Kafka may elect it if no replica is eligible.
 	LastLeader int32 `json:"last_leader"`
 }
 

@@ -237,8 +237,8 @@ func (s *Snapshot) Versions() []string {
 // Topic is one topic with its partitions.
 type Topic struct {
 	Name       string      `json:"name"`         // the name of the topic
-	ID         string      `json:"id,omitempty"` // 22 characters of URL-safe base64
-	Internal   bool        `json:"internal"`     // it belongs to Kafka itself
+	ID         string      `json:"id,omitempty"` // the topic id, as 22 characters of URL-safe base64
+	Internal   bool        `json:"internal"`     // whether this is one of Kafka's own topics
 	Partitions []Partition `json:"partitions"`   // by id
 	// Configs has the settings that differ from the default, nil until read.
 	Configs map[string]string `json:"configs,omitempty"`
@@ -268,16 +268,16 @@ type Partition struct {
 	ID              int32     `json:"id"`                 // the number of the partition
 	Leader          int32     `json:"leader"`             // broker id, -1 while offline
 	LeaderEpoch     int32     `json:"leader_epoch"`       // grows with each election
-	ControllerEpoch int32     `json:"controller_epoch"`   // of the last election, -1 unknown
-	PartitionEpoch  int32     `json:"partition_epoch"`    // version of its state znode, -1 unknown
+	ControllerEpoch int32     `json:"controller_epoch"`   // the controller's epoch at the last election, -1 unknown
+	PartitionEpoch  int32     `json:"partition_epoch"`    // the version of the partition's state znode, -1 unknown
 	Adding          int32     `json:"adding,omitempty"`   // number of replicas that a move adds
 	Replicas        []int32   `json:"replicas"`           // broker ids, the preferred leader first
 	ISR             []int32   `json:"isr"`                // the replicas that are in sync
-	Eligible        *Eligible `json:"eligible,omitempty"` // for Kafka 4 with too few replicas in sync, nil if unknown
+	Eligible        *Eligible `json:"eligible,omitempty"` // eligible leader replicas (Kafka 4), if too few are in sync; nil if unknown
 	ChangedAt       time.Time `json:"changed_at"`         // last change of leader or isr, recorded by the cluster or derived from a lost broker; zero unknown
 	Start           int64     `json:"start"`              // log start offset, -1 unknown
 	End             int64     `json:"end"`                // high watermark, -1 unknown
-	Size            int64     `json:"size"`               // bytes on its leader, -1 unknown
+	Size            int64     `json:"size"`               // size of the leader's replica in bytes, -1 unknown
 	PerSecond       float64   `json:"records_per_second"` // appended records per second, -1 unknown
 
 	StartEpoch  int32 `json:"-"` // the leader epoch in which the record at Start was written, 0 if it is unknown

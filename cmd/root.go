@@ -200,8 +200,8 @@ func addReadConfigs(root *cobra.Command) {
 	for _, name := range repeatedCommands {
 		if c, _, err := root.Find(strings.Fields(name)); err == nil {
 			c.Flags().Bool(cli.ReadConfigsFlag, false,
-				"read topic configs even in a script's first call, when kdrill cannot reach ZooKeeper; "+
-					"if ZooKeeper is down, each call blocks a broker's thread")
+				"read topic configs even where kdrill skips them: in a script with an empty state folder and no access to ZooKeeper; "+
+					"while ZooKeeper is down, each such run blocks a thread of a broker")
 		}
 	}
 }

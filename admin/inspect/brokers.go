@@ -30,22 +30,23 @@ type Broker struct {
 	Address  string `json:"address"`           // host:port, empty if unknown
 	Rack     string `json:"rack,omitempty"`    // its broker.rack
 	Version  string `json:"version,omitempty"` // its release of Kafka, such as 4.1
-	Serves   bool   `json:"serves"`            // it is a member of the cluster, and answers
-	Leads    int    `json:"leads"`             // the partitions that it leads, -1 unknown
-	Replicas int    `json:"replicas"`          // the replicas that it has, -1 unknown
+	Serves   bool   `json:"serves"`            // whether the broker is a member of the cluster, and answers
+	Leads    int    `json:"leads"`             // the number of partitions that the broker leads, -1 unknown
+	Replicas int    `json:"replicas"`          // the number of replicas on the broker, -1 unknown
 	// Lacking are the partitions that are under-replicated because this broker is down or behind.
 	Lacking []string `json:"lacking"`
-	// Needed are the partitions that would have no leader or too few replicas in sync without this broker, while another
-	// replica is missing. A rolling restart waits until there are none. It is nil if the topics are unknown.
+	// Needed are the partitions that already lack another replica, and would have no leader or too few replicas in sync without this
+	// broker. A rolling restart waits until this list is empty. The list is nil if the topics are unknown.
 	Needed []string `json:"needed"`
-	// Cost is the effect of stopping the broker now, also on partitions that lack no replica. It is nil if the broker does
-	// not serve, or if the topics are unknown.
+	// Cost is the effect on all partitions of stopping the broker now, as numbers of partitions. It is nil if the broker does not
+	// serve, or if the topics are unknown.
 	Cost *predict.Cost `json:"cost"`
-	// Unreplicated are its topics with one replica, which go offline with it. Like Cost, it leaves out the muted ones.
+	// Unreplicated are the topics with one replica that would go offline with this broker. Muted topics are left out, here and in Cost.
 	Unreplicated []string `json:"unreplicated,omitempty"`
-	// NoFailover is the reason why the cluster cannot replace the broker now, or why that is unknown. It is empty if it can.
+	// NoFailover is the reason why other brokers could not take over from this broker now, or why that is unknown. It is empty if
+	// they could.
 	NoFailover string `json:"no_failover,omitempty"`
-	// MayHaveHidden reports that the user may not see all topics, so that Needed and Cost may be too small.
+	// MayHaveHidden reports that the login might lack the permission to see some topics, so Needed and Cost may be incomplete.
 	MayHaveHidden bool `json:"may_have_hidden_topics,omitempty"`
 	// Leaving reports whether the user has begun to retire the broker.
 	Leaving bool `json:"leaving,omitempty"`

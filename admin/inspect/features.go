@@ -19,10 +19,10 @@ type Features struct{}
 // Feature is a feature of the cluster. Brokers must support its level before an upgrade can finalize it.
 type Feature struct {
 	Name string `json:"name"` // such as metadata.version
-	// Level is what the whole cluster uses, 0 if the feature is off.
+	// Level is the level that the cluster uses, 0 if the feature is off.
 	Level int16 `json:"level"`
 	Min   int16 `json:"min"` // the lowest level that all answering brokers support
-	Max   int16 `json:"max"` // the highest such level
+	Max   int16 `json:"max"` // the highest level that all answering brokers support
 }
 
 // Read implements Page.

@@ -32,10 +32,10 @@ type Transaction struct {
 	State       string   `json:"state"`            // in Kafka's words, such as Ongoing or CompleteCommit
 	Coordinator int32    `json:"coordinator"`      // broker id
 	ProducerID  int64    `json:"producer_id"`      // the id that the coordinator has assigned
-	Epoch       int16    `json:"epoch"`            // of the producer, -1 if unknown
-	Timeout     int64    `json:"timeout"`          // ms, -1 if unknown
-	StartedAt   int64    `json:"started"`          // ms since 1970, -1 if none is open
-	Partitions  []string `json:"partitions"`       // those of the open transaction
+	Epoch       int16    `json:"epoch"`            // the producer's epoch, -1 if unknown
+	Timeout     int64    `json:"timeout"`          // the transaction timeout in ms, -1 if unknown
+	StartedAt   int64    `json:"started"`          // start of the open transaction in ms since 1970, -1 if none is open
+	Partitions  []string `json:"partitions"`       // the partitions of the open transaction
 
 	age time.Duration // of an open transaction, -1 for none
 }

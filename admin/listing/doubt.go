@@ -10,7 +10,7 @@ import (
 // Doubt is something that cannot be judged.
 type Doubt struct {
 	Subject string `json:"subject,omitempty"` // empty if the reason names no single subject
-	Reason  string `json:"reason"`            // a sentence
+	Reason  string `json:"reason"`            // why the problem could not be ruled out
 }
 
 // AllDoubts returns what cannot be judged, with an entry for each subject.

@@ -157,13 +157,13 @@ func (l *Loss) elect(t *admin.Topic, p *admin.Partition) int32 {
 
 // Cost counts the partitions that a loss affects, including those of internal topics.
 type Cost struct {
-	Offline      int `json:"offline"`                 // partitions that lose their leader
-	NoWrites     int `json:"no_writes"`               // they keep a leader, but refuse writes with acks=all
-	Unknown      int `json:"unknown"`                 // partitions whose fate is unknown
-	Moves        int `json:"moves"`                   // they get another leader, whether or not they accept writes
-	Internal     int `json:"internal"`                // the part of Offline and NoWrites in internal topics
+	Offline      int `json:"offline"`                 // partitions that would be left without a leader
+	NoWrites     int `json:"no_writes"`               // partitions that would have a leader, but refuse writes with acks=all
+	Unknown      int `json:"unknown"`                 // partitions for which kdrill cannot predict the effect
+	Moves        int `json:"moves"`                   // partitions that would get another leader, even if they then refuse writes
+	Internal     int `json:"internal"`                // how many of Offline and NoWrites belong to internal topics
 	LosesRecords int `json:"loses_records,omitempty"` // partitions whose next leader lacks records
-	// Worst is a partition with the worst fate, of the user's own topics if possible. It is only set if the loss harms.
+	// Worst is one of the worst affected partitions, preferably not of an internal topic. It is set only if a partition would be harmed.
 	Worst admin.TopicPartition `json:"worst,omitzero"`
 
 	worst int // rank of Worst

@@ -27,10 +27,14 @@ func NewACL(a *cli.App) *cobra.Command {
 type ruleOptions struct{ access.Options }
 
 func (o *ruleOptions) flags(c *cobra.Command) {
-	c.Flags().StringArrayVar(&o.Allowed, "allow-principal", nil, "who may do it, such as User:ann, or 'User:*' for everyone; may be repeated")
-	c.Flags().StringArrayVar(&o.Denied, "deny-principal", nil, "who may not do it, whatever other rules allow; may be repeated")
-	c.Flags().StringArrayVar(&o.AllowHosts, "allow-host", nil, "address from which it is allowed (default: any); may be repeated")
-	c.Flags().StringArrayVar(&o.DenyHosts, "deny-host", nil, "address from which it is denied (default: any); may be repeated")
+	c.Flags().StringArrayVar(&o.Allowed, "allow-principal", nil,
+		"user that is allowed the operation, such as User:ann, or 'User:*' for everyone; may be repeated")
+	c.Flags().StringArrayVar(&o.Denied, "deny-principal", nil,
+		"user that is denied the operation, even if other rules allow it; may be repeated")
+	c.Flags().StringArrayVar(&o.AllowHosts, "allow-host", nil,
+		"client address from which the operation is allowed (default: any); may be repeated")
+	c.Flags().StringArrayVar(&o.DenyHosts, "deny-host", nil,
+		"client address from which the operation is denied (default: any); may be repeated")
 	c.Flags().BoolVar(&o.Producer, "producer", false, "the operations that a producer needs: Write, Describe and Create for topics, Write and Describe for transactional ids")
 	c.Flags().BoolVar(&o.Consumer, "consumer", false, "the operations that a consumer needs: Read and Describe for topics, Read for groups")
 	c.Flags().BoolVar(&o.Idempotent, "idempotent", false, "with --producer: also IdempotentWrite for the cluster, which brokers before Kafka 2.8 require")

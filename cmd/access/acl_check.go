@@ -23,15 +23,15 @@ func newACLCheck(a *cli.App) *cobra.Command {
 
 Without --operation, this checks all operations. Without a resource, it lists everything that the rules allow or deny to the user.
 
-The answer follows the rules of Apache's authorizers: a denial is stronger than any permission, and Read, Write, Delete and Alter include Describe. Kafka
-does not show who is a super user, so a "no" mentions that exception if there are super users. With one --operation and one resource, the exit status is 1
-unless the answer is yes.`,
+The answer follows the rules of Apache's authorizers: a denial is stronger than any permission, and Read, Write, Delete and Alter
+include Describe. Super users may do everything, but Kafka does not show who they are, so a "no" does not hold for them. With one
+--operation and one resource, the exit status is 1 unless the answer is yes.`,
 		Example: "  kdrill acl check --principal User:ann --operation Read --topic orders\n  kdrill acl check --principal User:ann",
 		Args:    ruleArgs,
 	}
 	c.Flags().StringVar(&principal, "principal", "", "the user, such as User:ann")
 	c.Flags().StringArrayVar(&operations, "operation", nil, "operation, such as Read; may be repeated")
-	c.Flags().StringVar(&host, "host", "", "address of the client (default: any that no rule names)")
+	c.Flags().StringVar(&host, "host", "", "address of the client (default: an address that no rule names)")
 	targetFlags(c, &t)
 	c.RunE = func(c *cobra.Command, _ []string) (err error) {
 		if principal == "" {

@@ -42,7 +42,9 @@ func (f *ruleFilter) flags(c *cobra.Command, pattern string) {
 	c.Flags().StringArrayVar(&f.Hosts, "host", nil, "only rules for this host; may be repeated")
 	c.Flags().StringArrayVar(&f.Operations, "operation", nil, "only rules for this operation, such as Read; may be repeated")
 	targetFlags(c, &f.Targets)
-	c.Flags().StringVar(&f.Pattern, "resource-pattern-type", pattern, "which rules belong to a name: literal or prefixed (with this name and pattern), any (with this name), match (all that apply to it)")
+	c.Flags().StringVar(&f.Pattern, "resource-pattern-type", pattern,
+		"how a resource name selects rules: literal or prefixed (rules of that type with exactly this name), any (both types), match "+
+			"(every rule that applies to the name)")
 }
 
 // read checks the flags.

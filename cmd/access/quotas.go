@@ -15,7 +15,7 @@ func NewQuotas(lister cli.Lister) *cobra.Command {
 		Short: "List the quotas of users, client ids and addresses",
 		Long: "List the quotas of users, client ids and addresses. They apply to each broker.\n\n" +
 			"A limit in brackets, such as (1.0 MB/s), is inherited from another quota. " +
-			"A limit that another quota overrides is followed by the limit in force.\n\n" +
+			"If another quota overrides a limit, the list shows both: first the overridden limit, then the one that applies.\n\n" +
 			"With --user, --client or --ip, this shows the limits that apply to such a client, and which quota sets them.",
 		Example: "  kdrill quotas\n  kdrill quotas --user ann --client billing",
 		Args:    cli.NoArgs,

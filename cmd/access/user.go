@@ -40,9 +40,10 @@ func newUserSet(a *cli.App) *cobra.Command {
 		Use:   "set USER",
 		Short: "Create a user that logs in with SCRAM, or change its password",
 		Long: "Create a user that logs in with SCRAM, or change its password.\n\n" +
-			"In a terminal, kdrill asks for the password. In a script, it reads the password from the first line of standard input or of --password-file. It cannot be an\n" +
-			"argument, because other users of the computer can see the arguments of a command.\n\n" +
-			"The old password stops working: every mechanism that the user already has gets the new one, also with --mechanism.",
+			"In a terminal, kdrill asks for the password. In a script, it reads the password from the first line of standard input or " +
+			"of --password-file. The password cannot be an argument, because other users of the computer can see the arguments of a " +
+			"command.\n\n" +
+			"The new password replaces the old one for every SCRAM mechanism that the user has, even if --mechanism names only one.",
 		Example: "  kdrill user set ann\n  kdrill user set ann --password-file ann.txt",
 		Args:    cli.OneArg("name of the user"),
 		RunE: func(c *cobra.Command, args []string) (err error) {

@@ -27,10 +27,11 @@ func newBrokerRetire(a *cli.App) *cobra.Command {
 		Use:   "retire BROKER…",
 		Short: "Move all replicas off brokers, and take them out of the cluster for good",
 		Long: "Move all replicas off brokers, and take them out of the cluster for good.\n\n" +
-			"kdrill cordons a broker (since Kafka 4.3), moves its replicas, checks that none is left, stops it, and unregisters it in\n" +
-			"KRaft mode. A local broker is then deleted. Nothing changes if the other brokers are too few, or lack room or racks.\n\n" +
+			"kdrill first cordons the broker, so that it gets no new replicas (since Kafka 4.3). It then moves the broker's replicas " +
+			"away, stops the broker, and in KRaft mode unregisters it. A local broker is also deleted. Nothing changes if the " +
+			"remaining brokers are too few, or have too little disk space or too few racks.\n\n" +
 			"In a cluster that kdrill did not start, stop the empty broker yourself, and repeat the command to finish.\n" +
-			"The same command continues after an interruption.",
+			"After an interruption, also repeat the command.",
 		Example: "  kdrill broker retire broker-3\n" +
 			"  kdrill broker retire broker-5 broker-6 --throttle 50MB\n" +
 			"  kdrill broker retire broker-3 --cancel",
@@ -48,7 +49,8 @@ func newBrokerRetire(a *cli.App) *cobra.Command {
 	c.Flags().StringVar(&f.throttle, "throttle", "", "maximum replication traffic of each broker per second, such as 50MB")
 	c.Flags().StringVar(&f.diskLimit, "disk-limit", "", "fill no disk beyond this percentage, also during the moves (default 85)")
 	cli.MovesPerBroker(c, &f.movesPerBroker)
-	c.Flags().BoolVar(&f.cancel, "cancel", false, "keep a leaving broker, and remove its cordon; moved replicas do not return")
+	c.Flags().BoolVar(&f.cancel, "cancel", false,
+		"cancel the retirement, and remove the broker's cordon; replicas that have moved stay where they are")
 	return f.Define(c)
 }
 

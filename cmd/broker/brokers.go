@@ -11,7 +11,7 @@ import (
 func NewBrokers(a *cli.App) *cobra.Command {
 	return &cobra.Command{
 		Use:   "brokers",
-		Short: "List the brokers: which partitions lack them, and which broker can be restarted now",
+		Short: "List the brokers, the partitions in which each is out of sync, and whether it is safe to restart",
 		Args:  cli.NoArgs,
 		RunE: func(c *cobra.Command, _ []string) error {
 			return a.WithStatusClient(c.Context(), func(client *kclient.Client) error {

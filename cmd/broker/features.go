@@ -85,5 +85,5 @@ func newFeaturesDisable(changer cli.Changer) *cobra.Command {
 }
 
 func unsafeDowngrade(c *cobra.Command, o *operate.UpdateFeatures) {
-	c.Flags().BoolVar(&o.Unsafe, "unsafe", false, "also if the cluster loses metadata that the lower level cannot store")
+	c.Flags().BoolVar(&o.Unsafe, "unsafe", false, "proceed even if the cluster loses metadata that the lower level cannot store")
 }

@@ -12,7 +12,7 @@ import (
 func (conn *Connection) AddFormat(flags *pflag.FlagSet) {
 	flags.StringVar(&conn.Format.Schema, "schema", "", "file with the schema of the values: .proto, .avsc or a descriptor set; "+
 		`"protobuf" shows Protobuf by field numbers, "glue" requests schemas from AWS Glue, `+
-		`"none" ignores the schema of the context`)
+		`"none" ignores a schema that was saved with "kdrill context add"`)
 	flags.StringVar(&conn.Format.Message, "message", "", "Protobuf message of the values, if the file of --schema has several")
 	flags.StringVar(&conn.Format.Decoder, "decoder", "",
 		"shell command that converts values to JSON, a line for each record; see docs/records.md")

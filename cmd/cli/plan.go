@@ -28,7 +28,7 @@ func DryRun(c *cobra.Command, dry *bool) {
 // AddConfirmTimeout adds the flag --timeout to a command whose change waits until the brokers report it, and returns the command.
 func AddConfirmTimeout(a *App, c *cobra.Command) *cobra.Command {
 	c.Flags().Var(human.NewDurationFlag(&a.confirmTimeout, operate.ConfirmTimeout), "timeout",
-		"how long to wait until the brokers report the change; the status is 4 after that")
+		"how long to wait until the brokers report the change; exit with status 4 if they take longer")
 	return c
 }
 

@@ -76,7 +76,8 @@ func NewRoot(a *App) *cobra.Command {
 	RefuseSecondValues(flags, slices.Concat(clusterFlags, serviceFlags, []string{"command-config", "ssh", "socks", "kube-context"})...)
 	flags.BoolP("yes", "y", false, "do not ask for confirmation") // a command that asks has its own flag
 	flags.BoolVar(&a.ReadOnly, "read-only", false, "refuse every change and fault; --dry-run still shows them")
-	flags.StringVarP(&a.Output, "output", "o", "text", "output format: text or json; lists also have name, status prometheus, and tail csv")
+	flags.StringVarP(&a.Output, "output", "o", "text",
+		"output format: text or json; also name for lists, prometheus for status, and csv for tail")
 	return root
 }
 

@@ -12,13 +12,14 @@ import (
 
 // addRoute adds the global flags for the way to a cluster, and for commands that print tokens.
 func addRoute(conn *Connection, flags *pflag.FlagSet) {
-	flags.StringVar(&conn.Route.SSH, "ssh", "", "reach the cluster through ssh to this host, which also resolves the names")
+	flags.StringVar(&conn.Route.SSH, "ssh", "", "reach the cluster through ssh to this host; that host also resolves host names")
 	flags.StringVar(&conn.Route.SOCKS, "socks", "",
-		"reach the cluster through the SOCKS5 proxy at host:port, which also resolves the names")
+		"reach the cluster through the SOCKS5 proxy at host:port; the proxy also resolves host names")
 	flags.StringVar(&conn.Route.PortForward, "port-forward", "",
 		"reach the pods of NAMESPACE/CLUSTER through kubectl; --bootstrap-server is then optional")
 	flags.StringVar(&conn.Route.Kube.Context, "kube-context", "", "context of kubectl for --port-forward (default: the current one)")
-	flags.StringSliceVar(&conn.Route.Map, "map", nil, "reach an advertised address at another one, such as kafka:9092=localhost:29092")
+	flags.StringSliceVar(&conn.Route.Map, "map", nil,
+		"connect to another address than a broker advertises, as ADVERTISED=ACTUAL, such as kafka:9092=localhost:29092")
 	flags.StringVar(&conn.Tokens.Token, "token-command", "", "shell command that prints a token for OAUTHBEARER, or the password for PLAIN")
 	flags.StringVar(&conn.Tokens.RegistryToken, "registry-token-command", "", "shell command that prints a token for the schema registry")
 }

@@ -70,7 +70,7 @@ type Selection[T any] struct {
 
 // Define adds --filter and -o name to a command.
 func (s *Selection[T]) Define(c *cobra.Command, examples string) {
-	c.Flags().StringVar(&s.filter, "filter", "", "only rows that match a filter, as after / in the console, such as "+examples)
+	c.Flags().StringVar(&s.filter, "filter", "", "list only the rows that match a filter, such as "+examples)
 	OfferNames(c)
 	c.PreRunE = func(*cobra.Command, []string) error {
 		s.table = slices.Concat(s.Shown, s.Others).NewTable()

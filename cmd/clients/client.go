@@ -43,8 +43,8 @@ func newClientStart(a *cli.App) *cobra.Command {
 		Short: "Start a writer and a reader on TOPIC.kdrill, a new topic with the same partitions on the same brokers as TOPIC",
 		Long: `Start a writer and a reader on TOPIC.kdrill, a new topic with the same partitions on the same brokers as TOPIC.
 
-After a fault, the clients wait as long as those of a client library with its default settings: see --like. How long one client waits is partly
-chance. To see the spread, start several: --writers 5 --members 5.`,
+The clients imitate a client library with its default settings, so they wait as long after a fault as that library would. --like
+chooses the library. Waits vary by chance. To see how much, start several clients: --writers 5 --members 5.`,
 		Example: "  kdrill client start orders\n  kdrill client start orders --writers 5 --members 5",
 		Args:    cli.OneArg("name of the topic"),
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -75,7 +75,7 @@ chance. To see the spread, start several: --writers 5 --members 5.`,
 	flags.StringVar(&choice.Like, "like", library.Imitated()[0].Name,
 		"wait as long as clients of this library with its default settings: "+strings.Join(library.Names(), ", "))
 	flags.StringVar(&choice.Acks, "acks", "all", "acknowledgements that the writer waits for: all (idempotent), 1 or 0")
-	flags.IntVar(&choice.Writers, "writers", 1, "number of writers; the result has the longest wait of any of them")
+	flags.IntVar(&choice.Writers, "writers", 1, "number of writers; the result reports the longest wait among them")
 	flags.TextVar(&choice.Rate, "rate", measure.Rate(measuring.DefaultRate), "number of records that each writer sends per second")
 	flags.IntVar(&choice.Keys, "keys", 0, "number of different record keys (default: a new key for each record)")
 	flags.StringVar(&choice.Group, "group", "", "consumer group of the readers (default TOPIC.kdrill)")

@@ -35,17 +35,19 @@ func newClientAdd(a *cli.App) *cobra.Command {
 		Short: "Start one more consumer or writer on TOPIC itself",
 		Long: `Start one more consumer or writer on TOPIC itself.
 
-The consumers of a topic share its partitions, as group TOPIC.readers. A new group reads new records, and a further member continues at
-the group's offsets. If such a client was stopped or killed, it is started again instead.
+By default, a consumer joins the group TOPIC.readers. A new group reads only new records. A consumer that joins an existing group
+continues at the group's offsets. If an identical client was stopped or killed, kdrill restarts that client instead of adding one.
 "kdrill stop consumer-2" stops one client, and "kdrill client stop" removes all of them with their groups.
 
-A writer sends numbered test records, which "kdrill client stop" checks for loss. With --value, --sample or --example, it sends records
-like a sample instead, in the schemas of the topic. These cannot be checked. In a sample, {{counter}} counts from 1, {{random}} is a
-number of nine digits, {{uuid}} a random UUID, {{time}} the time in RFC 3339, and {{millis}} the milliseconds since 1970.
-Other text in braces is sent unchanged. Write {{{{ for two braces before one of these names.
+A writer sends numbered test records, which "kdrill client stop" checks for loss. With --value, --sample or --example, the writer
+instead sends copies of a sample, encoded with the topic's schemas. kdrill cannot check those copies for loss.
 
-The file of --sample has the value. If it is an object with "value" and only fields of "kdrill tail -o json" or "kcat -J", it is the whole
-record, with key and headers.`,
+A sample can contain placeholders: {{counter}} counts from 1, {{random}} is a
+number of nine digits, {{uuid}} a random UUID, {{time}} the time in RFC 3339, and {{millis}} the milliseconds since 1970.
+Other text in braces is sent unchanged. To send a placeholder literally, write {{{{ instead of its {{.
+
+The file of --sample contains either a value, or a whole record with its key and headers, as printed by "kdrill tail -o json" or
+"kcat -J".`,
 		Example: "  kdrill client add orders\n  kdrill client add orders --writer\n" +
 			`  kdrill client add orders --writer --count 500 --key '{{random}}' --value '{"id": {{counter}}}'` + "\n" +
 			"  kdrill client add orders --group slow --rate 5/s --from-beginning",
@@ -77,11 +79,13 @@ record, with key and headers.`,
 func (f *addFlags) define(flags *pflag.FlagSet) {
 	flags.BoolVar(&f.addition.IsWriter, "writer", false, "start a writer instead of a consumer; its records stay in the topic")
 	flags.TextVar(&f.addition.Rate, "rate", measure.Rate(0),
-		"`RATE` of a writer, such as 3/s, which then writes no probes; or the limit of a consumer")
-	flags.TextVar(&f.addition.Count, "count", measure.Count(0), "stop after `N` records; a writer then writes no probes")
+		"`RATE` at which a writer sends records, such as 3/s, without probes; for a consumer, the maximum rate")
+	flags.TextVar(&f.addition.Count, "count", measure.Count(0),
+		"stop after `N` records; a writer then sends no probes (extra records that measure outages)")
 	flags.Lookup("rate").DefValue = "" // the help shows no default
 	flags.Lookup("count").DefValue = ""
-	flags.StringVar(&f.addition.Group, "group", "", "start this new group, or join one of kdrill's own consumers, such as one of the demo")
+	flags.StringVar(&f.addition.Group, "group", "",
+		"group of the consumer: a new one, or a group of kdrill's own consumers, such as the demo's")
 	flags.BoolVar(&f.addition.FromBeginning, "from-beginning", false, "let a new group read the existing records, too")
 
 	flags.StringVar(&f.sample.Value, "value", "", "value of the sample; JSON if the topic has a schema")

@@ -12,7 +12,8 @@ func NewConnectors(lister cli.Lister) *cobra.Command {
 		Use:   "connectors",
 		Short: "List the connectors of Kafka Connect",
 		Long: "List the connectors of Kafka Connect with the state of their tasks. Name the workers with --connect.\n\n" +
-			"STATE is what the workers report. VERDICT also uses the group of a sink, and whether its worker answers.",
+			"STATE is what Kafka Connect reports. VERDICT is kdrill's own conclusion: it also considers the consumer group of a sink " +
+			"connector, and whether the connector's worker answers.",
 		Args: cli.NoArgs,
 		RunE: func(c *cobra.Command, _ []string) error { return lister.List(c, inspect.Connectors{}) },
 

@@ -103,8 +103,9 @@ func NewConfig(w *cli.Streams) *cobra.Command {
 		Long: "Show the settings of the console, and the file that changes them.\n\n" +
 			"The file contains lines such as \"theme: light\" or \"refresh: 2s\". Flags on the command line override it. " +
 			"\"read-only: false\" has no effect:\n" +
-			"ctrl+o or the flag --read-only=false allows changes of clusters that kdrill did not start.\n\n" +
-			"Below \"keys:\", an indented line such as \"kill: f9\" changes a key. In the console, ? and then tab list all names.\n\n" +
+			"to allow changes on a cluster that kdrill did not start, press ctrl+o or add the flag --read-only=false.\n\n" +
+			"Below \"keys:\", an indented line such as \"kill: f9\" changes a key. To see the names of all actions, press ? and then " +
+			"tab in the console.\n\n" +
 			"The console remembers filters, columns and sort orders in a file of its own. " +
 			"\"remember: false\" switches this off, and you may delete the file.",
 		Args: cli.NoArgs,

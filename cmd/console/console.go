@@ -95,7 +95,7 @@ func (f *consoleFlags) define(flags *pflag.FlagSet) {
 	flags.StringVar(&f.command, "command", "",
 		`command that selects the first screen, such as "topic orders"; ":" in the console accepts the same commands`)
 	addLook(flags, f)
-	flags.BoolVar(&f.remember, "remember", true, "open screens with the filters, columns and sort orders of the last time")
+	flags.BoolVar(&f.remember, "remember", true, "restore the filters, columns and sort orders that each screen last had")
 	flags.StringVar(&f.debug, "debug", "",
 		"file for a debug log of the console's internal events, such as key presses; the contents of records are not logged")
 }

@@ -101,7 +101,7 @@ func newContextAdd(a *cli.App) *cobra.Command {
 	}
 	flags := add.Flags()
 	flags.BoolVar(&readOnly, "read-only", true, "disable changes and faults on this cluster")
-	flags.BoolVar(&c.Production, "production", false, "show the name in red, and require typing it before every change")
+	flags.BoolVar(&c.Production, "production", false, "show the cluster's name in red, and require typing that name before every change")
 	flags.StringVar(&c.Theme, "theme", "", "theme of the console for this cluster: a name such as ember, or a file; none removes it")
 	flags.StringVar(&c.Colour, "colour", "", "colour of the name in the console: "+strings.Join(contexts.Colours, ", "))
 	a.AddFormat(flags)

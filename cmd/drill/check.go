@@ -47,7 +47,7 @@ func NewCheck(a *cli.App) *cobra.Command {
 
 kdrill starts a temporary cluster and your program, which must connect to the address in the environment variable BOOTSTRAP_SERVERS. It
 sends copies of the sample with a tag in one field, causes a fault at the worst moment, and searches the output for the tags.
-The program is killed and restarted several times, and writes test records wherever it writes.
+kdrill kills and restarts your program several times. The test records end up wherever your program writes, for example in its database.
 
 If the program takes the address as an argument or from another variable, write '$BOOTSTRAP_SERVERS' there, in single quotes. If its
 address is fixed, add --port.

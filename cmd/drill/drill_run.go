@@ -46,11 +46,14 @@ func newDrillRun(a *cli.App) *cobra.Command {
 		Short: "Run a drill from a file, or a built-in one",
 		Long: `Run a drill. FILE is its path, or the name of a built-in drill from "kdrill drill list".
 
-The drill uses the running cluster. If none runs, or if it differs from the flags, which are those of "kdrill up", kdrill starts a temporary
-one, and deletes it at the end. When a drill ends, it always undoes its faults and removes its clients and topics.
+The drill uses the running cluster. You can also describe a cluster with the flags of "kdrill up". If no cluster runs, or the running
+one does not match these flags, kdrill starts a temporary cluster, and deletes it at the end. When a drill ends, it always undoes its
+faults and removes its clients and topics.
 
-With --like, or the key like in the file, the drill runs on a temporary copy of that cluster. Operations, such as "topic move", are not
-undone, so kdrill asks before it runs them on a cluster that the drill did not create.
+With --like CLUSTER, or "like:" in the file, the drill runs on a temporary copy of that cluster.
+
+A drill can also contain operations, such as "topic move". kdrill does not undo operations, so it asks before it runs them on a
+cluster that the drill did not create.
 
 The built-in drill "upgrade" starts a temporary cluster with --engine, and upgrades it to --to, one node at a time.
 
@@ -75,14 +78,15 @@ The exit status is 0 if every case passed, 3 if one is broken, and 4 if the resu
 	c.Flags().StringSliceVar(&f.reports, "report", nil,
 		"write reports to these files; the file extension selects the format: .md, .txt, .json, .xml (JUnit) or .html")
 	c.Flags().StringSliceVar(&f.accepted, "accept", nil,
-		"on a copy, let these kinds of differences from the original, or these settings, make no case inconclusive, "+
-			"such as quorum-racks or log.retention.hours")
+		"differences between a copy and its original that should not make a case inconclusive: kinds or settings, such as quorum-racks "+
+			"or log.retention.hours")
 	_ = c.RegisterFlagCompletionFunc("accept", cobra.FixedCompletions(fidelity.KindNames(), cobra.ShellCompDirectiveNoFileComp))
 	f.Define(c.Flags())
 	f.copy.Define(c.Flags())
 	timing := c.Flags().Lookup("timing")
 	timing.DefValue = ""
-	timing.Usage = "timeouts of the cluster: short or apache (default: the key timing of the drill, or apache if it has a limit in seconds)"
+	timing.Usage = "timeouts of the cluster: short or apache (default: \"timing:\" in the drill's file, or apache if the drill has a " +
+		"limit in seconds)"
 	c.Flags().Lookup("yes").Usage = "do not ask for confirmation of operations, existing topics or --listen"
 	return c
 }

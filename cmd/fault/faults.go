@@ -32,17 +32,17 @@ func NewFaults(a *cli.App) *cobra.Command {
 		Use:        "faults [FAULT]",
 		SuggestFor: []string{"incidents", "history"},
 		Short:      "List the faults of a cluster and their effects, or show the report of one",
-		Long: `List the faults and drills of a cluster, the newest first: what happened, its impact, and which clients
-had to wait. FAULT is an id from this list, and shows the report of this fault.
+		Long: `List the faults and drills of a cluster, the newest first: what happened, its impact, and which clients had to wait. To
+see the report of one fault, give its id from the list as FAULT.
 
 The list has the faults that you caused, the nodes that exited on their own, and the faults that "kdrill mark" recorded.
-It only knows the waits of clients that kdrill started, and of applications that use its proxy.
+Waits are shown only for clients that kdrill started, and for applications that use kdrill's proxy.
 
 Local clusters always record their faults. For a cluster that kdrill did not start (--bootstrap-server), "kdrill record"
-starts the recording. There, each broker that leaves the cluster, stops answering or stops fetching is a fault.
+starts the recording. On such a cluster, kdrill records a fault whenever a broker leaves the cluster, stops answering or stops replicating.
 
---since needs no recording. It also lists the times in which a broker led nothing, as the records of written partitions
-show them. Their ids begin with i, and their reports also need --since.`,
+--since also finds past failures that were not recorded. It searches the partitions' logs for periods in which a broker was the leader
+of no partition. The id of such a fault begins with i. To see its report, give both the id and --since.`,
 		Example: "  kdrill faults\n  kdrill faults f3\n  kdrill faults f3 --report f3.html,f3.md\n" +
 			"  kdrill faults --since 24h\n  kdrill faults --recording monday.kdrill",
 		Args: cobra.MaximumNArgs(1),

@@ -26,9 +26,10 @@ func NewHeal(a *cli.App) *cobra.Command {
 		Long: "Heal all faults, or the faults of the named nodes: resume paused nodes, start stopped ones " +
 			"and repair their links. The command\n" +
 			"returns when these nodes are ready again. An id from \"kdrill faults\", such as f3, heals only that fault.\n\n" +
-			"If a topic allows unclean elections, the brokers that have all its records start first. If records would be lost anyway,\n" +
-			"the command asks. In a script, it then needs --yes.\n\n" +
-			"If a restart has stopped at a node that failed with a new engine or setting, heal takes all changed nodes back.\n\n" +
+			"If a topic allows unclean elections, heal first starts the brokers that have all of the topic's records. If records would " +
+			"still be lost, heal asks for confirmation, or needs --yes in a script.\n\n" +
+			"If \"kdrill restart\" stopped because a node failed with a new engine or setting, heal restores the old engine or setting " +
+			"on all changed nodes.\n\n" +
 			roleHelp,
 		Example: "  kdrill heal\n  kdrill heal broker-1\n  kdrill heal f3",
 		RunE:    func(c *cobra.Command, nodes []string) error { return heal(c.Context(), a, nodes, f) },

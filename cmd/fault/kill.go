@@ -39,13 +39,14 @@ const roleHelp = `NODE is a name from "kdrill ps", such as broker-1 or coordinat
 const linksHelp = `The fault affects the connections between the first NODE and the other named nodes (default: all other nodes). Clients
 can still reach every node. The cluster must have been started with "kdrill up --links". To end the fault, use "kdrill heal".`
 
-const replicationHelp = `With --replication, a broker only stops fetching as a follower: of the partitions that you add, such as
-orders/0, or else of all. The role follower:orders/0 pauses that one replica. After the next write, its leader waits,
-and then drops it from the ISR. Only embedded brokers can do this.`
+const replicationHelp = `With --replication, the broker keeps running, but stops copying records from the leaders of its partitions.
+To pause only some partitions, name them after the broker, as in "broker-2 orders/0". The role follower:orders/0 also pauses only that
+partition. Once a paused replica has missed a write for long enough, the leader drops it from the ISR. --replication works only on
+embedded brokers.`
 
-const changeHelp = `With --set, --unset or --engine, each node restarts with that change, and keeps it.
-Name one node to try the change there first. If a node fails with the change, the restart stops, and "kdrill heal" goes back.
-To continue an interrupted restart, repeat the command. Only nodes that kdrill started can be changed.`
+const changeHelp = `With --set, --unset or --engine, each node restarts with the new setting or version, and keeps it from then on. To
+try a change first, name only one node. If a node fails with the change, no further node is restarted, and "kdrill heal" undoes the
+change. To continue an interrupted restart, repeat the command. Only nodes that kdrill started can be changed.`
 
 const changeExamples = "  kdrill restart brokers --set message.max.bytes=2000\n  kdrill restart coordinators brokers --engine apache-4.4.0"
 

@@ -71,7 +71,8 @@ func newTargetsInit(a *cli.App) *cobra.Command {
 		Short: "Write a targets file for a running Docker Compose project or Strimzi cluster",
 		Long: `Write a targets file for a running Docker Compose project or Strimzi cluster. Without FILE, print it.
 
-kdrill reads the nodes from the containers, and their addresses from the brokers. It changes nothing there. Comments mark the missing values.`,
+kdrill reads the nodes from the containers, and their addresses from the brokers. It changes neither. In the file, comments mark the
+values that you must fill in.`,
 		Example: "  kdrill targets init --compose shop\n  kdrill targets init --compose shop shop.yaml\n  kdrill targets init --strimzi kafka/my-cluster staging.yaml",
 		Args:    cobra.MaximumNArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {

@@ -45,10 +45,11 @@ func NewGroup(a *cli.App) *cobra.Command {
 }
 
 // patternHelp is for the commands that take patterns of groups.
-const patternHelp = "A GROUP with * or ? is a pattern, such as 'shop-*', unless a group has this name. '' is the group with the empty name."
+const patternHelp = "A GROUP with * or ? is a pattern, such as 'shop-*', unless a group has exactly that name. Write '' for a group " +
+	"whose name is empty."
 
 // changePatternHelp is patternHelp for a change.
-const changePatternHelp = patternHelp + " Both need --yes in a script."
+const changePatternHelp = patternHelp + " In a script, a pattern or '' needs --yes."
 
 func newGroupDescribe(a *cli.App) *cobra.Command {
 	var f cli.ChangeFlags
@@ -57,13 +58,13 @@ func newGroupDescribe(a *cli.App) *cobra.Command {
 	c := &cobra.Command{
 		Use:   "describe GROUP…",
 		Short: "Show the members of a group and its lag in each partition",
-		Long: `Show the members of a group, its lag in each partition, its configs and its findings. The worst partition comes first.
+		Long: `Show the members of a group, its lag in each partition, its configs and its problems. The worst partition comes first.
 
 BEHIND is the age of the oldest unread record. RETENTION LEFT is the time until retention may delete that record.
 MISSED counts the records that were deleted before
 the group committed them; they are not part of the lag. kdrill groups --help explains READER.
 
-The rows below the tables compare writes and reads before and now. They come from the last 15 minutes of Kafka's logs.
+The lines below the tables compare the current writes and reads with earlier ones, from the last 15 minutes of Kafka's logs.
 
 ` + patternHelp + " JSON has a line for each group.",
 		Example: "  kdrill group describe billing\n  kdrill group describe billing --observe 1m\n  kdrill group describe 'shop-*' -o json",
@@ -373,8 +374,8 @@ func newGroupSkip(changer cli.Changer, w *cli.Streams) *cobra.Command {
 	c := &cobra.Command{
 		Use:   "skip GROUP TOPIC/PARTITION OFFSET",
 		Short: "Let a group skip the record that it is stuck on",
-		Long: `Let a group skip the record at an offset, and all earlier ones that it has not committed. Nothing changes if the group has
-already passed the record.
+		Long: `Let a group skip the record at OFFSET. The group also skips all earlier records of the partition that it has not
+committed. Nothing changes if the group has already passed the record.
 
 Kafka accepts the new offset only while the group has no members. kdrill waits for that moment, so stop or restart the members
 while the command runs.`,

@@ -28,9 +28,9 @@ func newGroupReset(a *cli.App) *cobra.Command {
 			"By default, this changes every partition with a committed offset; --topic selects others. " +
 			"In a terminal, kdrill first shows how many records\n" +
 			"the group would skip or read again. The options are the same as in Apache's kafka-consumer-groups.\n\n" +
-			"--to-group takes the offsets of another group, so that a renamed application continues where it stopped. " +
-			"The group may be new; with --only-new, it must be.\n\n" +
-			"--export saves offsets, also of groups with members, and --from-file restores them. Both use the CSV of Apache's tool. " +
+			"--to-group OLD gives GROUP the offsets of the group OLD, so that a renamed application continues where it stopped. GROUP " +
+			"does not have to exist yet. With --only-new, the command fails if GROUP exists.\n\n" +
+			"--export prints offsets, even while a group has members, and --from-file restores them. Both use the CSV of Apache's tool. " +
 			"With --from-file, patterns select among the groups in the file.\n\n" + changePatternHelp,
 		Example: "  kdrill group reset billing --to-earliest --dry-run\n" +
 			"  kdrill group reset billing --topic orders/3 --shift-by -100\n" +
@@ -52,7 +52,7 @@ func newGroupReset(a *cli.App) *cobra.Command {
 	c.Flags().StringArrayVar(&topics, "topic", nil, "partitions to change: TOPIC, a pattern, or TOPIC/PARTITION,…; may be repeated")
 	c.Flags().BoolVar(&r.OnlyNew, "only-new", false, "fail if the group exists, so that no offset is overwritten")
 	c.Flags().BoolVar(&r.export, "export", false,
-		"change nothing, and print the new offsets as CSV; without a position, the committed ones")
+		"change nothing, and print the committed offsets as CSV; with a flag such as --to-earliest, print the offsets that it would set")
 	c.RunE = func(c *cobra.Command, args []string) (err error) {
 		if r.To, err = chooseTarget(c, values); err != nil {
 			return err

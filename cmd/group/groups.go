@@ -26,7 +26,7 @@ type JSON = shownGroup
 // shownGroup is a group in the output of a command, with the states of its readers.
 type shownGroup struct {
 	*admin.Group
-	Partitions []shownPartition `json:"partitions"` // by topic, then partition
+	Partitions []shownPartition `json:"partitions"` // the group's partitions, sorted by topic and number
 	Reader     string           `json:"reader"`     // whether its partitions are being read; kdrill groups --help lists the values
 	Activity   string           `json:"activity"`   // running, trouble, inactive or unknown
 }
@@ -48,17 +48,18 @@ func show(g *admin.Group) shownGroup {
 }
 
 // readerHelp explains the values of [admin.ReaderState].
-const readerHelp = `READER says whether a partition is being read. A group has the first value that any of its partitions has:
+const readerHelp = `READER says whether a group reads its partitions. If the partitions differ, the group shows the value that comes
+first in this list:
 
-  stopped       no reader, and records wait longer than usual
-  stalled       its member's commit is overdue
-  unsubscribed  the members only read other topics
-  assigned      a member has it
-  commits       a consumer commits without members
-  away          its static member has closed
-  paused        a restart, or the usual pause of a job
-  unknown       no member, and too little history
-  inactive      nothing arrives, abandoned, or a throwaway`
+  stopped       no consumer reads, and records have waited longer than usual
+  stalled       a member has the partition, but its commit is overdue
+  unsubscribed  records arrive, but the members read only other topics
+  assigned      a member has the partition
+  commits       a consumer commits offsets without joining the group
+  away          the partition's static member has closed, and may still return
+  paused        no member, but for no longer than a restart or the group's usual pause
+  unknown       no member, and kdrill has not watched long enough to know more
+  inactive      no consumer is expected: no records arrive, or the group is abandoned, temporary or replaced`
 
 // groupList is the command line of kdrill groups.
 type groupList struct {
@@ -79,10 +80,11 @@ func NewGroups(a *cli.App) *cobra.Command {
 		SuggestFor: []string{"consumers", "lag", "offsets"},
 		Short:      "List consumer groups with their lag",
 		Long: `List consumer groups with their lag. A GROUP can be a pattern with *, ? and [a-z].
-Only kdrill status and kdrill group describe notice a stalled member.
+This list does not detect a stalled member: use "kdrill status" or "kdrill group describe" for that.
 
---filter compares the figures of the list, and also "partitions", "behind" (the age of the oldest unread record) and "inactive for".
-One word of a title is enough. Other words are a regular expression for the whole row, so select names with GROUP.
+--filter takes comparisons such as lag>1000. You can compare the numeric columns, and also "partitions", "behind" (the age of the
+oldest unread record) and "inactive for". One word of a name is enough, as in inactive>30d. Any other text in the filter is a regular
+expression, which is searched in all columns.
 
 ` + readerHelp,
 		Example: "  kdrill groups --topic orders\n  kdrill groups 'shop-*' --filter 'lag>1000'\n" +

@@ -34,11 +34,12 @@ func NewRun(a *cli.App) *cobra.Command {
 		Long: `Run a command, such as a test, with a temporary cluster.
 
 The environment variables BOOTSTRAP_SERVERS and ZOOKEEPER_CONNECT contain the addresses of the cluster. KDRILL_CLUSTER contains its name,
-so that a test can cause faults there, for example with "kdrill kill leader:orders/0". With --schemas, SCHEMA_REGISTRY_URL contains the
-URL of the schema registry; otherwise it is removed. kdrill also sets the variables for Spring Boot and Quarkus, such as
-SPRING_KAFKA_BOOTSTRAP_SERVERS and KAFKA_BOOTSTRAP_SERVERS. They replace your own values. kdrill expands these variables in arguments
-and in NAME=value before the command:
-write '$BOOTSTRAP_SERVERS' in single quotes.
+so that a test can cause faults there, for example with "kdrill kill leader:orders/0". With --schemas, SCHEMA_REGISTRY_URL contains
+the URL of the schema registry. Without --schemas, that variable is unset. kdrill also sets the variables for Spring Boot and Quarkus,
+such as SPRING_KAFKA_BOOTSTRAP_SERVERS and KAFKA_BOOTSTRAP_SERVERS. All these variables override the values in your environment.
+
+To use one of the variables in an argument, or in a NAME=value before the command, write it in single quotes, as in
+'$BOOTSTRAP_SERVERS'. kdrill then expands it, instead of your shell.
 
 kdrill exits with the status of the command. It always deletes the cluster when the command ends, even if the command or kdrill is killed.
 If kdrill is killed, the command and its child processes get SIGTERM, and SIGKILL 30 seconds later.`,

@@ -35,7 +35,7 @@ func NewServe(a *cli.App, version string) *cobra.Command {
 
 The cluster has free ports, a proxy for applications, and a schema registry. When it is ready, kdrill prints one line of JSON with the fields
 format, version, cluster, bootstrap_servers, schema_registry_url, api and console_command.
-It deletes the cluster at the end, even if it is killed.
+The cluster is deleted at the end, even if kdrill is killed.
 
 Only you can use the HTTP API at the URL in api:
 
@@ -46,7 +46,7 @@ Only you can use the HTTP API at the URL in api:
   POST   /v1/heal             undo all faults, and wait until the cluster has recovered
   POST   /v1/clean            undo all faults, and delete all topics, groups and schemas
   GET    /v1/hits             count the requests that each fault for applications has hit
-  POST   /v1/warnings         list the faults that have hit no request, each one once
+  POST   /v1/warnings         list the faults that have hit no request, and were not listed before
   GET    /v1/health?wait=30s  wait until the cluster is healthy
   GET    /v1/report           describe the faults, and the waits of clients
   GET    /v1/clients          list the clients`,
@@ -70,7 +70,8 @@ Only you can use the HTTP API at the URL in api:
 		_ = flag.Value.Set(value) // the values are valid
 	}
 	c.Flags().Lookup("port").Usage = "port of broker-1; all other ports shift by the same amount (default: free ports)"
-	c.Flags().StringVar(&packageVersion, "package-version", "", "version of the package that runs this command; kdrill refuses to start if it is another release")
+	c.Flags().StringVar(&packageVersion, "package-version", "",
+		"version of the package that runs this command; kdrill refuses to start if its own release differs")
 	return c
 }
 

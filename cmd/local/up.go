@@ -75,7 +75,7 @@ func NewUp(a *cli.App) *cobra.Command {
 
 // Define adds the flags to a command.
 func (f *UpFlags) Define(flags *pflag.FlagSet) {
-	flags.IntVar(&f.brokers, "brokers", 3, "number of brokers; an existing cluster gets the missing ones")
+	flags.IntVar(&f.brokers, "brokers", 3, "number of brokers; if an existing cluster has fewer, brokers are added")
 	flags.IntVar(&f.Coordinators, "coordinators", 3, "number of ZooKeeper nodes in a new cluster, or of controllers in kraft mode")
 	flags.IntVar(&f.racks, "racks", 0, "spread the brokers of a new cluster over this number of racks, named a, b, c and so on")
 	flags.BoolVar(&f.quorumInRacks, "quorum-in-racks", false,

@@ -34,22 +34,27 @@ type likeFlags struct {
 }
 
 func (l *likeFlags) define(flags *pflag.FlagSet) {
-	flags.StringVar(&l.source, "like", "", "start a copy of a cluster, without its records: a name, host:port, an exported recording, "+
-		"or a file with the output of kafka-topics --describe; --timing "+originalTiming+" also copies its timeouts")
+	flags.StringVar(&l.source, "like", "", "start a local copy of a cluster, without its records; give the cluster's name, its "+
+		"host:port, an exported recording, or a file with the output of kafka-topics --describe; "+
+		"add --timing "+originalTiming+" to copy the timeouts too")
 	cli.RefuseSecondValues(flags, "like")
 	flags.StringSliceVar(&l.topics, "topics", nil, "with --like, copy only these topics, such as 'orders,payments-*'")
 	flags.StringSliceVar(&l.quorumRacks, "quorum-racks", nil,
-		"with --like, the rack of each ZooKeeper node or controller, such as a,a,b; "+clone.NoRack+" for outside of the brokers' racks")
-	flags.StringVar(&l.data, "data", "200MB", "with --like, the limit for generated records, including all replicas")
-	flags.StringVar(&l.at, "at", "", "with --like, the moment of the recording, such as 03:12, or 10m before its end (default: its end)")
+		"with --like, the rack of each ZooKeeper node or controller, such as a,a,b; "+
+			"write "+clone.NoRack+" for a node that is in no broker's rack")
+	flags.StringVar(&l.data, "data", "200MB",
+		"with --like, the maximum total size of the records that kdrill generates for the copy, counting all replicas")
+	flags.StringVar(&l.at, "at", "",
+		"with --like and a recording, copy the cluster as of this time, such as 03:12; 10m means ten minutes before the recording ends "+
+			"(default: its end)")
 }
 
 // defineAll also adds the flags that do not suit a drill, which needs all brokers and has its own clients.
 func (l *likeFlags) defineAll(flags *pflag.FlagSet) {
 	l.define(flags)
-	flags.BoolVar(&l.traffic, "traffic", false, "with --like, start clients that write and read in the proportions of the original")
+	flags.BoolVar(&l.traffic, "traffic", false, "with --like, start clients that imitate the original's mix of writes and reads")
 	flags.StringVar(&l.stopped, "stopped", "",
-		"with --like, the brokers that are down after a clean shutdown, such as 2,3 (default: all have crashed)")
+		"with --like, which of the original's down brokers were shut down cleanly, such as 2,3 (default: treat them all as crashed)")
 }
 
 // options checks the flags of a copy.

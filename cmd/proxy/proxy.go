@@ -54,8 +54,8 @@ The proxy changes nothing on the cluster, so it also works on read-only clusters
 If the brokers require TLS, the proxy uses the certificates of --command-config. Applications connect to the proxy without TLS, or with TLS after
 "kdrill proxy --tls", and log in as usual.
 
-Only you and root can use the proxy's HTTP API. If the proxy uses a client certificate or a tunnel, this also applies to applications. --all-users allows the other
-users of this computer.`,
+Only you and root can use the proxy's HTTP API. If the proxy uses a client certificate or a tunnel, it also accepts only applications
+that you or root run. --all-users opens the proxy to the other users of this computer.`,
 		Args: cli.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			f.usersChosen = cmd.Flags().Changed("all-users")

@@ -26,8 +26,8 @@ func newWaits(a *cli.App) *cobra.Command {
 		Short: "Explain why applications had to wait, and which settings are responsible",
 		Long: `Explain why applications had to wait, and which settings are responsible. CLIENT is the client.id of an application (default: all applications).
 
-kdrill divides each wait into the time caused by the cluster and the time caused by the application, and explains the second by the requests that the application
-sent. Similar waits of several partitions and clients share an entry; --output json lists each one.`,
+kdrill divides each wait into the time caused by the cluster and the time caused by the application, and explains the application's
+part with the requests that it sent. Similar waits of several partitions and clients share an entry; --output json lists each one.`,
 		Example: "  kdrill proxy waits\n  kdrill proxy waits billing",
 		Args:    cobra.MaximumNArgs(1),
 		RunE:    func(cmd *cobra.Command, args []string) error { return proxyWaits(cmd.Context(), a, args) },

@@ -24,9 +24,10 @@ func NewRecord(a *cli.App) *cobra.Command {
 	var export string
 	c := &cobra.Command{
 		Use:   "record",
-		Short: "Record the last day of a cluster, to see it in the console as it was",
-		Long: `Record the last day of a cluster in the background: its nodes, topics, partitions, groups, lags and events. The contents of
-records are never recorded. In the console, "<" then shows earlier moments, and ":at 12:04" the state at that time.
+		Short: "Record a cluster's state, so that the console can show any moment of the last day",
+		Long: `Record a cluster in the background: its nodes, topics, partitions, groups, lags and events. The recording keeps the
+last day. The contents of records are never recorded. In the console, "<" then shows earlier moments, and ":at 12:04" the state at
+that time.
 
 Local clusters are always recorded while they run. For a cluster that kdrill did not start (--bootstrap-server), this command starts a
 background process. "kdrill down" with the same flags ends it; the cluster keeps running.

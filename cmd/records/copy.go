@@ -30,17 +30,20 @@ TOPIC is the target topic. Instead of TOPIC, --to selects a target topic for eac
 another cluster; the target topic there has the same name as the source, unless you name another one.
 
 Keys, headers and timestamps do not change. With --value, each new value is encoded with the schema of the old one. Records that arrive
-during the copy are not copied. If the copy fails, the error message contains the --resume flag that continues it up to the same end.
-The copy first waits for the transactions that are open, at most until their timeout.
+during the copy are not copied. If the copy fails, its error message contains a --resume flag: repeat the command with that flag to
+copy the rest. Before it begins, the copy waits for open transactions to end, at most until their timeout.
 
-Each record keeps its partition if the target has the same number of them. Otherwise its key chooses one. In a cluster with another
-schema registry, each record gets the id that its schema has there. If the target would replace newer values or delete the records, copy
-asks first, and a script needs --yes.
+Each record keeps its partition number if both topics have the same number of partitions. Otherwise the record's key chooses the
+partition. If the target cluster has another schema registry, each record gets the id that its schema has in that registry.
 
---back sends the dead letters of Spring, Kafka Connect, Kafka Streams, Quarkus and share groups to the topics and partitions that their
-headers name, without the headers about the failure. In a terminal, it first lists these topics and their groups, and asks.
+kdrill asks first if the target's compaction could replace newer values with copied ones, or if its retention would delete the copied
+records. A script then needs --yes.
 
-If a record that matches the filters is left out, the status is 4.
+--back returns dead letters to their original topics and partitions, and removes the headers that describe the failure. It understands
+the dead letters of Spring, Kafka Connect, Kafka Streams, Quarkus and share groups. In a terminal, kdrill first lists the original
+topics with their groups, and asks for confirmation.
+
+The exit status is 4 if a record matches the filters, but is not copied, for example because --to returns no topic for it.
 
 ` + filterHelp,
 		Example: "  kdrill copy orders orders-copy --filter '.amount > 900'\n" +
@@ -94,7 +97,8 @@ If a record that matches the filters is left out, the status is 4.
 		"copy only records since a time, such as 2006-01-02T15:04:05Z, or from a recent period, such as 1h")
 	flags.StringVar(&o.Until, "until", "", "copy only records before a time, in the forms of --since")
 	flags.StringVar(&o.Resume, "resume", "", "continue a failed copy with the range in its error message, such as 0:15,1:14..0:90,1:87")
-	flags.BoolVar(&o.Create, "create", false, "create missing topics with the partitions and configs of FROM, and missing subjects")
+	flags.BoolVar(&o.Create, "create", false,
+		"create missing target topics with the partitions and configs of FROM, and copy missing subjects to the target's registry")
 	flags.BoolVar(&o.KeepPartitions, "keep-partitions", false, "keep the partition of each record even if the target has more partitions")
 	flags.BoolVar(&o.KeepSchemaIDs, "keep-schema-ids", false,
 		"copy schema ids unchanged if only one of the two clusters has a known registry; the ids may mean other schemas in the target")

@@ -51,15 +51,17 @@ func NewProduce(a *cli.App) *cobra.Command {
                  are skipped, because they were not committed.
   --input whole  The whole input is the value of one record, byte for byte.
 
--k NAME is the key of all records without one of their own.
+-k sets the key of each record that has no key in the input.
 
-Without --input, a first line in the format of --input json is refused. Text is UTF-8, or UTF-16 with a byte-order mark.
+Text must be UTF-8, or UTF-16 with a byte-order mark.
 
-Records are written like the topic's latest ones: a key gets the partition that their producers would choose, and keys and values get
-their schema, or become binary numbers. Write values with a schema as JSON. --subject names another schema, and --subject none writes
-text unchanged. With --input json, a record can name its own schema:
+kdrill looks at the topic's latest records, and writes yours in the same way: with the same partitioner, and with the same schema or
+binary number format. If the topic has a schema, give each value as JSON. --subject chooses another schema, and --subject none writes
+your text unchanged.
+
+With --input json, a record can name its own schema:
 {"value": {"amount": 7}, "value_schema": "orders-value"}. The field key_schema does the same for the key.
-The field value_base64 contains the original bytes of a value; kdrill sends these if the value was not edited.`,
+The field value_base64 contains the original bytes of a value; kdrill sends those bytes unless you have edited "value".`,
 		Example: "  kdrill produce orders -K : < lines\n" +
 			"  echo paid | kdrill produce orders -k 42\n" +
 			"  echo '{\"amount\": 7}' | kdrill produce orders --subject orders-value\n" +
@@ -110,7 +112,8 @@ The field value_base64 contains the original bytes of a value; kdrill sends thes
 	flags.BoolVar(&f.spec.KeepPartitions, "keep-partitions", false,
 		`with --input json, write each record to the partition that it names, whatever its key is`)
 	flags.BoolVarP(&f.change.Yes, "yes", "y", false,
-		"write even if the topic holds the state of a service, would soon delete old records, or a tombstone may miss its key")
+		"write even if the topic holds the state of a service, if retention would soon delete the records, or if a tombstone may go to "+
+			"the wrong partition")
 	flags.StringVar(&f.acks, "acks", "all",
 		"acknowledgements that a record needs: all in-sync replicas (all), only the leader (1), or none (0)")
 	flags.StringVar(&f.spec.Compression, "compression", "none", "compression of the records: none, gzip, snappy, lz4 or zstd")

@@ -51,13 +51,13 @@ func NewTail(a *cli.App) *cobra.Command {
 	c := &cobra.Command{
 		Use:   "tail TOPIC…",
 		Short: "Print the last records of topics, or search them; with -f, also print new ones",
-		Long: "Print the last 10 records of a topic, or of several, merged by time. -f also prints new records.\n" +
-			"A TOPIC can be a pattern, such as 'shop.*'. It selects among the topics that exist at the start.\n\n" +
-			"--filter takes any form below, and may be repeated. --key, --value and --header are short for their forms. " +
-			"--match is REGEX, and is never read as jq.\n\n" + filterHelp + "\n\n" +
-			"Text and JSON mark records of aborted and open transactions, and other outputs leave them out. " +
-			"These outputs end at an open transaction. " +
-			"If it has outlived its timeout, or a filter cannot examine a record, the status is 4.",
+		Long: "Print the last 10 records of a topic. The records of several topics are merged by time. -f also prints new records.\n" +
+			"A TOPIC can be a pattern, such as 'shop.*'. A pattern does not match topics that are created while the command runs.\n\n" +
+			"To search, add --filter, which may be repeated. --match is like --filter, but always takes a regular expression.\n\n" +
+			filterHelp + "\n\n" +
+			"The default output and -o json include the records of aborted and open transactions, and mark them. --values, --format " +
+			"and -o csv print only committed records, and stop at an open transaction. The exit status is 4 if that transaction has " +
+			"exceeded its timeout, or if a filter cannot examine a record.",
 		Example: "  kdrill tail orders -f\n  kdrill tail orders payments --since 10m\n  kdrill tail --all-topics --filter ORD-10100\n" +
 			"  kdrill tail --unread-by billing\n" +
 			"  kdrill tail orders --since 13:00 --until 14:00 -o csv\n  kdrill tail orders --format '%o %k %h %s\\n'",
@@ -70,10 +70,10 @@ func NewTail(a *cli.App) *cobra.Command {
 	flags.BoolVarP(&f.follow, "follow", "f", false, "also print new records until interrupted")
 	flags.IntVarP(&f.last, "last", "n", 10, "number of last records; with -f, 0 prints only new ones")
 	flags.BoolVar(&f.beginning, "from-beginning", false, "start at the first record")
-	flags.StringVar(&f.since, "since", "", "start at a time: 10m ago, 13:00, 2006-01-02T15:04:05Z or milliseconds since 1970")
+	flags.StringVar(&f.since, "since", "", "start at a time: 10m (ten minutes ago), 13:00, 2006-01-02T15:04:05Z or milliseconds since 1970")
 	flags.StringVar(&f.until, "until", "", "end before a time, in the forms of --since")
 	flags.StringVar(&f.unreadBy, "unread-by", "",
-		"start at the committed offsets of a group, in its topics if none is given; commits nothing")
+		"start at the committed offsets of this group, without changing them; without TOPIC, read all of the group's topics")
 	flags.StringArrayVar(&f.filters, "filter", nil, "print only the records that match a filter")
 	for _, flag := range []struct{ name, field, usage string }{
 		{"key", "key", "the same as --filter key:REGEX"},
@@ -88,12 +88,12 @@ func NewTail(a *cli.App) *cobra.Command {
 	flags.VarP(&f.partition, "partition", "p", "read only these partitions, such as 1 or orders/1")
 	flags.Int64Var(&f.offset, "offset", 0, "start at this offset of one partition")
 	flags.BoolVar(&f.allTopics, "all-topics", false, "read all topics, except Kafka's internal ones")
-	flags.BoolVar(&f.latest, "latest", false, "print the latest value of each remaining key")
+	flags.BoolVar(&f.latest, "latest", false, "print only the latest value of each key, and leave out deleted keys")
 	flags.IntVar(&f.max, "max", 0, "stop after this number of records")
 	flags.BoolVar(&f.committed, "committed", false, "hide records of aborted and open transactions")
 	flags.StringVar(&f.format, "format", "", "print each record by a template, as kcat -f does: "+printer.FormatHelp)
 	flags.StringVar(&f.record, "record", "",
-		"print only the value of the record at PARTITION/OFFSET, complete even if it is large; only a terminal gets it decoded")
+		"print only the whole value of the record at PARTITION/OFFSET: decoded on a terminal, otherwise as raw bytes")
 	a.AddFormat(flags)
 	return c
 }
@@ -317,12 +317,13 @@ const filterHelp = `A filter has one of these forms. A leading ! selects the rec
   key:REGEX               the key matches; value:REGEX works the same way
   header:NAME=REGEX       the beginning of a header's value matches
   .amount > 900           a jq expression on the value is true; it can use $key, $headers, $partition, $offset and $time
-  $size > 1MB             the key, the value and the headers are larger together
-  $origin == "orders"     a dead letter is from this topic; $cause is its root cause
-  !$aborted               its transaction was not aborted; $tombstone selects the records without a value
+  $size > 1MB             the key, the value and the headers add up to more than 1MB
+  $origin == "orders"     the record is a dead letter from this topic; $cause has the root cause of its failure
+  !$aborted               the record is not from an aborted transaction
+  $tombstone              the record has no value
 
-A filter is jq if it is valid jq and examines the record, such as has("price"). If it could also be text, tail reports its choice, and copy
-may refuse it. value:TEXT is always text, and select(...) always jq. Text that is no regular expression, such as +49, matches itself.`
+kdrill reads a filter as jq if it is valid jq and uses the record, such as has("price"). To remove any doubt, write value:TEXT for
+text, or select(...) for jq. Text that is not a valid regular expression, such as +49, is searched literally.`
 
 // parseFilters reads --filter, which may be repeated.
 func parseFilters(texts []string) (all filter.List, err error) {

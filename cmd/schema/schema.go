@@ -61,8 +61,8 @@ func newSchemaTopics(lister cli.Lister) *cobra.Command {
 	return &cobra.Command{
 		Use:   "topics [SUBJECT]",
 		Short: "List the topics that use a schema",
-		Long: "List the topics that use a schema. kdrill reads the newest records of the topics, and also lists topics that a subject is named after.\n" +
-			"The last column tells them apart.",
+		Long: "List the topics that use a schema. A topic is listed if its newest records have the schema, or if the subject is named " +
+			"after the topic, as orders-value is after orders. The last column says which of the two applies.",
 		Example: "  kdrill schema topics orders-value",
 		Args:    cobra.MaximumNArgs(1),
 		RunE: func(c *cobra.Command, args []string) error {

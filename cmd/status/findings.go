@@ -25,8 +25,8 @@ import (
 // Finding is a finding in the output of a command.
 type Finding struct {
 	admin.Finding
-	Command string `json:"command,omitempty"`  // carries out the operation that helps
-	Muted   bool   `json:"muted,omitempty"`    // the user has accepted it
+	Command string `json:"command,omitempty"`  // a command line that carries out the advice
+	Muted   bool   `json:"muted,omitempty"`    // whether the user has muted the problem
 	MutedBy string `json:"muted_by,omitempty"` // the pattern that mutes it
 }
 

@@ -34,22 +34,26 @@ func NewStatus(a *cli.App) *cobra.Command {
 		Use:        "status",
 		SuggestFor: []string{"health", "info", "describe"},
 		Short:      "Say whether the cluster is healthy, and what needs attention",
-		Long: `Name what is wrong with the cluster, the worst first. Each subject gets a line, and the evidence and what helps follow.
-On a terminal, they follow for the worst subject only, so that the output fits on one screen. --details and a pipe get all of them.
+		Long: `List the problems of the cluster, the worst first, with a line for each affected topic, group or node. Evidence and
+advice follow the list. On a terminal, kdrill prints them only for the first line, unless you add --details. The output ends with what
+could not be checked.
 
-URGENT means that records are lost or work has stopped. Every other problem is a risk. Some problems need a history. For a group
-whose records wait, kdrill reads the last 15 minutes from Kafka's logs; KDRILL_WITHOUT_PAST=1 turns that off. More comes from the recording
-(kdrill record), from the last call of this command, or from --observe. The output ends with what could not be checked.
+URGENT means that records are lost or work has stopped. Every other problem is called a risk.
 
-The health is about brokers and partitions. "degraded" means that clients can read and write, but something is missing, such as a broker.
-"broken" means that some clients cannot read or write, or that no failover is possible. "unknown" means that no problem is visible, but
-the brokers do not report the replicas of some partitions.
+Some problems only show over time. To find them, status uses the cluster's recording (kdrill record), the data that its previous run
+saved, and --observe. For a group with unread records, it also reads the last 15 minutes of Kafka's logs, unless you set
+KDRILL_WITHOUT_PAST=1.
 
-The exit status is 1 if the cluster is degraded, broken or unreachable, or has an urgent problem that is not muted. With --strict, risks
-count too. Otherwise it is 4 if a part of the cluster could not be read. --mute unchecked:SUBJECT accepts such a gap.
-If kdrill cannot save its history, --strict and --strict=urgent also fail for a suspected problem.
+The cluster's health describes only its brokers and partitions. "degraded" means that clients can read and write, but something is
+missing, such as a broker. "broken" means that some clients cannot read or write, or that no failover is possible. "unknown" means
+that no problem is visible, but the brokers do not report the replicas of some partitions.
 
-Without --zookeeper, kdrill tries to read the ZooKeeper that the brokers name. ` + kclient.WithoutZooKeeperVariable + `=1 turns that off.
+The exit status is 1 if the cluster is degraded, broken or unreachable, or has an urgent problem that is not muted. With --strict, a
+risk also causes status 1. If there is no such problem, but a part of the cluster could not be read, the exit status is 4. To ignore
+an unreadable part, use --mute unchecked:SUBJECT.
+
+Without --zookeeper, kdrill takes ZooKeeper's address from the brokers, and tries to connect to it.
+` + kclient.WithoutZooKeeperVariable + `=1 turns that off.
 
 -o prometheus prints health, lag and problems for the textfile collector of Prometheus' node exporter.`,
 		Example: "  kdrill status --details\n  kdrill status --strict\n" +
@@ -59,10 +63,10 @@ Without --zookeeper, kdrill tries to read the ZooKeeper that the brokers name. `
 
 		Annotations: map[string]string{cli.ScopeKey: string(cli.Brokers), cli.ExtraOutput: prometheusOutput},
 	}
-	c.Flags().Var(&f.strict, "strict", "exit with status 1 if there is a problem that is not muted; --strict=urgent: only urgent ones")
+	c.Flags().Var(&f.strict, "strict", "exit with status 1 for any problem that is not muted; with --strict=urgent, only for an urgent one")
 	c.Flags().Lookup("strict").NoOptDefVal = string(strictAll)
 	c.Flags().BoolVar(&f.showsDetails, "details", false,
-		"show the evidence and advice of all problems, as in a pipe; --report then lists all partitions")
+		"show evidence and advice for all problems (the default without a terminal), and list all partitions in --report")
 	ObserveFlag(c, &f.observe)
 	c.Flags().StringSliceVar(&f.reports, "report", nil,
 		"also write a report for a colleague to these files; the file extension selects the format: .txt, .md, .json or .html")
@@ -71,7 +75,8 @@ Without --zookeeper, kdrill tries to read the ZooKeeper that the brokers name. `
 	c.Flags().StringArrayVar(&f.unmute, "unmute", nil, "remove a mute: KIND:SUBJECT, as it was given to --mute; may be repeated")
 	f.muteFile.Define(c.Flags())
 	c.Flags().BoolVar(&f.isZooKeeperBack, "zookeeper-is-back", false,
-		"read the configs of topics again after a ZooKeeper outage; not for scripts: each call in an outage blocks a broker's thread")
+		"resume reading topic configs after a ZooKeeper outage; not for scripts: if ZooKeeper is still down, each run blocks a thread "+
+			"of a broker")
 	return c
 }
 
@@ -88,7 +93,7 @@ type statusFlags struct {
 
 func ObserveFlag(c *cobra.Command, d *time.Duration) {
 	c.Flags().Var(human.NewDurationFlag(d, 0), "observe",
-		"observe the cluster for this time first, such as 1m, for problems that need a history")
+		"first watch the cluster for this long, such as 1m, to find problems that only show over time")
 }
 
 // JSON is the type of the output, for the manual.
@@ -97,24 +102,24 @@ type JSON = clusterStatus
 // clusterStatus is the output of kdrill status.
 type clusterStatus struct {
 	health.Health
-	Brokers    int      `json:"brokers"`              // the number of brokers that serve
-	Versions   []string `json:"versions"`             // their releases of Kafka, such as 4.1
+	Brokers    int      `json:"brokers"`              // the number of brokers that are in the cluster and answer
+	Versions   []string `json:"versions"`             // the Kafka versions of the brokers, such as 4.1
 	Controller string   `json:"controller,omitempty"` // the name of the active controller
 	Topics     int      `json:"topics"`               // the number of topics, including internal ones
-	Partitions int      `json:"partitions"`           // the number of their partitions
+	Partitions int      `json:"partitions"`           // the number of partitions in all topics
 
 	Findings  []Finding       `json:"findings"`   // the problems, the worst first
 	Unjudged  []string        `json:"-"`          // a line for each reason, which names only the first subjects
 	NotJudged []listing.Doubt `json:"not_judged"` // the problems that could not be ruled out, by subject
 
-	Incomplete []string `json:"incomplete,omitempty"` // everything that was not checked; a gap that can be muted ends with its key
+	Incomplete []string `json:"incomplete,omitempty"` // what was not checked; an entry that can be muted ends with its key for --mute
 
 	// WriteSpeedUnchecked is a limit of every call, so it is no entry of NotJudged, whose length people alert on.
-	WriteSpeedUnchecked bool `json:"write_speed_unchecked,omitempty"` // kdrill writes nothing, and may miss a slow broker
+	WriteSpeedUnchecked bool `json:"write_speed_unchecked,omitempty"` // kdrill sent no test writes, so it may miss a slow broker
 
 	HistoryError   string `json:"-"`                         // why the next call cannot continue this reading
 	ConfigsSkipped bool   `json:"-"`                         // see [admin.Snapshot.ConfigsSkipped]
-	FoundZooKeeper string `json:"found_zookeeper,omitempty"` // the address, if kdrill has read the ZooKeeper that the brokers name
+	FoundZooKeeper string `json:"found_zookeeper,omitempty"` // ZooKeeper's address, if kdrill got it from the brokers and read ZooKeeper
 
 	CopyOf *cluster.Origin `json:"copy_of,omitempty"`
 

@@ -24,12 +24,14 @@ func NewElect(a *cli.App) *cobra.Command {
 		Short: "Make the preferred replica the leader of a partition (default: of all partitions)",
 		Long: `Make the preferred replica the leader of a partition (default: of all partitions).
 
---away-from moves the leaders of a broker to other replicas that are in sync, and makes the broker the last replica. No data is copied.
+--away-from moves the leaders of a broker to other replicas that are in sync, and puts the broker last in each partition's list of
+replicas. No data is copied.
 
---unclean gives offline partitions a leader that is not in sync. The records that it lacks are lost, even if they were acknowledged.
-It takes the running replica with the most records, and makes that the first replica, because Kafka elects in that order.
+--unclean gives offline partitions a leader that is not in sync. The records that the new leader lacks are lost, even if they were
+acknowledged. kdrill chooses the running replica with the most records, and puts it first in the list of replicas, so that Kafka elects it.
 
-In a terminal, both flags first show the changes and ask. In a script, --unclean needs a partition or --yes.`,
+In a terminal, --away-from and --unclean first show the changes, and ask for confirmation. In a script, --unclean needs a partition or
+--yes.`,
 		Example: "  kdrill elect orders/3\n  kdrill elect --away-from broker-2\n  kdrill elect orders/3 --unclean --dry-run",
 		RunE: func(c *cobra.Command, args []string) error {
 			partitions, err := readPartitions(args)

@@ -47,12 +47,12 @@ func newTopicMove(a *cli.App) *cobra.Command {
 		Use:   "move [TOPIC…]",
 		Short: "Move replicas, balance the brokers, or change the replication factor",
 		Long: "Move replicas, balance the brokers, or change the replication factor.\n\n" +
-			"A TOPIC can be a pattern, such as 'shop.*'. In a terminal, kdrill first shows the moves, and each broker before and after.\n" +
-			"It fills no disk beyond --disk-limit, and gives nothing to a broker that is down or cordoned.\n\n" +
+			"A TOPIC can be a pattern, such as 'shop.*'. In a terminal, kdrill first shows the planned moves, and their effect on each " +
+			"broker. It fills no disk beyond --disk-limit, and moves no replica to a broker that is down or cordoned.\n\n" +
 			"The command moves a few replicas for each broker at a time, and elects the planned leaders. If you press ctrl+c,\n" +
 			"the brokers finish the moves that have begun. The plan is stored on this computer: --status, --pause, --continue,\n" +
-			"--cancel and --back act on it. --throttle, --disk-limit or --moves-per-broker alone changes that limit of the plan.\n" +
-			"The command only ends with status 0 when the cluster shows the result.\n\n" +
+			"--cancel and --back act on that plan. To change a limit of the stored plan, give only --throttle, --disk-limit or " +
+			"--moves-per-broker. The command exits with status 0 only after it has seen the result in the cluster.\n\n" +
 			"--save and --file use the JSON of Apache's kafka-reassign-partitions.",
 		Example: "  kdrill topic move --balance --throttle 50MB\n" +
 			"  kdrill topic move --balance --save plan.json\n" +
@@ -86,19 +86,21 @@ func newTopicMove(a *cli.App) *cobra.Command {
 	flags.BoolVar(&f.wait, "wait", true, "move in batches, and elect the leaders; --wait=false starts all moves at once")
 	flags.BoolVar(&f.list, "list", false, "list current moves and the remaining data")
 	flags.BoolVar(&f.verify, "verify", false,
-		"wait until the running moves end, and remove their throttle; it starts no move, and --throttle changes the rate")
+		"wait until the running moves end, and remove their throttle; starts no move; add --throttle to change the rate meanwhile")
 	flags.BoolVar(&f.allThrottles, "all-throttles", false, "with --verify, also remove replication throttles that no move has set")
-	flags.BoolVar(&f.cancel, "cancel", false, "cancel the unfinished plan, and each of its moves whose cancellation does no harm")
-	flags.BoolVar(&f.force, "force", false, "with --cancel: accept that writes fail afterwards; the last copy in sync is never deleted")
+	flags.BoolVar(&f.cancel, "cancel", false,
+		"cancel the unfinished plan; a move keeps running if cancelling it would lose records or stop writes")
+	flags.BoolVar(&f.force, "force", false,
+		"with --cancel: also cancel a move if writes would then fail; the last in-sync replica is never deleted")
 	flags.BoolVar(&f.onlyPlan, "only-plan", false, "with --cancel: let the moves of other tools continue, as by default")
 	flags.BoolVar(&f.allMoves, "all-moves", false, "with --cancel: also cancel the moves of other tools and computers")
 	flags.StringSliceVar(&f.except, "except", nil, "leave out these partitions, such as orders/3")
 	flags.StringVar(&f.file, "file", "", "move replicas as in this JSON file of kafka-reassign-partitions; - for standard input")
-	flags.StringVar(&f.save, "save", "", "only write the plan to this file for kafka-reassign-partitions, and its way back beside it")
+	flags.StringVar(&f.save, "save", "", "move nothing, but write the plan to this file, and a rollback plan to a second file beside it")
 	flags.BoolVar(&f.status, "status", false, "show the progress of the last plan")
 	flags.BoolVar(&f.pause, "pause", false, "begin no further batch of the plan")
 	flags.BoolVar(&f.resume, "continue", false, "continue a paused or interrupted plan, or one that another tool has cancelled")
-	flags.BoolVar(&f.back, "back", false, "move the replicas back to their brokers before the last plan")
+	flags.BoolVar(&f.back, "back", false, "undo the last plan: move the replicas back to their previous brokers")
 	for _, flag := range []string{"to", "brokers", "off"} {
 		if err := c.RegisterFlagCompletionFunc(flag, completeBrokers(a)); err != nil {
 			panic(err) // there is no such flag

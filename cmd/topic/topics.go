@@ -37,10 +37,11 @@ func NewTopics(a *cli.App) *cobra.Command {
 		Short: "List topics with their partitions, records and size",
 		Long: `List topics with their partitions, records and size. A TOPIC can be a pattern with *, ? and [a-z].
 
-RECORDS is the number of offsets from the start to the end of all partitions. A compacted topic has fewer records.
+RECORDS is the end offset minus the start offset, summed over all partitions. A compacted topic can have fewer records than that.
 
---filter compares the figures of the list, and also "last write", "read by" (the number of groups), "lag" and "retention".
-One word of a title is enough. Other words are a regular expression for the whole row, so select names with TOPIC.`,
+--filter takes comparisons such as RF<3. You can compare the numeric columns, and also "last write" (the age of the newest record, if
+there is one), "read by" (the number of groups), "lag" and "retention". One word of a name is enough, as in write>30d. Any other text
+in the filter is a regular expression, which is searched in all columns.`,
 		Example: "  kdrill topics 'shop.*' --configs\n  kdrill topics --filter 'RF<3' -o name\n  kdrill topics --filter 'write>30d read=0'",
 		Args:    cli.PatternArgs("topic"),
 		RunE: func(cmd *cobra.Command, patterns []string) error {
@@ -176,8 +177,8 @@ type JSON = topicJSON
 // topicJSON adds the times when the numbers of a topic were read.
 type topicJSON struct {
 	*admin.Topic
-	Configs    map[string]string `json:"configs"`    // its overrides; nil if they were not requested, or are unknown
-	Partitions []partitionJSON   `json:"partitions"` // by id
+	Configs    map[string]string `json:"configs"`    // the configs that the topic overrides; nil if not requested or unknown
+	Partitions []partitionJSON   `json:"partitions"` // the partitions, sorted by id
 	Past       *admin.TopicPast  `json:"past,omitempty"`
 	Incomplete []string          `json:"incomplete,omitempty"` // only topic describe: what could not be read
 }
@@ -189,8 +190,8 @@ type partitionJSON struct {
 	StateReason string          `json:"state_reason,omitempty"` // a sentence about the state
 	StateSince  time.Time       `json:"state_since,omitzero"`   // when that state began
 	ChangedAt   *time.Time      `json:"changed_at"`             // the last change of leader or ISR, nil unknown
-	OffsetsAt   *time.Time      `json:"offsets_at"`             // when the end was read, nil if it was not
-	SizeAt      *time.Time      `json:"size_at"`                // when the size was read, nil if it was not
+	OffsetsAt   *time.Time      `json:"offsets_at"`             // when kdrill read the end offset, nil if it did not
+	SizeAt      *time.Time      `json:"size_at"`                // when kdrill read the size, nil if it did not
 }
 
 func newTopicJSON(s *admin.Snapshot, t *admin.Topic) topicJSON {

@@ -85,9 +85,9 @@ func newTransactionAbort(changer cli.Changer) *cobra.Command {
 		Use:   "abort",
 		Short: "Abort the transaction that is open in a partition",
 		Long: "Abort the transaction that is open in a partition.\n\n" +
-			"A hanging transaction, as listed by kdrill transaction find-hanging, ends in this partition only.\n" +
-			"If a coordinator knows the transaction, it aborts all of it, and the producer gets an error.\n" +
-			"If the coordinators cannot be asked, nothing is aborted.\n\n" +
+			"A hanging transaction, as listed by kdrill transaction find-hanging, is aborted in this partition only. A transaction " +
+			"that its coordinator still knows is aborted in all its partitions, and its producer gets an error. If kdrill cannot ask " +
+			"the coordinators, it aborts nothing.\n\n" +
 			"Brokers before Kafka 3.0 need the IDs and epochs instead of --start-offset.\n" +
 			"The options are the same as in Apache's kafka-transactions.",
 		Example: "  kdrill transaction abort --partition orders/3 --start-offset 1204",

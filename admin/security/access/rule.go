@@ -27,7 +27,7 @@ type Rule struct {
 // Resource is what a rule applies to.
 type Resource struct {
 	Type    string `json:"resource_type"` // such as topic or group
-	Name    string `json:"resource_name"` // * with the pattern literal stands for all names
+	Name    string `json:"resource_name"` // a name or a prefix; * stands for all names if Pattern is literal
 	Pattern string `json:"pattern_type"`  // literal or prefixed
 }
 

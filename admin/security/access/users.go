@@ -22,7 +22,7 @@ type Account struct {
 // Credential is a password for one mechanism.
 type Credential struct {
 	Mechanism  string `json:"mechanism"`  // SCRAM-SHA-256 or SCRAM-SHA-512
-	Iterations int32  `json:"iterations"` // of the hash function
+	Iterations int32  `json:"iterations"` // the number of iterations of the password hash
 }
 
 // Mechanisms are the SCRAM mechanisms by their number in the protocol.

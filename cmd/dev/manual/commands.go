@@ -20,15 +20,17 @@ const preface = "# Commands\n\n" +
 	"With `--output json` it prints JSON.\n" +
 	"- In a terminal, kdrill asks for confirmation before a change. `--yes` skips the question, and `--dry-run` only shows the changes.\n" +
 	"- In a script, kdrill never asks. `topic delete`, `topic truncate`, `broker retire`, and commands that write test records to your " +
-	"topics or affect other hosts require `--yes` there. Others, such as `produce`, `copy` (also with `--back`), `group delete` and " +
-	"`down --purge`, do not.\n" +
+	"topics or affect other hosts require `--yes` there. Other commands, such as `produce`, `copy` and `group delete`, require `--yes` " +
+	"only for a change with a [harmful side effect](administration.md#harms). `down --purge` does not require it.\n" +
 	"- NODE is the name of a node or a [role](#kdrill-kill), such as `leader:orders/0`. " +
-	"A command for several nodes changes those that need it, and lists the others.\n" +
+	"If you name several nodes, a command skips and lists the nodes that need no change.\n" +
 	"- A command waits up to 5 s for a first response from a broker.\n" +
 	"- 1 kB is 1000 bytes. `?` stands for an unknown value, and `-` for one that does not exist.\n" +
 	"- An empty flag or argument, such as an unset variable, is an error.\n" +
-	"- If `up`, `down` and `ctrl+c` happen at the same time, the result is a complete cluster or none, and the output says which. `down` also works with a full disk, a damaged `cluster.yaml`, or a missing folder.\n" +
-	"- Other users of the computer cannot use your clusters' supervisors.\n\n" +
+	"- If you interrupt `up`, or run `down` at the same time, you get either a complete cluster or no cluster. The output says which. " +
+	"`down` also works with a full disk, a damaged `cluster.yaml`, or a missing folder.\n" +
+	"- A background process, the supervisor, starts and stops the nodes of each local cluster. Other users of the computer cannot " +
+	"control it.\n\n" +
 	"[Files](files.md) has the exit statuses, and the variables that set defaults.\n\n"
 
 // commandsPage returns the page of all commands with their flags.
