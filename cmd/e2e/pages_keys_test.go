@@ -13,7 +13,7 @@ import (
 )
 
 var keyNames = map[string]string{
-	"enter": "\r", "esc": "\x1b", "space": " ", "tab": "\t", "ctrl+c": "\x03", "ctrl+s": "\x13", "ctrl+t": "\x14",
+	"enter": "\r", "esc": "\x1b", "space": " ", "tab": "\t", "ctrl+c": "\x03", "ctrl+o": "\x0f", "ctrl+s": "\x13", "ctrl+t": "\x14",
 	"up": "\x1b[A", "down": "\x1b[B", "right": "\x1b[C", "left": "\x1b[D",
 }
 
