@@ -16,6 +16,8 @@ func story(s *studio) {
 	s.run("up")
 	s.openConsole()
 	s.await(`healthy`)
+	s.press("8", `Cases of tutorial`) // before the lesson, which the story leaves early, so that its run is inconclusive
+	s.picture("drills")
 	tailFailsOver(s)
 	s.run("topic", "create", "orders", "--partitions", "6", "--replication-factor", "3", "--config", "min.insync.replicas=2")
 	s.run("topic", "create", "payments", "--partitions", "6", "--replication-factor", "3", "--config", "min.insync.replicas=2")
@@ -39,7 +41,17 @@ func story(s *studio) {
 	s.run("topic", "delete", "orders", "--yes")
 	s.run("topic", "delete", "payments", "--yes")
 	tutorial(s)
+	teamsAsATree(s)
+	shop(s)
+	openedLate(s)
+}
+
+// shop runs the demo on a new cluster, so that its screens have no topics and faults of the other scenes.
+func shop(s *studio) {
+	s.startAgain()
 	s.run("demo")
+	s.await(`shop.orders`)
+	s.press("g", `Traffic`) // without a chosen card, the stuck group would take the cursor, and its details the chart's place
 	s.press(":topic shop.orders"+enter, `Topics > shop.orders`)
 	s.hold(30 * time.Second)
 	s.press("t", `ORD-`)
@@ -48,6 +60,7 @@ func story(s *studio) {
 	s.press(":placement"+enter, `Placement`)
 	s.picture("placement")
 	s.press("1", `URGENT`)
+	demoBrokerDies(s)
 	s.picture("overview")
 	s.press(":group shop-payments"+enter, `shop.orders`)
 	s.hold(5 * time.Second)
@@ -67,12 +80,19 @@ func story(s *studio) {
 	s.picture("clients")
 	s.press(enter, `Clients > `)
 	s.picture("waits")
-	s.press("8", `tutorial`)
-	s.picture("drills")
-
 	s.run("demo", "stop")
-	teamsAsATree(s)
-	openedLate(s)
+}
+
+// demoBrokerDies leaves a kill on the Overview's chart, and the ISR changes of the shop's topics below it.
+func demoBrokerDies(s *studio) {
+	s.run("kill", "broker-2")
+	s.await(endedOutage)
+	s.hold(3 * time.Second)
+	s.run("heal")
+	s.await(`all recovered at`)
+	s.press("\x1b", `Traffic`)
+	s.hold(15 * time.Second)
+	s.await(`STUCK`)
 }
 
 func teamsAsATree(s *studio) {

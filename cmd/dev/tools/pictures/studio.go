@@ -30,6 +30,8 @@ type studio struct {
 	screen   *screen.Screen
 	caption  atomic.Value // the string below a recording
 	pictures map[string]string
+
+	closeConsole func() // ends the latest console
 }
 
 // shoot plays a story, and writes its pictures to folder if all of them were made.
@@ -111,7 +113,31 @@ func (s *studio) open(console *exec.Cmd) {
 		return
 	}
 	go io.Copy(s.screen, s.keys)
-	go func() { s.fail(fmt.Errorf("the console has ended (%v):\n%s", console.Wait(), s.screen)) }()
+	shown, isClosing, ended := s.screen, new(atomic.Bool), make(chan struct{})
+	go func() {
+		defer close(ended)
+		if err := console.Wait(); !isClosing.Load() {
+			s.fail(fmt.Errorf("the console has ended (%v):\n%s", err, shown))
+		}
+	}()
+	s.closeConsole = func() {
+		isClosing.Store(true)
+		_ = console.Process.Kill() // it fails only if the console has already ended
+		<-ended
+	}
+}
+
+// startAgain replaces the default cluster with a new one, and opens a new console on it.
+func (s *studio) startAgain() {
+	if s.ctx.Err() != nil {
+		return
+	}
+	s.closeConsole()
+	s.removeCluster()
+	s.run("up")
+	s.screen = screen.New(cols, rows)
+	s.openConsole()
+	s.await(`healthy`)
 }
 
 // press presses keys, and waits until the screen matches a regular expression.
