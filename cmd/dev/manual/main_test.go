@@ -1,6 +1,7 @@
 package main
 
 import (
+	"net"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -62,6 +63,9 @@ func TestCommandLinesExist(t *testing.T) {
 func wrong(root *cobra.Command, words []string, line string) string {
 	if len(words) == 0 || words[0] == "COMMAND" {
 		return ""
+	}
+	if _, port, err := net.SplitHostPort(words[0]); err == nil && port != "" { // kdrill HOST:PORT opens the console
+		words = append([]string{"--bootstrap-server"}, words...)
 	}
 	c, _, err := root.Find(words)
 	switch {
