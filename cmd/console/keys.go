@@ -46,7 +46,7 @@ func readKeys(setting *yaml.Node) (_ ui.Keymap, unknown []stored.UnknownKey, _ e
 			unknown = append(unknown, stored.UnknownKey{Name: name, Line: line})
 		}
 	}
-	keymap, err := ui.NewKeymap(bindings)
+	keymap, err := ui.NewKeymap(migrateBindings(bindings))
 	return keymap, unknown, err
 }
 

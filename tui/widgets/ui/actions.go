@@ -122,9 +122,6 @@ var Actions = []Action{
 	{"manage", "0", "", Switching, "More: drills, clients and administration"},
 }
 
-// laterDefaults are the default keys that earlier releases left free. If the user's settings give one to another action, they win.
-var laterDefaults = []string{"ctrl+o", "ctrl+a"}
-
 // DefaultKeys returns the keys of the action without settings. Code names the action by the first one.
 func (a Action) DefaultKeys() []string { return strings.Fields(a.Default + " " + a.Fixed) }
 

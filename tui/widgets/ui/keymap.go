@@ -21,6 +21,11 @@ type Binding struct {
 	Line   int
 }
 
+// Has reports whether the binding has a key, in any of its spellings.
+func (b Binding) Has(key string) bool {
+	return slices.ContainsFunc(b.Keys, func(written string) bool { return latin(canonicalKey(written)) == key })
+}
+
 // Keymap has the user's own keys. The zero value has none.
 type Keymap struct {
 	keys  map[string][]string // the user's keys, by the key that names their action in the code
@@ -65,10 +70,6 @@ func (m Keymap) bind(b Binding, owners map[string]Binding) error {
 		key := canonicalKey(written)
 		pressed := latin(key)
 		owner, isTaken := owners[pressed]
-		if isTaken && owner.Line == 0 && owner.Action != b.Action && slices.Contains(laterDefaults, pressed) {
-			m.keys[pressed] = []string{}
-			isTaken = false
-		}
 		switch {
 		case isTaken && owner.Action != b.Action:
 			return clash(key, owner)
