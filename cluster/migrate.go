@@ -2,6 +2,10 @@ package cluster
 
 import (
 	"cmp"
+	"errors"
+	"io/fs"
+	"os"
+	"path/filepath"
 	"strings"
 
 	"kdrill/admin"
@@ -10,8 +14,27 @@ import (
 	"kdrill/internal/stored"
 )
 
-var specMigrations = []stored.Migration[Spec]{
-	{To: 12, Apply: (*Spec).addRollNodes},
+// specMigrations returns the migrations for the spec of the cluster in dir.
+func specMigrations(dir string) []stored.Migration[Spec] {
+	return []stored.Migration[Spec]{
+		{To: 12, Apply: (*Spec).addRollNodes},
+		{To: 13, Apply: func(s *Spec) { s.unlistMarkedDemoTopics(dir) }},
+	}
+}
+
+// unlistMarkedDemoTopics removes the demo's topics from the settings of its clients, where they would be deleted by name. If the demo
+// has a note of its topics, they have a mark, which tells them from a user's topics with the same names. The first demos had neither a
+// note nor marks, so they keep their list.
+func (s *Spec) unlistMarkedDemoTopics(dir string) {
+	note, err := os.ReadFile(filepath.Join(dir, "demo"))
+	if errors.Is(err, fs.ErrNotExist) || err == nil && !strings.Contains(string(note), "topics\n") {
+		return
+	}
+	for _, settings := range s.Settings {
+		if settings[DemoSetting] != "" {
+			delete(settings, TwinsSetting)
+		}
+	}
 }
 
 // addRollNodes lets an unfinished roll without a list of nodes have all nodes with the same role.

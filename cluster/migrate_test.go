@@ -1,6 +1,8 @@
 package cluster
 
 import (
+	"os"
+	"path/filepath"
 	"testing"
 	"time"
 
@@ -36,7 +38,7 @@ func TestAStallWithoutDetailsGetsItsWait(t *testing.T) {
 func TestARollWithoutItsNodesHasThoseOfItsRole(t *testing.T) {
 	s := NewSpec("shop", 2, 2, Brisk)
 	s.Nodes[0].Rollback, s.Nodes[1].Rollback = new(Rollback), &Rollback{Nodes: []string{s.Nodes[1].Name}}
-	stored.Migrate(11, &s, specMigrations...)
+	stored.Migrate(11, &s, specMigrations(t.TempDir())...)
 	if unlisted, listed := s.RollOf(s.Nodes[0]), s.RollOf(s.Nodes[1]); len(unlisted) != 2 || len(listed) != 1 {
 		t.Errorf("got the rolls %v and %v, want two nodes and one", unlisted, listed)
 	}
@@ -54,5 +56,24 @@ func TestOnlyAStallWithoutAWaitGetsOne(t *testing.T) {
 	}
 	if e, err := EventLine(`{"kind":"fault","new":"2s"}`).Event(); err != nil || len(e.Wait) > 0 {
 		t.Errorf("a fault has the wait %s: %v", e.Wait, err)
+	}
+}
+
+func TestOnlyADemoWithoutMarksKeepsTheListOfItsTopics(t *testing.T) {
+	for note, want := range map[string]string{"": "shop.orders", "topics\nproxy\n": ""} {
+		dir := t.TempDir()
+		if note != "" {
+			if err := os.WriteFile(filepath.Join(dir, "demo"), []byte(note), 0o600); err != nil {
+				t.Fatal(err)
+			}
+		}
+		s := Spec{Settings: map[string]map[string]string{
+			"checkout-1": {DemoSetting: "checkout", TwinsSetting: "shop.orders"},
+			"writer-1":   {TwinsSetting: "orders.kdrill"},
+		}}
+		stored.Migrate(12, &s, specMigrations(dir)...)
+		if demo, writer := s.Settings["checkout-1"][TwinsSetting], s.Settings["writer-1"][TwinsSetting]; demo != want || writer == "" {
+			t.Errorf("with the note %q, the demo lists %q and the writer %q, want %q and its twin", note, demo, writer, want)
+		}
 	}
 }

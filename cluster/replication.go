@@ -43,7 +43,7 @@ func (s *Status) Possible(verb Verb, n NodeStatus) error {
 	case n.Engine != Embedded:
 		return fmt.Errorf("%s: %s: pause the whole broker without %s. %s", n.Name, ApacheCannotPause, ReplicationFlag, CutNeedsLinks)
 	case n.Older:
-		return fmt.Errorf("%s runs an older release, which cannot pause its replication: first use kdrill restart %[1]s", n.Name)
+		return fmt.Errorf("%s runs an older version of kdrill: to pause its replication, first use kdrill restart %[1]s", n.Name)
 	}
 	return verb.Possible(n.Name, n.State)
 }

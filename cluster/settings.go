@@ -135,7 +135,7 @@ func (s *Spec) Consumer(node string) (group string, session time.Duration) {
 	if settings["consume"] == "" {
 		return "", 0
 	}
-	millis, _ := strconv.Atoi(settings["session.timeout.ms"]) // clients of older releases may have none
+	millis, _ := strconv.Atoi(settings["session.timeout.ms"]) // 0 without the setting
 	return settings["group.id"], time.Duration(millis) * time.Millisecond
 }
 

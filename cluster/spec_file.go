@@ -35,7 +35,7 @@ func ReadSpecAndIgnored(dir string) (Spec, []stored.UnknownKey, error) {
 		return Spec{}, nil, err
 	}
 	var s Spec
-	unknown, err := stored.DecodeYAML(data, &s, specMigrations...)
+	unknown, err := stored.DecodeYAML(data, &s, specMigrations(dir)...)
 	if err == nil {
 		err = s.Check()
 	}

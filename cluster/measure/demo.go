@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"slices"
 	"strconv"
-	"strings"
 
 	"github.com/twmb/franz-go/pkg/kadm"
 
@@ -188,7 +187,7 @@ func shopProcesses() (all []shop.Service) {
 	return all
 }
 
-// hasAllServices also accepts the shop of an earlier release, which has fewer members.
+// hasAllServices reports whether each service of the shop has at least one member.
 func hasAllServices(running []Running) bool {
 	services := map[string]bool{}
 	for _, r := range running {
@@ -217,10 +216,8 @@ func (d Demo) addServices(ctx context.Context, status cluster.Status, note *star
 		if s.Reads != "" {
 			settings["consume"], settings["group.id"], settings["session.timeout.ms"] = s.Reads, s.Group(), strconv.FormatInt(shop.SessionTimeout.Milliseconds(), 10)
 		}
-		if i == 0 { // this client keeps the list of things to remove; only older releases need the topics in it
-			if settings[cluster.TwinsSetting] = strings.Join(shop.Topics, ","); !hadProxy {
-				settings[openedSetting] = proxy.Name
-			}
+		if i == 0 && !hadProxy { // the proxy is removed with this client
+			settings[openedSetting] = proxy.Name
 		}
 		name, err := d.team.Cluster.AddClient(ctx, s.Name, settings, d.team.By)
 		if err != nil {

@@ -77,19 +77,12 @@ func (t Team) removeLeftovers(ctx context.Context, note *startNote) (removed boo
 	if note.text == "" {
 		return false, nil
 	}
-	all, err := t.Look(ctx)
-	if err != nil {
-		return false, err
-	}
-	if len(all) > 0 && !slices.Contains(note.values(sinceKey), all[0].Settings["since"]) {
-		return false, nil // an older release has started these clients since
-	}
 	return true, t.removeAll(ctx, note)
 }
 
 // removeAll removes everything that exists of the clients, also after a start or a stop that was killed.
 func (t Team) removeAll(ctx context.Context, note *startNote) error {
-	if err := t.removeClients(ctx, note); err != nil {
+	if err := t.removeClients(ctx); err != nil {
 		return err
 	}
 	if err := t.removeProxy(ctx, note); err != nil {
@@ -109,7 +102,7 @@ func (t Team) removeAll(ctx context.Context, note *startNote) error {
 }
 
 // removeClients removes the clients with their groups.
-func (t Team) removeClients(ctx context.Context, note *startNote) error {
+func (t Team) removeClients(ctx context.Context) error {
 	status, all, err := t.finish(ctx, false)
 	if errors.Is(err, ErrNoClients) {
 		return nil
@@ -119,7 +112,7 @@ func (t Team) removeClients(ctx context.Context, note *startNote) error {
 	}
 	for i := range all {
 		settings := maps.Clone(all[i].Settings)
-		if note.has(createsTopics) { // an older release has neither written a note nor marked its topics
+		if !t.demo { // after a killed start, the user may have taken a twin's name, so only the mark decides
 			delete(settings, cluster.TwinsSetting)
 		}
 		if _, exists := status.Node(settings[openedSetting]); !exists {

@@ -57,7 +57,7 @@ func (t Team) ChangeRate(ctx context.Context, c RateChange) (string, error) {
 	return n.Name + " " + does + ".", t.awaitRate(ctx, c)
 }
 
-// awaitRate fails for a client that an older release has started, because that reads its settings only once.
+// awaitRate waits until the client confirms the new rate in its folder.
 func (t Team) awaitRate(ctx context.Context, c RateChange) error {
 	const timeout = 10 * time.Second
 	ctx, cancel := context.WithTimeout(ctx, timeout)

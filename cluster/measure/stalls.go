@@ -21,7 +21,7 @@ type savedStall struct {
 	Cause    waits.Cause  `json:"cause,omitempty"`
 	Software string       `json:"software,omitempty"`
 	Open     bool         `json:"open,omitempty"`
-	Parts    []waits.Part `json:"parts,omitempty"` // runs of older releases have none
+	Parts    []waits.Part `json:"parts,omitempty"`
 }
 
 // MarshalJSON implements json.Marshaler.

@@ -1,7 +1,6 @@
 package measure
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 	"maps"
@@ -86,7 +85,7 @@ func (s *startup) createTwins(ctx context.Context, topic string) error {
 			}
 		}
 	}
-	if err := cmp.Or(s.note.add(createsTopics), s.note.addValues(topicKey, twins...)); err != nil {
+	if err := s.note.addValues(topicKey, twins...); err != nil {
 		return err
 	}
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), s.team.Timeout) // so that no request overtakes the cleanup
@@ -136,9 +135,6 @@ func (s *startup) run(ctx context.Context) error {
 
 func (s *startup) addClients(ctx context.Context) (names []string, err error) {
 	since := strconv.FormatInt(time.Now().UnixMilli(), 10)
-	if err := s.note.addValues(sinceKey, since); err != nil {
-		return nil, err
-	}
 	if err := s.note.addValues(groupKey, listGroups(s.clients)...); err != nil {
 		return nil, err
 	}

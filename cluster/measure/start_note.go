@@ -31,7 +31,6 @@ const (
 	markKey  = "mark"
 	topicKey = "topic"
 	groupKey = "group"
-	sinceKey = "since" // the setting that all clients of one start share
 )
 
 func (t Team) notePath() string {

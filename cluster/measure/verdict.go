@@ -37,7 +37,7 @@ type Verdict struct {
 	Doubts  []string `json:"doubts,omitempty"`
 	// Disturbance is the first doubt that a pause or an overload of this computer has caused. It is empty if there is none.
 	Disturbance string `json:"-"`
-	// Evidence lists what the measurement had to observe. Older releases have not saved it.
+	// Evidence lists what the measurement had to observe.
 	Evidence []Observation `json:"evidence,omitempty"`
 	// Failed are the reasons that concern the user's own programs. No limit allows them.
 	Failed        []string `json:"failed,omitempty"`

@@ -458,7 +458,7 @@ func (s *Supervisor) adopt(before cluster.Notes, running []host.Marked) {
 // takeOver adopts the running process of a node.
 func (s *Supervisor) takeOver(m *member, v host.Vital) {
 	m.child, m.number = false, 1
-	m.Digest = cmp.Or(m.Digest, s.spec.Digest(m.Node)) // older releases have noted none
+	m.Digest = cmp.Or(m.Digest, s.spec.Digest(m.Node)) // a process that run.json did not list has none
 	if state := adoptedState(m.Life, v); state != m.State {
 		m.enter(state)
 	}

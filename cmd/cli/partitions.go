@@ -47,7 +47,7 @@ func (p *PartitionFlag) String() string {
 	return strings.TrimPrefix(operate.Place{Topic: p.topic, Partitions: p.ids}.String(), "/")
 }
 
-// Type implements pflag.Value, with the types of earlier releases.
+// Type implements pflag.Value. The help shows pflag's names for a number and a list of numbers.
 func (p *PartitionFlag) Type() string {
 	if p.Several {
 		return "int32Slice"
