@@ -25,13 +25,13 @@ import (
 	"kdrill/internal/testkit/need"
 )
 
-// The commands, flags, fields and exit statuses of the last release must keep working. It has written two files in testdata/released:
+// The commands, flags, fields and exit statuses of the last release must keep working. It has written two files in testdata/releases:
 //
 //	commands.txt   each command and flag of its help
 //	session.txt    commands on a cluster, each with its exit status and the fields of its JSON
 //
-// CONTRIBUTING.md has the command that records the next release.
-const released = "../../testdata/released/"
+// cmd/dev/RELEASE.md has the command that records the next release.
+const released = storedReleases + "/"
 
 var releasedProgram = flag.String("released", "", "record this released program, named kdrill-COMMIT, in testdata")
 

@@ -46,6 +46,7 @@ func TestRecordRelease(t *testing.T) {
 			old.useHome(bootstrap[0])
 			old.save("content.txt", content(t, bootstrap))
 			old.run("down")
+			old.save("folder-faults.json", old.run("faults -o json"))
 
 			old.pack(strings.TrimPrefix(filepath.Base(*releasedProgram), "kdrill-") + "-" + mode + ".tar.gz")
 		})
@@ -105,14 +106,18 @@ func (c oldCluster) up(flags string) (status cluster.Status) {
 	return status
 }
 
-// causeFaults saves the release's own list of its faults, and exports its recording.
+// causeFaults saves the release's own lists of its faults, and exports its recording: during the first fault, and after the last one.
 func (c oldCluster) causeFaults() {
 	c.run("topic create bills --partitions 2 --replication-factor 2")
 	c.run("client start bills")
-	for _, fault := range []string{"kill broker-2", "pause reader-1"} {
+	for i, fault := range []string{"kill broker-2", "pause reader-1"} {
 		c.awaitRecording(2 * time.Second)
 		c.run(fault)
 		c.awaitRecording(4 * time.Second) // longer than a broker's session
+		if i == 0 {
+			c.run("record --export open.kdrill")
+			c.save("open-faults.json", c.run("faults --recording open.kdrill -o json"))
+		}
 		c.run("heal")
 		eventually(c.t, "the cluster has recovered", func() bool { return !strings.Contains(c.run("faults -o json"), `"state":"open"`) })
 	}
@@ -127,8 +132,14 @@ func (c oldCluster) useHome(address string) {
 	c.run("context add shop --production --bootstrap-server " + address)
 	c.runIfOffered("context add tunnel --ssh bastion.example --bootstrap-server kafka.example:9092")
 	c.save("contexts.json", c.run("context list -o json"))
-	c.runIfOffered("status --context shop --mute fragile:single")
+	_, _, _ = c.try("status --context shop --mute fragile:single") // with two brokers, the topic of transactions is an urgent problem
 	c.arrangeTopics()
+	layouts := storedHome{c.Cluster, c.t}.read("config/kdrill/layouts.json")
+	for _, want := range []string{`"fragile:single"`, `"ord"`, `"topic"`} {
+		if !strings.Contains(layouts, want) {
+			c.t.Fatalf("the layouts lack %s: %s", want, layouts)
+		}
+	}
 
 	c.run("topic create single --partitions 1 --replication-factor 1")
 	if _, hasPlans := c.runIfOffered("topic move single --replication-factor 2 --disk-limit 100 --throttle 10MB --yes"); hasPlans {
@@ -138,7 +149,8 @@ func (c oldCluster) useHome(address string) {
 	c.save("drill.yaml", storedDrill)
 	_, _, _ = c.try("drill run drill.yaml") // neither does this one
 	c.save("run.json", c.run("drill show -o json"))
-	c.runIfOffered("client add single --writer --count 5 --value bill-{{counter}} --yes")
+	c.run("client add single --writer --count 5 --value bill-{{counter}} --yes")
+	c.save("nodes.json", c.run("ps -o json"))
 }
 
 func (c oldCluster) arrangeTopics() {

@@ -43,6 +43,8 @@ func TestHomesOfAllReleasesOpenWhole(t *testing.T) {
 				checkAnswer[[]faultMeaning](h, "faults.json", "faults", "--recording", h.path("exported.kdrill"))
 				h.checkRecordings()
 			}
+			checkAnswer[[]faultFigures](h, "open-faults.json", "faults", "--recording", h.path("open.kdrill"))
+			checkAnswer[[]faultFigures](h, "folder-faults.json", "faults")
 			checkAnswer[runMeaning](h, "run.json", "drill", "show")
 			checkAnswer[[]contextMeaning](h, "contexts.json", "context", "list")
 			h.checkAddresses()
@@ -51,6 +53,7 @@ func TestHomesOfAllReleasesOpenWhole(t *testing.T) {
 			h.up()
 			unchanged(t, h.Cluster, h.read("content.txt"))
 			checkAnswer[planMeaning](h, "plan.json", "topic", "move", "--status")
+			h.checkClients()
 		})
 	}
 }
@@ -89,6 +92,31 @@ type (
 	}
 )
 
+// faultFigures adds the figures that a fault has since format 12.
+type faultFigures struct {
+	faultMeaning
+	Failed, Leaderless int
+	LongestOutage      int64 `json:"longest_outage_ms"`
+	Outages            []struct {
+		State      string
+		Partitions int
+		Shortest   int64 `json:"shortest_ms"`
+		Longest    int64 `json:"longest_ms"`
+	}
+}
+
+// checkClients expects the release's nodes, and the records of its finished writer.
+func (h storedHome) checkClients() {
+	if h.read("nodes.json") == "" {
+		return
+	}
+	checkAnswer[struct{ Nodes []struct{ Name, Role string } }](h, "nodes.json", "ps")
+	verdict, errText, _ := h.Try("client", "stop") // a sample makes it inconclusive
+	if want := "sent 5, acknowledged 5"; !strings.Contains(verdict, want) {
+		h.t.Errorf("client stop prints %q and %q, want %q", verdict, errText, want)
+	}
+}
+
 // checkAnswer compares the fields of T in the answers of both releases.
 func checkAnswer[T any](h storedHome, file string, args ...string) {
 	h.t.Helper()
@@ -97,6 +125,7 @@ func checkAnswer[T any](h storedHome, file string, args ...string) {
 		return
 	}
 
+	old = strings.ReplaceAll(old, `"what":"drill drill: held"`, `"what":"drill drill: passed"`) // the word changed after format 12
 	var want, got T
 	now := h.Run(append(args, "-o", "json")...)
 	if err := errors.Join(json.Unmarshal([]byte(old), &want), json.Unmarshal([]byte(now), &got)); err != nil {

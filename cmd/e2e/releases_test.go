@@ -26,12 +26,14 @@ import (
 )
 
 // lastRelease is the commit whose running clusters this release must take over.
-const lastRelease = "a19e18e1"
+const lastRelease = "bf136e94"
 
 func TestTakeOverLastRelease(t *testing.T) {
 	need.Long(t, "to build the last release")
 	program := buildRelease(t, lastRelease)
-	takeOvers := map[string]func(*testing.T, string){"guest": takeOverGuest, "copy": takeOverCopy, "user": takeOverUser}
+	takeOvers := map[string]func(*testing.T, string){
+		"guest": takeOverGuest, "copy": takeOverCopy, "user": takeOverUser, "faults": takeOverFaults, "demo": takeOverDemo,
+	}
 	for name, takeOver := range takeOvers {
 		t.Run(name, func(t *testing.T) { takeOver(t, program) })
 	}

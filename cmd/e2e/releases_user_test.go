@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 )
 
 // takeOverUser lets an older release store test clients and the layouts of its console. This release must continue with all of them.
@@ -52,4 +53,47 @@ func (c oldCluster) rememberTree(filter string) {
 		console.press("/" + filter + "\r")
 		console.waitFor("/" + filter)
 	})
+}
+
+// takeOverFaults lets an older release measure an ended and an open fault. This release must show the same figures, heal the open
+// fault, and judge the clients that have run through both.
+func takeOverFaults(t *testing.T, program string) {
+	old := oldCluster{prepare(t), t, program}
+	old.up("")
+	old.run("topic create bills --partitions 2 --replication-factor 2")
+	old.run("client start bills")
+	old.awaitRecording(2 * time.Second)
+	old.run("kill broker-2")
+	old.awaitRecording(4 * time.Second) // longer than a broker's session
+	old.run("heal")
+	eventually(t, "the cluster has recovered", func() bool { return !strings.Contains(old.run("faults -o json"), `"state":"open"`) })
+	old.awaitRecording(6 * time.Second) // a supervisor revises an answer for five seconds
+	old.run("kill broker-1")
+	eventually(t, "the writer has waited for both faults", func() bool {
+		return strings.Count(old.run("faults -o json"), "writer-1 could not write for") >= 2
+	})
+	old.awaitRecording(6 * time.Second)
+	old.save("faults.json", old.run("faults -o json"))
+
+	checkAnswer[[]faultFigures](storedHome{old.Cluster, t}, "faults.json", "faults")
+	old.Run("heal")
+	eventually(t, "both faults are over", func() bool {
+		return strings.Count(old.Run("faults", "-o", "json"), `"state":"recovered"`) == 2
+	})
+	if verdict, errText, _ := old.Try("client", "stop"); !strings.Contains(verdict, "lost 0, duplicated 0, reordered 0") {
+		t.Errorf("client stop prints %q and %q", verdict, errText)
+	}
+}
+
+// takeOverDemo removes the demo of an older release. A topic without the demo's mark belongs to the user, and must stay.
+func takeOverDemo(t *testing.T, program string) {
+	old := oldCluster{prepare(t), t, program}
+	old.run("up --wait --brokers 1 --coordinators 1")
+	old.run("demo")
+	old.run("topic alter shop.shipments --delete-config segment.jitter.ms --yes")
+
+	old.Run("demo", "stop")
+	if got := old.Run("topics", "-o", "name"); got != "shop.shipments\n" {
+		t.Errorf("got the topics %q, want only shop.shipments", got)
+	}
 }
