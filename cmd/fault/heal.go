@@ -1,7 +1,6 @@
 package fault
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -85,7 +84,12 @@ func heal(ctx context.Context, a *cli.App, words []string, f cli.ChangeFlags) er
 
 // planHeal returns a plan whose only harm is the loss of records by an unclean election.
 func planHeal(ctx context.Context, a *cli.App, client *control.Client, nodes []string) (operate.Plan, error) {
-	change := operate.Change{What: "faults of " + cmp.Or(human.And(nodes), "all nodes"), Before: "open", After: "healed"}
+	change := operate.Change{What: "any fault", Before: "open", After: "healed"}
+	if fault.AreIDs(nodes) {
+		change.What = human.And(nodes)
+	} else if len(nodes) > 0 {
+		change.What += " of " + human.And(nodes)
+	}
 	err := fault.CheckStarts(ctx, client, nodes...)
 	if loss, isLoss := errors.AsType[fault.StartsError](err); isLoss {
 		return operate.PlanOf(change, nil, operate.Consequence{Text: a.Advice(loss.Harm), Harm: operate.LosesData}), nil
