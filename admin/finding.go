@@ -31,7 +31,8 @@ const (
 type Finding struct {
 	Kind    FindingKind `json:"kind"`    // such as stuck or fragile
 	Subject string      `json:"subject"` // the topic, group or node
-	// Urgent is true if records are lost or work has stopped. It is false for a risk, or if a healthy application could look the same.
+	// Urgent is true if the problem needs action now, as when records are lost or work has stopped. It is false for a risk, or if a
+	// healthy application could look the same.
 	Urgent   bool      `json:"urgent"`
 	Since    time.Time `json:"since"`            // when the problem began, or when kdrill first saw it
 	Summary  string    `json:"summary"`          // the problem in one line, without the subject

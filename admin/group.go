@@ -31,8 +31,8 @@ type Group struct {
 	Trend           Trend        `json:"trend,omitzero"`             // trend of the lag, while it is observed
 	Error           string       `json:"error,omitempty"`            // why its members or offsets are unknown
 	PerSecond       float64      `json:"records_per_second"`         // consumed records per second, -1 unknown
-	BehindMS        int64        `json:"behind_ms"`                  // age of the oldest unread record in milliseconds, -1 unknown
-	Missed          int64        `json:"missed"`                     // records deleted before the group committed them, -1 unknown
+	BehindMS        int64        `json:"behind_ms"`                  // ms that the oldest unread record has waited, -1 unknown
+	Missed          int64        `json:"missed"`                     // offsets deleted before the group committed them, -1 unknown
 	History         GroupHistory `json:"-"`
 
 	// MaybeUnread counts the records that Lag leaves out, in partitions where the group has never committed. A member that begins at
@@ -290,7 +290,7 @@ type GroupLag struct {
 	// BehindMS is how long the oldest unread record has waited, in milliseconds: 0 if there is none, -1 unknown.
 	BehindMS int64 `json:"behind_ms"`
 	// Missed includes Passed.
-	Missed int64 `json:"missed"` // records deleted before the group committed them, -1 unknown
+	Missed int64 `json:"missed"` // offsets deleted before the group committed them, -1 unknown
 	// Passed counts the deleted offsets that the group has jumped over lately, the last ones at PassedAt.
 	Passed   int64     `json:"-"`
 	PassedAt time.Time `json:"-"`

@@ -35,8 +35,9 @@ func newClientAdd(a *cli.App) *cobra.Command {
 		Short: "Start one more consumer or writer on TOPIC itself",
 		Long: `Start one more consumer or writer on TOPIC itself.
 
-By default, a consumer joins the group TOPIC.readers. A new group reads only new records. A consumer that joins an existing group
-continues at the group's offsets. If an identical client was stopped or killed, kdrill restarts that client instead of adding one.
+By default, a consumer joins the group TOPIC.readers. A new group reads only new records, unless you add --from-beginning. A
+consumer that joins an existing group continues at the group's offsets. If an identical client was stopped or killed, kdrill restarts
+that client instead of adding one.
 "kdrill stop consumer-2" stops one client, and "kdrill client stop" removes all of them with their groups.
 
 A writer sends numbered test records, which "kdrill client stop" checks for loss. With --value, --sample or --example, the writer

@@ -99,8 +99,8 @@ func newConnectorApply(changer cli.Changer) *cobra.Command {
 			`The file has the settings, as properties or as JSON such as {"name": "files", "connector.class": …}. ` +
 			`It may also have a "name", its "config"` + "\n" +
 			`and an "initial_state", as Kafka Connect's API does. - reads standard input.` + "\n\n" +
-			`You can apply an edited copy of "connector describe --output json": a value that still contains (hidden) keeps its
-current secret.`,
+			`You can apply an edited copy of "connector describe --output json". A value with (hidden) keeps its secret if you
+leave that value unchanged. To change such a value, replace (hidden) with the secret.`,
 		Example: "  kdrill connector apply orders-sink.json --dry-run",
 		Args:    cli.OneArg("file"),
 		RunE: func(c *cobra.Command, args []string) error {

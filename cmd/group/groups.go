@@ -82,9 +82,9 @@ func NewGroups(a *cli.App) *cobra.Command {
 		Long: `List consumer groups with their lag. A GROUP can be a pattern with *, ? and [a-z].
 This list does not detect a stalled member: use "kdrill status" or "kdrill group describe" for that.
 
---filter takes comparisons such as lag>1000. You can compare the numeric columns, and also "partitions", "behind" (the age of the
-oldest unread record) and "inactive for". One word of a name is enough, as in inactive>30d. Any other text in the filter is a regular
-expression, which is searched in all columns.
+--filter takes comparisons such as lag>1000. You can compare the numeric columns, and also "partitions", "behind" (how long the
+oldest unread record has waited) and "inactive for". One word of a name is enough, as in inactive>30d. Any other text in the filter is a
+regular expression, which is searched in all columns.
 
 ` + readerHelp,
 		Example: "  kdrill groups --topic orders\n  kdrill groups 'shop-*' --filter 'lag>1000'\n" +

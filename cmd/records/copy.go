@@ -30,8 +30,8 @@ TOPIC is the target topic. Instead of TOPIC, --to selects a target topic for eac
 another cluster; the target topic there has the same name as the source, unless you name another one.
 
 Keys, headers and timestamps do not change. With --value, each new value is encoded with the schema of the old one. Records that arrive
-during the copy are not copied. If the copy fails, its error message contains a --resume flag: repeat the command with that flag to
-copy the rest. Before it begins, the copy waits for open transactions to end, at most until their timeout.
+during the copy are not copied. If the copy fails partway, its error message contains a --resume flag: repeat the command with that flag
+to copy the rest. Before it begins, the copy waits for open transactions to end, at most until their timeout.
 
 Each record keeps its partition number if both topics have the same number of partitions. Otherwise the record's key chooses the
 partition. If the target cluster has another schema registry, each record gets the id that its schema has in that registry.
@@ -43,7 +43,8 @@ records. A script then needs --yes.
 the dead letters of Spring, Kafka Connect, Kafka Streams, Quarkus and share groups. In a terminal, kdrill first lists the original
 topics with their groups, and asks for confirmation.
 
-The exit status is 4 if a record matches the filters, but is not copied, for example because --to returns no topic for it.
+The exit status is 4 if a record matches the filters, but is not copied. For example, --to .region leaves out a record that has no
+field "region".
 
 ` + filterHelp,
 		Example: "  kdrill copy orders orders-copy --filter '.amount > 900'\n" +

@@ -56,8 +56,8 @@ func NewTail(a *cli.App) *cobra.Command {
 			"To search, add --filter, which may be repeated. --match is like --filter, but always takes a regular expression.\n\n" +
 			filterHelp + "\n\n" +
 			"The default output and -o json include the records of aborted and open transactions, and mark them. --values, --format " +
-			"and -o csv print only committed records, and stop at an open transaction. The exit status is 4 if that transaction has " +
-			"exceeded its timeout, or if a filter cannot examine a record.",
+			"and -o csv print only committed records, so they cannot read past an open transaction. The exit status is 4 if that " +
+			"transaction has exceeded its timeout, or if a filter cannot examine a record.",
 		Example: "  kdrill tail orders -f\n  kdrill tail orders payments --since 10m\n  kdrill tail --all-topics --filter ORD-10100\n" +
 			"  kdrill tail --unread-by billing\n" +
 			"  kdrill tail orders --since 13:00 --until 14:00 -o csv\n  kdrill tail orders --format '%o %k %h %s\\n'",

@@ -38,7 +38,7 @@ func NewStatus(a *cli.App) *cobra.Command {
 advice follow the list. On a terminal, kdrill prints them only for the first line, unless you add --details. The output ends with what
 could not be checked.
 
-URGENT means that records are lost or work has stopped. Every other problem is called a risk.
+An URGENT problem needs action now, for example because records are lost or work has stopped. Every other problem is called a risk.
 
 Some problems only show over time. To find them, status uses the cluster's recording (kdrill record), the data that its previous run
 saved, and --observe. For a group with unread records, it also reads the last 15 minutes of Kafka's logs, unless you set
@@ -50,7 +50,8 @@ that no problem is visible, but the brokers do not report the replicas of some p
 
 The exit status is 1 if the cluster is degraded, broken or unreachable, or has an urgent problem that is not muted. With --strict, a
 risk also causes status 1. If there is no such problem, but a part of the cluster could not be read, the exit status is 4. To ignore
-an unreadable part, use --mute unchecked:SUBJECT.
+an unreadable part, use --mute unchecked:SUBJECT. If kdrill cannot save its history, --strict and --strict=urgent also fail for a
+problem that is only suspected.
 
 Without --zookeeper, kdrill takes ZooKeeper's address from the brokers, and tries to connect to it.
 ` + kclient.WithoutZooKeeperVariable + `=1 turns that off.

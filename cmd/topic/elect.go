@@ -30,8 +30,8 @@ replicas. No data is copied.
 --unclean gives offline partitions a leader that is not in sync. The records that the new leader lacks are lost, even if they were
 acknowledged. kdrill chooses the running replica with the most records, and puts it first in the list of replicas, so that Kafka elects it.
 
-In a terminal, --away-from and --unclean first show the changes, and ask for confirmation. In a script, --unclean needs a partition or
---yes.`,
+In a terminal, --away-from and --unclean first show the changes, and ask for confirmation. In a script, --unclean requires that you name
+the partitions, such as orders/3, or add --yes to elect leaders for all offline partitions.`,
 		Example: "  kdrill elect orders/3\n  kdrill elect --away-from broker-2\n  kdrill elect orders/3 --unclean --dry-run",
 		RunE: func(c *cobra.Command, args []string) error {
 			partitions, err := readPartitions(args)

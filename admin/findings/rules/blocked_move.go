@@ -9,8 +9,8 @@ import (
 
 var blockedMove = Rule{
 	Kind: admin.Unmoved, topic: findBlockedMove,
-	When: when("A topic is `unmoved` if one of its partitions is being reassigned, and a broker that takes part has left the " +
-		"cluster."),
+	When: when("A topic is `unmoved` if one of its partitions is being reassigned, and the move is waiting for a broker " +
+		"that has left the cluster."),
 	Twin: "a move between brokers that run",
 }
 

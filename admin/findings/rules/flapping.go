@@ -20,8 +20,8 @@ const (
 
 var flapping = Rule{
 	Kind: admin.Flapping, cluster: findFlapping,
-	When: when("A broker is `flapping` if it has dropped out of the ISR %d times within %s, or if its followers have. If the "+
-		"broker restarted in some of these drops, it takes %d drops, so that a few restarts raise no alarm. The problem is "+
+	When: when("A broker is `flapping` if it has dropped out of the ISR %d times within %s, or if its followers have. Drops "+
+		"during a restart count only once there are %d drops in all, so that a few restarts raise no alarm. The problem is "+
 		"urgent if a drop has stopped writes in the last %s.", leastDrops, admin.DropsKept, leastRestarts, flappingUrgentIn),
 	Twin: "a few restarts; faults that you caused with kdrill",
 }

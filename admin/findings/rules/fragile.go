@@ -15,8 +15,8 @@ import (
 var fragile = Rule{
 	Kind: admin.Fragile, cluster: findFragile,
 	When: when("A topic is `fragile` if it would stop working after the loss of one broker or one rack. The problem is urgent if " +
-		"the loss of one broker would stop an internal topic, such as `__consumer_offsets`. While the cluster is degraded, " +
-		"kdrill does not check again for `fragile` and `skewed`."),
+		"the loss of one broker would stop an internal topic, such as `__consumer_offsets`, although the quorum " +
+		"would survive. While the cluster is degraded, kdrill does not check again for `fragile` and `skewed`."),
 	Twin: "a single broker or rack, where no placement would help",
 }
 

@@ -26,8 +26,9 @@ var hanging = Rule{
 		"producer is still writing, the transaction is reported only after %s, and only if a group is waiting for it. The "+
 		"problem is urgent in these cases:\n"+
 		"- No transaction coordinator knows the transaction.\n"+
-		"- The transaction has been open for longer than its timeout.\n"+
-		"- The transaction contains the offsets of a group, and that group has stopped.", HangsAfter, silentProducer, longTransaction),
+		"- The transaction is still open %s after its timeout.\n"+
+		"- The transaction contains the offsets of a group, and a new member of that group is waiting for them.",
+		HangsAfter, silentProducer, longTransaction, HangsAfter),
 	Twin: "a job that commits its transaction at checkpoints; records with the times of old events",
 }
 

@@ -15,7 +15,7 @@ const losesWithin = 6 * time.Hour
 
 var losing = Rule{
 	Kind: admin.Losing, group: findLosing,
-	When: when("A group is `losing` if records were deleted before the group committed them, or will be deleted within %s. The "+
+	When: when("A group is `losing` if records were deleted before the group committed them, or may be deleted within %s. The "+
 		"problem is urgent in these cases:\n"+
 		"- The group is running, and has already missed records.\n"+
 		"- The group has stopped, and kdrill reports that stop as urgent.\n"+

@@ -13,8 +13,8 @@ import (
 var partlyUnread = Rule{
 	Kind: admin.Unconsumed, group: findPartlyUnread,
 	When: when("Some consumers, such as Flink, commit offsets without joining their group. Such a group is `unread` if the records "+
-		"of one partition have waited for %s, and for twice as long as they usually do. The problem is urgent if the group "+
-		"still commits in other partitions of that topic.", admin.UnreadAfter),
+		"of one partition have waited for %s, and for twice as long as they usually do. The problem can be urgent only if the "+
+		"group still commits in other partitions of that topic.", admin.UnreadAfter),
 	Twin: "commits at checkpoints; a job that works through one partition after the other",
 }
 

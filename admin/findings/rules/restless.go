@@ -19,7 +19,7 @@ const (
 
 var restless = Rule{
 	Kind: admin.Restless, group: findRestless,
-	When: when("A group is `restless` if it rebalances again and again. The problem is urgent if the group has stopped committing, "+
+	When: when("A group is `restless` if it rebalances again and again. The problem is urgent if a partition is stuck as well, "+
 		"or if one member keeps disturbing members that stay. Any of these signs is enough:\n"+
 		"- A member joined and left %d times within %s.\n"+
 		"- The group rebalanced %d times without a change of its members.\n"+

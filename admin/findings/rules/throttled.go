@@ -7,7 +7,7 @@ import (
 
 var throttled = Rule{
 	Kind: admin.Throttled, cluster: findThrottled, needsSurvey: true,
-	When: when("A topic is `throttled` if it has a replication throttle, although none of its replicas is being moved."),
+	When: when("A topic is `throttled` if it has a replication throttle, although no replica in the cluster is being moved."),
 	Twin: "a throttled move",
 }
 

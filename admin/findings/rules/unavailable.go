@@ -15,8 +15,8 @@ var unavailable = Rule{
 	Kind: admin.Unavailable, cluster: findUnavailable,
 	When: when("ZooKeeper or the KRaft controllers are `unavailable` if their quorum is [lost or in "+
 		"doubt](faults.md#whether-a-restart-is-safe). The problem is urgent if the quorum is lost, for example when no "+
-		"controller has answered for %s. The console waits %s before it reports the problem, in case the controllers are "+
-		"only electing a leader. If ZooKeeper does not answer, and kdrill [cannot safely confirm that through the "+
+		"controller has answered for %s. If the controllers may only be electing a leader, the console waits %s "+
+		"before it reports the problem. If ZooKeeper does not answer, and kdrill [cannot safely confirm that through the "+
 		"brokers](guest.md#if-zookeeper-is-closed-to-kdrill), the problem is only a risk.", admin.MajorityLostAfter, electsWithin),
 	Twin: "an election of the controllers",
 }

@@ -10,7 +10,9 @@ import (
 var vanished = Rule{
 	Kind: admin.Rewound, cluster: findVanished,
 	When: when("A group is also `rewound` if the whole group has disappeared, together with its offsets. kdrill shows the problem "+
-		"for %s.", admin.RewindKept),
+		"for %s. It does not report a group that you deleted with kdrill, or a group with a generated name, such as a name "+
+		"with a UUID. It also does not report a group that was deleted after its records had waited for %s without a member.",
+		admin.RewindKept, admin.UnreadAfter),
 	Twin: "the deletion of a group whose records were piling up, before its offsets were due to expire",
 }
 

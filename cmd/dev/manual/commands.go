@@ -20,8 +20,8 @@ const preface = "# Commands\n\n" +
 	"With `--output json` it prints JSON.\n" +
 	"- In a terminal, kdrill asks for confirmation before a change. `--yes` skips the question, and `--dry-run` only shows the changes.\n" +
 	"- In a script, kdrill never asks. `topic delete`, `topic truncate`, `broker retire`, and commands that write test records to your " +
-	"topics or affect other hosts require `--yes` there. Other commands, such as `produce`, `copy` and `group delete`, require `--yes` " +
-	"only for a change with a [harmful side effect](administration.md#harms). `down --purge` does not require it.\n" +
+	"topics or affect other hosts require `--yes` there. So does any change with a [harmful side effect](administration.md#harms), " +
+	"and a change of groups by pattern. An ordinary `produce`, `copy`, `group delete` or `down --purge` does not.\n" +
 	"- NODE is the name of a node or a [role](#kdrill-kill), such as `leader:orders/0`. " +
 	"If you name several nodes, a command skips and lists the nodes that need no change.\n" +
 	"- A command waits up to 5 s for a first response from a broker.\n" +
