@@ -28,6 +28,7 @@ import (
 	"kdrill/cluster/testkit/containers"
 	"kdrill/cluster/testkit/stage"
 	"kdrill/internal/disk"
+	"kdrill/internal/sameuser"
 	"kdrill/internal/testkit/need"
 	"kdrill/tui/testkit/screen"
 )
@@ -55,7 +56,7 @@ func TestScripts(t *testing.T) {
 			if name == "mounts" {
 				return exec.Command("unshare", "--mount", "mount", "-t", "tmpfs", "tmpfs", "/run").Run() == nil, nil
 			}
-			holds, known := map[string]bool{"links": host.CanRelay, "full": need.Full()}[name]
+			holds, known := map[string]bool{"links": host.CanRelay, "owners": sameuser.Supported(), "full": need.Full()}[name]
 			if !known {
 				return false, fmt.Errorf("unknown condition %s", name)
 			}

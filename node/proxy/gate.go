@@ -136,7 +136,7 @@ func (g *gate) forward(client net.Conn) {
 			return
 		}
 	}
-	if (g.proxy.security.HasCertificate() || g.proxy.over.Tunnel() != "") && !g.external { // the user has confirmed the ports for other machines
+	if g.proxy.lendsAccess() && !g.external { // the user has confirmed the ports for other machines
 		if err := g.proxy.permit(client); err != nil {
 			g.proxy.log.Warn("connection refused, because the proxy uses a client certificate or a tunnel", "client", client.RemoteAddr(), "err", err)
 			return

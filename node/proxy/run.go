@@ -102,11 +102,15 @@ func Run(ctx context.Context, path string, out io.Writer) error {
 	if err != nil {
 		return err
 	}
+	servesStrangers := s.checkUser != nil && !sameuser.Supported()
+	if servesStrangers && p.lendsAccess() {
+		return errors.Join(errStrangers, p.close())
+	}
 	if err := os.WriteFile(filepath.Join(filepath.Dir(path), ServingFile), []byte(p.entry.address()+"\n"), 0o600); err != nil {
 		return errors.Join(err, p.close())
 	}
 	go memory.ForgetStart()
-	if s.checkUser != nil && !sameuser.Supported() {
+	if servesStrangers {
 		log.Warn("the proxy serves all users of this computer, because the system does not report the user of a connection")
 	}
 	log.Info("proxy serves", "address", p.entry.address(), "brokers", s.bootstrap)
@@ -114,3 +118,9 @@ func Run(ctx context.Context, path string, out io.Writer) error {
 	log.Info("proxy stopped")
 	return p.close()
 }
+
+var errStrangers = errors.New("all users of this computer could use your client certificate or tunnel, " +
+	"because the system does not report the user of a connection: accept that with kdrill proxy --all-users")
+
+// lendsAccess reports whether the proxy's clients reach the brokers with the user's certificate or tunnel.
+func (p *Proxy) lendsAccess() bool { return p.security.HasCertificate() || p.over.Tunnel() != "" }

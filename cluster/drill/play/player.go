@@ -60,6 +60,8 @@ type Player struct {
 	IsNewCopy bool
 	// IsOwnCluster reports that the cluster was started for this drill, with the timeouts that it is meant for.
 	IsOwnCluster bool
+	// AcceptsLosses allows a start that loses records of topics that the drill does not name.
+	AcceptsLosses bool
 
 	mu     sync.Mutex // guards run
 	run    Run

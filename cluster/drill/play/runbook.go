@@ -181,6 +181,9 @@ func (p *Player) healNamed(ctx context.Context, s script.Step) error {
 	if err != nil {
 		return err
 	}
+	if err := p.checkLosses(ctx, status, s, fault.Names(targets)); err != nil {
+		return err
+	}
 	p.step("%s", s.Text)
 	return fault.Heal(ctx, p.Cluster, p.by(), p.healed, fault.Names(targets)...)
 }

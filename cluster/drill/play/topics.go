@@ -42,6 +42,23 @@ func (p *Player) permitted(ctx context.Context) error {
 	}
 }
 
+// checkLosses refuses a step that returns nodes, if an election would then lose records of a topic that the drill does not name.
+func (p *Player) checkLosses(ctx context.Context, status cluster.Status, s script.Step, nodes []string) error {
+	if p.AcceptsLosses || !s.Heal && !fault.Returns(s.Fault) {
+		return nil
+	}
+	for _, loss := range fault.PlanStarts(ctx, status, nodes...).Losses {
+		namesTopic := func(c script.Case) bool {
+			return slices.ContainsFunc(c.Topics, func(t script.Topic) bool { return t.Name == loss.Topic })
+		}
+		if !slices.ContainsFunc(p.Drill.Cases, namesTopic) {
+			const text = "this would lose records of %s, which is no topic of this drill: use another cluster, or kdrill drill run --yes"
+			return fmt.Errorf(text, loss.Topic)
+		}
+	}
+	return nil
+}
+
 // existingTopics returns the topics of the drill that exist already.
 func (p *Player) existingTopics(ctx context.Context, client *kclient.Client) (existing []string, err error) {
 	seen := map[string]bool{}
