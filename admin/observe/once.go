@@ -134,14 +134,18 @@ func (l *look) prepareForRecords(ctx context.Context, c *kclient.Client, interes
 			c.ConnectAhead(kmsg.Fetch, id)
 		}
 	}
-	readsCommits := len(brokers) > 0 && (interest.Readers || interest.Group != "") && !c.Config().WithoutRecords && !c.Config().WithoutPast
-	if !readsCommits || l.world.Topics[offsetsTopic] == nil {
-		return
+	if g := l.world.Groups[interest.Group]; g != nil && isForFindings && l.prepareForCommits(ctx, c) {
+		c.ConnectAhead(kmsg.DescribeLogDirs, g.Coordinator, g.Coordinator) // its commits and its topics are searched at the same time
 	}
-	l.ask(func() { _ = c.MayFetchCommits(ctx) })                        // the reader of the commits gets the answer
-	if g := l.world.Groups[interest.Group]; g != nil && isForFindings { // its commits and its topics are searched at the same time
-		c.ConnectAhead(kmsg.DescribeLogDirs, g.Coordinator, g.Coordinator)
+}
+
+// prepareForCommits begins to check the permission to read commits, and reports whether the reading may get to them.
+func (l *look) prepareForCommits(ctx context.Context, c *kclient.Client) bool {
+	if c.Config().WithoutRecords || c.Config().WithoutPast || l.world.Topics[offsetsTopic] == nil {
+		return false
 	}
+	l.ask(func() { _ = c.MayFetchCommits(ctx) }) // the reader of the commits gets the answer
+	return true
 }
 
 // readModeEarly is [readEarly] for the mode, and for the quorum of KRaft.

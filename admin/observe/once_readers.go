@@ -23,7 +23,9 @@ func (l *look) readReaders(ctx context.Context, c *kclient.Client, interest inte
 		return
 	}
 
+	l.prepareForCommits(ctx, c)
 	l.readBacklog(ctx, c, leastFetches)
+	l.waiting.Wait()
 	for _, g := range w.Groups { // the ends were read after the groups
 		if g.Intact == nil {
 			w.groupHistory.ContinueGroup(g, nil)

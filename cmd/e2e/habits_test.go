@@ -8,6 +8,7 @@ import (
 
 	"kdrill/cmd"
 	"kdrill/cmd/habits"
+	"kdrill/internal/testkit/need"
 )
 
 func adviceFor(line string) string {
@@ -16,6 +17,7 @@ func adviceFor(line string) string {
 }
 
 func TestARefusedLineGetsTheLineThatWasMeant(t *testing.T) {
+	need.NotShort(t)
 	t.Parallel()
 	const lines = `-b kafka1:9092 -L => topics -b kafka1:9092
 topics --bootstrap-servers a:1,b:2 --list => topics --bootstrap-server a:1,b:2
@@ -192,6 +194,7 @@ func checkAdvice(t *testing.T, typed string) {
 }
 
 func TestTheExamplesOfTheHelpNeedNoCorrection(t *testing.T) {
+	need.NotShort(t)
 	t.Parallel()
 	for _, noun := range cmd.Commands().Commands() {
 		for _, c := range append(noun.Commands(), noun) {

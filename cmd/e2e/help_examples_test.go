@@ -14,6 +14,7 @@ import (
 	"kdrill/cluster/fault"
 	"kdrill/cmd"
 	"kdrill/cmd/cli"
+	"kdrill/internal/testkit/need"
 )
 
 // visibleCommands returns the commands below c that the help lists.
@@ -27,6 +28,7 @@ func visibleCommands(c *cobra.Command) (all []*cobra.Command) {
 }
 
 func TestHelpShowsOnlyOwnFlags(t *testing.T) {
+	need.NotShort(t)
 	t.Parallel()
 	for _, c := range visibleCommands(cmd.Commands()) {
 		text := helpText(t, append(strings.Fields(c.CommandPath())[1:], "--help")...)
@@ -67,6 +69,7 @@ func typeName(f *pflag.Flag) string {
 
 // Each command with arguments has an example of itself, and kdrill accepts all examples.
 func TestExamples(t *testing.T) {
+	need.NotShort(t)
 	t.Parallel()
 	for _, c := range visibleCommands(cmd.Commands()) {
 		var shown []string

@@ -8,6 +8,8 @@ import (
 	"syscall"
 	"testing"
 	"time"
+
+	"kdrill/internal/testkit/need"
 )
 
 const (
@@ -18,6 +20,7 @@ const (
 
 // TestTheAnswersToAKillAgreeWithAClient is one short sequence of [TestSummariesAgreeWithAClient].
 func TestTheAnswersToAKillAgreeWithAClient(t *testing.T) {
+	need.NotShort(t)
 	trial := newSummaryTrial(t, "zookeeper", "--links=false") // links need more loopback addresses than macOS has
 	trial.attach()
 	trial.playSequence([][]string{{"kill", "broker-2"}}, false)

@@ -13,6 +13,7 @@ import (
 	"kdrill/admin"
 	"kdrill/admin/contexts"
 	"kdrill/admin/diff"
+	"kdrill/internal/testkit/need"
 	"kdrill/internal/testkit/synctest"
 	"kdrill/tui"
 	"kdrill/tui/contract"
@@ -92,6 +93,7 @@ func (c *console) lacks(fragments ...string) {
 var companySizes = [][2]int{{80, 24}, {120, 36}}
 
 func TestGoldenCompany(t *testing.T) {
+	need.NotShort(t)
 	subjects := map[string]string{"orders": uitest.CompanyTopic, "billing": uitest.CompanyGroup}
 	for _, size := range append(companySizes, [2]int{200, 60}) {
 		synctest.Test(t, func(t *testing.T) {
@@ -130,6 +132,7 @@ func TestGoldenCompany(t *testing.T) {
 var firstCell = regexp.MustCompile(`(?m)^┃[ >][ *](\S+) `)
 
 func TestNoTwoRowsOfACompanyLookAlike(t *testing.T) {
+	need.NotShort(t)
 	for _, width := range []int{60, 80, 120} {
 		synctest.Test(t, func(t *testing.T) {
 			c := openCompany(t, width, 24, nil)

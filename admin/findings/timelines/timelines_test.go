@@ -6,9 +6,11 @@ import (
 	"testing"
 
 	"kdrill/admin"
+	"kdrill/internal/testkit/need"
 )
 
 func TestTimelines(t *testing.T) {
+	need.NotShort(t)
 	for _, c := range readTimelines(t) {
 		t.Run(c.name, func(t *testing.T) {
 			t.Parallel()

@@ -13,6 +13,7 @@ import (
 	"kdrill/admin/observe"
 	"kdrill/admin/phrases"
 	"kdrill/admin/predict"
+	"kdrill/internal/testkit/need"
 	"kdrill/internal/testkit/synctest"
 )
 
@@ -72,6 +73,7 @@ func watch(t *testing.T, events string, from, to time.Duration) (sights []sight)
 }
 
 func TestTheTrendIsTrueInEverySecond(t *testing.T) {
+	need.NotShort(t)
 	const (
 		orders  = "topic orders rate=1\n"
 		job     = "group billing members=none memberless no-epoch commit-every="

@@ -16,6 +16,7 @@ const nightLength = 25 * time.Minute
 
 // The model is the witness: no row may be false, and ten looks must give the same rows.
 func TestRandomNightsGetNoFalseRow(t *testing.T) {
+	need.NotShort(t)
 	playNights(t, seed.New(t), newNight)
 	for _, failed := range seed.Failed(2, 3) {
 		t.Run(fmt.Sprint("seed ", failed), func(t *testing.T) { playNights(t, failed, newNight) })

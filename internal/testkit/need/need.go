@@ -39,6 +39,13 @@ func Long(t T, what string) {
 	}
 }
 
+// NotShort skips a test in the README's short run. It is for tests that cost much, and guard no data of users.
+func NotShort(t T) {
+	if testing.Short() {
+		t.Skip("it takes long, and runs without -short")
+	}
+}
+
 // Program returns the path of a program. name is a command or an absolute path, and install is the package with it.
 func Program(t T, name, install string) string {
 	if slices.Contains([]string{"java", "javac", "keytool", "mvn"}, name) {

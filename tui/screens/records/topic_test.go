@@ -11,6 +11,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"kdrill/admin/records"
+	"kdrill/internal/testkit/need"
 	"kdrill/tui/contract"
 	"kdrill/tui/widgets/ui"
 )
@@ -146,6 +147,7 @@ func TestASearchFromATimeEndsWithoutAMatch(t *testing.T) {
 
 // TestPagingThroughATopicLosesNothing pages from the first record to the last and back, with only a part of them in memory.
 func TestPagingThroughATopicLosesNothing(t *testing.T) {
+	need.NotShort(t)
 	const all = 7_000
 	r := read(t, all)
 	r.until("the last ones are here", func() bool { return r.number() == all-1 })
