@@ -112,16 +112,17 @@ func TestAScriptSetsNoTinyRetentionWithoutItsUnit(t *testing.T) {
 	}
 	for _, call := range []testkit.Call{
 		{Command: alter + "retention.ms=3", Fails: advice + "milliseconds: write the unit, as in 3d or 3ms"},
-		{Command: alter + "retention.ms=0", Fails: advice},
+		{Command: alter + "retention.ms=168", Fails: advice},
 		{Command: alter + "retention.ms=604800", Fails: advice},
-		{Command: alter + "retention.bytes=10", Fails: advice + "bytes"},
+		{Command: alter + "retention.bytes=20", Fails: advice + "bytes"},
 		{Command: "topic describe orders -o json", Want: `"configs":{}`},
 		{Command: alter + "retention.ms=86400000", Want: "altered"},
 		{Command: alter + "retention.ms=60000", Want: "altered"},
-		{Command: alter + "retention.ms=1000 --yes", Want: "altered"},
+		{Command: alter + "retention.ms=1000", Want: "altered"},
+		{Command: alter + "retention.ms=7 --yes", Want: "altered"},
 		{Command: alter + "retention.ms=3ms", Want: "altered"},
-		{Command: alter + "retention.ms=500", Want: "altered"}, // longer than before
-		{Command: alter + "retention.bytes=10B", Want: "altered"},
+		{Command: alter + "retention.ms=30", Want: "altered"}, // longer than before
+		{Command: alter + "retention.bytes=20B", Want: "altered"},
 	} {
 		topicsAndGroups.Expect(t, call, "--bootstrap-server", address)
 	}

@@ -120,17 +120,14 @@ func (o AlterConfigs) judgeTopic(s *admin.Snapshot, t *admin.Topic, c configChan
 
 // mayLackUnit reports whether a retention limit was probably meant in a larger unit than Kafka's milliseconds or bytes.
 //
-// A short time that is meant in milliseconds is usually a whole number of minutes, such as 300000. Days, hours and seconds, such as 3,
-// 168 and 604800, are not. 0 is often meant as no limit.
+// A script that empties a topic on purpose sets a round number, such as 1, 100 or 1000. Days, hours and seconds, such as 3, 168 and
+// 604800, are neither that nor whole seconds.
 func mayLackUnit(name, typed string) bool {
 	n, err := strconv.ParseInt(strings.TrimSpace(typed), 10, 64)
-	switch {
-	case err != nil || n < 0:
+	if err != nil || n < 0 || n%1000 == 0 || slices.Contains([]int64{1, 10, 100, 500}, n) {
 		return false
-	case name == retentionMS:
-		return n == 0 || (n < time.Hour.Milliseconds() && n%time.Minute.Milliseconds() != 0)
 	}
-	return name == retentionBytes && n < 1000
+	return name == retentionMS && n < time.Hour.Milliseconds() || name == retentionBytes && n < 1000
 }
 
 // withUnitAdvice adds how to write a limit for which [mayLackUnit] is true.

@@ -21,9 +21,10 @@ func NewFail(a *cli.App) *cobra.Command {
 		Short: "Cause faults for applications that use the proxy, without affecting the cluster",
 		Long: `Cause faults for applications that use "kdrill proxy". The cluster and its other clients are not affected.
 
-A fault affects the requests of one type (REQUEST), or all requests to one broker (broker-N) or to all (brokers). By default, the proxy closes the connection when it
-receives such a request; flags such as --error and --silent change this. "kdrill fail consumer" removes consumers from their group, as
-a session timeout would, so they have to join again. Without arguments, the command lists the active faults.
+A fault affects the requests of one type (REQUEST), or all requests to one broker (broker-N) or to all (brokers). By default, the proxy
+closes the connection when it receives such a request; flags such as --error and --silent change this. "kdrill fail consumer" removes
+consumers from their group, as a session timeout would, so they have to join again. Without arguments, the command lists the active
+faults.
 
 REQUEST is one of ` + strings.Join(apps.Requests(), ", "),
 		Example: `  kdrill fail broker-2 --client billing                        # broker-2 seems down, but only to billing

@@ -104,10 +104,12 @@ type schemaFile struct {
 
 func (f *schemaFile) flags(c *cobra.Command) {
 	c.Flags().StringVar(&f.kind, "type", "", "avro, protobuf or json (default: from the name and the text of the file)")
-	c.Flags().StringArrayVar(&f.references, "reference", nil, "another schema that this one needs, as NAME=SUBJECT:VERSION; may be repeated")
+	c.Flags().StringArrayVar(&f.references, "reference", nil,
+		"another schema that this one needs, as NAME=SUBJECT:VERSION; may be repeated")
 }
 
-const schemaFileHelp = "The file has a schema of Avro, Protobuf or JSON Schema; - reads standard input. If the schema refers to others, name each of them with --reference:\n" +
+const schemaFileHelp = "The file has a schema of Avro, Protobuf or JSON Schema; - reads standard input. " +
+	"If the schema refers to others, name each of them with --reference:\n" +
 	"NAME is the full name of an Avro type, the path of a Protobuf import, or the URL in $ref.\n" +
 	"A new version keeps the references of the previous one that it still needs."
 
@@ -174,8 +176,10 @@ func newSchemaCompatibility(lister cli.Lister, changer cli.Changer) *cobra.Comma
 	c := &cobra.Command{
 		Use:   "compatibility [SUBJECT]",
 		Short: "Show or set the compatibility level of a subject, or the global one",
-		Long: "Show or set the compatibility level of a subject, or the global one. The global level applies to all subjects without one of their own.\n\n" +
-			"The levels are " + strings.Join(schemas.Levels, ", ") + ". With BACKWARD, consumers with the new schema can read\nrecords of the previous version. With FORWARD, consumers with the previous schema can read new records.",
+		Long: "Show or set the compatibility level of a subject, or the global one. " +
+			"The global level applies to all subjects without one of their own.\n\n" +
+			"The levels are " + strings.Join(schemas.Levels, ", ") + ". With BACKWARD, consumers with the new schema can read\n" +
+			"records of the previous version. With FORWARD, consumers with the previous schema can read new records.",
 		Example: "  kdrill schema compatibility\n  kdrill schema compatibility orders-value --set FULL",
 		Args:    cobra.MaximumNArgs(1),
 		RunE: func(c *cobra.Command, args []string) error {
