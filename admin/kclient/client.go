@@ -42,7 +42,7 @@ type Client struct {
 	someTopic       atomic.Pointer[string]      // one that exists, for [Client.reachesZooKeeper]
 	outdated        atomic.Pointer[[]string]    // the addresses with old metadata: see [Client.CompareMetadata] and [Client.AskLast]
 	zooKeeper       zooKeeperLink
-	fetchOfCommits  permission
+	fetchOfCommits  atomic.Pointer[permission]
 
 	lifetime context.Context // of the requests in the background
 	end      context.CancelFunc

@@ -6,7 +6,6 @@ import (
 	"maps"
 	"math"
 	"slices"
-	"sync"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kerr"
@@ -58,7 +57,6 @@ func (c *Client) MaySendForTopics(ctx context.Context, key kmsg.Key, topics ...s
 
 // permission is the answer to a check, with its time.
 type permission struct {
-	mu      sync.Mutex
 	at      time.Time
 	refusal error
 }
@@ -66,15 +64,14 @@ type permission struct {
 // MayFetchCommits checks the permission to read the topic of the offsets. It keeps the answer for a moment, so a reading can ask ahead.
 func (c *Client) MayFetchCommits(ctx context.Context) error {
 	const kept = 10 * time.Second
-	p := &c.fetchOfCommits
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	if time.Since(p.at) > kept {
-		if p.refusal = c.MaySendForTopics(ctx, kmsg.Fetch, admin.OffsetsTopic); ctx.Err() == nil {
-			p.at = time.Now()
-		}
+	if last := c.fetchOfCommits.Load(); last != nil && time.Since(last.at) < kept {
+		return last.refusal
 	}
-	return p.refusal
+	refusal := c.MaySendForTopics(ctx, kmsg.Fetch, admin.OffsetsTopic)
+	if ctx.Err() == nil {
+		c.fetchOfCommits.Store(&permission{time.Now(), refusal})
+	}
+	return refusal
 }
 
 // MaySendForGroups checks the permission to send a request that is about groups.

@@ -32,7 +32,7 @@ func manualRecords() map[string]records.Record {
 
 // manualFilters has the names of the records that each filter selects in a search.
 var manualFilters = map[string]string{
-	`.amount > 998`: "", `!$aborted`: "large small text", `$size > 1MB`: "",
+	`.amount > 998`: "", `.amount > 450`: "large", `!$aborted`: "large small text", `$size > 1MB`: "",
 	`.amount > 900`: "large", `.amount == 950`: "large", `Amount=950`: "", `not found`: "text", `!healthcheck`: "gone large small",
 	`key:^42$`: "large", `value:error`: "text", `header:source=web`: "large", `$tombstone`: "gone", `Müller`: "large",
 	`"id": 7`: "large", `"id":7`: "large", `0xcafe`: "text", `+49`: "small", `.at > "2026-05-04 13:00"`: "large",

@@ -36,7 +36,7 @@ func (p *Pin) Guard(
 	}
 	return &guarded{
 		Conn: conn, pin: p, address: address, readOnly: readOnly, throttled: throttled, offered: offered,
-		in: bufio.NewReaderSize(conn, 16), checked: make(chan struct{}), metadataVersion: -1,
+		in: bufio.NewReaderSize(conn, 16), reading: make(chan struct{}, 1), checked: make(chan struct{}), metadataVersion: -1,
 	}
 }
 
@@ -49,7 +49,7 @@ type guarded struct {
 	throttled func(time.Duration)
 	offered   func(*kmsg.ApiVersionsResponse)
 
-	reading sync.Mutex // guards in
+	reading chan struct{} // a lock for in, whose wait can be given up
 	in      *bufio.Reader
 
 	mu              sync.Mutex
@@ -183,9 +183,12 @@ func (g *guarded) awaitResult() {
 	g.mu.Unlock()
 	defer time.AfterFunc(wait, g.timeOut).Stop()
 	background.Go(func() {
-		g.reading.Lock()
-		defer g.reading.Unlock()
-		g.readID()
+		select {
+		case g.reading <- struct{}{}:
+			defer func() { <-g.reading }()
+			g.readID()
+		case <-g.checked: // by a Read that was already waiting
+		}
 	})
 	<-g.checked
 }
@@ -208,8 +211,8 @@ func (g *guarded) SetWriteDeadline(t time.Time) error {
 
 // Read implements [net.Conn].
 func (g *guarded) Read(b []byte) (int, error) {
-	g.reading.Lock()
-	defer g.reading.Unlock()
+	g.reading <- struct{}{}
+	defer func() { <-g.reading }()
 	if !g.isChecked() {
 		if _, err := g.in.Peek(1); err != nil { // the question may be sent while Read waits
 			return 0, err
