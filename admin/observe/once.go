@@ -207,6 +207,9 @@ func beginLook(ctx context.Context, c *kclient.Client, interest interests.Intere
 			}
 		})
 	}
+	if asksLeaders(c, interest) { // their answers are merged into first
+		comparing.Wait()
+	}
 	look, probes := lookAtGroups(unconfirmed, c, interest, first, nil, begun)
 	if comparing.Wait(); unconfirmed.Err() != nil {
 		look, probes = lookAtGroups(ctx, c, interest, resp, cutOff, begun)
@@ -222,7 +225,7 @@ func beginLook(ctx context.Context, c *kclient.Client, interest interests.Intere
 func lookAtGroups(
 	ctx context.Context, c *kclient.Client, interest interests.Interest, resp *kmsg.MetadataResponse, cutOff []int32, begun time.Time,
 ) (*look, *groupProbes) {
-	if interest.EachBroker || slices.ContainsFunc(c.Config().Missing, isCutFromPeer) {
+	if asksLeaders(c, interest) {
 		resp = c.MetadataOfLeaders(ctx, resp, interest.Only)
 	}
 	look := &look{world: newWorld(c.Config()), begun: begun}
@@ -250,6 +253,11 @@ func (r *round) addToOffsets(interest interests.Interest, isForFindings bool) {
 	if interest.LogDirs && interest.Only != nil {
 		r.sizes = r.offsets
 	}
+}
+
+// asksLeaders reports whether a reading needs the metadata of each leader.
+func asksLeaders(c *kclient.Client, interest interests.Interest) bool {
+	return interest.EachBroker || slices.ContainsFunc(c.Config().Missing, isCutFromPeer)
 }
 
 // isCutFromPeer reports a cut between two brokers. Both stay members, but one may miss the changes of an ISR.
