@@ -239,8 +239,9 @@ func TestOffsetsAreSavedAndRestored(t *testing.T) {
 	}...)
 
 	for text, call := range map[string]testkit.Call{
-		"orders,0,3\n\n":                                             {Command: "billing", Want: "billing orders/0 2 3"},
-		"\ufefforders,0,3\r\n,,\r\n \r\n":                            {Command: "billing", Want: "billing orders/0 2 3"},
+		"orders,0,3\n\n":                  {Command: "billing", Want: "billing orders/0 2 3"},
+		"\ufefforders,0,3\r\n,,\r\n \r\n": {Command: "billing", Want: "billing orders/0 2 3"},
+
 		"\xff\xfeo\x00r\x00d\x00e\x00r\x00s\x00,\x000\x00,\x003\x00": {Command: "billing", Want: "billing orders/0 2 3"},
 		"Topic;Partition;Offset\norders; 0; 3":                       {Command: "billing", Want: "billing orders/0 2 3"},
 		"other,orders,0,1\nbilling,orders,0,4":                       {Command: "billing", Want: "billing orders/0 2 4"},
