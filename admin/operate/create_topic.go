@@ -272,7 +272,7 @@ func (o CreateTopic) Create(ctx context.Context, c *kclient.Client) (*CreatedTop
 		o.Topic, shell.Command("kdrill topic describe", o.Topic))
 	err = untilEverywhere(ctx, c, late, func(m *kmsg.MetadataResponse) bool {
 		led := led(m)
-		if led == 0 || led < int(made.NumPartitions) {
+		if led == 0 || led < int(made.NumPartitions) || len(m.Topics[0].Partitions) == 0 {
 			return false
 		}
 		created.Partitions, created.Replicas = len(m.Topics[0].Partitions), len(m.Topics[0].Partitions[0].Replicas)
