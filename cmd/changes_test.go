@@ -123,6 +123,11 @@ func TestAScriptSetsNoTinyRetentionWithoutItsUnit(t *testing.T) {
 		{Command: alter + "retention.ms=3ms", Want: "altered"},
 		{Command: alter + "retention.ms=30", Want: "altered"}, // longer than before
 		{Command: alter + "retention.bytes=20B", Want: "altered"},
+		{Command: "topic create week --config retention.ms=7", Fails: advice + "milliseconds: write the unit, as in 3d or 7ms"},
+		{Command: "topic create week --config retention.bytes=20", Fails: advice + "bytes"},
+		{Command: "topic create week --config retention.ms=7d", Want: "created"},
+		{Command: "topic create brief --config retention.ms=7 --yes", Want: "created"},
+		{Command: "topic create twin --like brief", Want: "created"},
 	} {
 		topicsAndGroups.Expect(t, call, "--bootstrap-server", address)
 	}

@@ -88,6 +88,7 @@ func (o CreateTopic) Plan(s *admin.Snapshot) (Plan, error) {
 	if err := o.Check(); err != nil {
 		return Plan{}, err
 	}
+	losses := o.unitlessLimits() // not those of o.Like
 	if s != nil {
 		if _, ok := s.Topic(o.Topic); ok {
 			return Plan{}, fmt.Errorf("there is already a topic %s", o.Topic)
@@ -118,8 +119,19 @@ func (o CreateTopic) Plan(s *admin.Snapshot) (Plan, error) {
 	}
 	change := Change{What: "topic " + o.Topic, After: strings.Join(parts, ", ")}
 	plan := Plan{Changes: []Change{change}}
+	plan.alert(losses...)
 	plan.warnOf(o.ownWarnings())
 	return plan, nil
+}
+
+// unitlessLimits returns a harm for each retention limit that seems to lack its unit.
+func (o CreateTopic) unitlessLimits() (losses []Consequence) {
+	for _, name := range []string{retentionMS, retentionBytes} {
+		if typed := strings.TrimSpace(o.Configs[name]); mayLackUnit(name, typed) {
+			losses = append(losses, withUnitAdvice(effectOf(name, "-1", typed), name, typed))
+		}
+	}
+	return losses
 }
 
 // warnings returns sentences about configs that cannot work with the topic's cleanup.policy and replication factor, which are "" and 0

@@ -2,6 +2,7 @@ package control
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"maps"
 	"net/http"
@@ -37,11 +38,17 @@ func (c *Client) OpenProxy(ctx context.Context, by string) (cluster.NodeStatus, 
 	if err != nil {
 		return n, err
 	}
-	n, err = c.Await(ctx, n.Name, func(n cluster.NodeStatus) bool { return n.State == cluster.Serving || n.State == cluster.Exited })
-	if err == nil && n.State == cluster.Exited {
-		err = fmt.Errorf("%s ended: %s", n.Name, n.Reason)
+	hasFailed := func(n cluster.NodeStatus) bool {
+		return n.State == cluster.Exited || n.State == cluster.BackOff && n.Reason != ""
 	}
-	return n, err
+	n, err = c.Await(ctx, n.Name, func(n cluster.NodeStatus) bool { return n.State == cluster.Serving || hasFailed(n) })
+	if err != nil || !hasFailed(n) {
+		return n, err
+	}
+	if n.State == cluster.BackOff { // the supervisor would start it again and again
+		err = c.Do(ctx, n.Name, cluster.Order{Verb: cluster.Stop, By: by})
+	}
+	return n, errors.Join(fmt.Errorf("%s ended: %s", n.Name, n.Reason), err)
 }
 
 // ConfigureProxy returns the proxy of the cluster like [Client.OpenProxy], with a port and settings. With port 0 it gets

@@ -94,8 +94,7 @@ func newTopicCreate(a *cli.App) *cobra.Command {
 	c.Flags().StringArrayVar(&configs, "config", nil, "set a config, as NAME=VALUE, such as retention.ms=7d; may be repeated")
 	complete.ConfigFlag(a, c)
 	c.Flags().StringVar(&o.Like, "like", "", "copy partitions, replication factor and configs from this topic, unless other flags set them")
-	cli.DryRun(c, &f.Dry)
-	return f.IfNotExists(c)
+	return f.IfNotExists(f.Define(c))
 }
 
 // keepTopic reports that a topic exists, and how it differs from the command line. It returns refusal if it cannot read the topic.

@@ -9,6 +9,7 @@ import (
 
 	"kdrill/cluster/drill/play"
 	"kdrill/cluster/drill/script"
+	"kdrill/cluster/fault/impact"
 	"kdrill/cluster/measure"
 	"kdrill/internal/human"
 	"kdrill/internal/plain"
@@ -110,7 +111,8 @@ func unmeasuredLosses(cases []play.Case) string {
 	var names []string
 	for _, c := range cases {
 		hasProgram := c.Measured != nil && len(c.UserPrograms()) > 0
-		if slices.Contains(c.Unexamined, script.Lost) && !hasProgram && !slices.Contains(names, c.Name) {
+		showsLoss := slices.ContainsFunc(play.ImpactsOn(c.Failure), func(i impact.Impact) bool { return !i.Loss.IsZero() })
+		if slices.Contains(c.Unexamined, script.Lost) && !hasProgram && !showsLoss && !slices.Contains(names, c.Name) {
 			names = append(names, c.Name)
 		}
 	}

@@ -4,6 +4,8 @@ import (
 	"strings"
 	"testing"
 
+	"kdrill/admin"
+	"kdrill/admin/failure"
 	"kdrill/cluster/drill/play"
 	"kdrill/cluster/drill/script"
 	"kdrill/cluster/measure"
@@ -28,11 +30,14 @@ func TestTheConclusionSaysWhereLossesWereNotMeasured(t *testing.T) {
 	withoutWriter := func(programs ...measure.Program) play.Case {
 		return play.Case{Name: "a", Measured: &play.Measured{NoWriter: true, Programs: programs}, Unexamined: []script.Measure{script.Lost}}
 	}
+	truncated := withoutWriter()
+	truncated.Failure = killOf(1, "broker-2")
+	truncated.Failure.Faults[0].Targets[0].Losses = []failure.Loss{{Partition: "orders/0", Records: admin.LostRecords{Records: 9}}}
 	for want, cases := range map[string][]play.Case{
 		" Losses were not measured: that needs a writer.":      {withoutWriter()},
 		" Losses were not measured in a: that needs a writer.": {withoutWriter(), withoutWriter(), {Name: "b", Measured: &play.Measured{}}},
 
-		"": {withoutWriter(measure.Program{Name: "shop", User: true})},
+		"": {withoutWriter(measure.Program{Name: "shop", User: true}), truncated},
 	} {
 		if got := unmeasuredLosses(cases); got != want {
 			t.Errorf("got %q, want %q", got, want)

@@ -2,6 +2,7 @@ package ask
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"maps"
 	"slices"
@@ -47,8 +48,12 @@ func NewTopic(d contract.Data) []ui.Request {
 		},
 		Submit: func(v form.Values) ([]ui.Request, error) {
 			o, err := n.read(v)
-			if err == nil {
-				_, err = o.Plan(d.Snapshot)
+			if err != nil {
+				return nil, err
+			}
+			plan, err := o.Plan(d.Snapshot)
+			if harms := plan.Harms(); len(harms) > 0 {
+				err = errors.New(harms[0].Text)
 			}
 			return []ui.Request{o}, err
 		},

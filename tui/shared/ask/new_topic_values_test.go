@@ -55,6 +55,7 @@ func TestTheFormRefusesATopicThatCannotWork(t *testing.T) {
 		{"replicas": "4"},
 		{"replicas": "2", "min ISR": "3"},
 		{"retention": "7"},
+		{"configs": "retention.ms=7"},
 		{"retention": "soon"},
 		{"min ISR": "2", "configs": "min.insync.replicas=1"},
 	} {
