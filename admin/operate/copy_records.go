@@ -234,7 +234,7 @@ func (o CopyRecords) WhyLeft(done records.Copied) string {
 	const noContent = "a share group has copied neither key nor value (errors.deadletterqueue.copy.record.enable)"
 	switch {
 	case !o.Back:
-		return "--to or --value returns nothing for them"
+		return "--to or --value returns nothing or null for them"
 	case done.WithoutContent == 0:
 		return "their headers name no original topic"
 	case done.WithoutContent == done.Left:

@@ -281,7 +281,7 @@ func (c Copy) change(ctx context.Context, r *Record) (bool, error) {
 	if c.Value != nil && r.Value != nil { // tombstones do not change
 		r.ValueAs.Unpacked = nil // the new value would not be compressed
 		value, ok := c.Value.First(r)
-		if !ok {
+		if !ok || value == nil { // jq returns null for a missing field, and a tombstone would delete the key
 			return false, nil
 		}
 		if err := c.put(ctx, value, r); err != nil {
@@ -309,19 +309,15 @@ func (r *Record) returnToOrigin() bool {
 
 // put sets the new value of a record. Kafka's own records are written as JSON, because no other program has their schema.
 func (c Copy) put(ctx context.Context, value any, r *Record) (err error) {
-	switch {
-	case value == nil:
-		r.Value = nil // a tombstone
-	case r.ValueAs.JSON == nil || strings.HasPrefix(r.Topic, "__"):
+	if r.ValueAs.JSON == nil || strings.HasPrefix(r.Topic, "__") {
 		r.Value = []byte(CellText(value))
-	default:
-		if r.ValueAs.JSON, err = gojq.Marshal(value); err != nil {
-			return err
-		}
-		r.KeyAs = Decoded{} // the key does not change
-		return c.Encode(ctx, r)
+		return nil
 	}
-	return nil
+	if r.ValueAs.JSON, err = gojq.Marshal(value); err != nil {
+		return err
+	}
+	r.KeyAs = Decoded{} // the key does not change
+	return c.Encode(ctx, r)
 }
 
 // String formats a place for a command line: 0:123,1:456.

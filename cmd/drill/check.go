@@ -181,13 +181,9 @@ func judgeHistory(w *cli.Streams, flags *pflag.FlagSet, f checkFlags, command []
 	return statusOfVerdict(run.Verdict)
 }
 
-// saveCheck writes the drill of a check. Only the user can read it if it contains a secret.
+// saveCheck writes the drill of a check. Only the user can read it, because its commands may contain secrets.
 func saveCheck(w *cli.Streams, path string, r check.Request) error {
-	mode := fs.FileMode(0o644)
-	if r.HasSecrets() {
-		mode = 0o600
-	}
-	if err := writeNew(path, r.Plan(), mode); err != nil {
+	if err := writeNew(path, r.Plan(), 0o600); err != nil {
 		return err
 	}
 	fmt.Fprintf(w.Err, "wrote %s: run it in this folder with %s\n", path, shell.Command("kdrill drill run", path))

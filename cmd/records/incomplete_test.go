@@ -41,6 +41,13 @@ func TestAFilterWithoutTheSchemaIsIncomplete(t *testing.T) {
 	c.expectStatus(t, "", "tail a --filter key:tea", cli.ExitOK, "")
 }
 
+func TestAMissingFieldNeverBecomesATombstone(t *testing.T) {
+	c := startFake(t)
+	c.expect(t, "o-1|{\"order\":{\"n\":1}}\no-1|{\"note\":2}\n", "produce a -K |", "2 of 2 records")
+	c.expectStatus(t, "", "copy a b --value .order --yes", cli.ExitInconclusive, "leaves out 1 record")
+	c.expect(t, "", "tail b --latest --values", `{"n":1}`)
+}
+
 func TestACopySelectsEachRecordByItsTime(t *testing.T) {
 	c := startFake(t)
 	for _, year := range []int{2020, 2025, 2019, 2021} {
