@@ -10,6 +10,9 @@ import (
 	"sync"
 	"testing"
 
+	"github.com/twmb/franz-go/pkg/kerr"
+	"github.com/twmb/franz-go/pkg/kmsg"
+
 	"kdrill/cmd"
 	"kdrill/cmd/cli"
 )
@@ -114,11 +117,18 @@ func TestAReadFailsIfItLacksRowsOrItsMainFigure(t *testing.T) {
 	walk("hung", func(s [4]int) int { return s[0] })
 	c.Run("resume", "broker-2")
 	c.Run("stop", "broker-2", "--yes")
+	awaitBrokers(t, dial(t, []string{address}), "broker-2 has left the cluster", kmsg.NewPtrMetadataRequest(), func(r kmsg.Response) bool {
+		return len(r.(*kmsg.MetadataResponse).Brokers) == 1
+	})
 	walk("dead", func(s [4]int) int { return s[1] })
 	c.Run("start", "broker-2")
 	eventually(t, "the cluster is healthy again", isHealthy)
 
+	both := dial(t, c.Status().Bootstrap)
 	c.Run("acl", "add", "--allow-principal", "User:ann", "--topic", "far", "--group", "billing", "--transactional-id", "t", "--yes")
+	awaitBrokers(t, both, "each broker has the rules", describeAllACLs(), func(r kmsg.Response) bool {
+		return len(r.(*kmsg.DescribeACLsResponse).Resources) == 3
+	})
 	eventually(t, "the rules apply", func() bool { return !isHealthy() })
 	walk("hidden", func(s [4]int) int { return s[2] })
 	c.Run("status", "--bootstrap-server", address, "--mute", "unchecked:*")
@@ -128,6 +138,9 @@ func TestAReadFailsIfItLacksRowsOrItsMainFigure(t *testing.T) {
 	}
 
 	c.Run("acl", "add", "--allow-principal", "User:ANONYMOUS", "--operation", "ClusterAction", "--kafka-cluster", "--yes")
+	awaitBrokers(t, both, "each broker has the rule", describeAllACLs(), func(r kmsg.Response) bool {
+		return r.(*kmsg.DescribeACLsResponse).ErrorCode == kerr.ClusterAuthorizationFailed.Code
+	})
 	eventually(t, "the rule applies", func() bool { _, _, err := c.Try("acls"); return err != nil })
 	walk("denied", func(s [4]int) int { return s[3] })
 }

@@ -242,6 +242,13 @@ func awaitTopic(t testing.TB, client *kgo.Client, name string) {
 	})
 }
 
+func describeAllACLs() *kmsg.DescribeACLsRequest {
+	all := kmsg.NewPtrDescribeACLsRequest()
+	all.ResourceType, all.ResourcePatternType = kmsg.ACLResourceTypeAny, kmsg.ACLResourcePatternTypeAny
+	all.Operation, all.PermissionType = kmsg.ACLOperationAny, kmsg.ACLPermissionTypeAny
+	return all
+}
+
 func dial(t *testing.T, bootstrap []string, opts ...kgo.Opt) *kgo.Client {
 	t.Helper()
 	client, err := kgo.NewClient(append(opts, kgo.SeedBrokers(bootstrap...))...)
@@ -292,10 +299,7 @@ func fill(t *testing.T, bootstrap []string) {
 	for _, c := range created {
 		must(c.Err)
 	}
-	all := kmsg.NewPtrDescribeACLsRequest()
-	all.ResourceType, all.ResourcePatternType = kmsg.ACLResourceTypeAny, kmsg.ACLResourcePatternTypeAny
-	all.Operation, all.PermissionType = kmsg.ACLOperationAny, kmsg.ACLPermissionTypeAny
-	awaitBrokers(t, client, "each broker has the rules", all, func(r kmsg.Response) bool {
+	awaitBrokers(t, client, "each broker has the rules", describeAllACLs(), func(r kmsg.Response) bool {
 		found := r.(*kmsg.DescribeACLsResponse).Resources
 		return len(found) == 1 && len(found[0].ACLs) == len(created)
 	})
