@@ -133,11 +133,22 @@ func warnings(f Kind, nodes []cluster.NodeStatus, status *cluster.Status, s *adm
 		grant := kclient.Grant("Describe", "--topic", "*")
 		reasons = append(reasons, "topics that you may not see could go offline ("+grant+" shows them)")
 	}
-	if f.Verb == cluster.Restart && len(hit) > 1 { // each waits until the cluster can do without it
-		return reasons
+	nodes = slices.DeleteFunc(slices.Clone(nodes), func(n cluster.NodeStatus) bool { return !hit[n.Name] })
+	if f.Verb == cluster.Restart && len(hit) > 1 {
+		return append(reasons, harmOfRoll(s, status, nodes)...)
 	}
-	voter := slices.ContainsFunc(nodes, func(n cluster.NodeStatus) bool { return hit[n.Name] && Votes(n) })
-	return append(reasons, foreseenHarm(s, status, predict.BlastRadius(s, lost...), voter)...)
+	return append(reasons, foreseenHarm(s, status, predict.BlastRadius(s, lost...), slices.ContainsFunc(nodes, Votes))...)
+}
+
+// harmOfRoll returns the harm of the first restart that has one. A roll waits for replicas that are behind, but that cannot help a
+// partition that needs all its replicas.
+func harmOfRoll(s *admin.Snapshot, status *cluster.Status, nodes []cluster.NodeStatus) []string {
+	for _, n := range nodes {
+		if reasons := foreseenHarm(s, status, predict.BlastRadius(s, missing(n)), Votes(n)); len(reasons) > 0 {
+			return []string{"while " + n.Name + " restarts, " + strings.Join(reasons, ", and ")}
+		}
+	}
+	return nil
 }
 
 // foreseenHarm returns what a fault would do to partitions and to the quorum. voter reports that it hits a member of the quorum.

@@ -50,6 +50,10 @@ func TestWhatSpeaksAgainstAFaultOnOtherHosts(t *testing.T) {
 			s.now.Topics[0].Partitions[0].ISR = []int32{1}
 		}, "would lose records, unless you heal before"},
 		{"one after the other", cluster.Restart, []string{"broker-1", "broker-2", "broker-3"}, nil, ""},
+		{"a roll beside a single replica", cluster.Restart, []string{"broker-1", "broker-2"}, func(s *stage) {
+			p := &s.now.Topics[0].Partitions[0]
+			s.now.Topics[0].MinISR, p.Leader, p.Replicas, p.ISR = 1, 2, []int32{2}, []int32{2}
+		}, "while broker-2 restarts, 1 partition: orders/0 would be offline"},
 		{"what undoes a fault", cluster.Start, []string{"broker-1"}, func(s *stage) { s.node("broker-3", cluster.Exited, -1) }, ""},
 		{"a cluster of our own", cluster.Kill, []string{"broker-1", "broker-2"}, func(s *stage) { s.status.Attached = nil }, ""},
 	} {

@@ -37,7 +37,7 @@ The cluster has free ports, a proxy for applications, and a schema registry. Whe
 format, version, cluster, bootstrap_servers, schema_registry_url, api and console_command.
 The cluster is deleted at the end, even if kdrill is killed.
 
-Only you can use the HTTP API at the URL in api:
+The HTTP API is at the URL in api. On Linux, only you and root can use it:
 
   POST   /v1/topics           create a topic: {"name": "orders", "partitions": 3}
   DELETE /v1/topics/NAME      delete a topic

@@ -53,6 +53,9 @@ type settings struct {
 	repeated               []string // a sentence for each setting that occurs more than once in the file
 }
 
+// loginRequirements are the switches with which Apache ZooKeeper refuses a connection without a login.
+var loginRequirements = []string{"enforce.auth.enabled", "sessionRequireClientSASLAuth", "quorum.auth.serverRequireSasl"}
+
 // securitySettings lists prefixes of settings that restrict access in Apache ZooKeeper.
 var securitySettings = []string{
 	"requireClientAuthScheme", "enforce.auth.", "sessionRequireClientSASLAuth", "zookeeper.sessionRequireClientSASLAuth", "zookeeper.enforce.auth.", "quorum.auth.", "authProvider.",
@@ -107,6 +110,11 @@ func load(path string) (*settings, error) {
 	}
 	if f.OneOf(prefixed(f, "skipACL"), "no", "yes", "true", "false") == "yes" { // Apache accepts only this word
 		s.rules |= state.SkipACL
+	}
+	for _, key := range loginRequirements {
+		if f.Bool(prefixed(f, key), false) {
+			f.Reject(prefixed(f, key), "this node cannot require a login: use Apache ZooKeeper, or remove the line to accept everyone")
+		}
 	}
 	s.readLogLevel(f)
 	s.readOnly = f.Bool(prefixed(f, "readonlymode.enabled"), false)

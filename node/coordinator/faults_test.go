@@ -31,6 +31,7 @@ func TestConfigurationErrors(t *testing.T) {
 		"no port":           {"dataDir=DIR\n", "", "zoo.cfg: clientPort is missing"},
 		"not a number":      {"dataDir=DIR\nclientPort=x\n", "", `zoo.cfg:2: clientPort: "x" is not a whole number`},
 		"unknown key":       {"dataDir=DIR\nclientPort=2181\nclientProt=2181\n", "", "zoo.cfg:3: clientProt: unknown key"},
+		"required login":    {"dataDir=DIR\nclientPort=2181\nenforce.auth.enabled=true\n", "", "cannot require a login"},
 		"bad server line":   {"dataDir=DIR\nclientPort=2181\nserver.1=localhost\n", "1", `zoo.cfg:3: server.1: "localhost" is not host:quorumPort:electionPort`},
 		"bad server number": {"dataDir=DIR\nclientPort=2181\nserver.x=localhost:1:2\n", "1", "zoo.cfg:3: server.x: the number after server. must be from 1 to 254"},
 		"bad role":          {"dataDir=DIR\nclientPort=2181\nserver.1=localhost:1:2:king\n", "1", `zoo.cfg:3: server.1: role "king": it must be participant or observer`},

@@ -305,9 +305,8 @@ func (p *Player) one(ctx context.Context, c script.Case) (err error) {
 	defer func() {
 		limited, cancel := context.WithTimeout(context.WithoutCancel(ctx), fault.Patience(p.status))
 		defer cancel()
-		if err != nil { // there may be faults
-			p.step(HealStep)
-			err = errors.Join(err, healNodes(limited, p.Cluster, p.by(), p.healed))
+		if err != nil {
+			err = errors.Join(err, p.healAfterError(limited))
 		}
 		err = errors.Join(err, sweep(limited, p.team(), made, p.forgetGroups))
 	}()

@@ -181,7 +181,7 @@ func (p *Player) healNamed(ctx context.Context, s script.Step) error {
 	if err != nil {
 		return err
 	}
-	if err := p.checkLosses(ctx, status, s, fault.Names(targets)); err != nil {
+	if err := p.checkLosses(ctx, status, fault.Names(targets)...); err != nil {
 		return err
 	}
 	p.step("%s", s.Text)

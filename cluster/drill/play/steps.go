@@ -119,8 +119,10 @@ func (p *Player) order(ctx context.Context, s script.Step) error {
 		p.step("%s", s.Text)
 		report = func(done fault.Step) { p.step("  %s", done.Text) }
 	}
-	if err := p.checkLosses(ctx, status, s, order.Nodes); err != nil {
-		return err
+	if fault.Returns(s.Fault) {
+		if err := p.checkLosses(ctx, status, order.Nodes...); err != nil {
+			return err
+		}
 	}
 	if s.Fault == cluster.Start || s.Fault == cluster.Resume {
 		return fault.Do(ctx, p.Cluster, order, report)
@@ -184,6 +186,9 @@ func (p *Player) heal(ctx context.Context) error {
 		if len(nodes) == 0 {
 			return nil
 		}
+	}
+	if err := p.checkLosses(ctx, status, nodes...); err != nil {
+		return err
 	}
 	p.book.faulty = nil
 	err = fault.HealFaults(ctx, p.Cluster, p.by(), p.healed, nodes...)

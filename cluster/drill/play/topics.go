@@ -42,22 +42,48 @@ func (p *Player) permitted(ctx context.Context) error {
 	}
 }
 
-// checkLosses refuses a step that returns nodes, if an election would then lose records of a topic that the drill does not name.
-func (p *Player) checkLosses(ctx context.Context, status cluster.Status, s script.Step, nodes []string) error {
-	if p.AcceptsLosses || !s.Heal && !fault.Returns(s.Fault) {
+// checkLosses refuses the return of some nodes, or of all, if an election would then lose records of a topic that the drill does not name.
+func (p *Player) checkLosses(ctx context.Context, status cluster.Status, nodes ...string) error {
+	if p.AcceptsLosses {
 		return nil
 	}
-	for _, loss := range fault.PlanStarts(ctx, status, nodes...).Losses {
-		namesTopic := func(c script.Case) bool {
-			return slices.ContainsFunc(c.Topics, func(t script.Topic) bool { return t.Name == loss.Topic })
+	var own []string
+	for _, c := range p.Drill.Cases {
+		for _, t := range c.Topics {
+			own = append(own, t.Name)
 		}
-		if !slices.ContainsFunc(p.Drill.Cases, namesTopic) {
-			const text = "this would lose records of %s, which is no topic of this drill: use another cluster, or kdrill drill run --yes"
-			return fmt.Errorf(text, loss.Topic)
-		}
+	}
+	if topic := lossOutside(ctx, status, own, nodes...); topic != "" {
+		const text = "this would lose records of %s, which is no topic of this drill: use another cluster, or kdrill drill run --yes"
+		return fmt.Errorf(text, topic)
 	}
 	return nil
 }
+
+// lossOutside returns a topic besides the drill's own that would lose records if some nodes, or all, returned. Otherwise it returns "".
+func lossOutside(ctx context.Context, status cluster.Status, own []string, nodes ...string) string {
+	for _, loss := range fault.PlanStarts(ctx, status, nodes...).Losses {
+		if !slices.Contains(own, loss.Topic) {
+			return loss.Topic
+		}
+	}
+	return ""
+}
+
+// healAfterError heals the faults that a failed case may have left, unless that loses records.
+func (p *Player) healAfterError(ctx context.Context) error {
+	status, err := p.Cluster.Status(ctx)
+	if err != nil {
+		return err
+	}
+	if p.checkLosses(ctx, status) != nil {
+		return errFaultsStay
+	}
+	p.step(HealStep)
+	return healNodes(ctx, p.Cluster, p.by(), p.healed)
+}
+
+var errFaultsStay = errors.New("the faults stay, because no order of starts keeps all records: kdrill status shows what to do")
 
 // existingTopics returns the topics of the drill that exist already.
 func (p *Player) existingTopics(ctx context.Context, client *kclient.Client) (existing []string, err error) {
@@ -164,6 +190,9 @@ func Tidy(ctx context.Context, c *control.Client, topics []string) error {
 	status, err := c.Status(ctx)
 	if err != nil {
 		return err
+	}
+	if lossOutside(ctx, status, topics) != "" {
+		return errFaultsStay
 	}
 	const by = "drill, after its end"
 	err = healNodes(ctx, c, by, func(fault.Step) {})
