@@ -12,6 +12,20 @@ import (
 	"kdrill/internal/human"
 )
 
+// judgeGuarantees breaks a case in which Kafka broke a guarantee, such as an idempotent writer's order. That needs no limit. A case that
+// allows lost, duplicated or reordered records expects broken guarantees, so only its limits count.
+func (c *Case) judgeGuarantees(planned script.Case) {
+	allowsSome := func(l script.Limit) bool {
+		return l.Most > 0 && (l.What == script.Lost || l.What == script.Duplicated || l.What == script.Reordered)
+	}
+	if planned.AllowsLoss || planned.AllowsDuplicates || planned.AllowsReordering || slices.ContainsFunc(planned.Expect, allowsSome) {
+		return
+	}
+	if c.Measured != nil && c.Outcome != measure.Broken && len(c.Reasons) > 0 {
+		c.Outcome, c.Why = measure.Broken, slices.Clone(c.Reasons)
+	}
+}
+
 // judgeLosses applies the limit for lost records to the partitions without a writer of kdrill, by the records of the faults.
 // Committed records were acknowledged. Other truncated ones were only if they had acks=1, and the log does not show their writer.
 func (c *Case) judgeLosses(planned script.Case) {

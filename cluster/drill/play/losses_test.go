@@ -6,6 +6,7 @@ import (
 	"net/http"
 	"net/http/httptest"
 	"os"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -63,6 +64,26 @@ func TestALossThatNoWriterCountsStillDecidesTheCase(t *testing.T) {
 		c.judgeLosses(tt.planned)
 		if c.Outcome != tt.want || !strings.Contains(strings.Join(c.Why, "; "), tt.why) {
 			t.Errorf("%s: got %s %q, want %s %q", name, c.Outcome, c.Why, tt.want, tt.why)
+		}
+	}
+}
+
+func TestABrokenGuaranteeNeedsNoLimit(t *testing.T) {
+	t.Parallel()
+	const reason = "records are duplicated: 2"
+	for expect, want := range map[string]measure.Outcome{
+		"{}": measure.Broken, "{cluster wait: 4s}": measure.Broken, "{reordered: 0}": measure.Broken,
+		"{duplicated: 2}": measure.Held, "{duplicated: any}": measure.Held, "{lost: any}": measure.Held,
+	} {
+		text := "drill: d\ntopics: {t: {}}\nclients: {w: {produce: t}}\ncases: {c: {do: [kill broker-1], expect: " + expect + "}}\n"
+		drill, err := script.Parse("d.yaml", []byte(text))
+		if err != nil {
+			t.Fatal(err)
+		}
+		c := Case{Measured: &Measured{Duplicated: 2, Reasons: []string{reason}}}
+		c.judgeAll(drill.Cases[0], &runbook{}, 0)
+		if c.Outcome != want || slices.Contains(c.Why, reason) != (want == measure.Broken) {
+			t.Errorf("%s: got %s %q, want %s", expect, c.Outcome, c.Why, want)
 		}
 	}
 }

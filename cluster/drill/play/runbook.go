@@ -201,6 +201,7 @@ func (c *Case) judgeAll(planned script.Case, book *runbook, session time.Duratio
 	c.Outcome = measure.Held
 	if len(planned.Clients)+len(ofClients) > 0 || len(ofPartitions) == 0 && !planned.HasPermanentSteps() {
 		c.judge(ofClients, session)
+		c.judgeGuarantees(planned)
 	}
 	for _, l := range ofPartitions {
 		c.Promised = append(c.Promised, Promise{l.What, l.Most})

@@ -161,8 +161,13 @@ func (r *reader) expect(n *yaml.Node, c *Case) {
 func (r *reader) limit(n *yaml.Node, c *Case, m Measure, name string) {
 	c.Expect = slices.DeleteFunc(c.Expect, func(l Limit) bool { return l.What == m })
 	value := r.Text(n, name)
-	if m == Lost {
+	switch m {
+	case Lost:
 		c.AllowsLoss = value == "any"
+	case Duplicated:
+		c.AllowsDuplicates = value == "any"
+	case Reordered:
+		c.AllowsReordering = value == "any"
 	}
 	if value == "any" {
 		return

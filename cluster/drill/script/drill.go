@@ -93,6 +93,8 @@ type Case struct {
 	Lesson  Lesson
 
 	AllowsLoss bool // the file has lost: any
+	// AllowsDuplicates and AllowsReordering are true if the file has duplicated: any and reordered: any.
+	AllowsDuplicates, AllowsReordering bool
 
 	Each   Unit   // empty for a case that is played once
 	chosen string // the name of the only expansion to play, or ""
