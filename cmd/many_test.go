@@ -191,6 +191,7 @@ func TestTheNameOfAGroupIsNoPattern(t *testing.T) {
 		{Command: "group delete * --yes", Fails: "unset variable"},
 		{Command: "group reset tmp* --to-latest", Fails: "add --yes"},
 		{Command: "group reset new* --topic orders --to-latest --yes", Fails: "no group matches"},
+		{Command: "group reset tmp-y --topic * --to-latest", Fails: "add --yes to confirm"},
 		{Command: "group reset tmp* --topic ord* --to-latest --yes", Want: "tmp-y orders/0 1 5\ntmp/x orders/0 1 5"},
 		{Command: "group describe tmp* job1 -o json", Want: `"tmp-y"` + "\n" + `"tmp/x"` + "\n" + `"job1"`},
 		{Command: "group delete tmp* --yes", Want: "2 groups deleted"},

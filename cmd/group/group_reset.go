@@ -144,8 +144,10 @@ func (r resetting) run(ctx context.Context, a *cli.App, client *kclient.Client) 
 	}
 
 	o.Only = nil
+	ofTopics := m
+	ofTopics.Flags.SkipsDone = false // --if-exists is about the groups
 	for _, p := range r.Only {
-		topics, err := cli.Matcher{App: a}.Topics(ctx, client, []string{p.Topic})
+		topics, err := ofTopics.Topics(ctx, client, []string{p.Topic})
 		if err != nil {
 			return err
 		}

@@ -58,6 +58,8 @@ func (r *reader) client(n *yaml.Node, c *measure.Client) {
 	})
 	if err := c.Check(); err != nil {
 		r.Wrong(n, "%v", err)
+	} else if len(c.Produce) == 0 && (c.Rate != 0 || c.Keys != 0 || c.Acks != "" || c.Idempotent != nil) {
+		r.Wrong(n, "client %s: rate, keys, acks and idempotent have no effect without produce: remove them", c.Name)
 	}
 }
 

@@ -71,6 +71,7 @@ cases:
 		{"leader:", "lader:", `d.yaml:5: kill lader:orders/0: "lader:orders/0" is not a node, role or client: did you mean leader?`},
 		{"leader:orders/0", "writter", `d.yaml:5: kill writter: "writter" is not a node, role or client: did you mean writer-1?`},
 		{"orders/0", "orders/2", `d.yaml:5: kill leader:orders/2: topic orders has only 2 partitions, and the first one is orders/0`},
+		{"produce:", "consume:", "d.yaml:3: client writer: rate, keys, acks and idempotent have no effect without produce: remove them"},
 		{"wait 1s", "wait 10", `d.yaml:5: wait 10: 10 has no unit: write 10s for seconds, or 10ms`},
 		{"wait 1s", "wait long", `d.yaml:5: wait long: "long" is not a duration: write one such as 10s, 500ms or 2m`},
 		{"stall: 1s", "stall: some sessions", `d.yaml:5: read stall: "some sessions" is not a time: write for example 3s, or 1.5 sessions`},

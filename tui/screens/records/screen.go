@@ -255,7 +255,7 @@ func (s *Screen) cursor() int {
 	if s.follow {
 		return len(s.rows) - 1
 	}
-	i := slices.IndexFunc(s.rows, func(r *records.Record) bool { return identify(r) == s.chosen })
+	i := slices.IndexFunc(s.rows, func(r *records.Record) bool { return r.Offset == s.chosen.offset && identify(r) == s.chosen })
 	return max(i, min(0, len(s.rows)-1))
 }
 
