@@ -19,7 +19,8 @@ func NewFail(a *cli.App) *cobra.Command {
 	c := &cobra.Command{
 		Use:   "fail [REQUEST | broker-N | brokers | consumer]",
 		Short: "Cause faults for applications that use the proxy, without affecting the cluster",
-		Long: `Cause faults for applications that use "kdrill proxy". The brokers keep running, and only "fail consumer" affects other clients: their group rebalances.
+		Long: `Cause faults for applications that use "kdrill proxy". The brokers keep running. Only "fail consumer" affects other clients,
+because their group rebalances.
 
 A fault affects the requests of one type (REQUEST), or all requests to one broker (broker-N) or to all (brokers). By default, the proxy
 closes the connection when it receives such a request; flags such as --error and --silent change this. "kdrill fail consumer" removes

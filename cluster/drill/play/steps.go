@@ -119,10 +119,8 @@ func (p *Player) order(ctx context.Context, s script.Step) error {
 		p.step("%s", s.Text)
 		report = func(done fault.Step) { p.step("  %s", done.Text) }
 	}
-	if fault.Returns(s.Fault) {
-		if err := p.checkLosses(ctx, status, order.Nodes...); err != nil {
-			return err
-		}
+	if err := p.checkReturn(ctx, status, order); err != nil {
+		return err
 	}
 	if s.Fault == cluster.Start || s.Fault == cluster.Resume {
 		return fault.Do(ctx, p.Cluster, order, report)

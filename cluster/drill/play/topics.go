@@ -60,6 +60,14 @@ func (p *Player) checkLosses(ctx context.Context, status cluster.Status, nodes .
 	return nil
 }
 
+// checkReturn is [Player.checkLosses] for any order. One that returns no node loses nothing.
+func (p *Player) checkReturn(ctx context.Context, status cluster.Status, o cluster.Order) error {
+	if !fault.Returns(o.Verb) {
+		return nil
+	}
+	return p.checkLosses(ctx, status, o.Nodes...)
+}
+
 // lossOutside returns a topic besides the drill's own that would lose records if some nodes, or all, returned. Otherwise it returns "".
 func lossOutside(ctx context.Context, status cluster.Status, own []string, nodes ...string) string {
 	for _, loss := range fault.PlanStarts(ctx, status, nodes...).Losses {
