@@ -240,11 +240,11 @@ func TestANewValueKeepsItsSchema(t *testing.T) {
 	seeds := kgo.SeedBrokers(c.ListenAddrs()...)
 	send(t, seeds, kgo.StringRecord("\x00{\"A\":\"7\"}"), kgo.StringRecord(`{"a":"8"}`), kgo.StringRecord("\x00{\"A\":NULL}"), &kgo.Record{Key: []byte("gone")})
 	value, _ := ParseExpr(".a")
-	if done, err := copyAll(t, seeds, Copy{Topic: "twin", Value: value, Encode: encodeShout}, Spec{Decoder: shout{}}); err != nil || done.Count() != 4 {
+	if done, err := copyAll(t, seeds, Copy{Topic: "twin", Value: value, Encode: encodeShout}, Spec{Decoder: shout{}}); err != nil || done.Count() != 3 {
 		t.Fatal(done, err)
 	}
 	got := collect(t, Spec{Topic: "twin", Start: Start{Kind: StartBeginning}}, seeds)
-	if string(got[0].Value) != "\x00\"7\"" || string(got[1].Value) != "8" || got[2].Value != nil || got[3].Value != nil {
+	if string(got[0].Value) != "\x00\"7\"" || string(got[1].Value) != "8" || string(got[2].Key) != "gone" || got[2].Value != nil {
 		t.Errorf("%+v", got)
 	}
 	one, _ := ParseExpr("1")
