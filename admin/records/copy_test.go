@@ -240,7 +240,8 @@ func TestANewValueKeepsItsSchema(t *testing.T) {
 	seeds := kgo.SeedBrokers(c.ListenAddrs()...)
 	send(t, seeds, kgo.StringRecord("\x00{\"A\":\"7\"}"), kgo.StringRecord(`{"a":"8"}`), kgo.StringRecord("\x00{\"A\":NULL}"), &kgo.Record{Key: []byte("gone")})
 	value, _ := ParseExpr(".a")
-	if done, err := copyAll(t, seeds, Copy{Topic: "twin", Value: value, Encode: encodeShout}, Spec{Decoder: shout{}}); err != nil || done.Count() != 3 {
+	done, err := copyAll(t, seeds, Copy{Topic: "twin", Value: value, Encode: encodeShout}, Spec{Decoder: shout{}})
+	if err != nil || done.Count() != 3 {
 		t.Fatal(done, err)
 	}
 	got := collect(t, Spec{Topic: "twin", Start: Start{Kind: StartBeginning}}, seeds)
