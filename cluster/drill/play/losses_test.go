@@ -2,12 +2,17 @@ package play
 
 import (
 	"encoding/json"
+	"errors"
+	"fmt"
 	"net"
 	"net/http"
 	"net/http/httptest"
 	"os"
+	"path"
+	"path/filepath"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -20,6 +25,7 @@ import (
 	"kdrill/admin/failure"
 	"kdrill/cluster/drill/script"
 	"kdrill/cluster/measure"
+	"kdrill/cluster/recording"
 )
 
 // lossIn returns a failure whose only fault has lost some records.
@@ -106,7 +112,14 @@ func healthyCluster(t *testing.T) *control.Client {
 	}
 	t.Cleanup(brokers.Close)
 	broker := cluster.NodeStatus{Name: "broker-0", Role: cluster.Broker, State: cluster.Serving, Address: brokers.ListenAddrs()[0]}
+	client, _ := fakeSupervisor(t, cluster.Status{Bootstrap: brokers.ListenAddrs(), Nodes: []cluster.NodeStatus{broker}})
+	return client
+}
 
+// fakeSupervisor returns a client of a supervisor that reports a status. Without a broker's address, it refuses to heal or start nodes,
+// and counts these requests.
+func fakeSupervisor(t *testing.T, status cluster.Status) (_ *control.Client, returns *atomic.Int32) {
+	t.Helper()
 	state, err := os.MkdirTemp("", "play") // the path of t.TempDir may be too long for a socket
 	if err != nil {
 		t.Fatal(err)
@@ -121,12 +134,78 @@ func healthyCluster(t *testing.T) *control.Client {
 		t.Fatal(err)
 	}
 
-	status := cluster.Status{Directory: client.Directory(), Bootstrap: brokers.ListenAddrs(), Nodes: []cluster.NodeStatus{broker}}
-	report := http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { _ = json.NewEncoder(w).Encode(status) })
+	status.Directory, returns = client.Directory(), new(atomic.Int32)
+	isDown := len(status.Bootstrap) == 0
+	report := http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if verb := path.Base(r.URL.Path); isDown && (verb == "heal" || verb == "start") {
+			returns.Add(1)
+			http.Error(w, "refused", http.StatusConflict)
+			return
+		}
+		_ = json.NewEncoder(w).Encode(status)
+	})
 	supervisor := httptest.Server{Listener: socket, Config: &http.Server{Handler: report, ReadHeaderTimeout: time.Minute}}
 	supervisor.Start()
 	t.Cleanup(supervisor.Close)
-	return client.Passive()
+	return client.Passive(), returns
+}
+
+// killedBrokers returns a status in which broker-1 and broker-2 have exited, in this order.
+func killedBrokers() cluster.Status {
+	status := cluster.Status{Mode: cluster.ZooKeeper}
+	for id, ago := range []time.Duration{time.Minute, time.Second} {
+		status.Nodes = append(status.Nodes, cluster.NodeStatus{
+			Name: admin.NodeName(int32(id + 1)), ID: id + 1, Role: cluster.Broker, State: cluster.Exited, Since: time.Now().Add(-ago),
+		})
+	}
+	return status
+}
+
+// recordOppositeTopics records the topics left and right. Each broker is stale for one, so that every order of starts loses records.
+func recordOppositeTopics(t *testing.T, dir string) {
+	t.Helper()
+	s := &admin.Snapshot{At: time.Now().Add(-time.Second), TopicsAt: time.Now().Add(-time.Second), Mode: admin.ModeZooKeeper}
+	for i, name := range []string{"left", "right"} {
+		p := admin.Partition{Leader: -1, Replicas: []int32{1, 2}, ISR: []int32{int32(i + 1)}}
+		s.Topics = append(s.Topics, &admin.Topic{Name: name, MinISR: 1, AllowsUnclean: true, Partitions: []admin.Partition{p}})
+	}
+	w := recording.NewWriter(filepath.Join(dir, recording.Folder))
+	defer w.Close()
+	if err := w.Add(recording.Moment{Snapshot: s}); err != nil {
+		t.Fatal(err)
+	}
+}
+
+func TestADrillBringsNoBrokerBackThatLosesRecordsOfOtherTopics(t *testing.T) {
+	t.Parallel()
+	play := func(steps ...script.Step) func(*Player, []string) error {
+		return func(p *Player, _ []string) error { return p.steps(t.Context(), steps) }
+	}
+	first := []string{"broker-1"}
+	for name, end := range map[string]func(p *Player, own []string) error{
+		"the end of a case": play(),
+		"heal":              play(script.Step{Heal: true}),
+		"heal broker-1":     play(script.Step{Heal: true, Nodes: first}),
+		"start broker-1":    play(script.Step{Fault: cluster.Start, Nodes: first}),
+		"a failed case":     func(p *Player, _ []string) error { return p.one(t.Context(), script.Case{}) }, // it reaches no broker
+		"a killed drill":    func(p *Player, own []string) error { return Tidy(t.Context(), p.Cluster, own) },
+	} {
+		for _, own := range [][]string{nil, {"left", "right"}} {
+			client, returns := fakeSupervisor(t, killedBrokers())
+			recordOppositeTopics(t, client.Directory())
+			p := Player{Cluster: client, Drill: script.Drill{Cases: make([]script.Case, 1)}, run: Run{Cases: make([]Case, 1)}}
+			for _, topic := range own {
+				p.Drill.Cases[0].Topics = append(p.Drill.Cases[0].Topics, script.Topic{Name: topic})
+			}
+
+			err := end(&p, own)
+
+			isRefused := errors.Is(err, errFaultsStay) || strings.Contains(fmt.Sprint(err), "which is no topic of this drill")
+			if isOwn := own != nil; isRefused == isOwn || (returns.Load() > 0) != isOwn {
+				t.Errorf("%s, with the topics %v: %d requests to bring brokers back, and %v", name, own, returns.Load(), err)
+			}
+		}
+	}
 }
 
 func TestAPlayedCaseIsJudgedByTheLossesOfItsFaults(t *testing.T) {
