@@ -109,10 +109,16 @@ func judgeLimits(r play.Run) string {
 // unmeasuredLosses returns a sentence on the cases without a writer. [unexamined] has one for those with a program of the user.
 func unmeasuredLosses(cases []play.Case) string {
 	var names []string
+	losses := " Losses"
 	for _, c := range cases {
 		hasProgram := c.Measured != nil && len(c.UserPrograms()) > 0
-		showsLoss := slices.ContainsFunc(play.ImpactsOn(c.Failure), func(i impact.Impact) bool { return !i.Loss.IsZero() })
-		if slices.Contains(c.Unexamined, script.Lost) && !hasProgram && !showsLoss && !slices.Contains(names, c.Name) {
+		if !slices.Contains(c.Unexamined, script.Lost) || hasProgram {
+			continue
+		}
+		if slices.ContainsFunc(play.ImpactsOn(c.Failure), func(i impact.Impact) bool { return !i.Loss.IsZero() }) {
+			losses = " Further losses" // than those that the report shows
+		}
+		if !slices.Contains(names, c.Name) {
 			names = append(names, c.Name)
 		}
 	}
@@ -120,9 +126,9 @@ func unmeasuredLosses(cases []play.Case) string {
 	case len(names) == 0:
 		return ""
 	case slices.ContainsFunc(cases, func(c play.Case) bool { _, isCounted := c.Cost(script.Lost); return isCounted }):
-		return " Losses were not measured in " + play.ListSome(names) + ": that needs a writer."
+		return losses + " were not measured in " + play.ListSome(names) + ": that needs a writer."
 	}
-	return " Losses were not measured: that needs a writer."
+	return losses + " were not measured: that needs a writer."
 }
 
 // unexamined returns a sentence on what cannot be seen from outside of the user's programs. It is empty if there are none.

@@ -37,7 +37,9 @@ func TestTheConclusionSaysWhereLossesWereNotMeasured(t *testing.T) {
 		" Losses were not measured: that needs a writer.":      {withoutWriter()},
 		" Losses were not measured in a: that needs a writer.": {withoutWriter(), withoutWriter(), {Name: "b", Measured: &play.Measured{}}},
 
-		"": {withoutWriter(measure.Program{Name: "shop", User: true}), truncated},
+		" Further losses were not measured: that needs a writer.": {withoutWriter(), truncated},
+
+		"": {withoutWriter(measure.Program{Name: "shop", User: true})},
 	} {
 		if got := unmeasuredLosses(cases); got != want {
 			t.Errorf("got %q, want %q", got, want)
