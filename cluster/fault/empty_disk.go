@@ -73,7 +73,7 @@ func HarmOfEmptyDisk(ctx context.Context, status cluster.Status, nodes []string)
 	}
 	s := knownLeaders(ctx, status)
 	if s == nil {
-		return ""
+		return describeUnknownCopies(&status, brokers)
 	}
 
 	var harmed []admin.TopicPartition
@@ -91,4 +91,16 @@ func HarmOfEmptyDisk(ctx context.Context, status cluster.Status, nodes []string)
 	}
 	return "An empty replica would lead " + some(harmed) + ". The other replicas would then delete their records. " +
 		"To keep those, first start the other brokers, and run kdrill elect --unclean."
+}
+
+// describeUnknownCopies is [HarmOfEmptyDisk] for unknown partitions. Any broker that keeps its disk may have the last copy of one.
+func describeUnknownCopies(status *cluster.Status, emptied []int32) string {
+	keepsDisk := func(n cluster.NodeStatus) bool {
+		return n.Role == cluster.Broker && !slices.Contains(emptied, int32(n.ID))
+	}
+	if len(emptied) == 0 || !slices.ContainsFunc(status.Nodes, keepsDisk) {
+		return ""
+	}
+	return "No broker answers, and no recording shows the partitions, so an empty replica may lead. " +
+		"The other replicas would then delete their records. To keep those, first start the other brokers."
 }

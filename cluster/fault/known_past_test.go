@@ -11,6 +11,59 @@ import (
 	"kdrill/cluster/recording"
 )
 
+func TestUnknownPartitionsPermitNoBrokerToReturnBeforeOneThatMayBeAhead(t *testing.T) {
+	t.Parallel()
+	const never, together, later = 0, 100 * time.Millisecond, time.Minute
+	ended := time.Now().Add(-time.Minute)
+	first, both := []string{"broker-1"}, []string{"broker-1", "broker-2"}
+	for story, c := range map[string]struct {
+		attached *cluster.Attached
+		gap      time.Duration // between the ends of broker-1 and broker-2
+		recorded time.Duration // before the end of broker-2
+		nodes    []string
+		asks     bool
+	}{
+		"the broker that ended first":    {nil, later, never, first, true},
+		"the broker that ended last":     {nil, later, never, []string{"broker-2"}, false},
+		"one of two that ended together": {nil, together, never, first, false},
+		"all, by their names":            {nil, together, never, both, false},
+		"all, which ended together":      {nil, together, never, nil, false},
+		"all, though one ended early":    {nil, later, never, nil, true},
+		"a recorded one":                 {nil, later, time.Hour, first, false},
+		"one on another host":            {&cluster.Attached{}, together, never, first, true},
+		"all on other hosts":             {&cluster.Attached{}, together, never, nil, false},
+		"one that was recorded long ago": {&cluster.Attached{}, together, time.Hour, first, true},
+		"one that was recorded just now": {&cluster.Attached{}, together, time.Second, first, false},
+	} {
+		status := cluster.Status{Directory: t.TempDir(), Mode: cluster.ZooKeeper, Attached: c.attached}
+		for i, since := range []time.Time{ended.Add(-c.gap), ended} {
+			status.Nodes = append(status.Nodes, cluster.NodeStatus{
+				Name: both[i], ID: i + 1, Role: cluster.Broker, State: cluster.Stopped, Since: since, Session: 2 * time.Second,
+			})
+		}
+		if at := ended.Add(-c.recorded); c.recorded != never {
+			record(t, status.Directory, &admin.Snapshot{At: at, TopicsAt: at})
+		}
+
+		if harm := PlanStarts(t.Context(), status, c.nodes...).Harm(); (harm != "") != c.asks {
+			t.Errorf("%s: got %q", story, harm)
+		}
+		keepsUnknownCopy := c.recorded == never && len(c.nodes) == 1
+		if harm := HarmOfEmptyDisk(t.Context(), status, c.nodes); (harm != "") != keepsUnknownCopy {
+			t.Errorf("%s, with an empty disk: got %q", story, harm)
+		}
+	}
+}
+
+func record(t *testing.T, dir string, s *admin.Snapshot) {
+	t.Helper()
+	w := recording.NewWriter(filepath.Join(dir, recording.Folder))
+	defer w.Close()
+	if err := w.Add(recording.Moment{Snapshot: s}); err != nil {
+		t.Fatal(err)
+	}
+}
+
 func TestAReplicaThatWasElectedAfterItsDeathDoesNotCountAsComplete(t *testing.T) {
 	killed := time.Now().Add(-time.Minute)
 	reading := func(at time.Time, leader int32, isr ...int32) *admin.Snapshot {
@@ -19,11 +72,7 @@ func TestAReplicaThatWasElectedAfterItsDeathDoesNotCountAsComplete(t *testing.T)
 		return &admin.Snapshot{At: at, TopicsAt: at, Topics: []*admin.Topic{twin}}
 	}
 	dir := t.TempDir()
-	w := recording.NewWriter(filepath.Join(dir, recording.Folder))
-	if err := w.Add(recording.Moment{Snapshot: reading(killed.Add(-time.Second), 2, 2)}); err != nil {
-		t.Fatal(err)
-	}
-	w.Close()
+	record(t, dir, reading(killed.Add(-time.Second), 2, 2))
 
 	for _, c := range []struct {
 		story string

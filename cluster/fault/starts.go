@@ -23,6 +23,8 @@ import (
 // Starts is the order in which brokers return, so that no stale replica wins an unclean election. The zero value has no order.
 type Starts struct {
 	predict.Starts
+	// Doubt is a sentence if the partitions are unknown, and a broker could take over from one that may have more records.
+	Doubt  string
 	before *admin.Snapshot
 }
 
@@ -37,7 +39,38 @@ func PlanStarts(ctx context.Context, status cluster.Status, nodes ...string) Sta
 	if !MayNeedOrder(&status, nodes) {
 		return Starts{}
 	}
-	return OrderStarts(&status, knownLeaders(ctx, status), nodes)
+	s := knownLeaders(ctx, status)
+	order := OrderStarts(&status, s, nodes)
+	order.Doubt = doubtAbout(&status, s, nodes)
+	return order
+}
+
+// doubtAbout returns [Starts.Doubt] for the return of some nodes, or of all.
+//
+// A local cluster is recorded from a moment after its start, and its supervisor knows when each broker ended. Brokers that ended together
+// count as equal. Any other cluster is recorded only at times, and its brokers may have ended unseen. So each broker that stays away may
+// be ahead there. If all return, the user could not choose a safer order.
+func doubtAbout(status *cluster.Status, s *admin.Snapshot, nodes []string) string {
+	const maxAge = 5 * time.Minute // of a reading that still shows the state at the end of a broker
+	returns := func(n cluster.NodeStatus) bool { return len(nodes) == 0 || slices.Contains(nodes, n.Name) }
+	mayBeAhead := func(n, of cluster.NodeStatus) bool {
+		if status.Attached == nil {
+			return s == nil && n.Since.Sub(of.Since) > cluster.SessionOf(status.Nodes)/2
+		}
+		return !returns(n) && (s == nil || n.Since.Sub(s.TopicsAt) > maxAge)
+	}
+
+	isOther := func(n cluster.NodeStatus) bool { return n.Role != cluster.Broker || !hasEnded(n) }
+	ended := slices.DeleteFunc(slices.Clone(status.Nodes), isOther)
+	slices.SortStableFunc(ended, func(a, b cluster.NodeStatus) int { return b.Since.Compare(a.Since) })
+	for _, ahead := range ended {
+		if i := slices.IndexFunc(ended, func(n cluster.NodeStatus) bool { return returns(n) && mayBeAhead(ahead, n) }); i >= 0 {
+			const text = "No broker answers, and no recording shows which replicas have all records. If a topic allows unclean " +
+				"elections, %s may win one, and the records that only %s has would be lost."
+			return fmt.Sprintf(text, ended[i].Name, ahead.Name)
+		}
+	}
+	return ""
 }
 
 // knownLeaders returns the best knowledge about the leaders and replicas of partitions, or nil.
@@ -137,7 +170,11 @@ func OrderStarts(status *cluster.Status, s *admin.Snapshot, nodes []string) Star
 
 // Harm returns sentences about the records that the return loses, and about a way to keep them. It returns "" if it loses none.
 func (o Starts) Harm() string {
-	if len(o.Losses) == 0 {
+	switch {
+	case len(o.Losses) > 0:
+	case o.Doubt != "":
+		return o.Doubt + " It is safest to begin with the broker that stopped last."
+	default:
 		return ""
 	}
 

@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"kdrill/cluster"
 	"kdrill/cluster/drill/script"
 	"kdrill/cluster/measure"
 )
@@ -85,5 +86,15 @@ func TestRunOfNewerReleaseIsRefused(t *testing.T) {
 	}
 	if all, err := store.All(); err != nil || len(all) > 0 {
 		t.Errorf("the list has %v: %v", all, err)
+	}
+}
+
+func TestADrillStartsNoBrokerAheadOfAnotherIfThePartitionsAreUnknown(t *testing.T) {
+	t.Parallel()
+	client, returns := fakeSupervisor(t, killedBrokers())
+	p := Player{Cluster: client, run: Run{Cases: make([]Case, 1)}}
+	err := p.steps(t.Context(), []script.Step{{Fault: cluster.Start, Nodes: []string{"broker-1"}}})
+	if err == nil || !strings.Contains(err.Error(), "this may lose records") || returns.Load() > 0 {
+		t.Errorf("%d requests to bring brokers back, and %v", returns.Load(), err)
 	}
 }

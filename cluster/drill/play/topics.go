@@ -53,9 +53,8 @@ func (p *Player) checkLosses(ctx context.Context, status cluster.Status, nodes .
 			own = append(own, t.Name)
 		}
 	}
-	if topic := lossOutside(ctx, status, own, nodes...); topic != "" {
-		const text = "this would lose records of %s, which is no topic of this drill: use another cluster, or kdrill drill run --yes"
-		return fmt.Errorf(text, topic)
+	if loss := lossOutside(ctx, status, own, nodes...); loss != "" {
+		return errors.New(loss + ": use another cluster, or kdrill drill run --yes")
 	}
 	return nil
 }
@@ -68,12 +67,16 @@ func (p *Player) checkReturn(ctx context.Context, status cluster.Status, o clust
 	return p.checkLosses(ctx, status, o.Nodes...)
 }
 
-// lossOutside returns a topic besides the drill's own that would lose records if some nodes, or all, returned. Otherwise it returns "".
+// lossOutside returns a clause if the return of some nodes, or of all, can lose records outside the drill's own topics, and otherwise "".
 func lossOutside(ctx context.Context, status cluster.Status, own []string, nodes ...string) string {
-	for _, loss := range fault.PlanStarts(ctx, status, nodes...).Losses {
+	order := fault.PlanStarts(ctx, status, nodes...)
+	for _, loss := range order.Losses {
 		if !slices.Contains(own, loss.Topic) {
-			return loss.Topic
+			return "this would lose records of " + loss.Topic + ", which is no topic of this drill"
 		}
+	}
+	if order.Doubt != "" {
+		return "this may lose records, because no broker answers, and no recording shows which replicas have all records"
 	}
 	return ""
 }
