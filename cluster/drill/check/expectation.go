@@ -17,6 +17,8 @@ type Output struct {
 	Topics  []string `json:"topics,omitempty"` // several if each gets a part of the records; none for printed records
 	Copies  int      `json:"copies"`           // of each record without a fault, 0 if this varies
 	Ordered bool     `json:"ordered"`
+	// IsReordered is set if records have overtaken others without a fault. It and Ordered are false if no two records share a key.
+	IsReordered bool `json:"reordered,omitempty"`
 }
 
 func (o Output) contains(c Copy) bool {
@@ -132,7 +134,8 @@ func learnOutput(all []*SentRecord, topics ...string) (o Output, ok bool) {
 		o.Copies = copies
 	}
 	early, compared := o.checkOrder(all)
-	o.Ordered = len(early) == 0 && compared > 0
+	o.IsReordered = len(early) > 0
+	o.Ordered = !o.IsReordered && compared > 0
 	return o, true
 }
 

@@ -7,6 +7,7 @@ import (
 
 	"kdrill/cluster/drill/script"
 	"kdrill/cluster/measure"
+	"kdrill/internal/human"
 )
 
 // NotTested is the outcome of a case whose moment never came. The other cases decide the verdict of the run.
@@ -44,8 +45,15 @@ func Judge(h *History) Verdict {
 	}
 	v.Profile.Unchecked = listUnchecked(h, phases)
 	v.Outcome, v.Why = judgeRun(&h.Run, infos, v.Cases)
-	if doubt := coverageOf(h).partialOutput(); doubt != "" && v.Outcome == measure.Held {
+	covered := coverageOf(h)
+	switch doubt, reordered := covered.partialOutput(), covered.reorderedOutputs(); {
+	case v.Outcome != measure.Held:
+	case doubt != "":
 		v.Outcome, v.Why = measure.Inconclusive, doubt
+	case len(reordered) > 0:
+		const text = "records with the same key change their order in %s even without a fault; to accept that, add --any-order"
+		v.Outcome, v.Why = measure.Inconclusive, fmt.Sprintf(text, human.And(reordered))
+		v.Profile.IsOrderInDoubt = true
 	}
 	return v
 }

@@ -25,6 +25,8 @@ type Profile struct {
 	NoOrder      string   `json:"order_not_checked,omitempty"`
 	NoOutage     bool     `json:"outage_not_checked,omitempty"` // no case has made its store unavailable
 	WeakAcks     []string `json:"weak_acks,omitempty"`          // invoices with acks=1
+	// IsOrderInDoubt is set if the check is inconclusive only because the program reorders records without a fault.
+	IsOrderInDoubt bool `json:"order_in_doubt,omitempty"`
 
 	Framework string        `json:"framework,omitempty"`
 	PerRecord time.Duration `json:"per_record_ns,omitempty"` // 0 unless it is so slow that the cases are smaller

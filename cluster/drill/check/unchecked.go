@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"kdrill/cluster/drill/script"
 	"kdrill/internal/human"
 )
 
@@ -92,6 +93,21 @@ func (c coverage) partialOutput() string {
 		}
 	}
 	return ""
+}
+
+// reorderedOutputs returns the topics in which a limit for the order cannot be checked, because they have no order without a fault.
+func (c coverage) reorderedOutputs() (topics []string) {
+	limitsOrder := func(info CaseInfo) bool {
+		return slices.ContainsFunc(info.Limits, func(l Limit) bool { return l.What == script.Reordered })
+	}
+	for _, h := range c.tested {
+		for _, o := range h.Expected.Outputs {
+			if o.IsReordered && slices.ContainsFunc(h.Cases, limitsOrder) {
+				topics = with(topics, o.Topics...)
+			}
+		}
+	}
+	return topics
 }
 
 func (h *History) whyNoOutput(topic string) string {

@@ -213,6 +213,30 @@ func TestATopicThatLacksSomeRecordsCastsDoubtUnlessItIsNoOutput(t *testing.T) {
 	}
 }
 
+func TestAProgramThatReordersWithoutAFaultPassesOnlyWithAnyOrder(t *testing.T) {
+	withOrder, anyOrder := []Limit{{What: script.Lost}, {What: script.Reordered}}, []Limit{{What: script.Lost}}
+	for _, test := range []struct {
+		toOutput, toAudit string
+		limits            []Limit
+		want              measure.Outcome
+		why               string
+	}{
+		{"123", "123", withOrder, measure.Held, ""},
+		{"213", "213", withOrder, measure.Inconclusive, "in audit and out even without a fault"},
+		{"123", "213", withOrder, measure.Inconclusive, "in audit even without a fault"},
+		{"213", "213", anyOrder, measure.Held, ""},
+	} {
+		h := historyOf(test.toOutput, processKilled)
+		deliver(h.Records, "audit", test.toAudit, second(2))
+		h.Expected = learnExpectation(h.Records, false, nil)
+		h.Profile.Outputs = h.Expected.UsualTopics
+		h.Cases[0].Limits = test.limits
+		if v := Judge(h); v.Outcome != test.want || !strings.Contains(v.Why, test.why) || v.Profile.IsOrderInDoubt != (test.why != "") {
+			t.Errorf("%+v: got %s: %s", test, v.Outcome, v.Why)
+		}
+	}
+}
+
 func TestOtherJSONIsNoHistory(t *testing.T) {
 	for _, text := range []string{`{"format": 1}`, `{"phases": [{}]}`} {
 		if _, err := parseHistory([]byte(text)); err == nil || !strings.Contains(err.Error(), "it is no history of a check") {

@@ -83,3 +83,11 @@ func TestAnInconclusiveCheckIsAnErrorInJUnit(t *testing.T) {
 		t.Errorf("got %s", &b)
 	}
 }
+
+func TestACheckThatCannotJudgeTheOrderDoubtsNoLosses(t *testing.T) {
+	r := play.Run{Verdict: measure.Inconclusive, Check: &play.Checked{Untested: "add --any-order"}}
+	r.Check.Program, r.Check.IsOrderInDoubt = "shop", true
+	if got, want := Conclusion(r), "Cannot tell whether faults make shop reorder records: add --any-order."; got != want {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}

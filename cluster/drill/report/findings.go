@@ -165,6 +165,8 @@ func checkConclusion(r play.Run) string {
 		parts = append(parts, name+" "+human.And(kinds)+".")
 	case r.Verdict == "":
 		return "The check has not ended."
+	case r.Check.IsOrderInDoubt:
+		parts = append(parts, "Cannot tell whether faults make "+name+" reorder records: "+r.Check.Untested+".")
 	case r.Verdict != measure.Held && r.Problem == "":
 		parts = append(parts, "Cannot tell whether "+name+" loses records: "+cmp.Or(r.Check.Untested, "not enough could be tested")+".")
 	case r.Verdict != measure.Held:
