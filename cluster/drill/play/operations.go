@@ -40,7 +40,7 @@ type job struct {
 	done   chan struct{}
 	err    error // set before done is closed
 
-	hasMetFault bool
+	hasMetFault, hasMetNodeFault bool
 }
 
 func (j *job) isRunning() bool {
@@ -210,13 +210,16 @@ func (p *Player) awaitMoves(ctx context.Context) error {
 	return err
 }
 
-// noteFault records the nodes of a fault, and whether it came in time for the operations in the background.
+// noteFault records the nodes of a fault, and whether it came in time for the operations in the background. An operation must
+// last until the next fault, and until the next fault of a node, because a fault of clients does not reach it.
 func (b *runbook) noteFault(s script.Step, nodes []string) {
 	b.faulty = append(b.faulty, nodes...)
+	isOfNode := s.Fail == nil
 	for _, j := range b.jobs {
-		if !j.hasMetFault && !j.isRunning() {
+		isNext := !j.hasMetFault || isOfNode && !j.hasMetNodeFault
+		if isNext && !j.isRunning() {
 			b.doubts = append(b.doubts, fmt.Sprintf("%s had ended before %s: slow it down, or leave out &", j.step.Command(), s.Text))
 		}
-		j.hasMetFault = true
+		j.hasMetFault, j.hasMetNodeFault = true, j.hasMetNodeFault || isOfNode
 	}
 }

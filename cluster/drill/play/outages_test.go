@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"kdrill/admin"
+	"kdrill/admin/apps"
 	"kdrill/cluster/drill/script"
 	"kdrill/cluster/measure"
 )
@@ -99,12 +100,30 @@ func TestMinISROutlastsARestartOfZooKeeper(t *testing.T) {
 func TestFaultAfterItsOperationIsInconclusive(t *testing.T) {
 	t.Parallel()
 	move := script.Step{Text: "elect &", Operation: script.Operation{"elect"}}
-	book := runbook{jobs: []*job{{step: move, done: make(chan struct{})}}}
-	close(book.jobs[0].done)
-	book.noteFault(script.Step{Text: "kill broker-1"}, nil)
-	var c Case
-	c.judgeAll(script.Case{Steps: []script.Step{move}}, &book, 0)
-	if c.Outcome != measure.Inconclusive || !strings.HasPrefix(c.Why[0], "elect had ended before kill broker-1") {
-		t.Errorf("%s, %q", c.Outcome, c.Why)
+	kill, fail := script.Step{Text: "kill broker-1"}, script.Step{Text: "fail produce", Fail: &apps.Injection{}}
+	for _, test := range []struct {
+		during []script.Step
+		after  script.Step
+		isLate bool
+	}{
+		{nil, kill, true},
+		{nil, fail, true},
+		{[]script.Step{fail}, kill, true},
+		{[]script.Step{fail}, fail, false},
+		{[]script.Step{kill}, fail, false},
+		{[]script.Step{kill, fail}, kill, false},
+	} {
+		book := runbook{jobs: []*job{{step: move, done: make(chan struct{})}}}
+		for _, s := range test.during {
+			book.noteFault(s, nil)
+		}
+		close(book.jobs[0].done)
+		book.noteFault(test.after, nil)
+		var c Case
+		c.judgeAll(script.Case{Steps: []script.Step{move}}, &book, 0)
+		isLate := c.Outcome == measure.Inconclusive && strings.HasPrefix(c.Why[0], "elect had ended before "+test.after.Text)
+		if isLate != test.isLate {
+			t.Errorf("%s after %d faults: %s, %q", test.after.Text, len(test.during), c.Outcome, c.Why)
+		}
 	}
 }

@@ -206,6 +206,7 @@ func (p *Player) fail(ctx context.Context, s script.Step) error {
 	if err == nil {
 		p.course.Last, p.course.Faults[fault.ID] = time.Now(), s.Text
 		p.step("%s: %s", s.Text, fault)
+		p.book.noteFault(s, nil)
 	}
 	return err
 }
