@@ -112,6 +112,27 @@ func TestAJumpAtARestartHidesNoStop(t *testing.T) {
 	}
 }
 
+func TestAPauseOfTheWritesDoesNotLowerTheReadsAfterIt(t *testing.T) {
+	r, g := change{writes: [6]int64{10, 10, 10, 10, 10, 10}, speeds: [6]int64{20, 20, 20, 20, 20, 20}}.play()
+	paused, resumed := noon.Add(-12*time.Minute), noon.Add(-30*time.Second)
+	const beforePause, unwritten = 1 + 10*185, 10 * 690
+	log := r.Logs["g"]
+	log.Entries = those(log.Entries, func(e Entry) bool { return !e.At.After(paused) || e.At.After(resumed) })
+	for i := range log.Entries {
+		if e := &log.Entries[i]; e.At.After(resumed) {
+			e.Offset -= unwritten
+		}
+	}
+	for i := range g.Partitions {
+		row := &g.Partitions[i]
+		row.End, row.Committed = row.End-unwritten, row.Committed-unwritten
+		r.Writes[row.At()] = Curve{{log.From, 51}, {paused, beforePause}, {resumed, beforePause}, {noon, row.End}}
+	}
+	if past := r.Group(g); past.Writes.String() != "0/s -> 60/s" || past.Reads.String() != "0/s -> 60/s" {
+		t.Errorf("writes %s, reads %s", past.Writes, past.Reads)
+	}
+}
+
 func TestTheHistoryBeginsWithTheFirstRecord(t *testing.T) {
 	r, g := change{}.play()
 	began := noon.Add(-6 * time.Minute)

@@ -84,11 +84,14 @@ func (f *flow) read(in span) float64 {
 		grace = min(gap, max(finestStep, previous.at.Sub(earlier.at)))
 	}
 	isOverdue := in.to.Sub(last.at) > max(finestStep, gap+grace)
+	resumed := f.writes.TimeOf(first.offset)
 	switch {
 	case isOverdue || last == previous:
 		return float64(last.read-first.read) / in.seconds()
 	case !first.at.Before(last.at):
 		first = previous
+	case resumed.Sub(first.at) > finestStep: // the group had nothing to read after the first commit, which may be minutes old
+		return float64(last.read-first.read) / max(in.seconds(), span{resumed, in.to}.seconds())
 	}
 	return float64(last.read-first.read) / last.at.Sub(first.at).Seconds()
 }
