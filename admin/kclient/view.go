@@ -34,6 +34,16 @@ func (c *Client) view(ctx context.Context) (*clusterView, error) {
 	return c.cluster.Load(), nil
 }
 
+// IsSameCluster reports whether two clients are known to reach one cluster. The id alone proves nothing, because container images
+// have a default one.
+func (c *Client) IsSameCluster(other *Client) bool {
+	a, b := c.cluster.Load(), other.cluster.Load()
+	if a == nil || b == nil || a.clusterID == "" {
+		return c == other
+	}
+	return c == other || a.clusterID == b.clusterID && slices.Equal(a.members, b.members)
+}
+
 // learn remembers the brokers of a metadata response.
 func (c *Client) learn(resp *kmsg.MetadataResponse) {
 	c.mu.Lock()

@@ -36,7 +36,7 @@ type CopyRecords struct {
 
 	KeepPartitions bool // also if the target has another number of partitions
 	SkipValidation bool // write a new value even if it breaks its JSON Schema
-	KeepSchemaIDs  bool // keep the ids of schemas if the registry of one cluster is unknown
+	KeepSchemaIDs  bool // keep the ids of schemas if the registry of a cluster is unknown
 
 	until   records.Place // the end of the dead letters that the plan has counted
 	counted bool          // the plan has shown the number of matches, so its check does not read the topic again
@@ -284,7 +284,8 @@ func (o CopyRecords) DryRun(ctx context.Context, from, to *kclient.Client, tell,
 // translator returns the function that gives a record the schema ids of the target cluster, or nil if they are the same.
 func (o CopyRecords) translator(from, to *kclient.Client, writes bool, warn func(string)) records.Translate {
 	t := &schemas.Translator{From: recordio.Decoder(from), To: recordio.Decoder(to), KeepsIDs: o.KeepSchemaIDs}
-	if !t.IsNeeded() {
+	hasRegistry := t.From.Registry() != nil || t.To.Registry() != nil
+	if !t.IsNeeded() || !hasRegistry && from.IsSameCluster(to) {
 		return nil
 	}
 	if o.Create {

@@ -111,6 +111,7 @@ func TestACopyKeepsNoIDBesideAnUnknownRegistry(t *testing.T) {
 
 	for side, ends := range map[string][2]*kclient.Client{
 		"source": {withoutRegistry(from), to.client}, "target": {from.client, withoutRegistry(to)},
+		"source and of the target": {withoutRegistry(from), withoutRegistry(to)},
 	} {
 		o := CopyRecords{From: "orders", To: "orders", Context: "other"}
 		_, err := o.Copy(t.Context(), ends[0], ends[1], ignore, ignore)
@@ -121,6 +122,11 @@ func TestACopyKeepsNoIDBesideAnUnknownRegistry(t *testing.T) {
 		if done, err := o.Copy(t.Context(), ends[0], ends[1], ignore, ignore); err != nil || done.Count() != 1 {
 			t.Errorf("with --keep-schema-ids: copied %d records, %v", done.Count(), err)
 		}
+	}
+
+	o := CopyRecords{From: "orders", To: "backup", Create: true, Context: "another-login"}
+	if done, err := o.Copy(t.Context(), withoutRegistry(from), withoutRegistry(from), ignore, ignore); err != nil || done.Count() != 1 {
+		t.Errorf("within one cluster: copied %d records, %v", done.Count(), err)
 	}
 }
 

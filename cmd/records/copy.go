@@ -102,7 +102,7 @@ field "region".
 		"create missing target topics with the partitions and configs of FROM, and copy missing subjects to the target's registry")
 	flags.BoolVar(&o.KeepPartitions, "keep-partitions", false, "keep the partition of each record even if the target has more partitions")
 	flags.BoolVar(&o.KeepSchemaIDs, "keep-schema-ids", false,
-		"copy schema ids unchanged if only one of the two clusters has a known registry; the ids may mean other schemas in the target")
+		"copy schema ids unchanged if the registry of either cluster is unknown; the ids may mean other schemas in the target")
 	flags.BoolVar(&o.SkipValidation, "skip-validation", false, "write the result of --value even if it breaks its JSON Schema")
 	flags.BoolVar(&o.Back, "back", false, "send dead letters back to their original topics")
 	flags.BoolVarP(&f.Yes, "yes", "y", false, "do not ask for confirmation")

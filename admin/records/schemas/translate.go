@@ -19,7 +19,7 @@ type Translator struct {
 	// Create is called before a subject is copied to the target's registry, and reports whether to do that now. Without it, a missing
 	// subject is an error.
 	Create func(ctx context.Context, subject string) (bool, error)
-	// KeepsIDs accepts records whose ids cannot be translated, because one of the registries is unknown.
+	// KeepsIDs accepts records whose ids cannot be translated, because a registry is unknown.
 	KeepsIDs bool
 
 	targets map[translation]*schema
@@ -34,7 +34,7 @@ type translation struct {
 	subject string
 }
 
-// UnknownRegistryError is the error for a record with the id of a schema, if the registry of one cluster is unknown.
+// UnknownRegistryError is the error for a record with the id of a schema, if the registry of a cluster is unknown.
 type UnknownRegistryError struct{ Side string }
 
 func (e UnknownRegistryError) Error() string {
@@ -46,7 +46,7 @@ func (e UnknownRegistryError) Error() string {
 func (t *Translator) IsNeeded() bool {
 	from, to := t.From.registry, t.To.registry
 	if from == nil || to == nil {
-		return from != to && !t.KeepsIDs
+		return !t.KeepsIDs
 	}
 	return from != to
 }
@@ -79,10 +79,7 @@ func (t *Translator) translate(ctx context.Context, p part, topic string) error 
 	case !isFramed:
 		return nil
 	case t.From.registry == nil:
-		if t.inTarget(ctx, key).isAbsent() { // no reader can mistake it
-			return nil
-		}
-		return UnknownRegistryError{"source"}
+		return t.checkUnknownSource(ctx, p, key)
 	}
 
 	source := t.From.schema(ctx, from)
@@ -101,6 +98,29 @@ func (t *Translator) translate(ctx context.Context, p part, topic string) error 
 		return err
 	}
 	return p.wrap(target, data)
+}
+
+// checkUnknownSource returns an error if a reader of the target may use a schema for data that begins like an id.
+func (t *Translator) checkUnknownSource(ctx context.Context, p part, key translation) error {
+	switch {
+	case t.To.registry == nil && p.hasLikelyID(key.id):
+		return UnknownRegistryError{"source and of the target"}
+	case t.To.registry == nil, t.inTarget(ctx, key).isAbsent():
+		return nil
+	}
+	return UnknownRegistryError{"source"}
+}
+
+// hasLikelyID reports whether an id is more than the beginning of binary data, if no registry can confirm it. Registries count their
+// ids up from 1, or from 100,001 in Confluent Cloud. Keys with the size of a long or a UUID often begin with zeros, and a record whose
+// key has a schema usually has one in its value, too.
+func (p part) hasLikelyID(id int) bool {
+	const maxID, uuidBytes = 10_000_000, 16
+	if at, _, _ := p.inHeader(); at >= 0 {
+		return true
+	}
+	isBinaryKey := p.kind == "key" && (len(*p.data) == longBytes || len(*p.data) == uuidBytes)
+	return id > 0 && id <= maxID && !isBinaryKey
 }
 
 func (s *schema) fits(data []byte) bool {
