@@ -235,7 +235,7 @@ func TestOffsetsAreSavedAndRestored(t *testing.T) {
 	s := newShop(t)
 	s.commit(2, "billing", "a,b")
 	s.expect([]testkit.Call{
-		{Command: "group reset billing --to-latest --export", Want: "orders,0,5"},
+		{Command: "group reset billing --to-latest --export", Want: "billing,orders,0,5"},
 		{Command: "group reset * --export --read-only", Want: "\"a,b\",orders,0,2\nbilling,orders,0,2"},
 	}...)
 

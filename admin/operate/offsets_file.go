@@ -18,7 +18,7 @@ import (
 )
 
 // SavedOffsets has offsets by group. Their files are those of Apache's kafka-consumer-groups (CsvUtils): a row is GROUP,TOPIC,PARTITION,
-// OFFSET, or lacks the group if the command names a single one.
+// OFFSET. If the command names a single group, that tool writes rows without the group, and reads both forms.
 type SavedOffsets map[string]map[admin.TopicPartition]int64
 
 // ParseOffsets reads a file, also as a spreadsheet saves it. groups are those of the command line.

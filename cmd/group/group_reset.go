@@ -163,9 +163,6 @@ func (r resetting) run(ctx context.Context, a *cli.App, client *kclient.Client) 
 	if err != nil {
 		return err
 	}
-	for i := 0; i < len(rows) && r.namesOneGroup(); i++ {
-		rows[i] = rows[i][1:]
-	}
 	return csv.NewWriter(a.Out).WriteAll(rows)
 }
 
