@@ -3,6 +3,8 @@ package inspect
 import (
 	"cmp"
 	"context"
+	"fmt"
+	"maps"
 	"slices"
 	"sync"
 	"time"
@@ -11,13 +13,15 @@ import (
 	"kdrill/admin/kclient"
 	"kdrill/admin/kclient/listoffsets"
 	"kdrill/internal/background"
+	"kdrill/internal/human"
 	"kdrill/internal/tabular"
 )
 
 // LastWrites lists the topics with the newest timestamp of their records. It needs Kafka 3.0.
 type LastWrites struct{}
 
-// LastWrite is the newest record of a topic. Topics with a partition that cannot be read have none.
+// LastWrite is the newest record of a topic. Topics with a partition that cannot be read have none, and neither have
+// topics that are being filled with old records.
 type LastWrite struct {
 	Topic string    `json:"topic"`
 	At    time.Time `json:"at,omitzero"` // zero if the topic has no record with a time
@@ -69,8 +73,13 @@ func (LastWrites) Read(ctx context.Context, c *kclient.Client) (*List, error) {
 	if failed != nil {
 		list.Notes = []string{"The last write of some topics is unknown: " + kclient.Reason(failed) + "."}
 	}
+	refilled := findRefilled(ctx, c, led, newest)
+	if len(refilled) > 0 {
+		const text = "The last write of %s is unknown: the records have old timestamps, but their producer is still active."
+		list.Notes = append(list.Notes, fmt.Sprintf(text, human.Some(slices.Sorted(maps.Keys(refilled)), 3)))
+	}
 	for topic, left := range unread {
-		if left != 0 {
+		if left != 0 || refilled[topic] {
 			continue
 		}
 		w, text := LastWrite{Topic: topic}, "-"
@@ -82,4 +91,30 @@ func (LastWrites) Read(ctx context.Context, c *kclient.Client) (*List, error) {
 	}
 	slices.SortFunc(list.Rows, func(a, b Row) int { return cmp.Compare(a.ID, b.ID) })
 	return list, nil
+}
+
+// maxProducerAge is longer than brokers remember a producer by default: a day since Kafka 3.4 (KIP-854), and 7 days before.
+const maxProducerAge = 8 * 24 * time.Hour
+
+// findRefilled returns the topics whose records have arrived long after their timestamps, as in a copy or a restore.
+//
+// Kafka does not report when a record arrived. But every 10 minutes, a broker forgets the idempotent producers whose last timestamp has
+// expired (producer.id.expiration.check.interval.ms). So if it still lists one in a topic with only old records, that producer has
+// written since the last check. The reverse is not true, so a topic keeps its timestamp if its producers cannot be read.
+func findRefilled(ctx context.Context, c *kclient.Client, led map[int32][]admin.TopicPartition, newest map[string]int64) map[string]bool {
+	limit := time.Now().Add(-maxProducerAge).UnixMilli()
+	old := map[int32][]admin.TopicPartition{}
+	for leader, partitions := range led {
+		for _, p := range partitions {
+			if ms := newest[p.Topic]; ms > 0 && ms < limit {
+				old[leader] = append(old[leader], p)
+			}
+		}
+	}
+	active, _ := describeProducers(ctx, c, old)
+	refilled := map[string]bool{}
+	for _, p := range active {
+		refilled[p.Topic] = true
+	}
+	return refilled
 }

@@ -39,9 +39,9 @@ func NewTopics(a *cli.App) *cobra.Command {
 
 RECORDS is the end offset minus the start offset, summed over all partitions. A compacted topic can have fewer records than that.
 
---filter takes comparisons such as RF<3. You can compare the numeric columns, and also "last write" (the age of the newest record, if
-there is one), "read by" (the number of groups), "lag" and "retention". One word of a name is enough, as in write>30d. Any other text
-in the filter is a regular expression, which is searched in all columns.`,
+--filter takes comparisons such as RF<3. You can compare the numeric columns, and also "last write" (the age of the newest timestamp; copied
+records keep their old ones), "read by" (the number of groups), "lag" and "retention". One word of a name is enough, as in write>30d. Any
+other text in the filter is a regular expression, which is searched in all columns.`,
 		Example: "  kdrill topics 'shop.*' --configs\n  kdrill topics --filter 'RF<3' -o name\n  kdrill topics --filter 'write>30d read=0'",
 		Args:    cli.PatternArgs("topic"),
 		RunE: func(cmd *cobra.Command, patterns []string) error {
