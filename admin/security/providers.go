@@ -17,10 +17,16 @@ import (
 
 var variable = regexp.MustCompile(`\$\{([^}:]*):(?:([^}]*?):)?([^}]*?)\}`)
 
-const providers = "config.providers"
+const (
+	providers   = "config.providers"
+	envProvider = "org.apache.kafka.common.config.provider.EnvVarConfigProvider"
+)
+
+// unprovided is a setting that still has a variable. The reason quotes nothing, because the value may be a password.
+type unprovided struct{ key, reason string }
 
 // provide replaces the variables of Apache's own providers. Variables with another name, or without a value, are not
-// changed.
+// changed, and [file.checkProvided] refuses them.
 func (f *file) provide() (err error) {
 	names := properties.List(f.get(providers))
 	for _, key := range f.keys {
@@ -30,6 +36,9 @@ func (f *file) provide() (err error) {
 		f.values[key] = variable.ReplaceAllStringFunc(f.values[key], func(whole string) string {
 			m := variable.FindStringSubmatch(whole)
 			if !slices.Contains(names, m[1]) {
+				const advice = "it refers to a provider that config.providers does not list: add the provider and its class, " +
+					"as in config.providers=env and config.providers.env.class=" + envProvider
+				f.unprovided = append(f.unprovided, unprovided{key, advice})
 				return whole
 			}
 			value, found, wrong := f.provided(m[1], f.locate(m[2]), m[3])
@@ -37,7 +46,7 @@ func (f *file) provide() (err error) {
 				err = f.errorf(key, "%v", wrong)
 			}
 			if !found {
-				f.unprovided = append(f.unprovided, key)
+				f.unprovided = append(f.unprovided, unprovided{key, "it refers to a variable that has no value: set that variable"})
 				return whole
 			}
 			return value
@@ -48,9 +57,9 @@ func (f *file) provide() (err error) {
 
 // checkProvided returns an error if a key with one of the prefixes still has a variable. Its name must not be sent as a password.
 func (f *file) checkProvided(prefixes ...string) error {
-	for _, key := range f.unprovided {
-		if slices.ContainsFunc(prefixes, func(prefix string) bool { return strings.HasPrefix(key, prefix) }) {
-			return f.errorf(key, "it refers to a variable that has no value: set that variable")
+	for _, u := range f.unprovided {
+		if slices.ContainsFunc(prefixes, func(prefix string) bool { return strings.HasPrefix(u.key, prefix) }) {
+			return f.errorf(u.key, "%s", u.reason)
 		}
 	}
 	return nil

@@ -235,7 +235,7 @@ type file struct {
 	lines  map[string]int
 	token  tokenSource // replaces the file's password or source of tokens; nil for none
 
-	unprovided []string // keys with a variable for which its provider has no value
+	unprovided []unprovided
 }
 
 // SettingError is a mistake in one setting of a file. It never contains a value that may be a secret.
@@ -314,7 +314,11 @@ func (c Commands) parse(path string, data []byte) (Settings, error) {
 		return Settings{}, err
 	}
 	_, s.Brokers = f.brokers()
-	s.Metrics = f.get(metricsInfo)
+	if err := f.checkProvided(metricsInfo); err != nil {
+		s.Warnings = append(s.Warnings, err.Error())
+	} else {
+		s.Metrics = f.get(metricsInfo)
+	}
 	s.ClientID = f.get("client.id")
 	if err := f.options(&s); err != nil {
 		return Settings{}, err

@@ -1,6 +1,7 @@
 package security
 
 import (
+	"fmt"
 	"net"
 	"os"
 	"path/filepath"
@@ -160,6 +161,25 @@ func TestSettingsOfOtherClientsLogIn(t *testing.T) {
 	} {
 		if _, err := new(Commands).parse("client.properties", []byte(plain+text)); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%s\n%v, want %s", text, err, want)
+		}
+	}
+}
+
+func TestAVariableIsNeverSentAsAPassword(t *testing.T) {
+	for listed, want := range map[string]string{
+		"": "config.providers does not list",
+		"config.providers=env\nconfig.providers.env.class=" + envProvider: "has no value",
+	} {
+		for _, login := range []string{
+			"security.protocol=SASL_PLAINTEXT\nsasl.mechanism=PLAIN\nsasl.username=alice\nsasl.password=",
+			"schema.registry.url=http://a\nbasic.auth.user.info=alice:",
+			"connect.basic.auth.user.info=alice:", "connect.bearer.auth.token=", "metrics.basic.auth.user.info=alice:",
+		} {
+			s, err := new(Commands).parse("client.properties", []byte(login+"${env:KDRILL_UNSET}\n"+listed))
+			sent := s.User + s.Registry.User + s.Connect.User + s.Connect.Token + s.Metrics
+			if got := fmt.Sprint(err, s.Warnings); sent != "" || !strings.Contains(got, want) {
+				t.Errorf("%s: the login is %q with %s, want none and %q", login, sent, got, want)
+			}
 		}
 	}
 }

@@ -1,6 +1,7 @@
 package security
 
 import (
+	"cmp"
 	"context"
 	"crypto/tls"
 	"errors"
@@ -71,6 +72,9 @@ func (f *file) connect() (s Server, err error) {
 	s = Server{URL: f.get(connectPrefix + "url"), User: f.get(connectPrefix + "basic.auth.user.info"), Token: f.get(connectPrefix + "bearer.auth.token")}
 	if s.TLS, err = f.tls(connectPrefix + "ssl."); err != nil {
 		s.TLS = withoutTLS(err).TLS
+	}
+	if unset := f.checkProvided(connectPrefix+"basic.auth.", connectPrefix+"bearer.auth."); unset != nil {
+		return Server{URL: s.URL, TLS: s.TLS}, cmp.Or(err, unset)
 	}
 	return s, err
 }
