@@ -1,6 +1,7 @@
 package security
 
 import (
+	"cmp"
 	"crypto/tls"
 	"fmt"
 	"net/http"
@@ -45,14 +46,30 @@ func (f *file) limitTLS(config *tls.Config, prefix string) error {
 		}
 	}
 
-	_, versions := f.first(prefix+"enabled.protocols", prefix+"enabledprotocols")
-	if list := properties.List(versions); slices.Equal(list, []string{"TLSv1.3"}) {
-		config.MinVersion = tls.VersionTLS13
+	if err := f.limitVersions(config, prefix); err != nil {
+		return err
 	}
 	if err := f.limitCiphers(config, prefix); err != nil {
 		return err
 	}
 	return f.refuseRevoked(config, prefix)
+}
+
+// limitVersions applies a list of Java's names. kdrill never uses a version before TLS 1.2.
+func (f *file) limitVersions(config *tls.Config, prefix string) error {
+	key, names := f.first(prefix+"enabled.protocols", prefix+"enabledprotocols")
+	list := properties.List(names)
+	allows12, allows13 := slices.Contains(list, "TLSv1.2"), slices.Contains(list, "TLSv1.3")
+	switch {
+	case len(list) == 0, allows12 && allows13:
+	case allows12:
+		config.MaxVersion = tls.VersionTLS12
+	case allows13:
+		config.MinVersion = tls.VersionTLS13
+	default:
+		return f.errorf(key, "kdrill has none of these protocols: add TLSv1.2 or TLSv1.3")
+	}
+	return nil
 }
 
 // limitCiphers applies a list of Java's names. Go offers all ciphers of TLS 1.3, so the server's choice is checked before the login.
@@ -61,9 +78,10 @@ func (f *file) limitCiphers(config *tls.Config, prefix string) error {
 	if names == "" {
 		return nil
 	}
+	maxAllowed := cmp.Or(config.MaxVersion, tls.VersionTLS13)
 	config.MaxVersion = tls.VersionTLS12
 	for _, suite := range tls.CipherSuites() {
-		if slices.Contains(properties.List(names), suite.Name) {
+		if slices.Contains(properties.List(names), suite.Name) && slices.Min(suite.SupportedVersions) <= maxAllowed {
 			config.CipherSuites = append(config.CipherSuites, suite.ID)
 			config.MaxVersion = max(config.MaxVersion, slices.Max(suite.SupportedVersions))
 		}

@@ -90,6 +90,9 @@ func TestASettingThatMakesTLSSaferIsObeyedOrRefused(t *testing.T) {
 		"crl.location=" + ca.Write("empty", nil):                          "is not a list",
 
 		"enabled.protocols=TLSv1.3":                             "protocol version",
+		"enabled.protocols=TLSv1.3,TLSv1.1":                     "protocol version",
+		"enabled.protocols=TLSv1.1":                             "none of these protocols",
+		"enabled.protocols=TLSv1.2,TLSv1.1":                     "<nil>",
 		"enabled.protocols=TLSv1.3, TLSv1.2":                    "<nil>",
 		"cipher.suites=TLS_ECDHE_ECDSA_WITH_AES_256_GCM_SHA384": "handshake failure",
 		"cipher.suites=unknown," + tls.CipherSuiteName(only):    "<nil>",
@@ -109,6 +112,24 @@ func TestASettingThatMakesTLSSaferIsObeyedOrRefused(t *testing.T) {
 			if !strings.Contains(fmt.Sprint(err), want) {
 				t.Errorf("%sssl.%s: got %v, want %s", prefix, setting, err, want)
 			}
+		}
+	}
+}
+
+func TestTLS13IsUsedOnlyIfItIsEnabled(t *testing.T) {
+	ca := authority.New(t, t.TempDir())
+	server := serveTLS(t, ca, &tls.Config{MinVersion: tls.VersionTLS13}, http.NotFound)
+	const ciphers = "\nssl.cipher.suites=TLS_AES_128_GCM_SHA256,TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256"
+	for protocols, want := range map[string]string{
+		"TLSv1.2,TLSv1.3": "<nil>", "TLSv1.2": "protocol version", "TLSv1.2" + ciphers: "protocol version",
+	} {
+		text := fmt.Sprintf("security.protocol=SSL\nssl.ca.location=%s/ca.pem\nssl.enabled.protocols=%s", ca.Dir, protocols)
+		s, err := new(Commands).parse("login", []byte(text))
+		if err == nil {
+			err = get(Server{TLS: s.TLS}, server.URL)
+		}
+		if !strings.Contains(fmt.Sprint(err), want) {
+			t.Errorf("%s: got %v, want %s", protocols, err, want)
 		}
 	}
 }
