@@ -256,7 +256,7 @@ func (e Executor) Cancel(ctx context.Context, o Cancellation) (string, error) {
 		const next = "Replicas may still be moving, with any throttle: kdrill topic move --list shows them, and --cancel tries again."
 		return "", withSentences(fmt.Errorf("cancel moves: %w", err), text, next)
 	}
-	removal := ThrottleRemoval{topics: topicsOf(c.sent), OnlyNoted: o.OnlyPlan || before.State.IsOpen() && len(before.Others) == 0}
+	removal := ThrottleRemoval{OnlyNoted: o.OnlyPlan || before.State.IsOpen() && len(before.Others) == 0}
 	throttle := t.removeAfterCancellation(ctx, removal, c)
 	done, err := o.conclude(before, c, text, throttle, closing)
 	if before.HasRunner || !wasUnchecked {
@@ -392,7 +392,10 @@ type throttleResult struct {
 }
 
 func (t *tracker) removeAfterCancellation(ctx context.Context, removal ThrottleRemoval, c cancelled) throttleResult {
-	removal.topics = append([]string{}, removal.topics...)
+	removal.topics = map[string]bool{}
+	for at := range c.sent {
+		removal.topics[at.Topic] = true
+	}
 	removal.ignoresDamage = true
 	removed, err := t.RemoveThrottles(ctx, removal)
 	if err != nil {

@@ -84,7 +84,11 @@ func (r *run) unthrottle(ctx context.Context) error {
 	}
 	removing, stop := withGrace(ctx)
 	defer stop()
-	removed, err := r.RemoveThrottles(removing, ThrottleRemoval{OnlyNoted: true})
+	removal := ThrottleRemoval{OnlyNoted: true, topics: map[string]bool{}}
+	for _, move := range r.plan.Moves { // a folder that cannot be written has no note
+		removal.topics[move.Topic] = true
+	}
+	removed, err := r.RemoveThrottles(removing, removal)
 	r.isThrottled = err != nil
 	r.rate = 0
 	r.postponed = removed.describePostponed()

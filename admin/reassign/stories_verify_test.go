@@ -79,3 +79,15 @@ func TestVerifyChecksMovesThatBeganAtOnce(t *testing.T) {
 		s.ends(s.verify(), "^error: big/0 is still in its old place. No replica is moving")
 	})
 }
+
+func TestVerifyKeepsTheThrottleOfATopicThatDoesNotMove(t *testing.T) {
+	tell(t, model.KRaft44, 2, func(s story) {
+		theirs := s.topic("theirs", 1, on(1, 2))
+		s.setLists("other", theirs, reassign.Configs{model.LeaderReplicas: "0:1", model.FollowerReplicas: "0:2"})
+		s.cluster.Broker(2).Configs[model.FollowerRate] = "1000001"
+		s.ends(s.verify(), "^Done.*theirs keeps a throttle.*--all-throttles")
+		if rates := s.cluster.Broker(2).Configs; len(theirs.Configs) != 2 || len(rates) != 1 {
+			t.Errorf("got the lists %v and the rates %v, want them unchanged", theirs.Configs, rates)
+		}
+	})
+}

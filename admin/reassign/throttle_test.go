@@ -52,15 +52,16 @@ func TestAMoveTakesBackOnlyItsOwnThrottle(t *testing.T) {
 }
 
 func TestThrottlesWithoutANote(t *testing.T) {
+	moved := map[string]bool{"orders": true, "bills": true}
 	for _, c := range []struct {
 		removal       ThrottleRemoval
 		before, after string
 	}{
-		{ThrottleRemoval{}, "0:1;0:2;;9", ";;;"},
-		{ThrottleRemoval{}, "0:1;0:2;*;9", ";;*;9"},
-		{ThrottleRemoval{}, ";;;9", ";;;9"},
-		{ThrottleRemoval{OnlyNoted: true}, "0:1;0:2;;9", "0:1;0:2;;9"},
-		{ThrottleRemoval{topics: []string{"bills"}}, "0:1;0:2;;9", "0:1;0:2;;9"},
+		{ThrottleRemoval{topics: moved}, "0:1;0:2;;9", ";;;"},
+		{ThrottleRemoval{topics: moved}, "0:1;0:2;*;9", ";;*;9"},
+		{ThrottleRemoval{topics: moved}, ";;;9", ";;;9"},
+		{ThrottleRemoval{topics: moved, OnlyNoted: true}, "0:1;0:2;;9", "0:1;0:2;;9"},
+		{ThrottleRemoval{topics: map[string]bool{"bills": true}}, "0:1;0:2;;9", "0:1;0:2;;9"},
 		{ThrottleRemoval{All: true}, "*;*;0:1;9", ";;;"},
 	} {
 		now := throttles(c.before)

@@ -15,14 +15,15 @@ import (
 )
 
 // ThrottleRemoval selects the throttles to remove after moves. The zero value selects the settings that this user's last move has
-// noted. Without them, it selects lists as they are left by a move from another computer, an older release or Apache's tool.
+// noted. Without them, it selects the lists of the topics whose moves the command has seen, as Apache's tool does for the topics of its
+// plan. Lists of other topics may look the same, but limit a broker that catches up, or a move that another tool is about to start.
 type ThrottleRemoval struct {
 	All       bool // also throttles that an operator has set
 	OnlyNoted bool
 	DryRun    bool
 
-	ignoresDamage bool     // of the note
-	topics        []string // limits the lists that were not noted; nil for all topics
+	ignoresDamage bool            // of the note
+	topics        map[string]bool // whose moves the command has run, awaited or cancelled
 }
 
 // RemovedThrottles is the result of a [ThrottleRemoval].
@@ -52,7 +53,8 @@ func (r RemovedThrottles) DescribeRest() string {
 	if len(r.Kept) == 0 {
 		return r.describePostponed()
 	}
-	const text = "The throttle of %s remains, with the brokers' rates: kdrill topic move --verify removes it if a move has set it."
+	const text = "The throttle of %s remains, with the brokers' rates: " +
+		"if a move has set it, kdrill topic move --verify --all-throttles removes it."
 	return sentences(fmt.Sprintf(text, someTopics(r.Kept)), r.describePostponed())
 }
 
@@ -275,8 +277,7 @@ func (o ThrottleRemoval) selects(now throttleSettings, topic string) bool {
 		return list != "" && list != allReplicas
 	}
 	isOfMove := namesReplicas(leaderReplicas) && namesReplicas(followerReplicas)
-	isWanted := o.topics == nil || slices.Contains(o.topics, topic)
-	return o.All || isOfMove && isWanted
+	return o.All || isOfMove && o.topics[topic]
 }
 
 func describeRemoval(now, values throttleSettings, inUse []string) RemovedThrottles {

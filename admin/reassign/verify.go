@@ -33,11 +33,12 @@ func (e Executor) Verify(ctx context.Context, o Verification, listener Listener)
 		return "", err
 	}
 	wasUnfinished := t.plan.State.IsOpen() || t.plan.State == PlanSent && !t.plan.IsVerified
+	removal := t.removalAfter(o)
 	finished, err := t.awaitEnd(ctx, listener)
 	if err != nil {
 		return "", err
 	}
-	removed, err := e.RemoveThrottles(ctx, ThrottleRemoval{All: o.AllThrottles})
+	removed, err := e.RemoveThrottles(ctx, removal)
 	if err != nil {
 		return "", withSentences(err, "No replica is moving.")
 	}
@@ -66,6 +67,26 @@ func (e Executor) Verify(ctx context.Context, o Verification, listener Listener)
 		return "", err
 	}
 	return sentences(finished, "Done: every move that was started has ended."), nil
+}
+
+// PreviewVerification returns the throttles that [Executor.Verify] would remove.
+func (e Executor) PreviewVerification(ctx context.Context, o Verification) (RemovedThrottles, error) {
+	t, err := e.track(ctx)
+	if err != nil {
+		return RemovedThrottles{}, err
+	}
+	removal := t.removalAfter(o)
+	removal.DryRun = true
+	return e.RemoveThrottles(ctx, removal)
+}
+
+// removalAfter selects the throttles of the moves that run now. The note has those of the stored plan.
+func (t *tracker) removalAfter(o Verification) ThrottleRemoval {
+	removal := ThrottleRemoval{All: o.AllThrottles, topics: map[string]bool{}}
+	for _, move := range t.others {
+		removal.topics[move.Topic] = true
+	}
+	return removal
 }
 
 func (t *tracker) unfinishedError(state PlanState) error {

@@ -87,7 +87,7 @@ func newTopicMove(a *cli.App) *cobra.Command {
 	flags.BoolVar(&f.list, "list", false, "list current moves and the remaining data")
 	flags.BoolVar(&f.verify, "verify", false,
 		"wait until the running moves end, and remove their throttle; starts no move; add --throttle to change the rate meanwhile")
-	flags.BoolVar(&f.allThrottles, "all-throttles", false, "with --verify, also remove replication throttles that no move has set")
+	flags.BoolVar(&f.allThrottles, "all-throttles", false, "with --verify, also remove replication throttles that other tools have set")
 	flags.BoolVar(&f.cancel, "cancel", false,
 		"cancel the unfinished plan; a move keeps running if cancelling it would lose records or stop writes")
 	flags.BoolVar(&f.force, "force", false,
@@ -246,7 +246,8 @@ func cancelMoves(ctx context.Context, a *cli.App, client *kclient.Client, o oper
 // verifyMoves waits for the end of all moves. If it has to remove a throttle then, it checks first that it may.
 func verifyMoves(ctx context.Context, a *cli.App, client *kclient.Client, f moveFlags, rate int64) error {
 	executor := operate.Executor(client)
-	planned, err := executor.RemoveThrottles(ctx, reassign.ThrottleRemoval{All: f.allThrottles, DryRun: true})
+	o := reassign.Verification{Throttle: rate, AllThrottles: f.allThrottles}
+	planned, err := executor.PreviewVerification(ctx, o)
 	switch {
 	case f.Dry && err != nil:
 		return err
@@ -258,7 +259,7 @@ func verifyMoves(ctx context.Context, a *cli.App, client *kclient.Client, f move
 		}
 	}
 	a.Extent.Set(a.Advice(cli.MovesMayRemain))
-	return a.Report(executor.Verify(ctx, reassign.Verification{Throttle: rate, AllThrottles: f.allThrottles}, a.MoveListener()))
+	return a.Report(executor.Verify(ctx, o, a.MoveListener()))
 }
 
 func printMoves(ctx context.Context, a *cli.App, client *kclient.Client) error {
