@@ -47,8 +47,8 @@ func newDrillRun(a *cli.App) *cobra.Command {
 		Long: `Run a drill. FILE is its path, or the name of a built-in drill from "kdrill drill list".
 
 The drill uses the running cluster. You can also describe a cluster with the flags of "kdrill up". If no cluster runs, or the running
-one does not match these flags, kdrill starts a temporary cluster, and deletes it at the end. When a drill ends, it always undoes its
-faults and removes its clients and topics.
+one does not match these flags, kdrill starts a temporary cluster, and deletes it at the end. When a drill ends, it removes its
+clients and topics. It also heals its faults, unless that may lose records of other topics.
 
 With --like CLUSTER, or "like:" in the file, the drill runs on a temporary copy of that cluster.
 
