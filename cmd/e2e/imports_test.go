@@ -18,6 +18,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"kdrill/internal/testkit/need"
 )
 
 // layers lists the folders from the ground floor up. A package belongs to the longest entry that contains it. It may import the packages of
@@ -237,6 +239,7 @@ func TestTheProgramUsesNoTemplate(t *testing.T) {
 var costlyTypes = []string{kafkaClientPackage + ".Client", "github.com/pierrec/lz4/v4.Reader", "github.com/twmb/avro.Schema", "sync.Map"}
 
 func TestWidelyImportedTypesHideCostlyOnes(t *testing.T) {
+	need.NotShort(t) // go list does not get the flags of the README's command, so it would compile most packages again
 	files := map[string]string{}
 	const format = "{{.ImportPath}} {{.Export}}"
 	listed := goList(t, "-export", "-f", format, "../../admin/...", "../../tui/...", "../../cluster", "../../cluster/control",
