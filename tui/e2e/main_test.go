@@ -6,10 +6,10 @@ import (
 	"testing"
 )
 
-// TestMain makes garbage collections rarer in a short run, whose thousands of frames allocate much. Benchmarks keep the usual setting.
+// TestMain makes garbage collections rarer, because thousands of frames allocate much. Benchmarks keep the usual setting.
 func TestMain(m *testing.M) {
 	flag.Parse()
-	if testing.Short() {
+	if flag.Lookup("test.bench").Value.String() == "" {
 		debug.SetGCPercent(400)
 	}
 	m.Run()

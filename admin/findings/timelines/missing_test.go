@@ -24,7 +24,7 @@ import (
 // TestAnyPartMayBeMissing repeats a call in each incident, while the brokers answer random parts of it with errors. The real observer
 // thus creates snapshots and pasts with every kind of gap, and the rules and screens get them.
 func TestAnyPartMayBeMissing(t *testing.T) {
-	need.NotShort(t)
+	skipIfCostly(t)
 	chosen := seed.New(t)
 	for _, c := range readTimelines(t) {
 		if c.twin == "" {

@@ -24,7 +24,7 @@ const (
 
 // TestSweep makes a first call at every moment of each timeline, and compares it with what the model really did.
 func TestSweep(t *testing.T) {
-	need.NotShort(t)
+	skipIfCostly(t)
 	plan := need.Rounds(sweepPlan{every: 85 * time.Second, hasLaterCalls: true}, sweepPlan{every: 5 * time.Second})
 	sweepAll(t, plan, seed.New(t), func(c *timeline) bool { return need.Full() || c.hash()%4 == 0 })
 	for _, failed := range seed.Failed(1798918538626698651) {

@@ -6,11 +6,10 @@ import (
 	"testing"
 
 	"kdrill/admin"
-	"kdrill/internal/testkit/need"
 )
 
 func TestTimelines(t *testing.T) {
-	need.NotShort(t)
+	skipIfCostly(t)
 	for _, c := range readTimelines(t) {
 		t.Run(c.name, func(t *testing.T) {
 			t.Parallel()

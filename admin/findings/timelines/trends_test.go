@@ -13,7 +13,6 @@ import (
 	"kdrill/admin/observe"
 	"kdrill/admin/phrases"
 	"kdrill/admin/predict"
-	"kdrill/internal/testkit/need"
 	"kdrill/internal/testkit/synctest"
 )
 
@@ -73,7 +72,7 @@ func watch(t *testing.T, events string, from, to time.Duration) (sights []sight)
 }
 
 func TestTheTrendIsTrueInEverySecond(t *testing.T) {
-	need.NotShort(t)
+	skipIfCostly(t)
 	const (
 		orders  = "topic orders rate=1\n"
 		job     = "group billing members=none memberless no-epoch commit-every="
