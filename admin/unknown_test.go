@@ -167,7 +167,7 @@ func TestUnknownEligibleReplicasDifferFromKnownOnes(t *testing.T) {
 	all := []*Eligible{nil, {LastLeader: 1}, {LastLeader: 2}, {LastLeader: 2, Replicas: []int32{1}}}
 	for i, one := range all {
 		for j, other := range all {
-			if got := one.same(other); got != (i == j) {
+			if got := (&Partition{Eligible: one}).Same(&Partition{Eligible: other}); got != (i == j) {
 				t.Errorf("%+v and %+v are the same: %t", one, other, got)
 			}
 		}

@@ -182,8 +182,19 @@ func TestOnlyExistingQuotasAreRemoved(t *testing.T) {
 }
 
 func TestANewUserGetsEachMechanism(t *testing.T) {
-	want := []string{"SCRAM-SHA-256", "SCRAM-SHA-512"}
-	if got := (SetPassword{}).complete(access.Account{}).Mechanisms; !slices.Equal(got, want) {
+	s := newScene(t)
+	run(SetPassword{User: "ann", Password: "x"})(s)
+	accounts, err := s.client.Accounts(t.Context())
+	if err != nil || len(accounts) != 1 {
+		t.Fatalf("got %+v and %v, want one user", accounts, err)
+	}
+
+	var got []string
+	for _, c := range accounts[0].Credentials {
+		got = append(got, c.Mechanism)
+	}
+	slices.Sort(got)
+	if want := []string{"SCRAM-SHA-256", "SCRAM-SHA-512"}; !slices.Equal(got, want) {
 		t.Errorf("got %v, want %v", got, want)
 	}
 }

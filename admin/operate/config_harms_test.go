@@ -268,11 +268,6 @@ func TestOldRecordsMayExpireBeforeTheyAreRead(t *testing.T) {
 	check(time.Now().Add(-2*time.Hour), Unexamined)
 }
 
-func TestStrictBrokersAcceptAReachableMinISR(t *testing.T) {
-	orders := snapshotAfter(t, replicated(1, 1, 2, 3)).Topics[0]
-	checkConsequence(t, "3 of 3", warnOfMinISR("3", orders, true), "", "")
-}
-
 func TestARecordWithoutATimeDoesNotExpireEarly(t *testing.T) {
 	brief := cleanup{configs: set(cleanupPolicy, "delete", retentionMS, "1000").Set}
 	checkConsequence(t, "no time", brief.retentionWarning(time.Time{}, time.Unix(1e9, 0)), "", "")

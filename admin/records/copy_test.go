@@ -350,9 +350,11 @@ func TestACopiedRecordKeepsItsPartitionUnlessItsKeyChooses(t *testing.T) {
 }
 
 func TestACopyEndsAtASchemaThatItCannotTranslate(t *testing.T) {
+	_, seeds := cluster(t)
+	send(t, seeds, numbered(0, 2)...)
 	unknown := errors.New("unknown schema")
-	c := Copy{Topic: "twin", Translate: func(context.Context, *Record, string) error { return unknown }}
-	if _, err := c.change(t.Context(), &Record{}); !errors.Is(err, unknown) {
-		t.Errorf("got %v, want %v", err, unknown)
+	c := Copy{Topic: "orders", Translate: func(context.Context, *Record, string) error { return unknown }}
+	if done, err := copyAll(t, seeds, c, Spec{}); !errors.Is(err, unknown) || done.Count() > 0 {
+		t.Errorf("got %d records and %v, want none and %v", done.Count(), err, unknown)
 	}
 }

@@ -86,19 +86,42 @@ func TestWhatATailShowsOfTransactions(t *testing.T) {
 }
 
 func TestOnlyACommittedTailWithAnEndAwaitsTransactions(t *testing.T) {
-	for _, c := range []struct {
-		spec Spec
-		want bool
-	}{
-		{Spec{AwaitsTransactions: true, Committed: true}, true},
-		{Spec{AwaitsTransactions: true, Committed: true, Follow: true}, false},
-		{Spec{AwaitsTransactions: true}, false},
-		{Spec{Committed: true}, false},
-	} {
-		if got := !readingOf(c.spec).newSurveyor().awaitsUntil.IsZero(); got != c.want {
-			t.Errorf("%+v: got %t, want %t", c.spec, got, c.want)
+	synctest.Test(t, func(t *testing.T) {
+		var network kfake.VirtualNetwork
+		c, err := kfake.NewCluster(kfake.NumBrokers(1), kfake.SeedTopics(1, "orders"), kfake.ListenFn(network.Listen))
+		if err != nil {
+			t.Fatal(err)
 		}
-	}
+		defer c.Close()
+
+		opts := []kgo.Opt{kgo.SeedBrokers(c.ListenAddrs()...), kgo.Dialer(network.DialContext)}
+		producer := connect(t, append(opts, kgo.TransactionalID("open"))...)
+		defer producer.Close()
+		write := func() error {
+			return errors.Join(producer.BeginTransaction(), producer.ProduceSync(t.Context(), &kgo.Record{Topic: "orders"}).FirstErr())
+		}
+		if err := errors.Join(write(), producer.EndTransaction(t.Context(), kgo.TryCommit), write()); err != nil {
+			t.Fatal(err)
+		}
+
+		delivered := errors.New("a record was delivered")
+		for name, test := range map[string]struct {
+			spec  Spec
+			waits bool
+		}{
+			"committed, with an end": {Spec{AwaitsTransactions: true, Committed: true}, true},
+			"it follows":             {Spec{AwaitsTransactions: true, Committed: true, Follow: true}, false},
+			"uncommitted":            {Spec{AwaitsTransactions: true}, false},
+			"not asked to wait":      {Spec{Committed: true}, false},
+		} {
+			test.spec.Topic, test.spec.Start = "orders", Start{Kind: StartBeginning}
+			began := time.Now()
+			err := NewTail(test.spec, opts...).Each(t.Context(), func(Record) error { return delivered })
+			if took := time.Since(began); !errors.Is(err, delivered) || (took > transactionWait/2) != test.waits {
+				t.Errorf("%s: got %v after %v, want a wait: %t", name, err, took, test.waits)
+			}
+		}
+	})
 }
 
 func TestAnOpenTransactionMakesAResultIncomplete(t *testing.T) {

@@ -394,20 +394,36 @@ func TestOldBrokersGetMessages(t *testing.T) {
 }
 
 func TestOnlyABatchAboveTheLimitIsCompressedUnasked(t *testing.T) {
-	for _, c := range []struct {
-		limit, size int
-		want        bool
-	}{{100, 101, true}, {100, 100, false}, {0, 101, false}} {
-		p := Producer{spec: Produce{CompressesLarge: true}}
-		if got := p.compressorFor(&target{most: c.limit}, c.size) != nil; got != c.want {
-			t.Errorf("%+v: got %t", c, got)
-		}
+	const none, gzip, lz4 = 0, 1, 3 // in the attributes of a batch
+	_, seeds := cluster(t)
+	client := connect(t, seeds, kgo.ConsumeTopics("orders"))
+	defer client.Close()
+	limit := []kadm.AlterConfig{{Name: "max.message.bytes", Value: new("1000")}}
+	if _, err := kadm.NewClient(client).AlterTopicConfigs(t.Context(), limit, "orders"); err != nil {
+		t.Fatal(err)
 	}
 
-	chosen, err := Produce{Compression: "lz4"}.compressor()
-	p := Producer{spec: Produce{CompressesLarge: true}, compressor: chosen}
-	if got := p.compressorFor(&target{most: 100}, 101); got != chosen || err != nil {
-		t.Errorf("got %v and %v, want the chosen compression", got, err)
+	for _, c := range []struct {
+		compression string
+		size        int
+		want        uint8
+	}{{"", 500, none}, {"", 2000, gzip}, {"lz4", 2000, lz4}} {
+		p, err := NewProducer(Produce{Topic: "orders", Compression: c.compression, CompressesLarge: true, Idempotent: true}, seeds)
+		if err != nil {
+			t.Fatal(err)
+		}
+		p.Send(t.Context(), Record{Value: make([]byte, c.size)})
+		if _, err := p.Close(t.Context()); err != nil {
+			t.Fatalf("%+v: %v", c, err)
+		}
+
+		stored := client.PollFetches(t.Context()).Records()
+		if len(stored) != 1 {
+			t.Fatalf("%+v: got %d records, want 1", c, len(stored))
+		}
+		if got := stored[0].Attrs.CompressionType(); got != c.want {
+			t.Errorf("%+v: got the codec %d", c, got)
+		}
 	}
 }
 

@@ -42,6 +42,25 @@ func TestABeginningWithoutAKindIsOnlyABound(t *testing.T) {
 	}
 }
 
+// loadAsFormat1 returns a snapshot as it is read from a file of the first format.
+func loadAsFormat1(t *testing.T, s *admin.Snapshot) *admin.Snapshot {
+	t.Helper()
+	s.At = time.Now()
+	r := LastReadingOf(t.TempDir(), "shop", "ann", "a:9092")
+	if err := r.Save(s); err != nil {
+		t.Fatal(err)
+	}
+	data, err := os.ReadFile(r.path)
+	if err == nil {
+		err = os.WriteFile(r.path, bytes.Replace(data, checkedTitle(), []byte(titleWords+"1\n"), 1), 0o600)
+	}
+	loaded := r.Load(s.At)
+	if err != nil || loaded == nil {
+		t.Fatalf("could not load the snapshot: %v", err)
+	}
+	return loaded
+}
+
 func TestOnlyASnapshotWithoutLooksGetsItsFirstOne(t *testing.T) {
 	later := start.Add(time.Minute)
 	for _, test := range []struct {
@@ -65,8 +84,9 @@ func TestOnlyASkewedBrokerBecomesAFullDisk(t *testing.T) {
 		{admin.Finding{Kind: admin.Unreachable, Subject: "broker-1"}, admin.Finding{Kind: admin.Unreachable}},
 		{admin.Finding{CausedBy: "skewed:broker-1"}, admin.Finding{CausedBy: "full:broker-1"}},
 	} {
-		if renameFullDisk(&test.stored); test.stored.Kind != test.want.Kind || test.stored.CausedBy != test.want.CausedBy {
-			t.Errorf("got %+v, want %+v", test.stored, test.want)
+		s := loadAsFormat1(t, &admin.Snapshot{Judgement: admin.Judgement{Findings: []admin.Finding{test.stored}}})
+		if got := s.Judgement.Findings[0]; got.Kind != test.want.Kind || got.CausedBy != test.want.CausedBy {
+			t.Errorf("got %+v, want %+v", got, test.want)
 		}
 	}
 }

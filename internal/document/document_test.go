@@ -86,11 +86,21 @@ func TestTextHasABlankLineBetweenBlocksButNotAfterAHeading(t *testing.T) {
 }
 
 func TestOnlyTheWidestTextsOfATableAreWrapped(t *testing.T) {
-	table := NewTable(tabular.Value.Titled(""), tabular.Text.Titled(""), tabular.Text.Titled(""), tabular.Text.Titled(""))
-	table.Add("a value that stays in its line", "short", strings.Repeat("x ", 10)+"x", strings.Repeat("y ", 20)+"y")
-	for width, want := range map[int][]int{0: {30, 5, 21, 41}, 93: {30, 5, 21, 31}, 10: {30, 5, 16, 16}} {
-		if got := table.widthsWithin(width); !slices.Equal(got, want) {
-			t.Errorf("in %d cells: got %v, want %v", width, got, want)
+	table := NewTable(tabular.Value.Titled(""), tabular.Text.Titled(""), tabular.Text.Titled(""))
+	table.Add("a value in one line", "left at the front door", "signed for by the neighbours upstairs")
+	for width, want := range map[int]string{
+		0: `
+a value in one line  left at the front door  signed for by the neighbours upstairs`,
+		75: `
+a value in one line  left at the front door  signed for by the neighbours
+                                             upstairs`,
+		10: `
+a value in one line  left at the       signed for by
+                     front door        the neighbours
+                                       upstairs`,
+	} {
+		if got := "\n" + strings.Join(table.Lines(width), "\n"); got != want {
+			t.Errorf("in %d cells:%s\nwant%s", width, got, want)
 		}
 	}
 }

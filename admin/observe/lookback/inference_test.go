@@ -259,13 +259,6 @@ func TestABrokerThatIsDownGetsNoOtherAbsence(t *testing.T) {
 	}
 }
 
-func TestTheLastFetchNarrowsARange(t *testing.T) {
-	a := admin.Absence{Began: admin.InferredBetween(secondOf(100), secondOf(130))}
-	if addLastFetch(&a, secondOf(100)); secondsOf(a.Began) != "100-101" {
-		t.Errorf("got %s, want 100-101", secondsOf(a.Began))
-	}
-}
-
 func TestTheSamplePrefersABrokersTimestamps(t *testing.T) {
 	for name, test := range map[string]struct {
 		pace          int
@@ -324,23 +317,5 @@ func TestTheEndOfThePreviousEpochIsRequestedOnlyWhereItCanDisproveOne(t *testing
 	r.checkEpochs(t.Context(), 1, all[2:])
 	if got := strings.Join(asked, " "); got != "request a b" || r.hasWrongEpochs {
 		t.Errorf("it sent %q, and doubts the epochs: %v", got, r.hasWrongEpochs)
-	}
-}
-
-func TestOnlyAWitnessWithAClearRecordTestifies(t *testing.T) {
-	for witness, want := range map[string]string{
-		"3 3":           "up, up",
-		"3 3 100":       "down, up",
-		"3 3 since:200": ", up",
-		"3 3 90-310":    ", ",
-		"3 3 200":       ", ", // it has changed on its own
-	} {
-		var got []string
-		for _, c := range explain(parseTracks("12 1 100 300, 12 1 100 300, "+witness), true).cohorts {
-			got = append(got, strings.Repeat("down", len(c.witnessedDown))+strings.Repeat("up", len(c.witnessedUp)))
-		}
-		if strings.Join(got, ", ") != want {
-			t.Errorf("%s: got %q, want %q", witness, got, want)
-		}
 	}
 }

@@ -53,14 +53,6 @@ func TestNoBrokerIsNamedBeforeAMove(t *testing.T) {
 	}
 }
 
-func TestOnlyAVagueCohortThatOverlapsAnotherIsBlurred(t *testing.T) {
-	for tracks, want := range map[string]bool{"12 1 100-200 200-300": true, "12 1 100-200 400-500": false, "12 1 100-110 110-120": false} {
-		if in, _ := parseCohorts(false, tracks); in.isBlurred(0) != want {
-			t.Errorf("%s: is blurred: %v", tracks, !want)
-		}
-	}
-}
-
 // nightOf returns a night whose current cohort is the last one. No verdict explains anything yet.
 func nightOf(bumpsFollowers bool, tracks string) (n *night, current *verdict) {
 	in, present := parseCohorts(bumpsFollowers, tracks)

@@ -4,8 +4,6 @@ import (
 	"os"
 	"slices"
 	"testing"
-
-	"kdrill/cluster/measure"
 )
 
 func TestARunOfFormat1IsCompleted(t *testing.T) {
@@ -26,13 +24,18 @@ func TestARunOfFormat1IsCompleted(t *testing.T) {
 }
 
 func TestAnOlderProgramBesideClientsOfKdrillKeepsItsMark(t *testing.T) {
-	programs := func() []measure.Program { return []measure.Program{{Name: "shop", User: true}, {Name: "client"}} }
-	r := Run{Cases: []Case{
-		{Name: "not measured"},
-		{Name: "with a reader", Measured: &Measured{NoWriter: true, Programs: programs()}},
-		{Name: "with a writer", Measured: &Measured{NoGroup: true, Programs: programs()}},
-	}}
-	r.markUserPrograms()
+	store := Store(t.TempDir())
+	const programs = `"programs": [{"name": "shop", "user_program": true}, {"name": "client"}]`
+	const old = `{"format": 1, "id": "old", "cases": [{"name": "not measured"},
+		{"name": "with a reader", "no_writer": true, ` + programs + `}, {"name": "with a writer", "no_group": true, ` + programs + `}]}`
+	if err := os.WriteFile(store.path("old"), []byte(old), 0o600); err != nil {
+		t.Fatal(err)
+	}
+
+	r, err := store.Find("old")
+	if err != nil {
+		t.Fatal(err)
+	}
 	for _, c := range r.Cases[1:] {
 		if got := c.UserPrograms(); !slices.Equal(got, []string{"shop"}) {
 			t.Errorf("%s: got %q", c.Name, got)

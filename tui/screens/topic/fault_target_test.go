@@ -117,10 +117,3 @@ func TestTheResultOfAFaultIsCopiedOnlyForItsPartition(t *testing.T) {
 		}
 	}
 }
-
-func TestTheCursorWaitsForThePartitionsOfANewTopic(t *testing.T) {
-	s := New("orders")
-	if s.placeCursor(&admin.Topic{Name: "orders"}); s.isPlaced {
-		t.Error("the cursor would miss a hot partition")
-	}
-}

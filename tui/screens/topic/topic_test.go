@@ -193,15 +193,19 @@ func TestTheCursorBeginsOnAHotPartition(t *testing.T) {
 		return d
 	}
 	hot, even := withRates(1, 1, 200), withRates(20, 21, 22)
+	created := uitest.Healthy()
+	orders, _ := created.Snapshot.Topic("orders")
+	orders.Partitions = nil
 	chosen := contract.Selection{Partition: admin.TopicPartition{Topic: "orders", Partition: 1}}
 	for name, c := range map[string]struct {
 		messages []any
 		want     string
 	}{
-		"hot":                   {[]any{hot}, "2"},
-		"even":                  {[]any{even}, "0"},
-		"hot later":             {[]any{even, hot}, "0"},
-		"another one is chosen": {[]any{chosen, hot}, "1"},
+		"hot":                    {[]any{hot}, "2"},
+		"even":                   {[]any{even}, "0"},
+		"no partitions at first": {[]any{created, hot}, "2"},
+		"hot later":              {[]any{even, hot}, "0"},
+		"another one is chosen":  {[]any{chosen, hot}, "1"},
 	} {
 		s := New("orders")
 		for _, msg := range c.messages {

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"kdrill/admin"
+	"kdrill/tui/contract"
 	"kdrill/tui/shared/columns"
 	"kdrill/tui/testkit/uitest"
 )
@@ -45,27 +46,40 @@ func TestTheListIsFilteredByTheNumberOfReaders(t *testing.T) {
 	}
 }
 
+// inspections returns the names of the pages that the last update has requested.
+func (u *user) inspections() (names []string) {
+	for _, r := range u.requests {
+		if page, ok := r.(contract.Inspect); ok {
+			names = append(names, page.Name)
+		}
+	}
+	return names
+}
+
 func TestAFilterReadsTheFiguresThatItCompares(t *testing.T) {
-	for filter, want := range map[string][2]bool{
-		"partitions>1":  {false, false},
-		"lag>0":         {true, false},
-		"read by>0":     {true, false},
-		"last write>1d": {true, false},
-		"retention>1d":  {false, true},
+	for filter, want := range map[string][]string{
+		"partitions>1":  nil,
+		"lag>0":         {lastWrites},
+		"read by>0":     {lastWrites},
+		"last write>1d": {lastWrites},
+		"retention>1d":  {cleanupRequest},
 	} {
 		u := opens(t, New(), enlarged(clusterWith("orders")))
 		u.SetFilter(filter)
-		if got := [2]bool{u.showsUsage(), u.showsCleanup()}; got != want {
-			t.Errorf("%s: usage and cleanup are read: %v, want %v", filter, got, want)
+		if u.waits(time.Second); !slices.Equal(u.inspections(), want) {
+			t.Errorf("%s: it reads %q, want %q", filter, u.inspections(), want)
 		}
 	}
 }
 
 func TestThePastReadsNoUsage(t *testing.T) {
-	u := opens(t, New(), clusterWith("orders"))
-	u.now.IsPast = true
-	if u.waits(time.Hour); u.showsUsage() {
-		t.Error("the last writes of the present are shown for the past")
+	for _, isPast := range []bool{false, true} {
+		u := opens(t, New(), clusterWith("orders"))
+		u.now.IsPast = isPast
+		u.waits(time.Hour)
+		if slices.Contains(u.inspections(), lastWrites) == isPast || u.Interest().Groups == isPast {
+			t.Errorf("in the past: %t; it reads %q, and the groups: %t", isPast, u.inspections(), u.Interest().Groups)
+		}
 	}
 }
 

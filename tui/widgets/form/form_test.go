@@ -2,6 +2,7 @@ package form
 
 import (
 	"errors"
+	"fmt"
 	"slices"
 	"strings"
 	"testing"
@@ -182,7 +183,7 @@ func TestALongCommandBreaksBetweenItsFlags(t *testing.T) {
 }
 
 func TestEnterVisitsTheFieldsThatNeedTheUser(t *testing.T) {
-	const submits = -1
+	const submits, visits = "submits", "visits"
 	wrong := func(string) error { return errors.New("it is wrong") }
 	proposal := Field{Name: "b", Value: "example", Proposed: true, Required: true}
 	with := func(f Field, change func(*Field)) Field {
@@ -192,15 +193,15 @@ func TestEnterVisitsTheFieldsThatNeedTheUser(t *testing.T) {
 	for name, test := range map[string]struct {
 		second Field
 		keys   string
-		want   int
+		want   string
 	}{
-		"a required proposal":  {proposal, "enter", 1},
+		"a required proposal":  {proposal, "enter", visits},
 		"an optional proposal": {with(proposal, func(f *Field) { f.Required = false }), "enter", submits},
 		"a hidden proposal":    {with(proposal, func(f *Field) { f.Hidden = true }), "enter", submits},
 		"a required value":     {with(proposal, func(f *Field) { f.Proposed = false }), "enter", submits},
 		"a proposal above":     {proposal, "tab tab enter", submits},
 		"hidden and empty":     {Field{Name: "b", Required: true, Hidden: true}, "enter", submits},
-		"empty and wrong":      {Field{Name: "b", Check: wrong}, "enter", 1},
+		"empty and wrong":      {Field{Name: "b", Check: wrong}, "enter", visits},
 	} {
 		f := New(Form{
 			Fields: []Field{{Name: "a"}, test.second, {Name: "c"}},
@@ -208,10 +209,14 @@ func TestEnterVisitsTheFieldsThatNeedTheUser(t *testing.T) {
 		})
 		got := submits
 		if press(f, strings.Fields(test.keys)...) == nil {
-			got = f.at
+			press(f, "!")
+			got = fmt.Sprint("types into ", f.Values())
+			if strings.Contains(f.Field("b").Text(), "!") {
+				got = visits
+			}
 		}
 		if got != test.want {
-			t.Errorf("%s: the focus is on %d, want %d", name, got, test.want)
+			t.Errorf("%s: got %q, want %q", name, got, test.want)
 		}
 	}
 }
@@ -228,7 +233,7 @@ func TestTheFrameNamesTheKeyThatSubmitsFromHere(t *testing.T) {
 func TestEnterStaysInAWrongField(t *testing.T) {
 	f := sample()
 	f.Field("name").Required = true
-	if press(f, "tab", "x", "enter"); f.at != 1 {
-		t.Errorf("the focus is on field %d", f.at)
+	if press(f, "tab", "x", "enter", "y"); f.Field("count").Text() != "xy" {
+		t.Errorf("got %v, want xy in the field count", f.Values())
 	}
 }

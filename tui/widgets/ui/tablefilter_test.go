@@ -154,9 +154,13 @@ func TestAnEmptyCellBesideFiguresIsNotUnknown(t *testing.T) {
 }
 
 func TestAWordOfTwoTitlesNamesNoFigure(t *testing.T) {
-	table := NewTable(Column{Title: "bytes in", Kind: tabular.Figure}, Column{Title: "bytes out", Kind: tabular.Figure})
-	if both, one := table.columnNamed("bytes"), table.columnNamed("out"); both != -1 || one != 1 {
-		t.Errorf("got the columns %d and %d, want -1 and 1", both, one)
+	for filter, want := range map[string]int{"bytes>0": 0, "out>0": 1} {
+		table := NewTable(Column{Title: "bytes in", Kind: tabular.Figure}, Column{Title: "bytes out", Kind: tabular.Figure})
+		table.SetRows([]Row{{ID: "orders", Cells: []Cell{{Text: "5", Order: 5}, {Text: "7", Order: 7}}}}, time.Time{}, 10)
+		table.SetFilter(filter)
+		if got := slices.Collect(table.Shown()); len(got) != want {
+			t.Errorf("%s shows %q, want %d rows", filter, got, want)
+		}
 	}
 }
 
