@@ -11,7 +11,7 @@ import (
 
 // snapshotMigrations get a shallow copy. They must clone what they change, because the next difference applies to the original.
 var snapshotMigrations = []stored.Migration[admin.Snapshot]{
-	{To: 12, Apply: addFirstLook},
+	{To: 13, Apply: addFirstLook},
 	{To: 12, Apply: forEachFinding(boundBeginning)},
 	{To: 12, Apply: forEachFinding(renameFullDisk)},
 }
@@ -25,7 +25,8 @@ func (b block) migrate(m Moment) Moment {
 	return m
 }
 
-// addFirstLook notes when the observer began. Whatever its histories date at that time had begun before.
+// addFirstLook notes when the observer began. Whatever its histories date at that time had begun before. Format 12 stored only the
+// number of looks.
 func addFirstLook(s *admin.Snapshot) {
 	if len(s.Looks) == 0 && !s.Observed.IsZero() {
 		s.Looks = admin.Looks{s.Observed}

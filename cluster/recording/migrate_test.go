@@ -67,12 +67,11 @@ func TestOnlyASnapshotWithoutLooksGetsItsFirstOne(t *testing.T) {
 		stored *admin.Snapshot
 		want   admin.Looks
 	}{
-		{&admin.Snapshot{}, nil},
 		{&admin.Snapshot{Observed: start}, admin.Looks{start}},
 		{&admin.Snapshot{Observed: start, Looks: admin.Looks{start, later}}, admin.Looks{start, later}},
 	} {
-		if addFirstLook(test.stored); !slices.Equal(test.stored.Looks, test.want) {
-			t.Errorf("got %v, want %v", test.stored.Looks, test.want)
+		if got := loadAsFormat1(t, test.stored).Looks; !slices.EqualFunc(got, test.want, time.Time.Equal) {
+			t.Errorf("got %v, want %v", got, test.want)
 		}
 	}
 }

@@ -12,6 +12,14 @@ func parseCohorts(bumpsFollowers bool, text string) (in *inference, present lead
 	return in, present
 }
 
+func TestASearchThatEndedEarlyShowsNoOldLoss(t *testing.T) {
+	in, present := parseCohorts(false, "12 2, 32 2")
+	in.tracks[1].rest = 1
+	if got := in.countOldLosses(present); got != 1 {
+		t.Errorf("%d brokers lacked their leaders at the beginning, want only broker-1", got)
+	}
+}
+
 func TestATopicIsLeftOutOnlyIfThatResolvesAContradiction(t *testing.T) {
 	tracks := parseTracks("12 2 100, 13 3 100, 21 1, 45 5 50, 45 5 50, 45 5 50 topic:innocent")
 	if got := infer(tracks, false); got.strain == 0 || len(got.tracks) != len(tracks) {

@@ -48,7 +48,7 @@ func (p *planner) field(t reflect.Type, path string) field {
 		if elem.Kind() == reflect.Pointer && elem.Elem().Kind() == reflect.Struct {
 			return p.rows(t, elem.Elem(), path)
 		}
-		if elem.Kind() == reflect.Struct {
+		if elem.Kind() == reflect.Struct && elem != reflect.TypeFor[time.Time]() {
 			return p.rows(t, elem, path)
 		}
 		return list{p.column(path, "list"), p.field(elem, path+".element"), t}
