@@ -14,6 +14,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kfake"
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
+	"github.com/twmb/franz-go/pkg/kversion"
 
 	"kdrill/admin"
 	"kdrill/admin/interests"
@@ -108,6 +109,18 @@ func TestAGroupIsResetToWhereItIsTold(t *testing.T) {
 				t.Errorf("%s: %s is at %d, and %s was announced", o.Line(), at, got.At, change.After)
 			}
 		}
+	}
+}
+
+func TestAResetCreatesAGroupBeforeKafka3(t *testing.T) {
+	f, c := dial(t, kfake.SeedTopics(1, "orders"), kfake.MaxVersions(kversion.V2_8_0()))
+	f.ControlKey(int16(kmsg.OffsetFetch), func(r kmsg.Request) (kmsg.Response, error, bool) {
+		f.KeepControl()
+		return r.ResponseKind(), nil, true // for an unknown group, Apache's brokers return no item and no error
+	})
+	o := ResetOffsets{Groups: []string{"billing"}, To: Target{Option: ToEarliest}, Only: []Place{{Topic: "orders"}}}
+	if done, err := o.Do(t.Context(), c); err != nil || !strings.Contains(done, "billing is new") {
+		t.Errorf("%s, %v", done, err)
 	}
 }
 

@@ -3,6 +3,7 @@ package groupoffsets
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"maps"
 	"slices"
@@ -74,6 +75,9 @@ func (n NamedPartitions) request(groups ...string) *kmsg.OffsetFetchRequest {
 	return req
 }
 
+// firstWithGroups is the first version of OffsetFetch whose response has an item for each group, also for one without offsets (KIP-709).
+const firstWithGroups = 8
+
 // FetchCommits reads the offsets of all groups with one request. Brokers before Kafka 3.0 need one request per group.
 func FetchCommits(ctx context.Context, c *kclient.Client, addr string, names []string, only NamedPartitions) (map[string]Commits, error) {
 	if len(names) == 0 {
@@ -88,7 +92,7 @@ func FetchCommits(ctx context.Context, c *kclient.Client, addr string, names []s
 			all[name] = Commits{Err: err}
 		case err != nil:
 			return nil, err
-		case answer.GetVersion() >= 8:
+		case answer.GetVersion() >= firstWithGroups:
 			for _, g := range answer.(*kmsg.OffsetFetchResponse).Groups {
 				all[g.Group] = commitsOf(g)
 			}
@@ -106,7 +110,8 @@ func FetchCommits(ctx context.Context, c *kclient.Client, addr string, names []s
 // FetchAtCoordinator returns all commits of one group. It follows a coordinator that changes, and may create __consumer_offsets.
 func FetchAtCoordinator(ctx context.Context, c *kclient.Client, name string) (Commits, error) {
 	answer, err := c.AtGroup(ctx, name, NamedPartitions{}.request(name))
-	if err != nil {
+	hasNoOffsets := errors.Is(err, kclient.ErrEmptyAnswer) && answer != nil && answer.GetVersion() < firstWithGroups
+	if err != nil && !hasNoOffsets {
 		return Commits{}, err
 	}
 	resp := answer.(*kmsg.OffsetFetchResponse)
