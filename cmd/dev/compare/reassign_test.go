@@ -250,7 +250,7 @@ func (r *replay) steer(step string) {
 	if verb == "stop" {
 		r.stop(ids[0])
 	} else {
-		r.nodes.Run("start", "broker-"+number)
+		r.nodes.Run("start", "broker-"+number, "--yes") // the model has unclean elections
 		r.model.Start(ids[0])
 	}
 	for _, p := range r.model.Partitions {
