@@ -52,7 +52,7 @@ eventually() {
 # healthy waits until all nodes serve, all replicas are in sync, and no fault is open.
 healthy() {
   eventually '( serving .*){3}' kdrill ps --targets t.yaml
-  eventually '^healthy.3 brokers' kdrill status --targets t.yaml
+  eventually '^healthy.Kafka [0-9.]+ on 3 brokers' kdrill status --targets t.yaml
   eventually '\A(?!.*not yet).*^listed$' sh -c 'kdrill faults --targets t.yaml && echo listed'
 }
 

@@ -61,7 +61,7 @@ eventually 'created|already' kdrill topic create orders --replication-factor 3 -
 shows kafka-1 docker kill kafka-1
 eventually '^degraded' kdrill status --bootstrap-server localhost:19092
 shows kafka-1 docker start kafka-1
-eventually '^healthy.3 brokers' kdrill status --bootstrap-server localhost:19092
+eventually '^healthy.Kafka [0-9.]+ on 3 brokers' kdrill status --bootstrap-server localhost:19092
 
 # A wrong variable ends the container with its name.
 eventually '^kdrill: KAFKA_SSL_KEY_CREDENTIALS' docker run --rm --network host --cgroup-parent /$group -e KAFKA_SSL_KEY_CREDENTIALS=missing "$image"

@@ -92,6 +92,6 @@ sed -i 's/revive_after: 10m/revive_after: 10s/' t.yaml
 healthy
 shows 'broker-2 paused' kdrill pause broker-2 --yes --targets t.yaml
 shows 'no longer records' kdrill down --targets t.yaml
-eventually '^healthy.3 brokers' kdrill status --bootstrap-server 127.0.0.1:19092
+eventually '^healthy.Kafka [0-9.]+ on 3 brokers' kdrill status --bootstrap-server 127.0.0.1:19092
 healthy
 shows 'a broker hangs +passed' kdrill drill run drill.yaml --yes --targets t.yaml
