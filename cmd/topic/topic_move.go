@@ -87,7 +87,7 @@ func newTopicMove(a *cli.App) *cobra.Command {
 	flags.BoolVar(&f.list, "list", false, "list current moves and the remaining data")
 	flags.BoolVar(&f.verify, "verify", false,
 		"wait until the running moves end, and remove their throttle; starts no move; add --throttle to change the rate meanwhile")
-	flags.BoolVar(&f.allThrottles, "all-throttles", false, "with --verify, also remove replication throttles that other tools have set")
+	flags.BoolVar(&f.allThrottles, "all-throttles", false, "with --verify, remove all replication throttles, even an operator's")
 	flags.BoolVar(&f.cancel, "cancel", false,
 		"cancel the unfinished plan; a move keeps running if cancelling it would lose records or stop writes")
 	flags.BoolVar(&f.force, "force", false,
