@@ -393,6 +393,15 @@ func TestOldBrokersGetMessages(t *testing.T) {
 	}
 }
 
+func TestABatchAtTheLimitOrWithoutOneIsNotCompressedUnasked(t *testing.T) {
+	p := Producer{spec: Produce{CompressesLarge: true}}
+	for limit, want := range map[int]bool{99: true, 100: false, 0: false} {
+		if got := p.compressorFor(&target{most: limit}, 100) != nil; got != want {
+			t.Errorf("100 bytes with the limit %d are compressed: %t", limit, got)
+		}
+	}
+}
+
 func TestOnlyABatchAboveTheLimitIsCompressedUnasked(t *testing.T) {
 	const none, gzip, lz4 = 0, 1, 3 // in the attributes of a batch
 	_, seeds := cluster(t)

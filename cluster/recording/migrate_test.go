@@ -76,6 +76,19 @@ func TestOnlyASnapshotWithoutLooksGetsItsFirstOne(t *testing.T) {
 	}
 }
 
+func TestASnapshotWithoutAHistoryGetsNoLook(t *testing.T) {
+	if got := (block{format: 12}).migrate(Moment{Snapshot: &admin.Snapshot{}}).Snapshot.Looks; len(got) > 0 {
+		t.Errorf("got %v", got)
+	}
+}
+
+func TestFormat12GetsTheBeginningOfItsHistoryAsALook(t *testing.T) {
+	got := block{format: 12}.migrate(Moment{Snapshot: &admin.Snapshot{Observed: start}}).Snapshot.Looks
+	if !slices.Equal(got, admin.Looks{start}) {
+		t.Errorf("got %v, want %v", got, start)
+	}
+}
+
 func TestOnlyASkewedBrokerBecomesAFullDisk(t *testing.T) {
 	for _, test := range []struct{ stored, want admin.Finding }{
 		{admin.Finding{Kind: admin.Skewed, Subject: "broker-1"}, admin.Finding{Kind: admin.Full}},
