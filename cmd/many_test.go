@@ -177,7 +177,7 @@ func TestAPatternSparesWhatItMayNotMean(t *testing.T) {
 	s.has("__consumer_offsets _schemas _tmp orders shopping", "")
 	s.expect(testkit.Call{Command: "topic delete ?* --yes"})
 	s.has("__consumer_offsets _schemas _tmp", "")
-	s.expect(testkit.Call{Command: "topic delete _* --yes"})
+	s.expect(testkit.Call{Command: "topic delete _* --yes", Fails: "unset variable"}, testkit.Call{Command: "topic delete _[a-z]* --yes"})
 	s.has("__consumer_offsets", "")
 }
 
@@ -186,11 +186,12 @@ func TestTheNameOfAGroupIsNoPattern(t *testing.T) {
 	s.commit(1, "job[1]", "job1", "a*", "ab", "tmp/x", "tmp-y")
 	s.expect([]testkit.Call{
 		{Command: "group delete job[1] a* --if-exists"},
-		{Command: "group delete job[1] --if-exists --yes", Want: "Nothing to change"},
+		{Command: "group delete job[1] --if-exists --yes", Fails: "only a word with * or ? is a pattern"},
+		{Command: "group delete job[2] --if-exists --yes", Want: "Nothing to change"},
 		{Command: "group delete a* --if-exists", Fails: "add --yes"},
 		{Command: "group delete * --yes", Fails: "unset variable"},
 		{Command: "group reset tmp* --to-latest", Fails: "add --yes"},
-		{Command: "group reset new* --topic orders --to-latest --yes", Fails: "no group matches"},
+		{Command: "group reset new* --topic orders --to-latest --yes", Fails: "no group with offsets in orders matches"},
 		{Command: "group reset tmp-y --topic * --to-latest", Fails: "add --yes to confirm"},
 		{Command: "group reset tmp* --topic ord* --to-latest --yes", Want: "tmp-y orders/0 1 5\ntmp/x orders/0 1 5"},
 		{Command: "group describe tmp* job1 -o json", Want: `"tmp-y"` + "\n" + `"tmp/x"` + "\n" + `"job1"`},

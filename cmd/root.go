@@ -182,6 +182,7 @@ func newRoot(a *cli.App) *cobra.Command {
 	}
 	habits.RefuseFormats(root)
 	cli.UseDecimalNumbers(root)
+	cli.RefuseSecondValues(root)
 	return root
 }
 

@@ -6,10 +6,12 @@ import (
 	"sync"
 
 	"charm.land/lipgloss/v2"
+
+	"kdrill/internal/tabular"
 )
 
 // Role is the meaning of a piece of text.
-type Role uint8
+type Role = tabular.Role
 
 // The roles. Red marks broken things, amber marks degraded ones. Everything else has calm colours.
 const (
@@ -38,8 +40,8 @@ var names = [roles]string{
 	"border", "changed", "good badge", "warn badge", "bad badge",
 }
 
-// String returns the name of the role.
-func (r Role) String() string { return names[r] }
+// NameOf returns the name of a role.
+func NameOf(r Role) string { return names[r] }
 
 // All returns all roles.
 func All() []Role {

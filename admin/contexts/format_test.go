@@ -56,3 +56,26 @@ func TestLayoutsOfFormat11GetTodaysNames(t *testing.T) {
 		}
 	}
 }
+
+func TestFiltersOfFormat13KeepTheirMeaning(t *testing.T) {
+	for old, want := range map[string]string{
+		"orders":                    "orders",
+		"!tmp part>3":               "!tmp partitions>3",
+		"isr<2 replica >= 1 GB dlq": "dlq min isr<2 replica size>= 1 GB",
+		"last write>2 days !read=0": "last write>2 days !read by=0",
+		"!in sync":                  `!in\ sync`,
+		"cats or dogs":              `cats\ or\ dogs`,
+		"acks=1":                    `acks\=1`,
+		"-f odq size>0":             "-f odq replica size>0",
+		"a( b":                      "a( b",
+	} {
+		dir := t.TempDir()
+		writeConfig(t, dir, layoutsName, `{"format": 13, "layouts": [
+			{"screen": "topics", "filter": "`+old+`"}, {"screen": "records", "filter": "`+old+`"}]}`)
+		layouts := load(t, dir)
+		got, ofRecords := layouts.Of(Place{Screen: "topics"}), layouts.Of(Place{Screen: "records"})
+		if got.Filter != want || ofRecords.Filter != old {
+			t.Errorf("%s: got %q, want %q; the filter of records is %q", old, got.Filter, want, ofRecords.Filter)
+		}
+	}
+}

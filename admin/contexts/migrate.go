@@ -12,6 +12,7 @@ import (
 var layoutsMigrations = []stored.Migration[layoutsFile]{
 	{To: 12, Apply: (*layoutsFile).renameColumns},
 	{To: 12, Apply: (*layoutsFile).renameMutes},
+	{To: 14, Apply: (*layoutsFile).rewriteFilters},
 }
 
 // renamedColumns has the former and the present titles by screen.

@@ -81,7 +81,7 @@ func (p Brokers) Read(ctx context.Context, c *kclient.Client) (*List, error) {
 		{Title: "state", Kind: tabular.Verdict},
 		{Title: "leads", Kind: tabular.Figure, Priority: 2},
 		{Title: "replicas", Kind: tabular.Figure, Priority: 2},
-		{Title: "out of sync", Kind: tabular.Figure},
+		{Title: "out of sync", Aliases: "out", Kind: tabular.Figure},
 		{Title: "restart now", Fill: true},
 	}, Notes: append(describeFailover(s), s.WhyUnread("")...)}
 	unread := s.Unread[admin.UnreadTopics] != ""

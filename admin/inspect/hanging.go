@@ -31,9 +31,9 @@ const DefaultLonger = 15 * time.Minute
 func (h Hanging) Read(ctx context.Context, c *kclient.Client) (*List, error) {
 	list := &List{Columns: []Column{
 		{Title: "partition", Kind: tabular.Name, Fill: true},
-		{Title: "start offset", Kind: tabular.Figure},
-		{Title: "last write", Kind: tabular.Figure, Unit: tabular.Seconds},
-		{Title: "producer id", Kind: tabular.Figure, Priority: 1},
+		{Title: "start offset", Aliases: "start", Kind: tabular.Figure},
+		{Title: "last write", Aliases: "write", Kind: tabular.Figure, Unit: tabular.Seconds},
+		{Title: "producer id", Aliases: "producer", Kind: tabular.Figure, Priority: 1},
 		{Title: "epoch", Kind: tabular.Figure, Priority: 2},
 		{Title: "transactional id", Kind: tabular.Name, Priority: 3},
 	}}

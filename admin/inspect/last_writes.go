@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"kdrill/admin"
+	"kdrill/admin/diff"
 	"kdrill/admin/kclient"
 	"kdrill/admin/kclient/listoffsets"
 	"kdrill/internal/background"
@@ -18,7 +19,9 @@ import (
 )
 
 // LastWrites lists the topics with the newest timestamp of their records. It needs Kafka 3.0.
-type LastWrites struct{}
+type LastWrites struct {
+	Growth diff.Growth // corrects the timestamps that are older than their writes; it may be nil
+}
 
 // LastWrite is the newest record of a topic. Topics with a partition that cannot be read have none, and neither have
 // topics that are being filled with old records.
@@ -28,7 +31,7 @@ type LastWrite struct {
 }
 
 // Read implements Page.
-func (LastWrites) Read(ctx context.Context, c *kclient.Client) (*List, error) {
+func (page LastWrites) Read(ctx context.Context, c *kclient.Client) (*List, error) {
 	m, err := c.Metadata(ctx)
 	if err != nil {
 		return nil, err
@@ -74,6 +77,7 @@ func (LastWrites) Read(ctx context.Context, c *kclient.Client) (*List, error) {
 		list.Notes = []string{"The last write of some topics is unknown: " + kclient.Reason(failed) + "."}
 	}
 	refilled := findRefilled(ctx, c, led, newest)
+	maps.DeleteFunc(refilled, func(topic string, _ bool) bool { return page.Growth.Has(topic) })
 	if len(refilled) > 0 {
 		const text = "The last write of %s is unknown: the records have old timestamps, but their producer is still active."
 		list.Notes = append(list.Notes, fmt.Sprintf(text, human.Some(slices.Sorted(maps.Keys(refilled)), 3)))
@@ -84,7 +88,7 @@ func (LastWrites) Read(ctx context.Context, c *kclient.Client) (*List, error) {
 		}
 		w, text := LastWrite{Topic: topic}, "-"
 		if ms := newest[topic]; ms > 0 {
-			w.At = time.UnixMilli(ms)
+			w.At = page.Growth.LastWrite(topic, time.UnixMilli(ms))
 			text = w.At.Format(time.DateTime)
 		}
 		list.Rows = append(list.Rows, Row{ID: topic, Value: w, Cells: []Cell{{Text: topic}, {Text: text, Order: float64(newest[topic])}}})

@@ -134,7 +134,7 @@ func (p LogDirs) Read(ctx context.Context, c *kclient.Client) (*List, error) {
 		{Title: "size", Kind: tabular.Figure, Unit: tabular.Bytes},
 		{Title: "usable", Kind: tabular.Figure, Unit: tabular.Bytes},
 		{Title: "of", Kind: tabular.Figure, Unit: tabular.Bytes, Priority: 1},
-		{Title: "moving here", Kind: tabular.Figure, Priority: 3},
+		{Title: "moving here", Aliases: "moving", Kind: tabular.Figure, Priority: 3},
 	}
 	for _, d := range dirs {
 		list.Rows = append(list.Rows, d.row())

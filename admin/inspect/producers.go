@@ -56,10 +56,10 @@ func (p Producers) Read(ctx context.Context, c *kclient.Client) (*List, error) {
 	}
 	list := &List{Columns: []Column{
 		{Title: "#", Kind: tabular.Figure},
-		{Title: "producer id", Kind: tabular.Figure},
+		{Title: "producer id", Aliases: "producer", Kind: tabular.Figure},
 		{Title: "epoch", Kind: tabular.Figure, Priority: 3},
-		{Title: "last sequence", Kind: tabular.Figure, Priority: 2},
-		{Title: "last write", Kind: tabular.Figure, Unit: tabular.Seconds},
+		{Title: "last sequence", Aliases: "sequence", Kind: tabular.Figure, Priority: 2},
+		{Title: "last write", Aliases: "write", Kind: tabular.Figure, Unit: tabular.Seconds},
 		{Title: "transaction"},
 		{Title: "transactional id", Kind: tabular.Name, Fill: true, Priority: 1},
 	}}

@@ -60,10 +60,10 @@ func (p Transactions) Read(ctx context.Context, c *kclient.Client) (*List, error
 	list := &List{Columns: []Column{
 		{Title: "transactional id", Kind: tabular.Name, Fill: true},
 		{Title: "state", Kind: tabular.Verdict},
-		{Title: "open for", Kind: tabular.Figure, Unit: tabular.Seconds},
+		{Title: "open for", Aliases: "open", Kind: tabular.Figure, Unit: tabular.Seconds},
 		{Title: "timeout", Kind: tabular.Figure, Unit: tabular.Seconds, Priority: 2},
 		{Title: "coordinator", Priority: 3},
-		{Title: "producer id", Kind: tabular.Figure, Priority: 1},
+		{Title: "producer id", Aliases: "producer", Kind: tabular.Figure, Priority: 1},
 		{Title: "epoch", Kind: tabular.Figure, Priority: 4},
 		{Title: "partitions", Kind: tabular.Figure},
 	}}

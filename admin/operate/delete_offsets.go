@@ -78,7 +78,7 @@ func (o DeleteOffsets) committed(s *admin.Snapshot) (found []admin.GroupLag, err
 		}
 	}
 	if len(found) == 0 {
-		return nil, notFound{fmt.Errorf("group %s has no committed offsets in %s", o.Group, placeNames(o.Of))}
+		return nil, notFound{fmt.Errorf("group %s has no committed offsets in %s", o.Group, PlaceNames(o.Of))}
 	}
 	return found, nil
 }

@@ -89,8 +89,16 @@ func (saved SavedOffsets) Target(file string) Target {
 	return Target{Option: FromFile, Value: file, saved: saved}
 }
 
-// Groups returns the names of the groups.
-func (saved SavedOffsets) Groups() []string { return slices.Sorted(maps.Keys(saved)) }
+// Has reports whether the file has offsets of a group.
+func (saved SavedOffsets) Has(group string) bool { return saved[group] != nil }
+
+// Groups returns the groups with offsets in some places. Without places, it returns all.
+func (saved SavedOffsets) Groups(in []Place) []string {
+	return slices.DeleteFunc(slices.Sorted(maps.Keys(saved)), func(group string) bool {
+		isWanted := func(at admin.TopicPartition) bool { return AnyHas(in, at) }
+		return len(in) > 0 && !slices.ContainsFunc(slices.Collect(maps.Keys(saved[group])), isWanted)
+	})
+}
 
 // ExportOffsets returns the rows of a file with the offsets that a reset would commit. Without a target, these are the committed ones.
 // It changes nothing, so the groups may have members.

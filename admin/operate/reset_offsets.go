@@ -66,6 +66,11 @@ func (p Place) has(topic string, partition int32) bool {
 	return p.Topic == topic && (len(p.Partitions) == 0 || slices.Contains(p.Partitions, partition))
 }
 
+// AnyHas reports whether one of some places has a partition.
+func AnyHas(places []Place, at admin.TopicPartition) bool {
+	return slices.ContainsFunc(places, func(p Place) bool { return p.has(at.Topic, at.Partition) })
+}
+
 func placeWords(places []Place) []string {
 	names := make([]string, len(places))
 	for i, p := range places {
@@ -74,7 +79,8 @@ func placeWords(places []Place) []string {
 	return names
 }
 
-func placeNames(places []Place) string { return human.And(placeWords(places)) }
+// PlaceNames names places in a sentence.
+func PlaceNames(places []Place) string { return human.And(placeWords(places)) }
 
 // Line implements Operation.
 func (o ResetOffsets) Line() shell.Line {

@@ -52,7 +52,7 @@ func TestTopicsCanBePatterns(t *testing.T) {
 		"shop.orders shop.*": "[shop.orders/0 shop.payments/0]",
 		"[a-c]udi?":          "[audit/0]",
 		"audit bills.*":      `no topic matches "bills.*"`,
-		"shop[":              "neither a topic nor a pattern",
+		"shop[":              "neither a name nor a pattern",
 	} {
 		selected, err := Request{Topics: strings.Fields(patterns), Balance: true}.selection(s)
 		if got := fmt.Sprint(selected, err); !strings.Contains(got, want) {

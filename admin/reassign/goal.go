@@ -4,11 +4,11 @@ import (
 	"context"
 	"fmt"
 	"maps"
-	"path"
 	"slices"
 
 	"kdrill/admin"
 	"kdrill/admin/kclient"
+	"kdrill/internal/glob"
 )
 
 // goal is the part of a request that also holds for partitions that are created during the plan. The zero value asks for nothing.
@@ -28,12 +28,10 @@ func (o Request) goal() goal {
 	return goal{Topics: o.Topics, Partitions: o.Partitions, Except: o.Except, Brokers: o.Brokers, Off: o.Off, Factor: o.Factor}
 }
 
-func (g goal) includesTopic(name string) bool {
-	matches := func(pattern string) bool {
-		isMatch, _ := path.Match(pattern, name) // the preview has checked the pattern
-		return isMatch
-	}
-	return len(g.Topics) == 0 || slices.ContainsFunc(g.Topics, matches)
+// topicFilter returns a function that reports whether the goal includes a topic.
+func (g goal) topicFilter() func(name string) bool {
+	topics, _ := glob.Compile(g.Topics...) // the preview has checked the patterns
+	return func(name string) bool { return len(g.Topics) == 0 || topics.Match(name) }
 }
 
 // describeGap returns how the replicas of a partition differ from the goal, or "".
@@ -55,8 +53,9 @@ func (g goal) unmet(s *admin.Snapshot) (all []admin.TopicPartition, first string
 	for _, at := range g.Except {
 		isLeftOut[at] = true
 	}
+	includes := g.topicFilter()
 	for _, t := range s.Topics {
-		if !g.includesTopic(t.Name) {
+		if !includes(t.Name) {
 			continue
 		}
 		for _, p := range t.Partitions {
@@ -99,7 +98,8 @@ func (e Executor) requireVisibleTopics(ctx context.Context, s *admin.Snapshot, g
 		}
 	}
 	unlisted, err := findUnlisted(s, e.Cluster.LogDirs(ctx, witnesses))
-	unlisted = slices.DeleteFunc(unlisted, func(name string) bool { return !g.includesTopic(name) })
+	includes := g.topicFilter()
+	unlisted = slices.DeleteFunc(unlisted, func(name string) bool { return !includes(name) })
 	if err != nil || len(unlisted) == 0 {
 		return err
 	}

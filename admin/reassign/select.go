@@ -2,13 +2,12 @@ package reassign
 
 import (
 	"fmt"
-	"path"
 	"slices"
-	"strings"
 
 	"kdrill/admin"
 	"kdrill/admin/kclient"
 	"kdrill/admin/reassign/planner"
+	"kdrill/internal/glob"
 	"kdrill/internal/shell"
 )
 
@@ -181,17 +180,17 @@ func selectTopics(s *admin.Snapshot, patterns []string) ([]*admin.Topic, error) 
 		if _, exists := s.Topic(pattern); exists {
 			continue
 		}
-		if !strings.ContainsAny(pattern, "*?[") {
+		if !glob.HasWildcard(pattern) {
 			return nil, kclient.NoTopic(s, pattern)
 		}
-		if _, err := path.Match(pattern, ""); err != nil {
-			return nil, fmt.Errorf("%q is neither a topic nor a pattern such as 'shop.*'", pattern)
+		one, err := glob.Compile(pattern)
+		if err != nil {
+			return nil, err
 		}
-		one := goal{Topics: []string{pattern}}
-		if !slices.ContainsFunc(s.Topics, func(t *admin.Topic) bool { return one.includesTopic(t.Name) }) {
+		if !slices.ContainsFunc(s.Topics, func(t *admin.Topic) bool { return one.Match(t.Name) }) {
 			return nil, shell.Suggest(fmt.Errorf("no topic matches %q", pattern), "list all topics with", shell.Command("kdrill topics"))
 		}
 	}
-	all := goal{Topics: patterns}
-	return slices.DeleteFunc(slices.Clone(s.Topics), func(t *admin.Topic) bool { return !all.includesTopic(t.Name) }), nil
+	includes := goal{Topics: patterns}.topicFilter()
+	return slices.DeleteFunc(slices.Clone(s.Topics), func(t *admin.Topic) bool { return !includes(t.Name) }), nil
 }

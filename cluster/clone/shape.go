@@ -9,7 +9,6 @@ import (
 	"errors"
 	"fmt"
 	"net"
-	"path"
 	"slices"
 	"strconv"
 	"strings"
@@ -18,6 +17,7 @@ import (
 	"kdrill/cluster"
 	"kdrill/cluster/clone/fidelity"
 	"kdrill/cluster/measure"
+	"kdrill/internal/glob"
 	"kdrill/internal/human"
 )
 
@@ -168,9 +168,10 @@ func ShapeOf(s *admin.Snapshot, o Options) (*Shape, error) {
 func selectTopics(s *admin.Snapshot, patterns []string) ([]*admin.Topic, error) {
 	selected := map[string]bool{}
 	for _, pattern := range patterns {
+		list, _ := glob.Compile(pattern) // a malformed pattern matches nothing
 		isUsed := false
 		for _, t := range s.Topics {
-			if matches, _ := path.Match(pattern, t.Name); matches { // a malformed pattern matches nothing
+			if list.Match(t.Name) {
 				selected[t.Name], isUsed = true, true
 			}
 		}

@@ -29,7 +29,6 @@ import (
 	"kdrill/internal/secret"
 	"kdrill/internal/shell"
 	"kdrill/internal/userfile"
-	"kdrill/tui/contract"
 )
 
 // Connection has the global flags that select a cluster and describe the way to it.
@@ -222,22 +221,21 @@ func (conn *Connection) Name() string {
 
 // TargetFlags returns the flags that select the same cluster and its services in another command line.
 func (conn *Connection) TargetFlags() string {
-	services := conn.ServiceFlags()
-	return shell.Command(conn.ClusterFlags()).Add(services.Registry, services.Connect).String()
+	return shell.Command(conn.ClusterFlags()).Add(conn.ServiceFlags()).String()
 }
 
 // ServiceFlags returns the flags that select the schema registry and Kafka Connect. A context and a targets file have them.
-func (conn *Connection) ServiceFlags() (s contract.Services) {
+func (conn *Connection) ServiceFlags() (registry, connect string) {
 	if conn.Named != nil || conn.Targets != nil {
-		return s
+		return "", ""
 	}
 	if url := plain.URLs(conn.Registry); url != "" {
-		s.Registry = "--registry " + shell.Quote(url)
+		registry = "--registry " + shell.Quote(url)
 	}
 	if url := plain.URLs(conn.Connect); url != "" {
-		s.Connect = "--connect " + shell.Quote(url)
+		connect = "--connect " + shell.Quote(url)
 	}
-	return s
+	return registry, connect
 }
 
 // ClusterFlags returns the flags that select the same cluster in another command line.

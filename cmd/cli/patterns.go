@@ -6,12 +6,14 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"unicode"
 
 	"kdrill/admin"
 	"kdrill/admin/interests"
 	"kdrill/admin/kclient"
 	"kdrill/admin/observe"
 	"kdrill/admin/operate"
+	"kdrill/internal/glob"
 	"kdrill/internal/human"
 	"kdrill/internal/plain"
 	"kdrill/internal/shell"
@@ -35,12 +37,11 @@ type Matcher struct {
 	App     *App
 	Purpose Purpose
 	Flags   ChangeFlags
+	// Reading limits the matches of a pattern for groups to the readers of some partitions. It may be empty.
+	Reading []operate.Place
 
 	sparesNone bool // see [Matcher.expand]
 }
-
-// IsTopicPattern reports whether a word has *, ? or [, which no topic can contain.
-func IsTopicPattern(word string) bool { return strings.ContainsAny(word, "*?[") }
 
 // IsGroupPattern reports whether a word may be a pattern for groups. Brackets alone make none: once the group job[1] is deleted, its
 // name must not select job1.
@@ -49,7 +50,7 @@ func IsGroupPattern(word string) bool { return strings.ContainsAny(word, "*?") }
 // Topics returns the topics that words stand for. No pattern matches Kafka's internal topics.
 func (m Matcher) Topics(ctx context.Context, client *kclient.Client, words []string) ([]string, error) {
 	var listed []string
-	if slices.ContainsFunc(words, IsTopicPattern) {
+	if slices.ContainsFunc(words, glob.HasWildcard) {
 		all, err := client.Metadata(ctx)
 		if err != nil {
 			return nil, err
@@ -62,7 +63,7 @@ func (m Matcher) Topics(ctx context.Context, client *kclient.Client, words []str
 		}
 	}
 	lacks := func(string) bool { return false }
-	if named := slices.DeleteFunc(slices.Clone(words), IsTopicPattern); m.Flags.SkipsDone && len(named) > 0 {
+	if named := slices.DeleteFunc(slices.Clone(words), glob.HasWildcard); m.Flags.SkipsDone && len(named) > 0 {
 		s, err := observe.Once(ctx, client, interests.Interest{Only: named})
 		if err != nil {
 			return nil, err
@@ -72,27 +73,34 @@ func (m Matcher) Topics(ctx context.Context, client *kclient.Client, words []str
 			return !exists && s.Unread[admin.UnreadTopics] == ""
 		}
 	}
-	return m.match("topic", words, listed, IsTopicPattern, lacks)
+	return m.match("topic", words, listed, glob.HasWildcard, lacks)
 }
 
 // Groups returns the groups that words stand for. A word that is the name of a group is no pattern. If the brokers have not listed all
 // groups, a change gets an error, and a read gets the names with an [Incomplete].
 func (m Matcher) Groups(ctx context.Context, client *kclient.Client, words []string) ([]string, error) {
-	if !m.Flags.SkipsDone && !slices.ContainsFunc(words, IsGroupPattern) && !slices.Contains(words, "") {
+	if !m.Flags.SkipsDone && !slices.ContainsFunc(words, glob.HasWildcard) && !slices.Contains(words, "") {
 		return words, nil
 	}
-	s, err := observe.Once(ctx, client, interests.Interest{Groups: true, NamesOnly: true})
+	s, err := observe.Once(ctx, client, interests.Interest{Groups: true, NamesOnly: len(m.Reading) == 0})
 	if err != nil {
 		return nil, err
 	}
+	isListed := func(word string) bool {
+		_, exists := s.Group(word)
+		return exists || s.OtherGroups[word] != ""
+	}
 	var listed []string
 	for i := range s.Groups {
-		listed = append(listed, s.Groups[i].ID)
+		if m.mayRead(&s.Groups[i]) {
+			listed = append(listed, s.Groups[i].ID)
+		}
 	}
-	isPattern := func(word string) bool {
-		return IsGroupPattern(word) && !slices.Contains(listed, word) && s.OtherGroups[word] == ""
+	isPattern := func(word string) bool { return IsGroupPattern(word) && !isListed(word) }
+	if err := refuseBrackets(words, listed, isListed); err != nil {
+		return nil, err
 	}
-	if slices.Contains(words, "") && !slices.Contains(listed, "") && !m.Flags.SkipsDone {
+	if slices.Contains(words, "") && !isListed("") && !m.Flags.SkipsDone {
 		return nil, Usagef("GROUP is empty, and no group with the empty name is listed (is a variable unset?)")
 	}
 
@@ -109,11 +117,36 @@ func (m Matcher) Groups(ctx context.Context, client *kclient.Client, words []str
 	return names, err
 }
 
+// mayRead is true for a group that cannot be read. The plan then reports it, where a pattern would leave it out in silence.
+func (m Matcher) mayRead(g *admin.Group) bool {
+	isWanted := func(p admin.GroupLag) bool { return operate.AnyHas(m.Reading, p.At()) }
+	return len(m.Reading) == 0 || g.Error != "" || slices.ContainsFunc(g.Partitions, isWanted)
+}
+
+// refuseBrackets returns an error for a word such as ci-[12] if no group has this name, and it would match some as a pattern.
+func refuseBrackets(words, listed []string, isName func(string) bool) error {
+	for _, word := range words {
+		if !glob.HasWildcard(word) || IsGroupPattern(word) || isName(word) {
+			continue
+		}
+		asPattern, _ := glob.Compile(word) // a malformed pattern matches nothing
+		if slices.ContainsFunc(listed, asPattern.Match) {
+			const text = "there is no group %q, and only a word with * or ? is a pattern here: name the groups that kdrill groups %s lists"
+			return Usagef(text, word, shell.Quote(word))
+		}
+	}
+	return nil
+}
+
 // GroupsAmong is [Matcher.Groups] for the groups in a file. It spares none, so that a restore has all that was saved.
-func (m Matcher) GroupsAmong(listed, words []string) ([]string, error) {
+func (m Matcher) GroupsAmong(saved operate.SavedOffsets, words []string) ([]string, error) {
 	m.sparesNone = true
-	isPattern := func(word string) bool { return IsGroupPattern(word) && !slices.Contains(listed, word) }
-	return m.match("group", words, listed, isPattern, func(name string) bool { return !slices.Contains(listed, name) })
+	listed := saved.Groups(m.Reading)
+	if err := refuseBrackets(words, listed, saved.Has); err != nil {
+		return nil, err
+	}
+	isPattern := func(word string) bool { return IsGroupPattern(word) && !saved.Has(word) }
+	return m.match("group", words, listed, isPattern, func(name string) bool { return !saved.Has(name) })
 }
 
 // match returns the names without duplicates. lacks reports whether a name certainly does not exist.
@@ -123,7 +156,7 @@ func (m Matcher) match(kind string, words, listed []string, isPattern, lacks fun
 		found, missing := []string{word}, fmt.Errorf("there is no %s %s", kind, shell.Quote(word))
 		if isPattern(word) {
 			found, err = m.expand(kind, word, listed)
-			missing = fmt.Errorf("no %s matches %q%s", kind, word, explainRegexp(word, listed))
+			missing = m.noMatch(kind, word, listed)
 		} else if m.Flags.SkipsDone && lacks(word) {
 			found = nil
 		}
@@ -147,6 +180,13 @@ func (m Matcher) match(kind string, words, listed []string, isPattern, lacks fun
 	return names, nil
 }
 
+func (m Matcher) noMatch(kind, pattern string, listed []string) error {
+	if len(m.Reading) > 0 {
+		kind += " with offsets in " + operate.PlaceNames(m.Reading)
+	}
+	return fmt.Errorf("no %s matches %q%s", kind, pattern, explainRegexp(pattern, listed))
+}
+
 // explainRegexp returns a hint if a pattern without a match would have one in Apache's tools, which take regular expressions.
 func explainRegexp(pattern string, listed []string) string {
 	if asRegexp, err := regexp.Compile("^(" + pattern + ")$"); err != nil || !slices.ContainsFunc(listed, asRegexp.MatchString) {
@@ -158,14 +198,15 @@ func explainRegexp(pattern string, listed []string) string {
 // expand returns the matches of a pattern. As a shell spares files that begin with a dot, a change spares names that begin with an
 // underscore, which belong to services, and the empty name.
 func (m Matcher) expand(kind, pattern string, listed []string) (found []string, err error) {
-	if err := (Patterns{pattern}).Check(); err != nil {
-		return nil, err
+	compiled, err := glob.Compile(pattern)
+	if err != nil {
+		return nil, Usage(err)
 	}
 	spares := m.Purpose != ToRead && !m.sparesNone
 	var spared []string
 	for _, name := range listed {
 		switch {
-		case !Patterns{pattern}.Match(name):
+		case !compiled.Match(name):
 		case spares && name == "", spares && name[0] == '_' && pattern[0] != '_':
 			spared = append(spared, shell.Quote(name))
 		default:
@@ -181,14 +222,21 @@ func (m Matcher) expand(kind, pattern string, listed []string) (found []string, 
 	return found, nil
 }
 
-// checkUnattended refuses a word that may select more than a script means. An unset variable turns "$PREFIX*" into *, and "$GROUP" into
-// the empty name. Any pattern for groups may be the name of a group that no longer exists.
+// allNames is the pattern with which a script selects everything on purpose.
+const allNames = "?*"
+
+// checkUnattended refuses a word that may select more than a script means. An unset variable turns "$PREFIX*" into *, "*$BRANCH*" into **,
+// "$TEAM.*" into .*, and "$GROUP" into the empty name. Any pattern for groups may be the name of a group that no longer exists.
 func (m Matcher) checkUnattended(kind, word string, found []string) error {
+	hasText := strings.ContainsFunc(word, func(r rune) bool { return unicode.IsLetter(r) || unicode.IsDigit(r) })
+	mayBeUnset := !hasText && word != "" && word != allNames
 	switch {
 	case m.Purpose == ToRead || m.Flags.Dry || m.App.Asks(m.Flags.Yes):
-	case word == "*" && m.Purpose == ToDelete:
-		return Usagef("nothing was deleted, because * alone may come from an unset variable: to delete all %ss, write '?*'", kind)
-	case !m.Flags.Yes && (word == "*" || kind == "group"):
+	case mayBeUnset && m.Purpose == ToDelete:
+		const text = "nothing was deleted, because %q has no letter or digit, and may come from an unset variable: " +
+			"to delete all %ss, write '%s'"
+		return Usagef(text, word, kind, allNames)
+	case !m.Flags.Yes && (mayBeUnset || kind == "group"):
 		return Usagef("nothing was changed: %q selects %s: add --yes to confirm", word, human.Plural(len(found), kind))
 	}
 	return nil

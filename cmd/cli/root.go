@@ -25,7 +25,7 @@ func NewRoot(a *App) *cobra.Command {
 			a.isClusterNamed = !c.HasParent() // the console has it in its header
 			tidyFlags(&a.Connection)
 			noteUnattended(a, c)
-			if err := RefuseEmpty(c, args); err != nil {
+			if err := cmp.Or(RefuseEmpty(c, args), refusePatterns(c, args)); err != nil {
 				return err
 			}
 			if err := a.Route.Check(); err != nil {
@@ -73,7 +73,6 @@ func NewRoot(a *App) *cobra.Command {
 	flags.StringSliceVar(&a.Metrics, "metrics", nil,
 		"URL of the brokers' Prometheus metrics, such as http://{host}:7071/metrics, where {host} stands for each broker's host; "+
 			"needed to count the in-flight records of share groups")
-	RefuseSecondValues(flags, slices.Concat(clusterFlags, serviceFlags, []string{"command-config", "ssh", "socks", "kube-context"})...)
 	flags.BoolP("yes", "y", false, "do not ask for confirmation") // a command that asks has its own flag
 	flags.BoolVar(&a.ReadOnly, "read-only", false, "refuse every change and fault; --dry-run still shows them")
 	flags.StringVarP(&a.Output, "output", "o", "text",

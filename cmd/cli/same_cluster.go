@@ -3,78 +3,16 @@ package cli
 import (
 	"context"
 	"errors"
-	"fmt"
 	"io"
 	"path"
 	"slices"
 	"time"
-
-	"github.com/spf13/cobra"
-	"github.com/spf13/pflag"
 
 	"kdrill/admin/kclient"
 	"kdrill/admin/zookeeper/znodes"
 	"kdrill/internal/layout"
 	"kdrill/internal/plain"
 )
-
-// singleValue is a flag that may be repeated only with the same value.
-type singleValue struct {
-	pflag.Value
-	flag  *pflag.Flag
-	first string
-}
-
-// singleList is a [singleValue] whose elements [RefuseEmpty] can still see.
-type singleList struct {
-	*singleValue
-	pflag.SliceValue
-}
-
-// RefuseSecondValues makes flags that name a cluster or a server refuse another one, instead of taking the last or both.
-func RefuseSecondValues(flags *pflag.FlagSet, names ...string) {
-	for _, name := range names {
-		f := flags.Lookup(name)
-		single := &singleValue{Value: f.Value, flag: f}
-		f.Value = single
-		if list, isList := single.Value.(pflag.SliceValue); isList {
-			f.Value, f.DefValue = singleList{single, list}, "" // the help would show [] as the default
-		}
-	}
-}
-
-func (v *singleValue) Set(text string) error {
-	switch {
-	case !v.flag.Changed:
-		v.first = text
-		return v.Value.Set(text)
-	case text != v.first:
-		return secondValueError{v.flag, v.first, text}
-	}
-	return nil
-}
-
-// secondValueError is the error of a [singleValue]. It hides the login in a URL.
-type secondValueError struct {
-	flag          *pflag.Flag
-	first, second string
-}
-
-func (e secondValueError) Error() string {
-	advice := "name only one cluster"
-	if _, isList := e.flag.Value.(singleList); isList {
-		advice += ", with commas between its addresses"
-	}
-	return plain.Line(fmt.Sprintf("--%s %s: it already names %s: %s", e.flag.Name, plain.URLs(e.second), plain.URLs(e.first), advice))
-}
-
-// flagError returns the error for a wrong flag. pflag would repeat a second value with its password.
-func flagError(_ *cobra.Command, err error) error {
-	if second, isSecond := errors.AsType[secondValueError](err); isSecond {
-		return Usage(second)
-	}
-	return Usage(err)
-}
 
 // agreementTimeout limits the delay of a change while one of its servers is dead.
 const agreementTimeout = 2 * time.Second

@@ -12,7 +12,9 @@ import (
 
 func TestAFlagMayRepeatOnlyItsCluster(t *testing.T) {
 	for second, isRefused := range map[string]bool{"shop": false, "prod": true} {
-		if err := NewRoot(&App{}).ParseFlags([]string{"--cluster", "shop", "--cluster", second}); (err != nil) != isRefused {
+		root := NewRoot(&App{})
+		RefuseSecondValues(root)
+		if err := root.ParseFlags([]string{"--cluster", "shop", "--cluster", second}); (err != nil) != isRefused {
 			t.Errorf("shop and %s: got %v", second, err)
 		}
 	}

@@ -1,46 +1,55 @@
 package cli
 
 import (
-	"path"
+	"errors"
 	"regexp"
 	"slices"
 	"strings"
-	"time"
+	"unicode/utf8"
 
 	"github.com/spf13/cobra"
 
 	"kdrill/admin/listing"
 	"kdrill/internal/document"
+	"kdrill/internal/glob"
 	"kdrill/internal/human"
-	"kdrill/tui/widgets/ui"
+	"kdrill/internal/plain"
+	"kdrill/internal/query"
+	"kdrill/internal/tabular"
 )
 
-// Patterns are names, or patterns with *, ? and [a-z].
-type Patterns []string
+// Patterns are the names and patterns that select the rows of a list. Without any, all rows are selected.
+type Patterns struct {
+	Names       []string // the words that are no patterns
+	HasWildcard bool
 
-// Match reports whether a name is selected. Without patterns, each one is.
-func (all Patterns) Match(name string) bool {
-	return len(all) == 0 || slices.ContainsFunc(all, func(pattern string) bool {
-		// Groups may have slashes, which no wildcard of path.Match matches.
-		isMatch, _ := path.Match(strings.ReplaceAll(pattern, "/", "\x00"), strings.ReplaceAll(name, "/", "\x00"))
-		return isMatch || pattern == name
-	})
+	list glob.List
 }
 
-// Names returns the words that have no wildcard.
-func (all Patterns) Names() []string {
-	return slices.DeleteFunc(slices.Clone(all), func(word string) bool { return strings.ContainsAny(word, "*?[") })
-}
-
-// Check returns an error for a malformed pattern.
-func (all Patterns) Check() error {
-	for _, word := range all {
-		if _, err := path.Match(word, ""); err != nil {
-			return Usagef("%q is neither a name nor a pattern such as 'shop.*'", word)
+// NewPatterns compiles words. isName reports whether a word with a wildcard is the name of a row, such as the group job[1]. It may be nil.
+func NewPatterns(words []string, isName func(string) bool) (p Patterns, err error) {
+	words = slices.Clone(words)
+	for i, word := range words {
+		switch {
+		case !glob.HasWildcard(word):
+			p.Names = append(p.Names, word)
+		case isName != nil && isName(word):
+			p.Names, words[i] = append(p.Names, word), glob.Quote(word)
+		default:
+			p.HasWildcard = true
 		}
 	}
-	return nil
+	if p.list, err = glob.Compile(words...); err != nil {
+		return p, Usage(err)
+	}
+	return p, nil
 }
+
+// IsEmpty reports whether there are neither names nor patterns.
+func (p Patterns) IsEmpty() bool { return len(p.Names) == 0 && !p.HasWildcard }
+
+// Match reports whether a name is selected.
+func (p Patterns) Match(name string) bool { return p.IsEmpty() || p.list.Match(name) }
 
 // PatternArgs checks the arguments of the list of a noun. It refuses words that were meant as a command or an address, as in topics
 // delete orders, which would otherwise end like a success.
@@ -55,63 +64,90 @@ func PatternArgs(noun string) cobra.PositionalArgs {
 				return ExtraWord(c, args[0])
 			}
 		}
-		return Patterns(args).Check()
+		_, err := NewPatterns(args, nil)
+		return err
 	}
 }
 
 // Selection filters and prints a list whose columns the console has, too. The first column has the names.
 type Selection[T any] struct {
-	Shown  ui.Fields[T]
-	Others ui.Fields[T] // they are shown if the filter compares them
+	Shown  tabular.Fields[T]
+	Others tabular.Fields[T] // they are shown if the filter compares them
 
-	filter string
-	table  ui.Table
+	filters []string
+	queries []query.Query // a row must pass all of them
 }
+
+// FilterHelp explains --filter, after a sentence about the columns of a list.
+const FilterHelp = `Join comparisons with "and" (or only a space) and "or", and negate one with ! or "not". A text compares with = or !=, ` +
+	`and may be a pattern. A word without an operator is a regular expression for the name, which ignores case.`
 
 // Define adds --filter and -o name to a command.
 func (s *Selection[T]) Define(c *cobra.Command, examples string) {
-	c.Flags().StringVar(&s.filter, "filter", "", "list only the rows that match a filter, such as "+examples)
+	c.Flags().Var(NewListFlag(&s.filters), "filter", "list only the rows that match a filter, such as "+examples+"; may be repeated")
 	OfferNames(c)
 	c.PreRunE = func(*cobra.Command, []string) error {
-		s.table = slices.Concat(s.Shown, s.Others).NewTable()
-		if s.table.SetFilter(s.filter); s.table.FilterProblem() != "" {
-			return Usagef("--filter %q: %s", s.filter, strings.TrimSuffix(s.table.FilterProblem(), ": searching for this text"))
+		for _, filter := range s.filters {
+			q, err := query.Parse(filter, s.fields().Columns())
+			if problem, isWrong := errors.AsType[*query.Error](err); isWrong {
+				return pointAt(filter, problem)
+			}
+			s.queries = append(s.queries, q)
 		}
 		return nil
 	}
 }
 
-// IsFiltered reports whether the command line has a filter.
-func (s *Selection[T]) IsFiltered() bool { return s.filter != "" }
-
-// Compares reports whether the filter needs one of some columns.
-func (s *Selection[T]) Compares(fields ...*ui.Field[T]) bool {
-	all := slices.Concat(s.Shown, s.Others)
-	return slices.ContainsFunc(fields, func(f *ui.Field[T]) bool { return s.table.Compares(slices.Index(all, f)) })
+// pointAt returns an error that repeats a filter, with a mark below the place of its problem.
+func pointAt(filter string, problem *query.Error) error {
+	indent := strings.Repeat(" ", utf8.RuneCountInString(plain.Line(filter[:problem.At])))
+	return Usagef("--filter: %s\n  %s\n  %s^", plain.Line(problem.Problem), plain.Line(filter), indent)
 }
 
-// Filter returns the rows that match, and an omission for those that lack a figure of the filter.
+func (s *Selection[T]) fields() tabular.Fields[T] { return slices.Concat(s.Shown, s.Others) }
+
+// IsFiltered reports whether the command line has a filter.
+func (s *Selection[T]) IsFiltered() bool { return len(s.filters) > 0 }
+
+// Compares reports whether the filter needs one of some columns.
+func (s *Selection[T]) Compares(fields ...*tabular.Field[T]) bool {
+	return slices.ContainsFunc(fields, func(f *tabular.Field[T]) bool {
+		column := slices.Index(s.fields(), f)
+		return slices.ContainsFunc(s.queries, func(q query.Query) bool { return q.Compares(column) })
+	})
+}
+
+// Match evaluates the filter for a row.
+func (s *Selection[T]) Match(row *T) query.Result {
+	result, cells := query.True, s.fields().Cells(row)
+	for _, q := range s.queries {
+		result = min(result, q.Match(cells, nil))
+	}
+	return result
+}
+
+// Filter returns the rows that match, and an omission for those that lack a value of the filter.
 func (s *Selection[T]) Filter(all []*T) (matches []*T, undecided []listing.Omission) {
 	if !s.IsFiltered() {
 		return all, nil
 	}
-	fields, rows, byName := slices.Concat(s.Shown, s.Others), make([]ui.Row, len(all)), map[string]*T{}
-	for i, row := range all {
-		cells := fields.Cells(row)
-		rows[i], byName[cells[0].Text] = ui.Row{ID: cells[0].Text, Cells: cells}, row
+	var unknown []string
+	for _, row := range all {
+		switch s.Match(row) {
+		case query.True:
+			matches = append(matches, row)
+		case query.Unknown:
+			unknown = append(unknown, s.Shown[0].Cell(row).Text)
+		}
 	}
-	s.table.SetRows(rows, time.Time{}, 0)
-	for name := range s.table.Shown() {
-		matches = append(matches, byName[name])
-	}
-	if names := s.table.Undecided(); len(names) > 0 {
-		undecided = []listing.Omission{{Subject: "filter", Reason: "a figure of --filter is unknown for " + human.Some(names, 3)}}
+	if len(unknown) > 0 {
+		undecided = []listing.Omission{{Subject: "filter", Reason: "a value of --filter is unknown for " + human.Some(unknown, 3)}}
 	}
 	return matches, undecided
 }
 
 // Print prints the rows in the chosen format. last are further columns.
-func (s *Selection[T]) Print(w *Streams, rows []*T, asJSON func(*T) any, last ...*ui.Field[T]) error {
+func (s *Selection[T]) Print(w *Streams, rows []*T, asJSON func(*T) any, last ...*tabular.Field[T]) error {
 	if w.Output == "json" {
 		all := make([]any, len(rows))
 		for i, row := range rows {
@@ -119,7 +155,7 @@ func (s *Selection[T]) Print(w *Streams, rows []*T, asJSON func(*T) any, last ..
 		}
 		return w.PrintJSON(all)
 	}
-	compared := slices.DeleteFunc(slices.Clone(s.Others), func(f *ui.Field[T]) bool { return !s.Compares(f) })
+	compared := slices.DeleteFunc(slices.Clone(s.Others), func(f *tabular.Field[T]) bool { return !s.Compares(f) })
 	fields := slices.Concat(s.Shown, compared, last)
 	table := document.NewTable(fields.Columns()...)
 	for _, row := range rows {

@@ -8,6 +8,7 @@ import (
 
 	"kdrill/admin"
 	"kdrill/admin/apps"
+	"kdrill/admin/diff"
 	"kdrill/admin/kclient"
 	"kdrill/admin/security"
 	"kdrill/cluster"
@@ -237,6 +238,17 @@ func (a *App) Recorded(ctx context.Context) *admin.Snapshot {
 		return nil
 	}
 	return recording.Latest(client.Directory())
+}
+
+// RecordedGrowth returns the topics whose ends have moved in the cluster's recording, if it has one.
+func (a *App) RecordedGrowth(ctx context.Context) diff.Growth {
+	client, err := a.ResumedSupervisor(ctx)
+	if err != nil {
+		return nil
+	}
+	recorded := recording.Of(client.Directory())
+	defer recorded.Close()
+	return recording.Growth(recorded.Look)
 }
 
 // attachTargets returns the supervisor for a targets file.

@@ -300,7 +300,8 @@ func openConsole(ctx context.Context, a *cli.App, f consoleFlags, debug io.Write
 	}
 	cfg.SizeOnDisk = sizeOnDisk
 	cfg.Connector = f.connector
-	cfg.Flags, cfg.Services = a.ClusterFlags(), a.ServiceFlags()
+	cfg.Flags = a.ClusterFlags()
+	cfg.Services.Registry, cfg.Services.Connect = a.ServiceFlags()
 	cfg.AddFlags = new(*a).Advice // a changes when the user switches to another cluster
 	restoreLayouts(&cfg, f.remember)
 	shareMutes(&cfg, f.muteFile.Path)

@@ -35,7 +35,7 @@ var layers = []string{
 	"admin/internal", "admin/phrases", "admin/listing", "admin/health", "admin/predict", "admin/diff", // about snapshots alone
 	"admin/apps", "admin/failure", "admin/security/access", "admin/findings", // conclusions from values
 	"admin/security", "admin/zookeeper", "admin/kclient", "admin/contexts", // connections
-	"admin/records", "admin/observe", "admin/inspect", // reading
+	"admin/records", "admin/observe", "admin/inspect", "admin/columns", // reading
 	"admin/reassign", "admin/operate", "admin/doctor", // changing, and advice
 	"node/config", "node/testkit", "node/kafka", "node/coordinator", "node/broker", "node/kraft", "node/proxy", "node/client",
 	"node/shop", "node/registry", "node/container",
@@ -46,7 +46,7 @@ var layers = []string{
 	"cluster/fault/recovery", "cluster/drill", "cluster/fault/history", "cluster/serve", "cluster/clone", // rehearse
 	"tui/shared/traffic", "tui/shared/takeover", "tui/shared/failover", // values in the data of a screen
 	"tui/contract",
-	"tui/shared/wording", "tui/shared/columns", "tui/shared/panes", "tui/shared/verbs", "tui/shared/ask", // what screens share beyond that
+	"tui/shared/wording", "tui/shared/panes", "tui/shared/verbs", "tui/shared/ask", // what screens share beyond that
 	"tui/screens", "tui/dialogs", "tui/terminal", "tui/feed", "tui/backend", "tui/tasks", // the parts of the console
 	"tui",
 	"cluster/supervise", // everything else uses the supervisor's client
@@ -206,6 +206,15 @@ func TestRulesDependOnNoKafkaClient(t *testing.T) {
 		isRule := p.ImportPath == "kdrill/admin/findings" || p.ImportPath == "kdrill/admin/findings/rules"
 		if isRule && slices.Contains(p.Deps, kafkaClientPackage) {
 			t.Errorf("%s depends on %s: it must draw its conclusions from a snapshot alone", p.ImportPath, kafkaClientPackage)
+		}
+	}
+}
+
+func TestTheListsOfTheShellNeedNoConsole(t *testing.T) {
+	for _, p := range packages(t) {
+		isList := p.ImportPath == "kdrill/cmd/topic" || p.ImportPath == "kdrill/cmd/group"
+		if i := slices.IndexFunc(p.Deps, func(dep string) bool { return under(dep, "kdrill/tui") }); isList && i >= 0 {
+			t.Errorf("%s depends on %s: a widget must not decide what a script selects", p.ImportPath, p.Deps[i])
 		}
 	}
 }

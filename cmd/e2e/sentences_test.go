@@ -25,7 +25,7 @@ var sentenceReaders = map[string][]string{
 	"the user's input, files and records": {
 		"admin/security/access/useless.go", "admin/records", "admin/records/filter", "cluster/drill/script", "cmd/cli/mutes.go",
 		"tui/screens/manage/acls.go", "tui/dialogs/palette/palette.go", "tui/contract/scope.go", "tui/screens/records",
-		"tui/widgets/ui/filter.go",
+		"tui/widgets/ui/logview_filter.go",
 	},
 	"the syntax of command lines": {
 		"cmd/cli/args.go", "internal/shell", "tui/screens/actions/save_drill.go", "tui/widgets/form/view.go",
@@ -35,6 +35,7 @@ var sentenceReaders = map[string][]string{
 	},
 	"Go's words for a signal, in printed text": {"cmd/signals.go"},
 	"stored texts and logs of each release": {
+		"admin/contexts/migrate_filters.go",
 		"cluster/migrate.go", "admin/event_values.go", "cluster/fault/recovery/cut.go", "cluster/values.go",
 	},
 	"the cluster or the user, in printed text": {"admin/doctor/explain.go", "cmd/cli/advice.go"},

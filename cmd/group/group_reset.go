@@ -25,7 +25,8 @@ func newGroupReset(a *cli.App) *cobra.Command {
 		Use:   "reset GROUP…",
 		Short: "Change the committed offsets of groups",
 		Long: "Change the committed offsets of groups, so that their members continue from there. Stop the members first.\n\n" +
-			"By default, this changes every partition with a committed offset; --topic selects others. " +
+			"By default, this changes every partition with a committed offset; --topic selects others. With --topic, a pattern " +
+			"selects only the groups that have offsets there. " +
 			"In a terminal, kdrill first shows how many records\n" +
 			"the group would skip or read again. The options are the same as in Apache's kafka-consumer-groups.\n\n" +
 			"--to-group OLD gives GROUP the offsets of the group OLD, so that a renamed application continues where it stopped. GROUP " +
@@ -134,15 +135,6 @@ func (r resetting) run(ctx context.Context, a *cli.App, client *kclient.Client) 
 	if r.export {
 		m.Purpose = cli.ToRead
 	}
-	if r.saved != nil { // a restore also creates groups
-		o.Groups, err = m.GroupsAmong(r.saved.Groups(), o.Groups)
-	} else {
-		o.Groups, err = m.Groups(ctx, client, o.Groups)
-	}
-	if err != nil || len(o.Groups) == 0 {
-		return err
-	}
-
 	o.Only = nil
 	ofTopics := m
 	ofTopics.Flags.SkipsDone = false // --if-exists is about the groups
@@ -155,6 +147,17 @@ func (r resetting) run(ctx context.Context, a *cli.App, client *kclient.Client) 
 			o.Only = append(o.Only, p)
 		}
 	}
+
+	m.Reading = o.Only  // or 'shop-*' --topic orders would give offsets to groups that have never read this topic
+	if r.saved != nil { // a restore also creates groups
+		o.Groups, err = m.GroupsAmong(r.saved, o.Groups)
+	} else {
+		o.Groups, err = m.Groups(ctx, client, o.Groups)
+	}
+	if err != nil || len(o.Groups) == 0 {
+		return err
+	}
+
 	if !r.export {
 		return reset(ctx, a, client, o, r.flags)
 	}

@@ -8,6 +8,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"kdrill/admin"
+	"kdrill/admin/columns"
 	"kdrill/admin/interests"
 	"kdrill/admin/kclient"
 	"kdrill/admin/listing"
@@ -16,8 +17,7 @@ import (
 	"kdrill/admin/operate"
 	"kdrill/cmd/cli"
 	"kdrill/cmd/status"
-	"kdrill/tui/shared/columns"
-	"kdrill/tui/widgets/ui"
+	"kdrill/internal/tabular"
 )
 
 // JSON is the type of a group in the output, for the manual.
@@ -64,16 +64,17 @@ first in this list:
 // groupList is the command line of kdrill groups.
 type groupList struct {
 	cli.Selection[columns.Group]
-	topics []string
+	topics cli.Patterns
 }
 
 func NewGroups(a *cli.App) *cobra.Command {
+	var topics []string
 	l := &groupList{Selection: cli.Selection[columns.Group]{
-		Shown: ui.Fields[columns.Group]{
+		Shown: tabular.Fields[columns.Group]{
 			columns.GroupName, columns.GroupType, columns.GroupState, columns.Coordinator, columns.Members, columns.GroupLag,
 			columns.Reader,
 		},
-		Others: ui.Fields[columns.Group]{columns.GroupPartitions, columns.Behind, columns.Inactive},
+		Others: tabular.Fields[columns.Group]{columns.GroupPartitions, columns.Behind, columns.Inactive},
 	}}
 	c := &cobra.Command{
 		Use:        "groups [GROUP…]",
@@ -82,24 +83,23 @@ func NewGroups(a *cli.App) *cobra.Command {
 		Long: `List consumer groups with their lag. A GROUP can be a pattern with *, ? and [a-z].
 This list does not detect a stalled member: use "kdrill status" or "kdrill group describe" for that.
 
---filter takes comparisons such as lag>1000. You can compare the numeric columns, and also "partitions", "behind" (how long the
-oldest unread record has waited) and "inactive for". One word of a name is enough, as in inactive>30d. Any other text in the filter is a
-regular expression, which is searched in all columns.
+--filter takes comparisons such as lag>1000 or state=Empty. Beside the listed columns, it knows "name", "partitions", "behind" (how long
+the oldest unread record has waited) and "inactive". ` + cli.FilterHelp + `
 
 ` + readerHelp,
 		Example: "  kdrill groups --topic orders\n  kdrill groups 'shop-*' --filter 'lag>1000'\n" +
 			"  kdrill groups --filter 'inactive>30d' -o name",
 		Args: cli.PatternArgs("group"),
-		RunE: func(cmd *cobra.Command, patterns []string) error {
-			if err := cli.Patterns(l.topics).Check(); err != nil {
+		RunE: func(cmd *cobra.Command, words []string) (err error) {
+			if l.topics, err = cli.NewPatterns(topics, nil); err != nil {
 				return err
 			}
-			return a.WithClient(cmd.Context(), func(client *kclient.Client) error { return l.print(cmd.Context(), a, client, patterns) })
+			return a.WithClient(cmd.Context(), func(client *kclient.Client) error { return l.print(cmd.Context(), a, client, words) })
 		},
 
 		Annotations: cli.ActsOn(cli.Brokers),
 	}
-	c.Flags().StringSliceVar(&l.topics, "topic", nil,
+	c.Flags().StringSliceVar(&topics, "topic", nil,
 		"only groups with offsets or members in these topics or patterns; LAG still counts all their topics")
 	l.Define(c, "'lag>0' or 'inactive>30d'")
 	return c
@@ -114,8 +114,15 @@ func (l *groupList) read(ctx context.Context, a *cli.App, client *kclient.Client
 	return e.Snapshot, err
 }
 
-func (l *groupList) print(ctx context.Context, a *cli.App, client *kclient.Client, patterns cli.Patterns) error {
+func (l *groupList) print(ctx context.Context, a *cli.App, client *kclient.Client, words []string) error {
 	s, err := l.read(ctx, a, client)
+	if err != nil {
+		return err
+	}
+	patterns, err := cli.NewPatterns(words, func(word string) bool {
+		_, exists := s.Group(word)
+		return exists
+	})
 	if err != nil {
 		return err
 	}
@@ -124,7 +131,7 @@ func (l *groupList) print(ctx context.Context, a *cli.App, client *kclient.Clien
 		return err
 	}
 	omissions := append(listing.Minor(listing.OmittedTopics(s)...), listing.OmittedGroups(s)...) // a lag leaves out hidden topics
-	if len(patterns) > 0 && len(patterns.Names()) == len(patterns) {                             // all of them were found
+	if len(words) > 0 && !patterns.HasWildcard {                                                 // all of them were found
 		omissions = listing.Minor(omissions...)
 	}
 
@@ -133,7 +140,7 @@ func (l *groupList) print(ctx context.Context, a *cli.App, client *kclient.Clien
 		omissions = append(omissions, addLastEntries(ctx, client, s, rows)...)
 	}
 	rows, undecided := l.Filter(rows)
-	if l.IsFiltered() || len(l.topics) > 0 { // they might have matched
+	if l.IsFiltered() || !l.topics.IsEmpty() { // they might have matched
 		omissions = append(omissions, unreadable...)
 	}
 	for i := 0; a.Output != cli.NameOutput && i < len(rows); i++ {
@@ -146,7 +153,7 @@ func (l *groupList) print(ctx context.Context, a *cli.App, client *kclient.Clien
 
 // omittedIn returns what a group lacks. A login that may describe the cluster gets the names of other people's groups, but nothing else.
 func omittedIn(g *admin.Group, patterns cli.Patterns) []listing.Omission {
-	if g.IsDenied && !slices.Contains(patterns, g.ID) {
+	if g.IsDenied && !slices.Contains(patterns.Names, g.ID) {
 		return listing.Minor(listing.OmittedInGroup(g)...)
 	}
 	return listing.OmittedInGroup(g)
@@ -154,12 +161,12 @@ func omittedIn(g *admin.Group, patterns cli.Patterns) []listing.Omission {
 
 // checkNames returns an error for a group or topic that is named, but not listed.
 func (l *groupList) checkNames(s *admin.Snapshot, patterns cli.Patterns) error {
-	for _, name := range patterns.Names() {
+	for _, name := range patterns.Names {
 		if _, exists := s.Group(name); !exists {
 			return operate.NoGroup(s, name)
 		}
 	}
-	for _, name := range cli.Patterns(l.topics).Names() {
+	for _, name := range l.topics.Names {
 		if _, exists := s.Topic(name); !exists {
 			return kclient.NoTopic(s, name)
 		}
@@ -169,7 +176,7 @@ func (l *groupList) checkNames(s *admin.Snapshot, patterns cli.Patterns) error {
 
 // rowsOf returns the groups that the patterns and --topic select, and an omission for each group of the patterns that could not be read.
 func (l *groupList) rowsOf(s *admin.Snapshot, patterns cli.Patterns) (rows []*columns.Group, unreadable []listing.Omission) {
-	isChosen := func(p admin.GroupLag) bool { return cli.Patterns(l.topics).Match(p.Topic) }
+	isChosen := func(p admin.GroupLag) bool { return l.topics.Match(p.Topic) }
 	for _, g := range s.Groups {
 		if !patterns.Match(g.ID) {
 			continue
@@ -177,7 +184,7 @@ func (l *groupList) rowsOf(s *admin.Snapshot, patterns cli.Patterns) (rows []*co
 		if g.Error != "" {
 			unreadable = append(unreadable, omittedIn(&g, patterns)...)
 		}
-		if len(l.topics) == 0 || slices.ContainsFunc(g.Partitions, isChosen) {
+		if l.topics.IsEmpty() || slices.ContainsFunc(g.Partitions, isChosen) {
 			g.History.Since = cmp.Or(g.History.Since, s.At) // without other evidence, it has been inactive since this reading at least
 			rows = append(rows, &columns.Group{Group: &g, Snapshot: s, Now: s.At})
 		}

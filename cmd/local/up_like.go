@@ -37,7 +37,6 @@ func (l *likeFlags) define(flags *pflag.FlagSet) {
 	flags.StringVar(&l.source, "like", "", "start a local copy of a cluster, without its records; give the cluster's name, its "+
 		"host:port, an exported recording, or a file with the output of kafka-topics --describe; "+
 		"add --timing "+originalTiming+" to copy the timeouts too")
-	cli.RefuseSecondValues(flags, "like")
 	flags.StringSliceVar(&l.topics, "topics", nil, "with --like, copy only these topics, such as 'orders,payments-*'")
 	flags.StringSliceVar(&l.quorumRacks, "quorum-racks", nil,
 		"with --like, the rack of each ZooKeeper node or controller, such as a,a,b; "+

@@ -92,7 +92,6 @@ field "region".
 	flags.StringVar(&o.Route, "to", "", "jq expression that returns the target topic of each record, such as .region")
 	flags.StringVar(&o.Value, "value", "", "jq expression that returns the new value of each record, such as {id, amount}")
 	flags.StringVar(&o.Context, "to-context", "", `name of the target cluster, from "kdrill context list"`)
-	cli.RefuseSecondValues(flags, "to-context")
 	flags.StringArrayVar(&o.Filters, "filter", nil, "copy only matching records, in one of the forms above; may be repeated")
 	flags.StringVar(&o.Since, "since", "",
 		"copy only records since a time, such as 2006-01-02T15:04:05Z, or from a recent period, such as 1h")

@@ -20,6 +20,7 @@ import (
 	"kdrill/admin/records/printer"
 	"kdrill/admin/records/recordio"
 	"kdrill/cmd/cli"
+	"kdrill/internal/glob"
 	"kdrill/internal/human"
 	"kdrill/internal/memory"
 	"kdrill/internal/shell"
@@ -104,7 +105,7 @@ func (f tailFlags) checkTopics(cmd *cobra.Command, topics []string) error {
 		return cli.Usagef("--all-topics takes no topic: leave out one of them")
 	case f.unreadBy == "" && cmd.Flags().Changed("unread-by"):
 		return cli.Usagef("--unread-by needs the name of a group (is a variable unset?)")
-	case f.allTopics || f.unreadBy != "" && len(topics) == 0 || len(topics) > 1 || slices.ContainsFunc(topics, cli.IsTopicPattern):
+	case f.allTopics || f.unreadBy != "" && len(topics) == 0 || len(topics) > 1 || slices.ContainsFunc(topics, glob.HasWildcard):
 		for _, flag := range []string{"offset", "record", "partition"} {
 			if cmd.Flags().Changed(flag) {
 				return cli.Usagef("--%s needs a single topic", flag)
@@ -257,7 +258,7 @@ func (f tailFlags) spec(topics []string, offset bool, now time.Time) (records.Sp
 	spec := records.Spec{AllTopics: f.allTopics, Partitions: f.partitions, Follow: f.follow, Max: f.max, Committed: f.committed}
 	spec.Latest = f.latest
 	spec.AllTopics = spec.AllTopics || f.unreadBy != "" && len(topics) == 0
-	if len(topics) == 1 && !cli.IsTopicPattern(topics[0]) {
+	if len(topics) == 1 && !glob.HasWildcard(topics[0]) {
 		spec.Topic = topics[0]
 	} else {
 		spec.Topics = slices.Compact(slices.Sorted(slices.Values(topics)))

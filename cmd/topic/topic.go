@@ -27,6 +27,7 @@ import (
 	"kdrill/cmd/complete"
 	"kdrill/cmd/status"
 	"kdrill/internal/document"
+	"kdrill/internal/glob"
 	"kdrill/internal/human"
 	"kdrill/internal/shell"
 	"kdrill/internal/tabular"
@@ -358,7 +359,7 @@ func deleteTopics(ctx context.Context, a *cli.App, client *kclient.Client, words
 	}
 	p := a.Propose(ctx, client, o)
 	p.Ask = func(plan operate.Plan) (bool, error) {
-		return true, confirmDelete(ctx, a, names, plan, slices.ContainsFunc(words, cli.IsTopicPattern))
+		return true, confirmDelete(ctx, a, names, plan, slices.ContainsFunc(words, glob.HasWildcard))
 	}
 	p.Do = func(bound operate.Operation) error {
 		if _, err := bound.Do(ctx, client); err != nil {

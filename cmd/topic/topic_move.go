@@ -25,7 +25,8 @@ import (
 type moveFlags struct {
 	cli.ChangeFlags
 	partitions           cli.PartitionFlag
-	to, brokers, off     string
+	to                   string
+	brokers, off         []string
 	throttle, diskLimit  string
 	movesPerBroker       string
 	factor               int
@@ -75,8 +76,9 @@ func newTopicMove(a *cli.App) *cobra.Command {
 	flags := c.Flags()
 	flags.Var(&f.partitions, "partition", "move only these partitions of the topic, such as 3 or orders/3")
 	flags.StringVar(&f.to, "to", "", "brokers for the replicas of each partition, such as 2,3,1; the first one becomes the leader")
-	flags.StringVar(&f.brokers, "brokers", "", "spread replicas and leaders evenly over these brokers, such as 1,2,4")
-	flags.StringVar(&f.off, "off", "", "move all replicas away from these brokers, such as 2,3; without TOPIC, the replicas of all topics")
+	flags.Var(cli.NewListFlag(&f.brokers), "brokers", "spread replicas and leaders evenly over these brokers, such as 1,2,4")
+	flags.Var(cli.NewListFlag(&f.off), "off",
+		"move all replicas away from these brokers, such as 2,3; without TOPIC, the replicas of all topics")
 	flags.IntVar(&f.factor, "replication-factor", 0, "new number of replicas of each partition")
 	flags.BoolVar(&f.balance, "balance", false, "even out the bytes and leaders of the brokers; without TOPIC, all topics may move")
 	flags.StringVar(&f.diskLimit, "disk-limit", "", "fill no disk beyond this percentage, also during the move (default 85)")
@@ -151,7 +153,7 @@ func (f moveFlags) parse(topics []string) (o reassign.Request, err error) {
 	for _, list := range []struct {
 		flag, text string
 		ids        *[]int32
-	}{{"to", f.to, &o.To}, {"brokers", f.brokers, &o.Brokers}, {"off", f.off, &o.Off}} {
+	}{{"to", f.to, &o.To}, {"brokers", strings.Join(f.brokers, ","), &o.Brokers}, {"off", strings.Join(f.off, ","), &o.Off}} {
 		if *list.ids, err = reassign.ReadBrokers(list.text); err != nil {
 			return o, fmt.Errorf("--%s: %w", list.flag, err)
 		}

@@ -22,7 +22,7 @@ func TestContradictoryFlagsOfAMoveAreRefused(t *testing.T) {
 		{moveFlags{balance: true, movesPerBroker: "2"}, "--wait=false starts all moves at once"},
 		{moveFlags{factor: -1}, "must be at least 1"},
 		{moveFlags{cancel: true, back: true}, "give only one of"},
-		{moveFlags{cancel: true, off: "3"}, "apply to the current moves"},
+		{moveFlags{cancel: true, off: []string{"3"}}, "apply to the current moves"},
 		{moveFlags{status: true, diskLimit: "90"}, "apply to the current moves"},
 		{moveFlags{resume: true}, "has to wait for each batch"},
 		{moveFlags{resume: true, wait: true, diskLimit: "90"}, "<nil>"},

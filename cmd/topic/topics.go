@@ -11,17 +11,16 @@ import (
 	"github.com/spf13/cobra"
 
 	"kdrill/admin"
+	"kdrill/admin/columns"
 	"kdrill/admin/health"
-	"kdrill/admin/inspect"
 	"kdrill/admin/interests"
 	"kdrill/admin/kclient"
 	"kdrill/admin/listing"
 	"kdrill/admin/observe"
+	"kdrill/admin/operate"
 	"kdrill/cmd/cli"
 	"kdrill/internal/human"
-	"kdrill/tui/shared/columns"
-	"kdrill/tui/shared/failover"
-	"kdrill/tui/widgets/ui"
+	"kdrill/internal/tabular"
 )
 
 // topicList is the command line of kdrill topics.
@@ -39,12 +38,15 @@ func NewTopics(a *cli.App) *cobra.Command {
 
 RECORDS is the end offset minus the start offset, summed over all partitions. A compacted topic can have fewer records than that.
 
---filter takes comparisons such as RF<3. You can compare the numeric columns, and also "last write" (the age of the newest timestamp; copied
-records keep their old ones), "read by" (the number of groups), "lag" and "retention". One word of a name is enough, as in write>30d. Any
-other text in the filter is a regular expression, which is searched in all columns.`,
+--filter takes comparisons such as RF<3 or cleanup=compact. Beside the listed columns, it knows "name", "size", "write" (the time since
+the last write), "read" (the number of groups), "lag", "retention" and "cleanup". ` + cli.FilterHelp,
 		Example: "  kdrill topics 'shop.*' --configs\n  kdrill topics --filter 'RF<3' -o name\n  kdrill topics --filter 'write>30d read=0'",
 		Args:    cli.PatternArgs("topic"),
-		RunE: func(cmd *cobra.Command, patterns []string) error {
+		RunE: func(cmd *cobra.Command, words []string) error {
+			patterns, err := cli.NewPatterns(words, nil)
+			if err != nil {
+				return err
+			}
 			return a.WithClient(cmd.Context(), func(client *kclient.Client) error { return l.print(cmd.Context(), a, client, patterns) })
 		},
 
@@ -58,11 +60,11 @@ other text in the filter is a regular expression, which is searched in all colum
 
 func newTopicList() *topicList {
 	return &topicList{Selection: cli.Selection[columns.Topic]{
-		Shown: ui.Fields[columns.Topic]{
+		Shown: tabular.Fields[columns.Topic]{
 			columns.TopicName, columns.Partitions, columns.RF, columns.MinISR, columns.Records, columns.Size, columns.UnderReplicated,
 			columns.Offline,
 		},
-		Others: ui.Fields[columns.Topic]{columns.TopicState, columns.LastWrite, columns.ReadBy, columns.TopicLag, columns.Retention},
+		Others: tabular.Fields[columns.Topic]{columns.LastWrite, columns.ReadBy, columns.TopicLag, columns.Retention, columns.Policy},
 	}}
 }
 
@@ -73,7 +75,7 @@ func (l *topicList) print(ctx context.Context, a *cli.App, client *kclient.Clien
 	if err != nil {
 		return err
 	}
-	for _, name := range patterns.Names() {
+	for _, name := range patterns.Names {
 		if _, exists := s.Topic(name); !exists {
 			return kclient.NoTopic(s, name)
 		}
@@ -81,14 +83,15 @@ func (l *topicList) print(ctx context.Context, a *cli.App, client *kclient.Clien
 
 	rows := l.rowsOf(s, patterns)
 	omissions := listing.Minor(listing.OmittedTopics(s)...)
-	if l.Compares(columns.LastWrite) {
-		omissions = append(omissions, addLastWrites(ctx, client, rows)...)
-	}
-	if l.Compares(columns.Retention) {
+	if l.Compares(columns.Retention, columns.Policy) {
 		omissions = append(omissions, listing.Minor(addConfigs(ctx, client, rows, columns.CleanupConfigs...)...)...)
 	}
+	if l.Compares(columns.LastWrite) {
+		omissions = append(omissions, addLastWrites(ctx, a, client, rows)...)
+		omissions = append(omissions, l.watchEnds(ctx, client, s, rows)...)
+	}
 	rows, undecided := l.Filter(rows)
-	var last ui.Fields[columns.Topic]
+	var last tabular.Fields[columns.Topic]
 	if l.showsConfigs && a.Output != cli.NameOutput {
 		omissions, last = append(omissions, addConfigs(ctx, client, rows)...), append(last, columns.Overrides)
 	}
@@ -107,14 +110,15 @@ func (l *topicList) print(ctx context.Context, a *cli.App, client *kclient.Clien
 
 // rowsOf returns the selected topics, with the facts that a snapshot has about them. A pattern selects no internal topic by itself.
 func (l *topicList) rowsOf(s *admin.Snapshot, patterns cli.Patterns) (rows []*columns.Topic) {
-	failing, lags, knowsGroups := failover.FailingTopics(health.TroublesOf(s)), s.TopicLags(), columns.KnowsAllGroups(s)
+	lags, knowsGroups, showsReaders := s.TopicLags(), columns.KnowsAllGroups(s), l.Compares(columns.ReadBy)
 	showsUse := l.Compares(columns.LastWrite, columns.ReadBy, columns.TopicLag)
 	for _, t := range s.Topics {
-		if !patterns.Match(t.Name) || t.Internal && !l.showsInternal && !slices.Contains(patterns, t.Name) {
+		if !patterns.Match(t.Name) || (t.Internal && !l.showsInternal && !slices.Contains(patterns.Names, t.Name)) {
 			continue
 		}
 		use := columns.Use{IsShown: showsUse, IsWhole: knowsGroups, TopicLag: lags[t.Name]}
-		rows = append(rows, &columns.Topic{Topic: t, Failure: failing[t.Name], Use: use})
+		use.IsOfService = showsReaders && operate.IsInfrastructure(s, t.Name)
+		rows = append(rows, &columns.Topic{Topic: t, Use: use})
 	}
 	return rows
 }
@@ -124,24 +128,6 @@ func topicsOf(rows []*columns.Topic) (all []*admin.Topic) {
 		all = append(all, row.Topic)
 	}
 	return all
-}
-
-// addLastWrites returns why some are unknown. The filter reports these topics.
-func addLastWrites(ctx context.Context, client *kclient.Client, rows []*columns.Topic) (why []listing.Omission) {
-	list, err := inspect.LastWrites{}.Read(ctx, client)
-	if err != nil {
-		list = &inspect.List{Notes: []string{"the last writes are unknown: " + kclient.Reason(err)}}
-	}
-	for _, found := range list.Rows {
-		byName := func(row *columns.Topic, name string) int { return admin.ByName(row.Topic, name) }
-		if i, isListed := slices.BinarySearchFunc(rows, found.ID, byName); isListed {
-			rows[i].Use.NoteWrite(found.Value.(inspect.LastWrite).At, time.Now())
-		}
-	}
-	for _, note := range list.Notes {
-		why = append(why, listing.Omission{Subject: listing.Offsets, Reason: note, IsMinor: true})
-	}
-	return why
 }
 
 // addConfigs reads the cleanup of topics. Without the names of configs, it also reads their overrides.

@@ -28,7 +28,7 @@ func TestTopicsHaveSameWordsInConsole(t *testing.T) {
 	}
 	var printed bytes.Buffer
 	list := newTopicList()
-	if err := list.Print(&cli.Streams{Out: &printed}, list.rowsOf(&admin.Snapshot{Topics: all}, nil), nil); err != nil {
+	if err := list.Print(&cli.Streams{Out: &printed}, list.rowsOf(&admin.Snapshot{Topics: all}, cli.Patterns{}), nil); err != nil {
 		t.Fatal(err)
 	}
 	screen := topics.New()

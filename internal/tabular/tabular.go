@@ -1,5 +1,10 @@
-// Package tabular describes the columns of a table, for the code that fills it and the code that draws it.
+// Package tabular describes the columns and cells of a table, for the code that fills it, filters it and draws it.
 package tabular
+
+import (
+	"slices"
+	"strings"
+)
 
 // Kind is what a column holds. It decides how the cells are aligned, shortened and sorted, and when the column is left out.
 type Kind int
@@ -21,6 +26,11 @@ const (
 // Column describes the cells at one position.
 type Column struct {
 	Title string // in lower case
+	// Aliases are the names that a filter may use beside the title, separated by spaces. None may suggest another value, as isr would for
+	// min ISR.
+	Aliases string
+	// Values are all texts that a cell can have, separated by spaces. It is empty if a cell can have any text.
+	Values string
 
 	Kind Kind
 	Unit Unit // of a figure
@@ -41,6 +51,20 @@ type Column struct {
 
 // IsOptional reports whether a narrow table may leave the column out.
 func (c Column) IsOptional() bool { return c.Priority > 0 && c.Kind != Verdict }
+
+// HasName reports whether a name is the title or an alias. Case does not count, and a dash, an underscore or a dot stands for a space.
+func (c Column) HasName(name string) bool {
+	isSame := func(own string) bool { return strings.EqualFold(asSpaces.Replace(own), asSpaces.Replace(name)) }
+	return isSame(strings.TrimSpace(c.Title)) || slices.ContainsFunc(strings.Fields(c.Aliases), isSame)
+}
+
+var asSpaces = strings.NewReplacer("-", " ", "_", " ", ".", " ")
+
+// Aliased returns the column with [Column.Aliases].
+func (c Column) Aliased(aliases string) Column {
+	c.Aliases = aliases
+	return c
+}
 
 // Titled returns a column of this kind.
 func (k Kind) Titled(title string) Column { return Column{Title: title, Kind: k} }

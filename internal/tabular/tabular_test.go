@@ -15,17 +15,12 @@ func TestCountsAsPeopleTypeThem(t *testing.T) {
 	}
 }
 
-func TestWhichColumnsMayBeLeftOutOrCompared(t *testing.T) {
-	for _, c := range []struct {
-		column                   Column
-		isOptional, isComparable bool
-	}{
-		{Figure.Titled("lag"), false, true},
-		{Figure.Titled("").Optional(1), true, false},
-		{Verdict.Titled("state").Optional(1), false, false},
+func TestAVerdictIsNeverLeftOut(t *testing.T) {
+	for column, want := range map[Column]bool{
+		Figure.Titled("lag"): false, Figure.Titled("").Optional(1): true, Verdict.Titled("state").Optional(1): false,
 	} {
-		if c.column.IsOptional() != c.isOptional || c.column.IsComparable() != c.isComparable {
-			t.Errorf("%+v: want optional: %t, comparable: %t", c.column, c.isOptional, c.isComparable)
+		if got := column.IsOptional(); got != want {
+			t.Errorf("%+v: optional: %t, want %t", column, got, want)
 		}
 	}
 }

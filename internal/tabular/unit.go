@@ -21,9 +21,6 @@ const (
 	Rank                // the number only sorts, and a filter compares a separate count
 )
 
-// IsComparable reports whether a filter can compare the column with a value.
-func (c Column) IsComparable() bool { return c.Kind == Figure && c.Title != "" }
-
 // Parse reads a value as a cell shows it, or as a user types it: 1,200, 1.2k/s, 1GB, 7d, 80%.
 func (u Unit) Parse(text string) (float64, error) {
 	switch u {

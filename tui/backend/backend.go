@@ -13,6 +13,7 @@ import (
 	tea "charm.land/bubbletea/v2"
 
 	"kdrill/admin/apps"
+	"kdrill/admin/inspect"
 	"kdrill/admin/interests"
 	"kdrill/admin/operate"
 	"kdrill/admin/security"
@@ -20,6 +21,7 @@ import (
 	"kdrill/cluster/drill/play"
 	"kdrill/cluster/fault"
 	"kdrill/cluster/measure"
+	"kdrill/cluster/recording"
 	"kdrill/internal/background"
 	"kdrill/internal/human"
 	"kdrill/tui/contract"
@@ -383,6 +385,9 @@ func (b *Backend) inspect(r contract.Inspect) tea.Cmd {
 		}
 		ctx, cancel := security.WithTimeout(b.ctx, ActionTimeout)
 		defer cancel()
+		if _, isLastWrites := r.Page.(inspect.LastWrites); isLastWrites && b.with.Archive != nil {
+			r.Page = inspect.LastWrites{Growth: recording.Growth(b.with.Archive.Look)}
+		}
 		list, err := b.with.Kafka.Inspect(ctx, r.Page)
 		return contract.Inspected{Name: r.Name, List: list, Err: err}
 	}

@@ -23,6 +23,7 @@ import (
 	"kdrill/cluster/fault"
 	"kdrill/cluster/fault/recovery"
 	"kdrill/cluster/measure"
+	"kdrill/cluster/recording"
 	"kdrill/tui/dialogs/clusters"
 )
 
@@ -183,9 +184,11 @@ type Mutes interface {
 	Mute(cluster, key string, muted bool) error
 }
 
-// Archive has the recorded events and lags of the cluster.
+// Archive has the recorded moments, events and lags of the cluster.
 type Archive interface {
 	recovery.Archive
+	// Look returns the last moment at or before a time, or one some steps away from it.
+	Look(at time.Time, steps int) (recording.Past, error)
 	// Events returns all recorded events, the oldest first.
 	Events() ([]admin.Event, error)
 	// Lags returns the recorded lag of a group between two times, the oldest first.

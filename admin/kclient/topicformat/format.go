@@ -5,10 +5,10 @@ package topicformat
 import (
 	"errors"
 	"fmt"
-	"path"
 	"slices"
 	"strings"
 
+	"kdrill/internal/glob"
 	"kdrill/internal/lazy"
 )
 
@@ -60,7 +60,7 @@ func (f Format) OfPart(kind string) Format {
 
 // Check returns an error if the fields do not fit together. It does not read the file.
 func (f Format) Check() error {
-	_, err := path.Match(f.Topic, "")
+	_, err := glob.Compile(f.Topic)
 	switch {
 	case err != nil || f.Topic == "":
 		return fmt.Errorf("--topic %s: write a name, or a pattern such as 'orders.*'", f.Topic)

@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"path"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -13,6 +12,7 @@ import (
 	"kdrill/admin/kclient/topicformat"
 	"kdrill/admin/records/schemas/avro"
 	"kdrill/admin/records/schemas/protobuf"
+	"kdrill/internal/glob"
 )
 
 // Format describes the keys and values of topics that were written without a registry.
@@ -42,11 +42,20 @@ func Verify(ctx context.Context, f Format) error {
 	return nil
 }
 
+// usedFormat is a format with its compiled pattern.
+type usedFormat struct {
+	Format
+	topics glob.List
+}
+
 // Use adds formats. The first one that matches a topic applies, and those of a later call come first.
 func (d *Decoder) Use(formats ...Format) {
 	d.formatsMu.Lock()
 	defer d.formatsMu.Unlock()
-	d.formats = slices.Concat(formats, d.formats)
+	for _, f := range slices.Backward(formats) {
+		topics, _ := glob.Compile(f.Topic) // a malformed pattern matches nothing
+		d.formats = slices.Insert(d.formats, 0, usedFormat{f, topics})
+	}
 	for _, f := range formats { // its file may have changed
 		delete(d.layouts, f.Keys())
 		if f.Decoder == "" {
@@ -72,7 +81,7 @@ func (d *Decoder) formatOf(topic, kind string) Format {
 	defer d.formatsMu.Unlock()
 	for _, f := range d.formats {
 		own := f.OfPart(kind)
-		if matches, _ := path.Match(f.Topic, topic); (matches || f.Topic == "*") && own.HasValues() {
+		if own.HasValues() && f.topics.Match(topic) {
 			return own
 		}
 	}

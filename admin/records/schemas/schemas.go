@@ -53,7 +53,7 @@ type Decoder struct {
 	versions map[string][]*schema // by subject
 
 	formatsMu sync.Mutex
-	formats   []Format
+	formats   []usedFormat
 	layouts   map[Format]*layout
 }
 

@@ -62,7 +62,7 @@ func (s *Screen) columns(kraft bool) {
 			ui.Column{Title: "node", Min: 14},
 			ui.Column{Title: "address", Kind: tabular.Name, Priority: 3, Max: 28},
 			ui.Column{Title: "role", Kind: tabular.Verdict, Min: 9, Watch: true},
-			ui.Column{Title: "log end", Kind: tabular.Figure, Min: 8},
+			ui.Column{Title: "log end", Aliases: "end", Kind: tabular.Figure, Min: 8},
 			ui.Column{Title: "lag", Kind: tabular.Figure, Min: 6},
 			ui.Column{Title: "", Kind: tabular.Text, Min: 25, Fill: true, Priority: 1},
 		)
@@ -72,7 +72,7 @@ func (s *Screen) columns(kraft bool) {
 			ui.Column{Title: "address", Kind: tabular.Name, Priority: 6, Max: 28},
 			ui.Column{Title: "role", Kind: tabular.Verdict, Min: 9, Watch: true},
 			ui.Column{Title: "zxid", Min: 11, Priority: 1},
-			ui.Column{Title: "latency ms", Kind: tabular.Figure, Min: 8, Priority: 2},
+			ui.Column{Title: "latency ms", Aliases: "latency", Kind: tabular.Figure, Min: 8, Priority: 2},
 			ui.Column{Title: "conns", Kind: tabular.Figure, Min: 5, Priority: 3},
 			ui.Column{Title: "queued", Kind: tabular.Figure, Min: 6, Priority: 4},
 			ui.Column{Title: "synced", Kind: tabular.Figure, Min: 6, Priority: 5},

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"kdrill/admin"
+	"kdrill/admin/columns"
 	"kdrill/admin/interests"
 	"kdrill/admin/operate"
 	"kdrill/admin/phrases"
@@ -65,7 +66,7 @@ var _ interface {
 } = (*Screen)(nil)
 
 // inFlight is an additional column for share groups.
-var inFlight = ui.Column{Title: "in flight", Kind: tabular.Figure, Min: 9, Priority: 1}
+var inFlight = ui.Column{Title: "in flight", Aliases: "flight", Kind: tabular.Figure, Min: 9, Priority: 1}
 
 // New returns the screen of a group.
 func New(id string) *Screen {
@@ -76,9 +77,9 @@ func New(id string) *Screen {
 		ui.Column{Title: "end", Kind: tabular.Figure, Min: 7, Priority: 7},
 		ui.Column{Title: "lag", Kind: tabular.Figure, Min: 7},
 		ui.Column{Title: "behind", Kind: tabular.Figure, Unit: tabular.Seconds, Min: 6},
-		ui.Column{Title: "retention left", Kind: tabular.Figure, Unit: tabular.Seconds, Priority: 2},
+		ui.Column{Title: "retention left", Aliases: "left", Kind: tabular.Figure, Unit: tabular.Seconds, Priority: 2},
 		ui.Column{Title: "trend", Kind: tabular.Verdict, Min: 22, Max: 22},
-		ui.Column{Title: "read rate", Kind: tabular.Figure, Priority: 6},
+		ui.Column{Title: "read rate", Aliases: "rate", Kind: tabular.Figure, Priority: 6},
 		ui.Column{Title: "member", Kind: tabular.Name, Watch: true, Min: 16, Max: 16, Priority: 4},
 	)
 	s.tables[membersTab] = newMemberTable()
@@ -191,7 +192,7 @@ func (s *Screen) lagRows(g *admin.Group, d contract.Data) []ui.Row {
 			committed,
 			{Text: human.Count(p.End), Role: themes.Dim, Order: float64(p.End)},
 			{Text: phrases.PartitionBehind(*p), Order: lagOrder(p), IsLowerLimit: p.MaybeUnread > 0},
-			wording.Delay(p.Delay()),
+			columns.Delay(p.Delay()),
 			deleted,
 			d.ProgressIn(g, []admin.GroupLag{*p}, wording.Trend(predict.OutlookOfPartition(g, p))),
 			{Text: human.Rate(p.PerSecond), Role: themes.Dim, Order: p.PerSecond},

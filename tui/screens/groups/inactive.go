@@ -5,9 +5,9 @@ import (
 	"time"
 
 	"kdrill/admin"
+	"kdrill/admin/columns"
 	"kdrill/admin/inspect"
 	"kdrill/tui/contract"
-	"kdrill/tui/shared/columns"
 	"kdrill/tui/widgets/ui"
 )
 
@@ -27,7 +27,7 @@ type inactivity struct {
 }
 
 func (in *inactivity) row(g *admin.Group, d *contract.Data) *columns.Group {
-	return &columns.Group{Group: g, Snapshot: d.Snapshot, Now: d.Now, LastEntry: in.found[g.ID], HasShortState: true}
+	return &columns.Group{Group: g, Snapshot: d.Snapshot, Now: d.Now, LastEntry: in.found[g.ID]}
 }
 
 // ask requests the times of the groups that ended before the console saw them.

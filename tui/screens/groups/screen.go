@@ -8,15 +8,16 @@ import (
 	"time"
 
 	"kdrill/admin"
+	"kdrill/admin/columns"
 	"kdrill/admin/inspect"
 	"kdrill/admin/interests"
 	"kdrill/admin/phrases"
 	"kdrill/admin/predict"
 	"kdrill/internal/human"
+	"kdrill/internal/tabular"
 	"kdrill/themes"
 	"kdrill/tui/contract"
 	"kdrill/tui/shared/ask"
-	"kdrill/tui/shared/columns"
 	"kdrill/tui/shared/panes"
 	"kdrill/tui/shared/verbs"
 	"kdrill/tui/shared/wording"
@@ -49,14 +50,25 @@ var _ interface {
 	contract.Visited
 } = (*Screen)(nil)
 
-var fields = ui.Fields[columns.Group]{
-	columns.GroupName, columns.GroupType, columns.GroupState, columns.Members, columns.GroupPartitions, columns.GroupLag, columns.Behind,
+var fields = tabular.Fields[columns.Group]{
+	columns.GroupName, columns.GroupType, stateField(), columns.Members, columns.GroupPartitions, columns.GroupLag, columns.Behind,
 	columns.Trend, columns.Inactive, columns.ReadRate, columns.Coordinator, columns.GroupNote,
+}
+
+// stateField shows the state in a short word, which a filter compares.
+func stateField() *tabular.Field[columns.Group] {
+	column := columns.GroupState.Column
+	column.Min, column.Values = wording.StateWidth, strings.ReplaceAll(column.Values, "Rebalance", "")
+	return tabular.NewField(column, func(g *columns.Group) ui.Cell {
+		cell := columns.GroupState.Cell(g)
+		cell.Text = wording.State(g.Group)
+		return cell
+	})
 }
 
 // New returns the screen.
 func New() *Screen {
-	s := &Screen{table: fields.NewTable()}
+	s := &Screen{table: ui.NewTable(fields.Columns()...)}
 	s.table.Marks, s.table.Ranked = true, true
 	s.inactive = inactivity{tried: map[string]time.Time{}, found: map[string]inspect.LastEntry{}}
 	return s

@@ -36,8 +36,7 @@ type Screen struct {
 	asked time.Time // when the list was last requested, zero if it must be requested now
 	at    time.Time // when the list was read
 
-	related   map[string]bool // the result of [Kind.Related], nil until it is needed
-	relatedTo string          // the text of the filter
+	related map[string]map[string]bool // the result of [Kind.Related] for each word of the filter, nil until it is needed
 
 	more      contract.Inspected // its name is set when it is requested
 	moreAsked time.Time
@@ -68,12 +67,14 @@ func New(kind Kind, arg string) *Screen {
 	return s
 }
 
-func (s *Screen) isRelated(id, text string) bool {
-	if s.related == nil || s.relatedTo != text {
-		s.related = s.kind.Related(s.list, s.data, text)
-		s.relatedTo = text
+func (s *Screen) isRelated(id, word string) bool {
+	if s.related == nil {
+		s.related = map[string]map[string]bool{}
 	}
-	return s.related[id]
+	if _, isKnown := s.related[word]; !isKnown {
+		s.related[word] = s.kind.Related(s.list, s.data, word)
+	}
+	return s.related[word][id]
 }
 
 func (s *Screen) name() string { return string(s.kind.Name) + " " + s.arg }

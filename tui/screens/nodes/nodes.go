@@ -57,7 +57,7 @@ var _ interface {
 // New returns the screen.
 func New() *Screen {
 	s := &Screen{}
-	s.table = s.fields().NewTable()
+	s.table = ui.NewTable(s.fields().Columns()...)
 	s.table.Marks = true
 	return s
 }

@@ -21,9 +21,9 @@ import (
 const restartTitle = "safe to restart"
 
 // fields returns the columns. The versions only have one while they differ.
-func (s *Screen) fields() (all ui.Fields[contract.Node]) {
+func (s *Screen) fields() (all tabular.Fields[contract.Node]) {
 	type node = *contract.Node
-	add := func(c ui.Column, cell func(node) ui.Cell) { all = append(all, ui.NewField(c, cell)) }
+	add := func(c ui.Column, cell func(node) ui.Cell) { all = append(all, tabular.NewField(c, cell)) }
 	addFigure := func(title string, unit tabular.Unit, priority, width int, cell func(node) ui.Cell) {
 		add(ui.Column{Title: title, Kind: tabular.Figure, Unit: unit, Priority: priority, Min: width}, cell)
 	}

@@ -8,6 +8,8 @@ import (
 	"kdrill/admin"
 	"kdrill/admin/predict"
 	"kdrill/cluster/fault"
+	"kdrill/internal/query"
+	"kdrill/tui/widgets/ui"
 )
 
 // column is a broker on the map.
@@ -186,7 +188,7 @@ func (s *Screen) fill() {
 	s.already = troubles{}
 	var lists [concerns][2][]row
 	for i, t := range s.data.Snapshot.Topics {
-		shown, kind := s.filter.Match(t.Name), 0
+		shown, kind := s.query.Match([]ui.Cell{{Text: t.Name}}, nil) == query.True, 0
 		if t.Internal {
 			kind = 1
 		}

@@ -13,10 +13,12 @@ import (
 	"time"
 
 	"kdrill/admin"
+	"kdrill/admin/columns"
 	"kdrill/admin/interests"
 	"kdrill/admin/predict"
 	"kdrill/cluster"
 	"kdrill/cluster/fault"
+	"kdrill/internal/query"
 	"kdrill/tui/contract"
 	"kdrill/tui/widgets/ui"
 )
@@ -39,7 +41,8 @@ type Screen struct {
 	rows     []row
 	at       int
 	selected admin.TopicPartition // the cursor follows it; it has no topic until the user moves the cursor
-	filter   ui.Filter
+	filter   string
+	query    query.Query
 	byTopic  bool
 	returns  bool // the user has opened a topic from here
 	internal bool // also list internal partitions without a problem
@@ -207,11 +210,12 @@ func (s *Screen) move(by int) []ui.Request {
 }
 
 // Filter implements contract.Filterable.
-func (s *Screen) Filter() string { return s.filter.String() }
+func (s *Screen) Filter() string { return s.filter }
 
 // SetFilter implements contract.Filterable. It selects topics by name.
 func (s *Screen) SetFilter(text string) {
-	s.filter = ui.ParseFilter(text)
+	s.filter = text
+	s.query, _ = query.Search(text, []ui.Column{columns.TopicName.Column}, 0) // a wrong filter is searched as text
 	s.fill()
 }
 

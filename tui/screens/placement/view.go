@@ -19,8 +19,8 @@ import (
 // Title implements contract.Screen.
 func (s *Screen) Title(f contract.Frame) (left, right ui.Line) {
 	left = ui.Line{}.Dim("Nodes > ").Strong("Placement")
-	if s.filter.Active() {
-		left = left.Add(themes.Accent, "(/"+s.filter.String()+")")
+	if !s.query.IsEmpty() {
+		left = left.Add(themes.Accent, "(/"+s.filter+")")
 	}
 	if s.supposes() && !s.isLostAlready() {
 		left = left.Gap(3).Dim("preview: ").Add(themes.Accent, "without "+s.chosen.String())

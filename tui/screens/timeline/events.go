@@ -38,7 +38,7 @@ type eventList struct {
 func newEventList(data *contract.Data) eventList {
 	return eventList{data: data, table: ui.NewTable(
 		ui.Column{Title: "time", Min: 12},
-		ui.Column{Title: "after fault", Kind: tabular.Figure, Unit: tabular.Seconds, Min: 8, Priority: 1},
+		ui.Column{Title: "after fault", Aliases: "after", Kind: tabular.Figure, Unit: tabular.Seconds, Min: 8, Priority: 1},
 		ui.Column{Title: "subject", Kind: tabular.Name, Min: 14},
 		ui.Column{Title: "what", Kind: tabular.Verdict, Min: 24, Max: 32, Fill: true},
 		ui.Column{Title: "", Kind: tabular.Text, Max: 30, Priority: 3},

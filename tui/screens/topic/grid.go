@@ -80,7 +80,7 @@ func (s *Screen) columns() []ui.Column {
 		ui.Column{Title: lag, Kind: tabular.Figure, Priority: 1, Min: 5},
 		reader,
 		ui.Column{Title: "size", Kind: tabular.Figure, Unit: tabular.Bytes, Priority: 6, Min: 6},
-		ui.Column{Title: "first offset", Kind: tabular.Figure, Priority: 8},
+		ui.Column{Title: "first offset", Aliases: "first", Kind: tabular.Figure, Priority: 8},
 		ui.Column{Title: "leader", Priority: 9},
 		ui.Column{Title: "epoch", Kind: tabular.Figure, Priority: 10},
 		ui.Column{Title: "replicas", Priority: 11},

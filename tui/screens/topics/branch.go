@@ -5,27 +5,27 @@ import (
 	"slices"
 
 	"kdrill/admin"
+	"kdrill/admin/columns"
+	"kdrill/admin/health"
 	"kdrill/internal/human"
 	"kdrill/internal/tabular"
 	"kdrill/themes"
-	"kdrill/tui/shared/columns"
-	"kdrill/tui/shared/failover"
 	"kdrill/tui/shared/panes"
 	"kdrill/tui/shared/wording"
 	"kdrill/tui/widgets/ui"
 )
 
 // treeFields are the columns of the tree. Their functions are for its leaves.
-var treeFields = ui.Fields[columns.Topic]{
+var treeFields = tabular.Fields[columns.Topic]{
 	columns.TopicName,
-	ui.NewField(tabular.Figure.Titled("topics").Optional(2), func(*columns.Topic) ui.Cell { return ui.Cell{Order: 1} }),
-	columns.Partitions, inTree(columns.TopicState, 0), inTree(columns.Size, 4), inTree(columns.WriteRate, 1), inTree(columns.TopicLag, 1),
+	tabular.NewField(tabular.Figure.Titled("topics").Optional(2), func(*columns.Topic) ui.Cell { return ui.Cell{Order: 1} }),
+	columns.Partitions, inTree(stateField, 0), inTree(columns.Size, 4), inTree(rateField, 1), inTree(columns.TopicLag, 1),
 }
 
-func inTree(f *ui.Field[columns.Topic], priority int) *ui.Field[columns.Topic] {
+func inTree(f *tabular.Field[columns.Topic], priority int) *tabular.Field[columns.Topic] {
 	column := f.Optional(priority)
 	column.Watch = false
-	return ui.NewField(column, f.Cell)
+	return tabular.NewField(column, f.Cell)
 }
 
 // leafCells returns the cells of a topic in a branch with some prefix.
@@ -63,7 +63,7 @@ func (s sum) cell(format func(float64) string, role themes.Role) ui.Cell {
 func branchCells(label string, topics []*made) []ui.Cell {
 	var (
 		all        admin.Totals
-		worst      failover.Count
+		worst      health.Count
 		size, rate sum
 		readers    = columns.Use{IsShown: topics[0].topic.Use.IsShown, IsWhole: topics[0].topic.Use.IsWhole}
 		partitions int
@@ -91,7 +91,7 @@ func branchCells(label string, topics []*made) []ui.Cell {
 		{Text: label, Role: themes.Strong},
 		columns.Number(int64(len(topics))),
 		columns.Number(int64(partitions)),
-		columns.StateOf(all, worst),
+		stateOf(all, worst),
 		size.cell(func(bytes float64) string { return human.Bytes(int64(bytes)) }, themes.Dim),
 		writes,
 		readers.LagCell(),
@@ -112,7 +112,7 @@ func addLag(u *admin.TopicLag, topic admin.TopicLag) {
 }
 
 // worse returns the worse of two failures, or the sum of equal ones.
-func worse(f, other failover.Count) failover.Count {
+func worse(f, other health.Count) health.Count {
 	switch {
 	case other.Partitions == 0:
 		return f
@@ -135,7 +135,7 @@ func (s *Screen) branchDetail(d *panes.Detail) {
 	written := slices.DeleteFunc(slices.Clone(topics), func(one *made) bool { return one.topic.PerSecond <= 0 })
 	slices.SortStableFunc(written, func(a, b *made) int { return cmp.Compare(b.topic.PerSecond, a.topic.PerSecond) })
 	for _, one := range written[:min(len(written), d.Height)] {
-		busiest = append(busiest, ui.Row{Cells: []ui.Cell{columns.TopicName.Cell(&one.topic), columns.WriteRate.Cell(&one.topic)}})
+		busiest = append(busiest, ui.Row{Cells: []ui.Cell{columns.TopicName.Cell(&one.topic), rateField.Cell(&one.topic)}})
 	}
 	d.Table("Busiest topics", len(written), busiest,
 		ui.Column{Title: "topic", Kind: tabular.Name, Max: 44, Fill: true}, ui.Column{Title: "rate", Kind: tabular.Figure, Min: 7})

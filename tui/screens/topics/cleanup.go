@@ -5,11 +5,11 @@ import (
 	"strings"
 	"time"
 
+	"kdrill/admin/columns"
 	"kdrill/admin/inspect"
 	"kdrill/admin/kclient"
 	"kdrill/admin/operate"
 	"kdrill/tui/contract"
-	"kdrill/tui/shared/columns"
 	"kdrill/tui/widgets/ui"
 )
 
@@ -34,7 +34,8 @@ const (
 // showsCleanup reports whether the user has asked for the columns, or sorts or filters by one.
 func (s *Screen) showsCleanup() bool {
 	order := strings.TrimPrefix(s.table.Order(), "-")
-	isAsked := s.cleanups.isWanted || order == columns.Retention.Title || order == columns.Policy.Title || s.compares(columns.Retention)
+	isCompared := s.compares(columns.Retention) || s.compares(columns.Policy)
+	isAsked := s.cleanups.isWanted || order == columns.Retention.Title || order == columns.Policy.Title || isCompared
 	return isAsked && s.tree == nil && s.data.Snapshot != nil && !s.data.IsPast
 }
 

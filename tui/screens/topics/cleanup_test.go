@@ -8,11 +8,11 @@ import (
 	"testing"
 	"time"
 
+	"kdrill/admin/columns"
 	"kdrill/admin/inspect"
 	"kdrill/admin/kclient"
 	"kdrill/admin/operate"
 	"kdrill/tui/contract"
-	"kdrill/tui/shared/columns"
 	"kdrill/tui/widgets/ui"
 )
 

@@ -4,22 +4,23 @@ import (
 	"cmp"
 	"slices"
 
-	"kdrill/tui/shared/columns"
+	"kdrill/admin/columns"
+	"kdrill/internal/tabular"
 	"kdrill/tui/shared/wording"
 	"kdrill/tui/widgets/ui"
 )
 
 // fields are the columns of the list.
-var fields = ui.Fields[columns.Topic]{
-	columns.TopicName, columns.Partitions, columns.RF, columns.MinISR, columns.TopicState, columns.Records, columns.Size, columns.WriteRate,
+var fields = tabular.Fields[columns.Topic]{
+	columns.TopicName, columns.Partitions, columns.RF, columns.MinISR, stateField, columns.Records, columns.Size, rateField,
 	columns.LastWrite, columns.ReadBy, columns.TopicLag, columns.Retention, columns.Policy,
 }
 
 // stateColumn is the index of the state. Its order is negative for a problem.
-var stateColumn = slices.Index(fields, columns.TopicState)
+var stateColumn = slices.Index(fields, stateField)
 
 // compares reports whether the filter compares a column.
-func (s *Screen) compares(f *ui.Field[columns.Topic]) bool {
+func (s *Screen) compares(f *tabular.Field[columns.Topic]) bool {
 	return s.table.Compares(slices.Index(fields, f))
 }
 

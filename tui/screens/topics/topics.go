@@ -69,7 +69,7 @@ func Pick() *Screen {
 
 // New returns the screen.
 func New() *Screen {
-	s := &Screen{table: fields.NewTable()}
+	s := &Screen{table: ui.NewTable(fields.Columns()...)}
 	s.table.Marks, s.table.Ranked = true, true
 	s.table.OnSort = s.updateCleanup
 	s.table.Empty = ui.Keyed("There are no topics yet. Press {n} to create the first one.")

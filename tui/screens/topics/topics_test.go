@@ -11,13 +11,13 @@ import (
 	"github.com/charmbracelet/x/ansi"
 
 	"kdrill/admin"
+	"kdrill/admin/columns"
+	"kdrill/admin/health"
 	"kdrill/admin/inspect"
 	"kdrill/admin/operate"
 	"kdrill/internal/human"
 	"kdrill/themes"
 	"kdrill/tui/contract"
-	"kdrill/tui/shared/columns"
-	"kdrill/tui/shared/failover"
 	"kdrill/tui/testkit/uitest"
 	"kdrill/tui/widgets/ui"
 )
@@ -462,8 +462,8 @@ func TestUnknownFiguresAreNotZero(t *testing.T) {
 }
 
 func TestANewPartitionWithoutALeaderIsOfflineUnlessOthersFail(t *testing.T) {
-	for want, f := range map[string]failover.Count{"2 offline": {}, "3 below min ISR": {State: admin.TooFewInSync, Partitions: 3}} {
-		if got := columns.StateOf(admin.Totals{New: 2}, f).Text; got != want {
+	for want, f := range map[string]health.Count{"2 offline": {}, "3 below min ISR": {State: admin.TooFewInSync, Partitions: 3}} {
+		if got := stateOf(admin.Totals{New: 2}, f).Text; got != want {
 			t.Errorf("got %q, want %q", got, want)
 		}
 	}

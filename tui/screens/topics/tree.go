@@ -30,7 +30,7 @@ type tree struct {
 }
 
 func newTree() *tree {
-	return &tree{table: treeFields.NewTable(), isOpen: map[string]bool{}, foldedMatches: map[string]bool{}}
+	return &tree{table: ui.NewTable(treeFields.Columns()...), isOpen: map[string]bool{}, foldedMatches: map[string]bool{}}
 }
 
 func (s *Screen) fillTree() {

@@ -5,9 +5,11 @@ import (
 	"time"
 
 	"kdrill/admin"
+	"kdrill/admin/columns"
+	"kdrill/admin/diff"
 	"kdrill/admin/inspect"
+	"kdrill/admin/operate"
 	"kdrill/tui/contract"
-	"kdrill/tui/shared/columns"
 	"kdrill/tui/widgets/ui"
 )
 
@@ -21,6 +23,10 @@ type usage struct {
 	groups  []admin.Group        // from which readers was counted
 	readers map[string]admin.TopicLag
 	whole   bool // all groups are known
+
+	seen      *admin.Snapshot // the last one whose ends were compared
+	growth    diff.Growth
+	ofService map[string]bool // by topic, because the test of a name is slow
 }
 
 // The name of the request for the last writes, and the time between two of them.
@@ -83,9 +89,18 @@ func (u *usage) count(s *admin.Snapshot) {
 	u.groups, u.readers = s.Groups, s.TopicLags()
 }
 
-// noteWrites keeps the writes that the rates prove, because they are newer than the last answer.
+// noteWrites keeps the writes that the rates and the ends prove, because they are newer than the last answer.
 func (u *usage) noteWrites(s *admin.Snapshot, now time.Time) {
+	if u.seen == nil {
+		u.growth, u.ofService = diff.Growth{}, map[string]bool{}
+	}
+	u.growth.Note(u.seen, s, now)
+	u.seen = s
+
 	for _, t := range s.Topics {
+		if _, isTested := u.ofService[t.Name]; !isTested {
+			u.ofService[t.Name] = operate.IsInfrastructure(s, t.Name)
+		}
 		if t.PerSecond > 0 && u.written != nil {
 			u.written[t.Name] = now
 		}
@@ -98,10 +113,11 @@ func (u *usage) noteWrites(s *admin.Snapshot, now time.Time) {
 // of returns the usage of a topic, as coarse as its row shows it.
 func (u *usage) of(t *admin.Topic, now time.Time) columns.Use {
 	one := columns.Use{IsShown: true, IsWhole: u.whole, IsWritten: t.PerSecond > 0, TopicLag: u.readers[t.Name]}
+	one.IsOfService = u.ofService[t.Name]
 	if at, isKnown := u.written[t.Name]; one.IsWritten {
 		one.NoteWrite(now, now)
 	} else if isKnown {
-		one.NoteWrite(at, now)
+		one.NoteWrite(u.growth.LastWrite(t.Name, at), now)
 	}
 	one.Idle = one.Idle.Truncate(one.IdleUnit())
 	return one

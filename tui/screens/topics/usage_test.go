@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"kdrill/admin"
+	"kdrill/admin/columns"
 	"kdrill/tui/contract"
-	"kdrill/tui/shared/columns"
 	"kdrill/tui/testkit/uitest"
 )
 

@@ -6,6 +6,7 @@ import (
 	"kdrill/admin"
 	"kdrill/admin/failure"
 	"kdrill/internal/document"
+	"kdrill/themes"
 	"kdrill/tui/widgets/ui"
 )
 
@@ -32,7 +33,7 @@ func ReportChart(f failure.Failure, events []admin.Event, until time.Time) (line
 	for _, line := range chart.Lines(document.ChartWidth, maxLines) {
 		var spans []document.Span
 		for _, span := range line {
-			spans = append(spans, document.Span{Text: span.Text, Width: ui.Width(span.Text), Tone: document.Tone(span.Role.String())})
+			spans = append(spans, document.Span{Text: span.Text, Width: ui.Width(span.Text), Tone: document.Tone(themes.NameOf(span.Role))})
 		}
 		lines = append(lines, spans)
 	}

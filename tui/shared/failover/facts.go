@@ -34,7 +34,7 @@ type Facts struct {
 	Loss impact.Loss
 	// Failing counts the user's partitions in each state, the most first, if they decide the health of the cluster. FailingTopic is set if
 	// one topic has them all.
-	Failing      []Count
+	Failing      []health.Count
 	FailingTopic string
 	Waiting      []Waiting
 	// Meaning is what the state of the cluster means for its clients, and Danger whether acknowledged records can be lost.
@@ -42,12 +42,6 @@ type Facts struct {
 
 	view  View
 	spans failure.Spans // of the story at the moment
-}
-
-// Count is a number of partitions in one state.
-type Count struct {
-	State      admin.Condition
-	Partitions int
 }
 
 // Waiting is a client that cannot write, or cannot read.
@@ -169,10 +163,10 @@ func (f *Facts) countFailing() {
 	}
 	for _, state := range admin.Conditions {
 		if counts[state] > 0 {
-			f.Failing = append(f.Failing, Count{state, counts[state]})
+			f.Failing = append(f.Failing, health.Count{State: state, Partitions: counts[state]})
 		}
 	}
-	slices.SortStableFunc(f.Failing, func(a, b Count) int { return b.Partitions - a.Partitions })
+	slices.SortStableFunc(f.Failing, func(a, b health.Count) int { return b.Partitions - a.Partitions })
 }
 
 // HasFaults reports whether any fault is shown, open or not.
@@ -245,16 +239,13 @@ func hits(f *failure.Fault, topic string, p *admin.Partition) bool {
 }
 
 // FailingTopics returns the worst state of each topic with partitions that fail now, also in an ordinary failover.
-func (f *Facts) FailingTopics() map[string]Count { return FailingTopics(f.view.Troubles) }
-
-// FailingTopics is [Facts.FailingTopics] for a single reading.
-func FailingTopics(troubles health.Troubles) map[string]Count {
-	all := map[string]Count{}
-	for _, t := range troubles {
+func (f *Facts) FailingTopics() map[string]health.Count {
+	all := map[string]health.Count{}
+	for _, t := range f.view.Troubles {
 		for i := 0; t.Condition.Fails() && i < len(t.Partitions); i++ {
 			topic := t.Partitions[i].Topic
 			if known := all[topic]; known.Partitions == 0 || known.State == t.Condition {
-				all[topic] = Count{t.Condition, known.Partitions + 1}
+				all[topic] = health.Count{State: t.Condition, Partitions: known.Partitions + 1}
 			}
 		}
 	}

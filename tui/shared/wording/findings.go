@@ -2,7 +2,6 @@ package wording
 
 import (
 	"strings"
-	"time"
 
 	"kdrill/admin"
 	"kdrill/themes"
@@ -19,13 +18,4 @@ func FindingKind(f *admin.Finding) ui.Cell {
 		return ui.Cell{Text: strings.ToUpper(kind), Role: themes.Bad}
 	}
 	return ui.Cell{Text: kind, Role: themes.Warn}
-}
-
-// Delay returns a cell with a lag in time.
-func Delay(d time.Duration) ui.Cell {
-	c := ui.Cell{Text: admin.DelayWords(d), Role: themes.Dim, Order: d.Seconds()}
-	if d >= admin.TrendOver {
-		c.Role = themes.Text
-	}
-	return c
 }

@@ -50,7 +50,7 @@ func ReaderColumns() []ui.Column {
 		{Title: "members", Kind: tabular.Figure, Priority: 4},
 		{Title: "lag", Kind: tabular.Figure, Min: 7},
 		{Title: "trend", Kind: tabular.Verdict, Min: len("no traffic")},
-		{Title: "read rate", Kind: tabular.Figure, Priority: 1},
+		{Title: "read rate", Aliases: "rate", Kind: tabular.Figure, Priority: 1},
 	}
 }
 

@@ -126,7 +126,7 @@ func legend(theme themes.Theme) map[string]string {
 		for i := len(all) - 1; i >= 0; i-- { // the first of equal styles has the name
 			cell := uv.NewScreenBuffer(1, 1)
 			uv.NewStyledString(s.theme.Paint(all[i], "x")).Draw(cell, cell.Bounds())
-			meaning[cell.CellAt(0, 0).Style.String()] = s.letters[i:i+1] + " " + all[i].String() + s.name
+			meaning[cell.CellAt(0, 0).Style.String()] = s.letters[i:i+1] + " " + themes.NameOf(all[i]) + s.name
 		}
 	}
 	return meaning

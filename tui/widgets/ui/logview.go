@@ -16,7 +16,7 @@ type LogView struct {
 
 	lines  []string
 	shown  []int // indices of the lines that match the filter
-	filter Filter
+	filter lineFilter
 	at     int // in shown: the line at the bottom while not following
 	page   int
 	sought soughtTime
@@ -33,7 +33,7 @@ func (v *LogView) Append(lines ...string) {
 	for _, line := range lines {
 		v.sought.examine(line, len(v.lines))
 		v.lines = append(v.lines, line)
-		if v.filter.Match(line) {
+		if v.filter.match(line) {
 			v.shown = append(v.shown, len(v.lines)-1)
 		}
 	}
@@ -51,7 +51,7 @@ func (v *LogView) Append(lines ...string) {
 func (v *LogView) refilter() {
 	v.shown = v.shown[:0]
 	for i, line := range v.lines {
-		if v.filter.Match(line) {
+		if v.filter.match(line) {
 			v.shown = append(v.shown, i)
 		}
 	}
@@ -73,11 +73,11 @@ func (v *LogView) settle() {
 func (v *LogView) SetPage(rows int) { v.page = rows }
 
 // Filter returns the current filter.
-func (v *LogView) Filter() string { return v.filter.String() }
+func (v *LogView) Filter() string { return v.filter.text }
 
 // SetFilter shows only lines that match.
 func (v *LogView) SetFilter(text string) {
-	v.filter = ParseFilter(text)
+	v.filter = parseLineFilter(text)
 	v.refilter()
 	v.settle()
 }
@@ -153,7 +153,7 @@ func followHint(follows bool) string {
 func (v *LogView) View(f Area) string {
 	if len(v.shown) == 0 {
 		if len(v.lines) > 0 {
-			return Note(f, themes.Dim, "No line matches "+v.filter.String()+".")
+			return Note(f, themes.Dim, "No line matches "+v.filter.text+".")
 		}
 		return Note(f, themes.Dim, "The log is empty so far.")
 	}

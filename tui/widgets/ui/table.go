@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"kdrill/internal/human"
+	"kdrill/internal/query"
 	"kdrill/internal/tabular"
 	"kdrill/themes"
 )
@@ -15,19 +16,8 @@ import (
 // Column is one column of a [Table].
 type Column = tabular.Column
 
-// Cell is one value.
-type Cell struct {
-	Text string
-	Role themes.Role
-	// IsLowerLimit marks a figure that may be greater than its Order.
-	IsLowerLimit bool
-	// IsAbsent marks a figure that the row does not have. Its Order only sorts, and no comparison matches it.
-	IsAbsent bool
-	// Count is the value for filters in a column of the unit [tabular.Rank].
-	Count int32
-	// Order sorts numbers; cells with the same Order are sorted by Text. In a figure, it is the value in the unit of its column.
-	Order float64
-}
+// Cell is one value of a [Table].
+type Cell = tabular.Cell
 
 // Row is one row. The selection follows its ID.
 type Row struct {
@@ -76,9 +66,9 @@ type Table struct {
 	Blurred bool // the cursor is in another table of the screen
 	// Cells lets the cursor also move sideways, nil for whole rows.
 	Cells CellCursor
-	// NameColumn names the row: the anchors of a filter refer to it.
+	// NameColumn names the row: a word of a filter matches it, even if it is a figure.
 	NameColumn int
-	// Related reports whether the text of a filter selects a row that does not show it. It may be nil.
+	// Related reports whether a word of a filter selects a row that does not show it. It may be nil.
 	Related func(id, text string) bool
 	// OnSort follows a key that chooses the order, for a column that is only filled on demand. It may be nil.
 	OnSort func() []Request
@@ -95,10 +85,11 @@ type Table struct {
 	descending bool
 	places     Places // of the previous rows, while new ones are sorted by a figure
 	pending    string // the restored order of a table that has no columns yet
-	filter     Filter
-	query      query
-	matches    []match         // of each row, nil until they are needed
-	unknown    int             // rows that lack a figure for the filter
+	filter     string
+	query      query.Query
+	problem    error           // why the filter is searched as text
+	matches    []query.Result  // of each row, nil until they are needed
+	unknown    int             // rows that lack a value for the filter
 	names      *NameList       // of all rows, nil until it is needed
 	marked     map[string]bool // by ID
 	changed    map[cellKey]change
@@ -293,11 +284,11 @@ func (t *Table) Marked() int { return len(t.marked) }
 
 // HiddenMarks returns the IDs of the marked rows that the filter hides.
 func (t *Table) HiddenMarks() (ids []string) {
-	if len(t.marked) == 0 || !t.filter.Active() {
+	if len(t.marked) == 0 || t.query.IsEmpty() {
 		return nil
 	}
 	for i, r := range t.rows {
-		if t.marked[r.ID] && t.matches[i] != isMatch {
+		if t.marked[r.ID] && t.matches[i] != query.True {
 			ids = append(ids, r.ID)
 		}
 	}
@@ -376,11 +367,11 @@ func (t *Table) InView() []string {
 func (t *Table) Sorted() bool { return t.sort >= 0 }
 
 // Filter returns the current filter.
-func (t *Table) Filter() string { return t.filter.String() }
+func (t *Table) Filter() string { return t.filter }
 
-// SetFilter shows only rows that match. Beside its text, a filter may compare figures: orders rate>10.
+// SetFilter shows only the rows that match a filter of package query, such as: orders rate>10.
 func (t *Table) SetFilter(text string) {
-	t.filter, t.query, t.matches, t.needed = ParseFilter(text), query{}, nil, nil
+	t.filter, t.matches, t.needed = text, nil, nil
 	t.arrange()
 	if text != "" {
 		t.Select(text) // retention.ms, and not delete.retention.ms
@@ -400,15 +391,15 @@ func (t *Table) Counts() (shown, all int) { return len(t.shown), len(t.rows) }
 func (t *Table) Heading(name string) Line {
 	shown, all := t.Counts()
 	line := Styled(themes.Strong, name)
-	if !t.filter.Active() {
+	if t.query.IsEmpty() {
 		return t.headMarks(line.Dim("[" + human.Count(int64(all)) + "]"))
 	}
-	line = line.Add(themes.Accent, "(/"+t.filter.String()+")").Dim("[" + human.Count(int64(shown)) + " of " + human.Count(int64(all)) + "]")
+	line = line.Add(themes.Accent, "(/"+t.filter+")").Dim("[" + human.Count(int64(shown)) + " of " + human.Count(int64(all)) + "]")
 	if t.unknown > 0 {
 		line = line.Add(themes.Warn, "  "+human.Count(int64(t.unknown))+" unknown")
 	}
-	if problem := t.query.text.Problem(); problem != "" {
-		line = line.Add(themes.Warn, "  "+problem)
+	if t.problem != nil {
+		line = line.Add(themes.Warn, "  searching for this text")
 	}
 	return t.headMarks(line)
 }

@@ -13,9 +13,9 @@ func tableOfFigures() *Table {
 	table := NewTable(
 		Column{Title: "topic", Kind: tabular.Name},
 		Column{Title: "lag", Kind: tabular.Figure},
-		Column{Title: "replica size", Kind: tabular.Figure, Unit: tabular.Bytes},
-		Column{Title: "inactive for", Kind: tabular.Figure, Unit: tabular.Seconds},
-		Column{Title: "disk used", Kind: tabular.Figure, Unit: tabular.Share, Priority: 1},
+		Column{Title: "replica size", Aliases: "size", Kind: tabular.Figure, Unit: tabular.Bytes},
+		Column{Title: "inactive for", Aliases: "inactive", Kind: tabular.Figure, Unit: tabular.Seconds},
+		Column{Title: "disk used", Aliases: "disk", Kind: tabular.Figure, Unit: tabular.Share, Priority: 1},
 		Column{Title: "note"},
 	)
 	const day = 86400
@@ -52,14 +52,20 @@ func TestAFilterComparesFigures(t *testing.T) {
 		{"!dlq size>0", "orders clicks", ""},
 		{"-f odq size>0", "orders.dlq", ""},
 
-		{"acks=1", "orders", ""},
-		{"lag=77", "orders.dlq", ""},
-		{`lag=\d+`, "orders.dlq", ""},
-		{"(?P<name>clicks)", "clicks", ""},
+		{"!dlq !clicks", "orders", ""},
+		{"clicks or lag>0", "orders clicks", ""},
+		{"note=*seen", "orders.dlq", ""},
+		{"orders !", "orders orders.dlq", ""},
+
+		{"acks=1", "orders", "searching for this text"},
+		{"lag=77", "", "1 unknown"},
+		{`"lag=77"`, "orders.dlq", ""},
+		{`lag\=\d+`, "orders.dlq", ""},
+		{"500", "", ""},
 		{"lag>0 size>0", "orders", "1 unknown"},
 		{"lag>0 size>9", "orders", ""},
 		{"lag>0 clicks", "", "1 unknown"},
-		{"orders(", "", "not a regular expression: searching for this text"},
+		{"orders(", "", "searching for this text"},
 	} {
 		table := tableOfFigures()
 		table.SetFilter(test.filter)
@@ -73,12 +79,12 @@ func TestAFilterComparesFigures(t *testing.T) {
 
 func TestAWrongComparisonIsExplained(t *testing.T) {
 	for filter, want := range map[string]string{
-		"lagg>0":     "this list has lag, replica size, inactive for and disk used",
+		"lagg>0":     "this list has topic, lag, replica size, inactive for, disk used and note",
 		"size>big":   `"big" is not a size`,
 		"inactive>7": `"7" is not a duration`,
 		"lag>1,5":    `"1,5" is not a number`,
 		"lag>9k":     "unknown in 1 row",
-		"note>1":     `There is no figure "note"`,
+		"note>1":     "Note is a text",
 	} {
 		table := tableOfFigures()
 		table.SetFilter(filter)
@@ -153,17 +159,6 @@ func TestAnEmptyCellBesideFiguresIsNotUnknown(t *testing.T) {
 	}
 }
 
-func TestAWordOfTwoTitlesNamesNoFigure(t *testing.T) {
-	for filter, want := range map[string]int{"bytes>0": 0, "out>0": 1} {
-		table := NewTable(Column{Title: "bytes in", Kind: tabular.Figure}, Column{Title: "bytes out", Kind: tabular.Figure})
-		table.SetRows([]Row{{ID: "orders", Cells: []Cell{{Text: "5", Order: 5}, {Text: "7", Order: 7}}}}, time.Time{}, 10)
-		table.SetFilter(filter)
-		if got := slices.Collect(table.Shown()); len(got) != want {
-			t.Errorf("%s shows %q, want %d rows", filter, got, want)
-		}
-	}
-}
-
 func TestAFilterKeepsTheColumnThatItCompares(t *testing.T) {
 	for filter, want := range map[string]bool{"orders": true, "disk>80%": false} {
 		table := tableOfFigures()
@@ -203,9 +198,9 @@ func TestMarksBehindAFilterAreNamed(t *testing.T) {
 	}
 }
 
-func TestATextFilterKeepsItsSpaces(t *testing.T) {
+func TestATextInQuotesKeepsItsSpaces(t *testing.T) {
 	table, _ := tableOf("a b", "a  b")
-	table.SetFilter("a  b")
+	table.SetFilter(`"a  b"`)
 	if got := slices.Collect(table.Shown()); !slices.Equal(got, []string{"a  b"}) {
 		t.Errorf("it shows %q", got)
 	}

@@ -56,12 +56,13 @@ func (t *Table) asDocument() *document.Table {
 func (t *Table) valuesOf(cells []Cell, texts []string) []any {
 	values := make([]any, len(texts))
 	for i, cell := range cells {
-		number, has := t.figure(i, &cell)
+		cell.IsUnknown = cell.IsUnknown || t.isUnread(i, &cell)
+		number, has := t.Columns[i].Figure(&cell)
 		lacksNumber := number == 0 && cell.Text != "" && cell.Text != human.Unknown && !meansZero(t.Columns[i].Unit, &cell)
 		switch {
-		case t.Columns[i].Kind != tabular.Figure, has == noMatch, number >= math.MaxInt64, lacksNumber:
+		case t.Columns[i].Kind != tabular.Figure, has == tabular.Absent, number >= math.MaxInt64, lacksNumber:
 			values[i] = texts[i]
-		case has == unknownMatch:
+		case has == tabular.Unknown:
 		case cell.IsLowerLimit:
 			values[i] = strconv.FormatFloat(number, 'f', -1, 64) + "+"
 		default:

@@ -9,8 +9,8 @@ import (
 	"kdrill/admin"
 	"kdrill/admin/listing"
 	"kdrill/internal/human"
+	"kdrill/internal/tabular"
 	"kdrill/themes"
-	"kdrill/tui/widgets/ui"
 )
 
 // Use is what is known about the writers and readers of a topic. The zero value has empty cells.
@@ -19,6 +19,7 @@ type Use struct {
 	IsWhole               bool          // all groups are known
 	HasRecords, IsWritten bool          // IsWritten: records arrive now
 	Idle                  time.Duration // since the last write
+	IsOfService           bool          // by its name, it holds the state of a service, which reads it without a group
 	admin.TopicLag
 }
 
@@ -54,36 +55,38 @@ func (u Use) IdleUnit() time.Duration {
 }
 
 // WriteCell returns the age of the last write.
-func (u Use) WriteCell() ui.Cell {
+func (u Use) WriteCell() tabular.Cell {
 	switch {
 	case !u.IsShown:
-		return ui.Cell{}
+		return tabular.Cell{}
 	case !u.IsWriteKnown:
 		return unknown
 	case !u.HasRecords: // it may have been created or emptied a moment ago, and Kafka reports neither time
-		return ui.Cell{Text: "none", Role: themes.Dim, Order: math.MaxFloat64, IsAbsent: true}
+		return tabular.Cell{Text: "none", Role: themes.Dim, Order: math.MaxFloat64, IsIncomparable: true}
 	case u.IsWritten:
-		return ui.Cell{Text: "now", Order: u.Idle.Seconds()}
+		return tabular.Cell{Text: "now", Order: u.Idle.Seconds()}
 	case u.Idle < time.Minute:
-		return ui.Cell{Text: "<1m ago", Role: themes.Dim, Order: max(1, u.Idle.Seconds())}
+		return tabular.Cell{Text: "<1m ago", Role: themes.Dim, Order: max(1, u.Idle.Seconds())}
 	}
 	unit := u.IdleUnit()
 	text := strconv.Itoa(int(u.Idle/unit)) + map[time.Duration]string{day: "d", time.Hour: "h", time.Minute: "m"}[unit] + " ago"
-	return ui.Cell{Text: text, Role: themes.Dim, Order: u.Idle.Seconds()}
+	return tabular.Cell{Text: text, Role: themes.Dim, Order: u.Idle.Seconds()}
 }
 
 // ReadersCell returns the groups. Topics with equal ones are in the order of their last write, and those with unknown ones come last.
-func (u Use) ReadersCell() ui.Cell {
+func (u Use) ReadersCell() tabular.Cell {
 	if u.IsWriteKnown && !u.HasRecords {
 		u.Idle = never
 	}
 	order := float64(u.Running)*1e4 + float64(u.Groups) + (1-u.Idle.Seconds()/never.Seconds())/2
-	read := ui.Cell{Text: human.Plural(u.Groups, "group"), Order: order, Count: int32(u.Groups), IsLowerLimit: !u.IsWhole}
+	read := tabular.Cell{Text: human.Plural(u.Groups, "group"), Order: order, Count: int32(u.Groups), IsLowerLimit: !u.IsWhole}
 	switch {
 	case !u.IsShown:
-		return ui.Cell{}
+		return tabular.Cell{}
+	case u.Groups == 0 && u.IsOfService:
+		read.Text, read.Role, read.Order, read.Count = "a service", themes.Dim, order+1, 1
 	case u.Groups == 0 && !u.IsWhole:
-		read = ui.Cell{Text: human.Unknown, Role: themes.Faint, Order: 1e12}
+		read = tabular.Cell{Text: human.Unknown, Role: themes.Faint, Order: 1e12}
 	case u.Groups == 0:
 		read.Text, read.Role = "none", themes.Dim
 	case u.Running == 0 && u.Unknown > 0:
@@ -95,18 +98,18 @@ func (u Use) ReadersCell() ui.Cell {
 }
 
 // LagCell returns the lag of the slowest running reader. Without one, it marks the lag of the slowest group. It may be a lower limit.
-func (u Use) LagCell() ui.Cell {
+func (u Use) LagCell() tabular.Cell {
 	isExact := u.IsWhole && !u.IsPartial
 	switch {
 	case !u.IsShown:
-		return ui.Cell{}
+		return tabular.Cell{}
 	case u.Groups == 0 && isExact:
-		return ui.Cell{Text: "-", Role: themes.Faint, Order: -1}
+		return tabular.Cell{Text: "-", Role: themes.Faint, Order: -1}
 	case u.Lag <= 0 && !isExact:
 		return unknown
 	}
 
-	cell := ui.Cell{Text: human.AtLeast(u.Lag, isExact), Order: float64(u.Lag), IsLowerLimit: !isExact}
+	cell := tabular.Cell{Text: human.AtLeast(u.Lag, isExact), Order: float64(u.Lag), IsLowerLimit: !isExact}
 	switch {
 	case u.Running > 0, u.Lag == 0:
 	case u.Unknown > 0:

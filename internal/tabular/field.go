@@ -1,4 +1,4 @@
-package ui
+package tabular
 
 // Field declares a column once, for the console, the shell and saved lists. The Order of a figure's cell is its value, in its unit.
 type Field[T any] struct {
@@ -29,6 +29,3 @@ func (all Fields[T]) Cells(row *T) []Cell {
 	}
 	return cells
 }
-
-// NewTable returns a table with these columns.
-func (all Fields[T]) NewTable() Table { return NewTable(all.Columns()...) }
