@@ -255,8 +255,17 @@ func TestOffsetsAreSavedAndRestored(t *testing.T) {
 		"other,orders,0,1":       {Command: "billing", Fails: "saved.csv has no offsets of group billing"},
 		"orders,0,1\norders,0,3": {Command: "billing", Fails: "saved.csv:2: an earlier row"},
 		"orders,0,1\norders,1,3": {Command: "billing", Fails: "orders/1"},
-		"orders,0,-1":            {Command: "billing", Fails: "saved.csv:1: write TOPIC"},
-		"orders,0,1.2E+07":       {Command: "billing", Fails: "saved.csv:1: write TOPIC"},
+		"orders,0,-1":            {Command: "billing", Fails: `saved.csv:1: "-1" is no offset`},
+		"orders,0,1.2E+07":       {Command: "billing", Fails: `saved.csv:1: "1.2E+07" is no offset`},
+
+		"billing\torders\t0\t3\t\n":            {Command: "billing", Want: "billing orders/0 2 3"},
+		"a,orders,0,1\n billing ,orders,0,3":   {Command: "billing", Want: "billing orders/0 2 3"},
+		"\"billing \",orders,0,3":              {Command: "billing", Fails: `rows of the group "billing "`},
+		"billing,orders,0,3,checked":           {Command: "billing", Fails: "the row has 5 columns"},
+		"orders 0 3":                           {Command: "billing", Fails: "commas, semicolons or tabs"},
+		"billing,gone,0,1\nbilling,orders,0,3": {Command: "billing", Fails: "--if-exists skips"},
+		"billing,gone,0,1\nbilling,orders,0,4": {Command: "billing --if-exists", Want: "there is no topic gone\nbilling orders/0 2 4"},
+		"billing,gone,0,1":                     {Command: "billing --if-exists", Want: "Nothing to change"},
 	} {
 		testkit.WriteFile(t, ".", "saved.csv", text)
 		call.Command = "group reset --from-file saved.csv " + call.Command

@@ -23,6 +23,9 @@ type Interest struct {
 	// Readers lets observe.Once read the commits of groups, if their members do not show their [admin.ReaderState].
 	Readers bool
 
+	// CoordinatorWait is how long observe.Once waits for coordinators that load their groups. It always waits for a moment.
+	CoordinatorWait time.Duration
+
 	Past string // the recent writes of one topic, into Snapshot.TopicPasts; only observers with findings use it
 
 	FailureDetails bool // observe.Examine also reads the pauses of groups around each of Snapshot.Failures

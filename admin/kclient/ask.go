@@ -381,6 +381,17 @@ type unansweredError struct {
 func (e *unansweredError) Unwrap() error { return e.err }
 func (e *unansweredError) Error() string { return e.addr + " " + e.reason() }
 
+// isCut reports whether the other end has accepted a connection, and closed it without an answer. A refused login is another error.
+func isCut(err error) bool {
+	e, isUnanswered := errors.AsType[*unansweredError](err)
+	if !isUnanswered {
+		return false
+	}
+	_, isAtOnce := errors.AsType[*kgo.ErrFirstReadEOF](e.err)
+	isClosed := errors.Is(e.err, io.EOF) || errors.Is(e.err, io.ErrUnexpectedEOF)
+	return isAtOnce || isClosed || errors.Is(e.err, syscall.ECONNRESET) || errors.Is(e.err, syscall.EPIPE)
+}
+
 // TimedOut reports whether an error is a timeout. The broker may still carry out the request.
 func TimedOut(err error) bool {
 	netErr, isNet := errors.AsType[net.Error](err)

@@ -116,6 +116,9 @@ func Dial(ctx context.Context, cfg Config) (*Client, error) {
 		topics = append(topics, cfg.Topic)
 	}
 	first, err := c.metadata(ctx, topics)
+	if isCut(err) { // a load balancer or a tunnel may drop one connection, and there may be no other address to ask
+		first, err = c.metadata(ctx, topics)
+	}
 	if err != nil {
 		c.Close()
 		if cfg.Explain != nil && ctx.Err() == nil {

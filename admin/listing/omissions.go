@@ -84,6 +84,15 @@ func OmittedTopics(s *admin.Snapshot) []Omission {
 	return []Omission{{Subject: HiddenTopics, Reason: reason, IsInJudgement: s.MayHide(admin.HiddenGroups)}}
 }
 
+// OmittedOffsets returns an omission if access rules may hide topics. Kafka then leaves them out of a group's offsets, without an error.
+func OmittedOffsets(s *admin.Snapshot) []Omission {
+	if !s.MayHide(admin.HiddenTopics) {
+		return nil
+	}
+	const reason = "offsets and lag may be missing: Kafka leaves out the topics that you are not allowed to describe"
+	return []Omission{{Subject: HiddenTopics, Reason: reason}}
+}
+
 // OmittedConfigs returns why the configs of topics are unknown.
 func OmittedConfigs(s *admin.Snapshot) []Omission {
 	return unreadOmissions(s, Configs, admin.UnreadMinISR, "configs")

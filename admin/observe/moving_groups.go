@@ -21,8 +21,9 @@ var errGroupsMove = errors.New("some of its groups are moving to another coordin
 
 // groupProbes has those names.
 type groupProbes struct {
-	byBroker map[int32][]string
-	hasMoved atomic.Bool
+	byBroker  map[int32][]string
+	hasMoved  atomic.Bool
+	isLoading atomic.Bool // a broker has refused its list for that reason
 }
 
 // probesOf returns no names if the user may not see the topic, or if the cluster maps groups to partitions in its own way.

@@ -29,7 +29,7 @@ func once(ctx context.Context, c *kclient.Client, interest interests.Interest, m
 	awaitMode := readModeEarly(ctx, c)
 	var isRestricted bool
 	awaitRights := readEarly(func(post func(func(*world))) { isRestricted = interest.Only == nil && readRights(ctx, c, post) })
-	look, resp, err := beginLook(ctx, c, interest, movingRetries)
+	look, resp, err := beginLook(ctx, c, interest, max(movingRetries, int(interest.CoordinatorWait/movingPause)))
 	if err != nil {
 		return nil, err
 	}
@@ -214,7 +214,8 @@ func beginLook(ctx context.Context, c *kclient.Client, interest interests.Intere
 	if comparing.Wait(); unconfirmed.Err() != nil {
 		look, probes = lookAtGroups(ctx, c, interest, resp, cutOff, begun)
 	}
-	if probes.hasMoved.Load() && retries > 0 && sleep.For(ctx, movingPause) == nil {
+	isMoving := probes.hasMoved.Load() || (interest.CoordinatorWait > 0 && probes.isLoading.Load())
+	if isMoving && retries > 0 && sleep.For(ctx, movingPause) == nil {
 		return beginLook(ctx, c, interest, retries-1)
 	}
 	look.seekNamedGroup(ctx, c, interest.Group)

@@ -403,6 +403,9 @@ func (r round) askGroups(ctx context.Context, c *kclient.Client) (func(*world), 
 	var resp kmsg.Response
 	err := kclient.InOrder(ctx, r.probe(c), func(ctx context.Context) (err error) {
 		resp, err = listGroups(ctx, c, r.addr)
+		if r.probes != nil && errors.Is(err, kerr.CoordinatorLoadInProgress) {
+			r.probes.isLoading.Store(true)
+		}
 		return err
 	})
 	if err != nil {

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 
 	"kdrill/admin"
 	"kdrill/admin/interests"
@@ -91,22 +92,22 @@ func (o ResetOffsets) Line() shell.Line {
 	return line
 }
 
+// coordinatorWait is how long a reset waits for coordinators that load their groups. The first reset on a new cluster makes Kafka create
+// __consumer_offsets, and a busy broker needs several seconds for its 50 partitions.
+const coordinatorWait = 30 * time.Second
+
 // Interest implements Interested.
 func (o ResetOffsets) Interest() interests.Interest {
 	i := interestIn(o.Groups)
 	if o.To.Option == ToGroup {
 		i = interestIn(append([]string{o.To.Value}, o.Groups...))
 	}
-	i.Since = o.To.at
+	i.Since, i.CoordinatorWait = o.To.at, coordinatorWait
 	for _, p := range o.Only {
 		i.Offsets = append(i.Offsets, p.Topic)
 	}
-	for _, group := range o.Groups {
-		for at := range o.To.saved[group] {
-			if len(o.Only) == 0 && !slices.Contains(i.Offsets, at.Topic) {
-				i.Offsets = append(i.Offsets, at.Topic)
-			}
-		}
+	if len(o.Only) == 0 {
+		i.Offsets = append(i.Offsets, o.To.saved.Topics(o.Groups)...)
 	}
 	return i
 }
@@ -114,7 +115,7 @@ func (o ResetOffsets) Interest() interests.Interest {
 // move is a partition with a new offset for the group.
 type move struct {
 	admin.TopicPartition
-	from, to int64 // from is -1 if no offset was committed
+	from, to int64 // either one may be [noOffset]
 	start    int64
 
 	isContested bool // a consumer keeps committing, so from is no part of a confirmation
@@ -157,7 +158,7 @@ func (o ResetOffsets) Plan(s *admin.Snapshot) (plan Plan, err error) {
 	plan.note(describeNewGroups(created))
 	plan.alert(aboutConsumers...)
 	plan.alertOf(aboutSource)
-	plan.alert(warnOfStreamsReplay(s, planned))
+	plan.alert(warnOfStreamsReplay(s, planned), o.warnOfFuture(s, planned), o.warnOfHidden(s))
 	plan.subjects = o.tabulate(planned)
 	plan.basis.facts = append(plan.basis.facts, plan.Cost())
 	plan.basis.whenBusy = "If retention deletes these offsets meanwhile, the group gets the oldest ones that remain."
@@ -214,6 +215,9 @@ func (o ResetOffsets) describe(m move) Change {
 	c := Change{What: m.String(), Before: "none", After: human.Count(m.to), Effect: effect(m)}
 	if m.from >= 0 {
 		c.Before = human.Count(m.from)
+	}
+	if m.to == noOffset {
+		c.After = "none"
 	}
 	if wanted := o.wantedOffset(m); o.To.Option != ShiftBy && m.to != wanted {
 		c.Effect = strings.TrimPrefix(c.Effect+", there is no offset "+human.Count(wanted), ", ")
@@ -296,7 +300,7 @@ func updateMoves(s *admin.Snapshot, committed map[admin.TopicPartition]int64, pl
 func countJumps(moves ...move) (skips, repeats int64) {
 	for _, m := range moves {
 		switch from := max(m.from, m.start); {
-		case m.from < 0:
+		case m.from == noOffset, m.to == noOffset: // auto.offset.reset decides
 		case m.to > from:
 			skips += m.to - from
 		case m.to < m.from:
@@ -332,7 +336,23 @@ func (o ResetOffsets) findGroup(s *admin.Snapshot, name string) (*admin.Group, e
 	if mayBeNew && errors.Is(err, errNoSuchGroup) {
 		return nil, nil
 	}
+	if err == nil && o.To.saved.of(name).isShare && g.Type != admin.Share {
+		const text = "%s is a share group in %s, but a %s group in this cluster, which share consumers cannot join: delete that group first"
+		return nil, fmt.Errorf(text, name, o.To.Value, g.Type)
+	}
 	return g, err
+}
+
+// isShare reports whether a group is a share group, or becomes one because its offsets come from one.
+func (o ResetOffsets) isShare(s *admin.Snapshot, name string) bool {
+	g, exists := s.Group(name)
+	if !exists && o.To.Option == ToGroup {
+		g, exists = s.Group(o.To.Value)
+	}
+	if exists {
+		return g.Type == admin.Share
+	}
+	return o.To.saved.of(name).isShare
 }
 
 // targets returns the new offsets by topic and partition, also those that stay the same.
@@ -386,7 +406,7 @@ func (o ResetOffsets) places(s *admin.Snapshot, group string, own []admin.TopicP
 	case o.To.Option == ToGroup && o.To.Value == group:
 		return nil, fmt.Errorf("group %s cannot take its own offsets: name another group with --to-group", group)
 	case o.To.Option == ToGroup, o.To.Option == FromFile:
-		return o.To.sourcePlaces(group, o.Only)
+		return o.To.sourcePlaces(s, group, o.Only)
 	case len(named) > 0:
 		return named, nil
 	case len(own) == 0:

@@ -11,6 +11,7 @@ import (
 
 	"kdrill/admin"
 	"kdrill/admin/kclient"
+	"kdrill/admin/observe/groupoffsets"
 	"kdrill/internal/human"
 )
 
@@ -19,7 +20,7 @@ type OffsetChange struct {
 	Group string `json:"group"`
 	admin.TopicPartition
 	Old int64 `json:"old"` // -1 for none
-	New int64 `json:"new"`
+	New int64 `json:"new"` // -1 for none
 }
 
 // Do implements Operation.
@@ -53,11 +54,19 @@ func (o ResetOffsets) Reset(ctx context.Context, c *kclient.Client) (done string
 		return "", changes, err
 	}
 	if len(leftOut) > 0 {
-		const text = "the reset has changed %s, but leaves out %s: group %s has no offset there"
-		names := human.Some(slices.Compact(slices.Sorted(slices.Values(leftOut))), 3)
-		return "", changes, Unfinished(fmt.Sprintf(text, human.Plural(len(changes), "offset"), names, o.To.Value))
+		return "", changes, o.explainLeftOut(len(changes), leftOut)
 	}
 	return sentences(o.describeResult(len(changes)), describeNewGroups(created)), changes, nil
+}
+
+func (o ResetOffsets) explainLeftOut(changed int, leftOut []string) error {
+	why := "group " + o.To.Value + " has no offset there"
+	if o.To.Option == FromFile {
+		why = o.To.Value + " has no row for that part: if it had no offset, remove it with kdrill group delete-offsets; " +
+			"to restore only some partitions, name them with --topic"
+	}
+	names := human.Some(slices.Compact(slices.Sorted(slices.Values(leftOut))), 3)
+	return Unfinished(fmt.Sprintf("the reset has changed %s, but leaves out %s: %s", human.Plural(changed, "offset"), names, why))
 }
 
 func (o ResetOffsets) describeResult(moved int) string {
@@ -79,28 +88,129 @@ func (o ResetOffsets) reset(ctx context.Context, c *kclient.Client, s *admin.Sna
 	if err != nil || len(moves) == 0 {
 		return nil, err
 	}
-	req := commit(group, moves)
-	if g, exists := s.Group(group); !exists {
+
+	g, exists := s.Group(group)
+	if !exists {
 		if err := checkNoOffsets(ctx, c, group); err != nil {
 			return nil, err
 		}
-	} else if g.Type == admin.Share {
-		req = alterShare(group, moves)
-	}
-	c.NoteReset(ctx, group)
-	if resp, err := c.AtGroup(ctx, group, req); err != nil {
-		accepted := acceptedIn(resp)
-		moves = slices.DeleteFunc(moves, func(m move) bool { return !slices.Contains(accepted, m.String()) })
-		if len(accepted) > 0 {
-			return moves, fmt.Errorf("reset group %s: %w (%s reset)", group, joined(err), human.And(accepted))
+		g = &admin.Group{ID: group}
+		if o.isShare(s, group) {
+			g.Type = admin.Share
 		}
-		return nil, fmt.Errorf("reset group %s: %w", group, joined(err))
+	}
+	if moves, err = sendMoves(ctx, c, g, moves); err != nil {
+		return moves, fmt.Errorf("reset group %s: %w", group, err)
+	}
+	return moves, nil
+}
+
+// sendMoves returns the moves that it has made, also after an error.
+func sendMoves(ctx context.Context, c *kclient.Client, g *admin.Group, moves []move) ([]move, error) {
+	c.NoteReset(ctx, g.ID)
+	if g.Type == admin.Share {
+		return resetShare(ctx, c, g, moves)
+	}
+	return resetConsumers(ctx, c, g, moves)
+}
+
+// removalsIn returns the moves that remove an offset.
+func removalsIn(moves []move) []move {
+	return slices.DeleteFunc(slices.Clone(moves), func(m move) bool { return m.stays() || m.to != noOffset })
+}
+
+func withoutRemovals(moves []move) []move {
+	return slices.DeleteFunc(slices.Clone(moves), func(m move) bool { return m.to == noOffset })
+}
+
+// resetConsumers removes offsets first. A login that may commit may still lack that permission, and then nothing has changed.
+func resetConsumers(ctx context.Context, c *kclient.Client, g *admin.Group, moves []move) ([]move, error) {
+	removals, commits := removalsIn(moves), withoutRemovals(moves)
+	metadata, err := readCommitMetadata(ctx, c, g)
+	if err != nil {
+		return nil, err
+	}
+	if err := removeOffsets(ctx, c, g, removals); err != nil {
+		return nil, err
+	}
+	if len(commits) == 0 {
+		return moves, nil
+	}
+
+	resp, err := c.AtGroup(ctx, g.ID, commit(g.ID, commits, metadata))
+	if err == nil {
+		return moves, nil
+	}
+	accepted := acceptedIn(resp)
+	for _, m := range removals {
+		accepted = append(accepted, m.String())
+	}
+	if len(accepted) == 0 {
+		return nil, joined(err)
+	}
+	made := slices.DeleteFunc(moves, func(m move) bool { return !slices.Contains(accepted, m.String()) })
+	return made, fmt.Errorf("%w (%s reset)", joined(err), human.And(accepted))
+}
+
+// readCommitMetadata returns the texts that a group has stored with its offsets. Kafka Streams keeps the time of each partition there.
+func readCommitMetadata(ctx context.Context, c *kclient.Client, g *admin.Group) (map[admin.TopicPartition]string, error) {
+	if len(g.Partitions) == 0 {
+		return nil, nil
+	}
+	found, err := groupoffsets.FetchAtCoordinator(ctx, c, g.ID)
+	return found.Metadata, err
+}
+
+func removeOffsets(ctx context.Context, c *kclient.Client, g *admin.Group, removals []move) error {
+	if len(removals) == 0 {
+		return nil
+	}
+	var rows []admin.GroupLag
+	var topics []Place
+	for _, m := range removals {
+		rows = append(rows, admin.GroupLag{Topic: m.Topic, Partition: m.Partition})
+		if !AnyHas(topics, m.TopicPartition) {
+			topics = append(topics, Place{Topic: m.Topic})
+		}
+	}
+	req, err := forget(g, rows, topics)
+	if err == nil {
+		_, err = c.AtGroup(ctx, g.ID, req)
+	}
+	if err != nil {
+		return fmt.Errorf("remove the offset in %s: %w", removals[0], joined(err))
+	}
+	return nil
+}
+
+// resetShare sets the other offsets of a topic again after a removal, because a share group can only forget whole topics.
+func resetShare(ctx context.Context, c *kclient.Client, g *admin.Group, moves []move) ([]move, error) {
+	removals, wanted := removalsIn(moves), withoutRemovals(moves)
+	for _, p := range g.Partitions {
+		isRemoved := slices.ContainsFunc(removals, func(m move) bool { return m.Topic == p.Topic })
+		if isRemoved && p.Committed >= 0 && !slices.ContainsFunc(moves, func(m move) bool { return m.TopicPartition == p.At() }) {
+			wanted = append(wanted, move{TopicPartition: p.At(), to: p.Committed})
+		}
+	}
+	slices.SortFunc(wanted, func(a, b move) int { return a.Compare(b.TopicPartition) })
+
+	if err := removeOffsets(ctx, c, g, removals); err != nil {
+		return nil, err
+	}
+	if len(wanted) == 0 {
+		return moves, nil
+	}
+	switch _, err := c.AtGroup(ctx, g.ID, alterShare(g.ID, wanted)); {
+	case err != nil && len(removals) > 0:
+		return removals, fmt.Errorf("%w (it has no offsets in %s now: repeat the command)", joined(err), removals[0].Topic)
+	case err != nil:
+		return nil, joined(err)
 	}
 	return moves, nil
 }
 
 // commit returns a request without a member. It is refused while the group has members.
-func commit(group string, moves []move) kmsg.Request {
+func commit(group string, moves []move, metadata map[admin.TopicPartition]string) kmsg.Request {
 	req := kmsg.NewPtrOffsetCommitRequest()
 	req.Group = group
 	for _, m := range moves {
@@ -111,6 +221,9 @@ func commit(group string, moves []move) kmsg.Request {
 		}
 		p := kmsg.NewOffsetCommitRequestTopicPartition()
 		p.Partition, p.Offset = m.Partition, m.to
+		if text, isKept := metadata[m.TopicPartition]; isKept {
+			p.Metadata = &text
+		}
 		t := &req.Topics[len(req.Topics)-1]
 		t.Partitions = append(t.Partitions, p)
 	}

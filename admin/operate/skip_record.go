@@ -8,8 +8,6 @@ import (
 	"strconv"
 	"time"
 
-	"github.com/twmb/franz-go/pkg/kmsg"
-
 	"kdrill/admin"
 	"kdrill/admin/interests"
 	"kdrill/admin/kclient"
@@ -145,21 +143,13 @@ func (o SkipRecord) skipWhenStopped(ctx context.Context, c *kclient.Client) (str
 		} else if err != nil {
 			return "", fmt.Errorf("nothing was skipped: %w", err)
 		}
-		c.NoteReset(ctx, o.Group)
-		switch _, err := c.AtGroup(ctx, o.Group, skipRequest(g, m)); {
+		switch _, err := sendMoves(ctx, c, g, []move{m}); {
 		case err == nil:
 			return fmt.Sprintf("Group %s continues at offset %d of %s.", o.Group, m.to, o.TopicPartition), nil
-		case !errors.Is(joined(err), errJoined) || !time.Now().Before(until):
-			return "", fmt.Errorf("skip a record for group %s: %w", o.Group, joined(err))
+		case !errors.Is(err, errJoined) || !time.Now().Before(until):
+			return "", fmt.Errorf("skip a record for group %s: %w", o.Group, err)
 		}
 	}
-}
-
-func skipRequest(g *admin.Group, m move) kmsg.Request {
-	if g.Type == admin.Share {
-		return alterShare(g.ID, []move{m})
-	}
-	return commit(g.ID, []move{m})
 }
 
 // RemedyFor returns the operation that helps against a finding, or nil.

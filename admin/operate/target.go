@@ -161,5 +161,8 @@ func (t Target) in(s *admin.Snapshot, at admin.TopicPartition, committed int64) 
 		}
 		offset += committed
 	}
+	if offset == noOffset && t.Option != ShiftBy { // a restore removes the offset
+		return noOffset, nil
+	}
 	return min(max(offset, p.Start), p.End), nil
 }

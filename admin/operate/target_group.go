@@ -7,13 +7,14 @@ import (
 	"slices"
 
 	"kdrill/admin"
+	"kdrill/admin/kclient"
 	"kdrill/internal/human"
 )
 
 // resolve returns the target with the offsets for a group, if it takes them from another group or from a file.
 func (t Target) resolve(s *admin.Snapshot, group string) (Target, error) {
 	if t.Option != ToGroup {
-		t.offsets = t.saved[group]
+		t.offsets = t.saved.of(group).offsets
 		return t, nil
 	}
 	source, err := known(s, t.Value)
@@ -30,13 +31,13 @@ func (t Target) resolve(s *admin.Snapshot, group string) (Target, error) {
 }
 
 // sourcePlaces returns the partitions in which a resolved target has offsets. Unless named is empty, it selects among them.
-func (t Target) sourcePlaces(group string, named []Place) (places []admin.TopicPartition, err error) {
+func (t Target) sourcePlaces(s *admin.Snapshot, group string, named []Place) (places []admin.TopicPartition, err error) {
 	lacks := "group " + t.Value + " has no committed offsets"
 	if t.Option == FromFile {
 		lacks = t.Value + " has no offsets of group " + group
 	}
 	for at := range t.offsets {
-		if len(named) == 0 || slices.ContainsFunc(named, func(p Place) bool { return p.has(at.Topic, at.Partition) }) {
+		if len(named) == 0 || AnyHas(named, at) {
 			places = append(places, at)
 		}
 	}
@@ -51,6 +52,11 @@ func (t Target) sourcePlaces(group string, named []Place) (places []admin.TopicP
 	slices.SortFunc(places, func(a, b admin.TopicPartition) int {
 		return cmp.Or(cmp.Compare(a.Topic, b.Topic), cmp.Compare(a.Partition, b.Partition))
 	})
+	for _, at := range places {
+		if _, exists := s.Topic(at.Topic); !exists && t.Option == FromFile {
+			return nil, fmt.Errorf("%s has offsets in a missing topic, which --if-exists skips: %w", t.Value, kclient.NoTopic(s, at.Topic))
+		}
+	}
 	return places, nil
 }
 
@@ -79,11 +85,11 @@ func (o ResetOffsets) sourceWarning(s *admin.Snapshot, moves []move) (warning st
 	return warning
 }
 
-// findLeftOut returns the partitions in which a group keeps an offset of its own, because the group of --to-group has none. A partition
-// in which both have none is no difference.
+// findLeftOut returns the partitions in which a group keeps an offset of its own, because the group of --to-group or the export has no
+// row. A partition in which both have no offset is no difference. Rows without a group are no export, and name only what is to change.
 func (o ResetOffsets) findLeftOut(s *admin.Snapshot, group string) (names []string) {
 	g, exists := s.Group(group)
-	if o.To.Option != ToGroup || !exists {
+	if isCopy := o.To.Option == ToGroup || o.To.saved.of(group).isNamed; !isCopy || !exists {
 		return nil
 	}
 	source, err := o.To.resolve(s, group)

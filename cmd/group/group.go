@@ -128,7 +128,7 @@ func showGroups(
 		}
 		switch g, exists := s.Group(name); {
 		case exists:
-			omissions := mutes.Unmuted(listing.OmittedInGroup(g))
+			omissions := mutes.Unmuted(append(listing.OmittedInGroup(g), listing.Minor(listing.OmittedOffsets(s)...)...))
 			all = append(all, omissions...)
 			err = cmp.Or(err, showGroup(a, s, g, configs, mutes, omissions))
 		case len(configs) > 0 && operate.LacksGroup(ctx, client, s, name):
@@ -310,8 +310,12 @@ func printGroup(w *cli.Streams, s *admin.Snapshot, g *admin.Group) {
 	if epochs != "" {
 		epochs += "  "
 	}
+	lag := phrases.Behind(g)
+	if s.MayHide(admin.HiddenTopics) {
+		lag += " in the topics that you may see"
+	}
 	fmt.Fprintf(w.Out, "%s  %s  %s  coordinator %s  %s  %slag %s\n",
-		cmp.Or(g.ID, "''"), g.Type, g.State, admin.NodeName(g.Coordinator), phrases.DescribeMembers(g), epochs, phrases.Behind(g))
+		cmp.Or(g.ID, "''"), g.Type, g.State, admin.NodeName(g.Coordinator), phrases.DescribeMembers(g), epochs, lag)
 	columns := []tabular.Column{
 		tabular.Name.Titled("topic"), tabular.Figure.Titled("#"), tabular.Figure.Titled("committed").Optional(2),
 		tabular.Figure.Titled("end").Optional(3), tabular.Figure.Titled("lag"),

@@ -3,9 +3,9 @@ package group
 import (
 	"cmp"
 	"context"
-	"encoding/csv"
 	"errors"
 	"io"
+	"slices"
 	"strconv"
 	"time"
 
@@ -32,7 +32,8 @@ func newGroupReset(a *cli.App) *cobra.Command {
 			"--to-group OLD gives GROUP the offsets of the group OLD, so that a renamed application continues where it stopped. GROUP " +
 			"does not have to exist yet. With --only-new, the command fails if GROUP exists.\n\n" +
 			"--export prints offsets, even while a group has members, and --from-file restores them. Both use the CSV of Apache's tool. " +
-			"With --from-file, patterns select among the groups in the file.\n\n" + changePatternHelp,
+			"With --from-file, patterns select among the groups in the file, and --if-exists skips the rows of deleted topics.\n\n" +
+			changePatternHelp,
 		Example: "  kdrill group reset billing --to-earliest --dry-run\n" +
 			"  kdrill group reset billing --topic orders/3 --shift-by -100\n" +
 			"  kdrill group reset billing-v2 --to-group billing --only-new\n" +
@@ -158,15 +159,35 @@ func (r resetting) run(ctx context.Context, a *cli.App, client *kclient.Client) 
 		return err
 	}
 
+	if r.saved != nil && r.flags.SkipsDone {
+		if o.Groups, err = r.skipMissingTopics(ctx, client, m, o.Groups); err != nil || len(o.Groups) == 0 {
+			return err
+		}
+	}
 	if !r.export {
 		return reset(ctx, a, client, o, r.flags)
 	}
+	return export(ctx, a, client, o)
+}
 
-	rows, err := operate.ExportOffsets(ctx, client, o)
-	if err != nil {
-		return err
+// skipMissingTopics removes the rows of deleted topics from the file, and returns the groups that still have rows.
+func (r resetting) skipMissingTopics(ctx context.Context, client *kclient.Client, m cli.Matcher, groups []string) ([]string, error) {
+	m.Reading = nil
+	existing, err := m.Topics(ctx, client, r.saved.Topics(groups))
+	r.saved.KeepTopics(existing)
+	return slices.DeleteFunc(groups, func(group string) bool { return !r.saved.Has(group) }), err
+}
+
+func export(ctx context.Context, a *cli.App, client *kclient.Client, o operate.ResetOffsets) error {
+	file, omissions, err := operate.ExportOffsets(ctx, client, o)
+	omissions = cli.Unmuted(a, omissions)
+	for _, omission := range omissions {
+		a.PrintWarning(omission.Reason)
 	}
-	return csv.NewWriter(a.Out).WriteAll(rows)
+	if err == nil {
+		_, err = io.WriteString(a.Out, file)
+	}
+	return cmp.Or(err, cli.IncompleteFor(omissions))
 }
 
 func reset(ctx context.Context, a *cli.App, client *kclient.Client, o operate.ResetOffsets, f cli.ChangeFlags) error {
@@ -197,12 +218,14 @@ func printOffsetChanges(out io.Writer, changes []operate.OffsetChange) {
 		tabular.Name.Titled("group"), tabular.Name.Titled("partition"), tabular.Figure.Titled("old"),
 		tabular.Figure.Titled("new"),
 	)
-	for _, c := range changes {
-		old := "none"
-		if c.Old >= 0 {
-			old = strconv.FormatInt(c.Old, 10)
+	format := func(offset int64) string {
+		if offset < 0 {
+			return "none"
 		}
-		table.Add(cmp.Or(c.Group, "''"), c.TopicPartition, old, strconv.FormatInt(c.New, 10))
+		return strconv.FormatInt(offset, 10)
+	}
+	for _, c := range changes {
+		table.Add(cmp.Or(c.Group, "''"), c.TopicPartition, format(c.Old), format(c.New))
 	}
 	cli.PrintTable(out, table)
 }

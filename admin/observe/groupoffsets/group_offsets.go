@@ -19,7 +19,9 @@ type Commits struct {
 	Offsets map[admin.TopicPartition]int64
 	lags    map[admin.TopicPartition]int64 // lags reported by the broker, for share groups
 	epochs  map[admin.TopicPartition]int32 // the leader epochs that clients have committed with their offsets
-	Err     error
+	// Metadata has the texts that clients have committed with their offsets. Only [FetchAtCoordinator] sets it.
+	Metadata map[admin.TopicPartition]string
+	Err      error
 }
 
 func (c *Commits) takeEpoch(topic string, partition, epoch int32) {
@@ -119,7 +121,30 @@ func FetchAtCoordinator(ctx context.Context, c *kclient.Client, name string) (Co
 	if len(resp.Groups) > 0 {
 		found = commitsOf(resp.Groups[0])
 	}
+	found.Metadata = metadataIn(resp)
 	return found, found.Err
+}
+
+func metadataIn(resp *kmsg.OffsetFetchResponse) map[admin.TopicPartition]string {
+	all := map[admin.TopicPartition]string{}
+	add := func(topic string, partition int32, text *string) {
+		if text != nil && *text != "" {
+			all[admin.TopicPartition{Topic: topic, Partition: partition}] = *text
+		}
+	}
+	for _, t := range resp.Topics {
+		for _, p := range t.Partitions {
+			add(t.Topic, p.Partition, p.Metadata)
+		}
+	}
+	for _, g := range resp.Groups {
+		for _, t := range g.Topics {
+			for _, p := range t.Partitions {
+				add(t.Topic, p.Partition, p.Metadata)
+			}
+		}
+	}
+	return all
 }
 
 func commitsOf(g kmsg.OffsetFetchResponseGroup) Commits {
