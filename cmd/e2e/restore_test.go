@@ -168,6 +168,7 @@ func (c *backedUp) restoreOffsets(dir string, want map[string]int64) {
 
 // Random topics and groups are saved, damaged and restored, on their own cluster and on a new one.
 func TestARestoreBringsBackWhatWasSaved(t *testing.T) {
+	t.Parallel()
 	random, dir := rand.New(rand.NewPCG(seed.New(t), 0)), t.TempDir()
 	old := startBackedUp(t)
 	var topics []savedTopic

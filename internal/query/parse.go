@@ -67,6 +67,11 @@ func (p *parser) parse(filter string) (q Query, err error) {
 	if p.tokens, err = split(filter); err != nil {
 		return Query{}, err
 	}
+	// A user who types orders has typed "or" on the way.
+	if last := len(p.tokens) - 2; !p.isStrict && last >= 0 && isWordOperator(p.tokens[last]) {
+		p.tokens[last].kind = wordToken
+	}
+
 	for {
 		all, err := p.parseAll()
 		if err != nil {

@@ -40,6 +40,10 @@ func (t token) errorf(format string, args ...any) error {
 
 var keywords = map[string]tokenKind{"and": andToken, "&&": andToken, "or": orToken, "||": orToken, "not": notToken, "!": notToken}
 
+func isWordOperator(t token) bool {
+	return t.kind >= andToken && strings.ContainsFunc(t.text, unicode.IsLetter)
+}
+
 var (
 	// sign matches the tokens that need no space around them.
 	sign = lazy.Regexp(`^(&&|\|\||[<>=!]=|[<>=])`)

@@ -55,6 +55,7 @@ func TestAFilterComparesFigures(t *testing.T) {
 		{"!dlq !clicks", "orders", ""},
 		{"clicks or lag>0", "orders clicks", ""},
 		{"note=*seen", "orders.dlq", ""},
+		{"dlq or", "orders.dlq", ""},
 		{"orders !", "orders orders.dlq", ""},
 
 		{"acks=1", "orders", "searching for this text"},
