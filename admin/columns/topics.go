@@ -62,7 +62,10 @@ var (
 		tabular.Column{Title: "last write", Aliases: "write last", Kind: tabular.Figure, Unit: tabular.Seconds, Priority: usePriority},
 		func(t *Topic) tabular.Cell { return t.Use.WriteCell() })
 	ReadBy = tabular.NewField(
-		tabular.Column{Title: "read by", Aliases: "read by groups", Kind: tabular.Figure, Unit: tabular.Rank, Min: 8, Priority: usePriority},
+		tabular.Column{
+			Title: "read by", Aliases: "read by groups", Kind: tabular.Figure, Unit: tabular.Rank, Min: 8,
+			Priority: usePriority,
+		},
 		func(t *Topic) tabular.Cell { return t.Use.ReadersCell() })
 	TopicLag = tabular.NewField(tabular.Column{Title: "lag", Kind: tabular.Figure, Min: 5, Priority: 2},
 		func(t *Topic) tabular.Cell { return t.Use.LagCell() })

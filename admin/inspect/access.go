@@ -6,6 +6,7 @@ import (
 	"kdrill/admin/kclient"
 	"kdrill/admin/security/access"
 	"kdrill/internal/tabular"
+	"kdrill/themes"
 )
 
 // Access lists what a principal may do.
@@ -31,12 +32,12 @@ func (p Access) List(rules access.Rules) *List {
 		{Title: "host", Kind: tabular.Name, Priority: 1},
 	}}
 	for _, on := range rules.Permissions(p.Principal) {
-		row := Row{ID: on.Resource.String() + " from " + on.Host, Value: on, Cells: []Cell{
-			{Text: on.Name, State: Strong},
+		row := Row{ID: on.Resource.String() + " from " + on.Host, Value: on, Cells: []tabular.Cell{
+			{Text: on.Name, Role: themes.Strong},
 			{Text: on.Type},
 			usual(on.Pattern, access.Literal),
-			{Text: on.AllOf(on.May), State: Good},
-			{Text: on.AllOf(on.Denied), State: Bad},
+			{Text: on.AllOf(on.May), Role: themes.Good},
+			{Text: on.AllOf(on.Denied), Role: themes.Bad},
 			usual(on.Host, access.Any),
 		}}
 		for _, r := range on.Rules {
@@ -77,9 +78,9 @@ func (p Verdicts) Read(ctx context.Context, c *kclient.Client) (*List, error) {
 		if v.Answer == access.Unknown { // the row has the reason
 			list.Omissions = append(list.Omissions, omission("authorizer", q.Operation+" on "+q.Name+": "+v.Why))
 		}
-		state := map[access.Answer]State{access.Yes: Good, access.No: Bad, access.Unknown: Warn}[v.Answer]
-		list.Rows = append(list.Rows, Row{ID: q.Type + " " + q.Name + " " + q.Operation, Value: Answered{q, v}, Cells: []Cell{
-			{Text: q.Name, State: Strong}, {Text: q.Type}, {Text: q.Operation}, {Text: string(v.Answer), State: state}, {Text: v.Why},
+		state := map[access.Answer]themes.Role{access.Yes: themes.Good, access.No: themes.Bad, access.Unknown: themes.Warn}[v.Answer]
+		list.Rows = append(list.Rows, Row{ID: q.Type + " " + q.Name + " " + q.Operation, Value: Answered{q, v}, Cells: []tabular.Cell{
+			{Text: q.Name, Role: themes.Strong}, {Text: q.Type}, {Text: q.Operation}, {Text: string(v.Answer), Role: state}, {Text: v.Why},
 		}})
 	}
 	if note := rules.Settings.Note(p.Questions[0].Principal); note != "" {

@@ -7,6 +7,7 @@ import (
 	"kdrill/admin/kclient"
 	"kdrill/admin/security/access"
 	"kdrill/internal/tabular"
+	"kdrill/themes"
 )
 
 // ACLs lists the access rules of the cluster.
@@ -41,25 +42,25 @@ func (p ACLs) List(rules []access.Rule) *List {
 // RuleID returns the ID of a rule's row.
 func RuleID(r access.Rule) string { return fmt.Sprint(r) }
 
-func ruleCells(r access.Rule) []Cell {
-	permission := Cell{Text: r.Permission, State: Good}
+func ruleCells(r access.Rule) []tabular.Cell {
+	permission := tabular.Cell{Text: r.Permission, Role: themes.Good}
 	if r.Permission == access.Deny {
-		permission.State = Bad
+		permission.Role = themes.Bad
 	}
-	return []Cell{
-		{Text: r.Principal, State: Strong},
+	return []tabular.Cell{
+		{Text: r.Principal, Role: themes.Strong},
 		permission,
 		{Text: r.Operation},
 		{Text: r.Type},
-		{Text: r.Name, State: Strong},
+		{Text: r.Name, Role: themes.Strong},
 		usual(r.Pattern, access.Literal), usual(r.Host, access.Any),
 	}
 }
 
 // usual returns a cell that is faint if it has the usual value.
-func usual(text, standard string) Cell {
+func usual(text, standard string) tabular.Cell {
 	if text == standard {
-		return Cell{Text: text, State: Faint}
+		return tabular.Cell{Text: text, Role: themes.Dim}
 	}
-	return Cell{Text: text}
+	return tabular.Cell{Text: text}
 }

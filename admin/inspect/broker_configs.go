@@ -6,6 +6,7 @@ import (
 
 	"kdrill/admin/kclient"
 	"kdrill/internal/tabular"
+	"kdrill/themes"
 )
 
 // BrokerConfigs lists the configs of a broker, or those that are set for all brokers.
@@ -44,15 +45,20 @@ func configRank(e kclient.ConfigEntry) int {
 }
 
 func configRow(e kclient.ConfigEntry) Row {
-	name, value := Strong, Strong
+	name, value := themes.Strong, themes.Strong
 	if e.Default {
-		name, value = Plain, Faint
+		name, value = themes.Text, themes.Dim
 	}
 	text := e.Words()
 	if e.Sensitive {
-		value = Faint
+		value = themes.Dim
 	}
-	r := Row{ID: e.Name, Value: e, Cells: []Cell{{Text: e.Name, State: name}, {Text: text, State: value}, {Text: e.Source, State: Faint}, {Text: string(e.UpdateMode), State: Faint}}}
+	r := Row{ID: e.Name, Value: e, Cells: []tabular.Cell{
+		{Text: e.Name, Role: name},
+		{Text: text, Role: value},
+		{Text: e.Source, Role: themes.Dim},
+		{Text: string(e.UpdateMode), Role: themes.Dim},
+	}}
 	if text != e.Value && e.Value != "" {
 		r.Facts = append(r.Facts, Fact{Name: "raw value", Value: e.Value})
 	}
@@ -63,7 +69,7 @@ func configRow(e kclient.ConfigEntry) Row {
 		r.Facts = append(r.Facts, Fact{Name: "otherwise", Value: kclient.ConfigEntry{Name: e.Name, Value: value}.Words() + " (" + from + ")"})
 	}
 	if e.Doc != "" {
-		r.Facts = append(r.Facts, Fact{Value: e.Doc, State: Faint})
+		r.Facts = append(r.Facts, Fact{Value: e.Doc, Role: themes.Dim})
 	}
 	return r
 }

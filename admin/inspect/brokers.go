@@ -17,6 +17,7 @@ import (
 	"kdrill/internal/background"
 	"kdrill/internal/human"
 	"kdrill/internal/tabular"
+	"kdrill/themes"
 )
 
 // Brokers lists the brokers with the partitions that lack them, for rolling restarts and updates.
@@ -214,8 +215,8 @@ func (b *Broker) noteQuorum(after *predict.Quorum) {
 }
 
 // RestartVerdicts returns whether each broker can restart now, as the list says it.
-func RestartVerdicts(s *admin.Snapshot, mutes listing.Mutes) map[int32]Cell {
-	verdicts := map[int32]Cell{}
+func RestartVerdicts(s *admin.Snapshot, mutes listing.Mutes) map[int32]tabular.Cell {
+	verdicts := map[int32]tabular.Cell{}
 	if s.Problem != "" || s.Unread[admin.UnreadTopics] != "" {
 		return verdicts
 	}
@@ -225,32 +226,32 @@ func RestartVerdicts(s *admin.Snapshot, mutes listing.Mutes) map[int32]Cell {
 	return verdicts
 }
 
-func (b Broker) verdicts() (state, restart Cell) {
-	state, restart = Cell{Text: "serves", State: Good}, Cell{Text: "yes", State: Good}
+func (b Broker) verdicts() (state, restart tabular.Cell) {
+	state, restart = tabular.Cell{Text: "serves", Role: themes.Good}, tabular.Cell{Text: "yes", Role: themes.Good}
 	switch {
 	case b.isCutOff:
-		state = Cell{Text: "cut off", State: Bad}
-		restart = Cell{Text: "no: heal its connection first", State: Bad}
+		state = tabular.Cell{Text: "cut off", Role: themes.Bad}
+		restart = tabular.Cell{Text: "no: heal its connection first", Role: themes.Bad}
 	case b.isSilent:
-		state = Cell{Text: "silent", State: Bad}
-		restart = Cell{Text: "check it: it may still run", State: Faint}
+		state = tabular.Cell{Text: "silent", Role: themes.Bad}
+		restart = tabular.Cell{Text: "check it: it may still run", Role: themes.Dim}
 	case !b.Serves:
-		state, restart = Cell{Text: "down", State: Bad}, Cell{Text: "start it", State: Faint}
+		state, restart = tabular.Cell{Text: "down", Role: themes.Bad}, tabular.Cell{Text: "start it", Role: themes.Dim}
 	case b.outage != "":
-		restart = Cell{Text: "no: check " + b.outage + " first", State: Bad}
+		restart = tabular.Cell{Text: "no: check " + b.outage + " first", Role: themes.Bad}
 	case b.Cost != nil && b.Cost.Harms():
-		restart = Cell{Text: "no: " + b.Cost.Harm(), State: Warn}
+		restart = tabular.Cell{Text: "no: " + b.Cost.Harm(), Role: themes.Warn}
 		if b.Unreplicated != nil {
 			restart.Text += "; 1 replica: " + human.Some(b.Unreplicated, 3)
 		}
 	case b.holdsMajority:
-		restart = Cell{Text: "no: the quorum needs it", State: Warn}
+		restart = tabular.Cell{Text: "no: the quorum needs it", Role: themes.Warn}
 	case b.Cost == nil, b.Cost.Unknown > 0, b.NoFailover != "":
-		restart = Cell{Text: human.Unknown}
+		restart = tabular.Cell{Text: human.Unknown}
 	case b.Cost.LosesRecords > 0:
-		restart = Cell{Text: "no: the next leader lacks records", State: Bad}
+		restart = tabular.Cell{Text: "no: the next leader lacks records", Role: themes.Bad}
 	case b.MayHaveHidden:
-		restart = Cell{Text: human.Unknown}
+		restart = tabular.Cell{Text: human.Unknown}
 	}
 	return state, restart
 }
@@ -262,13 +263,13 @@ func (b Broker) row() Row {
 		lacking = Number(-1)
 	}
 	if len(b.Lacking) > 0 {
-		lacking.State = Warn
+		lacking.Role = themes.Warn
 	}
-	r := Row{ID: admin.NodeName(b.ID), Value: b, Cells: []Cell{
-		{Text: admin.NodeName(b.ID), State: Strong, Order: float64(b.ID)},
-		{Text: b.Address, State: Faint},
-		{Text: cmp.Or(b.Version, human.Unknown), State: Faint},
-		{Text: b.Rack, State: Faint},
+	r := Row{ID: admin.NodeName(b.ID), Value: b, Cells: []tabular.Cell{
+		{Text: admin.NodeName(b.ID), Role: themes.Strong, Order: float64(b.ID)},
+		{Text: b.Address, Role: themes.Dim},
+		{Text: cmp.Or(b.Version, human.Unknown), Role: themes.Dim},
+		{Text: b.Rack, Role: themes.Dim},
 		state,
 		Number(int64(b.Leads)), Number(int64(b.Replicas)), lacking, restart,
 	}}
@@ -277,24 +278,34 @@ func (b Broker) row() Row {
 		if !b.Serves {
 			why = "is " + state.Text
 		}
-		r.Facts = append(r.Facts, Fact{Value: fmt.Sprintf("Under-replicated because %s %s:", r.ID, why), State: Warn}, Fact{Value: human.And(b.Lacking)})
+		r.Facts = append(r.Facts, Fact{Value: fmt.Sprintf("Under-replicated because %s %s:", r.ID, why), Role: themes.Warn},
+			Fact{Value: human.And(b.Lacking)})
 	}
 	if len(b.Needed) > 0 {
-		r.Facts = append(r.Facts, Fact{Value: "Without this broker, these would have no leader, or fewer replicas in sync than min.insync.replicas:", State: Warn}, Fact{Value: human.And(b.Needed)})
+		r.Facts = append(r.Facts,
+			Fact{
+				Value: "Without this broker, these would have no leader, or fewer replicas in sync than min.insync.replicas:",
+				Role:  themes.Warn,
+			}, Fact{Value: human.And(b.Needed)})
 	}
 	if b.Cost != nil && b.Cost.Offline+b.Cost.NoWrites > len(b.Needed) {
-		r.Facts = append(r.Facts, Fact{State: Warn, Value: fmt.Sprintf("While it is stopped, %s, such as %s. kdrill stop %s --dry-run shows the details.", b.Cost.Harm(), b.Cost.Worst, r.ID)})
+		r.Facts = append(r.Facts,
+			Fact{Role: themes.Warn, Value: fmt.Sprintf("While it is stopped, %s, such as %s. kdrill stop %s --dry-run shows the details.",
+				b.Cost.Harm(), b.Cost.Worst, r.ID)})
 	}
 	if b.NoFailover != "" {
-		r.Facts = append(r.Facts, Fact{State: Warn, Value: human.Sentence(b.NoFailover)})
+		r.Facts = append(r.Facts, Fact{Role: themes.Warn, Value: human.Sentence(b.NoFailover)})
 	} else if b.Cost != nil && b.Cost.Unknown > 0 {
-		r.Facts = append(r.Facts, Fact{State: Warn, Value: "The brokers did not report the ISR or min.insync.replicas of " + human.Plural(b.Cost.Unknown, "partition") + "."})
+		r.Facts = append(r.Facts, Fact{
+			Role:  themes.Warn,
+			Value: "The brokers did not report the ISR or min.insync.replicas of " + human.Plural(b.Cost.Unknown, "partition") + ".",
+		})
 	}
 	if b.MayHaveHidden {
-		r.Facts = append(r.Facts, Fact{State: Warn, Value: "It may have replicas of topics that you are not allowed to see."})
+		r.Facts = append(r.Facts, Fact{Role: themes.Warn, Value: "It may have replicas of topics that you are not allowed to see."})
 	}
 	if len(r.Facts) == 0 && b.Needed != nil && !b.isSilent {
-		r.Facts = append(r.Facts, Fact{Value: "All its replicas are in sync.", State: Faint})
+		r.Facts = append(r.Facts, Fact{Value: "All its replicas are in sync.", Role: themes.Dim})
 	}
 	return r
 }

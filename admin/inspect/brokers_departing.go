@@ -8,6 +8,7 @@ import (
 	"kdrill/admin/kclient"
 	"kdrill/internal/shell"
 	"kdrill/internal/tabular"
+	"kdrill/themes"
 )
 
 // addDeparting marks the brokers that are leaving or fenced. It adds those that metadata omits, because they have stopped and are empty.
@@ -44,11 +45,11 @@ func (b Broker) markDeparture(r Row, columns []Column) Row {
 	restart := len(columns) - 1
 	switch {
 	case b.Leaving && b.Serves:
-		r.Cells[state] = Cell{Text: string(admin.Leaving), State: Warn}
+		r.Cells[state] = tabular.Cell{Text: string(admin.Leaving), Role: themes.Warn}
 	case b.isStoppedAndEmpty():
-		r.Cells[state] = Cell{Text: "stopped", State: Warn}
-		r.Cells[restart] = Cell{Text: "start or retire it", State: Faint}
-		r.Facts = []Fact{{Value: "It has no replicas.", State: Faint}}
+		r.Cells[state] = tabular.Cell{Text: "stopped", Role: themes.Warn}
+		r.Cells[restart] = tabular.Cell{Text: "start or retire it", Role: themes.Dim}
+		r.Facts = []Fact{{Value: "It has no replicas.", Role: themes.Dim}}
 	}
 	return r
 }

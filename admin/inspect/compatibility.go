@@ -11,6 +11,7 @@ import (
 	"kdrill/internal/background"
 	"kdrill/internal/human"
 	"kdrill/internal/tabular"
+	"kdrill/themes"
 )
 
 // Compatibility lists the global compatibility level, and the contexts and subjects with a level of their own.
@@ -83,13 +84,13 @@ func (p Compatibility) Read(ctx context.Context, c *kclient.Client) (*List, erro
 }
 
 func (r LevelRow) row() Row {
-	name, note := Cell{Text: r.Subject, State: Strong}, Cell{}
+	name, note := tabular.Cell{Text: r.Subject, Role: themes.Strong}, tabular.Cell{}
 	if r.Subject == "" {
-		name, note = Cell{Text: "(global)"}, Cell{Text: "for all other subjects", State: Faint}
+		name, note = tabular.Cell{Text: "(global)"}, tabular.Cell{Text: "for all other subjects", Role: themes.Dim}
 	} else if !r.Own {
-		note = Cell{Text: schemas.Level{Context: r.Context}.Source(), State: Faint}
+		note = tabular.Cell{Text: schemas.Level{Context: r.Context}.Source(), Role: themes.Dim}
 	}
-	return Row{ID: r.Subject, Value: r, Cells: []Cell{name, {Text: r.Level}, note}}
+	return Row{ID: r.Subject, Value: r, Cells: []tabular.Cell{name, {Text: r.Level}, note}}
 }
 
 // parallel calls do for 0 to n-1, a few at the same time.

@@ -5,6 +5,7 @@ import (
 
 	"kdrill/admin/kclient"
 	"kdrill/admin/kclient/connect"
+	"kdrill/internal/tabular"
 )
 
 // ConnectorOffsets lists the offsets of a source or a sink.
@@ -27,7 +28,7 @@ func (p ConnectorOffsets) Read(ctx context.Context, c *kclient.Client) (*List, e
 
 	list := &List{Columns: []Column{{Title: "partition"}, {Title: "offset"}}}
 	for _, o := range offsets {
-		list.Rows = append(list.Rows, Row{ID: o.Partition, Value: o, Cells: []Cell{{Text: o.Partition}, {Text: o.Offset}}})
+		list.Rows = append(list.Rows, Row{ID: o.Partition, Value: o, Cells: []tabular.Cell{{Text: o.Partition}, {Text: o.Offset}}})
 	}
 	return list, nil
 }

@@ -19,6 +19,7 @@ import (
 	"kdrill/internal/human"
 	"kdrill/internal/plain"
 	"kdrill/internal/tabular"
+	"kdrill/themes"
 )
 
 // Connectors lists the connectors of Kafka Connect with their verdicts.
@@ -113,12 +114,12 @@ func (p Connectors) List(all []Connector) *List {
 	return list
 }
 
-func (c *Connector) cells() []Cell {
+func (c *Connector) cells() []tabular.Cell {
 	tasks := "none"
 	if len(c.Verdict.Tasks) > 0 {
 		tasks = c.countRunning() + " running"
 	}
-	return []Cell{
+	return []tabular.Cell{
 		{Text: c.Name},
 		{Text: c.Type},
 		{Text: cmp.Or(c.Connector.State, human.Unknown)},
@@ -128,13 +129,18 @@ func (c *Connector) cells() []Cell {
 	}
 }
 
-func (c *Connector) briefCells() []Cell {
+func (c *Connector) briefCells() []tabular.Cell {
 	state := VerdictCell(c.Verdict.State)
-	tasks := Cell{Text: c.countRunning(), Order: float64(len(c.In(verdict.ConnectorRunning)) - len(c.Verdict.Tasks))}
+	tasks := tabular.Cell{Text: c.countRunning(), Order: float64(len(c.In(verdict.ConnectorRunning)) - len(c.Verdict.Tasks))}
 	if len(c.Verdict.Tasks) == 0 || c.Verdict.State == verdict.ConnectorPaused {
-		tasks = Cell{Text: "-", State: Faint}
+		tasks = tabular.Cell{Text: "-", Role: themes.Dim}
 	}
-	return []Cell{{Text: c.Name, State: Strong}, {Text: c.Type, State: Faint}, state, tasks, c.LagCell(c.Lag), c.problemCell()}
+	return []tabular.Cell{
+		{Text: c.Name, Role: themes.Strong},
+		{Text: c.Type, Role: themes.Dim},
+		state, tasks, c.LagCell(c.Lag),
+		c.problemCell(),
+	}
 }
 
 // countRunning returns how many tasks work: 2 of 3.
@@ -143,33 +149,33 @@ func (c *Connector) countRunning() string {
 }
 
 // problemCell returns the problem, or what could not be checked.
-func (c *Connector) problemCell() Cell {
+func (c *Connector) problemCell() tabular.Cell {
 	if c.Unchecked != "" {
-		return Cell{Text: "not checked: " + c.Unchecked, State: Faint}
+		return tabular.Cell{Text: "not checked: " + c.Unchecked, Role: themes.Dim}
 	}
-	return Cell{Text: c.Problem}
+	return tabular.Cell{Text: c.Problem}
 }
 
 // LagCell returns the lag of the connector, or of one of its tasks. A source has none.
-func (c *Connector) LagCell(lag int64) Cell {
+func (c *Connector) LagCell(lag int64) tabular.Cell {
 	if c.Type != "sink" {
-		return Cell{Text: "-", State: Faint, Order: -1}
+		return tabular.Cell{Text: "-", Role: themes.Dim, Order: -1}
 	}
 	return Number(lag)
 }
 
 // VerdictCell returns the state of a connector or a task. The worst one has the greatest order.
-func VerdictCell(state verdict.ConnectorState) Cell {
-	level := Warn
+func VerdictCell(state verdict.ConnectorState) tabular.Cell {
+	level := themes.Warn
 	switch state {
 	case verdict.ConnectorRunning:
-		level = Good
+		level = themes.Good
 	case verdict.ConnectorPaused, verdict.ConnectorStopped:
-		level = Faint
+		level = themes.Dim
 	case verdict.ConnectorFailed, verdict.ConnectorTaskFailed, verdict.ConnectorNotReading, verdict.ConnectorStuck:
-		level = Bad
+		level = themes.Bad
 	}
-	return Cell{Text: string(state), State: level, Order: float64(level)}
+	return tabular.Cell{Text: string(state), Role: level, Order: float64(level)}
 }
 
 // DescribePartitions lists the partitions of a task by topic: orders/0,3 refunds/1.

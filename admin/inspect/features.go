@@ -11,6 +11,7 @@ import (
 	"kdrill/admin/listing"
 	"kdrill/admin/phrases"
 	"kdrill/internal/tabular"
+	"kdrill/themes"
 )
 
 // Features lists the features of the cluster, such as metadata.version, with their levels.
@@ -42,14 +43,16 @@ func (Features) Read(ctx context.Context, c *kclient.Client) (*List, error) {
 }
 
 func (f *Feature) row() Row {
-	level := Cell{Text: "off", State: Faint}
+	level := tabular.Cell{Text: "off", Role: themes.Dim}
 	if f.Level > 0 {
-		level = Cell{Text: phrases.LevelName(f.Name, f.Level), Order: float64(f.Level)}
+		level = tabular.Cell{Text: phrases.LevelName(f.Name, f.Level), Order: float64(f.Level)}
 	}
 	r := Row{
 		ID: f.Name, Value: f,
-		Cells: []Cell{
-			{Text: f.Name, State: Strong}, level, {Text: phrases.LevelName(f.Name, f.Min) + " to " + phrases.LevelName(f.Name, f.Max)},
+		Cells: []tabular.Cell{
+			{Text: f.Name, Role: themes.Strong},
+			level,
+			{Text: phrases.LevelName(f.Name, f.Min) + " to " + phrases.LevelName(f.Name, f.Max)},
 		},
 	}
 	if words := phrases.LevelWords(f.Name, f.Level); f.Name == phrases.MetadataVersion {

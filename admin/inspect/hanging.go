@@ -15,6 +15,7 @@ import (
 	"kdrill/internal/human"
 	"kdrill/internal/shell"
 	"kdrill/internal/tabular"
+	"kdrill/themes"
 )
 
 // Hanging lists open transactions that no coordinator will end. Readers with isolation.level=read_committed stop in front
@@ -43,10 +44,10 @@ func (h Hanging) Read(ctx context.Context, c *kclient.Client) (*List, error) {
 	}
 	for _, p := range found {
 		age := time.Since(time.UnixMilli(p.LastWrite))
-		list.Rows = append(list.Rows, Row{ID: fmt.Sprintf("%s %d", p.TopicPartition, p.ID), Value: p, Cells: []Cell{
-			{Text: p.TopicPartition.String(), State: Strong},
+		list.Rows = append(list.Rows, Row{ID: fmt.Sprintf("%s %d", p.TopicPartition, p.ID), Value: p, Cells: []tabular.Cell{
+			{Text: p.TopicPartition.String(), Role: themes.Strong},
 			Number(p.OpenSince),
-			{Text: human.Age(age) + " ago", State: Warn, Order: age.Seconds()},
+			{Text: human.Age(age) + " ago", Role: themes.Warn, Order: age.Seconds()},
 			{Text: strconv.FormatInt(p.ID, 10), Order: float64(p.ID)},
 			{Text: fmt.Sprint(p.Epoch)},
 			{Text: p.TransactionalID},

@@ -11,6 +11,7 @@ import (
 	"kdrill/admin/listing"
 	"kdrill/internal/human"
 	"kdrill/internal/tabular"
+	"kdrill/themes"
 )
 
 // Page reads a list. It is a value without state. A page that needs no broker embeds [NoBroker].
@@ -53,37 +54,17 @@ type Column = tabular.Column
 // Row is one thing.
 type Row struct {
 	ID    string // unique in the list, and the same each time the list is read
-	Cells []Cell
+	Cells []tabular.Cell
 	Facts []Fact // details
 	Text  string // a document, such as a schema, shown line by line after the details; empty for none
 	Value any    // the thing itself, for JSON and for operations
 }
 
-// Cell is a value of a row.
-type Cell struct {
-	Text  string
-	Order float64 // sorts numbers; cells with the same Order are sorted by Text
-	State State
-}
-
 // Fact is a detail. Without a name, it is a sentence.
 type Fact struct {
 	Name, Value string
-	State       State
+	Role        themes.Role
 }
 
-// State is how a value needs attention.
-type State int
-
-// The states of values.
-const (
-	Plain State = iota
-	Strong
-	Faint // a default, or something that is less important
-	Good
-	Warn
-	Bad
-)
-
 // Number returns a cell with a number; negative means unknown.
-func Number(n int64) Cell { return Cell{Text: human.Count(n), Order: float64(n)} }
+func Number(n int64) tabular.Cell { return tabular.Cell{Text: human.Count(n), Order: float64(n)} }

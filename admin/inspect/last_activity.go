@@ -29,7 +29,8 @@ func (p LastActivity) Read(ctx context.Context, c *kclient.Client) (*List, error
 		list.Notes = []string{kclient.Reason(err)}
 	}
 	for _, id := range slices.Sorted(maps.Keys(found)) {
-		list.Rows = append(list.Rows, Row{ID: id, Value: found[id], Cells: []Cell{{Text: id}, {Text: found[id].At.Format(time.DateTime)}}})
+		list.Rows = append(list.Rows,
+			Row{ID: id, Value: found[id], Cells: []tabular.Cell{{Text: id}, {Text: found[id].At.Format(time.DateTime)}}})
 	}
 	return list, nil
 }

@@ -91,7 +91,8 @@ func (page LastWrites) Read(ctx context.Context, c *kclient.Client) (*List, erro
 			w.At = page.Growth.LastWrite(topic, time.UnixMilli(ms))
 			text = w.At.Format(time.DateTime)
 		}
-		list.Rows = append(list.Rows, Row{ID: topic, Value: w, Cells: []Cell{{Text: topic}, {Text: text, Order: float64(newest[topic])}}})
+		list.Rows = append(list.Rows,
+			Row{ID: topic, Value: w, Cells: []tabular.Cell{{Text: topic}, {Text: text, Order: float64(newest[topic])}}})
 	}
 	slices.SortFunc(list.Rows, func(a, b Row) int { return cmp.Compare(a.ID, b.ID) })
 	return list, nil

@@ -12,6 +12,7 @@ import (
 	"kdrill/admin/kclient"
 	"kdrill/internal/human"
 	"kdrill/internal/tabular"
+	"kdrill/themes"
 )
 
 // LogDirs lists the log directories of all brokers, or of some of them.
@@ -189,25 +190,28 @@ func describeDirError(code int16) string {
 	return kclient.Plain(kclient.ProtocolError(code, nil))
 }
 
-func bytesCell(n int64) Cell { return Cell{Text: human.Bytes(n), Order: float64(n)} }
+func bytesCell(n int64) tabular.Cell { return tabular.Cell{Text: human.Bytes(n), Order: float64(n)} }
 
 func (d LogDir) row() Row {
-	state, replicas, moving := Cell{Text: "online", State: Good}, Number(int64(d.replicas())), Number(int64(d.future()))
+	state, replicas, moving := tabular.Cell{Text: "online", Role: themes.Good}, Number(int64(d.replicas())), Number(int64(d.future()))
 	switch {
 	case d.Error != "":
-		state, replicas, moving = Cell{Text: "offline", State: Bad}, Number(-1), Number(-1)
+		state, replicas, moving = tabular.Cell{Text: "offline", Role: themes.Bad}, Number(-1), Number(-1)
 	case d.Cordoned != nil && *d.Cordoned:
-		state = Cell{Text: "cordoned", State: Warn}
+		state = tabular.Cell{Text: "cordoned", Role: themes.Warn}
 	}
 	usable := bytesCell(d.Usable)
 	if d.Usable >= 0 && d.Usable < d.Total/10 {
-		usable.State = Warn
+		usable.Role = themes.Warn
 	}
-	r := Row{ID: admin.NodeName(d.Broker) + " " + d.Dir, Value: d, Cells: []Cell{
-		{Text: admin.NodeName(d.Broker), State: Strong, Order: float64(d.Broker)}, {Text: d.Dir}, state, replicas, bytesCell(d.Size), usable, bytesCell(d.Total), moving,
+	r := Row{ID: admin.NodeName(d.Broker) + " " + d.Dir, Value: d, Cells: []tabular.Cell{
+		{Text: admin.NodeName(d.Broker), Role: themes.Strong, Order: float64(d.Broker)},
+		{Text: d.Dir},
+		state, replicas,
+		bytesCell(d.Size), usable, bytesCell(d.Total), moving,
 	}}
 	if d.Error != "" {
-		r.Facts = append(r.Facts, Fact{Value: "This directory is " + d.Error + ".", State: Bad})
+		r.Facts = append(r.Facts, Fact{Value: "This directory is " + d.Error + ".", Role: themes.Bad})
 	}
 	if d.Cordoned != nil && *d.Cordoned {
 		r.Facts = append(r.Facts, Fact{Value: "Kafka places no new replicas here. Existing ones stay."})
@@ -217,7 +221,7 @@ func (d LogDir) row() Row {
 		r.Facts = append(r.Facts, Fact{Name: t.Topic, Value: t.words()})
 	}
 	if more := len(d.Topics) - most; more > 0 {
-		r.Facts = append(r.Facts, Fact{Value: fmt.Sprintf("and %d smaller topics", more), State: Faint})
+		r.Facts = append(r.Facts, Fact{Value: fmt.Sprintf("and %d smaller topics", more), Role: themes.Dim})
 	}
 	return r
 }
@@ -239,7 +243,10 @@ func (t DirTopic) row(d LogDir) Row {
 		Dir    string `json:"dir"`
 		DirTopic
 	}
-	return Row{ID: fmt.Sprintf("%d %s %s", d.Broker, d.Dir, t.Topic), Value: value{d.Broker, d.Dir, t}, Cells: []Cell{
-		{Text: admin.NodeName(d.Broker), Order: float64(d.Broker)}, {Text: d.Dir}, {Text: t.Topic, State: Strong}, Number(int64(len(t.Partitions))), bytesCell(t.Size),
+	return Row{ID: fmt.Sprintf("%d %s %s", d.Broker, d.Dir, t.Topic), Value: value{d.Broker, d.Dir, t}, Cells: []tabular.Cell{
+		{Text: admin.NodeName(d.Broker), Order: float64(d.Broker)},
+		{Text: d.Dir},
+		{Text: t.Topic, Role: themes.Strong},
+		Number(int64(len(t.Partitions))), bytesCell(t.Size),
 	}}
 }

@@ -16,6 +16,7 @@ import (
 	"kdrill/internal/background"
 	"kdrill/internal/human"
 	"kdrill/internal/tabular"
+	"kdrill/themes"
 )
 
 // Producers lists the idempotent and transactional producers that have recently written to partitions.
@@ -201,18 +202,18 @@ func transactionalIDs(ctx context.Context, c *kclient.Client, all []Producer) (m
 }
 
 func (p Producer) row(now time.Time) Row {
-	last := Cell{Text: human.Unknown, Order: -1}
+	last := tabular.Cell{Text: human.Unknown, Order: -1}
 	if p.LastWrite > 0 {
 		age := max(0, now.Sub(time.UnixMilli(p.LastWrite)))
-		last = Cell{Text: human.Age(age) + " ago", Order: age.Seconds()}
+		last = tabular.Cell{Text: human.Age(age) + " ago", Order: age.Seconds()}
 	}
-	transaction := Cell{Text: "none open", State: Faint, Order: -1}
+	transaction := tabular.Cell{Text: "none open", Role: themes.Dim, Order: -1}
 	if p.OpenSince >= 0 {
-		transaction = Cell{Text: "open since offset " + human.Count(p.OpenSince), State: Warn, Order: float64(p.OpenSince)}
+		transaction = tabular.Cell{Text: "open since offset " + human.Count(p.OpenSince), Role: themes.Warn, Order: float64(p.OpenSince)}
 	}
-	return Row{ID: fmt.Sprintf("%s %d", p.TopicPartition, p.ID), Value: p, Cells: []Cell{
+	return Row{ID: fmt.Sprintf("%s %d", p.TopicPartition, p.ID), Value: p, Cells: []tabular.Cell{
 		Number(int64(p.Partition)),
-		{Text: fmt.Sprint(p.ID), State: Strong, Order: float64(p.ID)},
+		{Text: fmt.Sprint(p.ID), Role: themes.Strong, Order: float64(p.ID)},
 		{Text: fmt.Sprint(p.Epoch), Order: float64(p.Epoch)},
 		{Text: fmt.Sprint(p.LastSequence), Order: float64(p.LastSequence)},
 		last, transaction,

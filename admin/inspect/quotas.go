@@ -6,6 +6,7 @@ import (
 	"kdrill/admin/kclient"
 	"kdrill/admin/security/access"
 	"kdrill/internal/tabular"
+	"kdrill/themes"
 )
 
 // Quotas lists the quotas of users, client ids and addresses.
@@ -43,23 +44,23 @@ func (Quotas) List(all []access.Quota) *List {
 
 // quotaRow shows a limit in brackets if the client has it from one of the related quotas. One of these may also override its own limit.
 func quotaRow(q access.Quota, related []access.Quota) Row {
-	row := Row{ID: q.String(), Value: q, Cells: []Cell{{Text: q.String(), State: Strong}}}
+	row := Row{ID: q.String(), Value: q, Cells: []tabular.Cell{{Text: q.String(), Role: themes.Strong}}}
 	for _, l := range access.Limits {
-		cell := Cell{Text: "-", Order: -1, State: Faint}
+		cell := tabular.Cell{Text: "-", Order: -1, Role: themes.Dim}
 		own, isSet := q.Limits[l.Name]
 		switch inForce := access.Effective(related, q.Client, l.Name); {
 		case inForce == nil:
 		case inForce.Client == q.Client:
-			cell = Cell{Text: l.Words(own), Order: own}
+			cell = tabular.Cell{Text: l.Words(own), Order: own}
 			row.Facts = append(row.Facts, Fact{Name: cell.Text, Value: "limits " + l.Of})
 		case isSet:
 			value := inForce.Limits[l.Name]
-			cell = Cell{Text: access.DescribeOverridden(l.Name, own, value), Order: value, State: Warn}
+			cell = tabular.Cell{Text: access.DescribeOverridden(l.Name, own, value), Order: value, Role: themes.Warn}
 			why := "not in force: the quota of " + inForce.String() + " takes precedence"
 			row.Facts = append(row.Facts, Fact{Name: l.Words(own), Value: why})
 		default:
 			value := inForce.Limits[l.Name]
-			cell = Cell{Text: "(" + l.Words(value) + ")", Order: value, State: Faint}
+			cell = tabular.Cell{Text: "(" + l.Words(value) + ")", Order: value, Role: themes.Dim}
 			row.Facts = append(row.Facts, Fact{Name: cell.Text, Value: l.Title + " limit from the quota of " + inForce.String()})
 		}
 		row.Cells = append(row.Cells, cell)
@@ -90,11 +91,15 @@ func (p QuotaOf) Read(ctx context.Context, c *kclient.Client) (*List, error) {
 		if l.IP != (p.IP != "") {
 			continue
 		}
-		effective, cells := Effective{Limit: l.Name}, []Cell{{Text: l.Name, State: Strong}, {Text: "none", Order: -1, State: Faint}, {}}
+		effective, cells := Effective{Limit: l.Name}, []tabular.Cell{
+			{Text: l.Name, Role: themes.Strong},
+			{Text: "none", Order: -1, Role: themes.Dim},
+			{},
+		}
 		if q := access.Effective(all, p.Client, l.Name); q != nil {
 			value := q.Limits[l.Name]
 			effective.Value, effective.By = &value, &q.Client
-			cells[1], cells[2] = Cell{Text: l.Words(value), Order: value}, Cell{Text: q.String()}
+			cells[1], cells[2] = tabular.Cell{Text: l.Words(value), Order: value}, tabular.Cell{Text: q.String()}
 		}
 		list.Rows = append(list.Rows, Row{ID: l.Name, Value: effective, Cells: cells, Facts: []Fact{{Value: "It limits " + l.Of + "."}}})
 	}

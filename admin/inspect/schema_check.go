@@ -9,6 +9,7 @@ import (
 	"kdrill/admin/kclient"
 	"kdrill/admin/records/recordio"
 	"kdrill/internal/tabular"
+	"kdrill/themes"
 )
 
 // SchemaCheck is a list with one row if a schema is compatible with a subject. Otherwise reading it fails.
@@ -53,6 +54,9 @@ func (p SchemaCheck) Read(ctx context.Context, c *kclient.Client) (*List, error)
 	}
 	return &List{
 		Columns: []Column{{Title: "subject", Kind: tabular.Name}, {Title: "level"}, {Title: "result", Fill: true}},
-		Rows:    []Row{{ID: p.Subject, Value: row, Cells: []Cell{{Text: p.Subject}, {Text: row.Level}, {Text: result, State: Good}}}},
+		Rows: []Row{{
+			ID: p.Subject, Value: row,
+			Cells: []tabular.Cell{{Text: p.Subject}, {Text: row.Level}, {Text: result, Role: themes.Good}},
+		}},
 	}, nil
 }

@@ -15,6 +15,7 @@ import (
 	"kdrill/admin/security"
 	"kdrill/internal/human"
 	"kdrill/internal/tabular"
+	"kdrill/themes"
 )
 
 // SchemaTopics lists the topics whose newest records have a schema, and those that a subject is named after.
@@ -87,11 +88,14 @@ func (p SchemaTopics) Read(ctx context.Context, c *kclient.Client) (*List, error
 		}
 	}
 	for _, s := range all {
-		from := Cell{Text: "its newest records"}
+		from := tabular.Cell{Text: "its newest records"}
 		if !s.Observed {
-			from = Cell{Text: "the subject's name", State: Faint}
+			from = tabular.Cell{Text: "the subject's name", Role: themes.Dim}
 		}
-		list.Rows = append(list.Rows, Row{ID: s.Topic + " " + s.Part + " " + s.Schema, Value: s, Cells: []Cell{{Text: s.Topic, State: Strong}, {Text: s.Part}, {Text: s.Schema}, from}})
+		list.Rows = append(list.Rows, Row{
+			ID: s.Topic + " " + s.Part + " " + s.Schema, Value: s,
+			Cells: []tabular.Cell{{Text: s.Topic, Role: themes.Strong}, {Text: s.Part}, {Text: s.Schema}, from},
+		})
 	}
 	slices.SortStableFunc(list.Rows, func(a, b Row) int { return strings.Compare(a.ID, b.ID) })
 	return list, nil

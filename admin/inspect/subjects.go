@@ -13,6 +13,7 @@ import (
 	"kdrill/admin/records/schemas"
 	"kdrill/internal/human"
 	"kdrill/internal/tabular"
+	"kdrill/themes"
 )
 
 // Subjects lists the subjects of the schema registry.
@@ -68,18 +69,21 @@ func use(s schemas.Subject) schemas.Use {
 
 func subjectRow(s schemas.Subject) Row {
 	row := SubjectRow{Subject: s.Name, Deleted: s.Deleted, Use: use(s)}
-	kind, name := Cell{Text: human.Unknown, State: Faint}, Cell{Text: s.Name, State: Strong}
+	kind, name := tabular.Cell{Text: human.Unknown, Role: themes.Dim}, tabular.Cell{Text: s.Name, Role: themes.Strong}
 	version, id := Number(-1), Number(-1)
 	if s.Latest != nil {
 		row.Type, row.Version, row.ID = s.Latest.Type.String(), s.Latest.Version, s.Latest.ID
-		kind = Cell{Text: schemas.TypeName(s.Latest.Type)}
-		version, id = Number(int64(s.Latest.Version)), Cell{Text: fmt.Sprint(s.Latest.ID), Order: float64(s.Latest.ID), State: Faint}
+		kind = tabular.Cell{Text: schemas.TypeName(s.Latest.Type)}
+		version, id = Number(int64(s.Latest.Version)), tabular.Cell{
+			Text: fmt.Sprint(s.Latest.ID), Order: float64(s.Latest.ID),
+			Role: themes.Dim,
+		}
 	}
-	note := Cell{}
+	note := tabular.Cell{}
 	if s.Deleted {
-		name.State, note = Faint, Cell{Text: "deleted", State: Faint}
+		name.Role, note = themes.Dim, tabular.Cell{Text: "deleted", Role: themes.Dim}
 	}
-	return Row{ID: s.Name, Value: row, Cells: []Cell{name, kind, version, id, {Text: row.Use.String(), State: Faint}, note}}
+	return Row{ID: s.Name, Value: row, Cells: []tabular.Cell{name, kind, version, id, {Text: row.Use.String(), Role: themes.Dim}, note}}
 }
 
 // Versions lists the versions of a subject, the newest first.
@@ -167,9 +171,9 @@ func latest(all []schemas.Registered) []schemas.Registered {
 }
 
 func (v VersionRow) row(schema sr.Schema, l schemas.Level) Row {
-	note := Cell{}
+	note := tabular.Cell{}
 	if v.Deleted {
-		note = Cell{Text: "deleted", State: Faint}
+		note = tabular.Cell{Text: "deleted", Role: themes.Dim}
 	}
 	number := fmt.Sprint(v.Version)
 	level := l.Name
@@ -180,15 +184,15 @@ func (v VersionRow) row(schema sr.Schema, l schemas.Level) Row {
 	for i, r := range v.References {
 		references[i] = fmt.Sprintf("%s (%s v%d)", r.Name, r.Subject, r.Version)
 	}
-	id, kind := Cell{Text: fmt.Sprint(v.ID), Order: float64(v.ID)}, Cell{Text: schemas.TypeName(schema.Type)}
+	id, kind := tabular.Cell{Text: fmt.Sprint(v.ID), Order: float64(v.ID)}, tabular.Cell{Text: schemas.TypeName(schema.Type)}
 	if v.Problem != "" {
-		id, kind = Number(-1), Cell{Text: human.Unknown}
+		id, kind = Number(-1), tabular.Cell{Text: human.Unknown}
 	}
 	return Row{
 		ID: number, Value: v, Text: schemas.Text(schema),
-		Cells: []Cell{{Text: number, Order: float64(v.Version), State: Strong}, id, kind, note},
+		Cells: []tabular.Cell{{Text: number, Order: float64(v.Version), Role: themes.Strong}, id, kind, note},
 		Facts: []Fact{
-			{Name: "unreadable", Value: v.Problem, State: Bad},
+			{Name: "unreadable", Value: v.Problem, Role: themes.Bad},
 			{Name: "compatibility", Value: level},
 			{Name: "by its name", Value: v.Use.String()},
 			{Name: "needs", Value: strings.Join(references, ", ")},
@@ -231,8 +235,11 @@ func (p SchemaDiff) Read(ctx context.Context, c *kclient.Client) (*List, error) 
 	}
 	list := &List{Columns: []Column{{Title: ""}, {Title: fmt.Sprintf("version %d to %d", before.Version, after.Version), Fill: true}}}
 	for i, line := range p.compare(before.Schema, after.Schema) {
-		state := map[byte]State{'+': Good, '-': Bad, '=': Faint}[line.Op]
-		list.Rows = append(list.Rows, Row{ID: fmt.Sprint(i), Value: string(line.Op) + " " + line.Text, Cells: []Cell{{Text: string(line.Op), State: state}, {Text: line.Text, State: state}}})
+		state := map[byte]themes.Role{'+': themes.Good, '-': themes.Bad, '=': themes.Dim}[line.Op]
+		list.Rows = append(list.Rows, Row{
+			ID: fmt.Sprint(i), Value: string(line.Op) + " " + line.Text,
+			Cells: []tabular.Cell{{Text: string(line.Op), Role: state}, {Text: line.Text, Role: state}},
+		})
 	}
 	return list, nil
 }

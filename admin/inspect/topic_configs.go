@@ -21,7 +21,7 @@ func (p TopicConfigs) Read(ctx context.Context, c *kclient.Client) (*List, error
 	}
 	list := &List{Columns: []Column{{Title: "topic", Kind: tabular.Name, Fill: true}}}
 	for _, t := range all {
-		list.Rows = append(list.Rows, Row{ID: t.Topic, Value: t, Cells: []Cell{{Text: t.Topic}}})
+		list.Rows = append(list.Rows, Row{ID: t.Topic, Value: t, Cells: []tabular.Cell{{Text: t.Topic}}})
 	}
 	return list, nil
 }

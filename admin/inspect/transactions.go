@@ -17,6 +17,7 @@ import (
 	"kdrill/admin/listing"
 	"kdrill/internal/human"
 	"kdrill/internal/tabular"
+	"kdrill/themes"
 )
 
 // Transactions lists the transactional IDs of the cluster with their current or last transaction.
@@ -191,21 +192,21 @@ func describeTransactions(ctx context.Context, c *kclient.Client, coordinator in
 }
 
 func (t Transaction) row() Row {
-	state, age := Cell{Text: t.State, State: Faint}, Cell{Text: "-", State: Faint, Order: -1}
+	state, age := tabular.Cell{Text: t.State, Role: themes.Dim}, tabular.Cell{Text: "-", Role: themes.Dim, Order: -1}
 	timeout := time.Duration(t.Timeout) * time.Millisecond
 	if t.Open() {
-		state.State, age = Plain, Cell{Text: human.Age(t.age), Order: t.age.Seconds()}
+		state.Role, age = themes.Text, tabular.Cell{Text: human.Age(t.age), Order: t.age.Seconds()}
 		if t.age > timeout {
-			age.State = Warn
+			age.Role = themes.Warn
 		}
 	}
-	r := Row{ID: t.ID, Value: t, Cells: []Cell{
-		{Text: t.ID, State: Strong},
+	r := Row{ID: t.ID, Value: t, Cells: []tabular.Cell{
+		{Text: t.ID, Role: themes.Strong},
 		state, age,
-		{Text: human.Age(timeout), State: Faint, Order: timeout.Seconds()},
-		{Text: admin.NodeName(t.Coordinator), State: Faint},
+		{Text: human.Age(timeout), Role: themes.Dim, Order: timeout.Seconds()},
+		{Text: admin.NodeName(t.Coordinator), Role: themes.Dim},
 		{Text: fmt.Sprint(t.ProducerID), Order: float64(t.ProducerID)},
-		{Text: fmt.Sprint(t.Epoch), State: Faint, Order: float64(t.Epoch)},
+		{Text: fmt.Sprint(t.Epoch), Role: themes.Dim, Order: float64(t.Epoch)},
 		Number(int64(len(t.Partitions))),
 	}}
 	if len(t.Partitions) > 0 {
@@ -213,7 +214,8 @@ func (t Transaction) row() Row {
 	}
 	switch {
 	case t.Open() && t.age > timeout:
-		r.Facts = append(r.Facts, Fact{Value: "It has been open for longer than its timeout, so the coordinator should have aborted it.", State: Warn})
+		r.Facts = append(r.Facts,
+			Fact{Value: "It has been open for longer than its timeout, so the coordinator should have aborted it.", Role: themes.Warn})
 	case t.Ending() != "":
 		r.Facts = append(r.Facts, Fact{Value: "It is being " + t.Ending() + "."})
 	case t.Open():

@@ -8,6 +8,7 @@ import (
 	"kdrill/admin/security/access"
 	"kdrill/internal/human"
 	"kdrill/internal/tabular"
+	"kdrill/themes"
 )
 
 // Users lists the users that log in with SCRAM.
@@ -37,7 +38,11 @@ func (Users) List(all []access.Account) *List {
 				iterations = append(iterations, text)
 			}
 		}
-		list.Rows = append(list.Rows, Row{ID: a.User, Value: a, Cells: []Cell{{Text: a.User, State: Strong}, {Text: strings.Join(mechanisms, ", ")}, {Text: strings.Join(iterations, ", "), State: Faint}}})
+		list.Rows = append(list.Rows, Row{ID: a.User, Value: a, Cells: []tabular.Cell{
+			{Text: a.User, Role: themes.Strong},
+			{Text: strings.Join(mechanisms, ", ")},
+			{Text: strings.Join(iterations, ", "), Role: themes.Dim},
+		}})
 	}
 	return list
 }

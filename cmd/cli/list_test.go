@@ -11,13 +11,17 @@ import (
 
 	"kdrill/admin/inspect"
 	"kdrill/admin/kclient"
+	"kdrill/internal/tabular"
 )
 
 // elsewhere is a list that needs no broker.
 type elsewhere struct{ inspect.NoBroker }
 
 func (elsewhere) Read(context.Context, *kclient.Client) (*inspect.List, error) {
-	return &inspect.List{Columns: []inspect.Column{{Title: "subject"}}, Rows: []inspect.Row{{ID: "a", Cells: []inspect.Cell{{Text: "orders-value"}}}}}, nil
+	return &inspect.List{
+		Columns: []inspect.Column{{Title: "subject"}},
+		Rows:    []inspect.Row{{ID: "a", Cells: []tabular.Cell{{Text: "orders-value"}}}},
+	}, nil
 }
 
 func TestAListOfAnotherServerNeedsNoBroker(t *testing.T) {

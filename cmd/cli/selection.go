@@ -10,7 +10,6 @@ import (
 	"github.com/spf13/cobra"
 
 	"kdrill/admin/listing"
-	"kdrill/internal/document"
 	"kdrill/internal/glob"
 	"kdrill/internal/human"
 	"kdrill/internal/plain"
@@ -79,8 +78,9 @@ type Selection[T any] struct {
 }
 
 // FilterHelp explains --filter, after a sentence about the columns of a list.
-const FilterHelp = `Join comparisons with "and" (or only a space) and "or", and negate one with ! or "not". A text compares with = or !=, ` +
-	`and may be a pattern. A word without an operator is a regular expression for the name, which ignores case.`
+const FilterHelp = `Join comparisons with "and" (or only a space) and "or", and negate one with ! or "not". ` +
+	`A text compares with = or !=, and may be a pattern. ` +
+	`A word without an operator is a regular expression for the name, which ignores case.`
 
 // Define adds --filter and -o name to a command.
 func (s *Selection[T]) Define(c *cobra.Command, examples string) {
@@ -156,15 +156,10 @@ func (s *Selection[T]) Print(w *Streams, rows []*T, asJSON func(*T) any, last ..
 		return w.PrintJSON(all)
 	}
 	compared := slices.DeleteFunc(slices.Clone(s.Others), func(f *tabular.Field[T]) bool { return !s.Compares(f) })
-	fields := slices.Concat(s.Shown, compared, last)
-	table := document.NewTable(fields.Columns()...)
-	for _, row := range rows {
-		var texts []any
-		for _, cell := range fields.Cells(row) {
-			texts = append(texts, cell.Text)
-		}
-		table.Add(texts...)
+	values := make([]T, len(rows))
+	for i, row := range rows {
+		values[i] = *row
 	}
-	PrintNamed(w, table)
+	PrintNamed(w, TableOf(slices.Concat(s.Shown, compared, last), values))
 	return nil
 }

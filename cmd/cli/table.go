@@ -12,16 +12,25 @@ import (
 	"kdrill/internal/tabular"
 )
 
-// PrintRows prints a row for each value, or all values as a JSON array.
-func PrintRows[T any](w *Streams, values []T, cells func(T) []any, columns ...tabular.Column) error {
+// TableOf returns the table of some rows.
+func TableOf[T any](fields tabular.Fields[T], rows []T) *document.Table {
+	table := document.NewTable(fields.Columns()...)
+	texts := make([]any, len(fields))
+	for row := range rows {
+		for i, f := range fields {
+			texts[i] = f.Cell(&rows[row]).Text
+		}
+		table.Add(texts...)
+	}
+	return table
+}
+
+// PrintFields prints the table of some rows, or the rows themselves as a JSON array.
+func PrintFields[T any](w *Streams, fields tabular.Fields[T], rows []T) error {
 	if w.Output == "json" {
-		return w.PrintJSON(append([]T{}, values...))
+		return w.PrintJSON(append([]T{}, rows...))
 	}
-	table := document.NewTable(columns...)
-	for _, v := range values {
-		table.Add(cells(v)...)
-	}
-	PrintNamed(w, table)
+	PrintNamed(w, TableOf(fields, rows))
 	return nil
 }
 

@@ -11,8 +11,8 @@ import (
 func TestRowsArePrintedAsATableOrAsAnArray(t *testing.T) {
 	for output, want := range map[string]string{"text": "RACK\na\n-\n", "json": `["a",""]` + "\n"} {
 		var out strings.Builder
-		cells := func(rack string) []any { return []any{OrDash(rack)} }
-		err := PrintRows(&Streams{Out: &out, Output: output}, []string{"a", ""}, cells, tabular.Name.Titled("rack"))
+		rack := tabular.TextField(tabular.Name.Titled("rack"), func(rack *string) string { return OrDash(*rack) })
+		err := PrintFields(&Streams{Out: &out, Output: output}, tabular.Fields[string]{rack}, []string{"a", ""})
 		if err != nil || out.String() != want {
 			t.Errorf("got %q, %v; want %q", &out, err, want)
 		}

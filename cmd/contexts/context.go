@@ -294,12 +294,12 @@ func listContexts(ctx context.Context, a *cli.App) error {
 	if err != nil {
 		return err
 	}
-	return cli.PrintRows(&a.Streams, all, func(k cli.KnownCluster) []any {
-		return []any{map[bool]string{true: ">"}[k.InUse], k.Name, k.Where(), k.Access()}
-	},
-		tabular.Value.Titled(""), tabular.Name.Titled("name"), tabular.Text.Titled("where"),
-		tabular.Text.Titled("access"),
-	)
+	return cli.PrintFields(&a.Streams, tabular.Fields[cli.KnownCluster]{
+		tabular.TextField(tabular.Value.Titled(""), func(k *cli.KnownCluster) string { return map[bool]string{true: ">"}[k.InUse] }),
+		tabular.TextField(tabular.Name.Titled("name"), func(k *cli.KnownCluster) string { return k.Name }),
+		tabular.TextField(tabular.Text.Titled("where"), (*cli.KnownCluster).Where),
+		tabular.TextField(tabular.Text.Titled("access"), (*cli.KnownCluster).Access),
+	}, all)
 }
 
 func useContext(ctx context.Context, a *cli.App, name string) error {

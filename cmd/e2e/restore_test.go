@@ -92,7 +92,8 @@ func (c *backedUp) records(topic savedTopic) (all []string) {
 		fetches := reader.PollFetches(ctx)
 		c.must(fetches.Err())
 		for r := range fetches.RecordsAll() {
-			all = append(all, fmt.Sprintf("%d@%d %d %#v %#v %#v", r.Partition, r.Offset, r.Timestamp.UnixMilli(), r.Key, r.Value, r.Headers))
+			all = append(all,
+				fmt.Sprintf("%d@%d %d %#v %#v %#v", r.Partition, r.Offset, r.Timestamp.UnixMilli(), r.Key, r.Value, r.Headers))
 		}
 	}
 	slices.Sort(all)

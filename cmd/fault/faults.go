@@ -142,15 +142,17 @@ func printFaults(w *cli.Streams, all []history.Entry) error {
 	if w.Output != "json" { // JSON has an entry for each node
 		all = history.ByCommand(all)
 	}
-	return cli.PrintRows(w, all, func(f history.Entry) []any {
-		answer := cmp.Or(f.Answer, f.Impact()) // a drill with several cases has only a conclusion
-		return []any{f.ID, f.Began(time.Now()), f.Name(), answer, f.Duration(), f.Affected(), f.Wait(), f.By, f.Caveats()}
-	},
-		tabular.Value.Titled("fault"), tabular.Value.Titled("began"), tabular.Column{Title: "what", Kind: tabular.Text, Max: 24},
-		tabular.Column{Title: "answer", Kind: tabular.Text, Max: 46}, tabular.Value.Titled("recovery").Optional(1),
-		tabular.Value.Titled("clients").Optional(3), tabular.Value.Titled("longest wait").Optional(2),
-		tabular.Value.Titled("by").Optional(4), tabular.Value.Titled("remarks").Optional(5),
-	)
+	impact := history.ImpactField.In(tabular.Column{Kind: tabular.Text, Max: 46}).Edited(func(f *history.Entry, c *tabular.Cell) {
+		c.Text = cmp.Or(f.Answer, c.Text) // the whole headline; a drill with several cases has only a conclusion
+	})
+	return cli.PrintFields(w, tabular.Fields[history.Entry]{
+		history.IDField, history.BeganField(time.Now()), history.WhatField.In(tabular.Column{Max: 24}), impact,
+		tabular.TextField(tabular.Value.Titled("recovery").Optional(1), (*history.Entry).Duration),
+		history.ClientsField.Dropped(3),
+		tabular.TextField(tabular.Value.Titled("longest wait").Optional(2), (*history.Entry).Wait),
+		history.ByField.Dropped(4),
+		tabular.TextField(tabular.Value.Titled("remarks").Optional(5), (*history.Entry).Caveats),
+	}, all)
 }
 
 func printFault(w *cli.Streams, all []history.Entry, id string, reports reportFlags) error {

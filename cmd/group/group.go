@@ -15,6 +15,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"kdrill/admin"
+	"kdrill/admin/columns"
 	"kdrill/admin/findings"
 	"kdrill/admin/interests"
 	"kdrill/admin/kclient"
@@ -25,7 +26,6 @@ import (
 	"kdrill/cmd/cli"
 	"kdrill/cmd/status"
 	"kdrill/internal/background"
-	"kdrill/internal/document"
 	"kdrill/internal/human"
 	"kdrill/internal/plain"
 	"kdrill/internal/tabular"
@@ -316,38 +316,11 @@ func printGroup(w *cli.Streams, s *admin.Snapshot, g *admin.Group) {
 	}
 	fmt.Fprintf(w.Out, "%s  %s  %s  coordinator %s  %s  %slag %s\n",
 		cmp.Or(g.ID, "''"), g.Type, g.State, admin.NodeName(g.Coordinator), phrases.DescribeMembers(g), epochs, lag)
-	columns := []tabular.Column{
-		tabular.Name.Titled("topic"), tabular.Figure.Titled("#"), tabular.Figure.Titled("committed").Optional(2),
-		tabular.Figure.Titled("end").Optional(3), tabular.Figure.Titled("lag"),
-		tabular.Figure.Titled("behind").Optional(1), tabular.Figure.Titled("retention left").Optional(5),
-		tabular.Figure.Titled("missed"), tabular.Value.Titled("member").Optional(4),
-	}
-	if g.Type == admin.Share {
-		columns = append(columns, tabular.Figure.Titled("in flight").Optional(6), tabular.Figure.Titled("done ahead").Optional(7))
-	}
-	table := document.NewTable(append(columns, tabular.Verdict.Titled("reader"))...)
+	var rows []columns.Commit
 	for _, p := range g.WorstFirst() {
-		committed, reader := "none", "-"
-		if p.Committed >= 0 {
-			committed = human.Count(p.Committed)
-		}
-		switch readers := g.ReadersOf(p.Topic, p.Partition); len(readers) {
-		case 0:
-		case 1:
-			reader = readers[0].ClientID + " " + readers[0].Host
-		default:
-			reader = human.Plural(len(readers), "member")
-		}
-		cells := []any{
-			p.Topic, p.Partition, committed, human.Count(p.End), phrases.PartitionBehind(*p), admin.DelayWords(p.Delay()),
-			p.RetentionLeft(g.At), human.Count(p.Missed), reader,
-		}
-		if g.Type == admin.Share {
-			cells = append(cells, human.Count(p.Unacknowledged()), human.Count(g.ProcessedAhead(*p)))
-		}
-		table.Add(append(cells, g.ReaderStateOf(p).String())...)
+		rows = append(rows, columns.Commit{GroupLag: p, Group: g, Now: g.At})
 	}
-	cli.PrintTable(w.Out, table)
+	cli.PrintTable(w.Out, cli.TableOf(commitFields(g), rows))
 	for _, note := range phrases.ExplainFigures(s, g, time.Time.Local) {
 		fmt.Fprintln(w.Out, note.Label+": "+plain.Line(note.Text))
 	}
@@ -359,22 +332,38 @@ func printGroup(w *cli.Streams, s *admin.Snapshot, g *admin.Group) {
 	printMembers(w, g)
 }
 
+func commitFields(g *admin.Group) tabular.Fields[columns.Commit] {
+	type row = columns.Commit
+	fields := tabular.Fields[row]{
+		tabular.TextField(tabular.Name.Titled("topic"), func(c *row) string { return c.Topic }),
+		tabular.TextField(tabular.Figure.Titled("#"), func(c *row) string { return strconv.Itoa(int(c.Partition)) }),
+		columns.Committed.Dropped(2), columns.CommitEnd.Dropped(3), columns.CommitLag, columns.CommitBehind.Dropped(1),
+		columns.RetentionLeft.Dropped(5),
+		tabular.TextField(tabular.Figure.Titled("missed"), func(c *row) string { return human.Count(c.Missed) }),
+		columns.CommitMember.Dropped(4),
+	}
+	if g.Type == admin.Share {
+		doneAhead := func(c *row) string { return human.Count(g.ProcessedAhead(*c.GroupLag)) }
+		fields = append(fields, columns.InFlight.Dropped(6), tabular.TextField(tabular.Figure.Titled("done ahead").Optional(7), doneAhead))
+	}
+	reader := func(c *row) string { return g.ReaderStateOf(c.GroupLag).String() }
+	return append(fields, tabular.TextField(tabular.Verdict.Titled("reader"), reader))
+}
+
 func printMembers(w *cli.Streams, g *admin.Group) {
 	if len(g.Members) == 0 {
 		return
 	}
 
 	fmt.Fprintln(w.Out)
-	table := document.NewTable(
-		tabular.Name.Titled("member"), tabular.Name.Titled("client").Optional(1),
-		tabular.Value.Titled("host").Optional(2), tabular.Text.Titled("reads"),
-		tabular.Value.Titled("instance").Optional(3), tabular.Verdict.Titled("state"),
-	)
-	for i := range g.Members {
-		m := &g.Members[i]
-		table.Add(m.ID, m.ClientID, m.Host, phrases.MemberReads(m), cmp.Or(m.InstanceID, "-"), string(g.StateOfMember(m)))
+	rows := make([]columns.Member, len(g.Members))
+	for i := range rows {
+		rows[i] = columns.Member{Member: &g.Members[i], Group: g}
 	}
-	cli.PrintTable(w.Out, table)
+	client := tabular.TextField(tabular.Name.Titled("client").Optional(1), func(m *columns.Member) string { return m.ClientID })
+	cli.PrintTable(w.Out, cli.TableOf(tabular.Fields[columns.Member]{
+		columns.MemberName, client, columns.MemberHost.Dropped(2), columns.MemberReads, columns.InstanceID.Dropped(3), columns.MemberState,
+	}, rows))
 	if g.Protocol != "" {
 		fmt.Fprintln(w.Out, "assignor: "+plain.Line(g.Protocol))
 	}

@@ -15,6 +15,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"kdrill/admin"
+	"kdrill/admin/columns"
 	"kdrill/admin/health"
 	"kdrill/admin/interests"
 	"kdrill/admin/kclient"
@@ -26,7 +27,6 @@ import (
 	"kdrill/cmd/cli"
 	"kdrill/cmd/complete"
 	"kdrill/cmd/status"
-	"kdrill/internal/document"
 	"kdrill/internal/glob"
 	"kdrill/internal/human"
 	"kdrill/internal/shell"
@@ -257,33 +257,35 @@ func printTopic(w *cli.Streams, s *admin.Snapshot, t *admin.Topic) {
 		fmt.Fprintf(w.Out, "  id %s", t.ID)
 	}
 	fmt.Fprintln(w.Out)
-	columns := []tabular.Column{
-		tabular.Figure.Titled("#"), tabular.Value.Titled("leader"), tabular.Figure.Titled("epoch").Optional(3),
-		tabular.Value.Titled("replicas"), tabular.Value.Titled("in sync"), tabular.Text.Titled("out"),
-		tabular.Figure.Titled("start").Optional(2), tabular.Figure.Titled("end"),
-		tabular.Figure.Titled("size").Optional(1),
+	rows := make([]columns.Partition, len(t.Partitions))
+	for i := range rows {
+		rows[i].Partition = &t.Partitions[i]
 	}
-	showsELR := slices.ContainsFunc(t.Partitions, func(p admin.Partition) bool { return len(p.EligibleReplicas()) > 0 })
-	if showsELR { // last, so that the other columns keep their places
-		columns = append(columns, tabular.Value.Titled("eligible"))
-	}
-	table := document.NewTable(columns...)
-	for _, p := range t.Partitions {
-		leader := admin.NodeName(p.Leader)
-		if first := s.Awaits(t, &p); len(first) > 0 {
-			leader += ", " + admin.NodeNames(first) + " first"
-		}
-		cells := []any{
-			p.ID, leader, p.LeaderEpoch, admin.IDs(p.Replicas), admin.IDs(p.ISR), describeOut(s, &p), human.Count(p.Start),
-			human.Count(p.End), human.Bytes(p.Size), admin.IDs(p.EligibleReplicas()),
-		}
-		table.Add(cells[:len(columns)]...)
-	}
-	cli.PrintTable(w.Out, table)
+	cli.PrintTable(w.Out, cli.TableOf(partitionFields(s, t), rows))
 	printTroubles(w, s, t.Name)
 	for _, name := range slices.Sorted(maps.Keys(t.Configs)) {
 		fmt.Fprintf(w.Out, "%s=%s\n", name, t.Configs[name])
 	}
+}
+
+func partitionFields(s *admin.Snapshot, t *admin.Topic) tabular.Fields[columns.Partition] {
+	leader := columns.Leader.Edited(func(p *columns.Partition, c *tabular.Cell) {
+		if first := s.Awaits(t, p.Partition); len(first) > 0 {
+			c.Text += ", " + admin.NodeNames(first) + " first"
+		}
+	})
+	out := tabular.TextField(tabular.Text.Titled("out"), func(p *columns.Partition) string { return describeOut(s, p.Partition) })
+	fields := tabular.Fields[columns.Partition]{
+		columns.PartitionID, leader, columns.LeaderEpoch.Dropped(3), columns.Replicas, columns.ISR, out, columns.FirstOffset.Dropped(2),
+		columns.Watermark, columns.PartitionSize.Dropped(1),
+	}
+
+	// The eligible replicas come last, so that the other columns keep their places.
+	if slices.ContainsFunc(t.Partitions, func(p admin.Partition) bool { return len(p.EligibleReplicas()) > 0 }) {
+		eligible := func(p *columns.Partition) string { return admin.IDs(p.EligibleReplicas()) }
+		fields = append(fields, tabular.TextField(tabular.Value.Titled("eligible"), eligible))
+	}
+	return fields
 }
 
 // describeOut returns the replicas that are out of sync. Without a quorum, other tools keep showing a stopped one in the ISR.

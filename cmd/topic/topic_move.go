@@ -287,16 +287,27 @@ func printMoves(ctx context.Context, a *cli.App, client *kclient.Client) error {
 		_, err = fmt.Fprintln(a.Out, text)
 		return err
 	}
-	return cli.PrintRows(&a.Streams, moving, func(m reassign.Ongoing) []any {
-		adding := admin.IDs(m.Adding)
-		removing := admin.IDs(m.Removing)
-		for _, d := range m.Dirs {
-			adding = strings.TrimPrefix(fmt.Sprintf("%s,%d:%s", adding, d.Broker, d.To), ",")
-			removing = strings.TrimPrefix(fmt.Sprintf("%s,%d:%s", removing, d.Broker, d.From), ",")
+	return cli.PrintFields(&a.Streams, tabular.Fields[reassign.Ongoing]{
+		tabular.TextField(tabular.Name.Titled("partition"), func(m *reassign.Ongoing) string { return m.TopicPartition.String() }),
+		tabular.TextField(tabular.Value.Titled("replicas"), func(m *reassign.Ongoing) string { return admin.IDs(m.Replicas) }),
+		tabular.TextField(tabular.Value.Titled("new"), func(m *reassign.Ongoing) string { return describeMoving(m, true) }),
+		tabular.TextField(tabular.Value.Titled("leaving"), func(m *reassign.Ongoing) string { return describeMoving(m, false) }),
+		tabular.TextField(tabular.Figure.Titled("left to copy"), func(m *reassign.Ongoing) string { return human.Bytes(m.Left) }),
+	}, moving)
+}
+
+// describeMoving returns the brokers and directories that a move adds, or those that it leaves.
+func describeMoving(m *reassign.Ongoing, isAdded bool) string {
+	text := admin.IDs(m.Removing)
+	if isAdded {
+		text = admin.IDs(m.Adding)
+	}
+	for _, d := range m.Dirs {
+		dir := d.From
+		if isAdded {
+			dir = d.To
 		}
-		return []any{m.TopicPartition, admin.IDs(m.Replicas), cmp.Or(adding, "-"), cmp.Or(removing, "-"), human.Bytes(m.Left)}
-	},
-		tabular.Name.Titled("partition"), tabular.Value.Titled("replicas"), tabular.Value.Titled("new"),
-		tabular.Value.Titled("leaving"), tabular.Figure.Titled("left to copy"),
-	)
+		text = strings.TrimPrefix(fmt.Sprintf("%s,%d:%s", text, d.Broker, dir), ",")
+	}
+	return cmp.Or(text, "-")
 }

@@ -12,13 +12,13 @@ import (
 	"github.com/spf13/cobra"
 
 	"kdrill/admin"
+	"kdrill/admin/columns"
 	"kdrill/admin/interests"
 	"kdrill/admin/kclient"
 	"kdrill/admin/listing"
 	"kdrill/admin/observe"
 	"kdrill/admin/phrases"
 	"kdrill/cmd/cli"
-	"kdrill/internal/document"
 	"kdrill/internal/human"
 	"kdrill/internal/shell"
 	"kdrill/internal/tabular"
@@ -126,33 +126,11 @@ func printCoordinators(w *cli.Streams, all []admin.Coordinator) error {
 	if w.Output == "json" {
 		return w.PrintJSON(all)
 	}
-	table := document.NewTable(
-		tabular.Name.Titled("address"), tabular.Verdict.Titled("role"), tabular.Value.Titled("zxid").Optional(4),
-		tabular.Figure.Titled("latency ms").Optional(1), tabular.Figure.Titled("connections").Optional(2),
-		tabular.Figure.Titled("outstanding").Optional(3), tabular.Figure.Titled("synced"),
-		tabular.Figure.Titled("znodes").Optional(5), tabular.Figure.Titled("watches").Optional(6),
-		tabular.Value.Titled("version").Optional(7),
-	)
-	for _, c := range all {
-		if c.Role == "" {
-			table.Add(c.Address, "silent", human.Unknown, human.Unknown, human.Unknown, human.Unknown, human.Unknown, human.Unknown,
-				human.Unknown, human.Unknown)
-			continue
-		}
-		latency, synced, watches := human.Unknown, "", int64(-1)
-		if c.LatencyAvg >= 0 {
-			latency = strconv.FormatFloat(c.LatencyAvg, 'f', 1, 64)
-		}
-		if d := c.Details; d != nil {
-			watches = int64(d.Watches)
-			if d.Synced >= 0 {
-				synced = fmt.Sprintf("%d of %d", d.Synced, len(all)-1)
-			}
-		}
-		table.Add(c.Address, c.Role, zxid(c.Zxid), latency, human.Count(int64(c.Connections)),
-			human.Count(int64(c.Outstanding)), synced, human.Count(int64(c.Znodes)), human.Count(watches), c.Version)
+	rows := make([]columns.QuorumNode, len(all))
+	for i := range all {
+		rows[i] = columns.QuorumNode{Coordinator: &all[i], Voters: len(all)}
 	}
-	cli.PrintNamed(w, table)
+	cli.PrintNamed(w, cli.TableOf(zooKeeperFields(), rows))
 	hidden := map[string][]string{}
 	for _, c := range all {
 		switch {
@@ -170,6 +148,23 @@ func printCoordinators(w *cli.Streams, all []admin.Coordinator) error {
 		fmt.Fprintf(w.Err, "%s %s%s\n", hidden[reason][0], reason, others)
 	}
 	return nil
+}
+
+func zooKeeperFields() tabular.Fields[columns.QuorumNode] {
+	fields := tabular.Fields[columns.QuorumNode]{columns.QuorumAddress.In(tabular.Column{Kind: tabular.Name}), columns.QuorumRole}
+	version := tabular.TextField(tabular.Value.Titled("version"), func(n *columns.QuorumNode) string { return n.Version })
+	details := tabular.Fields[columns.QuorumNode]{
+		columns.Zxid.Dropped(4), columns.Latency.Dropped(1), columns.Connections.Dropped(2), columns.Queued.Dropped(3), columns.Synced,
+		columns.ZnodeCount.Dropped(5), columns.Watches.Dropped(6), version.Dropped(7),
+	}
+	for _, f := range details {
+		fields = append(fields, f.Edited(func(n *columns.QuorumNode, c *tabular.Cell) {
+			if n.Role == "" { // it has not answered, so its figures are not 0
+				c.Text = human.Unknown
+			}
+		}))
+	}
+	return fields
 }
 
 // PrintControllers lists the controllers of a KRaft cluster.
@@ -190,17 +185,14 @@ func PrintControllers(a *cli.App, s *admin.Snapshot) error {
 		return cli.Conclude(a, a.PrintJSON(shown), omissions)
 	}
 	fmt.Fprintln(a.Err, "this cluster runs in KRaft mode: the list shows the voters and observers of its metadata quorum")
-	table := document.NewTable(
-		tabular.Name.Titled("node"), tabular.Value.Titled("address").Optional(1), tabular.Verdict.Titled("role"),
-		tabular.Figure.Titled("log end"), tabular.Figure.Titled("lag"), tabular.Text.Titled(""),
-	)
+	var rows []columns.QuorumNode
 	for _, c := range slices.Concat(s.Coordinators, s.Observers) {
-		role := c.Role
-		if role == "" {
-			role = "silent"
-		}
-		table.Add(s.NameOf(c.ID), c.Address, role, human.Count(c.Zxid), human.Count(c.Lag), c.Error)
+		rows = append(rows, columns.QuorumNode{Coordinator: &c, Name: s.NameOf(c.ID)})
 	}
+	table := cli.TableOf(tabular.Fields[columns.QuorumNode]{
+		columns.QuorumName.In(tabular.Column{Kind: tabular.Name}), columns.QuorumAddress.Dropped(1), columns.QuorumRole, columns.LogEnd,
+		columns.QuorumLag, tabular.TextField(tabular.Text.Titled(""), func(n *columns.QuorumNode) string { return n.Error }),
+	}, rows)
 	if cli.PrintNamed(&a.Streams, table); a.Output != cli.NameOutput {
 		fmt.Fprintf(a.Out, "\nepoch %d  features %s\n", s.ControllerEpoch, cmp.Or(phrases.Agreed(s), human.Unknown))
 	}
@@ -227,11 +219,4 @@ func controllers(members []admin.Coordinator) (all []controller) {
 		all = append(all, controller{c.ID, c})
 	}
 	return all
-}
-
-func zxid(n int64) string {
-	if n < 0 {
-		return human.Unknown
-	}
-	return "0x" + strconv.FormatInt(n, 16)
 }

@@ -2,16 +2,15 @@ package zookeeper
 
 import (
 	"fmt"
-	"strings"
 
 	"github.com/spf13/cobra"
 
+	"kdrill/admin/columns"
 	"kdrill/admin/kclient"
 	"kdrill/admin/listing"
 	"kdrill/admin/observe"
+	"kdrill/admin/values/zkstate"
 	"kdrill/cmd/cli"
-	"kdrill/internal/document"
-	"kdrill/internal/human"
 	"kdrill/internal/tabular"
 )
 
@@ -34,23 +33,20 @@ func NewSessions(a *cli.App) *cobra.Command {
 				if a.Output == "json" {
 					return cli.Conclude(a, a.PrintJSON(all), omissions)
 				}
-				table := document.NewTable(
-					tabular.Name.Titled("session"), tabular.Name.Titled("owner"), tabular.Figure.Titled("timeout").Optional(1),
-					tabular.Value.Titled("connected").Optional(2), tabular.Value.Titled("client").Optional(3),
-					tabular.Value.Titled("at").Optional(4), tabular.Text.Titled("ephemerals"),
-				)
-				for _, s := range all.List {
-					timeout := human.Unknown
-					if s.Timeout > 0 {
-						timeout = s.Timeout.String()
-					}
-					table.Add(s.ID, s.Owner, timeout, s.Connected, s.Client, s.Server, strings.Join(s.Ephemerals, " "))
-				}
-				cli.PrintNamed(&a.Streams, table)
+				cli.PrintNamed(&a.Streams, cli.TableOf(sessionFields(), all.List))
 				return cli.Conclude(a, nil, omissions)
 			})
 		},
 
 		Annotations: cli.ActsOn(cli.Brokers),
+	}
+}
+
+func sessionFields() tabular.Fields[zkstate.Session] {
+	connected := func(s *zkstate.Session) string { return fmt.Sprint(s.Connected) }
+	return tabular.Fields[zkstate.Session]{
+		columns.SessionID.In(tabular.Column{Kind: tabular.Name}), columns.SessionOwner, columns.SessionTimeout.Dropped(1),
+		tabular.TextField(tabular.Value.Titled("connected").Optional(2), connected), columns.SessionClient.Dropped(3),
+		columns.SessionServer.Dropped(4), columns.Ephemerals,
 	}
 }

@@ -7,6 +7,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"kdrill/admin/columns"
 	"kdrill/admin/kclient"
 	"kdrill/admin/operate"
 	"kdrill/admin/zookeeper/znodes"
@@ -94,11 +95,11 @@ func printZnode(w *cli.Streams, client *znodes.Client, n znodes.Node, format zno
 	}
 	fact("path", n.Path)
 	fact("is", znodes.Meaning(client.Chroot(), n.Path))
-	fact("owner", owner(n.Stat))
+	fact("owner", columns.OwnerOf(n.Stat))
 	fact("version", fmt.Sprintf("%d, of the children %d, of the ACL %d", n.Stat.Version, n.Stat.Cversion, n.Stat.Aversion))
 	if n.Stat.Modified.UnixMilli() > 0 {
-		fact("modified", n.Stat.Modified.Format("2006-01-02 15:04:05.000")+"  zxid "+zxid(n.Stat.Mzxid))
-		fact("created", n.Stat.Created.Format("2006-01-02 15:04:05.000")+"  zxid "+zxid(n.Stat.Czxid))
+		fact("modified", n.Stat.Modified.Format("2006-01-02 15:04:05.000")+"  zxid "+columns.FormatZxid(n.Stat.Mzxid))
+		fact("created", n.Stat.Created.Format("2006-01-02 15:04:05.000")+"  zxid "+columns.FormatZxid(n.Stat.Czxid))
 	}
 	fact("children", human.Count(int64(len(n.Children))))
 	for _, acl := range n.ACL {

@@ -2,10 +2,10 @@ package zookeeper
 
 import (
 	"fmt"
-	"time"
 
 	"github.com/spf13/cobra"
 
+	"kdrill/admin/columns"
 	"kdrill/admin/zookeeper/znodes"
 	"kdrill/cmd/cli"
 	"kdrill/internal/human"
@@ -58,30 +58,18 @@ func printZnodes(w *cli.Streams, nodes []znodes.Node, total int) error {
 	if more := total - len(nodes); more > 0 && w.Output != "json" {
 		defer fmt.Fprintf(w.Err, "%s are not shown: --limit %d lists all\n", human.More(more, ""), total)
 	}
-	return cli.PrintRows(w, nodes, func(n znodes.Node) []any {
-		modified := ""
-		if n.Stat.Modified.UnixMilli() > 0 {
-			modified = n.Stat.Modified.Format(time.DateTime)
-		}
-		return []any{
-			n.Path, n.Stat.Version, human.Count(int64(n.Stat.Children)), human.Count(int64(n.Stat.Length)), modified,
-			owner(n.Stat), znodes.Preview(n.Data, 60),
-		}
-	},
-		tabular.Name.Titled("znode"), tabular.Figure.Titled("version").Optional(3), tabular.Figure.Titled("children"),
-		tabular.Figure.Titled("bytes").Optional(1), tabular.Value.Titled("modified").Optional(2),
-		tabular.Value.Titled("owner").Optional(4), tabular.Text.Titled("data"),
-	)
-}
-
-func owner(s znodes.Stat) string {
-	switch {
-	case s.Owner == 0:
-		return ""
-	case s.Container():
-		return "container"
-	case s.TTL():
-		return "ttl"
+	if w.Output == "json" {
+		return w.PrintJSON(append([]znodes.Node{}, nodes...))
 	}
-	return znodes.Session(s.Owner)
+
+	rows := make([]znodes.Entry, len(nodes))
+	for i, n := range nodes {
+		rows[i] = znodes.Entry{Node: n, Total: int(n.Stat.Children)}
+	}
+	bytes := func(e *znodes.Entry) string { return human.Count(int64(e.Stat.Length)) }
+	return cli.PrintFields(w, tabular.Fields[znodes.Entry]{
+		columns.ZnodePath, columns.ZnodeVersion.Dropped(3), columns.Children,
+		tabular.TextField(tabular.Figure.Titled("bytes").Optional(1), bytes), columns.Modified.Dropped(2), columns.ZnodeOwner.Dropped(4),
+		columns.ZnodeData.In(tabular.Column{Kind: tabular.Text}),
+	}, rows)
 }

@@ -1,5 +1,7 @@
 package tabular
 
+import "cmp"
+
 // Field declares a column once, for the console, the shell and saved lists. The Order of a figure's cell is its value, in its unit.
 type Field[T any] struct {
 	Column
@@ -28,4 +30,33 @@ func (all Fields[T]) Cells(row *T) []Cell {
 		cells[i] = f.Cell(row)
 	}
 	return cells
+}
+
+// In returns the field for one table, with the widths and the priority of a layout. A layout may also choose the kind of a [Value].
+func (f *Field[T]) In(layout Column) *Field[T] {
+	layout.Title, layout.Aliases, layout.Values, layout.Unit = f.Title, f.Aliases, f.Values, f.Unit
+	layout.Kind = cmp.Or(f.Kind, layout.Kind)
+	return NewField(layout, f.Cell)
+}
+
+// Dropped returns the field for a table that leaves it out with a [Column.Priority].
+func (f *Field[T]) Dropped(priority int) *Field[T] { return NewField(f.Optional(priority), f.Cell) }
+
+// Edited returns the field with a function that changes each cell, for a table that knows more than the row.
+func (f *Field[T]) Edited(edit func(row *T, cell *Cell)) *Field[T] {
+	return NewField(f.Column, func(row *T) Cell {
+		cell := f.Cell(row)
+		edit(row, &cell)
+		return cell
+	})
+}
+
+// TextField returns a column whose cells have only a text.
+func TextField[T any](c Column, text func(*T) string) *Field[T] {
+	return NewField(c, func(row *T) Cell { return Cell{Text: text(row)} })
+}
+
+// RoleField is [TextField] with the same role for all cells.
+func RoleField[T any](c Column, role Role, text func(*T) string) *Field[T] {
+	return NewField(c, func(row *T) Cell { return Cell{Text: text(row), Role: role} })
 }

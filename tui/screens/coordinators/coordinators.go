@@ -10,10 +10,10 @@ package coordinators
 import (
 	"fmt"
 	"slices"
-	"strconv"
 	"strings"
 
 	"kdrill/admin"
+	"kdrill/admin/columns"
 	"kdrill/admin/interests"
 	"kdrill/admin/phrases"
 	"kdrill/internal/human"
@@ -31,6 +31,7 @@ import (
 type Screen struct {
 	data    contract.Data
 	table   ui.Table
+	fields  tabular.Fields[columns.QuorumNode]
 	kraft   bool
 	members []admin.Coordinator
 	losses  panes.LossCache
@@ -50,37 +51,18 @@ var _ interface {
 // New returns the screen.
 func New() *Screen {
 	s := &Screen{}
-	s.columns(false)
+	s.createTable(false)
 	return s
 }
 
-// columns creates the table for ZooKeeper or for KRaft.
-func (s *Screen) columns(kraft bool) {
+// createTable creates the table for ZooKeeper or for KRaft.
+func (s *Screen) createTable(kraft bool) {
 	s.kraft = kraft
+	s.fields = s.zooKeeperFields()
 	if kraft {
-		s.table = ui.NewTable(
-			ui.Column{Title: "node", Min: 14},
-			ui.Column{Title: "address", Kind: tabular.Name, Priority: 3, Max: 28},
-			ui.Column{Title: "role", Kind: tabular.Verdict, Min: 9, Watch: true},
-			ui.Column{Title: "log end", Aliases: "end", Kind: tabular.Figure, Min: 8},
-			ui.Column{Title: "lag", Kind: tabular.Figure, Min: 6},
-			ui.Column{Title: "", Kind: tabular.Text, Min: 25, Fill: true, Priority: 1},
-		)
-	} else {
-		s.table = ui.NewTable(
-			ui.Column{Title: "node", Min: 13},
-			ui.Column{Title: "address", Kind: tabular.Name, Priority: 6, Max: 28},
-			ui.Column{Title: "role", Kind: tabular.Verdict, Min: 9, Watch: true},
-			ui.Column{Title: "zxid", Min: 11, Priority: 1},
-			ui.Column{Title: "latency ms", Aliases: "latency", Kind: tabular.Figure, Min: 8, Priority: 2},
-			ui.Column{Title: "conns", Kind: tabular.Figure, Min: 5, Priority: 3},
-			ui.Column{Title: "queued", Kind: tabular.Figure, Min: 6, Priority: 4},
-			ui.Column{Title: "synced", Kind: tabular.Figure, Min: 6, Priority: 5},
-			ui.Column{Title: "znodes", Kind: tabular.Figure, Min: 6, Priority: 7},
-			ui.Column{Title: "watches", Kind: tabular.Figure, Min: 7, Priority: 9},
-			ui.Column{Title: "", Kind: tabular.Text, Fill: true, Priority: 2},
-		)
+		s.fields = s.controllerFields()
 	}
+	s.table = ui.NewTable(s.fields.Columns()...)
 	s.table.Marks = true
 	s.table.Empty = "No ZooKeeper node is known yet."
 }
@@ -137,7 +119,7 @@ func (s *Screen) Update(msg any) []ui.Request {
 		return nil
 	}
 	if kraft := d.Snapshot.Mode == admin.ModeKRaft; kraft != s.kraft {
-		s.columns(kraft)
+		s.createTable(kraft)
 	}
 	s.data, s.members = d, d.Snapshot.Coordinators
 	rows := make([]ui.Row, 0, len(s.members)+len(d.Snapshot.Observers))
@@ -156,58 +138,10 @@ func (s *Screen) Update(msg any) []ui.Request {
 }
 
 func (s *Screen) row(c admin.Coordinator) ui.Row {
-	old := c.Error != "" || s.data.Stale(c.Answered) > 0
-	role := ui.Cell{Text: c.Role}
-	switch {
-	case c.Role == "leader" || c.Role == "standalone":
-		role.Role = themes.Accent
-	case c.Untold() && c.Role == "":
-		role = ui.Cell{Text: human.Unknown, Role: themes.Warn}
-	case c.Role == "" && c.Error != "":
-		role = ui.Cell{Text: "no reply", Role: themes.Bad}
-	case c.Role == "":
-		role = ui.Cell{Text: "not seen", Role: themes.Dim}
-	}
-	note := ui.Cell{Text: s.note(c), Role: themes.Warn}
-	if s.kraft {
-		return ui.Row{ID: s.name(c), Old: old, Cells: []ui.Cell{
-			{Text: s.name(c), Role: themes.Strong},
-			{Text: c.Address, Role: themes.Dim},
-			role,
-			count(c.Zxid), count(c.Lag), note,
-		}}
-	}
-	synced, watches := ui.Cell{}, ui.Cell{Text: human.Unknown, Order: -1}
-	if d := c.Details; d != nil {
-		watches = count(int64(d.Watches))
-		if d.Synced >= 0 && c.Error == "" {
-			synced = ui.Cell{Text: fmt.Sprintf("%d of %d", d.Synced, len(s.members)-1), Order: float64(d.Synced)}
-			if d.Synced < len(s.members)-1 {
-				synced.Role = themes.Warn
-			}
-		}
-	}
-	if c.Answered.IsZero() { // it has never answered
-		return ui.Row{ID: s.name(c), Cells: []ui.Cell{
-			{Text: s.name(c), Role: themes.Strong}, {Text: c.Address, Role: themes.Dim}, role, {}, {}, {}, {}, {}, {}, {}, note,
-		}}
-	}
-	delay, connections, queued := ui.Cell{}, ui.Cell{}, ui.Cell{}
-	if c.Error == "" {
-		delay = ui.Cell{Text: latency(c), Order: c.LatencyAvg}
-		connections, queued = count(int64(c.Connections)), count(int64(c.Outstanding))
-	}
-	return ui.Row{ID: s.name(c), Old: old, Cells: []ui.Cell{
-		{Text: s.name(c), Role: themes.Strong},
-		{Text: c.Address, Role: themes.Dim},
-		role,
-		{Text: zxid(c.Zxid), Order: float64(c.Zxid)},
-		delay, connections, queued,
-		synced,
-		count(int64(c.Znodes)),
-		watches,
-		note,
-	}}
+	node := columns.QuorumNode{Coordinator: &c, Name: s.name(c), Voters: len(s.members)}
+	hasValues := s.kraft || !c.Answered.IsZero()
+	isOld := hasValues && (c.Error != "" || s.data.Stale(c.Answered) > 0)
+	return ui.Row{ID: node.Name, Old: isOld, Cells: s.fields.Cells(&node)}
 }
 
 // note describes the problem of a node and the age of its values.
@@ -221,28 +155,6 @@ func (s *Screen) note(c admin.Coordinator) string {
 		parts = append(parts, c.Error)
 	}
 	return strings.Join(parts, ", ")
-}
-
-func count(n int64) ui.Cell { return ui.Cell{Text: human.Count(n), Order: float64(n)} }
-
-func zxid(n int64) string {
-	if n < 0 {
-		return human.Unknown
-	}
-	return "0x" + strconv.FormatInt(n, 16)
-}
-
-// latency returns min/avg/max, or the average if the others are unknown.
-func latency(c admin.Coordinator) string {
-	avg := strconv.FormatFloat(c.LatencyAvg, 'f', 1, 64)
-	switch d := c.Details; {
-	case c.LatencyAvg < 0:
-		return human.Unknown
-	case d == nil || d.LatencyMax < 0:
-		return avg
-	default:
-		return fmt.Sprintf("%s, max %.0f", avg, d.LatencyMax)
-	}
 }
 
 // Chosen implements contract.Chooser.

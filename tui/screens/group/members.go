@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"kdrill/admin"
+	"kdrill/admin/columns"
 	"kdrill/admin/failure"
 	"kdrill/admin/predict"
 	"kdrill/cluster"
@@ -22,16 +23,6 @@ import (
 
 // departuresShownFor is how long a member that has left stays on the screen.
 const departuresShownFor = 10 * time.Minute
-
-func newMemberTable() ui.Table {
-	return ui.NewTable(
-		ui.Column{Title: "member", Kind: tabular.Name, Min: 12, Max: 40},
-		ui.Column{Title: "state", Kind: tabular.Verdict, Min: len("stopped 59m59s ago")},
-		ui.Column{Title: "reads", Kind: tabular.Text, Min: 16, Fill: true},
-		ui.Column{Title: "lag", Kind: tabular.Figure, Min: 5, Priority: 1},
-		ui.Column{Title: "host", Kind: tabular.Name, Max: 24},
-	)
-}
 
 // followMembers finds the members that have left. A recorded moment has no history, but only its own reading.
 func (s *Screen) followMembers() {
@@ -92,50 +83,75 @@ func (s *Screen) listedMembers() []admin.Member {
 	return all
 }
 
-// instanceColumn is an additional column for groups with static members.
-var instanceColumn = ui.Column{Title: "instance id", Kind: tabular.Name, Max: 40, Priority: 1}
-
-func (s *Screen) showsInstances() bool {
-	columns := s.tables[membersTab].Columns
-	return columns[len(columns)-1].Title == instanceColumn.Title
-}
-
-func (s *Screen) memberRows() (rows []ui.Row) {
+func (s *Screen) fillMembers() {
 	partitions := map[string][]admin.GroupLag{}
 	for _, p := range s.group.Partitions {
 		partitions[p.Member] = append(partitions[p.Member], p)
 	}
 
+	fields, isOld := s.memberFields(partitions), s.data.StaleGroup(s.group) > 0
+	var rows []ui.Row
 	for _, m := range s.listedMembers() {
-		name := ui.Cell{Text: cmp.Or(s.names[m.ID], m.Label()), Role: themes.Strong}
-		state := ui.Cell{Text: string(s.group.StateOfMember(&m)), Role: themes.Dim}
-		reads := ui.Cell{Text: wording.Reads(&m)}
-		switch d := s.departureOf(m.ID); {
-		case d != nil:
-			name.Role = themes.Dim
-			state = ui.Cell{Text: d.Verb(), Role: departureRole(d)}
-			if age := s.data.Now.Sub(d.At()); age >= time.Minute { // the answer counts the seconds
-				state.Text += " " + human.Ago(age)
-			}
-			reads = ui.Cell{Text: "had " + wording.Assignment(d.Member.Assigned), Role: themes.Dim}
-		case m.IsAway(), s.group.Rebalancing():
-			state.Role = themes.Warn
-		default:
-			state = s.commitCell(partitions[m.ID], state)
-		}
-
-		var lag ui.Cell
-		if sum, _ := admin.LagOf(partitions[m.ID]); len(partitions[m.ID]) > 0 {
-			lag = ui.Cell{Text: human.Count(sum), Order: float64(sum)}
-		}
-		host := ui.Cell{Text: strings.TrimPrefix(m.Host, "/"), Role: themes.Dim}
-		cells := []ui.Cell{name, state, reads, lag, host}
-		if s.showsInstances() {
-			cells = append(cells, ui.Cell{Text: cmp.Or(m.InstanceID, "-"), Role: themes.Dim})
-		}
-		rows = append(rows, ui.Row{ID: m.ID, Old: s.data.StaleGroup(s.group) > 0, Cells: cells})
+		rows = append(rows, ui.Row{ID: m.ID, Old: isOld, Cells: fields.Cells(&columns.Member{Member: &m, Group: s.group})})
 	}
-	return rows
+	s.tables[membersTab].ChangeColumns(fields.Columns())
+	s.tables[membersTab].SetRows(rows, s.data.Now, s.data.Page)
+}
+
+// memberFields returns the columns, given the partitions of each member.
+func (s *Screen) memberFields(partitions map[string][]admin.GroupLag) tabular.Fields[columns.Member] {
+	type row = columns.Member
+	fields := tabular.Fields[row]{
+		columns.MemberName.In(ui.Column{Min: 12, Max: 40}).Edited(s.editName),
+		columns.MemberState.In(ui.Column{Min: len("stopped 59m59s ago")}).Edited(func(m *row, c *ui.Cell) {
+			*c = s.stateCell(m.Member, partitions[m.ID], *c)
+		}),
+		columns.MemberReads.In(ui.Column{Min: 16, Fill: true}).Edited(s.editReads),
+		tabular.NewField(ui.Column{Title: "lag", Kind: tabular.Figure, Min: 5, Priority: 1}, func(m *row) ui.Cell {
+			if len(partitions[m.ID]) == 0 {
+				return ui.Cell{}
+			}
+			lag, _ := admin.LagOf(partitions[m.ID])
+			return columns.Count(lag, themes.Text)
+		}),
+		columns.MemberHost.In(ui.Column{Kind: tabular.Name, Max: 24}).Edited(func(_ *row, c *ui.Cell) {
+			c.Text = strings.TrimPrefix(c.Text, "/")
+		}),
+	}
+	if s.hasInstances {
+		fields = append(fields, columns.InstanceID.In(ui.Column{Kind: tabular.Name, Max: 40, Priority: 1}))
+	}
+	return fields
+}
+
+func (s *Screen) editName(m *columns.Member, c *ui.Cell) {
+	c.Text = cmp.Or(s.names[m.ID], m.Label())
+	if s.departureOf(m.ID) != nil {
+		c.Role = themes.Dim
+	}
+}
+
+func (s *Screen) editReads(m *columns.Member, c *ui.Cell) {
+	c.Text = wording.Reads(m.Member)
+	if d := s.departureOf(m.ID); d != nil {
+		*c = ui.Cell{Text: "had " + wording.Assignment(d.Member.Assigned), Role: themes.Dim}
+	}
+}
+
+// stateCell corrects the state that the coordinator reports. It calls a killed member assigned until its session ends.
+func (s *Screen) stateCell(m *admin.Member, partitions []admin.GroupLag, reported ui.Cell) ui.Cell {
+	switch d := s.departureOf(m.ID); {
+	case d != nil:
+		state := ui.Cell{Text: d.Verb(), Role: departureRole(d)}
+		if age := s.data.Now.Sub(d.At()); age >= time.Minute { // the answer counts the seconds
+			state.Text += " " + human.Ago(age)
+		}
+		return state
+	case m.IsAway(), s.group.Rebalancing():
+		reported.Role = themes.Warn
+		return reported
+	}
+	return s.commitCell(partitions, reported)
 }
 
 // commitCell replaces the state of a member that commits in none of the partitions in which records wait.

@@ -2,19 +2,15 @@ package group
 
 import (
 	"cmp"
-	"math"
 	"slices"
 	"strings"
 	"time"
 
 	"kdrill/admin"
-	"kdrill/admin/columns"
 	"kdrill/admin/interests"
 	"kdrill/admin/operate"
 	"kdrill/admin/phrases"
-	"kdrill/admin/predict"
 	"kdrill/internal/human"
-	"kdrill/internal/tabular"
 	"kdrill/themes"
 	"kdrill/tui/contract"
 	"kdrill/tui/shared/ask"
@@ -49,6 +45,8 @@ type Screen struct {
 	history    takeover.History
 	departures []takeover.Departure
 	names      map[string]string // of the members, by id
+
+	hasInstances bool // a member has been static; the column stays while it restarts
 }
 
 var _ interface {
@@ -65,24 +63,11 @@ var _ interface {
 	contract.Tabular
 } = (*Screen)(nil)
 
-// inFlight is an additional column for share groups.
-var inFlight = ui.Column{Title: "in flight", Aliases: "flight", Kind: tabular.Figure, Min: 9, Priority: 1}
-
 // New returns the screen of a group.
 func New(id string) *Screen {
 	s := &Screen{id: id}
-	s.tables[lagTab] = ui.NewTable(
-		ui.Column{Title: "partition", Kind: tabular.Name, Min: 12, Fill: true},
-		ui.Column{Title: "committed", Kind: tabular.Figure, Min: 9, Priority: 3},
-		ui.Column{Title: "end", Kind: tabular.Figure, Min: 7, Priority: 7},
-		ui.Column{Title: "lag", Kind: tabular.Figure, Min: 7},
-		ui.Column{Title: "behind", Kind: tabular.Figure, Unit: tabular.Seconds, Min: 6},
-		ui.Column{Title: "retention left", Aliases: "left", Kind: tabular.Figure, Unit: tabular.Seconds, Priority: 2},
-		ui.Column{Title: "trend", Kind: tabular.Verdict, Min: 22, Max: 22},
-		ui.Column{Title: "read rate", Aliases: "rate", Kind: tabular.Figure, Priority: 6},
-		ui.Column{Title: "member", Kind: tabular.Name, Watch: true, Min: 16, Max: 16, Priority: 4},
-	)
-	s.tables[membersTab] = newMemberTable()
+	s.tables[lagTab] = ui.NewTable(s.lagFields(&admin.Group{}).Columns()...)
+	s.tables[membersTab] = ui.NewTable(s.memberFields(nil).Columns()...)
 	return s
 }
 
@@ -151,67 +136,15 @@ func (s *Screen) onData(d contract.Data) []ui.Request {
 	if g.Error != "" {
 		s.tables[lagTab].Empty, s.tables[membersTab].Empty = "Unknown: "+g.Error, "Unknown: "+g.Error
 	}
-	if t := &s.tables[lagTab]; g.Type == admin.Share && t.Columns[len(t.Columns)-1].Title != inFlight.Title {
-		t.Columns = append(t.Columns, inFlight)
-	}
-	if !s.showsInstances() && slices.ContainsFunc(g.Members, func(m admin.Member) bool { return m.InstanceID != "" }) {
-		s.tables[membersTab].Columns = append(s.tables[membersTab].Columns, instanceColumn)
-	}
+	s.hasInstances = s.hasInstances || slices.ContainsFunc(g.Members, func(m admin.Member) bool { return m.InstanceID != "" })
 	s.listed = d.Snapshot.WithAllPartitions(g)
-	s.tables[lagTab].SetRows(s.lagRows(s.listed, d), d.Now, d.Page)
-	s.tables[membersTab].SetRows(s.memberRows(), d.Now, d.Page)
+	s.fillLag(s.listed)
+	s.fillMembers()
 	requests := s.readNext(false)
 	if !s.chart.asked {
 		requests = append(requests, s.readLags())
 	}
 	return requests
-}
-
-func (s *Screen) lagRows(g *admin.Group, d contract.Data) []ui.Row {
-	old := d.StaleGroup(g) > 0
-	rows := make([]ui.Row, 0, len(g.Partitions))
-	names := wording.MemberNames(g)
-	for _, p := range g.WorstFirst() {
-		member := ui.Cell{Text: names[p.Member], Role: themes.Dim}
-		if g.Type == admin.Share {
-			if readers := len(g.ReadersOf(p.Topic, p.Partition)); readers > 1 {
-				member.Text = human.Plural(readers, "member")
-			}
-		}
-		if member.Text == "" {
-			member = ui.Cell{Text: "none", Role: themes.Faint}
-		}
-		committed := ui.Cell{Text: human.Count(p.Committed), Order: float64(p.Committed)}
-		if p.Committed < 0 {
-			committed = ui.Cell{Text: "none", Role: themes.Faint, Order: -1}
-		}
-		deleted := retentionLeft(d, p)
-		name := p.At().String()
-		row := ui.Row{ID: name, Old: old, Cells: []ui.Cell{
-			{Text: name, Role: themes.Strong, Order: float64(position(g, p))},
-			committed,
-			{Text: human.Count(p.End), Role: themes.Dim, Order: float64(p.End)},
-			{Text: phrases.PartitionBehind(*p), Order: lagOrder(p), IsLowerLimit: p.MaybeUnread > 0},
-			columns.Delay(p.Delay()),
-			deleted,
-			d.ProgressIn(g, []admin.GroupLag{*p}, wording.Trend(predict.OutlookOfPartition(g, p))),
-			{Text: human.Rate(p.PerSecond), Role: themes.Dim, Order: p.PerSecond},
-			member,
-		}}
-		if g.Type == admin.Share {
-			row.Cells = append(row.Cells, ui.Cell{Text: human.Count(p.Unacknowledged()), Order: float64(p.Unacknowledged())})
-		}
-		rows = append(rows, row)
-	}
-	return rows
-}
-
-// position returns the index of a partition in the order of names.
-func position(g *admin.Group, p *admin.GroupLag) int {
-	i, _ := slices.BinarySearchFunc(g.Partitions, p, func(a admin.GroupLag, b *admin.GroupLag) int {
-		return cmp.Or(cmp.Compare(a.Topic, b.Topic), cmp.Compare(a.Partition, b.Partition))
-	})
-	return i
 }
 
 // DrawsPanes implements contract.Paned.
@@ -445,31 +378,4 @@ func (s *Screen) Raw() any {
 		return nil
 	}
 	return s.group
-}
-
-// retentionLeft names the size limit as the reason if it ends the time early, because it differs between partitions.
-func retentionLeft(d contract.Data, p *admin.GroupLag) ui.Cell {
-	cell := ui.Cell{Text: p.RetentionLeft(d.Now), Role: themes.Dim, Order: math.MaxFloat64}
-	if p.DeletedAt.IsZero() {
-		return cell
-	}
-
-	left := p.DeletedAt.Sub(d.Now)
-	cell.Order = left.Seconds()
-	if left < p.Delay() {
-		cell.Role = themes.Warn
-	}
-	t, ok := d.Snapshot.Topic(p.Topic)
-	if ok && left > 0 && t.Retention.Bytes >= 0 && (t.Retention.Time < 0 || left+p.Delay() < t.Retention.Time-time.Minute) {
-		cell.Text += " (retention.bytes)"
-	}
-	return cell
-}
-
-// lagOrder returns the records that a partition is known to have unread, also without a commit.
-func lagOrder(p *admin.GroupLag) float64 {
-	if p.Uncommitted+p.MaybeUnread > 0 {
-		return float64(p.Uncommitted)
-	}
-	return float64(p.Lag)
 }

@@ -49,7 +49,7 @@ func addTasks(d *panes.Detail, c *inspect.Connector) {
 		if len(t.Partitions) > 0 {
 			reads, lag = ui.Cell{Text: inspect.DescribePartitions(t)}, ui.Cell{Text: human.Count(t.Lag)}
 		}
-		cells := []ui.Cell{{Text: id}, {Text: state.Text, Role: role(state.State)}, {Text: t.Worker}, reads, lag}
+		cells := []ui.Cell{{Text: id}, {Text: state.Text, Role: state.Role}, {Text: t.Worker}, reads, lag}
 		rows = append(rows, ui.Row{ID: id, Cells: cells[:len(table.Columns)]})
 	}
 	table.SetRows(rows, time.Time{}, 0)

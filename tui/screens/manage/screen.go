@@ -203,20 +203,9 @@ func (s *Screen) take(l *inspect.List) {
 	for i := range l.Rows {
 		r := &l.Rows[i]
 		s.rows[r.ID] = r
-		cells := make([]ui.Cell, len(r.Cells))
-		for j, c := range r.Cells {
-			cells[j] = ui.Cell{Text: c.Text, Role: role(c.State), Order: c.Order}
-		}
-		rows[i] = ui.Row{ID: r.ID, Cells: cells}
+		rows[i] = ui.Row{ID: r.ID, Cells: r.Cells}
 	}
 	s.table.SetRows(rows, s.data.Now, s.data.Page)
-}
-
-func role(s inspect.State) themes.Role {
-	return [...]themes.Role{
-		inspect.Plain: themes.Text, inspect.Strong: themes.Strong, inspect.Faint: themes.Dim,
-		inspect.Good: themes.Good, inspect.Warn: themes.Warn, inspect.Bad: themes.Bad,
-	}[s]
 }
 
 func (s *Screen) selection() Selection {
@@ -359,9 +348,9 @@ func addFacts(p *panes.Sheet, facts []inspect.Fact) {
 	}
 	for _, fact := range facts {
 		if fact.Name == "" {
-			p.Note(role(fact.State), fact.Value)
+			p.Note(fact.Role, fact.Value)
 		} else {
-			p.Fact(ui.Fit(fact.Name, min(widest, p.Width/2), false), fact.Value, role(fact.State))
+			p.Fact(ui.Fit(fact.Name, min(widest, p.Width/2), false), fact.Value, fact.Role)
 		}
 	}
 }

@@ -39,7 +39,7 @@ func TestLargeListsAreReadRarely(t *testing.T) {
 func TestAListShowsItsRemarkAndTheTextOfItsRow(t *testing.T) {
 	numbered := []inspect.Column{{Title: "version", Kind: tabular.Figure}}
 	row := func(text string) []inspect.Row {
-		return []inspect.Row{{ID: "3", Cells: []inspect.Cell{{Text: "3"}}, Text: text}}
+		return []inspect.Row{{ID: "3", Cells: []tabular.Cell{{Text: "3"}}, Text: text}}
 	}
 	for name, test := range map[string]struct {
 		rows []inspect.Row

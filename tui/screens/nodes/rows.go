@@ -138,7 +138,7 @@ type restarts struct {
 	of       *admin.Snapshot
 	health   string
 	mutes    []string
-	byBroker map[int32]inspect.Cell
+	byBroker map[int32]tabular.Cell
 }
 
 // take judges a new snapshot. That is slow in a large cluster, whose verdicts stay for some seconds unless its health changes.
@@ -166,6 +166,9 @@ func (s *Screen) restartCell(n contract.Node) ui.Cell {
 		return ui.Cell{}
 	}
 	verdict := s.restarts.byBroker[n.ID]
-	roles := map[inspect.State]themes.Role{inspect.Warn: themes.Warn, inspect.Bad: themes.Bad}
-	return ui.Cell{Text: cmp.Or(conditional.Replace(verdict.Text), human.Unknown), Role: cmp.Or(roles[verdict.State], themes.Dim)}
+	cell := ui.Cell{Text: cmp.Or(conditional.Replace(verdict.Text), human.Unknown), Role: themes.Dim}
+	if verdict.Role == themes.Warn || verdict.Role == themes.Bad {
+		cell.Role = verdict.Role
+	}
+	return cell
 }

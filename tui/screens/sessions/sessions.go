@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"kdrill/admin"
+	"kdrill/admin/columns"
 	"kdrill/admin/interests"
 	"kdrill/admin/values/zkstate"
 	"kdrill/admin/zookeeper/znodes"
@@ -29,6 +30,7 @@ import (
 type Screen struct {
 	data   contract.Data
 	table  ui.Table
+	fields tabular.Fields[zkstate.Session]
 	silent bool // show only sessions with a silent client
 }
 
@@ -44,16 +46,9 @@ var _ interface {
 
 // New returns the screen.
 func New() *Screen {
-	s := &Screen{table: ui.NewTable(
-		ui.Column{Title: "owner", Kind: tabular.Name, Min: 12, Max: 24},
-		ui.Column{Title: "session", Min: 10, Priority: 7},
-		ui.Column{Title: "state", Kind: tabular.Verdict, Min: 12, Watch: true},
-		ui.Column{Title: "left", Kind: tabular.Figure, Unit: tabular.Seconds, Min: 6},
-		ui.Column{Title: "timeout", Kind: tabular.Figure, Unit: tabular.Seconds, Min: 7, Priority: 2},
-		ui.Column{Title: "client", Kind: tabular.Name, Priority: 5, Max: 28},
-		ui.Column{Title: "at", Priority: 6, Max: 24, Watch: true},
-		ui.Column{Title: "ephemerals", Kind: tabular.Text, Min: 18, Fill: true, Priority: 1},
-	)}
+	s := &Screen{}
+	s.fields = s.newFields()
+	s.table = ui.NewTable(s.fields.Columns()...)
 	s.table.Empty = "No session is known."
 	return s
 }
@@ -113,7 +108,9 @@ func (s *Screen) fill() {
 		if s.silent && !s.isSilent(one) {
 			continue
 		}
-		rows = append(rows, s.row(i, one))
+		cells := s.fields.Cells(&all.List[i])
+		cells[0].Order = float64(i) // the list has the brokers first
+		rows = append(rows, ui.Row{ID: one.ID.String(), Old: s.data.Stale(all.At) > 0, Cells: cells})
 	}
 	s.table.SetRows(rows, s.data.Now, s.data.Page)
 }
@@ -121,52 +118,57 @@ func (s *Screen) fill() {
 // isSilent reports whether the client was silent when the sessions were last read.
 func (s *Screen) isSilent(one zkstate.Session) bool { return one.Silent(s.data.Snapshot.Sessions.At) }
 
-func (s *Screen) row(i int, one zkstate.Session) ui.Row {
-	owner := ui.Cell{Text: wording.OwnerName(one), Role: themes.Strong, Order: float64(i)}
-	switch one.Owner {
-	case "":
-		owner = ui.Cell{Text: "a client", Role: themes.Dim, Order: float64(i)}
-	case zkstate.Own:
-		owner.Role = themes.Text
+func (s *Screen) newFields() tabular.Fields[zkstate.Session] {
+	return tabular.Fields[zkstate.Session]{
+		columns.SessionOwner.In(ui.Column{Min: 12, Max: 24}).Edited(nameOwner),
+		columns.SessionID.In(ui.Column{Min: 10, Priority: 7}),
+		tabular.NewField(ui.Column{Title: "state", Kind: tabular.Verdict, Min: 12, Watch: true}, s.stateCell),
+		tabular.NewField(ui.Column{Title: "left", Kind: tabular.Figure, Unit: tabular.Seconds, Min: 6}, s.leftCell),
+		columns.SessionTimeout.In(ui.Column{Min: 7, Priority: 2}).Edited(func(one *zkstate.Session, c *ui.Cell) {
+			if one.Timeout > 0 {
+				c.Text = short(one.Timeout)
+			}
+		}),
+		columns.SessionClient.In(ui.Column{Kind: tabular.Name, Priority: 5, Max: 28}),
+		columns.SessionServer.In(ui.Column{Priority: 6, Max: 24, Watch: true}).Edited(func(one *zkstate.Session, c *ui.Cell) {
+			if one.Server != "" {
+				c.Text = wording.CoordinatorName(s.data, one.Server)
+			}
+		}),
+		columns.Ephemerals.In(ui.Column{Min: 18, Fill: true, Priority: 1}).Edited(func(one *zkstate.Session, c *ui.Cell) {
+			c.Text = ephemerals(one.Ephemerals)
+		}),
 	}
-	timeout := ui.Cell{Text: human.Unknown, Order: -1, Role: themes.Faint}
-	if one.Timeout > 0 {
-		timeout = ui.Cell{Text: short(one.Timeout), Order: one.Timeout.Seconds()}
-	}
-	state, left := s.state(one)
-	at := ""
-	if one.Server != "" {
-		at = wording.CoordinatorName(s.data, one.Server)
-	}
-	return ui.Row{ID: one.ID.String(), Old: s.data.Stale(s.data.Snapshot.Sessions.At) > 0, Cells: []ui.Cell{
-		owner,
-		{Text: one.ID.String(), Role: themes.Dim},
-		state,
-		left,
-		timeout,
-		{Text: one.Client, Role: themes.Dim},
-		{Text: at, Role: themes.Dim},
-		{Text: ephemerals(one.Ephemerals), Order: float64(len(one.Ephemerals))},
-	}}
 }
 
-// state returns the state of a session, and how long it lasts if the client stays silent.
-func (s *Screen) state(one zkstate.Session) (state, left ui.Cell) {
-	if s.isSilent(one) {
-		state = ui.Cell{Text: "silent", Role: themes.Warn}
-		if one.Connected == zkstate.ConnectedNo {
-			state = ui.Cell{Text: "disconnected", Role: themes.Bad}
-		}
-		if one.Timeout > 0 && !one.HeardAt.IsZero() {
-			l := one.Left(s.data.Now)
-			left = ui.Cell{Text: fmt.Sprintf("%.1f s", l.Seconds()), Order: l.Seconds(), Role: themes.Bad}
-		}
-		return state, left
+func nameOwner(one *zkstate.Session, c *ui.Cell) {
+	switch c.Text = wording.OwnerName(*one); one.Owner {
+	case "":
+		*c = ui.Cell{Text: "a client", Role: themes.Dim}
+	case zkstate.Own:
+		c.Role = themes.Text
 	}
-	if one.Connected == zkstate.ConnectedYes {
-		return ui.Cell{Text: "connected"}, left
+}
+
+func (s *Screen) stateCell(one *zkstate.Session) ui.Cell {
+	switch isSilent := s.isSilent(*one); {
+	case isSilent && one.Connected == zkstate.ConnectedNo:
+		return ui.Cell{Text: "disconnected", Role: themes.Bad}
+	case isSilent:
+		return ui.Cell{Text: "silent", Role: themes.Warn}
+	case one.Connected == zkstate.ConnectedYes:
+		return ui.Cell{Text: "connected"}
 	}
-	return ui.Cell{Text: "unknown", Role: themes.Faint}, left
+	return ui.Cell{Text: "unknown", Role: themes.Faint}
+}
+
+// leftCell returns how long a session lasts if its client stays silent.
+func (s *Screen) leftCell(one *zkstate.Session) ui.Cell {
+	if !s.isSilent(*one) || one.Timeout <= 0 || one.HeardAt.IsZero() {
+		return ui.Cell{}
+	}
+	left := one.Left(s.data.Now).Seconds()
+	return ui.Cell{Text: fmt.Sprintf("%.1f s", left), Order: left, Role: themes.Bad}
 }
 
 // short returns a timeout: 2 s, 1.5 s.

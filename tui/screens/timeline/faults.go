@@ -18,17 +18,23 @@ import (
 	"kdrill/tui/widgets/ui"
 )
 
-func newFaultTable() ui.Table {
-	return ui.NewTable(
-		ui.Column{Title: "fault", Min: 4, Priority: 5},
-		ui.Column{Title: "began", Min: 8, Priority: 1},
-		ui.Column{Title: "what", Kind: tabular.Text, Min: 16, Max: 29},
-		ui.Column{Title: "impact", Kind: tabular.Verdict, Min: 30, Fill: true},
-		ui.Column{Title: "fault lasted", Min: 8, Priority: 2},
-		ui.Column{Title: "clients", Min: 9, Max: 32, Priority: 4},
-		ui.Column{Title: "client's wait", Min: 6, Priority: 3},
-		ui.Column{Title: "by", Max: 24, Priority: 6},
-	)
+func (s *Screen) faultFields() tabular.Fields[history.Entry] {
+	return tabular.Fields[history.Entry]{
+		history.IDField.In(ui.Column{Min: 4, Priority: 5}),
+		history.BeganField(s.data.Local(s.data.Now)).In(ui.Column{Min: 8, Priority: 1}).Edited(func(f *history.Entry, c *ui.Cell) {
+			if f.Inferred != nil {
+				c.Text = s.shortTime(f.Inferred.Began)
+			}
+		}),
+		history.WhatField.In(ui.Column{Min: 16, Max: 29}),
+		history.ImpactField.In(ui.Column{Kind: tabular.Verdict, Min: 30, Fill: true}),
+		tabular.NewField(ui.Column{Title: "fault lasted", Min: 8, Priority: 2}, func(f *history.Entry) ui.Cell {
+			return ui.Cell{Text: f.Lasted(), Role: look(f.State), Order: float64(f.Took)}
+		}),
+		history.ClientsField.In(ui.Column{Min: 9, Max: 32, Priority: 4}).Edited(explainNoClients),
+		tabular.NewField(ui.Column{Title: "client's wait", Min: 6, Priority: 3}, waitCell),
+		history.ByField.In(ui.Column{Max: 24, Priority: 6}),
+	}
 }
 
 // newAbsenceTable has only the columns that Kafka's logs can fill.
@@ -44,10 +50,11 @@ func newAbsenceTable() ui.Table {
 
 // fillFaults lists the faults. A cursor on the first row stays on the newest one, unless the user reads its events.
 func (s *Screen) fillFaults() {
+	fields := s.faultFields()
 	isFollowing := s.faults.First() && !s.onEvents
 	isObserved := func(f history.Entry) bool { return f.Inferred == nil }
 	if onlyAbsences := len(s.all) > 0 && !slices.ContainsFunc(s.all, isObserved); onlyAbsences != s.listsAbsences {
-		s.listsAbsences, s.faults.Columns = onlyAbsences, newFaultTable().Columns
+		s.listsAbsences, s.faults.Columns = onlyAbsences, fields.Columns()
 		if onlyAbsences {
 			s.faults.Columns = newAbsenceTable().Columns
 		}
@@ -60,7 +67,7 @@ func (s *Screen) fillFaults() {
 		if s.listsAbsences {
 			rows[i] = s.absenceRow(&s.all[i])
 		} else {
-			rows[i] = s.row(&s.all[i])
+			rows[i] = ui.Row{ID: s.all[i].ID, Cells: fields.Cells(&s.all[i])}
 		}
 		if s.all[i].Inferred != nil { // its time is most of what is known
 			began.Priority, began.Min = 0, max(began.Min, ui.Width(rows[i].Cells[1].Text))
@@ -72,27 +79,28 @@ func (s *Screen) fillFaults() {
 	}
 }
 
-func (s *Screen) row(f *history.Entry) ui.Row {
-	clients, wait := ui.Cell{Text: f.Affected()}, ui.Cell{Text: f.ClientWait(), Order: float64(f.Longest)}
+// lacksMeasurement reports whether no test client has used the partitions of a fault that kdrill has observed.
+func lacksMeasurement(f *history.Entry) bool {
+	return len(f.Clients) == 0 && f.Inferred == nil && !f.IsMeasured()
+}
+
+func explainNoClients(f *history.Entry, c *ui.Cell) {
 	switch {
 	case len(f.Clients) > 0, f.Inferred != nil:
-	case !f.IsMeasured(): // a narrow table has only the wait
-		clients, wait.Text, wait.Role = ui.Cell{}, f.Affected(), themes.Faint
+	case lacksMeasurement(f): // the next column says so, because a narrow table has only that one
+		*c = ui.Cell{}
 	case f.Unobserved:
-		clients.Role = themes.Faint
+		c.Role = themes.Faint
 	default:
-		clients = ui.Cell{Text: "no wait recorded", Role: themes.Faint}
+		*c = ui.Cell{Text: "no wait recorded", Role: themes.Faint}
 	}
-	return ui.Row{ID: f.ID, Cells: []ui.Cell{
-		{Text: f.ID, Role: themes.Dim},
-		{Text: s.began(f), Role: themes.Dim, Order: float64(f.At.Unix())},
-		{Text: f.Name(), Role: themes.Strong},
-		{Text: f.Impact()},
-		{Text: f.Lasted(), Role: look(f.State), Order: float64(f.Took)},
-		clients,
-		wait,
-		{Text: f.By, Role: themes.Dim},
-	}}
+}
+
+func waitCell(f *history.Entry) ui.Cell {
+	if lacksMeasurement(f) {
+		return ui.Cell{Text: f.Affected(), Role: themes.Faint, Order: float64(f.Longest)}
+	}
+	return ui.Cell{Text: f.ClientWait(), Order: float64(f.Longest)}
 }
 
 func (s *Screen) absenceRow(f *history.Entry) ui.Row {
@@ -119,18 +127,11 @@ func (s *Screen) absenceRow(f *history.Entry) ui.Row {
 
 	return ui.Row{ID: f.ID, Cells: []ui.Cell{
 		{Text: f.ID, Role: themes.Dim},
-		{Text: s.began(f), Order: float64(f.At.Unix())},
+		{Text: s.shortTime(f.Inferred.Began), Order: float64(f.At.Unix())},
 		{Text: f.Absent(), Role: themes.Strong},
 		end,
 		meanwhile,
 	}}
-}
-
-func (s *Screen) began(f *history.Entry) string {
-	if f.Inferred == nil {
-		return f.Began(s.data.Local(s.data.Now))
-	}
-	return s.shortTime(f.Inferred.Began)
 }
 
 // shortTime words a time for a cell. It has no date within the last day, and a narrow screen has only the beginning of a range.

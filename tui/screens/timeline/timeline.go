@@ -45,7 +45,8 @@ var _ interface {
 
 // New returns the screen.
 func New() *Screen {
-	s := &Screen{source: source{looksBack: true}, faults: newFaultTable()}
+	s := &Screen{source: source{looksBack: true}}
+	s.faults = ui.NewTable(s.faultFields().Columns()...)
 	s.events = newEventList(&s.data)
 	s.faults.Marks, s.events.table.Marks = true, true
 	return s

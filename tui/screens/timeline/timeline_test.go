@@ -262,7 +262,7 @@ func TestAnInferredFaultHasOnlyWhatTheLogsShow(t *testing.T) {
 		u.now.Columns = test.columns
 		u.Update(u.now)
 		u.Update(answer)
-		u.expects("its time", u.began(&u.all[0]), test.want, "before")
+		u.expects("its time", u.faultFields().Cells(&u.all[0])[1].Text, test.want, "before")
 		u.expects("its events", u.screen(), "All events", "no wait recorded")
 		u.expects("its columns", u.screen(), "lost its leaders", "client's wait")
 		u.expects("its moment", keyOf(u.Screen, "o").Not, "nothing has recorded", "no fault")
@@ -287,7 +287,7 @@ func TestALongImpactDoesNotCutTheTimeOfAFault(t *testing.T) {
 	u.Update(u.now)
 	u.Update(contract.Faults{All: all, Searched: found})
 
-	u.expects("its row", u.screen(), u.began(&all[0])+"  broker-2", "no wait recorded")
+	u.expects("its row", u.screen(), u.faultFields().Cells(&all[0])[1].Text+"  broker-2", "no wait recorded")
 }
 
 func TestUnknownFaultsAreNoEmptyList(t *testing.T) {
@@ -335,7 +335,7 @@ func TestTheClientsOfAFaultAreNamed(t *testing.T) {
 	for want, f := range map[string]history.Entry{
 		"writer-1": {Clients: []string{"writer-1"}}, "no wait recorded": {}, "?": {Unobserved: true},
 	} {
-		if got := New().row(&f).Cells[5].Text; got != want {
+		if got := New().faultFields().Cells(&f)[5].Text; got != want {
 			t.Errorf("got %q, want %q", got, want)
 		}
 	}

@@ -6,7 +6,7 @@ import (
 	"strconv"
 
 	"kdrill/admin"
-	"kdrill/internal/human"
+	"kdrill/admin/columns"
 	"kdrill/internal/tabular"
 	"kdrill/themes"
 	"kdrill/tui/contract"
@@ -52,69 +52,60 @@ func (g grid) brokersOf(p *admin.Partition) []int32 {
 	return g.brokers
 }
 
-func (s *Screen) columns() []ui.Column {
-	all := []ui.Column{{Title: "#", Kind: tabular.Figure, Min: 2}}
+// fields returns the columns of the partitions. d may be a prediction, and not the screen's own data.
+func (s *Screen) fields(d *contract.Data, t *admin.Topic) tabular.Fields[columns.Partition] {
+	type row = columns.Partition
+	all := tabular.Fields[row]{columns.PartitionID.In(ui.Column{Min: 2})}
 	for i := range s.grid.columns {
-		c := ui.Column{Title: " replica " + strconv.Itoa(i+1)}
-		if s.grid.brokers != nil {
-			c.Title = " " + admin.NodeName(s.grid.brokers[i])
-		}
-		if s.grid.hasWords {
-			c.Min = replicaWidth
-		}
-		all = append(all, c)
+		all = append(all, tabular.NewField(s.grid.column(i), func(p *row) ui.Cell { return s.grid.cell(d, t, p.Partition, i) }))
 	}
+
 	const name, move, roomForMove = len("x consumer-1"), len("consumer-1 > consumer-2"), 128
 	width := max(name, move-max(roomForMove-s.data.Columns, 0)) // it grows cell by cell, so that it displaces no column
 	reader := ui.Column{Title: "consumer", Priority: 2, Min: width, Max: width}
 	reader.Watch = len(s.laggards()) == 0 // a change from a member to a group is no reassignment
-	lag := "lag"
+	lag := ui.Column{Title: "lag", Kind: tabular.Figure, Priority: 1, Min: 5}
 	if len(s.readers) > 1 {
-		lag = "max lag"
+		lag.Title = "max lag"
+		lag.Aliases = "lag"
 	}
+
+	lags, members, median := s.lags(), s.membersByPartition(), wording.MedianWrites(t)
 	return append(all,
-		ui.Column{Title: "ISR", Priority: 3, Min: 5},
-		ui.Column{Title: "watermark", Kind: tabular.Figure, Priority: 7},
-		ui.Column{Title: "writes", Priority: 5},
-		ui.Column{Title: "rate", Kind: tabular.Figure, Priority: 4, Min: 7},
-		ui.Column{Title: lag, Kind: tabular.Figure, Priority: 1, Min: 5},
-		reader,
-		ui.Column{Title: "size", Kind: tabular.Figure, Unit: tabular.Bytes, Priority: 6, Min: 6},
-		ui.Column{Title: "first offset", Aliases: "first", Kind: tabular.Figure, Priority: 8},
-		ui.Column{Title: "leader", Priority: 9},
-		ui.Column{Title: "epoch", Kind: tabular.Figure, Priority: 10},
-		ui.Column{Title: "replicas", Priority: 11},
+		columns.ISR.In(ui.Column{Priority: 3, Min: 5}).Edited(func(p *row, c *ui.Cell) { *c = isrCell(d, p.Partition, p.Condition) }),
+		columns.Watermark.Dropped(7),
+		tabular.NewField(ui.Column{Title: "writes", Priority: 5}, func(p *row) ui.Cell { return s.writes.cell(p.Partition, p.Condition) }),
+		tabular.NewField(ui.Column{Title: "rate", Kind: tabular.Figure, Priority: 4, Min: 7}, func(p *row) ui.Cell {
+			return wording.Rate(p.PerSecond, wording.HotPartition.StandsOut(p.PerSecond, median))
+		}),
+		tabular.NewField(lag, func(p *row) ui.Cell { return lags[p.ID] }),
+		tabular.NewField(reader, func(p *row) ui.Cell { return members[p.ID] }),
+		columns.PartitionSize.In(ui.Column{Priority: 6, Min: 6}),
+		columns.FirstOffset.Dropped(8), columns.Leader.Dropped(9), columns.LeaderEpoch.Dropped(10), columns.Replicas.Dropped(11),
 	)
 }
 
-func (s *Screen) rows(d *contract.Data, t *admin.Topic) []ui.Row {
-	lags := s.lags()
-	members := s.membersByPartition()
-	states := d.Snapshot.States()
-	median := wording.MedianWrites(t)
+func rowsOf(fields tabular.Fields[columns.Partition], d *contract.Data, t *admin.Topic) []ui.Row {
+	states, isOld := d.Snapshot.States(), d.Stale(d.Snapshot.TopicsAt) > 0
 	rows := make([]ui.Row, len(t.Partitions))
+	var row columns.Partition
 	for i := range t.Partitions {
 		p := &t.Partitions[i]
-		condition := states.Of(t, p).Condition
-		cells := append(make([]ui.Cell, 0, len(s.partitions.Columns)), number(int64(p.ID), themes.Text))
-		for column := range s.grid.columns {
-			cells = append(cells, s.grid.cell(d, t, p, column))
-		}
-		rows[i] = ui.Row{ID: strconv.Itoa(int(p.ID)), Old: d.Stale(d.Snapshot.TopicsAt) > 0, Cells: append(cells,
-			isrCell(d, p, condition),
-			number(p.End, themes.Text),
-			s.writes.cell(p, condition),
-			wording.Rate(p.PerSecond, wording.HotPartition.StandsOut(p.PerSecond, median)),
-			lags[p.ID],
-			members[p.ID],
-			ui.Cell{Text: human.Bytes(p.Size), Role: themes.Dim, Order: float64(p.Size)},
-			number(p.Start, themes.Dim),
-			ui.Cell{Text: admin.NodeName(p.Leader), Role: themes.Dim},
-			number(int64(p.LeaderEpoch), themes.Dim),
-			ui.Cell{Text: admin.IDs(p.Replicas), Role: themes.Dim},
-		)}
+		row = columns.Partition{Partition: p, Condition: states.Of(t, p).Condition}
+		rows[i] = ui.Row{ID: strconv.Itoa(int(p.ID)), Old: isOld, Cells: fields.Cells(&row)}
 	}
 	return rows
+}
+
+func (g grid) column(i int) ui.Column {
+	c := ui.Column{Title: " replica " + strconv.Itoa(i+1)}
+	if g.brokers != nil {
+		c.Title = " " + admin.NodeName(g.brokers[i])
+	}
+	if g.hasWords {
+		c.Min = replicaWidth
+	}
+	return c
 }
 
 func (g grid) cell(d *contract.Data, t *admin.Topic, p *admin.Partition, column int) ui.Cell {
@@ -131,10 +122,6 @@ func (g grid) cell(d *contract.Data, t *admin.Topic, p *admin.Partition, column 
 		label = state.String()
 	}
 	return ui.Cell{Text: " " + state.Glyph().Text + " " + label + " ", Role: state.Glyph().Role, Order: float64(state)}
-}
-
-func number(n int64, role themes.Role) ui.Cell {
-	return ui.Cell{Text: human.Count(n), Role: role, Order: float64(n)}
 }
 
 // isrCell agrees with the replicas beside it, also while those show a prediction.
@@ -164,7 +151,7 @@ func (s *Screen) lags() map[int32]ui.Cell {
 	for _, g := range s.countedReaders() {
 		for _, p := range g.Of(s.name) {
 			if old, ok := lags[p.Partition]; !ok || float64(p.Lag) > old.Order {
-				lags[p.Partition] = number(p.Lag, s.groupRole(g, themes.Text))
+				lags[p.Partition] = columns.Count(p.Lag, s.groupRole(g, themes.Text))
 			}
 		}
 	}

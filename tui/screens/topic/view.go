@@ -97,7 +97,7 @@ func (s *Screen) drawTable(f contract.Frame) string {
 	case s.tab == onConfigs && s.err != nil:
 		return ui.Note(f.Area(), themes.Bad, human.Sentence("Could not read the configs: "+s.err.Error()))
 	case s.tab == onPartitions && f.Predicted != nil:
-		return s.partitions.ViewAs(f.Area(), s.rows(&f.Data, s.topic()))
+		return s.partitions.ViewAs(f.Area(), rowsOf(s.fields(&f.Data, s.topic()), &f.Data, s.topic()))
 	}
 	return s.table().View(f.Area())
 }

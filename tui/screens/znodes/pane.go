@@ -79,8 +79,8 @@ func (s *Screen) facts(e *znodes.Entry, as znodes.Format, f contract.Frame) []ui
 			who = who.Dim("  " + session)
 		}
 		fact("owner", who)
-	} else if o := s.owner(st); o.Text != "" {
-		fact("kind", ui.Plain(o.Text))
+	} else if kind := kindOf(st); kind != "" {
+		fact("kind", ui.Plain(kind))
 	}
 	fact("data", ui.Plain(fmt.Sprintf("%s, %s", human.Bytes(int64(st.Length)), as)).Dim(fmt.Sprintf("  version %d", st.Version)))
 	if st.Modified.UnixMilli() > 0 {

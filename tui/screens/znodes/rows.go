@@ -1,14 +1,15 @@
 package znodes
 
 import (
-	"fmt"
 	"path"
 	"slices"
 	"strings"
 
 	"kdrill/admin"
+	"kdrill/admin/columns"
 	"kdrill/admin/zookeeper/znodes"
 	"kdrill/internal/human"
+	"kdrill/internal/tabular"
 	"kdrill/themes"
 	"kdrill/tui/shared/wording"
 	"kdrill/tui/widgets/ui"
@@ -49,7 +50,9 @@ func (s *Screen) add(rows *[]ui.Row, at string, depth int) {
 	}
 	if hidden := e.Total - len(shown); hidden > 0 && e.Opened {
 		text := indent(depth+1) + "+ " + human.More(hidden, "")
-		*rows = append(*rows, ui.Row{ID: at + moreMark, Cells: []ui.Cell{{Text: text, Role: themes.Faint}, {}, {}, {}, {}, {}}})
+		cells := make([]ui.Cell, len(s.fields))
+		cells[0] = ui.Cell{Text: text, Role: themes.Faint}
+		*rows = append(*rows, ui.Row{ID: at + moreMark, Cells: cells})
 	}
 }
 
@@ -79,44 +82,57 @@ func (s *Screen) row(e *znodes.Entry, depth int, open bool) ui.Row {
 	case e.Total > 0:
 		sign = "+ "
 	}
-	name := indent(depth) + sign + path.Base(e.Path)
-	if s.table.Filter() != "" || s.table.Sorted() {
-		name = e.Path
+	cells := s.fields.Cells(e)
+	if s.table.Filter() == "" && !s.table.Sorted() { // only rows in the order of the tree show their parents
+		cells[0].Text = indent(depth) + sign + path.Base(e.Path)
 	}
-	role := themes.Text
-	if e.Total > 0 {
-		role = themes.Strong
-	}
-	data := ui.Cell{Text: znodes.Preview(e.Data, 120), Role: themes.Dim}
-	if e.Error != "" {
-		data = ui.Cell{Text: e.Error, Role: themes.Warn}
-	}
-	children := ui.Cell{Order: float64(e.Total)}
-	if e.Total > 0 {
-		children.Text = human.Count(int64(e.Total))
-	}
-	return ui.Row{ID: e.Path, Old: !s.view.Online, Cells: []ui.Cell{
-		{Text: name, Role: role},
-		data,
-		{Text: fmt.Sprint(e.Stat.Version), Role: themes.Dim, Order: float64(e.Stat.Version)},
-		children,
-		s.owner(e.Stat),
-		{Text: s.modified(e.Stat), Role: themes.Dim, Order: float64(e.Stat.Mzxid)},
-	}}
+	return ui.Row{ID: e.Path, Old: !s.view.Online, Cells: cells}
 }
 
-// owner names the owner of an ephemeral znode.
-func (s *Screen) owner(st znodes.Stat) ui.Cell {
-	switch {
-	case st.Owner == 0:
-		return ui.Cell{}
-	case st.Container():
-		return ui.Cell{Text: "container", Role: themes.Faint}
-	case st.TTL():
-		return ui.Cell{Text: "time to live", Role: themes.Faint}
+func (s *Screen) newFields() tabular.Fields[znodes.Entry] {
+	return tabular.Fields[znodes.Entry]{
+		columns.ZnodePath.In(ui.Column{Min: 20, Max: 64}).Edited(func(e *znodes.Entry, c *ui.Cell) {
+			if e.Total > 0 {
+				c.Role = themes.Strong
+			}
+		}),
+		columns.ZnodeData.In(ui.Column{Min: 24, Fill: true, Priority: 1}).Edited(func(e *znodes.Entry, c *ui.Cell) {
+			c.Text = znodes.Preview(e.Data, 120)
+			if e.Error != "" {
+				*c = ui.Cell{Text: e.Error, Role: themes.Warn}
+			}
+		}),
+		columns.ZnodeVersion.In(ui.Column{Min: 4, Watch: true, Priority: 4}),
+		columns.Children.In(ui.Column{Watch: true, Priority: 2}).Edited(func(e *znodes.Entry, c *ui.Cell) {
+			if e.Total == 0 {
+				c.Text = ""
+			}
+		}),
+		columns.ZnodeOwner.In(ui.Column{Max: 22, Watch: true, Priority: 3}).Edited(s.nameOwner),
+		columns.Modified.In(ui.Column{Priority: 5}).Edited(func(e *znodes.Entry, c *ui.Cell) { c.Text = s.modified(e.Stat) }),
 	}
-	name, _ := s.ownerOf(st.Owner)
-	return ui.Cell{Text: name, Role: themes.Accent}
+}
+
+// nameOwner replaces the session of an ephemeral znode with the name of its owner.
+func (s *Screen) nameOwner(e *znodes.Entry, c *ui.Cell) {
+	switch c.Text = kindOf(e.Stat); {
+	case e.Stat.Owner == 0:
+		*c = ui.Cell{}
+	case c.Text == "":
+		c.Text, _ = s.ownerOf(e.Stat.Owner)
+		c.Role = themes.Accent
+	}
+}
+
+// kindOf returns the kind of a znode that ZooKeeper deletes by itself although no session owns it, or "".
+func kindOf(st znodes.Stat) string {
+	switch {
+	case st.Container():
+		return "container"
+	case st.TTL():
+		return "time to live"
+	}
+	return ""
 }
 
 // ownerOf returns the owner of a session and the address of its client.

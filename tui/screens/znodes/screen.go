@@ -29,6 +29,7 @@ const page = 500
 type Screen struct {
 	data   contract.Data
 	table  ui.Table
+	fields tabular.Fields[znodes.Entry]
 	open   map[string]int // the number of visible children of each open znode
 	start  string         // a path to select when it has been read
 	pin    string         // a path that has a row even if its parent has too many children
@@ -52,14 +53,9 @@ var _ interface {
 
 // New returns the screen with the tree open down to a path, by default to the cluster's znodes.
 func New(at string) *Screen {
-	s := &Screen{format: znodes.Auto, start: at, pin: at, open: map[string]int{"/": page}, table: ui.NewTable(
-		ui.Column{Title: "znode", Kind: tabular.Name, Min: 20, Max: 64},
-		ui.Column{Title: "data", Min: 24, Fill: true, Priority: 1},
-		ui.Column{Title: "ver", Kind: tabular.Figure, Min: 4, Watch: true, Priority: 4},
-		ui.Column{Title: "children", Kind: tabular.Figure, Watch: true, Priority: 2},
-		ui.Column{Title: "owner", Max: 22, Watch: true, Priority: 3},
-		ui.Column{Title: "modified", Priority: 5},
-	)}
+	s := &Screen{format: znodes.Auto, start: at, pin: at, open: map[string]int{"/": page}}
+	s.fields = s.newFields()
+	s.table = ui.NewTable(s.fields.Columns()...)
 	s.reveal(at)
 	return s
 }

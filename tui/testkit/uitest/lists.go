@@ -5,6 +5,7 @@ import (
 
 	"kdrill/admin/inspect"
 	"kdrill/internal/tabular"
+	"kdrill/themes"
 )
 
 // List returns the fixture of a list, empty for other pages.
@@ -48,7 +49,10 @@ func List(p inspect.Page) *inspect.List {
 
 func features() *inspect.List {
 	row := func(name string, level int64, supported string) inspect.Row {
-		return inspect.Row{ID: name, Value: name, Cells: []inspect.Cell{{Text: name, State: inspect.Strong}, inspect.Number(level), {Text: supported}}}
+		return inspect.Row{
+			ID: name, Value: name,
+			Cells: []tabular.Cell{{Text: name, Role: themes.Strong}, inspect.Number(level), {Text: supported}},
+		}
 	}
 	return &inspect.List{
 		Columns: []inspect.Column{{Title: "feature", Fill: true}, {Title: "level", Kind: tabular.Figure}, {Title: "supported"}},

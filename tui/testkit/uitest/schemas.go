@@ -6,16 +6,27 @@ import (
 	"kdrill/admin/inspect"
 	"kdrill/admin/records/schemas"
 	"kdrill/internal/tabular"
+	"kdrill/themes"
 )
 
 func subjects() *inspect.List {
 	row := func(name, kind string, version, id int, use string) inspect.Row {
-		return inspect.Row{ID: name, Value: inspect.SubjectRow{Subject: name, Type: kind, Version: version, ID: id}, Cells: []inspect.Cell{
-			{Text: name, State: inspect.Strong}, {Text: kind}, inspect.Number(int64(version)), {Text: fmt.Sprint(id), Order: float64(id), State: inspect.Faint}, {Text: use, State: inspect.Faint}, {},
+		return inspect.Row{ID: name, Value: inspect.SubjectRow{Subject: name, Type: kind, Version: version, ID: id}, Cells: []tabular.Cell{
+			{Text: name, Role: themes.Strong},
+			{Text: kind},
+			inspect.Number(int64(version)),
+			{Text: fmt.Sprint(id), Order: float64(id), Role: themes.Dim},
+			{Text: use, Role: themes.Dim},
+			{},
 		}}
 	}
-	deleted := inspect.Row{ID: "returns-value", Value: inspect.SubjectRow{Subject: "returns-value", Deleted: true}, Cells: []inspect.Cell{
-		{Text: "returns-value", State: inspect.Faint}, {Text: "Avro"}, inspect.Number(2), {Text: "9", Order: 9, State: inspect.Faint}, {Text: "values of returns", State: inspect.Faint}, {Text: "deleted", State: inspect.Faint},
+	deleted := inspect.Row{ID: "returns-value", Value: inspect.SubjectRow{Subject: "returns-value", Deleted: true}, Cells: []tabular.Cell{
+		{Text: "returns-value", Role: themes.Dim},
+		{Text: "Avro"},
+		inspect.Number(2),
+		{Text: "9", Order: 9, Role: themes.Dim},
+		{Text: "values of returns", Role: themes.Dim},
+		{Text: "deleted", Role: themes.Dim},
 	}}
 	return &inspect.List{
 		Columns: []inspect.Column{
@@ -57,7 +68,12 @@ func versions() *inspect.List {
 	row := func(version, id int, text, note string) inspect.Row {
 		return inspect.Row{
 			ID: fmt.Sprint(version), Value: inspect.VersionRow{Subject: "orders-value", Version: version, ID: id, Deleted: note != ""}, Text: text,
-			Cells: []inspect.Cell{{Text: fmt.Sprint(version), Order: float64(version), State: inspect.Strong}, {Text: fmt.Sprint(id), Order: float64(id)}, {Text: "Avro"}, {Text: note, State: inspect.Faint}},
+			Cells: []tabular.Cell{
+				{Text: fmt.Sprint(version), Order: float64(version), Role: themes.Strong},
+				{Text: fmt.Sprint(id), Order: float64(id)},
+				{Text: "Avro"},
+				{Text: note, Role: themes.Dim},
+			},
 			Facts: []inspect.Fact{{Name: "compatibility", Value: "BACKWARD, the global level"}, {Name: "by its name", Value: "values of orders"}, {Name: "used by", Value: "returns-value v1"}},
 		}
 	}
@@ -75,15 +91,21 @@ func versions() *inspect.List {
 func schemaDiff() *inspect.List {
 	l := &inspect.List{Columns: []inspect.Column{{Title: ""}, {Title: "version 1 to 2", Fill: true}}}
 	for i, line := range schemas.Diff(fmt.Sprintf(orderSchema, ""), fmt.Sprintf(orderSchema, noteField)) {
-		state := map[byte]inspect.State{'+': inspect.Good, '-': inspect.Bad}[line.Op]
-		l.Rows = append(l.Rows, inspect.Row{ID: fmt.Sprint(i), Value: line.Text, Cells: []inspect.Cell{{Text: string(line.Op), State: state}, {Text: line.Text, State: state}}})
+		state := map[byte]themes.Role{'+': themes.Good, '-': themes.Bad}[line.Op]
+		l.Rows = append(l.Rows, inspect.Row{
+			ID: fmt.Sprint(i), Value: line.Text,
+			Cells: []tabular.Cell{{Text: string(line.Op), Role: state}, {Text: line.Text, Role: state}},
+		})
 	}
 	return l
 }
 
 func schemaTopics() *inspect.List {
 	row := func(topic, part, schema, from string) inspect.Row {
-		return inspect.Row{ID: topic + part, Value: inspect.TopicSchema{Topic: topic, Part: part, Schema: schema}, Cells: []inspect.Cell{{Text: topic, State: inspect.Strong}, {Text: part}, {Text: schema}, {Text: from}}}
+		return inspect.Row{
+			ID: topic + part, Value: inspect.TopicSchema{Topic: topic, Part: part, Schema: schema},
+			Cells: []tabular.Cell{{Text: topic, Role: themes.Strong}, {Text: part}, {Text: schema}, {Text: from}},
+		}
 	}
 	return &inspect.List{
 		Columns: []inspect.Column{
