@@ -12,12 +12,24 @@ import (
 
 	"kdrill/admin/security"
 	"kdrill/internal/certs"
+	"kdrill/internal/route"
 )
 
-// secure performs the TLS handshake on a connection.
+// secure performs the TLS handshake on a connection. A second attempt replaces the connection in l, which the caller closes.
 func (x *exam) secure(ctx context.Context, p place, l *line) (*line, tls.ConnectionState, *Finding) {
-	conn := tls.Client(l.Conn, x.settings.TLSTo(p.address, nil))
-	err := conn.HandshakeContext(ctx)
+	var conn *tls.Conn
+	_, err := route.Negotiate(x.settings.TLSTo(p.address, nil), func(config *tls.Config) (net.Conn, error) {
+		if conn != nil {
+			again, err := x.dial(ctx, p.address)
+			if err != nil {
+				return nil, err
+			}
+			_ = l.Close() // its handshake has failed
+			l.Conn = again.Conn
+		}
+		conn = tls.Client(l.Conn, config)
+		return conn, conn.HandshakeContext(ctx)
+	})
 	if err != nil {
 		wrong := x.refusedHandshake(ctx, p, err)
 		return nil, tls.ConnectionState{}, &wrong

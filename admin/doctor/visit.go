@@ -38,7 +38,7 @@ func (x *exam) visit(ctx context.Context, p place) (all []Finding) {
 	if err != nil {
 		return append(all, x.unreachable(p, port, x.cfg.Route.Blame(ctx, err, began)))
 	}
-	defer l.Close()
+	defer func(dialed *line) { _ = dialed.Close() }(l) // [exam.secure] may replace its connection
 	all = append(all, Finding{Step: "connection", At: p.address, Found: "connected after " + human.Seconds(max(time.Since(began), time.Millisecond))})
 	if x.settings.TLS != nil {
 		secured, state, wrong := x.secure(ctx, p, l)

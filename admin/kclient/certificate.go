@@ -8,7 +8,6 @@ import (
 
 	"kdrill/admin/security"
 	"kdrill/internal/certs"
-	"kdrill/internal/route"
 )
 
 // CertificateChain returns the certificates that a broker presents now, its own one first, or nil without TLS. It opens a new
@@ -20,11 +19,7 @@ func (c *Client) CertificateChain(ctx context.Context, addr string) ([]*x509.Cer
 	}
 	ctx, cancel := context.WithTimeout(ctx, security.LoginTimeout)
 	defer cancel()
-	conn, err := c.cfg.Route.Dial(ctx, addr)
-	if err != nil {
-		return nil, err
-	}
-	secured, err := route.Secure(ctx, conn, addr, settings.TLSTo(addr, nil))
+	secured, err := c.cfg.Route.DialTLS(ctx, addr, settings.TLSTo(addr, nil))
 	if invalid, ok := errors.AsType[x509.CertificateInvalidError](err); ok && invalid.Reason == x509.Expired {
 		return []*x509.Certificate{invalid.Cert}, nil
 	}

@@ -2,6 +2,7 @@ package kclient
 
 import (
 	"context"
+	"crypto/tls"
 	"errors"
 	"net"
 	"os"
@@ -13,6 +14,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kdrill/admin/security"
+	"kdrill/internal/route"
 )
 
 // Timeouts limit silence, not duration. Over a slow link the metadata of a large cluster takes seconds to arrive, and a
@@ -31,20 +33,11 @@ func dialOption(c Config, secure security.Settings, limit time.Duration, activit
 		if err := awaitLogin(ctx, secure.Login, address, activity); err != nil {
 			return nil, err
 		}
-		activity.dialing()
-		connecting, cancel := context.WithTimeout(ctx, limit)
-		defer cancel()
-		conn, err := c.Route.Dial(connecting, address)
+		conn, err := route.Negotiate(secure.TLSTo(address, c.Warn), func(config *tls.Config) (net.Conn, error) {
+			return dialBroker(ctx, c.Route, address, config, limit, activity)
+		})
 		if err != nil {
 			return nil, err
-		}
-		activity.connected()
-		timed := &idleTimeoutConn{Conn: conn, activity: activity}
-		conn = timed
-		if config := secure.TLSTo(address, c.Warn); config != nil {
-			if conn, err = startTLS(ctx, timed, address, config, limit); err != nil {
-				return nil, err
-			}
 		}
 		conn = secure.Login.Watch(conn, address, activity.excuseLogin)
 		conn = c.Identity.Guard(conn, address, readOnly, activity.noteThrottle, activity.noteVersions)
@@ -53,6 +46,26 @@ func dialOption(c Config, secure security.Settings, limit time.Duration, activit
 		}
 		return &gate{Conn: conn, allowed: c.Allowed}, nil
 	})
+}
+
+// dialBroker opens a connection, with TLS unless config is nil.
+func dialBroker(
+	ctx context.Context, over *route.Route, address string, config *tls.Config, limit time.Duration, activity *activity,
+) (net.Conn, error) {
+	activity.dialing()
+	connecting, cancel := context.WithTimeout(ctx, limit)
+	defer cancel()
+	conn, err := over.Dial(connecting, address)
+	if err != nil {
+		return nil, err
+	}
+	activity.connected()
+
+	timed := &idleTimeoutConn{Conn: conn, activity: activity}
+	if config == nil {
+		return timed, nil
+	}
+	return startTLS(ctx, timed, address, config, limit)
 }
 
 // awaitLogin waits until a login at a broker may start. That time does not count as the broker's silence.

@@ -73,6 +73,7 @@ func (f *file) limitVersions(config *tls.Config, prefix string) error {
 }
 
 // limitCiphers applies a list of Java's names. Go offers all ciphers of TLS 1.3, so the server's choice is checked before the login.
+// If the list lacks one of them, TLS 1.2 comes first, and [route.Negotiate] tries TLS 1.3 only with a server that refuses it.
 func (f *file) limitCiphers(config *tls.Config, prefix string) error {
 	key, names := f.first(prefix+"cipher.suites", prefix+"ciphersuites")
 	if names == "" {
@@ -90,6 +91,10 @@ func (f *file) limitCiphers(config *tls.Config, prefix string) error {
 		return f.errorf(key, "kdrill has none of these ciphers: write Java's names, such as TLS_AES_256_GCM_SHA384")
 	}
 
+	if config.MinVersion <= tls.VersionTLS12 && prefersTLS12(config.CipherSuites) {
+		config.MaxVersion = tls.VersionTLS12
+	}
+
 	certs.AddCheck(config, func(state tls.ConnectionState) error {
 		if !slices.Contains(config.CipherSuites, state.CipherSuite) {
 			return f.errorf(key, "the server has chosen %s, which is not in the list", tls.CipherSuiteName(state.CipherSuite))
@@ -97,6 +102,17 @@ func (f *file) limitCiphers(config *tls.Config, prefix string) error {
 		return nil
 	})
 	return nil
+}
+
+// prefersTLS12 reports whether a list has a cipher of TLS 1.2, and lacks one of TLS 1.3 that a server could choose.
+func prefersTLS12(listed []uint16) bool {
+	has12, lacks13 := false, false
+	for _, suite := range tls.CipherSuites() {
+		isListed, isOf13 := slices.Contains(listed, suite.ID), slices.Contains(suite.SupportedVersions, tls.VersionTLS13)
+		has12 = has12 || (isListed && !isOf13)
+		lacks13 = lacks13 || (!isListed && isOf13)
+	}
+	return has12 && lacks13
 }
 
 // refuseRevoked applies librdkafka's list of revoked certificates.

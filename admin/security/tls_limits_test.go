@@ -134,6 +134,33 @@ func TestTLS13IsUsedOnlyIfItIsEnabled(t *testing.T) {
 	}
 }
 
+func TestAServerWithAListedCipherIsReached(t *testing.T) {
+	ca := authority.New(t, t.TempDir())
+	// Between programs in Go, the cipher of TLS 1.3 is one of these two, and never the one with AES_256.
+	const chosen13, other13 = "TLS_AES_128_GCM_SHA256,TLS_CHACHA20_POLY1305_SHA256", "TLS_AES_256_GCM_SHA384"
+	const of12 = ",TLS_ECDHE_ECDSA_WITH_AES_256_GCM_SHA384"
+	for _, test := range []struct {
+		oldest        uint16
+		ciphers, want string
+	}{
+		{tls.VersionTLS12, other13 + of12, "<nil>"},
+		{tls.VersionTLS13, chosen13 + of12, "<nil>"},
+		{tls.VersionTLS12, chosen13 + ",TLS_ECDHE_RSA_WITH_AES_256_GCM_SHA384", "<nil>"}, // the server's key is not for RSA
+		{tls.VersionTLS13, other13 + of12, "which is not in the list"},
+		{tls.VersionTLS12, other13, "which is not in the list"},
+	} {
+		server := serveTLS(t, ca, &tls.Config{MinVersion: test.oldest}, http.NotFound)
+		text := fmt.Sprintf("security.protocol=SSL\nssl.ca.location=%s/ca.pem\nssl.cipher.suites=%s", ca.Dir, test.ciphers)
+		s, err := new(Commands).parse("login", []byte(text))
+		if err == nil {
+			err = get(Server{TLS: s.TLS}, server.URL)
+		}
+		if !strings.Contains(fmt.Sprint(err), test.want) {
+			t.Errorf("%+v: got %v", test, err)
+		}
+	}
+}
+
 func get(s Server, url string) error {
 	response, err := (&http.Client{Transport: s.Transport(nil)}).Get(url)
 	if err != nil {

@@ -228,11 +228,13 @@ func (r *Route) Dial(ctx context.Context, address string) (net.Conn, error) {
 
 // DialTLS is [Route.Dial] with a TLS handshake, unless config is nil.
 func (r *Route) DialTLS(ctx context.Context, address string, config *tls.Config) (net.Conn, error) {
-	conn, err := r.Dial(ctx, address)
-	if err != nil {
-		return nil, err
-	}
-	return Secure(ctx, conn, address, config)
+	return Negotiate(config, func(config *tls.Config) (net.Conn, error) {
+		conn, err := r.Dial(ctx, address)
+		if err != nil {
+			return nil, err
+		}
+		return Secure(ctx, conn, address, config)
+	})
 }
 
 // Secure starts TLS on a connection to an address, unless config is nil. It closes the connection if that fails.

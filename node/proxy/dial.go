@@ -2,6 +2,7 @@ package proxy
 
 import (
 	"context"
+	"crypto/tls"
 	"io"
 	"math/rand/v2"
 	"net"
@@ -23,11 +24,13 @@ const (
 
 // dial connects to a broker, with TLS if the cluster requires it.
 func (p *Proxy) dial(ctx context.Context, address string) (net.Conn, error) {
-	conn, err := connect(ctx, p.over, address)
-	if err != nil {
-		return nil, err
-	}
-	return route.Secure(ctx, conn, address, p.security.TLSTo(address, nil))
+	return route.Negotiate(p.security.TLSTo(address, nil), func(config *tls.Config) (net.Conn, error) {
+		conn, err := connect(ctx, p.over, address)
+		if err != nil {
+			return nil, err
+		}
+		return route.Secure(ctx, conn, address, config)
+	})
 }
 
 // connect opens a TCP connection. The system repeats an unanswered attempt at growing intervals, and would reach a host seconds after its return. So
