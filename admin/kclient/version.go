@@ -8,12 +8,16 @@ import (
 	"kdrill/admin/phrases"
 )
 
-// releaseMarks has, for each release with ZooKeeper, a version of a request that it introduced. The newest comes first.
-var releaseMarks = []struct {
+// releaseMark is a version of a request that a release has introduced.
+type releaseMark struct {
 	release string
 	key     kmsg.Key
 	version int16
-}{
+}
+
+// releaseMarks has the releases up to the first one without ZooKeeper. The newest comes first.
+var releaseMarks = []releaseMark{
+	{"4.0", kmsg.Produce, 12},
 	{"3.9", kmsg.ListOffsets, 9},
 	{"3.8", kmsg.Produce, 11},
 	{"3.7", kmsg.Produce, 10},
@@ -41,19 +45,33 @@ var releaseMarks = []struct {
 //
 // With KRaft, each release supports a further level of metadata.version, also before the cluster uses it (KIP-778). A level that kdrill
 // does not know gives a lower limit, such as 4.4+. Other brokers show their release only by the requests that they accept.
+// That is exact with ZooKeeper, and otherwise a lower limit. A service that has a newer request but lacks an older one is no release.
 func KafkaVersion(resp *kmsg.ApiVersionsResponse) string {
 	for _, f := range resp.SupportedFeatures {
 		if f.Name == phrases.MetadataVersion && !UsesZooKeeper(resp) {
 			return phrases.ReleaseOf(f.MaxVersion)
 		}
 	}
+
+	usesZooKeeper := UsesZooKeeper(resp)
+	release := ""
 	for _, mark := range releaseMarks {
-		isOffered := func(k kmsg.ApiVersionsResponseApiKey) bool {
-			return k.ApiKey == int16(mark.key) && k.MaxVersion >= mark.version
-		}
-		if slices.ContainsFunc(resp.ApiKeys, isOffered) {
-			return mark.release
+		isExpected := release != "" && (usesZooKeeper || mark.key != kmsg.LeaderAndISR)
+		switch isOffered := mark.isOfferedIn(resp); {
+		case isOffered && release == "":
+			release = mark.release
+		case !isOffered && isExpected:
+			return ""
 		}
 	}
-	return ""
+	if release != "" && !usesZooKeeper {
+		return release + "+"
+	}
+	return release
+}
+
+func (m releaseMark) isOfferedIn(resp *kmsg.ApiVersionsResponse) bool {
+	return slices.ContainsFunc(resp.ApiKeys, func(k kmsg.ApiVersionsResponseApiKey) bool {
+		return k.ApiKey == int16(m.key) && k.MaxVersion >= m.version
+	})
 }
