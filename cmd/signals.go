@@ -154,11 +154,11 @@ func describeInterruption(message string) string {
 	return strings.ReplaceAll(message, context.Canceled.Error(), "interrupted")
 }
 
-// end returns the status that shells report after the signal. After ctrl+c in a terminal, the program ends by that signal instead,
-// because bash would otherwise continue with the next line of its script.
+// end returns the status that shells report after the signal. After ctrl+c, the program ends by that signal instead, because bash would
+// otherwise continue with the next line of its script. The streams do not show whether there is such a script: a loop may redirect all.
 func (i *interruption) end() (status int) {
 	received := int(i.signal.Load())
-	if received == int(syscall.SIGINT) && (cli.IsTerminal(i.streams.In) || cli.IsTerminal(i.streams.Err)) {
+	if received == int(syscall.SIGINT) {
 		_ = host.EndBy(received) // the status is the next best end
 	}
 	return 128 + received

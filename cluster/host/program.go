@@ -7,7 +7,6 @@ import (
 	"os/exec"
 	"os/signal"
 	"slices"
-	"strconv"
 	"syscall"
 	"time"
 )
@@ -113,7 +112,9 @@ const groupPoll = 100 * time.Millisecond
 
 // EndBy ends this process by a signal. It returns only an error. A shell takes its place for this, because Go's runtime handles most signals.
 func EndBy(sig int) error {
-	return syscall.Exec("/bin/sh", []string{"sh", "-c", "ulimit -c 0; kill -" + strconv.Itoa(sig) + " $$"}, nil)
+	// The first process of a container survives its own signal, and must not end with 0 then.
+	script := fmt.Sprintf("ulimit -c 0; kill -%d $$; exit %d", sig, 128+sig)
+	return syscall.Exec("/bin/sh", []string{"sh", "-c", script}, nil)
 }
 
 // kin is a running process with its parent and its process group.

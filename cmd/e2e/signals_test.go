@@ -24,7 +24,7 @@ import (
 
 // interrupted is the end of a command that has got a signal.
 type interrupted struct {
-	status   int // -1 if a second signal has ended it
+	status   int // -1 if a signal has ended it
 	lastLine string
 }
 
@@ -183,9 +183,10 @@ func TestASignalEndsATailWhoseReaderStalls(t *testing.T) {
 		}
 	}
 	for flag, want := range map[string]interrupted{
-		"--follow=false":           {130, "kdrill: interrupted; the output is incomplete, with at least"},
+		// bash stops a script only after a command that SIGINT has ended. Here, no stream is a terminal.
+		"--follow=false":           {-1, "kdrill: interrupted; the output is incomplete, with at least"},
 		"--follow":                 {0, ""},
-		"--follow --max=100000000": {130, "kdrill: interrupted; the output is incomplete, with at least"},
+		"--follow --max=100000000": {-1, "kdrill: interrupted; the output is incomplete, with at least"},
 	} {
 		reader, writer, err := os.Pipe()
 		if err != nil {

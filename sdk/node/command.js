@@ -21,7 +21,14 @@ try {
     if (![0, 1, 2].some(isatty)) child.kill('SIGINT')
   })
   child.on('error', fail)
-  child.on('exit', (status, signal) => process.exit(signal ? 128 + constants.signals[signal] : status))
+  child.on('exit', (status, signal) => {
+    if (signal === 'SIGINT') {
+      // bash stops a script after ctrl+c only if the command has ended by that signal.
+      process.removeAllListeners(signal)
+      process.kill(process.pid, signal)
+    }
+    process.exit(signal ? 128 + constants.signals[signal] : status)
+  })
 } catch (error) {
   fail(error)
 }
