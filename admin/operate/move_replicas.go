@@ -2,6 +2,7 @@ package operate
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 
@@ -112,7 +113,11 @@ func (o Mover) Run(ctx context.Context, c *kclient.Client, listener reassign.Lis
 	case reassign.Retirement:
 		return Executor(c).Retire(ctx, w, listener)
 	}
-	return Executor(c).Run(ctx, o.Work.(reassign.Request), listener)
+	done, err = Executor(c).Run(ctx, o.Work.(reassign.Request), listener)
+	if partial, isPartial := errors.AsType[reassign.PartialRollback](err); isPartial {
+		return done, Unfinished(partial)
+	}
+	return done, err
 }
 
 // planOfMoves returns the question before the moves of a preview.

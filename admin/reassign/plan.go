@@ -6,8 +6,11 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 
+	"kdrill/admin"
 	"kdrill/internal/human"
+	"kdrill/internal/shell"
 	"kdrill/internal/userfile"
 )
 
@@ -40,6 +43,7 @@ func (t *tracker) previewNext(ctx context.Context, o Request) (*Preview, State, 
 	note := t.describeReplaced()
 	if o.Back && err == nil {
 		o.Assignments, note, err = t.rollback()
+		o.foreign = slices.DeleteFunc(t.inState(MoveForeign), func(r Reassignment) bool { return slices.Contains(o.Except, r.TopicPartition) })
 	}
 	if err != nil {
 		return nil, State{}, err
@@ -51,6 +55,9 @@ func (t *tracker) previewNext(ctx context.Context, o Request) (*Preview, State, 
 	p, err := o.Preview(s)
 	if err != nil {
 		return nil, s, err
+	}
+	if len(p.Moves) == 0 && len(o.foreign) > 0 {
+		return nil, s, errors.New("nothing was moved. " + describeForeign(o.foreign))
 	}
 	warning, err := t.previewThrottle(ctx, p.Moves, o)
 	p.add(CheckNote, note, warning)
@@ -127,6 +134,21 @@ func (t *tracker) rollback() (all []Assignment, note string, err error) {
 		}
 	}
 	return all, t.describeSkipped(), nil
+}
+
+// PartialRollback is the error of [Request.Back] if it has moved only some of the partitions back.
+type PartialRollback string
+
+func (e PartialRollback) Error() string { return string(e) }
+
+// describeForeign names the way back for each partition, because the rollback replaces the plan that has their old replicas.
+func describeForeign(moves []Reassignment) string {
+	var commands []string
+	for _, r := range moves {
+		commands = append(commands, shell.Command("kdrill topic move", r.TopicPartition.String()).With("--to", admin.IDs(r.From)).String())
+	}
+	const text = "Another tool has moved %s since the plan. To undo that, too, run %s"
+	return fmt.Sprintf(text, human.Plural(len(moves), "partition"), strings.Join(commands, "; "))
 }
 
 func (t *tracker) describeSkipped() string {

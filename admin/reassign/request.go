@@ -38,6 +38,7 @@ type Request struct {
 	only    []admin.TopicPartition           // replaces the selection, unless it is nil
 	title   string                           // of the work that the request is a part of
 	retires []int32                          // the brokers whose retirement it belongs to
+	foreign []Reassignment                   // the moves that Back leaves out, because another tool has moved their partitions since
 
 	// A preview binds the request.
 	fixed      []Reassignment // later previews have only these moves

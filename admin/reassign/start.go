@@ -114,10 +114,19 @@ func (r *run) begin(ctx context.Context, o Request) (string, error) {
 	if err := r.repeat(ctx, step); err != nil {
 		return "", r.abandon(ctx, err, previous)
 	}
-	if o.AtOnce {
-		return "Replicas of " + human.Plural(len(p.Moves), "partition") + " are moving. " + sentAdvice, nil
+	return r.conclude(o, p)
+}
+
+// conclude returns the result of a new plan whose steps have succeeded.
+func (r *run) conclude(o Request, p *Preview) (string, error) {
+	done := "Replicas of " + human.Plural(len(p.Moves), "partition") + " are moving. " + sentAdvice
+	if !o.AtOnce {
+		done = r.result()
 	}
-	return r.result(), nil
+	if foreign := p.Request.foreign; len(foreign) > 0 {
+		return "", PartialRollback(sentences("the old placement is restored only in part.", done, describeForeign(foreign)))
+	}
+	return done, nil
 }
 
 const sentAdvice = "kdrill topic move --list shows the progress, --verify waits for the end. " +
