@@ -1,9 +1,11 @@
 package reassign_test
 
 import (
+	"context"
 	"testing"
 	"time"
 
+	"kdrill/admin"
 	"kdrill/admin/reassign"
 	"kdrill/admin/reassign/model"
 )
@@ -85,9 +87,34 @@ func TestVerifyKeepsTheThrottleOfATopicThatDoesNotMove(t *testing.T) {
 		theirs := s.topic("theirs", 1, on(1, 2))
 		s.setLists("other", theirs, reassign.Configs{model.LeaderReplicas: "0:1", model.FollowerReplicas: "0:2"})
 		s.cluster.Broker(2).Configs[model.FollowerRate] = "1000001"
-		s.ends(s.verify(), "^Done.*theirs keeps a throttle.*--all-throttles")
+		s.ends(s.verify(), "^Done.*theirs keeps a throttle.*topic alter theirs --delete-config")
 		if rates := s.cluster.Broker(2).Configs; len(theirs.Configs) != 2 || len(rates) != 1 {
 			t.Errorf("got the lists %v and the rates %v, want them unchanged", theirs.Configs, rates)
 		}
 	})
+}
+
+func TestGoingBackSucceedsOnlyIfNoPartitionIsLeftOut(t *testing.T) {
+	back := reassign.Request{Back: true}
+	excepting := reassign.Request{Back: true, Except: []admin.TopicPartition{{Topic: "big"}}}
+	for _, test := range []struct {
+		partitions [][]int32
+		request    reassign.Request
+		want       string
+	}{
+		{[][]int32{on(1)}, back, "^error: nothing was moved.*kdrill topic move big/0 --to 1"},
+		{[][]int32{on(1), on(1)}, back, "^error: .*only in part.*1 partition moved.*kdrill topic move big/0 --to 1"},
+		{[][]int32{on(1), on(1)}, excepting, "^Replicas of 1 partition moved"},
+	} {
+		tell(t, model.KRaft44, 3, func(s story) {
+			s.topic("big", 1, test.partitions...)
+			s.ends(s.move(moveTo("big", 0, 2)), "^Replicas of")
+			theirs := moveTo("big", 0, 3)
+			theirs.Partitions = []int32{0}
+			s.wish = &wish{Request: theirs}
+			s.ends(s.start(s.colleague, func(ctx context.Context, p *process) (string, error) { return p.move(ctx, theirs, 0) }), "^Replicas")
+
+			s.ends(s.move(test.request), test.want)
+		})
+	}
 }

@@ -12,6 +12,7 @@ import (
 
 	"kdrill/admin"
 	"kdrill/admin/kclient"
+	"kdrill/internal/shell"
 )
 
 // ThrottleRemoval selects the throttles to remove after moves. The zero value selects the settings that this user's last move has
@@ -42,8 +43,8 @@ func (r RemovedThrottles) String() string {
 		text = "The throttle of " + someTopics(r.Removed) + " is removed."
 	}
 	if len(r.Kept) > 0 {
-		const kept = "%s keeps a throttle that kdrill did not set: kdrill topic move --verify --all-throttles removes it."
-		text = sentences(text, fmt.Sprintf(kept, "The replication of "+someTopics(r.Kept)))
+		const kept = "The replication of %s keeps a throttle that kdrill did not set: %s removes it."
+		text = sentences(text, fmt.Sprintf(kept, someTopics(r.Kept), r.RemovalOfKept()))
 	}
 	return sentences(text, r.describePostponed())
 }
@@ -53,9 +54,13 @@ func (r RemovedThrottles) DescribeRest() string {
 	if len(r.Kept) == 0 {
 		return r.describePostponed()
 	}
-	const text = "The throttle of %s remains, with the brokers' rates: " +
-		"if a move has set it, kdrill topic move --verify --all-throttles removes it."
-	return sentences(fmt.Sprintf(text, someTopics(r.Kept)), r.describePostponed())
+	const text = "The throttle of %s remains, with the brokers' rates: if a move has set it, %s removes it."
+	return sentences(fmt.Sprintf(text, someTopics(r.Kept), r.RemovalOfKept()), r.describePostponed())
+}
+
+// RemovalOfKept returns the command that ends the throttle of the kept topics, and no other. A rate limits only the replicas in the lists.
+func (r RemovedThrottles) RemovalOfKept() shell.Line {
+	return shell.Command("kdrill topic alter", r.Kept...).With("--delete-config", leaderReplicas+","+followerReplicas)
 }
 
 func (r RemovedThrottles) describePostponed() (text string) {

@@ -280,7 +280,7 @@ func printMoves(ctx context.Context, a *cli.App, client *kclient.Client) error {
 		if len(throttles.Changes) > 0 {
 			text += ", but a throttle is still set: " + a.Command("kdrill topic move --verify") + " removes it"
 		} else if len(throttles.Kept) > 0 {
-			text += ", but a throttle is still set: " + a.Command("kdrill topic move --verify --all-throttles") + " removes it"
+			text += ", but a throttle is still set: " + a.Command(throttles.RemovalOfKept().String()) + " removes it"
 		}
 		_, err = fmt.Fprintln(a.Out, text)
 		return err

@@ -31,8 +31,11 @@ func topicIncidents() []Scene {
 		{
 			Name: "forgotten-throttle", Incident: 20, Twin: "throttled-move", About: "a throttle remains after a move",
 			Cluster: threeBrokers(), Change: asInDemo,
-			Want:   Want{Kind: admin.Throttled, Subject: TheTopic + "|" + AnyBroker, Urgency: Risk, Within: 5 * time.Minute},
-			Repair: advised("remove the throttle", "topic", "move", "--verify", "--all-throttles"),
+			Want: Want{Kind: admin.Throttled, Subject: TheTopic + "|" + AnyBroker, Urgency: Risk, Within: 5 * time.Minute},
+			Repair: Repair{Advice: "remove the throttle", After: func(s *Stage) {
+				const lists = "leader.replication.throttled.replicas,follower.replication.throttled.replicas"
+				s.Run("topic", "alter", s.Topic, "--delete-config", lists)
+			}},
 		},
 		{
 			Name: "future-timestamps", Incident: 21, Twin: "clock-ahead", About: "a timestamp in the future blocks retention",
