@@ -87,7 +87,7 @@ The exit status is 0 if every case passed, 3 if one is broken, and 4 if the resu
 	timing.DefValue = ""
 	timing.Usage = "timeouts of the cluster: short or apache (default: \"timing:\" in the drill's file, or apache if the drill has a " +
 		"limit in seconds)"
-	c.Flags().Lookup("yes").Usage = "do not ask for confirmation of operations, existing topics or --listen, and accept losses in any topic"
+	c.Flags().Lookup("yes").Usage = "do not ask for confirmation of operations, existing topics or --listen"
 	return c
 }
 
@@ -176,7 +176,7 @@ func playDrill(ctx context.Context, a *cli.App, f drillFlags, name string) error
 		told.replace = cli.Progress(a)
 	}
 	player := play.Player{Cluster: client, Drill: d, Repeat: f.repeat, Keep: play.Runs(stateDir), Tell: told.tell, IsNewCopy: isNewCopy}
-	player.IsOwnCluster, player.AcceptsLosses = a.Temporary, f.Yes || a.Temporary
+	player.IsOwnCluster = a.Temporary
 	player.Beside = func() (func(string), func() error, error) { return TidyAfter(&a.Connection, client) }
 	player.Operator = Operator{*a}
 	player.AskPermanent = func(lines []string) error { return askPermanent(ctx, a, f.Yes, lines) }

@@ -37,7 +37,7 @@ func (c *Case) judgeLosses(planned script.Case) {
 
 	var committed admin.LostRecords
 	var partitions, doubts []string
-	losses := c.uncountedLosses()
+	losses := c.UncountedLosses()
 	for _, partition := range slices.Sorted(maps.Keys(losses)) {
 		if loss := losses[partition]; loss.IsCommitted {
 			committed, partitions = committed.Add(loss), append(partitions, partition)
@@ -57,8 +57,8 @@ func (c *Case) judgeLosses(planned script.Case) {
 	}
 }
 
-// uncountedLosses returns the losses of the faults in the partitions without numbered records.
-func (c *Case) uncountedLosses() map[string]admin.LostRecords {
+// UncountedLosses returns the losses of the faults in the partitions without numbered records.
+func (c *Case) UncountedLosses() map[string]admin.LostRecords {
 	var all []failure.Loss
 	for i := range c.Failure.Faults {
 		all = append(all, c.Failure.Faults[i].Losses()...)

@@ -75,6 +75,9 @@ func (p *Player) operate(ctx context.Context, s script.Step) error {
 	if s.Operation, err = resolveBrokers(ctx, before, s.Operation); err != nil {
 		return err
 	}
+	if err := p.checkElection(ctx, before, s.Operation); err != nil {
+		return err
+	}
 	p.step("%s", s.Text)
 	j := p.startJob(ctx, s)
 	if s.InBackground {

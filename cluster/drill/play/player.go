@@ -58,10 +58,9 @@ type Player struct {
 	Guide Guide
 	// IsNewCopy reports that the cluster is a copy that was started for this drill.
 	IsNewCopy bool
-	// IsOwnCluster reports that the cluster was started for this drill, with the timeouts that it is meant for.
+	// IsOwnCluster reports that the cluster was started for this drill, with the timeouts that it is meant for. On any other cluster, the
+	// drill may lose records only in the topics that it names.
 	IsOwnCluster bool
-	// AcceptsLosses allows a start that loses records of topics that the drill does not name.
-	AcceptsLosses bool
 
 	mu     sync.Mutex // guards run
 	run    Run

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"kdrill/admin"
 	"kdrill/admin/kclient"
 	"kdrill/admin/operate"
 	"kdrill/admin/phrases"
@@ -44,19 +45,24 @@ func (p *Player) permitted(ctx context.Context) error {
 
 // checkLosses refuses the return of some nodes, or of all, if an election would then lose records of a topic that the drill does not name.
 func (p *Player) checkLosses(ctx context.Context, status cluster.Status, nodes ...string) error {
-	if p.AcceptsLosses {
+	if p.IsOwnCluster {
 		return nil
 	}
-	var own []string
-	for _, c := range p.Drill.Cases {
-		for _, t := range c.Topics {
-			own = append(own, t.Name)
-		}
-	}
-	if loss := lossOutside(ctx, status, own, nodes...); loss != "" {
-		return errors.New(loss + ": use another cluster, or kdrill drill run --yes")
+	if loss := lossOutside(ctx, status, p.ownTopics(), nodes...); loss != "" {
+		return errors.New(loss + lossAdvice)
 	}
 	return nil
+}
+
+const lossAdvice = ": use another cluster, or list each topic that may lose records under topics in the drill's file"
+
+func (p *Player) ownTopics() (names []string) {
+	for _, c := range p.Drill.Cases {
+		for _, t := range c.Topics {
+			names = append(names, t.Name)
+		}
+	}
+	return names
 }
 
 // checkReturn is [Player.checkLosses] for any order. One that returns no node loses nothing.
@@ -64,7 +70,71 @@ func (p *Player) checkReturn(ctx context.Context, status cluster.Status, o clust
 	if !fault.Returns(o.Verb) {
 		return nil
 	}
+	if err := p.checkEmptyDisks(ctx, status, o); err != nil {
+		return err
+	}
 	return p.checkLosses(ctx, status, o.Nodes...)
+}
+
+// checkEmptyDisks refuses to delete the last copy of records in a topic that the drill does not name.
+func (p *Player) checkEmptyDisks(ctx context.Context, status cluster.Status, o cluster.Order) error {
+	var emptied []int32
+	for _, n := range status.Nodes {
+		if o.EmptyDisk && n.Role == cluster.Broker && slices.Contains(o.Nodes, n.Name) {
+			emptied = append(emptied, int32(n.ID))
+		}
+	}
+	if len(emptied) == 0 {
+		return nil
+	}
+	return p.checkPartitions(ctx, status, func(s *admin.Snapshot, t *admin.Topic, partition *admin.Partition) bool {
+		hasReplica := len(admin.Without(partition.Replicas, emptied)) < len(partition.Replicas)
+		return hasReplica && s.SuccessionOf(t, partition).LosesWithDisks(emptied)
+	})
+}
+
+// checkElection refuses an unclean election in a topic that the drill does not name. Without arguments, it has all offline partitions.
+func (p *Player) checkElection(ctx context.Context, status cluster.Status, o script.Operation) error {
+	if !o.ElectsUnclean() {
+		return nil
+	}
+	var named []admin.TopicPartition
+	for _, word := range o {
+		if at, isPartition := admin.ParsePartition(word); isPartition {
+			named = append(named, at)
+		}
+	}
+	return p.checkPartitions(ctx, status, func(_ *admin.Snapshot, t *admin.Topic, partition *admin.Partition) bool {
+		isSelected := len(named) == 0 || slices.Contains(named, admin.TopicPartition{Topic: t.Name, Partition: partition.ID})
+		return isSelected && partition.Offline()
+	})
+}
+
+// checkPartitions returns an error if a partition outside the drill's own topics would lose records, or if that is unknown.
+func (p *Player) checkPartitions(
+	ctx context.Context, status cluster.Status, loses func(*admin.Snapshot, *admin.Topic, *admin.Partition) bool,
+) error {
+	if p.IsOwnCluster {
+		return nil
+	}
+	s, err := readPartitions(ctx, status)
+	if err != nil {
+		return fmt.Errorf("this may lose records of other topics, whose partitions could not be read: %w", err)
+	}
+
+	own := p.ownTopics()
+	for _, t := range s.Topics {
+		for i := range t.Partitions {
+			if !slices.Contains(own, t.Name) && loses(s, t, &t.Partitions[i]) {
+				return errors.New(describeLossIn(t.Name) + lossAdvice)
+			}
+		}
+	}
+	return nil
+}
+
+func describeLossIn(topic string) string {
+	return "this would lose records of " + topic + ", which is no topic of this drill"
 }
 
 // lossOutside returns a clause if the return of some nodes, or of all, can lose records outside the drill's own topics, and otherwise "".
@@ -72,7 +142,7 @@ func lossOutside(ctx context.Context, status cluster.Status, own []string, nodes
 	order := fault.PlanStarts(ctx, status, nodes...)
 	for _, loss := range order.Losses {
 		if !slices.Contains(own, loss.Topic) {
-			return "this would lose records of " + loss.Topic + ", which is no topic of this drill"
+			return describeLossIn(loss.Topic)
 		}
 	}
 	if order.Doubt != "" {

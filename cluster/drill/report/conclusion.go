@@ -202,11 +202,15 @@ func describeLongestWaits(cases []play.Case) (parts []string) {
 }
 
 func describeDamage(cases []play.Case) (parts []string) {
-	if lost, isKnown := worstOf(cases, script.Lost); isKnown && lost == 0 {
+	lostIn, truncatedIn := lossesOfOthers(cases)
+	switch lost, isKnown := worstOf(cases, script.Lost); {
+	case isKnown && len(lostIn) > 0:
+		parts = []string{"records of other writers were lost in " + play.ListSome(lostIn)}
+	case !isKnown || lost > 0:
+	case len(truncatedIn) > 0 || unexamined(cases) != "":
+		parts = []string{"kdrill's writers lost nothing"}
+	default:
 		parts = []string{"nothing was lost"}
-		if unexamined(cases) != "" {
-			parts = []string{"kdrill's writers lost nothing"}
-		}
 	}
 
 	what := []string{"lost", "written twice", "out of order", "delivered again"}
@@ -218,6 +222,22 @@ func describeDamage(cases []play.Case) (parts []string) {
 		}
 	}
 	return parts
+}
+
+// lossesOfOthers returns the partitions without a writer of kdrill that have lost committed records, and those that have lost other
+// records. These were acknowledged only with acks=1, which Kafka never uses for its own topics.
+func lossesOfOthers(cases []play.Case) (lostIn, truncatedIn []string) {
+	for i := range cases {
+		for partition, loss := range cases[i].UncountedLosses() {
+			if loss.IsCommitted {
+				lostIn = append(lostIn, partition)
+			} else if !strings.HasPrefix(partition, "__") {
+				truncatedIn = append(truncatedIn, partition)
+			}
+		}
+	}
+	slices.Sort(lostIn)
+	return slices.Compact(lostIn), truncatedIn
 }
 
 func millis(n int64) string { return human.Seconds(time.Duration(n) * time.Millisecond) }

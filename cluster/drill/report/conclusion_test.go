@@ -58,3 +58,18 @@ func TestTheEffectsClaimNoMoreThanWasMeasured(t *testing.T) {
 		}
 	}
 }
+
+func TestTheEffectsDenyNoLossInATopicWithoutAWriter(t *testing.T) {
+	t.Parallel()
+	for want, loss := range map[string]failure.Loss{
+		"records of other writers were lost in bills/0": {Partition: "bills/0", Records: admin.LostRecords{Records: 9, IsCommitted: true}},
+		"kdrill's writers lost nothing":                 {Partition: "bills/0", Records: admin.LostRecords{Records: 9}},
+		"nothing was lost":                              {Partition: "__consumer_offsets/3", Records: admin.LostRecords{Records: 1}},
+	} {
+		c := play.Case{Measured: &play.Measured{}, Failure: killOf(1, "broker-2")}
+		c.Failure.Faults[0].Targets[0].Losses = []failure.Loss{loss}
+		if got := Effects([]play.Case{c}); !strings.HasSuffix(got, ", and "+want) {
+			t.Errorf("got %q, want %q", got, want)
+		}
+	}
+}

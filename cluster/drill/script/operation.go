@@ -46,6 +46,11 @@ func (o Operation) Runs(command string) bool {
 // AddsBroker reports whether the operation gives [Added] its meaning.
 func (o Operation) AddsBroker() bool { return o.Runs(addBroker) }
 
+// ElectsUnclean reports whether the operation may elect a leader that lacks records.
+func (o Operation) ElectsUnclean() bool {
+	return o.Runs("elect") && slices.ContainsFunc(o, func(word string) bool { return strings.HasPrefix(word, "--unclean") })
+}
+
 // MovesReplicas reports whether the operation may copy records.
 func (o Operation) MovesReplicas() bool {
 	return o.Runs("topic move") || o.Runs("broker retire") || o.Runs("log-dirs")
