@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
@@ -137,9 +138,18 @@ func (c *Client) DescribeThrottle(ctx context.Context, user string) string {
 	if delay == 0 {
 		return ""
 	}
+	return c.describeThrottle(ctx, user, delay, "request_percentage")
+}
+
+// DescribeFetchThrottle names the quota by which a broker has delayed a fetch. The response does not say which of two limits that was.
+func (c *Client) DescribeFetchThrottle(ctx context.Context, user string, delay time.Duration) string {
+	return c.describeThrottle(ctx, user, delay, "consumer_byte_rate", "request_percentage")
+}
+
+func (c *Client) describeThrottle(ctx context.Context, user string, delay time.Duration, limits ...string) string {
 	self := access.Client{User: cmp.Or(user, "ANONYMOUS"), ClientID: c.cfg.ClientID()}
 	all, _ := c.Quotas(ctx) // without them, the text names the command that shows them
-	return access.DescribeThrottle(delay, self, all)
+	return access.DescribeThrottle(delay, self, all, limits...)
 }
 
 // Accounts reads all users with SCRAM credentials, sorted by name.

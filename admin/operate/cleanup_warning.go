@@ -7,7 +7,9 @@ import (
 	"strings"
 	"time"
 
+	"kdrill/admin"
 	"kdrill/admin/kclient"
+	"kdrill/admin/observe"
 	"kdrill/admin/phrases"
 )
 
@@ -68,6 +70,19 @@ func (c cleanup) compactionWarning() Consequence {
 	}
 }
 
+// overwriteWarning returns the harm of writing old records to the topic t, or the zero value. t is nil if it could not be read.
+func (c cleanup) overwriteWarning(t *admin.Topic) Consequence {
+	if t != nil {
+		if n, isKnown := recordsOf(t); isKnown && n == 0 {
+			return Consequence{}
+		}
+	}
+	if c.err != nil {
+		return c.unknown()
+	}
+	return c.compactionWarning()
+}
+
 // retentionWarning returns a harm if retention may delete a record with the time oldest before a consumer reads it, or else the zero value.
 func (c cleanup) retentionWarning(oldest, now time.Time) Consequence {
 	if _, applies := c.retention(); !applies || oldest.IsZero() || !oldest.Before(c.safeSince(now)) {
@@ -112,6 +127,22 @@ func PlanWrite(ctx context.Context, c *kclient.Client, topic string, oldest time
 			plan.alert(found.unknown())
 		}
 	}
+	return plan
+}
+
+// PlanRestore returns the plan of writing records to a topic that were read at an earlier time, as a copy does.
+func PlanRestore(ctx context.Context, c *kclient.Client, topic string) Plan {
+	plan := Plan{Changes: []Change{{What: "topic " + topic, After: "restored records"}}}
+	found := readCleanup(ctx, c, topic)
+	if found.err == nil && !found.isCompacted() {
+		return plan
+	}
+
+	var t *admin.Topic
+	if s, err := observe.Once(ctx, c, interestInTopics([]string{topic})); err == nil {
+		t, _ = s.Topic(topic)
+	}
+	plan.alert(found.overwriteWarning(t))
 	return plan
 }
 

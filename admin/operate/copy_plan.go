@@ -223,12 +223,10 @@ func (o CopyRecords) mayMatchAt(ctx context.Context, c *kclient.Client, at time.
 }
 
 func (o CopyRecords) warnOfCompaction(source, target cleanup, topic *admin.Topic) Consequence {
-	n, known := recordsOf(topic)
-	hasOthers := (n > 0 || !known) && o.Resume == "" // the first run has written to it
-	switch {
+	switch overwrite := target.overwriteWarning(topic); {
 	case !target.isCompacted():
-	case hasOthers:
-		return target.compactionWarning()
+	case overwrite.Harm != "" && o.Resume == "": // the first run has written to it
+		return overwrite
 	case !source.isCompacted():
 		text := "Topic " + target.topic + " is compacted, so it keeps only the last copied record of each key."
 		return Consequence{Text: text, Kind: "topics keep only the last record of each key", Names: []string{target.topic}, Harm: LosesData}

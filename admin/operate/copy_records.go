@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 
@@ -34,6 +35,8 @@ type CopyRecords struct {
 	Create  bool   // create missing topics, and missing subjects in another registry
 	Back    bool   // send dead letters to their original topics
 
+	MaxNewer int // see [records.Spec.MaxNewer]
+
 	KeepPartitions bool // also if the target has another number of partitions
 	SkipValidation bool // write a new value even if it breaks its JSON Schema
 	KeepSchemaIDs  bool // keep the ids of schemas if the registry of a cluster is unknown
@@ -61,6 +64,9 @@ func (o CopyRecords) Line() shell.Line {
 	line = line.With("--filter", o.Filters...)
 	flag("--since", o.Since)
 	flag("--until", o.Until)
+	if o.MaxNewer > 0 {
+		flag("--max-newer", strconv.Itoa(o.MaxNewer))
+	}
 	flag("--resume", o.Resume)
 	flag("--to-context", o.Context)
 	if o.Create {
@@ -105,7 +111,7 @@ func (o CopyRecords) checkTarget() error {
 
 func (o CopyRecords) parse(now time.Time) (c records.Copy, spec records.Spec, err error) {
 	c = records.Copy{Topic: o.To, Back: o.Back, Until: o.until}
-	spec = records.Spec{Topic: o.From, Start: records.Start{Kind: records.StartBeginning}, Most: mostCopied}
+	spec = records.Spec{Topic: o.From, Start: records.Start{Kind: records.StartBeginning}, Most: mostCopied, MaxNewer: o.MaxNewer}
 	if err := o.checkTarget(); err != nil {
 		return c, spec, err
 	}

@@ -182,7 +182,7 @@ func (r *reading) problem() string {
 		}
 	}
 	if first == nil {
-		return cmp.Or(r.gone, r.blind)
+		return cmp.Or(r.throttle.current(), r.gone, r.blind, r.counts.GuessedEnd)
 	}
 
 	text := fmt.Sprintf("partition %d: %s", first.partition, first.missing.why)

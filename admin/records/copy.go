@@ -1,6 +1,7 @@
 package records
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"maps"
@@ -90,9 +91,13 @@ func (c Copy) Run(ctx context.Context, from *Tail, to *Producer, seen func(Copie
 	err := from.Each(reading, func(next Record) error { return r.add(ctx, next) })
 	if r.settle(ctx) != nil {
 		err = r.failed
+		r.keepAcknowledged()
 	}
 	if err == nil && len(sent) == 0 && c.Topic != "" && c.Ready != nil { // the copy of an empty topic is an empty topic
 		_, err = c.Ready(ctx, c.Topic, r.last.Partitions)
+	}
+	if r.last.GuessedEnd != "" && from.Lost != nil {
+		from.Lost(r.last.GuessedEnd)
 	}
 	r.count()
 	r.done.Unexamined = r.last.Unexamined()
@@ -154,6 +159,16 @@ func (r *copying) settle(ctx context.Context) error {
 	return nil
 }
 
+// keepAcknowledged moves the position of a failed copy to the first record of each partition that is not acknowledged. If one broker of
+// the target stalls, the others have still written their records.
+func (r *copying) keepAcknowledged() {
+	reached := maps.Clone(r.read)
+	reached.lowerAll(r.to.firstUnacknowledged())
+	for partition, offset := range reached {
+		r.done.At[partition] = max(r.done.At[partition], offset)
+	}
+}
+
 // progress takes the progress of the tail.
 func (r *copying) progress(ctx context.Context, p Progress) {
 	r.last = p
@@ -183,7 +198,7 @@ func (r *copying) end(p Progress) Place {
 
 // add copies a record, or skips it.
 func (r *copying) add(ctx context.Context, next Record) error {
-	if err := ctx.Err(); err != nil {
+	if err := cmp.Or(ctx.Err(), r.failed); err != nil {
 		return err
 	}
 	if r.Until != nil && next.Offset >= r.Until[next.Partition] {
@@ -195,7 +210,7 @@ func (r *copying) add(ctx context.Context, next Record) error {
 	}
 	ok, err := r.change(ctx, &r.next)
 	if err == nil && ok {
-		err = r.send(ctx)
+		err = r.send(ctx, next.Partition)
 	}
 	if err != nil {
 		return err
@@ -214,7 +229,7 @@ func (r *copying) add(ctx context.Context, next Record) error {
 	return nil
 }
 
-func (r *copying) send(ctx context.Context) error {
+func (r *copying) send(ctx context.Context, origin int32) error {
 	n := r.sent[r.next.Topic]
 	if n == 0 && r.Ready != nil {
 		keeps, err := r.Ready(ctx, r.next.Topic, r.last.Partitions)
@@ -228,7 +243,7 @@ func (r *copying) send(ctx context.Context) error {
 		r.next.Partition = -1
 	}
 	if r.sent[r.next.Topic] = n + 1; r.to != nil {
-		r.to.Send(ctx, r.next)
+		r.to.sendFrom(ctx, &r.next, origin)
 	}
 	return nil
 }

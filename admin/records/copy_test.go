@@ -343,7 +343,7 @@ func TestACopiedRecordKeepsItsPartitionUnlessItsKeyChooses(t *testing.T) {
 			Copy: Copy{MovesNewKeys: c.moves}, keeps: map[string]bool{"twin": c.keeps}, sent: map[string]int64{},
 			done: Copied{Oldest: map[string]time.Time{}}, next: Record{Topic: "twin", Partition: 1, FormerKey: c.formerKey},
 		}
-		if err := r.send(t.Context()); err != nil || r.next.Partition != c.want {
+		if err := r.send(t.Context(), 0); err != nil || r.next.Partition != c.want {
 			t.Errorf("%s: got partition %d and %v, want %d", name, r.next.Partition, err, c.want)
 		}
 	}

@@ -34,6 +34,8 @@ type answer struct {
 	partitions []fetched
 	version    int16
 	at         time.Time
+	delay      time.Duration // by a quota, before the next request
+	quota      string        // see [reading.describeThrottle]
 	survey     survey
 	err        error
 }
@@ -185,7 +187,8 @@ func (r *reading) fetch(ctx context.Context, leader int32, request *kmsg.FetchRe
 	checkEpochs(ctx, broker, checks)
 	s := surveyor{client: r.client, spec: &r.spec, since: latest, until: latest, acceptsWatermark: r.spec.Follow || r.spec.Partial}
 	s.locate(ctx, leader, bounds)
-	return answer{partitions: partitions, version: response.Version, at: time.Now()}
+	delay := time.Duration(response.ThrottleMillis) * time.Millisecond
+	return answer{partitions: partitions, version: response.Version, at: time.Now(), delay: delay, quota: r.describeThrottle(ctx, delay)}
 }
 
 // assign returns the partitions that a response has, by topic.
@@ -224,6 +227,7 @@ func (r *reading) read(ctx context.Context, a answer) error {
 		return r.learn(a.survey)
 	}
 	r.turns++
+	r.noteThrottle(&a)
 	r.getsWholeBatches = r.getsWholeBatches || a.version >= 3
 
 	for i := range a.partitions {

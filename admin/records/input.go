@@ -14,7 +14,6 @@ import (
 
 	"golang.org/x/text/transform"
 
-	"kdrill/internal/shell"
 	"kdrill/internal/userfile"
 )
 
@@ -25,7 +24,7 @@ type Input struct {
 	Key       string // of each record that has none of its own; empty for none
 	Null      string // the text for null in lines; empty for none
 	Most      int    // maximum total size of a key and a value, in bytes
-	Unchosen  bool   // Format is the default, so a printed record and a line that Separator would damage are refused
+	Unchosen  bool   // Format is the default, so the lines of a JSON document are joined, and input that lines would damage is refused
 
 	NeedsValues bool // a blank line fits no schema, so those at the end are skipped
 
@@ -49,9 +48,6 @@ func (i Input) Check() error {
 		return errors.New(`-k (--key) and -K (--key-separator) are not for --input json: write the field "key"`)
 	case i.Format == "whole" && i.Separator != "":
 		return errors.New("-K (--key-separator) is for --input lines: with --input whole, give the key with -k")
-	case i.Format == "lines" && i.Key != "" && !resemblesKey(unescape(i.Key)):
-		const text = "-k %s has no letter or digit, but -k (--key) is the key of all records: to split each line, write -K %[1]s"
-		return fmt.Errorf(text, shell.Quote(i.Key))
 	case i.Format != "lines" && i.Null != "":
 		return errors.New("--null-marker is for --input lines")
 	}
@@ -89,7 +85,7 @@ func (i Input) prepare(r *Record) error {
 	if i.Format == "json" {
 		parsed, partition, err := parseDraft(r.Value)
 		if err != nil {
-			return err
+			return cmp.Or(checkFileKind(r.Value), err)
 		}
 		*r = parsed
 		r.Partition = partition
@@ -126,7 +122,7 @@ func (i Input) withoutBlankEnd(f func(line int, r Record) error) func(line int, 
 	}
 	blanks := 0
 	return func(line int, r Record) error {
-		if isBlank := (r.Key == nil || i.Separator == "") && r.Value != nil && len(bytes.TrimSpace(r.Value)) == 0; isBlank && line > 1 {
+		if hasKey := r.Key != nil && i.Separator != ""; !hasKey && r.Value != nil && isBlank(r.Value) && line > 1 {
 			blanks++
 			return nil
 		}
@@ -150,12 +146,9 @@ func (i Input) eachOfLines(in *bufio.Reader, f func(line int, r Record) error) e
 	if i.Key != "" {
 		key, lacksSeparator = []byte(i.Key), ""
 	}
-	return eachLine(in, i.Most+len(separator), func(line int, text []byte) error {
-		if i.Unchosen && line == 1 && IsPrintedRecord(text) {
-			return errPrintedRecord
-		}
+	return i.eachText(&lineReader{in: in, most: i.Most + len(separator)}, func(line int, text []byte) error {
 		lacksKey := len(separator) > 0 && !bytes.Contains(text, separator)
-		if lacksKey && len(bytes.TrimSpace(text)) == 0 {
+		if lacksKey && isBlank(text) {
 			warn(line, "is blank: with -K, such lines are skipped")
 			return nil
 		}
@@ -186,6 +179,32 @@ func (i Input) eachOfLines(in *bufio.Reader, f func(line int, r Record) error) e
 		}
 		return f(line, r)
 	})
+}
+
+// eachText calls f with the text of each record: a line, or a JSON document whose lines are joined.
+func (i Input) eachText(lines *lineReader, f func(line int, text []byte) error) error {
+	hasBegun := false
+	checked := func(line int, text []byte) error {
+		if !hasBegun && !isBlank(text) {
+			hasBegun = true
+			if err := i.checkFirst(text); err != nil {
+				return atLine{line, err}
+			}
+		}
+		if err := f(line, text); err != nil {
+			return atLine{line, err}
+		}
+		return nil
+	}
+	if !i.Unchosen {
+		return lines.each(checked)
+	}
+
+	d := documents{lines: lines, separator: unescape(i.Separator), null: i.Null, checkFirst: i.checkFirst, deliver: checked}
+	if err := lines.each(d.add); err != nil {
+		return err
+	}
+	return d.releaseBlanks()
 }
 
 // warnOnce returns a function that reports the first line with each problem. It ignores an empty problem.
@@ -265,30 +284,55 @@ func unescape(text string) []byte {
 	return out
 }
 
-// eachLine calls f for each line, without its end.
-func eachLine(in *bufio.Reader, most int, f func(line int, text []byte) error) error {
-	for n := 1; ; n++ {
-		var long longText
-		text, err := in.ReadSlice('\n')
-		for ; errors.Is(err, bufio.ErrBufferFull); text, err = in.ReadSlice('\n') {
-			if long.add(text); long.size > most {
-				return atLine{n, tooLong(most)}
-			}
+func isBlank(text []byte) bool { return len(bytes.TrimSpace(text)) == 0 }
+
+// lineReader splits an input into lines of a limited length.
+type lineReader struct {
+	in      *bufio.Reader
+	most    int
+	number  int  // of the last line
+	isAtEnd bool // a terminal would wait for more after its ctrl+d
+}
+
+// next returns a line without its end, or [io.EOF]. The line is valid until the next call.
+func (l *lineReader) next() ([]byte, error) {
+	if l.isAtEnd {
+		return nil, io.EOF
+	}
+	l.number++
+	var long longText
+	text, err := l.in.ReadSlice('\n')
+	for ; errors.Is(err, bufio.ErrBufferFull); text, err = l.in.ReadSlice('\n') {
+		if long.add(text); long.size > l.most {
+			return nil, atLine{l.number, tooLong(l.most)}
 		}
-		if err != nil && !errors.Is(err, io.EOF) { // the line has no end
-			return unreadable(err)
+	}
+	if err != nil && !errors.Is(err, io.EOF) { // the line has no end
+		return nil, unreadable(err)
+	}
+
+	l.isAtEnd = err != nil
+	if text = long.take(text); len(text) == 0 {
+		return nil, io.EOF
+	}
+	if text = bytes.TrimRight(text, "\r\n"); len(text) > l.most {
+		return nil, atLine{l.number, tooLong(l.most)}
+	}
+	return text, nil
+}
+
+// each calls f for each line. f may read further lines itself.
+func (l *lineReader) each(f func(line int, text []byte) error) error {
+	for {
+		text, err := l.next()
+		if errors.Is(err, io.EOF) {
+			return nil
 		}
-		text = long.take(text)
-		if len(text) > 0 {
-			if text = bytes.TrimRight(text, "\r\n"); len(text) > most {
-				return atLine{n, tooLong(most)}
-			}
-			if err := f(n, text); err != nil {
-				return atLine{n, err}
-			}
+		if err == nil {
+			err = f(l.number, text)
 		}
 		if err != nil {
-			return nil
+			return err
 		}
 	}
 }

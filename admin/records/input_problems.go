@@ -6,13 +6,15 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"strings"
 	"unicode"
 	"unicode/utf8"
 
 	"kdrill/internal/packed"
+	"kdrill/internal/shell"
 )
 
-// Any bytes are a valid record, so input that was probably not meant as lines only gets a warning. Only a certain mistake is refused.
+// Any bytes are a valid record, so an odd line only gets a warning. A recognised mistake is refused, unless the user has chosen the format.
 
 // keyAdvice is for a separator that may have been meant as a key.
 const keyAdvice = "-K (--key-separator) splits each line: write KEY:VALUE and use -K :, or give all records one key with -k"
@@ -20,6 +22,59 @@ const keyAdvice = "-K (--key-separator) splits each line: write KEY:VALUE and us
 // resemblesKey reports whether a text is probably meant as a key, and not as a separator.
 func resemblesKey(separator []byte) bool {
 	return bytes.ContainsFunc(separator, func(r rune) bool { return unicode.IsLetter(r) || unicode.IsDigit(r) })
+}
+
+// SeparatorAsKeyError is the value of -k if it was probably meant for -K.
+type SeparatorAsKeyError string
+
+func (e SeparatorAsKeyError) Error() string {
+	const text = "-k %s has no letter or digit and occurs in this line, but -k (--key) is the key of all records: to split each line, " +
+		"write -K %[1]s (--input whole and --input json take any key)"
+	return fmt.Sprintf(text, shell.Quote(string(e)))
+}
+
+// checkFirst refuses an input by the text of its first record.
+func (i Input) checkFirst(text []byte) error {
+	key := unescape(i.Key)
+	switch {
+	case len(key) > 0 && i.Separator == "" && !resemblesKey(key) && bytes.Contains(text, key):
+		return SeparatorAsKeyError(i.Key)
+	case !i.Unchosen:
+		return nil
+	case IsPrintedRecord(text), isArrayOfPrintedRecords(text):
+		return errPrintedRecord
+	}
+	return checkFileKind(text)
+}
+
+func isArrayOfPrintedRecords(text []byte) bool {
+	var elements []json.RawMessage
+	return json.Unmarshal(text, &elements) == nil && len(elements) > 0 && IsPrintedRecord(elements[0])
+}
+
+// unpackCommands write the content of a file to standard output, by its compression.
+var unpackCommands = map[string]string{
+	"gzip": "gzip -dc", "zstd": "zstd -dc", "lz4": "lz4 -dc", "bzip2": "bzip2 -dc", "xz": "xz -dc", "zip": "unzip -p",
+}
+
+// checkFileKind refuses the beginning of a file whose lines are no records.
+func checkFileKind(text []byte) error {
+	if hasCSVTitles(text) {
+		return errors.New("it has the titles of kdrill's CSV, which lacks parts of the records: save them with " +
+			"kdrill tail --from-beginning -o json, and restore them with --input json (--input lines sends each row as text)")
+	}
+
+	// Some marks are letters, with which a text may begin, too.
+	isBinary := !utf8.Valid(text) || bytes.ContainsFunc(text, func(r rune) bool { return r < '\t' })
+	compression := packed.NameOf(text)
+	if compression == "" || !isBinary {
+		return nil
+	}
+	advice := "unpack it first"
+	if command := unpackCommands[compression]; command != "" {
+		advice = "pipe the output of " + command + " FILE to this command"
+	}
+	return fmt.Errorf("the input is compressed with %s: %s, or use --input whole to send the file as one record", compression, advice)
 }
 
 // checkSplit refuses a line whose record would be damaged, unless the user has chosen the format.
@@ -67,9 +122,15 @@ func encodingProblem(line int, r Record) string {
 // CSVTitles are the titles of the columns that every CSV file of records has.
 const CSVTitles = "partition,offset,time,key,value"
 
+// hasCSVTitles also recognises the titles after a spreadsheet has saved them with quotes, or with another separator.
+func hasCSVTitles(text []byte) bool {
+	titles := strings.NewReplacer(`"`, "", ";", ",", "\t", ",").Replace(string(Head(text, 2*len(CSVTitles))))
+	return strings.HasPrefix(strings.TrimPrefix(titles, "topic,"), CSVTitles)
+}
+
 // csvProblem returns the rest of a sentence about the titles of kdrill's own CSV, or "".
 func csvProblem(line int, text []byte) string {
-	if line > 1 || !bytes.HasPrefix(bytes.TrimPrefix(text, []byte("topic,")), []byte(CSVTitles)) {
+	if line > 1 || !hasCSVTitles(text) {
 		return ""
 	}
 	return "has the titles of kdrill's CSV, but each row is sent as text: " +
@@ -78,9 +139,8 @@ func csvProblem(line int, text []byte) string {
 
 // jsonProblem returns the rest of a sentence about a line whose key or value is only the beginning of JSON, or "".
 func jsonProblem(line int, r Record) string {
-	const mostParsedLines = 100 // parsing all lines would slow down a large input
 	switch {
-	case line > mostParsedLines:
+	case line > maxParsedLines:
 		return ""
 	case isUnfinishedJSON(r.Key):
 		return `is split inside its JSON, at the first separator: choose another one, such as -K '\t', or leave out -K if it has no key`
@@ -91,10 +151,13 @@ func jsonProblem(line int, r Record) string {
 	return ""
 }
 
+func beginsAsJSON(text []byte) bool {
+	return bytes.HasPrefix(text, []byte("{")) || bytes.HasPrefix(text, []byte("["))
+}
+
 func isUnfinishedJSON(text []byte) bool {
 	text = bytes.TrimSpace(text)
-	beginsAsJSON := bytes.HasPrefix(text, []byte("{")) || bytes.HasPrefix(text, []byte("["))
-	if !beginsAsJSON || json.Valid(text) {
+	if !beginsAsJSON(text) || json.Valid(text) {
 		return false
 	}
 	return errors.Is(json.NewDecoder(bytes.NewReader(text)).Decode(new(json.RawMessage)), io.ErrUnexpectedEOF)

@@ -84,10 +84,11 @@ func (t *Tail) eachLatest(ctx context.Context, f func(Record) error) error {
 		Topic: t.spec.Topic, Topics: t.spec.Topics, AllTopics: t.spec.AllTopics, Partitions: t.spec.Partitions,
 		Start: t.spec.Start, Since: t.spec.Since, Until: t.spec.Until, Decoder: t.spec.Decoder, Most: max(t.spec.Most, filterBytes),
 		Committed: true, AwaitsTransactions: t.spec.AwaitsTransactions,
+		MaxNewer: t.spec.MaxNewer, DescribeThrottle: t.spec.DescribeThrottle,
 	}
-	var damagedBatches int
+	var last Progress
 	all.Seen = func(p Progress) {
-		if damagedBatches = p.damagedBatches; t.Seen != nil {
+		if last = p; t.Seen != nil {
 			t.Seen(p)
 		}
 	}
@@ -96,7 +97,7 @@ func (t *Tail) eachLatest(ctx context.Context, f func(Record) error) error {
 		return ended
 	}
 	if t.Seen != nil {
-		t.Seen(Progress{Live: true, Skipped: kept.selector.skipped, damagedBatches: damagedBatches})
+		t.Seen(Progress{Live: true, Skipped: kept.selector.skipped, damagedBatches: last.damagedBatches, GuessedEnd: last.GuessedEnd})
 	}
 	if kept.keyless > 0 && t.Lost != nil {
 		t.Lost("left out " + human.Plural(kept.keyless, "record") + " without a key")

@@ -144,6 +144,8 @@ type Producer struct {
 	latencies []latency
 	first     error
 
+	failedFrom Place // of a copy: the first offset of each partition of the source that may not be written
+
 	// Waits, if it is set, is called while no broker returns the leaders of a topic.
 	Waits func()
 }
@@ -202,17 +204,40 @@ func NewProducer(spec Produce, opts ...kgo.Opt) (*Producer, error) {
 
 // Send queues a record for the topic of the producer, or for the record's own topic if the producer has none. It waits
 // while the buffer is full, until ctx ends. Close reports the result. The record may be modified after Send returns.
-func (p *Producer) Send(ctx context.Context, r Record) {
+func (p *Producer) Send(ctx context.Context, r Record) { p.sendFrom(ctx, &r, noOrigin) }
+
+// noOrigin is the partition of a record that is no copy.
+const noOrigin = -1
+
+// sendFrom is [Producer.Send] for the copy of a record that has its Offset in the partition origin.
+func (p *Producer) sendFrom(ctx context.Context, r *Record, origin int32) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.summary.Sent++
-	if err := p.put(ctx, &r); err != nil {
+	if err := p.put(ctx, r, origin); err != nil {
+		p.failedFrom.lower(origin, r.Offset)
 		p.fail(1, err)
 	}
 }
 
+// firstUnacknowledged returns the first offset of each partition of a copy's source whose record has failed, or still waits.
+func (p *Producer) firstUnacknowledged() (first Place) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	first.lowerAll(p.failedFrom)
+	for _, l := range p.active {
+		for _, b := range l.waiting {
+			first.lowerAll(b.origins)
+		}
+		if l.open != nil {
+			first.lowerAll(l.open.origins)
+		}
+	}
+	return first
+}
+
 // put adds a record to the batch of its partition.
-func (p *Producer) put(ctx context.Context, r *Record) error {
+func (p *Producer) put(ctx context.Context, r *Record, origin int32) error {
 	name := r.Topic
 	if p.spec.Topic != "" {
 		name = p.spec.Topic
@@ -222,6 +247,7 @@ func (p *Producer) put(ctx context.Context, r *Record) error {
 		return err
 	}
 	if t.messages {
+		p.failedFrom.lower(origin, r.Offset) // only a successful Flush shows which messages are written
 		return p.sendMessage(ctx, t, r)
 	}
 	l, err := p.choose(ctx, t, r)
@@ -265,6 +291,7 @@ func (p *Producer) put(ctx context.Context, r *Record) error {
 		ms = r.Time.UnixMilli()
 	}
 	p.held += l.open.add(r, ms, now)
+	l.open.origins.lower(origin, r.Offset)
 	return nil
 }
 

@@ -25,6 +25,7 @@ type outgoing struct {
 	ended   time.Time // when the last one was
 	held    int64     // bytes that count for mostBuffered
 	sealed  bool      // compressed, with the final header
+	origins Place     // of a copy: the first offset that the batch has from each partition of the source
 
 	stop     func()  // cancels its request
 	answer   *result // the leader's answer, nil while it is pending
@@ -139,6 +140,7 @@ func (b *outgoing) split() (parts []*outgoing) {
 		n := len(parts)
 		if n == 0 || parts[n-1].records >= (b.records+1)/2 || parts[n-1].bytes > b.bytes/2 {
 			parts = append(parts, newOutgoing(nil, b.began))
+			parts[n].origins = b.origins
 			n++
 		}
 		parts[n-1].add(&r, r.Time.UnixMilli(), b.ended)

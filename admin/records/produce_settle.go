@@ -219,6 +219,7 @@ func (p *Producer) giveUp(l *lane, err error) {
 		l.forget()
 	}
 	for range n {
+		p.failedFrom.lowerAll(l.waiting[0].origins)
 		p.fail(int64(l.waiting[0].records), err)
 		p.remove(l)
 	}

@@ -67,6 +67,7 @@ type reading struct {
 	skippedRemote error    // the last records that a remote store did not return
 	hasAbandoned  bool     // partitions since the last report
 	refusals      refusals
+	throttle      throttle
 }
 
 // filterBytes is how much of a key, a value or all headers is read for filters, even if less of it is delivered.

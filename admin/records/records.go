@@ -279,6 +279,8 @@ type Progress struct {
 	Waits    bool   // no broker returns records now
 	Problem  string // why records are missing now, in one sentence; empty if none are
 
+	GuessedEnd string // a sentence if a partition was not read to its end, and may have further records before [Spec.Until]
+
 	Losses []Loss // since the tail began, the oldest first; To moves back with each one
 	Epochs Epochs // for the [Start] of a tail that continues at To
 

@@ -37,3 +37,22 @@ func ParseRest(text string) (rest Rest, err error) {
 	}
 	return rest, nil
 }
+
+// lower moves the position of a partition back to an offset, or adds it.
+func (p *Place) lower(partition int32, offset int64) {
+	if partition == noOrigin {
+		return
+	}
+	if *p == nil {
+		*p = Place{}
+	}
+	if known, isKnown := (*p)[partition]; !isKnown || offset < known {
+		(*p)[partition] = offset
+	}
+}
+
+func (p *Place) lowerAll(other Place) {
+	for partition, offset := range other {
+		p.lower(partition, offset)
+	}
+}

@@ -51,6 +51,7 @@ type Spec struct {
 	Start      Start
 	Since      time.Time // existing records before this time are left out, wherever the tail starts; zero for none
 	Until      time.Time // so are those of this time or later; zero for none. It cannot follow
+	MaxNewer   int       // a partition ends after this number of records in a row that are not before Until; 0 = no limit
 	Partial    bool      // skip unreadable partitions without an error, and replace a missing offset by the nearest
 	Follow     bool      // continue with new records at the end; otherwise stop there
 	Max        int       // stop after this number of matching records; 0 = no limit
@@ -76,6 +77,8 @@ type Spec struct {
 
 	// Cluster provides the metadata and the connections for offsets. With nil, the tail has its own.
 	Cluster *kclient.Client
+	// DescribeThrottle returns a sentence that names the quota by which a broker delays fetches. It may be nil.
+	DescribeThrottle func(ctx context.Context, delay time.Duration) string
 
 	headerLimit int  // a stack trace may be long, and its root cause is at the end
 	needsAll    bool // stop at records that a remote store does not return

@@ -4,15 +4,21 @@ import (
 	"context"
 	"math"
 	"slices"
+
+	"kdrill/internal/human"
 )
 
 // Producers set the times of records, so these need not rise with the offsets. A leader finds the first offset with a time, which is
 // where a range of time begins. Its end has no such offset. So each record is selected by its own time, and a partition ends:
 //
 //   - at its first newer record, if the broker has set that time (LogAppendTime)
-//   - after [longStretch] newer records in a row, if no time has fallen
+//   - after [Spec.MaxNewer] newer records in a row, if the user has set that
+//   - for a view of the last few records, after [longStretch] newer records in a row, if no time has fallen
 //   - otherwise at the end of its log
 const longStretch = 50_000
+
+// maxViewed is the largest number of last records that counts as a view. More are an export, which must be complete.
+const maxViewed = 1000
 
 // firstTimes is the number of records from which [cursor.timeBeforeRange] estimates, so that one slow clock does not end a search.
 const firstTimes = 8
@@ -66,8 +72,18 @@ func (r *reading) selectByTime(c *cursor, record *Record) (bool, error) {
 }
 
 func (r *reading) endAtNewer(c *cursor, record *Record) error {
-	isOver := record.TimeType == logAppendTime || c.times.newer >= longStretch
-	if !isOver || c.times.hasFallen || (r.phase == backwards && !r.isFindingEnds) {
+	isLimitReached := r.spec.MaxNewer > 0 && c.times.newer >= r.spec.MaxNewer
+	mayGuess := r.isFindingEnds && r.spec.MaxNewer == 0 && r.spec.Start.Last <= maxViewed && !c.times.hasFallen
+	switch {
+	case r.phase == backwards && !r.isFindingEnds:
+		return nil
+	case record.TimeType == logAppendTime && !c.times.hasFallen:
+	case record.Offset+1 >= c.until: // nothing is left to guess
+		return nil
+	case isLimitReached, mayGuess && c.times.newer >= longStretch:
+		r.counts.GuessedEnd = "late records may be missing, because a partition was read only up to " +
+			human.Counted(c.times.newer, "newer record") + " in a row"
+	default:
 		return nil
 	}
 	c.isEndAssumed, c.isEndOpen = false, false // the end of the log does not matter

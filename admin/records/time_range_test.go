@@ -40,16 +40,22 @@ func TestEachRecordIsSelectedByItsOwnTime(t *testing.T) {
 }
 
 func TestARangeOfTimeEndsOnlyWhereNoOlderRecordIsExpected(t *testing.T) {
+	view, export := Start{Kind: StartLast, Last: 10}, Start{Kind: StartLast, Last: maxViewed + 1}
 	for name, test := range map[string]struct {
+		spec     Spec
 		timeType string
 		first    []time.Duration // in minutes; all further records are newer
 		want     int             // the number of records that are read, or 0 for all
 	}{
-		"rising times":       {"CreateTime", []time.Duration{1, 2}, 2 + longStretch},
-		"one clock is ahead": {"CreateTime", []time.Duration{1, 20, 2}, 0},
-		"the broker's times": {logAppendTime, []time.Duration{1, 2}, 3},
+		"a period":           {Spec{}, "CreateTime", []time.Duration{1, 2}, 0},
+		"the user's limit":   {Spec{MaxNewer: 5}, "CreateTime", []time.Duration{1, 20, 2}, 3 + 5},
+		"a view":             {Spec{Start: view}, "CreateTime", []time.Duration{1, 2}, 2 + longStretch},
+		"many last records":  {Spec{Start: export}, "CreateTime", []time.Duration{1, 2}, 0},
+		"one clock is ahead": {Spec{Start: view}, "CreateTime", []time.Duration{1, 20, 2}, 0},
+		"the broker's times": {Spec{}, logAppendTime, []time.Duration{1, 2}, 3},
 	} {
-		r := reading{spec: Spec{Until: minute(10)}}
+		test.spec.Until = minute(10)
+		r := reading{spec: test.spec, isFindingEnds: test.spec.Start.Kind == StartLast}
 		var c cursor
 		c.setRange(0, 2*longStretch)
 		got := 0
@@ -62,8 +68,8 @@ func TestARangeOfTimeEndsOnlyWhereNoOlderRecordIsExpected(t *testing.T) {
 				got = i + 1
 			}
 		}
-		if got != test.want {
-			t.Errorf("%s: the range ends after %d records, want %d", name, got, test.want)
+		if isGuess := got > 0 && test.timeType != logAppendTime; got != test.want || isGuess != (r.problem() != "") {
+			t.Errorf("%s: the range ends after %d records with %q, want %d", name, got, r.problem(), test.want)
 		}
 	}
 }

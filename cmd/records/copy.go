@@ -64,6 +64,9 @@ field "region".
 			if o.From = args[0]; o.Route == "" && !o.Back {
 				o.To = args[len(args)-1]
 			}
+			if err := checkMaxNewer(o.MaxNewer, o.Until); err != nil {
+				return err
+			}
 			if err := o.Check(); err != nil {
 				if (operate.CreateTopic{Topic: o.Route}).Check() == nil {
 					err = fmt.Errorf("%w: if %s is a topic, write %s", err, o.Route, shell.Command("kdrill copy", o.From, o.Route))
@@ -97,6 +100,7 @@ field "region".
 	flags.StringVar(&o.Since, "since", "",
 		"copy only records since a time, such as 2006-01-02T15:04:05Z, or from a recent period, such as 1h")
 	flags.StringVar(&o.Until, "until", "", "copy only records before a time, in the forms of --since")
+	flags.IntVar(&o.MaxNewer, "max-newer", 0, maxNewerUsage)
 	flags.StringVar(&o.Resume, "resume", "", "continue a failed copy with the range in its error message, such as 0:15,1:14..0:90,1:87")
 	flags.BoolVar(&o.Create, "create", false,
 		"create missing target topics with the partitions and configs of FROM, and copy missing subjects to the target's registry")

@@ -51,6 +51,9 @@ func NewProduce(a *cli.App) *cobra.Command {
                  are skipped, because they were not committed.
   --input whole  The whole input is the value of one record, byte for byte.
 
+Without --input, each line is a record, too, but a JSON document over several lines becomes one record without white space, as with
+jq -c. A compressed file and kdrill's own CSV are refused.
+
 -k sets the key of each record that has no key in the input.
 
 Text must be UTF-8, or UTF-16 with a byte-order mark.
@@ -112,8 +115,8 @@ The field value_base64 contains the original bytes of a value; kdrill sends thos
 	flags.BoolVar(&f.spec.KeepPartitions, "keep-partitions", false,
 		`with --input json, write each record to the partition that it names, whatever its key is`)
 	flags.BoolVarP(&f.change.Yes, "yes", "y", false,
-		"write even if the topic holds the state of a service, if retention would soon delete the records, or if a tombstone may go to "+
-			"the wrong partition")
+		"write even if the topic holds the state of a service, if restored records would replace newer ones, if retention would soon "+
+			"delete the records, or if a tombstone may go to the wrong partition")
 	flags.StringVar(&f.acks, "acks", "all",
 		"acknowledgements that a record needs: all in-sync replicas (all), only the leader (1), or none (0)")
 	flags.StringVar(&f.spec.Compression, "compression", "none", "compression of the records: none, gzip, snappy, lz4 or zstd")
@@ -163,7 +166,7 @@ func write(ctx context.Context, a *cli.App, client *kclient.Client, f produceFla
 	sample := recordio.NewSample(client, f.spec.Topic, min(recordio.SampleTimeout, max(f.spec.Timeout, time.Second)))
 	accept := func(plan operate.Plan) error { return cli.AcceptHarms(ctx, a, f.change, plan) }
 	restored := &restore{client: client, topic: f.spec.Topic, mustKeep: f.spec.KeepPartitions, accept: accept}
-	restored.checksTimes = !f.change.Yes && at.IsZero()
+	restored.checksTimes, restored.checksCompaction = !f.change.Yes && at.IsZero(), !f.change.Yes
 	a.Extent.Set("nothing was sent")
 	f.spec.PartitionerOf = func(context.Context, string) records.Partitioner { return restored.byKey }
 	f.spec.KeepPartitions, f.spec.CompressesLarge = f.input.Format == "json", f.input.Format == "json"
@@ -213,11 +216,11 @@ func write(ctx context.Context, a *cli.App, client *kclient.Client, f produceFla
 		if f.input.Encode == nil {
 			r.Headers = headers
 		}
-		if !at.IsZero() {
-			r.Time = at
-		}
 		if err := cmp.Or(f.checkTombstone(&r, mayMiss, acceptUnread), restored.place(ctx, &r)); err != nil {
 			return err
+		}
+		if !at.IsZero() {
+			r.Time = at
 		}
 		hasEmptyValue = hasEmptyValue || (r.Key != nil && r.Value != nil && len(r.Value) == 0)
 		p.Send(ctx, r)
@@ -286,7 +289,7 @@ func readRecords(ctx context.Context, w *cli.Streams, input records.Input, send 
 	sent, uncommitted := 0, 0
 	read := make(chan error, 1)
 	background.Go(func() {
-		read <- input.Each(wholeLines(w), func(_ int, r records.Record) error {
+		read <- input.Each(wholeInput(ctx, w, input.Format), func(_ int, r records.Record) error {
 			sending.Lock()
 			defer sending.Unlock()
 			if ctx.Err() != nil {
@@ -311,6 +314,9 @@ func readRecords(ctx context.Context, w *cli.Streams, input records.Input, send 
 	}()
 	select {
 	case err := <-read:
+		if _, isMisused := errors.AsType[records.SeparatorAsKeyError](err); isMisused {
+			err = cli.Usage(err)
+		}
 		switch {
 		case err == nil || ctx.Err() != nil:
 			return nil

@@ -26,15 +26,16 @@ func (f produceFlags) checkKeepPartitions() error {
 	return nil
 }
 
-// restore decides where the records of --input json go, and whether the topic would keep them.
+// restore decides where the records of --input json go, and whether the topic would keep them and its own.
 type restore struct {
-	client      *kclient.Client
-	topic       string
-	partitions  int // of the topic; 0 if unknown
-	byKey       records.Partitioner
-	mustKeep    bool // --keep-partitions
-	checksTimes bool
-	accept      func(operate.Plan) error // the gate
+	client     *kclient.Client
+	topic      string
+	partitions int // of the topic; 0 if unknown
+	byKey      records.Partitioner
+	mustKeep   bool                     // --keep-partitions
+	accept     func(operate.Plan) error // the gate
+
+	checksTimes, checksCompaction bool
 
 	keeps       bool
 	isCompacted func() bool
@@ -51,23 +52,40 @@ func (s *restore) begin(ctx context.Context, first []records.Record) error {
 		s.byKey, s.keeps = s.byKey.ForRestore(first, s.partitions)
 	}
 
-	oldest := s.checked
+	oldest, hasSaved := s.checked, false
 	for i := range first {
-		if r := &first[i]; r.Dated() && r.Transaction == "" && r.Time.Before(oldest) {
+		r := &first[i]
+		if r.Transaction != "" { // it is not sent
+			continue
+		}
+		if r.Dated() && r.Time.Before(oldest) {
 			oldest = r.Time
 		}
+		hasSaved = hasSaved || isSaved(r)
 	}
-	return s.checkTime(ctx, oldest)
+	return s.check(ctx, oldest, hasSaved)
 }
 
-func (s *restore) checkTime(ctx context.Context, at time.Time) error {
-	if !s.checksTimes || !at.Before(s.checked) {
+// isSaved reports whether a record was read from a topic. One with only a key and a value is new, and is meant to replace the old value.
+func isSaved(r *records.Record) bool { return r.Dated() || r.Partition >= 0 }
+
+// check passes the harms of further records through the gate together, because one --yes accepts all of them.
+func (s *restore) check(ctx context.Context, oldest time.Time, hasSaved bool) error {
+	var plans []operate.Plan
+	if s.checksCompaction && hasSaved {
+		s.checksCompaction = false
+		plans = append(plans, operate.PlanRestore(ctx, s.client, s.topic))
+	}
+	if s.checksTimes && oldest.Before(s.checked) {
+		s.checked = oldest
+		plan := operate.PlanWrite(ctx, s.client, s.topic, oldest)
+		s.checksTimes = len(plan.Harms()) == 0 // one answer covers all records
+		plans = append(plans, plan)
+	}
+	if len(plans) == 0 {
 		return nil
 	}
-	s.checked = at
-	plan := operate.PlanWrite(ctx, s.client, s.topic, at)
-	s.checksTimes = len(plan.Harms()) == 0 // one answer covers all records
-	return s.accept(plan)
+	return s.accept(operate.Join(plans...))
 }
 
 // place sets the partition of a record to -1 unless it keeps the one that it names.
@@ -82,13 +100,13 @@ func (s *restore) place(ctx context.Context, r *records.Record) error {
 		return fmt.Errorf(text, r.Partition, s.topic, human.Plural(s.partitions, "partition"))
 	}
 
-	named := r.Partition
+	named, wasSaved := r.Partition, isSaved(r)
 	if !s.keeps || (r.FormerKey != nil && !s.mustKeep && s.isCompacted()) { // later records must find the new key
 		r.Partition = -1
 	}
-	if s.hasBegun[named] || !r.Dated() { // retention deletes a segment by its newest record, so a later one is safe
-		return nil
+	oldest := s.checked
+	if !s.hasBegun[named] && r.Dated() { // retention deletes a segment by its newest record, so a later one is safe
+		s.hasBegun[named], oldest = true, r.Time
 	}
-	s.hasBegun[named] = true
-	return s.checkTime(ctx, r.Time)
+	return s.check(ctx, oldest, wasSaved)
 }

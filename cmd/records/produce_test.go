@@ -96,8 +96,9 @@ func TestTheKeyFlagIsAKey(t *testing.T) {
 	c := startFake(t)
 	c.expect(t, "order 42 is paid", "produce a -k 42", "written")
 	c.expect(t, "", "tail a --format %k=%s", "42=order 42 is paid")
-	for _, separator := range []string{":", `\t`, `\x1f`, "=>"} {
-		c.expectStatus(t, "a:1", "produce a -k "+separator, cli.ExitUsage, "write -K ")
+	for flag, separator := range map[string]string{":": ":", `\t`: "\t", `\x1f`: "\x1f", "=>": "=>", "€": "€"} {
+		c.expectStatus(t, "a"+separator+"1", "produce a -k "+flag, cli.ExitUsage, "write -K ")
+		c.expect(t, "1.08\n2"+separator, "produce a -k "+flag, "2 of 2")
 	}
 }
 

@@ -29,7 +29,7 @@ type tailFlags struct {
 	follow, beginning, values bool
 	committed, allTopics      bool
 	latest, headers           bool
-	last, max                 int
+	last, max, maxNewer       int
 	since, until, format      string
 	partition                 cli.PartitionFlag
 	partitions                []int32 // of the flag, or of a topic such as orders/1
@@ -72,6 +72,7 @@ func NewTail(a *cli.App) *cobra.Command {
 	flags.BoolVar(&f.beginning, "from-beginning", false, "start at the first record")
 	flags.StringVar(&f.since, "since", "", "start at a time: 10m (ten minutes ago), 13:00, 2006-01-02T15:04:05Z or milliseconds since 1970")
 	flags.StringVar(&f.until, "until", "", "end before a time, in the forms of --since")
+	flags.IntVar(&f.maxNewer, "max-newer", 0, maxNewerUsage)
 	flags.StringVar(&f.unreadBy, "unread-by", "",
 		"start at the committed offsets of this group, without changing them; without TOPIC, read all of the group's topics")
 	flags.StringArrayVar(&f.filters, "filter", nil, "print only the records that match a filter")
@@ -89,7 +90,7 @@ func NewTail(a *cli.App) *cobra.Command {
 	flags.Int64Var(&f.offset, "offset", 0, "start at this offset of one partition")
 	flags.BoolVar(&f.allTopics, "all-topics", false, "read all topics, except Kafka's internal ones")
 	flags.BoolVar(&f.latest, "latest", false, "print only the latest value of each key, and leave out deleted keys")
-	flags.IntVar(&f.max, "max", 0, "stop after this number of records")
+	flags.IntVar(&f.max, "max", 0, "stop after this number of records; without a start or -f, the same as --last")
 	flags.BoolVar(&f.committed, "committed", false, "hide records of aborted and open transactions")
 	flags.StringVar(&f.format, "format", "", "print each record by a template, as kcat -f does: "+printer.FormatHelp)
 	flags.StringVar(&f.record, "record", "",
@@ -119,6 +120,9 @@ func runTail(a *cli.App, cmd *cobra.Command, f tailFlags, args []string) error {
 	starts, err := chosenStart(cmd)
 	if err := cmp.Or(err, f.checkLatest(starts), f.checkUntil(), f.checkOutput(cmd, a.Output)); err != nil {
 		return err
+	}
+	if len(starts) == 0 && f.max > 0 && !f.follow && !f.latest { // it would otherwise count only among the last ten records
+		f.last, f.max = f.max, 0
 	}
 	args, partitions, err := f.partition.OfTopics(args)
 	if err != nil {
@@ -171,7 +175,7 @@ func printRecords(ctx context.Context, a *cli.App, client *kclient.Client, f tai
 	switch {
 	case expectsAll && isLimited(spec, printed):
 		a.PrintWarning(fmt.Sprintf("these are the last %d records; --from-beginning prints all", printed))
-	case cli.IsTerminal(a.Err):
+	default:
 		a.PrintWarning(olderMatchesNotice(spec, printed))
 	}
 	return err
@@ -250,12 +254,25 @@ func (f tailFlags) checkUntil() error {
 	case f.until != "" && f.record != "":
 		return cli.Usagef("--record prints one value: leave out --until")
 	}
+	return checkMaxNewer(f.maxNewer, f.until)
+}
+
+const maxNewerUsage = "with --until, stop reading a partition after this number of newer records in a row, and miss any late " +
+	"records after them (default: read to its end)"
+
+func checkMaxNewer(maxNewer int, until string) error {
+	switch {
+	case maxNewer < 0:
+		return cli.Usagef("--max-newer %d: must not be negative", maxNewer)
+	case maxNewer > 0 && until == "":
+		return cli.Usagef("--max-newer counts the records that are newer than --until: add --until")
+	}
 	return nil
 }
 
 func (f tailFlags) spec(topics []string, offset bool, now time.Time) (records.Spec, error) {
 	spec := records.Spec{AllTopics: f.allTopics, Partitions: f.partitions, Follow: f.follow, Max: f.max, Committed: f.committed}
-	spec.Latest = f.latest
+	spec.Latest, spec.MaxNewer = f.latest, f.maxNewer
 	spec.AllTopics = spec.AllTopics || f.unreadBy != "" && len(topics) == 0
 	if len(topics) == 1 && !cli.IsTopicPattern(topics[0]) {
 		spec.Topic = topics[0]
@@ -351,7 +368,7 @@ func tail(
 	})
 
 	var last records.Progress
-	report := searchProgress(w, out.hasSeveralTopics && cli.IsTerminal(w.Err))
+	report := searchProgress(w, &spec, out.hasSeveralTopics)
 	t.Idle = stream.Flush
 	t.Lost = func(problem string) { fmt.Fprintf(w.Err, "kdrill: %s\n", problem) }
 	t.Seen = func(p records.Progress) {
@@ -389,6 +406,7 @@ func tail(
 		explainMiss(w, last.Skipped, f.filters)
 		explainEmptyRange(w, &last, spec)
 	}
+	explainGuessedEnd(w, &last, spec)
 	missing = append(missing, last.Unexamined()...)
 	if shortened > 0 {
 		missing = append(missing, fmt.Sprintf("shortened %s of more than %s", human.Plural(shortened, "record"), human.Bytes(maxPassedOn)))
@@ -423,6 +441,16 @@ func warnOfRecord(w *cli.Streams, r *records.Record, reported map[string]bool) {
 	}
 }
 
+func explainGuessedEnd(w *cli.Streams, p *records.Progress, spec records.Spec) {
+	switch {
+	case p.GuessedEnd == "":
+	case spec.MaxNewer > 0:
+		fmt.Fprintf(w.Err, "kdrill: %s\n", p.GuessedEnd)
+	default:
+		fmt.Fprintf(w.Err, "kdrill: %s; --since or --from-beginning reads to its end\n", p.GuessedEnd)
+	}
+}
+
 func explainEmptyRange(w *cli.Streams, p *records.Progress, spec records.Spec) {
 	if notice := emptyRangeNotice(spec, time.Now()); notice != "" && p.Skipped.Count == 0 {
 		fmt.Fprintf(w.Err, "kdrill: %s\n", notice)
@@ -445,15 +473,24 @@ func explainMiss(w *cli.Streams, skipped records.Skipped, filters []string) {
 	fmt.Fprintf(w.Err, "kdrill: %s\n", text)
 }
 
-// searchProgress returns a function that prints the progress of a search every few seconds.
-func searchProgress(w *cli.Streams, shown bool) func(records.Progress) {
+// searchProgress returns a function that prints the progress of a search in a terminal every few seconds. A period is a search, too:
+// the tail reads on after its last record.
+func searchProgress(w *cli.Streams, spec *records.Spec, hasSeveralTopics bool) func(records.Progress) {
+	isShown := (hasSeveralTopics || !spec.Until.IsZero()) && cli.IsTerminal(w.Err)
 	last := time.Now()
 	return func(p records.Progress) {
 		isSearching := !p.Live && p.Of > 0
-		if shown && isSearching && time.Since(last) > 3*time.Second {
-			last = time.Now()
-			fmt.Fprintf(w.Err, "kdrill: searched %d %% of %s records, %d of %s\n",
-				p.Searched*100/p.Of, human.Count(p.Of), p.TopicsRead, human.Plural(p.Topics, "topic"))
+		if !isShown || !isSearching || time.Since(last) <= 3*time.Second {
+			return
 		}
+		last = time.Now()
+		text := fmt.Sprintf("searched %d %% of %s records", p.Searched*100/p.Of, human.Count(p.Of))
+		if hasSeveralTopics {
+			text += fmt.Sprintf(", %d of %s", p.TopicsRead, human.Plural(p.Topics, "topic"))
+		}
+		if !spec.Until.IsZero() && spec.MaxNewer == 0 {
+			text += "; --max-newer stops earlier"
+		}
+		fmt.Fprintln(w.Err, "kdrill: "+text)
 	}
 }

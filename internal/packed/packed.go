@@ -54,6 +54,9 @@ func formatOf(data []byte) format {
 	return format{}
 }
 
+// NameOf returns the compression with whose mark data begins, such as gzip, or "".
+func NameOf(data []byte) string { return formatOf(data).name }
+
 // HasMark reports whether data begins with the mark of a compression.
 func HasMark(data []byte) bool { return formatOf(data).name != "" }
 

@@ -6,6 +6,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"time"
 
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
@@ -48,6 +49,9 @@ func newTail(c *kclient.Client, spec records.Spec) (*records.Tail, error) {
 		return nil, err
 	}
 	spec.Committed, spec.Cluster = spec.Committed || secure.Committed, c
+	spec.DescribeThrottle = func(ctx context.Context, delay time.Duration) string {
+		return c.DescribeFetchThrottle(ctx, secure.User, delay)
+	}
 	return records.NewTail(spec, append(opts, kgo.SeedBrokers(c.Config().Bootstrap...))...), nil
 }
 

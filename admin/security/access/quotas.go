@@ -251,12 +251,19 @@ func DescribeOverridden(name string, own, inForce float64) string {
 	return LimitWords(name, own) + ", but " + LimitWords(name, inForce) + " in force"
 }
 
-// DescribeThrottle names the quota that delays the requests of this program, which is the client self. all may be unknown.
-func DescribeThrottle(delay time.Duration, self Client, all []Quota) string {
-	const limit = "request_percentage"
-	text := "throttled: the brokers delay requests of kdrill by up to " + human.Seconds(delay)
-	if q := Effective(all, self, limit); q != nil {
-		return fmt.Sprintf("%s, because %s of %s is %s", text, limit, q.Client, LimitWords(limit, q.Limits[limit]))
+// DescribeThrottle names the quotas for some limits that delay the requests of this program, which is the client self. all may be unknown.
+func DescribeThrottle(delay time.Duration, self Client, all []Quota, limits ...string) string {
+	var reasons []string
+	for _, limit := range limits {
+		if q := Effective(all, self, limit); q != nil {
+			reasons = append(reasons, fmt.Sprintf("%s of %s is %s", limit, q.Client, LimitWords(limit, q.Limits[limit])))
+		}
 	}
-	return fmt.Sprintf("%s, because of a quota for %s: %s shows it", text, limit, self.Flags(shell.Command("kdrill quotas")))
+
+	text := "throttled: the brokers delay requests of kdrill by up to " + human.Seconds(delay)
+	if len(reasons) > 0 {
+		return text + ", because " + human.And(reasons)
+	}
+	show := self.Flags(shell.Command("kdrill quotas"))
+	return fmt.Sprintf("%s, because of a quota for %s: %s shows it", text, strings.Join(limits, " or "), show)
 }
