@@ -43,7 +43,8 @@ func (t *tracker) previewNext(ctx context.Context, o Request) (*Preview, State, 
 	note := t.describeReplaced()
 	if o.Back && err == nil {
 		o.Assignments, note, err = t.rollback()
-		o.foreign = slices.DeleteFunc(t.inState(MoveForeign), func(r Reassignment) bool { return slices.Contains(o.Except, r.TopicPartition) })
+		isExcepted := func(r Reassignment) bool { return slices.Contains(o.Except, r.TopicPartition) }
+		o.foreign = slices.DeleteFunc(t.inState(MoveForeign), isExcepted)
 	}
 	if err != nil {
 		return nil, State{}, err

@@ -112,7 +112,8 @@ func TestGoingBackSucceedsOnlyIfNoPartitionIsLeftOut(t *testing.T) {
 			theirs := moveTo("big", 0, 3)
 			theirs.Partitions = []int32{0}
 			s.wish = &wish{Request: theirs}
-			s.ends(s.start(s.colleague, func(ctx context.Context, p *process) (string, error) { return p.move(ctx, theirs, 0) }), "^Replicas")
+			move := func(ctx context.Context, p *process) (string, error) { return p.move(ctx, theirs, 0) }
+			s.ends(s.start(s.colleague, move), "^Replicas of")
 
 			s.ends(s.move(test.request), test.want)
 		})

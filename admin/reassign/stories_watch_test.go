@@ -313,7 +313,8 @@ func TestAColleaguesCancellationNamesTheThrottleThatItLeaves(t *testing.T) {
 		s.untilMoving()
 		s.kill(run)
 		s.until("the small topic arrives", func() bool { return !labels.IsMoving() })
-		s.ends(s.cancel(s.colleague, reassign.Cancellation{}), "^1 partition back.*The throttle of labels remains.*topic alter labels --delete-config")
+		const want = "^1 partition back.*The throttle of labels remains.*topic alter labels --delete-config"
+		s.ends(s.cancel(s.colleague, reassign.Cancellation{}), want)
 	})
 }
 

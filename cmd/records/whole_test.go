@@ -93,7 +93,9 @@ func TestAResumedCopyRepeatsNoAcknowledgedPartition(t *testing.T) {
 	for partition := range 3 {
 		c.expect(t, "1\n2\n3\n", fmt.Sprint("produce source -p ", partition), "3 of 3")
 	}
-	fault := c.Fault(kfake.Fault{Keys: []kmsg.Key{kmsg.Produce}, Topic: "target", Partitions: []int32{2}, Err: kerr.InvalidRecord, Count: -1})
+	fault := c.Fault(kfake.Fault{
+		Keys: []kmsg.Key{kmsg.Produce}, Topic: "target", Partitions: []int32{2}, Err: kerr.InvalidRecord, Count: -1,
+	})
 
 	err := c.run(t.Context(), cli.Streams{Out: io.Discard, Err: io.Discard}, "copy source target")
 	resume := regexp.MustCompile(`--resume \S+`).FindString(fmt.Sprint(err))
