@@ -123,7 +123,7 @@ func TestASpecOfFormat6KeepsItsContentThroughARoll(t *testing.T) {
 		t.Errorf("during the roll:\n%s", text)
 	}
 	sorted := func(text string) []string { return slices.Sorted(strings.Lines(text)) }
-	if text := rewrite("5000", nil); !slices.Equal(sorted(text), sorted(strings.Replace(string(released), "format: 6", "format: 13", 1))) {
+	if text := rewrite("5000", nil); !slices.Equal(sorted(text), sorted(strings.Replace(string(released), "format: 6", "format: 14", 1))) {
 		t.Errorf("after the way back:\n%s", text)
 	}
 }

@@ -35,7 +35,7 @@ nodes:
 		t.Fatal(err)
 	}
 	data, err := os.ReadFile(path)
-	for _, want := range []string{"port: 0, storage: tiered}", "\nformat: 13\n", "registry-1"} {
+	for _, want := range []string{"port: 0, storage: tiered}", "\nformat: 14\n", "registry-1"} {
 		if !strings.Contains(string(data), want) {
 			t.Errorf("%q is missing: %v\n%s", want, err, data)
 		}

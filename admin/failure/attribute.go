@@ -11,7 +11,7 @@ import (
 const BeforeLeaving = 30 * time.Second
 
 // Attribute gives each span its cause. The targets are sorted by time. It drops the spans without a cause, except those of [Conditions],
-// [NoQuorum] and [NotWatching].
+// [NoQuorum], [NewLeader] and [NotWatching].
 //
 // The spans of partitions are decided first, because they explain why clients and groups have waited. One span of partitions may become
 // several, since its partitions, or the parts of its time, can have different causes.
@@ -24,7 +24,7 @@ func Attribute(targets []*Target, spans Spans, asOf time.Time) Spans {
 
 	for _, s := range spans.Where(func(s *Span) bool { return !slices.Contains(Conditions, s.State) }) {
 		t := a.causeOf(&s)
-		if t != nil || s.State == NotWatching || s.State == NoQuorum {
+		if t != nil || s.State == NotWatching || s.State == NoQuorum || s.State == NewLeader {
 			a.add(s, t)
 		}
 	}
@@ -62,7 +62,7 @@ func (a *attribution) add(s Span, cause *Target) {
 func narrowStart(s *Span, caused time.Time) Time {
 	switch {
 	case s.State == NoRecords: // its source dates it by the last record
-		return At(Later(caused, s.Begin()))
+		return At(Later(caused, s.From.Earliest))
 	case s.From.Earliest.Before(caused):
 		return Between(caused, s.Begin())
 	}
@@ -85,11 +85,11 @@ func widenStart(s *Span, cause *Target) Time {
 // causeOf returns the cause of any span but those of [Conditions], or nil.
 func (a *attribution) causeOf(s *Span) *Target {
 	switch s.State {
-	case NotWatching:
+	case NotWatching, NewLeader:
 		return nil
 	case NoQuorum, Electing:
 		return a.last(func(t *Target) bool { return t.Event.Broker() < 0 && t.Group == "" && t.isOpenAt(s.Begin()) })
-	case NoReader:
+	case NoReader, NoCoordinator:
 		return a.ofMissingNode(s)
 	case NoCommit, NoRecords:
 		return a.ofSilence(s)
@@ -146,6 +146,9 @@ func (a *attribution) ofSilence(s *Span) *Target {
 	const maxNormalSilence = 3 * time.Second // two polls and a commit
 	if t := a.ofMissingNode(s); t != nil {
 		return t
+	}
+	if s.State == NoRecords { // its last record may have come at any time until the election
+		s = &Span{Subject: s.Subject, From: At(s.From.Earliest), To: s.To}
 	}
 
 	var first *Span

@@ -115,7 +115,12 @@ func (t *Target) reaches(s *Span, at admin.TopicPartition) bool {
 	if !t.IsOfFollower {
 		return t.Group == "" && t.Node() != admin.Applications
 	}
-	return !s.State.LacksLeader() && (len(t.Followed) == 0 || slices.Contains(t.Followed, at.String()))
+	return !s.State.LacksLeader() && t.MayAffect(at)
+}
+
+// MayAffect is false for the pause of a follower that is limited to other partitions.
+func (t *Target) MayAffect(at admin.TopicPartition) bool {
+	return !t.IsOfFollower || len(t.Followed) == 0 || slices.Contains(t.Followed, at.String())
 }
 
 // lastsThrough reports whether the fault was still open at about the end of a span. Readings show that end a little after a recovery.

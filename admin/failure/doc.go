@@ -28,7 +28,7 @@
 //
 // Every duration is a query of the spans. Lost records are in [Target.Losses].
 //
-//	the outage of a fault      [Failure.CausedBy], then [Spans.Outages]
+//	the outage of a fault      [Spans.Outages], then [Outages.Of]
 //	the absence of a node      [Failure.Absence]
 //	the end of a fault         [Spans.EndOf]
 //	the waits of clients       [Spans.Waits]
@@ -46,8 +46,11 @@
 //	orders/0  too_few_in_sync     3 s   12 s  broker-1, broker-2  f2
 //
 // The election at 2 s leaves the partition waiting for broker-2, so that span begins with f2. The last span belongs to f2 by rule 2.
-// The two spans of f2 touch, and are one outage. So f1 has stopped the writes for 1 s, and f2 for 11 s.
-// The time axis, and the wait of a client, show all 12 s.
+// The three spans touch, so they are one outage of 12 s, which is what a client has felt. Causes do not cut it: both faults show these
+// 12 s, and each names the other one. Their own shares are 1 s and 11 s.
+//
+// A fault has a part in an outage if it has caused one of its spans, or a loss of the quorum that has prolonged it. Had broker-2 been
+// killed after the failover, f1 would have an outage of its own, and the outage of f2 would only name broker-1 as being down, too.
 //
 // # A new state
 //

@@ -84,7 +84,7 @@ func TestTheWorstOutageOfAPartition(t *testing.T) {
 		"only a doubt":              {Spans{span(Unknown, 0, 9)}, ""},
 	} {
 		got := ""
-		for _, o := range test.spans.Outages(after(20)) {
+		for _, o := range test.spans.Outages(after(20)).Worst() {
 			got += fmt.Sprint(o.Length(), " ", o.Reason)
 		}
 		if got != test.want {

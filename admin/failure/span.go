@@ -41,6 +41,8 @@ const (
 	Unknown        = State(admin.ConditionUnknown) // kdrill cannot tell
 	// NoRecords means that steady writes have ceased. The partition may work, while its producer still waits for a former leader.
 	NoRecords State = "no_records"
+	// NewLeader is the moment at which partitions have got another leader while they waited for a follower. Nodes has that leader.
+	NewLeader State = "new_leader"
 )
 
 // The states of the quorum: the ZooKeeper nodes, or the KRaft controllers.
@@ -53,6 +55,8 @@ const (
 const (
 	NoCommit State = "no_commit" // its Nodes has the group coordinator if that has failed
 	NoReader State = "no_reader" // its Nodes has the member that has failed
+	// NoCoordinator means that the partition with the group's offsets has no leader. The subject has only that partition.
+	NoCoordinator State = "no_coordinator"
 )
 
 // The states of a client that kdrill measures. The subject has its name, and the partition if that is known.
@@ -106,6 +110,8 @@ type Span struct {
 	IsTransient bool `json:"transient,omitempty"`
 	// IsSuspect reports that the unknown state of partitions is probably an outage, for example because a link is cut.
 	IsSuspect bool `json:"suspect,omitempty"`
+	// HasOneReplica reports that the partition with the offsets of a group cannot fail over.
+	HasOneReplica bool `json:"one_replica,omitempty"`
 	// Wait has the steps and the explanation of a client's wait.
 	Wait *waits.Wait `json:"wait,omitempty"`
 }

@@ -16,8 +16,8 @@ func TestAFileGetsTheFormatUnlessItIsNewer(t *testing.T) {
 		before, guest, want string
 		isRefused           bool
 	}{
-		{before: `{"count":1}`, want: `{"count":2,"format":13}`},
-		{before: `{"count":1,"format":5}`, guest: "ann", want: `{"count":2,"guest":"ann","format":13}`},
+		{before: `{"count":1}`, want: `{"count":2,"format":14}`},
+		{before: `{"count":1,"format":5}`, guest: "ann", want: `{"count":2,"guest":"ann","format":14}`},
 		{before: `{"count":1,"format":99}`, want: `{"count":1,"format":99}`, isRefused: true},
 	} {
 		if err := os.WriteFile(m.file.path, []byte(step.before), 0o600); err != nil {

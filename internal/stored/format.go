@@ -13,7 +13,7 @@ import "fmt"
 
 // Format is the format of all files that this release writes. The first change of a stored file after a release raises it. A file
 // without a number has format 1.
-const Format = 13
+const Format = 14
 
 const formatKey = "format"
 

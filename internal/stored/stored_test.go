@@ -33,26 +33,26 @@ func TestRewrite(t *testing.T) {
 		change func(*fleet)
 		want   string
 	}{
-		"a new file":      {"", rename, "format: 13\nowner: bo\n"},
-		"an older format": {"format: 2\nradio: vhf\n", func(f *fleet) { f.Radio = "" }, "format: 13\n"},
-		"no number":       {"radio: vhf\n", rename, "radio: vhf\nformat: 13\nowner: bo\n"},
+		"a new file":      {"", rename, "format: 14\nowner: bo\n"},
+		"an older format": {"format: 2\nradio: vhf\n", func(f *fleet) { f.Radio = "" }, "format: 14\n"},
+		"no number":       {"radio: vhf\n", rename, "radio: vhf\nformat: 14\nowner: bo\n"},
 		"unknown keys keep their text": {
 			"format: 3\ninsurance: {since: 1.10} # mine\nowner: al\n", rename,
-			"format: 13\ninsurance: {since: 1.10} # mine\nowner: bo\n",
+			"format: 14\ninsurance: {since: 1.10} # mine\nowner: bo\n",
 		},
 		"an unknown key follows its item": {
 			"ships: [{name: a, tonnage: 1}, {name: b, tonnage: 2}]\n", func(f *fleet) { f.Ships = f.Ships[1:] },
-			"ships: [{name: b, tonnage: 2}]\nformat: 13\n",
+			"ships: [{name: b, tonnage: 2}]\nformat: 14\n",
 		},
 		"an unknown key is removed with its entry": {
 			"ports: {a: {cranes: 1}, b: {cranes: 2}}\n", func(f *fleet) { delete(f.Ports, "a") },
-			"ports: {b: {cranes: 2}}\nformat: 13\n",
+			"ports: {b: {cranes: 2}}\nformat: 14\n",
 		},
-		"a struct with only unknown keys": {"office: {cranes: 1}\n", rename, "office: {cranes: 1}\nformat: 13\nowner: bo\n"},
-		"an alias of a changed value":     {"owner: &o al\ninsurance: *o\n", rename, "owner: bo\ninsurance: al\nformat: 13\n"},
+		"a struct with only unknown keys": {"office: {cranes: 1}\n", rename, "office: {cranes: 1}\nformat: 14\nowner: bo\n"},
+		"an alias of a changed value":     {"owner: &o al\ninsurance: *o\n", rename, "owner: bo\ninsurance: al\nformat: 14\n"},
 		"a merged unknown key": {
 			"ports:\n  a: &a {cranes: 1}\n  b: {<<: *a}\n", func(f *fleet) { delete(f.Ports, "a") },
-			"ports:\n    b: {cranes: 1}\nformat: 13\n",
+			"ports:\n    b: {cranes: 1}\nformat: 14\n",
 		},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -9,6 +9,7 @@ import (
 
 	"kdrill/admin"
 	"kdrill/admin/diff"
+	"kdrill/admin/failure"
 	"kdrill/admin/phrases"
 	"kdrill/internal/document"
 	"kdrill/internal/human"
@@ -36,6 +37,11 @@ func (i *Incident) course() *document.Table {
 	for _, w := range waves {
 		all = append(all, milestone{at: w.At, text: w.Lead + human.Count(int64(w.Partitions)) + " " + w.Text})
 	}
+	for n := range i.impacts {
+		if f := &i.impacts[n]; f.Fault.Main().IsOfFollower { // its events lack elections, because it causes none
+			all = append(all, newLeaders(f.LeaderChanges())...)
+		}
+	}
 	slices.SortStableFunc(all, func(a, b milestone) int { return a.at.Compare(b.at) })
 
 	for _, m := range all {
@@ -45,6 +51,14 @@ func (i *Incident) course() *document.Table {
 		t.Add(fmt.Sprintf("%+.1f s", m.at.Sub(i.failure.Begin()).Seconds()), m.text)
 	}
 	return t
+}
+
+func newLeaders(changes failure.Spans) (all []milestone) {
+	for _, s := range changes {
+		text := s.Nodes[0] + " became the leader of " + human.Counted(len(s.Partitions), "partition")
+		all = append(all, milestone{at: s.Begin(), text: text})
+	}
+	return all
 }
 
 // Other parts of a report have these events: the waves, the impact and the state.

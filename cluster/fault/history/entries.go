@@ -2,10 +2,8 @@ package history
 
 import (
 	"cmp"
-	"maps"
 	"slices"
 	"strings"
-	"time"
 
 	"kdrill/admin"
 	"kdrill/admin/apps/waits"
@@ -13,7 +11,6 @@ import (
 	"kdrill/cluster"
 	"kdrill/cluster/drill/play"
 	"kdrill/cluster/fault/impact"
-	"kdrill/cluster/fault/source"
 	"kdrill/cluster/measure"
 	"kdrill/internal/human"
 )
@@ -21,17 +18,17 @@ import (
 // entriesOf returns an entry for each node that the faults of a failure have hit.
 func (s *Source) entriesOf(f failure.Failure, events eventIndex) (all []Entry) {
 	for _, command := range impact.All(f) {
-		if t := command.Fault.Main(); source.IsSymptom(&t.Event) && t.End.Next != nil && t.End.Next.New == string(cluster.Mark) {
-			continue // the user has said what happened, and the next fault has that
+		if impact.IsRestated(command.Fault) {
+			continue
 		}
 
-		whole := s.entry(f, &command, command.Fault, events)
+		whole := s.entry(f, &command, command, events)
 		if len(command.Fault.Targets) == 1 {
 			all = append(all, whole)
 			continue
 		}
 		for n := range command.Fault.Targets {
-			own := s.entry(f, &command, command.Fault.Only(n), events)
+			own := s.entry(f, &command, command.OfTarget(n), events)
 			own.Command, own.whole = whole.ID, &whole
 			all = append(all, own)
 		}
@@ -39,12 +36,9 @@ func (s *Source) entriesOf(f failure.Failure, events eventIndex) (all []Entry) {
 	return all
 }
 
-// entry returns the entry of a command, or of a part of it with one node. Its run has one case, without promises.
-func (s *Source) entry(f failure.Failure, command *impact.Impact, part *failure.Fault, index eventIndex) Entry {
-	own, t := *command, part.Main()
-	if part != command.Fault {
-		own = impact.Of(f, part)
-	}
+// entry returns the entry of a command, or of its own part with one node. Its run has one case, without promises.
+func (s *Source) entry(f failure.Failure, command *impact.Impact, own impact.Impact, index eventIndex) Entry {
+	part, t := own.Fault, own.Fault.Main()
 	clients := command.Spans.Waits(f.AsOf) // they have waited for all nodes that failed together
 	if t.Event.Turn > 0 {
 		clients = own.Spans.Waits(f.AsOf)
@@ -70,7 +64,8 @@ func (s *Source) entry(f failure.Failure, command *impact.Impact, part *failure.
 	e.setState(f, &own)
 	e.Recovery = strings.TrimSpace(course + " " + human.Sentence(e.Answer) + " " + command.Clients())
 	e.addWaits(clients)
-	all := append(e.addOutages(own.Spans.WithoutInternal(), f.AsOf), clients...)
+	e.addFigures(command, &own)
+	all := append(e.addOutages(&own), clients...)
 
 	end := cmp.Or(e.OverAt, f.AsOf)
 	for _, w := range all {
@@ -78,7 +73,7 @@ func (s *Source) entry(f failure.Failure, command *impact.Impact, part *failure.
 	}
 	played := play.Case{
 		Name: e.What, Began: e.At, Ended: end, Steps: orders(events), Answers: []play.Answer{{Fault: command.Names[0], Text: e.Answer}},
-		Measured: measure.Seen(all, waits.Past(slices.Values(events)).With(own.Spans.ForWaits())),
+		Measured: measure.Seen(all, waits.Past(slices.Values(events)).With(own.Outages.Spans().ForWaits())),
 		Timeline: slices.DeleteFunc(events, admin.Event.Internal), Failure: f.Alone(part),
 	}
 	e.Run = play.Run{
@@ -109,35 +104,6 @@ func (f *Entry) setState(whole failure.Failure, own *impact.Impact) {
 			f.away = away.String()
 		}
 	}
-}
-
-// addOutages sums up the spans of the user's partitions. It returns the times in which they took no writes.
-func (f *Entry) addOutages(spans failure.Spans, asOf time.Time) (all []waits.Wait) {
-	spans = spans.Where(func(s *failure.Span) bool { return s.IsTransient && s.State.Fails() || s.IsNotable() })
-	for _, o := range spans.Where(func(s *failure.Span) bool { return s.State.LacksLeader() }).Outages(asOf) {
-		f.Leaderless, f.Longest = f.Leaderless+1, max(f.Longest, o.Length().Likely.Milliseconds())
-	}
-	for _, o := range spans.Outages(asOf) {
-		f.Failed, f.LongestOutage = f.Failed+1, max(f.LongestOutage, o.Length().Likely.Milliseconds())
-		all = append(all, waits.Wait{
-			Does: waits.Write, Cluster: true, Partition: waits.Partition{Topic: o.Partition.Topic, Number: o.Partition.Partition},
-			From: o.From.Moment(), Seconds: o.Length().Likely.Seconds(), Open: o.IsOpen,
-		})
-	}
-
-	for _, state := range failure.Conditions {
-		sums := map[admin.TopicPartition]time.Duration{} // an election interrupts a refusal without ending it
-		for _, s := range spans.In(state) {
-			for _, at := range s.Partitions {
-				sums[at] += s.Length(asOf).Likely
-			}
-		}
-		if sorted := slices.Sorted(maps.Values(sums)); len(sorted) > 0 {
-			shortest, longest := sorted[0].Milliseconds(), sorted[len(sorted)-1].Milliseconds()
-			f.Outages = append(f.Outages, Outage{admin.Condition(state), len(sorted), shortest, longest})
-		}
-	}
-	return all
 }
 
 // eventIndex finds the events of a fault.

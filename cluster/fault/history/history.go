@@ -52,10 +52,18 @@ type Entry struct {
 	// Longest is the longest time without a leader, or of a waiting client, in milliseconds.
 	Longest int64 `json:"longest_ms,omitempty"`
 	// Failed is the number of partitions that took no writes with acks=all for some time, and LongestOutage the longest such time.
-	// Like Outages, they need the recording of the fault.
+	// That time is whole, also if other faults had a part in it. Like Outages, they need the recording of the fault.
 	Failed        int      `json:"failed,omitempty"`
 	LongestOutage int64    `json:"longest_outage_ms,omitempty"`
-	Outages       []Outage `json:"outages,omitempty"` // the worst state first
+	Outages       []Outage `json:"outages,omitempty"` // the states that the fault itself has caused, the worst first
+	// OtherFaults has the ids of the faults that had a part in the outage of the headline, or whose nodes were missing in it.
+	OtherFaults []string `json:"other_faults,omitempty"`
+	// OwnShare is the part of that outage that this command has caused, in milliseconds. It is missing if that is the whole outage.
+	OwnShare int64 `json:"own_share_ms,omitempty"`
+	// WithoutCoordinator has the active groups that had no coordinator for some time, the worst first.
+	WithoutCoordinator []GroupOutage `json:"without_coordinator,omitempty"`
+	// Loss is missing if kdrill has no evidence that records are gone, or may be.
+	Loss *Loss `json:"loss,omitempty"`
 
 	// Inferred has the evidence of a fault that only Kafka's logs show, and the range of its beginning.
 	Inferred *Inferred `json:"inferred,omitempty"`
@@ -186,6 +194,13 @@ func (f *Entry) add(o Entry) {
 	f.Leaderless, f.Longest = max(f.Leaderless, o.Leaderless), max(f.Longest, o.Longest)
 	f.Failed = max(f.Failed, o.Failed)
 	f.LongestOutage = max(f.LongestOutage, o.LongestOutage)
+	f.Loss = f.Loss.plus(o.Loss)
+}
+
+// GroupOutage is the longest time in which a group had no coordinator.
+type GroupOutage struct {
+	Group   string `json:"group"`
+	Longest int64  `json:"longest_ms"`
 }
 
 // Outage has the partitions that a fault has put into one state.

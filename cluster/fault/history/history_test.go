@@ -218,7 +218,7 @@ func TestAKillEndsAPauseAndBothAreListed(t *testing.T) {
 	for _, f := range ofEvents(Source{Events: events, Now: at(30)}) {
 		got = append(got, strings.Join([]string{f.ID, f.What, string(f.State), f.Duration(), f.Wait()}, "|"))
 	}
-	want := []string{"f2|broker-2 killed|recovered|5.0 s (away 4.9 s)|4.0 s", "f1|broker-2 paused|ended|ended by f2|3.0 s"}
+	want := []string{"f2|broker-2 killed|recovered|5.0 s (away 4.9 s)|7.0 s", "f1|broker-2 paused|ended|ended by f2|7.0 s"}
 	if !slices.Equal(got, want) {
 		t.Errorf("got %q, want %q", got, want)
 	}

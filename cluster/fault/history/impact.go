@@ -38,6 +38,9 @@ func (i *Incident) impactTable(hasDetails bool) (_ *document.Table, rest []strin
 		f := &i.impacts[n]
 		t.fault = f.Names[len(f.Names)-1]
 		t.addTopics(f)
+		if share, isPart := f.OwnShare(); isPart {
+			t.add("this fault's share", human.Seconds(share)+" of the outage", "other faults caused the rest")
+		}
 		t.addSilences(f)
 		t.addClients(f)
 	}
@@ -79,7 +82,8 @@ func (t *impactTable) addTopics(f *impact.Impact) {
 
 // describeFailover divides the partitions of an ordinary failover by what they have waited for.
 func describeFailover(share *impact.Impact) string {
-	leaderless := len(share.Spans.Notable().Where(func(s *failure.Span) bool { return s.State.LacksLeader() }).Outages(share.AsOf))
+	lacksLeader := func(s *failure.Span) bool { return s.State.LacksLeader() && s.IsNotable() }
+	leaderless := len(share.Outages.Worst().Where(func(o *failure.Outage) bool { return slices.ContainsFunc(o.Spans, lacksLeader) }))
 	others := share.Outage.Worst.Count + share.Outage.Shorter.Count + share.Outage.CutOff.Count - leaderless
 	switch {
 	case leaderless > 0 && others > 0:
@@ -92,19 +96,25 @@ func describeFailover(share *impact.Impact) string {
 	return ""
 }
 
-// addSilences adds the partitions without records, and the groups without commits.
+// addSilences adds the partitions without records, and the groups without a coordinator or without commits.
 func (t *impactTable) addSilences(f *impact.Impact) {
 	if sentence := f.NoRecords(); sentence != "" {
 		t.add("producers", strings.TrimSuffix(sentence, "."), "they still waited for the old leader, or had stopped")
 	}
 
-	groups := f.Groups()
+	stranded := f.StrandedGroups()
+	groups := slices.Concat(stranded, f.Groups().Where(func(s *failure.Span) bool { return len(stranded.Of(s.Name)) == 0 }))
 	for _, g := range groups[:min(len(groups), t.most)] {
-		why := "its partitions failed"
-		if len(g.Nodes) > 0 {
+		lacked, why := "commit", "its partitions failed"
+		switch {
+		case g.HasOneReplica:
+			lacked, why = "coordinator", "its offsets have one replica"
+		case g.State == failure.NoCoordinator:
+			lacked, why = "coordinator", "the partition with its offsets had no leader"
+		case len(g.Nodes) > 0:
 			why = "it lost its coordinator"
 		}
-		t.add("group "+g.Name, "no commit for "+g.Length(f.AsOf).String(), why)
+		t.add("group "+g.Name, "no "+lacked+" for "+g.Length(f.AsOf).String(), why)
 	}
 	t.count(len(groups)-t.most, "group")
 }

@@ -56,7 +56,7 @@ func (i *Incident) Report(chart report.Chart, hasDetails bool) report.Report {
 
 	table, rest := i.impactTable(hasDetails)
 	d.AddSection("Impact", table, document.Paragraph{Text: strings.Join(rest, " ")})
-	d.AddSection("Course", chart.Draw(i.failure, i.events, i.end()), i.course())
+	d.AddSection("Course", i.drawChart(chart), i.course())
 	d.AddSection("State, and what to do", document.List(i.state()))
 	d.AddSection("Evidence and limits", document.List(i.limits(hasDetails)))
 
@@ -70,6 +70,15 @@ func (i *Incident) Report(chart report.Chart, hasDetails bool) report.Report {
 		d.AddSection("All affected partitions", document.Listing{Title: "partitions", Rows: i.allPartitions()})
 	}
 	return report.Report{Document: d, Run: i.run, Conclusion: i.conclusion}
+}
+
+// drawChart adds the faults that share the outage of a single one, so that the axis shows all the time in the headline.
+func (i *Incident) drawChart(chart report.Chart) document.Chart {
+	if len(i.failure.Faults) != 1 || len(i.impacts[0].Together().Faults) < 2 {
+		return chart.Draw(i.failure, i.events, i.end())
+	}
+	f := &i.impacts[0]
+	return chart.Draw(f.Together(), i.events, failure.Later(i.end(), f.Outage.Worst.Longest.To.Moment()))
 }
 
 // maxRows limits each list of a report without details.

@@ -1,6 +1,7 @@
 package history
 
 import (
+	"cmp"
 	"encoding/json"
 	"os"
 	"path/filepath"
@@ -46,7 +47,7 @@ func (withoutFiles) Failures() ([][]byte, error) { return nil, nil }
 // In these stories, a client waits on its open connection to a broker, even while the partition takes the writes of others.
 var withOpenConnections = []string{"pause", "cutquorum", "slow", "proxy"}
 
-// The ledger gets the evidence of each story. A client cannot have written during an outage, and the outages explain its longest wait.
+// The ledger gets the evidence of each story. A client cannot have written during an outage, and one outage explains its longest wait.
 func TestTheOutagesInRecordedEvidenceAgreeWithAClient(t *testing.T) {
 	const tolerance, retry = 300 * time.Millisecond, 1500 * time.Millisecond
 	for name, gaps := range readJSON[map[string][][2]time.Time](t, filepath.Join(stories, "client.json")) {
@@ -60,7 +61,7 @@ func TestTheOutagesInRecordedEvidenceAgreeWithAClient(t *testing.T) {
 
 		f := failure.Join(all, time.Time{}, time.Time{})
 		spans := f.Spans.OfPartitions(func(at admin.TopicPartition) bool { return at.Topic == "orders" })
-		for _, o := range spans.Outages(f.AsOf) {
+		for _, o := range spans.Outages(f.AsOf).Worst() {
 			if waited := longestWait(gaps[o.Partition.String()]); o.Length().Min > waited+tolerance {
 				t.Errorf("%s: %s failed for %s, but the client waited for only %s", name, o.Partition, o.Length(), waited)
 			}
@@ -69,18 +70,27 @@ func TestTheOutagesInRecordedEvidenceAgreeWithAClient(t *testing.T) {
 			continue
 		}
 
-		explained := map[string]time.Duration{}
-		for _, s := range spans.In(failure.Failing...) {
-			for _, at := range s.Partitions {
-				explained[at.String()] += s.Length(f.AsOf).Max
-			}
-		}
+		explained := longestFelt(f.Spans.Outages(f.AsOf), retry)
 		for partition := range gaps {
 			if waited := longestWait(gaps[partition]); explained[partition] < waited-retry {
-				t.Errorf("%s: the client waited for %s on %s, and outages explain %s", name, waited, partition, explained[partition])
+				t.Errorf("%s: the client waited for %s on %s, and the longest outage took %s", name, waited, partition, explained[partition])
 			}
 		}
 	}
+}
+
+// longestFelt returns the longest outage of each partition. A client that retries only now and then can miss a short break between two.
+func longestFelt(all failure.Outages, retry time.Duration) map[string]time.Duration {
+	longest := map[string]time.Duration{}
+	var sum time.Duration
+	for i, o := range all {
+		if i == 0 || all[i-1].Partition != o.Partition || all[i-1].To.Until(o.From).Min > retry {
+			sum = 0
+		}
+		sum += min(o.Length().Max, time.Hour)
+		longest[o.Partition.String()] = max(longest[o.Partition.String()], sum)
+	}
+	return longest
 }
 
 // longestWait joins gaps that touch: a write that a broker stored before an outage can be acknowledged during it.
@@ -99,6 +109,7 @@ func longestWait(gaps [][2]time.Time) (longest time.Duration) {
 func compareFigures(t *testing.T, folder string) {
 	t.Helper()
 	figures := readJSON[[]Entry](t, filepath.Join(folder, "figures.json"))
+	withWholeOutages(t, folder, figures)
 	for name, wanted := range figures {
 		all := faultsIn(t, filepath.Join(folder, name+".kdrill"))
 		if len(all) != len(wanted) {
@@ -110,6 +121,26 @@ func compareFigures(t *testing.T, folder string) {
 				gotText, _ := json.Marshal(got)
 				wantText, _ := json.Marshal(want)
 				t.Errorf("%s:\n got %s\nwant %s", name, gotText, wantText)
+			}
+		}
+	}
+}
+
+// withWholeOutages corrects the figures of faults that overlap. Those releases gave each of them only its own share of an outage.
+// whole.json has the fields that differ, by story and fault.
+func withWholeOutages(t *testing.T, folder string, figures map[string][]Entry) {
+	t.Helper()
+	var corrections map[string]map[string]json.RawMessage
+	contents, err := os.ReadFile(filepath.Join(folder, "whole.json"))
+	if err = cmp.Or(err, json.Unmarshal(contents, &corrections)); err != nil {
+		t.Fatal(err)
+	}
+
+	for name, byID := range corrections {
+		for id, fields := range byID {
+			i := slices.IndexFunc(figures[name], func(f Entry) bool { return f.ID == id })
+			if i < 0 || json.Unmarshal(fields, &figures[name][i]) != nil {
+				t.Fatalf("%s %s: cannot apply %s", name, id, fields)
 			}
 		}
 	}

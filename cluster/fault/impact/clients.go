@@ -55,8 +55,12 @@ func describeWait(client string, s *failure.Span, asOf time.Time) string {
 // silentPartitions returns the spans without records that the outage does not explain. Clients need about a second to find a new leader.
 func (i *Impact) silentPartitions() failure.Spans {
 	outage := i.Outage.Worst.Longest
+	explained := outage.Length().Max
+	if explained == failure.Unlimited {
+		explained = outage.Length().Likely
+	}
 	return i.Spans.In(failure.NoRecords).Where(func(s *failure.Span) bool {
-		return !outage.IsOpen && s.Length(i.AsOf).Min > outage.Length().Likely+time.Second
+		return !outage.IsOpen && s.Length(i.AsOf).Min > explained+time.Second
 	})
 }
 
@@ -79,7 +83,7 @@ func (i *Impact) NoRecords() string {
 }
 
 // Groups returns the longest pause of each group's commits. The group whose coordinator the user has named comes first, and then the worst.
-func (i *Impact) Groups() (all failure.Spans) {
+func (i *Impact) Groups() failure.Spans {
 	role, aimed, _ := strings.Cut(i.Fault.Main().Event.Role, ":")
 	rank := func(s failure.Span) time.Duration {
 		if role == "group-coordinator" && s.Name == aimed {
@@ -90,13 +94,17 @@ func (i *Impact) Groups() (all failure.Spans) {
 
 	pauses := i.Spans.In(failure.NoCommit)
 	slices.SortStableFunc(pauses, func(a, b failure.Span) int { return cmp.Compare(rank(b), rank(a)) })
+	return firstOfEach(pauses)
+}
+
+// firstOfEach returns the first span of each group.
+func firstOfEach(spans failure.Spans) failure.Spans {
 	isListed := map[string]bool{}
-	for _, s := range pauses {
-		if !isListed[s.Name] {
-			all, isListed[s.Name] = append(all, s), true
-		}
-	}
-	return all
+	return spans.Where(func(s *failure.Span) bool {
+		isFirst := !isListed[s.Name]
+		isListed[s.Name] = true
+		return isFirst
+	})
 }
 
 func describeNoCommit(groups failure.Spans, asOf time.Time) string {
@@ -140,7 +148,7 @@ func (i *Impact) Coverage() Coverage {
 		return Measured
 	}
 
-	stopped := i.Spans.In(failure.Conditions...).WithoutInternal()
+	stopped := append(i.Outages.Spans(), i.Spans.In(failure.Unknown)...).WithoutInternal()
 	written := stopped.OfPartitions(func(at admin.TopicPartition) bool { return slices.Contains(setup.Written, at.Topic) })
 	switch {
 	case len(written) > 0, len(stopped) == 0 && len(setup.Written) > 0:

@@ -34,6 +34,11 @@ func (i *Impact) Costs() []string {
 	}
 
 	outages := i.describeOutage(i.Fault.Partitions)
+	if groups := i.describeStranded(); groups != "" && i.Loss.IsZero() {
+		return withGroups(outages, groups)
+	} else if groups != "" {
+		return slices.Compact(withGroupsAndLoss(outages, groups, i.Loss))
+	}
 	if len(outages) == 0 && !i.Loss.IsHarmful {
 		outages = []string{i.describeCalm()}
 	}
@@ -49,7 +54,8 @@ func (i *Impact) IsSevere() bool {
 	if !IsOfCluster(i.Fault.Main()) {
 		lasting = append(lasting, failure.Waiting...)
 	}
-	return i.Loss.IsHarmful || i.Outage.Worst.Longest.IsOpen || len(i.Spans.In(lasting...).Open()) > 0
+	isLasting := i.Outage.Worst.Longest.IsOpen || len(i.Spans.In(lasting...).Open()) > 0 || len(i.StrandedGroups().Open()) > 0
+	return i.Loss.IsHarmful || isLasting
 }
 
 // withLoss joins a loss with each form of an outage. Followers often truncate records that no known writer misses. Such a truncation
@@ -102,10 +108,8 @@ func (i *Impact) describeOutage(total int) []string {
 	quorum := i.Spans.In(failure.NoQuorum).Longest(i.AsOf)
 	switch {
 	case !o.IsZero():
-	case quorum != nil && quorum.IsOpen():
-		return []string{fmt.Sprintf(hasNoQuorum, quorumName(i.Fault.Main()), quorum.Length(i.AsOf))}
 	case quorum != nil:
-		return []string{fmt.Sprintf(hadNoQuorum, quorumName(i.Fault.Main()), quorum.Length(i.AsOf))}
+		return []string{i.describeNoQuorum(quorum)}
 	case o.Unjudged > 0 && !i.watch.isTooEarly:
 		return []string{fmt.Sprintf(stateUnknown, someOf(o.Unjudged, total))}
 	default:
@@ -132,6 +136,13 @@ func (i *Impact) describeOutage(total int) []string {
 		forms = append(forms, fmt.Sprintf(writesBriefly, o.Worst.lengthSoFar()))
 	}
 	return forms
+}
+
+func (i *Impact) describeNoQuorum(lost *failure.Span) string {
+	if lost.IsOpen() {
+		return fmt.Sprintf(hasNoQuorum, quorumName(i.Fault.Main()), lost.Length(i.AsOf))
+	}
+	return fmt.Sprintf(hadNoQuorum, quorumName(i.Fault.Main()), lost.Length(i.AsOf))
 }
 
 func (p Partitions) lengthSoFar() string {
@@ -167,8 +178,10 @@ func (i *Impact) describeCalm() string {
 		return notKnownYet
 	case i.Fault.Partitions == 0:
 		return noPartitions
-	case i.Outage.ByOtherCause > 0:
-		return noFurtherOutage
+	case i.Outage.Earlier > 0:
+		return fmt.Sprintf(alreadyStopped, someOf(i.Outage.Earlier, i.Fault.Partitions))
+	case i.Outage.ByOtherCause > 0 && !i.watch.hasLongGap:
+		return stoppedLater
 	case IsMarked(t), course == fault.ExitsLater, course == fault.Isolated, i.watch.hasLongGap:
 		return noOutageSeen
 	case course == fault.KeepsMembership: // writes can be slow while all states look well
@@ -178,7 +191,9 @@ func (i *Impact) describeCalm() string {
 }
 
 // IsUnobserved reports whether kdrill has missed a part of the fault, so that it may have cost more.
-func (i *Impact) IsUnobserved() bool { return i.watch.isBeginningUnseen || i.watch.hasLongGap }
+func (i *Impact) IsUnobserved() bool {
+	return i.watch.isBeginningUnseen || i.watch.hasLongGap || i.watch.isOutageCut
+}
 
 func costsForGroup(unread *failure.Span, asOf time.Time) []string {
 	if unread == nil {

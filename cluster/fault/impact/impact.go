@@ -4,8 +4,11 @@
 //
 //	loss     records that are gone                          first in the headline
 //	outage   partitions that took no writes with acks=all   in the headline
+//	groups   those that had no coordinator for longer       in the headline
 //	clients  the longest wait of a client or a group        the second line
 //	why      the election, the quorum, the timeout          the paragraph
+//
+// An outage is whole. If several faults had a part in it, each of them has its full length, and names the others.
 //
 // The target of the fault decides the headline. For a node, it has the cluster's loss and outage. For a consumer, it has its group, and
 // for a fault in the proxy, the application. Every screen, command and report shows that same headline.
@@ -26,8 +29,10 @@ import (
 type Impact struct {
 	Fault *failure.Fault
 	Names []string      // of the fault, the longest first: "broker-2 killed"
-	Spans failure.Spans // that it has caused
+	Spans failure.Spans // that it has caused, and the waits of clients in the outages that it shares
 	AsOf  time.Time
+	// Outages are those in which it had a part, also of internal topics.
+	Outages failure.Outages
 
 	Loss   Loss
 	Outage Outage
@@ -60,6 +65,7 @@ type Outage struct {
 
 	Unjudged     int // their state was unknown, and they were not seen to fail
 	ByOtherCause int // have failed meanwhile, but not by this fault
+	Earlier      int // those of them that had failed before this fault
 	Internal     int // of internal topics, have failed beyond a failover
 }
 
@@ -75,17 +81,23 @@ func (o Outage) IsZero() bool { return o.Worst.Count == 0 }
 
 // All returns the impact of each fault of a failure.
 func All(f failure.Failure) []Impact {
-	all := make([]Impact, len(f.Faults))
+	all, outages := make([]Impact, len(f.Faults)), f.Spans.Outages(f.AsOf)
 	for i := range all {
-		all[i] = Of(f, &f.Faults[i])
+		all[i] = of(f, &f.Faults[i], outages)
 	}
 	return all
 }
 
 // Of returns the impact of one fault of a failure.
-func Of(f failure.Failure, one *failure.Fault) Impact {
-	i := Impact{Fault: one, Names: namesOf(one), Spans: f.CausedBy(one), AsOf: f.AsOf, Loss: SumLosses(one.Losses()), whole: f}
-	i.Outage, i.watch = sumOutages(i.Spans, f.Spans.During(one.Begin(), one.End().At), f.AsOf), watchOf(f, one)
+func Of(f failure.Failure, one *failure.Fault) Impact { return of(f, one, f.Spans.Outages(f.AsOf)) }
+
+// OfTarget returns the impact of one node of the fault.
+func (i *Impact) OfTarget(n int) Impact { return of(i.whole, i.Fault.Only(n), i.Outages) }
+
+func of(f failure.Failure, one *failure.Fault, outages failure.Outages) Impact {
+	i := Impact{Fault: one, Names: namesOf(one), AsOf: f.AsOf, Outages: outages.Of(one), Loss: SumLosses(one.Losses()), whole: f}
+	i.Spans = append(f.CausedBy(one), i.sharedWaits()...)
+	i.Outage, i.watch = i.sumOutages(f.Spans.During(one.Begin(), one.End().At)), watchOf(f, one, i.Outages)
 	return i
 }
 
@@ -102,7 +114,8 @@ func (i Impact) Share(includes func(admin.TopicPartition) bool) Impact {
 		return !includes(at)
 	}
 	i.Spans, i.Loss = i.Spans.OfPartitions(includes), SumLosses(slices.DeleteFunc(i.Fault.Losses(), isOther))
-	i.Outage = sumOutages(i.Spans, i.whole.Spans.During(i.Fault.Begin(), i.Fault.End().At).OfPartitions(includes), i.AsOf)
+	i.Outages = i.Outages.Where(func(o *failure.Outage) bool { return includes(o.Partition) })
+	i.Outage = i.sumOutages(i.whole.Spans.During(i.Fault.Begin(), i.Fault.End().At).OfPartitions(includes))
 	return i
 }
 
@@ -118,11 +131,11 @@ func SumLosses(all []failure.Loss) (sum Loss) {
 	return sum
 }
 
-// sumOutages sums up the spans of one fault. meanwhile has all spans in its time.
-func sumOutages(own, meanwhile failure.Spans, asOf time.Time) (sum Outage) {
+// sumOutages sums up the outages of the fault. meanwhile has all spans in its time.
+func (i *Impact) sumOutages(meanwhile failure.Spans) (sum Outage) {
 	var outages []failure.Outage
 	isCounted := map[admin.TopicPartition]bool{}
-	for _, o := range own.Outages(asOf) {
+	for _, o := range i.Outages.Worst() {
 		switch {
 		case !o.IsNotable():
 		case !o.Partition.IsInternal():
@@ -138,10 +151,15 @@ func sumOutages(own, meanwhile failure.Spans, asOf time.Time) (sum Outage) {
 		isCounted[at] = true
 		return !wasCounted
 	}
-	for _, s := range meanwhile.In(failure.Failing...).Notable() {
+	failing := meanwhile.In(failure.Failing...).Notable()
+	for _, s := range failing.During(time.Time{}, i.Fault.Begin()) {
+		sum.Earlier += count(s.Partitions, isNew)
+	}
+	sum.ByOtherCause = sum.Earlier
+	for _, s := range failing {
 		sum.ByOtherCause += count(s.Partitions, isNew)
 	}
-	for at := range meanwhile.Unjudged(asOf) {
+	for at := range meanwhile.Unjudged(i.AsOf) {
 		if isNew(at) {
 			sum.Unjudged++
 		}

@@ -90,6 +90,12 @@ func CourseOf(t *failure.Target) fault.Course {
 // IsMarked reports whether kdrill did not cause the fault of a target. The state of its process may then be unknown.
 func IsMarked(t *failure.Target) bool { return t.Event.New == string(cluster.Mark) }
 
+// IsRestated reports whether a fault is a symptom that the user has since marked. The mark says what happened, and stands for both.
+func IsRestated(f *failure.Fault) bool {
+	t := f.Main()
+	return source.IsSymptom(&t.Event) && t.End.Next != nil && t.End.Next.New == string(cluster.Mark)
+}
+
 // IsOfCluster reports whether a target may be a broker, a controller or a ZooKeeper node.
 func IsOfCluster(t *failure.Target) bool {
 	return source.IsMember(t.Node()) || t.Event.AllNodes != "" && t.Group == "" || IsMarked(t)

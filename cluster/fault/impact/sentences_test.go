@@ -50,14 +50,22 @@ type story struct {
 	change            func(*failure.Target)
 }
 
+// otherFaultsOfStories are f2, f3 and f4.
+var otherFaultsOfStories = []admin.Event{
+	{Subject: "broker-1", New: "kill"}, {Subject: "broker-3", New: "kill"}, {Subject: "broker-4", New: "pause"},
+}
+
 // other marks a span that another fault has caused.
-func other(s failure.Span) failure.Span {
-	s.Cause = "f2"
+func other(s failure.Span) failure.Span { return causedBy("f2", s) }
+
+func causedBy(id string, s failure.Span) failure.Span {
+	s.Cause = id
 	return s
 }
 
 func (s story) impact() Impact {
 	setup := &admin.Setup{Mode: "zookeeper", Timing: "brisk", Session: 2 * time.Second, Written: []string{"orders"}}
+	setup.ReplicaLag = 3 * time.Second
 	target := failure.Target{Event: admin.Event{At: began, Kind: admin.KindFault, Subject: s.node, New: s.verb, Fault: "f1", Setup: setup}}
 	if s.change != nil {
 		s.change(&target)
@@ -66,7 +74,13 @@ func (s story) impact() Impact {
 	for i := range spans {
 		spans[i].Cause = cmp.Or(spans[i].Cause, "f1")
 	}
-	faults := []failure.Fault{{Targets: []failure.Target{target}, Partitions: 300}, {Targets: []failure.Target{{}}}}
+	faults := []failure.Fault{{Targets: []failure.Target{target}, Partitions: 300}}
+	for n, e := range otherFaultsOfStories {
+		e.At, e.Fault = began, fmt.Sprint("f", n+2)
+		if slices.ContainsFunc(spans, func(s failure.Span) bool { return s.Cause == e.Fault }) {
+			faults = append(faults, failure.Fault{Targets: []failure.Target{{Event: e}}})
+		}
+	}
 	if target.Event.Turn > 0 {
 		faults[0].Targets = append(faults[0].Targets, target)
 	}
@@ -113,12 +127,30 @@ func withCount(n int) []story {
 		killed("a truncation with a writer that uses acks=1",
 			losing(failure.Loss{Records: admin.LostRecords{Records: records}, HasWeakWriter: true})),
 		killed("partitions get no records", nil, slices.Concat(failure.Spans{failover}, silences(n))...),
-		killed("another fault has stopped partitions", nil, other(span(orders(0, n), failure.Offline, 0, open))),
+		killed("a later fault stops partitions", nil, other(span(orders(0, n), failure.Offline, 5, open))),
+		killed("an earlier fault has stopped partitions", nil, other(since(span(orders(0, n), failure.Offline, 0, open)))),
+		killed("an earlier fault has stopped other partitions", nil, failover, other(since(span(orders(n, n), failure.Offline, 0, open)))),
+		killed("groups have no coordinator", nil, append(withoutCoordinator(n), failover)...),
 		{"a consumer that is not replaced yet", "kill", "reader-1", failure.Spans{span(unread, failure.NoReader, 0, open)}, nil},
 		{"a consumer", "kill", "reader-1", failure.Spans{span(unread, failure.NoReader, 0, 6)}, func(t *failure.Target) {
 			t.Group, t.End.At = "billing", after(6).Moment()
 		}},
 	}
+}
+
+// since lets a span begin before the fault of its story.
+func since(s failure.Span) failure.Span {
+	s.From = failure.At(began.Add(-time.Second))
+	return s
+}
+
+func withoutCoordinator(groups int) (all failure.Spans) {
+	for i := range groups {
+		s := span(named(fmt.Sprint("billing-", i)), failure.NoCoordinator, 0, 18, "broker-2")
+		s.HasOneReplica = true
+		all = append(all, s)
+	}
+	return all
 }
 
 func silences(n int) (all failure.Spans) {
@@ -132,7 +164,14 @@ func silences(n int) (all failure.Spans) {
 func rareStories() []story {
 	broker, voter, whole := named("broker-2"), named("coordinator-1"), failure.Subject{}
 	failover := span(orders(0, 3), failure.AwaitsElection, 0, 9)
-	earlier := failure.Span{Subject: orders(0, 3), State: failure.Offline, From: failure.At(began.Add(-time.Second)), To: after(0)}
+	earlier := since(span(orders(0, 3), failure.Offline, 0, 0))
+	refusal := span(orders(0, 3), failure.TooFewInSync, 9, 12)
+	slowFailover := failover
+	slowFailover.IsTransient = true
+	stalled := func(until float64) failure.Spans {
+		elected := span(orders(0, 1), failure.NewLeader, 2.6, 2.6, "broker-1")
+		return failure.Spans{span(orders(0, 1), failure.AwaitsFollower, 0, until, "broker-2"), elected}
+	}
 	waiting := span(named("shop"), failure.CannotWrite, 0, open)
 	waiting.Wait = &waits.Wait{Does: "write"}
 	follows := func(t *failure.Target) { t.IsOfFollower = true }
@@ -145,8 +184,18 @@ func rareStories() []story {
 		killed(emptyCluster, nil),
 		killed("no quorum prevents the failover", nil, failover, other(span(whole, failure.NoQuorum, 0, 8))),
 		killed("a leader has missed its election", nil, span(orders(0, 3), failure.UnawareLeader, 0, 9)),
-		killed("a second fault follows", nil, failover, other(span(orders(0, 3), failure.TooFewInSync, 9, 12))),
-		killed("a first fault precedes", nil, failover, other(earlier)),
+		killed("a second fault follows", nil, failover, other(refusal)),
+		killed("one fault precedes, and one follows", nil, failover, other(earlier), causedBy("f3", refusal)),
+		killed("a pause precedes", nil, failover, causedBy("f4", earlier)),
+		killed("a pause precedes, and a kill follows", nil, failover, causedBy("f4", earlier), other(refusal)),
+		killed("a failover outlasts its forecast", nil, slowFailover),
+		{"a new leader restarts the timeout", "pause-replication", "broker-2", stalled(7.1), follows},
+		{"that does not explain all", "pause-replication", "broker-2", stalled(12), follows},
+		killed("only a group suffers", nil, withoutCoordinator(1)...),
+		killed("a group and a loss", losing(failure.Loss{Records: admin.LostRecords{Records: 5, IsCommitted: true}}),
+			append(withoutCoordinator(1), failover)...),
+		killed("a group and a truncation", losing(failure.Loss{Records: admin.LostRecords{Records: 5}}),
+			append(withoutCoordinator(1), failover)...),
 		killed("no log shows the loss of an unclean election", losing(failure.Loss{UncleanLeader: "broker-3"}), failover),
 		killed("the cluster is taken down", ends(failure.End{Unmeasured: "the cluster was taken down"}), failover),
 		killed("Apache's timeouts", func(t *failure.Target) { t.Event.Setup.Session = 18 * time.Second }, failover),
@@ -167,6 +216,9 @@ func rareStories() []story {
 			span(voter, failure.Dead, 0, open), span(whole, failure.Electing, 0, 1),
 		}, nil},
 		{"the quorum was lost", "kill", "coordinator-1", failure.Spans{span(whole, failure.NoQuorum, 0, 9)}, nil},
+		{"the lost quorum delays a failover", "kill", "coordinator-1", failure.Spans{
+			span(whole, failure.NoQuorum, 0, 8), other(failover),
+		}, nil},
 		{"the proxy fails requests", "fail", admin.Applications, failure.Spans{waiting}, func(t *failure.Target) {
 			t.Event.Extent = "produce"
 		}},

@@ -1,6 +1,7 @@
 package impact
 
 import (
+	"slices"
 	"time"
 
 	"kdrill/admin/failure"
@@ -20,9 +21,10 @@ type watch struct {
 	isTooEarly        bool // the readings may be older than the fault, or the failover is still to come
 	isBeginningUnseen bool // a gap, or the end of the watch, may hide the failover
 	hasLongGap        bool
+	isOutageCut       bool // a gap of any length hides the end of an outage
 }
 
-func watchOf(f failure.Failure, one *failure.Fault) watch {
+func watchOf(f failure.Failure, one *failure.Fault, outages failure.Outages) watch {
 	t := one.Main()
 	isYoung := f.AsOf.Sub(t.Event.At) < firstReadings
 	failsOver := t.Event.Broker() >= 0 && CourseOf(t) <= fault.Controlled && !IsMarked(t)
@@ -32,7 +34,11 @@ func watchOf(f failure.Failure, one *failure.Fault) watch {
 	hidesFailover := len(gaps.During(time.Time{}, t.Event.At.Add(max(t.Session, firstReadings)))) > 0
 	hasDiedInGap := t.IsLate && t.Event.New == cluster.KindExit
 	longest := gaps.Longest(f.AsOf)
+	endsInGap := func(o failure.Outage) bool {
+		return o.To.Latest.IsZero() && len(gaps.During(o.To.Earliest.Add(-firstReadings), o.To.Earliest.Add(firstReadings))) > 0
+	}
 	return watch{
+		isOutageCut:       len(gaps) > 0 && slices.ContainsFunc(outages, endsInGap),
 		isTooEarly:        t.IsOpen() && (isYoung || awaitsFailover),
 		isBeginningUnseen: hidesFailover || hasDiedInGap || t.End.Unmeasured != "" && isYoung,
 		hasLongGap:        longest != nil && longest.Length(f.AsOf).Likely > longestTakeover,

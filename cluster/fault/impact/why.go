@@ -19,7 +19,11 @@ import (
 
 // Why returns the sentences that explain the headline. An ordinary failover needs none but that of its [Impact.Timeout].
 func (i *Impact) Why() []string {
-	all := []string{i.Exit(), whyLost(i), i.WhyStopped(), overlapOf(i)}
+	restart, rest := whyLonger(i)
+	all := []string{i.Exit(), whyLost(i), i.WhyNoCoordinator(), i.WhyStopped(), i.NameOthers(), restart, rest}
+	if lost := i.Spans.In(failure.NoQuorum).Longest(i.AsOf); lost != nil && !i.Outage.IsZero() { // otherwise the headline has it
+		all = append(all, human.Sentence(i.describeNoQuorum(lost)))
+	}
 	if election := i.Spans.In(failure.Electing).Last(); election != nil && !election.IsOpen() && len(i.Spans.In(failure.NoQuorum)) == 0 {
 		all = append(all, fmt.Sprintf(quorumElected, election.Length(i.AsOf)))
 	}
@@ -70,7 +74,7 @@ func (i *Impact) WhyStopped() string {
 	}
 
 	var lacked []string
-	for _, s := range i.Spans.In(reason).WithoutInternal() {
+	for _, s := range i.Outages.WithoutInternal().Spans().In(reason) {
 		if s.IsOpen() || !i.Outage.Worst.Longest.IsOpen {
 			lacked = append(lacked, s.Nodes...)
 		}
@@ -97,39 +101,15 @@ func (i *Impact) WhyStopped() string {
 	return ""
 }
 
-// awaitedQuorum reports whether the worst outage has shared more than a moment with the loss of the quorum.
-func awaitedQuorum(i *Impact) bool {
-	o := i.Outage.Worst.Longest
-	return !i.Outage.IsZero() && slices.ContainsFunc(i.whole.Spans.In(failure.NoQuorum), func(s failure.Span) bool {
-		return s.IsOpen() && o.IsOpen || s.Overlap(&failure.Span{From: o.From, To: o.To}, i.AsOf) > time.Second
-	})
-}
-
-// overlapOf says whether the longest outage is only a part of one that several faults share.
-func overlapOf(i *Impact) string {
-	if i.Outage.IsZero() || len(i.whole.Faults) < 2 {
-		return ""
-	}
-
-	o := i.Outage.Worst.Longest
-	others := i.whole.Spans.In(failure.Failing...).Notable().Where(func(s *failure.Span) bool {
-		return s.Cause != "" && !i.Fault.HasKey(s.Cause) && slices.Contains(s.Partitions, o.Partition)
-	})
-	touches := func(a, b time.Time) bool { return a.Sub(b).Abs() <= failure.BetweenReadings }
-	switch {
-	case !o.IsOpen && slices.ContainsFunc(others, func(s failure.Span) bool { return touches(s.Begin(), o.To.Moment()) }):
-		return prolonged
-	case slices.ContainsFunc(others, func(s failure.Span) bool { return touches(s.To.Moment(), o.From.Moment()) }):
-		return continued
-	}
-	return ""
-}
+// awaitedQuorum reports whether the loss of the quorum has prolonged the worst outage.
+func awaitedQuorum(i *Impact) bool { return i.Outage.Worst.Longest.NoQuorum != nil }
 
 // Timeout is the setting that the cluster or a group has to await after a fault. It is zero if there is none, or if it is unknown.
 type Timeout struct {
 	Name           string
 	Value, Default time.Duration // Apache's default
 	try            string        // the command that repeats the fault with that default
+	isReplicaLag   bool
 }
 
 // Timeout returns the timeout on which the length of the outage depends.
@@ -141,12 +121,12 @@ func (i *Impact) Timeout() (timeout Timeout) {
 	case setup == nil, course == fault.Controlled, wasAway, wasUnnoticed(i.whole, t), awaitedQuorum(i):
 	case IsOfConsumer(t):
 		const try = "kdrill client start --like java"
-		timeout = Timeout{"consumer's session timeout", setup.Session, library.Named("java").SessionTimeout, try}
+		timeout = Timeout{Name: "consumer's session timeout", Value: setup.Session, Default: library.Named("java").SessionTimeout, try: try}
 	case t.Event.Broker() < 0:
 	case course != fault.KeepsMembership || !detected.IsZero() && !t.IsOfFollower:
 		timeout = Timeout{Name: "session timeout", Value: setup.Session, Default: cluster.DefaultSession(cluster.Metadata(setup.Mode))}
 	case !i.Outage.IsZero():
-		timeout = Timeout{Name: "replica lag timeout", Value: setup.ReplicaLag, Default: cluster.ReplicaLag.Default()}
+		timeout = Timeout{Name: "replica lag timeout", Value: setup.ReplicaLag, Default: cluster.ReplicaLag.Default(), isReplicaLag: true}
 	}
 
 	if timeout.Value == 0 {
@@ -217,9 +197,7 @@ func Rest(i *Impact) (all []string) {
 	if o.Unjudged > 0 && !o.IsZero() {
 		all = append(all, human.Sentence(fmt.Sprintf(stateUnknown, other(o.Unjudged))))
 	}
-	if o.ByOtherCause > 0 {
-		all = append(all, fmt.Sprintf(failedOtherwise, human.Counted(o.ByOtherCause, "partition")))
-	}
+	all = append(all, describeOtherFailures(o)...)
 	if o.Internal > 0 {
 		all = append(all, human.Counted(o.Internal, "partition")+" of internal topics failed, too.")
 	}
@@ -230,6 +208,21 @@ func Rest(i *Impact) (all []string) {
 		all = append(all, fmt.Sprintf(othersKeptWorking, "partition"))
 	default:
 		all = append(all, fmt.Sprintf(othersKeptWorking, human.Counted(worked, "partition")))
+	}
+	return all
+}
+
+// describeOtherFailures returns the sentences on the partitions whose outages the fault had no part in.
+func describeOtherFailures(o Outage) (all []string) {
+	noun := "other partition"
+	if o.IsZero() {
+		noun = "partition"
+	}
+	if o.Earlier > 0 && !o.IsZero() { // otherwise the headline has them
+		all = append(all, fmt.Sprintf(failedEarlier, human.Counted(o.Earlier, noun)))
+	}
+	if later := o.ByOtherCause - o.Earlier; later > 0 {
+		all = append(all, fmt.Sprintf(failedLater, human.Counted(later, noun)))
 	}
 	return all
 }
@@ -266,7 +259,7 @@ func Remarks(i *Impact) []string {
 // TopicsOf returns the user's topics that have suffered, the worst first.
 func TopicsOf(i *Impact) (topics []string) {
 	harm := map[string]time.Duration{}
-	for _, o := range i.Spans.WithoutInternal().Outages(i.AsOf) {
+	for _, o := range i.Outages.WithoutInternal() {
 		if o.IsNotable() {
 			harm[o.Partition.Topic] = max(harm[o.Partition.Topic], o.Length().Likely)
 		}

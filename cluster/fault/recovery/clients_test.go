@@ -76,7 +76,7 @@ func TestWhatClientsSuffer(t *testing.T) {
 		{
 			"a wait belongs to the longer outage", "0 kill broker-1; 1 kill coordinator-1; 3 waited writer-1 orders/0 0.9",
 			killed + `f1 writer-1 could not write for 2.1 s.
-			f2 ZooKeeper node coordinator-1 killed: no further partition failed (open)`,
+			f2 ZooKeeper node coordinator-1 killed: writes had already stopped on all 3 partitions (open)`,
 		},
 		{"the group coordinator fails", busy + "0 kill broker-3", `
 			f1 broker-3 killed: writes stopped for 2.0 s on all 3 partitions (open)

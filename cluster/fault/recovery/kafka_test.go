@@ -225,7 +225,7 @@ func (k *kafka) addGroup(members []string) {
 
 // consume drops silent members, lets running ones join, and commits the end of orders/0 twice a second.
 func (k *kafka) consume(g *admin.Group) {
-	if !k.isMember(g.Coordinator) {
+	if !k.isMember(g.Coordinator) && !k.options["one offsets replica"] {
 		g.Coordinator = max(k.state.Topics[0].Partitions[2].Leader, 1)
 	}
 	if g.Error = "did not answer"; !k.runs(g.Coordinator) {
@@ -253,6 +253,26 @@ func (k *kafka) consume(g *admin.Group) {
 	}
 }
 
+// moveLeader is an election by the user. The new leader begins the lag timeout of its followers again.
+func (k *kafka) moveLeader(p *admin.Partition, leader int32) {
+	p.Leader, p.LeaderEpoch, p.ChangedAt = leader, p.LeaderEpoch+1, k.now
+	for _, id := range p.Replicas {
+		delete(k.since, [3]int32{p.ID, id, 0})
+	}
+}
+
+// offsets returns the topic of the groups. Its partition is like orders/2, or has its only replica on broker-3.
+func (k *kafka) offsets() *admin.Topic {
+	p := k.state.Topics[0].Partitions[2]
+	if k.options["one offsets replica"] {
+		p = admin.Partition{Leader: 3, Replicas: []int32{3}, ISR: []int32{3}}
+	}
+	if p.ID = 0; !k.isMember(p.Leader) {
+		p.Leader = -1
+	}
+	return &admin.Topic{Name: admin.OffsetsTopic, Internal: true, MinISR: 1, Partitions: []admin.Partition{p}}
+}
+
 // snapshot returns a copy of the state. Without a watch, a change has the time of its reading, or none.
 func (k *kafka) snapshot(at time.Time) *admin.Snapshot {
 	s, orders := k.state, *k.state.Topics[0]
@@ -265,6 +285,17 @@ func (k *kafka) snapshot(at time.Time) *admin.Snapshot {
 		if b.Registered != polled.Registered {
 			b.GoneAt, b.RegisteredAt = at, at
 		}
+	}
+	for i := 0; k.options["dated by polls"] && i < len(s.Brokers); i++ { // as the observer dates the elections for a missing broker
+		for n := 0; !s.Brokers[i].Registered && n < len(orders.Partitions); n++ {
+			orders.Partitions[n].ChangedAt = s.Brokers[i].GoneAt
+		}
+	}
+	if k.options["unknown min ISR"] {
+		orders.MinISR = 0
+	}
+	if k.options["offsets"] {
+		s.Topics = []*admin.Topic{k.offsets(), &orders}
 	}
 	for i := 0; k.options["failing probes"] && i < 2; i++ {
 		s.Coordinators[i].Role, s.Coordinators[i].Error = "", "did not answer"
@@ -286,8 +317,8 @@ func changesBetween(before, after *admin.Snapshot) (all []admin.Event) {
 			add(b.RegisteredAt, admin.Event{Kind: admin.KindJoined, Subject: admin.NodeName(b.ID)})
 		}
 	}
-	for i, p := range after.Topics[0].Partitions {
-		was := before.Topics[0].Partitions[i].Leader
+	for i, p := range after.Topics[len(after.Topics)-1].Partitions {
+		was := before.Topics[len(before.Topics)-1].Partitions[i].Leader
 		e := admin.Event{Kind: admin.KindLeader, Subject: nameOf(&p), Old: admin.NodeName(was), New: admin.NodeName(p.Leader)}
 		if p.Offline() {
 			e.Kind, e.New = admin.KindOffline, ""

@@ -247,10 +247,10 @@ func (l *Ledger) endRecovered() {
 
 	l.faults = slices.DeleteFunc(l.faults, func(f failure.Fault) bool { return !f.IsOpen() })
 	var kept failure.Spans
-	lossesFrom := whole.AsOf
+	lossesFrom, outages := whole.AsOf, whole.Spans.Outages(whole.AsOf)
 	for i := range whole.Faults {
 		if f := &whole.Faults[i]; f.IsOpen() {
-			kept = append(kept, whole.CausedBy(f)...)
+			kept = slices.Concat(kept, whole.CausedBy(f), outages.Of(f).Spans())
 			for _, loss := range f.Losses() {
 				lossesFrom = slices.MinFunc([]time.Time{lossesFrom, cmp.Or(loss.DeposedAt, loss.At)}, time.Time.Compare)
 			}
@@ -259,6 +259,7 @@ func (l *Ledger) endRecovered() {
 	l.sources.Forget(func(s *failure.Span) bool {
 		return s.IsOpen() || slices.ContainsFunc(kept, func(own failure.Span) bool { return own.State == s.State && own.To == s.To })
 	}, lossesFrom)
+	over.Spans = over.Spans.CutShort(over.AsOf) // these faults may have had a part in an outage that lasts
 	l.ended = append(l.ended, over)
 }
 

@@ -11,7 +11,7 @@ func TestLosses(t *testing.T) {
 		twoLeaders = "min-isr 1; 0 kill broker-1; 5 kill broker-2; 10 start broker-2; 10.5 truncate broker-2 orders/0 7; 20 start broker-1;"
 		// broker-1 has the only replica in sync, and broker-2 is elected without its records
 		unclean = "min-isr 1; with unclean; -9 stop broker-2,broker-3; 0 kill broker-1; 5 start broker-2;"
-		stopped = "f1 rack a stopped: no further partition failed (open)\n"
+		stopped = "f1 rack a stopped: writes continued until a later failure (open)\n"
 	)
 	playAll(t, []scenario{
 		{
@@ -69,11 +69,10 @@ func TestLosses(t *testing.T) {
 			f2 broker-2 killed: 7 records lost in orders/0, and ` + outage + " (over at 11.6)",
 		},
 		{"a paused follower is elected", "with busy; -2 pause-replication broker-2 orders/0; 0 kill broker-1", `
-			f1 broker-2 paused as a follower of orders/0: writes stopped for 2.0 s on orders/0 (open)
-			f1 orders/0 got no records for 4.2 s.
-			f2 broker-1 killed: ` + outage + ", and at least 5 records were truncated (lost if acks=1) (open)"},
+			f1 broker-2 paused as a follower of orders/0: writes stopped for 4.0 s on orders/0 (open)
+			f2 broker-1 killed: writes stopped for 4.0 s on orders/0, and at least 5 records were truncated (lost if acks=1) (open)`},
 		{"an idle paused follower is elected", "-2 pause-replication broker-2 orders/0; 0 kill broker-1", `
-			f1 broker-2 paused as a follower of orders/0: no further partition failed (open)
+			f1 broker-2 paused as a follower of orders/0: writes continued until a later failure (open)
 			f2 broker-1 killed: ` + outage + " (open)"},
 		{
 			"an unclean election", unclean + "10 start broker-1; 11 truncate broker-1 orders/0 50",
@@ -84,9 +83,9 @@ func TestLosses(t *testing.T) {
 			stopped + "f3 broker-1 killed: 50 records lost in orders/0, and writes stopped for 6.1 s on all 3 partitions (over at 11.6)",
 		},
 		{"a second unclean election", unclean + `10 start broker-1; 11 truncate broker-1 orders/0 50; 12 stop broker-1; 15 kill broker-2
-			20 start broker-3`, `f1 rack a stopped: no further partition failed (over at 21.1)
+			20 start broker-3`, `f1 rack a stopped: writes continued until a later failure (over at 21.1)
 			f3 broker-1 killed: 50 records lost in orders/0, and writes stopped for 6.1 s on all 3 partitions (over at 11.6)
-			f4 broker-1 stopped: no further partition failed (open)
+			f4 broker-1 stopped: writes continued until a later failure (open)
 			f5 broker-2 killed: writes stopped for 6.1 s on all 3 partitions (open)`},
 		{
 			"a takeover counts nothing again", "0 kill broker-1; 3 lost orders/0 105; 4 crash; 5 take-over",

@@ -33,8 +33,8 @@ func TestFaultsOfOneBroker(t *testing.T) {
 			dead broker-1 0..0.3 f1
 			unregistered broker-1 2..2.2 f1`},
 		{"pause, then kill within the session", "0 pause broker-1; 1.2 kill broker-1; 8 start broker-1", `
-			f1 broker-1 paused: writes stopped for 1.2 s on all 3 partitions (replaced at 1.2)
-			f2 broker-1 killed: writes stopped for 800 ms on all 3 partitions (over at 9.6)
+			f1 broker-1 paused: writes stopped for 2.0 s on all 3 partitions (replaced at 1.2)
+			f2 broker-1 killed: writes stopped for 2.0 s on all 3 partitions (over at 9.6)
 			paused broker-1 0..1.2 f1
 			dead broker-1 1.2..8 f2`},
 		{"pause, then kill after the failover", "0 pause broker-1; 5 kill broker-1; 8 start broker-1", `
@@ -114,7 +114,7 @@ func TestFaultsOfLinks(t *testing.T) {
 			f1 broker-1 lost its connections to all others: writes continued (over at 0)`},
 		{"a reset does not end a cut", "0 cut broker-1 broker-2; 1 reset broker-1", `
 			f1 broker-1 cut off from broker-2: writes stopped for 5.9 s so far on 2 of 3 partitions (open)
-			f2 broker-1 lost its connections to all others: no further partition failed (over at 1)`},
+			f2 broker-1 lost its connections to all others: writes had already stopped on 2 of 3 partitions (over at 1)`},
 	})
 }
 
@@ -159,7 +159,7 @@ func TestFaultsOfTheQuorum(t *testing.T) {
 			f2 ZooKeeper node coordinator-3 killed: the cluster had no quorum for 8.1 s (over at 11)
 			no_quorum 3..10.95~11.05 f2`},
 		{"no failover without a quorum", "0 kill coordinator-1,coordinator-3; 5 kill broker-1; 10 start coordinator-1,coordinator-3", `
-			f1 rack a killed: the cluster had no quorum for 11.1 s (over at 11)
+			f1 rack a killed: writes stopped for 8.5 s on all 3 partitions (over at 11)
 			f3 broker-1 killed: writes stopped for 8.5 s on all 3 partitions (open)`},
 		{"failed probes", "0 kill coordinator-1; 1 with failing probes; 5 end", `
 			f1 ZooKeeper node coordinator-1 killed: the cluster has had no quorum for 5.0 s (open)`},

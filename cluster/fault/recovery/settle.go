@@ -93,7 +93,7 @@ func (l *Ledger) reportRecovery(t *failure.Target) (news []admin.Event) {
 	f := l.Failure()
 	command := &f.Faults[slices.IndexFunc(f.Faults, func(one failure.Fault) bool { return one.HasKey(t.Key()) })]
 	whole := impact.Of(f, command)
-	own := impact.Of(f, command.Only(slices.IndexFunc(command.Targets, func(other failure.Target) bool { return other.Key() == t.Key() })))
+	own := whole.OfTarget(slices.IndexFunc(command.Targets, func(other failure.Target) bool { return other.Key() == t.Key() }))
 
 	e := closingEvent(t, t.End.At, whole.Cost())
 	e.New, e.Course = human.Seconds(t.End.At.Sub(t.Event.At)), own.Course(f.AsOf).Sentence

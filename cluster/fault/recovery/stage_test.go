@@ -41,6 +41,7 @@ type stage struct {
 
 	delayed   []admin.Event // of the last reading
 	pollEvery time.Duration
+	pollPhase time.Duration // by which a real clock is off the steps in which times are rounded
 }
 
 // newStage returns a stage ten seconds before the first fault.
@@ -134,8 +135,8 @@ func (s *stage) runUntil(end time.Time) {
 			continue
 		}
 		s.deliver()
-		if at := s.now.Add(tick / 2); at.Sub(s.seen.At) >= s.pollEvery {
-			s.read(at)
+		if at := s.now.Add(tick / 2); at.Add(s.pollPhase).Sub(s.seen.At) >= s.pollEvery {
+			s.read(at.Add(s.pollPhase))
 		}
 		s.tracker.update(Evidence{})
 		s.deliver()
@@ -183,6 +184,8 @@ func (s *stage) do(verb string, args []string) {
 		s.state.Watching, s.pollEvery = false, after(s.number(text)).Sub(start)
 	case "group":
 		s.addGroup(args)
+	case "elect": // for orders/0
+		s.moveLeader(&s.state.Topics[0].Partitions[0], admin.ParseBroker(text))
 	case "write":
 		s.state.Topics[0].Partitions[0].End++
 	case "weak-writer":

@@ -1,6 +1,7 @@
 package source
 
 import (
+	"cmp"
 	"time"
 
 	"kdrill/admin"
@@ -17,6 +18,10 @@ type flow struct {
 	pulse
 	leader    int32
 	electedAt time.Time // zero after the first growth
+
+	// A reading that finds the same end proves that no record came since the one before. The first and the last of those readings since
+	// the growth limit a silence. They are zero until there is one.
+	stillFrom, stillUntil time.Time
 }
 
 func (f *flows) addReading(l *list, r reading) {
@@ -55,15 +60,22 @@ func (f *flows) follow(l *list, at admin.TopicPartition, p *admin.Partition, rea
 	switch {
 	case now.isSilent() && !before.isSilent():
 		subject := failure.Subject{Name: at.String(), Partitions: []admin.TopicPartition{at}}
-		l.begin(failure.Span{Subject: subject, State: failure.NoRecords, From: failure.At(now.grewAt)})
+		l.begin(failure.Span{Subject: subject, State: failure.NoRecords, From: failure.Between(now.grewAt, now.stillFrom)})
 	case before.isSilent() && !now.isSilent(), before.grewAt.IsZero() && !now.grewAt.IsZero(): // another process may have begun it
-		l.end(key{name: at.String(), state: failure.NoRecords}, failure.Between(before.readAt, readAt))
+		l.end(key{name: at.String(), state: failure.NoRecords}, failure.Between(cmp.Or(before.stillUntil, before.readAt), readAt))
 	}
 }
+
+// isSilent also needs a reading with the same end. Until then, the growth that [flow.next] has ignored may have been new records.
+func (f flow) isSilent() bool { return !f.stillFrom.IsZero() && f.pulse.isSilent() }
 
 // next ignores the growth across an election, and the first one after it: the new leader confirms records that it has fetched before.
 func (f flow) next(p *admin.Partition, at time.Time) flow {
 	const confirmsWithin = 1500 * time.Millisecond
+	if p.End == f.value && !f.readAt.IsZero() {
+		f.stillFrom, f.stillUntil = cmp.Or(f.stillFrom, f.readAt), at
+	}
+
 	switch {
 	case p.Leader != f.leader && !f.readAt.IsZero():
 		f.electedAt, f.value = at, p.End
@@ -71,5 +83,8 @@ func (f flow) next(p *admin.Partition, at time.Time) flow {
 		f.electedAt, f.value = time.Time{}, p.End
 	}
 	f.leader, f.pulse = p.Leader, f.pulse.next(p.End, at)
+	if f.grewAt.Equal(at) {
+		f.stillFrom, f.stillUntil = time.Time{}, time.Time{}
+	}
 	return f
 }

@@ -1,8 +1,8 @@
 // Package source turns events and snapshots into the spans of package admin/failure.
 //
-// Each source has a file with its name: nodes, partitions, flows (partitions without records), the quorum, groups, clients, losses, and
-// the watch of kdrill itself. Most of them write to one shared list. A source reports states, and names the nodes that a subject lacks.
-// [failure.Attribute] then maps those nodes to faults.
+// Each source has a file with its name: nodes, partitions, their leaders, flows (partitions without records), the quorum, groups, their
+// coordinators, clients, losses, and the watch of kdrill itself. Most of them write to one shared list. A source reports states, and names
+// the nodes that a subject lacks. [failure.Attribute] then maps those nodes to faults.
 //
 // Events and snapshots take different ways, so either may show a change first. A source therefore ignores what it knows already, and
 // takes the better time. For the same reason, events can be given again after [All.Restore].
@@ -31,6 +31,8 @@ type All struct {
 	flows      flows
 	losses     losses
 
+	coordinators coordinators
+
 	last, running *admin.Snapshot
 	asOf          time.Time
 }
@@ -43,7 +45,8 @@ type reading struct {
 	before  *admin.Snapshot // the last one that was seen, or nil
 	status  *cluster.Status
 
-	troubles health.Troubles // of counted
+	troubles   health.Troubles // of counted
+	readBefore time.Time       // of the previous reading, which may be that of another process
 }
 
 // AddEvent takes the next event of the timeline. It returns the events that follow from it.
@@ -65,11 +68,13 @@ func (a *All) AddEvent(e *admin.Event, status *cluster.Status) []admin.Event {
 func (a *All) AddSnapshot(s *admin.Snapshot, status *cluster.Status) []admin.Event {
 	r := reading{seen: s, running: s.Without(fault.MissingIn(s, status)...), before: a.last, status: status}
 	r.counted = health.Counted(r.running)
-	r.troubles = health.TroublesOf(r.counted)
+	r.troubles, r.readBefore = health.TroublesOf(r.counted), a.partitions.readAt
 
 	addGap(&a.list, r, a.partitions.readAt)
 	a.nodes.addReading(&a.list, r)
+	addNewLeaders(&a.list, r, a.partitions.runs)
 	a.partitions.addReading(r)
+	a.coordinators.addReading(&a.list, r)
 	a.quorum.addReading(&a.list, r)
 	a.flows.addReading(&a.list, r)
 	news := slices.Concat(a.groups.addReading(&a.list, r), a.losses.addReading(r))

@@ -105,10 +105,28 @@ func (t *transition) beginningOf(cause time.Time) time.Time {
 
 // doubtOf returns how well the time of a change is known.
 func (t *transition) doubtOf(at time.Time) doubt {
-	if at.Equal(t.now) {
+	if at.Equal(t.now) || t.isOfPoll(at) {
 		return t.when
 	}
 	return doubt{}
+}
+
+// isOfPoll reports whether a time only looks recorded. Without a watch on ZooKeeper, the observer dates the departure of a broker, and the
+// elections for its partitions, by the poll that has shown them. It looks more closely only after a fault that the supervisor knows.
+func (t *transition) isOfPoll(at time.Time) bool {
+	return !t.s.Watching && slices.ContainsFunc(t.s.Brokers, func(b admin.Broker) bool {
+		return !b.Registered && !b.IsMissing() && b.GoneAt.Round(resolution).Equal(at)
+	})
+}
+
+// doubtOfEntry is [transition.doubtOf] for a new span. A broker that hangs counts as silent only after a deadline, in which further
+// snapshots may have appeared. Its partitions can have failed at any time since its last answer.
+func (t *transition) doubtOfEntry(e entry) doubt {
+	d := t.doubtOf(e.from)
+	if b, isListed := t.s.Broker(admin.ParseBroker(e.node)); isListed && e.ifDead != "" && d.isPolled && b.Answered.Before(d.earliest) {
+		d.earliest = b.Answered
+	}
+	return d
 }
 
 func (t *transition) apply() []run {
@@ -257,7 +275,7 @@ func (t *transition) newSpans() (all []run) {
 				i = len(all)
 				byEntry[e] = i
 				all = append(all, run{
-					Condition: e.condition, From: e.from, fromDoubt: t.doubtOf(e.from), Node: e.node, IfDead: e.ifDead,
+					Condition: e.condition, From: e.from, fromDoubt: t.doubtOfEntry(e), Node: e.node, IfDead: e.ifDead,
 					IsPassing: e.isPassing, IsOfCut: e.isOfCut, Causes: strings.Fields(e.causes), IsOfPause: e.isOfPause, isBusy: e.isBusy,
 				})
 			}

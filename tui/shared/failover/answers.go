@@ -75,10 +75,12 @@ func (c *Chart) answerLines(rows, width int) (lines []ui.Line) {
 	return lines
 }
 
-// clientsLine returns the second line of the latest fault that has one, or nil. The reason for a loss comes before its clients.
+// clientsLine returns the second line of the latest fault that has one, or nil. The reasons for a loss, and for groups without a
+// coordinator, come before its clients.
 func (c *Chart) clientsLine() ui.Line {
 	for i := range slices.Backward(c.Answers) {
-		sentence := ui.Clean(cmp.Or(c.Answers[i].WhyLost(), c.Answers[i].Clients()))
+		answer := &c.Answers[i]
+		sentence := ui.Clean(cmp.Or(answer.WhyLost(), answer.WhyNoCoordinator(), answer.Clients()))
 		switch {
 		case sentence == "":
 		case len(c.Answers) > 1:

@@ -90,7 +90,7 @@ func meaningOf(f *Facts) Meaning {
 	v, shown := &f.view, f.Shown()
 	switch s := v.Counted; {
 	case shown == nil, len(v.Troubles) > 0 && v.Troubles[0].Condition.Fails():
-		return lastingFailure(v.Troubles.Lasting())
+		return lastingFailure(v.Troubles.Lasting(), s)
 	case s == nil || s.Problem != "":
 		return means(themes.Bad, writesUnknown, "no broker answers")
 	case s.Failover().State == admin.FailoverLost:
@@ -111,15 +111,22 @@ func meaningOf(f *Facts) Meaning {
 }
 
 // lastingFailure returns why partitions fail beyond a failover. The trouble may be nil.
-func lastingFailure(t *health.Trouble) Meaning {
+func lastingFailure(t *health.Trouble, s *admin.Snapshot) Meaning {
 	if t == nil {
 		return Meaning{}
 	}
 
-	own, noun := slices.DeleteFunc(slices.Clone(t.Partitions), admin.TopicPartition.IsInternal), "partition"
-	if len(own) == 0 {
-		own, noun = t.Partitions, "internal partition"
+	noun := "partition"
+	if slices.ContainsFunc(t.Partitions, admin.TopicPartition.IsInternal) { // its reasons count them, too
+		ofUser := health.TroublesOf(health.WithoutInternal(s))
+		if i := slices.IndexFunc(ofUser, func(own health.Trouble) bool { return own.Condition == t.Condition }); i >= 0 {
+			t = &ofUser[i]
+		} else {
+			noun = "internal partition"
+		}
 	}
+
+	own := t.Partitions
 	subject := human.Counted(len(own), noun)
 	if n := len(own); n == 1 || n == 2 { // with many topics, no card shows them
 		subject = human.And([]string{own[0].String(), own[n-1].String()}[:n])
