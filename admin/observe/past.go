@@ -58,6 +58,9 @@ func (w *world) resume(now time.Time) {
 		return
 	}
 	w.resumed = true
+	if wasUnobserved(r, now) {
+		r = w.withProvenBeginnings(r, now)
+	}
 	w.resumeEnsemble(r, now)
 	w.resumeDepartures(r, now)
 	w.brokerHistory.Resume(r, now)

@@ -93,14 +93,17 @@ func describeCutOff(s *admin.Snapshot, f *admin.Finding, b *admin.Broker, h *bro
 
 // describeSilence fills in the finding about a member of the cluster that does not answer.
 func describeSilence(s *admin.Snapshot, f *admin.Finding, b *admin.Broker, h *brokerHarm) {
-	f.Since = b.History.FailingSince
+	silentSince := b.History.FailingSince
+	if !silentSince.Before(s.Looks.Last()) { // otherwise it may have answered between two calls of "status"
+		f.Since = silentSince
+	}
 	f.Summary = "it does not answer"
 	f.Evidence = []string{"The cluster still counts it as a member, but it " + b.Error + "."}
 	f.Advice = adviseRestart(s, "Look at its log and its host. If it hangs, restart it.")
 	isReached := !b.Answered.IsZero() || b.History.AcceptsConnections
 	withoutWrite := s.At.Sub(b.History.WritesStoppedAt)
 	haveWritesStopped := !b.History.WritesStoppedAt.IsZero() && withoutWrite >= hangsAfter
-	hasStopped := haveWritesStopped || isReached && !f.Since.IsZero() && s.At.Sub(f.Since) >= hangsAfter
+	hasStopped := haveWritesStopped || (isReached && !silentSince.IsZero() && s.At.Sub(silentSince) >= hangsAfter)
 	isISRFrozen := s.Failover().State == admin.FailoverLost
 	f.Urgent = f.Urgent || h.led > 0 && (h.outOfSync > 0 || hasStopped || isISRFrozen)
 	switch {

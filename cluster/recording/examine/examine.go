@@ -85,6 +85,7 @@ func (c Cluster) findHistory(ctx context.Context) (history *admin.Snapshot, keep
 	last := findLastReading(ctx, c.Client, file, members)
 	if last != nil && (history == nil || last.At.After(history.At)) {
 		history = last
+		history.Gap = admin.Gap{From: last.At, To: time.Now()} // unlike a recording, it says nothing about the time since
 	}
 	return history, file.Save
 }
