@@ -25,6 +25,8 @@ const (
 	TooFewInSync Cause = "too few in sync"
 	Handover     Cause = "leader handover"
 	NoWrites     Cause = "no writes" // a probe could not write, and no event shows why
+	// SharedConnection means that the partition worked, but its broker answers the requests of a connection in their order.
+	SharedConnection Cause = "shared connection"
 
 	RequestTimeout Cause = "request timeout"
 	MetadataAge    Cause = "metadata age"
@@ -36,16 +38,17 @@ const (
 )
 
 var reasons = map[Cause]string{
-	NoLeader:       "the cluster had no leader for the partition",
-	SlowReplica:    "the leader waited for a replica that did not respond",
-	DeadReplica:    "the leader waited until a failed follower left the ISR",
-	TooFewInSync:   "the leader refused writes, because too few replicas were in sync",
-	Handover:       "the partition was handed over to another leader",
-	NoWrites:       "the cluster took no writes",
-	RequestTimeout: "the client waited for a response of the old leader",
-	MetadataAge:    "the client did not ask for new metadata",
-	RetryBackoff:   "the client waited before it tried again",
-	SessionTimeout: "the group had not yet replaced its missing consumer",
+	NoLeader:         "the cluster had no leader for the partition",
+	SlowReplica:      "the leader waited for a replica that did not respond",
+	DeadReplica:      "the leader waited until a failed follower left the ISR",
+	TooFewInSync:     "the leader refused writes, because too few replicas were in sync",
+	Handover:         "the partition was handed over to another leader",
+	NoWrites:         "the cluster took no writes",
+	SharedConnection: "the client's requests waited behind another partition, whose leader waited for a follower",
+	RequestTimeout:   "the client waited for a response of the old leader",
+	MetadataAge:      "the client did not ask for new metadata",
+	RetryBackoff:     "the client waited before it tried again",
+	SessionTimeout:   "the group had not yet replaced its missing consumer",
 }
 
 // isOfReplicas reports whether a partition has a leader, but its followers keep it from confirming writes.
@@ -121,6 +124,9 @@ func (h History) explain(w Wait, outages, probed []period) Wait {
 		case isUnread(s):
 			d.take(period{Part: partOf(SessionTimeout)})
 		}
+	}
+	for _, p := range h.behindOthers(w) {
+		d.take(p)
 	}
 	for _, s := range w.Steps {
 		if waited := duration(s.Seconds); (s.What == LostConnection || s.What == Unanswered) && waited > brief {

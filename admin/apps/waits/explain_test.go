@@ -269,3 +269,22 @@ func TestAProbeWithoutACauseExplainsNoWaitToRead(t *testing.T) {
 		}
 	}
 }
+
+func TestAWriteBehindAStalledPartitionIsNoRequestTimeout(t *testing.T) {
+	stalled := observed(admin.AwaitsFollower, 0, 7, "broker-3")
+	for name, test := range map[string]struct {
+		broker int32
+		events []admin.Event
+		want   Cause
+	}{
+		"its broker works":           {1, nil, SharedConnection},
+		"its broker hangs":           {1, []admin.Event{event(0, admin.KindPaused, "broker-1", "", "")}, RequestTimeout},
+		"its broker is the follower": {3, nil, RequestTimeout},
+	} {
+		late := Step{At: at(2.6), What: Unanswered, Broker: test.broker, Seconds: 2.6}
+		w := Wait{Does: Write, Partition: Partition{"orders", 1}, From: began, Seconds: 2.6, Steps: []Step{late}}
+		if got := Past(slices.Values(test.events)).With(stalled).Explain(w); got.Main().Cause != test.want {
+			t.Errorf("%s: got %q, want the cause %q", name, got.Because(), test.want)
+		}
+	}
+}

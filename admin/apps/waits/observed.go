@@ -1,6 +1,7 @@
 package waits
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -60,6 +61,26 @@ func (h History) outages(at Partition, observed []*Outage) (all []period) {
 	for _, f := range failures {
 		if !f.IsHandover {
 			all = append(all, period{from: f.From, seen: f.Seen, to: f.To, Part: reasonOfFailure(f)})
+		}
+	}
+	return all
+}
+
+// behindOthers returns the times in which a writer got late responses from a working broker, while other partitions waited for a follower.
+// A produce request has all partitions of one leader, and is answered when the slowest of them is. No timeout of the client has ended that.
+func (h History) behindOthers(w Wait) (all []period) {
+	for _, step := range w.Steps {
+		sent := step.At.Add(-duration(step.Seconds))
+		wasAway := func(a absence) bool { return a.from.Before(step.At) && (a.to.IsZero() || a.to.After(sent)) }
+		if step.What != Unanswered || w.Does != Write || slices.ContainsFunc(h.timeline.absences[step.Broker], wasAway) {
+			continue
+		}
+
+		for _, o := range h.observed {
+			if o.Condition == admin.AwaitsFollower && !slices.Contains(o.Nodes, admin.NodeName(step.Broker)) {
+				from, to := later(o.From, sent), earlier(cmp.Or(o.To, step.At), step.At)
+				all = append(all, period{from: from, to: to, Part: partOf(SharedConnection)})
+			}
 		}
 	}
 	return all
