@@ -46,7 +46,7 @@ func TestAFaultIsCopiedAsItsParagraphAndMarkedRowsAsLines(t *testing.T) {
 
 		c.keys("space", "space", "right", "space")
 		rows, place, _ := strings.Cut(c.copied(), "\nLocal cluster default, kdrill's own brokers, ")
-		if !strings.HasPrefix(place, "3 January 2027") || !strings.Contains(rows, "stopped: no further partition failed") {
+		if !strings.HasPrefix(place, "3 January 2027") || !strings.Contains(rows, "stopped: writes had already stopped") {
 			t.Errorf("want the cluster, the date and the impact:\n%s", c.copied())
 		}
 

@@ -291,6 +291,9 @@ func (k *kafka) snapshot(at time.Time) *admin.Snapshot {
 			orders.Partitions[n].ChangedAt = s.Brokers[i].GoneAt
 		}
 	}
+	if k.options["resigned leader"] {
+		orders.Partitions[0].DisownedUntil, s.Observed = orders.Partitions[0].LeaderEpoch+1, start
+	}
 	if k.options["unknown min ISR"] {
 		orders.MinISR = 0
 	}

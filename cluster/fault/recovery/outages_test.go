@@ -31,9 +31,11 @@ func TestAnOutageIsWhole(t *testing.T) {
 			f2 shop could not write for 10.0 s.`},
 		{"the brokers stay dead during a takeover", takeover + "25 start broker-1,broker-2", first + `(over at 26.6)
 			f2 broker-2 killed: writes stopped for 21.6 s on all 3 partitions (over at 26.6)`},
-		{"the state changes during a takeover", "0 kill broker-1; 5 kill broker-2; 6 crash; 9 take-over; 25 start broker-1,broker-2",
+		{
+			"the state changes during a takeover", "0 kill broker-1; 5 kill broker-2; 6 crash; 9 take-over; 25 start broker-1,broker-2",
 			first + `(over at 26.6)
-			f2 broker-2 killed: writes stopped for 21.6 s on all 3 partitions (over at 26.6)`},
+			f2 broker-2 killed: writes stopped for 21.6 s on all 3 partitions (over at 26.6)`,
+		},
 		{"a lost quorum has no part in an outage that needs no failover", `0 kill broker-1,broker-2; 5 kill coordinator-1,coordinator-3
 			10 start coordinator-1,coordinator-3; 15 end`, `
 			f1 rack a killed: writes stopped for 14.9 s so far on all 3 partitions (open)
@@ -74,15 +76,19 @@ func TestGroupsWithoutACoordinator(t *testing.T) {
 
 func TestTheReasonsOfTheLastFault(t *testing.T) {
 	const pause, waited = "with busy; 0 pause-replication broker-3 orders/0;", "Writes with acks=all waited for the follower broker-3."
+	const restarted = " broker-2 became the leader of orders/0 after 3.0 s, which restarted the timeout."
 	const quorum = "Nothing could fail over while ZooKeeper had no quorum."
 	for script, want := range map[string]string{
 		threeKills + "20 end":               "No replica in sync was left to take over. broker-1 and broker-2 were also down.",
 		"0 pause broker-1; 1 kill broker-1": "Another fault had a part in this outage: broker-1 paused.",
 		"0 kill broker-1; 3 start broker-1; 4 kill coordinator-1; 6 kill broker-2": "",
 		"0 kill coordinator-1; 1 kill coordinator-3; 3 kill broker-1":              quorum + " coordinator-1 and coordinator-3 were also down.",
+
 		pause + "15 end":                   waited,
-		pause + "3 elect broker-2; 15 end": waited + " broker-2 became the leader of orders/0 after 3.0 s, which restarted the timeout.",
+		pause + "3 elect broker-2; 15 end": waited + restarted,
 		pause + "6 elect broker-2; 15 end": waited,
+
+		pause + "2.9 with resigned leader; 3 elect broker-2; without resigned leader; 15 end": waited + restarted,
 	} {
 		f := newStage(t, "").play(script).tracker.ledger.Failure()
 		for _, target := range failure.TargetsOf(f.Faults) {

@@ -17,7 +17,7 @@ func addNewLeaders(l *list, r reading, runs []run) {
 
 	byLeader := map[int32]failure.Span{}
 	for i := range runs {
-		if waits := runs[i].Condition == admin.AwaitsFollower || runs[i].IsOfPause; !waits || !runs[i].IsOpen() {
+		if !runs[i].IsOpen() || !runs[i].mayAwaitFollower() {
 			continue
 		}
 		for _, at := range runs[i].Partitions {
@@ -34,6 +34,11 @@ func addNewLeaders(l *list, r reading, runs []run) {
 		s.State, s.To, s.Nodes = failure.NewLeader, s.From, []string{admin.NodeName(leader)}
 		l.add(s)
 	}
+}
+
+// mayAwaitFollower includes the moment of a handover in which the old leader has resigned, and the metadata still names it.
+func (r *run) mayAwaitFollower() bool {
+	return r.Condition == admin.AwaitsFollower || r.IsOfPause || (r.Condition == admin.ConditionUnknown && r.IsPassing)
 }
 
 // withNewLeader returns a partition if another broker has led it at the previous reading, or else nil.

@@ -4,6 +4,7 @@ import (
 	"flag"
 	"fmt"
 	"os"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -67,7 +68,7 @@ func (s *scene) describe() (text string) {
 }
 
 func linesOf(d *contract.Data) [][2]string {
-	topic := d.Snapshot.Topics[0]
+	topic := d.Snapshot.Topics[len(d.Snapshot.Topics)-1]
 	return [][2]string{
 		{"cluster", d.Facts.Meaning.Line().String()},
 		{"danger", d.Facts.Danger.Line().String()},
@@ -80,6 +81,15 @@ func offline(s *scene) {
 	for i := range s.orders.Partitions {
 		s.orders.Partitions[i].Leader = -1
 	}
+}
+
+// withOffsets leaves the first partition one replica, and adds an internal topic like orders.
+func withOffsets(s *scene) {
+	s.orders.Partitions[0].Replicas = []int32{1}
+	offsets := uitest.Topic(admin.OffsetsTopic, 3, 3, false)
+	offsets.Internal, offsets.MinISR, offsets.Partitions = true, 1, slices.Clone(s.orders.Partitions)
+	s.Topics = append(s.Topics, offsets)
+	slices.SortFunc(s.Topics, func(a, b *admin.Topic) int { return admin.ByName(a, b.Name) })
 }
 
 func cutOff(s *scene) { s.Brokers[0].Registered = false }
@@ -143,6 +153,7 @@ func scenes() []namedScene {
 		{"an internal topic fails", newScene(12, 3, 1, 2).with(func(s *scene) {
 			s.orders.Name, s.orders.Internal = "__consumer_offsets", true
 		})},
+		{"offline for two reasons, also in an internal topic", newScene(3, 3, 1, 1).with(offline).with(withOffsets).with(leaderDies)},
 		{"offline with a running replica", newScene(1, 3, 1, 1).with(offline).with(func(s *scene) { s.Brokers[0].Registered = true })},
 	}
 	for _, n := range []int{1, 2, 1200} {
