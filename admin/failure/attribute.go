@@ -55,6 +55,12 @@ func (a *attribution) add(s Span, cause *Target) {
 	default:
 		s.Cause, s.From = cause.Key(), narrowStart(&s, cause.Event.At)
 	}
+
+	// Before a poll finds too few replicas in sync, the leader has waited for the follower that it has dropped. Or min ISR was raised,
+	// which is read more rarely. Only a known fault limits the beginning of either.
+	if isPolled := s.From.Earliest.Before(s.From.Latest); s.State == TooFewInSync && isPolled && (cause == nil || cause.IsLate) {
+		s.From = Before(s.Begin())
+	}
 	a.spans = append(a.spans, s)
 }
 

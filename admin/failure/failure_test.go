@@ -93,6 +93,27 @@ func TestTheWorstOutageOfAPartition(t *testing.T) {
 	}
 }
 
+func TestAnOutageLastsThroughAGapOnlyIfItsBrokerWasDead(t *testing.T) {
+	before, next := span(AwaitsElection, 0, 2, "broker-1"), span(TooFewInSync, 5, 9, "broker-1")
+	before.To, before.IsTransient, next.From = After(after(2)), true, between(0, 5)
+	dead := func(until float64) Span {
+		return Span{Subject: Subject{Name: "broker-1"}, State: Dead, From: at(0), To: at(until)}
+	}
+	for name, test := range map[string]struct {
+		spans Spans
+		want  int
+	}{
+		"it was dead":       {Spans{before, next, dead(8)}, 1},
+		"it has returned":   {Spans{before, next, dead(3)}, 2},
+		"that is unknown":   {Spans{before, next}, 2},
+		"writes were shown": {Spans{before, span(TooFewInSync, 5, 9, "broker-1"), dead(8)}, 2},
+	} {
+		if got := len(test.spans.Outages(after(20))); got != test.want {
+			t.Errorf("%s: got %d outages, want %d", name, got, test.want)
+		}
+	}
+}
+
 func TestTheCauseOfAnOutage(t *testing.T) {
 	const b1, b2, voter = "broker-1", "broker-2", "coordinator-1"
 	late, follower, cut := target(b1, 10, 0), target(b2, 1, 0), target(b2, 5, 0)

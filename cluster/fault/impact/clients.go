@@ -55,12 +55,8 @@ func describeWait(client string, s *failure.Span, asOf time.Time) string {
 // silentPartitions returns the spans without records that the outage does not explain. Clients need about a second to find a new leader.
 func (i *Impact) silentPartitions() failure.Spans {
 	outage := i.Outage.Worst.Longest
-	explained := outage.Length().Max
-	if explained == failure.Unlimited {
-		explained = outage.Length().Likely
-	}
 	return i.Spans.In(failure.NoRecords).Where(func(s *failure.Span) bool {
-		return !outage.IsOpen && s.Length(i.AsOf).Min > explained+time.Second
+		return !outage.IsOpen && s.Length(i.AsOf).Min > outage.Length().Likely+time.Second
 	})
 }
 
@@ -74,7 +70,10 @@ func (i *Impact) NoRecords() string {
 
 	subject, length := longest.Name, longest.Length(i.AsOf).String()
 	if len(silent) > 1 {
-		subject, length = human.Counted(len(silent), "partition"), "up to "+human.Seconds(longest.Length(i.AsOf).Likely)
+		subject = human.Counted(len(silent), "partition")
+	}
+	if isExact := length == human.Seconds(longest.Length(i.AsOf).Likely); isExact && len(silent) > 1 {
+		length = "up to " + length
 	}
 	if longest.IsOpen() {
 		length += soFar

@@ -286,10 +286,8 @@ func (k *kafka) snapshot(at time.Time) *admin.Snapshot {
 			b.GoneAt, b.RegisteredAt = at, at
 		}
 	}
-	for i := 0; k.options["dated by polls"] && i < len(s.Brokers); i++ { // as the observer dates the elections for a missing broker
-		for n := 0; !s.Brokers[i].Registered && n < len(orders.Partitions); n++ {
-			orders.Partitions[n].ChangedAt = s.Brokers[i].GoneAt
-		}
+	if k.options["dated by polls"] {
+		dateByPoll(&s)
 	}
 	if k.options["resigned leader"] {
 		orders.Partitions[0].DisownedUntil, s.Observed = orders.Partitions[0].LeaderEpoch+1, start
@@ -305,6 +303,16 @@ func (k *kafka) snapshot(at time.Time) *admin.Snapshot {
 	}
 	s.MajorityProven = k.options["proven majority"]
 	return &s
+}
+
+// dateByPoll gives the partitions the time at which a poll has missed a broker, as the observer does. A snapshot follows its poll.
+func dateByPoll(s *admin.Snapshot) {
+	s.At = s.At.Add(20 * time.Millisecond)
+	for _, b := range s.Brokers {
+		for n := 0; !b.Registered && n < len(s.Topics[0].Partitions); n++ {
+			s.Topics[0].Partitions[n].ChangedAt = b.GoneAt
+		}
+	}
 }
 
 // changesBetween returns the events that an observer derives from two snapshots.

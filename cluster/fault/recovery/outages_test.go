@@ -31,11 +31,12 @@ func TestAnOutageIsWhole(t *testing.T) {
 			f2 shop could not write for 10.0 s.`},
 		{"the brokers stay dead during a takeover", takeover + "25 start broker-1,broker-2", first + `(over at 26.6)
 			f2 broker-2 killed: writes stopped for 21.6 s on all 3 partitions (over at 26.6)`},
-		{
-			"the state changes during a takeover", "0 kill broker-1; 5 kill broker-2; 6 crash; 9 take-over; 25 start broker-1,broker-2",
-			first + `(over at 26.6)
-			f2 broker-2 killed: writes stopped for 21.6 s on all 3 partitions (over at 26.6)`,
-		},
+		{"min ISR is read again after the failover", "poll 0.1; 0 kill broker-1; 2.6 min-isr 3; 9 start broker-1", `
+			f1 broker-1 killed: writes stopped for 10.7 s on all 3 partitions (over at 10.65)`},
+		{"an attached console reads min ISR rarely", "with attached; poll 0.1; 0 kill broker-1; 6 min-isr 3; 9 start broker-1", `
+			f1 broker-1 left the cluster: writes stopped for at least 4.5 s on all 3 partitions (over at 10.65)`},
+		{"min ISR is raised much later", "0 kill broker-1; 6 min-isr 3; 9 start broker-1", `
+			f1 broker-1 killed: writes stopped for 4.5 s on all 3 partitions (over at 10.6)`},
 		{"a lost quorum has no part in an outage that needs no failover", `0 kill broker-1,broker-2; 5 kill coordinator-1,coordinator-3
 			10 start coordinator-1,coordinator-3; 15 end`, `
 			f1 rack a killed: writes stopped for 14.9 s so far on all 3 partitions (open)
@@ -44,7 +45,7 @@ func TestAnOutageIsWhole(t *testing.T) {
 }
 
 func TestAnOutageThatAGapMayHaveEndedIsUnobserved(t *testing.T) {
-	const script = "with busy; 0 cut broker-3 broker-2; 2 crash; 4.5 take-over; 8 heal broker-3 cut broker-2"
+	const script = "with busy; 0 cut broker-3 broker-2; 3.5 crash; 4.5 take-over; 8 heal broker-3 cut broker-2"
 	got := impact.All(newStage(t, t.TempDir()).play(script).failures()[0])[0]
 	if !got.IsUnobserved() || !strings.Contains(got.Cost(), "at least") {
 		t.Errorf("got %q, unobserved: %v; want a lower limit that counts as unobserved", got.Cost(), got.IsUnobserved())
@@ -105,13 +106,13 @@ func TestTheRangesOfAnAttachedConsoleContainTheTruth(t *testing.T) {
 	t.Parallel()
 	for _, verb := range []string{"kill", "pause"} {
 		for tenths := range 10 {
-			s := newStage(t, "")
-			s.pollPhase = -3 * time.Millisecond
 			script := fmt.Sprintf("with attached; with dated by polls; with busy; poll 1; 0.%d %s broker-1; 12 end", tenths, verb)
-			got := impact.All(s.play(script).tracker.ledger.Failure())[0]
+			got := impact.All(newStage(t, "").play(script).tracker.ledger.Failure())[0]
 
-			if l := got.Outage.Worst.Longest.Length(); l.Min > brokerSession || l.Max < brokerSession {
-				t.Errorf("%s: got %s, and the truth is %s", script, l, brokerSession)
+			o := got.Outage.Worst.Longest
+			began := after(float64(tenths) / 10)
+			if !contains(o.From, began) || !contains(o.To, began.Add(brokerSession)) {
+				t.Errorf("%s: got %s..%s, and the truth is %s later", script, describeTime(o.From), describeTime(o.To), brokerSession)
 			}
 			isTooLong := func(s failure.Span) bool { return s.Length(got.AsOf).Min > brokerSession+tick }
 			if silences := got.Spans.In(failure.NoRecords); got.Clients() != "" || slices.ContainsFunc(silences, isTooLong) {
@@ -119,4 +120,21 @@ func TestTheRangesOfAnAttachedConsoleContainTheTruth(t *testing.T) {
 			}
 		}
 	}
+}
+
+func TestAnAttachedConsoleFindsAProducerThatHangs(t *testing.T) {
+	const script = "with attached; with busy; poll 1; 0.3 pause broker-1; with hanging orders/0; 15.3 without hanging orders/0"
+	got := impact.All(newStage(t, "").play(script).tracker.ledger.Failure())[0]
+	silence := got.Spans.In(failure.NoRecords).Longest(got.AsOf)
+	if silence == nil || got.NoRecords() == "" {
+		t.Fatalf("found no silence in %q", describeSpans(got.Spans))
+	}
+	if l := silence.Length(got.AsOf); l.Min > 15*time.Second || l.Max < 15*time.Second {
+		t.Errorf("got %#v, and the truth is 15 s", l)
+	}
+}
+
+// contains allows for a reading in the middle of a tick, which has the state of its beginning.
+func contains(t failure.Time, truth time.Time) bool {
+	return t.Earliest.Before(truth.Add(tick)) && t.Latest.After(truth.Add(-tick))
 }

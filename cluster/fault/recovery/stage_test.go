@@ -41,7 +41,6 @@ type stage struct {
 
 	delayed   []admin.Event // of the last reading
 	pollEvery time.Duration
-	pollPhase time.Duration // by which a real clock is off the steps in which times are rounded
 }
 
 // newStage returns a stage ten seconds before the first fault.
@@ -135,8 +134,8 @@ func (s *stage) runUntil(end time.Time) {
 			continue
 		}
 		s.deliver()
-		if at := s.now.Add(tick / 2); at.Add(s.pollPhase).Sub(s.seen.At) >= s.pollEvery {
-			s.read(at.Add(s.pollPhase))
+		if at := s.now.Add(tick / 2); at.Sub(s.seen.At) >= s.pollEvery {
+			s.read(at)
 		}
 		s.tracker.update(Evidence{})
 		s.deliver()

@@ -21,12 +21,61 @@ func (h states) with(s *admin.Snapshot, troubles health.Troubles, now time.Time,
 	now = failure.Later(now, h.readAt)
 	if h.last == nil || !slices.EqualFunc(h.troubles, troubles, isSameTrouble) || h.lacksOtherReplicas(s, troubles) {
 		h.runs = newTransition(h, s, troubles, now, when).apply()
+		h.doubtOldMinISR(s)
 		h.trim()
 	}
 	h.confirmWaits(s)
 	h.confirmSilences(s)
 	h.readAt, h.last, h.troubles = now, s, troubles
 	return h
+}
+
+// doubtOldMinISR turns the time just before a new refusal into an unknown state, if only an outdated min ISR has made it look well.
+//
+// Brokers do not announce a change of their configs. The observer reads min.insync.replicas again after an ISR has shrunk. Until then, a
+// partition whose leader has just dropped a follower can seem to work, which would cut its outage in two.
+func (h *states) doubtOldMinISR(s *admin.Snapshot) {
+	if h.last == nil {
+		return
+	}
+
+	refusedFrom := map[admin.TopicPartition]time.Time{}
+	for _, r := range h.runs {
+		for i := 0; r.IsOpen() && r.Condition == admin.TooFewInSync && i < len(r.Partitions); i++ {
+			if at := r.Partitions[i]; needsMore(h.last, s, at) {
+				refusedFrom[at] = r.From
+			}
+		}
+	}
+
+	h.runs = append(h.runs, h.unknownBefore(refusedFrom)...)
+}
+
+// unknownBefore returns the short times between the latest run of some partitions and the beginning of their next one. It empties the map.
+func (h *states) unknownBefore(next map[admin.TopicPartition]time.Time) (all []run) {
+	for _, r := range slices.Backward(h.runs) {
+		for i := 0; !r.IsOpen() && len(next) > 0 && i < len(r.Partitions); i++ {
+			from := next[r.Partitions[i]]
+			delete(next, r.Partitions[i])
+			if from.After(r.To) && from.Sub(r.To) < failure.NotablyUnknown {
+				unknown := run{Condition: admin.ConditionUnknown, From: r.To, To: from, IsPassing: true, Partitions: r.Partitions[i : i+1]}
+				all = append(all, unknown)
+			}
+		}
+	}
+	return all
+}
+
+// needsMore reports whether a partition has the same ISR as in an earlier snapshot, but a higher min ISR.
+func needsMore(earlier, s *admin.Snapshot, at admin.TopicPartition) bool {
+	before, existed := earlier.Partition(at)
+	p, exists := s.Partition(at)
+	if !existed || !exists || !slices.Equal(before.ISR, p.ISR) {
+		return false
+	}
+	was, _ := earlier.Topic(at.Topic)
+	t, _ := s.Topic(at.Topic)
+	return t.Needs(p) > was.Needs(before)
 }
 
 // confirmSilences turns the unknown states beside a silent broker into failures, once the cluster has given that broker up. After a
