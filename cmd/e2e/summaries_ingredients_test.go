@@ -86,22 +86,35 @@ func (r *summaryTrial) attach() {
 	r.attached.waitFor("broker-4")
 }
 
-// checkAttached requires that each outage on the attached console has happened. It may add the interval of its polls.
+// checkAttached requires that each range on the attached console contains a whole wait, and that no silence is longer than a wait.
 func (r *summaryTrial) checkAttached() {
 	if r.attached == nil {
 		return
 	}
 
 	screen := r.attached.String()
-	if !strings.Contains(screen, "left the cluster") || strings.Contains(screen, "in sync again") { // that is an earlier sequence
+	if !strings.Contains(screen, "left the cluster") {
 		return
 	}
-	seen := r.witness.gaps(r.from, time.Now())
-	tolerance := r.witness.tolerance(r.from) + time.Second
+	seen, tolerance := r.witness.gaps(r.from, time.Now()), r.witness.tolerance(r.from)
 	for _, o := range outagesIn(screen) {
+		if strings.Contains(r.attachedBefore, o.text) {
+			continue
+		}
+
+		// A client waits for at least the outage, so a lower limit needs little tolerance. A single figure hides the interval of the polls.
+		least, most := o.limits()
+		if o.kind == exactLength || o.kind == longestLength {
+			least -= max(time.Second, o.length/10)
+			most += o.length / 10
+		}
 		r.outages++
-		hasHappened := withGapOf(max(o.length-tolerance, shortestGap), seen) > 0
-		r.claimTime(hasHappened, "attached: %q, but the client saw %v\n%s", o.text, seen, screen)
+		isTrue := hasWaitOf(least-tolerance+2*shortestGap, most+tolerance, seen)
+		r.claimTime(isTrue, "attached: %q, but the client saw %v\n%s", o.text, seen, screen)
+	}
+	for _, m := range silence.FindAllStringSubmatch(screen, -1) {
+		isTrue := strings.Contains(r.attachedBefore, m[0]) || withGapOf(parseLength(m[2])-time.Second-tolerance, seen) > 0
+		r.claimTime(isTrue, "attached: %q, but the client saw %v\n%s", m[0], seen, screen)
 	}
 	r.claim(!strings.Contains(screen, "stayed writable"), "attached: the beginning of the fault was not seen:\n%s", screen)
 }

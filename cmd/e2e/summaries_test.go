@@ -30,8 +30,9 @@ import (
 )
 
 // TestSummariesAgreeWithAClient plays random sequences of faults that overlap, and follow each other on a node. It compares the header and
-// the answers on the Overview, in "faults", in reports and in the result of a drill with the writes of a client. STATE_SCENES and
-// STATE_ENGINE work as for [TestStatesAgreeWithAClient].
+// the answers on the Overview, in "faults", in reports and in the result of a drill with the writes of a client. Each duration must
+// be a whole wait of that client, also if several faults had a part in it. STATE_SCENES and STATE_ENGINE work as for
+// [TestStatesAgreeWithAClient].
 func TestSummariesAgreeWithAClient(t *testing.T) {
 	need.Long(t, "a sequence of faults")
 	scenes, _ := strconv.Atoi(os.Getenv("STATE_SCENES"))
@@ -199,6 +200,8 @@ type summaryTrial struct {
 	witness  *witness
 	attached *terminalConsole // knows only the addresses of the brokers; may be nil
 	from, to time.Time        // of the sequence
+	// attachedBefore is the attached console before the sequence, with the results of the last one.
+	attachedBefore string
 
 	claims, falseClaims int
 	presents            int // moments during the faults that were compared
@@ -274,6 +277,9 @@ func (r *summaryTrial) playSequence(steps [][]string, asDrill bool) {
 	r.awaitCalm()
 	r.T.Log(steps, "as a drill:", asDrill)
 	r.from = time.Now()
+	if r.attached != nil {
+		r.attachedBefore = r.attached.String()
+	}
 	defer r.logSequence(r.falseClaims)
 	defer r.watchDurations()()
 	if asDrill {
@@ -299,6 +305,7 @@ func (r *summaryTrial) playSequence(steps [][]string, asDrill bool) {
 	r.to = time.Now()
 	r.checkResult()
 	r.checkFaults()
+	r.checkAttached()
 }
 
 // logSequence logs the tolerance of a sequence, and its events if it has added to the false claims.
@@ -352,6 +359,7 @@ func (r *summaryTrial) checkPresent() {
 		return
 	}
 	r.presents++
+	r.checkCounters(screen, at)
 	sure, stale, unknown := 0, 0, 0
 	for _, m := range openState.FindAllStringSubmatch(writesLane.FindString(screen), -1) {
 		switch m[2] {
@@ -372,7 +380,18 @@ func (r *summaryTrial) checkPresent() {
 	r.claim(counted == sure+stale, "the header counts %d, and the chart %d:\n%s", counted, sure+stale, screen)
 }
 
-// checkOutages requires that each outage in a text has happened. It returns their sums.
+// checkCounters compares the outages that still last on a screen with the whole waits until then.
+func (r *summaryTrial) checkCounters(screen string, at time.Time) {
+	const poll = time.Second // an open outage counts until its last reading
+	seen, tolerance := r.witness.gaps(r.from, at), r.witness.tolerance(r.from)
+	for _, m := range openOutage.FindAllStringSubmatch(screen, -1) {
+		length := parseLength(m[1])
+		r.outages++
+		r.claimTime(hasWaitOf(length-tolerance, length+poll+tolerance, seen), "%q, but the client saw %v\n%s", m[0], seen, screen)
+	}
+}
+
+// checkOutages requires that each outage in a text has happened, and was a whole wait. It returns the longest one, and counts partitions.
 func (r *summaryTrial) checkOutages(text string) (explained time.Duration, named, unbounded int) {
 	seen := r.witness.gaps(r.from, r.to)
 	tolerance := r.witness.tolerance(r.from)
@@ -381,22 +400,21 @@ func (r *summaryTrial) checkOutages(text string) (explained time.Duration, named
 		switch o.kind {
 		case lowerLimit:
 			unbounded += o.partitions
-		case exactLength: // durations that are this close count as the same
+		case exactLength, aboutLength: // durations that are this close count as the same
 			asLong = min(asLong*o.partitions, withGapOf(o.length-tolerance-max(400*time.Millisecond, o.length/50), seen))
 		default:
 			asLong = min(asLong*o.partitions, withGapOf(shortestGap, seen))
 		}
 		r.outages++
 		r.claimTime(asLong >= o.partitions, "%q, but the client saw %v within %s\n%s", o.text, seen, tolerance, text)
-		named += o.partitions
-		if !o.isOfOthers {
-			explained += o.length
-		}
+		least, most := o.limits()
+		r.claimTime(hasWaitOf(least-tolerance, most+tolerance, seen), "%q is no whole wait: the client saw %v\n%s", o.text, seen, text)
+		named, explained = named+o.partitions, max(explained, o.length)
 	}
 	return explained, named, unbounded
 }
 
-// checkAnswers compares a text with the answers to all faults of the sequence. Together, they must explain each time without writes.
+// checkAnswers compares a text with the answers to all faults of the sequence. One of them must be as long as the longest wait.
 func (r *summaryTrial) checkAnswers(text string) {
 	seen, tolerance := r.witness.gaps(r.from, r.to), r.witness.tolerance(r.from)
 	explained, named, unbounded := r.checkOutages(text)

@@ -210,6 +210,16 @@ func withGapOf(least time.Duration, all map[string][]gap) (n int) {
 	return n
 }
 
+// hasWaitOf reports whether the whole length of some gap lies in a range. A part of a longer gap does not count.
+func hasWaitOf(least, most time.Duration, all map[string][]gap) bool {
+	for _, gaps := range all {
+		if slices.ContainsFunc(gaps, func(g gap) bool { return least <= g.length() && g.length() <= most }) {
+			return true
+		}
+	}
+	return least <= shortestGap
+}
+
 func statePartitionNames() (names []string) {
 	for topic := range stateTopics {
 		for partition := range statePartitions {

@@ -10,14 +10,18 @@ import (
 
 const (
 	lengthPattern = `(\d+m\d+s|[\d.]+ m?s)`
-	// placePattern has the number of some partitions, and the word "other". Both are empty for one partition with its name.
-	placePattern = `(?:(?:all |at least )?(\d+|both)(?: of \d+)? (other )?partitions?|[\w.-]+/\d+)`
+	// placePattern has the number of some partitions. It is empty for one partition with its name.
+	placePattern = `(?:(?:all |at least )?(\d+|both)(?: of \d+)? (?:other )?partitions?|[\w.-]+/\d+)`
 )
 
 var (
 	// endedOutage does not match an outage that lasts, whose length is followed by "so far".
 	endedOutage = regexp.MustCompile(`[Ww]rites stopped for (about |up to |at most |at least |` + lengthPattern + ` to )?` +
 		lengthPattern + ` on ` + placePattern)
+	// openOutage has the live counter, unless that is only a limit or a range.
+	openOutage = regexp.MustCompile(`[Ww]rites stopped for (?:up to )?` + lengthPattern + ` so far`)
+	// silence has the lower limit of a time without records, or its approximate length.
+	silence = regexp.MustCompile(`got no records for (about |up to |at least )?` + lengthPattern)
 	// unsureParts match partitions that may have accepted writes or not.
 	unsureParts = []*regexp.Regexp{
 		regexp.MustCompile(placePattern + ` had only a cut-off leader`), regexp.MustCompile(`he state of ` + placePattern + ` was unknown`),
@@ -28,7 +32,8 @@ var (
 type lengthKind int
 
 const (
-	exactLength   lengthKind = iota // "1.9 s", or "about 40 s"
+	exactLength   lengthKind = iota // "1.9 s"
+	aboutLength                     // "about 40 s"
 	longestLength                   // "up to 3.0 s"
 	lowerLimit                      // "at least 12 s"
 	withinRange                     // "2.0 s to 40 s", or "at most 1.2 s"
@@ -41,16 +46,15 @@ type statedOutage struct {
 	length     time.Duration
 	shortest   time.Duration // of a range
 	partitions int
-	isOfOthers bool // the partitions are not those of the headline
 }
 
 func outagesIn(text string) (all []statedOutage) {
 	for _, m := range endedOutage.FindAllStringSubmatch(text, -1) {
-		o := statedOutage{
-			text: m[0], shortest: parseLength(m[2]), length: parseLength(m[3]), partitions: countIn(m[4]), isOfOthers: m[5] != "",
-		}
+		o := statedOutage{text: m[0], shortest: parseLength(m[2]), length: parseLength(m[3]), partitions: countIn(m[4])}
 		switch m[1] {
-		case "", "about ":
+		case "":
+		case "about ":
+			o.kind = aboutLength
 		case "up to ":
 			o.kind = longestLength
 		case "at least ":
@@ -61,6 +65,20 @@ func outagesIn(text string) (all []statedOutage) {
 		all = append(all, o)
 	}
 	return all
+}
+
+// limits returns the range in which the words place the longest wait. A single figure may stand for a narrow range.
+func (o statedOutage) limits() (least, most time.Duration) {
+	const negligible = 600 * time.Millisecond
+	switch o.kind {
+	case lowerLimit:
+		return o.length, time.Hour
+	case withinRange:
+		return o.shortest, o.length
+	case aboutLength:
+		return (o.length - negligible) / 2, (3*o.length + negligible) / 2
+	}
+	return o.length, o.length
 }
 
 // parseLength returns 0 for an empty text.
@@ -109,11 +127,11 @@ func TestEachFormOfAnOutageIsCompared(t *testing.T) {
 	const s = time.Second
 	for text, want := range map[string]statedOutage{
 		"writes stopped for 2.0 s on all 6 partitions":              {length: 2 * s, partitions: 6},
-		"writes stopped for about 40 s on 12 of 18 partitions":      {length: 40 * s, partitions: 12},
+		"writes stopped for about 40 s on 12 of 18 partitions":      {kind: aboutLength, length: 40 * s, partitions: 12},
 		"writes stopped for up to 1m3s on both partitions":          {kind: longestLength, length: 63 * s, partitions: 2},
 		"writes stopped for at least 12 s on at least 3 partitions": {kind: lowerLimit, length: 12 * s, partitions: 3},
 		"writes stopped for 2.0 s to 40 s on shop.orders/10":        {kind: withinRange, shortest: 2 * s, length: 40 * s, partitions: 1},
-		"Writes stopped for at most 500 ms on 4 other partitions":   {kind: withinRange, length: s / 2, partitions: 4, isOfOthers: true},
+		"Writes stopped for at most 500 ms on 4 other partitions":   {kind: withinRange, length: s / 2, partitions: 4},
 	} {
 		want.text = text
 		if got := outagesIn("broker-1 killed: " + text + "."); !slices.Equal(got, []statedOutage{want}) {

@@ -73,7 +73,7 @@ func TestTheOutagesInRecordedEvidenceAgreeWithAClient(t *testing.T) {
 		explained := longestFelt(f.Spans.Outages(f.AsOf), retry)
 		for partition := range gaps {
 			if waited := longestWait(gaps[partition]); explained[partition] < waited-retry {
-				t.Errorf("%s: the client waited for %s on %s, and the longest outage took %s", name, waited, partition, explained[partition])
+				t.Errorf("%s: the client waited for %s on %s, and its outage took %s", name, waited, partition, explained[partition])
 			}
 		}
 	}

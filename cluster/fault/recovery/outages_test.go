@@ -78,12 +78,14 @@ func TestGroupsWithoutACoordinator(t *testing.T) {
 func TestTheReasonsOfTheLastFault(t *testing.T) {
 	const pause, waited = "with busy; 0 pause-replication broker-3 orders/0;", "Writes with acks=all waited for the follower broker-3."
 	const restarted = " broker-2 became the leader of orders/0 after 3.0 s, which restarted the timeout."
+	const lostQuorum = "0 kill coordinator-1; 1 kill coordinator-3;"
 	const quorum = "Nothing could fail over while ZooKeeper had no quorum."
 	for script, want := range map[string]string{
 		threeKills + "20 end":               "No replica in sync was left to take over. broker-1 and broker-2 were also down.",
 		"0 pause broker-1; 1 kill broker-1": "Another fault had a part in this outage: broker-1 paused.",
 		"0 kill broker-1; 3 start broker-1; 4 kill coordinator-1; 6 kill broker-2": "",
-		"0 kill coordinator-1; 1 kill coordinator-3; 3 kill broker-1":              quorum + " coordinator-1 and coordinator-3 were also down.",
+
+		lostQuorum + "3 kill broker-1": quorum + " coordinator-1 and coordinator-3 were also down.",
 
 		pause + "15 end":                   waited,
 		pause + "3 elect broker-2; 15 end": waited + restarted,
@@ -116,7 +118,7 @@ func TestTheRangesOfAnAttachedConsoleContainTheTruth(t *testing.T) {
 			}
 			isTooLong := func(s failure.Span) bool { return s.Length(got.AsOf).Min > brokerSession+tick }
 			if silences := got.Spans.In(failure.NoRecords); got.Clients() != "" || slices.ContainsFunc(silences, isTooLong) {
-				t.Errorf("%s: got %q with %q, but records came again after %s", script, got.Clients(), describeSpans(silences), brokerSession)
+				t.Errorf("%s: got %q with %q, want at most %s", script, got.Clients(), describeSpans(silences), brokerSession)
 			}
 		}
 	}
