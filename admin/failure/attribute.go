@@ -55,13 +55,19 @@ func (a *attribution) add(s Span, cause *Target) {
 	default:
 		s.Cause, s.From = cause.Key(), narrowStart(&s, cause.Event.At)
 	}
-
-	// Before a poll finds too few replicas in sync, the leader has waited for the follower that it has dropped. Or min ISR was raised,
-	// which is read more rarely. Only a known fault limits the beginning of either.
-	if isPolled := s.From.Earliest.Before(s.From.Latest); s.State == TooFewInSync && isPolled && (cause == nil || cause.IsLate) {
+	if isUndated := cause == nil || cause.IsLate; isUndated && isFoundLate(&s) {
 		s.From = Before(s.Begin())
 	}
 	a.spans = append(a.spans, s)
+}
+
+// isFoundLate reports whether writes may have stopped several polls before the one that began a span. Only a known fault limits that time.
+//
+// A high watermark must stand still for seconds to prove a wait for a follower. And before too few replicas are in sync, the leader has
+// waited for the follower that it has dropped, or min ISR was raised, which is read rarely.
+func isFoundLate(s *Span) bool {
+	isPolled := s.From.Earliest.Before(s.From.Latest)
+	return isPolled && (s.State == TooFewInSync || (s.State == AwaitsFollower && !s.IsTransient))
 }
 
 // narrowStart returns the start of a span whose cause has an exact time. No effect precedes its cause.

@@ -148,6 +148,18 @@ func TestTheCauseOfAnOutage(t *testing.T) {
 	}
 }
 
+func TestAPollIsOnlyABoundForAStallWithoutAKnownFault(t *testing.T) {
+	stall := span(AwaitsFollower, 9, 15, "broker-1")
+	stall.From = between(8, 9)
+	for isLate, want := range map[bool]string{false: "about 6.0 s", true: "at least 6.0 s"} {
+		cause := target("broker-1", 2, 0)
+		cause.IsLate = isLate
+		if got := Attribute([]*Target{cause}, Spans{stall}, after(20))[0].Length(after(20)).String(); got != want {
+			t.Errorf("noticed late: %v: got %q, want %q", isLate, got, want)
+		}
+	}
+}
+
 func TestFailuresAreJoinedForAPeriod(t *testing.T) {
 	of := func(node string, from float64) Failure {
 		targets := []*Target{target(node, from, 0)}

@@ -80,7 +80,7 @@ func TestRunOfNewerReleaseIsRefused(t *testing.T) {
 	if err := os.WriteFile(store.path("later"), []byte(`{"format": 99, "id": "later", "cases": {}}`), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	const want = "run later: a newer version of kdrill wrote this file (format 99, this version reads 13): use the newer version"
+	const want = "run later: a newer version of kdrill wrote this file (format 99, this version reads 14): use the newer version"
 	if _, err := store.Find("later"); err == nil || err.Error() != want {
 		t.Errorf("Find returns %v", err)
 	}
