@@ -161,7 +161,7 @@ func awaitedQuorum(s *Span, noQuorum, starts Spans, asOf time.Time) *Span {
 	for i := range noQuorum {
 		lost := &noQuorum[i]
 		coincides := func(other *Span) bool {
-			return (other.IsOpen() && lost.IsOpen()) || other.Overlap(lost, asOf) > time.Second
+			return other.Overlap(lost, asOf) > time.Second
 		}
 		isKeptOut := func(start Span) bool { return slices.Contains(s.Nodes, start.Name) && coincides(&start) }
 		needsFailover := s.IsTransient || lost.Begin().Sub(s.Begin()) <= BetweenReadings

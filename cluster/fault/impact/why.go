@@ -101,8 +101,12 @@ func (i *Impact) WhyStopped() string {
 	return ""
 }
 
-// awaitedQuorum reports whether the loss of the quorum has prolonged the worst outage.
-func awaitedQuorum(i *Impact) bool { return i.Outage.Worst.Longest.NoQuorum != nil }
+// awaitedQuorum reports whether the loss of the quorum has prolonged the worst outage, or is about to: it has only just begun without one.
+func awaitedQuorum(i *Impact) bool {
+	o := &i.Outage.Worst.Longest
+	isYoung := o.IsOpen && o.Length().Likely <= time.Second
+	return o.NoQuorum != nil || (isYoung && len(i.whole.Spans.In(failure.NoQuorum).Open()) > 0)
+}
 
 // Timeout is the setting that the cluster or a group has to await after a fault. It is zero if there is none, or if it is unknown.
 type Timeout struct {

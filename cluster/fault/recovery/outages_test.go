@@ -37,6 +37,10 @@ func TestAnOutageIsWhole(t *testing.T) {
 			f1 broker-1 left the cluster: writes stopped for at least 4.5 s on all 3 partitions (over at 10.65)`},
 		{"min ISR is raised much later", "0 kill broker-1; 6 min-isr 3; 9 start broker-1", `
 			f1 broker-1 killed: writes stopped for 4.5 s on all 3 partitions (over at 10.6)`},
+		{"a lost quorum gets no part while all nodes start together", `0 kill broker-1,broker-2; 5 kill coordinator-1,coordinator-3
+			10 start broker-1,broker-2,coordinator-1,coordinator-3; 10.5 end`, `
+			f1 rack a killed: writes stopped for 10.4 s so far on all 3 partitions (open)
+			f3 rack a killed: the cluster has had no quorum for 5.5 s (open)`},
 		{"a lost quorum has no part in an outage that needs no failover", `0 kill broker-1,broker-2; 5 kill coordinator-1,coordinator-3
 			10 start coordinator-1,coordinator-3; 15 end`, `
 			f1 rack a killed: writes stopped for 14.9 s so far on all 3 partitions (open)
