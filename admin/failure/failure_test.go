@@ -84,11 +84,32 @@ func TestTheWorstOutageOfAPartition(t *testing.T) {
 		"only a doubt":              {Spans{span(Unknown, 0, 9)}, ""},
 	} {
 		got := ""
-		for _, o := range test.spans.Outages(after(20)) {
+		for _, o := range test.spans.Outages(after(20)).Worst() {
 			got += fmt.Sprint(o.Length(), " ", o.Reason)
 		}
 		if got != test.want {
 			t.Errorf("%s: got %q, want %q", name, got, test.want)
+		}
+	}
+}
+
+func TestAnOutageLastsThroughAGapOnlyIfItsBrokerWasDead(t *testing.T) {
+	before, next := span(AwaitsElection, 0, 2, "broker-1"), span(TooFewInSync, 5, 9, "broker-1")
+	before.To, before.IsTransient, next.From = After(after(2)), true, between(0, 5)
+	dead := func(until float64) Span {
+		return Span{Subject: Subject{Name: "broker-1"}, State: Dead, From: at(0), To: at(until)}
+	}
+	for name, test := range map[string]struct {
+		spans Spans
+		want  int
+	}{
+		"it was dead":       {Spans{before, next, dead(8)}, 1},
+		"it has returned":   {Spans{before, next, dead(3)}, 2},
+		"that is unknown":   {Spans{before, next}, 2},
+		"writes were shown": {Spans{before, span(TooFewInSync, 5, 9, "broker-1"), dead(8)}, 2},
+	} {
+		if got := len(test.spans.Outages(after(20))); got != test.want {
+			t.Errorf("%s: got %d outages, want %d", name, got, test.want)
 		}
 	}
 }
@@ -123,6 +144,18 @@ func TestTheCauseOfAnOutage(t *testing.T) {
 		}
 		if got := strings.Join(got, " "); got != test.want {
 			t.Errorf("%s: got %q, want %q", name, got, test.want)
+		}
+	}
+}
+
+func TestAPollIsOnlyABoundForAStallWithoutAKnownFault(t *testing.T) {
+	stall := span(AwaitsFollower, 9, 15, "broker-1")
+	stall.From = between(8, 9)
+	for isLate, want := range map[bool]string{false: "about 6.0 s", true: "at least 6.0 s"} {
+		cause := target("broker-1", 2, 0)
+		cause.IsLate = isLate
+		if got := Attribute([]*Target{cause}, Spans{stall}, after(20))[0].Length(after(20)).String(); got != want {
+			t.Errorf("noticed late: %v: got %q, want %q", isLate, got, want)
 		}
 	}
 }

@@ -183,6 +183,8 @@ func (s *stage) do(verb string, args []string) {
 		s.state.Watching, s.pollEvery = false, after(s.number(text)).Sub(start)
 	case "group":
 		s.addGroup(args)
+	case "elect": // for orders/0
+		s.moveLeader(&s.state.Topics[0].Partitions[0], admin.ParseBroker(text))
 	case "write":
 		s.state.Topics[0].Partitions[0].End++
 	case "weak-writer":
