@@ -46,8 +46,11 @@ func TestPartitionChange(t *testing.T) {
 	if len(changes) != 1 || changes[0].ID != 0 || changes[0].Topic.Name != "orders" || changes[0].Old.Leader != 1 || changes[0].New.Leader != -1 {
 		t.Errorf("changes %+v", changes)
 	}
-	if p := apply(t, now, &record.ClearELR{}).Partition(orders, 0); len(p.EligibleLeaderReplicas)+len(p.LastKnownELR) > 0 || p.PartitionEpoch != 2 {
-		t.Errorf("ELR is not cleared: %+v", p)
+
+	// The second record finds nothing to clear, so only the first one raises the epoch.
+	want.EligibleLeaderReplicas, want.LastKnownELR, want.PartitionEpoch = nil, nil, 3
+	if diff := cmp.Diff(want, apply(t, now, &record.ClearELR{}, &record.ClearELR{}).Partition(orders, 0)); diff != "" {
+		t.Error(diff)
 	}
 }
 

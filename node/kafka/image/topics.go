@@ -61,6 +61,9 @@ func (c change) setPartition(p *record.Partition) error {
 }
 
 // clearELR removes the eligible leader replicas of a topic, or of all without a name.
+//
+// That is a change like any other, so it raises the partition's epoch (TopicDelta.maybeClearElr). A leader names this epoch when it
+// extends its ISR, and the controller refuses the request if it has counted differently.
 func (c change) clearELR(name string) error {
 	topics := []*Topic{c.Topic(name)}
 	if name == "" {
@@ -71,9 +74,8 @@ func (c change) clearELR(name string) error {
 	for _, t := range topics {
 		for _, p := range t.Partitions.All() {
 			if len(p.EligibleLeaderReplicas)+len(p.LastKnownELR) > 0 {
-				cleared := *p
-				cleared.EligibleLeaderReplicas, cleared.LastKnownELR = nil, nil
-				if err := c.setPartition(&cleared); err != nil {
+				cleared := &record.PartitionChange{EligibleLeaderReplicas: []int32{}, LastKnownELR: []int32{}}
+				if err := c.setPartition(merge(p, cleared)); err != nil {
 					return err
 				}
 			}
