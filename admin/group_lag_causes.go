@@ -90,6 +90,10 @@ func (s *Snapshot) TransactionsBlocking(g *Group) (all []*OpenTransaction) {
 // IsBeyondEnd reports whether the commit is beyond the end, because records were lost or the topic was created again.
 func (p *GroupLag) IsBeyondEnd() bool { return p.End >= 0 && p.Committed > p.End && p.Lag < 0 }
 
+// MayRepeatEpochs reports whether the leader epochs of the group's commits may be older than their records. Some clients repeat an old
+// epoch with each commit, so only the epoch of a group that has stopped says enough.
+func (g *Group) MayRepeatEpochs() bool { return len(g.Members) > 0 }
+
 // IsAssignedUnevenly reports whether members are idle while another one has several partitions. It returns the greatest number.
 func (g *Group) IsAssignedUnevenly() (maxPartitions int, isUneven bool) {
 	for i := range g.Members {

@@ -159,6 +159,9 @@ func (j States) withoutLeader(t *Topic, p *Partition) PartitionState {
 	if len(u.Awaited) > 0 {
 		return j.awaiting(u, p)
 	}
+	if len(u.Emptied) > 0 && u.NeedsUnclean && !j.in.Serves(u.Emptied[0]) {
+		return causedBy(j.broker(u.Emptied[0]), Leaderless, "Kafka waits for "+TheBroker+", which has lost its records")
+	}
 	if u.IsStranded {
 		return PartitionState{Condition: Leaderless, Since: j.changedAt(p), reason: "Kafka does not know which replica has all records"}
 	}
@@ -176,7 +179,7 @@ func (j States) withoutLeader(t *Topic, p *Partition) PartitionState {
 // awaiting returns the state of a partition that needs certain brokers. Its cause is the last leader, as long as that one is away.
 func (j States) awaiting(u Succession, p *Partition) PartitionState {
 	b := j.broker(u.Awaited[0])
-	if last := u.election.LastLeader; last >= 0 && !j.in.Serves(last) {
+	if last := u.election.LastLeader; last >= 0 && !j.in.Serves(last) && !slices.Contains(u.Emptied, last) {
 		b = j.broker(last)
 	}
 	others := Without(u.Awaited, []int32{b.ID})
@@ -186,8 +189,8 @@ func (j States) awaiting(u Succession, p *Partition) PartitionState {
 		return j.staleLeader(b)
 	case len(p.Replicas) == 1:
 		return causedBy(b, Leaderless, "the only replica is on "+TheBroker)
-	case u.Emptied >= 0:
-		return causedBy(b, Leaderless, TheBroker+" has its records, but Kafka would elect "+NodeName(u.Emptied)+", which has lost them")
+	case len(u.Emptied) > 0:
+		return causedBy(b, Leaderless, TheBroker+" has its records, but Kafka would elect "+NodeName(u.Emptied[0])+", which has lost them")
 	case len(others) == len(u.Awaited):
 		return causedBy(b, Leaderless, "its last leader, "+TheBroker+", is down, and Kafka waits for "+NodeNames(others))
 	case len(others) > 0:

@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"slices"
 	"time"
+
+	"kdrill/admin/values/logs"
 )
 
 // ReplicaComparison has the log ends of a partition's replicas. An observer compares them only with a reason: the high watermark of a busy
@@ -189,6 +191,17 @@ func (s *Snapshot) LacksRecords(topic string, p *Partition, broker int32) bool {
 type ReplicaEnd struct {
 	Offset int64
 	At     time.Time
+
+	LastEpoch    int32 // the leader epoch of its last record
+	HasLastEpoch bool  // it is only read for offline partitions
+}
+
+// Log returns what the end shows of the log.
+func (e ReplicaEnd) Log() logs.Log {
+	if !e.HasLastEpoch {
+		return logs.Log{End: e.Offset}
+	}
+	return logs.UpTo(logs.Position{Epoch: e.LastEpoch, Offset: e.Offset})
 }
 
 // ReplicaEnds has the last known ends by broker. A broker that does not answer keeps its values.

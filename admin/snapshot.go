@@ -118,6 +118,7 @@ type Snapshot struct {
 
 	voters, stoppedVoters int // see [Missing.Voters]
 	hasMissing            bool
+	disks                 Disks
 
 	// The remaining fields are only used for the judgement in this package.
 	ControllerAt      time.Time `json:"-"` // time of the election, recorded by the cluster or observed

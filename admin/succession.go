@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"kdrill/admin/values/election"
+	"kdrill/admin/values/logs"
 )
 
 // Succession answers which broker can lead an offline partition, and what each choice loses.
@@ -19,14 +20,15 @@ type Succession struct {
 	Pending int32
 	// IsStranded reports that Kafka has forgotten the complete replicas, so only an unclean election gives the partition a leader.
 	IsStranded bool
-	// Emptied is the last leader if it runs again with fewer records than were committed, or -1. Kafka still lets it lead.
-	Emptied int32
+	// Emptied has the replicas that Kafka takes for complete, although their logs have lost records. It still lets them lead.
+	Emptied []int32
 	// NeedsUnclean reports that Kafka takes another replica for complete, so those in Complete lead only by an unclean election.
 	NeedsUnclean bool
 
 	in        *Snapshot
 	partition TopicPartition
 	election  election.State
+	failed    []int32 // replicas in failed log directories of running brokers
 }
 
 // Prospect is what the return of one broker does for an offline partition.
@@ -53,13 +55,12 @@ func (t *Topic) Election(p *Partition) election.State {
 // SuccessionOf returns the succession of an offline partition of t.
 func (s *Snapshot) SuccessionOf(t *Topic, p *Partition) Succession {
 	e := t.Election(p).AfterFailover(p.LastLeader(), s.Serves)
-	u := Succession{Complete: e.Complete(), Best: -1, Emptied: -1, in: s, partition: TopicPartition{t.Name, p.ID}, election: e}
+	u := Succession{Complete: e.Complete(), Best: -1, in: s, partition: TopicPartition{t.Name, p.ID}, election: e}
 	u.IsStranded = len(u.Complete) == 0 && e.HasELR
 	u.NeedsUnclean = p.hasDeadLeader
+	u.failed = slices.DeleteFunc(slices.Clone(p.OfflineReplicas), func(id int32) bool { return !s.Serves(id) })
 	u.Pending, _ = e.Winner(s.Serves)
-	if end := u.EndOf(e.LastLeader); end >= 0 && end < u.committedEnd(p) {
-		u.Emptied, u.Complete = e.LastLeader, Without(u.Complete, []int32{e.LastLeader})
-	}
+	u.dropEmptied(p)
 
 	away := slices.DeleteFunc(slices.Clone(u.Complete), s.Serves)
 	if len(away) == 0 || slices.Contains(u.Complete, u.Pending) {
@@ -77,6 +78,40 @@ func (s *Snapshot) SuccessionOf(t *Topic, p *Partition) Succession {
 	return u
 }
 
+// dropEmptied moves the replicas that have lost records from Complete to Emptied. If none remains, the best copies take their place.
+func (u *Succession) dropEmptied(p *Partition) {
+	stored := u.in.disks[u.partition]
+	for _, id := range u.Complete {
+		own, isStored := stored[id]
+		hasLostTo := func(other int32) bool { return own.HasLost(stored[other]) }
+		isShortLeader := id == u.election.LastLeader && u.EndOf(id) >= 0 && u.EndOf(id) < u.committedEnd(p)
+		if isShortLeader || (isStored && slices.ContainsFunc(p.Replicas, hasLostTo)) {
+			u.Emptied = append(u.Emptied, id)
+		}
+	}
+	if len(u.Emptied) == 0 {
+		return
+	}
+
+	if u.Complete = Without(u.Complete, u.Emptied); len(u.Complete) > 0 {
+		return
+	}
+	for _, id := range Without(p.Replicas, u.Emptied) {
+		isBetter := func(other int32) bool { return stored[other].IsAhead(stored[id].Log) == logs.Yes }
+		if stored[id].End > 0 && !slices.ContainsFunc(p.Replicas, isBetter) {
+			u.Complete, u.NeedsUnclean = append(u.Complete, id), true
+		}
+	}
+}
+
+// HasAllOf reports whether the disks show that one replica has every record of another.
+func (u Succession) HasAllOf(replica, other int32) bool {
+	own, isKnown := u.in.disks[u.partition][replica]
+	its, isOtherKnown := u.in.disks[u.partition][other]
+	isSame := own.Last() == its.Last() // also if retention has left no record to compare
+	return isKnown && isOtherKnown && (isSame || own.Has(its.Last()) == logs.Yes)
+}
+
 // committedEnd returns the greatest high watermark that was seen, or -1.
 func (u Succession) committedEnd(p *Partition) int64 {
 	end := p.End
@@ -88,10 +123,16 @@ func (u Succession) committedEnd(p *Partition) int64 {
 	return end
 }
 
-// LeadsAfter reports whether a replica leads once some brokers have returned.
-func (u Succession) LeadsAfter(replica int32, brokers []int32) bool {
-	winner, _ := u.winnerAfter(brokers...)
-	return winner >= 0 && winner == replica
+// EmptiedWinner returns the emptied replica that leads once some brokers have returned, in whichever order, or -1.
+func (u Succession) EmptiedWinner(brokers []int32) int32 {
+	winner, _ := u.winnerAfter(Without(brokers, u.Emptied)...)
+	if winner < 0 {
+		winner, _ = u.winnerAfter(brokers...)
+	}
+	if !slices.Contains(u.Emptied, winner) {
+		return -1
+	}
+	return winner
 }
 
 // UndoElection gives an offline partition the replicas that were complete before Kafka elected a broker that was already dead.
@@ -99,12 +140,19 @@ func (p *Partition) UndoElection(before *Partition) {
 	p.ISR, p.Eligible, p.hasDeadLeader = before.ISR, before.Eligible, true
 }
 
-// compare puts the safest return first. Among equals, the broker that ended last has missed the least.
+// compare puts the safest return first. Among equals, the disks decide, or else the broker that ended last has missed the least.
 func (u Succession) compare(a, b int32) int {
 	_, groundOfA := u.winnerAfter(a)
 	_, groundOfB := u.winnerAfter(b)
 	endOfA, endOfB := MustBroker(u.in, a).missingSince, MustBroker(u.in, b).missingSince
-	return cmp.Or(cmp.Compare(groundOfA, groundOfB), endOfB.Compare(endOfA))
+	byLog := 0
+	switch stored := u.in.disks[u.partition]; logs.Yes {
+	case stored[a].IsAhead(stored[b].Log):
+		byLog = -1
+	case stored[b].IsAhead(stored[a].Log):
+		byLog = 1
+	}
+	return cmp.Or(cmp.Compare(groundOfA, groundOfB), byLog, endOfB.Compare(endOfA))
 }
 
 // ProspectOf returns what the return of one replica does by itself.
@@ -152,30 +200,38 @@ func (u Succession) LosesWithDisks(emptied []int32) bool {
 	return slices.Contains(emptied, winner)
 }
 
-// EndOf returns the end of a running replica's log, or -1 if it is unknown.
-func (u Succession) EndOf(broker int32) int64 {
+// LogOf returns the log of a running replica. Its end is -1 if it is unknown.
+func (u Succession) LogOf(broker int32) logs.Log {
 	if end, isKnown := u.in.ReplicaEnds[broker][u.partition]; isKnown && u.in.Serves(broker) {
-		return end.Offset
+		return end.Log()
 	}
-	return -1
+	return logs.Log{End: -1}
 }
 
-// Longest returns the running replica with the most records, which loses the least in an unclean election. It returns -1 if none runs.
-// Among equals, and while the ends are unknown, it is the one that Kafka would elect.
-func (u Succession) Longest() int32 {
-	running := slices.DeleteFunc(slices.Clone(u.election.Replicas), func(id int32) bool { return !u.in.Serves(id) })
-	if len(running) == 0 {
-		return -1
-	}
-	if u.EndOf(running[0]) < 0 {
-		return running[0]
-	}
-	return slices.MaxFunc(running, func(a, b int32) int { return cmp.Compare(u.EndOf(a), u.EndOf(b)) })
+// EndOf returns the end of a running replica's log, or -1 if it is unknown.
+func (u Succession) EndOf(broker int32) int64 { return u.LogOf(broker).End }
+
+// Electable returns the replicas that an unclean election can choose, in Kafka's order.
+func (u Succession) Electable() []int32 {
+	return slices.DeleteFunc(Without(u.election.Replicas, u.failed), func(id int32) bool { return !u.in.Serves(id) })
 }
 
-// KnowsAllEnds reports whether every replica runs, and has reported the end of its log.
-func (u Succession) KnowsAllEnds() bool {
-	return !slices.ContainsFunc(u.election.Replicas, func(id int32) bool { return u.EndOf(id) < 0 })
+// Newest returns the electable replica with the newest records, which loses the least in an unclean election, or -1. It is the one that
+// Kafka would elect, unless another one is known to be ahead.
+func (u Succession) Newest() int32 {
+	best := int32(-1)
+	for _, id := range u.Electable() {
+		if best < 0 || u.LogOf(id).IsAhead(u.LogOf(best)) == logs.Yes {
+			best = id
+		}
+	}
+	return best
+}
+
+// IsNewestOf reports whether none of some replicas can be ahead of one.
+func (u Succession) IsNewestOf(broker int32, replicas []int32) bool {
+	mayBeAhead := func(id int32) bool { return id != broker && u.LogOf(id).IsAhead(u.LogOf(broker)) != logs.No }
+	return u.EndOf(broker) >= 0 && !slices.ContainsFunc(replicas, mayBeAhead)
 }
 
 // EndingOf returns how a broker's last process has ended.

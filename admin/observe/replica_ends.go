@@ -23,11 +23,13 @@ func (o *observation) askReplicaEnds(ctx context.Context, shown []admin.TopicPar
 		return
 	}
 	for broker, partitions := range o.world.reachableReplicas(shown) {
+		searches := o.world.planEpochSearches(broker, partitions.Each)
 		o.start(ctx, askEnds+strconv.Itoa(int(broker)), func(ctx context.Context, post func(func(*world))) {
 			if ends, err := readLogEndsOf(ctx, o.client, broker, partitions); err == nil {
 				at := time.Now()
+				epochs := searches.run(ctx, o.client, broker, ends)
 				post(func(w *world) {
-					w.brokerHistory.NoteReplicaEnds(broker, ends, at)
+					w.brokerHistory.NoteReplicaEnds(broker, ends, epochs, at)
 					w.noteLogEnds(broker, ends, at)
 				})
 			}
@@ -87,9 +89,12 @@ func (l *look) readOfflineEnds(ctx context.Context, c *kclient.Client) {
 
 func (l *look) readEnds(ctx context.Context, c *kclient.Client, byBroker map[int32]history.PartitionList) {
 	for broker, partitions := range byBroker {
+		var searches epochSearches
+		l.post(func(w *world) { searches = w.planEpochSearches(broker, partitions.Each) })
 		l.ask(func() {
 			if ends, err := readLogEndsOf(ctx, c, broker, partitions); err == nil {
-				l.post(func(w *world) { w.brokerHistory.NoteReplicaEnds(broker, ends, time.Now()) })
+				epochs := searches.run(ctx, c, broker, ends)
+				l.post(func(w *world) { w.brokerHistory.NoteReplicaEnds(broker, ends, epochs, time.Now()) })
 			}
 		})
 	}

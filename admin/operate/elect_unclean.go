@@ -2,8 +2,10 @@ package operate
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
+	"time"
 
 	"github.com/twmb/franz-go/pkg/kadm"
 
@@ -12,6 +14,7 @@ import (
 	"kdrill/admin/kclient"
 	"kdrill/admin/observe"
 	"kdrill/admin/reassign"
+	"kdrill/admin/values/logs"
 	"kdrill/internal/human"
 	"kdrill/internal/shell"
 	"kdrill/internal/tabular"
@@ -19,7 +22,8 @@ import (
 
 // ElectUnclean gives offline partitions a leader that is not in sync. The records that it lacks are lost.
 //
-// Kafka elects the first replica that runs, however far it is behind. So the running replica with the most records first becomes the first.
+// Kafka elects the first replica that runs, however far it is behind. So the running replica with the newest records is the first one
+// for the time of the election.
 type ElectUnclean struct {
 	Partitions []admin.TopicPartition // all offline partitions if empty
 
@@ -32,12 +36,14 @@ type ElectUnclean struct {
 type candidate struct {
 	admin.TopicPartition
 	broker int32
-	end    int64 // of its log, -1 unknown
+	log    logs.Log // its end is -1 if it is unknown
 
 	// order has the replicas with the candidate first, or nil if Kafka elects it anyway.
 	order []int32
-	// isLongest reports that all replicas run, and none has more records.
-	isLongest bool
+	// isNewest reports that all replicas run, and none has newer records.
+	isNewest bool
+	// isUncompared reports that another running replica may have newer records.
+	isUncompared bool
 }
 
 // Line implements Operation.
@@ -95,7 +101,7 @@ func (o ElectUnclean) describe(s *admin.Snapshot, all []candidate) Plan {
 		plan.basis.noteTopic(t.Name, t.ID)
 	}
 	if len(o.reorders) > 0 {
-		plan.note("The replica with the most records becomes the first one, because Kafka elects in that order.")
+		plan.note("Kafka elects the first replica, so the one with the newest records comes first until it leads.")
 	}
 	o.planned, o.unelected = all, 0
 	if len(o.Partitions) == 0 { // a named partition without a candidate is an error
@@ -119,7 +125,7 @@ func (o ElectUnclean) findCandidates(s *admin.Snapshot) ([]candidate, error) {
 			if !p.Offline() || len(o.Partitions) > 0 && !named {
 				continue
 			}
-			if first, err := firstMember(s, at, p.Replicas); err == nil {
+			if first, err := firstMember(s, at, &p); err == nil {
 				all = append(all, bestCandidate(s, t, &p, first))
 			} else if stranded == nil {
 				stranded = err
@@ -132,29 +138,30 @@ func (o ElectUnclean) findCandidates(s *admin.Snapshot) ([]candidate, error) {
 	return all, nil
 }
 
-// bestCandidate returns the running replica with the most records. first is the one that Kafka would elect.
+// bestCandidate returns the running replica with the newest records. first is the one that Kafka would elect.
 func bestCandidate(s *admin.Snapshot, t *admin.Topic, p *admin.Partition, first int32) candidate {
 	u := s.SuccessionOf(t, p)
-	best := u.Longest()
-	c := candidate{TopicPartition: admin.TopicPartition{Topic: t.Name, Partition: p.ID}, broker: best, end: u.EndOf(best)}
-	c.isLongest = u.KnowsAllEnds()
+	best := u.Newest()
+	c := candidate{TopicPartition: admin.TopicPartition{Topic: t.Name, Partition: p.ID}, broker: best, log: u.LogOf(best)}
+	c.isNewest = u.IsNewestOf(best, p.Replicas)
+	c.isUncompared = len(u.Electable()) > 1 && !u.IsNewestOf(best, u.Electable())
 	if best != first {
 		c.order = append([]int32{best}, admin.Without(p.Replicas, []int32{best})...)
 	}
 	return c
 }
 
-// firstMember returns the first registered replica, or an error if it does not answer.
-func firstMember(s *admin.Snapshot, at admin.TopicPartition, replicas []int32) (int32, error) {
-	for _, id := range replicas {
-		if s.Serves(id) {
+// firstMember returns the first registered replica whose log directory works, or an error if it does not answer.
+func firstMember(s *admin.Snapshot, at admin.TopicPartition, p *admin.Partition) (int32, error) {
+	for _, id := range p.Replicas {
+		if s.Serves(id) && !slices.Contains(p.OfflineReplicas, id) {
 			return id, nil
 		}
 		if s.IsSilent(id) {
 			return 0, fmt.Errorf("%s would lead %s, but does not answer: wait until it does, or leaves the cluster", admin.NodeName(id), at)
 		}
 	}
-	return 0, fmt.Errorf("no replica of %s is running: start one of %s", at, reassign.BrokerNames(replicas))
+	return 0, fmt.Errorf("no replica of %s is running: start one of %s", at, reassign.BrokerNames(p.Replicas))
 }
 
 // tabulateCandidates puts the greatest proven loss first.
@@ -171,11 +178,11 @@ func tabulateCandidates(s *admin.Snapshot, all []candidate) Subjects {
 	}}
 	for _, c := range all {
 		lost, loss := int64(0), human.Unknown
-		if reached, _ := c.findReached(s); c.end >= 0 && reached > c.end {
-			lost = reached - c.end
+		if reached, _ := c.findReached(s); c.log.End >= 0 && reached > c.log.End {
+			lost = reached - c.log.End
 			loss = "at least " + human.Count(lost)
 		}
-		table.add(float64(lost), c.String(), admin.NodeName(c.broker), human.Count(c.end), loss)
+		table.add(float64(lost), c.String(), admin.NodeName(c.broker), human.Count(c.log.End), loss)
 	}
 	return table
 }
@@ -197,16 +204,20 @@ func (c candidate) findReached(s *admin.Snapshot) (reached int64, proof string) 
 	return reached, proof
 }
 
+const uncompared = "the logs could not be compared, so Kafka's order decides"
+
 // describeLoss returns what is known about the lost records.
 func (c candidate) describeLoss(s *admin.Snapshot) string {
 	reached, proof := c.findReached(s)
 	switch {
-	case c.end >= 0 && reached > c.end:
-		return fmt.Sprintf("loses offsets %s to at least %s: %s", human.Count(c.end), human.Count(reached-1), proof)
-	case c.isLongest:
-		return "keeps " + human.Count(c.end) + " offsets; no other replica has more"
-	case c.end >= 0:
-		return "loses all records from offset " + human.Count(c.end) + " on; their number is unknown"
+	case c.log.End >= 0 && reached > c.log.End:
+		return fmt.Sprintf("loses offsets %s to at least %s: %s", human.Count(c.log.End), human.Count(reached-1), proof)
+	case c.isNewest:
+		return "keeps " + human.Count(c.log.End) + " offsets; no other replica has newer records"
+	case c.isUncompared:
+		return "loses an unknown number of records; " + uncompared
+	case c.log.End >= 0: // the end of its log may have diverged, so the loss can begin earlier
+		return "loses an unknown number of records; its log ends at offset " + human.Count(c.log.End)
 	case reached > 0:
 		return "loses an unknown number of records; " + proof
 	}
@@ -225,27 +236,62 @@ func (o ElectUnclean) Do(ctx context.Context, c *kclient.Client) (string, error)
 	if len(o.planned) == 0 {
 		return "Nothing to do: the partitions have leaders.", nil
 	}
+	if err := o.electInOrder(ctx, c); err != nil {
+		return "", err
+	}
+
+	done := "Elected a leader from outside the ISR for " + human.Plural(len(o.planned), "partition") + ". What it lacks is lost."
+	if c := o.planned[0]; len(o.planned) == 1 {
+		done = "Elected " + admin.NodeName(c.broker) + " from outside the ISR for " + c.String() + ". What it lacks is lost."
+	}
+	if !slices.ContainsFunc(o.planned, func(c candidate) bool { return !c.isNewest }) {
+		done += " No other replica had newer records."
+	}
+	if slices.ContainsFunc(o.planned, func(c candidate) bool { return c.isUncompared }) {
+		done += " The loss is unknown: " + uncompared + "."
+	}
+	if o.unelected > 0 {
+		return "", Unfinished(done + " Still offline, without a running replica: " + human.Plural(o.unelected, "partition") + ".")
+	}
+	return done, nil
+}
+
+// electInOrder puts the candidates first, elects them, and restores the order of the replicas.
+func (o ElectUnclean) electInOrder(ctx context.Context, c *kclient.Client) error {
 	partitions := kadm.TopicsSet{}
 	for _, c := range o.planned {
 		partitions.Add(c.Topic, c.Partition)
 	}
 	if len(o.reorders) > 0 {
 		if err := Executor(c).Reorder(ctx, o.reorders); err != nil {
-			return "", fmt.Errorf("nothing was elected, because the replica with the most records could not become the first one: %w", err)
+			err = fmt.Errorf("nothing was elected, because the replica with the newest records could not become the first one: %w", err)
+			return errors.Join(err, o.restoreOrder(ctx, c)) // Kafka may have accepted a part
 		}
 	}
-	if err := electAndWait(ctx, c, kadm.ElectLiveReplica, partitions, func(leader int32) bool { return leader >= 0 }); err != nil {
-		return "", fmt.Errorf("unclean election: %w", err)
+
+	err := electAndWait(ctx, c, kadm.ElectLiveReplica, partitions, func(leader int32) bool { return leader >= 0 })
+	if err != nil {
+		err = fmt.Errorf("unclean election: %w", err)
 	}
-	done := "Elected a leader from outside the ISR for " + human.Plural(len(o.planned), "partition") + ". What it lacks is lost."
-	if c := o.planned[0]; len(o.planned) == 1 {
-		done = "Elected " + admin.NodeName(c.broker) + " from outside the ISR for " + c.String() + ". What it lacks is lost."
+	return errors.Join(err, o.restoreOrder(ctx, c))
+}
+
+// restoreOrder also runs after an interrupt. Otherwise the candidates would stay the preferred leaders.
+func (o ElectUnclean) restoreOrder(ctx context.Context, c *kclient.Client) error {
+	const timeout = 15 * time.Second
+	if len(o.reorders) == 0 {
+		return nil
 	}
-	if !slices.ContainsFunc(o.planned, func(c candidate) bool { return !c.isLongest }) {
-		done += " No other replica had more records."
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), timeout)
+	defer cancel()
+
+	var back []reassign.Reassignment
+	for _, r := range o.reorders {
+		back = append(back, reassign.Reassignment{TopicPartition: r.TopicPartition, From: r.To, To: r.From})
 	}
-	if o.unelected > 0 {
-		return "", Unfinished(done + " Still offline, without a running replica: " + human.Plural(o.unelected, "partition") + ".")
+	if err := Executor(c).Reorder(ctx, back); err != nil {
+		move := shell.Command("kdrill topic move", back[0].String()).With("--to", admin.IDs(back[0].To))
+		return shell.Suggest(fmt.Errorf("could not restore the order of the replicas after the election: %w", err), "restore it as in", move)
 	}
-	return done, nil
+	return nil
 }

@@ -9,6 +9,7 @@ import (
 	"kdrill/admin"
 	"kdrill/admin/reassign"
 	"kdrill/admin/security/access"
+	"kdrill/admin/values/logs"
 )
 
 // asked returns a question as lines: "!" begins a warning, "|" a row of its table, and "-" another effect.
@@ -291,7 +292,8 @@ func TestManyUselessRulesAreCounted(t *testing.T) {
 func TestAnUncleanElectionShowsTheGreatestProvenLossFirst(t *testing.T) {
 	s := ordersWith(stoppedAt("billing", 70, "orders"))
 	s.Topics = []*admin.Topic{holding("orders", -1, 500, 30, 80)}
-	candidates := []candidate{{broker: 2, end: 60}, {broker: 2, end: 100}, {broker: 3, end: 30}, {broker: 3, end: -1}}
+	ending := func(broker int32, end int64) candidate { return candidate{broker: broker, log: logs.Log{End: end}} }
+	candidates := []candidate{ending(2, 60), ending(2, 100), ending(3, 30), ending(3, -1)}
 	for i := range candidates {
 		candidates[i].TopicPartition = admin.TopicPartition{Topic: "orders", Partition: int32(i)}
 	}

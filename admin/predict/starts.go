@@ -3,7 +3,9 @@ package predict
 import (
 	"cmp"
 	"fmt"
+	"iter"
 	"slices"
+	"strings"
 
 	"kdrill/admin"
 	"kdrill/internal/human"
@@ -28,6 +30,10 @@ type Return struct {
 type Starts struct {
 	Turns  []Turn
 	Losses []StartLoss
+	// Erasures has the copies of lost records that the returning brokers delete, in whichever order.
+	Erasures []admin.Erasure
+
+	rescuers []int32 // see [Starts.RescueSteps]
 }
 
 // Turn has brokers that can return together.
@@ -45,8 +51,10 @@ type StartLoss struct {
 	Stale, Complete int32
 	// IsDoubtful reports that the topic's unclean.leader.election.enable could not be read.
 	IsDoubtful bool
-	// IsEmptied reports that Stale wins as the last leader, although it has lost its log: see [admin.Succession.Emptied].
+	// IsEmptied reports that Kafka takes Stale for complete, although it has lost records: see [admin.Succession.Emptied].
 	IsEmptied bool
+	// IsStaleDown and IsCompleteUp report that a step of the rescue is done already.
+	IsStaleDown, IsCompleteUp bool
 }
 
 // race is an offline partition that the first of its replicas to return may lead.
@@ -59,10 +67,12 @@ type race struct {
 
 // StartOrder returns the order for brokers that return. The snapshot must know the missing nodes: see [admin.Snapshot.Without].
 func StartOrder(s *admin.Snapshot, r Return) (order Starts) {
-	order.Losses = findEmptied(s, r.Brokers)
+	order.Losses, order.Erasures = findEmptied(s, r.Brokers), s.Erasures(r.Brokers)
+	races := findRaces(s)
 	var open []race
-	for _, one := range findRaces(s) {
+	for _, one := range races {
 		switch {
+		case slices.ContainsFunc(order.Losses, func(l StartLoss) bool { return l.TopicPartition == one.TopicPartition }):
 		case one.Pending < 0:
 			open = append(open, one)
 		case r.RestoresQuorum && s.Failover().State == admin.FailoverLost: // only the outage has postponed the election
@@ -78,49 +88,94 @@ func StartOrder(s *admin.Snapshot, r Return) (order Starts) {
 		left = admin.Without(left, brokers)
 		open = order.add(brokers, left, open)
 	}
+	order.rescuers = findRescuers(order.Losses, races)
 	return order
 }
 
 func (r race) lossTo(stale int32) StartLoss {
-	return StartLoss{TopicPartition: r.TopicPartition, Stale: stale, Complete: r.Best, IsDoubtful: r.isDoubtful}
+	isEmptied := slices.Contains(r.Emptied, stale)
+	return StartLoss{
+		TopicPartition: r.TopicPartition, Stale: stale, Complete: r.Best,
+		IsDoubtful: r.isDoubtful && !isEmptied, IsEmptied: isEmptied, IsStaleDown: isEmptied && stale != r.Pending,
+	}
 }
 
-// findEmptied returns the partitions whose emptied last leader leads once some brokers have returned, in whichever order.
-func findEmptied(s *admin.Snapshot, brokers []int32) (losses []StartLoss) {
-	for _, t := range s.Topics {
-		for i := 0; t.Totals().Offline > 0 && i < len(t.Partitions); i++ {
-			p := &t.Partitions[i]
-			if !p.Offline() || p.Eligible == nil {
-				continue
-			}
-			if u := s.SuccessionOf(t, p); u.Best >= 0 && u.LeadsAfter(u.Emptied, brokers) {
-				at := admin.TopicPartition{Topic: t.Name, Partition: p.ID}
-				losses = append(losses, StartLoss{TopicPartition: at, Stale: u.Emptied, Complete: u.Best, IsEmptied: true})
+// offline yields the offline partitions whose replicas are known.
+func offline(s *admin.Snapshot) iter.Seq2[*admin.Topic, *admin.Partition] {
+	return func(yield func(*admin.Topic, *admin.Partition) bool) {
+		for _, t := range s.Topics {
+			for i := 0; t.Totals().Offline > 0 && i < len(t.Partitions); i++ {
+				if p := &t.Partitions[i]; p.Offline() && !p.Opaque() && !yield(t, p) {
+					return
+				}
 			}
 		}
+	}
+}
+
+// findEmptied returns the partitions that an emptied replica leads once some brokers have returned, in whichever order.
+func findEmptied(s *admin.Snapshot, brokers []int32) (losses []StartLoss) {
+	for t, p := range offline(s) {
+		u := s.SuccessionOf(t, p)
+		winner := u.EmptiedWinner(brokers)
+		if winner < 0 || len(u.Complete) == 0 {
+			continue
+		}
+
+		loss := StartLoss{TopicPartition: admin.TopicPartition{Topic: t.Name, Partition: p.ID}, Stale: winner, Complete: u.Best}
+		loss.IsEmptied, loss.IsStaleDown = true, !s.Serves(winner)
+		if i := slices.IndexFunc(u.Complete, s.Serves); i >= 0 {
+			loss.Complete, loss.IsCompleteUp = u.Complete[i], true
+		}
+		losses = append(losses, loss)
 	}
 	return losses
 }
 
 func findRaces(s *admin.Snapshot) (all []race) {
-	for _, t := range s.Topics {
-		isDoubtful := !t.AllowsUnclean && t.MinISR == 0 // both are read together
-		if !t.AllowsUnclean && !isDoubtful || t.Totals().Offline == 0 {
+	for t, p := range offline(s) {
+		r := race{TopicPartition: admin.TopicPartition{Topic: t.Name, Partition: p.ID}, Succession: s.SuccessionOf(t, p)}
+		if r.Best < 0 {
 			continue
 		}
 
-		for i := range t.Partitions {
-			p := &t.Partitions[i]
-			if !p.Offline() || p.Opaque() {
-				continue
+		r.isDoubtful = !t.AllowsUnclean && t.MinISR == 0 // both are read together
+		r.stale = r.Emptied
+		if t.AllowsUnclean || r.isDoubtful {
+			isAsGood := func(id int32) bool { return r.HasAllOf(id, r.Best) }
+			r.stale = slices.DeleteFunc(admin.Without(p.Replicas, r.Complete), isAsGood)
+			r.Complete = admin.Without(p.Replicas, r.stale)
+			if !slices.ContainsFunc(p.Replicas, func(id int32) bool { return !isAsGood(id) }) {
+				continue // any replica may lead
 			}
-			if u := s.SuccessionOf(t, p); u.Best >= 0 {
-				at := admin.TopicPartition{Topic: t.Name, Partition: p.ID}
-				all = append(all, race{at, u, admin.Without(p.Replicas, u.Complete), isDoubtful})
+		} else if len(r.stale) == 0 || r.NeedsUnclean { // no order helps against an emptied replica that Kafka waits for
+			continue
+		}
+		all = append(all, r)
+	}
+	return all
+}
+
+// findRescuers returns the brokers that have to return for [Starts.RescueSteps]: those with the copies, and those that they must wait for.
+func findRescuers(losses []StartLoss, races []race) (brokers []int32) {
+	add := func(id int32) {
+		if id != losses[0].Stale && !slices.Contains(brokers, id) {
+			brokers = append(brokers, id)
+		}
+	}
+	for _, loss := range losses {
+		if loss.IsEmptied && loss.Stale == losses[0].Stale && !loss.IsCompleteUp {
+			add(loss.Complete)
+		}
+	}
+	for i := 0; i < len(brokers); i++ {
+		for _, r := range races {
+			if slices.Contains(r.stale, brokers[i]) {
+				add(r.Best)
 			}
 		}
 	}
-	return all
+	return brokers
 }
 
 // chooseTurn returns the next brokers, at least one.
@@ -133,7 +188,8 @@ func chooseTurn(left []int32, open []race) []int32 {
 	// Kafka may not have reported the last changes of an ISR. So even a complete replica waits for a better one, if that costs nothing.
 	best := slices.DeleteFunc(slices.Clone(safe), func(id int32) bool {
 		return slices.ContainsFunc(open, func(r race) bool {
-			return id != r.Best && slices.Contains(r.Complete, id) && slices.Contains(left, r.Best)
+			mayBeBehind := id != r.Best && !r.HasAllOf(id, r.Best)
+			return mayBeBehind && slices.Contains(r.Complete, id) && slices.Contains(left, r.Best)
 		})
 	})
 	if len(best) > 0 {
@@ -214,7 +270,7 @@ func (o Starts) DescribeLosses() string {
 	text := fmt.Sprintf("%s would win an unclean election of %s, and the acknowledged records that only %s has would be lost.",
 		admin.NodeName(first.Stale), first.TopicPartition, admin.NodeName(first.Complete))
 	if first.IsEmptied {
-		text = fmt.Sprintf("%s has lost records of %s, but as its last leader it would lead again. The copy on %s would be lost, too.",
+		text = fmt.Sprintf("%s has lost records of %s, but Kafka would still elect it. The copy on %s would be lost, too.",
 			admin.NodeName(first.Stale), first.TopicPartition, admin.NodeName(first.Complete))
 	}
 	if first.IsDoubtful {
@@ -224,6 +280,21 @@ func (o Starts) DescribeLosses() string {
 		text += " The same holds for " + human.More(len(o.Losses)-1, "partition") + "."
 	}
 	return text
+}
+
+// DescribeErasures returns sentences about the erasures, or "".
+func (o Starts) DescribeErasures() string {
+	if len(o.Erasures) == 0 {
+		return ""
+	}
+
+	first := o.Erasures[0]
+	const text = "%s has acknowledged records of %s that a later leader lacks. They would be lost for good when it returns."
+	sentences := fmt.Sprintf(text, admin.NodeName(first.Broker), first.TopicPartition)
+	if len(o.Erasures) > 1 {
+		sentences += " The same holds for " + human.More(len(o.Erasures)-1, "replica") + "."
+	}
+	return sentences + " To keep them, first copy " + first.Folder + "."
 }
 
 // CanForbidUnclean reports whether [Starts.ForbidUnclean] works now, and keeps all records of its topic.
@@ -238,24 +309,42 @@ func (o Starts) ForbidUnclean() shell.Line {
 	return shell.Command("kdrill topic alter", o.Losses[0].Topic).With("--config", "unclean.leader.election.enable=false")
 }
 
-// RescueSteps returns what saves the partitions of an emptied last leader, if that is the first loss. While that broker is stopped, the
-// complete replicas return, and win an unclean election.
+// RescueSteps returns what saves the partitions of an emptied replica, if that is the first loss. While that broker is stopped, the
+// complete replicas return, and win an unclean election. stop is "" if it is down already.
 func (o Starts) RescueSteps() (stop string, start []string, elect shell.Line) {
 	var partitions []string
 	for _, loss := range o.Losses {
-		if !loss.IsEmptied || loss.Stale != o.Losses[0].Stale {
-			continue
-		}
-		partitions = append(partitions, loss.String())
-		if name := admin.NodeName(loss.Complete); !slices.Contains(start, name) {
-			start = append(start, name)
+		if o.isRescued(loss) {
+			partitions = append(partitions, loss.String())
 		}
 	}
-	return admin.NodeName(o.Losses[0].Stale), start, shell.Command("kdrill elect", partitions...).Add("--unclean")
+	for _, id := range o.rescuers {
+		start = append(start, admin.NodeName(id))
+	}
+	if !o.Losses[0].IsStaleDown {
+		stop = admin.NodeName(o.Losses[0].Stale)
+	}
+	return stop, start, shell.Command("kdrill elect", partitions...).Add("--unclean")
 }
 
-// Rescue returns [Starts.RescueSteps] as a command line, for brokers that a supervisor runs.
+func (o Starts) isRescued(loss StartLoss) bool {
+	return loss.IsEmptied && loss.Stale == o.Losses[0].Stale
+}
+
+// Rescue returns [Starts.RescueSteps] as a command line, for brokers that a supervisor runs. It ends with the return of all other nodes,
+// unless that has a harm of its own.
 func (o Starts) Rescue() string {
 	stop, start, elect := o.RescueSteps()
-	return fmt.Sprintf("%s && %s && %s && kdrill heal", shell.Command("kdrill stop", stop), shell.Command("kdrill start", start...), elect)
+	var steps []string
+	if stop != "" {
+		steps = append(steps, shell.Command("kdrill stop", stop).String())
+	}
+	if len(start) > 0 {
+		steps = append(steps, shell.Command("kdrill heal", start...).String())
+	}
+	steps = append(steps, elect.String())
+	if len(o.Erasures) == 0 && !slices.ContainsFunc(o.Losses, func(loss StartLoss) bool { return !o.isRescued(loss) }) {
+		steps = append(steps, "kdrill heal")
+	}
+	return strings.Join(steps, " && ")
 }

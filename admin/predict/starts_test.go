@@ -9,6 +9,7 @@ import (
 
 	"kdrill/admin"
 	"kdrill/admin/predict"
+	"kdrill/admin/values/logs"
 	"kdrill/internal/testkit/seed"
 )
 
@@ -131,16 +132,64 @@ func TestOnlyARunningClusterIsAdvisedToForbidUncleanElections(t *testing.T) {
 	}
 }
 
-func TestTheRescueFromAnEmptiedLeaderNamesOnlyItsPartitions(t *testing.T) {
-	loss := func(partition, stale, complete int32) predict.StartLoss {
-		at := admin.TopicPartition{Topic: "t", Partition: partition}
-		return predict.StartLoss{TopicPartition: at, Stale: stale, Complete: complete, IsEmptied: true}
-	}
-	order := predict.Starts{Losses: []predict.StartLoss{loss(0, 1, 2), loss(1, 1, 2), loss(2, 4, 5), loss(3, 1, 3)}}
+// stored returns a log of one leader epoch whose records are committed.
+func stored(epoch int32, end int64) logs.Stored {
+	return logs.Stored{Log: logs.Log{End: end, Epochs: []logs.EpochStart{{Epoch: epoch}}}, Committed: end}
+}
 
-	const want = "kdrill stop broker-1 && kdrill start broker-2 broker-3 && kdrill elect t/0 t/1 t/3 --unclean && kdrill heal"
-	if got := order.Rescue(); got != want {
+var missingLog = logs.Stored{IsDamaged: true}
+
+func withLogs(s *admin.Snapshot, partitions ...map[int32]logs.Stored) *admin.Snapshot {
+	disks := admin.Disks{}
+	for i, all := range partitions {
+		disks[admin.TopicPartition{Topic: "t", Partition: int32(i)}] = all
+	}
+	return s.WithDisks(disks)
+}
+
+func TestTheDisksDecideTheOrder(t *testing.T) {
+	unclean, clean := admin.Topic{MinISR: 1, AllowsUnclean: true}, admin.Topic{MinISR: 1}
+	uncommitted := stored(0, 9)
+	uncommitted.Committed = 5
+	for name, c := range map[string]struct {
+		topic         admin.Topic
+		isr           []int32
+		first, second logs.Stored
+		want          string
+	}{
+		"Kafka waits for an empty disk":      {clean, []int32{1}, missingLog, stored(0, 5), "[1 2] loses t/0"},
+		"Kafka waits for an old backup":      {clean, []int32{1}, stored(0, 3), stored(0, 5), "[1 2] loses t/0"},
+		"the other one may win uncleanly":    {unclean, []int32{1}, missingLog, stored(0, 5), "[2] [1]"},
+		"the other one is in sync, too":      {clean, []int32{1, 2}, missingLog, stored(0, 5), "[2] [1]"},
+		"the empty disk is a follower's":     {clean, []int32{1}, stored(0, 5), missingLog, "[1 2]"},
+		"neither has records":                {clean, []int32{1}, missingLog, stored(0, 0), "[1 2]"},
+		"the longer end was never committed": {clean, []int32{1}, stored(0, 5), uncommitted, "[1 2]"},
+		"the stale one has the same records": {unclean, []int32{1}, stored(0, 5), stored(0, 5), "[1 2]"},
+		"the stale one lacks records":        {unclean, []int32{1}, stored(0, 5), stored(0, 3), "[1] [2]"},
+		"the one that ended last has fewer":  {unclean, []int32{1, 2}, uncommitted, stored(0, 5), "[1] [2]"},
+	} {
+		s := afterOutage(c.topic, []int32{1, 2})
+		s.Topics[0].Partitions[0].ISR = c.isr
+		s = withLogs(s, map[int32]logs.Stored{1: c.first, 2: c.second})
+		if got := describeStarts(predict.StartOrder(s, predict.Return{Brokers: []int32{1, 2}})); got != c.want {
+			t.Errorf("%s: %s, want %s", name, got, c.want)
+		}
+	}
+}
+
+func TestTheRescueFromAnEmptiedLeaderNamesOnlyItsPartitions(t *testing.T) {
+	s := afterOutage(admin.Topic{MinISR: 1}, []int32{1, 2}, []int32{1, 2}, []int32{4, 3}, []int32{1, 3})
+	pair := func(emptied, complete int32) map[int32]logs.Stored {
+		return map[int32]logs.Stored{emptied: missingLog, complete: stored(0, 5)}
+	}
+	s = withLogs(s, pair(1, 2), pair(1, 2), pair(4, 3), pair(1, 3))
+
+	const rescue = "kdrill heal broker-2 broker-3 && kdrill elect t/0 t/1 t/3 --unclean"
+	if got := predict.StartOrder(s, predict.Return{Brokers: []int32{1, 2, 3}}).Rescue(); got != rescue+" && kdrill heal" {
 		t.Errorf("got %s", got)
+	}
+	if got := predict.StartOrder(s, predict.Return{Brokers: []int32{1, 2, 3, 4}}).Rescue(); got != rescue {
+		t.Errorf("with a second empty disk: got %s", got)
 	}
 	if got := (predict.Starts{}).DescribeLosses(); got != "" {
 		t.Errorf("without losses: %s", got)

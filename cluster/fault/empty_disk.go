@@ -72,7 +72,7 @@ func HarmOfEmptyDisk(ctx context.Context, status cluster.Status, nodes []string)
 		}
 	}
 	s := knownLeaders(ctx, status)
-	if s == nil {
+	if s == nil || s.TopicsAt.IsZero() { // the disks alone do not show which replica Kafka waits for
 		return describeUnknownCopies(&status, brokers)
 	}
 

@@ -9,13 +9,25 @@ import (
 	"kdrill/cluster/recording"
 )
 
-// WithKnownPast corrects offline partitions by the recording, where Kafka's metadata would lead to a loss. It returns s itself if there is
-// nothing to correct.
-func WithKnownPast(status *cluster.Status, s *admin.Snapshot) *admin.Snapshot {
-	if s == nil || s.Counted().Offline == 0 {
-		return s
+// WithKnownPast corrects a snapshot by the recording and the disks, where Kafka's metadata would lead to a loss. It returns s itself if
+// there is nothing to correct. restarting has running brokers that are about to start again.
+func WithKnownPast(status *cluster.Status, s *admin.Snapshot, restarting ...string) *admin.Snapshot {
+	if s == nil {
+		return nil
 	}
-	return withCommittedEnds(status, withoutDeadLeaders(status, s))
+	if s.Counted().Offline > 0 {
+		s = withCommittedEnds(status, withoutDeadLeaders(status, s))
+	}
+	return listDisks(status).addTo(s, restarting)
+}
+
+// LastKnown returns the state of a cluster before a time, without its missing nodes. If there is no recording, the disks show the
+// partitions. It returns nil if those are unknown, too.
+func LastKnown(status *cluster.Status, until time.Time) *admin.Snapshot {
+	if s := recording.LastKnown(status.Directory, until); s != nil {
+		return s.Without(Missing(status)...)
+	}
+	return listDisks(status).snapshot()
 }
 
 // withCommittedEnds adds the last high watermark of the partitions whose last leader has returned. It shows whether that has lost its log.

@@ -1,10 +1,12 @@
 package fault
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"kdrill/admin"
@@ -34,12 +36,12 @@ func Returns(verb cluster.Verb) bool {
 }
 
 // PlanStarts returns the order for the return of some nodes, or of all if none is named. It asks the brokers if one serves, and otherwise
-// takes the partitions from the recording.
+// takes the partitions from the recording. In a local cluster, it also compares the logs on the disks.
 func PlanStarts(ctx context.Context, status cluster.Status, nodes ...string) Starts {
 	if !MayNeedOrder(&status, nodes) {
 		return Starts{}
 	}
-	s := knownLeaders(ctx, status)
+	s := knownLeaders(ctx, status, nodes...)
 	order := OrderStarts(&status, s, nodes)
 	order.Doubt = doubtAbout(&status, s, nodes)
 	return order
@@ -73,21 +75,18 @@ func doubtAbout(status *cluster.Status, s *admin.Snapshot, nodes []string) strin
 	return ""
 }
 
-// knownLeaders returns the best knowledge about the leaders and replicas of partitions, or nil.
-func knownLeaders(ctx context.Context, status cluster.Status) *admin.Snapshot {
+// knownLeaders returns the best knowledge about the leaders and replicas of partitions before some nodes start, or nil.
+func knownLeaders(ctx context.Context, status cluster.Status, starting ...string) *admin.Snapshot {
 	serving, voters := CountVoters(&status)
 	hasQuorum := voters == 0 || majority.Holds(serving, voters)
-	recorded := func() *admin.Snapshot {
-		return recording.LastKnown(status.Directory, time.Now()).Without(Missing(&status)...)
-	}
 	s := readLeaders(ctx, status, hasQuorum || status.Mode == cluster.KRaft) // a broker needs ZooKeeper to read the configs of a topic
 	switch {
 	case s == nil:
-		s = recorded()
+		s = LastKnown(&status, time.Now())
 	case slices.ContainsFunc(s.Topics, func(t *admin.Topic) bool { return t.Totals().Offline > 0 && t.MinISR == 0 }):
-		s = withRecordedConfigs(s, recorded())
+		s = withRecordedConfigs(s, recording.LastKnown(status.Directory, time.Now()))
 	}
-	return WithKnownPast(&status, s)
+	return WithKnownPast(&status, s, starting...)
 }
 
 // readLeaders returns [observe.Leaders] from the brokers that are not away, or nil.
@@ -107,9 +106,18 @@ func readLeaders(ctx context.Context, status cluster.Status, mayReadConfigs bool
 	return s
 }
 
-// MayNeedOrder reports whether the return of some nodes, or of all, could let a stale replica lead. That takes two brokers that are away,
-// or one and a voter. In KRaft mode, the return of a single broker can let an emptied last leader lead.
+// MayNeedOrder reports whether the return of some nodes, or of all, could lose records. In a local cluster, the disk of any broker may
+// have changed. Elsewhere it takes two brokers that are away, or one and a voter. In KRaft mode, the return of a single broker can also let
+// an emptied last leader lead.
 func MayNeedOrder(status *cluster.Status, nodes []string) bool {
+	isChosenLocalBroker := func(n cluster.NodeStatus) bool {
+		isChosen := slices.Contains(nodes, n.Name) || (len(nodes) == 0 && isAway(n))
+		return isChosen && n.Role == cluster.Broker && status.Attached == nil
+	}
+	if slices.ContainsFunc(status.Nodes, isChosenLocalBroker) {
+		return true
+	}
+
 	brokers, voters, chosen := 0, 0, 0
 	for _, n := range status.Nodes {
 		if !n.Role.Member() || !isAway(n) {
@@ -168,8 +176,20 @@ func OrderStarts(status *cluster.Status, s *admin.Snapshot, nodes []string) Star
 	return Starts{Starts: predict.StartOrder(s, r), before: s}
 }
 
+// Naming returns the order without the erasures of the brokers that the user has named. Such a start is the way to accept an earlier loss.
+func (o Starts) Naming(words []string) Starts {
+	o.Erasures = slices.DeleteFunc(slices.Clone(o.Erasures), func(e admin.Erasure) bool {
+		return slices.ContainsFunc(words, func(word string) bool { return admin.ParseBroker(word) == e.Broker })
+	})
+	return o
+}
+
 // Harm returns sentences about the records that the return loses, and about a way to keep them. It returns "" if it loses none.
 func (o Starts) Harm() string {
+	return strings.TrimSpace(o.harmOfElections() + " " + o.DescribeErasures())
+}
+
+func (o Starts) harmOfElections() string {
 	switch {
 	case len(o.Losses) > 0:
 	case o.Doubt != "":
@@ -194,12 +214,17 @@ func (o Starts) Harm() string {
 }
 
 // StartsError refuses a return that loses records, until the user accepts that.
-type StartsError struct{ Harm string }
+type StartsError struct {
+	Harm string
+	// IsUnplanned reports that some nodes have returned already, and that only their answers have shown the harm.
+	IsUnplanned bool
+}
 
 func (e StartsError) Error() string { return e.Harm }
 
 // CheckStarts returns a [StartsError] if the return of some nodes, or of all, loses records. The nodes may also be ids of faults.
-func CheckStarts(ctx context.Context, supervisor Nodes, nodes ...string) error {
+// words are those that the user has typed for them: see [Starts.Naming].
+func CheckStarts(ctx context.Context, supervisor Nodes, nodes, words []string) error {
 	defer background.Changing(remainsOfFaults)()
 	status, err := supervisor.Status(ctx)
 	if err != nil {
@@ -211,8 +236,8 @@ func CheckStarts(ctx context.Context, supervisor Nodes, nodes ...string) error {
 			return nil // Undo reports the ids
 		}
 	}
-	if harm := PlanStarts(ctx, status, nodes...).Harm(); harm != "" {
-		return StartsError{harm}
+	if harm := PlanStarts(ctx, status, nodes...).Naming(words).Harm(); harm != "" {
+		return StartsError{Harm: harm}
 	}
 	return nil
 }
@@ -240,7 +265,7 @@ func (o Starts) Follow(ctx context.Context, supervisor Statuses, nodes []string,
 		if err == nil && len(later) > 0 && len(o.Turns[i].Revives) > 0 {
 			const text = "%s will follow once %s a leader with all records"
 			report(Step{Text: fmt.Sprintf(text, human.And(later), haveOrHas(o.Turns[i].Revives)), Waits: true})
-			err = o.awaitLeaders(ctx, supervisor, before, o.Turns[i])
+			err = o.awaitNextTurn(ctx, supervisor, before, o.Turns[i], later)
 		}
 		if _, isRefusal := errors.AsType[StartsError](err); err != nil && !isRefusal && len(later) > 0 {
 			err = fmt.Errorf("%w; %s stayed away, so that no unclean election loses records", err, human.And(later))
@@ -248,6 +273,28 @@ func (o Starts) Follow(ctx context.Context, supervisor Statuses, nodes []string,
 		if err != nil {
 			return err
 		}
+	}
+	return nil
+}
+
+// awaitNextTurn waits for the leaders of a turn, and refuses the later nodes if the brokers now show a loss that the plan lacked. A
+// recording may be outdated, and the disks do not show which replica Kafka waits for.
+func (o Starts) awaitNextTurn(ctx context.Context, supervisor Statuses, before cluster.Status, turn predict.Turn, later []string) error {
+	if err := o.awaitLeaders(ctx, supervisor, before, turn); err != nil {
+		return err
+	}
+	status, err := supervisor.Status(ctx)
+	if err != nil {
+		return err
+	}
+
+	now := PlanStarts(ctx, status, later...)
+	isNew := func(loss predict.StartLoss) bool {
+		isSame := func(planned predict.StartLoss) bool { return planned.TopicPartition == loss.TopicPartition }
+		return loss.IsEmptied && !slices.ContainsFunc(o.Losses, isSame)
+	}
+	if slices.ContainsFunc(now.Losses, isNew) {
+		return StartsError{Harm: now.Harm(), IsUnplanned: true}
 	}
 	return nil
 }
@@ -270,17 +317,13 @@ type Statuses interface {
 // noticed the absence. So the wait ends a session timeout after the brokers serve: by then they have registered in any case.
 func (o Starts) awaitLeaders(ctx context.Context, supervisor Statuses, before cluster.Status, turn predict.Turn) error {
 	const every, unknownSession = 50 * time.Millisecond, 20 * time.Second
-	session := cluster.SessionOf(before.Nodes)
-	if session == 0 {
-		session = unknownSession
-	}
-
 	var servingSince time.Time
 	for deadline := time.Now().Add(Patience(before)); ; {
 		status, err := supervisor.Status(ctx)
 		if err != nil {
 			return err
 		}
+		session := cmp.Or(cluster.SessionOf(status.Nodes), unknownSession)
 		absent, hasFailed := firstAbsent(&before, &status, turn.Leaders)
 		switch {
 		case hasFailed:

@@ -2,10 +2,13 @@ package e2e
 
 import (
 	"cmp"
+	"encoding/json"
+	"errors"
 	"fmt"
 	"math/rand/v2"
 	"os"
 	"os/exec"
+	"path/filepath"
 	"regexp"
 	"slices"
 	"strconv"
@@ -22,7 +25,9 @@ import (
 
 // TestAdviceRepairsRandomStates breaks a cluster at random, and then runs the first command that "kdrill status" advises, as it is printed,
 // until the cluster is whole. A client of its own checks that each command helps, and that no acknowledged record is lost unless the advice
-// said so. ADVICE_STATES plays that number of states in each mode. ADVICE_ENGINE=apache runs Apache's nodes.
+// said so. It also compares the losses that kdrill reports with the records that are missing, in both directions.
+//
+// ADVICE_STATES plays that number of states in each mode. ADVICE_ENGINE=apache runs Apache's nodes.
 func TestAdviceRepairsRandomStates(t *testing.T) {
 	if testing.Short() {
 		t.Skip("it waits for many sessions to end")
@@ -40,6 +45,7 @@ func TestAdviceRepairsRandomStates(t *testing.T) {
 				r.breakCluster()
 				r.followAdvice()
 				r.witness.checkRecords()
+				r.checkReportedLosses()
 				r.deleteTopics()
 			}
 		})
@@ -56,6 +62,7 @@ type repairTrial struct {
 
 	down      map[int32]string // the verb of each broker's fault
 	hasQuorum bool
+	began     time.Time
 }
 
 func newRepairTrial(t *testing.T, mode string) *repairTrial {
@@ -66,7 +73,7 @@ func newRepairTrial(t *testing.T, mode string) *repairTrial {
 		r.patience = 5 * time.Minute
 	}
 	voters := map[string]string{"embedded": "3", "apache": "1"}[engine]
-	r.Run("up", "--mode", mode, "--engine", engine, "--coordinators", voters)
+	r.Run("up", "--mode", mode, "--engine", engine, "--coordinators", voters, "--links")
 
 	r.witness = &recordWitness{t: t, patience: r.patience}
 	for _, n := range r.Status().Nodes {
@@ -93,7 +100,7 @@ func (r *repairTrial) createTopics(state int) {
 	}
 
 	r.T.Logf("state %d: %s", state, strings.Join(topics, " "))
-	r.down, r.hasQuorum = map[int32]string{}, true
+	r.down, r.hasQuorum, r.began = map[int32]string{}, true, time.Now()
 	r.witness.begin(topics)
 }
 
@@ -107,21 +114,63 @@ func (r *repairTrial) deleteTopics() {
 
 // breakCluster causes some faults. After each one, the cluster settles, and the witness writes where it can.
 func (r *repairTrial) breakCluster() {
-	for range 2 + r.chance.IntN(4) {
-		n := r.brokers[r.chance.IntN(len(r.brokers))]
-		switch verb := r.down[int32(n.ID)]; {
-		case r.hasQuorum && r.chance.IntN(8) == 0:
-			r.step(append([]string{"kill"}, r.voters[:len(r.voters)/2+1]...)...)
-			r.hasQuorum = false
-		case verb == "":
-			r.harm(n)
-		case r.hasQuorum && (verb == "kill" || verb == "stop"):
-			r.startByName(n)
-		case r.hasQuorum && len(r.down) < len(r.brokers):
-			r.changeMinISR()
-		}
+	for range 2 + r.chance.IntN(5) {
+		r.breakOne(r.brokers[r.chance.IntN(len(r.brokers))])
 		r.settle()
 	}
+
+	// The broker stays a member, and leads without followers. The cluster does not settle in that state, so this fault is the last one.
+	if n := r.brokers[r.chance.IntN(len(r.brokers))]; r.hasQuorum && len(r.down) == 0 {
+		r.step("cut", n.Name, "brokers")
+		r.witness.write(r.running())
+	}
+}
+
+func (r *repairTrial) breakOne(n cluster.NodeStatus) {
+	verb := r.down[int32(n.ID)]
+	hasExited := verb == "kill" || verb == "stop"
+	switch {
+	case r.hasQuorum && r.chance.IntN(8) == 0:
+		r.step(append([]string{"kill"}, r.voters[:len(r.voters)/2+1]...)...)
+		r.hasQuorum = false
+	case verb == "" && r.hasQuorum && len(r.running()) > 1 && r.chance.IntN(4) == 0:
+		r.diverge(n)
+	case verb == "":
+		r.harm(n)
+	case hasExited && r.chance.IntN(2) == 0:
+		r.emptyByHand(n)
+	case r.hasQuorum && hasExited:
+		r.startByName(n)
+	case r.hasQuorum && verb == "pause" && r.chance.IntN(2) == 0:
+		r.returnByName(n, "resume", n.Name)
+	case r.hasQuorum && len(r.down) < len(r.brokers):
+		r.changeMinISR()
+	}
+}
+
+// diverge kills a leader with records that its followers have not copied.
+func (r *repairTrial) diverge(n cluster.NodeStatus) {
+	var followers []string
+	for _, other := range r.brokers {
+		if other.ID != n.ID && r.down[int32(other.ID)] == "" {
+			followers = append(followers, other.Name)
+		}
+	}
+
+	r.step(append([]string{"pause", "--replication"}, followers...)...)
+	r.witness.writeUnconfirmed(r.running(), int32(n.ID))
+	r.step("kill", n.Name)
+	r.down[int32(n.ID)] = "kill"
+	r.step(append([]string{"resume"}, followers...)...)
+}
+
+// emptyByHand replaces the disk of a broker, as an operator would. kdrill is not told.
+func (r *repairTrial) emptyByHand(n cluster.NodeStatus) {
+	r.T.Log("  the disk of " + n.Name + " is emptied by hand")
+	if err := os.RemoveAll(filepath.Join(filepath.Dir(n.Log), "data")); err != nil {
+		r.T.Fatal(err)
+	}
+	r.witness.noteEmptyDisk(int32(n.ID), true)
 }
 
 func (r *repairTrial) step(args ...string) {
@@ -130,9 +179,9 @@ func (r *repairTrial) step(args ...string) {
 }
 
 func (r *repairTrial) harm(n cluster.NodeStatus) {
-	verbs := []string{"kill", "kill", "pause", "stop", "fill"}
+	verbs := []string{"kill", "kill", "pause", "cut", "stop", "fill"}
 	if !r.hasQuorum || len(r.down) > 0 { // a controlled shutdown needs a controller, and a full disk a write
-		verbs = verbs[:map[bool]int{false: 3, true: 4}[r.hasQuorum]]
+		verbs = verbs[:map[bool]int{false: 3, true: 5}[r.hasQuorum]]
 	}
 	verb := verbs[r.chance.IntN(len(verbs))]
 	if verb == "fill" && !r.witness.hasReplicaOn(int32(n.ID)) {
@@ -146,7 +195,7 @@ func (r *repairTrial) harm(n cluster.NodeStatus) {
 			r.witness.write(r.running())
 		}
 		now, _ := new(r.Status()).Node(n.Name)
-		return now.State != cluster.Serving
+		return now.State != cluster.Serving || now.Hurt
 	})
 }
 
@@ -160,22 +209,32 @@ func (r *repairTrial) startByName(n cluster.NodeStatus) {
 		announcesLoss = !regexp.MustCompile(`loses records +none`).MatchString(preview)
 	}
 
+	if r.returnByName(n, args...) && slices.Contains(args, "--empty-disk") {
+		r.witness.noteEmptyDisk(int32(n.ID), false)
+		// The loss of other replicas' records needs --yes.
+		r.witness.excuse(func(p *witnessed) bool { return announcesLoss && slices.Equal(p.replicas, []int32{int32(n.ID)}) })
+	}
+}
+
+// returnByName reports whether kdrill has brought a broker back. Sometimes the preferred leaders are elected right afterwards, so that the
+// broker may join the ISR and lead between two readings.
+func (r *repairTrial) returnByName(n cluster.NodeStatus, args ...string) bool {
 	r.T.Log("  kdrill " + strings.Join(args, " "))
 	_, errText, err := r.Try(args...)
 	switch {
-	case err == nil:
-		delete(r.down, int32(n.ID))
-		r.witness.forbidsLoss = true
-		if slices.Contains(args, "--empty-disk") {
-			r.witness.noteEmptyDisk(int32(n.ID))
-		}
-		// The loss of other replicas' records needs --yes.
-		r.witness.excuse(func(p *witnessed) bool { return announcesLoss && slices.Equal(p.replicas, []int32{int32(n.ID)}) })
-	case strings.Contains(errText, "can lose data"):
+	case err != nil && strings.Contains(errText, "can lose data"):
 		r.T.Log("    refused")
-	default:
+		return false
+	case err != nil:
 		r.T.Fatalf("%v: %s", err, errText)
 	}
+
+	delete(r.down, int32(n.ID))
+	r.witness.forbidsLoss = true
+	for range 5 * r.chance.IntN(2) {
+		_, _, _ = r.Try("elect") // it fails for the partitions whose preferred replica is not in sync yet
+	}
+	return true
 }
 
 // changeMinISR insists on a change that strands offline partitions in KRaft mode.
@@ -205,6 +264,9 @@ func (r *repairTrial) settle() {
 // advisedCommand matches a command at the end of a line of advice, or on a line of its own. A sentence about kdrill ends with a full stop.
 var advisedCommand = regexp.MustCompile(`(?m)(?:: |^ +)(kdrill [a-z].*[^.\n])$`)
 
+// damage also counts the links that are cut, because idle partitions do not show them.
+func (r *repairTrial) damage() int { return r.witness.damage(r.running()) + len(r.Status().Links) }
+
 func (r *repairTrial) followAdvice() {
 	const maxSteps = 12
 	for range maxSteps {
@@ -212,7 +274,7 @@ func (r *repairTrial) followAdvice() {
 		var before int
 		stage.Eventually(r.T, r.patience, "status advises a command, or the cluster is whole", func() bool {
 			out, errText, _ := r.Try("status")
-			before = r.witness.damage(r.running()) // afterwards, so that advice for a cluster that has just become whole does not count
+			before = r.damage() // afterwards, so that advice for a cluster that has just become whole does not count
 			said, _, _ = strings.Cut(out+errText, "not checked:")
 			if found := advisedCommand.FindStringSubmatch(said); found != nil {
 				command = found[1]
@@ -227,7 +289,7 @@ func (r *repairTrial) followAdvice() {
 		if strings.HasPrefix(command, "kdrill topic alter") { // it prepares the next step
 			continue
 		}
-		stage.Eventually(r.T, r.patience, command+" helps", func() bool { return r.witness.damage(r.running()) < before })
+		stage.Eventually(r.T, r.patience, command+" helps", func() bool { return r.damage() < before })
 	}
 	r.T.Fatalf("the cluster is not whole after %d commands", maxSteps)
 }
@@ -238,7 +300,8 @@ func (r *repairTrial) follow(command, said string) {
 		if !strings.Contains(said, "would be lost") {
 			r.T.Fatalf("the advice accepts a loss that it does not name:\n%s", said)
 		}
-		r.witness.excuse(func(p *witnessed) bool { return strings.HasSuffix(p.Topic, "unclean-true") })
+		isElected := strings.Contains(said, "would win an unclean election") // otherwise the records were dropped before
+		r.witness.excuse(func(p *witnessed) bool { return isElected && strings.HasSuffix(p.Topic, "unclean-true") })
 	}
 
 	shell := exec.Command("sh", "-c", command)
@@ -247,8 +310,81 @@ func (r *repairTrial) follow(command, said string) {
 		r.T.Fatalf("%s: %v\n%s\nafter this advice:\n%s", command, err, out, said)
 	}
 	for _, n := range r.Status().Nodes {
-		if n.State == cluster.Serving && n.Name == admin.NodeName(int32(n.ID)) {
+		switch {
+		case n.Role != cluster.Broker:
+		case n.State == cluster.Serving && !n.Hurt:
 			delete(r.down, int32(n.ID))
+		case n.State == cluster.Stopped:
+			r.down[int32(n.ID)] = "stop"
 		}
 	}
+}
+
+// reportedLosses is what kdrill says about the records of one state.
+type reportedLosses struct {
+	certain   map[string]bool // the partitions with an event about committed records that are gone
+	truncated map[string]bool // those with any truncation
+	headline  string          // of a fault that has lost records, or ""
+	findings  string          // the evidence of status about losses
+}
+
+var lostRecords = regexp.MustCompile(`records? lost`)
+
+func (r *repairTrial) readLosses() reportedLosses {
+	reported := reportedLosses{certain: map[string]bool{}, truncated: map[string]bool{}}
+	for _, e := range r.Events(r.began) {
+		reported.certain[e.Subject] = reported.certain[e.Subject] || e.Kind == admin.KindLost || admin.Event(e).HasCutCommitted()
+		reported.truncated[e.Subject] = reported.truncated[e.Subject] || e.Kind == admin.KindTruncated
+	}
+
+	var faults []struct {
+		At           time.Time
+		What, Answer string
+	}
+	var status struct{ Findings []admin.Finding }
+	out, _, _ := r.Try("status", "-o", "json") // a finding makes it fail
+	if err := errors.Join(json.Unmarshal([]byte(r.Run("faults", "-o", "json")), &faults), json.Unmarshal([]byte(out), &status)); err != nil {
+		r.T.Fatal(err)
+	}
+	for _, f := range faults {
+		if f.At.After(r.began) && lostRecords.MatchString(f.Answer) {
+			reported.headline = f.What + ": " + f.Answer
+		}
+	}
+	for _, f := range status.Findings {
+		if f.Kind == admin.Truncated {
+			reported.findings += strings.Join(f.Evidence, "\n") + "\n"
+		}
+	}
+	return reported
+}
+
+func (l reportedLosses) names(partition string) bool {
+	return l.certain[partition] || (l.truncated[partition] && l.headline != "") || strings.Contains(l.findings, partition+":")
+}
+
+// checkReportedLosses checks that what is missing was called lost, and that what kdrill calls lost is missing.
+func (r *repairTrial) checkReportedLosses() {
+	var reported reportedLosses
+	for at, p := range r.witness.partitions {
+		if gone := p.missing(dropped); len(gone) > 0 {
+			stage.Eventually(r.T, r.patience, fmt.Sprintf("kdrill reports that %s has lost %v", at, gone), func() bool {
+				reported = r.readLosses()
+				return reported.names(at.String())
+			})
+		}
+	}
+
+	reported = r.readLosses()
+	missing := 0
+	for at, p := range r.witness.partitions {
+		gone := p.missing(mustRemain, dropped, excused)
+		if missing += len(gone); len(gone) == 0 && reported.certain[at.String()] {
+			r.T.Errorf("an event reports lost records of %s, but all acknowledged ones are there", at)
+		}
+	}
+	if missing == 0 && reported.headline != "" {
+		r.T.Errorf("all acknowledged records are there, but kdrill says: %s", reported.headline)
+	}
+	r.T.Logf("  %d acknowledged records are missing", missing)
 }

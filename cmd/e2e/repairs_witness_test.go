@@ -35,10 +35,27 @@ type recordWitness struct {
 type witnessed struct {
 	admin.TopicPartition
 	replicas []int32
-	holders  []int32 // the brokers with all records
-	records  []string
-	isLed    bool
+	leader   int32
+	isr      []int32
+	records  []*ackedRecord
 }
+
+// ackedRecord is a record that was written with acks=all.
+type ackedRecord struct {
+	value   string
+	holders []int32
+	fate    fate
+	isFound bool // after the repair
+}
+
+// fate is what the witness expects of a record.
+type fate int
+
+const (
+	mustRemain fate = iota
+	dropped         // by an election during a fault, so kdrill has to report its loss
+	excused         // kdrill has announced its loss, or the test has deleted its last copy
+)
 
 func (w *recordWitness) connect(addresses []string, more ...kgo.Opt) *kgo.Client {
 	client, err := kgo.NewClient(append(more, kgo.SeedBrokers(addresses...), kgo.MetadataMinAge(50*time.Millisecond))...)
@@ -94,14 +111,39 @@ func (w *recordWitness) noteLeader(now kadm.PartitionDetail) {
 		w.partitions[at] = &witnessed{TopicPartition: at, replicas: now.Replicas}
 	}
 	p := w.partitions[at]
-	if p.isLed = now.Leader >= 0; !p.isLed {
+	if p.leader, p.isr = now.Leader, now.ISR; p.leader < 0 {
 		return
 	}
 
-	if !w.forbidsLoss && !slices.Contains(p.holders, now.Leader) {
-		p.records, p.holders = nil, nil // a fault has lost them, and no advice can help
+	for _, r := range p.records {
+		switch {
+		case slices.Contains(r.holders, now.Leader):
+			r.holders = append(admin.Without(r.holders, now.ISR), now.ISR...)
+		case r.fate == mustRemain && !w.forbidsLoss: // no advice can help
+			r.fate = dropped
+		}
 	}
-	p.holders = append(admin.Without(p.holders, now.ISR), now.ISR...)
+}
+
+// writeUnconfirmed gives a leader records with acks=1 that its paused followers in the ISR lack. They make its logs the longest ones.
+func (w *recordWitness) writeUnconfirmed(running []string, leader int32) {
+	client := w.connect(running, kgo.RecordPartitioner(kgo.ManualPartitioner()), kgo.DisableIdempotentWrite(),
+		kgo.RequiredAcks(kgo.LeaderAck()))
+	defer client.Close()
+	ctx, cancel := context.WithTimeout(w.t.Context(), w.patience)
+	defer cancel()
+
+	for range 2 { // a fetch that was waiting may still get the first records
+		var records []*kgo.Record
+		for _, p := range w.partitions {
+			for i := 0; p.leader == leader && len(p.isr) > 1 && i < 10; i++ {
+				records = append(records, &kgo.Record{Topic: p.Topic, Partition: p.Partition, Value: []byte("unconfirmed")})
+			}
+		}
+		if err := client.ProduceSync(ctx, records...).FirstErr(); err != nil {
+			w.t.Fatalf("a write with acks=1: %v", err)
+		}
+	}
 }
 
 // write sends a record to each partition with a leader.
@@ -116,7 +158,7 @@ func (w *recordWitness) write(running []string) {
 	var waiting sync.WaitGroup
 	var acknowledged sync.Map
 	for _, p := range w.partitions {
-		if w.written++; p.isLed {
+		if w.written++; p.leader >= 0 {
 			waiting.Add(1)
 			record := &kgo.Record{Topic: p.Topic, Partition: p.Partition, Value: []byte(strconv.Itoa(w.written))}
 			client.Produce(ctx, record, func(r *kgo.Record, err error) {
@@ -132,10 +174,10 @@ func (w *recordWitness) write(running []string) {
 	m, _ := w.metadata(running)
 	for key, value := range acknowledged.Range {
 		p := key.(*witnessed)
-		p.records = append(p.records, value.(string))
 		if now := m.Topics[p.Topic].Partitions[p.Partition]; len(now.ISR) > 0 {
-			p.holders = now.ISR
+			p.isr = now.ISR
 		}
+		p.records = append(p.records, &ackedRecord{value: value.(string), holders: p.isr})
 	}
 }
 
@@ -144,19 +186,37 @@ func (w *recordWitness) hasReplicaOn(broker int32) bool {
 	return slices.ContainsFunc(slices.Collect(maps.Values(w.partitions)), isOnBroker)
 }
 
-func (w *recordWitness) noteEmptyDisk(broker int32) {
+// noteEmptyDisk removes a broker from the holders. If the test itself has emptied the disk, the records without another copy are excused.
+func (w *recordWitness) noteEmptyDisk(broker int32, isByHand bool) {
 	for _, p := range w.partitions {
-		p.holders = admin.Without(p.holders, []int32{broker})
+		for _, r := range p.records {
+			r.holders = admin.Without(r.holders, []int32{broker})
+			if isByHand && len(r.holders) == 0 {
+				r.fate = excused
+			}
+		}
 	}
 }
 
-// excuse forgets the records whose loss kdrill has announced.
+// excuse gives up the records whose loss kdrill has announced.
 func (w *recordWitness) excuse(matches func(*witnessed) bool) {
 	for _, p := range w.partitions {
-		if matches(p) {
-			p.records = nil
+		for _, r := range p.records {
+			if r.fate == mustRemain && matches(p) {
+				r.fate = excused
+			}
 		}
 	}
+}
+
+// missing returns the records with one of some fates that the partition lacks after the repair.
+func (p *witnessed) missing(fates ...fate) (values []string) {
+	for _, r := range p.records {
+		if !r.isFound && slices.Contains(fates, r.fate) {
+			values = append(values, fmt.Sprintf("%s (on the brokers %v)", r.value, r.holders))
+		}
+	}
+	return values
 }
 
 // damage returns a figure that each repair lowers, and that is 0 for a whole cluster. A quorum weighs most, because its return can show
@@ -207,16 +267,17 @@ func (w *recordWitness) checkRecords() {
 		}
 		fetches.EachRecord(func(r *kgo.Record) {
 			at := admin.TopicPartition{Topic: r.Topic, Partition: r.Partition}
-			p := w.partitions[at]
-			p.records = slices.DeleteFunc(p.records, func(value string) bool { return value == string(r.Value) })
+			for _, known := range w.partitions[at].records {
+				known.isFound = known.isFound || known.value == string(r.Value)
+			}
 			if string(r.Value) == last {
 				delete(open, at)
 			}
 		})
 	}
 	for _, p := range w.partitions {
-		if len(p.records) > 0 {
-			w.t.Errorf("%s has lost the acknowledged records %v, which were on the brokers %v", p.TopicPartition, p.records, p.holders)
+		if lost := p.missing(mustRemain); len(lost) > 0 {
+			w.t.Errorf("%s has lost the acknowledged records %v", p.TopicPartition, lost)
 		}
 	}
 }

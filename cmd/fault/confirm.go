@@ -74,7 +74,7 @@ func withLossOfStarts(ctx context.Context, q fault.Question, status cluster.Stat
 	if !fault.Returns(o.Verb) {
 		return q
 	}
-	harm := fault.PlanStarts(ctx, status, o.Nodes...).Harm()
+	harm := fault.PlanStarts(ctx, status, o.Nodes...).Naming(o.Words).Harm()
 	if harm == "" && o.EmptyDisk {
 		harm = fault.HarmOfEmptyDisk(ctx, status, o.Nodes)
 	}

@@ -25,8 +25,9 @@ func NewHeal(a *cli.App) *cobra.Command {
 		Long: "Heal all faults, or the faults of the named nodes: resume paused nodes, start stopped ones " +
 			"and repair their links. The command\n" +
 			"returns when these nodes are ready again. An id from \"kdrill faults\", such as f3, heals only that fault.\n\n" +
-			"If a topic allows unclean elections, heal first starts the brokers that have all of the topic's records. If records would " +
-			"still be lost, heal asks for confirmation, or needs --yes in a script.\n\n" +
+			"If a topic allows unclean elections, or a disk has lost records, heal first starts the brokers that have all records. If " +
+			"records would still be lost, heal asks for confirmation, or needs --yes in a script. It also asks before it starts a broker " +
+			"with the last copy of records that an unclean election has dropped, unless you name that broker.\n\n" +
 			"If \"kdrill restart\" stopped because a node failed with a new engine or setting, heal restores the old engine or setting " +
 			"on all changed nodes.\n\n" +
 			roleHelp,
@@ -69,7 +70,7 @@ func heal(ctx context.Context, a *cli.App, words []string, f cli.ChangeFlags) er
 
 	return cli.Proposal[[]string]{
 		Operation: nodes, IsRoutine: true,
-		Preview: func(nodes []string) (operate.Plan, error) { return planHeal(ctx, a, client, nodes) },
+		Preview: func(nodes []string) (operate.Plan, error) { return planHeal(ctx, a, client, nodes, words) },
 		Ask:     func(plan operate.Plan) (bool, error) { return true, confirmLoss(ctx, a, plan) },
 		Allowed: func() error { return nil }, // the undo of a fault is always allowed
 		Do: func(nodes []string) error {
@@ -82,15 +83,15 @@ func heal(ctx context.Context, a *cli.App, words []string, f cli.ChangeFlags) er
 	}.Run(a, f)
 }
 
-// planHeal returns a plan whose only harm is the loss of records by an unclean election.
-func planHeal(ctx context.Context, a *cli.App, client *control.Client, nodes []string) (operate.Plan, error) {
+// planHeal returns a plan whose only harm is the loss of records by the return of a broker.
+func planHeal(ctx context.Context, a *cli.App, client *control.Client, nodes, words []string) (operate.Plan, error) {
 	change := operate.Change{What: "any fault", Before: "open", After: "healed"}
 	if fault.AreIDs(nodes) {
 		change.What = human.And(nodes)
 	} else if len(nodes) > 0 {
 		change.What += " of " + human.And(nodes)
 	}
-	err := fault.CheckStarts(ctx, client, nodes...)
+	err := fault.CheckStarts(ctx, client, nodes, words)
 	if loss, isLoss := errors.AsType[fault.StartsError](err); isLoss {
 		return operate.PlanOf(change, nil, operate.Consequence{Text: a.Advice(loss.Harm), Harm: operate.LosesData}), nil
 	}

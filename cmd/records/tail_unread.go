@@ -33,6 +33,15 @@ func startAtCommits(ctx context.Context, a *cli.App, client *kclient.Client, gro
 		a.PrintWarning(group + " is a share group: it may have acknowledged some of the records after its start offsets")
 	}
 
+	isSelected := func(at admin.TopicPartition) bool {
+		isNamed := spec.AllTopics || at.Topic == spec.Topic || slices.Contains(spec.Topics, at.Topic)
+		return isNamed && (spec.Partitions == nil || slices.Contains(spec.Partitions, at.Partition))
+	}
+	diverged, err := findDivergedCommits(ctx, a, client, s, g, isSelected)
+	if err != nil {
+		return err
+	}
+
 	commits := map[string]records.Place{}
 	var uncommitted []string
 	for _, p := range s.WithAllPartitions(g).Partitions {
@@ -44,8 +53,10 @@ func startAtCommits(ctx context.Context, a *cli.App, client *kclient.Client, gro
 			commits[p.Topic] = records.Place{}
 		}
 		commits[p.Topic][p.Partition] = p.Committed
-		switch {
-		case spec.Partitions != nil && !slices.Contains(spec.Partitions, p.Partition):
+		switch from, hasDiverged := diverged[p.At()]; {
+		case !isSelected(p.At()):
+		case hasDiverged:
+			commits[p.Topic][p.Partition] = from
 		case p.Committed < 0 && p.Lag != 0:
 			uncommitted = append(uncommitted, p.At().String())
 		case p.IsBeyondEnd():

@@ -1,6 +1,7 @@
 package status
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -11,7 +12,6 @@ import (
 	"kdrill/admin/findings/rules"
 	"kdrill/cluster"
 	"kdrill/cluster/fault"
-	"kdrill/cluster/recording"
 	"kdrill/cmd/cli"
 	"kdrill/internal/human"
 )
@@ -66,11 +66,7 @@ func withRepair(ctx context.Context, a *cli.App, problem error) error {
 		return problem
 	}
 
-	s := recording.LastKnown(nodes.Directory, time.Now())
-	if s == nil {
-		s = &admin.Snapshot{}
-	}
-	s = fault.WithKnownPast(&nodes, s.Without(fault.Missing(&nodes)...))
+	s := fault.WithKnownPast(&nodes, cmp.Or(fault.LastKnown(&nodes, time.Now()), &admin.Snapshot{}))
 	s.Problem = "no broker of cluster " + nodes.Name + " serves"
 	if caused := describeCaused(&nodes); caused != "" {
 		s.Problem += " (" + caused + ")"
@@ -80,7 +76,7 @@ func withRepair(ctx context.Context, a *cli.App, problem error) error {
 
 // WithKnownPast is [fault.WithKnownPast] for a reading of any cluster. It judges the reading again if it has findings.
 func WithKnownPast(ctx context.Context, a *cli.App, s *admin.Snapshot) *admin.Snapshot {
-	if s == nil || !s.HasMissingNodes() || s.Counted().Offline == 0 {
+	if s == nil || !s.HasMissingNodes() || (s.Counted().Offline == 0 && a.Foreign()) {
 		return s
 	}
 	supervisor, err := a.ResumedSupervisor(ctx)

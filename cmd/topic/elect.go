@@ -28,7 +28,8 @@ func NewElect(a *cli.App) *cobra.Command {
 replicas. No data is copied.
 
 --unclean gives offline partitions a leader that is not in sync. The records that the new leader lacks are lost, even if they were
-acknowledged. kdrill chooses the running replica with the most records, and puts it first in the list of replicas, so that Kafka elects it.
+acknowledged. kdrill chooses the running replica with the newest records: the leader epoch of the last record decides, and then the length
+of the log. If the epochs cannot be read, Kafka elects the first running replica.
 
 In a terminal, --away-from and --unclean first show the changes, and ask for confirmation. In a script, --unclean requires that you name
 the partitions, such as orders/3, or add --yes to elect leaders for all offline partitions.`,

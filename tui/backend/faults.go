@@ -17,7 +17,11 @@ func (b *Backend) order(o cluster.Order) (string, error) {
 		return "", ErrNotStarted
 	}
 	if fault.Returns(o.Verb) && !o.AcceptsLoss {
-		if err := fault.CheckStarts(b.ctx, b.with.Nodes, o.Nodes...); err != nil {
+		words := o.Words
+		if len(words) == 0 {
+			words = o.Nodes
+		}
+		if err := fault.CheckStarts(b.ctx, b.with.Nodes, o.Nodes, words); err != nil {
 			return "", err
 		}
 	}
@@ -53,7 +57,7 @@ func (b *Backend) heal(h contract.Heal) (string, error) {
 		return "", ErrNotStarted
 	}
 	if !h.AcceptsLoss {
-		if err := fault.CheckStarts(b.ctx, b.with.Nodes, h.Nodes...); err != nil {
+		if err := fault.CheckStarts(b.ctx, b.with.Nodes, h.Nodes, nil); err != nil { // the key U chooses its nodes itself
 			return "", err
 		}
 	}

@@ -23,6 +23,16 @@ func electAwayIfPossible(s *admin.Snapshot, broker int32) admin.Remedy {
 	return ""
 }
 
+// leadsAlone reports whether a broker leads a partition that has lost all its followers.
+func leadsAlone(s *admin.Snapshot, broker int32) bool {
+	for _, p := range s.Replicas(broker) {
+		if p.Leader == broker && len(p.ISR) == 1 && len(p.Replicas) > 1 && !p.Opaque() {
+			return true
+		}
+	}
+	return false
+}
+
 // partitionsOf returns the partitions whose writes wait for a broker.
 func partitionsOf(s *admin.Snapshot, broker int32) Reach {
 	var c Reach

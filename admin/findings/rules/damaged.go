@@ -5,6 +5,7 @@ import (
 
 	"kdrill/admin"
 	"kdrill/internal/human"
+	"kdrill/internal/shell"
 )
 
 var damaged = Rule{
@@ -33,8 +34,7 @@ func findDamaged(out *Report, s *admin.Snapshot, b *admin.Broker) {
 		Kind: admin.Damaged, Subject: admin.NodeName(b.ID), Urgent: len(harm.Partitions) > 0,
 		Summary:  "its log directory " + some(b.FailedDirs) + " has failed",
 		Evidence: []string{"The broker runs. The cluster lists " + human.Plural(lost, "offline replica") + " on it."},
-		Advice: adviseRestart(s,
-			"Repair the disk or free its space, and then restart the broker. Keep its files while a partition is offline."),
+		Advice:   adviseRestart(s, adviseRepair(s, b.ID)),
 	}
 	if len(b.FailedDirs) == 0 {
 		if lost == 0 {
@@ -44,4 +44,38 @@ func findDamaged(out *Report, s *admin.Snapshot, b *admin.Broker) {
 	}
 	harm.describe(s, &f)
 	out.add(f).Reach = harm.Reach
+}
+
+// adviseRepair also covers a disk that is beyond repair. An empty one is harmless only while other brokers lead its partitions: Kafka
+// would elect the broker again for those that it led last, and their other replicas would delete their records.
+func adviseRepair(s *admin.Snapshot, broker int32) string {
+	const repair = "Repair the disk or free its space, and then restart the broker. "
+	var electable []string
+	hasAbsentCopy, hasOnlyCopy := false, false
+	for at, p := range s.Replicas(broker) {
+		if !p.Offline() || !slices.Contains(p.OfflineReplicas, broker) {
+			continue
+		}
+		t, _ := s.Topic(at.Topic)
+		switch others := len(p.Replicas) - 1; {
+		case others == 0:
+			hasOnlyCopy = true
+		case len(s.SuccessionOf(t, p).Electable()) < others:
+			hasAbsentCopy = true
+		default:
+			electable = append(electable, at.String())
+		}
+	}
+
+	const keep = "Keep its files while a partition is offline. If the disk cannot be repaired, "
+	switch {
+	case hasAbsentCopy:
+		return repair + keep + "first start the other replicas of the offline partitions, so that one of them can be elected."
+	case len(electable) > 0:
+		return repair + keep + "elect other leaders before you replace it. They lose the records that only this disk has: " +
+			shell.Command("kdrill elect", electable...).Add("--unclean").String()
+	case hasOnlyCopy:
+		return repair + keep + "replace it with an empty one. The partitions without another replica then lose all records."
+	}
+	return repair + "If the disk cannot be repaired, replace it with an empty one. The broker then copies its replicas again."
 }

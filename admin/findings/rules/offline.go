@@ -53,23 +53,23 @@ func adviseLeaders(s *admin.Snapshot, t *admin.Topic, leaderless []*admin.Partit
 			f.Advice = describeAwaited(s, t, p)
 		case !u.IsStranded:
 		case slices.ContainsFunc(p.Replicas, func(id int32) bool { return !s.Serves(id) }):
-			const text = "Start all replicas of %s before an unclean election: any may have the most records."
+			const text = "Start all replicas of %s before an unclean election: any may have the newest records."
 			f.Evidence = append(f.Evidence, fmt.Sprintf(text, at))
 		default:
-			f.Evidence = append(f.Evidence, describeLongest(at, u))
+			f.Evidence = append(f.Evidence, describeNewest(at, p, u))
 			f.Remedy, f.Partitions = admin.RemedyElectUnclean, append(f.Partitions, at)
 			f.Advice = "Only an unclean election gives it a leader, as after a change of min.insync.replicas during an outage. " +
-				"kdrill elects the replica with the most records. Records that this replica lacks are lost."
+				"kdrill elects the replica with the newest records. Records that this replica lacks are lost."
 		}
 	}
 }
 
-func describeLongest(at admin.TopicPartition, u admin.Succession) string {
-	if !u.KnowsAllEnds() {
-		return "It is unknown which replica of " + at.String() + " has the most records."
+func describeNewest(at admin.TopicPartition, p *admin.Partition, u admin.Succession) string {
+	best := u.Newest()
+	if !u.IsNewestOf(best, p.Replicas) {
+		return "It is unknown which replica of " + at.String() + " has the newest records."
 	}
-	best := u.Longest()
-	return fmt.Sprintf("%s has the most records of %s, up to offset %s.", admin.NodeName(best), at, human.Count(u.EndOf(best)))
+	return fmt.Sprintf("%s has the newest records of %s, up to offset %s.", admin.NodeName(best), at, human.Count(u.EndOf(best)))
 }
 
 type conditionCounts map[admin.Condition]int

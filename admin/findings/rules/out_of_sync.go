@@ -143,9 +143,12 @@ func describeRefusals(s *admin.Snapshot, f *admin.Finding, short *shortage) {
 func addIsolated(out *Report, s *admin.Snapshot, blamed suspect) {
 	short := shortageOf(s, blamed)
 	f := admin.Finding{
-		Kind: admin.Isolated, Subject: admin.NodeName(blamed.broker), Remedy: electAwayIfPossible(s, blamed.broker),
+		Kind: admin.Isolated, Subject: admin.NodeName(blamed.broker),
 		Summary: "it is cut off from " + brokerNames(blamed.peers()),
 		Advice:  "Check the network and the listeners between the brokers. Stopping it now may take partitions offline.",
+	}
+	if !leadsAlone(s, blamed.broker) { // otherwise an election moves only the partitions that still work
+		f.Remedy = electAwayIfPossible(s, blamed.broker)
 	}
 	if len(blamed.leaders) == 0 { // nothing shows a cut in the other direction
 		f.Summary = brokerNames(blamed.followers) + " do not fetch from it"

@@ -76,3 +76,37 @@ func TestAFollowerThatLeadsNothingMayBeStartingOrStopping(t *testing.T) {
 		expectWords(t, name, wordsOf(&out), test.want)
 	}
 }
+
+func TestNoElectionIsAdvisedForALeaderWithoutFollowers(t *testing.T) {
+	s := withLonelyLeader(1, 10)
+	idle := admin.Partition{ID: 4, Leader: 2, Replicas: []int32{1, 2, 3}, ISR: []int32{1, 2, 3}}
+	s.Topics[0].Partitions = append(s.Topics[0].Partitions, idle)
+
+	var out Report
+	findOutOfSync(&out, s)
+	if len(out.Signals) != 1 || out.Signals[0].Kind != admin.Isolated || out.Signals[0].Remedy != "" {
+		t.Errorf("got %+v, want an isolated broker without a remedy", out.Signals)
+	}
+}
+
+func TestADiskThatCannotBeRepairedHasAStep(t *testing.T) {
+	for want, c := range map[string]struct {
+		leader   int32
+		replicas []int32
+	}{
+		"replace it with an empty one. The broker then copies":     {1, []int32{2, 1}},
+		"only this disk has: kdrill elect pay/0 --unclean":         {-1, []int32{2, 1}},
+		"first start the other replicas":                           {-1, []int32{2, 1, 4}},
+		"partitions without another replica then lose all records": {-1, []int32{2}},
+	} {
+		s := withLonelyLeader(0, 0)
+		s.Topics[0].Partitions = []admin.Partition{{Leader: c.leader, Replicas: c.replicas, ISR: []int32{2}, OfflineReplicas: []int32{2}}}
+		s.Brokers[1].FailedDirs = []string{"/disk-b"}
+
+		var out Report
+		findDamaged(&out, s, &s.Brokers[1])
+		if len(out.Signals) != 1 || !strings.Contains(out.Signals[0].Advice, want) {
+			t.Errorf("got %+v, want the advice %q", out.Signals, want)
+		}
+	}
+}

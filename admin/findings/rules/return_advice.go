@@ -14,6 +14,16 @@ import (
 // keeps all records.
 func AdviseHeal(s *admin.Snapshot) string {
 	order := predict.StartOrder(s, predict.Return{Brokers: absentBrokers(s), RestoresQuorum: true})
+	if len(order.Erasures) == 0 {
+		return adviseOrder(s, order)
+	}
+	if len(order.Losses) > 0 {
+		return order.DescribeErasures() + " " + adviseOrder(s, order)
+	}
+	return order.DescribeErasures() + " To accept their loss: " + shell.Command("kdrill heal").Add("--yes").String()
+}
+
+func adviseOrder(s *admin.Snapshot, order predict.Starts) string {
 	heal := shell.Command("kdrill heal")
 	first, isOrdered := order.Awaited()
 	switch {
@@ -69,7 +79,8 @@ func adviseReturn(s *admin.Snapshot, b *admin.Broker) string {
 	}
 
 	switch {
-	case s.Counted().Offline > 0 && (len(absentBrokers(s)) > 1 || len(startAlone(s, b.ID).Losses) > 0):
+	case s.Counted().Offline > 0 && (len(absentBrokers(s)) > 1 || len(startAlone(s, b.ID).Losses) > 0),
+		len(s.Erasures([]int32{b.ID})) > 0:
 		return AdviseHeal(s)
 	case b.IsHalted():
 		return "End the pause: " + shell.Command("kdrill resume", name).String()
@@ -78,7 +89,8 @@ func adviseReturn(s *admin.Snapshot, b *admin.Broker) string {
 	case s.EndingOf(b.ID) == admin.RanOutOfSpace:
 		return "Make space, and start it: " + shell.Command("kdrill heal", name).String()
 	case s.EndingOf(b.ID) == admin.Crashed:
-		return "Its log has the reason. Then start it: " + shell.Command("kdrill heal", name).String()
+		return "Its log has the reason. If its disk cannot be repaired, empty its log directories. Then start it: " +
+			shell.Command("kdrill heal", name).String()
 	}
 	return "Start it: " + shell.Command("kdrill heal", name).String()
 }
@@ -101,14 +113,24 @@ func adviseStartByHand(s *admin.Snapshot, broker int32) string {
 	all := predict.StartOrder(s, predict.Return{Brokers: absentBrokers(s)})
 	switch {
 	case alone.Losses[0].IsEmptied:
-		stop, first, elect := alone.RescueSteps()
-		const text = "Do not start it yet: %s Stop %s, start %s, and then run: %s"
-		return fmt.Sprintf(text, alone.DescribeLosses(), stop, human.And(first), elect)
+		return "Do not start it yet: " + alone.DescribeLosses() + " " + describeRescue(alone)
 	case len(all.Losses) > 0:
 		const text = "Do not start it yet. In any order of starts, %s First forbid that: %s"
 		return fmt.Sprintf(text, all.DescribeLosses(), all.ForbidUnclean())
 	}
 	return "Start " + admin.NodeName(alone.Losses[0].Complete) + " first, and this broker afterwards. Otherwise " + alone.DescribeLosses()
+}
+
+// describeRescue returns [predict.Starts.RescueSteps] for brokers that the user has to stop and start.
+func describeRescue(order predict.Starts) (text string) {
+	stop, start, elect := order.RescueSteps()
+	if stop != "" {
+		text += "Stop " + stop + ". "
+	}
+	if len(start) > 0 {
+		text += "Start " + human.And(start) + ". "
+	}
+	return text + "Then run: " + elect.String()
 }
 
 // describeNeeds returns sentences about the offline partitions of a broker, after a space, or "". Kafka trusts a broker even if it returns

@@ -224,12 +224,16 @@ func (h *Brokers) NoteLate(links []ReplicaLink, now time.Time) {
 	}
 }
 
-func (h *Brokers) NoteReplicaEnds(broker int32, offsets map[admin.TopicPartition]int64, at time.Time) {
+// NoteReplicaEnds replaces the ends of a broker's replicas. epochs has those of their last records that are known.
+func (h *Brokers) NoteReplicaEnds(
+	broker int32, offsets map[admin.TopicPartition]int64, epochs map[admin.TopicPartition]int32, at time.Time,
+) {
 	all := admin.ReplicaEnds{} // snapshots share the old map
 	maps.Copy(all, h.ReplicaEnds)
 	all[broker] = make(map[admin.TopicPartition]admin.ReplicaEnd, len(offsets))
 	for partition, offset := range offsets {
-		all[broker][partition] = admin.ReplicaEnd{Offset: offset, At: at}
+		epoch, hasEpoch := epochs[partition]
+		all[broker][partition] = admin.ReplicaEnd{Offset: offset, At: at, LastEpoch: epoch, HasLastEpoch: hasEpoch}
 	}
 	h.ReplicaEnds = all
 }

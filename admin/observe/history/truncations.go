@@ -136,8 +136,7 @@ func (c *lossCheck) verifyCommit(g *admin.Group, row *admin.GroupLag) (lost admi
 	earlier, wasLost := c.earlierResult(lost)
 	hasOldEpoch := row.LeaderEpoch >= 0 && row.LeaderEpoch < p.LeaderEpoch
 	isBeyond := p.End >= 0 && row.Committed > p.End+1
-	// Some clients repeat an old epoch with each commit, so only the epoch of a group that has stopped says enough.
-	mayBeOverwritten := hasOldEpoch && len(g.Members) == 0 && row.Committed > p.Start
+	mayBeOverwritten := hasOldEpoch && !g.MayRepeatEpochs() && row.Committed > p.Start
 	if !isBeyond && !mayBeOverwritten {
 		return earlier, wasLost && p.End < 0
 	}

@@ -75,6 +75,11 @@ func lossOutside(ctx context.Context, status cluster.Status, own []string, nodes
 			return "this would lose records of " + loss.Topic + ", which is no topic of this drill"
 		}
 	}
+	for _, erasure := range order.Erasures {
+		if !slices.Contains(own, erasure.Topic) {
+			return "this would delete the last copy of lost records of " + erasure.Topic + ", which is no topic of this drill"
+		}
+	}
 	if order.Doubt != "" {
 		return "this may lose records, because no broker answers, and no recording shows which replicas have all records"
 	}

@@ -83,6 +83,14 @@ func TestLosses(t *testing.T) {
 			"an unclean election before a takeover", unclean + "8 crash; 9 take-over; 10 start broker-1; 11 truncate broker-1 orders/0 50",
 			stopped + "f3 broker-1 killed: 50 records lost in orders/0, and writes stopped for 6.1 s on all 3 partitions (over at 11.6)",
 		},
+		{
+			"the uncommitted end of an earlier leader is no loss of a later unclean election",
+			"min-isr 1; with unclean; 0 kill broker-1; 4 stop broker-3; 8 kill broker-2; 12 start broker-3; 20 start broker-1;" +
+				"21 truncate broker-1 orders/0 500",
+			killed + outage + `, and 500 records were truncated (lost if acks=1) (over at 21.6)
+			f2 broker-3 stopped: …
+			f3 broker-2 killed: writes stopped for … (open)`,
+		},
 		{"a second unclean election", unclean + `10 start broker-1; 11 truncate broker-1 orders/0 50; 12 stop broker-1; 15 kill broker-2
 			20 start broker-3`, `f1 rack a stopped: no further partition failed (over at 21.1)
 			f3 broker-1 killed: 50 records lost in orders/0, and writes stopped for 6.1 s on all 3 partitions (over at 11.6)

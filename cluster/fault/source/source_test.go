@@ -197,6 +197,21 @@ func TestWhichElectionsMayLoseRecords(t *testing.T) {
 	}
 }
 
+// A returning broker drops what it had never committed, joins the ISR, and is elected as the preferred leader, all between two readings.
+func TestACleanElectionBetweenTwoReadingsLosesNothing(t *testing.T) {
+	nextEpoch := func(s *admin.Snapshot, _ *cluster.Status) { s.Topics[0].Partitions[0].LeaderEpoch++ }
+	for name, isr := range map[string][]int32{"the former leader stays in sync": {1, 2}, "the former leader has stopped": {2}} {
+		sources := play([]step{at(1, partition(1, 1, 1)), at(2, partition(2, 2, isr...), nextEpoch)})
+		cut := admin.Event{At: after(1.9), Kind: admin.KindTruncated, Subject: "orders/0", By: "broker-2", New: "5 records"}
+		sources.AddEvent(&cut, &cluster.Status{})
+
+		losses := sources.Losses()
+		if len(losses) != 1 || losses[0].Records.IsCommitted || losses[0].UncleanLeader != "" {
+			t.Errorf("%s: got %+v, want one truncation of uncommitted records", name, losses)
+		}
+	}
+}
+
 // wait returns the report of a client. A negative length is that of a wait that lasts.
 func wait(client, partition string, from, seconds float64) admin.Event {
 	e := admin.Event{Kind: admin.KindWriteStall, By: client, Subject: partition}

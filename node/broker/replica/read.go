@@ -31,7 +31,7 @@ func (p *partition) admits(by reader, epoch int32) error {
 	if e := judgeEpoch(epoch, p.leaderEpoch); e != nil {
 		return e
 	}
-	if !p.following {
+	if isOffline := p.leader < 0; !p.following && !isOffline { // as in Kafka, a replica of an offline partition still answers
 		return notLeader
 	}
 	return nil

@@ -9,6 +9,7 @@ import (
 	"kdrill/admin"
 	"kdrill/admin/listing"
 	"kdrill/admin/records"
+	"kdrill/admin/values/logs"
 	"kdrill/internal/human"
 	"kdrill/themes"
 	"kdrill/tui/widgets/ui"
@@ -51,8 +52,9 @@ func positionOf(g *admin.Group, topic string, partition int32) *admin.GroupLag {
 // firstWaiting returns the offset of a group's next record. Markers of transactions and compaction leave gaps after a commit.
 func firstWaiting(p *admin.GroupLag) int64 { return max(p.FirstKept(), p.Next.Offset) }
 
-// reachOf compares a group's commit with an offset. A commit does not prove that the group has processed a record.
-func reachOf(g *admin.Group, p *admin.GroupLag, offset int64) (reach, string) {
+// reachOf compares a group's commit with a record. A commit does not prove that the group has processed it.
+func reachOf(g *admin.Group, p *admin.GroupLag, r *records.Record) (reach, string) {
+	offset := r.Offset
 	switch {
 	case g.Error != "":
 		return reachUnknown, "unknown: " + g.Error
@@ -65,7 +67,7 @@ func reachOf(g *admin.Group, p *admin.GroupLag, offset int64) (reach, string) {
 	case g.Type == admin.Share && p.Committed < offset && g.ProcessedAhead(*p) != 0:
 		return reachUnknown, "share group, may have acknowledged it"
 	case p.Committed > offset:
-		return committedPast, "has committed past it"
+		return reachBeforeCommit(g, p, r)
 	}
 
 	text := "is " + human.Counted(int(offset-p.Committed), "offset") + " behind it"
@@ -93,6 +95,19 @@ func reachOf(g *admin.Group, p *admin.GroupLag, offset int64) (reach, string) {
 		return notReading, text
 	}
 	return notReached, text
+}
+
+// reachBeforeCommit returns the reach for a record at a lower offset than the commit. If a later leader has written it, the group has read
+// another record at that offset, which an unclean election has dropped.
+func reachBeforeCommit(g *admin.Group, p *admin.GroupLag, r *records.Record) (reach, string) {
+	read := logs.UpTo(logs.Position{Epoch: p.LeaderEpoch, Offset: p.Committed})
+	switch {
+	case read.Has(logs.Position{Epoch: r.LeaderEpoch, Offset: r.Offset + 1}) != logs.No:
+		return committedPast, "has committed past it"
+	case g.MayRepeatEpochs():
+		return reachUnknown, "has committed past it, in an earlier epoch"
+	}
+	return inTrouble, "has not read it: its commit is from a lost log"
 }
 
 // topicGroups has the known groups of a topic, and the reason why there may be more.
@@ -126,7 +141,7 @@ func (s *Screen) reaches(r *records.Record) (all []groupReach) {
 		return nil
 	}
 	for _, g := range s.groupsOf(r).known {
-		state, text := reachOf(g, positionOf(g, s.topicOf(r), r.Partition), r.Offset)
+		state, text := reachOf(g, positionOf(g, s.topicOf(r), r.Partition), r)
 		if isNewer := r.Time.After(g.At) && !r.Time.After(s.data.Now); isNewer && state == notReached {
 			state, text = reachUnknown, "offset not read since this record"
 		}

@@ -12,7 +12,7 @@ import (
 
 // groupAt returns a group with a member and a commit in orders/0, which ends at 50.
 func groupAt(name string, committed int64) admin.Group {
-	row := admin.GroupLag{Topic: "orders", Committed: committed, End: 50, Lag: 50 - committed, Member: "m"}
+	row := admin.GroupLag{Topic: "orders", Committed: committed, End: 50, Lag: 50 - committed, Member: "m", LeaderEpoch: -1}
 	return admin.Group{ID: name, Type: admin.Classic, At: noon, Members: []admin.Member{{ID: "m"}}, Partitions: []admin.GroupLag{row}}
 }
 
@@ -45,7 +45,11 @@ func TestARecordListsTheGroupsOfItsTopic(t *testing.T) {
 		"share group, may have acknowledged it": {3, func(_ *admin.Snapshot, g *admin.Group, p *admin.GroupLag) {
 			g.Type, p.Lag = admin.Share, 1
 		}},
-		"billing unknown: timed out": {10, func(_ *admin.Snapshot, g *admin.Group, _ *admin.GroupLag) { g.Error = "timed out" }},
+		"billing has not read it": {10, func(_ *admin.Snapshot, g *admin.Group, p *admin.GroupLag) {
+			g.Members, p.LeaderEpoch = nil, 2
+		}},
+		"has committed past it, in an earlier epoch": {10, func(_ *admin.Snapshot, _ *admin.Group, p *admin.GroupLag) { p.LeaderEpoch = 2 }},
+		"billing unknown: timed out":                 {10, func(_ *admin.Snapshot, g *admin.Group, _ *admin.GroupLag) { g.Error = "timed out" }},
 		"some groups could not be read": {10, func(_ *admin.Snapshot, g *admin.Group, _ *admin.GroupLag) {
 			*g = admin.Group{Error: "denied"}
 		}},

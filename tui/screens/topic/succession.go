@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"kdrill/admin"
+	"kdrill/admin/values/logs"
 	"kdrill/internal/human"
 	"kdrill/themes"
 	"kdrill/tui/widgets/ui"
@@ -64,15 +65,17 @@ func describeProspect(p admin.Prospect) (themes.Role, string) {
 // describeRunning returns what an unclean election of a running replica costs.
 func describeRunning(u admin.Succession, p *admin.Partition, broker int32) string {
 	end := u.EndOf(broker)
-	switch lacks := max(p.End, u.EndOf(u.Longest())) - end; {
-	case broker == u.Emptied:
+	switch lacks := max(p.End, u.EndOf(u.Newest())) - end; {
+	case slices.Contains(u.Emptied, broker):
 		return "last leader, but it has lost its records"
 	case slices.Contains(u.Complete, broker):
 		return "last leader: leads once none is eligible"
 	case end >= 0 && lacks > 0:
 		return "behind: lacks at least " + human.Counted(int(lacks), "record")
-	case u.KnowsAllEnds():
-		return "no replica has more records"
+	case u.LogOf(u.Newest()).IsAhead(u.LogOf(broker)) == logs.Yes:
+		return "behind: lacks the records of a later leader"
+	case u.IsNewestOf(broker, p.Replicas):
+		return "no replica has newer records"
 	}
 	return "an unclean election may lose records"
 }
