@@ -114,7 +114,12 @@ func (r *repairTrial) deleteTopics() {
 
 // breakCluster causes some faults. After each one, the cluster settles, and the witness writes where it can.
 func (r *repairTrial) breakCluster() {
-	for range 2 + r.chance.IntN(5) {
+	faults := 2 + r.chance.IntN(5)
+	if r.chance.IntN(2) == 0 {
+		r.failInTurn()
+		faults /= 3
+	}
+	for range faults {
 		r.breakOne(r.brokers[r.chance.IntN(len(r.brokers))])
 		r.settle()
 	}
@@ -124,6 +129,29 @@ func (r *repairTrial) breakCluster() {
 		r.step("cut", n.Name, "brokers")
 		r.witness.write(r.running())
 	}
+}
+
+// failInTurn gives the replicas different logs, which independent faults rarely do. The first broker dies with a diverged log, and the last
+// one with records that no other has. Then the last disk is replaced, or the first broker is started against kdrill's warning.
+func (r *repairTrial) failInTurn() {
+	order := r.chance.Perm(len(r.brokers))[:2+r.chance.IntN(2)]
+	first, last := r.brokers[order[0]], r.brokers[order[len(order)-1]]
+	r.diverge(first)
+	r.settle()
+	for _, i := range order[1:] {
+		verb := []string{"kill", "stop"}[r.chance.IntN(2)]
+		r.step(verb, r.brokers[i].Name)
+		r.down[int32(r.brokers[i].ID)] = verb
+		r.settle()
+	}
+
+	if r.chance.IntN(2) == 0 {
+		r.emptyByHand(last)
+		return
+	}
+	r.step("start", first.Name, "--yes")
+	delete(r.down, int32(first.ID))
+	r.settle()
 }
 
 func (r *repairTrial) breakOne(n cluster.NodeStatus) {
