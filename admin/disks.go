@@ -18,6 +18,23 @@ func (s *Snapshot) WithDisks(d Disks) *Snapshot {
 	return &next
 }
 
+// WithIsolated returns a copy of the snapshot that knows the running brokers which reach no ZooKeeper node or controller.
+func (s *Snapshot) WithIsolated(brokers []int32) *Snapshot {
+	next := *s
+	next.isolated = brokers
+	return &next
+}
+
+// BeforeStarts returns the cluster as a returning broker finds it. An isolated broker may be the only one that answers, and still reports
+// itself as a leader. But the cluster has given it up like a paused one, so its partitions are offline.
+func (s *Snapshot) BeforeStarts() *Snapshot {
+	var gone []Missing
+	for _, id := range s.isolated {
+		gone = append(gone, Missing{ID: id, Broker: true, Halted: true, Ending: StillRuns, Since: s.At.UnixMilli()})
+	}
+	return s.Without(gone...)
+}
+
 // Erasure is a replica that deletes committed records when it returns, because a later leader lacks them.
 type Erasure struct {
 	TopicPartition

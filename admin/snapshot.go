@@ -119,6 +119,7 @@ type Snapshot struct {
 	voters, stoppedVoters int // see [Missing.Voters]
 	hasMissing            bool
 	disks                 Disks
+	isolated              []int32 // see [Snapshot.BeforeStarts]
 
 	// The remaining fields are only used for the judgement in this package.
 	ControllerAt      time.Time `json:"-"` // time of the election, recorded by the cluster or observed

@@ -38,6 +38,8 @@ type candidate struct {
 	broker int32
 	log    logs.Log // its end is -1 if it is unknown
 
+	// deadLeader is the leader that the cluster still lists although its process has ended, or -1.
+	deadLeader int32
 	// order has the replicas with the candidate first, or nil if Kafka elects it anyway.
 	order []int32
 	// isNewest reports that all replicas run, and none has newer records.
@@ -143,6 +145,7 @@ func bestCandidate(s *admin.Snapshot, t *admin.Topic, p *admin.Partition, first 
 	u := s.SuccessionOf(t, p)
 	best := u.Newest()
 	c := candidate{TopicPartition: admin.TopicPartition{Topic: t.Name, Partition: p.ID}, broker: best, log: u.LogOf(best)}
+	c.deadLeader = p.LastLeader()
 	c.isNewest = u.IsNewestOf(best, p.Replicas)
 	c.isUncompared = len(u.Electable()) > 1 && !u.IsNewestOf(best, u.Electable())
 	if best != first {
@@ -258,10 +261,6 @@ func (o ElectUnclean) Do(ctx context.Context, c *kclient.Client) (string, error)
 
 // electInOrder puts the candidates first, elects them, and restores the order of the replicas.
 func (o ElectUnclean) electInOrder(ctx context.Context, c *kclient.Client) error {
-	partitions := kadm.TopicsSet{}
-	for _, c := range o.planned {
-		partitions.Add(c.Topic, c.Partition)
-	}
 	if len(o.reorders) > 0 {
 		if err := Executor(c).Reorder(ctx, o.reorders); err != nil {
 			err = fmt.Errorf("nothing was elected, because the replica with the newest records could not become the first one: %w", err)
@@ -269,11 +268,30 @@ func (o ElectUnclean) electInOrder(ctx context.Context, c *kclient.Client) error
 		}
 	}
 
-	err := electAndWait(ctx, c, kadm.ElectLiveReplica, partitions, func(leader int32) bool { return leader >= 0 })
+	err := o.elect(ctx, c)
 	if err != nil {
 		err = fmt.Errorf("unclean election: %w", err)
 	}
 	return errors.Join(err, o.restoreOrder(ctx, c))
+}
+
+// elect first waits for the sessions of dead leaders to end. Until then, Kafka would answer that no election is needed.
+func (o ElectUnclean) elect(ctx context.Context, c *kclient.Client) error {
+	partitions := kadm.TopicsSet{}
+	var dead []int32
+	for _, c := range o.planned {
+		partitions.Add(c.Topic, c.Partition)
+		if c.deadLeader >= 0 {
+			dead = append(dead, c.deadLeader)
+		}
+	}
+
+	if len(dead) > 0 {
+		if err := waitForLeaders(ctx, c, partitions, func(p *partitionState) bool { return !slices.Contains(dead, p.Leader) }); err != nil {
+			return err
+		}
+	}
+	return electAndWait(ctx, c, kadm.ElectLiveReplica, partitions, func(leader int32) bool { return leader >= 0 })
 }
 
 // restoreOrder also runs after an interrupt. Otherwise the candidates would stay the preferred leaders.

@@ -82,14 +82,29 @@ func (d disks) readAll(t *admin.Topic, p *admin.Partition) map[int32]logs.Stored
 			all[id] = stored
 		}
 	}
-
-	// An epoch without records may not be on the disk yet.
-	if leader, isKnown := all[p.Leader]; isKnown && leader.LatestEpoch() < p.LeaderEpoch {
-		leader.Epochs = append(leader.Epochs, logs.EpochStart{Epoch: p.LeaderEpoch, Offset: leader.End})
-		all[p.Leader] = leader
-	}
 	return all
 }
+
+// addLedEpochs adds the epochs in which replicas have led without writing. An embedded broker saves these only when it stops cleanly.
+func (d disks) addLedEpochs(t *admin.Topic, p *admin.Partition, all map[int32]logs.Stored) {
+	for id, own := range all {
+		lacksRecordsOf := func(other int32) bool { return own.Has(all[other].Last()) == logs.No }
+		if own.IsDamaged || !slices.ContainsFunc(p.Replicas, lacksRecordsOf) {
+			continue
+		}
+
+		led := p
+		if n := d.byBroker[id].node; hasLeft(n) { // Kafka may have elected it after its death
+			led = recordedPartition(d.recordedAt(n.Since), t, p)
+		}
+		if led != nil && led.LastLeader() == id && own.LatestEpoch() < led.LeaderEpoch {
+			own.Epochs = append(own.Epochs, logs.EpochStart{Epoch: led.LeaderEpoch, Offset: own.End})
+			all[id] = own
+		}
+	}
+}
+
+func hasLeft(n cluster.NodeStatus) bool { return hasEnded(n) || n.State == cluster.Waiting }
 
 // recordedAt returns the last recorded state before a time, or an empty one. The zero time is the present.
 func (d disks) recordedAt(at time.Time) *admin.Snapshot {
@@ -99,9 +114,8 @@ func (d disks) recordedAt(at time.Time) *admin.Snapshot {
 	return d.recorded[at]
 }
 
-// addTo returns a snapshot with the logs that matter for the return of brokers, or s itself if there are none. restarting has running
-// brokers that are about to start again.
-func (d disks) addTo(s *admin.Snapshot, restarting []string) *admin.Snapshot {
+// logsFor returns the logs that matter for the return of brokers. restarting has running brokers that are about to start again.
+func (d disks) logsFor(s *admin.Snapshot, restarting []string) admin.Disks {
 	isAwayBroker := func(id int32) bool { return d.byBroker[id].node.Name != "" && isAway(d.byBroker[id].node) }
 	found := admin.Disks{}
 	for _, t := range s.Topics {
@@ -115,15 +129,13 @@ func (d disks) addTo(s *admin.Snapshot, restarting []string) *admin.Snapshot {
 			maps.DeleteFunc(all, func(id int32, _ logs.Stored) bool { // a failed directory stays offline until a restart
 				return s.Serves(id) && slices.Contains(p.OfflineReplicas, id) && !slices.Contains(restarting, admin.NodeName(id))
 			})
+			d.addLedEpochs(t, p, all)
 			if d.addCommitted(s, t, p, all) || p.Offline() {
 				found[admin.TopicPartition{Topic: t.Name, Partition: p.ID}] = all
 			}
 		}
 	}
-	if len(found) == 0 {
-		return s
-	}
-	return s.WithDisks(found)
+	return found
 }
 
 // addCommitted corrects the committed ends of a partition's logs by the recording. It reports whether any log has diverged.
@@ -137,7 +149,9 @@ func (d disks) addCommitted(s *admin.Snapshot, t *admin.Topic, p *admin.Partitio
 			own.Committed = max(own.Committed, d.committedBeforeLeaving(t, p, id, own.End))
 		case !p.Offline():
 		case isLive:
-			own.Committed = max(own.Committed, recordedEnd(d.recordedAt(time.Time{}), t, p))
+			if was := recordedPartition(d.recordedAt(time.Time{}), t, p); was != nil {
+				own.Committed = max(own.Committed, was.End)
+			}
 		case !s.TopicsAt.IsZero():
 			// A recorded ISR may list brokers that left it later, as in the stop of a whole cluster. They only owe the end of that time.
 			own.Committed = p.End
@@ -147,33 +161,33 @@ func (d disks) addCommitted(s *admin.Snapshot, t *admin.Topic, p *admin.Partitio
 	return hasDiverged
 }
 
-// recordedEnd returns the high watermark of a partition in another snapshot, or -1.
-func recordedEnd(recorded *admin.Snapshot, t *admin.Topic, p *admin.Partition) int64 {
+// recordedPartition returns a partition in another snapshot, or nil.
+func recordedPartition(recorded *admin.Snapshot, t *admin.Topic, p *admin.Partition) *admin.Partition {
 	was, existed := recorded.Topic(t.Name)
 	if !existed || was.ID != t.ID || int(p.ID) >= len(was.Partitions) {
-		return -1
+		return nil
 	}
-	return was.Partitions[p.ID].End
+	return &was.Partitions[p.ID]
 }
 
 // committedBeforeLeaving returns the offset up to which the log of a broker that is away has committed records, or -1. The checkpoint of
 // a broker that was killed lacks its last seconds.
 func (d disks) committedBeforeLeaving(t *admin.Topic, p *admin.Partition, broker int32, end int64) int64 {
 	n := d.byBroker[broker].node
-	if !hasEnded(n) && n.State != cluster.Waiting {
+	if !hasLeft(n) {
 		return -1
 	}
 	then := d.recordedAt(n.Since)
-	was, existed := then.Partition(admin.TopicPartition{Topic: t.Name, Partition: p.ID})
-	if !existed || !slices.Contains(t.Election(was).Complete(), broker) {
+	was := recordedPartition(then, t, p)
+	if was == nil || !slices.Contains(t.Election(was).Complete(), broker) {
 		return -1
 	}
 
 	// A leader that is alone in its ISR commits each record at once.
-	if topic, _ := then.Topic(t.Name); topic.ID == t.ID && slices.Equal(was.ISR, []int32{broker}) && topic.Needs(was) <= 1 {
+	if topic, _ := then.Topic(t.Name); slices.Equal(was.ISR, []int32{broker}) && topic.Needs(was) <= 1 {
 		return end
 	}
-	return recordedEnd(then, t, p)
+	return was.End
 }
 
 // snapshot returns the partitions as far as the disks show them, for a cluster without a recording in which no broker answers. It returns

@@ -18,7 +18,25 @@ func WithKnownPast(status *cluster.Status, s *admin.Snapshot, restarting ...stri
 	if s.Counted().Offline > 0 {
 		s = withCommittedEnds(status, withoutDeadLeaders(status, s))
 	}
-	return listDisks(status).addTo(s, restarting)
+	if isolated := isolatedBrokers(status, s); len(isolated) > 0 {
+		s = s.WithIsolated(isolated)
+	}
+	if found := listDisks(status).logsFor(s.BeforeStarts(), restarting); len(found) > 0 {
+		s = s.WithDisks(found)
+	}
+	return s
+}
+
+// isolatedBrokers returns the brokers that serve in a snapshot, although they are cut off from all voters.
+func isolatedBrokers(status *cluster.Status, s *admin.Snapshot) (ids []int32) {
+	for _, n := range status.Nodes {
+		voters := slices.DeleteFunc(slices.Clone(status.Nodes), func(v cluster.NodeStatus) bool { return !Votes(v) || v.Name == n.Name })
+		isReachable := func(v cluster.NodeStatus) bool { return !areCut(status, n.Name, v.Name) }
+		if n.Role == cluster.Broker && s.Serves(int32(n.ID)) && len(voters) > 0 && !slices.ContainsFunc(voters, isReachable) {
+			ids = append(ids, int32(n.ID))
+		}
+	}
+	return ids
 }
 
 // LastKnown returns the state of a cluster before a time, without its missing nodes. If there is no recording, the disks show the

@@ -157,6 +157,7 @@ func OrderStarts(status *cluster.Status, s *admin.Snapshot, nodes []string) Star
 		return Starts{}
 	}
 
+	s = s.BeforeStarts()
 	serving, size := CountVoters(status)
 	r := predict.Return{MissingVotes: majority.Of(size) - serving}
 	for _, n := range status.Nodes {

@@ -13,6 +13,7 @@ import (
 // AdviseHeal returns the advice that brings back all nodes of a supervisor. It names the order of the brokers, or the loss if no order
 // keeps all records.
 func AdviseHeal(s *admin.Snapshot) string {
+	s = s.BeforeStarts()
 	order := predict.StartOrder(s, predict.Return{Brokers: absentBrokers(s), RestoresQuorum: true})
 	if len(order.Erasures) == 0 {
 		return adviseOrder(s, order)
@@ -78,8 +79,8 @@ func adviseReturn(s *admin.Snapshot, b *admin.Broker) string {
 		return adviseStartByHand(s, b.ID)
 	}
 
-	switch {
-	case s.Counted().Offline > 0 && (len(absentBrokers(s)) > 1 || len(startAlone(s, b.ID).Losses) > 0),
+	switch found := s.BeforeStarts(); {
+	case found.Counted().Offline > 0 && (len(absentBrokers(found)) > 1 || len(startAlone(found, b.ID).Losses) > 0),
 		len(s.Erasures([]int32{b.ID})) > 0:
 		return AdviseHeal(s)
 	case b.IsHalted():
