@@ -18,7 +18,7 @@ func WithKnownPast(status *cluster.Status, s *admin.Snapshot, restarting ...stri
 	if s.Counted().Offline > 0 {
 		s = withCommittedEnds(status, withoutDeadLeaders(status, s))
 	}
-	if isolated := isolatedBrokers(status, s); len(isolated) > 0 {
+	if isolated := isolatedBrokers(status); len(isolated) > 0 {
 		s = s.WithIsolated(isolated)
 	}
 	if found := listDisks(status).logsFor(s.BeforeStarts(), restarting); len(found) > 0 {
@@ -27,12 +27,12 @@ func WithKnownPast(status *cluster.Status, s *admin.Snapshot, restarting ...stri
 	return s
 }
 
-// isolatedBrokers returns the brokers that serve in a snapshot, although they are cut off from all voters.
-func isolatedBrokers(status *cluster.Status, s *admin.Snapshot) (ids []int32) {
+// isolatedBrokers returns the running brokers that are cut off from all voters.
+func isolatedBrokers(status *cluster.Status) (ids []int32) {
 	for _, n := range status.Nodes {
 		voters := slices.DeleteFunc(slices.Clone(status.Nodes), func(v cluster.NodeStatus) bool { return !Votes(v) || v.Name == n.Name })
 		isReachable := func(v cluster.NodeStatus) bool { return !areCut(status, n.Name, v.Name) }
-		if n.Role == cluster.Broker && s.Serves(int32(n.ID)) && len(voters) > 0 && !slices.ContainsFunc(voters, isReachable) {
+		if n.Role == cluster.Broker && !hasEnded(n) && len(voters) > 0 && !slices.ContainsFunc(voters, isReachable) {
 			ids = append(ids, int32(n.ID))
 		}
 	}
