@@ -185,8 +185,12 @@ func (r *repairTrial) diverge(n cluster.NodeStatus) {
 		}
 	}
 
-	r.step(append([]string{"pause", "--replication"}, followers...)...)
-	r.witness.writeUnconfirmed(r.running(), int32(n.ID))
+	pause := []string{"pause", "--replication"}
+	if !new(r.Status()).IsEmbedded() { // Apache's brokers can only be paused as a whole
+		pause = pause[:1]
+	}
+	r.step(append(pause, followers...)...)
+	r.witness.writeUnconfirmed(n.Address, int32(n.ID))
 	r.step("kill", n.Name)
 	r.down[int32(n.ID)] = "kill"
 	r.step(append([]string{"resume"}, followers...)...)

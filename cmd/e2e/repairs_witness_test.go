@@ -126,9 +126,9 @@ func (w *recordWitness) noteLeader(now kadm.PartitionDetail) {
 }
 
 // writeUnconfirmed gives a leader records with acks=1 that its paused followers in the ISR lack. They make its logs the longest ones.
-func (w *recordWitness) writeUnconfirmed(running []string, leader int32) {
-	client := w.connect(running, kgo.RecordPartitioner(kgo.ManualPartitioner()), kgo.DisableIdempotentWrite(),
-		kgo.RequiredAcks(kgo.LeaderAck()))
+func (w *recordWitness) writeUnconfirmed(address string, leader int32) {
+	client := w.connect([]string{address}, kgo.RecordPartitioner(kgo.ManualPartitioner()), kgo.DisableIdempotentWrite(),
+		kgo.RequiredAcks(kgo.LeaderAck()), kgo.ProducerLinger(0))
 	defer client.Close()
 	ctx, cancel := context.WithTimeout(w.t.Context(), w.patience)
 	defer cancel()
