@@ -309,7 +309,8 @@ func (o ElectUnclean) restoreOrder(ctx context.Context, c *kclient.Client) error
 	}
 	if err := Executor(c).Reorder(ctx, back); err != nil {
 		move := shell.Command("kdrill topic move", back[0].String()).With("--to", admin.IDs(back[0].To))
-		return shell.Suggest(fmt.Errorf("could not restore the order of the replicas after the election: %w", err), "restore it as in", move)
+		err = fmt.Errorf("could not restore the order of the replicas after the election: %w", err)
+		return shell.Suggest(err, "restore it as in", move)
 	}
 	return nil
 }

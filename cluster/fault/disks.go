@@ -229,7 +229,8 @@ const metadataLog = "__cluster_metadata"
 func (d disks) guessPartition(t *admin.Topic, id int32) admin.Partition {
 	p := admin.Partition{ID: id, Leader: -1, LeaderEpoch: -1, End: -1}
 	for _, broker := range slices.Sorted(maps.Keys(d.byBroker)) {
-		if _, exists := d.byBroker[broker].Listing[log.TopicPartition{Topic: t.Name, Partition: id}]; exists || d.byBroker[broker].isBlank() {
+		own := d.byBroker[broker]
+		if _, exists := own.Listing[log.TopicPartition{Topic: t.Name, Partition: id}]; exists || own.isBlank() {
 			p.Replicas = append(p.Replicas, broker)
 		}
 	}

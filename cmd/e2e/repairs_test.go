@@ -375,7 +375,8 @@ func (r *repairTrial) readLosses() reportedLosses {
 	}
 	var status struct{ Findings []admin.Finding }
 	out, _, _ := r.Try("status", "-o", "json") // a finding makes it fail
-	if err := errors.Join(json.Unmarshal([]byte(r.Run("faults", "-o", "json")), &faults), json.Unmarshal([]byte(out), &status)); err != nil {
+	listed := r.Run("faults", "-o", "json")
+	if err := errors.Join(json.Unmarshal([]byte(listed), &faults), json.Unmarshal([]byte(out), &status)); err != nil {
 		r.T.Fatal(err)
 	}
 	for _, f := range faults {

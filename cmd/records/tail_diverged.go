@@ -33,7 +33,7 @@ func findDivergedCommits(
 		maps.Copy(ends, observe.EpochEnds(ctx, client, s, leader, epochs))
 		for _, at := range slices.SortedFunc(maps.Keys(epochs), admin.TopicPartition.Compare) {
 			if _, isAnswered := ends[at]; !isAnswered {
-				return nil, fmt.Errorf("could not compare the offset of %s with the log of %s, whose leader is changing: try again", g.ID, at)
+				return nil, fmt.Errorf("could not compare the offset of %s with the log of %s: its leader did not answer", g.ID, at)
 			}
 		}
 	}
@@ -53,7 +53,7 @@ func divergedCommits(a *cli.App, g *admin.Group, ends map[admin.TopicPartition]i
 			a.PrintWarning(fmt.Sprintf(text, g.ID, row.At(), end, row.Committed))
 		default:
 			diverged[row.At()] = end
-			const text = "%s has committed offset %d of %s, but an election has dropped the records from offset %d on; the tail starts there"
+			const text = "%s has committed offset %d of %s, but an election has dropped the records from offset %d on"
 			a.PrintWarning(fmt.Sprintf(text, g.ID, row.Committed, row.At(), end))
 		}
 	}

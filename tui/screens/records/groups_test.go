@@ -48,8 +48,10 @@ func TestARecordListsTheGroupsOfItsTopic(t *testing.T) {
 		"billing has not read it": {10, func(_ *admin.Snapshot, g *admin.Group, p *admin.GroupLag) {
 			g.Members, p.LeaderEpoch = nil, 2
 		}},
-		"has committed past it, in an earlier epoch": {10, func(_ *admin.Snapshot, _ *admin.Group, p *admin.GroupLag) { p.LeaderEpoch = 2 }},
-		"billing unknown: timed out":                 {10, func(_ *admin.Snapshot, g *admin.Group, _ *admin.GroupLag) { g.Error = "timed out" }},
+		"has committed past it, in an earlier epoch": {10, func(_ *admin.Snapshot, _ *admin.Group, p *admin.GroupLag) {
+			p.LeaderEpoch = 2
+		}},
+		"billing unknown: timed out": {10, func(_ *admin.Snapshot, g *admin.Group, _ *admin.GroupLag) { g.Error = "timed out" }},
 		"some groups could not be read": {10, func(_ *admin.Snapshot, g *admin.Group, _ *admin.GroupLag) {
 			*g = admin.Group{Error: "denied"}
 		}},
