@@ -9,13 +9,43 @@ import (
 	"kdrill/cluster/recording"
 )
 
-// WithKnownPast corrects offline partitions by the recording, where Kafka's metadata would lead to a loss. It returns s itself if there is
-// nothing to correct.
-func WithKnownPast(status *cluster.Status, s *admin.Snapshot) *admin.Snapshot {
-	if s == nil || s.Counted().Offline == 0 {
-		return s
+// WithKnownPast corrects a snapshot by the recording and the disks, where Kafka's metadata would lead to a loss. It returns s itself if
+// there is nothing to correct. restarting has running brokers that are about to start again.
+func WithKnownPast(status *cluster.Status, s *admin.Snapshot, restarting ...string) *admin.Snapshot {
+	if s == nil {
+		return nil
 	}
-	return withCommittedEnds(status, withoutDeadLeaders(status, s))
+	if s.Counted().Offline > 0 {
+		s = withCommittedEnds(status, withoutDeadLeaders(status, s))
+	}
+	if isolated := isolatedBrokers(status); len(isolated) > 0 {
+		s = s.WithIsolated(isolated)
+	}
+	if found := listDisks(status).logsFor(s.BeforeStarts(), restarting); len(found) > 0 {
+		s = s.WithDisks(found)
+	}
+	return s
+}
+
+// isolatedBrokers returns the running brokers that are cut off from all voters.
+func isolatedBrokers(status *cluster.Status) (ids []int32) {
+	for _, n := range status.Nodes {
+		voters := slices.DeleteFunc(slices.Clone(status.Nodes), func(v cluster.NodeStatus) bool { return !Votes(v) || v.Name == n.Name })
+		isReachable := func(v cluster.NodeStatus) bool { return !areCut(status, n.Name, v.Name) }
+		if n.Role == cluster.Broker && !hasEnded(n) && len(voters) > 0 && !slices.ContainsFunc(voters, isReachable) {
+			ids = append(ids, int32(n.ID))
+		}
+	}
+	return ids
+}
+
+// LastKnown returns the state of a cluster before a time, without its missing nodes. If there is no recording, the disks show the
+// partitions. It returns nil if those are unknown, too.
+func LastKnown(status *cluster.Status, until time.Time) *admin.Snapshot {
+	if s := recording.LastKnown(status.Directory, until); s != nil {
+		return s.Without(Missing(status)...)
+	}
+	return listDisks(status).snapshot()
 }
 
 // withCommittedEnds adds the last high watermark of the partitions whose last leader has returned. It shows whether that has lost its log.
