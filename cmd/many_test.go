@@ -177,7 +177,7 @@ func TestAPatternSparesWhatItMayNotMean(t *testing.T) {
 	s.has("__consumer_offsets _schemas _tmp orders shopping", "")
 	s.expect(testkit.Call{Command: "topic delete ?* --yes"})
 	s.has("__consumer_offsets _schemas _tmp", "")
-	s.expect(testkit.Call{Command: "topic delete _* --yes", Fails: "unset variable"}, testkit.Call{Command: "topic delete _[a-z]* --yes"})
+	s.expect(testkit.Call{Command: "topic delete _* --yes", Fails: "unset variable"}, testkit.Call{Command: "topic delete _s* _t* --yes"})
 	s.has("__consumer_offsets", "")
 }
 

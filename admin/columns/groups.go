@@ -55,7 +55,7 @@ var (
 		func(g *Group) tabular.Cell {
 			return tabular.Cell{Text: human.Rate(g.PerSecond), Role: themes.Dim, Order: g.PerSecond}
 		})
-	Coordinator = tabular.NewField(tabular.Column{Title: "coordinator", Watch: true, Min: 9, Priority: 4},
+	Coordinator = tabular.NewField(tabular.Column{Title: "coordinator", Prefix: "broker-", Watch: true, Min: 9, Priority: 4},
 		func(g *Group) tabular.Cell {
 			return tabular.Cell{Text: admin.NodeName(g.Coordinator), Role: themes.Dim, IsUnknown: g.Coordinator < 0}
 		})
@@ -153,7 +153,7 @@ func (g *Group) inactiveCell() tabular.Cell {
 	at, before, after := since.Earliest, "", ""
 	switch {
 	case since.Latest.IsZero():
-		return tabular.Cell{Order: -1, IsUnknown: g.Error != ""}
+		return tabular.Cell{Order: -1, IsUnknown: g.Error != "", IsIncomparable: g.Error == ""} // !inactive<30d selects no running group
 	case since.Kind == admin.Before:
 		at, after = since.Latest, "+"
 	case !since.IsExact():

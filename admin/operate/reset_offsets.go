@@ -25,6 +25,8 @@ type ResetOffsets struct {
 	Only   []Place // affected topics and partitions; if empty, all partitions with a committed offset
 	// OnlyNew refuses a group that exists, so that a copy of offsets overwrites nothing.
 	OnlyNew bool
+	// Matched has the groups that a pattern has selected. They get no offsets in the topics of Only that they have never read.
+	Matched []string
 
 	planned  map[string][]move // by group: only these moves are made
 	isExport bool              // nothing is committed
@@ -407,6 +409,11 @@ func (o ResetOffsets) places(s *admin.Snapshot, group string, own []admin.TopicP
 		return nil, fmt.Errorf("group %s cannot take its own offsets: name another group with --to-group", group)
 	case o.To.Option == ToGroup, o.To.Option == FromFile:
 		return o.To.sourcePlaces(s, group, o.Only)
+	case len(named) > 0 && slices.Contains(o.Matched, group):
+		isUnread := func(at admin.TopicPartition) bool {
+			return !slices.ContainsFunc(own, func(read admin.TopicPartition) bool { return read.Topic == at.Topic })
+		}
+		return slices.DeleteFunc(named, isUnread), nil
 	case len(named) > 0:
 		return named, nil
 	case len(own) == 0:

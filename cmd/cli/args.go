@@ -104,7 +104,11 @@ func ParseConfigs(pairs []string) (map[string]string, error) {
 		if name = strings.TrimSpace(name); !ok || name == "" {
 			return nil, Usagef("--config %s: write name=value", pair)
 		}
-		set[name] = cmp.Or(strings.TrimSpace(value), value)
+		value = cmp.Or(strings.TrimSpace(value), value)
+		if earlier, isSet := set[name]; isSet && earlier != value {
+			return nil, Usagef("the config %s has two different values: give it once", name)
+		}
+		set[name] = value
 	}
 	return set, nil
 }

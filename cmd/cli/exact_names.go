@@ -23,8 +23,8 @@ const nameEach = "name each one"
 
 var (
 	exactArguments = exactNames{inArguments: true, advice: nameEach}
-	exactQuota     = exactNames{flags: []string{"user", "client", "ip"}, advice: "for all others, use --user-defaults or --client-defaults"}
-	exactRule      = exactNames{hasAny: true, advice: "name each one, or a prefix with --resource-pattern-type prefixed", flags: []string{
+	exactQuota     = exactNames{flags: []string{"user", "client", "ip"}, advice: "name each one, or set a default for all"}
+	exactRule      = exactNames{hasAny: true, advice: nameEach + ", or a resource by its prefix", flags: []string{
 		"topic", "group", "transactional-id", "principal", "allow-principal", "deny-principal", "host",
 	}}
 )

@@ -1,12 +1,12 @@
 package cli
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"regexp"
 	"slices"
 	"strings"
-	"unicode"
 
 	"kdrill/admin"
 	"kdrill/admin/interests"
@@ -97,7 +97,7 @@ func (m Matcher) Groups(ctx context.Context, client *kclient.Client, words []str
 		}
 	}
 	isPattern := func(word string) bool { return IsGroupPattern(word) && !isListed(word) }
-	if err := refuseBrackets(words, listed, isListed); err != nil {
+	if err := cmp.Or(refuseBrackets(words, listed, isListed), m.checkReading(s)); err != nil {
 		return nil, err
 	}
 	if slices.Contains(words, "") && !isListed("") && !m.Flags.SkipsDone {
@@ -117,6 +117,16 @@ func (m Matcher) Groups(ctx context.Context, client *kclient.Client, words []str
 	return names, err
 }
 
+// checkReading returns an error for a mistyped topic. No group reads it, so --if-exists would skip every pattern.
+func (m Matcher) checkReading(s *admin.Snapshot) error {
+	for _, place := range m.Reading {
+		if _, exists := s.Topic(place.Topic); !exists {
+			return kclient.NoTopic(s, place.Topic)
+		}
+	}
+	return nil
+}
+
 // mayRead is true for a group that cannot be read. The plan then reports it, where a pattern would leave it out in silence.
 func (m Matcher) mayRead(g *admin.Group) bool {
 	isWanted := func(p admin.GroupLag) bool { return operate.AnyHas(m.Reading, p.At()) }
@@ -131,7 +141,7 @@ func refuseBrackets(words, listed []string, isName func(string) bool) error {
 		}
 		asPattern, _ := glob.Compile(word) // a malformed pattern matches nothing
 		if slices.ContainsFunc(listed, asPattern.Match) {
-			const text = "there is no group %q, and only a word with * or ? is a pattern here: name the groups that kdrill groups %s lists"
+			const text = "there is no group %q, and only a word with * or ? is a pattern here: to see its matches, run: kdrill groups %s"
 			return Usagef(text, word, shell.Quote(word))
 		}
 	}
@@ -152,6 +162,9 @@ func (m Matcher) GroupsAmong(saved operate.SavedOffsets, words []string) ([]stri
 // match returns the names without duplicates. lacks reports whether a name certainly does not exist.
 func (m Matcher) match(kind string, words, listed []string, isPattern, lacks func(string) bool) (names []string, err error) {
 	slices.Sort(listed)
+	if err := refuseForeign(kind, words, isPattern, func(word string) bool { return slices.Contains(listed, word) }); err != nil {
+		return nil, err
+	}
 	for _, word := range words {
 		found, missing := []string{word}, fmt.Errorf("there is no %s %s", kind, shell.Quote(word))
 		if isPattern(word) {
@@ -178,6 +191,24 @@ func (m Matcher) match(kind string, words, listed []string, isPattern, lacks fun
 		return nil, ReportNoChange(m.App, m.Flags)
 	}
 	return names, nil
+}
+
+// refuseForeign returns an error for an argument in the syntax of another tool. In 'env-*' '!env-prod*', the second word would match
+// nothing, and the first one would select the topics that were to be spared.
+func refuseForeign(kind string, words []string, isPattern, isName func(string) bool) error {
+	for _, word := range words {
+		switch err := glob.CheckSigns(word); {
+		case isName(word):
+		case strings.HasPrefix(word, "!"):
+			return Usagef("%q leaves nothing out: select with kdrill %ss --filter 'name!=PATTERN' -o name", word, kind)
+		case !isPattern(word):
+		case err != nil:
+			return Usagef("%q: %v; give each pattern as an argument of its own", word, err)
+		case kind == "topic" && strings.Contains(word, " "):
+			return Usagef("%q has a space, which no topic has: give each pattern as an argument of its own", word)
+		}
+	}
+	return nil
 }
 
 func (m Matcher) noMatch(kind, pattern string, listed []string) error {
@@ -228,13 +259,12 @@ const allNames = "?*"
 // checkUnattended refuses a word that may select more than a script means. An unset variable turns "$PREFIX*" into *, "*$BRANCH*" into **,
 // "$TEAM.*" into .*, and "$GROUP" into the empty name. Any pattern for groups may be the name of a group that no longer exists.
 func (m Matcher) checkUnattended(kind, word string, found []string) error {
-	hasText := strings.ContainsFunc(word, func(r rune) bool { return unicode.IsLetter(r) || unicode.IsDigit(r) })
-	mayBeUnset := !hasText && word != "" && word != allNames
+	mayBeUnset := !glob.HasText(word) && word != "" && word != allNames
 	switch {
-	case m.Purpose == ToRead || m.Flags.Dry || m.App.Asks(m.Flags.Yes):
+	case m.Purpose == ToRead || (m.Flags.Dry && !m.Flags.Yes) || m.App.Asks(m.Flags.Yes):
 	case mayBeUnset && m.Purpose == ToDelete:
-		const text = "nothing was deleted, because %q has no letter or digit, and may come from an unset variable: " +
-			"to delete all %ss, write '%s'"
+		const text = "nothing was deleted, because %q has no letter or digit outside brackets, and may come from an unset variable: " +
+			"name the %ss, or, if you mean all of them, write '%s'"
 		return Usagef(text, word, kind, allNames)
 	case !m.Flags.Yes && (mayBeUnset || kind == "group"):
 		return Usagef("nothing was changed: %q selects %s: add --yes to confirm", word, human.Plural(len(found), kind))

@@ -25,14 +25,22 @@ type Patterns struct {
 	list glob.List
 }
 
-// NewPatterns compiles words. isName reports whether a word with a wildcard is the name of a row, such as the group job[1]. It may be nil.
-func NewPatterns(words []string, isName func(string) bool) (p Patterns, err error) {
+// NewPatterns compiles the words for topics or groups. isName reports whether a word is the name of a row although it has a wildcard, such
+// as the group job[1]. It may be nil.
+func NewPatterns(kind string, words []string, isName func(string) bool) (p Patterns, err error) {
+	if isName == nil {
+		isName = func(string) bool { return false }
+	}
+	if err := refuseForeign(kind, words, glob.HasWildcard, isName); err != nil {
+		return p, err
+	}
+
 	words = slices.Clone(words)
 	for i, word := range words {
 		switch {
 		case !glob.HasWildcard(word):
 			p.Names = append(p.Names, word)
-		case isName != nil && isName(word):
+		case isName(word):
 			p.Names, words[i] = append(p.Names, word), glob.Quote(word)
 		default:
 			p.HasWildcard = true
@@ -63,8 +71,10 @@ func PatternArgs(noun string) cobra.PositionalArgs {
 				return ExtraWord(c, args[0])
 			}
 		}
-		_, err := NewPatterns(args, nil)
-		return err
+		if _, err := glob.Compile(args...); err != nil {
+			return Usage(err)
+		}
+		return nil
 	}
 }
 

@@ -159,6 +159,7 @@ func (r resetting) run(ctx context.Context, a *cli.App, client *kclient.Client) 
 		return err
 	}
 
+	o.Matched = slices.DeleteFunc(slices.Clone(o.Groups), func(group string) bool { return slices.Contains(r.Groups, group) })
 	if r.saved != nil && r.flags.SkipsDone {
 		if o.Groups, err = r.skipMissingTopics(ctx, client, m, o.Groups); err != nil || len(o.Groups) == 0 {
 			return err

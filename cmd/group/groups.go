@@ -91,7 +91,7 @@ the oldest unread record has waited) and "inactive". ` + cli.FilterHelp + `
 			"  kdrill groups --filter 'inactive>30d' -o name",
 		Args: cli.PatternArgs("group"),
 		RunE: func(cmd *cobra.Command, words []string) (err error) {
-			if l.topics, err = cli.NewPatterns(topics, nil); err != nil {
+			if l.topics, err = cli.NewPatterns("topic", topics, nil); err != nil {
 				return err
 			}
 			return a.WithClient(cmd.Context(), func(client *kclient.Client) error { return l.print(cmd.Context(), a, client, words) })
@@ -119,7 +119,7 @@ func (l *groupList) print(ctx context.Context, a *cli.App, client *kclient.Clien
 	if err != nil {
 		return err
 	}
-	patterns, err := cli.NewPatterns(words, func(word string) bool {
+	patterns, err := cli.NewPatterns("group", words, func(word string) bool {
 		_, exists := s.Group(word)
 		return exists
 	})

@@ -38,12 +38,12 @@ func NewTopics(a *cli.App) *cobra.Command {
 
 RECORDS is the end offset minus the start offset, summed over all partitions. A compacted topic can have fewer records than that.
 
---filter takes comparisons such as RF<3 or cleanup=compact. Beside the listed columns, it knows "name", "size", "write" (the time since
+--filter takes comparisons such as RF<3 or cleanup=*compact*. Beside the listed columns, it knows "name", "size", "write" (the time since
 the last write), "read" (the number of groups), "lag", "retention" and "cleanup". ` + cli.FilterHelp,
 		Example: "  kdrill topics 'shop.*' --configs\n  kdrill topics --filter 'RF<3' -o name\n  kdrill topics --filter 'write>30d read=0'",
 		Args:    cli.PatternArgs("topic"),
 		RunE: func(cmd *cobra.Command, words []string) error {
-			patterns, err := cli.NewPatterns(words, nil)
+			patterns, err := cli.NewPatterns("topic", words, nil)
 			if err != nil {
 				return err
 			}

@@ -8,12 +8,36 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"unicode"
 
 	"mvdan.cc/sh/v3/pattern"
+
+	"kdrill/internal/lazy"
 )
 
 // HasWildcard reports whether a word has *, ? or [, which no topic can contain.
 func HasWildcard(word string) bool { return strings.ContainsAny(word, "*?[") }
+
+var (
+	// quoted matches the parts of a pattern in which any character may stand: escapes and brackets.
+	quoted = lazy.Regexp(`\\.|\[[!^]?\]?(\[:\w+:\]|[^\]])*\]`)
+	// foreign matches the signs of lists, of exclusions and of regular expressions.
+	foreign = lazy.Regexp(`[|,;&{}()^$~%+!]|^\.\*.`)
+)
+
+// CheckSigns returns an error for a word that seems to have the syntax of another tool, such as {a,b}* or .*prod.*. A shell's case
+// statement would take these signs for themselves.
+func CheckSigns(word string) error {
+	if sign := foreign().FindString(quoted().ReplaceAllString(word, "_")); sign != "" {
+		return fmt.Errorf("%q has no meaning in a pattern, which has only *, ? and brackets", sign[:min(len(sign), 2)])
+	}
+	return nil
+}
+
+// HasText reports whether a pattern has a letter or a digit outside its brackets.
+func HasText(word string) bool {
+	return strings.ContainsFunc(quoted().ReplaceAllString(word, ""), func(r rune) bool { return unicode.IsLetter(r) || unicode.IsDigit(r) })
+}
 
 // Quote returns a pattern that matches only a name.
 func Quote(name string) string { return pattern.QuoteMeta(name, 0) }

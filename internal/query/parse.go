@@ -101,6 +101,10 @@ func (p *parser) parseAll() (all []term, _ error) {
 }
 
 func (p *parser) parseTerm() (t term, err error) {
+	if sign := p.peek(0); sign.kind == notToken && sign.text == "!" && !sign.touches(p.peek(1)) {
+		// In "!$KEEP write>30d", an unset variable would negate the comparison.
+		return t, sign.errorf("a word or a comparison must follow ! without a space (is a variable unset?)")
+	}
 	isNegated := p.skip(notToken)
 	switch column, first := p.takeColumn(), p.peek(0); {
 	case column >= 0:
@@ -113,6 +117,9 @@ func (p *parser) parseTerm() (t term, err error) {
 		t, err = p.parseRegexp()
 	case first.kind == quotedToken:
 		t = textTerm(p.take().text)
+		if p.checks(first) {
+			err = checkText(first)
+		}
 	case first.kind == endToken:
 		err = first.errorf("a word or a comparison is missing at the end (is a variable unset?)")
 	default:
@@ -121,6 +128,10 @@ func (p *parser) parseTerm() (t term, err error) {
 	t.isNegated = isNegated
 	return t, err
 }
+
+// checks reports whether the habits of other tools are refused in a word. A user sees that a search finds nothing, but can overlook that
+// an exclusion has left nothing out.
+func (p *parser) checks(word token) bool { return p.isStrict || word.isNegated }
 
 // maxNameWords is the greatest number of words in the name of a column.
 const maxNameWords = 4
@@ -153,12 +164,17 @@ func describeColumns(columns []tabular.Column) string {
 }
 
 func (p *parser) parseComparison(column int) (t term, err error) {
-	operator, value := p.take(), p.take()
+	name, operator, value := p.peek(-1), p.take(), p.take()
 	t = term{column: column, of: p.columns[column], accepts: operators[operator.text]}
 	isValue := value.kind == wordToken || value.kind == quotedToken
+	isDetached := name.touches(operator) && !operator.touches(value) // in "name!=$KEEP tmp", tmp is not the value
 	switch {
-	case !isValue, p.peek(0).kind == operatorToken: // in "state= lag>0", lag is no state
-		err = value.errorf("a value is missing after %q (is a variable unset?)", t.of.Title+operator.text)
+	case value.kind == notToken, value.kind == operatorToken:
+		err = value.errorf("%q is no operator: use =, !=, <, <=, > or >=", operator.text+value.text)
+	case !isValue, isDetached && p.isStrict:
+		err = value.errorf("a value is missing after %q (is a variable unset?)", name.text+operator.text)
+	case p.peek(0).kind == operatorToken: // in "state = lag>0", lag is no state
+		err = value.errorf("%q needs one value, and a space before the next comparison", name.text+operator.text)
 	case t.of.Kind == tabular.Figure:
 		t.number, err = p.parseNumber(t.of.Unit, value)
 	case strings.ContainsAny(operator.text, "<>"):
@@ -195,6 +211,9 @@ func (p *parser) parsePattern(c tabular.Column, value token) (func(string) bool,
 	if c.Kind == tabular.Name {
 		fold = func(name string) string { return name }
 	}
+	if strings.Trim(value.text, "0123456789") == "" {
+		value.text = c.Prefix + value.text
+	}
 	list, err := glob.Compile(fold(value.text))
 	if err != nil {
 		return nil, value.errorf("%v", err)
@@ -204,8 +223,8 @@ func (p *parser) parsePattern(c tabular.Column, value token) (func(string) bool,
 	// A misspelt value in state!=Stabel would select every row.
 	switch values := strings.Fields(c.Values); {
 	case len(values) > 0 && !slices.ContainsFunc(values, matches):
-		return nil, value.errorf("%s is never %q; its values are %s", c.Title, value.text, strings.Join(values, " "))
-	case len(values) == 0 && p.isStrict && value.kind == wordToken:
+		return nil, value.errorf("%s is never %q; its values are %s", c.Title, value.text, strings.Join(values, ", "))
+	case len(values) == 0 && p.isStrict:
 		return matches, checkPattern(value)
 	}
 	return matches, nil
@@ -222,14 +241,21 @@ func (p *parser) parseLetters() (term, error) {
 }
 
 func (p *parser) parseRegexp() (term, error) {
-	followsWord := p.next > 0 && (p.tokens[p.next-1].kind == wordToken || p.tokens[p.next-1].kind == quotedToken)
+	before := p.next - 1
+	if before >= 0 && p.tokens[before].kind == notToken { // as in "name not like prod"
+		before--
+	}
+	followsWord := before >= 0 && (p.tokens[before].kind == wordToken || p.tokens[before].kind == quotedToken)
 	word := p.take()
 	expression, err := regexp.Compile("(?i)" + word.text)
 	if err != nil {
 		return term{}, explainRegexp(word)
 	}
-	if p.isStrict {
-		err = checkRegexp(word, expression, followsWord)
+	if p.checks(word) {
+		err = checkRegexp(word, expression, followsWord && p.isStrict)
+	}
+	if p.isStrict && err == nil {
+		err = checkNoValue(word, p.columns)
 	}
 	return term{column: -1, word: word.text, matches: expression.MatchString}, err
 }

@@ -67,8 +67,8 @@ func randomCondition(random *rand.Rand) condition {
 	c := pick(random, randomComparison(random), pick(random,
 		condition{"tmp", has("tmp"), always},
 		condition{"LEGACY", has("legacy"), always},
-		condition{"empty", has("empty"), always}, // not the state
-		condition{"1", has("1"), always},         // not a figure
+		condition{"empt", has("empt"), always}, // not the state
+		condition{"1", has("1"), always},       // not a figure
 		condition{`"a b"`, has("a b"), always},
 		condition{`'or'`, has("or"), always},
 		condition{"^(tmp|shop)", func(r row) bool { return strings.HasPrefix(r.name, "tmp") || strings.HasPrefix(r.name, "shop") }, always},
@@ -79,7 +79,7 @@ func randomCondition(random *rand.Rand) condition {
 		condition{`state != "St*"`, func(r row) bool { return r.state != "Stable" }, hasState},
 	))
 	if holds := c.holds; random.IntN(3) == 0 {
-		c.text, c.holds = pick(random, "!", "! ", "not ", "NOT ")+c.text, func(r row) bool { return !holds(r) }
+		c.text, c.holds = pick(random, "!", "not ", "NOT ")+c.text, func(r row) bool { return !holds(r) }
 	}
 	return c
 }
@@ -145,12 +145,14 @@ func TestAFilterMeansTheExpressionFromWhichItWasPrinted(t *testing.T) {
 
 func TestAFilterWithASecondReadingIsRefusedAtItsPlace(t *testing.T) {
 	for _, marked := range []string{ // » stands before the place
-		"»", "lag>0 and»", "lag>0 or »or tmp", "tmp !»", "!»!tmp", "»&& tmp", "lag>»", "lag=»>1", "lag<»>1", "lag>»big", "»>1",
+		"»", "lag>0 and»", "lag>0 or »or tmp", "tmp !»", "»! lag>0", "!»!tmp", "»&& tmp", "lag>»", "lag=»>1", "lag<»>1", "lag>»big", "»>1",
 		"»isr<2", "»replica<3", "state=»lag>0", "state=»!Empty", "state!=»Stabel", "state»>Empty", "state=»Empty|Stable",
 		"»(tmp or shop) lag>0", "»(lag>0)", "tmp »| shop", "lag>0 »& tmp", "!»tmp|", "»^", "lag>»0,size>1",
 		"!»tmp,legacy", "!»{tmp,legacy}", "!»name:tmp", "»/tmp/", "»ci-*", "!»*tmp*", "»env-[!p]", "»it's", "!»“tmp”",
 		"name=»~tmp", "name!=»a,b", "name=»^shop", "name=»shop.[a", "shop »except tmp", "name »like shop", "shop »-v tmp",
 		"size>1 »GiB", "write>30 days »ago", "lag>1 »000", `»"tmp`, `!»""`, `»"a"b`, "-f»", "-f »lag>0",
+		"name!= »tmp", "env »-prod", "name!=».*prod.*", `!»"env-prod*"`, `!»tmp\|legacy`, "!»stable", "»Empty", `name!=»"g[1]"`,
+		"name not »like prod",
 	} {
 		before, after, _ := strings.Cut(marked, "»")
 		_, err := Parse(before+after, columns)
@@ -163,8 +165,10 @@ func TestAFilterWithASecondReadingIsRefusedAtItsPlace(t *testing.T) {
 func TestHarmlessTwinsOfRefusedFiltersSelectTheirRow(t *testing.T) {
 	for filter, name := range map[string]string{
 		`"tmp,legacy"`: "tmp,legacy", `name\:tmp`: "name:tmp", `acks\=1`: "acks=1", "^team/": "team/audit", "^ci-.*x$": "ci-1x", ".*": "a",
-		`^a\d{2,3}$`: "a12", `(?-i:Shop)`: "Shop", "[[:digit:]]+": "a1", `shop "except"`: "shop.exceptions", "in": "inbox", "-dlq": "a-dlq",
-		`name="a,b"`: "a,b", "name=env-[!p]*": "env-test", "^$": "", "größe": "GRÖßE",
+		`^a\d{2,3}$`: "a12", `(?-i:Shop)`: "Shop", "[[:digit:]]+": "a1", `shop "except"`: "shop.exceptions", "in": "inbox",
+		`"-dlq"`:     "a-dlq",
+		`name="a,b"`: "a,b", "name=env-[!p]*": "env-test", "^$": "", "größe": "GRÖßE", "empty": "empty-cart", `"Empty"`: "empty",
+		`name="g\[1]"`: "g[1]", "name = a": "a", "a[|]b": "a|b", "!-dlq": "a",
 	} {
 		if q, err := Parse(filter, columns); err != nil || q.Match(row{name: name}.cells(), nil) != True {
 			t.Errorf("%s does not select %q: %v", filter, name, err)
@@ -192,6 +196,14 @@ func TestARowWithoutAFigureFailsAComparisonButPassesItsNegation(t *testing.T) {
 		if got := q.Match([]tabular.Cell{{Text: "a"}, test.cell}, nil); got != test.want || err != nil {
 			t.Errorf("%s for %s: got %d and %v, want %d", test.filter, test.cell.Text, got, err, test.want)
 		}
+	}
+}
+
+func TestAdviceForAPatternKeepsItsNegation(t *testing.T) {
+	_, err := Parse("!env-prod*", columns)
+	_, advice, _ := strings.Cut(err.Error(), "write ")
+	if q, err := Parse(advice, columns); err != nil || q.Match(row{name: "env-prod.orders"}.cells(), nil) != False {
+		t.Errorf("%s does not spare env-prod.orders: %v", advice, err)
 	}
 }
 

@@ -32,7 +32,12 @@ type token struct {
 	kind tokenKind
 	text string // without its quotes
 	at   int
+
+	isNegated bool // a negation stands before it
 }
+
+// touches reports whether no space follows a token.
+func (t token) touches(next token) bool { return t.at+len(t.text) == next.at }
 
 func (t token) errorf(format string, args ...any) error {
 	return &Error{At: t.at, Problem: fmt.Sprintf(format, args...)}
@@ -74,6 +79,7 @@ func split(filter string) (tokens []token, err error) {
 		if kind, isKeyword := keywords[strings.ToLower(t.text)]; isKeyword && t.kind != quotedToken {
 			t.kind = kind
 		}
+		t.isNegated = len(tokens) > 0 && tokens[len(tokens)-1].kind == notToken
 		tokens = append(tokens, t)
 	}
 }

@@ -31,6 +31,8 @@ type Column struct {
 	Aliases string
 	// Values are all texts that a cell can have, separated by spaces. It is empty if a cell can have any text.
 	Values string
+	// Prefix is what a filter may leave out before a number, as coordinator=1 does for broker-1.
+	Prefix string
 
 	Kind Kind
 	Unit Unit // of a figure

@@ -66,6 +66,7 @@ func TestAFilterComparesFigures(t *testing.T) {
 		{"lag>0 size>0", "orders", "1 unknown"},
 		{"lag>0 size>9", "orders", ""},
 		{"lag>0 clicks", "", "1 unknown"},
+		{"!dlq,clicks", "", "searching for this text"},
 		{"orders(", "", "searching for this text"},
 	} {
 		table := tableOfFigures()
