@@ -152,6 +152,8 @@ func (d disks) addCommitted(s *admin.Snapshot, t *admin.Topic, p *admin.Partitio
 			if was := recordedPartition(d.recordedAt(time.Time{}), t, p); was != nil {
 				own.Committed = max(own.Committed, was.End)
 			}
+		case !s.TopicsAt.IsZero() && d.outlivesFailureIn(p.ISR, id):
+			own.Committed = own.End // the recording is a moment behind, and may lack the election or the smaller ISR
 		case !s.TopicsAt.IsZero():
 			// A recorded ISR may list brokers that left it later, as in the stop of a whole cluster. They only owe the end of that time.
 			own.Committed = p.End
@@ -159,6 +161,16 @@ func (d disks) addCommitted(s *admin.Snapshot, t *admin.Topic, p *admin.Partitio
 		all[id] = own
 	}
 	return hasDiverged
+}
+
+// outlivesFailureIn reports whether a broker ran on after the crash or pause of another one, for long enough to commit records without it.
+func (d disks) outlivesFailureIn(isr []int32, broker int32) bool {
+	own := d.byBroker[broker].node
+	return slices.ContainsFunc(isr, func(id int32) bool {
+		other := d.byBroker[id].node
+		hasFailed := hasLeft(other) && endingOf(other) != admin.StoppedCleanly
+		return hasFailed && hasLeft(own) && own.Since.Sub(other.Since) > cluster.SessionOf(d.status.Nodes)/2
+	})
 }
 
 // recordedPartition returns a partition in another snapshot, or nil.

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"kdrill/admin"
+	"kdrill/admin/values/logs"
 	"kdrill/cluster"
 	"kdrill/cluster/recording"
 )
@@ -99,6 +100,27 @@ func TestAReplicaThatWasElectedAfterItsDeathDoesNotCountAsComplete(t *testing.T)
 		twin := s.Topics[0]
 		if got := s.SuccessionOf(twin, &twin.Partitions[0]).Complete; !slices.Equal(got, []int32{c.want}) {
 			t.Errorf("%s: the complete replicas are %v, want %d", c.story, got, c.want)
+		}
+	}
+}
+
+// The recording still lists broker-1 in the ISR, but only broker-2 has the last record.
+func TestARecordingThatLacksTheLastElectionPermitsNoStaleLeader(t *testing.T) {
+	killed := time.Now()
+	for gap, isLoss := range map[time.Duration]bool{2 * time.Second: true, 100 * time.Millisecond: false} {
+		status := &cluster.Status{Directory: t.TempDir(), Nodes: []cluster.NodeStatus{
+			{Name: "broker-1", ID: 1, Role: cluster.Broker, State: cluster.Paused, Since: killed.Add(-gap), Session: 2 * time.Second},
+			{Name: "broker-2", ID: 2, Role: cluster.Broker, State: cluster.Exited, Since: killed, Session: 2 * time.Second},
+		}}
+		d := listDisks(status)
+		d.byBroker[1], d.byBroker[2] = disk{node: status.Nodes[0]}, disk{node: status.Nodes[1]}
+		topic := &admin.Topic{Name: "t", Partitions: []admin.Partition{{Leader: -1, Replicas: []int32{1, 2}, ISR: []int32{1, 2}, End: 5}}}
+		all := map[int32]logs.Stored{1: {Log: logs.UpTo(logs.Position{Offset: 5})}, 2: {Log: logs.UpTo(logs.Position{Offset: 6})}}
+
+		d.addCommitted(&admin.Snapshot{TopicsAt: killed}, topic, &topic.Partitions[0], all)
+
+		if got := all[1].HasLost(all[2]); got != isLoss {
+			t.Errorf("broker-1 left %s before broker-2: it counts as incomplete: %t, want %t", gap, got, isLoss)
 		}
 	}
 }

@@ -163,7 +163,7 @@ func (d *day) heal() {
 		if d.truth.isChanged() {
 			d.own("repair", "up", "--wait=false")
 		}
-		d.own("repair", "heal")
+		d.own("repair", "heal", "--yes") // an unclean election by a random key leaves a copy that heal would keep
 		for watch := newStopwatch(nodePIDs()...); watch.read() < again && d.pause(500*time.Millisecond); {
 			if d.isWhole.Load() {
 				return
