@@ -326,6 +326,10 @@ func (r *repairTrial) followAdvice() {
 	r.T.Fatalf("the cluster is not whole after %d commands", maxSteps)
 }
 
+// stopsForRescue matches a heal that has started the complete brokers, and then keeps an emptied one down. If a whole ISR dies without a
+// quorum, only the returning controller decides which member led last, so no advice can know that. The next advice has the rescue.
+var stopsForRescue = regexp.MustCompile(`(?s)will follow once .* has lost records of .* To keep them, run this instead: kdrill elect`)
+
 func (r *repairTrial) follow(command, said string) {
 	r.T.Log("  advised: " + command)
 	if strings.HasSuffix(command, "--yes") {
@@ -338,7 +342,7 @@ func (r *repairTrial) follow(command, said string) {
 
 	shell := exec.Command("sh", "-c", command)
 	shell.Env = r.Env
-	if out, err := shell.CombinedOutput(); err != nil {
+	if out, err := shell.CombinedOutput(); err != nil && !stopsForRescue.Match(out) {
 		r.T.Fatalf("%s: %v\n%s\nafter this advice:\n%s", command, err, out, said)
 	}
 	for _, n := range r.Status().Nodes {
