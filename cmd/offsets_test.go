@@ -40,6 +40,7 @@ func TestAResetToTheFutureIsAHarm(t *testing.T) {
 	s.commit(2, "billing")
 	in := func(d time.Duration) string { return time.Now().Add(d).Format(time.RFC3339) }
 	s.expect(testkit.Call{Command: "group reset billing --to-datetime " + in(6*time.Hour), Fails: "is in the future"})
+	s.expect(testkit.Call{Command: "group reset billing --export --to-datetime " + in(6*time.Hour), Fails: "is in the future"})
 	s.hasOffsets(2)
 	s.expect(testkit.Call{Command: "group reset billing --to-datetime " + in(-time.Hour)})
 	s.hasOffsets(0)
@@ -77,12 +78,19 @@ func TestOnlyAMarkedRowRemovesAnOffset(t *testing.T) {
 		{"billing,orders,0,2", testkit.Call{Fails: "leaves out orders/1"}, []int64{2, 0}},
 		{"billing,orders,0,3\n#no-offset billing,orders,1,0", testkit.Call{Command: "--topic orders/0"}, []int64{3, 0}},
 		{"billing,orders,0,4\n#no-offset billing,orders,1,0", testkit.Call{Want: "orders/1 0 none"}, []int64{4, -1}},
+		{"# before the release\nbilling,orders,0,1\n#billing,orders,1,0\n#no-offset billing,orders,7,0", testkit.Call{}, []int64{1, -1}},
 	} {
 		testkit.WriteFile(t, ".", "saved.csv", step.file)
 		step.call.Command = "group reset billing --from-file saved.csv --yes " + step.call.Command
 		s.expect(step.call)
 		s.hasOffsets(step.want...)
 	}
+}
+
+func TestARowThatIsTurnedOffCreatesNoGroup(t *testing.T) {
+	s := newShop(t)
+	testkit.WriteFile(t, ".", "saved.csv", "billing,orders,0,4\n#audit,orders,0,1")
+	s.expect(testkit.Call{Command: "group reset ?* --from-file saved.csv --yes", Fails: "saved.csv:2: the row begins with #"})
 }
 
 func TestAShareGroupIsNotRestoredIntoAnotherKind(t *testing.T) {
@@ -100,7 +108,9 @@ func TestATeamLearnsThatOffsetsMayBeHidden(t *testing.T) {
 	answer(s, kmsg.DescribeACLs, func(r *kmsg.DescribeACLsResponse) { r.ErrorCode = kerr.ClusterAuthorizationFailed.Code })
 	s.expect([]testkit.Call{
 		{Command: "group reset billing --export", Fails: "incomplete (unchecked:hidden-topics)"},
-		{Command: "group reset billing --export --topic ord*", Want: "billing,orders,0,2"},
+		{Command: "group reset billing --export --topic ord*", Fails: "incomplete (unchecked:hidden-topics)"},
+		{Command: "group reset billing --export --topic orders", Want: "billing,orders,0,2"},
+		{Command: "group reset billing --export --topic orders --topic hidden", Fails: "hidden"},
 		{Command: "group describe billing", Want: "lag 3 in the topics that you may see"},
 		{Command: "group describe billing -o json", Want: "unchecked:hidden-topics"},
 		{Command: "group reset billing-v2 --to-group billing", Fails: "add --yes"},

@@ -12,7 +12,7 @@ import (
 const SourceGroup = "group"
 
 // ErrNoGroupConfigs is the error of brokers before Kafka 4.0.
-var ErrNoGroupConfigs = errors.New("groups have configs only since Kafka 4.0, and these brokers are older")
+var ErrNoGroupConfigs = errors.New("these brokers have no configs for groups, which need Apache Kafka 4.0 or later")
 
 // GroupConfigs returns all configs of a group, which need not exist.
 func (c *Client) GroupConfigs(ctx context.Context, group string) ([]ConfigEntry, error) {

@@ -18,6 +18,9 @@ func ExportOffsets(ctx context.Context, c *kclient.Client, o ResetOffsets) (file
 	if err != nil {
 		return "", nil, err
 	}
+	if _, err := placesIn(s, o.Only); err != nil { // a named topic may be mistyped, or hidden by access rules
+		return "", nil, err
+	}
 	o.isExport = true
 
 	var rows strings.Builder
@@ -25,6 +28,9 @@ func ExportOffsets(ctx context.Context, c *kclient.Client, o ResetOffsets) (file
 		moves, err := o.exported(s, group)
 		if err != nil {
 			return "", nil, err
+		}
+		if harm := o.warnOfFuture(s, map[string][]move{group: moves}); harm.Text != "" { // the restore could no longer notice it
+			return "", nil, errors.New(harm.Text + " " + harm.Detail + " To export the ends, use --to-latest")
 		}
 		for _, m := range moves {
 			writeRow(&rows, group, m)
@@ -36,7 +42,7 @@ func ExportOffsets(ctx context.Context, c *kclient.Client, o ResetOffsets) (file
 
 	if o.mayMissOffsets(s) {
 		omitted = listing.OmittedOffsets(s)
-		omitted[0].Reason += "; to export only some topics, name them with --topic"
+		omitted[0].Reason += "; to export only some topics, name each one with --topic"
 	}
 	if rows.Len() == 0 {
 		return "", omitted, errors.New("there are no committed offsets to export: kdrill group describe shows the offsets of a group")
@@ -44,12 +50,12 @@ func ExportOffsets(ctx context.Context, c *kclient.Client, o ResetOffsets) (file
 	return rows.String(), omitted, nil
 }
 
-// writeRow puts a name with a space at its end in quotes, which encoding/csv would not do.
+// writeRow puts a name in quotes if it ends with a space, or would look like a comment. encoding/csv does neither.
 func writeRow(rows *strings.Builder, group string, m move) {
 	if m.to == noOffset {
 		group, m.to = noOffsetPrefix+group, 0
 	}
-	if strings.ContainsAny(group, ",;\"\t\r\n") || group != strings.TrimSpace(group) {
+	if strings.ContainsAny(group, ",;\"\t\r\n") || isComment(group) || group != strings.TrimSpace(group) {
 		group = `"` + strings.ReplaceAll(group, `"`, `""`) + `"`
 	}
 	fmt.Fprintf(rows, "%s,%s,%d,%d\n", group, m.Topic, m.Partition, m.to)

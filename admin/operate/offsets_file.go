@@ -58,15 +58,31 @@ func ParseOffsets(name string, data []byte, groups []string) (SavedOffsets, erro
 			return nil, fmt.Errorf("%s: %w", name, err)
 		}
 
-		// Only quotes make the spaces around a group a part of its name.
+		// Only quotes make the spaces around a group, or a # before it, a part of its name.
 		line, _ := rows.FieldPos(0)
-		if isQuoted := bytes.HasPrefix(lines[line-1], []byte(`"`)); !isQuoted && !slices.Contains(groups, row[0]) {
-			row[0] = strings.TrimSpace(row[0])
-		}
-		if err := saved.add(withoutEmptyEnd(row), groups); err != nil {
+		isLiteral := bytes.HasPrefix(lines[line-1], []byte(`"`)) || slices.Contains(groups, row[0])
+		if err := saved.read(row, isLiteral, groups); err != nil {
 			return nil, fmt.Errorf("%s:%d: %w", name, line, err)
 		}
 	}
+}
+
+// read takes a row. isLiteral means that its first column is in quotes, or is a group of the command line.
+func (saved SavedOffsets) read(row []string, isLiteral bool, groups []string) error {
+	if !isLiteral {
+		row[0] = strings.TrimSpace(row[0])
+	}
+	switch row = withoutEmptyEnd(row); {
+	case isLiteral, len(row) == 0, !isComment(row[0]):
+		return saved.add(row, groups)
+	case len(row) == 4 && len(groups) == 0: // a pattern would create the group #billing from a row that the user has turned off
+		return errors.New("the row begins with #: remove it, or, if that is the name of a group, put the name in quotes")
+	}
+	return nil
+}
+
+func isComment(label string) bool {
+	return strings.HasPrefix(label, "#") && !strings.HasPrefix(label, noOffsetPrefix) && !strings.HasPrefix(label, sharePrefix)
 }
 
 func readRows(text []byte, separator rune) *csv.Reader {

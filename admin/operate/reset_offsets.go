@@ -27,6 +27,8 @@ type ResetOffsets struct {
 	OnlyNew bool
 	// Matched has the groups that a pattern has selected. They get no offsets in the topics of Only that they have never read.
 	Matched []string
+	// HasTopicPattern means that Only has the matches of a pattern, which lack the topics that access rules hide.
+	HasTopicPattern bool
 
 	planned  map[string][]move // by group: only these moves are made
 	isExport bool              // nothing is committed

@@ -62,8 +62,7 @@ func (o ResetOffsets) Reset(ctx context.Context, c *kclient.Client) (done string
 func (o ResetOffsets) explainLeftOut(changed int, leftOut []string) error {
 	why := "group " + o.To.Value + " has no offset there"
 	if o.To.Option == FromFile {
-		why = o.To.Value + " has no row for that part: if it had no offset, remove it with kdrill group delete-offsets; " +
-			"to restore only some partitions, name them with --topic"
+		why = o.To.Value + " has no row there, so the group keeps its offset. To restore only some partitions, name them with --topic"
 	}
 	names := human.Some(slices.Compact(slices.Sorted(slices.Values(leftOut))), 3)
 	return Unfinished(fmt.Sprintf("the reset has changed %s, but leaves out %s: %s", human.Plural(changed, "offset"), names, why))

@@ -53,7 +53,7 @@ func (o ResetOffsets) warnOfFuture(s *admin.Snapshot, planned map[string][]move)
 
 // mayMissOffsets reports whether the reset begins with all offsets of a group, although access rules may hide some of them.
 func (o ResetOffsets) mayMissOffsets(s *admin.Snapshot) bool {
-	return len(o.Only) == 0 && o.To.Option != FromFile && s.MayHide(admin.HiddenTopics)
+	return (len(o.Only) == 0 || o.HasTopicPattern) && o.To.Option != FromFile && s.MayHide(admin.HiddenTopics)
 }
 
 // warnOfHidden returns the zero value unless the reset may miss offsets. That harms a copy, whose new group would begin elsewhere.

@@ -36,8 +36,11 @@ func (t Target) sourcePlaces(s *admin.Snapshot, group string, named []Place) (pl
 	if t.Option == FromFile {
 		lacks = t.Value + " has no offsets of group " + group
 	}
-	for at := range t.offsets {
-		if len(named) == 0 || AnyHas(named, at) {
+	for at, offset := range t.offsets {
+		_, topicExists := s.Topic(at.Topic)
+		_, exists := s.Partition(at)
+		isMoot := topicExists && !exists && offset == noOffset // the topic was created again, with fewer partitions
+		if !isMoot && (len(named) == 0 || AnyHas(named, at)) {
 			places = append(places, at)
 		}
 	}
@@ -54,7 +57,8 @@ func (t Target) sourcePlaces(s *admin.Snapshot, group string, named []Place) (pl
 	})
 	for _, at := range places {
 		if _, exists := s.Topic(at.Topic); !exists && t.Option == FromFile {
-			return nil, fmt.Errorf("%s has offsets in a missing topic, which --if-exists skips: %w", t.Value, kclient.NoTopic(s, at.Topic))
+			const text = "%s has offsets in a topic that kdrill cannot find (--if-exists skips a deleted one): %w"
+			return nil, fmt.Errorf(text, t.Value, kclient.NoTopic(s, at.Topic))
 		}
 	}
 	return places, nil

@@ -148,7 +148,7 @@ func describeForeign(moves []Reassignment) string {
 	for _, r := range moves {
 		commands = append(commands, shell.Command("kdrill topic move", r.TopicPartition.String()).With("--to", admin.IDs(r.From)).String())
 	}
-	const text = "Another tool has moved %s since the plan. To undo that, too, run %s"
+	const text = "Another tool has moved %s since the plan. To undo that move, run %s"
 	return fmt.Sprintf(text, human.Plural(len(moves), "partition"), strings.Join(commands, "; "))
 }
 

@@ -56,7 +56,7 @@ func (i Input) Check() error {
 
 // Each calls f for each record of a stream, with the line on which it begins. The record is only valid during the call.
 // For all formats, text is UTF-8 unless a byte-order mark says otherwise. Lines without a mark, and a whole value, are
-// read byte for byte. In the format json, Partition is the one that a record names, or -1.
+// read byte for byte. In the format json, Partition and Offset are those that a record names, or -1.
 func (i Input) Each(stream io.Reader, f func(line int, r Record) error) error {
 	if i.Most <= 0 || i.Most > mostInput {
 		i.Most = mostInput
@@ -83,12 +83,11 @@ func (i Input) Each(stream io.Reader, f func(line int, r Record) error) error {
 // prepare encodes a record. In the format json, it first parses the record from the value.
 func (i Input) prepare(r *Record) error {
 	if i.Format == "json" {
-		parsed, partition, err := parseDraft(r.Value)
+		parsed, err := parseDraft(r.Value)
 		if err != nil {
 			return cmp.Or(checkFileKind(r.Value), err)
 		}
 		*r = parsed
-		r.Partition = partition
 	}
 	if i.Encode == nil {
 		return nil

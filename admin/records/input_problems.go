@@ -60,8 +60,8 @@ var unpackCommands = map[string]string{
 // checkFileKind refuses the beginning of a file whose lines are no records.
 func checkFileKind(text []byte) error {
 	if hasCSVTitles(text) {
-		return errors.New("it has the titles of kdrill's CSV, which lacks parts of the records: save them with " +
-			"kdrill tail --from-beginning -o json, and restore them with --input json (--input lines sends each row as text)")
+		return errors.New("it has the header row of kdrill's CSV, which lacks parts of the records: save them with " +
+			"kdrill tail TOPIC --from-beginning -o json, and restore them with --input json (--input lines sends each row as text)")
 	}
 
 	// Some marks are letters, with which a text may begin, too.

@@ -20,7 +20,7 @@ type given map[string]gjson.Result
 
 // origin lists the fields that say where a record was read. They are ignored when it is written.
 var origin = map[string]bool{
-	"topic": true, "offset": true, "time_type": true, "leader_epoch": true, "producer_id": true, "producer_epoch": true,
+	"topic": true, "time_type": true, "leader_epoch": true, "producer_id": true, "producer_epoch": true,
 	"transactional": true,
 	"broker":        true, "tstype": true, // used by kcat
 }
@@ -35,26 +35,35 @@ func IsPrintedField(name string) bool {
 // with it; the bytes that were read, as base64, may be included. Transaction is set if the record was not committed when
 // it was read.
 func ParseDraft(data []byte) (Record, error) {
-	r, _, err := parseDraft(data)
+	r, err := parseDraft(data)
+	r.Partition, r.Offset = 0, 0
 	return r, err
 }
 
-// parseDraft is [ParseDraft], and also returns the partition from which the record was read, or -1.
-func parseDraft(data []byte) (r Record, partition int32, err error) {
+// parseDraft is [ParseDraft], and also sets the partition and the offset from which the record was read. Each is -1 if it is missing.
+func parseDraft(data []byte) (r Record, err error) {
 	g, err := parseGiven(data)
 	if err != nil {
-		return r, -1, err
+		return r, err
 	}
-	partition = -1
-	if n, err := strconv.ParseUint(strings.Trim(g["partition"].Raw, `"`), 10, 31); err == nil { // some tools quote numbers
-		partition = int32(n)
-	}
-	count, _ := strconv.ParseUint(g["partitions"].Raw, 10, 31) // 0 if it is missing
-	delete(g, "partition")
-	delete(g, "partitions")
+	partition, offset, count := g.takeNumber("partition", 31), g.takeNumber("offset", 63), g.takeNumber("partitions", 31)
 	r, err = g.record()
-	r.Partitions = int32(count)
-	return r, partition, err
+	r.Partition, r.Offset, r.Partitions = int32(partition), offset, int32(max(count, 0))
+	return r, err
+}
+
+// takeNumber removes a field, and returns its number, or -1.
+func (g given) takeNumber(name string, bits int) int64 {
+	text := strings.Trim(g[name].Raw, `"`) // some tools quote numbers
+	delete(g, name)
+	if text == "" { // the error for an empty text would cost an allocation for each record
+		return -1
+	}
+	n, err := strconv.ParseUint(text, 10, bits)
+	if err != nil {
+		return -1
+	}
+	return int64(n)
 }
 
 // record reads all remaining fields.
@@ -128,7 +137,7 @@ func parseGiven(data []byte) (given, error) {
 // written lists the fields of [Record.AppendJSON] that affect the written record.
 var written = map[string]bool{
 	"key": true, "key_base64": true, "key_schema": true, "value": true, "value_base64": true, "value_schema": true,
-	"headers": true, "time": true, "cut": true, "transaction": true, "partition": true, "partitions": true,
+	"headers": true, "time": true, "cut": true, "transaction": true, "partition": true, "partitions": true, "offset": true,
 }
 
 // take reads a field, if it exists, and removes it.

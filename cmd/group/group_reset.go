@@ -15,6 +15,7 @@ import (
 	"kdrill/admin/operate"
 	"kdrill/cmd/cli"
 	"kdrill/internal/document"
+	"kdrill/internal/glob"
 	"kdrill/internal/tabular"
 )
 
@@ -144,6 +145,7 @@ func (r resetting) run(ctx context.Context, a *cli.App, client *kclient.Client) 
 		if err != nil {
 			return err
 		}
+		o.HasTopicPattern = o.HasTopicPattern || glob.HasWildcard(p.Topic)
 		for _, p.Topic = range topics {
 			o.Only = append(o.Only, p)
 		}

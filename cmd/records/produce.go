@@ -101,7 +101,8 @@ The field value_base64 contains the original bytes of a value; kdrill sends thos
 		Annotations: cli.ActsOn(cli.Brokers),
 	}
 	flags := c.Flags()
-	flags.StringVar(&f.input.Format, "input", "lines", "format of the input: lines, json or whole")
+	flags.StringVar(&f.input.Format, "input", "lines",
+		"format of the input: lines, json or whole; without this flag, a JSON document is one record")
 	flags.StringVar(&f.input.Null, "null-marker", "",
 		"text that represents a null key or value, such as NULL; a record with a null value is a tombstone")
 	flags.StringVar(&f.at, "timestamp", "",

@@ -67,7 +67,7 @@ func (s *restore) begin(ctx context.Context, first []records.Record) error {
 }
 
 // isSaved reports whether a record was read from a topic. One with only a key and a value is new, and is meant to replace the old value.
-func isSaved(r *records.Record) bool { return r.Dated() || r.Partition >= 0 }
+func isSaved(r *records.Record) bool { return r.Dated() || r.Partition >= 0 || r.Offset >= 0 }
 
 // check passes the harms of further records through the gate together, because one --yes accepts all of them.
 func (s *restore) check(ctx context.Context, oldest time.Time, hasSaved bool) error {

@@ -112,5 +112,5 @@ func TestCSVSamplesItsColumnsAcrossRequests(t *testing.T) {
 		c.expect(t, `{"`+name+`":"`+strings.Repeat("x", 600_000)+`"}`, "produce a", "written")
 	}
 	c.expect(t, "", "tail a --from-beginning -o csv", "value,.early,.late,other fields\n")
-	c.expectStatus(t, records.CSVTitles+",other fields\n", "produce b", cli.ExitFailed, "titles of kdrill's CSV")
+	c.expectStatus(t, records.CSVTitles+",other fields\n", "produce b", cli.ExitFailed, "header row of kdrill's CSV")
 }

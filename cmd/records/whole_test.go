@@ -31,6 +31,7 @@ func TestARestoreReplacesNoNewerValuesUnasked(t *testing.T) {
 
 	for input, flags := range map[string]string{
 		dated: "", fresh + dated: "", " " + dated: " --timestamp 1s", `{"key":"pen","value":"1","partition":0}`: "",
+		`{"key":"pen","value":"1","offset":0}`: "",
 	} {
 		c.expectStatus(t, input, produce+flags, cli.ExitUsage, "state is compacted")
 	}

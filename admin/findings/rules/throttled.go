@@ -24,7 +24,7 @@ func findThrottled(out *Report, s *admin.Snapshot) {
 		signal := out.add(admin.Finding{
 			Kind: admin.Throttled, Subject: t.Topic, Summary: "its replication is throttled, but no replica moves",
 			Evidence: []string{throttleWords(t), "A broker that returns catches up at that rate, and may never be in sync again."},
-			Advice:   "If a move has left the throttle behind, remove it with " + remove.String() + ".",
+			Advice:   "If a move has left the throttle behind, remove it: " + remove.String(),
 		})
 		if len(all) > listing.MostAlike {
 			signal.Alias = "throttled:" + admin.NodeName(all[0].Brokers[0])
