@@ -93,15 +93,33 @@ func (d disks) addLedEpochs(t *admin.Topic, p *admin.Partition, all map[int32]lo
 			continue
 		}
 
-		led := p
-		if n := d.byBroker[id].node; hasLeft(n) { // Kafka may have elected it after its death
+		n, led := d.byBroker[id].node, p
+		if hasLeft(n) { // Kafka may have elected it after its death
 			led = recordedPartition(d.recordedAt(n.Since), t, p)
 		}
-		if led != nil && led.LastLeader() == id && own.LatestEpoch() < led.LeaderEpoch {
-			own.Epochs = append(own.Epochs, logs.EpochStart{Epoch: led.LeaderEpoch, Offset: own.End})
-			all[id] = own
+		if led == nil || led.LastLeader() != id || own.LatestEpoch() >= led.LeaderEpoch {
+			continue
 		}
+
+		// The disk of a broker without a process may have been replaced. The epoch would then make an old backup the latest log. So it
+		// counts only if the broker has led with this end, and is known to have been behind the replicas whose records it lacks.
+		mayHaveHad := func(other int32) bool { return lacksRecordsOf(other) && !d.wasBehind(t, p, id, other) }
+		if hasLeft(n) && n.State != cluster.Paused && (led.End > own.End || slices.ContainsFunc(p.Replicas, mayHaveHad)) {
+			continue
+		}
+		own.Epochs = append(own.Epochs, logs.EpochStart{Epoch: led.LeaderEpoch, Offset: own.End})
+		all[id] = own
 	}
+}
+
+// wasBehind reports whether the recording shows that a replica was not complete when another one left.
+func (d disks) wasBehind(t *admin.Topic, p *admin.Partition, replica, other int32) bool {
+	n := d.byBroker[other].node
+	if !hasLeft(n) {
+		return false
+	}
+	was := recordedPartition(d.recordedAt(n.Since), t, p)
+	return was != nil && !slices.Contains(t.Election(was).Complete(), replica)
 }
 
 func hasLeft(n cluster.NodeStatus) bool { return hasEnded(n) || n.State == cluster.Waiting }

@@ -124,3 +124,42 @@ func TestARecordingThatLacksTheLastElectionPermitsNoStaleLeader(t *testing.T) {
 		}
 	}
 }
+
+// broker-1 has led in epoch 1, and its log ends at offset 10. broker-2 has 30 committed records of epoch 0.
+func TestOnlyAnUncleanElectionExplainsALeaderWithoutCommittedRecords(t *testing.T) {
+	killed := time.Now()
+	stopped := killed.Add(-time.Minute)
+	for story, c := range map[string]struct {
+		isr        []int32 // when broker-2 stopped
+		end        int64   // that was recorded under broker-1
+		other      cluster.State
+		isRestored bool
+	}{
+		"it was in sync":                     {[]int32{1, 2}, 30, cluster.Stopped, true},
+		"the recording lacks the last end":   {[]int32{1, 2}, 10, cluster.Stopped, true},
+		"the other one has returned":         {[]int32{2}, 10, cluster.Serving, true},
+		"it caught up after the other's end": {[]int32{2}, 30, cluster.Stopped, true},
+		"it won an unclean election":         {[]int32{2}, 10, cluster.Stopped, false},
+	} {
+		reading := func(p admin.Partition) *admin.Snapshot {
+			p.Replicas = []int32{1, 2}
+			return &admin.Snapshot{Topics: []*admin.Topic{{Name: "t", Partitions: []admin.Partition{p}}}}
+		}
+		d := listDisks(&cluster.Status{})
+		d.byBroker[1] = disk{node: cluster.NodeStatus{State: cluster.Exited, Since: killed}}
+		d.byBroker[2] = disk{node: cluster.NodeStatus{State: c.other, Since: stopped}}
+		d.recorded[stopped] = reading(admin.Partition{Leader: c.isr[0], ISR: c.isr})
+		d.recorded[killed] = reading(admin.Partition{Leader: 1, LeaderEpoch: 1, ISR: []int32{1}, End: c.end})
+		all := map[int32]logs.Stored{}
+		for id, end := range map[int32]int64{1: 10, 2: 30} {
+			all[id] = logs.Stored{Log: logs.Log{End: end, Epochs: []logs.EpochStart{{}}}, Committed: end}
+		}
+
+		topic := reading(admin.Partition{Leader: -1, ISR: []int32{1}}).Topics[0]
+		d.addLedEpochs(topic, &topic.Partitions[0], all)
+
+		if hasLost, erases := all[1].HasLost(all[2]), all[1].Erases(all[2]); hasLost != c.isRestored || erases == c.isRestored {
+			t.Errorf("%s: broker-1 has lost records: %t, and has superseded them: %t", story, hasLost, erases)
+		}
+	}
+}
