@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"iter"
+	"path/filepath"
 	"slices"
 	"strings"
 
@@ -291,10 +292,17 @@ func (o Starts) DescribeErasures() string {
 	first := o.Erasures[0]
 	const text = "%s has acknowledged records of %s that a later leader lacks. They would be lost for good when it returns."
 	sentences := fmt.Sprintf(text, admin.NodeName(first.Broker), first.TopicPartition)
-	if len(o.Erasures) > 1 {
-		sentences += " The same holds for " + human.More(len(o.Erasures)-1, "replica") + "."
+	if len(o.Erasures) == 1 {
+		return sentences + " To keep them, first copy " + first.Folder + "."
 	}
-	return sentences + " To keep them, first copy " + first.Folder + "."
+
+	var logDirs []string
+	for _, e := range o.Erasures {
+		logDirs = append(logDirs, filepath.Dir(e.Folder))
+	}
+	slices.Sort(logDirs)
+	sentences += " The same holds for " + human.More(len(o.Erasures)-1, "replica") + "."
+	return sentences + " To keep the records, first copy " + human.And(slices.Compact(logDirs)) + "."
 }
 
 // CanForbidUnclean reports whether [Starts.ForbidUnclean] works now, and keeps all records of its topic.

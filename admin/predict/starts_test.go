@@ -195,3 +195,22 @@ func TestTheRescueFromAnEmptiedLeaderNamesOnlyItsPartitions(t *testing.T) {
 		t.Errorf("without losses: %s", got)
 	}
 }
+
+func storedIn(folder string, log logs.Stored) logs.Stored {
+	log.Folder = folder
+	return log
+}
+
+func TestTheAdviceToCopyCoversEveryErasedReplica(t *testing.T) {
+	s := afterOutage(admin.Topic{MinISR: 1}, []int32{4, 1}, []int32{4, 1}, []int32{4, 2})
+	pair := func(broker int32, folder string) map[int32]logs.Stored {
+		return map[int32]logs.Stored{4: stored(1, 3), broker: storedIn(folder, stored(0, 5))}
+	}
+	s = withLogs(s, pair(1, "/one/t-0"), pair(1, "/one/t-1"), pair(2, "/two/t-2"))
+	for want, brokers := range map[string][]int32{"/two/t-2": {2}, "/one": {1}, "/one and /two": {1, 2}} {
+		got := predict.StartOrder(s, predict.Return{Brokers: brokers}).DescribeErasures()
+		if !strings.HasSuffix(got, " first copy "+want+".") {
+			t.Errorf("brokers %v: %s", brokers, got)
+		}
+	}
+}
