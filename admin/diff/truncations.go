@@ -14,10 +14,15 @@ func diffTruncations(prev, next *admin.Snapshot, add func(admin.Event)) {
 		if t.Lost() == 0 || t.At.Before(prev.At) || slices.ContainsFunc(prev.Truncations, t.SameLoss) {
 			continue
 		}
-		add(admin.Event{
-			At: t.At, Kind: admin.KindLost, Subject: t.String(), New: human.Plural(int(t.Lost()), "acknowledged record"),
-			Note: fmt.Sprintf("the end went back from at least %d to %d under %s", t.To, t.From, admin.NodeName(t.Leader)),
-		})
+		add(LossEvent(t))
+	}
+}
+
+// LossEvent returns the event of a truncation that has cost records.
+func LossEvent(t admin.Truncation) admin.Event {
+	return admin.Event{
+		At: t.At, Kind: admin.KindLost, Subject: t.String(), New: human.Plural(int(t.Lost()), "acknowledged record"),
+		Note: fmt.Sprintf("the end went back from at least %d to %d under %s", t.To, t.From, admin.NodeName(t.Leader)),
 	}
 }
 

@@ -287,3 +287,38 @@ func (d disk) isBlank() bool {
 	}
 	return true
 }
+
+// FindGreaterLosses returns the truncations of which the disks of a local cluster show more than the brokers do. No reading has the
+// records that a leader committed just before its death, and a new leader does not report where its log has diverged.
+func FindGreaterLosses(status *cluster.Status, s *admin.Snapshot, known []admin.Truncation) (greater []admin.Truncation) {
+	d := listDisks(status)
+	for _, loss := range known {
+		p, exists := s.Partition(loss.TopicPartition)
+		if !exists || p.Leader != loss.Leader {
+			continue
+		}
+		t, _ := s.Topic(loss.Topic)
+		if from, to := d.lackedByLeader(s, t, p); to-from > loss.Lost() {
+			loss.From, loss.To = from, to
+			greater = append(greater, loss)
+		}
+	}
+	return greater
+}
+
+// lackedByLeader compares the leader with the replica that left last. The others may have records whose loss an earlier election caused.
+func (d disks) lackedByLeader(s *admin.Snapshot, t *admin.Topic, p *admin.Partition) (from, to int64) {
+	left := slices.DeleteFunc(slices.Clone(p.Replicas), func(id int32) bool { return !hasLeft(d.byBroker[id].node) })
+	if len(left) == 0 {
+		return 0, 0
+	}
+	last := slices.MaxFunc(left, func(a, b int32) int { return d.byBroker[a].node.Since.Compare(d.byBroker[b].node.Since) })
+
+	all := d.readAll(t, p)
+	d.addLedEpochs(t, p, all)
+	d.addCommitted(s, t, p, all)
+	if !all[p.Leader].Erases(all[last]) {
+		return 0, 0
+	}
+	return all[p.Leader].Lacked(all[last])
+}

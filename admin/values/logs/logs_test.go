@@ -62,3 +62,18 @@ func TestOnlyCommittedRecordsCountAsErased(t *testing.T) {
 		t.Error("a committed record does not count as erased")
 	}
 }
+
+func TestLackedRecordsBeginWhereTheLogsDiverge(t *testing.T) {
+	for name, c := range map[string]struct {
+		own, other Stored
+		from, to   int64
+	}{
+		"other records at the same offsets": {Stored{Log: successor}, Stored{Log: diverged, Committed: 40}, 10, 40},
+		"an empty log":                      {Stored{}, Stored{Log: successor, Committed: 30}, 0, 30},
+		"an end that was not committed":     {Stored{Log: successor}, Stored{Log: diverged, Committed: 10}, 10, 10},
+	} {
+		if from, to := c.own.Lacked(c.other); from != c.from || to != c.to {
+			t.Errorf("%s: got %d to %d, want %d to %d", name, from, to, c.from, c.to)
+		}
+	}
+}

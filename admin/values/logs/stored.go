@@ -1,5 +1,7 @@
 package logs
 
+import "sort"
+
 // Stored is a log as it is on the disk of a broker.
 type Stored struct {
 	Log
@@ -33,3 +35,10 @@ func (s Stored) HasLost(other Stored) bool {
 func (s Stored) Erases(other Stored) bool { return s.supersedes(other) && s.lacksCommitted(other) }
 
 func (s Stored) supersedes(other Stored) bool { return s.LatestEpoch() > other.LatestEpoch() }
+
+// Lacked returns the offsets of the committed records of another log that this one is known to lack. Both are equal if it lacks none.
+func (s Stored) Lacked(other Stored) (from, to int64) {
+	to = max(min(other.Committed, other.End), other.Start)
+	isLacked := func(n int) bool { return s.Has(other.At(other.Start+int64(n)+1)) == No }
+	return other.Start + int64(sort.Search(int(to-other.Start), isLacked)), to
+}

@@ -312,6 +312,7 @@ func (t *Tracker) onSnapshot(s *admin.Snapshot) {
 
 	status := t.supervisor.Status()
 	t.update(Evidence{Snapshot: s, Status: &status})
+	t.recordLossesOnDisks(&status, last, s)
 	if t.ledger.isStale && len(t.ledger.faults) > 0 { // a file may be lost, and the moments then date the spans
 		t.memory.noteChange(s.At)
 	}
