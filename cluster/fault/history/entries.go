@@ -65,7 +65,7 @@ func (s *Source) entry(f failure.Failure, command *impact.Impact, own impact.Imp
 	e.Recovery = strings.TrimSpace(course + " " + human.Sentence(e.Answer) + " " + command.Clients())
 	e.addWaits(clients)
 	e.addFigures(command, &own)
-	all := append(e.addOutages(&own), clients...)
+	all := append(e.addOutages(command, &own), clients...)
 
 	end := cmp.Or(e.OverAt, f.AsOf)
 	for _, w := range all {

@@ -71,9 +71,11 @@ func (l *Loss) plus(other *Loss) *Loss {
 
 // lossOf returns nil unless the headline has a loss, or a remark warns of one.
 func lossOf(f *failure.Fault) (sum *Loss) {
+	counted := failure.ByPartition(f.Losses())
 	for _, l := range f.Losses() {
 		r := l.Records
-		if isPossible := l.UncleanLeader != "" || impact.IsMarked(f.Main()); !r.IsZero() || isPossible {
+		isPossible := (l.UncleanLeader != "" || impact.IsMarked(f.Main())) && l.IsUncounted(counted)
+		if !r.IsZero() || isPossible {
 			sum = sum.with(l.Partition, LostRecords{r.Records, r.IsAtLeast || r.Records == 0, r.Acknowledged, r.IsCommitted})
 		}
 	}
@@ -96,9 +98,10 @@ func (f *Entry) addFigures(command, own *impact.Impact) {
 }
 
 // addOutages sums up the outages of the user's partitions in which a fault had a part. It returns the worst one of each partition.
-func (f *Entry) addOutages(own *impact.Impact) (all []waits.Wait) {
+func (f *Entry) addOutages(command, own *impact.Impact) (all []waits.Wait) {
 	counts := func(s *failure.Span) bool { return (s.IsTransient && s.State.Fails()) || s.IsNotable() }
-	outages := own.Outages.WithoutInternal().Where(func(o *failure.Outage) bool { return slices.ContainsFunc(o.Spans, counts) })
+	outages := command.OutagesOf(own.Fault).WithoutInternal()
+	outages = outages.Where(func(o *failure.Outage) bool { return slices.ContainsFunc(o.Spans, counts) })
 	for _, o := range outages {
 		f.LongestOutage = max(f.LongestOutage, o.Length().Likely.Milliseconds())
 	}

@@ -28,6 +28,17 @@ func TestTheJSONOfAFaultCountsItsLostRecords(t *testing.T) {
 				`{"partition":"orders/0","records":47,"at_least":false,"acknowledged":47,"committed":true},` +
 				`{"partition":"orders/1","records":2,"at_least":true,"acknowledged":0,"committed":false}]}`,
 		},
+		"an unclean election with a count": {
+			[]failure.Loss{lost("orders/0", 5), {Partition: "orders/0", UncleanLeader: "broker-3"}, {UncleanLeader: "broker-3"}},
+			`{"records":5,"at_least":false,"acknowledged":5,"committed":true,"partitions":[` +
+				`{"partition":"orders/0","records":5,"at_least":false,"acknowledged":5,"committed":true}]}`,
+		},
+		"a count for one of two unclean elections": {
+			[]failure.Loss{lost("orders/0", 5), {Partition: "orders/1", UncleanLeader: "broker-3"}},
+			`{"records":5,"at_least":true,"acknowledged":5,"committed":true,"partitions":[` +
+				`{"partition":"orders/0","records":5,"at_least":false,"acknowledged":5,"committed":true},` +
+				`{"partition":"orders/1","records":0,"at_least":true,"acknowledged":0,"committed":false}]}`,
+		},
 		"an unclean election without a count": {
 			[]failure.Loss{{Partition: "orders/0", UncleanLeader: "broker-3"}},
 			`{"records":0,"at_least":true,"acknowledged":0,"committed":false,"partitions":[` +
@@ -35,6 +46,9 @@ func TestTheJSONOfAFaultCountsItsLostRecords(t *testing.T) {
 		},
 	} {
 		entry := Of(Source{Failures: []failure.Failure{killed(func(t *failure.Target) { t.Losses = test.losses })}})[0]
+		if l := entry.Loss; l != nil && l.Records > 0 && l.AtLeast != strings.HasPrefix(entry.Answer, "at least ") {
+			t.Errorf("%s: at_least is %t beside %q", name, l.AtLeast, entry.Answer)
+		}
 		var drill Entry
 		drill.add(entry)
 		for _, loss := range []*Loss{entry.Loss, drill.Loss} {
@@ -71,5 +85,29 @@ func TestNoStateOfAFaultIsLongerThanItsLongestOutage(t *testing.T) {
 	f := killed(nil, span(failure.Offline, 0, 5, 1), span(failure.Offline, 10, 14, 1))
 	if got := Of(Source{Failures: []failure.Failure{f}})[0]; got.LongestOutage != 5000 || got.Outages[0].Longest != 5000 {
 		t.Errorf("got %d ms and %+v, want 5000 ms in both", got.LongestOutage, got.Outages)
+	}
+}
+
+func TestEachNodeOfACommandHasTheOutagesThatLackedIt(t *testing.T) {
+	for state, c := range map[failure.State]struct {
+		nodes  []string
+		failed map[string]int
+	}{
+		failure.TooFewInSync: {[]string{"broker-2", "broker-3"}, map[string]int{"f1": 1, "f2": 1}},
+		failure.Offline:      {[]string{"broker-2"}, map[string]int{"f1": 1, "f2": 1, "f3": 1}},
+	} {
+		failing := span(state, 0, 4, 1)
+		failing.Nodes = c.nodes
+		f := killed(nil)
+		for id, node := range map[string]string{"f2": "broker-3", "f3": "broker-4"} {
+			f.Faults[0].Targets = append(f.Faults[0].Targets, failure.Target{Event: fault(0, id, node, cluster.Kill, "")[0]})
+		}
+		f.Spans = failure.Attribute(failure.TargetsOf(f.Faults), failure.Spans{failing}, f.AsOf)
+
+		for _, got := range Of(Source{Failures: []failure.Failure{f}}) {
+			if want := c.failed[got.ID]; got.Failed != want || got.LongestOutage != int64(want)*4000 {
+				t.Errorf("%s, %s: %d partitions failed for %d ms, want %d", state, got.What, got.Failed, got.LongestOutage, want)
+			}
+		}
 	}
 }

@@ -64,17 +64,7 @@ func (i *Impact) OwnShare() (share time.Duration, isPart bool) {
 // OtherFaults returns the faults that had a part in the longest outage, or whose nodes were missing in it.
 func (i *Impact) OtherFaults() (others []*failure.Fault) {
 	o := &i.Outage.Worst.Longest
-	wasMissing := func(t failure.Target) bool {
-		isOpenDuring := func(s *failure.Span) bool { return s.Overlaps(t.Event.At, t.End.At) }
-		if t.Event.Broker() < 0 { // the first of two controllers has not cost the quorum, but was needed for it
-			return o.NoQuorum != nil && source.IsMember(t.Node()) && isOpenDuring(o.NoQuorum) && !KindOf(&t).KeepsRunning
-		}
-		isLacked := func(s *failure.Span) bool {
-			return slices.Contains(s.Nodes, t.Node()) && isOpenDuring(s) && s.IsNotable()
-		}
-		return t.MayAffect(o.Partition) && slices.ContainsFunc(o.Spans, isLacked)
-	}
-
+	wasMissing := func(t failure.Target) bool { return wasMissingIn(o, &t) }
 	for n := range i.whole.Faults {
 		f := &i.whole.Faults[n]
 		isOther := !f.HasKey(i.Fault.Main().Key()) && !IsRestated(f)
@@ -83,6 +73,32 @@ func (i *Impact) OtherFaults() (others []*failure.Fault) {
 		}
 	}
 	return others
+}
+
+// wasMissingIn reports whether an outage has lacked the node of a fault.
+func wasMissingIn(o *failure.Outage, t *failure.Target) bool {
+	isOpenDuring := func(s *failure.Span) bool { return s.Overlaps(t.Event.At, t.End.At) }
+	if t.Event.Broker() < 0 { // the first of two controllers has not cost the quorum, but was needed for it
+		return o.NoQuorum != nil && source.IsMember(t.Node()) && isOpenDuring(o.NoQuorum) && !KindOf(t).KeepsRunning
+	}
+	isLacked := func(s *failure.Span) bool {
+		return slices.Contains(s.Nodes, t.Node()) && isOpenDuring(s) && s.IsNotable()
+	}
+	return t.MayAffect(o.Partition) && slices.ContainsFunc(o.Spans, isLacked)
+}
+
+// OutagesOf returns the outages of a command in which some of its nodes had a part. A span has only one cause, but may lack several nodes.
+//
+// The span of an offline partition names only its last leader, and not the replicas that could not take over. So it counts for each broker
+// that the command had taken away.
+func (i *Impact) OutagesOf(part *failure.Fault) failure.Outages {
+	return i.Outages.Where(func(o *failure.Outage) bool {
+		return o.HasCause(part.HasKey) || slices.ContainsFunc(part.Targets, func(t failure.Target) bool {
+			isOffline := func(s *failure.Span) bool { return s.State == failure.Offline && s.Overlaps(t.Event.At, t.End.At) }
+			isSimultaneous := t.Event.Broker() >= 0 && t.Event.Turn == 0 && !t.IsOfFollower
+			return wasMissingIn(o, &t) || isSimultaneous && slices.ContainsFunc(o.Spans, isOffline)
+		})
+	})
 }
 
 // NameOthers returns a sentence that names [Impact.OtherFaults], or "".
