@@ -64,3 +64,14 @@ func LatestOf(all map[int32]logs.Stored) (latest logs.Stored) {
 	}
 	return latest
 }
+
+// IsEmptied reports whether the disks show that a broker would lead an offline partition whose records it has lost.
+func (s *Snapshot) IsEmptied(broker int32) bool {
+	for at := range s.disks {
+		t, _ := s.Topic(at.Topic)
+		if p, exists := s.Partition(at); exists && p.Offline() && s.SuccessionOf(t, p).EmptiedWinner([]int32{broker}) == broker {
+			return true
+		}
+	}
+	return false
+}

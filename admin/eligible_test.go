@@ -5,6 +5,7 @@ import (
 
 	"kdrill/admin"
 	"kdrill/admin/health"
+	"kdrill/admin/values/logs"
 )
 
 // offline returns a cluster whose only partition has its replicas on the brokers 1 to 3. Those without an ending run.
@@ -139,5 +140,18 @@ func TestANeededBrokerIsNotBlamedForOtherPartitions(t *testing.T) {
 	})
 	if want := "3 partitions offline: broker-2 must return first for 1 of them"; h.Why != want {
 		t.Errorf("%s, want %s", h.Why, want)
+	}
+}
+
+func TestABrokerThatWouldEraseRecordsIsNotAskedToReturnFirst(t *testing.T) {
+	topic := &admin.Topic{Name: "orders", Partitions: []admin.Partition{
+		{ID: 0, Leader: -1, Replicas: []int32{1, 2}, ISR: []int32{2}},
+		{ID: 1, Leader: -1, Replicas: []int32{1, 2}, ISR: []int32{2}},
+	}}
+	s := &admin.Snapshot{Mode: admin.ModeKRaft, Controller: 1, Topics: []*admin.Topic{topic}}
+	s.Brokers = []admin.Broker{{ID: 1, Registered: true}}
+	s = s.WithDisks(admin.Disks{{Topic: "orders"}: {1: {Log: logs.UpTo(logs.Position{Offset: 5})}, 2: {IsDamaged: true}}})
+	if got, want := health.Check(s).Why, "2 partitions offline"; got != want {
+		t.Errorf("%s, want %s", got, want)
 	}
 }

@@ -154,10 +154,11 @@ func (h *Health) troubles(s *admin.Snapshot) Troubles {
 // neededBrokers names the brokers that must return before the offline partitions, or some of them, get leaders again.
 func neededBrokers(s *admin.Snapshot, offline int) string {
 	awaited, waiting := s.Awaited()
-	if len(awaited) == 0 || len(awaited) > 3 {
+	brokers := slices.Sorted(maps.Keys(awaited))
+	if len(brokers) == 0 || len(brokers) > 3 || slices.ContainsFunc(brokers, s.IsEmptied) { // the rescue of its records comes first
 		return ""
 	}
-	words := ": " + admin.NodeNames(slices.Sorted(maps.Keys(awaited))) + " must return first"
+	words := ": " + admin.NodeNames(brokers) + " must return first"
 	if waiting < offline {
 		words += " for " + human.Count(int64(waiting)) + " of them"
 	}

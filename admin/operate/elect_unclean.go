@@ -243,20 +243,26 @@ func (o ElectUnclean) Do(ctx context.Context, c *kclient.Client) (string, error)
 		return "", err
 	}
 
-	done := "Elected a leader from outside the ISR for " + human.Plural(len(o.planned), "partition") + ". What it lacks is lost."
-	if c := o.planned[0]; len(o.planned) == 1 {
-		done = "Elected " + admin.NodeName(c.broker) + " from outside the ISR for " + c.String() + ". What it lacks is lost."
-	}
-	if !slices.ContainsFunc(o.planned, func(c candidate) bool { return !c.isNewest }) {
-		done += " No other replica had newer records."
-	}
-	if slices.ContainsFunc(o.planned, func(c candidate) bool { return c.isUncompared }) {
-		done += " The loss is unknown: " + uncompared + "."
-	}
+	done := describeElected(o.planned)
 	if o.unelected > 0 {
 		return "", Unfinished(done + " Still offline, without a running replica: " + human.Plural(o.unelected, "partition") + ".")
 	}
 	return done, nil
+}
+
+// describeElected states a loss only as a condition, because the brokers do not show the log of a replica that is down.
+func describeElected(all []candidate) string {
+	done := "Elected leaders from outside the ISR for " + human.Plural(len(all), "partition") + "."
+	if len(all) == 1 {
+		done = "Elected " + admin.NodeName(all[0].broker) + " from outside the ISR for " + all[0].String() + "."
+	}
+	switch {
+	case slices.ContainsFunc(all, func(c candidate) bool { return c.isUncompared }):
+		return done + " The loss is unknown: " + uncompared + "."
+	case slices.ContainsFunc(all, func(c candidate) bool { return !c.isNewest }):
+		return done + " If a replica that is down has further records, they are lost."
+	}
+	return done + " No other replica had newer records."
 }
 
 // electInOrder puts the candidates first, elects them, and restores the order of the replicas.

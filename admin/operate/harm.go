@@ -61,7 +61,11 @@ func (e HarmError) Error() string {
 			texts = append(texts, c.String())
 		}
 	}
-	return e.Reason() + ". " + strings.Join(texts, " ") + " To accept that, add --yes"
+	accepted := "the loss"
+	if slices.ContainsFunc(e, func(c Consequence) bool { return c.Harm != LosesData }) {
+		accepted = "that"
+	}
+	return e.Reason() + ". " + strings.Join(texts, " ") + " To accept " + accepted + ", add --yes"
 }
 
 // PlanOf returns the plan of a change that is no [Operation], such as a fault. A confirmation refers to the facts.

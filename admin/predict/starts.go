@@ -271,7 +271,7 @@ func (o Starts) DescribeLosses() string {
 	text := fmt.Sprintf("%s would win an unclean election of %s, and the acknowledged records that only %s has would be lost.",
 		admin.NodeName(first.Stale), first.TopicPartition, admin.NodeName(first.Complete))
 	if first.IsEmptied {
-		text = fmt.Sprintf("%s has lost records of %s, but Kafka would still elect it. The copy on %s would be lost, too.",
+		text = fmt.Sprintf("%s has lost records of %s, but Kafka would still elect it. The records on %s would be lost, too.",
 			admin.NodeName(first.Stale), first.TopicPartition, admin.NodeName(first.Complete))
 	}
 	if first.IsDoubtful {
@@ -355,4 +355,36 @@ func (o Starts) Rescue() string {
 		steps = append(steps, "kdrill heal")
 	}
 	return strings.Join(steps, " && ")
+}
+
+// HarmlessHeal returns the step to take while a heal of all nodes would erase records: the return of one broker that loses none, and gives
+// an offline partition its leader. isFound is false if nothing would be erased, or if there is no such broker.
+func HarmlessHeal(s *admin.Snapshot) (heal shell.Line, isFound bool) {
+	var brokers []int32
+	for t, p := range offline(s) {
+		if u := s.SuccessionOf(t, p); u.Best >= 0 && u.ProspectOf(u.Best) == admin.LeadsAtOnce && !slices.Contains(brokers, u.Best) {
+			brokers = append(brokers, u.Best)
+		}
+	}
+	if len(brokers) == 0 || s.Failover().IsOutage() || len(s.Erasures(AbsentBrokers(s))) == 0 {
+		return heal, false
+	}
+
+	slices.Sort(brokers)
+	for _, id := range brokers {
+		if alone := StartOrder(s, Return{Brokers: []int32{id}}); len(alone.Losses) == 0 && len(alone.Erasures) == 0 {
+			return shell.Command("kdrill heal", admin.NodeName(id)), true
+		}
+	}
+	return heal, false
+}
+
+// AbsentBrokers returns the brokers that should serve, but do not.
+func AbsentBrokers(s *admin.Snapshot) (ids []int32) {
+	for i := range s.Brokers {
+		if b := &s.Brokers[i]; !b.Serves() && !s.Removed(b) {
+			ids = append(ids, b.ID)
+		}
+	}
+	return ids
 }

@@ -207,6 +207,9 @@ func (o Starts) harmOfElections() string {
 	case isPending:
 		return "With a quorum, " + o.DescribeLosses()
 	case !slices.ContainsFunc(o.Turns, isOrdered):
+		if heal, isFound := predict.HarmlessHeal(o.before); isFound {
+			return o.DescribeLosses() + " To keep them, first run " + heal.String() + "."
+		}
 		return o.DescribeLosses() + " To keep them, start the brokers in the right order: " + shell.Command("kdrill heal").String() + "."
 	case o.CanForbidUnclean(o.before):
 		return o.DescribeLosses() + " No order of starts avoids that. To keep them, first run " + o.ForbidUnclean().String() + "."

@@ -14,12 +14,15 @@ import (
 // keeps all records.
 func AdviseHeal(s *admin.Snapshot) string {
 	s = s.BeforeStarts()
-	order := predict.StartOrder(s, predict.Return{Brokers: absentBrokers(s), RestoresQuorum: true})
+	order := predict.StartOrder(s, predict.Return{Brokers: predict.AbsentBrokers(s), RestoresQuorum: true})
 	if len(order.Erasures) == 0 {
 		return adviseOrder(s, order)
 	}
 	if len(order.Losses) > 0 {
 		return order.DescribeErasures() + " " + adviseOrder(s, order)
+	}
+	if heal, isFound := predict.HarmlessHeal(s); isFound {
+		return order.DescribeErasures() + " The offline partitions need another broker first: " + heal.String()
 	}
 	return order.DescribeErasures() + " To accept their loss: " + shell.Command("kdrill heal").Add("--yes").String()
 }
@@ -29,7 +32,7 @@ func adviseOrder(s *admin.Snapshot, order predict.Starts) string {
 	first, isOrdered := order.Awaited()
 	switch {
 	case len(order.Losses) > 0 && order.Losses[0].IsEmptied && !s.Failover().IsOutage():
-		return order.DescribeLosses() + " To keep it: " + order.Rescue()
+		return order.DescribeLosses() + " To keep them: " + order.Rescue()
 	case len(order.Losses) > 0 && order.Losses[0].IsEmptied:
 		return order.DescribeLosses() + " First bring back only the quorum: kdrill heal coordinators"
 	case len(order.Losses) > 0 && order.CanForbidUnclean(s):
@@ -45,16 +48,6 @@ func adviseOrder(s *admin.Snapshot, order predict.Starts) string {
 		return fmt.Sprintf(text, brokerNames(first.Leaders), some(slices.Compact(topics)), heal)
 	}
 	return "Bring back all nodes: " + heal.String()
-}
-
-// absentBrokers returns the brokers that should serve, but do not.
-func absentBrokers(s *admin.Snapshot) (ids []int32) {
-	for i := range s.Brokers {
-		if b := &s.Brokers[i]; !b.Serves() && !s.Removed(b) {
-			ids = append(ids, b.ID)
-		}
-	}
-	return ids
 }
 
 // describeEnding returns a sentence about the end of a process that a supervisor has seen.
@@ -80,7 +73,7 @@ func adviseReturn(s *admin.Snapshot, b *admin.Broker) string {
 	}
 
 	switch found := s.BeforeStarts(); {
-	case found.Counted().Offline > 0 && (len(absentBrokers(found)) > 1 || len(startAlone(found, b.ID).Losses) > 0),
+	case found.Counted().Offline > 0 && (len(predict.AbsentBrokers(found)) > 1 || len(startAlone(found, b.ID).Losses) > 0),
 		len(s.Erasures([]int32{b.ID})) > 0:
 		return AdviseHeal(s)
 	case b.IsHalted():
@@ -111,7 +104,7 @@ func adviseStartByHand(s *admin.Snapshot, broker int32) string {
 	if len(alone.Losses) == 0 {
 		return start + describeNeeds(s, broker)
 	}
-	all := predict.StartOrder(s, predict.Return{Brokers: absentBrokers(s)})
+	all := predict.StartOrder(s, predict.Return{Brokers: predict.AbsentBrokers(s)})
 	switch {
 	case alone.Losses[0].IsEmptied:
 		return "Do not start it yet: " + alone.DescribeLosses() + " " + describeRescue(alone)
