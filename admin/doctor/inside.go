@@ -105,18 +105,22 @@ func (x *exam) record(ctx context.Context) (f Finding) {
 		return failed("could not connect to write a record", err)
 	}
 	defer client.Close()
-	if _, err := (operate.CreateTopic{Topic: f.At, Partitions: 1}).Do(ctx, client); err != nil {
+	change := func(ctx context.Context, o operate.Operation) error { // the topic is the doctor's own, so no plan is read
+		_, err := operate.PrepareUnexamined(operate.Env{Client: client}, o).Run(ctx, operate.Yes)
+		return err
+	}
+	if err := change(ctx, operate.CreateTopic{Topic: f.At, Partitions: 1}); err != nil {
 		return failed("could not create a topic", err)
 	}
 	defer func() {
 		after, cancel := security.WithTimeout(context.WithoutCancel(ctx), 2*x.patience)
 		defer cancel()
-		if _, err := (operate.DeleteTopics{Topics: []string{f.At}}).Do(after, client); err != nil && f.Wrong == "" {
+		if err := change(after, operate.DeleteTopics{Topics: []string{f.At}}); err != nil && f.Wrong == "" {
 			f = failed("could not delete topic "+f.At, err)
 		}
 	}()
 	began := time.Now()
-	if _, err := (operate.Produce{Topic: f.At, Record: records.Record{Value: []byte(f.At)}}).Do(ctx, client); err != nil {
+	if err := change(ctx, operate.Produce{Topic: f.At, Record: records.Record{Value: []byte(f.At)}}); err != nil {
 		return failed("could not write the record", err)
 	}
 	written := time.Since(began)

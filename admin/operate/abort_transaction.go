@@ -36,7 +36,7 @@ func (o AbortTransaction) Line() shell.Line {
 	return line.Add(fmt.Sprintf("--start-offset %d", o.StartOffset))
 }
 
-// Plan implements Operation.
+// Plan returns the part of the plan that needs no request.
 func (o AbortTransaction) Plan(*admin.Snapshot) (Plan, error) {
 	what := fmt.Sprintf("transaction from offset %d of %s", o.StartOffset, o.TopicPartition)
 	if o.Producer != nil {
@@ -47,9 +47,9 @@ func (o AbortTransaction) Plan(*admin.Snapshot) (Plan, error) {
 	return plan, nil
 }
 
-// PlanNow implements Current.
-func (o AbortTransaction) PlanNow(ctx context.Context, c *kclient.Client) (Plan, error) {
-	open, err := o.find(ctx, c)
+// prepare implements Operation.
+func (o AbortTransaction) prepare(ctx context.Context, env Env) (Plan, error) {
+	open, err := o.find(ctx, env.Client)
 	if err != nil {
 		return Plan{}, err
 	}
@@ -122,20 +122,21 @@ func (o AbortTransaction) findProducer(ctx context.Context, c *kclient.Client) (
 	return p, leader, err
 }
 
-// Do implements Operation.
-func (o AbortTransaction) Do(ctx context.Context, c *kclient.Client) (string, error) {
+// apply implements Operation.
+func (o AbortTransaction) apply(ctx context.Context, env Env) (Result, error) {
+	c := env.Client
 	open, err := o.find(ctx, c)
 	switch {
 	case err != nil:
-		return "", err
+		return Result{}, err
 	case o.planned != "" && o.planned != open.identity():
-		return "", ErrChanged
+		return Result{}, ErrChanged
 	case open.live != nil:
 		done := fmt.Sprintf("Transaction of %s aborted in %s. It did not hang, so its producer is fenced and has to start again.",
 			open.live.ID, human.And(open.live.Partitions))
-		return done, fence(ctx, c, *open.live)
+		return Result{Done: done}, fence(ctx, c, *open.live)
 	}
-	return fmt.Sprintf("Transaction aborted in %s.", o.TopicPartition), o.writeMarker(ctx, c, open.producer, open.leader)
+	return Result{Done: fmt.Sprintf("Transaction aborted in %s.", o.TopicPartition)}, o.writeMarker(ctx, c, open.producer, open.leader)
 }
 
 // writeMarker ends a transaction in the partition. Its producer and its coordinator do not learn of it.

@@ -33,7 +33,7 @@ func TestTheEndOfATerminatedTransaction(t *testing.T) {
 			resp.TransactionStates = append(resp.TransactionStates, kmsg.DescribeTransactionsResponseTransactionState{TransactionalID: "checkout-1", State: state, StartTimestamp: 1})
 			return resp, nil, true
 		})
-		plan, err := TerminateTransactions{IDs: []string{"checkout-1"}}.PlanNow(t.Context(), c)
+		plan, err := planNow(t.Context(), c, TerminateTransactions{IDs: []string{"checkout-1"}})
 		if err != nil {
 			t.Fatal(err)
 		}

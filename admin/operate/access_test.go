@@ -122,7 +122,7 @@ func TestALoginIsNotPromisedWithoutTheConfigsOfABroker(t *testing.T) {
 		}
 		return resp, nil, true
 	})
-	done, err := SetPassword{User: "ann", Password: "hunter2", Mechanisms: []string{"SCRAM-SHA-256"}}.Do(t.Context(), c)
+	done, err := carryOut(t.Context(), c, SetPassword{User: "ann", Password: "hunter2", Mechanisms: []string{"SCRAM-SHA-256"}})
 	if want := "User ann has a password for SCRAM-SHA-256. kdrill could not read which mechanisms the brokers accept."; err != nil || done != want {
 		t.Errorf("%q, %v", done, err)
 	}

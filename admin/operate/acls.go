@@ -8,7 +8,6 @@ import (
 	"slices"
 
 	"kdrill/admin"
-	"kdrill/admin/kclient"
 	"kdrill/admin/security/access"
 	"kdrill/internal/human"
 	"kdrill/internal/shell"
@@ -32,15 +31,15 @@ func (o AddACLs) Check() error {
 	return err
 }
 
-// Plan implements Operation. It does not know the present rules.
+// Plan returns the plan for a snapshot. It does not know the present rules.
 func (o AddACLs) Plan(*admin.Snapshot) (Plan, error) { return o.plan(access.Rules{}) }
 
-// PlanNow implements Current.
-func (o AddACLs) PlanNow(ctx context.Context, c *kclient.Client) (Plan, error) {
+// prepare implements Operation.
+func (o AddACLs) prepare(ctx context.Context, env Env) (Plan, error) {
 	if err := o.Check(); err != nil {
 		return Plan{}, err
 	}
-	present, err := c.AccessRules(ctx)
+	present, err := env.Client.AccessRules(ctx)
 	if err != nil {
 		return Plan{}, err
 	}
@@ -140,16 +139,16 @@ func firstRule(present access.Rules, added []access.Rule) Consequence {
 	return Consequence{}
 }
 
-// Do implements Operation.
-func (o AddACLs) Do(ctx context.Context, c *kclient.Client) (string, error) {
+// apply implements Operation.
+func (o AddACLs) apply(ctx context.Context, env Env) (Result, error) {
 	rules, err := o.Rules()
 	if err := cmp.Or(err, o.Check()); err != nil {
-		return "", err
+		return Result{}, err
 	}
-	if _, err := c.Change(ctx, access.Creation(rules)); err != nil {
-		return "", fmt.Errorf("add rules: %w", access.Explain(err))
+	if _, err := env.Client.Change(ctx, access.Creation(rules)); err != nil {
+		return Result{}, fmt.Errorf("add rules: %w", access.Explain(err))
 	}
-	return added(rules, "added") + ".", nil
+	return Result{Done: added(rules, "added") + "."}, nil
 }
 
 // added returns how many rules were added or deleted.
@@ -179,7 +178,7 @@ func (o DeleteACLs) Line() shell.Line {
 
 func (o DeleteACLs) exact() bool { return len(o.Exactly.Allowed)+len(o.Exactly.Denied) > 0 }
 
-// Plan implements Operation. Only the cluster knows which rules there are.
+// Plan returns the plan for a snapshot. Only the cluster knows which rules there are.
 func (o DeleteACLs) Plan(*admin.Snapshot) (plan Plan, err error) {
 	if !o.exact() {
 		return planNoting("This deletes all rules that match."), nil
@@ -192,9 +191,9 @@ func (o DeleteACLs) Plan(*admin.Snapshot) (plan Plan, err error) {
 	return plan, err
 }
 
-// PlanNow implements Current.
-func (o DeleteACLs) PlanNow(ctx context.Context, c *kclient.Client) (Plan, error) {
-	present, err := c.AccessRules(ctx)
+// prepare implements Operation.
+func (o DeleteACLs) prepare(ctx context.Context, env Env) (Plan, error) {
+	present, err := env.Client.AccessRules(ctx)
 	if err != nil {
 		return Plan{}, err
 	}
@@ -282,20 +281,20 @@ func similar(present, wanted []access.Rule) string {
 	return ""
 }
 
-// Do implements Operation.
-func (o DeleteACLs) Do(ctx context.Context, c *kclient.Client) (string, error) {
+// apply implements Operation.
+func (o DeleteACLs) apply(ctx context.Context, env Env) (Result, error) {
 	rules := o.planned
 	if rules == nil {
-		present, err := c.AccessRules(ctx)
+		present, err := env.Client.AccessRules(ctx)
 		if err != nil {
-			return "", err
+			return Result{}, err
 		}
 		if rules, err = o.find(present.List); err != nil {
-			return "", err
+			return Result{}, err
 		}
 	}
-	if _, err := c.Change(ctx, access.Deletion(rules)); err != nil {
-		return "", fmt.Errorf("delete rules: %w", access.Explain(err))
+	if _, err := env.Client.Change(ctx, access.Deletion(rules)); err != nil {
+		return Result{}, fmt.Errorf("delete rules: %w", access.Explain(err))
 	}
-	return added(rules, "deleted") + ".", nil
+	return Result{Done: added(rules, "deleted") + "."}, nil
 }

@@ -25,12 +25,11 @@ func (o AddPartitions) Line() shell.Line {
 	return shell.Command("kdrill topic alter", o.Topic).With("--partitions", strconv.Itoa(int(o.Total)))
 }
 
-// Interest implements Interested.
-func (o AddPartitions) Interest() interests.Interest {
-	return AlterConfigs{Topic: o.Topic}.Interest()
+func (o AddPartitions) interest() interests.Interest {
+	return AlterConfigs{Topic: o.Topic}.interest()
 }
 
-// Plan implements Operation.
+// Plan returns the plan for a snapshot.
 func (o AddPartitions) Plan(s *admin.Snapshot) (Plan, error) {
 	if s == nil {
 		return o.plan(nil, nil)
@@ -102,8 +101,8 @@ func checkPartitionCount(n int32) error {
 	return nil
 }
 
-// CheckNow implements Checked. The brokers check the number, for example with their policy for topics.
-func (o AddPartitions) CheckNow(ctx context.Context, c *kclient.Client) error {
+// askBrokers returns a refusal that no snapshot shows. The brokers check the number, for example with their policy for topics.
+func (o AddPartitions) askBrokers(ctx context.Context, c *kclient.Client) error {
 	if grows, err := o.checkGrowth(ctx, c); err != nil || !grows {
 		return err
 	}
@@ -123,21 +122,27 @@ func (o AddPartitions) send(ctx context.Context, c *kclient.Client, check bool) 
 	return nil
 }
 
-// Do implements Operation. It waits until every partition has a leader.
-func (o AddPartitions) Do(ctx context.Context, c *kclient.Client) (string, error) {
+// prepare implements Operation.
+func (o AddPartitions) prepare(ctx context.Context, env Env) (Plan, error) {
+	return planChecked(ctx, env.Client, o, o.interest(), o.askBrokers)
+}
+
+// apply implements Operation. It waits until every partition has a leader.
+func (o AddPartitions) apply(ctx context.Context, env Env) (Result, error) {
+	c := env.Client
 	switch grows, err := o.checkGrowth(ctx, c); {
 	case err != nil:
-		return "", err
+		return Result{}, err
 	case !grows:
-		return fmt.Sprintf("Nothing to change: topic %s already has %s.", o.Topic, human.Plural(int(o.Total), "partition")), nil
+		return Result{Done: fmt.Sprintf("Nothing to change: topic %s already has %s.", o.Topic, human.Plural(int(o.Total), "partition"))}, nil
 	}
 	if err := o.send(ctx, c, false); err != nil {
-		return "", err
+		return Result{}, err
 	}
 	done := fmt.Sprintf("Topic %s now has %d partitions.", o.Topic, o.Total)
 	late := fmt.Sprintf("the new partitions of topic %s were created, but some have no leader yet: check again with %s",
 		o.Topic, shell.Command("kdrill topic describe", o.Topic))
-	return done, untilEverywhere(ctx, c, late, func(m *kmsg.MetadataResponse) bool {
+	return Result{Done: done}, untilEverywhere(ctx, c, late, func(m *kmsg.MetadataResponse) bool {
 		return led(m) >= int(o.Total)
 	}, o.Topic)
 }

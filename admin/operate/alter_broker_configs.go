@@ -32,7 +32,7 @@ func (o AlterConfigs) planBroker(ctx context.Context, c *kclient.Client) (Plan, 
 			return Plan{}, err
 		}
 	}
-	if err := o.CheckNow(ctx, c); err != nil {
+	if err := o.askBrokers(ctx, c); err != nil {
 		return Plan{}, err
 	}
 	plan, err := o.changes(func(name string) present { return o.present(name, at) }, o.judgeBroker)

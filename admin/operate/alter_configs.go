@@ -140,12 +140,11 @@ func (o AlterConfigs) describeChange(name string, p present, after string, own b
 	return c, true
 }
 
-// Interest implements Interested.
-func (o AlterConfigs) Interest() interests.Interest {
+func (o AlterConfigs) interest() interests.Interest {
 	return interests.Interest{Configs: o.Topic, Offsets: []string{o.Topic}, Only: []string{o.Topic}}
 }
 
-// Plan implements Operation. A snapshot has no configs of brokers, so [AlterConfigs.PlanNow] plans their changes.
+// Plan returns the plan for a snapshot. A snapshot has no configs of brokers, so [AlterConfigs.prepare] plans their changes.
 func (o AlterConfigs) Plan(s *admin.Snapshot) (Plan, error) {
 	if o.Broker != "" || o.Group != "" {
 		return o.changes(func(string) present { return present{value: human.Unknown, withoutWords: human.Unknown} }, o.judgeBroker)
@@ -218,19 +217,20 @@ func (o AlterConfigs) topicWarnings(s *admin.Snapshot, t *admin.Topic) string {
 	return sentences(warnings...)
 }
 
-// PlanNow implements Current. A snapshot has no configs of brokers.
-func (o AlterConfigs) PlanNow(ctx context.Context, c *kclient.Client) (Plan, error) {
+// prepare implements Operation. A snapshot has no configs of brokers.
+func (o AlterConfigs) prepare(ctx context.Context, env Env) (Plan, error) {
+	c := env.Client
 	if o.Broker != "" {
 		return o.planBroker(ctx, c)
 	}
 	if o.Group != "" {
 		return o.planGroup(ctx, c)
 	}
-	s, err := observe.Once(ctx, c, o.Interest())
+	s, err := observe.Once(ctx, c, o.interest())
 	if err != nil {
 		return Plan{}, err
 	}
-	if _, visible := s.Topic(o.Topic); !visible && o.CheckNow(ctx, c) == nil { // AlterConfigs does not include Describe
+	if _, visible := s.Topic(o.Topic); !visible && o.askBrokers(ctx, c) == nil { // AlterConfigs does not include Describe
 		return o.Plan(nil)
 	}
 	if t, exists := s.Topic(o.Topic); exists {
@@ -243,7 +243,7 @@ func (o AlterConfigs) PlanNow(ctx context.Context, c *kclient.Client) (Plan, err
 	if t, exists := s.Topic(o.Topic); exists {
 		plan.alert(o.warnOfKeyless(ctx, c, t))
 	}
-	return plan, o.CheckNow(ctx, c)
+	return plan, o.askBrokers(ctx, c)
 }
 
 // addBrokerDefaults completes the inherited values of the configs that topics lose. Apache's brokers report a default beside a topic's
@@ -266,20 +266,20 @@ func addBrokerDefaults(ctx context.Context, c *kclient.Client, deleted []string,
 	}
 }
 
-// CheckNow implements Checked. The brokers check the new values, but do not change them.
-func (o AlterConfigs) CheckNow(ctx context.Context, c *kclient.Client) error {
+// askBrokers returns a refusal that no snapshot shows. The brokers check the new values, but do not change them.
+func (o AlterConfigs) askBrokers(ctx context.Context, c *kclient.Client) error {
 	return o.send(ctx, c, true)
 }
 
-// Do implements Operation.
-func (o AlterConfigs) Do(ctx context.Context, c *kclient.Client) (string, error) {
-	if err := o.send(ctx, c, false); err != nil {
-		return "", err
+// apply implements Operation.
+func (o AlterConfigs) apply(ctx context.Context, env Env) (Result, error) {
+	if err := o.send(ctx, env.Client, false); err != nil {
+		return Result{}, err
 	}
 	if o.Broker != "" {
-		o.awaitBroker(ctx, c)
+		o.awaitBroker(ctx, env.Client)
 	}
-	return human.And(append(slices.Sorted(maps.Keys(o.Set)), o.Unset...)) + " of " + o.Owner() + " changed.", nil
+	return Result{Done: human.And(append(slices.Sorted(maps.Keys(o.Set)), o.Unset...)) + " of " + o.Owner() + " changed."}, nil
 }
 
 // requested returns the values to send, with nil for the configs to remove.

@@ -36,7 +36,7 @@ func TestPreviewOfConfigs(t *testing.T) {
 		return resp, nil, true
 	})
 	for value, want := range map[string]string{"compact": "", "sometimes": "Invalid value sometimes"} {
-		plan, err := Preview(t.Context(), c, AlterConfigs{Topic: "orders", Set: map[string]string{"cleanup.policy": value}})
+		plan, err := planNow(t.Context(), c, AlterConfigs{Topic: "orders", Set: map[string]string{"cleanup.policy": value}})
 		if want == "" && (err != nil || len(plan.Changes) != 1) || want != "" && (err == nil || !strings.Contains(err.Error(), want)) {
 			t.Errorf("%s: %+v, %v", value, plan, err)
 		}
@@ -81,7 +81,7 @@ func TestChangeOfBrokerWaitsUntilItIsUsed(t *testing.T) {
 		resp.Resources = append(resp.Resources, resource)
 		return resp, nil, true
 	})
-	if _, err := (AlterConfigs{Broker: "0", Set: map[string]string{name: "2"}}).Do(t.Context(), c); err != nil {
+	if _, err := carryOut(t.Context(), c, AlterConfigs{Broker: "0", Set: map[string]string{name: "2"}}); err != nil {
 		t.Fatal(err)
 	}
 	if asked != len(answers) {
@@ -106,13 +106,13 @@ func TestPreviewOnAReadOnlyCluster(t *testing.T) {
 	}
 	defer c.Close()
 	o := AlterConfigs{Topic: "orders", Set: map[string]string{"retention.ms": "1d"}}
-	if plan, err := Preview(t.Context(), c, o); err != nil || len(plan.Changes) != 1 {
+	if plan, err := planNow(t.Context(), c, o); err != nil || len(plan.Changes) != 1 {
 		t.Errorf("%+v, %v", plan, err)
 	}
-	if _, err := Preview(t.Context(), c, CreateTopic{Topic: "new", Partitions: 1}); err != nil {
+	if _, err := planNow(t.Context(), c, CreateTopic{Topic: "new", Partitions: 1}); err != nil {
 		t.Error(err)
 	}
-	if _, err := o.Do(t.Context(), c); !errors.Is(err, locked) {
+	if _, err := carryOut(t.Context(), c, o); !errors.Is(err, locked) {
 		t.Errorf("changed: %v", err)
 	}
 	if !slices.Equal(sent, []bool{true}) {
@@ -135,7 +135,7 @@ func TestSettingAKeyStoreAgainIsAChange(t *testing.T) {
 func TestOldBrokersGetNoRequestThatReplacesAllConfigs(t *testing.T) {
 	_, c := dial(t, kfake.SeedTopics(1, "orders"), kfake.MaxVersions(kversion.V2_2_0()))
 	for _, o := range []AlterConfigs{retain("1h"), {Broker: "1", Set: map[string]string{"leader.replication.throttled.rate": "5"}}} {
-		if _, err := o.Do(t.Context(), c); !strings.Contains(fmt.Sprint(err), "since version 2.3") {
+		if _, err := carryOut(t.Context(), c, o); !strings.Contains(fmt.Sprint(err), "since version 2.3") {
 			t.Errorf("%s: %v", o.Line(), err)
 		}
 	}

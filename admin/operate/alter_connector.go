@@ -3,7 +3,6 @@ package operate
 import (
 	"context"
 
-	"kdrill/admin/kclient"
 	"kdrill/admin/kclient/connect"
 	"kdrill/internal/shell"
 )
@@ -27,33 +26,33 @@ func (o AlterConnector) Line() shell.Line {
 	return line.Add("--yes")
 }
 
-// PlanNow implements Current. The worker validates the configuration.
-func (o AlterConnector) PlanNow(ctx context.Context, c *kclient.Client) (Plan, error) {
-	workers, err := c.Connect()
+// prepare implements Operation. The worker validates the configuration.
+func (o AlterConnector) prepare(ctx context.Context, env Env) (Plan, error) {
+	workers, err := env.Client.Connect()
 	if err != nil {
 		return Plan{}, err
 	}
-	draft, err := o.prepare(ctx, workers)
+	draft, err := o.draft(ctx, workers)
 	if err != nil {
 		return Plan{}, err
 	}
 	return planDraft(draft, "a new secret"), nil
 }
 
-// Do implements Operation.
-func (o AlterConnector) Do(ctx context.Context, c *kclient.Client) (string, error) {
-	workers, err := changeConnect(ctx, c)
+// apply implements Operation.
+func (o AlterConnector) apply(ctx context.Context, env Env) (Result, error) {
+	workers, err := changeConnect(ctx, env.Client)
 	if err != nil {
-		return "", err
+		return Result{}, err
 	}
-	draft, err := o.prepare(ctx, workers)
+	draft, err := o.draft(ctx, workers)
 	if err != nil {
-		return "", err
+		return Result{}, err
 	}
-	return applyDraft(ctx, c, workers, o.Name, draft, "")
+	return resultOf(applyDraft(ctx, env.Client, workers, o.Name, draft, ""))
 }
 
-func (o AlterConnector) prepare(ctx context.Context, workers *connect.Client) (connect.Draft, error) {
+func (o AlterConnector) draft(ctx context.Context, workers *connect.Client) (connect.Draft, error) {
 	if err := checkSetAndRemoved(o.Set, o.Unset); err != nil {
 		return connect.Draft{}, err
 	}

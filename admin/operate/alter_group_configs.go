@@ -37,7 +37,7 @@ func (o AlterConfigs) planGroup(ctx context.Context, c *kclient.Client) (Plan, e
 	if err != nil {
 		return Plan{}, err
 	}
-	return plan, o.CheckNow(ctx, c)
+	return plan, o.askBrokers(ctx, c)
 }
 
 func (o AlterConfigs) sendGroup(ctx context.Context, c *kclient.Client, configs map[string]*string, check bool) error {

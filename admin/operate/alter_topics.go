@@ -64,7 +64,7 @@ func (o AlterTopics) ConfigNames() []string {
 	return append(slices.Sorted(maps.Keys(o.Set)), o.Unset...)
 }
 
-// Plan implements Operation. A snapshot has the configs of one topic at most.
+// Plan returns the plan for a snapshot. A snapshot has the configs of one topic at most.
 func (o AlterTopics) Plan(s *admin.Snapshot) (Plan, error) {
 	topics, err := o.find(s)
 	if err != nil {
@@ -90,9 +90,10 @@ func (o AlterTopics) find(s *admin.Snapshot) ([]admin.Topic, error) {
 	return topics, nil
 }
 
-// PlanNow implements Current. The brokers check the new values. It fails only if they refuse all topics.
-func (o AlterTopics) PlanNow(ctx context.Context, c *kclient.Client) (Plan, error) {
-	s, err := observe.Once(ctx, c, WithStreams(ctx, c, interestInTopics(o.Topics), o))
+// prepare implements Operation. The brokers check the new values. It fails only if they refuse all topics.
+func (o AlterTopics) prepare(ctx context.Context, env Env) (Plan, error) {
+	c := env.Client
+	s, err := observe.Once(ctx, c, withStreams(ctx, c, interestInTopics(o.Topics), o))
 	if err != nil {
 		return Plan{}, err
 	}
@@ -145,18 +146,18 @@ func SplitBySource(entries []kclient.ConfigEntry) (own, inherited map[string]str
 	return own, inherited
 }
 
-// Do implements Operation. It returns a [TopicsError] unless all topics are changed.
-func (o AlterTopics) Do(ctx context.Context, c *kclient.Client) (string, error) {
-	failed, err := o.sendConfigs(ctx, c, false)
+// apply implements Operation. It returns a [TopicsError] unless all topics are changed.
+func (o AlterTopics) apply(ctx context.Context, env Env) (Result, error) {
+	failed, err := o.sendConfigs(ctx, env.Client, false)
 	if err != nil {
-		return "", err
+		return Result{}, err
 	}
 
 	result := &TopicsError{}
 	for _, name := range o.Topics {
 		err := failed[name]
 		if err == nil && o.Partitions != 0 {
-			err = o.addPartitions(ctx, c, name)
+			err = o.addPartitions(ctx, env.Client, name)
 		}
 		if err != nil {
 			result.Failures = append(result.Failures, TopicFailure{name, err})
@@ -165,18 +166,18 @@ func (o AlterTopics) Do(ctx context.Context, c *kclient.Client) (string, error) 
 		}
 	}
 	if len(result.Failures) > 0 {
-		return "", result
+		return Result{}, result
 	}
 
 	changed := o.ConfigNames()
 	if o.Partitions != 0 {
 		changed = append(changed, "partitions")
 	}
-	return human.And(changed) + " of " + human.Counted(len(o.Topics), "topic") + " changed.", nil
+	return Result{Done: human.And(changed) + " of " + human.Counted(len(o.Topics), "topic") + " changed."}, nil
 }
 
 func (o AlterTopics) addPartitions(ctx context.Context, c *kclient.Client, topic string) error {
-	_, err := AddPartitions{Topic: topic, Total: o.Partitions}.Do(ctx, c)
+	_, err := AddPartitions{Topic: topic, Total: o.Partitions}.apply(ctx, Env{Client: c})
 	if err != nil && len(o.ConfigNames()) > 0 {
 		return fmt.Errorf("%w (its configs were changed)", err)
 	}

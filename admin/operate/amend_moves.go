@@ -5,7 +5,6 @@ import (
 
 	"kdrill/admin"
 	"kdrill/admin/interests"
-	"kdrill/admin/kclient"
 	"kdrill/admin/reassign"
 	"kdrill/internal/shell"
 )
@@ -16,10 +15,9 @@ type Amend struct{ Amendment reassign.Amendment }
 // Line implements Operation.
 func (o Amend) Line() shell.Line { return o.Amendment.Command() }
 
-// Interest implements Interested.
-func (Amend) Interest() interests.Interest { return interests.Interest{LogDirs: true} }
+func (Amend) interest() interests.Interest { return interests.Interest{LogDirs: true} }
 
-// Plan implements Operation.
+// Plan returns the plan for a snapshot.
 func (o Amend) Plan(s *admin.Snapshot) (Plan, error) {
 	if steering, ok := o.Amendment.(reassign.Steering); ok {
 		return Plan{Changes: ChangesOf(steering.Steps())}, nil
@@ -33,21 +31,21 @@ func (o Amend) Plan(s *admin.Snapshot) (Plan, error) {
 	return plan, err
 }
 
-// PlanNow implements Current.
-func (o Amend) PlanNow(ctx context.Context, c *kclient.Client) (Plan, error) {
+// prepare implements Operation.
+func (o Amend) prepare(ctx context.Context, env Env) (Plan, error) {
 	if _, ok := o.Amendment.(reassign.Steering); !ok {
-		return planFromSnapshot(ctx, c, o)
+		return planFromSnapshot(ctx, env.Client, o, o.interest())
 	}
-	began, err := Executor(c).UnfinishedSince(ctx)
+	began, err := Executor(env.Client).UnfinishedSince(ctx)
 	plan, _ := o.Plan(nil)
 	plan.basis.ids = []string{began.String()}
 	return plan, err
 }
 
-// Do implements Operation.
-func (o Amend) Do(ctx context.Context, c *kclient.Client) (string, error) {
+// apply implements Operation.
+func (o Amend) apply(ctx context.Context, env Env) (Result, error) {
 	if steering, ok := o.Amendment.(reassign.Steering); ok {
-		return Executor(c).Steer(ctx, steering)
+		return resultOf(Executor(env.Client).Steer(ctx, steering))
 	}
-	return Executor(c).CancelRetirement(ctx, o.Amendment.(reassign.RetirementCancellation))
+	return resultOf(Executor(env.Client).CancelRetirement(ctx, o.Amendment.(reassign.RetirementCancellation)))
 }

@@ -5,7 +5,6 @@ import (
 	"fmt"
 
 	"kdrill/admin"
-	"kdrill/admin/kclient"
 	"kdrill/admin/reassign"
 	"kdrill/internal/shell"
 )
@@ -31,14 +30,14 @@ func (o CancelMoves) Line() shell.Line {
 	return line
 }
 
-// Plan implements Operation.
+// Plan returns the plan for a snapshot.
 func (o CancelMoves) Plan(*admin.Snapshot) (Plan, error) {
 	return o.planOf(&reassign.CancellationPreview{Moves: o.Moving}), nil
 }
 
-// PlanNow implements Current.
-func (o CancelMoves) PlanNow(ctx context.Context, c *kclient.Client) (Plan, error) {
-	p, err := Executor(c).PreviewCancellation(ctx, reassign.Cancellation{OnlyPlan: o.OnlyPlan})
+// prepare implements Operation.
+func (o CancelMoves) prepare(ctx context.Context, env Env) (Plan, error) {
+	p, err := Executor(env.Client).PreviewCancellation(ctx, reassign.Cancellation{OnlyPlan: o.OnlyPlan})
 	if err != nil {
 		return Plan{}, err
 	}
@@ -83,8 +82,8 @@ func changesOfCancellation(m reassign.Ongoing, continues bool) (all []Change) {
 	return all
 }
 
-// Do implements Operation.
-func (o CancelMoves) Do(ctx context.Context, c *kclient.Client) (string, error) {
+// apply implements Operation.
+func (o CancelMoves) apply(ctx context.Context, env Env) (Result, error) {
 	cancellation := reassign.Cancellation{OnlyPlan: o.OnlyPlan, Force: o.Force, Confirmed: o.confirmed}
 	if o.confirmed != nil {
 		cancellation.Check = func(now *reassign.CancellationPreview) error {
@@ -94,5 +93,5 @@ func (o CancelMoves) Do(ctx context.Context, c *kclient.Client) (string, error) 
 			return nil
 		}
 	}
-	return Executor(c).Cancel(ctx, cancellation)
+	return resultOf(Executor(env.Client).Cancel(ctx, cancellation))
 }

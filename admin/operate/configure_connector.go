@@ -34,9 +34,9 @@ func (o ConfigureConnector) Line() shell.Line {
 	return shell.Command("kdrill connector apply", o.File).With("--name", o.Name).Add("--yes")
 }
 
-// PlanNow implements Current. The worker validates the configuration.
-func (o ConfigureConnector) PlanNow(ctx context.Context, c *kclient.Client) (Plan, error) {
-	workers, err := c.Connect()
+// prepare implements Operation. The worker validates the configuration.
+func (o ConfigureConnector) prepare(ctx context.Context, env Env) (Plan, error) {
+	workers, err := env.Client.Connect()
 	if err != nil {
 		return Plan{}, err
 	}
@@ -95,18 +95,18 @@ func (o ConfigureConnector) stateNote(draft connect.Draft) string {
 	return " It exists already, so " + initialState + " has no effect."
 }
 
-// Do implements Operation.
-func (o ConfigureConnector) Do(ctx context.Context, c *kclient.Client) (string, error) {
-	workers, err := changeConnect(ctx, c)
+// apply implements Operation.
+func (o ConfigureConnector) apply(ctx context.Context, env Env) (Result, error) {
+	workers, err := changeConnect(ctx, env.Client)
 	if err != nil {
-		return "", err
+		return Result{}, err
 	}
 	draft, err := workers.Prepare(ctx, o.Name, o.Config)
 	if err != nil {
-		return "", err
+		return Result{}, err
 	}
-	done, err := applyDraft(ctx, c, workers, o.Name, draft, o.InitialState)
-	return done + o.stateNote(draft), err
+	done, err := applyDraft(ctx, env.Client, workers, o.Name, draft, o.InitialState)
+	return Result{Done: done + o.stateNote(draft)}, err
 }
 
 // initialState is the field of Kafka Connect's API for the state of a new connector.

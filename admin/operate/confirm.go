@@ -18,7 +18,9 @@ const keepsChanging = "If this keeps changing, run the command with --yes: it th
 // basis is what a confirmation of a plan refers to. The zero value stands for the text of the plan.
 type basis struct {
 	// bound is the operation, limited to the ids, offsets and versions of the plan. It is nil if the operation leaves no choice.
-	bound any
+	bound Operation
+	// isChoice reports that another plan of the same operation may have other changes and harms, as a second balance may.
+	isChoice bool
 	// topics has the ids of the plan's topics, by name.
 	topics map[string]string
 	// ids identify other things that can be replaced under the same name, and values that the plan shows in part.
@@ -40,22 +42,6 @@ type basis struct {
 	repeats int
 }
 
-// Verify returns the operation that carries out a confirmed plan of o, or [ErrChanged]. preview plans an operation for the current state.
-// Call it after the last question to the user, and run the result at once.
-func Verify[O any](o O, confirmed Plan, preview func(O) (Plan, error)) (O, error) {
-	if bound, ok := confirmed.basis.bound.(O); ok {
-		o = bound
-	}
-	now, err := preview(o)
-	if err != nil {
-		return o, err
-	}
-	if !confirmed.hasSameFacts(now) || confirmed.isOutgrownBy(now) && !confirmed.basis.saysBusy {
-		return o, ErrChanged
-	}
-	return o, nil
-}
-
 // Replacing returns the plan for a repeated question. outdated is the plan of the previous question.
 func (p Plan) Replacing(outdated Plan) Plan {
 	for _, name := range slices.Sorted(maps.Keys(p.basis.topics)) {
@@ -75,6 +61,11 @@ func (p Plan) Replacing(outdated Plan) Plan {
 		p.basis.saysBusy = true
 	}
 	return p
+}
+
+// covers reports whether a confirmation of p also holds for the current plan.
+func (p Plan) covers(now Plan) bool {
+	return p.hasSameFacts(now) && (p.basis.saysBusy || !p.isOutgrownBy(now))
 }
 
 func (p Plan) hasSameFacts(now Plan) bool {

@@ -210,7 +210,7 @@ func TestEveryOperationHasAStaleQuestion(t *testing.T) {
 			covered[reflect.TypeOf(o.Amendment).Name()] = true
 		}
 	}
-	operations := typesWithMethod(t, "Do|Options|isAmendment")
+	operations := typesWithMethod(t, "apply|Options|isAmendment")
 	if want := slices.Sorted(maps.Keys(covered)); !slices.Equal(operations, want) {
 		t.Errorf("the package has the operations\n%v\nbut staleQuestions has cases for\n%v", operations, want)
 	}
@@ -244,11 +244,11 @@ func TestAConfirmationHoldsOnlyForItsPlan(t *testing.T) {
 			s := newScene(t)
 			q.before(s)
 			plan := s.plan(q.operation)
-			if _, err := Verify(q.operation, plan, s.preview); err != nil || len(plan.Changes) == 0 {
+			if _, err := verify(q.operation, plan, s.preview); err != nil || len(plan.Changes) == 0 {
 				t.Fatalf("while nothing changes: %+v, %v", plan.Changes, err)
 			}
 			q.meanwhile(s)
-			_, err := Verify(q.operation, plan, s.preview)
+			_, err := verify(q.operation, plan, s.preview)
 			if q.refusal != "" {
 				if fmt.Sprint(err) != q.refusal {
 					t.Errorf("%v, want %s", err, q.refusal)
@@ -258,7 +258,7 @@ func TestAConfirmationHoldsOnlyForItsPlan(t *testing.T) {
 			if !errors.Is(err, ErrChanged) {
 				t.Fatalf("the confirmation of %+v gets %v", plan.Changes, err)
 			}
-			if _, err := Verify(q.operation, s.plan(q.operation).Replacing(plan), s.preview); err != nil {
+			if _, err := verify(q.operation, s.plan(q.operation).Replacing(plan), s.preview); err != nil {
 				t.Errorf("the second confirmation gets %v", err)
 			}
 		})
@@ -270,7 +270,7 @@ func (s *scene) confirm(o any, meanwhile event) any {
 	s.t.Helper()
 	plan := s.plan(o)
 	meanwhile(s)
-	bound, err := Verify(o, plan, s.preview)
+	bound, err := verify(o, plan, s.preview)
 	s.must(err)
 	return bound
 }
@@ -305,7 +305,7 @@ func TestABusyTopicCanBeDeleted(t *testing.T) {
 		t.Errorf("the second question says: %s", second.Cost())
 	}
 	write(5000)(s)
-	bound, err := Verify[any](o, second, s.preview)
+	bound, err := verify[any](o, second, s.preview)
 	s.must(err)
 	run(bound)(s)
 	if s.records() >= 0 {
@@ -359,7 +359,7 @@ func TestASkipIsRefusedBeforeItWaits(t *testing.T) {
 	readOnly, err := kclient.Dial(t.Context(), cfg)
 	s.must(err)
 	defer readOnly.Close()
-	if _, err := skip.Do(t.Context(), readOnly); fmt.Sprint(err) != "read-only" {
+	if _, err := carryOut(t.Context(), readOnly, skip); fmt.Sprint(err) != "read-only" {
 		t.Errorf("on a read-only context: %v", err)
 	}
 
@@ -380,7 +380,7 @@ func TestAResetEndsAlthoughRetentionKeepsDeleting(t *testing.T) {
 		expire(s)
 		second := s.plan(resetTo(target)).Replacing(first)
 		expire(s)
-		bound, err := Verify[any](resetTo(target), second, s.preview)
+		bound, err := verify[any](resetTo(target), second, s.preview)
 		s.must(err)
 		run(expire, bound)(s)
 		if got := s.committed(); got != 130 || !strings.Contains(second.Cost(), "If retention deletes") {

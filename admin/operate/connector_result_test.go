@@ -78,7 +78,7 @@ func TestOnlyAStoppedConnectorIsReset(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		plan, err := ResetConnector{Name: "s3"}.PlanNow(t.Context(), client)
+		plan, err := planNow(t.Context(), client, ResetConnector{Name: "s3"})
 		client.Close()
 		worker.Close()
 		if got := fmt.Sprintf("%d changes %s %v", len(plan.Changes), plan.Cost()+plan.Warning(), err); !strings.Contains(got, c.want) {

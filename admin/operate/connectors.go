@@ -25,9 +25,9 @@ func (o TurnConnectors) Line() shell.Line {
 	return shell.Command("kdrill connector "+turns[o.To], o.Names...).Add("--yes")
 }
 
-// PlanNow implements Current.
-func (o TurnConnectors) PlanNow(ctx context.Context, c *kclient.Client) (Plan, error) {
-	all, silent, err := connectors(ctx, c, o.Names)
+// prepare implements Operation.
+func (o TurnConnectors) prepare(ctx context.Context, env Env) (Plan, error) {
+	all, silent, err := connectors(ctx, env.Client, o.Names)
 	if err != nil {
 		return Plan{}, err
 	}
@@ -80,17 +80,17 @@ func changeConnect(ctx context.Context, c *kclient.Client) (*connect.Client, err
 	return workers, c.Config().Copy.CheckConnect(ctx, workers)
 }
 
-// Do implements Operation.
-func (o TurnConnectors) Do(ctx context.Context, c *kclient.Client) (string, error) {
-	workers, err := changeConnect(ctx, c)
+// apply implements Operation.
+func (o TurnConnectors) apply(ctx context.Context, env Env) (Result, error) {
+	workers, err := changeConnect(ctx, env.Client)
 	if err != nil {
-		return "", err
+		return Result{}, err
 	}
 	expected := connect.Expectation{State: o.To}
 	if o.To == connect.Running { // the tasks restart if the configuration has changed during the pause
 		expected.Restarts = func(_ int, state string) bool { return state == connect.Failed }
 	}
-	return changeAndAwait(ctx, c, workers, o.Names, expected, func(name string) error { return workers.Turn(ctx, name, o.To) })
+	return resultOf(changeAndAwait(ctx, env.Client, workers, o.Names, expected, func(name string) error { return workers.Turn(ctx, name, o.To) }))
 }
 
 // RestartConnectors restarts connectors.
@@ -113,9 +113,9 @@ func (o RestartConnectors) Line() shell.Line {
 	return line.Add("--yes")
 }
 
-// PlanNow implements Current.
-func (o RestartConnectors) PlanNow(ctx context.Context, c *kclient.Client) (Plan, error) {
-	all, _, err := connectors(ctx, c, o.Names)
+// prepare implements Operation.
+func (o RestartConnectors) prepare(ctx context.Context, env Env) (Plan, error) {
+	all, _, err := connectors(ctx, env.Client, o.Names)
 	if err != nil {
 		return Plan{}, err
 	}
@@ -139,18 +139,18 @@ func (o RestartConnectors) PlanNow(ctx context.Context, c *kclient.Client) (Plan
 	return plan, nil
 }
 
-// Do implements Operation.
-func (o RestartConnectors) Do(ctx context.Context, c *kclient.Client) (string, error) {
-	workers, err := changeConnect(ctx, c)
+// apply implements Operation.
+func (o RestartConnectors) apply(ctx context.Context, env Env) (Result, error) {
+	workers, err := changeConnect(ctx, env.Client)
 	if err != nil {
-		return "", err
+		return Result{}, err
 	}
 	restarts := func(id int, state string) bool { // a worker restarts only the connector before it answers
 		return o.Tasks && (state == connect.Failed || (id != connect.Itself && !o.OnlyFailed))
 	}
-	return changeAndAwait(ctx, c, workers, o.Names, connect.Expectation{Restarts: restarts}, func(name string) error {
+	return resultOf(changeAndAwait(ctx, env.Client, workers, o.Names, connect.Expectation{Restarts: restarts}, func(name string) error {
 		return workers.Restart(ctx, name, o.Tasks, o.OnlyFailed)
-	})
+	}))
 }
 
 // DeleteConnectors deletes connectors.
@@ -164,9 +164,9 @@ func (o DeleteConnectors) Line() shell.Line {
 	return shell.Command("kdrill connector delete", o.Names...).Add("--yes")
 }
 
-// PlanNow implements Current.
-func (o DeleteConnectors) PlanNow(ctx context.Context, c *kclient.Client) (Plan, error) {
-	all, _, err := connectors(ctx, c, o.Names)
+// prepare implements Operation.
+func (o DeleteConnectors) prepare(ctx context.Context, env Env) (Plan, error) {
+	all, _, err := connectors(ctx, env.Client, o.Names)
 	if err != nil {
 		return Plan{}, err
 	}
@@ -180,14 +180,14 @@ func (o DeleteConnectors) PlanNow(ctx context.Context, c *kclient.Client) (Plan,
 	return plan, nil
 }
 
-// Do implements Operation.
-func (o DeleteConnectors) Do(ctx context.Context, c *kclient.Client) (string, error) {
-	workers, err := changeConnect(ctx, c)
+// apply implements Operation.
+func (o DeleteConnectors) apply(ctx context.Context, env Env) (Result, error) {
+	workers, err := changeConnect(ctx, env.Client)
 	if err != nil {
-		return "", err
+		return Result{}, err
 	}
 	if err := each(o.Names, func(name string) error { return workers.Delete(ctx, name) }); err != nil {
-		return "", err
+		return Result{}, err
 	}
-	return human.And(o.Names) + " deleted.", nil
+	return Result{Done: human.And(o.Names) + " deleted."}, nil
 }

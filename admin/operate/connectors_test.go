@@ -1,7 +1,6 @@
 package operate
 
 import (
-	"context"
 	"encoding/json"
 	"fmt"
 	"io"
@@ -67,11 +66,6 @@ func (w *oneWorker) ServeHTTP(out http.ResponseWriter, r *http.Request) {
 	_, _ = io.WriteString(out, body) // the client reports a lost response
 }
 
-type connectorOperation interface {
-	PlanNow(context.Context, *kclient.Client) (Plan, error)
-	Do(context.Context, *kclient.Client) (string, error)
-}
-
 func TestOperationsOnAConnector(t *testing.T) {
 	t.Parallel()
 	s3 := []string{"s3"}
@@ -80,7 +74,7 @@ func TestOperationsOnAConnector(t *testing.T) {
 	}
 	for name, c := range map[string]struct {
 		states, reset       string // of the connector and its task; the worker's answer to a reset
-		operation           connectorOperation
+		operation           Operation
 		plan, done, changes string
 	}{
 		"a repair": {
@@ -162,11 +156,11 @@ func TestOperationsOnAConnector(t *testing.T) {
 			}
 			defer client.Close()
 
-			plan, err := c.operation.PlanNow(t.Context(), client)
+			plan, err := planNow(t.Context(), client, c.operation)
 			if got := strings.ReplaceAll(fmt.Sprintln(plan.Changes, plan.Cost(), err), "  <", " <"); !strings.Contains(got, c.plan) {
 				t.Errorf("the plan is %s, want %s", got, c.plan)
 			}
-			if got := fmt.Sprintln(c.operation.Do(t.Context(), client)); !strings.Contains(got, c.done) {
+			if got := fmt.Sprintln(carryOut(t.Context(), client, c.operation)); !strings.Contains(got, c.done) {
 				t.Errorf("the result is %s, want %s", got, c.done)
 			}
 			server.Close()
@@ -189,7 +183,7 @@ func TestAStopWarnsThatTheWorkerOfTheConnectorIsSilent(t *testing.T) {
 		}
 		defer client.Close()
 
-		plan, err := TurnConnectors{Names: []string{"s3"}, To: connect.Stopped}.PlanNow(t.Context(), client)
+		plan, err := planNow(t.Context(), client, TurnConnectors{Names: []string{"s3"}, To: connect.Stopped})
 		if err != nil || strings.Contains(plan.Warning(), "becomes STOPPED only when Connect has moved it") != wantsWarning {
 			t.Errorf("on %s: %q, %v", worker, plan.Warning(), err)
 		}
@@ -207,7 +201,7 @@ func TestThePlanOfANewConnectorHasItsInitialState(t *testing.T) {
 
 	for _, state := range []string{"", connect.Paused} {
 		o := ConfigureConnector{Name: "es", Config: map[string]string{"connector.class": "ES"}, InitialState: state}
-		plan, err := o.PlanNow(t.Context(), client)
+		plan, err := planNow(t.Context(), client, o)
 		if got := fmt.Sprint(plan.Changes); err != nil || strings.Contains(got, initialState) != (state != "") {
 			t.Errorf("%q: %s, %v", state, got, err)
 		}
@@ -238,7 +232,7 @@ func TestAResumptionWaitsUntilAFailedTaskHasRestarted(t *testing.T) {
 	}
 	defer client.Close()
 
-	got, err := TurnConnectors{Names: []string{"s3"}, To: connect.Running}.Do(t.Context(), client)
+	got, err := carryOut(t.Context(), client, TurnConnectors{Names: []string{"s3"}, To: connect.Running})
 	if err != nil || !strings.Contains(got, "is RUNNING with 1 task.") {
 		t.Error(got, err)
 	}

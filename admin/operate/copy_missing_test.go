@@ -36,7 +36,7 @@ func TestACopyDoesNotWaitForATopicThatMayBeMissing(t *testing.T) {
 		if test.elsewhere != "" {
 			to, atTarget = count(test.elsewhere)
 		}
-		_, err := CopyRecords{From: "orders", To: "backup", Create: test.create}.PlanBetween(t.Context(), from, to)
+		_, err := CopyRecords{From: "orders", To: "backup", Create: test.create}.readPlan(t.Context(), from, to)
 		if err != nil || atSource.Load() != 1 || atTarget.Load() != 1 {
 			t.Errorf("%s: got %d and %d requests, %v, want one for each cluster", name, atSource.Load(), atTarget.Load(), err)
 		}

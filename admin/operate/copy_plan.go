@@ -17,7 +17,7 @@ import (
 	"kdrill/internal/human"
 )
 
-// Plan implements Operation, for a copy within one cluster.
+// Plan returns the plan of a copy within one cluster, for a snapshot.
 func (o CopyRecords) Plan(s *admin.Snapshot) (Plan, error) {
 	if err := o.Check(); err != nil || s == nil {
 		return Plan{}, err
@@ -69,25 +69,25 @@ func (o CopyRecords) planBetween(source, target *admin.Snapshot) (Plan, error) {
 	return plan, nil
 }
 
-// PlanNow implements Current. It counts the records that match the filters.
-func (o CopyRecords) PlanNow(ctx context.Context, c *kclient.Client) (Plan, error) {
-	plan, err := o.PlanBetween(ctx, c, c)
-	needsCount := len(o.Filters) > 0 && len(plan.Changes) > 0 && !o.counted && !o.Back
+// prepare implements Operation. It counts the records that match the filters.
+func (o CopyRecords) prepare(ctx context.Context, env Env) (Plan, error) {
+	plan, err := o.readPlan(ctx, env.source(), env.Client)
+	needsCount := len(o.Filters) > 0 && len(plan.Changes) > 0 && !o.SkipsCount && !o.Back
 	if err != nil || !needsCount {
 		return plan, err
 	}
-	matches, err := o.countMatches(ctx, c, countTimeout)
+	matches, err := o.countMatches(ctx, env.source(), countTimeout)
 	if err != nil {
 		return Plan{}, fmt.Errorf("count the matches in %s: %w", o.From, err)
 	}
 	plan.prepend(asEffect|inCost, Consequence{Text: matches})
-	o.counted = true
+	o.SkipsCount = true // the check of a confirmed plan does not read the topic again
 	plan.basis.bound = o
 	return plan, nil
 }
 
-// PlanBetween plans a copy between two clusters, which may be the same.
-func (o CopyRecords) PlanBetween(ctx context.Context, from, to *kclient.Client) (Plan, error) {
+// readPlan plans a copy between two clusters, which may be the same.
+func (o CopyRecords) readPlan(ctx context.Context, from, to *kclient.Client) (Plan, error) {
 	if o.Back {
 		return o.planBack(ctx, from)
 	}

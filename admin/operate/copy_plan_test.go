@@ -208,7 +208,7 @@ func TestAFailedCopyBlamesTheRightCluster(t *testing.T) {
 		resp.Topics = []kmsg.ProduceResponseTopic{{Topic: "backup", TopicID: s.brokers.TopicInfo("backup").TopicID, Partitions: refused}}
 	})
 	for from, want := range map[string]bool{"orders": true, "gone": false} {
-		_, err := CopyRecords{From: from, To: "backup"}.Do(t.Context(), s.client)
+		_, err := carryOut(t.Context(), s.client, CopyRecords{From: from, To: "backup"})
 		if _, got := errors.AsType[TargetError](err); got != want || err == nil {
 			t.Errorf("from %s: got %v, want an error of the target: %t", from, err, want)
 		}

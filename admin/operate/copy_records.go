@@ -41,8 +41,10 @@ type CopyRecords struct {
 	SkipValidation bool // write a new value even if it breaks its JSON Schema
 	KeepSchemaIDs  bool // keep the ids of schemas if the registry of a cluster is unknown
 
-	until   records.Place // the end of the dead letters that the plan has counted
-	counted bool          // the plan has shown the number of matches, so its check does not read the topic again
+	// SkipsCount leaves the number of matches out of the plan, because counting reads the topic.
+	SkipsCount bool
+
+	until records.Place // the end of the dead letters that the plan has counted
 }
 
 // Line implements Operation.
@@ -151,8 +153,7 @@ func (o CopyRecords) parse(now time.Time) (c records.Copy, spec records.Spec, er
 	return c, spec, nil
 }
 
-// Interest implements Interested.
-func (o CopyRecords) Interest() interests.Interest {
+func (o CopyRecords) interest() interests.Interest {
 	return interests.Interest{Offsets: []string{o.From, o.To}}
 }
 
@@ -207,10 +208,17 @@ func missing(topic string) error {
 	return fmt.Errorf("there is no topic %s: to create it, add --create", topic)
 }
 
-// Do implements Operation.
-func (o CopyRecords) Do(ctx context.Context, c *kclient.Client) (string, error) {
-	done, err := o.Copy(ctx, c, c, func(string) {}, func(string) {})
-	return Copied(done), err
+// apply implements Operation. An error says how to continue.
+func (o CopyRecords) apply(ctx context.Context, env Env) (Result, error) {
+	tell, lost := env.Listener.Progress, env.Listener.Warn
+	if tell == nil {
+		tell = func(string) {}
+	}
+	if lost == nil {
+		lost = func(string) {}
+	}
+	done, err := o.copy(ctx, env.source(), env.Client, tell, lost)
+	return Result{Done: Copied(done), Copied: done}, err
 }
 
 // Copied summarises where records were copied: "Copied: 2,666 to host-0, 12 to host-1. 3 left out: they have no such
@@ -260,9 +268,8 @@ func (o CopyRecords) LeftOut(done records.Copied) error {
 	return Unfinished(fmt.Sprintf(text, o.From, human.Counted(int(done.Left), "record"), o.WhyLeft(done), advice))
 }
 
-// Copy copies records from one cluster to another, which may be the same. It reports the progress to tell and lost records to lost. An
-// error says how to continue.
-func (o CopyRecords) Copy(ctx context.Context, from, to *kclient.Client, tell, lost func(string)) (records.Copied, error) {
+// copy copies records from one cluster to another, which may be the same. It reports the progress to tell and lost records to lost.
+func (o CopyRecords) copy(ctx context.Context, from, to *kclient.Client, tell, lost func(string)) (records.Copied, error) {
 	settings := records.Produce{Partition: -1, Idempotent: true, KeepPartitions: true, CompressesLarge: true}
 	settings.PartitionerOf = func(ctx context.Context, topic string) records.Partitioner {
 		if own := recordio.NewSample(to, topic, recordio.SampleTimeout).Partitioner(ctx); own.IsLearned() {
@@ -282,7 +289,7 @@ func (o CopyRecords) Copy(ctx context.Context, from, to *kclient.Client, tell, l
 	return o.run(ctx, from, to, producer, tell, lost)
 }
 
-// DryRun is [CopyRecords.Copy], but only counts the records.
+// DryRun counts the records that the copy would write. It reports the progress to tell and lost records to lost.
 func (o CopyRecords) DryRun(ctx context.Context, from, to *kclient.Client, tell, lost func(string)) (records.Copied, error) {
 	return o.run(ctx, from, to, nil, tell, lost)
 }

@@ -58,7 +58,7 @@ func (o CopyRecords) ready(ctx context.Context, from, to *kclient.Client, topic 
 	if len(unfit) > 0 {
 		warn("topic " + topic + " is created without " + human.And(unfit) + ", which does not fit the target")
 	}
-	_, err = create.Do(ctx, to)
+	_, err = create.create(ctx, to)
 	return true, err
 }
 

@@ -70,7 +70,7 @@ func TestACopyNamesItsSchemasInTheOtherRegistry(t *testing.T) {
 		"taken-value in the target's registry has only other schemas":                      {To: "taken", Create: true},
 	} {
 		o.From, o.Context = "orders", "other"
-		done, err := o.Copy(t.Context(), from.client, to.client, ignore, ignore)
+		done, err := o.copy(t.Context(), from.client, to.client, ignore, ignore)
 		if !strings.Contains(fmt.Sprint(err), want) || done.Count() > 0 {
 			t.Errorf("copied %d records with the error %v, want none and %q", done.Count(), err, want)
 		}
@@ -83,7 +83,7 @@ func TestACopyNamesItsSchemasInTheOtherRegistry(t *testing.T) {
 		t.Errorf("after a dry run, the registry has %v", subjects)
 	}
 
-	_, err = o.Copy(t.Context(), from.client, to.client, ignore, ignore)
+	_, err = o.copy(t.Context(), from.client, to.client, ignore, ignore)
 	from.must(err)
 	copied := to.values("copied", 2)
 	if got, want := to.fieldOf(copied[0])+" "+to.fieldOf(copied[1]), "cents[14] amount[14]"; got != want {
@@ -114,18 +114,18 @@ func TestACopyKeepsNoIDBesideAnUnknownRegistry(t *testing.T) {
 		"source and of the target": {withoutRegistry(from), withoutRegistry(to)},
 	} {
 		o := CopyRecords{From: "orders", To: "orders", Context: "other"}
-		_, err := o.Copy(t.Context(), ends[0], ends[1], ignore, ignore)
+		_, err := o.copy(t.Context(), ends[0], ends[1], ignore, ignore)
 		if !strings.Contains(fmt.Sprint(err), "the "+side+" is unknown: give both contexts their --registry") {
 			t.Errorf("without the registry of the %s: got %v", side, err)
 		}
 		o.KeepSchemaIDs = true
-		if done, err := o.Copy(t.Context(), ends[0], ends[1], ignore, ignore); err != nil || done.Count() != 1 {
+		if done, err := o.copy(t.Context(), ends[0], ends[1], ignore, ignore); err != nil || done.Count() != 1 {
 			t.Errorf("with --keep-schema-ids: copied %d records, %v", done.Count(), err)
 		}
 	}
 
 	o := CopyRecords{From: "orders", To: "backup", Create: true, Context: "another-login"}
-	if done, err := o.Copy(t.Context(), withoutRegistry(from), withoutRegistry(from), ignore, ignore); err != nil || done.Count() != 1 {
+	if done, err := o.copy(t.Context(), withoutRegistry(from), withoutRegistry(from), ignore, ignore); err != nil || done.Count() != 1 {
 		t.Errorf("within one cluster: copied %d records, %v", done.Count(), err)
 	}
 }
@@ -144,7 +144,7 @@ func TestACopyWaitsOnlyForTheTransactionsThatWereOpenAtItsStart(t *testing.T) {
 		}
 	}
 	o := CopyRecords{From: "orders", To: "backup", Create: true}
-	done, err := o.Copy(t.Context(), s.client, s.client, beginNext, ignore)
+	done, err := o.copy(t.Context(), s.client, s.client, beginNext, ignore)
 	if err != nil || done.Count() != 51 {
 		t.Errorf("copied %d records with the error %v, want 51", done.Count(), err)
 	}
@@ -160,7 +160,7 @@ func TestACopyFailsAtAHangingTransactionAndResumesAfterIt(t *testing.T) {
 	answer(s, kmsg.ListTransactions, func(*kmsg.ListTransactionsResponse) {}) // no coordinator knows it
 
 	o := CopyRecords{From: "orders", To: "backup", Create: true}
-	done, err := o.Copy(t.Context(), s.client, s.client, ignore, ignore)
+	done, err := o.copy(t.Context(), s.client, s.client, ignore, ignore)
 	partial, isPartial := errors.AsType[*PartialCopy](err)
 	if _, isOpen := errors.AsType[records.OpenTransaction](err); !isOpen || !isPartial || done.Count() != 1 {
 		t.Fatalf("copied %d records with the error %v, want 1 and a place to resume at", done.Count(), err)
@@ -168,7 +168,7 @@ func TestACopyFailsAtAHangingTransactionAndResumesAfterIt(t *testing.T) {
 
 	s.must(producer.EndTransaction(t.Context(), kgo.TryCommit))
 	o.Resume = partial.Rest.String()
-	if done, err := o.Copy(t.Context(), s.client, s.client, ignore, ignore); err != nil || done.Count() != 51 {
+	if done, err := o.copy(t.Context(), s.client, s.client, ignore, ignore); err != nil || done.Count() != 51 {
 		t.Errorf("--resume %s copied %d records with the error %v, want 51", o.Resume, done.Count(), err)
 	}
 }

@@ -31,6 +31,9 @@ type CreateTopic struct {
 	ReplicationFactor int16 // 0: the brokers' default
 	Configs           map[string]string
 	Like              string // a topic that provides the partitions, replication factor and configs that are not given here
+
+	// SkipsChecks lets the plan send no request. A new topic harms no other, and the brokers check the creation itself.
+	SkipsChecks bool
 }
 
 // Line implements Operation.
@@ -83,7 +86,7 @@ const (
 	cleanupPolicy = "cleanup.policy"
 )
 
-// Plan implements Operation.
+// Plan returns the plan for a snapshot.
 func (o CreateTopic) Plan(s *admin.Snapshot) (Plan, error) {
 	if err := o.Check(); err != nil {
 		return Plan{}, err
@@ -168,8 +171,7 @@ func (o CreateTopic) like(t *admin.Topic) CreateTopic {
 	return o
 }
 
-// Interest implements Interested.
-func (o CreateTopic) Interest() interests.Interest {
+func (o CreateTopic) interest() interests.Interest {
 	only := []string{o.Topic}
 	if o.Like != "" {
 		only = append(only, o.Like)
@@ -182,7 +184,7 @@ func (o CreateTopic) complete(ctx context.Context, c *kclient.Client) (CreateTop
 	if o.Like == "" {
 		return o, nil
 	}
-	s, err := observe.Once(ctx, c, o.Interest())
+	s, err := observe.Once(ctx, c, o.interest())
 	if err != nil {
 		return o, err
 	}
@@ -196,8 +198,8 @@ func (o CreateTopic) complete(ctx context.Context, c *kclient.Client) (CreateTop
 	return o.like(like), nil
 }
 
-// CheckNow implements Checked. The brokers check the configs, and their policy for new topics.
-func (o CreateTopic) CheckNow(ctx context.Context, c *kclient.Client) error {
+// askBrokers returns a refusal that no snapshot shows. The brokers check the configs, and their policy for new topics.
+func (o CreateTopic) askBrokers(ctx context.Context, c *kclient.Client) error {
 	if err := o.Check(); err != nil {
 		return err
 	}
@@ -238,13 +240,21 @@ func (o CreateTopic) request(ctx context.Context, c *kclient.Client, check bool)
 	return created, nil
 }
 
-// Do implements Operation. It waits until every partition has a leader.
-func (o CreateTopic) Do(ctx context.Context, c *kclient.Client) (string, error) {
-	created, err := o.Create(ctx, c)
-	if created == nil {
-		return "", err
+// prepare implements Operation.
+func (o CreateTopic) prepare(ctx context.Context, env Env) (Plan, error) {
+	if o.SkipsChecks {
+		return o.Plan(nil)
 	}
-	return sentences("Topic "+o.Topic+" created.", created.Warnings), err
+	return planChecked(ctx, env.Client, o, o.interest(), o.askBrokers)
+}
+
+// apply implements Operation. It waits until every partition has a leader.
+func (o CreateTopic) apply(ctx context.Context, env Env) (Result, error) {
+	created, err := o.create(ctx, env.Client)
+	if created == nil {
+		return Result{}, err
+	}
+	return Result{Done: sentences("Topic "+o.Topic+" created.", created.Warnings), Topic: created}, err
 }
 
 // CreatedTopic is a new topic, with the brokers' defaults.
@@ -253,8 +263,8 @@ type CreatedTopic struct {
 	Warnings             string
 }
 
-// Create is [CreateTopic.Do] with the result as values. It returns both the topic and an error if the wait for its leaders fails.
-func (o CreateTopic) Create(ctx context.Context, c *kclient.Client) (*CreatedTopic, error) {
+// create returns both the topic and an error if the wait for its leaders fails.
+func (o CreateTopic) create(ctx context.Context, c *kclient.Client) (*CreatedTopic, error) {
 	if err := o.Check(); err != nil {
 		return nil, err
 	}
@@ -341,7 +351,7 @@ func Existing(ctx context.Context, c *kclient.Client, o CreateTopic) (s *admin.S
 	if o, err = o.complete(ctx, c); err != nil {
 		return nil, nil, err
 	}
-	if s, err = observe.Once(ctx, c, AlterConfigs{Topic: o.Topic}.Interest()); err != nil {
+	if s, err = observe.Once(ctx, c, AlterConfigs{Topic: o.Topic}.interest()); err != nil {
 		return nil, nil, err
 	}
 	t, exists := s.Topic(o.Topic)

@@ -28,10 +28,10 @@ func TestATopicIsCreatedOnceTheOneBeforeIsGone(t *testing.T) {
 		resp.Topics = append(resp.Topics, topic)
 		return resp, nil, true
 	})
-	if _, err := (CreateTopic{Topic: "orders", Partitions: 1, ReplicationFactor: 1}).Do(t.Context(), c); err != nil {
+	if _, err := carryOut(t.Context(), c, CreateTopic{Topic: "orders", Partitions: 1, ReplicationFactor: 1}); err != nil {
 		t.Error(err)
 	}
-	if _, err := (CreateTopic{Topic: "orders", Partitions: 1, ReplicationFactor: 1}).Do(t.Context(), c); err == nil {
+	if _, err := carryOut(t.Context(), c, CreateTopic{Topic: "orders", Partitions: 1, ReplicationFactor: 1}); err == nil {
 		t.Error("it is there twice")
 	}
 }
@@ -48,7 +48,7 @@ func TestBrokersBeforeKafka24GetTheirDefaultsInTheRequest(t *testing.T) {
 		o          CreateTopic
 		partitions int32
 	}{{CreateTopic{Topic: "orders"}, 4}, {CreateTopic{Topic: "bills", Partitions: 1}, 1}} {
-		if _, err := tt.o.Do(t.Context(), c); err != nil {
+		if _, err := carryOut(t.Context(), c, tt.o); err != nil {
 			t.Fatal(err)
 		}
 		if got := <-requested; got.NumPartitions != tt.partitions || got.ReplicationFactor != 2 {

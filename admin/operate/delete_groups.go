@@ -27,8 +27,7 @@ func (o DeleteGroups) Line() shell.Line {
 	return shell.Command("kdrill group delete", o.Groups...)
 }
 
-// Interest implements Interested.
-func (o DeleteGroups) Interest() interests.Interest { return interestIn(o.Groups) }
+func (o DeleteGroups) interest() interests.Interest { return interestIn(o.Groups) }
 
 func interestIn(groups []string) interests.Interest {
 	if len(groups) == 1 && groups[0] != "" { // an interest cannot name the group with the empty name
@@ -37,12 +36,12 @@ func interestIn(groups []string) interests.Interest {
 	return interests.Interest{Groups: true, Readers: true}
 }
 
-// PlanNow implements Current.
-func (o DeleteGroups) PlanNow(ctx context.Context, c *kclient.Client) (Plan, error) {
-	return planWithoutOffsets(ctx, c, o, o.Groups...)
+// prepare implements Operation.
+func (o DeleteGroups) prepare(ctx context.Context, env Env) (Plan, error) {
+	return planWithoutOffsets(ctx, env.Client, o, o.Groups...)
 }
 
-// Plan implements Operation.
+// Plan returns the plan for a snapshot.
 func (o DeleteGroups) Plan(s *admin.Snapshot) (Plan, error) {
 	plan := Plan{subjects: Subjects{Columns: []Column{{Title: "group", Kind: tabular.Name, Fill: true}, {Title: "loses"}}}}
 	plan.note("If a consumer joins the group again, auto.offset.reset decides where it starts.")
@@ -71,14 +70,14 @@ func (o DeleteGroups) Plan(s *admin.Snapshot) (Plan, error) {
 	return plan, nil
 }
 
-// Do implements Operation. If some groups are refused, the others are still deleted.
-func (o DeleteGroups) Do(ctx context.Context, c *kclient.Client) (string, error) {
+// apply implements Operation. If some groups are refused, the others are still deleted.
+func (o DeleteGroups) apply(ctx context.Context, env Env) (Result, error) {
 	var deleted []string
 	var refused error
 	for _, name := range o.Groups {
 		req := kmsg.NewPtrDeleteGroupsRequest()
 		req.Groups = []string{name}
-		_, err := c.AtGroup(ctx, name, req)
+		_, err := env.Client.AtGroup(ctx, name, req)
 		switch {
 		case err == nil:
 			deleted = append(deleted, name)
@@ -93,16 +92,16 @@ func (o DeleteGroups) Do(ctx context.Context, c *kclient.Client) (string, error)
 			break
 		}
 	}
-	c.NoteDeletedGroups(context.WithoutCancel(ctx), deleted...)
+	env.Client.NoteDeletedGroups(context.WithoutCancel(ctx), deleted...)
 	switch {
 	case refused != nil && len(deleted) > 0:
-		return "", fmt.Errorf("%w (%s deleted)", refused, human.And(deleted))
+		return Result{}, fmt.Errorf("%w (%s deleted)", refused, human.And(deleted))
 	case refused != nil:
-		return "", refused
+		return Result{}, refused
 	case len(deleted) == 1:
-		return "Group " + groupWord(deleted[0]) + " deleted.", nil
+		return Result{Done: "Group " + groupWord(deleted[0]) + " deleted."}, nil
 	}
-	return human.Plural(len(deleted), "group") + " deleted.", nil
+	return Result{Done: human.Plural(len(deleted), "group") + " deleted."}, nil
 }
 
 // groupWord returns the name of a group for a sentence. Old Java clients use the empty name.

@@ -11,7 +11,6 @@ import (
 
 	"kdrill/admin"
 	"kdrill/admin/interests"
-	"kdrill/admin/kclient"
 	"kdrill/internal/human"
 	"kdrill/internal/shell"
 )
@@ -28,15 +27,14 @@ func (o DeleteOffsets) Line() shell.Line {
 	return shell.Command("kdrill group delete-offsets", o.Group).With("--topic", placeWords(o.Of)...)
 }
 
-// Interest implements Interested.
-func (o DeleteOffsets) Interest() interests.Interest { return interestIn([]string{o.Group}) }
+func (o DeleteOffsets) interest() interests.Interest { return interestIn([]string{o.Group}) }
 
-// PlanNow implements Current.
-func (o DeleteOffsets) PlanNow(ctx context.Context, c *kclient.Client) (Plan, error) {
-	return planWithoutOffsets(ctx, c, o, o.Group)
+// prepare implements Operation.
+func (o DeleteOffsets) prepare(ctx context.Context, env Env) (Plan, error) {
+	return planWithoutOffsets(ctx, env.Client, o, o.Group)
 }
 
-// Plan implements Operation.
+// Plan returns the plan for a snapshot.
 func (o DeleteOffsets) Plan(s *admin.Snapshot) (Plan, error) {
 	found, err := o.committed(s)
 	if err != nil {
@@ -88,20 +86,21 @@ func stillOwned(g *admin.Group, p admin.GroupLag) error {
 	return fmt.Errorf("a member of group %s still reads %s: stop it first%s", g.ID, p.At(), adviseOnStaticMembers(g.ID, owners))
 }
 
-// Do implements Operation.
-func (o DeleteOffsets) Do(ctx context.Context, c *kclient.Client) (string, error) {
-	s, err := readMembers(ctx, c, o.Interest())
+// apply implements Operation.
+func (o DeleteOffsets) apply(ctx context.Context, env Env) (Result, error) {
+	c := env.Client
+	s, err := readMembers(ctx, c, o.interest())
 	if err != nil {
-		return "", err
+		return Result{}, err
 	}
 	found, err := o.committed(s)
 	if err != nil {
-		return "", err
+		return Result{}, err
 	}
 	g, _ := s.Group(o.Group)
 	req, err := forget(g, found, o.Of)
 	if err != nil {
-		return "", err
+		return Result{}, err
 	}
 	c.NoteReset(ctx, o.Group)
 	_, err = c.AtGroup(ctx, o.Group, req)
@@ -112,9 +111,9 @@ func (o DeleteOffsets) Do(ctx context.Context, c *kclient.Client) (string, error
 		err = errors.New("it still has members: stop them first")
 	}
 	if err != nil {
-		return "", fmt.Errorf("delete offsets of group %s: %w", o.Group, err)
+		return Result{}, fmt.Errorf("delete offsets of group %s: %w", o.Group, err)
 	}
-	return "Offsets of " + o.Group + " deleted in " + human.Plural(len(found), "partition") + ".", nil
+	return Result{Done: "Offsets of " + o.Group + " deleted in " + human.Plural(len(found), "partition") + "."}, nil
 }
 
 // forget returns the request to delete offsets of a group. Share groups have a request per topic.

@@ -8,7 +8,6 @@ import (
 	"strconv"
 	"strings"
 
-	"kdrill/admin/kclient"
 	"kdrill/admin/records/recordio"
 	"kdrill/admin/records/schemas"
 	"kdrill/internal/human"
@@ -36,8 +35,9 @@ func (o DeleteSchema) Line() shell.Line {
 	return line.Add("--yes")
 }
 
-// PlanNow implements Current.
-func (o DeleteSchema) PlanNow(ctx context.Context, c *kclient.Client) (Plan, error) {
+// prepare implements Operation.
+func (o DeleteSchema) prepare(ctx context.Context, env Env) (Plan, error) {
+	c := env.Client
 	registry, err := recordio.Registry(c)
 	if err != nil {
 		return Plan{}, err
@@ -121,11 +121,11 @@ func unused(ctx context.Context, registry *schemas.Registry, subject string, ver
 	return nil
 }
 
-// Do implements Operation.
-func (o DeleteSchema) Do(ctx context.Context, c *kclient.Client) (string, error) {
-	registry, err := changeRegistry(ctx, c)
+// apply implements Operation.
+func (o DeleteSchema) apply(ctx context.Context, env Env) (Result, error) {
+	registry, err := changeRegistry(ctx, env.Client)
 	if err != nil {
-		return "", err
+		return Result{}, err
 	}
 	count := 0
 	err = each(o.Subjects, func(subject string) error {
@@ -140,13 +140,13 @@ func (o DeleteSchema) Do(ctx context.Context, c *kclient.Client) (string, error)
 		return nil
 	})
 	if err != nil {
-		return "", err
+		return Result{}, err
 	}
 	how := "deleted; they can still be read by their ids"
 	if o.Permanent {
 		how = "deleted permanently"
 	}
-	return fmt.Sprintf("%s of %s %s.", human.Plural(count, "version"), human.And(o.Subjects), how), nil
+	return Result{Done: fmt.Sprintf("%s of %s %s.", human.Plural(count, "version"), human.And(o.Subjects), how)}, nil
 }
 
 // delete deletes versions softly, then permanently if that is wanted. Registries refuse the second step without the

@@ -32,14 +32,13 @@ func (o DeleteTopics) Line() shell.Line {
 	return shell.Command("kdrill topic delete", o.Topics...).Add("--yes")
 }
 
-// Interest implements Interested.
-func (o DeleteTopics) Interest() interests.Interest { return interestInReaders(o.Topics) }
+func (o DeleteTopics) interest() interests.Interest { return interestInReaders(o.Topics) }
 
 func interestInTopics(names []string) interests.Interest {
 	return interests.Interest{Offsets: names, Only: names}
 }
 
-// Plan implements Operation.
+// Plan returns the plan for a snapshot.
 func (o DeleteTopics) Plan(s *admin.Snapshot) (Plan, error) {
 	if s == nil {
 		return blindDeletion(o.Topics), nil
@@ -71,8 +70,8 @@ func blindDeletion(topics []string) (plan Plan) {
 	return plan
 }
 
-// CheckNow implements Checked. The controller's config decides, which only a broker that is a controller can report.
-func (o DeleteTopics) CheckNow(ctx context.Context, c *kclient.Client) error {
+// askBrokers returns a refusal that no snapshot shows. The controller's config decides, which only a broker that is a controller can report.
+func (o DeleteTopics) askBrokers(ctx context.Context, c *kclient.Client) error {
 	const enable, roles = "delete.topic.enable", "process.roles"
 	m, err := c.Brokers(ctx)
 	if err != nil {
@@ -120,12 +119,17 @@ func holds(partitions int, records int64, known bool) string {
 	return text
 }
 
-// Do implements Operation. It waits until the topics are no longer listed. If some are refused, the others are still
+// prepare implements Operation.
+func (o DeleteTopics) prepare(ctx context.Context, env Env) (Plan, error) {
+	return planChecked(ctx, env.Client, o, o.interest(), o.askBrokers)
+}
+
+// apply implements Operation. It waits until the topics are no longer listed. If some are refused, the others are still
 // deleted.
-func (o DeleteTopics) Do(ctx context.Context, c *kclient.Client) (string, error) {
-	results, err := o.send(ctx, c)
+func (o DeleteTopics) apply(ctx context.Context, env Env) (Result, error) {
+	results, err := o.send(ctx, env.Client)
 	if err != nil {
-		return "", fmt.Errorf("delete %s: %w", human.And(o.Topics), err)
+		return Result{}, fmt.Errorf("delete %s: %w", human.And(o.Topics), err)
 	}
 	var deleted []string
 	var refused error
@@ -137,7 +141,7 @@ func (o DeleteTopics) Do(ctx context.Context, c *kclient.Client) (string, error)
 		}
 	}
 	if len(deleted) > 0 {
-		err = until(ctx, c, strings.Join(deleted, ", ")+": marked for deletion; its files are deleted when all brokers with a replica are running", func(m *kmsg.MetadataResponse) bool {
+		err = until(ctx, env.Client, strings.Join(deleted, ", ")+": marked for deletion; its files are deleted when all brokers with a replica are running", func(m *kmsg.MetadataResponse) bool {
 			for _, t := range m.Topics {
 				if t.ErrorCode != kerr.UnknownTopicOrPartition.Code {
 					return false
@@ -148,15 +152,15 @@ func (o DeleteTopics) Do(ctx context.Context, c *kclient.Client) (string, error)
 	}
 	switch {
 	case refused != nil && len(deleted) > 0:
-		return "", fmt.Errorf("%w (%s deleted)", refused, human.And(deleted))
+		return Result{}, fmt.Errorf("%w (%s deleted)", refused, human.And(deleted))
 	case errors.Is(refused, kerr.UnknownTopicID):
-		return "", ErrChanged
+		return Result{}, ErrChanged
 	case refused != nil:
-		return "", refused
+		return Result{}, refused
 	case len(deleted) == 1:
-		return "Topic " + deleted[0] + " deleted.", err
+		return Result{Done: "Topic " + deleted[0] + " deleted."}, err
 	}
-	return human.Plural(len(deleted), "topic") + " deleted.", err
+	return Result{Done: human.Plural(len(deleted), "topic") + " deleted."}, err
 }
 
 // send asks the controller to delete the topics, and returns the result for each name.

@@ -15,6 +15,7 @@ import (
 
 	"kdrill/admin"
 	"kdrill/admin/health"
+	"kdrill/admin/interests"
 	"kdrill/admin/kclient"
 	"kdrill/admin/reassign"
 	"kdrill/internal/background"
@@ -47,7 +48,7 @@ func (o Elect) Line() shell.Line {
 	return shell.Command("kdrill elect", names...)
 }
 
-// Plan implements Operation.
+// Plan returns the plan for a snapshot.
 func (o Elect) Plan(s *admin.Snapshot) (Plan, error) {
 	const rule = "The first replica in the list becomes leader, if it is in sync."
 	if s == nil {
@@ -136,21 +137,32 @@ type Election struct {
 	Error  string `json:"error,omitempty"` // why the preferred replica does not lead; otherwise empty
 }
 
-// Do implements Operation.
-func (o Elect) Do(ctx context.Context, c *kclient.Client) (string, error) {
-	elections, err := o.Hold(ctx, c)
-	if err != nil {
-		return "", err
-	}
-	if failed := slices.DeleteFunc(slices.Clone(elections), func(e Election) bool { return e.Error == "" }); len(failed) > 0 {
-		return "", fmt.Errorf("%d of %d elections failed, %s: %s", len(failed), len(elections), failed[0].TopicPartition, failed[0].Error)
-	}
-	return human.Plural(len(elections), "partition") + " led by the preferred replica.", nil
+// prepare implements Operation.
+func (o Elect) prepare(ctx context.Context, env Env) (Plan, error) {
+	return planFromSnapshot(ctx, env.Client, o, interests.Interest{})
 }
 
-// Hold runs the elections and returns their results: for all named partitions, or else for those that needed an
+// apply implements Operation. It returns an [ElectionsError] if the controller has refused some elections.
+func (o Elect) apply(ctx context.Context, env Env) (Result, error) {
+	elections, err := o.hold(ctx, env.Client)
+	if err != nil {
+		return Result{}, err
+	}
+	if failed := slices.DeleteFunc(slices.Clone(elections), func(e Election) bool { return e.Error == "" }); len(failed) > 0 {
+		text := fmt.Sprintf("%d of %d elections failed, %s: %s", len(failed), len(elections), failed[0].TopicPartition, failed[0].Error)
+		return Result{Elections: elections}, ElectionsError(text)
+	}
+	return Result{Done: human.Plural(len(elections), "partition") + " led by the preferred replica.", Elections: elections}, nil
+}
+
+// ElectionsError reports that some elections have failed. [Result.Elections] has the outcome of each.
+type ElectionsError string
+
+func (e ElectionsError) Error() string { return string(e) }
+
+// hold runs the elections and returns their results: for all named partitions, or else for those that needed an
 // election.
-func (o Elect) Hold(ctx context.Context, c *kclient.Client) ([]Election, error) {
+func (o Elect) hold(ctx context.Context, c *kclient.Client) ([]Election, error) {
 	m, err := c.Metadata(ctx)
 	if err != nil {
 		return nil, err

@@ -34,7 +34,7 @@ func (o ElectAway) Line() shell.Line {
 	return Elect{Partitions: o.Partitions}.Line().With("--away-from", admin.NodeName(o.Broker))
 }
 
-// Plan implements Operation.
+// Plan returns the plan for a snapshot.
 func (o ElectAway) Plan(s *admin.Snapshot) (Plan, error) {
 	name := admin.NodeName(o.Broker)
 	cost := "No data is copied. " + name + " becomes the last replica, so the leaders do not return by themselves: " +
@@ -131,8 +131,8 @@ func (o ElectAway) describeKept() string {
 	return fmt.Sprintf("%s keeps %s without another replica in sync.", admin.NodeName(o.Broker), human.Plural(o.kept, "partition"))
 }
 
-// CheckNow implements Checked. A new order of replicas would replace a move.
-func (o ElectAway) CheckNow(ctx context.Context, c *kclient.Client) error {
+// askBrokers returns a refusal that no snapshot shows. A new order of replicas would replace a move.
+func (o ElectAway) askBrokers(ctx context.Context, c *kclient.Client) error {
 	ongoing, err := reassignCluster{c}.Reassignments(ctx)
 	if err != nil {
 		return fmt.Errorf("could not check for current moves: %w", err)
@@ -140,37 +140,43 @@ func (o ElectAway) CheckNow(ctx context.Context, c *kclient.Client) error {
 	return reassign.RequireIdle(ongoing)
 }
 
-// Do implements Operation. It returns when the brokers report the new leaders.
-func (o ElectAway) Do(ctx context.Context, c *kclient.Client) (string, error) {
+// prepare implements Operation.
+func (o ElectAway) prepare(ctx context.Context, env Env) (Plan, error) {
+	return planChecked(ctx, env.Client, o, interests.Interest{}, o.askBrokers)
+}
+
+// apply implements Operation. It returns when the brokers report the new leaders.
+func (o ElectAway) apply(ctx context.Context, env Env) (Result, error) {
+	c := env.Client
 	name := admin.NodeName(o.Broker)
 	if o.planned == nil {
 		s, err := observe.Once(ctx, c, interests.Interest{})
 		if err != nil {
-			return "", err
+			return Result{}, err
 		}
 		if o, err = o.bind(s); err != nil {
-			return "", err
+			return Result{}, err
 		}
 	}
 	if len(o.planned) == 0 {
-		return "Nothing to do: " + name + " leads none of the partitions.", nil
+		return Result{Done: "Nothing to do: " + name + " leads none of the partitions."}, nil
 	}
 	partitions := kadm.TopicsSet{}
 	for _, r := range o.planned {
 		partitions.Add(r.Topic, r.Partition)
 	}
 	if err := Executor(c).Reorder(ctx, o.planned); err != nil {
-		return "", fmt.Errorf("make %s the last replica: %w", name, err)
+		return Result{}, fmt.Errorf("make %s the last replica: %w", name, err)
 	}
 	err := electAndWait(ctx, c, kadm.ElectPreferredReplica, partitions, func(leader int32) bool { return leader != o.Broker })
 	if err != nil {
-		return "", fmt.Errorf("%s is now the last replica, but the election failed: %w; kdrill elect repeats it", name, err)
+		return Result{}, fmt.Errorf("%s is now the last replica, but the election failed: %w; kdrill elect repeats it", name, err)
 	}
 	done := "Other brokers than " + name + " lead " + human.Plural(len(o.planned), "partition") + "."
 	if o.kept > 0 {
-		return "", Unfinished(sentences(done, o.describeKept()))
+		return Result{}, Unfinished(sentences(done, o.describeKept()))
 	}
-	return done, nil
+	return Result{Done: done}, nil
 }
 
 // electAndWait runs elections, and waits until the brokers report an acceptable leader for each partition.

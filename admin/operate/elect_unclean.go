@@ -53,7 +53,7 @@ func (o ElectUnclean) Line() shell.Line {
 	return Elect{Partitions: o.Partitions}.Line().Add("--unclean")
 }
 
-// Plan implements Operation.
+// Plan returns the plan for a snapshot.
 func (o ElectUnclean) Plan(s *admin.Snapshot) (Plan, error) {
 	if s == nil {
 		return planNoting(uncleanCost), nil
@@ -65,9 +65,9 @@ func (o ElectUnclean) Plan(s *admin.Snapshot) (Plan, error) {
 	return o.describe(s, all), nil
 }
 
-// PlanNow implements Current. It asks each running replica for the end of its log.
-func (o ElectUnclean) PlanNow(ctx context.Context, c *kclient.Client) (Plan, error) {
-	s, err := observe.Once(ctx, c, interests.Interest{Groups: true})
+// prepare implements Operation. It asks each running replica for the end of its log.
+func (o ElectUnclean) prepare(ctx context.Context, env Env) (Plan, error) {
+	s, err := observe.Once(ctx, env.Client, interests.Interest{Groups: true})
 	if err != nil {
 		return Plan{}, err
 	}
@@ -227,20 +227,21 @@ func (c candidate) describeLoss(s *admin.Snapshot) string {
 	return "loses an unknown number of records"
 }
 
-// Do implements Operation. It returns when the brokers report the new leaders.
-func (o ElectUnclean) Do(ctx context.Context, c *kclient.Client) (string, error) {
+// apply implements Operation. It returns when the brokers report the new leaders.
+func (o ElectUnclean) apply(ctx context.Context, env Env) (Result, error) {
+	c := env.Client
 	if o.planned == nil {
-		plan, err := o.PlanNow(ctx, c)
+		plan, err := o.prepare(ctx, env)
 		if err != nil {
-			return "", err
+			return Result{}, err
 		}
 		o = plan.basis.bound.(ElectUnclean)
 	}
 	if len(o.planned) == 0 {
-		return "Nothing to do: the partitions have leaders.", nil
+		return Result{Done: "Nothing to do: the partitions have leaders."}, nil
 	}
 	if err := o.electInOrder(ctx, c); err != nil {
-		return "", err
+		return Result{}, err
 	}
 
 	done := "Elected a leader from outside the ISR for " + human.Plural(len(o.planned), "partition") + ". What it lacks is lost."
@@ -254,9 +255,9 @@ func (o ElectUnclean) Do(ctx context.Context, c *kclient.Client) (string, error)
 		done += " The loss is unknown: " + uncompared + "."
 	}
 	if o.unelected > 0 {
-		return "", Unfinished(done + " Still offline, without a running replica: " + human.Plural(o.unelected, "partition") + ".")
+		return Result{}, Unfinished(done + " Still offline, without a running replica: " + human.Plural(o.unelected, "partition") + ".")
 	}
-	return done, nil
+	return Result{Done: done}, nil
 }
 
 // electInOrder puts the candidates first, elects them, and restores the order of the replicas.

@@ -85,7 +85,7 @@ func TestAGroupIsResetToWhereItIsTold(t *testing.T) {
 		if got := o.Line().String(); got != "kdrill group reset billing "+step.line {
 			t.Error(got)
 		}
-		plan, err := Preview(t.Context(), c, o)
+		plan, err := planNow(t.Context(), c, o)
 		if err != nil {
 			t.Fatalf("%s: %v", o.Line(), err)
 		}
@@ -96,7 +96,7 @@ func TestAGroupIsResetToWhereItIsTold(t *testing.T) {
 		if got := strings.Join(changes, "; "); got != step.want {
 			t.Errorf("%s: %s, want %s", o.Line(), got, step.want)
 		}
-		if done, err := o.Do(t.Context(), c); err != nil {
+		if done, err := carryOut(t.Context(), c, o); err != nil {
 			t.Fatalf("%s: %s, %v", o.Line(), done, err)
 		}
 		now, err := kadm.NewClient(cl).FetchOffsets(t.Context(), "billing")
@@ -119,7 +119,7 @@ func TestAResetCreatesAGroupBeforeKafka3(t *testing.T) {
 		return r.ResponseKind(), nil, true // for an unknown group, Apache's brokers return no item and no error
 	})
 	o := ResetOffsets{Groups: []string{"billing"}, To: Target{Option: ToEarliest}, Only: []Place{{Topic: "orders"}}}
-	if done, err := o.Do(t.Context(), c); err != nil || !strings.Contains(done, "billing is new") {
+	if done, err := carryOut(t.Context(), c, o); err != nil || !strings.Contains(done, "billing is new") {
 		t.Errorf("%s, %v", done, err)
 	}
 }
@@ -153,15 +153,15 @@ func TestWhatCannotBeDoneToAGroupIsSaid(t *testing.T) {
 		"there is no committed offset to shift in bills/0: name an offset or a time":           ResetOffsets{Groups: []string{"billing"}, To: shift, Only: []Place{{Topic: "bills"}}},
 		"group billing has no committed offsets in bills":                                      DeleteOffsets{"billing", []Place{{Topic: "bills"}}},
 	} {
-		if _, err := Preview(t.Context(), c, o); err == nil || !strings.HasPrefix(err.Error(), strings.TrimSpace(want)) {
+		if _, err := planNow(t.Context(), c, o); err == nil || !strings.HasPrefix(err.Error(), strings.TrimSpace(want)) {
 			t.Errorf("%s: %v, want %s", o.Line(), err, want)
 		}
-		if done, err := o.Do(t.Context(), c); err == nil {
+		if done, err := carryOut(t.Context(), c, o); err == nil {
 			t.Errorf("%s: %s", o.Line(), done)
 		}
 	}
 	// Refusals of a broker are in plain words, too.
-	if _, err := (DeleteGroups{[]string{"readers", "billing"}}).Do(t.Context(), c); err == nil || err.Error() != "delete group readers: it still has members: stop them first (billing deleted)" {
+	if _, err := carryOut(t.Context(), c, DeleteGroups{[]string{"readers", "billing"}}); err == nil || err.Error() != "delete group readers: it still has members: stop them first (billing deleted)" {
 		t.Error(err)
 	}
 }
@@ -170,7 +170,7 @@ func TestAnInterruptedDeletionNamesTheGroupThatItHadReached(t *testing.T) {
 	c, _ := billing(t)
 	ctx, cancel := context.WithCancel(t.Context())
 	cancel()
-	_, err := DeleteGroups{[]string{"billing", "other"}}.Do(ctx, c)
+	_, err := carryOut(ctx, c, DeleteGroups{[]string{"billing", "other"}})
 	if !errors.Is(err, context.Canceled) || !strings.HasPrefix(err.Error(), "delete group billing:") {
 		t.Errorf("%v, want the interruption at the first group", err)
 	}
@@ -179,10 +179,10 @@ func TestAnInterruptedDeletionNamesTheGroupThatItHadReached(t *testing.T) {
 func TestGroupsAndOffsetsAreDeleted(t *testing.T) {
 	c, cl := billing(t)
 	for _, o := range []Operation{DeleteOffsets{"billing", []Place{{"orders", []int32{1}}}}, DeleteGroups{[]string{"billing"}}} {
-		if plan, err := Preview(t.Context(), c, o); err != nil || len(plan.Changes) != 1 {
+		if plan, err := planNow(t.Context(), c, o); err != nil || len(plan.Changes) != 1 {
 			t.Fatalf("%s: %+v, %v", o.Line(), plan, err)
 		}
-		if _, err := o.Do(t.Context(), c); err != nil {
+		if _, err := carryOut(t.Context(), c, o); err != nil {
 			t.Fatalf("%s: %v", o.Line(), err)
 		}
 		now, _ := kadm.NewClient(cl).FetchOffsets(t.Context(), "billing")
@@ -252,12 +252,12 @@ func TestAShareGroupIsReset(t *testing.T) {
 		t.Fatal(err)
 	}
 	o := ResetOffsets{Groups: []string{"workers"}, To: Target{Option: ToEarliest}}
-	if _, err := o.Do(t.Context(), c); err == nil || !strings.HasPrefix(err.Error(), "group workers still has 1 member") {
+	if _, err := carryOut(t.Context(), c, o); err == nil || !strings.HasPrefix(err.Error(), "group workers still has 1 member") {
 		t.Error(err)
 	}
 	cl.Close()
 	stage.Eventually(t, time.Minute, "its member has left", func() bool {
-		_, err := o.Do(t.Context(), c)
+		_, err := carryOut(t.Context(), c, o)
 		return err == nil
 	})
 	s, err := observe.Once(t.Context(), c, interests.Interest{Group: "workers"})
@@ -267,7 +267,7 @@ func TestAShareGroupIsReset(t *testing.T) {
 	if g, ok := s.Group("workers"); !ok || g.Partitions[0].Committed != 0 || g.Lag != g.Partitions[0].End {
 		t.Errorf("%+v", g)
 	}
-	if _, err := (DeleteOffsets{"workers", []Place{{Topic: "orders"}}}).Do(t.Context(), c); err != nil {
+	if _, err := carryOut(t.Context(), c, DeleteOffsets{"workers", []Place{{Topic: "orders"}}}); err != nil {
 		t.Error(err)
 	}
 }
@@ -282,11 +282,11 @@ func TestAGroupThatReadsNoTopicsExists(t *testing.T) {
 	})
 	for group, want := range map[string]string{"etl": "etl is a group of Kafka Connect's workers", "registry": `its protocol type is "sr"`} {
 		reset := ResetOffsets{Groups: []string{group}, To: Target{Option: ToLatest}, Only: []Place{{Topic: "orders"}}}
-		if _, err := Preview(t.Context(), c, reset); err == nil || !strings.Contains(err.Error(), want) {
+		if _, err := planNow(t.Context(), c, reset); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%v, want %s", err, want)
 		}
 	}
-	if plan, err := Preview(t.Context(), c, DeleteGroups{[]string{"etl"}}); err != nil || len(plan.Changes) != 1 {
+	if plan, err := planNow(t.Context(), c, DeleteGroups{[]string{"etl"}}); err != nil || len(plan.Changes) != 1 {
 		t.Error(plan, err)
 	}
 }

@@ -66,7 +66,7 @@ func TestANewTopicWaitsForABrokerThatLags(t *testing.T) {
 		return nil
 	})
 
-	_, err := CreateTopic{Topic: "late", Partitions: 1, ReplicationFactor: 1}.Do(t.Context(), c)
+	_, err := carryOut(t.Context(), c, CreateTopic{Topic: "late", Partitions: 1, ReplicationFactor: 1})
 	if err != nil || asked.Load() <= denials {
 		t.Errorf("got %v after %d requests, want success after the broker has the topic", err, asked.Load())
 	}
@@ -80,7 +80,7 @@ func TestANewTopicIsFoundAlthoughABrokerNeverGetsIt(t *testing.T) {
 		}
 		return denyTopic(req)
 	})
-	if _, err := (CreateTopic{Topic: "late", Partitions: 1, ReplicationFactor: 1}).Do(t.Context(), c); err != nil {
+	if _, err := carryOut(t.Context(), c, CreateTopic{Topic: "late", Partitions: 1, ReplicationFactor: 1}); err != nil {
 		t.Fatal(err)
 	}
 	if m, err := c.Metadata(t.Context(), "late"); err != nil || led(m) != 1 {
@@ -91,7 +91,7 @@ func TestANewTopicIsFoundAlthoughABrokerNeverGetsIt(t *testing.T) {
 func TestANewTopicThatNoBrokerReportsIsUnconfirmed(t *testing.T) {
 	t.Parallel()
 	c := dialTwoBrokers(t, time.Millisecond, func(_ int, req kmsg.Request) kmsg.Response { return denyTopic(req) })
-	_, err := CreateTopic{Topic: "late", Partitions: 1, ReplicationFactor: 1}.Do(t.Context(), c)
+	_, err := carryOut(t.Context(), c, CreateTopic{Topic: "late", Partitions: 1, ReplicationFactor: 1})
 	if _, isUnfinished := errors.AsType[Unfinished](err); !isUnfinished {
 		t.Errorf("got %v, want an unfinished change", err)
 	}
@@ -122,19 +122,19 @@ func TestADeletedRetentionIsComparedWithTheBrokersHours(t *testing.T) {
 	t.Parallel()
 	for own, want := range map[string]int{"3600000": 0, "8640000000": 1} {
 		c := dialTwoBrokers(t, 0, withoutSynonym(own))
-		if _, err := (CreateTopic{Topic: "purged", Partitions: 1, ReplicationFactor: 1}).Do(t.Context(), c); err != nil {
+		if _, err := carryOut(t.Context(), c, CreateTopic{Topic: "purged", Partitions: 1, ReplicationFactor: 1}); err != nil {
 			t.Fatal(err)
 		}
 		record := Produce{Topic: "purged"}
 		record.Record.Value = []byte("tea")
-		if _, err := record.Do(t.Context(), c); err != nil {
+		if _, err := carryOut(t.Context(), c, record); err != nil {
 			t.Fatal(err)
 		}
 
 		deleted := []string{retentionMS}
 		one, several := AlterConfigs{Topic: "purged", Unset: deleted}, AlterTopics{Topics: []string{"purged"}, Unset: deleted}
 		for _, o := range []Operation{one, several} {
-			if plan, err := Preview(t.Context(), c, o); err != nil || len(plan.Harms()) != want {
+			if plan, err := planNow(t.Context(), c, o); err != nil || len(plan.Harms()) != want {
 				t.Errorf("%T from %s ms: got %v, %v, want %d harms", o, own, plan.Harms(), err, want)
 			}
 		}

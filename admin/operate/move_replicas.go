@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"kdrill/admin"
+	"kdrill/admin/interests"
 	"kdrill/admin/kclient"
 	"kdrill/admin/reassign"
 	"kdrill/internal/human"
@@ -49,7 +50,7 @@ func Transfer(w reassign.Work) reassign.Work {
 	return nil
 }
 
-// Plan implements Operation. A snapshot only shows the moves, and does not have the directories of replicas.
+// Plan returns the plan for a snapshot. A snapshot only shows the moves, and does not have the directories of replicas.
 func (o Mover) Plan(s *admin.Snapshot) (Plan, error) {
 	switch w := o.Work.(type) {
 	case reassign.DirBalance:
@@ -67,8 +68,11 @@ func (o Mover) Plan(s *admin.Snapshot) (Plan, error) {
 	return planOfRequest(request.Preview(reassign.State{Snapshot: s}))
 }
 
-// PlanNow implements Current. A snapshot has neither the stored plan, nor the throttles, nor the writes in bytes.
-func (o Mover) PlanNow(ctx context.Context, c *kclient.Client) (Plan, error) {
+func (Mover) interest() interests.Interest { return interests.Interest{LogDirs: true} }
+
+// prepare implements Operation. A snapshot has neither the stored plan, nor the throttles, nor the writes in bytes.
+func (o Mover) prepare(ctx context.Context, env Env) (Plan, error) {
+	c := env.Client
 	switch w := o.Work.(type) {
 	case reassign.DirBalance:
 		p, bound, err := Executor(c).PreviewDirBalance(ctx, w)
@@ -98,15 +102,13 @@ func planOfRetirement(p *reassign.RetirementPreview, err error) (Plan, error) {
 	return plan, nil
 }
 
-// Do implements Operation. It takes as long as the moves.
-func (o Mover) Do(ctx context.Context, c *kclient.Client) (string, error) {
-	var warnings string
-	done, err := o.Run(ctx, c, reassign.Listener{Warn: func(text string) { warnings = sentences(warnings, text) }})
-	return sentences(done, warnings), err
+// apply implements Operation. It takes as long as the moves.
+func (o Mover) apply(ctx context.Context, env Env) (Result, error) {
+	return resultOf(o.move(ctx, env.Client, env.Listener))
 }
 
-// Run carries out the operation to its end.
-func (o Mover) Run(ctx context.Context, c *kclient.Client, listener reassign.Listener) (done string, err error) {
+// move carries out the work to its end.
+func (o Mover) move(ctx context.Context, c *kclient.Client, listener reassign.Listener) (done string, err error) {
 	switch w := o.Work.(type) {
 	case reassign.DirBalance:
 		return Executor(c).BalanceDirs(ctx, w, listener)
@@ -122,7 +124,7 @@ func (o Mover) Run(ctx context.Context, c *kclient.Client, listener reassign.Lis
 
 // planOfMoves returns the question before the moves of a preview.
 func planOfMoves(p *reassign.Preview, bound reassign.Work) Plan {
-	plan := Plan{Move: p, basis: basis{bound: Mover{bound}, facts: slices.Clone(p.Facts)}}
+	plan := Plan{Move: p, basis: basis{bound: Mover{bound}, isChoice: true, facts: slices.Clone(p.Facts)}}
 	plan.dividePreview(p)
 	if stored := p.Continues; stored != nil {
 		plan.Changes = []Change{{What: "plan: " + stored.Title, Before: string(stored.State), After: string(reassign.PlanRunning)}}

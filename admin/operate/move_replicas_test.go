@@ -266,12 +266,12 @@ func TestAConfirmedBalanceSurvivesGrowthButNotAFullDisk(t *testing.T) {
 	for i := range s.Topics[0].Partitions {
 		s.Topics[0].Partitions[i].Size += int64(i) * 50e3
 	}
-	bound, err := Verify(o, plan, preview)
+	bound, err := verify(o, plan, preview)
 	if again, _ := preview(bound); err != nil || len(again.Changes) != 6 {
 		t.Error(again.Changes, err)
 	}
 	s.Brokers[2].Dirs[0].Usable = 15e9 + 30e6
-	if _, err := Verify(o, plan, preview); err == nil || !strings.Contains(err.Error(), "broker-3 has no room") {
+	if _, err := verify(o, plan, preview); err == nil || !strings.Contains(err.Error(), "broker-3 has no room") {
 		t.Error(err)
 	}
 }

@@ -14,7 +14,7 @@ import (
 // ExportOffsets returns a file with the offsets that a reset would commit. Without a target, these are the committed ones. It changes
 // nothing, so the groups may have members. omitted says why the file may lack offsets.
 func ExportOffsets(ctx context.Context, c *kclient.Client, o ResetOffsets) (file string, omitted []listing.Omission, err error) {
-	s, err := readMembers(ctx, c, o.Interest())
+	s, err := readMembers(ctx, c, o.interest())
 	if err != nil {
 		return "", nil, err
 	}

@@ -6,8 +6,11 @@
 //
 // A plan names its harms: see [Harm]. A new operation also needs a case in harm_test.go.
 //
-// The cluster may change while a question is open. After the answer, [Verify] compares the confirmed plan with the cluster. It returns
-// the operation that is bound to the plan's ids, offsets and versions, or [ErrChanged], after which the caller asks again.
+// [Prepare] reads the plan, and [Prepared.Run] makes the change, given the user's [Consent]. No other package can call the methods
+// that change the cluster, so none can leave out a check.
+//
+// The cluster may change while a question is open. After the answer, Run compares the confirmed plan with the cluster. It binds the
+// operation to the plan's ids, offsets and versions, or returns [ErrChanged], after which the caller asks again.
 //
 // Requests are kadm's, but sent by [kclient.Client.AtController]: kadm alone would wait for a broker that hangs, and
 // would repeat a request that may already have succeeded. Changes of a group go to its coordinator, by
@@ -29,6 +32,8 @@ import (
 	"kdrill/admin/observe"
 	"kdrill/admin/reassign"
 	"kdrill/admin/reassign/planner"
+	"kdrill/admin/records"
+	"kdrill/admin/zookeeper/znodes"
 	"kdrill/internal/background"
 	"kdrill/internal/shell"
 )
@@ -36,71 +41,92 @@ import (
 // Remains ends the message of a panic during an operation.
 const Remains = "A part of the change may have been made: check the cluster before you repeat it."
 
-// Operation changes something in a cluster.
+// Operation changes something in a cluster. Only [Prepared.Run] carries it out.
 type Operation interface {
 	// Line returns the equivalent command line. It contains no secrets and does not name the cluster.
 	Line() shell.Line
-	// Plan returns the changes that the operation would make to the cluster in s, which is nil if unknown. It returns
-	// an error if the operation is impossible.
-	Plan(s *admin.Snapshot) (Plan, error)
-	// Do carries out the operation and describes the result in a sentence.
-	Do(ctx context.Context, c *kclient.Client) (done string, err error)
+	// prepare reads the cluster, and returns the changes that the operation would make. It returns an error if they are impossible.
+	prepare(ctx context.Context, env Env) (Plan, error)
+	// apply makes the changes.
+	apply(ctx context.Context, env Env) (Result, error)
 }
 
-// Interested is an operation whose plan needs more data than every snapshot has.
-type Interested interface{ Interest() interests.Interest }
-
-// Checked is an operation with conditions that no snapshot can show.
-type Checked interface {
-	CheckNow(ctx context.Context, c *kclient.Client) error
+// Env has the connections of an operation.
+type Env struct {
+	Client *kclient.Client // nil for an [OnZnode]
+	Znodes *znodes.Client  // only for an [OnZnode]
+	Source *kclient.Client // the cluster that a copy reads; nil stands for Client
+	// Listener gets the progress and the warnings of a move or a copy.
+	Listener reassign.Listener
 }
 
-// Current is an operation whose plan depends on what no snapshot has. PlanNow reads that, and replaces Plan.
-type Current interface {
-	PlanNow(ctx context.Context, c *kclient.Client) (Plan, error)
-}
-
-// Preview plans an operation for the current state of the cluster.
-func Preview(ctx context.Context, c *kclient.Client, o Operation) (Plan, error) {
-	if current, ok := o.(Current); ok {
-		return current.PlanNow(ctx, c)
+// Allowed returns an error if the cluster must not be changed. It may ask for the name of a production cluster.
+func (env Env) Allowed() error {
+	if env.Znodes != nil {
+		return env.Znodes.Allowed()
 	}
-	return planFromSnapshot(ctx, c, o)
+	return env.Client.Config().Allowed()
 }
+
+func (env Env) source() *kclient.Client { return cmp.Or(env.Source, env.Client) }
+
+// Result is what an operation has done. After an error, it may have the part that was done.
+type Result struct {
+	Done string // in sentences
+
+	Topic     *CreatedTopic  // of [CreateTopic]
+	Elections []Election     // of [Elect]
+	Offsets   []OffsetChange // of [ResetOffsets]
+	Copied    records.Copied // of [CopyRecords]
+	Znode     ZnodeDone      // of an [OnZnode]
+}
+
+func resultOf(done string, err error) (Result, error) { return Result{Done: done}, err }
 
 // ConnectAhead begins to open the connections for the plan of an operation, so that they are ready after the checks before it.
 func ConnectAhead(c *kclient.Client, o Operation) {
-	switch o := o.(type) {
-	case Mover:
-		observe.ConnectAhead(c, interests.Interest{LogDirs: true})
-	case Interested:
-		observe.ConnectAhead(c, o.Interest())
+	if reader, ok := o.(interface{ interest() interests.Interest }); ok {
+		observe.ConnectAhead(c, reader.interest())
 	}
 }
 
-func planFromSnapshot(ctx context.Context, c *kclient.Client, o Operation) (Plan, error) {
+// snapshotPlanner is an operation whose plan is a plain function of a snapshot, so that a form can plan while the user types.
+type snapshotPlanner interface {
+	Operation
+	Plan(s *admin.Snapshot) (Plan, error)
+}
+
+func readSnapshot(ctx context.Context, c *kclient.Client, o Operation, interest interests.Interest) (*admin.Snapshot, error) {
+	return observe.Once(ctx, c, withStreams(ctx, c, interest, o))
+}
+
+func planFromSnapshot(ctx context.Context, c *kclient.Client, o snapshotPlanner, interest interests.Interest) (Plan, error) {
+	s, err := readSnapshot(ctx, c, o, interest)
+	if err != nil {
+		return Plan{}, err
+	}
+	return o.Plan(s)
+}
+
+// planChecked is [planFromSnapshot] with a check by the brokers. Both run at once, to save round trips. A refusal ends the reading.
+func planChecked(
+	ctx context.Context, c *kclient.Client, o snapshotPlanner, interest interests.Interest,
+	check func(context.Context, *kclient.Client) error,
+) (Plan, error) {
 	reading, cancel := context.WithCancel(ctx)
 	defer cancel()
 	var checking background.Group
 	var refusal error
-	if checked, ok := o.(Checked); ok {
-		checking.Go(func() {
-			if refusal = checked.CheckNow(ctx, c); refusal != nil {
-				cancel()
-			}
-		})
-	}
-	var interest interests.Interest
-	if i, ok := o.(Interested); ok {
-		interest = i.Interest()
-	}
-	s, err := observe.Once(reading, c, WithStreams(reading, c, interest, o))
+	checking.Go(func() {
+		if refusal = check(ctx, c); refusal != nil {
+			cancel()
+		}
+	})
+
+	s, err := readSnapshot(reading, c, o, interest)
 	checking.Wait()
 	if err = cmp.Or(refusal, err); err != nil {
 		return Plan{}, err
-	}
-	if reset, ok := o.(ResetOffsets); ok {
-		reset.noteAbsentGroups(ctx, c, s)
 	}
 	return o.Plan(s)
 }

@@ -102,7 +102,7 @@ func TestTheLifeOfATopic(t *testing.T) {
 				t.Errorf("%s: %+v, want %+v", step.o.Line(), change, step.changes[i])
 			}
 		}
-		if done, err := step.o.Do(t.Context(), c); err != nil || done != step.done {
+		if done, err := carryOut(t.Context(), c, step.o); err != nil || done != step.done {
 			t.Fatalf("%s: %q, %v", step.o.Line(), done, err)
 		}
 		s := snapshot(t, c)
@@ -138,7 +138,7 @@ func TestWhatABrokerRefusesIsOneSentence(t *testing.T) {
 		},
 		"there is no topic nope: create it": Produce{Topic: "nope"},
 	} {
-		if done, err := o.Do(t.Context(), c); err == nil || !strings.HasPrefix(err.Error(), want) || strings.Contains(err.Error(), "\n") {
+		if done, err := carryOut(t.Context(), c, o); err == nil || !strings.HasPrefix(err.Error(), want) || strings.Contains(err.Error(), "\n") {
 			t.Errorf("%q, %v, want %s…", done, err, want)
 		}
 	}
@@ -160,7 +160,7 @@ func TestARequestIsSentAgainOnlyIfItDidNothing(t *testing.T) {
 		resp.Topics = append(resp.Topics, topic)
 		return resp, nil, true
 	})
-	if _, err := (CreateTopic{Topic: "orders", Partitions: 1, ReplicationFactor: 1}).Do(t.Context(), c); err != nil || asked.Load() != 3 {
+	if _, err := carryOut(t.Context(), c, CreateTopic{Topic: "orders", Partitions: 1, ReplicationFactor: 1}); err != nil || asked.Load() != 3 {
 		t.Errorf("asked %d times: %v", asked.Load(), err)
 	}
 	asked.Store(0)
@@ -169,7 +169,7 @@ func TestARequestIsSentAgainOnlyIfItDidNothing(t *testing.T) {
 		asked.Add(1)
 		return nil, kerr.RequestTimedOut, true // ends the connection
 	})
-	_, err := DeleteTopics{Topics: []string{"orders"}}.Do(t.Context(), c)
+	_, err := carryOut(t.Context(), c, DeleteTopics{Topics: []string{"orders"}})
 	if err == nil || !strings.HasSuffix(err.Error(), " closed the connection. The change may have been applied: check before you try again") || asked.Load() != 1 {
 		t.Errorf("asked %d times: %v", asked.Load(), err)
 	}
@@ -240,7 +240,7 @@ func TestATopicMayHaveFewerReplicasThanItsMinISR(t *testing.T) {
 	if _, err := o.Plan(snapshot(t, c)); err != nil {
 		t.Error(err)
 	}
-	if _, err := o.Do(t.Context(), c); err != nil {
+	if _, err := carryOut(t.Context(), c, o); err != nil {
 		t.Error(err)
 	}
 	s := snapshot(t, c)
@@ -258,7 +258,7 @@ func TestATopicMayHaveFewerReplicasThanItsMinISR(t *testing.T) {
 		return resp, nil, true
 	})
 	o.Topic = "other"
-	if _, err := o.Do(t.Context(), c); err == nil || !strings.Contains(err.Error(), "would reject all writes with acks=all") {
+	if _, err := carryOut(t.Context(), c, o); err == nil || !strings.Contains(err.Error(), "would reject all writes with acks=all") {
 		t.Error(err)
 	}
 	if s := snapshot(t, c); !s.Strict || health.Check(s).Why != "1 partition below min ISR: acks=all is refused" {

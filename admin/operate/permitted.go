@@ -19,7 +19,7 @@ func Permitted(ctx context.Context, c *kclient.Client, o Operation) error {
 	case TruncateTopics:
 		return c.MaySendForTopics(ctx, kmsg.DeleteRecords, o.Topics...)
 	case ResetOffsets:
-		return mayCommit(ctx, c, o.Groups, o.Interest().Offsets)
+		return mayCommit(ctx, c, o.Groups, o.interest().Offsets)
 	case SkipRecord:
 		return mayCommit(ctx, c, []string{o.Group}, []string{o.Topic})
 	case DeleteGroups:

@@ -13,8 +13,6 @@ import (
 	"time"
 	"unicode/utf8"
 
-	"kdrill/admin"
-	"kdrill/admin/kclient"
 	"kdrill/admin/records"
 	"kdrill/admin/records/recordio"
 	"kdrill/admin/records/schemas"
@@ -127,17 +125,17 @@ func (o Produce) withFlags(line shell.Line) shell.Line {
 	return line
 }
 
-// Plan implements Operation. A new record changes nothing that exists.
-func (o Produce) Plan(*admin.Snapshot) (Plan, error) { return Plan{}, nil }
+// prepare implements Operation. A new record changes nothing that exists.
+func (Produce) prepare(context.Context, Env) (Plan, error) { return Plan{}, nil }
 
-// Do implements Operation. It waits until all replicas in sync have the record.
-func (o Produce) Do(ctx context.Context, c *kclient.Client) (string, error) {
+// apply implements Operation. It waits until all replicas in sync have the record.
+func (o Produce) apply(ctx context.Context, env Env) (Result, error) {
 	spec := records.Produce{Topic: o.Topic, Partition: -1, Idempotent: true, Timeout: 10 * time.Second, FailsFast: true}
 	if partition := o.partition(); partition != nil {
 		spec.Partition = *partition
 	}
 	spec.IsWithoutKeys = o.Record.Key == nil
-	sample := recordio.NewSample(c, o.Topic, recordio.SampleTimeout)
+	sample := recordio.NewSample(env.Client, o.Topic, recordio.SampleTimeout)
 	spec.PartitionerOf = func(ctx context.Context, _ string) records.Partitioner {
 		if o.Partitioner.IsLearned() {
 			return o.Partitioner
@@ -151,15 +149,15 @@ func (o Produce) Do(ctx context.Context, c *kclient.Client) (string, error) {
 		err = writer.Encode(ctx, &o.Record)
 	}
 	if err != nil {
-		return "", err
+		return Result{}, err
 	}
-	p, err := recordio.Producer(ctx, c, spec)
+	p, err := recordio.Producer(ctx, env.Client, spec)
 	if err != nil {
-		return "", err
+		return Result{}, err
 	}
 	p.IdentifyAhead()
 	p.Send(ctx, o.Record)
 	sum, err := p.Close(ctx)
 	written := fmt.Sprintf("Written to %s/%d at offset %d.", o.Topic, sum.Last.Partition, sum.Last.Offset)
-	return sentences(append([]string{written}, warnings...)...), err
+	return Result{Done: sentences(append([]string{written}, warnings...)...)}, err
 }

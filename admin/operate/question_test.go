@@ -234,7 +234,7 @@ func TestAConfirmationSurvivesOnlyTheCommitsThatItHasWarnedOf(t *testing.T) {
 		for _, o := range changesOfBilling() {
 			plan, err := o.Plan(billingAt(5))
 			if err == nil {
-				_, err = Verify(o, plan, func(o Operation) (Plan, error) { return o.Plan(billingAt(9)) })
+				_, err = verify(o, plan, func(o Operation) (Plan, error) { return o.Plan(billingAt(9)) })
 			}
 			if _, isSkip := o.(SkipRecord); (err == nil) != (isWarned && !isSkip) {
 				t.Errorf("%s, with a warning: %v: got %v", o.Line(), isWarned, err)

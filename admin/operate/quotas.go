@@ -10,7 +10,6 @@ import (
 	"strings"
 
 	"kdrill/admin"
-	"kdrill/admin/kclient"
 	"kdrill/admin/security/access"
 	"kdrill/internal/human"
 	"kdrill/internal/shell"
@@ -53,7 +52,7 @@ func (o AlterQuota) Check() error {
 	return nil
 }
 
-// Plan implements Operation. It does not know the present limits.
+// Plan returns the plan for a snapshot. It does not know the present limits.
 func (o AlterQuota) Plan(*admin.Snapshot) (Plan, error) {
 	plan := o.plan(nil)
 	for i := range plan.Changes {
@@ -62,12 +61,12 @@ func (o AlterQuota) Plan(*admin.Snapshot) (Plan, error) {
 	return plan, o.Check()
 }
 
-// PlanNow implements Current.
-func (o AlterQuota) PlanNow(ctx context.Context, c *kclient.Client) (Plan, error) {
+// prepare implements Operation.
+func (o AlterQuota) prepare(ctx context.Context, env Env) (Plan, error) {
 	if err := o.Check(); err != nil {
 		return Plan{}, err
 	}
-	all, err := c.Quotas(ctx)
+	all, err := env.Client.Quotas(ctx)
 	if err != nil {
 		return Plan{}, err
 	}
@@ -167,24 +166,24 @@ func (o AlterQuota) warning() string {
 	return ""
 }
 
-// Do implements Operation.
-func (o AlterQuota) Do(ctx context.Context, c *kclient.Client) (string, error) {
+// apply implements Operation.
+func (o AlterQuota) apply(ctx context.Context, env Env) (Result, error) {
 	if err := o.Check(); err != nil {
-		return "", err
+		return Result{}, err
 	}
-	all, err := c.Quotas(ctx)
+	all, err := env.Client.Quotas(ctx)
 	if err != nil {
-		return "", err
+		return Result{}, err
 	}
 	remove, err := o.removals(all)
 	if err != nil {
-		return "", err
+		return Result{}, err
 	}
 	if len(remove)+len(o.Set) == 0 {
-		return "Nothing to change: " + o.Of.String() + " has no " + human.And(o.Remove) + ".", nil
+		return Result{Done: "Nothing to change: " + o.Of.String() + " has no " + human.And(o.Remove) + "."}, nil
 	}
-	if _, err := c.Change(ctx, access.QuotaChange(o.Of, o.Set, remove)); err != nil {
-		return "", fmt.Errorf("change the quota of %s: %w", o.Of, err)
+	if _, err := env.Client.Change(ctx, access.QuotaChange(o.Of, o.Set, remove)); err != nil {
+		return Result{}, fmt.Errorf("change the quota of %s: %w", o.Of, err)
 	}
-	return "Quota of " + o.Of.String() + " changed.", nil
+	return Result{Done: "Quota of " + o.Of.String() + " changed."}, nil
 }

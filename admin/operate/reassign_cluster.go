@@ -214,7 +214,7 @@ func (c reassignCluster) Elect(ctx context.Context, partitions []admin.TopicPart
 	for _, at := range partitions {
 		o.planned[at] = true
 	}
-	elections, err := o.Hold(ctx, c.client)
+	elections, err := o.hold(ctx, c.client)
 	if err != nil {
 		return err
 	}

@@ -144,7 +144,7 @@ func (c reassignCluster) SetCordon(ctx context.Context, broker int32, dirs strin
 	if dirs == "" {
 		o = AlterConfigs{Broker: o.Broker, Unset: []string{reassign.CordonConfig}}
 	}
-	_, err := o.Do(ctx, c.client)
+	_, err := o.apply(ctx, Env{Client: c.client})
 	return err
 }
 

@@ -8,7 +8,6 @@ import (
 
 	"github.com/twmb/franz-go/pkg/sr"
 
-	"kdrill/admin"
 	"kdrill/admin/inspect"
 	"kdrill/admin/kclient"
 	"kdrill/admin/records/recordio"
@@ -17,11 +16,8 @@ import (
 	"kdrill/internal/shell"
 )
 
-// onServer is embedded by operations on other servers than the brokers. They plan with [Current].
+// onServer is embedded by operations on other servers than the brokers.
 type onServer struct{ inspect.NoBroker }
-
-// Plan implements Operation. No snapshot has the state of another server.
-func (onServer) Plan(*admin.Snapshot) (Plan, error) { return Plan{}, nil }
 
 // RegisterSchema adds a version to a subject of the schema registry.
 type RegisterSchema struct {
@@ -36,9 +32,9 @@ func (o RegisterSchema) Line() shell.Line {
 	return shell.Command("kdrill schema register", o.Subject, o.File).With("--reference", schemas.FormatReferences(o.Schema.References)...)
 }
 
-// PlanNow implements Current.
-func (o RegisterSchema) PlanNow(ctx context.Context, c *kclient.Client) (Plan, error) {
-	registry, err := recordio.Registry(c)
+// prepare implements Operation.
+func (o RegisterSchema) prepare(ctx context.Context, env Env) (Plan, error) {
+	registry, err := recordio.Registry(env.Client)
 	if err != nil {
 		return Plan{}, err
 	}
@@ -73,22 +69,22 @@ func describeInherited(references []sr.SchemaReference) string {
 	return "References from the previous version: " + human.And(schemas.FormatReferences(references)) + "."
 }
 
-// Do implements Operation.
-func (o RegisterSchema) Do(ctx context.Context, c *kclient.Client) (string, error) {
-	registry, err := changeRegistry(ctx, c)
+// apply implements Operation.
+func (o RegisterSchema) apply(ctx context.Context, env Env) (Result, error) {
+	registry, err := changeRegistry(ctx, env.Client)
 	if err != nil {
-		return "", err
+		return Result{}, err
 	}
 	schema, inherited, err := registry.InheritReferences(ctx, o.Subject, o.Schema)
 	if err != nil {
-		return "", fmt.Errorf("read the references of %s: %w", o.Subject, err)
+		return Result{}, fmt.Errorf("read the references of %s: %w", o.Subject, err)
 	}
 	found, err := registry.Register(ctx, o.Subject, schema)
 	if err != nil {
-		return "", fmt.Errorf("register a schema for %s: %w", o.Subject, err)
+		return Result{}, fmt.Errorf("register a schema for %s: %w", o.Subject, err)
 	}
 	done := fmt.Sprintf("%s has the schema as version %d, id %d.", o.Subject, found.Version, found.ID)
-	return sentences(done, describeInherited(inherited)), nil
+	return Result{Done: sentences(done, describeInherited(inherited))}, nil
 }
 
 // changeRegistry returns the registry if the user may change the cluster.
@@ -122,9 +118,9 @@ func (o SetCompatibility) Line() shell.Line {
 	return line.With("--set", o.Level)
 }
 
-// PlanNow implements Current.
-func (o SetCompatibility) PlanNow(ctx context.Context, c *kclient.Client) (Plan, error) {
-	registry, err := recordio.Registry(c)
+// prepare implements Operation.
+func (o SetCompatibility) prepare(ctx context.Context, env Env) (Plan, error) {
+	registry, err := recordio.Registry(env.Client)
 	if err != nil {
 		return Plan{}, err
 	}
@@ -158,27 +154,27 @@ func (o SetCompatibility) PlanNow(ctx context.Context, c *kclient.Client) (Plan,
 	return plan, nil
 }
 
-// Do implements Operation.
-func (o SetCompatibility) Do(ctx context.Context, c *kclient.Client) (string, error) {
-	registry, err := changeRegistry(ctx, c)
+// apply implements Operation.
+func (o SetCompatibility) apply(ctx context.Context, env Env) (Result, error) {
+	registry, err := changeRegistry(ctx, env.Client)
 	if err != nil {
-		return "", err
+		return Result{}, err
 	}
 	if err := registry.SetCompatibility(ctx, o.Subject, o.Level); err != nil {
-		return "", fmt.Errorf("set the compatibility level: %w", err)
+		return Result{}, fmt.Errorf("set the compatibility level: %w", err)
 	}
 	level, err := registry.Compatibility(ctx, o.Subject)
 	switch {
 	case err != nil:
-		return "", err
+		return Result{}, err
 	case o.Subject == "":
-		return "The global compatibility level is " + level.Name + ".", nil
+		return Result{Done: "The global compatibility level is " + level.Name + "."}, nil
 	case level.Context != "":
-		return "The compatibility level " + level.Name + " of context " + level.Context + " applies to " + o.Subject + ".", nil
+		return Result{Done: "The compatibility level " + level.Name + " of context " + level.Context + " applies to " + o.Subject + "."}, nil
 	case !level.Own:
-		return "The global compatibility level " + level.Name + " applies to " + o.Subject + ".", nil
+		return Result{Done: "The global compatibility level " + level.Name + " applies to " + o.Subject + "."}, nil
 	}
-	return "The compatibility level of " + o.Subject + " is " + level.Name + ".", nil
+	return Result{Done: "The compatibility level of " + o.Subject + " is " + level.Name + "."}, nil
 }
 
 // inherited returns a level with the place where it is set.

@@ -27,7 +27,7 @@ func isNotFound(err error) bool {
 // that cannot be looked up is never skipped.
 func Remaining(ctx context.Context, c *kclient.Client, o Operation) (rest Operation, skipped []error, err error) {
 	isDone := func(part Operation) bool {
-		_, err := Preview(ctx, c, part)
+		_, err := part.prepare(ctx, Env{Client: c})
 		if isNotFound(err) {
 			skipped = append(skipped, err)
 		}
@@ -47,7 +47,7 @@ func Remaining(ctx context.Context, c *kclient.Client, o Operation) (rest Operat
 		})
 		o, remains = part, len(part.Subjects) > 0
 	case DeleteOffsets:
-		if s, err := readMembers(ctx, c, part.Interest()); err == nil && LacksGroup(ctx, c, s, part.Group) {
+		if s, err := readMembers(ctx, c, part.interest()); err == nil && LacksGroup(ctx, c, s, part.Group) {
 			return nil, []error{noSuchGroup(part.Group)}, nil
 		}
 		remains = !isDone(o)

@@ -30,10 +30,9 @@ func (o RemoveMembers) Line() shell.Line {
 	return shell.Command("kdrill group remove-members", append([]string{o.Group}, o.Members...)...)
 }
 
-// Interest implements Interested.
-func (o RemoveMembers) Interest() interests.Interest { return interests.Interest{Group: o.Group} }
+func (o RemoveMembers) interest() interests.Interest { return interests.Interest{Group: o.Group} }
 
-// Plan implements Operation.
+// Plan returns the plan for a snapshot.
 func (o RemoveMembers) Plan(s *admin.Snapshot) (plan Plan, err error) {
 	found, err := o.find(s)
 	if err != nil {
@@ -69,15 +68,21 @@ func (o RemoveMembers) find(s *admin.Snapshot) (found []admin.Member, err error)
 	return found, nil
 }
 
-// Do implements Operation.
-func (o RemoveMembers) Do(ctx context.Context, c *kclient.Client) (string, error) {
-	s, err := observe.Once(ctx, c, o.Interest())
+// prepare implements Operation.
+func (o RemoveMembers) prepare(ctx context.Context, env Env) (Plan, error) {
+	return planFromSnapshot(ctx, env.Client, o, o.interest())
+}
+
+// apply implements Operation.
+func (o RemoveMembers) apply(ctx context.Context, env Env) (Result, error) {
+	c := env.Client
+	s, err := observe.Once(ctx, c, o.interest())
 	if err != nil {
-		return "", err
+		return Result{}, err
 	}
 	found, err := o.find(s)
 	if err != nil {
-		return "", err
+		return Result{}, err
 	}
 	for _, m := range found { // one request each, because old versions of the request have one member
 		req, reason := kmsg.NewPtrLeaveGroupRequest(), "removed with kdrill"
@@ -92,16 +97,16 @@ func (o RemoveMembers) Do(ctx context.Context, c *kclient.Client) (string, error
 			err = nil
 		}
 		if err != nil {
-			return "", fmt.Errorf("remove %s from group %s: %w", m.ID, o.Group, err)
+			return Result{}, fmt.Errorf("remove %s from group %s: %w", m.ID, o.Group, err)
 		}
 	}
-	return human.Plural(len(found), "member") + " removed from " + o.Group + ".", nil
+	return Result{Done: human.Plural(len(found), "member") + " removed from " + o.Group + "."}, nil
 }
 
 // hasLeft reports whether a member is no longer in the group. Brokers before Kafka 4 also call a member unknown if it uses
 // the consumer protocol of KIP-848.
 func (o RemoveMembers) hasLeft(ctx context.Context, c *kclient.Client, id string) bool {
-	s, err := observe.Once(ctx, c, o.Interest())
+	s, err := observe.Once(ctx, c, o.interest())
 	if err != nil {
 		return false
 	}

@@ -5,7 +5,6 @@ import (
 	"context"
 	"fmt"
 
-	"kdrill/admin/kclient"
 	"kdrill/admin/kclient/connect"
 	"kdrill/internal/shell"
 )
@@ -35,9 +34,9 @@ func (o ResetConnector) read(ctx context.Context, workers *connect.Client) (conn
 	return is, offsets, err
 }
 
-// PlanNow implements Current.
-func (o ResetConnector) PlanNow(ctx context.Context, c *kclient.Client) (Plan, error) {
-	workers, err := c.Connect()
+// prepare implements Operation.
+func (o ResetConnector) prepare(ctx context.Context, env Env) (Plan, error) {
+	workers, err := env.Client.Connect()
 	if err != nil {
 		return Plan{}, err
 	}
@@ -61,27 +60,27 @@ func (o ResetConnector) PlanNow(ctx context.Context, c *kclient.Client) (Plan, e
 	return plan, nil
 }
 
-// Do implements Operation.
-func (o ResetConnector) Do(ctx context.Context, c *kclient.Client) (string, error) {
-	workers, err := changeConnect(ctx, c)
+// apply implements Operation.
+func (o ResetConnector) apply(ctx context.Context, env Env) (Result, error) {
+	workers, err := changeConnect(ctx, env.Client)
 	if err != nil {
-		return "", err
+		return Result{}, err
 	}
 	is, _, err := o.read(ctx, workers)
 	if err != nil {
-		return "", err
+		return Result{}, err
 	}
 	if is.Type == "sink" {
-		c.NoteReset(ctx, is.SinkGroup())
+		env.Client.NoteReset(ctx, is.SinkGroup())
 	}
 	isWhole, err := workers.ResetOffsets(ctx, is)
 	if err != nil {
-		return "", err
+		return Result{}, err
 	}
 
 	done := "The offsets of " + o.Name + " are reset."
 	if !isWhole {
 		done += " Any that the connector stores outside Kafka remain."
 	}
-	return done, nil
+	return Result{Done: done}, nil
 }

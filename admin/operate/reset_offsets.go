@@ -98,8 +98,7 @@ func (o ResetOffsets) Line() shell.Line {
 // __consumer_offsets, and a busy broker needs several seconds for its 50 partitions.
 const coordinatorWait = 30 * time.Second
 
-// Interest implements Interested.
-func (o ResetOffsets) Interest() interests.Interest {
+func (o ResetOffsets) interest() interests.Interest {
 	i := interestIn(o.Groups)
 	if o.To.Option == ToGroup {
 		i = interestIn(append([]string{o.To.Value}, o.Groups...))
@@ -123,7 +122,7 @@ type move struct {
 	isContested bool // a consumer keeps committing, so from is no part of a confirmation
 }
 
-// Plan implements Operation. For a single group it lists each partition, for several groups each group.
+// Plan returns the plan for a snapshot. For a single group it lists each partition, for several groups each group.
 func (o ResetOffsets) Plan(s *admin.Snapshot) (plan Plan, err error) {
 	planned := map[string][]move{}
 	var aboutSource string

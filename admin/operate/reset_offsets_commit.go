@@ -23,19 +23,25 @@ type OffsetChange struct {
 	New int64 `json:"new"` // -1 for none
 }
 
-// Do implements Operation.
-func (o ResetOffsets) Do(ctx context.Context, c *kclient.Client) (string, error) {
-	done, _, err := o.Reset(ctx, c)
-	return done, err
+// prepare implements Operation.
+func (o ResetOffsets) prepare(ctx context.Context, env Env) (Plan, error) {
+	s, err := readSnapshot(ctx, env.Client, o, o.interest())
+	if err != nil {
+		return Plan{}, err
+	}
+	o.noteAbsentGroups(ctx, env.Client, s)
+	return o.Plan(s)
 }
 
-// Reset is [ResetOffsets.Do] with the offsets that it has replaced, also before an error.
-func (o ResetOffsets) Reset(ctx context.Context, c *kclient.Client) (done string, changes []OffsetChange, err error) {
+// apply implements Operation. Its result has the offsets that it has replaced, also before an error.
+func (o ResetOffsets) apply(ctx context.Context, env Env) (Result, error) {
+	c := env.Client
+	var changes []OffsetChange
 	var created, leftOut []string
-	err = each(o.Groups, func(group string) error {
+	err := each(o.Groups, func(group string) error {
 		single := o
 		single.Groups = []string{group}
-		s, err := readMembers(ctx, c, single.Interest())
+		s, err := readMembers(ctx, c, single.interest())
 		if err != nil {
 			return err
 		}
@@ -51,12 +57,12 @@ func (o ResetOffsets) Reset(ctx context.Context, c *kclient.Client) (done string
 		return err
 	})
 	if err != nil {
-		return "", changes, err
+		return Result{Offsets: changes}, err
 	}
 	if len(leftOut) > 0 {
-		return "", changes, o.explainLeftOut(len(changes), leftOut)
+		return Result{Offsets: changes}, o.explainLeftOut(len(changes), leftOut)
 	}
-	return sentences(o.describeResult(len(changes)), describeNewGroups(created)), changes, nil
+	return Result{Done: sentences(o.describeResult(len(changes)), describeNewGroups(created)), Offsets: changes}, nil
 }
 
 func (o ResetOffsets) explainLeftOut(changed int, leftOut []string) error {

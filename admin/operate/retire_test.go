@@ -82,7 +82,7 @@ func TestABrokerWithAHiddenTopicIsNotEmpty(t *testing.T) {
 			}
 			return &resp, nil, true
 		})
-		if _, err := (Mover{reassign.Request{Off: []int32{0}}}).Do(t.Context(), c); !strings.Contains(fmt.Sprint(err), want) {
+		if _, err := carryOut(t.Context(), c, Mover{reassign.Request{Off: []int32{0}}}); !strings.Contains(fmt.Sprint(err), want) {
 			t.Errorf("%s: %v, want %s", code.Message, err, want)
 		}
 	}

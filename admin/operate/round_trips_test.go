@@ -63,7 +63,7 @@ func distantCluster(t *testing.T, brokers int, hasLogin bool) kclient.Config {
 		for i := 0; i < 3 && err == nil; i++ {
 			value := make([]byte, 8<<10) // a probe gets only one
 			_, _ = rand.Read(value)      // never fails
-			_, err = Produce{Topic: "orders", Partition: new(int32), Record: records.Record{Value: value}}.Do(ctx, c)
+			_, err = carryOut(ctx, c, Produce{Topic: "orders", Partition: new(int32), Record: records.Record{Value: value}})
 		}
 		for i := 0; i < 4*brokers && err == nil; i++ {
 			commit := &kmsg.OffsetCommitRequest{Group: fmt.Sprint("billing-", i), Generation: -1}
@@ -103,7 +103,7 @@ func reading(interest interests.Interest) func(context.Context, *kclient.Client)
 
 func doing(o Operation) func(context.Context, *kclient.Client) error {
 	return func(ctx context.Context, c *kclient.Client) error {
-		_, err := o.Do(ctx, c)
+		_, err := carryOut(ctx, c, o)
 		return err
 	}
 }

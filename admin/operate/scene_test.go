@@ -112,15 +112,12 @@ func (s *scene) dialZooKeeper(address string) *znodes.Client {
 	return client
 }
 
-// preview plans an [Operation] or an [OnZnode].
+// preview plans an [Operation].
 func (s *scene) preview(o any) (Plan, error) {
-	if z, ok := o.(OnZnode); ok {
-		return PreviewZnode(s.t.Context(), s.znodes(), z)
+	if _, isOnZnode := o.(OnZnode); !isOnZnode && s.snapshot != nil {
+		return planFor(o, s.snapshot)
 	}
-	if s.snapshot != nil {
-		return o.(Operation).Plan(s.snapshot)
-	}
-	return Preview(s.t.Context(), s.client, o.(Operation))
+	return o.(Operation).prepare(s.t.Context(), s.envOf(o))
 }
 
 func (s *scene) plan(o any) Plan {
@@ -130,13 +127,17 @@ func (s *scene) plan(o any) Plan {
 	return plan
 }
 
-// try carries out an [Operation] or an [OnZnode].
+// try carries out an [Operation].
 func (s *scene) try(o any) (string, error) {
-	if z, ok := o.(OnZnode); ok {
-		done, err := z.Do(s.t.Context(), s.znodes())
-		return done.String(), err
+	result, err := PrepareUnexamined(s.envOf(o), o.(Operation)).Run(s.t.Context(), Yes)
+	return result.Done, err
+}
+
+func (s *scene) envOf(o any) Env {
+	if _, isOnZnode := o.(OnZnode); isOnZnode {
+		return Env{Znodes: s.znodes()}
 	}
-	return o.(Operation).Do(s.t.Context(), s.client)
+	return Env{Client: s.client}
 }
 
 // event is something that happens in a scene.

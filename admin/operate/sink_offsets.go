@@ -19,8 +19,8 @@ func startsAtLatest(c connect.Connector) bool {
 
 // planWithoutOffsets plans an operation that deletes offsets of groups, with its harm to the sinks that use these groups. A snapshot
 // does not have the configs of connectors.
-func planWithoutOffsets(ctx context.Context, c *kclient.Client, o Operation, groups ...string) (Plan, error) {
-	plan, err := planFromSnapshot(ctx, c, o)
+func planWithoutOffsets(ctx context.Context, c *kclient.Client, o snapshotPlanner, groups ...string) (Plan, error) {
+	plan, err := planFromSnapshot(ctx, c, o, interestIn(groups))
 	if err != nil {
 		return plan, err
 	}

@@ -41,12 +41,11 @@ func (o SkipRecord) Line() shell.Line {
 	return line
 }
 
-// Interest implements Interested.
-func (o SkipRecord) Interest() interests.Interest {
+func (o SkipRecord) interest() interests.Interest {
 	return interests.Interest{Group: o.Group, Only: []string{o.Topic}, Readers: true}
 }
 
-// Plan implements Operation.
+// Plan returns the plan for a snapshot.
 func (o SkipRecord) Plan(s *admin.Snapshot) (Plan, error) {
 	g, m, err := o.move(s)
 	if err != nil {
@@ -99,20 +98,26 @@ func (o SkipRecord) move(s *admin.Snapshot) (*admin.Group, move, error) {
 	return nil, move{}, fmt.Errorf("group %s has no committed offset in %s: kdrill group reset sets one", o.Group, o.TopicPartition)
 }
 
-// Do implements Operation.
-func (o SkipRecord) Do(ctx context.Context, c *kclient.Client) (string, error) {
+// prepare implements Operation.
+func (o SkipRecord) prepare(ctx context.Context, env Env) (Plan, error) {
+	return planFromSnapshot(ctx, env.Client, o, o.interest())
+}
+
+// apply implements Operation.
+func (o SkipRecord) apply(ctx context.Context, env Env) (Result, error) {
+	c := env.Client
 	if err := c.Config().Allowed(); err != nil {
-		return "", err
+		return Result{}, err
 	}
 	if err := Permitted(ctx, c, o); err != nil {
-		return "", err
+		return Result{}, err
 	}
-	return o.skipWhenStopped(ctx, c)
+	return resultOf(o.skipWhenStopped(ctx, c))
 }
 
 // read returns the current state, unless the confirmed plan no longer holds there.
 func (o SkipRecord) read(ctx context.Context, c *kclient.Client) (*admin.Snapshot, error) {
-	s, err := readMembers(ctx, c, o.Interest())
+	s, err := readMembers(ctx, c, o.interest())
 	if err != nil || o.planned == nil {
 		return s, err
 	}

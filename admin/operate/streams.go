@@ -55,10 +55,10 @@ func MayHaveStreams(s *admin.Snapshot) bool {
 	return slices.ContainsFunc(s.Topics, func(t *admin.Topic) bool { return streamsSuffix().MatchString(t.Name) })
 }
 
-// WithStreams extends an interest by what the plans of operations need to warn of Kafka Streams applications. The groups of a cluster are
+// withStreams extends an interest by what the plan of an operation needs to warn of Kafka Streams applications. The groups of a cluster are
 // only read if it has such topics.
-func WithStreams(ctx context.Context, c *kclient.Client, interest interests.Interest, all ...Operation) interests.Interest {
-	if !slices.ContainsFunc(all, mayHarmStreams) || interest.Groups && interest.Only == nil {
+func withStreams(ctx context.Context, c *kclient.Client, interest interests.Interest, o Operation) interests.Interest {
+	if !mayHarmStreams(o) || (interest.Groups && interest.Only == nil) {
 		return interest
 	}
 	m, err := c.Metadata(ctx)

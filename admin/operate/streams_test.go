@@ -77,7 +77,7 @@ func TestStreamsApplicationsAreKnownByTheirTopics(t *testing.T) {
 func TestPlansReadTheGroupsOnlyBesideStreamsTopics(t *testing.T) {
 	s := newScene(t)
 	grow := AddPartitions{Topic: "orders", Total: 2}
-	if WithStreams(t.Context(), s.client, grow.Interest(), grow).Groups {
+	if withStreams(t.Context(), s.client, grow.interest(), grow).Groups {
 		t.Error("the groups are read without a reason")
 	}
 
@@ -87,7 +87,7 @@ func TestPlansReadTheGroupsOnlyBesideStreamsTopics(t *testing.T) {
 	s.must(err)
 	reset := ResetOffsets{Groups: []string{"billing"}, To: to, Only: []Place{{Topic: "orders"}}}
 	run(resetTo("latest"))(s)
-	if !WithStreams(t.Context(), s.client, interests.Interest{}, grow).Groups {
+	if !withStreams(t.Context(), s.client, interests.Interest{}, grow).Groups {
 		t.Error("an interest in all topics gets no groups")
 	}
 	for _, o := range []Operation{grow, AlterTopics{Topics: []string{"orders"}, Partitions: 2}, reset} {

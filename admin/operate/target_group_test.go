@@ -40,9 +40,9 @@ func TestAGroupTakesTheOffsetsOfAnother(t *testing.T) {
 			t.Fatal(err)
 		}
 		o := ResetOffsets{Groups: []string{step.group}, To: to, Only: step.only}
-		plan, err := Preview(t.Context(), c, o)
+		plan, err := planNow(t.Context(), c, o)
 		if err == nil {
-			_, err = plan.basis.bound.(Operation).Do(t.Context(), c)
+			_, err = carryOut(t.Context(), c, plan.basis.bound)
 		}
 		got := fmt.Sprint(err)
 		if err == nil {

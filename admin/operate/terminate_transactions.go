@@ -22,7 +22,7 @@ func (o TerminateTransactions) Line() shell.Line {
 	return shell.Command("kdrill transaction terminate", o.IDs...)
 }
 
-// Plan implements Operation.
+// Plan returns the part of the plan that needs no request.
 func (o TerminateTransactions) Plan(*admin.Snapshot) (plan Plan, err error) {
 	for _, id := range o.IDs {
 		plan.Changes = append(plan.Changes, Change{What: "transaction of " + id, Before: human.Unknown, After: "aborted"})
@@ -31,9 +31,9 @@ func (o TerminateTransactions) Plan(*admin.Snapshot) (plan Plan, err error) {
 	return plan, nil
 }
 
-// PlanNow implements Current.
-func (o TerminateTransactions) PlanNow(ctx context.Context, c *kclient.Client) (Plan, error) {
-	all, err := o.find(ctx, c)
+// prepare implements Operation.
+func (o TerminateTransactions) prepare(ctx context.Context, env Env) (Plan, error) {
+	all, err := o.find(ctx, env.Client)
 	if err != nil {
 		return Plan{}, err
 	}
@@ -76,16 +76,16 @@ func (o TerminateTransactions) find(ctx context.Context, c *kclient.Client) (map
 	return nil, inspect.NoTransaction(ctx, c, o.IDs[missing])
 }
 
-// Do implements Operation.
-func (o TerminateTransactions) Do(ctx context.Context, c *kclient.Client) (string, error) {
-	all, err := o.find(ctx, c) // the request would create an unknown ID
+// apply implements Operation.
+func (o TerminateTransactions) apply(ctx context.Context, env Env) (Result, error) {
+	all, err := o.find(ctx, env.Client) // the request would create an unknown ID
 	if err != nil {
-		return "", err
+		return Result{}, err
 	}
-	if err := each(o.IDs, func(id string) error { return fence(ctx, c, all[id]) }); err != nil {
-		return "", err
+	if err := each(o.IDs, func(id string) error { return fence(ctx, env.Client, all[id]) }); err != nil {
+		return Result{}, err
 	}
-	return "Transactions of " + human.And(o.IDs) + " terminated.", nil
+	return Result{Done: "Transactions of " + human.And(o.IDs) + " terminated."}, nil
 }
 
 // fence starts a new producer with the same transactional ID, like Apache's fenceProducers. The coordinator aborts what is open, and

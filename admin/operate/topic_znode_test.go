@@ -42,6 +42,6 @@ func TestOnlyZooKeeperLimitsThePartitionsOfATopic(t *testing.T) {
 	checkSentence(t, "few", fmt.Sprint(checkZnode(t.Context(), s.client, 20_000, 3)), "<nil>")
 	checkSentence(t, "the default", fmt.Sprint(checkZnode(t.Context(), s.client, 99_000, 0)), "with replication factor 1: use fewer")
 	for total, want := range map[int32]string{99_000: "one znode of 1 MB", maxPartitions + 1: "must be 1 to 100000"} {
-		checkSentence(t, fmt.Sprint(total), fmt.Sprint(AddPartitions{"orders", total}.CheckNow(t.Context(), s.client)), want)
+		checkSentence(t, fmt.Sprint(total), fmt.Sprint(AddPartitions{"orders", total}.askBrokers(t.Context(), s.client)), want)
 	}
 }

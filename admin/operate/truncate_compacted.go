@@ -20,12 +20,12 @@ import (
 // the configs, the topic loses no further record. The next truncation restores them from a note.
 var deletable = map[string]string{cleanupPolicy: "compact,delete", retentionMS: "-1", retentionBytes: "-1"}
 
-// PlanNow implements Current. A user who may not read the configs learns of a compacted topic from its leaders.
-func (o TruncateTopics) PlanNow(ctx context.Context, c *kclient.Client) (Plan, error) {
-	if err := o.findCompacted(ctx, c); err != nil {
+// prepare implements Operation. A user who may not read the configs learns of a compacted topic from its leaders.
+func (o TruncateTopics) prepare(ctx context.Context, env Env) (Plan, error) {
+	if err := o.findCompacted(ctx, env.Client); err != nil {
 		return Plan{}, err
 	}
-	return planFromSnapshot(ctx, c, o)
+	return planFromSnapshot(ctx, env.Client, o, o.interest())
 }
 
 // findCompacted refuses the topics in which brokers keep their own state.

@@ -38,10 +38,9 @@ func (o TruncateTopics) Line() shell.Line {
 	return shell.Command("kdrill topic truncate", o.Topics...).Add("--yes")
 }
 
-// Interest implements Interested.
-func (o TruncateTopics) Interest() interests.Interest { return interestInReaders(o.Topics) }
+func (o TruncateTopics) interest() interests.Interest { return interestInReaders(o.Topics) }
 
-// Plan implements Operation. It ignores empty topics.
+// Plan returns the plan for a snapshot. It ignores empty topics.
 func (o TruncateTopics) Plan(s *admin.Snapshot) (Plan, error) {
 	if s == nil {
 		return blindDeletion(o.Topics), nil
@@ -91,23 +90,24 @@ func (o TruncateTopics) keptRecords(ctx context.Context, c *kclient.Client) bool
 	return err != nil || slices.ContainsFunc(s.Topics, func(t *admin.Topic) bool { return !maps.Equal(endsOf(t), o.ends[t.Name]) })
 }
 
-// Do implements Operation.
-func (o TruncateTopics) Do(ctx context.Context, c *kclient.Client) (string, error) {
+// apply implements Operation.
+func (o TruncateTopics) apply(ctx context.Context, env Env) (Result, error) {
+	c := env.Client
 	if o.ends == nil { // no plan has bound it
 		if err := o.findCompacted(ctx, c); err != nil {
-			return "", err
+			return Result{}, err
 		}
 	}
 	if err := each(o.Topics, func(name string) error { return o.empty(ctx, c, name) }); err != nil {
-		return "", err
+		return Result{}, err
 	}
 	if o.ends != nil && o.keptRecords(ctx, c) {
-		return "Records of " + human.And(o.Topics) + " deleted, except for those that arrived after the question.", nil
+		return Result{Done: "Records of " + human.And(o.Topics) + " deleted, except for those that arrived after the question."}, nil
 	}
 	if len(o.Topics) == 1 {
-		return "Topic " + o.Topics[0] + " is now empty.", nil
+		return Result{Done: "Topic " + o.Topics[0] + " is now empty."}, nil
 	}
-	return human.Plural(len(o.Topics), "topic") + " are now empty.", nil
+	return Result{Done: human.Plural(len(o.Topics), "topic") + " are now empty."}, nil
 }
 
 // truncation empties one topic. Each partition loses the records that it had when a leader was first asked. If the

@@ -56,7 +56,7 @@ func TestATopicWhoseLeaderChangesIsTruncated(t *testing.T) {
 				}
 				return resp, nil, true
 			})
-			if done, err := (TruncateTopics{Topics: []string{"orders"}}).Do(t.Context(), c); err != nil {
+			if done, err := carryOut(t.Context(), c, TruncateTopics{Topics: []string{"orders"}}); err != nil {
 				t.Fatal(done, err)
 			}
 			if !slices.Equal(deleted[0], []int64{1}) || !slices.Equal(deleted[1], []int64{1, 1}) {
@@ -77,7 +77,7 @@ func TestACompactedTopicIsNotTruncated(t *testing.T) {
 		resp.Topics = []kmsg.DeleteRecordsResponseTopic{{Topic: "orders", Partitions: []kmsg.DeleteRecordsResponseTopicPartition{{ErrorCode: kerr.PolicyViolation.Code}}}}
 		return resp, nil, true
 	})
-	_, err := TruncateTopics{Topics: []string{"orders"}}.Do(t.Context(), c)
+	_, err := carryOut(t.Context(), c, TruncateTopics{Topics: []string{"orders"}})
 	if err == nil || !strings.Contains(err.Error(), "the topic is compacted") || !strings.Contains(err.Error(), "0 partitions emptied") {
 		t.Error(err)
 	}
@@ -87,11 +87,10 @@ func TestACompactedTopicIsEmptiedAndGetsItsConfigsBack(t *testing.T) {
 	for _, refusal := range []*kerr.Error{kerr.PolicyViolation, kerr.TopicAuthorizationFailed} { // a slow leader, and a failure
 		f, c := dial(t)
 		own := map[string]string{cleanupPolicy: "compact", retentionMS: "60000"}
-		if _, err := (CreateTopic{Topic: "prices", Partitions: 1, ReplicationFactor: 1, Configs: own}).Do(t.Context(), c); err != nil {
+		if _, err := carryOut(t.Context(), c, CreateTopic{Topic: "prices", Partitions: 1, ReplicationFactor: 1, Configs: own}); err != nil {
 			t.Fatal(err)
 		}
-		if _, err := (Produce{Topic: "prices", Record: records.Record{Key: []byte("k"), Value: []byte("v")}}).Do(t.Context(),
-			c); err != nil {
+		if _, err := carryOut(t.Context(), c, Produce{Topic: "prices", Record: records.Record{Key: []byte("k"), Value: []byte("v")}}); err != nil {
 			t.Fatal(err)
 		}
 		var changes []string
@@ -110,7 +109,7 @@ func TestACompactedTopicIsEmptiedAndGetsItsConfigsBack(t *testing.T) {
 			return resp, nil, true
 		})
 
-		done, err := TruncateTopics{Topics: []string{"prices"}}.Do(t.Context(), c)
+		done, err := carryOut(t.Context(), c, TruncateTopics{Topics: []string{"prices"}})
 		if (done == "Topic prices is now empty.") != (refusal == kerr.PolicyViolation) {
 			t.Errorf("after %v: %q, %v", refusal, done, err)
 		}

@@ -40,11 +40,12 @@ func (o UpdateFeatures) Line() shell.Line {
 	return shell.Command("kdrill features upgrade", words...)
 }
 
-// Plan implements Operation. A snapshot does not have all features, so [UpdateFeatures.PlanNow] plans the change.
+// Plan returns the plan for a snapshot. A snapshot does not have all features, so [UpdateFeatures.prepare] plans the change.
 func (o UpdateFeatures) Plan(*admin.Snapshot) (Plan, error) { return o.plan(nil) }
 
-// PlanNow implements Current. The cluster checks the change without making it, if its version can.
-func (o UpdateFeatures) PlanNow(ctx context.Context, c *kclient.Client) (Plan, error) {
+// prepare implements Operation. The cluster checks the change without making it, if its version can.
+func (o UpdateFeatures) prepare(ctx context.Context, env Env) (Plan, error) {
+	c := env.Client
 	features, _, err := inspect.ReadFeatures(ctx, c)
 	if err != nil {
 		return Plan{}, err
@@ -132,14 +133,14 @@ func (o UpdateFeatures) send(ctx context.Context, c *kclient.Client, check bool)
 	return nil
 }
 
-// Do implements Operation.
-func (o UpdateFeatures) Do(ctx context.Context, c *kclient.Client) (string, error) {
-	if err := o.send(ctx, c, false); err != nil {
-		return "", err
+// apply implements Operation.
+func (o UpdateFeatures) apply(ctx context.Context, env Env) (Result, error) {
+	if err := o.send(ctx, env.Client, false); err != nil {
+		return Result{}, err
 	}
 	var done []string
 	for _, name := range slices.Sorted(maps.Keys(o.Levels)) {
 		done = append(done, name+" now has level "+phrases.LevelWords(name, o.Levels[name]))
 	}
-	return strings.Join(done, ", ") + ".", nil
+	return Result{Done: strings.Join(done, ", ") + "."}, nil
 }

@@ -62,19 +62,19 @@ func (o SetPassword) complete(present access.Account) SetPassword {
 	return o
 }
 
-// Plan implements Operation. It does not know the present users.
+// Plan returns the plan for a snapshot. It does not know the present users.
 func (o SetPassword) Plan(*admin.Snapshot) (Plan, error) { return o.plan(access.Account{}), o.Check() }
 
-// PlanNow implements Current.
-func (o SetPassword) PlanNow(ctx context.Context, c *kclient.Client) (Plan, error) {
+// prepare implements Operation.
+func (o SetPassword) prepare(ctx context.Context, env Env) (Plan, error) {
 	if err := o.Check(); err != nil {
 		return Plan{}, err
 	}
-	a, err := account(ctx, c, o.User)
+	a, err := account(ctx, env.Client, o.User)
 	if err != nil {
 		return Plan{}, err
 	}
-	if why, _ := o.complete(a).obstacle(ctx, c); why != "" {
+	if why, _ := o.complete(a).obstacle(ctx, env.Client); why != "" {
 		return o.plan(a, "The user cannot log in: "+why+".", prefixWarning(o.User)), nil
 	}
 	return o.plan(a, prefixWarning(o.User)), nil
@@ -127,14 +127,15 @@ func account(ctx context.Context, c *kclient.Client, user string) (access.Accoun
 	return access.Account{User: user}, err
 }
 
-// Do implements Operation.
-func (o SetPassword) Do(ctx context.Context, c *kclient.Client) (string, error) {
+// apply implements Operation.
+func (o SetPassword) apply(ctx context.Context, env Env) (Result, error) {
+	c := env.Client
 	if err := o.Check(); err != nil {
-		return "", err
+		return Result{}, err
 	}
 	present, err := account(ctx, c, o.User)
 	if err != nil {
-		return "", fmt.Errorf("set the password of %s: %w", o.User, err)
+		return Result{}, fmt.Errorf("set the password of %s: %w", o.User, err)
 	}
 	o = o.complete(present)
 	err = each(o.Mechanisms, func(mechanism string) error {
@@ -145,9 +146,9 @@ func (o SetPassword) Do(ctx context.Context, c *kclient.Client) (string, error) 
 		return err
 	})
 	if err != nil {
-		return "", fmt.Errorf("set the password of %s: %w", o.User, err)
+		return Result{}, fmt.Errorf("set the password of %s: %w", o.User, err)
 	}
-	return sentences(o.outcome(ctx, c), prefixWarning(o.User)), nil
+	return Result{Done: sentences(o.outcome(ctx, c), prefixWarning(o.User))}, nil
 }
 
 // outcome describes whether the user can log in with its new password.
@@ -185,7 +186,7 @@ func (o DeleteUsers) Line() shell.Line {
 	return shell.Command("kdrill user delete", o.Users...).With("--mechanism", o.Mechanisms...)
 }
 
-// Plan implements Operation. Only the cluster knows the credentials.
+// Plan returns the plan for a snapshot. Only the cluster knows the credentials.
 func (o DeleteUsers) Plan(*admin.Snapshot) (plan Plan, err error) {
 	for _, user := range o.Users {
 		plan.Changes = append(plan.Changes, Change{What: "user " + user, After: "deleted"})
@@ -193,11 +194,11 @@ func (o DeleteUsers) Plan(*admin.Snapshot) (plan Plan, err error) {
 	return plan, nil
 }
 
-// PlanNow implements Current.
-func (o DeleteUsers) PlanNow(ctx context.Context, c *kclient.Client) (Plan, error) {
+// prepare implements Operation.
+func (o DeleteUsers) prepare(ctx context.Context, env Env) (Plan, error) {
 	plan := planNoting("Open connections stay. Access rules and quotas of the user stay, too.")
 	for _, user := range o.Users {
-		mechanisms, err := o.find(ctx, c, user)
+		mechanisms, err := o.find(ctx, env.Client, user)
 		if err != nil {
 			return Plan{}, err
 		}
@@ -228,15 +229,15 @@ func (o DeleteUsers) find(ctx context.Context, c *kclient.Client, user string) (
 	return mechanisms, nil
 }
 
-// Do implements Operation.
-func (o DeleteUsers) Do(ctx context.Context, c *kclient.Client) (string, error) {
+// apply implements Operation.
+func (o DeleteUsers) apply(ctx context.Context, env Env) (Result, error) {
 	err := each(o.Users, func(user string) error {
-		mechanisms, err := o.find(ctx, c, user)
+		mechanisms, err := o.find(ctx, env.Client, user)
 		if err != nil {
 			return err
 		}
 		err = each(mechanisms, func(mechanism string) error {
-			_, err := c.Change(ctx, access.PasswordDeletion(user, mechanism))
+			_, err := env.Client.Change(ctx, access.PasswordDeletion(user, mechanism))
 			return err
 		})
 		if err != nil {
@@ -245,13 +246,13 @@ func (o DeleteUsers) Do(ctx context.Context, c *kclient.Client) (string, error) 
 		return nil
 	})
 	if err != nil {
-		return "", err
+		return Result{}, err
 	}
 	if len(o.Mechanisms) > 0 {
-		return "Passwords of " + human.And(o.Users) + " for " + human.And(o.Mechanisms) + " deleted.", nil
+		return Result{Done: "Passwords of " + human.And(o.Users) + " for " + human.And(o.Mechanisms) + " deleted."}, nil
 	}
 	if len(o.Users) == 1 {
-		return "User " + o.Users[0] + " deleted.", nil
+		return Result{Done: "User " + o.Users[0] + " deleted."}, nil
 	}
-	return "Users " + human.And(o.Users) + " deleted.", nil
+	return Result{Done: "Users " + human.And(o.Users) + " deleted."}, nil
 }

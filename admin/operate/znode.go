@@ -14,16 +14,13 @@ import (
 	"kdrill/internal/shell"
 )
 
-// OnZnode is an operation on a znode of ZooKeeper. It needs no broker.
+// OnZnode is an operation on a znode of ZooKeeper. It needs [Env.Znodes], and no broker.
 type OnZnode interface {
-	// Line returns the equivalent command line.
-	Line() shell.Line
+	Operation
 	// At returns the path of the znode.
 	At() string
 	// Plan returns the changes that the operation would make to the current znode, or an error if it is impossible.
 	Plan(now Znode) (Plan, error)
-	// Do carries out the operation.
-	Do(ctx context.Context, c *znodes.Client) (ZnodeDone, error)
 }
 
 // ZnodeDone is the result of an operation on a znode, by the names of its JSON fields. The field "done" is a sentence
@@ -36,6 +33,8 @@ func (d ZnodeDone) String() string {
 	return text
 }
 
+func (d ZnodeDone) result() Result { return Result{Done: d.String(), Znode: d} }
+
 // Znode is the current state of a path.
 type Znode struct {
 	*znodes.Node        // nil if it does not exist
@@ -46,8 +45,8 @@ type Znode struct {
 	paths []string // of these znodes, parents first
 }
 
-// PreviewZnode plans an operation for the current state of the znode.
-func PreviewZnode(ctx context.Context, c *znodes.Client, o OnZnode) (Plan, error) {
+// planZnode plans an operation for the current state of the znode.
+func planZnode(ctx context.Context, c *znodes.Client, o OnZnode) (Plan, error) {
 	now := Znode{Chroot: c.Chroot(), Subtree: 1, Whole: true}
 	if !strings.HasPrefix(o.At()+"/", now.Chroot+"/") { // ZooKeeper's shell would read the path as a relative one
 		return Plan{}, fmt.Errorf("%s is outside the chroot %s: write the whole path, or name ZooKeeper without it", o.At(), now.Chroot)
@@ -135,7 +134,7 @@ type CreateZnode struct {
 // At implements OnZnode.
 func (o CreateZnode) At() string { return o.Path }
 
-// Line implements OnZnode.
+// Line implements Operation.
 func (o CreateZnode) Line() shell.Line {
 	line := shell.Command("kdrill znode create", o.Path)
 	if len(o.Data) > 0 {
@@ -165,10 +164,15 @@ func (o CreateZnode) Plan(now Znode) (Plan, error) {
 	return plan, nil
 }
 
-// Do implements OnZnode.
-func (o CreateZnode) Do(ctx context.Context, c *znodes.Client) (ZnodeDone, error) {
-	created, err := c.Create(ctx, o.Path, o.Data, o.Sequential)
-	return ZnodeDone{"done": "Znode " + created + " created.", "created": created}, err
+// prepare implements Operation.
+func (o CreateZnode) prepare(ctx context.Context, env Env) (Plan, error) {
+	return planZnode(ctx, env.Znodes, o)
+}
+
+// apply implements Operation.
+func (o CreateZnode) apply(ctx context.Context, env Env) (Result, error) {
+	created, err := env.Znodes.Create(ctx, o.Path, o.Data, o.Sequential)
+	return ZnodeDone{"done": "Znode " + created + " created.", "created": created}.result(), err
 }
 
 // SetZnode replaces the data of a znode.
@@ -191,7 +195,7 @@ func expected(version int32, planned *int32) int32 {
 // At implements OnZnode.
 func (o SetZnode) At() string { return o.Path }
 
-// Line implements OnZnode.
+// Line implements Operation.
 func (o SetZnode) Line() shell.Line {
 	return shell.Command("kdrill znode set", o.Path, string(o.Data)).Add(versionFlag(o.Version), "--yes")
 }
@@ -218,19 +222,24 @@ func (o SetZnode) Plan(now Znode) (Plan, error) {
 	return plan, nil
 }
 
-// Do implements OnZnode.
-func (o SetZnode) Do(ctx context.Context, c *znodes.Client) (ZnodeDone, error) {
+// prepare implements Operation.
+func (o SetZnode) prepare(ctx context.Context, env Env) (Plan, error) {
+	return planZnode(ctx, env.Znodes, o)
+}
+
+// apply implements Operation.
+func (o SetZnode) apply(ctx context.Context, env Env) (Result, error) {
 	if why := znodes.Protected(o.Path); why != "" {
-		return nil, errors.New(why)
+		return Result{}, errors.New(why)
 	}
-	stat, err := c.Set(ctx, o.Path, o.Data, expected(o.Version, o.planned))
+	stat, err := env.Znodes.Set(ctx, o.Path, o.Data, expected(o.Version, o.planned))
 	done := ZnodeDone{"done": fmt.Sprintf("Znode %s changed, new version %d.", o.Path, stat.Version), "path": o.Path, "stat": stat}
 	if utf8.Valid(o.Data) {
 		done["data"] = string(o.Data)
 	} else {
 		done["data_base64"] = o.Data
 	}
-	return done, err
+	return done.result(), err
 }
 
 // DeleteZnode deletes a znode.
@@ -246,7 +255,7 @@ type DeleteZnode struct {
 // At implements OnZnode.
 func (o DeleteZnode) At() string { return o.Path }
 
-// Line implements OnZnode.
+// Line implements Operation.
 func (o DeleteZnode) Line() shell.Line {
 	line := shell.Command("kdrill znode delete", o.Path)
 	if o.Recursive {
@@ -278,17 +287,23 @@ func (o DeleteZnode) Plan(now Znode) (Plan, error) {
 	return plan, nil
 }
 
-// Do implements OnZnode.
-func (o DeleteZnode) Do(ctx context.Context, c *znodes.Client) (ZnodeDone, error) {
+// prepare implements Operation.
+func (o DeleteZnode) prepare(ctx context.Context, env Env) (Plan, error) {
+	return planZnode(ctx, env.Znodes, o)
+}
+
+// apply implements Operation.
+func (o DeleteZnode) apply(ctx context.Context, env Env) (Result, error) {
 	if why := znodes.Protected(o.Path); why != "" {
-		return nil, errors.New(why)
+		return Result{}, errors.New(why)
 	}
 	if !o.Recursive {
-		err := c.Delete(ctx, o.Path, expected(o.Version, o.planned))
-		return ZnodeDone{"done": "Znode " + o.Path + " deleted.", "deleted": o.Path, "znodes": 1}, err
+		err := env.Znodes.Delete(ctx, o.Path, expected(o.Version, o.planned))
+		return ZnodeDone{"done": "Znode " + o.Path + " deleted.", "deleted": o.Path, "znodes": 1}.result(), err
 	}
-	n, err := o.deleteSubtree(ctx, c)
-	return ZnodeDone{"done": fmt.Sprintf("Znode %s deleted, %s in total.", o.Path, human.Plural(n, "znode")), "deleted": o.Path, "znodes": n}, err
+	n, err := o.deleteSubtree(ctx, env.Znodes)
+	done := fmt.Sprintf("Znode %s deleted, %s in total.", o.Path, human.Plural(n, "znode"))
+	return ZnodeDone{"done": done, "deleted": o.Path, "znodes": n}.result(), err
 }
 
 func (o DeleteZnode) deleteSubtree(ctx context.Context, c *znodes.Client) (int, error) {
@@ -296,7 +311,7 @@ func (o DeleteZnode) deleteSubtree(ctx context.Context, c *znodes.Client) (int, 
 		return c.DeletePaths(ctx, o.paths)
 	}
 	if o.Version != znodes.AnyVersion { // the children go first, so ZooKeeper would compare the version too late
-		if _, err := PreviewZnode(ctx, c, o); err != nil {
+		if _, err := planZnode(ctx, c, o); err != nil {
 			return 0, err
 		}
 	}

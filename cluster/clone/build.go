@@ -154,7 +154,7 @@ func (b *builder) setELR(ctx context.Context) error {
 		return err
 	}
 	update := operate.UpdateFeatures{Levels: map[string]int16{elrFeature: b.ELR}, Down: b.ELR < levelOf(s, elrFeature)}
-	if _, err := update.Do(ctx, c); err != nil {
+	if _, err := operate.PrepareUnexamined(operate.Env{Client: c}, update).Run(ctx, operate.Yes); err != nil {
 		text := fmt.Sprintf("The copy cannot have %s=%d, so it may elect other leaders: %v.", elrFeature, b.ELR, err)
 		b.doubt(fidelity.UncopiedWeakness, text, "Leave out --engine.")
 	}

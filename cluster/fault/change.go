@@ -176,7 +176,7 @@ func goBack(ctx context.Context, supervisor Nodes, by string, report func(Step),
 	if len(names) == 0 {
 		return nil
 	}
-	return Do(ctx, supervisor, cluster.Order{Verb: cluster.Restart, Nodes: names, By: by, GoesBack: true}, func(s Step) {
+	return cause(ctx, supervisor, cluster.Order{Verb: cluster.Restart, Nodes: names, By: by, GoesBack: true}, func(s Step) {
 		if s.Done != nil {
 			report(s)
 		}

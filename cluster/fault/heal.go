@@ -16,20 +16,20 @@ import (
 // remainsOfFaults ends the message of a panic.
 const remainsOfFaults = "Faults may still be open: kdrill faults lists them, and kdrill heal ends them."
 
-// Healer is the supervisor for [Heal]: a [control.Client].
+// Healer is the supervisor for a [Healing]: a [control.Client].
 type Healer interface {
 	Nodes
 	Heal(context.Context, cluster.Request) error
 }
 
-// ClientsEnded is the error of [Heal] if its only problem is that clients have exited after their restart.
+// ClientsEnded is the error of a [Healing] if its only problem is that clients have exited after their restart.
 type ClientsEnded struct{ error }
 
-// HealFaults undoes the faults of the named nodes, or all faults. It heals all nodes at once, because some need others to serve, except
+// healFaults undoes the faults of the named nodes, or all faults. It heals all nodes at once, because some need others to serve, except
 // for brokers that must wait: see [Starts]. It returns when all of them serve. It reports each node that was not healthy. If the host of
 // a node is unreachable, it heals the others and returns an error. It also undoes the change of a roll that has stopped. Only warnings and
 // waits have no node.
-func HealFaults(ctx context.Context, supervisor Healer, by string, report func(Step), nodes ...string) error {
+func healFaults(ctx context.Context, supervisor Healer, by string, report func(Step), nodes ...string) error {
 	defer background.Changing(remainsOfFaults)()
 	if err := FinishRolls(ctx, supervisor, by); err != nil {
 		return err

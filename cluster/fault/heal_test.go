@@ -38,7 +38,7 @@ func TestNodesThatExitWhileTheyAreHealed(t *testing.T) {
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
 			paused, reported := tt.nodes[0].State == cluster.Paused, ""
-			err := Heal(t.Context(), &ending{processes{nodes: tt.nodes}}, "test", func(s Step) { reported += s.Text })
+			err := healAll(t.Context(), &ending{processes{nodes: tt.nodes}}, "test", func(s Step) { reported += s.Text })
 			if paused != (reported != "") || paused && !strings.HasSuffix(reported, " resumed, and then ended with status 1") {
 				t.Errorf("reported %q", reported)
 			}
@@ -59,7 +59,7 @@ func (*dying) Await(context.Context, string, func(cluster.NodeStatus) bool) (clu
 func TestHealReportsTheEndOfTheSupervisor(t *testing.T) {
 	t.Parallel()
 	nodes := []cluster.NodeStatus{{Name: "broker-1", Role: cluster.Broker, State: cluster.Exited}}
-	err := HealFaults(t.Context(), &dying{ending{processes{nodes: nodes}}}, "test", func(Step) {})
+	err := healFaults(t.Context(), &dying{ending{processes{nodes: nodes}}}, "test", func(Step) {})
 	if err == nil || err.Error() != "the supervisor ended" {
 		t.Errorf("got %v, want the end of the supervisor", err)
 	}

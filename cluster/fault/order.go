@@ -54,10 +54,10 @@ type attempt struct {
 	oldLog    os.FileInfo // of the current node, before the order
 }
 
-// Do carries out an order on one node after the other, so that each finds the cluster as the one before left it. It returns when the last node
-// shows the effect. Nodes that need no change are reported and left alone; it is an error only if that is true for all. After a failure it
-// continues with the next node, except in a rolling restart. For kills, pauses and hangs, see [attempt.begin].
-func Do(ctx context.Context, supervisor Nodes, o cluster.Order, report func(Step)) error {
+// cause carries out an order on one node after the other, so that each finds the cluster as the one before left it. It returns when the
+// last node shows the effect. Nodes that need no change are reported and left alone; it is an error only if that is true for all. After a
+// failure it continues with the next node, except in a rolling restart. For kills, pauses and hangs, see [attempt.begin].
+func cause(ctx context.Context, supervisor Nodes, o cluster.Order, report func(Step)) error {
 	defer background.Changing(remainsOfFaults)()
 	status, err := supervisor.Status(ctx)
 	if err != nil {

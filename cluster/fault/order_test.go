@@ -56,7 +56,7 @@ func TestAllNodesOfAKillDieBeforeTheFirstIsAwaited(t *testing.T) {
 	}}
 	var second []cluster.State
 	note := func(Step) { second = append(second, p.node("broker-2").State) }
-	err := Do(t.Context(), p, cluster.Order{Verb: cluster.Kill, Nodes: namesOf(p.nodes)}, note)
+	err := cause(t.Context(), p, cluster.Order{Verb: cluster.Kill, Nodes: namesOf(p.nodes)}, note)
 	if err != nil || !slices.Equal(second, []cluster.State{cluster.Exited, cluster.Exited}) {
 		t.Errorf("at the two reports, broker-2 was %v: %v", second, err)
 	}
@@ -84,7 +84,7 @@ func TestAllNodesOfAHangFreezeBeforeThePortsOfTheFirstAreSilent(t *testing.T) {
 		h := &hanging{frozen: make(chan cluster.Order, 2), filled: make(chan struct{})}
 		h.nodes = []cluster.NodeStatus{{Name: "broker-2", State: cluster.Serving}, {Name: "coordinator-2", State: cluster.Serving}}
 		order, result := cluster.Order{Verb: cluster.Hang, Nodes: namesOf(h.nodes), Words: []string{"host:2"}}, make(chan error)
-		go func() { result <- Do(t.Context(), h, order, func(Step) {}) }()
+		go func() { result <- cause(t.Context(), h, order, func(Step) {}) }()
 
 		synctest.Wait()
 		frozen := len(h.frozen)
@@ -119,7 +119,7 @@ func TestAnOrderForSeveralNodesIsDoneToAllThatNeedIt(t *testing.T) {
 				p.nodes = append(p.nodes, cluster.NodeStatus{Name: fmt.Sprintf("broker-%d", i+1), State: s, PID: 11 + i})
 			}
 			var reports []string
-			err := Do(t.Context(), p, cluster.Order{Verb: tt.verb, Nodes: namesOf(p.nodes)}, func(s Step) { reports = append(reports, s.Text) })
+			err := cause(t.Context(), p, cluster.Order{Verb: tt.verb, Nodes: namesOf(p.nodes)}, func(s Step) { reports = append(reports, s.Text) })
 			if text := fmt.Sprint(err); strings.Join(reports, ", ") != tt.reports || err == nil != (tt.err == "") || err != nil && text != tt.err {
 				t.Errorf("reported %q, error %q", reports, text)
 			}
@@ -146,7 +146,7 @@ func TestRestartReportsWhatNodeWaitsFor(t *testing.T) {
 	t.Parallel()
 	s := &slow{processes{nodes: []cluster.NodeStatus{{Name: "broker-1", State: cluster.Exited}}}}
 	var reports []string
-	err := Do(t.Context(), s, cluster.Order{Verb: cluster.Restart, Nodes: []string{"broker-1"}}, func(s Step) {
+	err := cause(t.Context(), s, cluster.Order{Verb: cluster.Restart, Nodes: []string{"broker-1"}}, func(s Step) {
 		reports = append(reports, fmt.Sprint(s.Text, " ", s.Waits))
 	})
 	want := []string{"broker-1 is waiting for the end of its last session true", "broker-1 restarted (pid 100) false"}
@@ -163,7 +163,7 @@ func TestNodesThatAreDownAreRestartedFirst(t *testing.T) {
 		p.nodes = append(p.nodes, cluster.NodeStatus{Name: fmt.Sprintf("coordinator-%d", i+1), Role: cluster.Coordinator, State: state, PID: 11 + i})
 	}
 	var order []string
-	err := Do(t.Context(), p, cluster.Order{Verb: cluster.Restart, Nodes: namesOf(p.nodes)}, func(s Step) {
+	err := cause(t.Context(), p, cluster.Order{Verb: cluster.Restart, Nodes: namesOf(p.nodes)}, func(s Step) {
 		if s.Done != nil {
 			order = append(order, s.Done.Name)
 		}

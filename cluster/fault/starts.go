@@ -223,24 +223,21 @@ type StartsError struct {
 
 func (e StartsError) Error() string { return e.Harm }
 
-// CheckStarts returns a [StartsError] if the return of some nodes, or of all, loses records. The nodes may also be ids of faults.
+// harmOfStarts describes the records that the return of some nodes, or of all, would lose. The nodes may also be ids of faults.
 // words are those that the user has typed for them: see [Starts.Naming].
-func CheckStarts(ctx context.Context, supervisor Nodes, nodes, words []string) error {
+func harmOfStarts(ctx context.Context, supervisor Nodes, nodes, words []string) (string, error) {
 	defer background.Changing(remainsOfFaults)()
 	status, err := supervisor.Status(ctx)
 	if err != nil {
-		return err
+		return "", err
 	}
 
 	if AreIDs(nodes) {
 		if nodes = subjectsOf(openOf(&status, nodes)); len(nodes) == 0 {
-			return nil // Undo reports the ids
+			return "", nil // undoByID reports the ids
 		}
 	}
-	if harm := PlanStarts(ctx, status, nodes...).Naming(words).Harm(); harm != "" {
-		return StartsError{Harm: harm}
-	}
-	return nil
+	return PlanStarts(ctx, status, nodes...).Naming(words).Harm(), nil
 }
 
 // turnOf returns the index of a node's turn. Nodes that need no order have the first one.

@@ -31,9 +31,9 @@ func AreIDs(words []string) bool {
 	})
 }
 
-// Undo ends some faults of a local cluster, and leaves all others, also those of the same nodes. It waits for a node to start only
+// undoByID ends some faults of a local cluster, and leaves all others, also those of the same nodes. It waits for a node to start only
 // where the order of [Starts] needs that, because another fault may prevent the start.
-func Undo(ctx context.Context, supervisor Nodes, by string, report func(Step), ids ...string) error {
+func undoByID(ctx context.Context, supervisor Nodes, by string, report func(Step), ids ...string) error {
 	status, err := supervisor.Status(ctx)
 	if err != nil {
 		return err

@@ -60,7 +60,7 @@ func TestUndoEndsAllNamedFaultsOrNone(t *testing.T) {
 		"f2": "f2@broker-1", "f1 f2": "f1@broker-1 f2@broker-1", "f3": "", "f4": "", "f5": "", "f6": "", "f1 f9": "",
 	} {
 		supervisor, steps := &undoRecorder{status: status}, 0
-		err := Undo(t.Context(), supervisor, "test", func(Step) { steps++ }, strings.Fields(ids)...)
+		err := undoByID(t.Context(), supervisor, "test", func(Step) { steps++ }, strings.Fields(ids)...)
 		_, isMisnamed := errors.AsType[Misnamed](err)
 		if got := strings.Join(supervisor.orders, " "); got != want || isMisnamed != (want == "") || steps != len(supervisor.orders) {
 			t.Errorf("%s: undoes %q in %d steps, with the error %v; want %q", ids, got, steps, err, want)

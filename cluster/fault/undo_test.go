@@ -62,7 +62,7 @@ func TestTheRoleOfAFollowerResumesOnlyPausesOfItsPartition(t *testing.T) {
 		p := newPausedFollowers(c.pauses)
 		o := Recall(cluster.Order{Verb: cluster.Resume, Words: strings.Fields(c.words)}, &p.status)
 		o.Nodes = strings.Fields(strings.ReplaceAll(strings.Join(o.Words, " "), "follower:rs/0", "broker-2"))
-		err := Do(t.Context(), p, o, func(Step) {})
+		err := cause(t.Context(), p, o, func(Step) {})
 		if got := fmt.Sprint(strings.Join(p.orders, " "), err); !strings.HasPrefix(got, c.want) {
 			t.Errorf("resume %s after %q: got %q, want %q", c.words, c.pauses, got, c.want)
 		}

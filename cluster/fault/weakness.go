@@ -15,8 +15,8 @@ import (
 	"kdrill/node/kafka/weakness"
 )
 
-// Heal is [HealFaults]. On a copy, it also ends the weaknesses that the nodes have from the original.
-func Heal(ctx context.Context, supervisor Healer, by string, report func(Step), nodes ...string) error {
+// healAll is [healFaults]. On a copy, it also ends the weaknesses that the nodes have from the original.
+func healAll(ctx context.Context, supervisor Healer, by string, report func(Step), nodes ...string) error {
 	defer background.Changing(remainsOfFaults)()
 	status, err := supervisor.Status(ctx)
 	if err != nil {
@@ -27,7 +27,7 @@ func Heal(ctx context.Context, supervisor Healer, by string, report func(Step), 
 			return err
 		}
 	}
-	return HealFaults(ctx, supervisor, by, report, nodes...)
+	return healFaults(ctx, supervisor, by, report, nodes...)
 }
 
 func healWeaknesses(ctx context.Context, supervisor Nodes, status cluster.Status, by string, report func(Step), nodes []string) error {
@@ -97,7 +97,7 @@ func repairDir(ctx context.Context, supervisor Nodes, status cluster.Status, bro
 		return nil
 	}
 	if n, _ := status.Node(admin.NodeName(broker)); n.State.Runs() {
-		if err := Do(ctx, supervisor, cluster.Order{Verb: cluster.Stop, Nodes: []string{n.Name}, By: by}, func(Step) {}); err != nil {
+		if err := cause(ctx, supervisor, cluster.Order{Verb: cluster.Stop, Nodes: []string{n.Name}, By: by}, func(Step) {}); err != nil {
 			return err
 		}
 	}

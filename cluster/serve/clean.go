@@ -78,7 +78,7 @@ func deleteGroups(ctx context.Context, client *kclient.Client) ([]string, error)
 		names = append(names, group.ID)
 		for _, member := range group.Members { // a consumer that was not closed stays a member until its session ends
 			removal := operate.RemoveMembers{Group: group.ID, Members: []string{member.ID}}
-			_, _ = removal.Do(ctx, client) // if the member stays, the group is reported as active
+			_ = changeCluster(ctx, client, removal) // if the member stays, the group is reported as active
 		}
 	}
 	active := []string{}

@@ -14,6 +14,7 @@ import (
 	"kdrill/admin/interests"
 	"kdrill/admin/kclient"
 	"kdrill/admin/observe"
+	"kdrill/admin/operate"
 	"kdrill/cluster"
 	"kdrill/cluster/fault"
 	"kdrill/internal/human"
@@ -37,6 +38,12 @@ func (a *API) resolve(ctx context.Context, words []string) ([]string, error) {
 	}
 	targets, err := fault.Resolve(ctx, status, words)
 	return fault.Names(targets), err
+}
+
+// changeNodes is [changeCluster] for faults.
+func (a *API) changeNodes(ctx context.Context, o fault.Operation, report func(fault.Step)) error {
+	_, err := fault.PrepareUnexamined(fault.Env{Supervisor: a.Cluster, Report: report}, o).Run(ctx, operate.Yes)
+	return err
 }
 
 // order carries out a verb such as kill, and returns when the nodes show its effect.
@@ -71,7 +78,7 @@ func (a *API) order(r *http.Request) (any, error) {
 	}
 	began := time.Now()
 	a.setDisturbed(true)
-	return affected{o.Nodes}, fault.Do(r.Context(), a.Cluster, o, func(s fault.Step) {
+	return affected{o.Nodes}, a.changeNodes(r.Context(), &fault.Causing{Order: o}, func(s fault.Step) {
 		if s.Done != nil {
 			a.note(began, o.Line().String()+": "+s.Text)
 			began = time.Now()
@@ -136,12 +143,12 @@ func (a *API) healNodes(ctx context.Context, words []string) (any, error) {
 		return nil, err
 	}
 	healed := affected{[]string{}}
-	err = fault.Heal(ctx, a.Cluster, by, func(s fault.Step) {
+	err = a.changeNodes(ctx, fault.Healing{Nodes: nodes, By: by}, func(s fault.Step) {
 		if s.Done != nil {
 			healed.Nodes = append(healed.Nodes, s.Done.Name)
 		}
 		a.note(began, "kdrill heal: "+s.Text)
-	}, nodes...)
+	})
 	if len(nodes) > 0 {
 		return healed, err
 	}

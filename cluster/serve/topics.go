@@ -25,6 +25,12 @@ func (a *API) withClient(ctx context.Context, do func(*kclient.Client) error) er
 	return do(client)
 }
 
+// changeCluster carries out an operation. The request is the consent to all its harms, so no plan is read.
+func changeCluster(ctx context.Context, client *kclient.Client, o operate.Operation) error {
+	_, err := operate.PrepareUnexamined(operate.Env{Client: client}, o).Run(ctx, operate.Yes)
+	return err
+}
+
 // createTopic accepts a topic that already exists in the requested way, because tests may share a cluster.
 func (a *API) createTopic(r *http.Request) (any, error) {
 	var body struct {
@@ -42,7 +48,7 @@ func (a *API) createTopic(r *http.Request) (any, error) {
 	}
 	created := false
 	err := a.withClient(r.Context(), func(client *kclient.Client) error {
-		_, err := o.Do(r.Context(), client)
+		err := changeCluster(r.Context(), client, o)
 		if created = err == nil; !operate.Exists(err) {
 			return err
 		}
@@ -61,7 +67,6 @@ func (a *API) createTopic(r *http.Request) (any, error) {
 func (a *API) deleteTopic(r *http.Request) (any, error) {
 	name := r.PathValue("name")
 	return map[string]string{"name": name}, a.withClient(r.Context(), func(client *kclient.Client) error {
-		_, err := operate.DeleteTopics{Topics: []string{name}}.Do(r.Context(), client)
-		return err
+		return changeCluster(r.Context(), client, operate.DeleteTopics{Topics: []string{name}})
 	})
 }

@@ -24,33 +24,38 @@ func MovesPerBroker(c *cobra.Command, text *string) {
 
 // RunMover carries out work with its progress, and prints the value that result returns.
 func (a *App) RunMover(ctx context.Context, client *kclient.Client, w reassign.Work, f ChangeFlags, result func(string) any) error {
-	p := a.Propose(ctx, client, operate.Mover{Work: w})
-	isUnattended := !f.Dry && !a.Asks(f.Yes)
-	request, _ := w.(reassign.Request)
-	var checked reassign.Work // by the last preview
-	p.Preview = func(o operate.Operation) (operate.Plan, error) {
-		if isUnattended && (f.Yes || request.Continue) { // the harms are accepted, and the run plans before it changes anything
-			return operate.Plan{}, nil
-		}
-		plan, err := operate.Preview(ctx, client, o)
-		checked = plan.Work()
-		return plan, err
+	if request, _ := w.(reassign.Request); request.Continue && !f.Dry && !a.Asks(f.Yes) { // the first run has accepted the harms
+		f.Yes = true
 	}
-	p.Do = func(bound operate.Operation) error {
-		mover := bound.(operate.Mover)
-		if isUnattended && checked != nil {
-			mover.Work = checked
-		}
-		a.Extent.Set(a.Advice(MovesMayRemain))
-		done, err := mover.Run(ctx, client, a.MoveListener())
-		return a.Report(result(done), err)
-	}
+	p := moveProposal{Usual: a.Propose(client, operate.Mover{Work: w}), isAccepted: f.Yes && !f.Dry, result: result}
+	p.Env.Listener = a.MoveListener()
 
-	err := a.CarryOut(ctx, client, p, f)
+	err := a.CarryOut(ctx, p, f)
 	if _, lacksBroker := errors.AsType[planner.TooFewBrokersError](err); lacksBroker && !a.Foreign() && a.Targets == nil {
 		return fmt.Errorf("%w, or add a broker with kdrill add broker", err)
 	}
 	return err
+}
+
+// moveProposal is the proposal of an [operate.Mover].
+type moveProposal struct {
+	Usual
+	isAccepted bool // with all harms
+	result     func(done string) any
+}
+
+// Prepare reads no plan for an accepted move, because the run plans before it changes anything.
+func (p moveProposal) Prepare(ctx context.Context) (*operate.Prepared, error) {
+	if p.isAccepted {
+		return operate.PrepareUnexamined(p.Env, p.Operation), nil
+	}
+	return p.Usual.Prepare(ctx)
+}
+
+func (p moveProposal) Start() { p.App.Extent.Set(p.App.Advice(MovesMayRemain)) }
+
+func (p moveProposal) Report(_ context.Context, result operate.Result, err error) error {
+	return p.App.Report(p.result(result.Done), err)
 }
 
 // MoveListener prints the warnings of a move. In a terminal, it also keeps the progress in the last line.

@@ -51,40 +51,33 @@ func (a *App) ReadInput(path string, f ChangeFlags) ([]byte, error) {
 	return a.ReadFile(path)
 }
 
-// AskToContinue returns the usual question: the plan as a table, and "Continue?".
-func (a *App) AskToContinue(ctx context.Context) func(operate.Plan) (bool, error) {
-	return func(plan operate.Plan) (bool, error) {
-		if err := a.PrintPlan(plan); err != nil || len(plan.Changes) == 0 {
-			return false, err
-		}
-		return true, a.Confirm(ctx, false, "Continue?")
-	}
+// Propose returns the usual proposal of an operation.
+func (a *App) Propose(client *kclient.Client, o operate.Operation) Usual {
+	return Usual{App: a, Env: operate.Env{Client: client}, Operation: o}
 }
 
-// Propose returns the usual steps of an operation.
-func (a *App) Propose(ctx context.Context, client *kclient.Client, o operate.Operation) Proposal[operate.Operation] {
-	return Proposal[operate.Operation]{
-		Operation: o,
-		Preview:   func(o operate.Operation) (operate.Plan, error) { return operate.Preview(ctx, client, o) },
-		Ask:       a.AskToContinue(ctx),
-		Allowed:   client.Config().Allowed,
-		Do:        func(o operate.Operation) error { return a.Report(o.Do(ctx, client)) },
-	}
+// OperationProposal is a [Usual], or a type that embeds it.
+type OperationProposal interface {
+	Proposal
+	usual() Usual
 }
 
-// CarryOut is [Proposal.Run] after a check of the user's permissions. A dry run prints its plan before that check.
-func (a *App) CarryOut(ctx context.Context, client *kclient.Client, p Proposal[operate.Operation], f ChangeFlags) error {
-	operate.ConnectAhead(client, p.Operation)
+func (u Usual) usual() Usual { return u }
+
+// CarryOut is [Decide] after a check of the user's permissions. A dry run prints its plan before that check.
+func (a *App) CarryOut(ctx context.Context, p OperationProposal, f ChangeFlags) error {
+	client, o := p.usual().Env.Client, p.usual().Operation
+	operate.ConnectAhead(client, o)
 	if f.Dry {
-		if err := p.Run(a, f); err != nil {
+		if err := Decide(ctx, a, p, f, AskInTerminal); err != nil {
 			return err
 		}
-		return operate.Permitted(ctx, client, p.Operation)
+		return operate.Permitted(ctx, client, o)
 	}
-	if err := a.MayDoOperation(ctx, client, p.Operation); err != nil {
+	if err := a.MayDoOperation(ctx, client, o); err != nil {
 		return err
 	}
-	return p.Run(a, f)
+	return Decide(ctx, a, p, f, AskInTerminal)
 }
 
 // MayDoOperation returns an error if the context or the user's permissions forbid an operation.
@@ -251,6 +244,6 @@ func (a *App) Change(c *cobra.Command, f ChangeFlags, o operate.Operation) error
 			}
 			printSkipped(a, skipped...)
 		}
-		return a.CarryOut(c.Context(), client, a.Propose(c.Context(), client, o), f)
+		return a.CarryOut(c.Context(), a.Propose(client, o), f)
 	})
 }

@@ -3,7 +3,7 @@ package console
 import (
 	"cmp"
 	"context"
-	"strings"
+	"errors"
 	"sync"
 	"time"
 
@@ -95,24 +95,27 @@ func (k *kafka) close() {
 
 // The methods are those of [backend.Kafka].
 
-func (k *kafka) Do(ctx context.Context, o operate.Operation) (string, error) {
+func (k *kafka) Run(ctx context.Context, o operate.Operation, consent operate.Consent, listener reassign.Listener) (operate.Result, error) {
 	c, err := k.clientFor(ctx, o)
 	if err != nil {
-		return "", err
+		return operate.Result{}, err
 	}
-	done, err := o.Do(ctx, c)
-	return done, k.understood(ctx, o, err)
-}
+	_, isMover := o.(operate.Mover)
+	if _, isConfirmed := consent.(operate.Confirmed); isConfirmed || isMover {
+		if err := k.Permitted(ctx, o); err != nil {
+			return operate.Result{}, err
+		}
+	}
 
-func (k *kafka) Move(ctx context.Context, o operate.Mover, listener reassign.Listener) (string, error) {
-	c, err := k.dial(ctx)
-	if err != nil {
-		return "", err
+	// Run itself reads the plan that it compares with a confirmed one.
+	prepared := operate.PrepareUnexamined(operate.Env{Client: c, Listener: listener}, o)
+	isMoving := false
+	prepared.OnStart = func() { isMoving = isMover }
+	result, err := prepared.Run(ctx, consent)
+	if isMoving || errors.Is(err, operate.ErrChanged) { // these errors need no diagnosis
+		return result, err
 	}
-	if err := k.Permitted(ctx, o); err != nil {
-		return "", err
-	}
-	return o.Run(ctx, c, listener)
+	return result, k.understood(ctx, o, err)
 }
 
 func (k *kafka) understood(ctx context.Context, work any, err error) error {
@@ -140,18 +143,11 @@ func (k *kafka) Plan(ctx context.Context, o operate.Operation) (operate.Plan, er
 			return operate.Plan{}, err
 		}
 	}
-	plan, err := operate.Preview(ctx, c, o)
-	return plan, k.understood(ctx, o, err)
-}
-
-func (k *kafka) Copy(ctx context.Context, o operate.CopyRecords, tell func(string)) (string, error) {
-	c, err := k.dial(ctx)
+	prepared, err := operate.Prepare(ctx, operate.Env{Client: c}, o)
 	if err != nil {
-		return "", err
+		return operate.Plan{}, k.understood(ctx, o, err)
 	}
-	var notices operate.Notices
-	done, err := o.Copy(ctx, c, c, tell, notices.Add)
-	return strings.TrimSpace(operate.Copied(done) + " " + notices.String()), k.understood(ctx, o, err)
+	return prepared.Plan(), nil
 }
 
 func (k *kafka) WatchMoves(ctx context.Context, report func(reassign.Progress) bool) error {

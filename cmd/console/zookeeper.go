@@ -4,6 +4,7 @@ import (
 	"context"
 
 	"kdrill/admin/operate"
+	"kdrill/admin/reassign"
 	"kdrill/admin/zookeeper/znodes"
 	"kdrill/tui/backend"
 )
@@ -23,18 +24,22 @@ func (z zookeeper) Browse(spec znodes.Spec) (backend.Browser, error) {
 	return b, nil
 }
 
-func (z zookeeper) Do(ctx context.Context, o operate.OnZnode) (done string, err error) {
-	err = znodes.WithSession(ctx, z.cfg, func(c *znodes.Client) error {
-		result, err := o.Do(ctx, c)
-		done = result.String()
+func (z zookeeper) Run(
+	ctx context.Context, o operate.Operation, consent operate.Consent, _ reassign.Listener,
+) (result operate.Result, err error) {
+	err = znodes.WithSession(ctx, z.cfg, func(c *znodes.Client) (err error) {
+		result, err = operate.PrepareUnexamined(operate.Env{Znodes: c}, o).Run(ctx, consent)
 		return err
 	})
-	return done, err
+	return result, err
 }
 
-func (z zookeeper) Plan(ctx context.Context, o operate.OnZnode) (plan operate.Plan, err error) {
-	err = znodes.WithSession(ctx, z.cfg, func(c *znodes.Client) (err error) {
-		plan, err = operate.PreviewZnode(ctx, c, o)
+func (z zookeeper) Plan(ctx context.Context, o operate.Operation) (plan operate.Plan, err error) {
+	err = znodes.WithSession(ctx, z.cfg, func(c *znodes.Client) error {
+		prepared, err := operate.Prepare(ctx, operate.Env{Znodes: c}, o)
+		if err == nil {
+			plan = prepared.Plan()
+		}
 		return err
 	})
 	return plan, err

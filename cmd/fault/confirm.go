@@ -2,7 +2,8 @@ package fault
 
 import (
 	"context"
-	"slices"
+	"errors"
+	"sync"
 
 	"kdrill/admin/operate"
 	"kdrill/cluster"
@@ -11,98 +12,93 @@ import (
 	"kdrill/cmd/cli"
 )
 
-// confirmation takes an order through the gate, [cli.Proposal].
-type confirmation struct {
-	a      *cli.App
-	client *control.Client
-	asks   bool // there is a terminal, and no --yes
+// proposal is the common part of the [cli.Proposal] of an order and of a healing.
+type proposal struct {
+	cli.Usual
+	client    *control.Client
+	status    cluster.Status // before the change
+	operation fault.Operation
+	mayChange func() error // nil for the undo of a fault, which is always allowed
 
-	// The latest preview sets these.
-	order    cluster.Order // for the nodes that have its roles now
-	question fault.Question
-	cluster  string
-
-	confirmed *fault.Question
+	hasStarted bool
+	steps      int
+	unprinted  error
 }
 
-// preview returns the plan of the order. Its only harm is a loss by the return of a broker: a fault does what its name says.
-func (c *confirmation) preview(ctx context.Context) (operate.Plan, error) {
-	needsQuestion := c.asks && fault.NeedsAnswer(c.order)
-	if !needsQuestion && !fault.Returns(c.order.Verb) {
-		return operate.Plan{}, nil
+func (p *proposal) Allowed() error {
+	if p.mayChange == nil {
+		return nil
 	}
-
-	status, targets, err := findTargets(ctx, &c.a.Connection, c.client, &c.order)
-	if err != nil {
-		return operate.Plan{}, err
-	}
-	c.order.Nodes, c.cluster = fault.Names(targets), status.Name
-	c.question = fault.Question{Title: fault.PlainTitle(c.order)}
-	if needsQuestion {
-		if err := c.describeFault(ctx, status); err != nil {
-			return operate.Plan{}, err
-		}
-	}
-	c.question = withLossOfStarts(ctx, c.question, status, c.order)
-
-	if c.confirmed != nil && c.confirmed.Covers(c.question) {
-		return c.planOf(*c.confirmed), nil
-	}
-	return c.planOf(c.question), nil
+	return p.mayChange()
 }
 
-func (c *confirmation) describeFault(ctx context.Context, status cluster.Status) error {
-	question, err := fault.Ask(c.order, &status, fault.Look(ctx, status))
-	if err != nil {
+// prepare plans the operation. report gets its progress.
+func (p *proposal) prepare(ctx context.Context, report func(fault.Step)) (*operate.Prepared, error) {
+	return fault.Prepare(ctx, fault.Env{Supervisor: p.client, Report: report, MayChange: p.mayChange, Advice: p.App.Advice}, p.operation)
+}
+
+func (p *proposal) Start() { p.hasStarted = true }
+
+func (p *proposal) printStep(s fault.Step) {
+	p.steps++
+	p.unprinted = errors.Join(p.unprinted, tell(&p.App.Streams, s))
+}
+
+// explain adds advice to the error of a plan, such as one for a cluster that is down. A report has explained any other error.
+func (p *proposal) explain(err error) error {
+	if p.hasStarted {
 		return err
 	}
-	plan, err := fault.PlanChange(ctx, status, c.order)
-	if err != nil {
-		return err
-	}
-
-	c.question = plan.AddTo(question)
-	c.order.Sure, c.order.IsWarned = c.question.Warned, true
-	return nil
+	return cli.Misnamed(p.App.Advise(err))
 }
 
-// lossOfStarts is the name of the fact about a broker that would lead with missing records.
-const lossOfStarts = "stale leader"
-
-// withLossOfStarts adds a fact if an order brings back a broker that would lead with missing records.
-func withLossOfStarts(ctx context.Context, q fault.Question, status cluster.Status, o cluster.Order) fault.Question {
-	if !fault.Returns(o.Verb) {
-		return q
-	}
-	harm := fault.PlanStarts(ctx, status, o.Nodes...).Naming(o.Words).Harm()
-	if harm == "" && o.EmptyDisk {
-		harm = fault.HarmOfEmptyDisk(ctx, status, o.Nodes)
-	}
-	if harm != "" {
-		q.Facts = slices.Insert(slices.Clone(q.Facts), 0, fault.Fact{Name: lossOfStarts, Value: harm, Mood: fault.Bad})
-	}
-	return q
+// orderProposal is the proposal to cause a fault.
+type orderProposal struct {
+	proposal
+	causing *fault.Causing
 }
 
-func (c *confirmation) planOf(q fault.Question) operate.Plan {
-	facts := []string{q.Title}
-	var harms []operate.Consequence
-	for _, f := range q.Facts {
-		facts = append(facts, f.Name+": "+f.Value)
-		if f.Name == lossOfStarts {
-			harms = append(harms, operate.Consequence{Text: c.a.Advice(f.Value), Harm: operate.LosesData})
-		}
+// decideOrder asks about an order if it needs an answer, and carries it out.
+func decideOrder(
+	ctx context.Context, a *cli.App, client *control.Client, o cluster.Order, status cluster.Status, targets []fault.Target, yes bool,
+) error {
+	causing := &fault.Causing{Order: o, FollowsRoles: true, Asks: a.Asks(yes)}
+	p := &orderProposal{proposal{Usual: cli.Usual{App: a}, client: client, status: status, operation: causing}, causing}
+	if needsPermission(o, targets) {
+		p.mayChange = sync.OnceValue(a.Allowed)
 	}
-	return operate.PlanOf(operate.Change{What: q.Title}, facts, harms...)
+	asking := cli.AskIfHarmful
+	if fault.NeedsAnswer(o) {
+		asking = cli.AskInTerminal
+	}
+	return p.explain(cli.Decide(ctx, a, p, cli.ChangeFlags{Yes: yes}, asking))
 }
 
-// ask asks for confirmation. After warnings, the user has to type the name of the cluster.
-func (c *confirmation) ask(ctx context.Context) error {
-	q := c.question
-	c.confirmed = &q
-	printFacts(c.a, c.a.Err, q.Effects())
+func (p *orderProposal) Prepare(ctx context.Context) (*operate.Prepared, error) {
+	return p.prepare(ctx, func(s fault.Step) {
+		s.Text = p.App.Advice(s.Text)
+		p.printStep(s)
+	})
+}
+
+// Ask shows the effects of the fault. After warnings, the user has to type the name of the cluster.
+func (p *orderProposal) Ask(ctx context.Context, _ operate.Plan) (bool, error) {
+	q, name := p.causing.Show(), p.status.Name
+	printFacts(p.App, p.App.Err, q.Effects())
 	if !q.Warned {
-		return c.a.Confirm(ctx, false, q.Title+" of cluster "+c.cluster+"?")
+		return true, p.App.Confirm(ctx, false, q.Title+" of cluster "+name+"?")
 	}
-	return c.a.Typed(ctx, q.Title+" anyway? Type "+c.cluster+" to confirm: ", c.cluster)
+	return true, p.App.Typed(ctx, q.Title+" anyway? Type "+name+" to confirm: ", name)
+}
+
+func (p *orderProposal) Start() {
+	p.proposal.Start()
+	o := p.causing.Order
+	if starts := o.Verb == cluster.Start || o.Verb == cluster.Restart; starts && !o.Changes() {
+		cli.WarnOfEdit(p.App, p.status)
+	}
+}
+
+func (p *orderProposal) Report(_ context.Context, _ operate.Result, err error) error {
+	return errors.Join(p.App.Advise(err), p.unprinted)
 }

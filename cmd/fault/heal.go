@@ -68,59 +68,44 @@ func heal(ctx context.Context, a *cli.App, words []string, f cli.ChangeFlags) er
 		nodes = fault.Names(targets)
 	}
 
-	return cli.Proposal[[]string]{
-		Operation: nodes, IsRoutine: true,
-		Preview: func(nodes []string) (operate.Plan, error) { return planHeal(ctx, a, client, nodes, words) },
-		Ask:     func(plan operate.Plan) (bool, error) { return true, confirmLoss(ctx, a, plan) },
-		Allowed: func() error { return nil }, // the undo of a fault is always allowed
-		Do: func(nodes []string) error {
-			if fault.AreIDs(nodes) {
-				return undo(ctx, a, client, nodes)
-			}
-			return healNodes(ctx, a, client, status, nodes)
-		},
-		PrintDry: func(plan operate.Plan) error { return printHeal(ctx, a, status, nodes, plan) },
-	}.Run(a, f)
+	healing := fault.Healing{Nodes: nodes, ByID: fault.AreIDs(nodes), Words: words, By: "command line"}
+	p := &healProposal{proposal{Usual: cli.Usual{App: a}, client: client, status: status, operation: healing}, healing}
+	return p.explain(cli.Decide(ctx, a, p, f, cli.AskIfHarmful))
 }
 
-// planHeal returns a plan whose only harm is the loss of records by the return of a broker.
-func planHeal(ctx context.Context, a *cli.App, client *control.Client, nodes, words []string) (operate.Plan, error) {
-	change := operate.Change{What: "any fault", Before: "open", After: "healed"}
-	if fault.AreIDs(nodes) {
-		change.What = human.And(nodes)
-	} else if len(nodes) > 0 {
-		change.What += " of " + human.And(nodes)
-	}
-	err := fault.CheckStarts(ctx, client, nodes, words)
-	if loss, isLoss := errors.AsType[fault.StartsError](err); isLoss {
-		return operate.PlanOf(change, nil, operate.Consequence{Text: a.Advice(loss.Harm), Harm: operate.LosesData}), nil
-	}
-	return operate.PlanOf(change, nil), a.Advise(err)
+// healProposal is the proposal to heal some nodes, or all of them and the faults of applications.
+type healProposal struct {
+	proposal
+	healing fault.Healing
 }
 
-func confirmLoss(ctx context.Context, a *cli.App, plan operate.Plan) error {
-	a.PrintWarning(plan.Warning())
-	return a.Confirm(ctx, false, "Heal anyway?")
+func (p *healProposal) Prepare(ctx context.Context) (*operate.Prepared, error) {
+	return p.prepare(ctx, p.printStep)
 }
 
-// printHeal prints a dry run, with the brokers that start first.
-func printHeal(ctx context.Context, a *cli.App, status cluster.Status, nodes []string, plan operate.Plan) error {
-	if first, isOrdered := fault.PlanStarts(ctx, status, nodes...).Awaited(); isOrdered {
+func (p *healProposal) Ask(ctx context.Context, plan operate.Plan) (bool, error) {
+	p.App.PrintWarning(plan.Warning())
+	return true, p.App.Confirm(ctx, false, "Heal anyway?")
+}
+
+// PrintDry adds the brokers that start first.
+func (p *healProposal) PrintDry(ctx context.Context, plan operate.Plan) error {
+	if first, isOrdered := fault.PlanStarts(ctx, p.status, p.healing.Nodes...).Awaited(); isOrdered {
 		plan.Changes[0].Effect = "first " + admin.NodeNames(first.Leaders)
 	}
-	return a.PrintPlan(plan)
+	return p.App.PrintPlan(plan)
 }
 
-// healNodes heals some nodes, or all of them and the faults of applications.
-func healNodes(ctx context.Context, a *cli.App, client *control.Client, status cluster.Status, nodes []string) error {
-	var unprinted error
-	healed := 0
-	err := fault.Heal(ctx, client, "command line", func(s fault.Step) {
-		healed++
-		unprinted = errors.Join(unprinted, tell(&a.Streams, s))
-	}, nodes...)
-	if proxy, _ := status.Proxy(); len(nodes) == 0 || slices.Contains(nodes, proxy.Name) {
-		ended, failed := fault.HealApplications(ctx, client)
+// Report also ends the faults of applications, if the proxy is among the nodes.
+func (p *healProposal) Report(ctx context.Context, _ operate.Result, err error) error {
+	a, nodes := p.App, p.healing.Nodes
+	if p.healing.ByID {
+		return errors.Join(a.Advise(cli.Misnamed(err)), p.unprinted)
+	}
+
+	healed := p.steps
+	if proxy, _ := p.status.Proxy(); len(nodes) == 0 || slices.Contains(nodes, proxy.Name) {
+		ended, failed := fault.HealApplications(ctx, p.client)
 		if healed += ended; ended > 0 && a.Output == "text" {
 			fmt.Fprintf(a.Out, "%s of applications ended\n", human.Plural(ended, "fault"))
 		}
@@ -129,11 +114,5 @@ func healNodes(ctx context.Context, a *cli.App, client *control.Client, status c
 	if err == nil && healed == 0 {
 		fmt.Fprintln(a.Err, nothingToHeal)
 	}
-	return errors.Join(a.Advise(err), unprinted)
-}
-
-func undo(ctx context.Context, a *cli.App, client *control.Client, ids []string) error {
-	var unprinted error
-	err := fault.Undo(ctx, client, "command line", func(s fault.Step) { unprinted = errors.Join(unprinted, tell(&a.Streams, s)) }, ids...)
-	return errors.Join(a.Advise(cli.Misnamed(err)), unprinted)
+	return errors.Join(a.Advise(err), p.unprinted)
 }

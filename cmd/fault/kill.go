@@ -6,7 +6,6 @@ package fault
 import (
 	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -14,9 +13,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"kdrill/admin/operate"
 	"kdrill/cluster"
-	"kdrill/cluster/control"
 	"kdrill/cluster/fault"
 	"kdrill/cmd/cli"
 	"kdrill/internal/human"
@@ -152,36 +149,15 @@ func causeFault(ctx context.Context, a *cli.App, o cluster.Order, yes bool) erro
 	if err != nil {
 		return err
 	}
-	status, targets, err := findTargets(ctx, &a.Connection, client, &o)
+	status, targets, err := fault.FindTargets(ctx, client, &o)
 	if err != nil {
-		return err
+		return cli.Misnamed(a.Advise(err))
 	}
-	o.Nodes = fault.Names(targets)
 	if err := mayCause(a, o, status, targets, yes); err != nil {
 		return err
 	}
 	cli.NameCluster(a)
-
-	c := &confirmation{a: a, client: client, order: o, asks: a.Asks(yes)}
-	return cli.Proposal[*confirmation]{
-		Operation: c, IsRoutine: !fault.NeedsAnswer(o),
-		Preview: func(c *confirmation) (operate.Plan, error) { return c.preview(ctx) },
-		Ask:     func(operate.Plan) (bool, error) { return true, c.ask(ctx) },
-		Allowed: func() error { return allowed(a, o, targets) },
-		Do:      func(c *confirmation) error { return carryOut(ctx, a, client, c.order, status) },
-	}.Run(a, cli.ChangeFlags{Yes: yes})
-}
-
-func carryOut(ctx context.Context, a *cli.App, client *control.Client, o cluster.Order, status cluster.Status) error {
-	if starts := o.Verb == cluster.Start || o.Verb == cluster.Restart; starts && !o.Changes() {
-		cli.WarnOfEdit(a, status)
-	}
-	var unprinted error
-	err := fault.Do(ctx, client, o, func(s fault.Step) {
-		s.Text = a.Advice(s.Text)
-		unprinted = errors.Join(unprinted, tell(&a.Streams, s))
-	})
-	return errors.Join(a.Advise(err), unprinted)
+	return decideOrder(ctx, a, client, o, status, targets, yes)
 }
 
 // mayChange refuses a change of a cluster that kdrill did not start, before anything connects to it.
@@ -199,19 +175,6 @@ func mayChange(a *cli.App, o cluster.Order) error {
 // the end of a client.
 func affectsCluster(verb cluster.Verb, role cluster.Role) bool {
 	return role != cluster.Proxying && (role != cluster.Measuring || verb == cluster.Restart)
-}
-
-// findTargets returns the nodes that names and roles stand for now. It applies [fault.Recall] to the order.
-func findTargets(
-	ctx context.Context, conn *cli.Connection, client *control.Client, o *cluster.Order,
-) (cluster.Status, []fault.Target, error) {
-	status, err := client.Status(ctx)
-	if err != nil {
-		return status, nil, conn.Advise(err)
-	}
-	*o = fault.Recall(*o, &status)
-	targets, err := fault.Resolve(ctx, status, o.Words)
-	return status, targets, cli.Misnamed(err)
 }
 
 // mayCause returns an error if the targets file, the context or a missing terminal forbids an order.
@@ -242,14 +205,6 @@ func mayCause(a *cli.App, o cluster.Order, status cluster.Status, targets []faul
 
 func needsPermission(o cluster.Order, targets []fault.Target) bool {
 	return fault.NeedsAnswer(o) && slices.ContainsFunc(targets, func(t fault.Target) bool { return affectsCluster(o.Verb, t.Role) })
-}
-
-// allowed returns an error if the context forbids an order. The undo of a fault is always allowed.
-func allowed(a *cli.App, o cluster.Order, targets []fault.Target) error {
-	if !needsPermission(o, targets) {
-		return nil
-	}
-	return a.Allowed()
 }
 
 // tell prints a completed step to standard output, and progress to standard error.

@@ -55,7 +55,7 @@ func previewFault(ctx context.Context, a *cli.App, o cluster.Order) error {
 		return err
 	}
 	p.Question = plan.AddTo(p.Question)
-	p.Question = withLossOfStarts(ctx, p.Question, status, o)
+	p.Question = fault.WithLossOfStarts(ctx, p.Question, status, o)
 	if why := status.Attached.Forbids(o.Verb); why != "" {
 		p.Facts = append(p.Facts, fault.Fact{Name: "not allowed", Value: why, Mood: fault.Warn})
 	}

@@ -434,7 +434,7 @@ func newGroupDelete(a *cli.App) *cobra.Command {
 				if err != nil || len(names) == 0 {
 					return err
 				}
-				return a.CarryOut(c.Context(), client, a.Propose(c.Context(), client, operate.DeleteGroups{Groups: names}), f)
+				return a.CarryOut(c.Context(), a.Propose(client, operate.DeleteGroups{Groups: names}), f)
 			})
 		},
 	}))

@@ -192,22 +192,28 @@ func export(ctx context.Context, a *cli.App, client *kclient.Client, o operate.R
 }
 
 func reset(ctx context.Context, a *cli.App, client *kclient.Client, o operate.ResetOffsets, f cli.ChangeFlags) error {
-	p := a.Propose(ctx, client, o)
-	p.Do = func(bound operate.Operation) error {
-		done, changes, err := bound.(operate.ResetOffsets).Reset(ctx, client)
-		if err != nil && len(changes) == 0 {
-			return err
-		}
-		if a.Output == "json" {
-			changes = append([]operate.OffsetChange{}, changes...)
-			return errors.Join(err, a.PrintJSON(map[string]any{"done": done, "cluster": a.Name(), "offsets": changes}))
-		}
-		if wasShown := a.Asks(f.Yes) && len(o.Groups) == 1; !wasShown {
-			printOffsetChanges(a.Out, changes)
-		}
-		return a.Report(done, err)
+	return a.CarryOut(ctx, resetProposal{Usual: a.Propose(client, o), showsOffsets: a.Asks(f.Yes) && len(o.Groups) == 1}, f)
+}
+
+// resetProposal prints the offsets that a reset has replaced, also before an error.
+type resetProposal struct {
+	cli.Usual
+	showsOffsets bool // its question lists them already
+}
+
+func (p resetProposal) Report(_ context.Context, result operate.Result, err error) error {
+	a := p.App
+	if err != nil && len(result.Offsets) == 0 {
+		return err
 	}
-	return a.CarryOut(ctx, client, p, f)
+	if a.Output == "json" {
+		changes := append([]operate.OffsetChange{}, result.Offsets...)
+		return errors.Join(err, a.PrintJSON(map[string]any{"done": result.Done, "cluster": a.Name(), "offsets": changes}))
+	}
+	if !p.showsOffsets {
+		printOffsetChanges(a.Out, result.Offsets)
+	}
+	return a.Report(result.Done, err)
 }
 
 // printOffsetChanges prints numbers as --to-offset takes them, so that the reset can be undone.

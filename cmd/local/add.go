@@ -9,6 +9,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"kdrill/admin/operate"
 	"kdrill/cluster"
 	"kdrill/cluster/control"
 	"kdrill/cluster/fault"
@@ -128,5 +129,7 @@ func (a Addition) restartEnsemble(ctx context.Context, added string) error {
 	}
 	names := slices.DeleteFunc(fault.Names(all), func(name string) bool { return name == added })
 	slices.Reverse(names)
-	return fault.Do(ctx, a.Cluster, cluster.Order{Verb: cluster.Restart, Nodes: names, By: a.By, Timeout: a.Timeout}, a.Report)
+	restart := &fault.Causing{Order: cluster.Order{Verb: cluster.Restart, Nodes: names, By: a.By, Timeout: a.Timeout}}
+	_, err = fault.PrepareUnexamined(fault.Env{Supervisor: a.Cluster, Report: a.Report}, restart).Run(ctx, operate.Yes)
+	return err
 }

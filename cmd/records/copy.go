@@ -122,37 +122,36 @@ func explainEarlyInterrupt(err error, topic string) error {
 }
 
 func sendBack(ctx context.Context, a *cli.App, client *kclient.Client, o operate.CopyRecords, f cli.ChangeFlags) error {
-	p := a.Propose(ctx, client, o)
-	preview := p.Preview
-	p.Preview = func(o operate.Operation) (operate.Plan, error) {
-		plan, err := preview(o)
-		if unknown, isUnknown := errors.AsType[operate.UnknownMatches](err); isUnknown {
-			return plan, cli.Incomplete(unknown.Reasons)
-		}
-		if err == nil && len(plan.Changes) == 0 && (f.Dry || !f.Yes) { // an empty plan is printed without its text
-			a.PrintWarning(plan.Cost())
-		}
-		return plan, err
+	err := a.CarryOut(ctx, returnProposal{proposeCopy(a, client, client, o), f.Dry || !f.Yes}, f)
+	if unknown, isUnknown := errors.AsType[operate.UnknownMatches](err); isUnknown {
+		return cli.Incomplete(unknown.Reasons)
 	}
-	p.Do = func(bound operate.Operation) error {
-		o := bound.(operate.CopyRecords)
-		return copyRecords(ctx, &a.Streams, client, client, o, o.Copy, "copied to")
+	return err
+}
+
+// returnProposal is the proposal to send dead letters back.
+type returnProposal struct {
+	copyProposal
+	explainsEmptyPlan bool
+}
+
+func (p returnProposal) Prepare(ctx context.Context) (*operate.Prepared, error) {
+	prepared, err := p.Usual.Prepare(ctx)
+	if err == nil && len(prepared.Plan().Changes) == 0 && p.explainsEmptyPlan { // an empty plan is printed without its text
+		p.App.PrintWarning(prepared.Plan().Cost())
 	}
-	return a.CarryOut(ctx, client, p, f)
+	return prepared, err
+}
+
+// PrintDry prints the plan, which has counted the dead letters.
+func (p returnProposal) PrintDry(ctx context.Context, plan operate.Plan) error {
+	return p.Usual.PrintDry(ctx, plan)
 }
 
 // copyTo copies records to the cluster of a. A dry run counts them.
 func copyTo(ctx context.Context, a *cli.App, from, to *kclient.Client, o operate.CopyRecords, f cli.ChangeFlags) error {
-	p := cli.Proposal[operate.CopyRecords]{Operation: o, IsRoutine: true, Ask: a.AskToContinue(ctx), Allowed: to.Config().Allowed}
-	p.Preview = func(o operate.CopyRecords) (operate.Plan, error) { return o.PlanBetween(ctx, from, to) }
-	p.Do = func(o operate.CopyRecords) error {
-		return copyRecords(ctx, &a.Streams, from, to, o, o.Copy, "copied to")
-	}
-	p.PrintDry = func(plan operate.Plan) error {
-		a.PrintWarning(plan.Warning())
-		return copyRecords(ctx, &a.Streams, from, to, o, o.DryRun, "would be copied to")
-	}
-	err := p.Run(a, f)
+	o.SkipsCount = true
+	err := cli.Decide(ctx, a, proposeCopy(a, from, to, o), f, cli.AskIfHarmful)
 	if _, isInTarget := errors.AsType[operate.TargetError](err); isInTarget && from != to {
 		return cli.DescribedError{Text: cli.DescribeError(a, err), Cause: err}
 	}
@@ -168,27 +167,48 @@ func toContext(a *cli.App, name string) *cli.App {
 	return &to
 }
 
-// copyFunc is [operate.CopyRecords.Copy], or its dry run.
-type copyFunc func(ctx context.Context, from, to *kclient.Client, tell, lost func(string)) (records.Copied, error)
+// copyProposal shows the progress of a copy, and prints the number of records for each topic.
+type copyProposal struct {
+	cli.Usual
+	copy operate.CopyRecords
+}
 
-// copyRecords runs a copy, and prints the number of records for each topic. what is their fate, such as "copied to".
-func copyRecords(ctx context.Context, w *cli.Streams, from, to *kclient.Client, o operate.CopyRecords, run copyFunc, what string) error {
-	printSchemaWarnings(w, from)
-	shown := cli.IsTerminal(w.Err)
-	done, failed := run(ctx, from, to, func(far string) {
-		if shown {
-			cli.Control(w.Err, "\r\x1b[K")
-			fmt.Fprint(w.Err, far)
-		}
-	}, func(problem string) { fmt.Fprintf(w.Err, "kdrill: %s\n", problem) })
-	if shown {
-		cli.Control(w.Err, "\r\x1b[K")
+func proposeCopy(a *cli.App, from, to *kclient.Client, o operate.CopyRecords) copyProposal {
+	p := copyProposal{a.Propose(to, o), o}
+	p.Env.Source = from
+	p.Env.Listener.Progress = p.showProgress
+	p.Env.Listener.Warn = func(problem string) { fmt.Fprintf(a.Err, "kdrill: %s\n", problem) }
+	return p
+}
+
+// showProgress replaces the last line of a terminal.
+func (p copyProposal) showProgress(line string) {
+	if cli.IsTerminal(p.App.Err) {
+		cli.Control(p.App.Err, "\r\x1b[K")
+		fmt.Fprint(p.App.Err, line)
 	}
+}
+
+func (p copyProposal) Start() { printSchemaWarnings(&p.App.Streams, p.Env.Source) }
+
+func (p copyProposal) PrintDry(ctx context.Context, plan operate.Plan) error {
+	p.App.PrintWarning(plan.Warning())
+	p.Start()
+	done, err := p.copy.DryRun(ctx, p.Env.Source, p.Env.Client, p.showProgress, p.Env.Listener.Warn)
+	return p.printResult(done, err, "would be copied to")
+}
+
+func (p copyProposal) Report(_ context.Context, result operate.Result, err error) error {
+	return p.printResult(result.Copied, err, "copied to")
+}
+
+// printResult ends the progress, and prints the records of each topic. what is their fate, such as "copied to".
+func (p copyProposal) printResult(done records.Copied, failed error, what string) error {
+	p.showProgress("")
 	if failed != nil && len(done.Records) == 0 {
 		return failed
 	}
-	whyLeft := o.WhyLeft(done)
-	if err := printCopied(w, done, what, whyLeft); err != nil {
+	if err := printCopied(&p.App.Streams, done, what, p.copy.WhyLeft(done)); err != nil {
 		return err
 	}
 	switch {
@@ -197,7 +217,7 @@ func copyRecords(ctx context.Context, w *cli.Streams, from, to *kclient.Client, 
 	case len(done.Unexamined) > 0:
 		return cli.Incomplete(done.Unexamined)
 	case done.Left > 0:
-		return o.LeftOut(done)
+		return p.copy.LeftOut(done)
 	}
 	return nil
 }

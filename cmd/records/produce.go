@@ -148,18 +148,34 @@ func produce(ctx context.Context, a *cli.App, client *kclient.Client, f produceF
 	if err != nil {
 		return err
 	}
-	return cli.Proposal[string]{
-		Operation: f.spec.Topic,
-		IsRoutine: true,
-		Preview:   func(topic string) (operate.Plan, error) { return operate.PlanWrite(ctx, client, topic, at), nil },
-		Ask:       a.AskToContinue(ctx),
-		Allowed:   client.Config().Allowed,
-		Do: func(string) error {
-			cli.NameCluster(a)
-			return write(ctx, a, client, f, headers, at)
-		},
-	}.Run(a, f.change)
+	p := inputProposal{Usual: cli.Usual{App: a, Env: operate.Env{Client: client}}, headers: headers, at: at, flags: f}
+	return cli.Decide(ctx, a, p, f.change, cli.AskIfHarmful)
 }
+
+// inputProposal is the proposal to write the input to a topic. It is its own [operate.Driver], because an input is no value.
+type inputProposal struct {
+	cli.Usual
+	flags   produceFlags
+	headers []records.Header
+	at      time.Time
+}
+
+func (p inputProposal) Prepare(ctx context.Context) (*operate.Prepared, error) {
+	return operate.PrepareExternal(p, p.flags).Examine(ctx)
+}
+
+func (p inputProposal) Plan(ctx context.Context, f produceFlags) (operate.Plan, error) {
+	return operate.PlanWrite(ctx, p.Env.Client, f.spec.Topic, p.at), nil
+}
+
+func (p inputProposal) Start() { cli.NameCluster(p.App) }
+
+func (p inputProposal) Apply(ctx context.Context, f produceFlags) (operate.Result, error) {
+	return operate.Result{}, write(ctx, p.App, p.Env.Client, f, p.headers, p.at)
+}
+
+// Report adds nothing to the summary that [write] prints.
+func (inputProposal) Report(_ context.Context, _ operate.Result, err error) error { return err }
 
 // write sends the records of the input, with further headers and with a time unless that is zero.
 func write(ctx context.Context, a *cli.App, client *kclient.Client, f produceFlags, headers []records.Header, at time.Time) error {

@@ -1,6 +1,8 @@
 package topic
 
 import (
+	"context"
+	"errors"
 	"fmt"
 	"strconv"
 	"strings"
@@ -83,17 +85,18 @@ func elect(a *cli.App, c *cobra.Command, partitions []admin.TopicPartition, f el
 	}
 	o := operate.Elect{Partitions: partitions}
 	return a.WithStatusClient(c.Context(), func(client *kclient.Client) error {
-		p := a.Propose(c.Context(), client, o)
-		p.IsRoutine = true
-		p.Do = func(bound operate.Operation) error {
-			elections, err := bound.(operate.Elect).Hold(c.Context(), client)
-			if err != nil {
-				return err
-			}
-			return printElections(&a.Streams, elections, cli.ChangedCluster(a))
-		}
-		return p.Run(a, f.ChangeFlags)
+		return cli.Decide(c.Context(), a, electionProposal{a.Propose(client, o)}, f.ChangeFlags, cli.AskIfHarmful)
 	})
+}
+
+// electionProposal prints the outcome of each election.
+type electionProposal struct{ cli.Usual }
+
+func (p electionProposal) Report(_ context.Context, result operate.Result, err error) error {
+	if _, isPartial := errors.AsType[operate.ElectionsError](err); err != nil && !isPartial {
+		return err
+	}
+	return printElections(&p.App.Streams, result.Elections, cli.ChangedCluster(p.App))
 }
 
 func printElections(w *cli.Streams, elections []operate.Election, inCluster string) error {

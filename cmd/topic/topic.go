@@ -74,13 +74,8 @@ func newTopicCreate(a *cli.App) *cobra.Command {
 				return cli.Usage(err)
 			}
 			return a.WithClient(cmd.Context(), func(client *kclient.Client) error {
-				p := a.Propose(cmd.Context(), client, o)
-				p.IsRoutine = true
-				p.Do = func(operate.Operation) error { return createTopic(cmd.Context(), a, client, o) }
-				if !f.Dry { // a new topic harms no other, and the brokers check the request itself
-					p.Preview = func(operate.Operation) (operate.Plan, error) { return o.Plan(nil) }
-				}
-				err := p.Run(a, f)
+				o.SkipsChecks = !f.Dry
+				err := cli.Decide(cmd.Context(), a, creationProposal{a.Propose(client, o), o.Topic}, f, cli.AskIfHarmful)
 				// The controller decides whether the topic exists, because a broker may still list a deleted one.
 				if f.SkipsDone && (operate.Exists(err) || kclient.Denied(err)) {
 					return keepTopic(cmd.Context(), a, client, o, f, err)
@@ -120,25 +115,31 @@ func keepTopic(ctx context.Context, a *cli.App, client *kclient.Client, o operat
 	return cli.Changed(a, "kept the existing topic", o.Topic)
 }
 
-func createTopic(ctx context.Context, a *cli.App, client *kclient.Client, o operate.CreateTopic) error {
-	created, err := o.Create(ctx, client)
+// creationProposal prints the new topic.
+type creationProposal struct {
+	cli.Usual
+	topic string
+}
+
+func (p creationProposal) Report(ctx context.Context, result operate.Result, err error) error {
 	if err != nil {
 		return err
 	}
+	a, created := p.App, result.Topic
 	a.PrintWarning(created.Warnings)
 	cluster := cli.ChangedCluster(a) // JSON has no remark on standard error
 	if a.Output != "json" {
 		fmt.Fprintf(a.Out, "created %s with %s, replication factor %d%s\n",
-			o.Topic, human.Plural(created.Partitions, "partition"), created.Replicas, cluster)
+			p.topic, human.Plural(created.Partitions, "partition"), created.Replicas, cluster)
 		return nil
 	}
 
-	s, err := describe(ctx, client, interestIn(o.Topic))
+	s, err := describe(ctx, p.Env.Client, interestIn(p.topic))
 	if err != nil {
 		const text = "topic %s was created, but a broker does not report it yet: check again with %s"
-		return operate.Unfinished(fmt.Sprintf(text, o.Topic, shell.Command("kdrill topic describe", o.Topic)))
+		return operate.Unfinished(fmt.Sprintf(text, p.topic, shell.Command("kdrill topic describe", p.topic)))
 	}
-	t, _ := s.Topic(o.Topic)
+	t, _ := s.Topic(p.topic)
 	return a.PrintJSON(newTopicJSON(s, t))
 }
 
@@ -354,28 +355,36 @@ func deleteTopics(ctx context.Context, a *cli.App, client *kclient.Client, words
 	}
 	o := operate.DeleteTopics{Topics: names, IfExists: f.SkipsDone}
 	if f.Dry {
-		return a.CarryOut(ctx, client, a.Propose(ctx, client, o), f)
+		return a.CarryOut(ctx, a.Propose(client, o), f)
 	}
 	if err := a.MayDoOperation(ctx, client, o); err != nil {
 		return err
 	}
-	p := a.Propose(ctx, client, o)
-	p.Ask = func(plan operate.Plan) (bool, error) {
-		return true, confirmDelete(ctx, a, names, plan, slices.ContainsFunc(words, glob.HasWildcard))
+	p := deletionProposal{Usual: a.Propose(client, o), topics: names, hasPattern: slices.ContainsFunc(words, glob.HasWildcard)}
+	return cli.Decide(ctx, a, p, f, cli.AskAlways) // also if only the input is a terminal
+}
+
+// deletionProposal lets the user type what is deleted.
+type deletionProposal struct {
+	cli.Usual
+	topics     []string
+	hasPattern bool
+}
+
+func (p deletionProposal) Ask(ctx context.Context, plan operate.Plan) (bool, error) {
+	return true, confirmDelete(ctx, p.App, p.topics, plan, p.hasPattern)
+}
+
+func (p deletionProposal) Report(_ context.Context, _ operate.Result, err error) error {
+	if err != nil {
+		return err
 	}
-	p.Do = func(bound operate.Operation) error {
-		if _, err := bound.Do(ctx, client); err != nil {
+	for _, name := range p.topics {
+		if err := cli.Changed(p.App, "deleted", name); err != nil {
 			return err
 		}
-		for _, name := range o.Topics {
-			if err := cli.Changed(a, "deleted", name); err != nil {
-				return err
-			}
-		}
-		return nil
 	}
-	p.AlwaysAsks = !f.Yes // also if only the input is a terminal
-	return p.Run(a, f)
+	return nil
 }
 
 // confirmDelete shows the plan, and asks the user to type the name of each topic, or the number of the matches of a pattern.

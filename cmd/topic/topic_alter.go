@@ -60,7 +60,7 @@ func alterMatches(ctx context.Context, a *cli.App, client *kclient.Client, words
 		return err
 	}
 	if o.Topics = slices.Sorted(slices.Values(names)); len(names) > 1 {
-		return alterTopics(ctx, a, client, o, f)
+		return a.CarryOut(ctx, topicsProposal{a.Propose(client, o), o.Topics}, f)
 	}
 
 	var all []operate.Operation
@@ -86,8 +86,9 @@ func checkTopicArgs(cmd *cobra.Command, args []string) error {
 
 // alterTopic carries out all changes of one topic, after one question.
 func alterTopic(ctx context.Context, a *cli.App, client *kclient.Client, topic string, all []operate.Operation, f cli.ChangeFlags) error {
+	env := operate.Env{Client: client}
 	if f.Dry {
-		plans, err := previewAll(ctx, client, all)
+		plans, err := planAll(ctx, env, all)
 		if err == nil {
 			err = a.PrintDryRun(f, plans...)
 		}
@@ -104,59 +105,81 @@ func alterTopic(ctx context.Context, a *cli.App, client *kclient.Client, topic s
 		return nil
 	}
 
-	p := cli.Proposal[string]{Operation: topic, Ask: a.AskToContinue(ctx), Allowed: client.Config().Allowed}
-	p.Preview = func(string) (operate.Plan, error) {
-		plans, err := previewAll(ctx, client, all)
-		return operate.Join(plans...), err
-	}
-	p.Do = func(string) error {
-		for i, o := range all {
-			_, err := o.Do(ctx, client)
-			if err != nil && i > 0 {
-				return fmt.Errorf("%w (its configs were changed)", err)
-			}
-			if err != nil {
-				return err
-			}
-		}
-		return cli.Changed(a, "altered", topic)
-	}
-	return p.Run(a, f)
+	return cli.Decide(ctx, a, alterationProposal{cli.Usual{App: a, Env: env}, topic, all}, f, cli.AskInTerminal)
 }
 
-func previewAll(ctx context.Context, client *kclient.Client, all []operate.Operation) (plans []operate.Plan, err error) {
+// alterationProposal has the changes of one topic: first its configs, then its partitions.
+type alterationProposal struct {
+	cli.Usual
+	topic string
+	all   []operate.Operation
+}
+
+func (p alterationProposal) Prepare(ctx context.Context) (*operate.Prepared, error) {
+	return operate.PrepareExternal(together{p.Env}, p.all).Examine(ctx)
+}
+
+func (p alterationProposal) Report(_ context.Context, _ operate.Result, err error) error {
+	if err != nil {
+		return err
+	}
+	return cli.Changed(p.App, "altered", p.topic)
+}
+
+// together is the [operate.Driver] of an [alterationProposal].
+type together struct{ operate.Env }
+
+func (t together) Plan(ctx context.Context, all []operate.Operation) (operate.Plan, error) {
+	plans, err := planAll(ctx, t.Env, all)
+	return operate.Join(plans...), err
+}
+
+func (t together) Apply(ctx context.Context, all []operate.Operation) (operate.Result, error) {
+	for i, o := range all {
+		_, err := operate.PrepareUnexamined(t.Env, o).Run(ctx, operate.Yes) // the consent to the joined plan covers each part
+		if err != nil && i > 0 {
+			return operate.Result{}, fmt.Errorf("%w (its configs were changed)", err)
+		}
+		if err != nil {
+			return operate.Result{}, err
+		}
+	}
+	return operate.Result{}, nil
+}
+
+func planAll(ctx context.Context, env operate.Env, all []operate.Operation) (plans []operate.Plan, err error) {
 	for _, o := range all {
-		plan, err := operate.Preview(ctx, client, o)
+		prepared, err := operate.Prepare(ctx, env, o)
 		if err != nil {
 			return nil, err
 		}
-		plans = append(plans, plan)
+		plans = append(plans, prepared.Plan())
 	}
 	return plans, nil
 }
 
-// alterTopics prints a result for each topic, and fails if one of them does.
-func alterTopics(ctx context.Context, a *cli.App, client *kclient.Client, o operate.AlterTopics, f cli.ChangeFlags) error {
-	p := a.Propose(ctx, client, o)
-	p.Do = func(bound operate.Operation) error {
-		_, err := bound.Do(ctx, client)
-		result, isPartial := errors.AsType[*operate.TopicsError](err)
-		if err != nil && !isPartial {
-			return err
-		}
-		if !isPartial {
-			result = &operate.TopicsError{Changed: o.Topics}
-		}
+// topicsProposal prints a result for each topic, and fails if one of them does.
+type topicsProposal struct {
+	cli.Usual
+	topics []string
+}
 
-		for _, name := range result.Changed {
-			if err := cli.Changed(a, "altered", name); err != nil {
-				return err
-			}
-		}
-		for _, failure := range result.Failures {
-			a.PrintWarning(plain.Line(failure.Topic + ": " + failure.Err.Error()))
-		}
+func (p topicsProposal) Report(_ context.Context, _ operate.Result, err error) error {
+	result, isPartial := errors.AsType[*operate.TopicsError](err)
+	if err != nil && !isPartial {
 		return err
 	}
-	return a.CarryOut(ctx, client, p, f)
+	if !isPartial {
+		result = &operate.TopicsError{Changed: p.topics}
+	}
+
+	for _, name := range result.Changed {
+		if err := cli.Changed(p.App, "altered", name); err != nil {
+			return err
+		}
+	}
+	for _, failure := range result.Failures {
+		p.App.PrintWarning(plain.Line(failure.Topic + ": " + failure.Err.Error()))
+	}
+	return err
 }

@@ -123,7 +123,7 @@ func (f moveFlags) run(ctx context.Context, a *cli.App, client *kclient.Client, 
 		return verifyMoves(ctx, a, client, f, o.Throttle)
 	case f.pause || f.onlyLimits(o):
 		steer := reassign.Steering{Pause: f.pause, Throttle: o.Throttle, DiskLimit: o.DiskLimit, MovesPerBroker: o.MovesPerBroker}
-		return a.CarryOut(ctx, client, a.Propose(ctx, client, operate.Amend{Amendment: steer}), cli.ChangeFlags{Dry: f.Dry, Yes: true})
+		return a.CarryOut(ctx, a.Propose(client, operate.Amend{Amendment: steer}), cli.ChangeFlags{Dry: f.Dry, Yes: true})
 	case f.save != "":
 		return savePlan(ctx, a, client, o, f.save)
 	}
@@ -229,10 +229,11 @@ func (f moveFlags) onlyLimits(o reassign.Request) bool {
 }
 
 func cancelMoves(ctx context.Context, a *cli.App, client *kclient.Client, o operate.CancelMoves, f cli.ChangeFlags) error {
-	plan, err := operate.Preview(ctx, client, o)
+	prepared, err := operate.Prepare(ctx, operate.Env{Client: client}, o)
 	if err != nil {
 		return err
 	}
+	plan := prepared.Plan()
 	if len(plan.Changes) == 0 && f.Dry {
 		if moving, _ := operate.Executor(client).List(ctx); len(moving) > 0 { // the plan has just read them
 			return fmt.Errorf("%w: %s is moving: to cancel it, add --all-moves", reassign.ErrOnlyOtherMoves, moving[0].TopicPartition)
@@ -242,7 +243,7 @@ func cancelMoves(ctx context.Context, a *cli.App, client *kclient.Client, o oper
 		o.OnlyPlan = o.OnlyPlan || a.Asks(f.Yes)
 		f.Yes = true
 	}
-	return a.CarryOut(ctx, client, a.Propose(ctx, client, o), f)
+	return a.CarryOut(ctx, a.Propose(client, o), f)
 }
 
 // verifyMoves waits for the end of all moves. If it has to remove a throttle then, it checks first that it may.

@@ -38,10 +38,11 @@ func savePlan(ctx context.Context, a *cli.App, client *kclient.Client, o reassig
 	if path == "-" {
 		return cli.Usagef("--save writes two files, so it needs a name such as plan.json")
 	}
-	plan, err := operate.Preview(ctx, client, operate.Mover{Work: o})
+	prepared, err := operate.Prepare(ctx, operate.Env{Client: client}, operate.Mover{Work: o})
 	if err != nil {
 		return err
 	}
+	plan := prepared.Plan()
 	if len(plan.Move.Moves) == 0 {
 		defer a.PrintWarning("No file was written, because the plan has no moves.")
 		return a.PrintPlan(plan)

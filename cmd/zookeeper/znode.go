@@ -130,16 +130,12 @@ func changeZnode(ctx context.Context, a *cli.App, o operate.OnZnode, f cli.Chang
 	if err := f.Refuse(a); err != nil {
 		return err
 	}
-	_, creates := o.(operate.CreateZnode)
+	asking := cli.AskInTerminal
+	if _, creates := o.(operate.CreateZnode); creates {
+		asking = cli.AskIfHarmful
+	}
 	return withZnodes(ctx, a, func(client *znodes.Client) error {
-		err := cli.Proposal[operate.OnZnode]{
-			Operation: o,
-			Preview:   func(o operate.OnZnode) (operate.Plan, error) { return operate.PreviewZnode(ctx, client, o) },
-			Ask:       a.AskToContinue(ctx),
-			IsRoutine: creates,
-			Allowed:   client.Allowed,
-			Do:        func(o operate.OnZnode) error { return a.Report(o.Do(ctx, client)) },
-		}.Run(a, f)
+		err := cli.Decide(ctx, a, cli.Usual{App: a, Env: operate.Env{Znodes: client}, Operation: o}, f, asking)
 		if f.SkipsDone && operate.IsZnodeDone(err) {
 			return cli.ReportNoChange(a, f, err)
 		}

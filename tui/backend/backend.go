@@ -188,11 +188,9 @@ var ErrNotStarted = errors.New("kdrill did not start the nodes of this cluster")
 func (b *Backend) perform(ctx context.Context, a contract.Action, at time.Time) (string, error) {
 	switch a := a.(type) {
 	case contract.Confirmed:
-		bound, err := operate.Verify(a.Of, a.Plan, func(o contract.Action) (operate.Plan, error) { return b.plan(ctx, o) })
-		if err != nil {
-			return "", err
-		}
-		return b.perform(ctx, bound, at)
+		return b.operate(ctx, a.Of, operate.Confirmed{Plan: a.Plan, Timeout: timeoutOf(a)})
+	case operate.Operation: // its form or its key was the question
+		return b.operate(ctx, a, operate.Yes)
 	case cluster.Order:
 		return b.order(a)
 	case contract.Heal:
@@ -230,30 +228,6 @@ func (b *Backend) perform(ctx context.Context, a contract.Action, at time.Time) 
 		return "Cluster " + a.Name + " removed.", b.with.Launcher.RemoveCluster(b.ctx, a.Entry)
 	case contract.Demo:
 		return b.runDemo(a)
-	case operate.Mover:
-		return b.runMoves(a)
-	case operate.CopyRecords:
-		return b.copy(a)
-	case operate.SkipRecord:
-		if b.with.Kafka == nil {
-			return "", errNoCluster
-		}
-		defer b.Cancel(SkipJob)
-		done, err := b.with.Kafka.Do(b.start(SkipJob), a)
-		if errors.Is(err, context.Canceled) {
-			return "Stopped waiting for the members of " + a.Group + ".", nil
-		}
-		return done, err
-	case operate.OnZnode:
-		if b.with.Znodes == nil {
-			return "", errNoZooKeeper
-		}
-		return b.with.Znodes.Do(ctx, a)
-	case operate.Operation:
-		if b.with.Kafka == nil {
-			return "", errNoCluster
-		}
-		return b.with.Kafka.Do(ctx, a)
 	}
 	return "", fmt.Errorf("%T: not known", a)
 }
@@ -311,16 +285,6 @@ func (b *Backend) runDemo(d contract.Demo) (string, error) {
 	return "The shop is running. Within a minute, the Overview shows what needs attention.", b.with.Demo.Start(b.ctx)
 }
 
-// copy copies records until the end of the topic, or until the user stops it.
-func (b *Backend) copy(o operate.CopyRecords) (string, error) {
-	if b.with.Kafka == nil {
-		return "", errNoCluster
-	}
-	ctx := b.start(CopyJob)
-	defer b.Cancel(CopyJob)
-	return b.with.Kafka.Copy(ctx, o, func(progress string) { b.send(CopyMsg(progress)) })
-}
-
 // Preview plans an operation and returns [contract.Planned].
 func (b *Backend) Preview(p contract.Preview) tea.Cmd {
 	return func() tea.Msg {
@@ -333,22 +297,6 @@ func (b *Backend) Preview(p contract.Preview) tea.Cmd {
 		}
 		return planned
 	}
-}
-
-func (b *Backend) plan(ctx context.Context, a contract.Action) (operate.Plan, error) {
-	switch o := a.(type) {
-	case operate.OnZnode:
-		if b.with.Znodes == nil {
-			return operate.Plan{}, errNoZooKeeper
-		}
-		return b.with.Znodes.Plan(ctx, o)
-	case operate.Operation:
-		if b.with.Kafka == nil {
-			return operate.Plan{}, errNoCluster
-		}
-		return b.with.Kafka.Plan(ctx, o)
-	}
-	return operate.Plan{}, fmt.Errorf("%T: has no plan", a)
 }
 
 // readConfigs reads the configs of a topic and returns [contract.Configs].

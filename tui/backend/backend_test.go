@@ -9,6 +9,7 @@ import (
 	tea "charm.land/bubbletea/v2"
 
 	"kdrill/admin/operate"
+	"kdrill/admin/reassign"
 	"kdrill/cluster"
 	"kdrill/tui/contract"
 )
@@ -16,8 +17,8 @@ import (
 // failingConnector accepts each change, after which a task fails.
 type failingConnector struct{ Kafka }
 
-func (failingConnector) Do(context.Context, operate.Operation) (string, error) {
-	return "restarted billing, but task 0 has failed", &operate.ConnectorResultError{HasFailed: true}
+func (failingConnector) Run(context.Context, operate.Operation, operate.Consent, reassign.Listener) (operate.Result, error) {
+	return operate.Result{Done: "restarted billing, but task 0 has failed"}, &operate.ConnectorResultError{HasFailed: true}
 }
 
 // An error would open its form again.

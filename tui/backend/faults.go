@@ -1,9 +1,12 @@
 package backend
 
 import (
+	"context"
+	"errors"
 	"fmt"
 	"strings"
 
+	"kdrill/admin/operate"
 	"kdrill/cluster"
 	"kdrill/cluster/fault"
 	"kdrill/cluster/measure"
@@ -11,19 +14,29 @@ import (
 	"kdrill/tui/contract"
 )
 
+// changeNodes causes or heals faults. It returns a [fault.StartsError] if that would lose records, so that the console asks.
+func (b *Backend) changeNodes(ctx context.Context, o fault.Operation, acceptsLoss bool, report func(fault.Step)) error {
+	env := fault.Env{Supervisor: b.with.Nodes, Report: report}
+	if acceptsLoss {
+		_, err := fault.PrepareUnexamined(env, o).Run(ctx, operate.Yes)
+		return err
+	}
+
+	prepared, err := fault.Prepare(ctx, env, o)
+	if err != nil {
+		return err
+	}
+	_, err = prepared.Run(ctx, operate.Unattended)
+	if harms, isRefused := errors.AsType[operate.HarmError](err); isRefused {
+		return fault.StartsError{Harm: harms[0].Text}
+	}
+	return err
+}
+
 // order carries out an order as the command line does. The user can stop a rolling restart between two nodes.
 func (b *Backend) order(o cluster.Order) (string, error) {
 	if b.with.Nodes == nil {
 		return "", ErrNotStarted
-	}
-	if fault.Returns(o.Verb) && !o.AcceptsLoss {
-		words := o.Words
-		if len(words) == 0 {
-			words = o.Nodes
-		}
-		if err := fault.CheckStarts(b.ctx, b.with.Nodes, o.Nodes, words); err != nil {
-			return "", err
-		}
 	}
 	ctx := b.ctx
 	if o.Rolling() {
@@ -31,7 +44,7 @@ func (b *Backend) order(o cluster.Order) (string, error) {
 		defer b.Cancel(RestartJob)
 	}
 	var done, others []string
-	err := fault.Do(ctx, b.with.Nodes, o, func(s fault.Step) {
+	err := b.changeNodes(ctx, &fault.Causing{Order: o}, o.AcceptsLoss, func(s fault.Step) {
 		b.send(RestartMsg(s))
 		if s.Done != nil {
 			done = append(done, s.Done.Name)
@@ -56,30 +69,25 @@ func (b *Backend) heal(h contract.Heal) (string, error) {
 	if b.with.Nodes == nil {
 		return "", ErrNotStarted
 	}
-	if !h.AcceptsLoss {
-		if err := fault.CheckStarts(b.ctx, b.with.Nodes, h.Nodes, nil); err != nil { // the key U chooses its nodes itself
-			return "", err
-		}
-	}
 
 	var healed []string
-	if fault.AreIDs(h.Nodes) {
-		err := fault.Undo(b.ctx, b.with.Nodes, "console", func(s fault.Step) {
-			if s.Done != nil {
-				healed = append(healed, s.Text)
-			}
-		}, h.Nodes...)
-		return strings.Join(healed, "; ") + ".", err
-	}
-
-	err := fault.Heal(b.ctx, b.with.Nodes, "console", func(s fault.Step) {
-		if s.Done != nil {
+	healing := fault.Healing{Nodes: h.Nodes, ByID: fault.AreIDs(h.Nodes), By: "console"} // without words: the key U chooses its nodes
+	err := b.changeNodes(b.ctx, healing, h.AcceptsLoss, func(s fault.Step) {
+		switch {
+		case s.Done == nil:
+		case healing.ByID:
+			healed = append(healed, s.Text)
+		default:
 			healed = append(healed, s.Done.Name)
 		}
-	}, h.Nodes...)
+	})
 	if err != nil {
 		return "", err
 	}
+	if healing.ByID {
+		return strings.Join(healed, "; ") + ".", nil
+	}
+
 	if len(h.Nodes) == 0 {
 		ended, err := fault.HealApplications(b.ctx, b.with.Nodes)
 		if err != nil {

@@ -53,21 +53,18 @@ func (b *Backend) WatchMoves() tea.Cmd {
 }
 
 // runMoves carries out a plan. The console waits for it before it ends, so that no throttle is half written.
-func (b *Backend) runMoves(o operate.Mover) (string, error) {
-	if b.with.Kafka == nil {
-		return "", errNoCluster
-	}
+func (b *Backend) runMoves(o operate.Mover, consent operate.Consent) (string, error) {
 	defer b.ending.Include()()
 	var warnings []string
-	done, err := b.with.Kafka.Move(b.ctx, o, reassign.Listener{
+	result, err := b.with.Kafka.Run(b.ctx, o, consent, reassign.Listener{
 		Warn:     func(text string) { warnings = append(warnings, text) },
 		Progress: func(step string) { b.send(MoveStepMsg(step)) },
 		Report:   func(p reassign.Progress) { b.send(MoveMsg{p, true}) },
 	})
 	if errors.Is(err, reassign.ErrPlanCancelled) {
-		done, err = human.Sentence(err.Error()), nil
+		result.Done, err = human.Sentence(err.Error()), nil
 	}
-	return strings.TrimSpace(done + " " + strings.Join(warnings, " ")), err
+	return strings.TrimSpace(result.Done + " " + strings.Join(warnings, " ")), err
 }
 
 func (b *Backend) replan(r contract.Replan) tea.Cmd {

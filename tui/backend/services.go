@@ -43,17 +43,20 @@ type Observer interface {
 	NoteUse()
 }
 
-// Kafka carries out operations, and reads what no snapshot has.
-type Kafka interface {
-	Do(ctx context.Context, o operate.Operation) (done string, err error)
+// Operator connects to a cluster, and passes operations through [operate.Prepare] and [operate.Prepared.Run]. The screens keep only the
+// plan, which is a value.
+type Operator interface {
 	// Plan returns the changes that an operation would make.
 	Plan(ctx context.Context, o operate.Operation) (operate.Plan, error)
+	// Run carries out an operation to its end. The listener gets the progress of a move or a copy.
+	Run(ctx context.Context, o operate.Operation, consent operate.Consent, listener reassign.Listener) (operate.Result, error)
+}
+
+// Kafka carries out operations, and reads what no snapshot has.
+type Kafka interface {
+	Operator
 	// Permitted returns an error only if the brokers report that the user lacks a permission for an operation.
 	Permitted(ctx context.Context, o operate.Operation) error
-	// Copy copies records and reports its progress.
-	Copy(ctx context.Context, o operate.CopyRecords, report func(string)) (done string, err error)
-	// Move carries out a plan of moves to its end.
-	Move(ctx context.Context, o operate.Mover, listener reassign.Listener) (done string, err error)
 	// WatchMoves reports the progress of moving replicas, until report returns false.
 	WatchMoves(ctx context.Context, report func(reassign.Progress) bool) error
 	// MayHavePlan reports whether an unfinished plan may be stored for a cluster. It sends no request.
@@ -75,11 +78,9 @@ type Kafka interface {
 
 // Znodes reads, watches and changes the znodes of ZooKeeper.
 type Znodes interface {
+	Operator
 	// Browse returns a browser that shows spec. It does not wait for ZooKeeper.
 	Browse(spec znodes.Spec) (Browser, error)
-	Do(ctx context.Context, o operate.OnZnode) (done string, err error)
-	// Plan returns the changes that an operation would make.
-	Plan(ctx context.Context, o operate.OnZnode) (operate.Plan, error)
 }
 
 // Browser follows a part of the tree of znodes while Run is running.

@@ -460,14 +460,46 @@ func (f fakeProxy) Heal(context.Context) (int, error) {
 // fakeKafka replaces the brokers.
 type fakeKafka struct{ *fake }
 
-func (f fakeKafka) Do(_ context.Context, o operate.Operation) (string, error) {
-	if f.doing != nil {
-		<-f.doing
-	}
-	return "Done: " + o.Line().String(), f.note("%s", o.Line())
+// fakeDriver lets the real [operate.Prepared.Run] compare the plans of a fake, and notes the changes.
+type fakeDriver struct {
+	backend.Operator
+	fake     *fake
+	listener reassign.Listener
 }
 
-// Plan uses the fixture. The members of the group reports have just been stopped.
+func (fakeDriver) Allowed() error { return nil }
+
+func (d fakeDriver) Apply(ctx context.Context, o operate.Operation) (result operate.Result, err error) {
+	switch o := o.(type) {
+	case operate.CopyRecords:
+		result.Done, err = d.fake.copy(ctx, o, d.listener.Progress)
+	case operate.Mover:
+		result.Done, err = d.fake.move(ctx, o, d.listener)
+	default:
+		if d.fake.doing != nil {
+			<-d.fake.doing
+		}
+		result.Done, err = "Done: "+o.Line().String(), d.fake.note("%s", o.Line())
+	}
+	return result, err
+}
+
+func (f fakeKafka) Run(ctx context.Context, o operate.Operation, consent operate.Consent, l reassign.Listener) (operate.Result, error) {
+	return operate.PrepareExternal(fakeDriver{f, f.fake, l}, o).Run(ctx, consent)
+}
+
+// planFor plans an operation for a snapshot. An operation that needs a client gets a plan without changes.
+func planFor(o operate.Operation, s *admin.Snapshot) (operate.Plan, error) {
+	if planner, ok := o.(snapshotPlanner); ok {
+		return planner.Plan(s)
+	}
+	return operate.Plan{}, nil
+}
+
+type snapshotPlanner interface {
+	Plan(*admin.Snapshot) (operate.Plan, error)
+}
+
 func (f fakeKafka) Permitted(context.Context, operate.Operation) error {
 	if f.checking != nil {
 		<-f.checking
@@ -475,6 +507,7 @@ func (f fakeKafka) Permitted(context.Context, operate.Operation) error {
 	return f.refusal
 }
 
+// Plan uses the fixture. The members of the group reports have just been stopped.
 func (f fakeKafka) Plan(_ context.Context, o operate.Operation) (operate.Plan, error) {
 	if skip, ok := o.(operate.SkipRecord); ok {
 		return skip.Plan(uitest.Troubled().Snapshot)
@@ -487,7 +520,7 @@ func (f fakeKafka) Plan(_ context.Context, o operate.Operation) (operate.Plan, e
 	}
 	switch o.(type) {
 	case operate.Elect, operate.DeleteTopics:
-		return o.Plan(f.snapshot)
+		return planFor(o, f.snapshot)
 	}
 	s := uitest.Snapshot()
 	for i := range s.Groups {
@@ -498,11 +531,11 @@ func (f fakeKafka) Plan(_ context.Context, o operate.Operation) (operate.Plan, e
 			}
 		}
 	}
-	return o.Plan(s)
+	return planFor(o, s)
 }
 
-// Copy ends immediately, or with lasting when it is stopped.
-func (f *fake) Copy(ctx context.Context, o operate.CopyRecords, tell func(string)) (string, error) {
+// copy ends immediately, or with lasting when it is stopped.
+func (f *fake) copy(ctx context.Context, o operate.CopyRecords, tell func(string)) (string, error) {
 	if err := f.note("%s", o.Line()); err != nil || !f.lasting {
 		return "Copied.", err
 	}
@@ -511,8 +544,8 @@ func (f *fake) Copy(ctx context.Context, o operate.CopyRecords, tell func(string
 	return "", errors.New("copy " + o.From + ": interrupted")
 }
 
-// Move reports a running plan for some seconds.
-func (f *fake) Move(ctx context.Context, o operate.Mover, listener reassign.Listener) (string, error) {
+// move reports a running plan for some seconds.
+func (f *fake) move(ctx context.Context, o operate.Mover, listener reassign.Listener) (string, error) {
 	if err := f.note("%s", o.Line()); err != nil {
 		return "", err
 	}
@@ -566,11 +599,12 @@ func (f fakeDemo) Stop(context.Context) error { return f.note("kdrill demo stop"
 // fakeZnodes replaces ZooKeeper.
 type fakeZnodes struct{ *fake }
 
-func (f fakeZnodes) Do(_ context.Context, o operate.OnZnode) (string, error) {
-	return "Done: " + o.Line().String(), f.note("%s", o.Line())
+func (f fakeZnodes) Run(ctx context.Context, o operate.Operation, consent operate.Consent, l reassign.Listener) (operate.Result, error) {
+	return operate.PrepareExternal(fakeDriver{f, f.fake, l}, o).Run(ctx, consent)
 }
 
-func (f fakeZnodes) Plan(_ context.Context, o operate.OnZnode) (operate.Plan, error) {
+func (f fakeZnodes) Plan(_ context.Context, operation operate.Operation) (operate.Plan, error) {
+	o := operation.(operate.OnZnode)
 	now := operate.Znode{Subtree: 1, Whole: true}
 	if e := uitest.Znodes().Entries[o.At()]; e != nil {
 		now.Node, now.Subtree = &e.Node, 1+e.Total

@@ -224,14 +224,18 @@ func (c crowd) plan(tt questionCase, client *kclient.Client) (operate.Plan, erro
 	}
 	o := tt.action.(operate.Operation)
 	if tt.needsClient {
-		return operate.Preview(c.t.Context(), client, o)
+		prepared, err := operate.Prepare(c.t.Context(), operate.Env{Client: client}, o)
+		if err != nil {
+			return operate.Plan{}, err
+		}
+		return prepared.Plan(), nil
 	}
 
 	s := c.snapshot()
 	if tt.change != nil {
 		tt.change(s)
 	}
-	return o.Plan(s)
+	return o.(snapshotPlanner).Plan(s)
 }
 
 func TestEveryOperationHasAQuestionCase(t *testing.T) {
@@ -250,7 +254,7 @@ func TestEveryOperationHasAQuestionCase(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		for _, match := range regexp.MustCompile(`(?m)^func \((?:\w+ )?\*?(\w+)\) Do\(`).FindAllSubmatch(text, -1) {
+		for _, match := range regexp.MustCompile(`(?m)^func \((?:\w+ )?\*?(\w+)\) apply\(ctx context.Context, env Env`).FindAllSubmatch(text, -1) {
 			operations = append(operations, string(match[1]))
 		}
 	}

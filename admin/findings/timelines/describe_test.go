@@ -89,6 +89,23 @@ func TestAFirstDescriptionExplainsItsFigures(t *testing.T) {
 
 var quoted = regexp.MustCompile(`!?"[^"]*"`)
 
+// planner is an [operate.Driver] that reads real plans, but changes nothing.
+type planner struct{ client *kclient.Client }
+
+func (planner) Allowed() error { return nil }
+
+func (p planner) Plan(ctx context.Context, o operate.Operation) (operate.Plan, error) {
+	prepared, err := operate.Prepare(ctx, operate.Env{Client: p.client}, o)
+	if err != nil {
+		return operate.Plan{}, err
+	}
+	return prepared.Plan(), nil
+}
+
+func (planner) Apply(context.Context, operate.Operation) (operate.Result, error) {
+	return operate.Result{}, nil
+}
+
 func TestChangesOfOffsetsWarnOfAJobWithoutMembers(t *testing.T) {
 	const job = "group billing members=none memberless no-epoch"
 	orders := admin.TopicPartition{Topic: "orders"}
@@ -108,15 +125,21 @@ func TestChangesOfOffsetsWarnOfAJobWithoutMembers(t *testing.T) {
 		"group billing\n100s group billing members=none": "",
 	} {
 		for _, o := range all {
-			s, _ := readOnce(t, events, func(c *kclient.Client) (*admin.Snapshot, error) {
-				return observe.Once(context.Background(), c, o.(operate.Interested).Interest())
+			var plan operate.Plan
+			var err error
+			readOnce(t, events, func(c *kclient.Client) (*admin.Snapshot, error) {
+				if skip, ok := o.(operate.SkipRecord); ok { // a later record has a warning of its own
+					s, err := observe.Once(context.Background(), c, interests.Interest{Group: "billing"})
+					if err != nil {
+						return nil, err
+					}
+					g, _ := s.Group("billing")
+					skip.Offset = g.Partitions[0].Committed
+					o = skip
+				}
+				plan, err = planner{c}.Plan(context.Background(), o)
+				return nil, nil
 			})
-			if skip, ok := o.(operate.SkipRecord); ok { // a later record has a warning of its own
-				g, _ := s.Group("billing")
-				skip.Offset = g.Partitions[0].Committed
-				o = skip
-			}
-			plan, err := o.Plan(s)
 			isWarned := strings.Contains(plan.Warning(), want) && strings.Contains(plan.Cost(), want)
 			if err != nil || !isWarned || (want == "") != (plan.Warning() == "") {
 				t.Errorf("%s: %s: the warning is %q, and the error %v; want %q", events, o.Line(), plan.Warning(), err, want)
@@ -132,13 +155,12 @@ func TestAConfirmationOutlastsTheCommitsOfAJob(t *testing.T) {
 		operate.DeleteOffsets{Group: "billing", Of: []operate.Place{{Topic: "orders"}}},
 	} {
 		readOnce(t, "group billing members=none memberless", func(c *kclient.Client) (*admin.Snapshot, error) {
-			preview := func(o operate.Operation) (operate.Plan, error) { return operate.Preview(context.Background(), c, o) }
-			plan, err := preview(o)
+			plan, err := planner{c}.Plan(context.Background(), o)
 			if err != nil {
 				return nil, err
 			}
 			time.Sleep(20 * time.Second) // in virtual time, while the question is open
-			_, err = operate.Verify(o, plan, preview)
+			_, err = operate.PrepareExternal(planner{c}, o).Run(context.Background(), operate.Confirmed{Plan: plan})
 			return nil, err
 		})
 	}
@@ -147,10 +169,11 @@ func TestAConfirmationOutlastsTheCommitsOfAJob(t *testing.T) {
 func TestARefusedResetNamesStaticMembers(t *testing.T) {
 	o := operate.ResetOffsets{Groups: []string{"billing"}, To: operate.Target{Option: operate.ToEarliest}}
 	for events, isStatic := range map[string]bool{"group billing members=a,b static": true, "group billing members=a,b": false} {
-		s, _ := readOnce(t, events, func(c *kclient.Client) (*admin.Snapshot, error) {
-			return observe.Once(context.Background(), c, o.Interest())
+		var err error
+		readOnce(t, events, func(c *kclient.Client) (*admin.Snapshot, error) {
+			_, err = planner{c}.Plan(context.Background(), o)
+			return nil, nil
 		})
-		_, err := o.Plan(s)
 		const advice = "session timeout, unless you remove it with kdrill group remove-members billing a b"
 		if err == nil || strings.HasSuffix(err.Error(), advice) != isStatic {
 			t.Errorf("%s: %v", events, err)

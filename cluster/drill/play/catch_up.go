@@ -33,7 +33,7 @@ type slowRestarts struct {
 }
 
 // nodesFor returns the supervisor for an order.
-func (p *Player) nodesFor(o cluster.Order) fault.Nodes {
+func (p *Player) nodesFor(o cluster.Order) fault.Healer {
 	if o.Verb != cluster.Restart || p.status.Attached != nil || p.book.watch == nil && p.copy == nil {
 		return p.Cluster
 	}

@@ -82,7 +82,7 @@ func (p *Player) restoreWeaknesses(ctx context.Context) error {
 		}
 		if slices.Contains(before.Down, n.Name) && n.State.Runs() {
 			order := cluster.Order{Verb: cluster.Stop, Nodes: []string{n.Name}, By: p.by()}
-			err = errors.Join(err, fault.Do(ctx, p.Cluster, order, func(s fault.Step) { p.step("as in the original: %s", s.Text) }))
+			err = errors.Join(err, causeFault(ctx, p.Cluster, order, func(s fault.Step) { p.step("as in the original: %s", s.Text) }))
 		}
 	}
 	return err
@@ -131,7 +131,10 @@ func (p *Player) electPreferred(ctx context.Context, client *kclient.Client) err
 			return nil
 		}
 	}
-	_, err := elect.Hold(ctx, client)
+	err := changeCluster(ctx, client, elect)
+	if _, isPartial := errors.AsType[operate.ElectionsError](err); isPartial { // for example, a preferred replica is not in sync yet
+		return nil
+	}
 	return err
 }
 

@@ -185,7 +185,7 @@ func (p *Player) healNamed(ctx context.Context, s script.Step) error {
 		return err
 	}
 	p.step("%s", s.Text)
-	return fault.Heal(ctx, p.Cluster, p.by(), p.healed, fault.Names(targets)...)
+	return changeNodes(ctx, p.Cluster, fault.Healing{Nodes: fault.Names(targets), By: p.by()}, p.healed)
 }
 
 // judgeAll adds the partitions and the operations to the verdict on the clients. A runbook needs no clients.

@@ -123,7 +123,7 @@ func (p *Player) order(ctx context.Context, s script.Step) error {
 		return err
 	}
 	if s.Fault == cluster.Start || s.Fault == cluster.Resume {
-		return fault.Do(ctx, p.Cluster, order, report)
+		return causeFault(ctx, p.Cluster, order, report)
 	}
 	if err := p.beforeFault(status, s, order); err != nil {
 		return err
@@ -133,7 +133,7 @@ func (p *Player) order(ctx context.Context, s script.Step) error {
 	for _, topic := range s.Topics() {
 		p.course.Topics[topic] = s.Text
 	}
-	err = fault.Do(ctx, p.nodesFor(order), order, report)
+	err = causeFault(ctx, p.nodesFor(order), order, report)
 	if failed, is := errors.AsType[fault.FailedChange](err); is {
 		return operationFailure{fmt.Errorf("%s failed: %w", s.Text, failed)}
 	}
@@ -189,7 +189,7 @@ func (p *Player) heal(ctx context.Context) error {
 		return err
 	}
 	p.book.faulty = nil
-	err = fault.HealFaults(ctx, p.Cluster, p.by(), p.healed, nodes...)
+	err = changeNodes(ctx, p.Cluster, fault.Healing{Nodes: nodes, KeepsWeaknesses: true, By: p.by()}, p.healed)
 	if _, ended := errors.AsType[fault.ClientsEnded](err); ended {
 		return nil // the verdict reports their exits
 	}

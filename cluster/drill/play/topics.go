@@ -232,7 +232,7 @@ func (p *Player) topics(ctx context.Context, topics []script.Topic) (made []stri
 // Kafka 3.0 then only responds that the topic exists.
 func createOnceDeleted(ctx context.Context, client *kclient.Client, create operate.CreateTopic) error {
 	for deadline := time.Now().Add(patience); ; {
-		_, err := create.Do(ctx, client)
+		err := changeCluster(ctx, client, create)
 		if !operate.Exists(err) || time.Now().After(deadline) || sleep.For(ctx, pollInterval) != nil {
 			return err
 		}
@@ -305,7 +305,7 @@ func healNodes(ctx context.Context, c *control.Client, by string, tell func(faul
 	if weaknesses.Drill != nil {
 		err = errors.Join(err, endDrillOnCopy(weakness.Path(c.Directory())))
 	}
-	return errors.Join(err, fault.HealFaults(ctx, c, by, tell, own...))
+	return errors.Join(err, changeNodes(ctx, c, fault.Healing{Nodes: own, KeepsWeaknesses: true, By: by}, tell))
 }
 
 // sweep removes the clients and the topics that exist. It calls onKept with the groups that stay, because others use them.
@@ -340,6 +340,5 @@ func sweep(ctx context.Context, team measure.Team, topics []string, onKept func(
 	if len(there) == 0 {
 		return nil
 	}
-	_, err = operate.DeleteTopics{Topics: there}.Do(ctx, client)
-	return err
+	return changeCluster(ctx, client, operate.DeleteTopics{Topics: there})
 }

@@ -2,6 +2,7 @@ package cli
 
 import (
 	"bufio"
+	"context"
 	"errors"
 	"fmt"
 	"os"
@@ -69,29 +70,57 @@ func (c change) run(t *testing.T) (steps, output string, _ error) {
 		}
 	}
 
-	var taken []string
-	p := Proposal[string]{IsRoutine: c.isRoutine, AlwaysAsks: c.alwaysAsks, Allowed: func() error { return nil }}
-	p.Preview = func(string) (operate.Plan, error) { return plan, c.previewErr }
-	p.Ask = func(operate.Plan) (bool, error) {
-		taken = append(taken, "ask")
-		if c.isOutdated {
-			plan = operate.Plan{Changes: []operate.Change{{What: "topic orders", After: "grown"}}}
-		}
-		return !c.declines, nil
+	asking := AskInTerminal
+	if c.isRoutine {
+		asking = AskIfHarmful
+	} else if c.alwaysAsks {
+		asking = AskAlways
 	}
-	p.Do = func(string) error {
-		taken = append(taken, "do")
-		return nil
-	}
-	if c.printsOwnPlan {
-		p.PrintDry = func(operate.Plan) error {
-			taken = append(taken, "print")
-			return nil
-		}
-	}
-	err := p.Run(a, c.flags)
-	return strings.Join(taken, " "), out.String() + warnings(), err
+	p := &recordedProposal{Usual: Usual{App: a}, change: c, plan: plan}
+	err := Decide(t.Context(), a, p, c.flags, asking)
+	return strings.Join(p.taken, " "), out.String() + warnings(), err
 }
+
+// recordedProposal records its steps. It is its own [operate.Driver].
+type recordedProposal struct {
+	Usual
+	change
+	plan  operate.Plan
+	taken []string
+}
+
+func (*recordedProposal) Allowed() error { return nil }
+
+func (p *recordedProposal) Prepare(ctx context.Context) (*operate.Prepared, error) {
+	return operate.PrepareExternal(p, "orders").Examine(ctx)
+}
+
+func (p *recordedProposal) Plan(context.Context, string) (operate.Plan, error) {
+	return p.plan, p.previewErr
+}
+
+func (p *recordedProposal) PrintDry(ctx context.Context, plan operate.Plan) error {
+	if !p.printsOwnPlan {
+		return p.Usual.PrintDry(ctx, plan)
+	}
+	p.taken = append(p.taken, "print")
+	return nil
+}
+
+func (p *recordedProposal) Ask(context.Context, operate.Plan) (bool, error) {
+	p.taken = append(p.taken, "ask")
+	if p.isOutdated {
+		p.plan = operate.Plan{Changes: []operate.Change{{What: "topic orders", After: "grown"}}}
+	}
+	return !p.declines, nil
+}
+
+func (p *recordedProposal) Apply(context.Context, string) (operate.Result, error) {
+	p.taken = append(p.taken, "do")
+	return operate.Result{}, nil
+}
+
+func (*recordedProposal) Report(_ context.Context, _ operate.Result, err error) error { return err }
 
 func TestNoHarmHappensUnlessTheUserAcceptsIt(t *testing.T) {
 	const unchecked = "could not be checked (--yes tries it anyway)"
