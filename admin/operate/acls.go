@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"slices"
 
-	"kdrill/admin"
 	"kdrill/admin/security/access"
 	"kdrill/internal/human"
 	"kdrill/internal/shell"
@@ -30,9 +29,6 @@ func (o AddACLs) Check() error {
 	_, err := o.Rules()
 	return err
 }
-
-// Plan returns the plan for a snapshot. It does not know the present rules.
-func (o AddACLs) Plan(*admin.Snapshot) (Plan, error) { return o.plan(access.Rules{}) }
 
 // prepare implements Operation.
 func (o AddACLs) prepare(ctx context.Context, env Env) (Plan, error) {
@@ -177,19 +173,6 @@ func (o DeleteACLs) Line() shell.Line {
 }
 
 func (o DeleteACLs) exact() bool { return len(o.Exactly.Allowed)+len(o.Exactly.Denied) > 0 }
-
-// Plan returns the plan for a snapshot. Only the cluster knows which rules there are.
-func (o DeleteACLs) Plan(*admin.Snapshot) (plan Plan, err error) {
-	if !o.exact() {
-		return planNoting("This deletes all rules that match."), nil
-	}
-	rules, err := o.Exactly.Rules()
-	plan = deletion(rules)
-	if slices.ContainsFunc(rules, func(r access.Rule) bool { return r.Permission == access.Deny }) {
-		plan.warnOf("Without a denial, other rules may allow the access.")
-	}
-	return plan, err
-}
 
 // prepare implements Operation.
 func (o DeleteACLs) prepare(ctx context.Context, env Env) (Plan, error) {

@@ -11,7 +11,6 @@ import (
 
 // CancelMoves cancels the unfinished plan, and perhaps all moves; see [reassign.Cancellation].
 type CancelMoves struct {
-	Moving   []reassign.Ongoing // the last known moves, for a plan without a client
 	OnlyPlan bool
 	Force    bool
 
@@ -28,11 +27,6 @@ func (o CancelMoves) Line() shell.Line {
 		line = line.Add("--force")
 	}
 	return line
-}
-
-// Plan returns the plan for a snapshot.
-func (o CancelMoves) Plan(*admin.Snapshot) (Plan, error) {
-	return o.planOf(&reassign.CancellationPreview{Moves: o.Moving}), nil
 }
 
 // prepare implements Operation.

@@ -134,7 +134,7 @@ func TestOnlyATopicThatIsKnownToBeEmptyLosesNothing(t *testing.T) {
 		"no compaction":                      {grow, forever, ""},
 		"state of Streams, but no reader":    {grow, run(forever, changelog), ""},
 	} {
-		plan, err := c.operation.(snapshotPlanner).Plan(snapshotAfter(t, c.before))
+		plan, err := planFor(c.operation, snapshotAfter(t, c.before))
 		if got := firstHarm(plan); got != c.want || err != nil {
 			t.Errorf("%s: got the harm %q and %v, want %q", name, got, err, c.want)
 		}

@@ -299,11 +299,15 @@ func TestAPlanWithoutChangesHasNoHarm(t *testing.T) {
 }
 
 func TestDeletingADenialGetsAWarning(t *testing.T) {
-	o := DeleteACLs{Exactly: allowAnn(access.Read).Options}
-	allowance, _ := o.Plan(nil)
-	o.Exactly.Allowed, o.Exactly.Denied = nil, o.Exactly.Allowed
-	denial, _ := o.Plan(nil)
-	if warning := "other rules may allow"; strings.Contains(allowance.Cost(), warning) || !strings.Contains(denial.Cost(), warning) {
+	options := allowAnn(access.Read).Options
+	allowances, _ := options.Rules()
+	options.Allowed, options.Denied = nil, options.Allowed
+	denials, _ := options.Rules()
+	present := access.Rules{List: slices.Concat(allowances, denials)}
+
+	allowance := DeleteACLs{Exactly: options, planned: allowances}.planAmong(present)
+	denial := DeleteACLs{Exactly: options, planned: denials}.planAmong(present)
+	if warning := "Without the rule that"; strings.Contains(allowance.Cost(), warning) || !strings.Contains(denial.Cost(), warning) {
 		t.Errorf("got %q for an allowance and %q for a denial, want a warning only for the denial", allowance.Cost(), denial.Cost())
 	}
 }

@@ -318,7 +318,7 @@ func TestMovesAreSentAndCancelledOverTheWire(t *testing.T) {
 		t.Error(got)
 	}
 	moving := reassign.Ongoing{TopicPartition: second, Replicas: []int32{1, 2, 0}, Adding: []int32{0}, Removing: []int32{1}}
-	plan, _ := CancelMoves{Moving: []reassign.Ongoing{moving}}.Plan(nil)
+	plan := CancelMoves{}.planOf(&reassign.CancellationPreview{Moves: []reassign.Ongoing{moving}})
 	if want := (Change{What: "replicas of orders/1", Before: "moving to 2,0", After: "1,2"}); !slices.Equal(plan.Changes, []Change{want}) {
 		t.Errorf("%+v", plan)
 	}

@@ -99,7 +99,7 @@ func TestNoPlanReliesOnASilentBroker(t *testing.T) {
 		s := placed("1 2 3 4!", "orders "+c.replicas)
 		s.Brokers[1].Error = "refuses connections"
 		s.Topics[0].Partitions[0].Leader = c.leader
-		plan, err := c.o.Plan(s)
+		plan, err := planFor(c.o, s)
 		if got := fmt.Sprint(plan.Changes, err); !strings.Contains(got, c.want) {
 			t.Errorf("%s on %s: %s", c.o.Line(), c.replicas, got)
 		}
@@ -133,7 +133,7 @@ func TestPlansNameAnOutageOfTheQuorum(t *testing.T) {
 	s.ZooKeeperSuspected = true
 	reorder := Mover{reassign.Request{Topics: justOrders, To: []int32{2, 1}}}
 	for _, o := range []Operation{reorder, Elect{}, ElectAway{Broker: 1}, ElectUnclean{}} {
-		plan, err := o.Plan(s)
+		plan, err := planFor(o, s)
 		if err != nil || !strings.Contains(plan.Cost(), "without ZooKeeper") || strings.Contains(plan.Cost(), "not interrupted") {
 			t.Errorf("%s: %s, %v", o.Line(), plan.Cost(), err)
 		}

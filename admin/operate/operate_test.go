@@ -93,7 +93,7 @@ func TestTheLifeOfATopic(t *testing.T) {
 			"Topic orders deleted.",
 		},
 	} {
-		plan, err := step.o.Plan(snapshot(t, c))
+		plan, err := planFor(step.o, snapshot(t, c))
 		if err != nil || len(plan.Changes) != len(step.changes) {
 			t.Fatalf("%s: %+v, %v", step.o.Line(), plan, err)
 		}
@@ -199,7 +199,7 @@ func TestWhatCannotBeDoneIsKnownBefore(t *testing.T) {
 			Partitions: []admin.TopicPartition{{Topic: "orders", Partition: 3}},
 		},
 	} {
-		if _, err := o.Plan(s); err == nil || err.Error() != want {
+		if _, err := planFor(o, s); err == nil || err.Error() != want {
 			t.Errorf("%v, want %s", err, want)
 		}
 	}
@@ -214,7 +214,7 @@ func TestWhatIsNotKnownIsNotCounted(t *testing.T) {
 		"2 partitions with 20+ records": DeleteTopics{Topics: []string{"orders"}},
 		human.Unknown:                   AlterConfigs{Topic: "orders", Unset: []string{"retention.ms"}},
 	} {
-		if plan, err := o.Plan(s); err != nil || plan.Changes[0].Before != want {
+		if plan, err := planFor(o, s); err != nil || plan.Changes[0].Before != want {
 			t.Errorf("%+v, %v, want %s", plan, err, want)
 		}
 	}

@@ -46,7 +46,7 @@ func expectLines(t *testing.T, got string, want ...string) {
 
 func questionOf(t *testing.T, o Operation, s *admin.Snapshot) string {
 	t.Helper()
-	plan, err := o.Plan(s)
+	plan, err := planFor(o, s)
 	if err != nil {
 		return "error: " + err.Error()
 	}
@@ -209,7 +209,7 @@ func TestAChangeOfOffsetsWarnsOfAConsumerThatIsNoMember(t *testing.T) {
 		"":                                                     billing,
 	} {
 		for _, o := range changesOfBilling() {
-			plan, err := o.Plan(ordersWith(g))
+			plan, err := planFor(o, ordersWith(g))
 			if err != nil || !strings.HasPrefix(plan.Warning(), want) || (plan.Warning() == "") != (want == "") {
 				t.Errorf("%s: got %q, %v, want %q", o.Line(), plan.Warning(), err, want)
 			}
@@ -232,9 +232,9 @@ func TestAConfirmationSurvivesOnlyTheCommitsThatItHasWarnedOf(t *testing.T) {
 			return ordersWith(stoppedAt("billing", offset, "orders"))
 		}
 		for _, o := range changesOfBilling() {
-			plan, err := o.Plan(billingAt(5))
+			plan, err := planFor(o, billingAt(5))
 			if err == nil {
-				_, err = verify(o, plan, func(o Operation) (Plan, error) { return o.Plan(billingAt(9)) })
+				_, err = verify(o, plan, func(o Operation) (Plan, error) { return planFor(o, billingAt(9)) })
 			}
 			if _, isSkip := o.(SkipRecord); (err == nil) != (isWarned && !isSkip) {
 				t.Errorf("%s, with a warning: %v: got %v", o.Line(), isWarned, err)

@@ -9,7 +9,6 @@ import (
 	"strconv"
 	"strings"
 
-	"kdrill/admin"
 	"kdrill/admin/security/access"
 	"kdrill/internal/human"
 	"kdrill/internal/shell"
@@ -50,15 +49,6 @@ func (o AlterQuota) Check() error {
 		}
 	}
 	return nil
-}
-
-// Plan returns the plan for a snapshot. It does not know the present limits.
-func (o AlterQuota) Plan(*admin.Snapshot) (Plan, error) {
-	plan := o.plan(nil)
-	for i := range plan.Changes {
-		plan.Changes[i].Before = "?"
-	}
-	return plan, o.Check()
 }
 
 // prepare implements Operation.

@@ -27,7 +27,13 @@ func planNow(ctx context.Context, c *kclient.Client, o Operation) (Plan, error) 
 	return prepared.Plan(), nil
 }
 
-func planFor(o any, s *admin.Snapshot) (Plan, error) { return o.(snapshotPlanner).Plan(s) }
+// planFor plans an operation without a client.
+func planFor(o any, s *admin.Snapshot) (Plan, error) {
+	if produce, ok := o.(Produce); ok { // its plan does not depend on the cluster
+		return produce.prepare(context.Background(), Env{})
+	}
+	return o.(snapshotPlanner).Plan(s)
+}
 
 // recorder is a [Driver] that changes nothing, and records the operations that it gets.
 type recorder[O any] struct {

@@ -42,7 +42,7 @@ func TestPlansNameTheLossOfState(t *testing.T) {
 			AlterConfigs{Topic: topic, Set: map[string]string{cleanupPolicy: "delete", "retention.ms": "1h"}},
 			AlterConfigs{Topic: topic, Unset: []string{cleanupPolicy}},
 		} {
-			plan, err := o.Plan(s)
+			plan, err := planFor(o, s)
 			warnsOnce := strings.Count(plan.Cost(), want) == 1 && strings.Count(plan.Warning(), want) == 1
 			if err != nil || want != "" && !warnsOnce || want == "" && plan.Warning() != "" {
 				t.Errorf("%s: cost %q, warning %q, %v, want %q", o.Line(), plan.Cost(), plan.Warning(), err, want)

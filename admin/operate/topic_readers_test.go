@@ -40,7 +40,7 @@ func TestDeletionsNameTheGroups(t *testing.T) {
 		s := &admin.Snapshot{GroupsAt: time.Now(), Topics: []*admin.Topic{{Name: "orders", Partitions: []admin.Partition{{End: 5}}}}}
 		change(s)
 		for _, o := range []Operation{DeleteTopics{Topics: justOrders}, TruncateTopics{Topics: justOrders}} {
-			if plan, err := o.Plan(s); err != nil || !strings.HasSuffix(plan.Cost(), ". "+want) {
+			if plan, err := planFor(o, s); err != nil || !strings.HasSuffix(plan.Cost(), ". "+want) {
 				t.Errorf("%s: %q, %v, want %q", o.Line(), plan.Cost(), err, want)
 			}
 		}

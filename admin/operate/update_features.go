@@ -10,7 +10,6 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"kdrill/admin"
 	"kdrill/admin/inspect"
 	"kdrill/admin/kclient"
 	"kdrill/admin/phrases"
@@ -39,9 +38,6 @@ func (o UpdateFeatures) Line() shell.Line {
 	}
 	return shell.Command("kdrill features upgrade", words...)
 }
-
-// Plan returns the plan for a snapshot. A snapshot does not have all features, so [UpdateFeatures.prepare] plans the change.
-func (o UpdateFeatures) Plan(*admin.Snapshot) (Plan, error) { return o.plan(nil) }
 
 // prepare implements Operation. The cluster checks the change without making it, if its version can.
 func (o UpdateFeatures) prepare(ctx context.Context, env Env) (Plan, error) {

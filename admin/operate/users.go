@@ -9,7 +9,6 @@ import (
 	"strings"
 	"unicode"
 
-	"kdrill/admin"
 	"kdrill/admin/kclient"
 	"kdrill/admin/security/access"
 	"kdrill/internal/human"
@@ -61,9 +60,6 @@ func (o SetPassword) complete(present access.Account) SetPassword {
 	}
 	return o
 }
-
-// Plan returns the plan for a snapshot. It does not know the present users.
-func (o SetPassword) Plan(*admin.Snapshot) (Plan, error) { return o.plan(access.Account{}), o.Check() }
 
 // prepare implements Operation.
 func (o SetPassword) prepare(ctx context.Context, env Env) (Plan, error) {
@@ -184,14 +180,6 @@ type DeleteUsers struct {
 // Line implements Operation.
 func (o DeleteUsers) Line() shell.Line {
 	return shell.Command("kdrill user delete", o.Users...).With("--mechanism", o.Mechanisms...)
-}
-
-// Plan returns the plan for a snapshot. Only the cluster knows the credentials.
-func (o DeleteUsers) Plan(*admin.Snapshot) (plan Plan, err error) {
-	for _, user := range o.Users {
-		plan.Changes = append(plan.Changes, Change{What: "user " + user, After: "deleted"})
-	}
-	return plan, nil
 }
 
 // prepare implements Operation.

@@ -488,7 +488,7 @@ func (f fakeKafka) Run(ctx context.Context, o operate.Operation, consent operate
 	return operate.PrepareExternal(fakeDriver{f, f.fake, l}, o).Run(ctx, consent)
 }
 
-// planFor plans an operation for a snapshot. An operation that needs a client gets a plan without changes.
+// planFor plans an operation for a snapshot. An operation on a service gets a plan without changes.
 func planFor(o operate.Operation, s *admin.Snapshot) (operate.Plan, error) {
 	if planner, ok := o.(snapshotPlanner); ok {
 		return planner.Plan(s)
@@ -508,7 +508,7 @@ func (f fakeKafka) Permitted(context.Context, operate.Operation) error {
 }
 
 // Plan uses the fixture. The members of the group reports have just been stopped.
-func (f fakeKafka) Plan(_ context.Context, o operate.Operation) (operate.Plan, error) {
+func (f fakeKafka) Plan(ctx context.Context, o operate.Operation) (operate.Plan, error) {
 	if skip, ok := o.(operate.SkipRecord); ok {
 		return skip.Plan(uitest.Troubled().Snapshot)
 	}
@@ -517,6 +517,9 @@ func (f fakeKafka) Plan(_ context.Context, o operate.Operation) (operate.Plan, e
 	}
 	if f.fail != nil {
 		return operate.Plan{}, f.fail
+	}
+	if needsStandIn(o) {
+		return standIn{rules: uitest.AccessRules(), users: []string{"ann", "billing"}}.plan(ctx, o)
 	}
 	switch o.(type) {
 	case operate.Elect, operate.DeleteTopics:

@@ -143,6 +143,7 @@ type questionCase struct {
 	action      contract.Action
 	isSingle    bool
 	needsClient bool
+	facts       standIn
 	change      func(*admin.Snapshot)
 	harm        string // a part of a warning
 	riskiest    string
@@ -168,6 +169,14 @@ func (c crowd) cases() []questionCase {
 	}
 	on := access.Targets{Topics: c.names, Pattern: access.Literal}
 	rules := access.Options{Denied: []string{"User:" + one}, Operations: []string{"Read"}, Targets: on}
+	denials, err := rules.Rules()
+	c.must(err)
+	allowances, err := access.Options{Allowed: rules.Denied, Operations: rules.Operations, Targets: on}.Rules()
+	c.must(err)
+	ofDenials := "Without the rule that"
+	if len(c.names) > 1 {
+		ofDenials = "denials no longer restrict other rules"
+	}
 	settings := c.withValue("on")
 	settings["connector.class"] = "Files"
 	anHour := map[string]string{"retention.ms": "1h"}
@@ -185,14 +194,17 @@ func (c crowd) cases() []questionCase {
 		{action: operate.ElectAway{Broker: 2}},
 		{action: operate.ElectUnclean{}, change: offline, harm: "lost for good"},
 		{action: operate.Mover{Work: reassign.Request{Topics: c.names, Factor: 2}}, harm: "!"},
-		{action: operate.CancelMoves{Moving: moving}},
+		{action: operate.CancelMoves{}, facts: standIn{moving: moving}},
 		{action: operate.AlterTopics{Topics: c.names, Set: anHour}, needsClient: true, harm: "are deleted"},
 		{action: operate.AlterConfigs{Broker: "1", Set: c.withValue("1")}},
 		{action: operate.AddACLs{Options: rules}},
-		{action: operate.DeleteACLs{Exactly: rules}, harm: "Without a denial"},
-		{action: operate.DeleteUsers{Users: c.names}},
+		{action: operate.DeleteACLs{Exactly: rules}, facts: standIn{rules: slices.Concat(denials, allowances)}, harm: ofDenials},
+		{action: operate.DeleteUsers{Users: c.names}, facts: standIn{users: c.names}},
 		{action: operate.TerminateTransactions{IDs: c.names}, harm: "ProducerFenced"},
-		{action: operate.UpdateFeatures{Levels: levels, Down: true, Unsafe: true}, harm: "permanently loses metadata"},
+		{
+			action: operate.UpdateFeatures{Levels: levels, Down: true, Unsafe: true}, facts: standIn{features: c.names},
+			harm: "permanently loses metadata",
+		},
 		{action: operate.DeleteSchema{Subjects: c.names}, needsClient: true},
 		{action: operate.TurnConnectors{Names: c.names, To: connect.Paused}, needsClient: true},
 		{action: operate.RestartConnectors{Names: c.names}, needsClient: true},
@@ -224,11 +236,10 @@ func (c crowd) plan(tt questionCase, client *kclient.Client) (operate.Plan, erro
 	}
 	o := tt.action.(operate.Operation)
 	if tt.needsClient {
-		prepared, err := operate.Prepare(c.t.Context(), operate.Env{Client: client}, o)
-		if err != nil {
-			return operate.Plan{}, err
-		}
-		return prepared.Plan(), nil
+		return planWith(c.t.Context(), client, o)
+	}
+	if needsStandIn(o) {
+		return tt.facts.plan(c.t.Context(), o)
 	}
 
 	s := c.snapshot()

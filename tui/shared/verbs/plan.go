@@ -58,6 +58,6 @@ func RetireKeys(d contract.Data, nodes ...string) []ui.Key {
 
 // CancelMoves asks before it cancels the unfinished plan, or else all moves.
 func CancelMoves(m *contract.Move) []ui.Request {
-	cancel := operate.CancelMoves{Moving: m.Others, OnlyPlan: m.State.IsOpen() || len(m.Others) == 0}
+	cancel := operate.CancelMoves{OnlyPlan: m.State.IsOpen() || len(m.Others) == 0}
 	return []ui.Request{contract.Preview{Title: "Stop these moves", Verb: "Stop the move", Of: cancel}}
 }

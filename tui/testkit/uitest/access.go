@@ -1,6 +1,8 @@
 package uitest
 
 import (
+	"slices"
+
 	"kdrill/admin/inspect"
 	"kdrill/admin/security/access"
 )
@@ -16,6 +18,9 @@ var rules = access.Rules{
 	},
 	Settings: access.Settings{HiddenUsers: true},
 }
+
+// AccessRules returns the access rules of the fixture.
+func AccessRules() []access.Rule { return slices.Clone(rules.List) }
 
 func acls(page inspect.ACLs) *inspect.List { return page.List(rules.List) }
 
