@@ -134,7 +134,8 @@ func (o AddPartitions) apply(ctx context.Context, env Env) (Result, error) {
 	case err != nil:
 		return Result{}, err
 	case !grows:
-		return Result{Done: fmt.Sprintf("Nothing to change: topic %s already has %s.", o.Topic, human.Plural(int(o.Total), "partition"))}, nil
+		total := human.Plural(int(o.Total), "partition")
+		return Result{Done: fmt.Sprintf("Nothing to change: topic %s already has %s.", o.Topic, total)}, nil
 	}
 	if err := o.send(ctx, c, false); err != nil {
 		return Result{}, err

@@ -90,7 +90,8 @@ func (o TurnConnectors) apply(ctx context.Context, env Env) (Result, error) {
 	if o.To == connect.Running { // the tasks restart if the configuration has changed during the pause
 		expected.Restarts = func(_ int, state string) bool { return state == connect.Failed }
 	}
-	return resultOf(changeAndAwait(ctx, env.Client, workers, o.Names, expected, func(name string) error { return workers.Turn(ctx, name, o.To) }))
+	turn := func(name string) error { return workers.Turn(ctx, name, o.To) }
+	return resultOf(changeAndAwait(ctx, env.Client, workers, o.Names, expected, turn))
 }
 
 // RestartConnectors restarts connectors.

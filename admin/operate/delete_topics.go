@@ -70,7 +70,8 @@ func blindDeletion(topics []string) (plan Plan) {
 	return plan
 }
 
-// askBrokers returns a refusal that no snapshot shows. The controller's config decides, which only a broker that is a controller can report.
+// askBrokers returns a refusal that no snapshot shows. The controller's config decides, which only a broker that is a controller
+// can report.
 func (o DeleteTopics) askBrokers(ctx context.Context, c *kclient.Client) error {
 	const enable, roles = "delete.topic.enable", "process.roles"
 	m, err := c.Brokers(ctx)
@@ -141,7 +142,8 @@ func (o DeleteTopics) apply(ctx context.Context, env Env) (Result, error) {
 		}
 	}
 	if len(deleted) > 0 {
-		err = until(ctx, env.Client, strings.Join(deleted, ", ")+": marked for deletion; its files are deleted when all brokers with a replica are running", func(m *kmsg.MetadataResponse) bool {
+		late := strings.Join(deleted, ", ") + ": marked for deletion; its files are deleted when all brokers with a replica are running"
+		err = until(ctx, env.Client, late, func(m *kmsg.MetadataResponse) bool {
 			for _, t := range m.Topics {
 				if t.ErrorCode != kerr.UnknownTopicOrPartition.Code {
 					return false

@@ -161,7 +161,8 @@ func TestWhatCannotBeDoneToAGroupIsSaid(t *testing.T) {
 		}
 	}
 	// Refusals of a broker are in plain words, too.
-	if _, err := carryOut(t.Context(), c, DeleteGroups{[]string{"readers", "billing"}}); err == nil || err.Error() != "delete group readers: it still has members: stop them first (billing deleted)" {
+	const partly = "delete group readers: it still has members: stop them first (billing deleted)"
+	if _, err := carryOut(t.Context(), c, DeleteGroups{[]string{"readers", "billing"}}); err == nil || err.Error() != partly {
 		t.Error(err)
 	}
 }

@@ -138,7 +138,8 @@ func TestWhatABrokerRefusesIsOneSentence(t *testing.T) {
 		},
 		"there is no topic nope: create it": Produce{Topic: "nope"},
 	} {
-		if done, err := carryOut(t.Context(), c, o); err == nil || !strings.HasPrefix(err.Error(), want) || strings.Contains(err.Error(), "\n") {
+		done, err := carryOut(t.Context(), c, o)
+		if err == nil || !strings.HasPrefix(err.Error(), want) || strings.Contains(err.Error(), "\n") {
 			t.Errorf("%q, %v, want %s…", done, err, want)
 		}
 	}
@@ -160,7 +161,8 @@ func TestARequestIsSentAgainOnlyIfItDidNothing(t *testing.T) {
 		resp.Topics = append(resp.Topics, topic)
 		return resp, nil, true
 	})
-	if _, err := carryOut(t.Context(), c, CreateTopic{Topic: "orders", Partitions: 1, ReplicationFactor: 1}); err != nil || asked.Load() != 3 {
+	creation := CreateTopic{Topic: "orders", Partitions: 1, ReplicationFactor: 1}
+	if _, err := carryOut(t.Context(), c, creation); err != nil || asked.Load() != 3 {
 		t.Errorf("asked %d times: %v", asked.Load(), err)
 	}
 	asked.Store(0)

@@ -170,7 +170,8 @@ func (o SetCompatibility) apply(ctx context.Context, env Env) (Result, error) {
 	case o.Subject == "":
 		return Result{Done: "The global compatibility level is " + level.Name + "."}, nil
 	case level.Context != "":
-		return Result{Done: "The compatibility level " + level.Name + " of context " + level.Context + " applies to " + o.Subject + "."}, nil
+		done := "The compatibility level " + level.Name + " of context " + level.Context + " applies to " + o.Subject + "."
+		return Result{Done: done}, nil
 	case !level.Own:
 		return Result{Done: "The global compatibility level " + level.Name + " applies to " + o.Subject + "."}, nil
 	}

@@ -70,16 +70,16 @@ func TestAChangeRunsOnlyIfTheConsentCoversIt(t *testing.T) {
 		consent             Consent
 		want                string // a part of the error, or nothing if the change runs
 	}{
-		"no harm":                  {plan: harmless, consent: Unattended},
-		"a harm":                   {plan: harmful, consent: Unattended, want: "this can lose data"},
-		"an accepted harm":         {plan: harmful, consent: Yes},
-		"a confirmed harm":         {plan: harmful, consent: Confirmed{Plan: harmful}},
-		"a harm after a question":  {plan: harmful, consent: Confirmed{Plan: harmless}, want: ErrChanged.Error()},
-		"a read-only cluster":      {plan: harmless, refusal: errors.New("read-only"), consent: Confirmed{Plan: harmless}, want: "read-only"},
-		"no plan":                  {isUnexamined: true, consent: Unattended, want: "a harm could not be ruled out"},
-		"no plan, but accepted":    {isUnexamined: true, consent: Yes},
-		"unreadable":               {unreadable: kerr.TopicAuthorizationFailed, consent: Unattended, want: "could not be checked"},
-		"unreadable, but accepted": {unreadable: kerr.TopicAuthorizationFailed, consent: Yes},
+		"no harm":              {plan: harmless, consent: Unattended},
+		"a harm":               {plan: harmful, consent: Unattended, want: "this can lose data"},
+		"an accepted harm":     {plan: harmful, consent: Yes},
+		"a confirmed harm":     {plan: harmful, consent: Confirmed{Plan: harmful}},
+		"a new harm":           {plan: harmful, consent: Confirmed{Plan: harmless}, want: ErrChanged.Error()},
+		"read-only":            {plan: harmless, refusal: errors.New("read-only"), consent: Confirmed{Plan: harmless}, want: "read-only"},
+		"no plan":              {isUnexamined: true, consent: Unattended, want: "a harm could not be ruled out"},
+		"no plan, accepted":    {isUnexamined: true, consent: Yes},
+		"unreadable":           {unreadable: kerr.TopicAuthorizationFailed, consent: Unattended, want: "could not be checked"},
+		"unreadable, accepted": {unreadable: kerr.TopicAuthorizationFailed, consent: Yes},
 	} {
 		r := &recorder[string]{refusal: test.refusal, plan: func(string) (Plan, error) { return test.plan, test.unreadable }}
 		prepared := PrepareExternal(r, "orders")

@@ -90,7 +90,8 @@ func TestACompactedTopicIsEmptiedAndGetsItsConfigsBack(t *testing.T) {
 		if _, err := carryOut(t.Context(), c, CreateTopic{Topic: "prices", Partitions: 1, ReplicationFactor: 1, Configs: own}); err != nil {
 			t.Fatal(err)
 		}
-		if _, err := carryOut(t.Context(), c, Produce{Topic: "prices", Record: records.Record{Key: []byte("k"), Value: []byte("v")}}); err != nil {
+		price := Produce{Topic: "prices", Record: records.Record{Key: []byte("k"), Value: []byte("v")}}
+		if _, err := carryOut(t.Context(), c, price); err != nil {
 			t.Fatal(err)
 		}
 		var changes []string

@@ -119,7 +119,8 @@ func TestAnOrderForSeveralNodesIsDoneToAllThatNeedIt(t *testing.T) {
 				p.nodes = append(p.nodes, cluster.NodeStatus{Name: fmt.Sprintf("broker-%d", i+1), State: s, PID: 11 + i})
 			}
 			var reports []string
-			err := cause(t.Context(), p, cluster.Order{Verb: tt.verb, Nodes: namesOf(p.nodes)}, func(s Step) { reports = append(reports, s.Text) })
+			order := cluster.Order{Verb: tt.verb, Nodes: namesOf(p.nodes)}
+			err := cause(t.Context(), p, order, func(s Step) { reports = append(reports, s.Text) })
 			if text := fmt.Sprint(err); strings.Join(reports, ", ") != tt.reports || err == nil != (tt.err == "") || err != nil && text != tt.err {
 				t.Errorf("reported %q, error %q", reports, text)
 			}

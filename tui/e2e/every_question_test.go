@@ -265,7 +265,7 @@ func TestEveryOperationHasAQuestionCase(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		for _, match := range regexp.MustCompile(`(?m)^func \((?:\w+ )?\*?(\w+)\) apply\(ctx context.Context, env Env`).FindAllSubmatch(text, -1) {
+		for _, match := range regexp.MustCompile(`(?m)^func \((?:\w+ )?\*?(\w+)\) apply\(.* Env\)`).FindAllSubmatch(text, -1) {
 			operations = append(operations, string(match[1]))
 		}
 	}

@@ -56,7 +56,8 @@ func (s standIn) answer(_ string, req kmsg.Request) kmsg.Response {
 		resp.FinalizedFeaturesEpoch = 1
 		for _, name := range s.features {
 			resp.SupportedFeatures = append(resp.SupportedFeatures, kmsg.ApiVersionsResponseSupportedFeature{Name: name, MaxVersion: 2})
-			resp.FinalizedFeatures = append(resp.FinalizedFeatures, kmsg.ApiVersionsResponseFinalizedFeature{Name: name, MaxVersionLevel: 2})
+			level := kmsg.ApiVersionsResponseFinalizedFeature{Name: name, MaxVersionLevel: 2}
+			resp.FinalizedFeatures = append(resp.FinalizedFeatures, level)
 		}
 		return resp
 	case *kmsg.DescribeACLsResponse:
@@ -78,7 +79,9 @@ func (s standIn) answer(_ string, req kmsg.Request) kmsg.Response {
 		return resp
 	case *kmsg.ListPartitionReassignmentsResponse:
 		for _, m := range s.moving {
-			p := kmsg.ListPartitionReassignmentsResponseTopicPartition{Replicas: m.Replicas, AddingReplicas: m.Adding, RemovingReplicas: m.Removing}
+			p := kmsg.ListPartitionReassignmentsResponseTopicPartition{
+				Replicas: m.Replicas, AddingReplicas: m.Adding, RemovingReplicas: m.Removing,
+			}
 			partitions := []kmsg.ListPartitionReassignmentsResponseTopicPartition{p}
 			resp.Topics = append(resp.Topics, kmsg.ListPartitionReassignmentsResponseTopic{Topic: m.Topic, Partitions: partitions})
 		}
