@@ -519,7 +519,7 @@ func (f fakeKafka) Plan(ctx context.Context, o operate.Operation) (operate.Plan,
 		return operate.Plan{}, f.fail
 	}
 	if needsStandIn(o) {
-		return standIn{rules: uitest.AccessRules(), users: []string{"ann", "billing"}}.plan(ctx, o)
+		return standIn{rules: uitest.AccessRules(), users: []string{"ann", "billing"}, moving: otherMoves()}.plan(ctx, o)
 	}
 	switch o.(type) {
 	case operate.Elect, operate.DeleteTopics:
@@ -558,9 +558,13 @@ func (f *fake) move(ctx context.Context, o operate.Mover, listener reassign.List
 
 // WatchMoves reports the move of another tool for some seconds.
 func (f *fake) WatchMoves(ctx context.Context, report func(reassign.Progress) bool) error {
+	return f.reportMoves(ctx, reassign.Progress{Others: otherMoves()}, func(p reassign.Progress) { report(p) })
+}
+
+func otherMoves() []reassign.Ongoing {
 	other := reassign.Ongoing{Replicas: []int32{1, 2, 3}, Adding: []int32{3}, Removing: []int32{1}, Left: 41e6}
 	other.Topic = "orders"
-	return f.reportMoves(ctx, reassign.Progress{Others: []reassign.Ongoing{other}}, func(p reassign.Progress) { report(p) })
+	return []reassign.Ongoing{other}
 }
 
 func (f *fake) MayHavePlan(string) bool { return false }

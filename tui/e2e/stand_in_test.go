@@ -77,6 +77,12 @@ func (s standIn) answer(_ string, req kmsg.Request) kmsg.Response {
 			resp.Results = append(resp.Results, kmsg.DescribeUserSCRAMCredentialsResponseResult{User: user, CredentialInfos: password})
 		}
 		return resp
+	case *kmsg.DescribeClientQuotasResponse: // the default user has a limit
+		resp.Entries = []kmsg.DescribeClientQuotasResponseEntry{{
+			Entity: []kmsg.DescribeClientQuotasResponseEntryEntity{{Type: "user"}},
+			Values: []kmsg.DescribeClientQuotasResponseEntryValue{{Key: "producer_byte_rate", Value: 1e6}},
+		}}
+		return resp
 	case *kmsg.ListPartitionReassignmentsResponse:
 		for _, m := range s.moving {
 			p := kmsg.ListPartitionReassignmentsResponseTopicPartition{
@@ -91,10 +97,12 @@ func (s standIn) answer(_ string, req kmsg.Request) kmsg.Response {
 	}
 }
 
-// describeCluster lists two brokers, and a topic for each move.
+// describeCluster lists three brokers, and a topic for each move.
 func (s standIn) describeCluster(resp *kmsg.MetadataResponse) kmsg.Response {
 	resp.ClusterID, resp.ControllerID = new("stand-in"), 1
-	resp.Brokers = []kmsg.MetadataResponseBroker{{NodeID: 1, Host: "broker.invalid", Port: 1}, {NodeID: 2, Host: "broker.invalid", Port: 2}}
+	for id := int32(1); id <= 3; id++ {
+		resp.Brokers = append(resp.Brokers, kmsg.MetadataResponseBroker{NodeID: id, Host: "broker.invalid", Port: id})
+	}
 	for _, m := range s.moving {
 		partitions := []kmsg.MetadataResponseTopicPartition{{Leader: m.Replicas[0], Replicas: m.Replicas, ISR: m.Origin()}}
 		resp.Topics = append(resp.Topics, kmsg.MetadataResponseTopic{Topic: new(m.Topic), Partitions: partitions})
