@@ -37,7 +37,7 @@ func (a *App) RefuseEarly() error {
 	if err := a.Settle(); err != nil {
 		return err
 	}
-	if a.ReadOnly || a.Named != nil && (a.Named.Locked() || !a.Asks(false)) { // in these cases, the check asks nothing
+	if a.ReadOnly || (a.Named != nil && (a.Named.Locked() || !a.Asks(false))) { // in these cases, the check asks nothing
 		return checkChange(a)
 	}
 	return nil
