@@ -42,6 +42,11 @@ func (o DeleteSchema) prepare(ctx context.Context, env Env) (Plan, error) {
 	if err != nil {
 		return Plan{}, err
 	}
+	after := "deleted"
+	if o.Permanent {
+		after = "gone"
+	}
+
 	var plan Plan
 	var uses, used []string
 	deleted := map[string]bool{} // versions of earlier subjects, which no longer refer to later ones
@@ -51,12 +56,10 @@ func (o DeleteSchema) prepare(ctx context.Context, env Env) (Plan, error) {
 			return Plan{}, err
 		}
 		for _, v := range versions {
-			change := Change{What: fmt.Sprintf("%s v%d", subject, v.Version), Before: fmt.Sprintf("%s, id %d", schemas.TypeName(v.Type), v.ID), After: "deleted"}
+			before := fmt.Sprintf("%s, id %d", schemas.TypeName(v.Type), v.ID)
+			change := Change{What: fmt.Sprintf("%s v%d", subject, v.Version), Before: before, After: after}
 			if v.Problem != "" {
 				change.Before = human.Unknown
-			}
-			if o.Permanent {
-				change.After = "gone"
 			}
 			plan.Changes = append(plan.Changes, change)
 		}

@@ -204,18 +204,24 @@ func (o Elect) hold(ctx context.Context, c *kclient.Client) ([]Election, error) 
 	}
 	needed.Each(func(topic string, partition int32) {
 		at := admin.TopicPartition{Topic: topic, Partition: partition}
-		e := Election{TopicPartition: at, Leader: preferred[at], Needed: true}
-		if r, ok := results[topic][partition]; !ok {
-			e.Error = "the controller's response has no result for it"
-		} else if r.Err != nil && !errors.Is(r.Err, kerr.ElectionNotNeeded) {
-			e.Error = kclient.InWords(r.Err, r.ErrMessage).Error()
-		}
-		elections = append(elections, e)
+		elections = append(elections, Election{TopicPartition: at, Leader: preferred[at], Needed: true, Error: failureOf(results, at)})
 	})
 	slices.SortFunc(elections, func(a, b Election) int {
 		return cmp.Or(cmp.Compare(a.Topic, b.Topic), cmp.Compare(a.Partition, b.Partition))
 	})
 	return elections, nil
+}
+
+// failureOf returns why the election of a partition has failed, or "".
+func failureOf(results kadm.ElectLeadersResults, at admin.TopicPartition) string {
+	r, ok := results[at.Topic][at.Partition]
+	if !ok {
+		return "the controller's response has no result for it"
+	}
+	if r.Err != nil && !errors.Is(r.Err, kerr.ElectionNotNeeded) {
+		return kclient.InWords(r.Err, r.ErrMessage).Error()
+	}
+	return ""
 }
 
 // pingCandidates returns the errors of the preferred replicas that the controller would elect, but that do not answer.
