@@ -10,21 +10,22 @@ import (
 	"kdrill/admin/records/schemas"
 	"kdrill/themes"
 	"kdrill/tui/contract"
+	"kdrill/tui/screens/records/entry"
 	"kdrill/tui/shared/verbs"
 	"kdrill/tui/widgets/ui"
 )
 
 // notEdited returns why the selected record cannot be edited and sent again, empty if it can.
 func (s *Screen) notEdited() string {
-	r := s.selected()
+	r := s.list.selected()
 	switch {
 	case s.data.Access.NoWrites != "":
 		return s.data.Access.NoWrites
 	case r.Value == nil:
 		return ui.Keyed("it is a tombstone: {D} writes one")
-	case r.Cut != (records.Cut{}) || len(r.Value) > mostShown:
+	case r.Cut != (records.Cut{}) || len(r.Value) > entry.MaxShown:
 		return "it is too large for the editor: use kdrill copy to send it whole"
-	case strings.HasPrefix(s.topicOf(r), "__"):
+	case strings.HasPrefix(s.session.TopicOf(r), "__"):
 		return "this is an internal topic of Kafka"
 	}
 	return ""
@@ -49,9 +50,9 @@ func inLine(text []byte) bool { return ui.Clean(string(text)) == string(text) }
 
 // another returns a copy of the selected record.
 func (s *Screen) another() operate.Produce {
-	r := s.selected()
+	r := s.list.selected()
 	return operate.Produce{
-		Topic:    s.topicOf(r),
+		Topic:    s.session.TopicOf(r),
 		Record:   records.Record{Key: r.Key, Value: r.Value, Headers: r.Headers, KeyAs: r.KeyAs, ValueAs: r.ValueAs},
 		Original: s.original(),
 	}
@@ -59,7 +60,7 @@ func (s *Screen) another() operate.Produce {
 
 // original returns the key and the position of the selected record.
 func (s *Screen) original() *records.Record {
-	r := s.selected()
+	r := s.list.selected()
 	return &records.Record{
 		Topic: r.Topic, Partition: r.Partition, Offset: r.Offset, LeaderEpoch: r.LeaderEpoch, Time: r.Time, Key: r.Key, KeyAs: r.KeyAs,
 	}
@@ -67,7 +68,7 @@ func (s *Screen) original() *records.Record {
 
 // again opens a form with the selected record. If the record does not fit, it offers to send it unchanged.
 func (s *Screen) again() []ui.Request {
-	r := s.selected()
+	r := s.list.selected()
 	o := s.another()
 	title := fmt.Sprintf("Send %s/%d offset %d again", o.Topic, r.Partition, r.Offset)
 	if fitsForm(r) {
@@ -87,7 +88,7 @@ func (s *Screen) edit() []ui.Request {
 }
 
 func (s *Screen) notTombstone() string {
-	if r := s.selected(); s.data.Access.NoWrites == "" && (r.Key == nil || r.Cut.Key > 0) {
+	if r := s.list.selected(); s.data.Access.NoWrites == "" && (r.Key == nil || r.Cut.Key > 0) {
 		return "it has no key, or a key that is too large"
 	}
 	return s.data.Access.NoWrites
@@ -95,9 +96,10 @@ func (s *Screen) notTombstone() string {
 
 // tombstone asks before it deletes the key of the selected record from a compacted topic.
 func (s *Screen) tombstone() []ui.Request {
-	r := s.selected()
+	r := s.list.selected()
 	ofKey, _, _ := schemas.SchemaHeaders(*r) // without them, the key would get its id in front, and be another key
-	o := operate.Produce{Topic: s.topicOf(r), Record: records.Record{Key: r.Key, KeyAs: r.KeyAs, Headers: ofKey}, Original: s.original()}
+	onlyKey := records.Record{Key: r.Key, KeyAs: r.KeyAs, Headers: ofKey}
+	o := operate.Produce{Topic: s.session.TopicOf(r), Record: onlyKey, Original: s.original()}
 	return verbs.AskIfPermitted(o, &ui.Confirm{
 		Title: "Write a tombstone for the key " + records.Text(records.Head(o.Record.Key, 40)), Same: s.data.Line(o),
 		Body: []ui.Line{

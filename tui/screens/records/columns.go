@@ -1,7 +1,6 @@
 package records
 
 import (
-	"strconv"
 	"strings"
 
 	"kdrill/admin/records"
@@ -13,7 +12,7 @@ import (
 // askColumns opens a form to choose parts of the values as columns.
 func (s *Screen) askColumns() []ui.Request {
 	var before []string
-	for _, c := range s.columns {
+	for _, c := range s.list.table.Chosen {
 		before = append(before, c.String())
 	}
 	parse := func(text string) (all []records.Expr, err error) {
@@ -36,70 +35,18 @@ func (s *Screen) askColumns() []ui.Request {
 		Submit: func(v form.Values) ([]ui.Request, error) {
 			all, err := parse(v.Raw("columns"))
 			if err == nil {
-				s.columns = all
-				s.columnsProblem = ""
-				s.rawRows = false
-				s.reshape()
-				for _, r := range s.rows {
-					s.explainEmpty(r)
-				}
+				s.list.setColumns(all, s.filter.withoutProbes(s.session.Window.Records))
 			}
 			return nil, err
 		},
 	})}}
 }
 
-func (s *Screen) toggleSizes() []ui.Request {
-	s.showsSizes = !s.showsSizes
-	return nil
-}
-
-// explainEmpty finds out why the columns of a record are empty.
-func (s *Screen) explainEmpty(r *records.Record) {
-	for _, c := range s.columns {
-		if s.columnsProblem == "" {
-			s.columnsProblem = c.Blind(r)
-		}
+// setColumns shows the columns that the user has chosen, and measures them in the loaded records.
+func (l *list) setColumns(chosen []records.Expr, loaded []records.Record) {
+	l.table.Chosen, l.table.Problem, l.table.IsRaw = chosen, "", false
+	l.table.Reshape(loaded, l.follow)
+	for _, r := range l.rows {
+		l.table.ExplainEmpty(r)
 	}
 }
-
-// mostInCell limits the bytes of a field in a row.
-const mostInCell = 300
-
-// mostCells limits how many records have cached columns.
-const mostCells = 1000
-
-// fields returns the cells of a record. They are cached, because a screen is drawn many times a second.
-func (s *Screen) fields(r *records.Record) []records.Column {
-	if fields, ok := s.cells[identify(r)]; ok {
-		return fields
-	}
-	if s.cells == nil || len(s.cells) > mostCells {
-		s.cells = map[identity][]records.Column{}
-	}
-	fields := s.readFields(r)
-	for i := range fields {
-		fields[i].Text = cellText(fields[i].Text)
-	}
-	s.cells[identify(r)] = fields
-	return fields
-}
-
-func (s *Screen) readFields(r *records.Record) (fields []records.Column) {
-	for _, c := range s.columns {
-		text := c.Cell(r)
-		_, err := strconv.ParseFloat(text, 64)
-		field := records.Field{Path: c.String(), Text: text, IsNumber: err == nil}
-		fields = append(fields, records.Column{Field: field, Title: titleOf(field.Path)})
-	}
-	if len(fields) > 0 || len(r.Value) > mostShown {
-		return fields
-	}
-	if letter, ok := r.DeadLetter(); ok {
-		fields = append(fields, records.Column{Field: records.Field{Path: causePath, Text: letter.Exception}, Title: titleOf(causePath)})
-	}
-	return append(fields, r.Columns()...)
-}
-
-// cellText returns a copy of the beginning of a text, so that the rest can be freed.
-func cellText(text string) string { return ui.Clean(string(records.Head([]byte(text), mostInCell))) }

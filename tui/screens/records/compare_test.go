@@ -5,7 +5,6 @@ import (
 	"testing"
 	"time"
 
-	"kdrill/admin/records"
 	"kdrill/tui/widgets/ui"
 )
 
@@ -28,21 +27,6 @@ func TestTheOlderOfTwoRecordsComesFirst(t *testing.T) {
 		press(t, s, "ctrl+a")
 		if got := requestOf(s, "=").(ui.Ask).Overlay.(*ui.Pager).Copy; !strings.HasPrefix(got, test.want) {
 			t.Errorf("%s: got\n%swant %q first", name, got, test.want)
-		}
-	}
-}
-
-func TestRecordsThatAreNotShownWholeAreNeverCalledEqual(t *testing.T) {
-	whole, cut := record(0, 0, "k", "v"), record(0, 1, "k", "v")
-	cut.Cut.Value = 9
-	large := record(0, 2, "k", strings.Repeat("v", mostShown+1))
-	for name, pair := range map[string][2]*records.Record{
-		"the older one is cut": {&cut, &whole},
-		"the newer one is cut": {&whole, &cut},
-		"both are large":       {&large, &large},
-	} {
-		if got := diffRecords(pair[0], pair[1])[0].Text; !strings.Contains(got, "only the beginnings are compared") {
-			t.Errorf("%s: the comparison begins with %.80q", name, got)
 		}
 	}
 }

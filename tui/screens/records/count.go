@@ -13,6 +13,7 @@ import (
 	"kdrill/internal/tabular"
 	"kdrill/themes"
 	"kdrill/tui/contract"
+	"kdrill/tui/screens/records/entry"
 	"kdrill/tui/shared/panes"
 	"kdrill/tui/widgets/ui"
 )
@@ -128,7 +129,7 @@ func (s *Keys) fill() {
 	rows := make([]ui.Row, len(all))
 	for i, c := range all {
 		s.counts[c.id] = c
-		name := ui.Cell{Text: key(c.newest), Role: themes.Accent}
+		name := ui.Cell{Text: entry.Key(c.newest), Role: themes.Accent}
 		if len(c.newest.Key) == 0 {
 			name = ui.Cell{Text: map[bool]string{true: "no key", false: "empty key"}[c.newest.Key == nil], Role: themes.Faint}
 		}
@@ -195,7 +196,7 @@ func (s *Keys) Title(f contract.Frame) (left, right ui.Line) {
 	if _, keys := s.table.Counts(); s.progress.Live && len(s.found) > 0 {
 		right = ui.Line{}.Text(human.Plural(keys, "key")).Dim(" in the last " + human.Count(int64(len(s.found))) + " records")
 		if first, last := &s.found[0], &s.found[len(s.found)-1]; first.Dated() && f.Wide() {
-			right = right.Dim(", written in " + gap(last.Time.Sub(first.Time)))
+			right = right.Dim(", written in " + entry.Interval(last.Time.Sub(first.Time)))
 		}
 	}
 	return s.heading(f.Names, "Keys > ", s.scope.Filter, f.Width-right.Width()), right

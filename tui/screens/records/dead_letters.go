@@ -3,28 +3,36 @@ package records
 import (
 	"errors"
 	"fmt"
-	"maps"
 	"slices"
-	"strconv"
-	"strings"
 
 	"kdrill/admin/operate"
 	"kdrill/admin/records"
-	"kdrill/internal/human"
 	"kdrill/themes"
 	"kdrill/tui/contract"
+	"kdrill/tui/screens/records/detail"
+	"kdrill/tui/screens/records/entry"
+	"kdrill/tui/screens/records/session"
+	"kdrill/tui/screens/records/table"
 	"kdrill/tui/widgets/ui"
 )
 
-// deadLetterKeys returns the keys for the selected record. They only have hints if it is a dead letter.
-func (s *Screen) deadLetterKeys(r *records.Record) []ui.Key {
+// deadLetters sends dead letters back to their topics, and remembers the last run.
+type deadLetters struct {
+	interrupted operate.CopyRecords // continues sending them back
+	note        string
+	sentAt      string // the time of the last run, empty before the first one
+}
+
+// keys returns the keys for the selected record. They only have hints if it is a dead letter.
+func (dl *deadLetters) keys(r *records.Record, marked marks, ses *session.Session, d *contract.Data) []ui.Key {
 	letter, isDead := r.DeadLetter()
-	original := ui.Key{Keys: "o", Does: "open the original of a dead letter", Hint: "original", Not: s.whyNoOriginal(letter)}
+	original := ui.Key{Keys: "o", Does: "open the original of a dead letter", Hint: "original", Not: whyNoOriginal(letter, d)}
 	original.Act = func() []ui.Request {
 		original := fmt.Sprintf("%s/%d@%d", letter.Topic, letter.Partition, letter.Offset)
 		return []ui.Request{ui.Open{Screen: contract.RecordsScreen, Arg: original}}
 	}
-	keys := []ui.Key{s.sendBackKey(func() []ui.Request { return s.askSendBack(r, letter) }), original, traceKey(r)}
+	sendBack := sendBackKey(d, func() []ui.Request { return dl.askSendBack(r, letter, marked, ses) })
+	keys := []ui.Key{sendBack, original, traceKey(r)}
 	if !isDead {
 		for i := range keys {
 			keys[i].Hint = ""
@@ -44,145 +52,96 @@ func traceKey(r *records.Record) ui.Key {
 	k.Keys = "d"
 	k.Hint = "stack trace"
 	k.Act = func() []ui.Request {
-		lines := func(width int) []ui.Line { return page{width: width}.textLines("header", letter.Trace, false) }
+		lines := func(width int) []ui.Line { return detail.TraceLines(letter.Trace, width) }
 		return []ui.Request{ui.Ask{Overlay: &ui.Pager{Title: "Stack trace", Lines: lines, Copy: letter.Trace}}}
 	}
 	return k
 }
 
-func (s *Screen) whyNoOriginal(letter records.DeadLetter) string {
+func whyNoOriginal(letter records.DeadLetter, d *contract.Data) string {
 	if letter.Topic == "" || min(int64(letter.Partition), letter.Offset) < 0 {
 		return "its headers do not name the original"
 	}
-	if s.data.Snapshot == nil {
+	if d.Snapshot == nil {
 		return "the topics are not known yet"
 	}
-	if _, ok := s.data.Snapshot.Topic(letter.Topic); !ok {
-		return "there is no topic " + cellText(letter.Topic)
+	if _, ok := d.Snapshot.Topic(letter.Topic); !ok {
+		return "there is no topic " + entry.CellText(letter.Topic)
 	}
 	return ""
 }
 
-// openWanted opens the record that the name of the screen selects. It never opens another one instead.
-func (s *Screen) openWanted() {
-	if s.wanted == nil || len(s.rows) == 0 && !s.progress.Live {
-		return
-	}
-	exists := len(s.rows) > 0 && s.rows[0].Offset == *s.wanted
-	if s.open = exists && !s.isInList; !exists {
-		const text = "%s/%d has no record at offset %d: it may have been deleted or compacted."
-		s.startNote = fmt.Sprintf(text, s.topic, s.partitions[0], *s.wanted)
-	}
-	s.wanted = nil
-}
-
-func (s *Screen) sendBackKey(act func() []ui.Request) ui.Key {
+func sendBackKey(d *contract.Data, act func() []ui.Request) ui.Key {
 	const does = "send dead letters back to their original topics"
-	return ui.Key{Keys: "O", Does: does, Hint: "send back", Task: ui.Changing, Not: s.data.Access.NoWrites, Act: act}
+	return ui.Key{Keys: "O", Does: does, Hint: "send back", Task: ui.Changing, Not: d.Access.NoWrites, Act: act}
 }
 
-func (s *Screen) askSendBack(r *records.Record, letter records.DeadLetter) []ui.Request {
-	if len(s.marks) > 0 {
-		return s.sendBackChosen(s.marks)
+func (dl *deadLetters) askSendBack(r *records.Record, letter records.DeadLetter, marked marks, ses *session.Session) []ui.Request {
+	if len(marked) > 0 {
+		return dl.previewSendBack(marked.positionFilter(), ses)
 	}
 	send := func(filter string) func() []ui.Request {
-		return func() []ui.Request { return s.sendBack(filter) }
+		return func() []ui.Request { return dl.sendBack(filter, ses) }
 	}
+	onlyThis := marks{entry.IDOf(r): *r}.positionFilter()
 	all := "all dead letters"
-	if s.searchedFilter != "" {
+	if ses.Filter != "" {
 		all = "all matches of the search"
 	}
 	return []ui.Request{ui.Ask{Overlay: ui.NewMenu("Send back", []ui.Key{
-		{Keys: "r", Does: "this record", Act: func() []ui.Request { return s.sendBackChosen(map[identity]bool{identify(r): true}) }},
-		{Keys: "c", Does: all + " with this cause", Act: send(s.narrowed(causePath + " == " + records.Literal(letter.Cause())))},
-		{Keys: "a", Does: all, Act: send(s.searchedFilter)},
+		{Keys: "r", Does: "this record", Act: func() []ui.Request { return dl.previewSendBack(onlyThis, ses) }},
+		{Keys: "c", Does: all + " with this cause", Act: send(ses.Narrowed(table.CausePath + " == " + records.Literal(letter.Cause())))},
+		{Keys: "a", Does: all, Act: send(ses.Filter)},
 	})}}
 }
 
-// positionFilter returns a filter for exactly these records.
-func positionFilter(chosen map[identity]bool) string {
-	offsets := map[int32][]string{}
-	for _, id := range slices.SortedFunc(maps.Keys(chosen), identity.compare) {
-		offsets[id.partition] = append(offsets[id.partition], strconv.FormatInt(id.offset, 10))
-	}
-	var conditions []string
-	for _, p := range slices.Sorted(maps.Keys(offsets)) {
-		conditions = append(conditions, fmt.Sprintf("$partition == %d and ($offset | IN(%s))", p, strings.Join(offsets[p], ",")))
-	}
-	return strings.Join(conditions, " or ")
-}
-
-// sendBackChosen asks before it sends exactly these records.
-func (s *Screen) sendBackChosen(chosen map[identity]bool) []ui.Request {
-	return s.previewSendBack(positionFilter(chosen))
-}
-
 // sendBack asks before it sends the matches in the topic, or in the shown partition.
-func (s *Screen) sendBack(filter string) []ui.Request {
-	if s.latest {
+func (dl *deadLetters) sendBack(filter string, ses *session.Session) []ui.Request {
+	if ses.Latest {
 		return []ui.Request{ui.Toast{Text: ui.Keyed("This would also send older values. Press {L} to show them first."), Role: themes.Warn}}
 	}
-	return s.previewSendBack(filter)
+	return dl.previewSendBack(filter, ses)
 }
 
 // previewSendBack continues an interrupted run with the same filter.
-func (s *Screen) previewSendBack(filter string) []ui.Request {
-	o := operate.CopyRecords{From: s.topic, Back: true}
+func (dl *deadLetters) previewSendBack(filter string, ses *session.Session) []ui.Request {
+	o := operate.CopyRecords{From: ses.Topic, Back: true}
 	if filter != "" {
 		o.Filters = []string{filter}
 	}
-	if len(s.partitions) == 1 {
-		o.Filters = append(o.Filters, fmt.Sprint("$partition == ", s.partitions[0]))
+	if len(ses.Partitions) == 1 {
+		o.Filters = append(o.Filters, fmt.Sprint("$partition == ", ses.Partitions[0]))
 	}
 	title := "Send dead letters back"
 	var warnings []ui.Caution
-	if s.interrupted.Resume != "" && slices.Equal(o.Filters, s.interrupted.Filters) {
-		o = s.interrupted
+	if dl.interrupted.Resume != "" && slices.Equal(o.Filters, dl.interrupted.Filters) {
+		o = dl.interrupted
 		title = "Continue to send dead letters back"
-	} else if s.sentAt != "" {
-		text := "You already sent dead letters from here at " + s.sentAt + ". If they match again, they are sent twice."
+	} else if dl.sentAt != "" {
+		text := "You already sent dead letters from here at " + dl.sentAt + ". If they match again, they are sent twice."
 		warnings = []ui.Caution{{Text: text}}
 	}
 	const needless = "No matching record names an original topic."
 	return []ui.Request{contract.Preview{Title: title, Verb: "Send back", Of: o, Warnings: warnings, Needless: needless}}
 }
 
-// noteSent remembers where an interrupted run can continue.
-func (s *Screen) noteSent(done contract.Done) {
+// noteSent remembers where an interrupted run can continue. It reports whether a run has sent all records of the topic that it was given.
+func (dl *deadLetters) noteSent(done contract.Done, topic string, d *contract.Data) (isComplete bool) {
 	o, ok := done.Action.(operate.CopyRecords)
-	if !ok || !o.Back || o.From != s.topic {
-		return
+	if !ok || !o.Back || o.From != topic {
+		return false
 	}
-	at := s.data.Local(done.At).Format("15:04:05")
+	at := d.Local(done.At).Format("15:04:05")
 	if partial, ok := errors.AsType[*operate.PartialCopy](done.Err); ok {
 		o.Resume = partial.Rest.String()
-		s.interrupted = o
-		s.sentAt = at
-		s.sentNote = "Sending back was interrupted. " + done.Result + " To continue, send the same selection again."
+		dl.interrupted = o
+		dl.sentAt = at
+		dl.note = "Sending back was interrupted. " + done.Result + " To continue, send the same selection again."
 	} else if done.Err == nil {
-		s.interrupted = operate.CopyRecords{}
-		s.sentNote = "Sent back at " + at + ". " + done.Result + " The dead letters stay here."
-		s.sentAt = at
-		s.marks = nil
+		dl.interrupted = operate.CopyRecords{}
+		dl.note = "Sent back at " + at + ". " + done.Result + " The dead letters stay here."
+		dl.sentAt = at
+		return true
 	}
-}
-
-// failure returns the root cause and the origin of a dead letter, or nothing for another record.
-func (p page) failure() []ui.Line {
-	letter, ok := p.record.DeadLetter()
-	if !ok {
-		return nil
-	}
-	lines := breakLine(highlight(ui.Styled(themes.Warn, ui.Clean(letter.Exception)), "header", p.filters), p.width, 2)
-	if letter.Frame != "" {
-		lines = append(lines, ui.Styled(themes.Dim, "  at "+letter.Frame))
-	}
-	origin := ui.Styled(themes.Dim, "  "+letter.Framework)
-	if letter.Topic != "" {
-		origin = origin.Dim(", from ").Text(cellText(letter.Topic))
-	}
-	if letter.Partition >= 0 && letter.Offset >= 0 {
-		origin = origin.Text(fmt.Sprintf("/%d offset %s", letter.Partition, human.Count(letter.Offset)))
-	}
-	return append(lines, origin)
+	return false
 }

@@ -51,14 +51,14 @@ func (c *tailScene) crash(id int32) {
 // outline returns the values of the visible rows, the subjects of the events, and the number of omitted ones.
 func (c *tailScene) outline(room int) string {
 	var all []string
-	for _, l := range c.visibleLines(room) {
+	for _, l := range c.list.visibleLines(room, c.session, &c.data) {
 		switch {
 		case l.moment != nil:
 			all = append(all, strings.Fields(l.moment.Describe(80).String())[0])
 		case l.row < 0:
 			all = append(all, fmt.Sprint("+", l.omitted))
 		default:
-			all = append(all, string(c.rows[l.row].Value))
+			all = append(all, string(c.list.rows[l.row].Value))
 		}
 	}
 	return strings.Join(all, " ")
@@ -102,10 +102,10 @@ func TestEventsAreOnlyListedWhereTheirPlaceIsKnown(t *testing.T) {
 		want   string
 	}{
 		"the whole topic":    {func(*tailScene) {}, "broker-1 a broker-2 b broker-3"},
-		"older ones unread":  {func(c *tailScene) { c.window.begins = false }, "a broker-2 b broker-3"},
-		"newer ones unread":  {func(c *tailScene) { c.progress.Live = false }, "broker-1 a broker-2 b"},
-		"a screen just open": {func(c *tailScene) { c.events.opened = c.d.Now }, "a broker-2 b broker-3"},
-		"the latest values":  {func(c *tailScene) { c.latest = true }, "a b"},
+		"older ones unread":  {func(c *tailScene) { c.session.Window.Begins = false }, "a broker-2 b broker-3"},
+		"newer ones unread":  {func(c *tailScene) { c.session.Progress.Live = false }, "broker-1 a broker-2 b"},
+		"a screen just open": {func(c *tailScene) { c.list.events.opened = c.d.Now }, "a broker-2 b broker-3"},
+		"the latest values":  {func(c *tailScene) { c.session.Latest = true }, "a b"},
 	} {
 		c := newTailScene("orders")
 		c.crash(1)
@@ -212,7 +212,7 @@ func TestAnEventThatHasScrolledOutIsCalledPinned(t *testing.T) {
 		}
 
 		f := frame(100, 24)
-		lines := c.visibleLines(8)
+		lines := c.list.visibleLines(8, c.session, &c.data)
 		event := lines[slices.IndexFunc(lines, func(l listLine) bool { return l.moment != nil })]
 		if got := drawEvent(&f, event, f.Width).String(); strings.Contains(got, "(earlier)") != want {
 			t.Errorf("%d records later: %s", later, got)

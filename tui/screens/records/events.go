@@ -1,16 +1,17 @@
 package records
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 	"time"
 
-	"kdrill/admin"
 	"kdrill/admin/records"
 	"kdrill/internal/human"
 	"kdrill/themes"
 	"kdrill/tui/contract"
 	"kdrill/tui/screens/records/moments"
+	"kdrill/tui/screens/records/session"
 	"kdrill/tui/widgets/ui"
 )
 
@@ -21,29 +22,22 @@ type events struct {
 	opened  time.Time // of the screen
 }
 
-// noteEvents finds the moments of the topic again.
-func (s *Screen) noteEvents() {
-	topic := s.described()
+// take updates the moments if the console has new events.
+func (e *events) take(ses *session.Session, d *contract.Data) {
+	e.opened = cmp.Or(e.opened, d.Now)
+	if len(d.Events) != e.read {
+		e.update(ses, d)
+	}
+}
+
+// update finds the moments of the topic again.
+func (e *events) update(ses *session.Session, d *contract.Data) {
+	topic := ses.Described(d.Snapshot)
 	if topic == nil {
 		return
 	}
-	s.events.read = len(s.data.Events)
-	s.events.moments = moments.Of(topic.Name, s.shownPartitions(), s.data.Events, s.lost.losses)
-}
-
-// shownPartitions returns the partitions that the screen reads, as far as the snapshot has them.
-func (s *Screen) shownPartitions() []admin.Partition {
-	topic := s.described()
-	if topic == nil {
-		return nil
-	}
-	if s.partitions == nil {
-		return topic.Partitions
-	}
-	if p := s.targetPartition(); p != nil {
-		return []admin.Partition{*p}
-	}
-	return nil
+	e.read = len(d.Events)
+	e.moments = moments.Of(topic.Name, ses.ShownPartitions(d.Snapshot), d.Events, ses.Lost.Losses)
 }
 
 // date gives the records of a batch their places among the events.
@@ -83,17 +77,17 @@ type listLine struct {
 }
 
 // visibleLines returns the rows around the cursor, with the events between them.
-func (s *Screen) visibleLines(room int) []listLine {
-	if s.group != "" && len(s.partitions) == 1 && !s.latest && room > 1 {
-		return s.withCommit(s.rowsAndEvents(room - 1))
+func (l *list) visibleLines(room int, ses *session.Session, d *contract.Data) []listLine {
+	if ses.Group != "" && len(ses.Partitions) == 1 && !ses.Latest && room > 1 {
+		return l.withCommit(l.rowsAndEvents(room-1, ses, d.Now), ses, d)
 	}
-	return s.rowsAndEvents(room)
+	return l.rowsAndEvents(room, ses, d.Now)
 }
 
-func (s *Screen) rowsAndEvents(room int) []listLine {
-	cursor := s.cursor()
-	first, end := max(cursor-room, 0), min(cursor+room, len(s.rows))
-	pending := s.momentsFrom(first)
+func (l *list) rowsAndEvents(room int, ses *session.Session, now time.Time) []listLine {
+	cursor := l.cursor()
+	first, end := max(cursor-room, 0), min(cursor+room, len(l.rows))
+	pending := l.momentsFrom(first, ses)
 
 	var lines []listLine
 	addEvents := func(n int) {
@@ -108,18 +102,18 @@ func (s *Screen) rowsAndEvents(room int) []listLine {
 		pending = pending[n:]
 	}
 	for row := first; row < end; row++ {
-		addEvents(countUntil(pending, s.rows[row].Seen))
+		addEvents(countUntil(pending, l.rows[row].Seen))
 		lines = append(lines, listLine{row: row})
 	}
-	if end == len(s.rows) && s.progress.Live {
+	if end == len(l.rows) && ses.Progress.Live {
 		addEvents(len(pending))
 	}
 
-	selected := slices.IndexFunc(lines, func(l listLine) bool { return l.row == cursor })
+	selected := slices.IndexFunc(lines, func(line listLine) bool { return line.row == cursor })
 	top := max(min(selected-(room-1)/2, len(lines)-room), 0)
 	lines = lines[top:min(top+room, len(lines))]
-	if s.follow && len(lines) == room {
-		s.pinEvents(lines)
+	if l.follow && len(lines) == room {
+		l.pinEvents(lines, now)
 	}
 	return lines
 }
@@ -128,12 +122,12 @@ func (s *Screen) rowsAndEvents(room int) []listLine {
 const pinnedTime = 10 * time.Second
 
 // pinEvents replaces the first lines by the latest events that have scrolled out. They take at most a quarter of the lines.
-func (s *Screen) pinEvents(lines []listLine) {
-	all := s.events.moments
-	recent := all[countUntil(all, s.data.Now.Add(-pinnedTime)):]
+func (l *list) pinEvents(lines []listLine, now time.Time) {
+	all := l.events.moments
+	recent := all[countUntil(all, now.Add(-pinnedTime)):]
 	for n := len(lines) / 4; n > 0; n-- {
 		// The first n lines can be replaced if so many events precede the next line.
-		above := recent[:s.countBefore(recent, lines[n])]
+		above := recent[:l.countBefore(recent, lines[n])]
 		if len(above) < n {
 			continue
 		}
@@ -145,12 +139,12 @@ func (s *Screen) pinEvents(lines []listLine) {
 }
 
 // countBefore returns the number of moments that belong above a line.
-func (s *Screen) countBefore(all []moments.Moment, l listLine) int {
-	if l.row >= 0 {
-		return countUntil(all, s.rows[l.row].Seen)
+func (l *list) countBefore(all []moments.Moment, line listLine) int {
+	if line.row >= 0 {
+		return countUntil(all, l.rows[line.row].Seen)
 	}
 	for i := range all {
-		if &all[i] == l.moment {
+		if &all[i] == line.moment {
 			return i
 		}
 	}
@@ -158,15 +152,15 @@ func (s *Screen) countBefore(all []moments.Moment, l listLine) int {
 }
 
 // momentsFrom returns the moments after a row, and those that the user has watched before the first row.
-func (s *Screen) momentsFrom(row int) []moments.Moment {
-	if s.latest || s.readsNewest() {
+func (l *list) momentsFrom(row int, ses *session.Session) []moments.Moment {
+	if ses.Latest || ses.ReadsNewest() {
 		return nil
 	}
-	from := s.events.opened
-	if len(s.rows) > 0 && (row > 0 || !s.window.begins || s.rows[0].Seen.Before(from)) {
-		from = s.rows[row].Seen
+	from := l.events.opened
+	if len(l.rows) > 0 && (row > 0 || !ses.Window.Begins || l.rows[0].Seen.Before(from)) {
+		from = l.rows[row].Seen
 	}
-	return s.events.moments[countUntil(s.events.moments, from):]
+	return l.events.moments[countUntil(l.events.moments, from):]
 }
 
 func countUntil(all []moments.Moment, until time.Time) (n int) {

@@ -15,6 +15,7 @@ import (
 	"kdrill/cluster"
 	"kdrill/cluster/fault/recovery"
 	"kdrill/tui/contract"
+	"kdrill/tui/screens/records/session"
 	"kdrill/tui/shared/failover"
 	"kdrill/tui/testkit/uitest"
 	"kdrill/tui/widgets/ui"
@@ -42,7 +43,7 @@ func newTailScene(name string) *tailScene {
 // receive sends a batch one second after the previous one.
 func (c *tailScene) receive(partition int32, values ...string) {
 	c.d.Now = c.d.Now.Add(time.Second)
-	b := contract.Batch{Name: c.name}
+	b := contract.Batch{Name: c.session.Name}
 	for _, value := range values {
 		r := record(partition, c.to[partition], "", value)
 		r.Time, r.LeaderEpoch = c.d.Now, c.epoch
@@ -143,7 +144,7 @@ func TestATailOfOnePartitionTargetsItsLeader(t *testing.T) {
 	if got := c.order("K"); got != "kill broker-3 leader:orders/2" {
 		t.Errorf("K orders %q", got)
 	}
-	if lanes := c.lanes(3); len(lanes) != 1 || !slices.Equal(lanes[0].partitions, []int32{2}) {
+	if lanes := c.laneSubject().Partitions; len(lanes) != 1 || lanes[0].ID != 2 {
 		t.Errorf("the lanes are %v, want only partition 2", lanes)
 	}
 }
@@ -174,7 +175,7 @@ func TestOnlyASilentWritableTopicOffersAWriter(t *testing.T) {
 		"an outage":         func(c *tailScene) { c.d.Troubles = health.Troubles{{Condition: admin.Leaderless}} },
 		"traffic":           func(c *tailScene) { c.receive(0, "a"); c.receive(0, "b") },
 		"a selected record": func(c *tailScene) { press(t, c.Screen, "k") },
-		"still loading":     func(c *tailScene) { c.restart(lastOnes(100)) },
+		"still loading":     func(c *tailScene) { c.restart(session.LastOnes(100)) },
 	} {
 		c := newTailScene("orders")
 		c.receive(0, "old", "older")

@@ -12,6 +12,9 @@ import (
 	"kdrill/admin/values/logs"
 	"kdrill/internal/human"
 	"kdrill/themes"
+	"kdrill/tui/contract"
+	"kdrill/tui/screens/records/session"
+	"kdrill/tui/screens/records/table"
 	"kdrill/tui/widgets/ui"
 )
 
@@ -116,51 +119,54 @@ type topicGroups struct {
 	lack  string
 }
 
-func (s *Screen) groupsOf(r *records.Record) topicGroups {
-	topic := s.topicOf(r)
-	found, isCached := s.groups[topic]
+// groups finds out which groups have read a record. It caches the groups of each topic, so new data need a new one.
+type groups struct {
+	byTopic map[string]topicGroups
+}
+
+func (gs *groups) of(topic string, d *contract.Data) topicGroups {
+	found, isCached := gs.byTopic[topic]
 	if isCached {
 		return found
 	}
-	found.lack = s.whyGroupsMayLack()
-	for i := 0; s.data.Snapshot != nil && i < len(s.data.Snapshot.Groups); i++ {
-		if g := &s.data.Snapshot.Groups[i]; len(g.Of(topic)) > 0 {
+	found.lack = whyGroupsMayLack(d.Snapshot)
+	for i := 0; d.Snapshot != nil && i < len(d.Snapshot.Groups); i++ {
+		if g := &d.Snapshot.Groups[i]; len(g.Of(topic)) > 0 {
 			found.known = append(found.known, g)
 		}
 	}
-	if s.groups == nil {
-		s.groups = map[string]topicGroups{}
+	if gs.byTopic == nil {
+		gs.byTopic = map[string]topicGroups{}
 	}
-	s.groups[topic] = found
+	gs.byTopic[topic] = found
 	return found
 }
 
 // reaches returns the groups of a record's topic. A lost record has none, because another record has its offset.
-func (s *Screen) reaches(r *records.Record) (all []groupReach) {
-	if s.isLost(r) {
+func (gs *groups) reaches(r *records.Record, ses *session.Session, d *contract.Data) (all []groupReach) {
+	if ses.Lost.Has(r) {
 		return nil
 	}
-	for _, g := range s.groupsOf(r).known {
-		state, text := reachOf(g, positionOf(g, s.topicOf(r), r.Partition), r)
-		if isNewer := r.Time.After(g.At) && !r.Time.After(s.data.Now); isNewer && state == notReached {
+	for _, g := range gs.of(ses.TopicOf(r), d).known {
+		state, text := reachOf(g, positionOf(g, ses.TopicOf(r), r.Partition), r)
+		if isNewer := r.Time.After(g.At) && !r.Time.After(d.Now); isNewer && state == notReached {
 			state, text = reachUnknown, "offset not read since this record"
 		}
-		all = append(all, groupReach{g.ID, state, text + s.ageNote(g)})
+		all = append(all, groupReach{g.ID, state, text + ageNote(g, d)})
 	}
 	slices.SortStableFunc(all, func(a, b groupReach) int { return cmp.Compare(b.reach, a.reach) })
 	return all
 }
 
-func (s *Screen) ageNote(g *admin.Group) string {
-	if age := s.data.StaleGroup(g); age > usualGroupAge {
+func ageNote(g *admin.Group, d *contract.Data) string {
+	if age := d.StaleGroup(g); age > usualGroupAge {
 		return " (" + human.Old(age) + ")"
 	}
 	return ""
 }
 
 // whyGroupsMayLack returns why a topic may have more groups than are known, or "".
-func (s *Screen) whyGroupsMayLack() string {
-	snapshot := s.data.Snapshot
+func whyGroupsMayLack(snapshot *admin.Snapshot) string {
 	isUnread := func(g admin.Group) bool { return g.Error != "" && len(g.Partitions) == 0 }
 	switch {
 	case snapshot == nil || snapshot.GroupsAt.IsZero():
@@ -174,16 +180,17 @@ func (s *Screen) whyGroupsMayLack() string {
 	return ""
 }
 
-// groupLines returns at most maxLines lines about the groups of a record. A text without room gets a line below its group.
-func (s *Screen) groupLines(r *records.Record, names *ui.Names, width, maxLines int) (lines []ui.Line) {
-	all := s.reaches(r)
+// lines returns at most maxLines lines about the groups of a record. A text without room gets a line below its group.
+func (gs *groups) lines(r *records.Record, ses *session.Session, d *contract.Data, f *contract.Frame, maxLines int) (lines []ui.Line) {
+	all := gs.reaches(r, ses, d)
+	names, width := f.Names, f.Width-ui.Margin
 	nameWidth, textWidth := 0, 0
 	for _, g := range all {
 		nameWidth, textWidth = max(nameWidth, ui.Width(g.group)), max(textWidth, ui.Width(g.text))
 	}
 	const minName = 24
 	room := width - columnGap - textWidth
-	lack := s.groupsOf(r).lack
+	lack := gs.of(ses.TopicOf(r), d).lack
 	for i, g := range all {
 		text := ui.Styled(reachRoles[g.reach], g.text)
 		var part []ui.Line
@@ -197,125 +204,27 @@ func (s *Screen) groupLines(r *records.Record, names *ui.Names, width, maxLines 
 		}
 		lines = append(lines, part...)
 	}
-	if len(all) == 0 && !s.isLost(r) {
+	if len(all) == 0 && !ses.Lost.Has(r) {
 		lack = cmp.Or(lack, "no group has offsets in this topic")
 	}
 	return append(lines, ui.Wrap(themes.Dim, lack, width)...)
 }
 
-// pendingTitle names the column of a search with the groups that have not reached a match.
-const pendingTitle = "not committed by"
-
-// pendingCell returns the first group that has not reached a record, and the number of the others.
-func (s *Screen) pendingCell(r *records.Record) (role themes.Role, group, others string) {
-	all := s.reaches(r)
+// pending returns the first group that has not reached a record, and the number of the others.
+func (gs *groups) pending(r *records.Record, ses *session.Session, d *contract.Data) table.Pending {
+	all := gs.reaches(r, ses, d)
 	pending := slices.DeleteFunc(slices.Clone(all), func(g groupReach) bool { return g.reach <= reachUnknown })
+	others := ""
 	switch {
 	case len(pending) > 1:
 		others = fmt.Sprintf(" +%d", len(pending)-1)
 	case len(pending) == 1:
-	case len(all) > 0 && all[0].reach == reachUnknown, s.groupsOf(r).lack != "":
-		return themes.Dim, "", human.Unknown
+	case len(all) > 0 && all[0].reach == reachUnknown, gs.of(ses.TopicOf(r), d).lack != "":
+		return table.Pending{Role: themes.Dim, Others: human.Unknown}
 	case len(all) == 0:
-		return themes.Faint, "", "no group"
+		return table.Pending{Role: themes.Faint, Others: "no group"}
 	default:
-		return themes.Faint, "", "-"
+		return table.Pending{Role: themes.Faint, Others: "-"}
 	}
-	return reachRoles[pending[0].reach], pending[0].group, others
-}
-
-// commit returns the group from which the tail was opened, and its row for the partition. The row is nil without a commit.
-func (s *Screen) commit() (g *admin.Group, p *admin.GroupLag) {
-	if s.group == "" || len(s.partitions) != 1 || s.data.Snapshot == nil {
-		return nil, nil
-	}
-	if g, _ = s.data.Snapshot.Group(s.group); g != nil {
-		p = positionOf(g, s.topic, s.partitions[0])
-	}
-	if p == nil || p.Committed < 0 {
-		return g, nil
-	}
-	return g, p
-}
-
-// startAtCommit reads from the group's first waiting record, or else the last records.
-func (s *Screen) startAtCommit() []ui.Request {
-	start := lastOnes(100)
-	if _, p := s.commit(); p != nil && p.Lag > 0 && p.Next.State != admin.NextNone {
-		start = records.Start{Kind: records.StartOffset, Offset: p.FirstKept()}
-	}
-	requests := s.restart(start)
-	s.tracksCommit = true
-	return requests
-}
-
-// trackCommit keeps the cursor on the group's next record until the user moves it.
-func (s *Screen) trackCommit() []ui.Request {
-	_, p := s.commit()
-	if !s.tracksCommit || p == nil || len(s.rows) == 0 || s.hidden || p.IsBeyondEnd() {
-		return nil
-	}
-	if p.Lag > 0 && (p.Committed > s.window.to[p.Partition]+pageful || p.FirstKept()+pageful < s.window.from[p.Partition]) {
-		return s.startAtCommit() // the offset was reset, or the group is faster than paging
-	}
-	at := min(s.rowsBefore(p.Committed), len(s.rows)-1)
-	if at == s.cursor() {
-		return nil
-	}
-	requests := s.choose(at)
-	s.tracksCommit = true
-	return requests
-}
-
-// rowsBefore returns the number of rows before the first one with at least an offset.
-func (s *Screen) rowsBefore(offset int64) int {
-	if i := slices.IndexFunc(s.rows, func(r *records.Record) bool { return r.Offset >= offset && !s.isLost(r) }); i >= 0 {
-		return i
-	}
-	return len(s.rows)
-}
-
-// withCommit inserts the line of the group's commit. Outside of the visible rows, it stays at the nearer edge.
-func (s *Screen) withCommit(lines []listLine) []listLine {
-	at, isInPlace := 0, false
-	if _, p := s.commit(); p != nil {
-		next := s.rowsBefore(p.Committed)
-		if at = slices.IndexFunc(lines, func(l listLine) bool { return l.row >= next }); at < 0 {
-			at = len(lines)
-		}
-		isVisible := func(row int) bool {
-			return slices.ContainsFunc(lines, func(l listLine) bool { return l.row == row && row >= 0 })
-		}
-		isInPlace = isVisible(next) && (next > 0 || s.window.from[p.Partition] <= p.Committed) ||
-			isVisible(next-1) && (next < len(s.rows) || s.window.to[p.Partition] >= p.Committed)
-	}
-	return slices.Insert(lines, at, listLine{row: -1, commit: s.describeCommit(isInPlace)})
-}
-
-// describeCommit returns the text of that line.
-func (s *Screen) describeCommit(isInPlace bool) ui.Line {
-	line := ui.Line{}.Strong(s.group)
-	g, p := s.commit()
-	switch {
-	case g == nil:
-		return line.Dim(": no offsets known")
-	case g.Error != "":
-		return line.Dim(": unknown: " + g.Error)
-	case p == nil:
-		return line.Text(" has no offset in this partition")
-	case p.IsBeyondEnd():
-		return line.Add(themes.Warn, fmt.Sprintf(" has committed offset %d, beyond the end", p.Committed))
-	}
-	verb, place := " has committed up to ", "here"
-	if g.Type == admin.Share {
-		verb = ", a share group, starts at "
-	}
-	if !isInPlace || g.Type == admin.Share {
-		place = fmt.Sprint("offset ", p.Committed)
-	}
-	lag := human.Unknown
-	if p.Lag >= 0 {
-		lag = human.Count(p.Lag)
-	}
-	return line.Text(verb + place).Dim("; lag " + lag + s.ageNote(g))
+	return table.Pending{Role: reachRoles[pending[0].reach], Group: pending[0].group, Others: others}
 }

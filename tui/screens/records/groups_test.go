@@ -86,15 +86,15 @@ func TestATailOfAGroupMovesWithItsCommit(t *testing.T) {
 		t.Fatalf("the tail starts at %+v", start)
 	}
 	first := batch(20, 30)
-	first.Name, first.From = s.name, records.Place{0: 20}
+	first.Name, first.From = s.session.Name, records.Place{0: 20}
 	s.Update(first)
 
 	expect := func(line, next string, selected int64) {
 		t.Helper()
 		got := see(s, 80, 12)
 		_, after, found := strings.Cut(got, group+" has committed up to "+line)
-		if !found || !strings.Contains(strings.Split(after, "\n")[1], next) || s.selected().Offset != selected {
-			t.Errorf("want %q above %q, and %d selected, not %d:\n%s", line, next, selected, s.selected().Offset, got)
+		if !found || !strings.Contains(strings.Split(after, "\n")[1], next) || s.list.selected().Offset != selected {
+			t.Errorf("want %q above %q, and %d selected, not %d:\n%s", line, next, selected, s.list.selected().Offset, got)
 		}
 	}
 	expect("here; lag 30", "k20", 20)
@@ -113,7 +113,7 @@ func TestASearchShowsTheGroupsThatHaveNotReachedEachMatch(t *testing.T) {
 	s := New("* /ORD")
 	s.Update(withGroups(groupAt("audit", 2), groupAt("billing", 5), groupAt("mailer", 50)))
 	s.Enter()
-	found := contract.Batch{Name: s.name}
+	found := contract.Batch{Name: s.session.Name}
 	found.Live = true
 	found.Records = []records.Record{record(0, 1, "ORD-1", "a"), record(0, 3, "ORD-3", "a"), record(0, 5, "ORD-5", "a")}
 	s.Update(found)

@@ -13,7 +13,7 @@ import (
 const noRecord = "no record is selected"
 
 // Keys implements contract.Screen.
-func (s *Screen) Keys() []ui.Key { return s.limitToScope(s.allKeys()) }
+func (s *Screen) Keys() []ui.Key { return limitToScope(s.allKeys(), s.session) }
 
 func (s *Screen) allKeys() []ui.Key {
 	if s.focus == onValues {
@@ -26,29 +26,23 @@ func (s *Screen) allKeys() []ui.Key {
 	keys := []ui.Key{
 		{Keys: "down j", Does: "next record", Task: ui.Navigating, Act: func() []ui.Request { return s.move(1) }},
 		{Keys: "up k", Does: "previous record", Task: ui.Navigating, Act: func() []ui.Request { return s.move(-1) }},
-		{Keys: "pgdown ctrl+d", Does: "a page down", Task: ui.Navigating, Act: func() []ui.Request { return s.move(s.page) }},
-		{Keys: "pgup ctrl+u", Does: "a page up", Task: ui.Navigating, Act: func() []ui.Request { return s.move(-s.page) }},
+		{Keys: "pgdown ctrl+d", Does: "a page down", Task: ui.Navigating, Act: func() []ui.Request { return s.move(s.list.page) }},
+		{Keys: "pgup ctrl+u", Does: "a page up", Task: ui.Navigating, Act: func() []ui.Request { return s.move(-s.list.page) }},
 		{Keys: "home g", Does: "first record; loads older ones", Task: ui.Navigating, Act: func() []ui.Request { return s.move(-most) }},
 	}
-	if s.open && s.selected() != nil { // the list is empty while Refresh reads it again
-		step := func(by int) func() []ui.Request { return func() []ui.Request { return s.choose(s.cursor() + by) } }
+	if r := s.list.selected(); s.detail.IsOpen() && r != nil { // the list is empty while Refresh reads it again
+		step := func(by int) func() []ui.Request { return func() []ui.Request { return s.choose(s.list.cursor() + by) } }
 		keys = append(keys,
 			ui.Key{Keys: "right", Does: "next record", Hint: "next", Act: step(1)},
 			ui.Key{Keys: "left", Does: "previous record", Hint: "previous", Act: step(-1)},
 			ui.Key{Keys: "end G", Does: "last line", Task: ui.Navigating, Act: func() []ui.Request { return s.move(most) }},
 			ui.Key{Keys: "esc q backspace", Does: "back to the list", Hint: "back", Act: s.closeRecord},
-			ui.Key{Keys: "enter", Does: "unfold or fold objects and arrays", Label: "unfold or fold", Act: func() []ui.Request {
-				s.unfolded = !s.unfolded
-				return nil
-			}},
-			ui.Key{Keys: "V", Does: "raw bytes or text", Hint: "bytes", Act: func() []ui.Request {
-				s.raw = !s.raw
-				return nil
-			}},
-			ui.Key{Keys: "w", Does: "save the value to a file, however large", Hint: "save", Act: s.saveValue},
 		)
-		keys = slices.Concat(keys, s.deadLetterKeys(s.selected()), ui.WithoutHints(s.faultKeys()))
-		return append(append(keys, followKey(s.selected()), s.topicKey(), s.writerKey()), s.actions()...)
+		keys = append(keys, s.detail.Keys()...)
+		keys = append(keys, ui.Key{Keys: "w", Does: "save the value to a file, however large", Hint: "save", Act: s.saveValue})
+		keys = append(keys, s.deadLetters.keys(r, s.list.marks, s.session, &s.data)...)
+		keys = append(keys, ui.WithoutHints(s.target.faultKeys(s.session, &s.list, s.data))...)
+		return append(append(keys, followKey(r), topicKey(r, s.session), s.writerKey()), s.actions()...)
 	}
 	return slices.Concat(keys, s.escapeKeys(), s.listKeys())
 }
@@ -56,12 +50,12 @@ func (s *Screen) allKeys() []ui.Key {
 // escapeKeys returns nothing while esc has its usual meaning.
 func (s *Screen) escapeKeys() []ui.Key {
 	switch {
-	case s.searching() && s.restored == "":
+	case s.session.IsSearching() && s.filter.restored == "":
 		return []ui.Key{{Keys: "esc", Does: "stop the search", Hint: "stop", Act: s.stop}}
-	case s.isSearch() && s.text != "" && len(s.marks) == 0:
+	case s.session.IsSearch() && s.filter.text != "" && len(s.list.marks) == 0:
 		return []ui.Key{{Keys: "esc", Does: "go back", Task: ui.Navigating, Act: func() []ui.Request { return ui.InOrder(ui.Back{}) }}}
-	case s.isSearch():
-	case s.text != "" || s.several.since+s.several.until != "":
+	case s.session.IsSearch():
+	case s.filter.text != "" || s.filter.hasRange():
 		const does = "show all records around the selected one"
 		return []ui.Key{{Keys: "esc", Does: does, Label: "clear the search", Hint: "clear search", Act: s.unfilter}}
 	}
@@ -69,7 +63,7 @@ func (s *Screen) escapeKeys() []ui.Key {
 }
 
 func (s *Screen) listKeys() []ui.Key {
-	r := s.selected()
+	r := s.list.selected()
 	open := ui.Key{Keys: "enter d", Does: "open the record", Hint: "open", Act: s.enter}
 	mark := ui.Key{Keys: "space", Does: "mark the record, to compare, copy, save or send back several", Hint: "mark", Act: s.mark}
 	produce := ui.Key{
@@ -82,7 +76,7 @@ func (s *Screen) listKeys() []ui.Key {
 	if r == nil {
 		mark.Not = noRecord
 	}
-	if r == nil && s.topic == "" {
+	if r == nil && s.session.Topic == "" {
 		produce.Not = cmp.Or(produce.Not, noRecord)
 	}
 
@@ -91,43 +85,46 @@ func (s *Screen) listKeys() []ui.Key {
 		{Keys: "end G", Does: "newest record, and follow", Task: ui.Navigating, Act: s.newest},
 		open,
 	}
-	keys = append(append(keys, s.viewKeys()...), mark, s.markAllKey(), s.compareKey())
-	return append(slices.Concat(keys, s.actions(), s.faultKeys()),
+	keys = append(append(keys, s.viewKeys()...), mark, s.markAllKey(), s.list.marks.compareKey(s.session, &s.data))
+	return append(slices.Concat(keys, s.actions(), s.target.faultKeys(s.session, &s.list, s.data)),
 		s.writerKey(),
-		verbs.MeasureKey(s.data, s.topic, ""),
+		verbs.MeasureKey(s.data, s.session.Topic, ""),
 		ui.Key{
 			Keys: "w", Does: "save the marked records, or all that match, as JSON or CSV", Label: "save records", Hint: "save",
 			Act: s.save,
 		},
 		s.copyToTopicKey(),
 		ui.Key{Keys: "J", Does: "jump to a time, an offset or one partition", Hint: "jump", Act: s.askStart},
-		s.topicKey(),
+		topicKey(r, s.session),
 		produce,
 		ui.Key{
 			Keys: "n", Does: "create a topic", Task: ui.Changing, Not: s.data.Access.NoWrites,
 			Act: func() []ui.Request { return ask.NewTopic(s.data) },
 		},
 		ui.Key{Does: "choose columns", Act: s.askColumns},
-		ui.Key{Does: "show or hide sizes", Act: s.toggleSizes},
-		ui.Key{Does: "choose a schema file for the values", Label: "choose a schema file", Not: s.notWholeTopic(), Act: s.askSchema},
+		ui.Key{Does: "show or hide sizes", Act: s.list.toggleSizes},
+		ui.Key{
+			Does: "choose a schema file for the values", Label: "choose a schema file", Not: s.session.NotWholeTopic(),
+			Act: s.askSchema,
+		},
 		followKey(r),
-		s.scope().CountKey(""),
+		s.session.SearchedScope().CountKey(""),
 	)
 }
 
 // copyToTopicKey copies the marked records, or else those that match. The copy reads them again, by their offsets.
 func (s *Screen) copyToTopicKey() ui.Key {
 	k := ui.Key{Does: "copy the records to another topic, or those that match", Label: "copy to another topic", Task: ui.Changing}
-	k.Not = cmp.Or(s.data.Access.NoWrites, s.notWholeTopic())
-	k.Act = func() []ui.Request { return ask.CopyRecords(s.data, s.topic, s.text) }
-	if len(s.marks) == 0 {
+	k.Not = cmp.Or(s.data.Access.NoWrites, s.session.NotWholeTopic())
+	k.Act = func() []ui.Request { return ask.CopyRecords(s.data, s.session.Topic, s.filter.text) }
+	if len(s.list.marks) == 0 {
 		return k
 	}
 
 	k.Does = "copy the records that are marked to another topic"
-	k.Act = func() []ui.Request { return ask.CopyRecords(s.data, s.topic, positionFilter(s.marks)) }
-	for id := range s.marks {
-		if s.lost.has[id] {
+	k.Act = func() []ui.Request { return ask.CopyRecords(s.data, s.session.Topic, s.list.marks.positionFilter()) }
+	for _, r := range s.list.marks {
+		if s.session.Lost.Has(&r) {
 			k.Not = cmp.Or(k.Not, ui.Keyed("a marked record is lost, so no broker has it: {w} saves it"))
 		}
 	}
@@ -137,7 +134,7 @@ func (s *Screen) copyToTopicKey() ui.Key {
 // pauseKey returns the key that pauses the list, or follows again.
 func (s *Screen) pauseKey() ui.Key {
 	k := ui.Key{Keys: "f", Does: "follow new records, or freeze the list", Label: "freeze or follow", Hint: "follow", Act: s.toggleFollow}
-	if s.follow {
+	if s.list.follow {
 		k.Hint = "freeze"
 	}
 	return k
@@ -156,8 +153,8 @@ func (s *Screen) fieldKeys() []ui.Key {
 func (s *Screen) viewKeys() []ui.Key {
 	count := ui.Key{Keys: "%", Does: "count the values of the selected field", Label: "count values", Hint: "count", Act: s.openValues}
 	var keys []ui.Key
-	if r := s.selected(); r != nil {
-		keys = s.deadLetterKeys(r)
+	if r := s.list.selected(); r != nil {
+		keys = s.deadLetters.keys(r, s.list.marks, s.session, &s.data)
 	} else {
 		count.Not = "no record is listed"
 	}
@@ -165,7 +162,7 @@ func (s *Screen) viewKeys() []ui.Key {
 		count,
 		{Keys: "T", Does: "choose a time in the chart", Label: "choose a time", Hint: "time", Act: s.openStrip},
 		{Keys: "V", Does: "raw values or fields", Hint: "raw", Act: func() []ui.Request {
-			s.rawRows = !s.rawRows
+			s.list.table.IsRaw = !s.list.table.IsRaw
 			return nil
 		}},
 		{
@@ -175,18 +172,9 @@ func (s *Screen) viewKeys() []ui.Key {
 	})
 }
 
-// closeRecord returns to the list, or from an original to its dead letter.
-func (s *Screen) closeRecord() []ui.Request {
-	if s.named != nil && *s.named == s.chosen.offset && !s.isInList {
-		return []ui.Request{ui.Back{}}
-	}
-	s.open = false
-	return nil
-}
-
 // actions returns the keys for the selected record.
 func (s *Screen) actions() []ui.Key {
-	if s.selected() == nil {
+	if s.list.selected() == nil {
 		return s.copyResultKeys("c")
 	}
 	keys := []ui.Key{
@@ -206,9 +194,9 @@ func (s *Screen) actions() []ui.Key {
 // notMarked returns why an action is not possible while records are marked.
 func (s *Screen) notMarked() string {
 	switch {
-	case len(s.marks) == 0 || s.open:
+	case len(s.list.marks) == 0 || s.detail.IsOpen():
 		return ""
-	case s.hasDeadLetters:
+	case s.list.table.HasDeadLetters:
 		return ui.Keyed("records are marked: press {O} to send them back, {w} to save them, esc to clear the marks")
 	}
 	return ui.Keyed("marked records can only be saved, copied or compared: press {w}, {c} or {=}, esc to clear the marks")

@@ -7,6 +7,7 @@ import (
 	"kdrill/admin/operate"
 	"kdrill/admin/records"
 	"kdrill/tui/contract"
+	"kdrill/tui/screens/records/entry"
 	"kdrill/tui/testkit/uitest"
 	"kdrill/tui/widgets/ui"
 )
@@ -37,7 +38,7 @@ func TestKeysExplainWhyTheyHaveNoEffect(t *testing.T) {
 		"choose a topic":              {after("*"), "t", ""},
 		"search an empty key":         {withKey("", 0), "*", "no key"},
 		"search a cut key":            {withKey("k", 9), "*", "too large"},
-		"search a long key":           {withKey(strings.Repeat("k", mostInRow+1), 0), "*", "too large"},
+		"search a long key":           {withKey(strings.Repeat("k", entry.MaxInRow+1), 0), "*", "too large"},
 	} {
 		k, exists := ui.Find(test.story.play(t).Keys(), test.key)
 		if !exists || !strings.Contains(k.Not, test.want) || (k.Not == "") != (test.want == "") {
@@ -70,7 +71,7 @@ func TestKeysChangeTheirMeaning(t *testing.T) {
 		"a match in one topic":      {after("a /one", one), "t", "tail its topic, at this record"},
 		"a record of several":       {after("a,b", one), "t", "tail its topic, at this record"},
 		"another record":            {after("a", one), "d", "open the record"},
-		"a dead letter has a trace": {after("orders", sent(deadLetters())), "d", "show the stack trace of a dead letter"},
+		"a dead letter has a trace": {after("orders", sent(deadLetterBatch())), "d", "show the stack trace of a dead letter"},
 		"no record and no fault":    {after("a", found()), "c", ""},
 	} {
 		if got := keyFor(test.story.play(t).Keys(), test.key).Does; got != test.want {
@@ -113,8 +114,8 @@ func TestClearingASearchKeepsOnlyARecordThatTheUserChose(t *testing.T) {
 	}
 
 	s := after("a,b", search, both, up).play(t)
-	if press(t, s, "esc"); s.chosen.partition >= 0 {
-		t.Errorf("several topics start at their newest records, but %+v stays chosen", s.chosen)
+	if press(t, s, "esc"); s.list.chosen.Partition >= 0 {
+		t.Errorf("several topics start at their newest records, but %+v stays chosen", s.list.chosen)
 	}
 }
 

@@ -1,76 +1,61 @@
 package records
 
 import (
-	"bytes"
-	"fmt"
 	"slices"
 
 	"kdrill/admin/operate"
 	"kdrill/admin/records"
-	"kdrill/internal/human"
 	"kdrill/tui/contract"
+	"kdrill/tui/screens/records/session"
 	"kdrill/tui/widgets/ui"
 )
 
 func (s *Screen) toggleLatest() []ui.Request {
-	if s.latest = !s.latest; s.latest {
-		return s.restart(records.Start{Kind: records.StartBeginning})
+	source := s.session.Source
+	if source.Latest = !source.Latest; source.Latest {
+		return s.restartOn(source, records.Start{Kind: records.StartBeginning})
 	}
-	return s.restart(lastOnes(100))
+	return s.restartOn(source, session.LastOnes(100))
 }
 
-// addLatest takes the latest values of all keys. They arrive at once, and the window does not grow afterwards.
+// addLatest takes the latest values of all keys. Their tail ends with its first batch.
 func (s *Screen) addLatest(b contract.Batch) {
-	s.stream = still
-	if b.Err != nil {
-		s.problem = b.Err.Error()
-	}
+	s.session.End(b.Err)
 	if b.Ended {
 		return
 	}
-	s.window = window{records: b.Records, to: records.Place{}, begins: true}
-	s.progress = b.Progress
-	s.found = int64(len(b.Records)) + b.Missed
-	if b.Missed > 0 {
-		const text = "These are the newest %s of %s keys."
-		s.startNote = fmt.Sprintf(text, human.Count(int64(len(b.Records))), human.Count(s.found)) +
-			ui.Keyed(" Press {/} to search all of them, or {w} to save them.")
-	}
+	s.session.SetLatest(&b.Batch)
 	s.measure(b.Records, false)
-	s.show()
-	hasChosenKey := func(r *records.Record) bool { return s.chosenKey != nil && bytes.Equal(r.Key, s.chosenKey) }
-	if i := slices.IndexFunc(s.rows, hasChosenKey); i >= 0 {
-		s.chosen = identify(s.rows[i])
-	}
-	s.chosenKey = nil
+	s.list.show(s.session, &s.filter)
+	s.list.selectChosenKey()
 	s.recount(false)
 	s.explainMiss()
 }
 
 // updateLatest reads the latest values again after the user has changed the topic. A failed change may have written records, too.
 func (s *Screen) updateLatest(done contract.Done) []ui.Request {
-	if !s.latest || !s.isChangedBy(done) {
+	if !s.session.Latest || !s.list.isChangedBy(done, s.session) {
 		return nil
 	}
 	if s.hidden {
-		s.window.to = nil // see [Screen.Enter]
+		s.session.Window.To = nil // see [Screen.Enter]
 		return nil
 	}
 	return s.readLatestAgain()
 }
 
 func (s *Screen) readLatestAgain() []ui.Request {
-	if r := s.selected(); r != nil {
-		s.chosenKey = r.Key
+	if r := s.list.selected(); r != nil {
+		s.list.chosenKey = r.Key
 	}
-	return s.restart(s.start)
+	return s.restart(s.session.Start)
 }
 
 // isChangedBy reports whether an action has changed a topic of the list.
-func (s *Screen) isChangedBy(done contract.Done) bool {
-	topics := append([]string{s.topic}, s.several.scope.Topics...)
-	if s.readsAllTopics() {
-		for _, r := range s.rows {
+func (l *list) isChangedBy(done contract.Done, ses *session.Session) bool {
+	topics := append([]string{ses.Topic}, ses.Scope.Topics...)
+	if ses.ReadsAllTopics() {
+		for _, r := range l.rows {
 			topics = append(topics, r.Topic)
 		}
 	}

@@ -11,14 +11,14 @@ const sizesView = "sizes"
 
 // Layout implements contract.Arranged.
 func (s *Screen) Layout() contract.Layout {
-	l := contract.Layout{Filter: s.text}
-	if s.isSearch() || s.group != "" {
-		l.Filter = s.several.storedFilter
+	l := contract.Layout{Filter: s.filter.text}
+	if s.session.IsSearch() || s.session.Group != "" {
+		l.Filter = s.filter.stored
 	}
-	if s.showsSizes {
+	if s.list.table.ShowsSizes {
 		l.View = sizesView
 	}
-	for _, c := range s.columns {
+	for _, c := range s.list.table.Chosen {
 		l.Columns = append(l.Columns, c.String())
 	}
 	return l
@@ -26,25 +26,18 @@ func (s *Screen) Layout() contract.Layout {
 
 // Arrange implements contract.Arranged. It ignores what this release cannot parse.
 func (s *Screen) Arrange(l contract.Layout) {
-	if s.wanted != nil { // a filter could hide that record
+	if s.named.wanted != nil { // a filter could hide that record
 		return
 	}
-	s.showsSizes, s.several.storedFilter = l.View == sizesView, l.Filter
-	if _, err := filter.Parse(l.Filter); err == nil && ui.Clean(l.Filter) == l.Filter && !s.isSearch() && s.group == "" {
+	s.list.table.ShowsSizes, s.filter.stored = l.View == sizesView, l.Filter
+	_, err := filter.Parse(l.Filter)
+	if err == nil && ui.Clean(l.Filter) == l.Filter && !s.session.IsSearch() && s.session.Group == "" {
 		s.SetFilter(l.Filter)
-		s.restored = l.Filter
+		s.filter.restored = l.Filter
 	}
 	for _, text := range l.Columns {
 		if e, err := filter.ParseColumn(text); err == nil && ui.Clean(text) == text {
-			s.columns = append(s.columns, e)
+			s.list.table.Chosen = append(s.list.table.Chosen, e)
 		}
 	}
-}
-
-// reminder explains a restored filter until the user changes it. Otherwise, a topic could seem to be empty.
-func (s *Screen) reminder() string {
-	if s.restored == "" {
-		return ""
-	}
-	return "This filter is from last time. Press esc to show all records."
 }

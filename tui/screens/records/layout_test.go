@@ -16,7 +16,7 @@ func TestLayoutIsRestored(t *testing.T) {
 	r.Screen = New("orders")
 	r.Arrange(before)
 	r.do(r.Enter())
-	r.until("all ten are found", func() bool { return len(r.rows) == 10 && !r.searching() })
+	r.until("all ten are found", func() bool { return len(r.list.rows) == 10 && !r.session.IsSearching() })
 	if l := r.Layout(); !l.Equal(before) {
 		t.Errorf("the layout is now %+v", l)
 	}
@@ -24,7 +24,7 @@ func TestLayoutIsRestored(t *testing.T) {
 		t.Errorf("got\n%s", text)
 	}
 	r.press("esc")
-	r.until("all records are shown", func() bool { return len(r.rows) > 10 })
+	r.until("all records are shown", func() bool { return len(r.list.rows) > 10 })
 	if text := see(r.Screen, 80, 10); r.Layout().Filter != "" || strings.Contains(text, "last time") {
 		t.Errorf("the filter is still there:\n%s", text)
 	}
@@ -39,7 +39,7 @@ func TestUnusableLayoutIsIgnored(t *testing.T) {
 	} {
 		s := New("orders")
 		s.Arrange(l)
-		if got := s.Layout(); !got.Equal(contract.Layout{}) || s.reminder() != "" {
+		if got := s.Layout(); !got.Equal(contract.Layout{}) || s.filter.reminder() != "" {
 			t.Errorf("%q became %+v", l, got)
 		}
 	}

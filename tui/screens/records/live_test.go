@@ -2,7 +2,6 @@ package records
 
 import (
 	"fmt"
-	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -79,24 +78,6 @@ func TestNoNumberIsCutAtAnyWidth(t *testing.T) {
 	}
 }
 
-func TestThePreviewBeginsWithTheKeyAndTheHeaders(t *testing.T) {
-	b := batchOf(0, `{"a":1,"b":{"c":[2,3]},"d":"x y","e":5,"f":6}`)
-	b.Records[0].Headers = []records.Header{{Key: "a", Value: []byte("b")}, {Key: "c", Value: []byte("d")}}
-	var got []string
-	for _, line := range (page{record: &b.Records[0], width: 76}).preview(5).lines {
-		got = append(got, line.String())
-	}
-	want := []string{"key      k0", "headers  a=b  c=d", `value    {"a": 1, "b": {"c": [2, 3]}, "d": "x y", "e": 5, "f": 6}`}
-	if !slices.Equal(got, want) {
-		t.Errorf("got %q, want %q", got, want)
-	}
-
-	b.Records[0].Headers = slices.Repeat(b.Records[0].Headers, 100)
-	if l := (page{record: &b.Records[0], width: 76}).preview(5); l.hidden == 0 || l.lines[len(l.lines)-1].String() != want[2] {
-		t.Errorf("many headers hide the value, or are not counted: %v", l)
-	}
-}
-
 func TestMarkingPausesAndTheMarkedRecordCanBeCopied(t *testing.T) {
 	s := opened(batch(0, 5))
 	press(t, s, "space")
@@ -114,8 +95,8 @@ func TestTheStripAdvancesWithoutASearch(t *testing.T) {
 	s := opened(batch(0, 3))
 	s.Update(dataOf(admin.Topic{MinISR: 1}))
 	first := &records.Activity{From: noon.Add(-time.Hour), Period: time.Second, Counts: []int64{1, 2}, Ends: records.Place{0: 3}}
-	s.Update(contract.Batch{Name: s.stripName(), Batch: records.Batch{Activity: first}})
-	s.Update(contract.Batch{Name: s.stripName(), Ended: true})
+	s.Update(contract.Batch{Name: stripName(s.session), Batch: records.Batch{Activity: first}})
+	s.Update(contract.Batch{Name: stripName(s.session), Ended: true})
 
 	later := batch(10, 4)
 	later.Missed = 7

@@ -21,9 +21,9 @@ func (c *tailScene) truncate(from int64) {
 // listed returns the values of the rows. A lost one ends with "!".
 func (c *tailScene) listed() string {
 	var all []string
-	for _, r := range c.rows {
+	for _, r := range c.list.rows {
 		value := string(r.Value)
-		if c.isLost(r) {
+		if c.session.Lost.Has(r) {
 			value += "!"
 		}
 		all = append(all, value)
@@ -54,8 +54,8 @@ func TestEachLossIsAppliedOnce(t *testing.T) {
 	c.truncate(2)
 	c.receive(0, "d")
 	c.receive(0, "e")
-	if got := c.listed(); got != "early kept a! late b c! d e" || c.countFound() != 8 || len(c.events.moments) != 2 {
-		t.Errorf("the rows are %q, with %d found and %d losses", got, c.countFound(), len(c.events.moments))
+	if got := c.listed(); got != "early kept a! late b c! d e" || c.list.countFound(c.session) != 8 || len(c.list.events.moments) != 2 {
+		t.Errorf("the rows are %q, with %d found and %d losses", got, c.list.countFound(c.session), len(c.list.events.moments))
 	}
 }
 
@@ -79,12 +79,12 @@ func TestOnlyASuccessfulWriteMarksALostRecordAsSentAgain(t *testing.T) {
 		"a new record":  func(o *operate.Produce, _ *contract.Done) { o.Original = nil },
 	} {
 		c := newSceneWithLoss()
-		gone := *c.rows[1]
+		gone := *c.list.rows[1]
 		o, done := operate.Produce{Topic: "orders", Record: gone, Original: &gone}, contract.Done{}
 		change(&o, &done)
 		done.Action = o
 		c.Update(done)
-		if got := c.stateOf(&gone); (got != "lost") != (name == "") {
+		if got := c.session.Lost.StateOf(&gone); (got != "lost") != (name == "") {
 			t.Errorf("%q: the record is %q", name, got)
 		}
 	}
@@ -93,11 +93,11 @@ func TestOnlyASuccessfulWriteMarksALostRecordAsSentAgain(t *testing.T) {
 func TestARecordThatWasSentAgainBeforeItsLossIsJustLost(t *testing.T) {
 	c := newTailScene("orders")
 	c.receive(0, "a")
-	gone := *c.rows[0]
+	gone := *c.list.rows[0]
 	c.Update(contract.Done{Action: operate.Produce{Topic: "orders", Record: gone, Original: &gone}})
 	c.truncate(0)
 	c.receive(0)
-	if got := c.stateOf(&gone); got != "lost" {
+	if got := c.session.Lost.StateOf(&gone); got != "lost" {
 		t.Errorf("the record is %q", got)
 	}
 }
@@ -105,13 +105,13 @@ func TestARecordThatWasSentAgainBeforeItsLossIsJustLost(t *testing.T) {
 func TestTheListOfLostRecordsNeedsALoss(t *testing.T) {
 	c := newTailScene("orders")
 	c.receive(0, "kept")
-	if c.lostKey().Not == "" || c.lostCount() != nil {
-		t.Errorf("without a loss, the key works or the title has %q", c.lostCount())
+	if c.lostKey().Not == "" || lostCount(c.session) != nil {
+		t.Errorf("without a loss, the key works or the title has %q", lostCount(c.session))
 	}
 
 	c = newSceneWithLoss()
 	c.toggleLatest()
-	if c.show(); c.lostKey().Not == "" || c.listed() != "" {
+	if c.list.show(c.session, &c.filter); c.lostKey().Not == "" || c.listed() != "" {
 		t.Errorf("among the latest values, the key works or the rows are %q", c.listed())
 	}
 }
@@ -120,12 +120,12 @@ func TestTheListOfLostRecordsEndsWithTheLastOne(t *testing.T) {
 	c := newSceneWithLoss()
 	hint := c.lostKey().Hint
 	press(t, c.Screen, "F")
-	if got := c.listed(); got != "a! b!" || c.cursor() != 0 || c.lostKey().Hint == hint {
-		t.Errorf("the rows are %q, with the cursor at %d and the hint %q", got, c.cursor(), c.lostKey().Hint)
+	if got := c.listed(); got != "a! b!" || c.list.cursor() != 0 || c.lostKey().Hint == hint {
+		t.Errorf("the rows are %q, with the cursor at %d and the hint %q", got, c.list.cursor(), c.lostKey().Hint)
 	}
 
 	c.epoch, c.to[0] = 0, 1 // the former leader returns
-	written := c.rows[0].Time
+	written := c.list.rows[0].Time
 	c.d.Now = written.Add(-time.Second) // the records have their times again
 	c.receive(0, "a")
 	if got := c.listed(); got != "b!" {
@@ -144,38 +144,24 @@ func TestASearchWithAnExpressionListsOnlyItsOwnLostMatches(t *testing.T) {
 	c.receive(0, `{"n":6}`)
 	c.truncate(0)
 	c.receive(0)
-	if got := c.listed(); got != `{"n":6}!` || c.unsearchedNote() != "" {
-		t.Errorf("the rows are %q, with the note %q", got, c.unsearchedNote())
+	if got := c.listed(); got != `{"n":6}!` || c.list.unsearchedNote(c.session, &c.filter) != "" {
+		t.Errorf("the rows are %q, with the note %q", got, c.list.unsearchedNote(c.session, &c.filter))
 	}
 
 	c.searchFor(".n > 7")
 	c.receive(0)
-	if got := c.listed(); got != "" || c.unsearchedNote() == "" {
-		t.Errorf("in another search, the rows are %q, with the note %q", got, c.unsearchedNote())
+	if got := c.listed(); got != "" || c.list.unsearchedNote(c.session, &c.filter) == "" {
+		t.Errorf("in another search, the rows are %q, with the note %q", got, c.list.unsearchedNote(c.session, &c.filter))
 	}
 	press(t, c.Screen, "F")
-	if got := c.listed(); got != `{"n":6}!` || c.unsearchedNote() != "" {
-		t.Errorf("after F, the rows are %q, with the note %q", got, c.unsearchedNote())
+	if got := c.listed(); got != `{"n":6}!` || c.list.unsearchedNote(c.session, &c.filter) != "" {
+		t.Errorf("after F, the rows are %q, with the note %q", got, c.list.unsearchedNote(c.session, &c.filter))
 	}
 
 	c.searchFor("6")
 	c.receive(0)
-	if got := c.listed(); got != `{"n":6}!` || c.unsearchedNote() != "" {
-		t.Errorf("in a search for a text, the rows are %q, with the note %q", got, c.unsearchedNote())
-	}
-}
-
-func TestLostRecordsHaveTheLimitsOfTheWindow(t *testing.T) {
-	for size, count := range map[int]int{0: capacity + 10, 1 << 20: mostBytes>>20 + 10} {
-		all, value := make([]records.Record, count), make([]byte, size)
-		for i := range all {
-			all[i] = records.Record{Offset: int64(i), Value: value}
-		}
-		var l lost
-		l.take(all, map[int32][]records.Loss{0: {{To: int64(count)}}})
-		if n := len(l.records); n > count-10 || l.records[n-1].Offset != int64(count-1) {
-			t.Errorf("%d of %d records with %d bytes stay, want fewer, and the latest ones", n, count, size)
-		}
+	if got := c.listed(); got != `{"n":6}!` || c.list.unsearchedNote(c.session, &c.filter) != "" {
+		t.Errorf("in a search for a text, the rows are %q, with the note %q", got, c.list.unsearchedNote(c.session, &c.filter))
 	}
 }
 
@@ -194,19 +180,12 @@ func TestLostRecordsOfOnePartitionStayBetweenItsOthers(t *testing.T) {
 	}
 }
 
-func TestLostRecordsOfSeveralPartitionsAreSortedByTime(t *testing.T) {
-	all := []records.Record{{Partition: 0, Seen: noon.Add(time.Second)}, {Partition: 1, Seen: noon}}
-	if sortLost(all); all[0].Partition != 1 {
-		t.Errorf("partition %d comes first, want 1", all[0].Partition)
-	}
-}
-
 func TestRecordsAtLostOffsetsCountAsArrivals(t *testing.T) {
 	c := newTailScene("orders")
 	c.receive(0, "a", "b", "c")
 	c.truncate(0)
 	c.receive(0, "x", "y")
-	if got := c.arrivals.sums([]int32{0}, c.d.Now.Truncate(cellTime), 1); got[0] != 2 {
+	if got := c.lanes.Arrivals([]int32{0}, c.d.Now.Truncate(time.Second/2), 1); got[0] != 2 {
 		t.Errorf("%v records have arrived, want 2", got[0])
 	}
 }

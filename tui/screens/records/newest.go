@@ -7,6 +7,7 @@ import (
 	"kdrill/internal/human"
 	"kdrill/themes"
 	"kdrill/tui/contract"
+	"kdrill/tui/screens/records/entry"
 	"kdrill/tui/widgets/ui"
 )
 
@@ -30,7 +31,7 @@ func (r *newest) start(last int) []ui.Request {
 		r.problem = err.Error()
 		return r.stop()
 	}
-	r.running, spec.Most = true, mostInRow
+	r.running, spec.Most = true, entry.MaxInRow
 	return []ui.Request{contract.Tail{Name: r.name, Spec: spec}}
 }
 

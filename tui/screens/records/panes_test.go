@@ -12,8 +12,8 @@ import (
 	"kdrill/admin/operate"
 	"kdrill/admin/records"
 	"kdrill/admin/records/filter"
-	"kdrill/themes"
 	"kdrill/tui/contract"
+	"kdrill/tui/screens/records/table"
 	"kdrill/tui/widgets/ui"
 )
 
@@ -54,7 +54,7 @@ func requestOf(s *Screen, key string) ui.Request {
 func TestFieldsAreSteadyColumns(t *testing.T) {
 	s := opened(batchOf(0, `{"to":{"name":"Zo\u00eb"},"sum":112.5}`, `{"sum":3.25,"to":{"name":"Al"}}`, "plain text"))
 	shows(t, s, "to.name     sum", "Zoë      112.5 ", "Al         3.25", "k2   plain text")
-	for i := range settledAfter {
+	for i := range table.SettledAfter {
 		s.Update(batchOf(3+i, fmt.Sprintf(`{"sum":1,"to":{"name":"A%d"}}`, i)))
 	}
 	s.Update(batchOf(30, `{"to":{"name":"Maximiliane"},"sum":2}`))
@@ -109,10 +109,10 @@ func TestOnlyATopicThatIsKnownToBeLocalIsSearchedUnasked(t *testing.T) {
 }
 
 func TestTheStripFitsAndJumps(t *testing.T) {
-	s := opened(deadLetters())
+	s := opened(deadLetterBatch())
 	s.Update(dataOf(admin.Topic{MinISR: 1}))
 	activity := &records.Activity{From: noon.Add(-3 * time.Hour), Period: time.Hour, Counts: []int64{1, 9, 0, 2}}
-	s.Update(contract.Batch{Name: s.stripName(), Batch: records.Batch{Activity: activity}})
+	s.Update(contract.Batch{Name: stripName(s.session), Batch: records.Batch{Activity: activity}})
 	for _, key := range []string{"%", "esc", "enter", "esc", "T", "J"} {
 		press(t, s, key)
 		for _, size := range [][2]int{{3, 2}, {20, 5}, {60, 12}, {80, 20}, {200, 46}} {
@@ -137,7 +137,7 @@ func TestAReopenedTailCountsWhatItHasNotRead(t *testing.T) {
 	shows(t, s, "frozen, 9,000 new")
 }
 
-func deadLetters() contract.Batch {
+func deadLetterBatch() contract.Batch {
 	b := batch(0, 3)
 	for i, cause := range []string{"a.Late: 5 s", "a.Late: 7 s", "a.Broken"} {
 		b.Records[i].Headers = []records.Header{
@@ -149,7 +149,7 @@ func deadLetters() contract.Batch {
 }
 
 func TestSendingACauseBackCanContinue(t *testing.T) {
-	s := opened(deadLetters())
+	s := opened(deadLetterBatch())
 	shows(t, s, "2 causes", "Late: # s", "Kafka Streams, from bills")
 	press(t, s, "%")
 	first := requestOf(s, "O").(contract.Preview).Of
@@ -173,45 +173,11 @@ func TestNoOtherRecordIsOpenedForAMissingOriginal(t *testing.T) {
 func TestAKeyInAnotherPartitionAsks(t *testing.T) {
 	s := opened(batch(0, 10))
 	s.Update(dataOf(admin.Topic{Partitions: make([]admin.Partition, 2)}))
-	for _, r := range s.rows {
+	for _, r := range s.list.rows {
 		ask, asks := s.checkPartition(operate.Produce{Record: *r}, nil).(ui.Ask)
 		hashed := records.Partitioner{}.Partition(r.Key, 2)
 		if asks != (hashed == 1) || asks && !strings.Contains(ask.Overlay.(*ui.Confirm).Same, "--partition 0") {
 			t.Errorf("%s: %+v", r.Key, ask.Overlay)
-		}
-	}
-}
-
-func TestMatchesAreMarkedAcrossColours(t *testing.T) {
-	filters, _ := filter.Parse(`e": "Zoë && key:nam`)
-	marked := ""
-	for _, span := range highlight(coloured(`  "name": "Zoë"`), "value", filters) {
-		if span.Role == themes.WarnBadge {
-			marked += span.Text
-		}
-	}
-	if marked != `e": "Zoë` {
-		t.Error(marked)
-	}
-}
-
-func TestLongAndBinaryHeadersAreShownWhole(t *testing.T) {
-	for value, want := range map[string]string{
-		strings.Repeat("token", 40_000) + "end": strings.Repeat("token", 40_000) + "end",
-		strings.Repeat("입금", 200):               strings.Repeat("입금", 200),
-		strings.Repeat("\xff\x00", 300):         "0x" + strings.Repeat("ff00", 300),
-		strings.Repeat("line\n", 50) + "end":    strings.Repeat("line", 50) + "end",
-	} {
-		r := records.Record{Headers: []records.Header{{Key: "h", Value: []byte(value)}}}
-		var shown strings.Builder
-		for _, line := range (page{record: &r, width: 57}).headers() {
-			if line.Width() > 57 {
-				t.Fatalf("the pane would cut %q", line.String())
-			}
-			shown.WriteString(strings.TrimSpace(line.String()))
-		}
-		if !strings.HasSuffix(shown.String(), want) {
-			t.Errorf("%.20q is shown in %d bytes, want %d", value, shown.Len(), len(want))
 		}
 	}
 }
@@ -241,13 +207,13 @@ func TestAnOpenRecordScrollsToItsEndAndBack(t *testing.T) {
 
 func TestAnOptionalObjectHasNoColumnOfNulls(t *testing.T) {
 	s := opened(batchOf(0, `{"to":null,"note":null}`, `{"to":{"city":"Oslo"},"note":null}`))
-	if c := s.shownColumns(); len(c) != 2 || c[0].title+" "+c[1].title != "to.city note" {
+	if c := s.list.table.Columns(); len(c) != 2 || c[0].Title+" "+c[1].Title != "to.city note" {
 		t.Error(see(s, 100, 20))
 	}
 }
 
 func TestTheQuestionWarnsOfASecondSend(t *testing.T) {
-	s := opened(deadLetters())
+	s := opened(deadLetterBatch())
 	press(t, s, "%")
 	plan := operate.Plan{Changes: []operate.Change{{What: strings.Repeat("long", 16), After: "gets 2 records"}}}
 	for _, warns := range []bool{false, true} {
@@ -286,15 +252,5 @@ func TestPlainTextDoesNotStandBelowTheTitlesOfFields(t *testing.T) {
 	s.Update(batchOf(1, slices.Repeat([]string{"plain text"}, 60)...))
 	if titles := lineWith(see(s, 100, 34), "offset"); !strings.Contains(titles, "value") || strings.Contains(titles, "sum") {
 		t.Errorf("the titles are %q", titles)
-	}
-}
-
-func TestAPreviewLaysOutOnlyTheHeadersThatMayFit(t *testing.T) {
-	allocations := func(headers int) float64 {
-		r := records.Record{Value: []byte("v"), Headers: slices.Repeat([]records.Header{{Key: "h", Value: []byte("v")}}, headers)}
-		return testing.AllocsPerRun(1, func() { page{record: &r, width: 76}.preview(10) })
-	}
-	if few, many := allocations(1000), allocations(20_000); many > 2*few {
-		t.Errorf("got %v allocations for 20,000 headers, want about the %v for 1,000", many, few)
 	}
 }

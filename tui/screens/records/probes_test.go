@@ -6,6 +6,7 @@ import (
 
 	"kdrill/admin/records"
 	"kdrill/tui/contract"
+	"kdrill/tui/screens/records/session"
 	"kdrill/tui/widgets/form"
 	"kdrill/tui/widgets/ui"
 )
@@ -42,8 +43,8 @@ func TestProbesAreNeitherLoadedNorLost(t *testing.T) {
 	expect("1 lost row ", "13 probes hidden")
 
 	s.SetFilter("probe")
-	if len(s.rows) != 13 || s.hiddenProbes != 0 {
-		t.Errorf("a search for probes lists %d rows, and hides %d", len(s.rows), s.hiddenProbes)
+	if len(s.list.rows) != 13 || s.list.hiddenProbes != 0 {
+		t.Errorf("a search for probes lists %d rows, and hides %d", len(s.list.rows), s.list.hiddenProbes)
 	}
 }
 
@@ -84,17 +85,17 @@ func TestAListOfMostlyProbesReadsMoreRecordsOnce(t *testing.T) {
 		start records.Start
 		want  bool
 	}{
-		"mostly probes":        {withProbes(30), lastOnes(30), true},
-		"no probes":            {batch(0, 3), lastOnes(30), false},
-		"enough other records": {withProbes(300), lastOnes(30), false},
-		"it has read a page":   {withProbes(30), lastOnes(pageful), false},
+		"mostly probes":        {withProbes(30), session.LastOnes(30), true},
+		"no probes":            {batch(0, 3), session.LastOnes(30), false},
+		"enough other records": {withProbes(300), session.LastOnes(30), false},
+		"it has read a page":   {withProbes(30), session.LastOnes(session.Pageful), false},
 		"another start":        {withProbes(30), records.Start{Kind: records.StartOffset}, false},
 	} {
 		test.batch.Begins = false
 		s := opened(test.batch)
-		s.start, s.page, s.window.begins = test.start, 20, false
-		s.window.records = test.batch.Records
-		s.show()
+		s.session.Start, s.list.page, s.session.Window.Begins = test.start, 20, false
+		s.session.Window.Records = test.batch.Records
+		s.list.show(s.session, &s.filter)
 		if got := len(s.fillList()) > 0; got != test.want {
 			t.Errorf("%s: reads more: %v, want %v", name, got, test.want)
 		}

@@ -15,19 +15,19 @@ import (
 
 // produce writes to the only partition that is shown, or to the target of a fault. Otherwise the key chooses the partition.
 func (s *Screen) produce() []ui.Request {
-	if s.topic == "" {
-		return ask.NewRecord(s.data, s.selected().Topic)
+	if s.session.Topic == "" {
+		return ask.NewRecord(s.data, s.list.selected().Topic)
 	}
-	at := s.at(s.targetID())
-	if len(s.partitions) != 1 && (!s.data.IsImpaired(at) || s.failAlike()) {
-		return s.askProduce("", operate.Produce{Topic: s.topic})
+	at := s.session.At(s.target.id(s.session, &s.list))
+	if len(s.session.Partitions) != 1 && (!s.data.IsImpaired(at) || s.failAlike()) {
+		return s.askProduce("", operate.Produce{Topic: s.session.Topic})
 	}
-	return ask.NewRecordIn(s.data, at, len(s.partitions) == 1)
+	return ask.NewRecordIn(s.data, at, len(s.session.Partitions) == 1)
 }
 
 // failAlike reports whether several partitions are shown, and all fail in the same way. A record then shows that in any of them.
 func (s *Screen) failAlike() bool {
-	topic, partitions := s.described(), s.shownPartitions()
+	topic, partitions := s.session.Described(s.data.Snapshot), s.session.ShownPartitions(s.data.Snapshot)
 	states := s.data.Snapshot.States()
 	var conditions []admin.Condition
 	for i := range partitions {
@@ -42,12 +42,12 @@ func (s *Screen) askProduce(title string, o operate.Produce) []ui.Request {
 
 // checkPartition returns the operation, or a question if the loaded records have its key in another partition.
 func (s *Screen) checkPartition(o operate.Produce, dialog *form.Form) ui.Request {
-	topic := s.described()
-	isChosen := o.Partition != nil || o.Original != nil && bytes.Equal(o.Original.Key, o.Record.Key)
+	topic := s.session.Described(s.data.Snapshot)
+	isChosen := o.Partition != nil || (o.Original != nil && bytes.Equal(o.Original.Key, o.Record.Key))
 	if isChosen || o.Record.Key == nil || o.EncodesKey() || topic == nil {
 		return o
 	}
-	loaded, ok := s.lastPartitionOf(o.Record.Key)
+	loaded, ok := s.session.Window.LastPartitionOf(o.Record.Key)
 	hashed := o.Partitioner.Partition(o.Record.Key, max(len(topic.Partitions), 1))
 	if !ok || loaded == hashed {
 		return o
@@ -61,13 +61,4 @@ func (s *Screen) checkPartition(o operate.Produce, dialog *form.Form) ui.Request
 		Body:    ui.Wrap(themes.Text, fmt.Sprintf(text, loaded, hashed), 54),
 		Choices: []ui.Choice{{Name: fmt.Sprint("Write to ", loaded), Act: same}, {Name: fmt.Sprint("Write to ", hashed), Act: o}},
 	}}
-}
-
-func (s *Screen) lastPartitionOf(key []byte) (int32, bool) {
-	for _, r := range slices.Backward(s.window.records) {
-		if bytes.Equal(r.Key, key) {
-			return r.Partition, true
-		}
-	}
-	return 0, false
 }

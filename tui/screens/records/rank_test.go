@@ -24,8 +24,10 @@ func recordsOf(from int, value func(i int) string) contract.Batch {
 
 func headings(s *Screen, width int) string {
 	var all []string
-	for _, c := range s.arrange(frame(width-2, 20), s.rows).columns {
-		all = append(all, c.heading)
+	_, hidden := s.drawRows(frame(width-2, len(s.list.rows)+1))
+	columns := s.list.table.Columns()
+	for _, c := range columns[:len(columns)-hidden] {
+		all = append(all, c.Heading)
 	}
 	return strings.Join(all, " ")
 }
@@ -106,10 +108,10 @@ func TestConstantsTakeNoRoomFromATextInBrackets(t *testing.T) {
 func TestEveryColumnCanBeReachedAndNamesItsPath(t *testing.T) {
 	for _, value := range []func(int) string{plainTrip, changedTrip, logLine} {
 		s := opened(recordsOf(0, value))
-		for _, c := range s.shownColumns() {
+		for _, c := range s.list.table.Columns() {
 			press(t, s, "right")
-			if got := see(s, 80, 8); !strings.Contains(got, "  "+c.heading+"  ") || !strings.Contains(got, c.path[:min(len(c.path), 30)]) {
-				t.Errorf("%s is missing in\n%s", c.path, got)
+			if got := see(s, 80, 8); !strings.Contains(got, "  "+c.Heading+"  ") || !strings.Contains(got, c.Path[:min(len(c.Path), 30)]) {
+				t.Errorf("%s is missing in\n%s", c.Path, got)
 			}
 		}
 	}
@@ -120,8 +122,8 @@ func TestAValueInAnEnvelopeFiltersItsRecords(t *testing.T) {
 	for _, value := range []func(int) string{changedTrip, inString} {
 		b := recordsOf(0, value)
 		s := opened(b)
-		for _, c := range s.shownColumns() {
-			s.countValues(c.path)
+		for _, c := range s.list.table.Columns() {
+			s.countValues(c.Path)
 			row := s.values.table.Rows()[0]
 			filters, err := filter.Parse(row.ID)
 			if err != nil {

@@ -7,6 +7,7 @@ import (
 	"kdrill/admin/operate"
 	"kdrill/admin/records"
 	"kdrill/tui/contract"
+	"kdrill/tui/screens/records/session"
 	"kdrill/tui/testkit/uitest"
 	"kdrill/tui/widgets/ui"
 )
@@ -31,7 +32,7 @@ func TestTheScreenReadsOnlyWhatItLacks(t *testing.T) {
 		s.Arrange(contract.Layout{Filter: "o"})
 		s.Search()
 	}
-	withoutRange := func(_ *testing.T, s *Screen) { s.several.since = "" }
+	withoutRange := func(_ *testing.T, s *Screen) { s.filter.since = "" }
 	undecoded := deliver(func(b *contract.Batch) { b.Live, b.Records[0].ValueAs.Problem = false, "Unauthorized" }, "one")
 	unread := deliver(func(b *contract.Batch) { b.Live, b.Begins = false, false }, "one")
 	both, some, latest, up := found("one", "two"), foundSoFar("one", "two"), pressed("L"), pressed("k")
@@ -102,10 +103,10 @@ func TestTheTailOfAScope(t *testing.T) {
 		last    int
 		follows bool
 	}{
-		"a,missing": {mostUnfiltered, true},
-		"a,b /o":    {mostFound, true},
-		"a,large":   {mostUnfiltered, false},
-		"* /o":      {mostFound, false},
+		"a,missing": {session.MaxUnfiltered, true},
+		"a,b /o":    {session.MaxFound, true},
+		"a,large":   {session.MaxUnfiltered, false},
+		"* /o":      {session.MaxFound, false},
 	} {
 		s := New(name)
 		s.Update(d)
@@ -115,8 +116,8 @@ func TestTheTailOfAScope(t *testing.T) {
 	}
 
 	s := after("a,b", found("one")).play(t)
-	if spec := requestOf(s, "L").(contract.Tail).Spec; spec.Start.Kind != records.StartBeginning || spec.Follow || s.follow {
-		t.Errorf("the latest values are read with %+v, and the list follows: %t", spec, s.follow)
+	if spec := requestOf(s, "L").(contract.Tail).Spec; spec.Start.Kind != records.StartBeginning || spec.Follow || s.list.follow {
+		t.Errorf("the latest values are read with %+v, and the list follows: %t", spec, s.list.follow)
 	}
 }
 
@@ -135,7 +136,7 @@ func TestTheNewestMatchesReplaceOrExtendTheList(t *testing.T) {
 		"frozen in the search": {after("a,b /o", foundSoFar("one", "two"), up, withoutFirst), 2},
 		"after the tail's end": {after("a,b", both, tailEnds), 2},
 	} {
-		if got := len(test.story.play(t).rows); got != test.want {
+		if got := len(test.story.play(t).list.rows); got != test.want {
 			t.Errorf("%s: %d rows, want %d", name, got, test.want)
 		}
 	}
@@ -143,7 +144,7 @@ func TestTheNewestMatchesReplaceOrExtendTheList(t *testing.T) {
 
 func TestAFrozenListOfSeveralTopicsStopsWhenItIsFull(t *testing.T) {
 	s := after("a,b", found("one", "two"), pressed("k")).play(t)
-	s.window.records = append(s.window.records, make([]records.Record, capacity)...)
+	s.session.Window.Records = append(s.session.Window.Records, make([]records.Record, session.MaxRecords)...)
 	if got := describeRequests(s.Update(newestOf(s, "one", "two", "three"))); got != "untail" {
 		t.Errorf("got the requests %q", got)
 	}
@@ -156,20 +157,21 @@ func TestAnOpenRecordClosesOnlyIfItIsDeleted(t *testing.T) {
 		press(t, s, "enter")
 		b := batch(4, 0)
 		b.Starts = records.Place{0: start}
-		if s.Update(b); s.open != staysOpen || s.rows[0].Offset != start {
-			t.Errorf("the topic starts at %d: the list starts at %d, and offset 2 is open: %t", start, s.rows[0].Offset, s.open)
+		if s.Update(b); s.detail.IsOpen() != staysOpen || s.list.rows[0].Offset != start {
+			t.Errorf("the topic starts at %d: the list starts at %d, and offset 2 is open: %t",
+				start, s.list.rows[0].Offset, s.detail.IsOpen())
 		}
 	}
 
 	c := newSceneWithLoss()
 	c.choose(1)
 	c.enter()
-	if c.dropDeleted(records.Place{0: 2}); !c.open {
+	if c.dropDeleted(records.Place{0: 2}); !c.detail.IsOpen() {
 		t.Error("the last copy of a lost record was closed")
 	}
 
 	s := after("a", found("one"), typed("no match")).play(t)
-	if s.dropDeleted(records.Place{0: 1}); len(s.window.records) > 0 {
+	if s.dropDeleted(records.Place{0: 1}); len(s.session.Window.Records) > 0 {
 		t.Error("a deleted record stays behind the filter")
 	}
 }

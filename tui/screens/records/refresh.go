@@ -1,7 +1,6 @@
 package records
 
 import (
-	"maps"
 	"slices"
 
 	"kdrill/admin/records"
@@ -12,30 +11,20 @@ import (
 // decoded before. A search that is under way continues.
 func (s *Screen) Refresh() []ui.Request {
 	switch {
-	case s.latest:
+	case s.session.Latest:
 		return s.readLatestAgain()
-	case s.searching() && !slices.ContainsFunc(s.window.records, isUndecoded):
+	case s.session.IsSearching() && !slices.ContainsFunc(s.session.Window.Records, isUndecoded):
 		return nil
-	case s.window.to == nil, s.readsNewest(), s.follow && s.start.Kind == records.StartLast:
-		return s.restart(s.start)
+	case s.session.Window.To == nil, s.session.ReadsNewest(), s.list.follow && s.session.Start.Kind == records.StartLast:
+		return s.restart(s.session.Start)
 	}
-	s.rewind()
+
+	// The selection stays, so that its record is selected again when it has been read.
+	s.session.Rewind(s.list.place(s.session))
+	s.list.rows, s.list.waiting = nil, 0
+	s.list.table.ForgetCells()
+	s.detail.Forget()
 	return s.readNewer()
 }
 
 func isUndecoded(r records.Record) bool { return r.KeyAs.Problem != "" || r.ValueAs.Problem != "" }
-
-// rewind empties the window, so that reading continues shortly before the selected record. The selection stays.
-func (s *Screen) rewind() {
-	const recordsBefore = 100
-	from := maps.Clone(s.window.to)
-	for _, r := range s.window.records[max(s.place()-recordsBefore, 0):] {
-		from[r.Partition] = min(from[r.Partition], r.Offset)
-	}
-	s.window = window{from: from, to: maps.Clone(from)}
-	s.rows = nil
-	s.waiting = 0
-	s.progress.Live = false
-	s.cachedLayout = layout{}
-	clear(s.cells)
-}

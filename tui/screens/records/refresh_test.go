@@ -27,7 +27,7 @@ func TestRefreshDecodesTheOpenRecordAgain(t *testing.T) {
 	press(t, s, "w")
 	s.Update(batch(198, 102))
 	got := see(s, 100, 30)
-	if !s.open || !strings.Contains(got, "k298") || strings.Contains(got, "Unauthorized") {
+	if !s.detail.IsOpen() || !strings.Contains(got, "k298") || strings.Contains(got, "Unauthorized") {
 		t.Error(got)
 	}
 }

@@ -5,7 +5,6 @@ import (
 	"cmp"
 	"encoding/json"
 	"fmt"
-	"maps"
 	"slices"
 
 	"kdrill/admin/records"
@@ -14,104 +13,58 @@ import (
 	"kdrill/internal/plain"
 	"kdrill/themes"
 	"kdrill/tui/contract"
+	"kdrill/tui/screens/records/entry"
 	"kdrill/tui/widgets/ui"
 )
 
-// mark marks or unmarks the selected record. It pauses the list, in which the record would otherwise scroll away.
-func (s *Screen) mark() []ui.Request {
-	r := s.selected()
-	s.setMark(r, !s.marks[identify(r)])
-	return s.choose(min(s.cursor()+1, len(s.rows)-1))
-}
-
-func (s *Screen) setMark(r *records.Record, isMarked bool) {
-	if s.marks == nil {
-		s.marks = map[identity]bool{}
-		s.marked = map[identity]records.Record{}
-	}
-	if id := identify(r); isMarked {
-		s.marks[id] = true
-		s.marked[id] = *r
-	} else {
-		delete(s.marks, id)
-		delete(s.marked, id)
-	}
-}
-
-// markAllKey marks or unmarks the listed records, and pauses the list like [Screen.mark].
-func (s *Screen) markAllKey() ui.Key {
-	return ui.Key{Keys: "ctrl+a", Does: "mark all listed records and pause, or unmark them", Task: ui.Navigating, Act: func() []ui.Request {
-		if len(s.rows) == 0 {
-			return nil
-		}
-		hasUnmarked := slices.ContainsFunc(s.rows, func(r *records.Record) bool { return !s.marks[identify(r)] })
-		for _, r := range s.rows {
-			s.setMark(r, hasUnmarked)
-		}
-		return s.choose(s.cursor())
-	}}
-}
-
-// Unmark implements contract.Marker.
-func (s *Screen) Unmark() bool {
-	marked := len(s.marks) > 0
-	s.marks, s.marked = nil, nil
-	return marked
-}
-
 // save opens a menu to save the marked records, the lost ones if one of them is selected, or else those of the list.
 func (s *Screen) save() []ui.Request {
-	if len(s.rows) == 0 {
+	if len(s.list.rows) == 0 {
 		return []ui.Request{ui.Toast{Text: "There are no records to save yet."}}
 	}
-	name := cmp.Or(s.topic, "records")
-	request := contract.SaveRecords{Name: name + ".jsonl", Columns: s.columns, HasTopics: s.topic == ""}
-	request.Spec = records.Spec{Topic: s.topic, Partitions: s.partitions, Start: s.start, Filters: s.filter, Latest: s.latest}
-	if s.readsNewest() && s.latest {
-		request.Spec = s.newestSpec()
+	name := cmp.Or(s.session.Topic, "records")
+	request := contract.SaveRecords{Name: name + ".jsonl", Columns: s.list.table.Chosen, HasTopics: s.session.Topic == ""}
+	request.Spec = records.Spec{
+		Topic: s.session.Topic, Partitions: s.session.Partitions, Start: s.session.Start,
+		Filters: s.filter.parsed, Latest: s.session.Latest,
+	}
+	if s.session.ReadsNewest() && s.session.Latest {
+		request.Spec = s.session.NewestSpec(s.filter.parsed, s.data.Snapshot)
 		request.Spec.Latest = true
 	}
-	what := "all matching records, " + s.from()
+	what := "all matching records, " + s.list.describeStart(s.session, &s.data)
 	switch {
-	case len(s.marks) > 0:
-		for _, id := range slices.SortedFunc(maps.Keys(s.marks), identity.compare) {
-			request.Only = append(request.Only, s.marked[id])
-		}
+	case len(s.list.marks) > 0:
+		request.Only = s.list.marks.sorted()
 		what = human.Plural(len(request.Only), "marked record")
-	case s.isLost(s.selected()):
-		request.Name = s.topic + "-lost.jsonl"
-		request.Only = slices.Clone(s.lost.records)
+	case s.session.Lost.Has(s.list.selected()):
+		request.Name = s.session.Topic + "-lost.jsonl"
+		request.Only = slices.Clone(s.session.Lost.Records)
 		what = human.Plural(len(request.Only), "lost record")
-	case !s.exceedsList() || slices.ContainsFunc(s.rows, s.isLost):
-		for _, r := range s.rows {
+	case !s.list.isExceeded(s.session) || slices.ContainsFunc(s.list.rows, s.session.Lost.Has):
+		for _, r := range s.list.rows {
 			request.Only = append(request.Only, *r)
 		}
 		what = human.Plural(len(request.Only), "listed record")
-		if s.progress.Live { // more may arrive while the menu is open
+		if s.session.Progress.Live { // more may arrive while the menu is open
 			what += ", as of " + s.data.Local(s.data.Now).Format("15:04:05")
 		}
 	}
 
-	table := request
-	table.CSV, table.Name = true, name+".csv"
+	csv := request
+	csv.CSV, csv.Name = true, name+".csv"
 	return []ui.Request{ui.Ask{Overlay: ui.NewMenu("Save "+what, []ui.Key{
 		{Keys: "w", Does: "as JSON lines", Act: func() []ui.Request { return []ui.Request{request} }},
-		{Keys: "c", Does: "as CSV", Act: func() []ui.Request { return []ui.Request{table} }},
+		{Keys: "c", Does: "as CSV", Act: func() []ui.Request { return []ui.Request{csv} }},
 	})}}
 }
 
-// exceedsList reports whether the user has chosen a start from which more records may match than are loaded.
-func (s *Screen) exceedsList() bool {
-	hasStart := s.start.Kind != records.StartLast && s.start.Kind != records.StartEnd
-	return hasStart && (s.latest || !s.progress.Live || s.found > int64(len(s.rows)))
-}
-
 func (s *Screen) saveValue() []ui.Request {
-	r := s.selected()
-	request := contract.SaveValue{Topic: s.topicOf(r), Partition: r.Partition, Offset: r.Offset}
+	r := s.list.selected()
+	request := contract.SaveValue{Topic: s.session.TopicOf(r), Partition: r.Partition, Offset: r.Offset}
 	if r.Cut.Value == 0 {
 		request.Whole = append([]byte{}, r.Value...)
-	} else if s.isLost(r) { // another record may have its offset
+	} else if s.session.Lost.Has(r) { // another record may have its offset
 		return []ui.Request{ui.Toast{Text: "Not saved: the record is lost, and only its beginning was loaded.", Role: themes.Warn}}
 	}
 	return []ui.Request{request}
@@ -119,12 +72,9 @@ func (s *Screen) saveValue() []ui.Request {
 
 // copy opens a menu with the parts of the marked records, or else of the selected one.
 func (s *Screen) copy() []ui.Request {
-	title, chosen := "Copy", []records.Record{*s.selected()}
-	if len(s.marks) > 0 && !s.open {
-		title, chosen = "Copy from "+human.Plural(len(s.marks), "marked record"), nil
-		for _, id := range slices.SortedFunc(maps.Keys(s.marks), identity.compare) {
-			chosen = append(chosen, s.marked[id])
-		}
+	title, chosen := "Copy", []records.Record{*s.list.selected()}
+	if len(s.list.marks) > 0 && !s.detail.IsOpen() {
+		title, chosen = "Copy from "+human.Plural(len(s.list.marks), "marked record"), s.list.marks.sorted()
 	}
 
 	return []ui.Request{ui.Ask{Overlay: ui.NewMenu(title, append([]ui.Key{
@@ -146,7 +96,7 @@ func (s *Screen) copy() []ui.Request {
 
 // copyResultKeys returns the key that copies the paragraph of the shown fault, or nothing without one.
 func (s *Screen) copyResultKeys(key string) []ui.Key {
-	fault := s.shownFault()
+	fault := s.laneSubject().Fault()
 	if fault == nil {
 		return nil
 	}
@@ -168,7 +118,7 @@ func copyKey(key, name string, chosen []records.Record, partOf func(*records.Rec
 
 	k := ui.Key{Keys: key, Does: name, Act: func() []ui.Request { return []ui.Request{ui.Copy{Text: string(text)}} }}
 	switch {
-	case isCut || len(text) > mostShown:
+	case isCut || len(text) > entry.MaxShown:
 		k.Not = ui.Keyed("it is too large to copy: open the record and press {w} to save the complete value")
 	case !slices.ContainsFunc(lines, func(line []byte) bool { return line != nil }):
 		k.Not = "there is none"

@@ -56,7 +56,7 @@ func TestALostValueIsNeverReadAgain(t *testing.T) {
 		c := newSceneWithLoss()
 		c.choose(test.row)
 		if test.cut > 0 {
-			c.selected().Cut = records.Cut{Value: 9}
+			c.list.selected().Cut = records.Cut{Value: 9}
 		}
 		got := "refused"
 		if request, isSaved := c.saveValue()[0].(contract.SaveValue); isSaved {
@@ -72,11 +72,11 @@ func TestTheLatestValuesCountTheKeysThatDoNotFit(t *testing.T) {
 	c := newTailScene("orders")
 	c.toggleLatest()
 	b := batch(0, 3)
-	b.Name, b.Missed = c.name, 40
+	b.Name, b.Missed = c.session.Name, 40
 	c.Update(b)
-	c.Update(contract.Batch{Name: c.name, Ended: true, Err: errors.New("no leader")})
-	if len(c.rows) != 3 || c.countFound() != 43 || c.problem != "no leader" {
-		t.Errorf("%d rows of %d keys, with the problem %q", len(c.rows), c.countFound(), c.problem)
+	c.Update(contract.Batch{Name: c.session.Name, Ended: true, Err: errors.New("no leader")})
+	if len(c.list.rows) != 3 || c.list.countFound(c.session) != 43 || c.session.Problem != "no leader" {
+		t.Errorf("%d rows of %d keys, with the problem %q", len(c.list.rows), c.list.countFound(c.session), c.session.Problem)
 	}
 }
 
@@ -84,9 +84,9 @@ func TestMovingBeyondTheLastRowFollowsUnlessOnlyLostOnesAreListed(t *testing.T) 
 	for _, key := range []string{"k", "F"} {
 		c := newSceneWithLoss()
 		press(t, c.Screen, key)
-		c.choose(len(c.rows))
-		if c.follow != (key == "k") {
-			t.Errorf("after %s, the list follows: %v", key, c.follow)
+		c.choose(len(c.list.rows))
+		if c.list.follow != (key == "k") {
+			t.Errorf("after %s, the list follows: %v", key, c.list.follow)
 		}
 	}
 }

@@ -45,8 +45,8 @@ func deliver(change func(*contract.Batch), values ...string) step {
 		b := newestOf(s, values...)
 		b.To = records.Place{0: int64(len(values))}
 		for i := range b.Records {
-			if s.topic != "" {
-				b.Records[i].Topic, b.Records[i].Offset = s.topic, int64(i)
+			if s.session.Topic != "" {
+				b.Records[i].Topic, b.Records[i].Offset = s.session.Topic, int64(i)
 			}
 		}
 		if change != nil {
@@ -91,10 +91,10 @@ func searchedBetween(since, until string) step {
 }
 
 func leaves(_ *testing.T, s *Screen)   { s.Leave() }
-func tailEnds(_ *testing.T, s *Screen) { s.Update(contract.Batch{Name: s.name, Ended: true}) }
+func tailEnds(_ *testing.T, s *Screen) { s.Update(contract.Batch{Name: s.session.Name, Ended: true}) }
 
 func tailFails(_ *testing.T, s *Screen) {
-	s.Update(contract.Batch{Name: s.name, Ended: true, Err: errors.New("no leader")})
+	s.Update(contract.Batch{Name: s.session.Name, Ended: true, Err: errors.New("no leader")})
 }
 
 // describeRequests names the requests. A tail that continues somewhere has its offsets.

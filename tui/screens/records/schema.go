@@ -9,19 +9,19 @@ import (
 // askSchema opens a form to choose the schema of the values, and reads them again with it.
 func (s *Screen) askSchema() []ui.Request {
 	return []ui.Request{ui.Ask{Overlay: form.New(form.Form{
-		Title: "Schema of the values in " + s.topic, Verb: "read",
+		Title: "Schema of the values in " + s.session.Topic, Verb: "read",
 		Fields: []form.Field{
 			{
-				Name: "file", Value: s.schema.File, Placeholder: "none",
+				Name: "file", Value: s.session.Schema.File, Placeholder: "none",
 				Help: ".proto, .avsc or a descriptor set; protobuf shows field numbers",
 			},
-			{Name: "message", Value: s.schema.Message, Help: "if the Protobuf file has several"},
+			{Name: "message", Value: s.session.Schema.Message, Help: "if the Protobuf file has several"},
 		},
 		Submit: func(v form.Values) ([]ui.Request, error) {
-			s.schema, s.schemaChosen = records.Schema{File: v.Get("file"), Message: v.Get("message")}, true
-			s.window = window{}
-			s.reshape()
-			return s.restart(s.start), nil
+			source := s.session.Source
+			source.Schema, source.IsSchemaNew = records.Schema{File: v.Get("file"), Message: v.Get("message")}, true
+			s.list.table.Reshape(nil, s.list.follow)
+			return s.restartOn(source, s.session.Start), nil
 		},
 	})}}
 }

@@ -13,6 +13,7 @@ import (
 	"kdrill/admin/records/schemas"
 	"kdrill/themes"
 	"kdrill/tui/contract"
+	"kdrill/tui/screens/records/session"
 	"kdrill/tui/widgets/form"
 	"kdrill/tui/widgets/ui"
 )
@@ -92,12 +93,12 @@ func TestNothingMovesWhilePaused(t *testing.T) {
 	if after := see(s, 80, 10); !strings.Contains(after, "k47") {
 		t.Errorf("the selected record is out of sight\n%s\nthen\n%s", before, after)
 	}
-	if s.selected().Offset != 47 || s.waiting != 20 {
-		t.Errorf("selected %d, waiting %d", s.selected().Offset, s.waiting)
+	if s.list.selected().Offset != 47 || s.list.waiting != 20 {
+		t.Errorf("selected %d, waiting %d", s.list.selected().Offset, s.list.waiting)
 	}
 	press(t, s, "G")
-	if s.selected().Offset != 69 || s.waiting != 0 {
-		t.Errorf("selected %d, waiting %d", s.selected().Offset, s.waiting)
+	if s.list.selected().Offset != 69 || s.list.waiting != 0 {
+		t.Errorf("selected %d, waiting %d", s.list.selected().Offset, s.list.waiting)
 	}
 }
 
@@ -121,10 +122,10 @@ func TestAnOpenRecordStaysWhenOthersCome(t *testing.T) {
 	}
 	press(t, s, "right")
 	if got := see(s, 80, 24); !strings.Contains(got, "offset  10") {
-		t.Errorf("not the next one: %v %d of %d\n%s", s.chosen, s.cursor(), len(s.rows), got)
+		t.Errorf("not the next one: %v %d of %d\n%s", s.list.chosen, s.list.cursor(), len(s.list.rows), got)
 	}
 	press(t, s, "esc")
-	if s.open {
+	if s.detail.IsOpen() {
 		t.Error("esc did not close the record")
 	}
 }
@@ -217,7 +218,7 @@ func TestColumnsSayWhyTheyShowNothing(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	s.columns = []records.Expr{column}
+	s.list.table.Chosen = []records.Expr{column}
 	const why = "for example not to record 3 in orders/0: it is not JSON"
 	if got := see(s, 140, 10); strings.Contains(got, why) {
 		t.Errorf("\n%s", got)
@@ -228,7 +229,7 @@ func TestColumnsSayWhyTheyShowNothing(t *testing.T) {
 	if got := see(s, 140, 10); !strings.Contains(got, why) {
 		t.Errorf("\n%s", got)
 	}
-	s.restart(lastOnes(100))
+	s.restart(session.LastOnes(100))
 	if got := see(s, 140, 10); strings.Contains(got, why) {
 		t.Errorf("\n%s", got)
 	}
@@ -252,7 +253,7 @@ func TestTheTitleNamesThePartitionThatIsRead(t *testing.T) {
 	s.readOlder()
 	before := batch(0, 20)
 	s.Update(contract.Batch{Name: "orders/1", Batch: records.Batch{Older: before.Records, Progress: before.Progress}})
-	if at := s.selected().Offset; at != 20 {
+	if at := s.list.selected().Offset; at != 20 {
 		t.Errorf("offset %d is selected", at)
 	}
 	left, _ = s.Title(frame(80, 24))

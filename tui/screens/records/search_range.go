@@ -4,23 +4,17 @@ import (
 	"strings"
 	"time"
 
-	"kdrill/internal/human"
 	"kdrill/themes"
 	"kdrill/tui/contract"
 	"kdrill/tui/widgets/ui"
 )
 
 // Range implements contract.Ranged.
-func (s *Screen) Range() (since, until string) { return s.several.since, s.several.until }
+func (s *Screen) Range() (since, until string) { return s.filter.since, s.filter.until }
 
 // SetRange implements contract.Ranged. The range applies when the user starts the search.
 func (s *Screen) SetRange(since, until string) error {
-	since, until = strings.TrimSpace(since), strings.TrimSpace(until)
-	_, _, err := human.ParseRange(since, until, s.data.Local(s.data.Now))
-	if err == nil {
-		s.several.since, s.several.until = since, until
-	}
-	return err
+	return s.filter.setRange(since, until, s.data.Local(s.data.Now))
 }
 
 // describeRange returns the limits of a scope, each with a gap after it.

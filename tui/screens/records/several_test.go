@@ -8,12 +8,13 @@ import (
 
 	"kdrill/admin/records"
 	"kdrill/tui/contract"
+	"kdrill/tui/screens/records/session"
 	"kdrill/tui/widgets/ui"
 )
 
 // newestOf returns a batch of the tail of a and b. The records alternate between them, so that each offset occurs twice.
 func newestOf(s *Screen, values ...string) contract.Batch {
-	b := contract.Batch{Name: s.name}
+	b := contract.Batch{Name: s.session.Name}
 	b.Live, b.Begins = true, true
 	for i, value := range values {
 		b.Records = append(b.Records, records.Record{
@@ -46,8 +47,8 @@ func TestAFrozenListOfSeveralTopicsKeepsItsRecords(t *testing.T) {
 	later := newestOf(s, "one", "two", "three")
 	later.Records, later.Begins = later.Records[1:], false
 	s.Update(later)
-	if got := s.Selection(); got != "one" || len(s.rows) != 3 {
-		t.Errorf("%s is selected among %d rows", got, len(s.rows))
+	if got := s.Selection(); got != "one" || len(s.list.rows) != 3 {
+		t.Errorf("%s is selected among %d rows", got, len(s.list.rows))
 	}
 	expectAll(t, see(s, 100, 30), "frozen, 1 new")
 }
@@ -58,8 +59,9 @@ func TestAFrozenListTakesNoRecordsAfterAGap(t *testing.T) {
 		press(t, s, "k")
 		later := newestOf(s, "one", "two", "three", "four", "five", "six")
 		later.Records, later.Begins = later.Records[4:], isComplete
-		if s.Update(later); len(s.rows) != want || (s.stream == still) == isComplete {
-			t.Errorf("the batch has all matches: %t; got %d rows, want %d; stopped: %t", isComplete, len(s.rows), want, s.stream == still)
+		if s.Update(later); len(s.list.rows) != want || (s.session.Stream == session.Still) == isComplete {
+			t.Errorf("the batch has all matches: %t; got %d rows, want %d; stopped: %t",
+				isComplete, len(s.list.rows), want, s.session.Stream == session.Still)
 		}
 	}
 }
@@ -69,7 +71,7 @@ func TestOnlyOneWholeTopicReadsOlderRecordsToCountValues(t *testing.T) {
 		s := New(name)
 		s.Enter()
 		few := batch(5, 10)
-		few.Name, few.Live, few.Begins = s.name, true, false
+		few.Name, few.Live, few.Begins = s.session.Name, true, false
 		s.Update(few)
 		if got := s.openValues(); len(got) != want {
 			t.Errorf("%s: got the requests %+v, want %d", name, got, want)
@@ -86,8 +88,8 @@ func TestASearchOfSeveralTopicsFollowsAgainAfterAReturn(t *testing.T) {
 	}
 	searching := newestOf(s)
 	searching.Live = false
-	if s.Update(searching); len(s.rows) != 2 {
-		t.Errorf("%d rows stay during the search", len(s.rows))
+	if s.Update(searching); len(s.list.rows) != 2 {
+		t.Errorf("%d rows stay during the search", len(s.list.rows))
 	}
 }
 
@@ -107,14 +109,14 @@ func TestTwoMarkedRecordsAreCompared(t *testing.T) {
 func TestARowShowsItsMatch(t *testing.T) {
 	long := strings.Repeat("filler ", 300)
 	s := openSeveral("a,b /needle", `{"text":"`+long+`","note":"a needle here"}`, long+"needle in a log", "x")
-	s.rows[2].Headers = []records.Header{{Key: "trace", Value: []byte("needle")}}
-	s.excerpts = nil
+	s.list.rows[2].Headers = []records.Header{{Key: "trace", Value: []byte("needle")}}
+	s.list.table.ForgetMatches()
 	expectAll(t, see(s, 80, 20), `"note":"a needle here"`, "filler needle in a log", "trace=needle")
 }
 
 func TestSizesAreAColumnThatIsRemembered(t *testing.T) {
 	s := openSeveral("a,b")
-	s.toggleSizes()
+	s.list.toggleSizes()
 	again := New("a,b")
 	again.Arrange(s.Layout())
 	again.Enter()
@@ -135,9 +137,9 @@ func TestAMatchIsSelectedInItsTopic(t *testing.T) {
 	s.Enter()
 	s.Update(contract.Selection{IsInList: true})
 	b := batch(5, 10)
-	b.Name = s.name
-	if s.Update(b); s.open || s.selected().Offset != 5 {
-		t.Errorf("offset %d is selected, open: %t", s.selected().Offset, s.open)
+	b.Name = s.session.Name
+	if s.Update(b); s.detail.IsOpen() || s.list.selected().Offset != 5 {
+		t.Errorf("offset %d is selected, open: %t", s.list.selected().Offset, s.detail.IsOpen())
 	}
 }
 

@@ -11,6 +11,8 @@ import (
 	"kdrill/internal/human"
 	"kdrill/themes"
 	"kdrill/tui/contract"
+	"kdrill/tui/screens/records/entry"
+	"kdrill/tui/screens/records/session"
 	"kdrill/tui/widgets/ui"
 )
 
@@ -25,20 +27,11 @@ type strip struct {
 	period   int // the selected one, while the strip has the focus
 }
 
-func (s *Screen) stripName() string { return s.name + " over time" }
-
-// described returns the topic in the snapshot, or nil.
-func (s *Screen) described() *admin.Topic {
-	if s.data.Snapshot == nil {
-		return nil
-	}
-	topic, _ := s.data.Snapshot.Topic(s.topic)
-	return topic
-}
+func stripName(ses *session.Session) string { return ses.Name + " over time" }
 
 // searchRisk returns why searches by time need the user's consent, or "".
-func (s *Screen) searchRisk() string {
-	switch topic := s.described(); {
+func searchRisk(topic *admin.Topic) string {
+	switch {
 	case topic != nil && topic.Storage.Remote:
 		return "This topic is tiered."
 	case topic == nil || topic.MinISR == 0: // it is read together with the configs of the storage
@@ -47,159 +40,149 @@ func (s *Screen) searchRisk() string {
 	return ""
 }
 
-// readStripOnce reads the strip without a key, unless that is costly or a broker of the topic may be in trouble.
-func (s *Screen) readStripOnce() []ui.Request {
+// noteNewest extends the chart to the newest of some records.
+func (st *strip) noteNewest(read []records.Record) {
+	for i := range read {
+		if r := &read[i]; r.At().After(st.newest) {
+			st.newest = r.Time
+		}
+	}
+}
+
+// readOnce reads the strip without a key, unless that is costly or a broker of the topic may be in trouble.
+func (st *strip) readOnce(ses *session.Session, l *list, d *contract.Data) []ui.Request {
 	const mostPartitions = 32
-	isDue := s.strip.until.IsZero() && s.progress.Live && !s.hidden && !s.readsNewest()
-	if !isDue || s.searchRisk() != "" {
+	isDue := st.until.IsZero() && ses.Progress.Live && !ses.ReadsNewest()
+	if !isDue || searchRisk(ses.Described(d.Snapshot)) != "" {
 		return nil
 	}
-	partitions := s.described().Partitions
+	partitions := ses.Described(d.Snapshot).Partitions
 	isTroubled := slices.ContainsFunc(partitions, func(p admin.Partition) bool { return p.Leader < 0 || p.UnderReplicated() })
 	if isTroubled || len(partitions) > mostPartitions {
 		return nil
 	}
-	return s.readStrip()
+	return st.read(ses, l, d.Now)
 }
 
-func (s *Screen) readStrip() []ui.Request {
-	if s.strip.reading || s.strip.newest.IsZero() {
+func (st *strip) read(ses *session.Session, l *list, now time.Time) []ui.Request {
+	if st.reading || st.newest.IsZero() {
 		return nil
 	}
-	s.strip.reading = true
-	s.strip.problem = ""
-	s.strip.until = s.strip.newest
-	isNewestUnknown := !s.follow && s.pausedAt == nil && s.strip.activity == nil || s.searchedFilter != ""
-	if isNewestUnknown || s.strip.until.After(s.data.Now.Add(clockSkew)) {
-		s.strip.until = s.data.Now
+	st.reading = true
+	st.problem = ""
+	st.until = st.newest
+
+	// After a jump to the beginning, or in a search, the topic may have newer records than the loaded ones.
+	hasNeverFollowed := !l.follow && l.pausedAt == nil && st.activity == nil
+	isNewestUnknown := hasNeverFollowed || ses.Filter != ""
+	if isNewestUnknown || st.until.After(now.Add(clockSkew)) {
+		st.until = now
 	}
-	spec := records.Spec{Topic: s.topic, Partitions: s.partitions, ActivityUntil: s.strip.until}
-	return []ui.Request{contract.Tail{Name: s.stripName(), Spec: spec}}
+	spec := records.Spec{Topic: ses.Topic, Partitions: ses.Partitions, ActivityUntil: st.until}
+	return []ui.Request{contract.Tail{Name: stripName(ses), Spec: spec}}
 }
 
-func (s *Screen) addStrip(b contract.Batch) {
-	s.strip.reading = !b.Ended
+func (st *strip) add(b contract.Batch, selected *records.Record) {
+	st.reading = !b.Ended
 	if b.Err != nil {
-		s.strip.problem = b.Err.Error()
+		st.problem = b.Err.Error()
 	}
 	if b.Activity != nil {
-		s.strip.activity = b.Activity
-		s.strip.period = s.selectedPeriod()
+		st.activity = b.Activity
+		st.period = st.periodOf(selected)
 	}
 }
 
 // clockSkew is how far the time of a record may be in the future and still extend the chart.
 const clockSkew = time.Minute
 
-// advanceStrip adds the offsets that the tail has passed. After a gap, their times are unknown, so the strip is read again.
-func (s *Screen) advanceStrip(b *contract.Batch, wasLive bool) {
-	a := s.strip.activity
-	isCurrent := a != nil && !s.strip.until.IsZero() && !s.strip.reading
+// advance adds the offsets that the tail has passed. After a gap, their times are unknown, so the strip is read again.
+func (st *strip) advance(b *contract.Batch, wasLive bool, now time.Time) {
+	a := st.activity
+	isCurrent := a != nil && !st.until.IsZero() && !st.reading
 	if !isCurrent || !b.Live || a.Uncounted(&b.Batch) == 0 {
 		return
 	}
-	if hasGap := !wasLive && a.Uncounted(&b.Batch) > int64(len(b.Records)); hasGap && s.data.Now.Sub(s.strip.until) > a.Period {
-		s.strip.until = time.Time{}
+	if hasGap := !wasLive && a.Uncounted(&b.Batch) > int64(len(b.Records)); hasGap && now.Sub(st.until) > a.Period {
+		st.until = time.Time{}
 		return
 	}
 
-	selected := a.Start(s.strip.period)
-	s.strip.activity = a.Advanced(&b.Batch, s.data.Now, s.data.Now.Add(clockSkew))
-	s.strip.period = s.strip.activity.PeriodOf(selected)
-	s.strip.until = s.strip.activity.Start(len(s.strip.activity.Counts))
+	selected := a.Start(st.period)
+	st.activity = a.Advanced(&b.Batch, now, now.Add(clockSkew))
+	st.period = st.activity.PeriodOf(selected)
+	st.until = st.activity.Start(len(st.activity.Counts))
 }
 
-func (s *Screen) selectedPeriod() int {
-	if r := s.selected(); r != nil && s.strip.activity != nil {
-		return s.strip.activity.PeriodOf(r.Time)
+func (st *strip) periodOf(r *records.Record) int {
+	if r != nil && st.activity != nil {
+		return st.activity.PeriodOf(r.Time)
 	}
 	return 0
 }
 
-func (s *Screen) openStrip() []ui.Request {
-	if s.strip.newest.IsZero() {
-		return []ui.Request{ui.Toast{Text: "No record with a time is listed yet."}}
-	}
-	if risk := s.searchRisk(); risk != "" && !s.strip.allowed {
-		allow := func() []ui.Request {
-			s.strip.allowed = true
-			return s.openStrip()
-		}
-		return []ui.Request{ui.Ask{Overlay: ui.NewMenu(risk, []ui.Key{
-			{Keys: "n", Does: "do not search it by time", Label: "do not search"},
-			{Keys: "y", Does: "search up to " + human.Count(records.MostTimeSearches) + " times; it may be slow and billed", Act: allow},
-		})}}
-	}
-	s.focus = onStrip
-	s.strip.period = s.selectedPeriod()
-	if s.strip.activity == nil || s.strip.newest.Sub(s.strip.until) > s.strip.activity.Period {
-		return s.readStrip()
-	}
-	return nil
-}
+// selectedTime returns the beginning of the selected period.
+func (st *strip) selectedTime() time.Time { return st.activity.Start(st.period) }
 
-func (s *Screen) jumpTo(period int) []ui.Request {
-	s.focus = onList
-	return s.restart(records.Start{Kind: records.StartTime, Time: s.strip.activity.Start(period)})
-}
-
-func (s *Screen) stripKeys() []ui.Key {
-	back := ui.Key{Keys: "esc q T", Does: "back from the time to the list", Hint: "back", Act: s.focusList}
-	if s.strip.activity == nil {
-		return []ui.Key{back}
-	}
-	counts := s.strip.activity.Counts
+// keys returns the keys that select a period.
+func (st *strip) keys() []ui.Key {
+	counts := st.activity.Counts
 	to := func(period int) func() []ui.Request {
 		return func() []ui.Request {
-			s.strip.period = max(0, min(period, len(counts)-1))
+			st.period = max(0, min(period, len(counts)-1))
 			return nil
 		}
 	}
 	return []ui.Key{
-		{Keys: "enter", Does: "read from this time", Hint: "read from here", Act: func() []ui.Request { return s.jumpTo(s.strip.period) }},
-		{Keys: "left", Does: "earlier", Hint: "earlier", Act: to(s.strip.period - 1)},
-		{Keys: "right", Does: "later", Hint: "later", Act: to(s.strip.period + 1)},
+		{Keys: "left", Does: "earlier", Hint: "earlier", Act: to(st.period - 1)},
+		{Keys: "right", Does: "later", Hint: "later", Act: to(st.period + 1)},
 		{Keys: "J", Does: "jump to the busiest time", Hint: "busiest", Act: to(slices.Index(counts, slices.Max(counts)))},
 		{Keys: "g home", Does: "the first time", Task: ui.Navigating, Act: to(0)},
 		{Keys: "G end", Does: "the last time", Task: ui.Navigating, Act: to(len(counts))},
-		back,
 	}
 }
 
-func (s *Screen) stripSlot(f contract.Frame) ui.Slot {
-	if s.readsNewest() {
-		return ui.Slot{}
-	}
-	slot := ui.Slot{Least: ui.Border + 2 + f.Height/32, Rank: 3, Draw: f.Draws(s.drawStrip)}
-	if s.focus == onStrip {
+// stripView has what the strip shows of the screen in one frame.
+type stripView struct {
+	data     *contract.Data
+	topic    *admin.Topic    // nil if the snapshot lacks it
+	selected *records.Record // nil in an empty list
+	focus    focus
+}
+
+// slot returns the pane. A click on a bar passes its time to onClick.
+func (st *strip) slot(f contract.Frame, v stripView, onClick func(time.Time) []ui.Request) ui.Slot {
+	draw := func(f contract.Frame) string { return st.draw(f, v, onClick) }
+	slot := ui.Slot{Least: ui.Border + 2 + f.Height/32, Rank: 3, Draw: f.Draws(draw)}
+	if v.focus == onStrip {
 		slot.Rank = -1
 	}
 	return slot
 }
 
-func (s *Screen) drawStrip(f contract.Frame) string {
+func (st *strip) draw(f contract.Frame, v stripView, onClick func(time.Time) []ui.Request) string {
 	pane := ui.Titled("Records over time")
-	pane.Focused = s.focus == onStrip
-	a := s.strip.activity
+	pane.Focused = v.focus == onStrip
+	a := st.activity
 	switch {
-	case s.strip.newest.IsZero():
+	case st.newest.IsZero():
 		return pane.Lines(f.Area())
-	case a == nil && s.strip.reading:
+	case a == nil && st.reading:
 		return pane.Lines(f.Area(), ui.Styled(themes.Dim, "Searching by time."))
 	case a == nil:
-		text := cmp.Or(s.strip.problem, s.searchRisk()+ui.Keyed(" Press {T} to count its records over time."))
+		text := cmp.Or(st.problem, searchRisk(v.topic)+ui.Keyed(" Press {T} to count its records over time."))
 		return pane.Lines(f.Area(), ui.Wrap(themes.Dim, text, f.Width-ui.Margin)...)
 	}
-	period := s.strip.period
+	period := st.period
 	if !pane.Focused {
-		period = s.selectedPeriod()
+		period = st.periodOf(v.selected)
 		pane.Footer = ui.Hint("T", "jump to a time")
 	}
 	var total int64
 	for _, n := range a.Counts {
 		total += n
 	}
-	length := gap(a.Written())
+	length := entry.Interval(a.Written())
 	if total > 1 {
 		pane.Note = ui.Styled(themes.Dim, "about "+human.Counted(int(total), "record")+", written within "+length)
 	}
@@ -207,12 +190,12 @@ func (s *Screen) drawStrip(f contract.Frame) string {
 		pane.Note = ui.Styled(themes.Dim, "selected bar: ").Text(human.Counted(int(a.Counts[period]), "record"))
 	}
 	inside := f.Area().Inside()
-	return pane.Around(f.Area(), s.drawBars(inside, period)+s.timeAxis(inside.Width, period).Render(f.Theme, inside.Width))
+	return pane.Around(f.Area(), st.drawBars(inside, period, onClick)+st.timeAxis(v, inside.Width, period).Render(f.Theme, inside.Width))
 }
 
 // drawBars returns all lines of an area but the last.
-func (s *Screen) drawBars(area ui.Area, selected int) string {
-	counts := s.strip.activity.Counts
+func (st *strip) drawBars(area ui.Area, selected int, onClick func(time.Time) []ui.Request) string {
+	counts := st.activity.Counts
 	values := make([]float64, len(counts))
 	for i, n := range counts {
 		values[i] = float64(cmp.Or(n, -1)) // a period without records stays empty
@@ -226,7 +209,7 @@ func (s *Screen) drawBars(area ui.Area, selected int) string {
 			}
 			cells := (i+1)*area.Width/len(counts) - i*area.Width/len(counts)
 			drawn := area.Theme.Paint(role, strings.Repeat(string(bar), cells))
-			out.WriteString(area.Clickable(drawn, func() []ui.Request { return s.jumpTo(i) }))
+			out.WriteString(area.Clickable(drawn, func() []ui.Request { return onClick(st.activity.Start(i)) }))
 		}
 		out.WriteByte('\n')
 	}
@@ -234,16 +217,16 @@ func (s *Screen) drawBars(area ui.Area, selected int) string {
 }
 
 // timeAxis names the selected period, and both ends if they have room.
-func (s *Screen) timeAxis(width, selected int) (line ui.Line) {
-	a := s.strip.activity
+func (st *strip) timeAxis(v stripView, width, selected int) (line ui.Line) {
+	a := st.activity
 	label := func(period int) string {
-		text, _, _ := strings.Cut(s.data.Moment(a.Start(period)), ".")
+		text, _, _ := strings.Cut(v.data.Moment(a.Start(period)), ".")
 		return text
 	}
 	at := selected * width / len(a.Counts)
 	name := label(selected)
-	if r := s.selected(); r != nil && s.focus == onList {
-		name, _, _ = strings.Cut(s.data.Moment(r.Time), ".")
+	if r := v.selected; r != nil && v.focus == onList {
+		name, _, _ = strings.Cut(v.data.Moment(r.Time), ".")
 	}
 	pointer := themes.Pointer + " " + name
 	if at+ui.Width(pointer) > width {

@@ -28,7 +28,7 @@ func TestTheStripCountsNewRecordsUnlessItHasMissedTheirTimes(t *testing.T) {
 		s.data.Now, s.strip = noon.Add(test.idle), strip{activity: before, until: noon}
 		b := batch(test.from, 2)
 		b.Live = test.isLive
-		s.advanceStrip(&b, test.wasLive)
+		s.strip.advance(&b, test.wasLive, s.data.Now)
 
 		got := counted
 		if s.strip.until.IsZero() {

@@ -13,6 +13,7 @@ import (
 	"kdrill/admin/records"
 	"kdrill/internal/testkit/need"
 	"kdrill/tui/contract"
+	"kdrill/tui/screens/records/session"
 	"kdrill/tui/widgets/ui"
 )
 
@@ -94,7 +95,7 @@ func (r *reader) until(what string, holds func() bool) {
 		case b := <-r.batches:
 			r.do(r.Update(b))
 		case <-time.After(time.Minute):
-			r.t.Fatalf("%s: never, with %d rows, selected %v\n%s", what, len(r.rows), r.selected(), see(r.Screen, 80, 10))
+			r.t.Fatalf("%s: never, with %d rows, selected %v\n%s", what, len(r.list.rows), r.list.selected(), see(r.Screen, 80, 10))
 		}
 	}
 }
@@ -110,8 +111,8 @@ func (r *reader) press(key string) {
 
 func (r *reader) number() (n int) {
 	n = -1
-	if r.selected() != nil {
-		_, _ = fmt.Sscan(string(r.selected().Key), &n)
+	if r.list.selected() != nil {
+		_, _ = fmt.Sscan(string(r.list.selected().Key), &n)
 	}
 	return n
 }
@@ -125,14 +126,14 @@ func (r *reader) search(text string) {
 func TestASearchAfterAnOpenedMatchCoversTheTopic(t *testing.T) {
 	r := read(t, 3)
 	r.search("2")
-	r.until("the match is here", func() bool { return r.number() == 2 && r.progress.Live })
+	r.until("the match is here", func() bool { return r.number() == 2 && r.session.Progress.Live })
 	r.press("enter")
 	r.press("esc")
 	r.press("esc")
-	r.until("its neighbours are here", func() bool { return len(r.rows) == 3 })
+	r.until("its neighbours are here", func() bool { return len(r.list.rows) == 3 })
 
 	r.search("nothing")
-	r.until("the search ends", func() bool { return !r.searching() })
+	r.until("the search ends", func() bool { return !r.session.IsSearching() })
 	if got := see(r.Screen, 120, 10); !strings.Contains(got, "No record matches, of 3 read.") || strings.Contains(got, "from 2") {
 		t.Errorf("\n%s", got)
 	}
@@ -142,7 +143,7 @@ func TestASearchFromATimeEndsWithoutAMatch(t *testing.T) {
 	r := read(t, 3)
 	r.SetFilter("nothing")
 	r.do(r.restart(records.Start{Kind: records.StartTime, Time: noon.Add(2 * time.Second)}))
-	r.until("the search ends", func() bool { return !r.searching() && r.stream == newer })
+	r.until("the search ends", func() bool { return !r.session.IsSearching() && r.session.Stream == session.Newer })
 }
 
 // TestPagingThroughATopicLosesNothing pages from the first record to the last and back, with only a part of them in memory.
@@ -158,8 +159,8 @@ func TestPagingThroughATopicLosesNothing(t *testing.T) {
 			if n := r.number(); n != at {
 				t.Fatalf("%s: record %d comes where %d should", key, n, at)
 			}
-			if len(r.window.records) > capacity+pageful {
-				t.Fatalf("%d records are held", len(r.window.records))
+			if len(r.session.Window.Records) > session.MaxRecords+session.Pageful {
+				t.Fatalf("%d records are held", len(r.session.Window.Records))
 			}
 			r.press(key)
 			r.until(fmt.Sprintf("%s selects record %d", key, at+by), func() bool {
@@ -182,29 +183,31 @@ func TestAFilterSearchesTheWholeTopic(t *testing.T) {
 	r := read(t, 12_000)
 	r.until("the last ones are here", func() bool { return r.number() == 11_999 })
 	r.SetFilter("key:^1?1234?$") // while it is typed, only what is here is looked at
-	if len(r.rows) != 0 {
-		t.Errorf("%d rows match", len(r.rows))
+	if len(r.list.rows) != 0 {
+		t.Errorf("%d rows match", len(r.list.rows))
 	}
 	requests, _ := r.Search()
 	r.do(requests)
-	r.until("123, 1123, 1234 and 11234 are found", func() bool { return len(r.rows) == 4 && !r.searching() })
-	if r.rows[0].Offset != 23 || r.number() != 11234 {
-		t.Errorf("offset %d is the first, %d the last", r.rows[0].Offset, r.number())
+	r.until("123, 1123, 1234 and 11234 are found", func() bool { return len(r.list.rows) == 4 && !r.session.IsSearching() })
+	if r.list.rows[0].Offset != 23 || r.number() != 11234 {
+		t.Errorf("offset %d is the first, %d the last", r.list.rows[0].Offset, r.number())
 	}
 	r.press("k")
 	r.press("esc")
-	r.until("the records around the selected one are shown", func() bool { return r.number() == 1234 && r.cursor() > 0 && r.cursor() < len(r.rows)-1 })
+	r.until("the records around the selected one are shown", func() bool {
+		return r.number() == 1234 && r.list.cursor() > 0 && r.list.cursor() < len(r.list.rows)-1
+	})
 	r.press("k")
 	r.until("and those before", func() bool { return r.number() == 1233 })
 
 	r.SetFilter("key:^11999$")
 	r.do(r.restart(records.Start{Kind: records.StartBeginning}))
 	r.press("esc")
-	if text := see(r.Screen, 80, 10); len(r.rows) != 0 || !strings.Contains(text, "No match before the search was stopped") {
+	if text := see(r.Screen, 80, 10); len(r.list.rows) != 0 || !strings.Contains(text, "No match before the search was stopped") {
 		t.Errorf("%s", text)
 	}
 	r.press("j")
-	r.until("the search goes on", func() bool { return len(r.rows) == 1 && r.number() == 11_999 })
+	r.until("the search goes on", func() bool { return len(r.list.rows) == 1 && r.number() == 11_999 })
 
 	r.SetFilter(".a >")
 	if requests, ok := r.Search(); ok || requests != nil || r.Filter() != ".a >" {
@@ -219,7 +222,7 @@ func TestASearchCountsWhatItFindsOnce(t *testing.T) {
 	requests, _ := r.Search()
 	r.do(requests)
 	r.do(r.restart(records.Start{Kind: records.StartBeginning}))
-	r.until("a page is full", func() bool { return r.stream == still && len(r.rows) == pageful })
+	r.until("a page is full", func() bool { return r.session.Stream == session.Still && len(r.list.rows) == session.Pageful })
 	if title, _ := r.Title(frame(160, 45)); !strings.Contains(title.String(), "1,000 found, stopped") {
 		t.Errorf("%s", title)
 	}
@@ -237,8 +240,8 @@ func TestASearchCountsWhatItFindsOnce(t *testing.T) {
 	walk("pgdown", 11_998)
 	walk("pgup", 0)
 	walk("pgdown", 11_998)
-	r.until("all is searched", func() bool { return !r.unfinished() })
-	if r.found != 10_800 {
-		t.Errorf("%d found", r.found)
+	r.until("all is searched", func() bool { return !r.session.IsUnfinished() })
+	if r.session.Found != 10_800 {
+		t.Errorf("%d found", r.session.Found)
 	}
 }

@@ -208,7 +208,7 @@ func TestTheLatestValuesFollowTheUsersWrite(t *testing.T) {
 	c.check(c.write(c.plain, "b", "Berlin"))
 	c.do(s.Update(contract.Done{Action: operate.Produce{Topic: "orders"}}))
 	c.await("Aachen", "Berlin", "!Bonn")
-	if got := string(s.selected().Key); got != "b" {
+	if got := string(s.list.selected().Key); got != "b" {
 		t.Errorf("the key %s is selected, want b", got)
 	}
 }

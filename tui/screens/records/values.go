@@ -1,7 +1,6 @@
 package records
 
 import (
-	"slices"
 	"strings"
 
 	"kdrill/admin/records"
@@ -10,6 +9,8 @@ import (
 	"kdrill/internal/tabular"
 	"kdrill/themes"
 	"kdrill/tui/contract"
+	"kdrill/tui/screens/records/entry"
+	"kdrill/tui/screens/records/table"
 	"kdrill/tui/widgets/ui"
 )
 
@@ -23,8 +24,8 @@ type distribution struct {
 // valueOf returns the filter for records with the same value as r, and the name of that value.
 func valueOf(e records.Expr, r *records.Record) (condition string, name ui.Cell) {
 	path := e.String()
-	if path == keyPath && r.Key != nil {
-		return filter.ForKey(r), ui.Cell{Text: key(r)}
+	if path == table.KeyPath && r.Key != nil {
+		return filter.ForKey(r), ui.Cell{Text: entry.Key(r)}
 	}
 	value, ok := e.First(r)
 	if strings.ContainsAny(path, "/,=<>") { // these operators do not bind more tightly than ==
@@ -40,21 +41,21 @@ func valueOf(e records.Expr, r *records.Record) (condition string, name ui.Cell)
 	case !isText || text == "":
 		text = literal
 	}
-	return path + " == " + literal, ui.Cell{Text: cellText(text)}
+	return path + " == " + literal, ui.Cell{Text: entry.CellText(text)}
 }
 
-func (s *Screen) countValues(path string) {
+// count counts the values of a field. It returns why that failed, or "".
+func (v *distribution) count(path string, listed []*records.Record, d *contract.Data, page int) (problem string) {
 	e, err := filter.ParseColumn(path)
 	if err != nil {
-		s.columnsProblem = err.Error()
-		return
+		return err.Error()
 	}
-	if path != s.values.path {
-		s.values = distribution{path: path, table: ui.NewTable(
+	if path != v.path {
+		*v = distribution{path: path, table: ui.NewTable(
 			ui.Column{Title: "records", Kind: tabular.Figure},
 			ui.Column{Title: "share", Kind: tabular.Figure, Unit: tabular.Share, Priority: 2},
 			ui.Column{Title: "", Priority: 4},
-			ui.Column{Title: titleOf(path), Kind: tabular.Name, Min: 20, Fill: true},
+			ui.Column{Title: table.TitleOf(path), Kind: tabular.Name, Min: 20, Fill: true},
 			ui.Column{Title: "first", Priority: 3},
 			ui.Column{Title: "last", Priority: 1},
 		)}
@@ -64,119 +65,54 @@ func (s *Screen) countValues(path string) {
 		filter, _ := valueOf(e, r)
 		return filter
 	}
-	for _, c := range countBy(s.rows, filterOf) {
+	for _, c := range countBy(listed, filterOf) {
 		_, name := valueOf(e, c.newest)
-		first := ui.Cell{Text: s.data.Moment(c.oldest.At()), Role: themes.Dim}
-		last := ui.Cell{Text: s.data.Moment(c.newest.At()), Role: themes.Dim}
-		rows = append(rows, ui.Row{ID: c.id, Cells: append(c.shareCells(len(s.rows)), name, first, last)})
+		first := ui.Cell{Text: d.Moment(c.oldest.At()), Role: themes.Dim}
+		last := ui.Cell{Text: d.Moment(c.newest.At()), Role: themes.Dim}
+		rows = append(rows, ui.Row{ID: c.id, Cells: append(c.shareCells(len(listed)), name, first, last)})
 	}
 	if e.Limit != nil { // the remaining records would count as another format
-		s.columnsProblem = path + ": " + e.Limit.Error()
+		problem = path + ": " + e.Limit.Error()
 		rows = nil
 	}
-	s.values.records = len(s.rows)
-	s.values.table.SetRows(rows, s.data.Now, s.page)
+	v.records = len(listed)
+	v.table.SetRows(rows, d.Now, page)
+	return problem
 }
 
-// recount updates the distribution. New records do not change a large one, because counting it would delay the keys.
-func (s *Screen) recount(isNew bool) {
-	const quickToCount = 300
-	switch {
-	case isNew && len(s.rows) > quickToCount:
-	case s.focus == onValues:
-		s.countValues(s.values.path)
-	case s.hasDeadLetters:
-		s.countValues(causePath)
-	default:
-		s.values = distribution{}
-	}
-}
-
-// openValues counts the selected field. For dead letters, it begins with their causes.
-func (s *Screen) openValues() []ui.Request {
-	s.focus = onValues
-	if !s.hasDeadLetters || s.field > 0 {
-		s.countValues(s.selectedPath())
-		return s.loadSample()
-	}
-	s.field = 1 + slices.IndexFunc(s.shownColumns(), func(c *column) bool { return c.path == causePath })
-	s.countValues(causePath)
-	return s.loadSample()
-}
-
-// loadSample reads older records, because the first few say little about shares.
-func (s *Screen) loadSample() []ui.Request {
-	isSmall := !s.window.begins && len(s.rows) < pageful
-	if isSmall && s.progress.Live && s.searchedFilter == "" && !s.readsNewest() {
-		return s.readOlder()
-	}
-	return nil
-}
-
-func (s *Screen) focusList() []ui.Request {
-	s.focus = onList
-	s.recount(false)
-	return nil
-}
-
-// narrowed returns the filter of the list with one more condition.
-func (s *Screen) narrowed(condition string) string {
-	if s.searchedFilter == "" || s.searchedFilter == condition {
-		return condition
-	}
-	return s.searchedFilter + " && " + condition
-}
-
-func (s *Screen) searchFor(filter string) []ui.Request {
-	s.focus = onList
-	s.SetFilter(filter)
-	requests, _ := s.Search() // the list shows the error of a filter
-	return requests
-}
-
-func (s *Screen) valueKeys() []ui.Key {
-	filter := s.narrowed(s.values.table.Selection())
-	keys := []ui.Key{
-		{Keys: "enter", Does: "show the records with this value", Hint: "filter", Act: func() []ui.Request { return s.searchFor(filter) }},
-		{Keys: "esc q %", Does: "back from the counts to the list", Hint: "back", Act: s.focusList},
-	}
-	if s.hasDeadLetters && s.values.records > 0 {
-		keys = append(keys, s.sendBackKey(func() []ui.Request { return s.sendBack(filter) }))
-	}
-	return slices.Concat(keys, s.fieldKeys(), s.values.table.Keys())
-}
-
-func (s *Screen) valuesSlot(f contract.Frame) ui.Slot {
-	if s.values.records == 0 {
+// slot returns the pane. hasOldest is true if the counted records begin where the topic does.
+func (v *distribution) slot(f contract.Frame, isFocused, hasOldest bool, onClick func() []ui.Request) ui.Slot {
+	if v.records == 0 {
 		return ui.Slot{}
 	}
 	const around = ui.Border + 1
-	_, values := s.values.table.Counts()
-	slot := ui.Slot{Least: min(values+around, max(f.Height/3, around+1)), Rank: 1, Draw: f.Draws(s.drawValues)}
-	if s.focus == onValues {
+	_, values := v.table.Counts()
+	draw := func(f contract.Frame) string { return v.draw(f, isFocused, hasOldest, onClick) }
+	slot := ui.Slot{Least: min(values+around, max(f.Height/3, around+1)), Rank: 1, Draw: f.Draws(draw)}
+	if isFocused {
 		slot.Least = max(f.Height*2/5, around+2)
 		slot.Rank = -1
 	}
 	return slot
 }
 
-func (s *Screen) drawValues(f contract.Frame) string {
-	table := s.values.table
-	table.Blurred = s.focus != onValues
-	_, values := table.Counts()
+func (v *distribution) draw(f contract.Frame, isFocused, hasOldest bool, onClick func() []ui.Request) string {
+	shown := v.table
+	shown.Blurred = !isFocused
+	_, values := shown.Counts()
 	pane := ui.Titled(human.Plural(values, "distinct value"))
-	if s.values.path == causePath {
+	if v.path == table.CausePath {
 		pane = ui.Titled("Dead letters: " + human.Plural(values, "cause"))
 	}
-	pane.Note = ui.Styled(themes.Dim, "in "+human.Plural(s.values.records, "loaded record"))
-	if !s.window.begins {
+	pane.Note = ui.Styled(themes.Dim, "in "+human.Plural(v.records, "loaded record"))
+	if !hasOldest {
 		pane.Note = pane.Note.Dim(" (the newest)")
 	}
-	pane.Focused = !table.Blurred
+	pane.Focused = isFocused
 	if pane.Focused {
 		pane.Footer = ui.Hint("enter", "filters")
-		return pane.Around(f.Area(), s.values.table.View(f.Area().Inside()))
+		return pane.Around(f.Area(), v.table.View(f.Area().Inside()))
 	}
 	pane.Footer = ui.Hint("%", "selects one")
-	return f.Area().Clickable(pane.Around(f.Area(), table.View(f.Area().Inside())), s.openValues)
+	return f.Area().Clickable(pane.Around(f.Area(), shown.View(f.Area().Inside())), onClick)
 }

@@ -160,7 +160,7 @@ func TestAPinnedEventLosesItsLabelBeforeItsText(t *testing.T) {
 	c.crash(1)
 	f := frame(100, 24)
 	for width := 40; width < 100; width++ {
-		if got := drawEvent(&f, listLine{moment: &c.events.moments[0], isPinned: true}, width); got.Width() > width {
+		if got := drawEvent(&f, listLine{moment: &c.list.events.moments[0], isPinned: true}, width); got.Width() > width {
 			t.Errorf("in %d cells: %q", width, got)
 		}
 	}

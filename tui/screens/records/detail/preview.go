@@ -1,4 +1,4 @@
-package records
+package detail
 
 import (
 	"slices"
@@ -7,6 +7,7 @@ import (
 	"kdrill/admin/records"
 	"kdrill/internal/plain"
 	"kdrill/themes"
+	"kdrill/tui/screens/records/entry"
 	"kdrill/tui/widgets/ui"
 )
 
@@ -46,11 +47,11 @@ func (p page) keyParts() []ui.Line {
 	case len(r.Key) == 0:
 		return []ui.Line{ui.Styled(themes.Faint, "(empty)")}
 	}
-	text := key(r)
-	if r.Cut.Key > 0 || len(r.KeyAs.Of(r.Key)) > mostInRow {
+	text := entry.Key(r)
+	if r.Cut.Key > 0 || len(r.KeyAs.Of(r.Key)) > entry.MaxInRow {
 		text += "~"
 	}
-	return []ui.Line{highlight(ui.Styled(themes.Accent, text), "key", p.filters)}
+	return []ui.Line{entry.Highlight(ui.Styled(themes.Accent, text), "key", p.filters)}
 }
 
 // headerParts returns the first headers, and the number of those behind the limit. It leaves out the ones that [page.failure] sums up.
@@ -63,16 +64,16 @@ func (p page) headerParts(limit int) (all []ui.Line, more int) {
 		if isDead && h.AboutFailure() {
 			continue
 		}
-		part := ui.Line{}.Dim(cellText(h.Key) + "=")
+		part := ui.Line{}.Dim(entry.CellText(h.Key) + "=")
 		switch {
 		case h.Value == nil:
 			part = part.Add(themes.Faint, "(null)")
-		case len(h.Value) > mostInRow:
-			part = part.Text(ui.Clean(records.Text(records.Head(h.Value, mostInRow))) + "~")
+		case len(h.Value) > entry.MaxInRow:
+			part = part.Text(ui.Clean(records.Text(records.Head(h.Value, entry.MaxInRow))) + "~")
 		default:
 			part = part.Text(ui.Clean(h.Text()))
 		}
-		all = append(all, highlight(part, "header", p.filters))
+		all = append(all, entry.Highlight(part, "header", p.filters))
 	}
 	return all, 0
 }
@@ -99,7 +100,7 @@ func (p page) flow(line ui.Line, parts []ui.Line, gapBefore func(part int) int) 
 			lines = append(lines, line)
 			line = ui.Line{}.Gap(indent)
 		}
-		broken := breakLine(append(line, part...), p.width, indent)
+		broken := BreakLine(append(line, part...), p.width, indent)
 		lines = append(lines, broken[:len(broken)-1]...)
 		line = broken[len(broken)-1]
 	}
@@ -129,7 +130,7 @@ func (p page) previewValue() (lines []ui.Line, note ui.Line, folded int) {
 	note, lines = trimIndent(block[0][1:]), block[1:]
 
 	content := decoded.Shown().Content(r.Value)
-	isJSON := decoded.Problem == "" && len(content) <= mostShown && structured(content, false)
+	isJSON := decoded.Problem == "" && len(content) <= entry.MaxShown && structured(content, false)
 	if p.width < minLabelled {
 		lines = slices.Insert(lines, 0, label("value"))
 	}
@@ -155,7 +156,7 @@ func (p page) flowJSON(data []byte, lineByField bool) []ui.Line {
 	rows := strings.Split(plain.Indent(records.Readable(data)), "\n")
 	parts := make([]ui.Line, len(rows))
 	for i, row := range rows {
-		parts[i] = trimIndent(highlight(coloured(ui.Clean(strings.TrimSpace(row))), "value", p.filters))
+		parts[i] = trimIndent(entry.Highlight(coloured(ui.Clean(strings.TrimSpace(row))), "value", p.filters))
 	}
 	return p.flow(label("value"), parts, func(i int) int {
 		const outermostIndent = 2

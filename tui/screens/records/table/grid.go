@@ -1,6 +1,28 @@
-package records
+package table
 
-import "slices"
+import (
+	"slices"
+
+	"kdrill/tui/screens/records/entry"
+)
+
+// grid has the widths of the list's columns in one frame, 0 for those without room.
+type grid struct {
+	of                gridKey
+	offset, time, key int
+	topic, size, wait int // wait is the time since the previous match
+	kind, transaction int // the type of the value, and the word for an uncommitted or lost record
+	pending           int // the groups that have not reached a match
+	columns           []*Column
+	widths            []int
+	hidden            int  // fields without room
+	hasValue          bool // the whole value follows the fields
+}
+
+const (
+	columnGap      = entry.ColumnGap
+	partitionWidth = 3
+)
 
 // gridKey has what must stay the same for a grid to keep its widths.
 type gridKey struct {
@@ -87,4 +109,65 @@ func (g *grid) widen(column, wanted, room int) {
 func (g *grid) spareAtEnd() int {
 	last := len(g.columns) - 1
 	return max(g.widths[last]-g.columns[last].leastWidth(), 0)
+}
+
+// neededWidth returns the width that a column takes before the next one gets any. A message may take most of the room.
+func (c *Column) neededWidth(room int) int {
+	if c.hasMessages && !c.isMinor {
+		return min(c.width(), max(room*3/4, mostColumn))
+	}
+	return c.leastWidth()
+}
+
+func leastWidth(columns []*Column) (width int) {
+	for _, c := range columns {
+		width += c.leastWidth() + columnGap
+	}
+	return width
+}
+
+// fit keeps the columns that have room, including the selected one. Long texts get the remaining room before minor columns do.
+func (g *grid) fit(room, selected int) {
+	first := 0
+	for first < selected-1 && leastWidth(g.columns[first:selected]) > room {
+		first++
+	}
+	end := max(min(first+1, len(g.columns)), selected)
+	needed := 0
+	whole := 0
+	for i := first; i < len(g.columns); i++ {
+		c := g.columns[i]
+		if c.isMinor {
+			needed = whole
+		}
+		if i >= end && needed+c.leastWidth()+columnGap > room {
+			break
+		}
+		end = max(end, i+1)
+		needed += c.neededWidth(room) + columnGap
+		whole += c.leastWidth() + columnGap
+		if !c.isMinor {
+			whole += c.width() - c.leastWidth()
+		}
+	}
+	g.hidden = len(g.columns) - (end - first)
+	g.columns = g.columns[first:end]
+	g.share(room - leastWidth(g.columns))
+}
+
+// share sets the widths. The spare room goes to messages first, then to other long texts.
+func (g *grid) share(spare int) {
+	if g.hasValue {
+		spare /= 2
+	}
+	g.widths = make([]int, len(g.columns))
+	for _, forMessages := range []bool{true, false} {
+		for i, c := range g.columns {
+			if c.hasMessages == forMessages {
+				extra := max(0, min(c.width()-c.leastWidth(), spare))
+				spare -= extra
+				g.widths[i] = c.leastWidth() + extra
+			}
+		}
+	}
 }

@@ -1,9 +1,8 @@
-package records
+package table
 
 import (
 	"testing"
 	"time"
-	_ "time/tzdata"
 
 	"kdrill/admin/records"
 	"kdrill/tui/contract"

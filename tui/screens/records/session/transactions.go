@@ -1,4 +1,4 @@
-package records
+package session
 
 import (
 	"maps"
@@ -7,22 +7,23 @@ import (
 
 	"kdrill/admin/records"
 	"kdrill/tui/contract"
+	"kdrill/tui/screens/records/entry"
 	"kdrill/tui/widgets/ui"
 )
 
-// transactions finds out how the transactions of pending records end. A leader only lists the aborted ones, and only to a reader of
+// Transactions finds out how the transactions of pending records end. A leader only lists the aborted ones, and only to a reader of
 // committed records. So a further tail follows each topic from its first pending records on. It delivers the aborted records, and all
 // others that it passes are committed.
-type transactions struct {
+type Transactions struct {
 	byTopic map[string]*outcomeTail
-	ended   map[identity]string // the final states, because a search delivers its matches again and again
+	ended   map[entry.ID]string // the final states, because a search delivers its matches again and again
 }
 
 // outcomeTail is the state of one such tail.
 type outcomeTail struct {
 	name      string
 	from, to  records.Place // the outcomes between them are known
-	aborted   map[identity]bool
+	aborted   map[entry.ID]bool
 	isRunning bool
 	neededAt  time.Time // when a record was last pending
 	retryAt   time.Time // after a failure
@@ -32,8 +33,8 @@ type outcomeTail struct {
 // pause after a failure.
 const outcomeLinger = 10 * time.Second
 
-// take keeps a batch, if it is from one of these tails.
-func (t *transactions) take(b contract.Batch, now time.Time) {
+// Take keeps a batch, if it is from one of these tails.
+func (t *Transactions) Take(b contract.Batch, now time.Time) {
 	for _, o := range t.byTopic {
 		if o.name != b.Name {
 			continue
@@ -43,18 +44,18 @@ func (t *transactions) take(b contract.Batch, now time.Time) {
 			o.retryAt = now.Add(outcomeLinger)
 		}
 		for i := range b.Records {
-			o.aborted[identify(&b.Records[i])] = true
+			o.aborted[entry.IDOf(&b.Records[i])] = true
 		}
 		maps.Copy(o.to, b.To)
 	}
 }
 
-// settle gives a pending record its final state, and reports whether that is known.
-func (t *transactions) settle(r *records.Record) bool {
+// Settle gives a pending record its final state, and reports whether that is known.
+func (t *Transactions) Settle(r *records.Record) bool {
 	if r.Transaction != records.Pending {
 		return false
 	}
-	id := identify(r)
+	id := entry.IDOf(r)
 	if state, hasEnded := t.ended[id]; hasEnded {
 		r.Transaction = state
 		return true
@@ -68,8 +69,8 @@ func (t *transactions) settle(r *records.Record) bool {
 	if o.aborted[id] {
 		r.Transaction = records.Aborted
 	}
-	if t.ended == nil || len(t.ended) > 2*capacity {
-		t.ended = map[identity]string{}
+	if t.ended == nil || len(t.ended) > 2*MaxRecords {
+		t.ended = map[entry.ID]string{}
 	}
 	t.ended[id] = r.Transaction
 	return true
@@ -80,8 +81,8 @@ func (o *outcomeTail) covers(partition int32, offset int64) bool {
 	return isRead && from <= offset
 }
 
-// watch starts and stops the tails for the pending records of a list. owner makes their names unique.
-func (t *transactions) watch(owner string, list []records.Record, now time.Time) (requests []ui.Request) {
+// Watch starts and stops the tails for the pending records of a list. owner makes their names unique.
+func (t *Transactions) Watch(owner string, list []records.Record, now time.Time) (requests []ui.Request) {
 	for topic, first := range firstPending(list) {
 		if t.byTopic == nil {
 			t.byTopic = map[string]*outcomeTail{}
@@ -130,11 +131,11 @@ func (o *outcomeTail) read(topic string, first records.Place, now time.Time) []u
 		maps.Copy(from, o.to)
 	}
 	maps.Copy(from, first)
-	o.from, o.to, o.aborted, o.isRunning = from, maps.Clone(from), map[identity]bool{}, true
+	o.from, o.to, o.aborted, o.isRunning = from, maps.Clone(from), map[entry.ID]bool{}, true
 	return []ui.Request{contract.Tail{Name: o.name, Spec: records.Spec{
 		Topic: topic, Partitions: slices.Sorted(maps.Keys(from)), Start: records.Start{Kind: records.StartPlace, Place: from},
 		Follow: true, Partial: true, Committed: true, OnlyAborted: true,
-		Most: 1, Max: capacity, // with Max, a slow screen misses none
+		Most: 1, Max: MaxRecords, // with Max, a slow screen misses none
 	}}}
 }
 
@@ -146,39 +147,11 @@ func (o *outcomeTail) stop() []ui.Request {
 	return []ui.Request{contract.Untail{Name: o.name}}
 }
 
-// stop ends all tails, and forgets what they have read.
-func (t *transactions) stop() (requests []ui.Request) {
+// Stop ends all tails, and forgets what they have read.
+func (t *Transactions) Stop() (requests []ui.Request) {
 	for _, o := range t.byTopic {
 		requests = append(requests, o.stop()...)
 	}
 	t.byTopic = nil
 	return requests
-}
-
-// settleTransactions updates the pending records of the screen, and returns the requests for those that remain.
-func (s *Screen) settleTransactions() []ui.Request {
-	if s.hidden {
-		return nil
-	}
-	var hidden []identity
-	for i := range s.window.records {
-		r := &s.window.records[i]
-		if !s.transactions.settle(r) {
-			continue
-		}
-		if s.marks[identify(r)] {
-			s.setMark(r, true)
-		}
-		if s.cachedLayout.of.record == identify(r) {
-			s.cachedLayout = layout{}
-		}
-		if r.Transaction == records.Aborted && s.text == s.searchedFilter && s.filter.RejectsAborted(r) {
-			hidden = append(hidden, identify(r))
-		}
-	}
-
-	if len(hidden) > 0 {
-		s.drop(func(r records.Record) bool { return slices.Contains(hidden, identify(&r)) })
-	}
-	return s.transactions.watch(s.name, s.window.records, s.data.Now)
 }

@@ -1,4 +1,4 @@
-package records
+package detail
 
 import (
 	"bytes"
@@ -18,40 +18,9 @@ import (
 	"kdrill/internal/plain"
 	"kdrill/themes"
 	"kdrill/tui/contract"
+	"kdrill/tui/screens/records/entry"
 	"kdrill/tui/widgets/ui"
 )
-
-// layout caches the lines of an open record, because a screen is drawn many times a second.
-type layout struct {
-	of       layoutKey
-	lines    []ui.Line
-	folded   int     // objects and arrays
-	groupsAt int     // the line of an open record before which its groups belong
-	hidden   int     // lines without room
-	note     ui.Line // the size and the kind of a previewed value
-}
-
-type layoutKey struct {
-	record        identity
-	raw, open     bool
-	unfolded      bool
-	width, height int
-	filter        string
-}
-
-func (s *Screen) detail(f contract.Frame, height int) []ui.Line {
-	p := page{record: s.selected(), raw: s.raw && s.open, unfolded: s.unfolded && s.open, width: f.Width - ui.Margin, filters: s.filter}
-	of := layoutKey{identify(p.record), p.raw, s.open, p.unfolded, p.width, height, s.text}
-	switch {
-	case s.cachedLayout.lines != nil && s.cachedLayout.of == of:
-	case s.open:
-		s.cachedLayout = p.whole(f.Data, height)
-	default:
-		s.cachedLayout = p.preview(of.height)
-	}
-	s.cachedLayout.of = of
-	return s.cachedLayout.lines
-}
 
 // page shows a record in lines of at most width cells. With raw, it shows bytes instead of text.
 type page struct {
@@ -124,7 +93,7 @@ func (p page) headers() []ui.Line {
 		default:
 			name = name.Text(ui.Clean(h.Text()))
 		}
-		lines = append(lines, breakLine(highlight(name, "header", p.filters), p.width, 4)...)
+		lines = append(lines, BreakLine(entry.Highlight(name, "header", p.filters), p.width, 4)...)
 		lines = append(lines, p.textLines("header", below, false)...)
 	}
 	return lines
@@ -150,15 +119,13 @@ func heading(name string, n int) ui.Line {
 	return ui.Line{}.Add(themes.Strong, name).Dim(fmt.Sprintf("  %d", n))
 }
 
-// mostShown limits the bytes of a key or a value on the screen.
-const mostShown = 64 << 10
-
 // block shows JSON with indents, other text unchanged, and everything else in hex. Of a large value, it shows the beginning.
 func (p page) block(name string, data []byte, decoded records.Decoded, cut int64) (lines []ui.Line, folded int) {
-	head := records.Head(data, mostShown)
+	head := records.Head(data, entry.MaxShown)
 	number, isNumber := decoded.Integer(data)
 	size := int64(len(data)) + cut
-	text, as := body(head, int64(len(head)) < size, p.raw || decoded.JSON == nil && decoded.Problem != "" && !isNumber)
+	isUndecoded := decoded.JSON == nil && decoded.Problem != ""
+	text, as := body(head, int64(len(head)) < size, p.raw || (isUndecoded && !isNumber))
 	title := ui.Line{}.Add(themes.Strong, name)
 	switch {
 	case data == nil:
@@ -206,7 +173,7 @@ func (p page) cutMark(field string, shown, size int64) []ui.Line {
 	if field == "value" {
 		mark = append(mark.Gap(1), ui.Hint("w", "saves all of it.")...)
 	}
-	return breakLine(mark, p.width, 2)
+	return BreakLine(mark, p.width, 2)
 }
 
 func (p page) textLines(field, text string, isJSON bool) (lines []ui.Line) {
@@ -218,7 +185,7 @@ func (p page) textLines(field, text string, isJSON bool) (lines []ui.Line) {
 		} else {
 			line = line.Gap(2).Text(row)
 		}
-		lines = append(lines, breakLine(highlight(line, field, p.filters), p.width, 2)...)
+		lines = append(lines, BreakLine(entry.Highlight(line, field, p.filters), p.width, 2)...)
 	}
 	return lines
 }
@@ -243,7 +210,7 @@ func body(data []byte, cut, raw bool) (text, as string) {
 // structured reports whether data is a JSON object or array, or the beginning of one. Single numbers and words stay unchanged.
 func structured(data []byte, cut bool) bool {
 	data = bytes.TrimSpace(data)
-	if len(data) == 0 || data[0] != '{' && data[0] != '[' {
+	if len(data) == 0 || (data[0] != '{' && data[0] != '[') {
 		return false
 	}
 	if !cut {
@@ -255,4 +222,29 @@ func structured(data []byte, cut bool) bool {
 			return err == io.EOF || err == io.ErrUnexpectedEOF
 		}
 	}
+}
+
+// failure returns the root cause and the origin of a dead letter, or nothing for another record.
+func (p page) failure() []ui.Line {
+	letter, ok := p.record.DeadLetter()
+	if !ok {
+		return nil
+	}
+	lines := BreakLine(entry.Highlight(ui.Styled(themes.Warn, ui.Clean(letter.Exception)), "header", p.filters), p.width, 2)
+	if letter.Frame != "" {
+		lines = append(lines, ui.Styled(themes.Dim, "  at "+letter.Frame))
+	}
+	origin := ui.Styled(themes.Dim, "  "+letter.Framework)
+	if letter.Topic != "" {
+		origin = origin.Dim(", from ").Text(entry.CellText(letter.Topic))
+	}
+	if letter.Partition >= 0 && letter.Offset >= 0 {
+		origin = origin.Text(fmt.Sprintf("/%d offset %s", letter.Partition, human.Count(letter.Offset)))
+	}
+	return append(lines, origin)
+}
+
+// TraceLines returns the stack trace of a dead letter in lines of at most width cells.
+func TraceLines(trace string, width int) []ui.Line {
+	return page{width: width}.textLines("header", trace, false)
 }

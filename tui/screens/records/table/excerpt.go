@@ -1,4 +1,4 @@
-package records
+package table
 
 import (
 	"slices"
@@ -8,21 +8,22 @@ import (
 	"kdrill/admin/records/filter"
 	"kdrill/internal/plain"
 	"kdrill/themes"
+	"kdrill/tui/screens/records/entry"
 	"kdrill/tui/widgets/ui"
 )
 
 // withMatch returns the fields or the value of a row. If they do not show what the filter has found, it returns the text around the match.
-func (s *Screen) withMatch(r *records.Record, content ui.Line, width int) (_ ui.Line, isExcerpt bool) {
-	if len(s.filter) == 0 || s.field > 0 || showsMatch(content, width) {
+func (t *Table) withMatch(r *records.Record, filters filter.List, content ui.Line, width int) (_ ui.Line, isExcerpt bool) {
+	if len(filters) == 0 || t.Field > 0 || showsMatch(content, width) {
 		return content, false
 	}
-	excerpt, isCached := s.excerpts[identify(r)]
+	excerpt, isCached := t.excerpts[entry.IDOf(r)]
 	if !isCached {
-		if s.excerpts == nil || len(s.excerpts) > mostCells {
-			s.excerpts = map[identity]ui.Line{}
+		if t.excerpts == nil || len(t.excerpts) > mostCells {
+			t.excerpts = map[entry.ID]ui.Line{}
 		}
-		excerpt = findExcerpt(r, s.filter)
-		s.excerpts[identify(r)] = excerpt
+		excerpt = findExcerpt(r, filters)
+		t.excerpts[entry.IDOf(r)] = excerpt
 	}
 	if excerpt == nil {
 		return content, false
@@ -51,7 +52,7 @@ func findExcerpt(r *records.Record, filters filter.List) ui.Line {
 		parts = append(parts, [2]string{"header", h.Key + "=" + h.Text()})
 	}
 	for _, f := range filters {
-		if !f.Quick() || len(f.Places("key", key(r))) > 0 {
+		if !f.Quick() || len(f.Places("key", entry.Key(r))) > 0 {
 			continue
 		}
 		for _, part := range parts {
@@ -64,9 +65,9 @@ func findExcerpt(r *records.Record, filters filter.List) ui.Line {
 }
 
 func around(text string, from, to int) ui.Line {
-	before := strings.ToValidUTF8(text[max(from-mostInCell, 0):from], "")
-	if from > mostInCell {
+	before := strings.ToValidUTF8(text[max(from-entry.MaxInCell, 0):from], "")
+	if from > entry.MaxInCell {
 		before = "~" + before
 	}
-	return ui.Plain(ui.Clean(before)).Add(themes.WarnBadge, cellText(text[from:to])).Text(cellText(text[to:]))
+	return ui.Plain(ui.Clean(before)).Add(themes.WarnBadge, entry.CellText(text[from:to])).Text(entry.CellText(text[to:]))
 }

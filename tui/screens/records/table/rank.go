@@ -1,4 +1,4 @@
-package records
+package table
 
 import (
 	"cmp"
@@ -95,7 +95,7 @@ func nameFactor(title string) float64 {
 }
 
 // varietyFactor returns how well a column tells records apart. A constant is worth little, and less if it is wide.
-func (c *column) varietyFactor() float64 {
+func (c *Column) varietyFactor() float64 {
 	const narrow = 8
 	counts := map[string]int{}
 	most := 0
@@ -115,14 +115,14 @@ func (c *column) varietyFactor() float64 {
 }
 
 // isMessage reports whether a column has the lines of a log, or similar prose.
-func (c *column) isMessage() bool {
-	words := wordsOf(c.title)
+func (c *Column) isMessage() bool {
+	words := wordsOf(c.Title)
 	hasName := len(words) > 0 && slices.Contains(messageWords, words[len(words)-1])
 	return hasName && c.text > mostColumn/2 && slices.ContainsFunc(c.sample, func(text string) bool { return strings.Contains(text, " ") })
 }
 
-func (c *column) score() float64 {
-	if c.path == causePath {
+func (c *Column) score() float64 {
+	if c.Path == CausePath {
 		return math.Inf(1)
 	}
 	readability := c.readability / float64(len(c.sample))
@@ -130,7 +130,7 @@ func (c *column) score() float64 {
 	if c.hasMessages { // a repeated line still says what happens
 		return 4 * readability * place * max(c.varietyFactor(), 0.5)
 	}
-	name := c.title
+	name := c.Title
 	if c.part == records.Label { // it describes the event, even inside an object such as metadata
 		name = name[strings.LastIndexByte(name, '.')+1:]
 	}
@@ -175,14 +175,14 @@ func signature(sample []string) string {
 }
 
 // sortByScore puts the best columns first, and marks the minor ones. keys has the keys of the sampled records.
-func sortByScore(columns []*column, keys []string) {
-	scores := map[*column]float64{}
+func sortByScore(columns []*Column, keys []string) {
+	scores := map[*Column]float64{}
 	for _, c := range columns {
 		c.hasMessages = c.isMessage()
 		c.prefix = commonPrefix(c.sample)
 		scores[c] = c.score()
 	}
-	byScore := func(a, b *column) int { return cmp.Or(cmp.Compare(scores[b], scores[a]), a.index-b.index) }
+	byScore := func(a, b *Column) int { return cmp.Or(cmp.Compare(scores[b], scores[a]), a.index-b.index) }
 	slices.SortFunc(columns, byScore)
 	seen := map[string]bool{strings.Join(keys, "\x00"): true}
 	best := 0.0
@@ -202,27 +202,27 @@ func sortByScore(columns []*column, keys []string) {
 
 // rank orders columns so that a narrow list has the best ones. Those that fit into a width together keep the order of the record, because
 // its author chose that. The others follow by their scores.
-func rank(columns []*column, keys []string, width int) []*column {
+func rank(columns []*Column, keys []string, width int) []*Column {
 	sortByScore(columns, keys)
-	var best, rest []*column
+	var best, rest []*Column
 	free := width
 	for _, c := range columns {
 		needed := c.neededWidth(width) + columnGap
-		if len(best) == 0 || needed <= free && c.isMinor == best[0].isMinor {
+		if len(best) == 0 || (needed <= free && c.isMinor == best[0].isMinor) {
 			best = append(best, c)
 			free -= needed
 		} else {
 			rest = append(rest, c)
 		}
 	}
-	slices.SortFunc(best, func(a, b *column) int { return cmp.Or(a.place()-b.place(), a.index-b.index) })
+	slices.SortFunc(best, func(a, b *Column) int { return cmp.Or(a.place()-b.place(), a.index-b.index) })
 	return append(best, rest...)
 }
 
 // place orders the best columns: causes and labels begin a row, and a message ends it.
-func (c *column) place() int {
+func (c *Column) place() int {
 	switch {
-	case c.path == causePath:
+	case c.Path == CausePath:
 		return -2
 	case c.part == records.Label:
 		return -1

@@ -1,4 +1,4 @@
-package records
+package detail
 
 import (
 	"slices"
@@ -6,6 +6,7 @@ import (
 
 	"kdrill/internal/human"
 	"kdrill/themes"
+	"kdrill/tui/screens/records/entry"
 	"kdrill/tui/widgets/ui"
 )
 
@@ -62,12 +63,13 @@ func (p page) fold(text string) (_ string, folded int) {
 	}
 	o := newOutline(text, p.width-2)
 	isMatch := func(row string) bool {
-		return slices.ContainsFunc(highlight(ui.Plain(row), "value", p.filters), func(s ui.Span) bool { return s.Role == themes.WarnBadge })
+		marked := entry.Highlight(ui.Plain(row), "value", p.filters)
+		return slices.ContainsFunc(marked, func(s ui.Span) bool { return s.Role == themes.WarnBadge })
 	}
 	queue := o.members(0, len(o.rows))
 	for lines := len(queue); len(queue) > 0; queue = queue[1:] {
 		at := queue[0]
-		if o.end[at] == 0 || at > 0 && o.oneLine(at) != "" {
+		if o.end[at] == 0 || (at > 0 && o.oneLine(at) != "") {
 			continue
 		}
 		members := o.members(at+1, o.end[at])

@@ -1,4 +1,4 @@
-package records
+package table
 
 import (
 	"cmp"
@@ -6,20 +6,21 @@ import (
 	"strings"
 
 	"kdrill/admin/records"
+	"kdrill/tui/screens/records/entry"
 	"kdrill/tui/widgets/ui"
 )
 
 // The expressions of the columns that are no part of the value.
 const (
-	keyPath   = "$key"
-	causePath = "$cause"
+	KeyPath   = "$key"
+	CausePath = "$cause"
 )
 
-// column is a field in the list. It never shrinks, because the columns after it would move.
-type column struct {
-	path            string // in jq
-	title           string
-	heading         string // the title, or its end
+// Column is a field in the list. It never shrinks, because the columns after it would move.
+type Column struct {
+	Path            string // in jq
+	Title           string
+	Heading         string // the title, or its end
 	text            int    // cells of its widest text
 	whole, fraction int    // cells of its numbers before and from the decimal point
 	records         int    // how many measured records have it
@@ -35,33 +36,34 @@ type column struct {
 	isMinor     bool     // it only gets room that the others do not need
 }
 
-func titleOf(path string) string {
-	if path == keyPath || path == causePath {
+// TitleOf returns the title of the column for an expression.
+func TitleOf(path string) string {
+	if path == KeyPath || path == CausePath {
 		return path[1:]
 	}
-	return cellText(strings.TrimPrefix(path, "."))
+	return entry.CellText(strings.TrimPrefix(path, "."))
 }
 
-func (c *column) contentWidth() int { return max(c.text, c.whole+c.fraction) }
+func (c *Column) contentWidth() int { return max(c.text, c.whole+c.fraction) }
 
-func (c *column) width() int { return max(ui.Width(c.heading), c.contentWidth()) }
+func (c *Column) width() int { return max(ui.Width(c.Heading), c.contentWidth()) }
 
 // leastWidth returns the width without the end of long texts. A number would be wrong if it were cut.
-func (c *column) leastWidth() int {
+func (c *Column) leastWidth() int {
 	if c.width() <= mostColumn {
 		return c.width()
 	}
 	return max(cutColumn, c.whole+c.fraction)
 }
 
-func (c *column) isNumeric() bool { return c.whole > 0 && c.text <= len("null") }
+func (c *Column) isNumeric() bool { return c.whole > 0 && c.text <= len("null") }
 
 func splitNumber(number string) (whole, fraction int) {
 	before, _, _ := strings.Cut(number, ".")
 	return len(before), len(number) - len(before)
 }
 
-func (c *column) widen(f records.Column) {
+func (c *Column) widen(f records.Column) {
 	if !f.IsNumber {
 		c.text = max(c.text, ui.Width(f.Text))
 		return
@@ -72,7 +74,7 @@ func (c *column) widen(f records.Column) {
 }
 
 // format returns a cell. Numbers align at their decimal points. Texts without room lose their common beginning first.
-func (c *column) format(f records.Column, width int) string {
+func (c *Column) format(f records.Column, width int) string {
 	if _, fraction := splitNumber(f.Text); f.IsNumber {
 		return ui.Fit(f.Text+ui.Spaces(min(c.fraction-fraction, width-len(f.Text))), width, true)
 	}
@@ -84,9 +86,9 @@ func (c *column) format(f records.Column, width int) string {
 
 // shape has the fields that the records share.
 type shape struct {
-	columns    []*column
-	candidates []*column
-	byPath     map[string]*column
+	columns    []*Column
+	candidates []*Column
+	byPath     map[string]*Column
 	records    int
 	isChosen   bool     // by the user
 	keys       []string // of the sampled records
@@ -100,8 +102,8 @@ type shape struct {
 const (
 	mostCandidates = 400
 	mostSampled    = 200 // records that decide the order of the columns
-	// settledAfter is the number of records after which new ones no longer move the columns.
-	settledAfter = 20
+	// SettledAfter is the number of records after which new ones no longer move the columns.
+	SettledAfter = 20
 )
 
 func (s *shape) add(r *records.Record, fields []records.Column) {
@@ -117,11 +119,11 @@ func (s *shape) add(r *records.Record, fields []records.Column) {
 		c.widen(f)
 	}
 	if len(s.keys) < mostSampled && len(fields) > 0 {
-		s.addSample(key(r), fields)
+		s.addSample(entry.Key(r), fields)
 	}
 }
 
-func typeName(r *records.Record) string { return cellText(r.TypeName()) }
+func typeName(r *records.Record) string { return entry.CellText(r.TypeName()) }
 
 func (s *shape) noteType(r *records.Record) {
 	if name := typeName(r); name != "" {
@@ -141,7 +143,7 @@ func (s *shape) typeWidth() int {
 
 // ownTitle returns the title of a column that is no field. If a field has the same one, it names the owner, as in "record key".
 func (s *shape) ownTitle(title, owner string) string {
-	if slices.ContainsFunc(s.columns, func(c *column) bool { return c.heading == title }) {
+	if slices.ContainsFunc(s.columns, func(c *Column) bool { return c.Heading == title }) {
 		return owner + " " + title
 	}
 	return title
@@ -161,17 +163,17 @@ func (s *shape) addSample(key string, fields []records.Column) {
 }
 
 // candidate returns the column of a field, or nil if there are too many.
-func (s *shape) candidate(f records.Column) *column {
+func (s *shape) candidate(f records.Column) *Column {
 	if s.byPath == nil {
-		s.byPath = map[string]*column{}
+		s.byPath = map[string]*Column{}
 	}
 	if s.byPath[f.Path] == nil && len(s.candidates) < mostCandidates {
-		title := cellText(f.Title)
-		if slices.ContainsFunc(s.candidates, func(c *column) bool { return c.title == title }) {
-			title = cellText(f.Path)
+		title := entry.CellText(f.Title)
+		if slices.ContainsFunc(s.candidates, func(c *Column) bool { return c.Title == title }) {
+			title = entry.CellText(f.Path)
 		}
-		s.byPath[f.Path] = &column{
-			path: f.Path, title: title, heading: title,
+		s.byPath[f.Path] = &Column{
+			Path: f.Path, Title: title, Heading: title,
 			index: len(s.candidates), depth: f.Depth, part: f.Part, sample: make([]string, len(s.keys)),
 		}
 		s.candidates = append(s.candidates, s.byPath[f.Path])
@@ -181,7 +183,7 @@ func (s *shape) candidate(f records.Column) *column {
 
 // choose appends the fields that a fifth of the records has, if most records have a field in common.
 func (s *shape) choose() {
-	if !slices.ContainsFunc(s.candidates, func(c *column) bool { return 2*c.records > s.records }) {
+	if !slices.ContainsFunc(s.candidates, func(c *Column) bool { return 2*c.records > s.records }) {
 		return
 	}
 	for _, c := range s.candidates {
@@ -197,97 +199,26 @@ func (s *shape) shortenHeadings() {
 	const mostTitle = 16
 	uses := map[string]int{}
 	for _, c := range s.columns {
-		for end, ok := c.title, true; ok; _, end, ok = strings.Cut(end, ".") {
+		for end, ok := c.Title, true; ok; _, end, ok = strings.Cut(end, ".") {
 			uses[end]++
 		}
 	}
 	for _, c := range s.columns {
-		c.heading = c.title
-		for ui.Width(c.heading) > max(c.contentWidth(), mostTitle) {
-			_, end, _ := strings.Cut(c.heading, ".")
+		c.Heading = c.Title
+		for ui.Width(c.Heading) > max(c.contentWidth(), mostTitle) {
+			_, end, _ := strings.Cut(c.Heading, ".")
 			if uses[end] != 1 || end == "" {
 				break
 			}
-			c.heading = end
+			c.Heading = end
 		}
 	}
 }
 
-func (s *shape) isFrequent(c *column) bool { return 5*c.records >= s.records }
+func (s *shape) isFrequent(c *Column) bool { return 5*c.records >= s.records }
 
 // isAbsentObject reports whether a column would only have the nulls of an optional object, whose fields are columns themselves.
-func (s *shape) isAbsentObject(c *column) bool {
-	isInside := func(other *column) bool { return s.isFrequent(other) && strings.HasPrefix(other.path, c.path+".") }
+func (s *shape) isAbsentObject(c *Column) bool {
+	isInside := func(other *Column) bool { return s.isFrequent(other) && strings.HasPrefix(other.Path, c.Path+".") }
 	return !c.hasValue && !s.isChosen && slices.ContainsFunc(s.candidates, isInside)
-}
-
-// learnShape measures a sample of the records, so that a busy topic costs no more than a quiet one. The columns keep their places once
-// the first records are loaded, or the user has selected one.
-func (s *Screen) learnShape(read []records.Record, isNew bool) {
-	s.shape.isChosen = len(s.columns) > 0
-	isLoading := !isNew && s.follow
-	mayMove := (isLoading || s.shape.records <= settledAfter) && s.field == 0 && !s.shape.isChosen
-	sampled := len(s.shape.keys)
-	sample := mostSampled
-	if isNew {
-		sample = settledAfter
-	}
-	for i := 0; i < len(read); i += len(read)/sample + 1 {
-		if r := &read[i]; r.Value != nil || len(s.columns) > 0 {
-			s.shape.add(r, s.fields(r))
-		}
-		if !s.hasDeadLetters {
-			_, s.hasDeadLetters = read[i].DeadLetter()
-		}
-	}
-	s.shape.choose()
-	if mayMove && len(s.shape.keys) > sampled {
-		s.shape.order++
-		s.shape.shortenHeadings()
-		s.shape.columns = rank(s.shape.columns, s.shape.keys, s.narrowRoom())
-	}
-}
-
-// reshape measures the columns again, after the user has chosen others.
-func (s *Screen) reshape() {
-	s.shape = shape{}
-	s.grid = grid{}
-	s.cells = nil
-	s.field = 0
-	s.learnShape(s.withoutProbes(s.window.records), false)
-}
-
-// shownColumns returns the columns after the key.
-func (s *Screen) shownColumns() []*column {
-	if s.rawRows {
-		return nil
-	}
-	return s.shape.columns
-}
-
-// selectedPath returns the expression of the selected column.
-func (s *Screen) selectedPath() string {
-	if columns := s.shownColumns(); s.field > 0 && s.field <= len(columns) {
-		return columns[s.field-1].path
-	}
-	return keyPath
-}
-
-func (s *Screen) moveField(by int) []ui.Request {
-	s.field = max(0, min(s.field+by, len(s.shownColumns())))
-	if s.focus == onValues {
-		s.countValues(s.selectedPath())
-	}
-	return nil
-}
-
-// widenFor makes room for a record that is shown. The sample may have missed it.
-func (s *Screen) widenFor(r *records.Record) {
-	s.measureKey(r)
-	s.shape.noteType(r)
-	for _, f := range s.fields(r) {
-		if c := s.shape.byPath[f.Path]; c != nil {
-			c.widen(f)
-		}
-	}
 }

@@ -1,10 +1,8 @@
-package records
+package detail
 
 import (
-	"slices"
 	"strings"
 
-	"kdrill/admin/records/filter"
 	"kdrill/themes"
 	"kdrill/tui/widgets/ui"
 )
@@ -52,45 +50,8 @@ func quoted(text string) int {
 	return 0
 }
 
-// highlight marks the matches of filters in a line of a key, a value or a header.
-func highlight(line ui.Line, field string, filters filter.List) ui.Line {
-	if len(filters) == 0 {
-		return line
-	}
-	text := line.String()
-	trimmed := strings.TrimLeft(text, " ") // so that ^ matches
-	marked := make([]bool, len(text))
-	for _, f := range filters {
-		for _, place := range f.Places(field, trimmed) {
-			for i := place[0]; i < place[1]; i++ {
-				marked[len(text)-len(trimmed)+i] = true
-			}
-		}
-	}
-	return markBytes(line, marked)
-}
-
-func markBytes(line ui.Line, marked []bool) (out ui.Line) {
-	for _, span := range line {
-		for text := span.Text; text != ""; {
-			role := span.Role
-			if marked[0] {
-				role = themes.WarnBadge
-			}
-			end := slices.Index(marked[:len(text)], !marked[0])
-			if end < 0 {
-				end = len(text)
-			}
-			out = out.Add(role, text[:end])
-			text = text[end:]
-			marked = marked[end:]
-		}
-	}
-	return out
-}
-
-// breakLine breaks a line at a width, and indents its continuations. Unlike [ui.Line.Wrap], it keeps every space.
-func breakLine(line ui.Line, width, indent int) (lines []ui.Line) {
+// BreakLine breaks a line at a width, and indents its continuations. Unlike [ui.Line.Wrap], it keeps every space.
+func BreakLine(line ui.Line, width, indent int) (lines []ui.Line) {
 	width = max(width, indent+2)
 	if line.Width() <= width {
 		return []ui.Line{line}

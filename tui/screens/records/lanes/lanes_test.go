@@ -1,4 +1,4 @@
-package records
+package lanes
 
 import (
 	"cmp"
@@ -12,12 +12,42 @@ import (
 	"kdrill/admin/apps/waits"
 	"kdrill/admin/failure"
 	"kdrill/admin/records"
-	"kdrill/cluster/fault/recovery"
 	"kdrill/themes"
-	"kdrill/tui/shared/failover"
+	"kdrill/tui/contract"
+	"kdrill/tui/screens/records/session"
 	"kdrill/tui/testkit/uitest"
 	"kdrill/tui/widgets/ui"
 )
+
+var noon = time.Date(2026, 5, 4, 12, 0, 0, 0, time.UTC)
+
+// scene has the lanes of orders in the healthy cluster, in which broker-1 leads partition 0.
+type scene struct {
+	Lanes
+	source session.Source
+	d      contract.Data
+	orders *admin.Topic
+	to     records.Place
+}
+
+// newScene shows one partition, or all.
+func newScene(partition ...int32) *scene {
+	c := &scene{source: session.Source{Topic: "orders", Partitions: partition}, d: uitest.Healthy(), to: records.Place{0: 0, 1: 0}}
+	c.orders = c.source.Described(c.d.Snapshot)
+	c.d.Events = nil
+	return c
+}
+
+func (c *scene) subject() Subject {
+	return Subject{Data: &c.d, Name: "orders", Topic: c.orders, Partitions: c.source.ShownPartitions(c.d.Snapshot)}
+}
+
+// receive adds a batch of n records one second after the previous one.
+func (c *scene) receive(partition int32, n int64) {
+	c.d.Now = c.d.Now.Add(time.Second)
+	c.to[partition] += n
+	c.Add(&records.Batch{At: c.d.Now, Progress: records.Progress{To: c.to}}, true)
+}
 
 func TestALaneShowsItsWorstState(t *testing.T) {
 	for _, test := range []struct {
@@ -46,7 +76,7 @@ func TestALaneShowsItsWorstState(t *testing.T) {
 }
 
 func TestLanesAreJoinedOnlyWithoutRoom(t *testing.T) {
-	c := newTailScene("orders")
+	c := newScene()
 	c.orders.Partitions = uitest.Topic("orders", 6, 3, false).Partitions
 	c.orders.Partitions[5].ISR = []int32{3, 1}
 	for rows, want := range map[int]string{
@@ -56,7 +86,7 @@ func TestLanesAreJoinedOnlyWithoutRoom(t *testing.T) {
 		3: "[5][0 3][1 4 2]",
 	} {
 		got := ""
-		lanes := c.lanes(rows)
+		lanes := c.subject().lanes(rows)
 		for _, l := range lanes {
 			got += fmt.Sprint(l.partitions)
 		}
@@ -81,10 +111,9 @@ func TestALaneShowsOnlyTheOutagesOfItsPartitions(t *testing.T) {
 		"another topic":     {failure.Offline, admin.TopicPartition{Topic: "pay"}, cell(3), "...."},
 		"another partition": {failure.Offline, admin.TopicPartition{Topic: "orders", Partition: 1}, cell(3), "...."},
 	} {
-		c := newTailScene("orders/0")
+		c := newScene(0)
 		c.fails(uitest.Outage(test.state, cell(1), test.to, test.at))
-		c.Update(c.d)
-		drawn, _ := c.drawArrivals(c.lanes(3), noon, 4)
+		drawn, _ := c.drawArrivals(c.subject(), c.subject().lanes(3), noon, 4)
 		if got := outageCells(drawn[0]); got != test.want {
 			t.Errorf("%s: got %s, want %s", name, got, test.want)
 		}
@@ -94,7 +123,7 @@ func TestALaneShowsOnlyTheOutagesOfItsPartitions(t *testing.T) {
 func TestAWorkingPartitionIsNotIdleWhileAProducerWaitsForIt(t *testing.T) {
 	const awaited = themes.Delayed
 	cell := func(n int) time.Time { return noon.Add(time.Duration(n) * cellTime) }
-	c := newTailScene("orders")
+	c := newScene()
 	c.orders.Partitions = uitest.Topic("orders", 6, 3, false).Partitions
 	wait := func(partition string, from int, isOpen bool) failure.Span {
 		at := waits.PartitionNamed(partition)
@@ -106,10 +135,9 @@ func TestAWorkingPartitionIsNotIdleWhileAProducerWaitsForIt(t *testing.T) {
 	shown := uitest.Failure(c.d.Snapshot, uitest.CourseOf(admin.Event{At: noon, Subject: "broker-2", New: "kill"}))
 	shown.AsOf = c.d.Now
 	uitest.Show(&c.d, uitest.With(shown, wait("orders/3", 2, true), wait("pay/2", 0, true), wait("orders/1", 1, false)))
-	c.Update(c.d)
 
-	lanes := c.lanes(4)
-	drawn, legend := c.drawArrivals(lanes, noon, 4)
+	lanes := c.subject().lanes(4)
+	drawn, legend := c.drawArrivals(c.subject(), lanes, noon, 4)
 	var got []string
 	for i, l := range lanes {
 		got = append(got, fmt.Sprint(l.partitions, " ", outageCells(drawn[i]), " ", l.lastLabel()))
@@ -119,13 +147,13 @@ func TestAWorkingPartitionIsNotIdleWhileAProducerWaitsForIt(t *testing.T) {
 		t.Errorf("got %q with the legend %q, want %q", got, legend, want)
 	}
 
-	if later, _ := c.drawArrivals(lanes, cell(10), 4); outageCells(later[2]) != "...." {
+	if later, _ := c.drawArrivals(c.subject(), lanes, cell(10), 4); outageCells(later[2]) != "...." {
 		t.Errorf("an old wait stays in its lane: %s", outageCells(later[2]))
 	}
 }
 
 // fails shows an outage without a known fault.
-func (c *tailScene) fails(outage failure.Span) {
+func (c *scene) fails(outage failure.Span) {
 	c.d.Failures = []failure.Failure{{Spans: failure.Spans{outage}, AsOf: c.d.Now}}
 }
 
@@ -140,12 +168,12 @@ func outageCells(l ui.Lane) (cells string) {
 }
 
 func TestArrivalsAreDrawnOverAnOutage(t *testing.T) {
-	c := newTailScene("orders/0")
+	c := newScene(0)
 	from := c.d.Now.Truncate(cellTime)
 	c.fails(uitest.Outage(failure.TooFewInSync, from, time.Time{}, admin.TopicPartition{Topic: "orders"}))
-	c.receive(0)
-	c.receive(0, "written with acks=1")
-	drawn, _ := c.drawArrivals(c.lanes(3), from, 6)
+	c.receive(0, 0)
+	c.receive(0, 1) // written with acks=1
+	drawn, _ := c.drawArrivals(c.subject(), c.subject().lanes(3), from, 6)
 	if got, want := outageCells(drawn[0]), strings.Repeat(themes.Stopped, 4)+"."+themes.Stopped; got != want {
 		t.Errorf("got %s, want %s", got, want)
 	}
@@ -160,12 +188,11 @@ func TestABacklogDoesNotFlattenTheLanes(t *testing.T) {
 
 func TestOnlyTheTargetOfPossibleFaultsIsMarked(t *testing.T) {
 	for noFaults, want := range map[string]int{"": 1, "read-only": 0} {
-		c := newTailScene("orders")
+		c := newScene()
 		c.d.Access.NoFaults = noFaults
-		c.receive(1, "paid")
-		f := frame(80, 5)
-		f.Data = c.d
-		if got := c.drawLanes(f); strings.Count(got, ">") != want {
+		c.receive(1, 1)
+		f := contract.Frame{Data: c.d, Theme: themes.New(themes.Plain), Width: 80, Height: 5}
+		if got := c.draw(f, c.subject()); strings.Count(got, ">") != want {
 			t.Errorf("%q: want %d marks:\n%s", noFaults, want, got)
 		}
 	}
@@ -180,8 +207,7 @@ func TestAnInterruptedTailCountsEachArrivalOrLeavesAGap(t *testing.T) {
 		time.Second:      {6, 6 * time.Second},
 		10 * time.Second: {6, 15 * time.Second},
 	} {
-		c := newTailScene("orders/0")
-		c.arrivals = arrivals{}
+		c := newScene(0)
 		reach := func(after time.Duration, end int64, areNew bool) {
 			b := records.Batch{At: noon.Add(after)}
 			b.To = records.Place{0: end}
@@ -207,35 +233,8 @@ func TestAnInterruptedTailCountsEachArrivalOrLeavesAGap(t *testing.T) {
 	}
 }
 
-func TestAMixedLaneHasTheSameTimeAxis(t *testing.T) {
-	c := newTailScene("orders")
-	c.orders.Partitions = uitest.Topic("orders", 6, 3, false).Partitions
-	c.orders.Partitions[5].ISR = []int32{3, 1}
-	all := []admin.TopicPartition{{Topic: "orders"}, {Topic: "orders", Partition: 1}}
-	c.fails(uitest.Outage(failure.TooFewInSync, c.d.Now.Add(-time.Second), time.Time{}, all...))
-	c.receive(0)
-
-	screen := see(c.Screen, 80, 20)
-	column := func(label string) int {
-		before, _, _ := strings.Cut(lineWith(screen, label), themes.Stopped)
-		return ui.Width(before)
-	}
-	if mixed, other := column("leaders vary"), column("0, 3"); mixed != other || mixed >= 80 {
-		t.Errorf("one outage begins in the columns %d and %d:\n%s", mixed, other, screen)
-	}
-}
-
-func TestACalmTailHasNoLanes(t *testing.T) {
-	c := newTailScene("orders")
-	c.receive(0, "paid")
-	if got := see(c.Screen, 120, 36); strings.Contains(got, "Leader and writes") {
-		t.Error(got)
-	}
-}
-
 func TestTheTimeOnAnotherTabIsDrawnAsNotWatched(t *testing.T) {
-	c := newTailScene("orders/0")
-	c.arrivals = arrivals{}
+	c := newScene(0)
 	reach := func(cell int, end int64, areNew bool) {
 		at := noon.Add(time.Duration(cell) * cellTime)
 		c.arrivals.add(&records.Batch{At: at, Progress: records.Progress{To: records.Place{0: end}}}, areNew)
@@ -246,37 +245,33 @@ func TestTheTimeOnAnotherTabIsDrawnAsNotWatched(t *testing.T) {
 	reach(6, 50, false)
 	reach(6, 60, true)
 
-	drawn, legend := c.drawArrivals(c.lanes(3), noon, 7)
+	drawn, legend := c.drawArrivals(c.subject(), c.subject().lanes(3), noon, 7)
 	if got := drawn[0].Line().String(); !strings.HasPrefix(got, " ") || strings.Count(got, "?") != 3 || legend.String() != "? not watched" {
 		t.Errorf("got %q with the legend %q", got, legend)
 	}
 }
 
 func TestTheLegendSaysWhichWritesFail(t *testing.T) {
-	c := newTailScene("orders/0")
+	c := newScene(0)
 	c.fails(uitest.Outage(failure.TooFewInSync, noon, time.Time{}, admin.TopicPartition{Topic: "orders"}))
-	c.Update(c.d)
-	if _, legend := c.drawArrivals(c.lanes(3), noon, 4); legend.String() != themes.Stopped+" acks=all writes fail" {
+	if _, legend := c.drawArrivals(c.subject(), c.subject().lanes(3), noon, 4); legend.String() != themes.Stopped+" acks=all writes fail" {
 		t.Errorf("got %q", legend)
 	}
 }
 
-func TestTheLanesLeaveWithTheirFault(t *testing.T) {
-	for age, want := range map[time.Duration]bool{10 * time.Second: true, 50 * time.Second: false} {
-		c := newTailScene("orders")
-		events := uitest.Fault()
-		story := recovery.FromEvents(events)[0]
-		story.Faults[0].Main().End.At = uitest.Now
-		c.d = uitest.Healthy()
-		c.d.Now = uitest.Now.Add(age)
-		c.d.Story = (*failover.Story)(nil).Next(story, events)
-		c.d.Conclude()
-		c.receive(0, "paid")
-
-		f := frame(120, 36)
-		f.Data = c.data
-		if screen := c.View(f); strings.Contains(screen, "broker-3") != want || c.ShowsAnswer() != want {
-			t.Errorf("%v after the fault, want lanes: %t\n%s", age, want, screen)
+func TestASearchKeepsTheArrivalsAndLeavesAGapIfItTakesLongerThanACell(t *testing.T) {
+	start := time.Unix(1000, 0)
+	batch := func(end int64, after time.Duration) *records.Batch {
+		return &records.Batch{Progress: records.Progress{To: records.Place{0: end}}, At: start.Add(after)}
+	}
+	for took, want := range map[time.Duration][]float64{cellTime: {4, 0, 0}, 2 * time.Second: {4, -1, -1}, 20 * time.Second: {4, -1, -1}} {
+		var a arrivals
+		a.add(batch(1, -time.Second), false)
+		a.add(batch(5, 0), true)
+		a.leftAt = start
+		a.add(batch(5, took), false)
+		if got := a.sums([]int32{0}, start, 3); !slices.Equal(got, want) {
+			t.Errorf("after %s: %v, want %v", took, got, want)
 		}
 	}
 }
