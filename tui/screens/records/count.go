@@ -94,7 +94,8 @@ func countBy(list []*records.Record, idOf func(*records.Record) string) (all []*
 			all = append(all, c)
 		}
 		c.newest, c.records, c.bytes = r, c.records+1, c.bytes+r.Size()
-		if at := (admin.TopicPartition{Topic: r.Topic, Partition: r.Partition}); len(c.places) <= mostPlaces && !slices.Contains(c.places, at) {
+		at := admin.TopicPartition{Topic: r.Topic, Partition: r.Partition}
+		if len(c.places) <= mostPlaces && !slices.Contains(c.places, at) {
 			c.places = append(c.places, at)
 		}
 	}

@@ -20,7 +20,8 @@ func TestLayoutIsRestored(t *testing.T) {
 	if l := r.Layout(); !l.Equal(before) {
 		t.Errorf("the layout is now %+v", l)
 	}
-	if text := see(r.Screen, 80, 10); !strings.Contains(text, "This filter is from last time. Press esc to show all records.") || !strings.Contains(text, "$offset") {
+	const reminder = "This filter is from last time. Press esc to show all records."
+	if text := see(r.Screen, 80, 10); !strings.Contains(text, reminder) || !strings.Contains(text, "$offset") {
 		t.Errorf("got\n%s", text)
 	}
 	r.press("esc")

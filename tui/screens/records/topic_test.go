@@ -50,7 +50,8 @@ func (r *reader) produce(from, to int) {
 	var list []*kgo.Record
 	for i := from; i < to; i++ {
 		// Partitions have parts of their own, and not the same number of records.
-		list = append(list, &kgo.Record{Partition: int32(i / 100 % 4 % 3), Key: fmt.Append(nil, i), Timestamp: noon.Add(time.Duration(i) * time.Second)})
+		at := noon.Add(time.Duration(i) * time.Second)
+		list = append(list, &kgo.Record{Partition: int32(i / 100 % 4 % 3), Key: fmt.Append(nil, i), Timestamp: at})
 	}
 	if err := client.ProduceSync(r.t.Context(), list...).FirstErr(); err != nil {
 		r.t.Fatal(err)

@@ -121,7 +121,7 @@ func (s *Screen) drawList(f contract.Frame) string {
 func (s *Screen) drawRows(f contract.Frame) (drawn string, hidden int) {
 	visible := s.list.visibleLines(max(f.Height-1, 1), s.session, &s.data)
 	view := s.list.view(visible, s.session, s.filter.parsed)
-	if view.ShowsPending(f) {
+	if s.list.table.NeedsPending(f, view) {
 		for i, row := range view.Rows {
 			view.Rows[i].Pending = s.groups.pending(row.Record, s.session, &s.data)
 		}

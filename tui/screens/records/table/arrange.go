@@ -47,7 +47,7 @@ func (t *Table) arrange(f contract.Frame, v View) grid {
 
 // addOptionalColumns adds the topics of several, the waits and the groups of their matches, and the sizes if the user looks at them.
 func (t *Table) addOptionalColumns(g *grid, f contract.Frame, v View) {
-	if v.ShowsPending(f) {
+	if v.wantsPending(f) {
 		for _, r := range v.Rows {
 			t.pendingWidth = max(t.pendingWidth, ui.Width(r.Pending.Group+r.Pending.Others))
 		}

@@ -23,9 +23,14 @@ type View struct {
 	Follows   bool        // new rows move the others up, so the columns must keep their places
 }
 
-// ShowsPending reports whether the rows need [Row.Pending].
-func (v View) ShowsPending(f contract.Frame) bool {
+func (v View) wantsPending(f contract.Frame) bool {
 	return v.HasTopics && v.Searched != "" && !f.Narrow()
+}
+
+// NeedsPending reports whether the rows of a view need [Row.Pending]. A list that follows keeps that column after the user has cleared
+// the search, because the other columns would move.
+func (t *Table) NeedsPending(f contract.Frame, v View) bool {
+	return v.wantsPending(f) || t.grid.pending > 0
 }
 
 // Row is a record with what the list knows about it.
