@@ -1,7 +1,7 @@
 package admin
 
 import (
-	"encoding/json"
+	"slices"
 	"strings"
 	"time"
 )
@@ -9,47 +9,46 @@ import (
 // Kind is the type of an [Event], as shown in the timeline.
 type Kind = string
 
-// The kinds of events, with the meaning of Subject, Old and New.
+// The kinds of events, with their subjects and the types of their details.
 const (
-	KindFault           Kind = "fault"         // subject node; Note is the equivalent command line
-	KindExit            Kind = "exit"          // subject node; New "signal 9" or "status 1"; By "itself" if the node exited on its own
-	KindStarted         Kind = "started"       // subject node; New its pid
-	KindPaused          Kind = "paused"        // subject node
-	KindResumed         Kind = "resumed"       // subject node
-	KindHealed          Kind = "healed"        // subject node; New what works again: "reaches all nodes"
-	KindSession         Kind = "session"       // subject broker; its ZooKeeper session ended, or the KRaft controller fenced it (New "fenced")
-	KindJoined          Kind = "joined"        // subject node; it registered (again)
-	KindController      Kind = "controller"    // Old, New nodes
-	KindZooKeeperLeader Kind = "coordinator"   // the ZooKeeper ensemble has a new leader; subject "coordinators"; Old, New nodes
-	KindQuorum          Kind = "quorum"        // subject a KRaft controller; Old, New its roles; Note the reason
-	KindLeader          Kind = "leader"        // subject topic/partition; Old, New nodes
-	KindISR             Kind = "isr"           // subject topic/partition; Old, New lists of ids such as "1,3,2"
-	KindOffline         Kind = "offline"       // subject topic/partition; Old the node that led it
-	KindBelowMinISR     Kind = "below-min-isr" // subject topic/partition; New "1 of 2"
-	KindTruncated       Kind = "cut"           // subject topic/partition; New how many records a follower truncated from its log, such as "50 records"
-	KindLost            Kind = "lost"          // subject topic/partition; New what its leader lacks, such as "50 acknowledged records"
-	KindConfig          Kind = "config"        // subject topic, broker or all brokers; Old, New values for readers; Note the config
-	KindWriteStall      Kind = "stall"         // subject topic/partition; New how long a client could not write, such as 2.104s; Old the time so far, if it still cannot; By the client
-	KindReadStall       Kind = "unread"        // subject group; New how long it received none of the available records, such as 2.104s; Old the time so far, if it still receives none
-	KindGroup           Kind = "group"         // subject group; Old, New states or member counts
-	KindCommit          Kind = "commit"        // subject group; Old its failed coordinator; New the time until a commit, or empty
-	KindTopicCreated    Kind = "topic-created" // subject topic; New "3 partitions"
-	KindTopicDeleted    Kind = "topic-deleted" // subject topic
-	KindPartitions      Kind = "partitions"    // subject topic; Old, New counts
-	KindRecovered       Kind = "recovered"     // subject the fault's node; New the duration, empty if unknown; Note the details
-	KindDown            Kind = "down"          // subject "cluster"; the cluster was stopped, which ends all open faults
-	KindFinding         Kind = "finding"       // subject that of a [Finding]; New its kind when it begins, Old when it ends; Note its summary
-	KindObserver        Kind = "observer"      // kdrill can no longer read the subject, or can read it again; Note has the details
+	KindFault           Kind = "fault"         // node: [Faulted]
+	KindExit            Kind = "exit"          // node: [Exited]
+	KindController      Kind = "controller"    // "controller": [ControllerChanged]
+	KindZooKeeperLeader Kind = "coordinator"   // "coordinators": [ControllerChanged]
+	KindQuorum          Kind = "quorum"        // KRaft controller: [VoterChanged]
+	KindLeader          Kind = "leader"        // topic/partition: [LeaderChanged]
+	KindOffline         Kind = "offline"       // topic/partition: [LeaderChanged]
+	KindISR             Kind = "isr"           // topic/partition: [ISRChanged]
+	KindBelowMinISR     Kind = "below-min-isr" // topic/partition: [BelowMinISR]
+	KindTruncated       Kind = "cut"           // topic/partition: [LogTruncated]
+	KindLost            Kind = "lost"          // topic/partition: [Lost]
+	KindWriteStall      Kind = "stall"         // topic/partition or application: [Waited]
+	KindReadStall       Kind = "unread"        // group or application: [Waited]
+	KindGroup           Kind = "group"         // group: [GroupChanged] or [CoordinatorMoved]
+	KindCommit          Kind = "commit"        // group: [CommitsPaused]
+	KindRecovered       Kind = "recovered"     // the fault's node: [Recovered]
+	KindFinding         Kind = "finding"       // that of a [Finding]: [Found]
+	KindObserver        Kind = "observer"      // what kdrill reads: [ReachChanged]
 )
 
-// AnswersAgain is the note of a [KindObserver] event if kdrill can read a broker or the cluster again.
-const AnswersAgain = "answers again"
+// The kinds of [Noted], with their subjects and words.
+const (
+	KindStarted Kind = "started" // node; New is its pid
+	KindPaused  Kind = "paused"  // node
+	KindResumed Kind = "resumed" // node
+	KindHealed  Kind = "healed"  // node; New is what works again: "reaches all nodes"
+	// Broker; its ZooKeeper session has ended, or the KRaft controller has fenced it (New is "fenced").
+	KindSession      Kind = "session"
+	KindJoined       Kind = "joined"        // node; it has registered
+	KindConfig       Kind = "config"        // topic, broker or all brokers; Old and New are values, and Note is the config
+	KindTopicCreated Kind = "topic-created" // topic; New is "3 partitions"
+	KindTopicDeleted Kind = "topic-deleted" // topic
+	KindPartitions   Kind = "partitions"    // topic; Old and New are counts
+	KindDown         Kind = "down"          // "cluster"; it was stopped, which ends all open faults
+)
 
 // Applications is the subject of faults that affect only applications behind the proxy.
 const Applications = "applications"
-
-// OnlyReplica is the note of a [KindOffline] event if the partition has one replica.
-const OnlyReplica = "it has no other replica"
 
 // EventsMissed is the subject of a [KindObserver] event that replaces events which were not read in time.
 const EventsMissed = "events"
@@ -57,47 +56,89 @@ const EventsMissed = "events"
 // RecordingInterrupted is the subject of a [KindObserver] event with which a supervisor continues the recording after a gap.
 const RecordingInterrupted = "recording"
 
-// Event is one line of the timeline. Nodes have names such as broker-1 or controller-3; "none" means no node.
+// Event is one line of the timeline. Its JSON is an [EventJSON].
 type Event struct {
-	At       time.Time `json:"at"`
-	Kind     Kind      `json:"kind"`
-	Subject  string    `json:"subject"`
-	Old      string    `json:"old,omitempty"`
-	New      string    `json:"new,omitempty"`
-	OldEpoch int32     `json:"old_epoch,omitempty"`
-	NewEpoch int32     `json:"new_epoch,omitempty"`
-	Note     string    `json:"note,omitempty"`
-	// Extent has the arguments of the fault as on the command line, without the node itself: "broker-2 100ms".
-	Extent string `json:"extent,omitempty"`
-	// AllNodes has the words for all nodes of a fault's command, such as rack:c, if it has several.
-	AllNodes string `json:"all_nodes,omitempty"`
+	At time.Time
 	// AtKind is Before if the event happened at an unknown time before At, while nothing observed the cluster. Otherwise it is empty.
-	AtKind BeginningKind `json:"at_kind,omitempty"`
-	// Turn is the position of a fault's node in its rolling restart, from 1. It is 0 for other faults, and in older timelines.
-	Turn int `json:"turn,omitempty"`
-	// Removed lists the ids that left the ISR because they are no longer replicas.
-	Removed string `json:"removed,omitempty"`
-	// Rebalance names the members that left or joined a group. In a recovery, it shows
-	// that a group has recovered without its consumer.
-	Rebalance string `json:"rebalance,omitempty"`
-	// Fault is the id of the fault during which the event happened, empty outside of faults.
-	Fault string `json:"fault,omitempty"`
-	// Since is the time since that fault, in nanoseconds.
-	Since time.Duration `json:"since,omitempty"`
-	// By is the source of a fault ("console", "command line" or the name of a drill), or the client that noticed the
-	// event.
-	By string `json:"by,omitempty"`
-	// Course is the part of a recovery's note that is about the node, without the effects on partitions and clients.
-	Course string `json:"course,omitempty"`
+	AtKind BeginningKind
+	// Subject is a node such as broker-1, a partition such as orders/0, a topic, a group or a client.
+	Subject string
 	// Scope is the part of its node that a fault has hit, such as "cut broker-2". The events that heal and close the fault repeat it.
 	// It is empty for the process, and in older timelines.
-	Scope string `json:"scope,omitempty"`
-	// Role is the role by which the user has named the node of a fault, such as follower:orders/0.
-	Role string `json:"role,omitempty"`
-	// Setup is what the result of a fault depends on. Older timelines have none.
-	Setup *Setup `json:"setup,omitempty"`
-	// Wait has the details of a client's wait, which package waits reads.
-	Wait json.RawMessage `json:"wait,omitempty"`
+	Scope string
+	// Fault is the id of the fault during which the event happened, and Since the time since that fault. Both are zero outside of faults.
+	Fault string
+	Since time.Duration
+	// By is the source of a fault ("console", "command line" or the name of a drill), or the client that noticed the event.
+	By     string
+	Detail Detail
+}
+
+// Kind follows from the detail. It is empty for the zero value.
+func (e Event) Kind() Kind {
+	if e.Detail == nil {
+		return ""
+	}
+	return e.Detail.kind()
+}
+
+// Broker returns the broker that is the subject of the event, or -1.
+func (e Event) Broker() int32 {
+	if !strings.HasPrefix(e.Subject, "broker-") { // a client may be called 2
+		return -1
+	}
+	return ParseBroker(e.Subject)
+}
+
+// Former returns the node that was the leader, the controller or the coordinator before the event. It is "none" if no node was, and empty
+// for an event that is about none of these roles.
+func (e Event) Former() string {
+	former, _ := e.nodes()
+	return former
+}
+
+// Next is like [Event.Former], for the time after the event.
+func (e Event) Next() string {
+	_, next := e.nodes()
+	return next
+}
+
+func (e Event) nodes() (former, next string) {
+	switch d := e.Detail.(type) {
+	case LeaderChanged:
+		return NodeName(d.From), NodeName(d.To)
+	case CoordinatorMoved:
+		return NodeName(d.From), NodeName(d.To)
+	case ControllerChanged:
+		return d.From, d.To
+	case CommitsPaused:
+		return d.Coordinator, ""
+	}
+	return "", ""
+}
+
+// Leaders returns [Event.Former] and [Event.Next] as the ids of brokers. Each is -1 if there is none.
+func (e Event) Leaders() (former, next int32) {
+	if d, isOfPartition := e.Detail.(LeaderChanged); isOfPartition {
+		return d.From, d.To
+	}
+	from, to := e.nodes()
+	return ParseBroker(from), ParseBroker(to)
+}
+
+// ISRs returns the replicas in sync before and after a change. The caller may change these lists.
+func (e Event) ISRs() (before, after []int32) {
+	d := e.ISRChanged()
+	return slices.Clone(d.Before), slices.Clone(d.After)
+}
+
+// LostRecords returns the evidence of a loss or of a truncation.
+func (e Event) LostRecords() LostRecords {
+	if d, isLost := e.Detail.(Lost); isLost {
+		return LostRecords{Records: d.Records, Acknowledged: d.Records, IsAtLeast: true, IsCommitted: true}
+	}
+	d := e.LogTruncated()
+	return LostRecords{Records: d.Records, IsAtLeast: d.IsAtLeast || d.Records == 0, IsCommitted: d.IsCommitted}
 }
 
 // Setup describes a cluster at the beginning of a fault. Its engine, its timeouts and its clients may change later.
@@ -121,12 +162,15 @@ func (e Event) OfApplication() bool { return strings.HasPrefix(e.By, "proxy-") }
 // would hide the user's own partitions.
 func (e Event) Internal() bool {
 	topic, _, isPartition := strings.Cut(e.Subject, "/")
-	return isPartition && IsInternalTopic(topic) && e.Kind != KindReadStall && e.Kind != KindGroup && e.Kind != KindFinding &&
-		e.Kind != KindCommit && !e.OfApplication()
+	if !isPartition || !IsInternalTopic(topic) || e.OfApplication() {
+		return false
+	}
+	// The name of a group may look like a partition.
+	return !slices.Contains([]Kind{KindReadStall, KindGroup, KindFinding, KindCommit}, e.Kind())
 }
 
-// Unmeasured reports whether the event closes a fault whose recovery was not observed. Its note has the reason.
-func (e Event) Unmeasured() bool { return e.Kind == KindRecovered && e.New == "" && e.Note != "" }
+// Unmeasured reports whether the event closes a fault whose recovery was not observed. Its text has the reason.
+func (e Event) Unmeasured() bool { return e.Recovered().Took == "" && e.Recovered().Text != "" }
 
 // HasSameTarget reports whether two events are about the same part of the same node. A target has at most one open fault.
 func (e Event) HasSameTarget(other Event) bool {

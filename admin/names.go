@@ -33,6 +33,15 @@ func NodeName(broker int32) string {
 	return "broker-" + strconv.Itoa(int(broker))
 }
 
+// ParseBroker returns the id in "broker-2" or "2", or -1.
+func ParseBroker(name string) int32 {
+	id, err := strconv.ParseInt(strings.TrimPrefix(name, "broker-"), 10, 32)
+	if err != nil {
+		return -1
+	}
+	return int32(id)
+}
+
 // IDs formats a list of broker ids: 1,3,2.
 func IDs(list []int32) string {
 	var b strings.Builder

@@ -18,8 +18,8 @@ import (
 
 // ReadTimeline yields the events in the file, starting with number from, or with the oldest one that is left. Negative numbers count
 // from the end.
-func ReadTimeline(path string, from int) iter.Seq2[Event, error] {
-	return func(yield func(Event, error) bool) {
+func ReadTimeline(path string, from int) iter.Seq2[admin.Event, error] {
+	return func(yield func(admin.Event, error) bool) {
 		r := NewTimelineReader(path, from)
 		defer r.Close()
 		for {
@@ -57,7 +57,7 @@ func NextEventNumber(path string) int {
 
 // TimelineHead is the first line of a timeline that was shortened. It keeps the numbers of events and the ids of faults stable.
 type TimelineHead struct {
-	Event
+	admin.EventJSON
 	Number int `json:"number"` // of this line
 	Faults int `json:"faults"` // the number of faults before it
 }
@@ -100,10 +100,10 @@ func (r *TimelineReader) Close() {
 }
 
 // Next returns the next event, or io.EOF if no other line is complete. It may be called again then.
-func (r *TimelineReader) Next() (Event, error) {
+func (r *TimelineReader) Next() (admin.Event, error) {
 	line, err := r.NextLine()
 	if err != nil {
-		return Event{}, err
+		return admin.Event{}, err
 	}
 	return line.Event()
 }
@@ -188,19 +188,22 @@ func (l EventLine) isObject() bool {
 }
 
 // Event parses the line. A damaged line becomes an event that reports the damage, so that each number has an event.
-func (l EventLine) Event() (Event, error) {
+func (l EventLine) Event() (admin.Event, error) {
 	var e struct {
-		Event
+		admin.EventJSON
 		Format int `json:"format"`
 	}
 	if json.Unmarshal(l, &e) != nil {
-		return Event{At: l.Time(), Kind: admin.KindObserver, Subject: admin.EventsMissed, Note: "one is missing: its line is damaged"}, nil
+		return admin.Event{
+			At: l.Time(), Subject: admin.EventsMissed, Detail: admin.ReachChanged{Text: "one is missing: its line is damaged"},
+		}, nil
 	}
 	if err := stored.Check(e.Format); err != nil {
-		return Event{}, fmt.Errorf("the timeline: %w", err)
+		return admin.Event{}, fmt.Errorf("the timeline: %w", err)
 	}
-	stored.Migrate(e.Format, &e.Event, EventMigrations...)
-	return e.Event, nil
+	event := e.Event()
+	stored.Migrate(e.Format, &event, EventMigrations...)
+	return event, nil
 }
 
 // Time returns the time of the event, zero if it has none.

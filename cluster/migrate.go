@@ -10,7 +10,6 @@ import (
 
 	"kdrill/admin"
 	"kdrill/admin/apps/waits"
-	"kdrill/admin/phrases"
 	"kdrill/internal/stored"
 )
 
@@ -50,28 +49,31 @@ func (s *Spec) addRollNodes() {
 }
 
 // EventMigrations apply to each stored event. Before format 12, an event has no number.
-var EventMigrations = []stored.Migration[Event]{
-	{To: 6, Apply: (*Event).parseNote},
-	{To: 6, Apply: (*Event).addWait},
+var EventMigrations = []stored.Migration[admin.Event]{
+	{To: 6, Apply: parseNote},
+	{To: 6, Apply: addWait},
 }
 
 // parseNote adds the values that only the note has. It expects the texts of the releases, whatever kdrill writes today.
-func (e *Event) parseNote() {
-	switch e.Kind {
+func parseNote(e *admin.Event) {
+	j := e.JSON()
+	switch j.Kind {
 	case admin.KindGroup:
-		_, members, _ := strings.Cut(e.Note, ": ")
-		e.Rebalance = cmp.Or(e.Rebalance, members)
+		_, members, _ := strings.Cut(j.Note, ": ")
+		j.Rebalance = cmp.Or(j.Rebalance, members)
+		*e = j.Event()
 	case admin.KindISR:
-		if names, _, isRemoved := strings.Cut(e.Note, "no longer a replica"); isRemoved && e.Removed == "" {
-			e.Removed = strings.Join(strings.FieldsFunc(names, func(r rune) bool { return r < '0' || r > '9' }), ",")
+		if names, _, isRemoved := strings.Cut(j.Note, "no longer a replica"); isRemoved && j.Removed == "" {
+			j.Removed = strings.Join(strings.FieldsFunc(names, func(r rune) bool { return r < '0' || r > '9' }), ",")
+			*e = j.Event()
 		}
 	}
 }
 
 // addWait gives a stall the wait that follows from its length.
-func (e *Event) addWait() {
-	if isStall := e.Kind == admin.KindWriteStall || e.Kind == admin.KindReadStall; isStall && len(e.Wait) == 0 {
-		length := phrases.Stalled(admin.Event(*e))
-		e.Wait = waits.Wait{From: e.At.Add(-length), Seconds: length.Seconds()}.Details()
+func addWait(e *admin.Event) {
+	if d, isStall := e.Detail.(admin.Waited); isStall && len(d.Wait) == 0 {
+		d.Wait = waits.Wait{From: e.At.Add(-d.For), Seconds: d.For.Seconds()}.Details()
+		e.Detail = d
 	}
 }

@@ -22,7 +22,7 @@ func TestEventsOfFormat5GetTheValuesOfTheirNotes(t *testing.T) {
 		`{"kind":"group","note":"other: words","format":12}`:                               "|",
 		`{"kind":"fault","note":"by hand: broker-3 is no longer a replica"}`:               "|",
 	} {
-		if e, err := EventLine(line).Event(); err != nil || e.Removed+"|"+e.Rebalance != want {
+		if e, err := EventLine(line).Event(); err != nil || e.JSON().Removed+"|"+e.JSON().Rebalance != want {
 			t.Errorf("%s: got %+v, want %s: %v", line, e, want, err)
 		}
 	}
@@ -30,7 +30,7 @@ func TestEventsOfFormat5GetTheValuesOfTheirNotes(t *testing.T) {
 
 func TestAStallWithoutDetailsGetsItsWait(t *testing.T) {
 	e, err := EventLine(`{"at":"2026-01-01T00:00:05Z","kind":"` + admin.KindReadStall + `","subject":"billing","new":"2s"}`).Event()
-	if w := waits.Of(admin.Event(e)); err != nil || w.Took() != 2*time.Second || w.From.Second() != 3 {
+	if w := waits.Of(e); err != nil || w.Took() != 2*time.Second || w.From.Second() != 3 {
 		t.Errorf("got %+v, %v, want 2 s from second 3 on", w, err)
 	}
 }
@@ -50,12 +50,12 @@ func TestOnlyAStallWithoutAWaitGetsOne(t *testing.T) {
 		`"kind":"` + admin.KindWriteStall + `","wait":{"seconds":7}`: 7 * time.Second,
 	} {
 		e, err := EventLine(`{"at":"2026-01-01T00:00:09Z","new":"2s",` + fields + `}`).Event()
-		if got := waits.Of(admin.Event(e)).Took(); err != nil || got != want {
+		if got := waits.Of(e).Took(); err != nil || got != want {
 			t.Errorf("%s: got %v, want %v: %v", fields, got, want, err)
 		}
 	}
-	if e, err := EventLine(`{"kind":"fault","new":"2s"}`).Event(); err != nil || len(e.Wait) > 0 {
-		t.Errorf("a fault has the wait %s: %v", e.Wait, err)
+	if e, err := EventLine(`{"kind":"fault","new":"2s"}`).Event(); err != nil || len(e.Waited().Wait) > 0 {
+		t.Errorf("a fault has the wait %s: %v", e.Waited().Wait, err)
 	}
 }
 

@@ -7,7 +7,6 @@ import (
 	"strings"
 	"time"
 
-	"kdrill/admin"
 	"kdrill/admin/failure"
 	"kdrill/cluster/host"
 )
@@ -233,46 +232,6 @@ func (s *Status) Node(name string) (NodeStatus, bool) {
 	}
 	return s.Nodes[i], true
 }
-
-// Event is one line of the cluster's timeline, events.jsonl. It has the same fields as the events of package admin, so that one type converts to the other.
-type Event struct {
-	At        time.Time           `json:"at"`
-	Kind      string              `json:"kind"`
-	Subject   string              `json:"subject"`
-	Old       string              `json:"old,omitempty"`
-	New       string              `json:"new,omitempty"`
-	OldEpoch  int32               `json:"old_epoch,omitempty"`
-	NewEpoch  int32               `json:"new_epoch,omitempty"`
-	Note      string              `json:"note,omitempty"`
-	Extent    string              `json:"extent,omitempty"`
-	AllNodes  string              `json:"all_nodes,omitempty"`
-	AtKind    admin.BeginningKind `json:"at_kind,omitempty"`
-	Turn      int                 `json:"turn,omitempty"`
-	Removed   string              `json:"removed,omitempty"`
-	Rebalance string              `json:"rebalance,omitempty"`
-	Fault     string              `json:"fault,omitempty"`
-	Since     time.Duration       `json:"since,omitempty"`
-	By        string              `json:"by,omitempty"`
-	Course    string              `json:"course,omitempty"`
-	Scope     string              `json:"scope,omitempty"`
-	Role      string              `json:"role,omitempty"`
-
-	Setup *admin.Setup `json:"setup,omitempty"`
-
-	Wait json.RawMessage `json:"wait,omitempty"`
-}
-
-// The kinds of events that the supervisor records, and recovered, which closes a fault. Down closes all faults.
-const (
-	KindFault     = "fault"
-	KindExit      = "exit"
-	KindStarted   = "started"
-	KindPaused    = "paused"
-	KindResumed   = "resumed"
-	KindHealed    = "healed"
-	KindRecovered = "recovered"
-	KindDown      = "down"
-)
 
 // Itself is the value of Event.By if a node exited on its own.
 const Itself = "itself"

@@ -3,6 +3,8 @@ package cluster
 import (
 	"fmt"
 	"strings"
+
+	"kdrill/admin"
 )
 
 // Verb is an action on a node.
@@ -10,6 +12,12 @@ type Verb string
 
 // Mark takes the place of the verb for a fault that kdrill did not cause.
 const Mark Verb = "mark"
+
+// OwnExit takes the place of the verb for a node that has exited on its own.
+const OwnExit Verb = "exit"
+
+// VerbOf returns the verb of a fault's first event, or "" for any other event.
+func VerbOf(e admin.Event) Verb { return Verb(e.Faulted().Verb) }
 
 // The verbs. All but resume and start are faults.
 const (

@@ -14,6 +14,6 @@ func diffConfigs(prev, next *admin.Snapshot, add func(admin.Event)) {
 			continue
 		}
 		before, after := phrases.ChangedValues(c)
-		add(admin.Event{At: c.At, Kind: admin.KindConfig, Subject: c.Name, Old: before, New: after, Note: c.Config})
+		add(admin.Event{At: c.At, Subject: c.Name, Detail: admin.Noted{Kind: admin.KindConfig, Old: before, New: after, Note: c.Config}})
 	}
 }

@@ -37,7 +37,7 @@ func Between(prev, next *admin.Snapshot) []admin.Event {
 	diffConfigs(prev, next, add)
 	diffGroups(prev, next, add)
 	diffFindings(&prev.Judgement, &next.Judgement, add)
-	slices.SortStableFunc(events, func(a, b admin.Event) int { return cmp.Or(a.At.Compare(b.At), rank(a.Kind)-rank(b.Kind)) })
+	slices.SortStableFunc(events, func(a, b admin.Event) int { return cmp.Or(a.At.Compare(b.At), rank(a.Kind())-rank(b.Kind())) })
 	return events
 }
 
@@ -46,14 +46,14 @@ func isFirstSight(e *admin.Event, prev, next *admin.Snapshot) bool {
 	const listedWithin = 5 * time.Second // the coordinators answer one by one
 	look := next.Looks.Last()
 	switch {
-	case e.Kind == admin.KindFinding:
-		f := next.Judgement.Find(admin.FindingKind(e.New), e.Subject)
-		return f != nil && f.Beginning().Kind != admin.Observed && next.Looks.KindOf(f.Since) != admin.Observed
-	case e.Kind == admin.KindGroup && e.Old == "" && next.At.Sub(look) < listedWithin:
+	case e.Kind() == admin.KindFinding:
+		f := next.Judgement.Find(e.Found().Kind, e.Subject)
+		return f != nil && !e.Found().HasEnded && f.Beginning().Kind != admin.Observed && next.Looks.KindOf(f.Since) != admin.Observed
+	case e.GroupChanged().IsNew() && next.At.Sub(look) < listedWithin:
 		return true
 	}
 	spansGap := !prev.TopicsAt.IsZero() && prev.TopicsAt.Before(look) && len(next.Looks) > 1
-	return spansGap && !e.At.Before(look) && e.Kind != admin.KindObserver
+	return spansGap && !e.At.Before(look) && e.Kind() != admin.KindObserver
 }
 
 // causes lists the kinds of events that may cause the ones after them in this list.
@@ -76,17 +76,18 @@ func diffObserver(prev, next *admin.Snapshot, add func(admin.Event)) {
 	switch { // before the first answer of a broker the cluster is still starting, which is not an event
 	case prev.ClusterID == "":
 	case prev.Problem == "" && next.Problem != "":
-		add(admin.Event{Kind: admin.KindObserver, Subject: "cluster", Note: next.Problem})
+		add(admin.Event{Subject: "cluster", Detail: admin.ReachChanged{Text: next.Problem}})
 	case prev.Problem != "" && next.Problem == "":
-		add(admin.Event{Kind: admin.KindObserver, Subject: "cluster", Note: admin.AnswersAgain})
+		add(admin.Event{Subject: "cluster", Detail: admin.ReachChanged{AnswersAgain: true}})
 	}
 	switch {
 	case prev.Watching && !next.Watching:
 		add(admin.Event{
-			Kind: admin.KindObserver, Subject: "coordinators", Note: "do not serve requests: kdrill polls the brokers for changes instead",
+			Subject: "coordinators",
+			Detail:  admin.ReachChanged{Text: "do not serve requests: kdrill polls the brokers for changes instead"},
 		})
 	case !prev.Watching && next.Watching && prev.Watched:
-		add(admin.Event{Kind: admin.KindObserver, Subject: "coordinators", Note: "serve requests again"})
+		add(admin.Event{Subject: "coordinators", Detail: admin.ReachChanged{Text: "serve requests again"}})
 	}
 }
 
@@ -99,21 +100,21 @@ func diffBrokers(prev, next *admin.Snapshot, add func(admin.Event)) {
 		}
 		bounced := was.Registered && b.Registered && was.Epoch >= 0 && b.Epoch >= 0 && was.Epoch != b.Epoch
 		if was.Registered && !b.Registered || bounced {
-			e := admin.Event{Kind: admin.KindSession, Subject: name, At: b.GoneAt, Note: "its registration is gone"}
+			at, ended := b.GoneAt, admin.Noted{Kind: admin.KindSession, Note: "its registration is gone"}
 			switch {
 			case bounced:
-				e.At, e.Note = b.RegisteredAt, "a new session took over"
+				at, ended.Note = b.RegisteredAt, "a new session took over"
 			case next.Mode == admin.ModeKRaft:
-				e.New, e.Note = "fenced", "by the controller"
+				ended.New, ended.Note = "fenced", "by the controller"
 			}
-			add(e)
+			add(admin.Event{At: at, Subject: name, Detail: ended})
 		}
 		if !was.Registered && b.Registered || bounced {
-			e := admin.Event{Kind: admin.KindJoined, Subject: name, At: b.RegisteredAt}
+			joined := admin.Noted{Kind: admin.KindJoined}
 			if at := cmp.Or(b.RegisteredAt, next.At); !was.GoneAt.IsZero() && at.After(was.GoneAt) {
-				e.Note = "after " + human.Seconds(at.Sub(was.GoneAt)) + " outside the cluster"
+				joined.Note = "after " + human.Seconds(at.Sub(was.GoneAt)) + " outside the cluster"
 			}
-			add(e)
+			add(admin.Event{At: b.RegisteredAt, Subject: name, Detail: joined})
 		}
 		diffResponses(was, &b, add)
 	}
@@ -122,9 +123,9 @@ func diffBrokers(prev, next *admin.Snapshot, add func(admin.Event)) {
 func diffResponses(was, b *admin.Broker, add func(admin.Event)) {
 	switch name := admin.NodeName(b.ID); {
 	case was.Answers() && b.Error != "":
-		add(admin.Event{Kind: admin.KindObserver, Subject: name, Note: b.Error})
+		add(admin.Event{Subject: name, Detail: admin.ReachChanged{Text: b.Error}})
 	case was.Error != "" && !was.Answered.IsZero() && b.Answers():
-		add(admin.Event{Kind: admin.KindObserver, Subject: name, Note: admin.AnswersAgain})
+		add(admin.Event{Subject: name, Detail: admin.ReachChanged{AnswersAgain: true}})
 	}
 }
 
@@ -133,16 +134,18 @@ func diffController(prev, next *admin.Snapshot, add func(admin.Event)) {
 	again := prev.ControllerEpoch > 0 && next.ControllerEpoch > prev.ControllerEpoch // it may be the same broker
 	if next.Controller >= 0 && was >= 0 && (was != next.Controller || again) {
 		add(admin.Event{
-			At: next.ControllerAt, Kind: admin.KindController, Subject: "controller",
-			Old: prev.NameOf(was), New: phrases.ControllerName(next),
-			OldEpoch: max(0, prev.ControllerEpoch), NewEpoch: max(0, next.ControllerEpoch),
+			At: next.ControllerAt, Subject: "controller",
+			Detail: admin.ControllerChanged{
+				From: prev.NameOf(was), To: phrases.ControllerName(next), OldEpoch: max(0, prev.ControllerEpoch),
+				NewEpoch: max(0, next.ControllerEpoch),
+			},
 		})
 	}
 	if next.Mode == admin.ModeKRaft { // the leader of the quorum is the controller
 		return
 	}
 	if was, is := prev.LastLeadingCoordinator(), next.LeadingCoordinator(); was != "" && is != "" && was != is {
-		add(admin.Event{Kind: admin.KindZooKeeperLeader, Subject: "coordinators", Old: was, New: is})
+		add(admin.Event{Subject: "coordinators", Detail: admin.ControllerChanged{From: was, To: is, IsOfZooKeeper: true}})
 	}
 }
 
@@ -173,17 +176,19 @@ func diffQuorum(prev, next *admin.Snapshot, add func(admin.Event)) {
 		was := find(prev, c.ID)
 		switch {
 		case was == nil:
-			add(admin.Event{Kind: admin.KindQuorum, Subject: name, New: c.Role, Note: "became a voter"})
+			add(admin.Event{Subject: name, Detail: admin.VoterChanged{To: c.Role, Why: "became a voter"}})
 		case was.Role != "" && c.Role == "" && next.Controller >= 0 && c.Zxid >= 0: // a new leader does not know the others' state yet
-			add(admin.Event{Kind: admin.KindQuorum, Subject: name, Old: was.Role, New: "silent", Note: c.Error})
+			add(admin.Event{Subject: name, Detail: admin.VoterChanged{From: was.Role, To: admin.SilentVoter, Why: c.Error}})
 		case was.Role == "" && c.Role != "" && was.Error != admin.NoLeader:
-			add(admin.Event{Kind: admin.KindQuorum, Subject: name, Old: "silent", New: c.Role, Note: "follows the quorum again"})
+			add(admin.Event{
+				Subject: name, Detail: admin.VoterChanged{From: admin.SilentVoter, To: c.Role, Why: "follows the quorum again"},
+			})
 		}
 	}
 	for _, was := range prev.Coordinators {
 		if find(next, was.ID) == nil {
 			add(admin.Event{
-				Kind: admin.KindQuorum, Subject: prev.NameOf(was.ID), Old: was.Role, New: "no voter", Note: "is no longer a voter",
+				Subject: prev.NameOf(was.ID), Detail: admin.VoterChanged{From: was.Role, To: "no voter", Why: "is no longer a voter"},
 			})
 		}
 	}

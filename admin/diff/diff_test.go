@@ -29,10 +29,12 @@ func TestDiffTellsWhatHappened(t *testing.T) {
 			},
 			want: []admin.Event{
 				{
-					At: sample.At(700), Kind: admin.KindLeader, Subject: "orders/0",
-					Old: "broker-1", New: "broker-2", OldEpoch: 3, NewEpoch: 4,
+					At: sample.At(700), Subject: "orders/0", Detail: admin.LeaderChanged{From: 1, To: 2, OldEpoch: 3, NewEpoch: 4},
 				},
-				{At: sample.At(700), Kind: admin.KindISR, Subject: "orders/0", Old: "1,2,3", New: "2,3", Note: "broker-1 is out of sync"},
+				{
+					At: sample.At(700), Subject: "orders/0",
+					Detail: admin.ISRChanged{Before: []int32{1, 2, 3}, After: []int32{2, 3}, Why: "broker-1 is out of sync"},
+				},
 			},
 		},
 		{
@@ -43,10 +45,13 @@ func TestDiffTellsWhatHappened(t *testing.T) {
 			},
 			want: []admin.Event{
 				{
-					At: sample.At(700), Kind: admin.KindISR, Subject: "orders/0", Old: "1,2,3", New: "1", Removed: "3",
-					Note: "broker-3 is no longer a replica, broker-2 is out of sync",
+					At: sample.At(700), Subject: "orders/0",
+					Detail: admin.ISRChanged{
+						Before: []int32{1, 2, 3}, After: []int32{1}, Removed: []int32{3},
+						Why: "broker-3 is no longer a replica, broker-2 is out of sync",
+					},
 				},
-				{At: sample.At(700), Kind: admin.KindBelowMinISR, Subject: "orders/0", New: "1 of 2"},
+				{At: sample.At(700), Subject: "orders/0", Detail: admin.BelowMinISR{InSync: 1, Needed: 2}},
 			},
 		},
 		{
@@ -54,7 +59,10 @@ func TestDiffTellsWhatHappened(t *testing.T) {
 			prev:   func(s *admin.Snapshot) { sample.Partition(s, 0).ISR = []int32{1} },
 			change: func(*admin.Snapshot) {},
 			want: []admin.Event{
-				{At: end, Kind: admin.KindISR, Subject: "orders/0", Old: "1", New: "1,2,3", Note: "broker-2, broker-3 are back in sync"},
+				{
+					At: end, Subject: "orders/0",
+					Detail: admin.ISRChanged{Before: []int32{1}, After: []int32{1, 2, 3}, Why: "broker-2, broker-3 are back in sync"},
+				},
 			},
 		},
 		{
@@ -66,8 +74,11 @@ func TestDiffTellsWhatHappened(t *testing.T) {
 			prev:   func(s *admin.Snapshot) { sample.Partition(s, 0).ISR = []int32{1, 2} },
 			change: func(s *admin.Snapshot) { sample.Partition(s, 0).ISR = []int32{1} },
 			want: []admin.Event{
-				{At: end, Kind: admin.KindISR, Subject: "orders/0", Old: "1,2", New: "1", Note: "broker-2 is out of sync"},
-				{At: end, Kind: admin.KindBelowMinISR, Subject: "orders/0", New: "1 of 2"},
+				{
+					At: end, Subject: "orders/0",
+					Detail: admin.ISRChanged{Before: []int32{1, 2}, After: []int32{1}, Why: "broker-2 is out of sync"},
+				},
+				{At: end, Subject: "orders/0", Detail: admin.BelowMinISR{InSync: 1, Needed: 2}},
 			},
 		},
 		{
@@ -80,8 +91,8 @@ func TestDiffTellsWhatHappened(t *testing.T) {
 			},
 			want: []admin.Event{
 				{
-					At: end, Kind: admin.KindOffline, Subject: "orders/0", Old: "broker-1", New: "none",
-					OldEpoch: 3, NewEpoch: 4, Note: "no in-sync replica is available",
+					At: end, Subject: "orders/0",
+					Detail: admin.LeaderChanged{From: 1, To: -1, OldEpoch: 3, NewEpoch: 4, Why: "no in-sync replica is available"},
 				},
 			},
 		},
@@ -90,7 +101,7 @@ func TestDiffTellsWhatHappened(t *testing.T) {
 			prev:   func(s *admin.Snapshot) { sample.Partition(s, 0).Leader = -1 },
 			change: func(s *admin.Snapshot) { sample.Partition(s, 0).LeaderEpoch = 4 },
 			want: []admin.Event{
-				{At: end, Kind: admin.KindLeader, Subject: "orders/0", Old: "none", New: "broker-1", OldEpoch: 3, NewEpoch: 4},
+				{At: end, Subject: "orders/0", Detail: admin.LeaderChanged{From: -1, To: 1, OldEpoch: 3, NewEpoch: 4}},
 			},
 		},
 		{
@@ -103,8 +114,8 @@ func TestDiffTellsWhatHappened(t *testing.T) {
 			change: func(s *admin.Snapshot) { s.Controller, s.ControllerEpoch, s.ControllerAt = 3, 5, sample.At(400) },
 			want: []admin.Event{
 				{
-					At: sample.At(400), Kind: admin.KindController, Subject: "controller",
-					Old: "broker-1", New: "broker-3", OldEpoch: 4, NewEpoch: 5,
+					At: sample.At(400), Subject: "controller",
+					Detail: admin.ControllerChanged{From: "broker-1", To: "broker-3", OldEpoch: 4, NewEpoch: 5},
 				},
 			},
 		},
@@ -113,8 +124,8 @@ func TestDiffTellsWhatHappened(t *testing.T) {
 			change: func(s *admin.Snapshot) { s.ControllerEpoch, s.ControllerAt = 5, sample.At(400) },
 			want: []admin.Event{
 				{
-					At: sample.At(400), Kind: admin.KindController, Subject: "controller",
-					Old: "broker-1", New: "broker-1", OldEpoch: 4, NewEpoch: 5,
+					At: sample.At(400), Subject: "controller",
+					Detail: admin.ControllerChanged{From: "broker-1", To: "broker-1", OldEpoch: 4, NewEpoch: 5},
 				},
 			},
 		},
@@ -127,7 +138,10 @@ func TestDiffTellsWhatHappened(t *testing.T) {
 			prev:   func(s *admin.Snapshot) { one := int32(1); s.Controller, s.FormerController = -1, &one },
 			change: func(s *admin.Snapshot) { s.Controller, s.ControllerEpoch = 3, 5 },
 			want: []admin.Event{
-				{At: end, Kind: admin.KindController, Subject: "controller", Old: "broker-1", New: "broker-3", OldEpoch: 4, NewEpoch: 5},
+				{
+					At: end, Subject: "controller",
+					Detail: admin.ControllerChanged{From: "broker-1", To: "broker-3", OldEpoch: 4, NewEpoch: 5},
+				},
 			},
 		},
 		{name: "no controller yet", change: func(s *admin.Snapshot) { s.Controller = -1 }},
@@ -136,38 +150,45 @@ func TestDiffTellsWhatHappened(t *testing.T) {
 			change: func(s *admin.Snapshot) {
 				s.Coordinators[1].Role, s.Coordinators[2].Role = "", "leader"
 			},
-			want: []admin.Event{{At: end, Kind: admin.KindZooKeeperLeader, Subject: "coordinators", Old: "z2", New: "z3"}},
+			want: []admin.Event{
+				{At: end, Subject: "coordinators", Detail: admin.ControllerChanged{From: "z2", To: "z3", IsOfZooKeeper: true}},
+			},
 		},
 		{
 			name:   "a session ends",
 			change: func(s *admin.Snapshot) { s.Brokers[1].Registered = false },
-			want:   []admin.Event{{At: end, Kind: admin.KindSession, Subject: "broker-2", Note: "its registration is gone"}},
+			want: []admin.Event{
+				{At: end, Subject: "broker-2", Detail: admin.Noted{Kind: admin.KindSession, Note: "its registration is gone"}},
+			},
 		},
 		{
 			name:   "a broker registers again",
 			prev:   func(s *admin.Snapshot) { s.Brokers[1].Registered, s.Brokers[1].GoneAt = false, sample.At(-9000) },
 			change: func(s *admin.Snapshot) { s.Brokers[1].RegisteredAt, s.Brokers[1].Epoch = sample.At(400), 99 },
 			want: []admin.Event{
-				{At: sample.At(400), Kind: admin.KindJoined, Subject: "broker-2", Note: "after 9.4 s outside the cluster"},
+				{
+					At: sample.At(400), Subject: "broker-2",
+					Detail: admin.Noted{Kind: admin.KindJoined, Note: "after 9.4 s outside the cluster"},
+				},
 			},
 		},
 		{
 			name:   "a broker bounces between two looks",
 			change: func(s *admin.Snapshot) { s.Brokers[1].RegisteredAt, s.Brokers[1].Epoch = sample.At(400), 99 },
 			want: []admin.Event{
-				{At: sample.At(400), Kind: admin.KindSession, Subject: "broker-2", Note: "a new session took over"},
-				{At: sample.At(400), Kind: admin.KindJoined, Subject: "broker-2"},
+				{At: sample.At(400), Subject: "broker-2", Detail: admin.Noted{Kind: admin.KindSession, Note: "a new session took over"}},
+				{At: sample.At(400), Subject: "broker-2", Detail: admin.Noted{Kind: admin.KindJoined}},
 			},
 		},
 		{
 			name:   "a broker is added",
 			change: func(s *admin.Snapshot) { s.Brokers = append(s.Brokers, admin.Broker{ID: 4, Registered: true}) },
-			want:   []admin.Event{{At: end, Kind: admin.KindJoined, Subject: "broker-4"}},
+			want:   []admin.Event{{At: end, Subject: "broker-4", Detail: admin.Noted{Kind: admin.KindJoined}}},
 		},
 		{
 			name:   "a broker hangs",
 			change: func(s *admin.Snapshot) { s.Brokers[1].Error = "did not answer within 900 ms" },
-			want:   []admin.Event{{At: end, Kind: admin.KindObserver, Subject: "broker-2", Note: "did not answer within 900 ms"}},
+			want:   []admin.Event{{At: end, Subject: "broker-2", Detail: admin.ReachChanged{Text: "did not answer within 900 ms"}}},
 		},
 		{
 			name: "topics are created, deleted and get partitions",
@@ -177,17 +198,17 @@ func TestDiffTellsWhatHappened(t *testing.T) {
 				s.Topics = append(s.Topics, &admin.Topic{Name: "refunds", CreatedAt: sample.At(5), Partitions: make([]admin.Partition, 2)})
 			},
 			want: []admin.Event{
-				{At: sample.At(5), Kind: admin.KindTopicCreated, Subject: "refunds", New: "2 partitions"},
-				{At: end, Kind: admin.KindTopicDeleted, Subject: "payments"},
-				{At: end, Kind: admin.KindPartitions, Subject: "orders", Old: "3", New: "4"},
+				{At: sample.At(5), Subject: "refunds", Detail: admin.Noted{Kind: admin.KindTopicCreated, New: "2 partitions"}},
+				{At: end, Subject: "payments", Detail: admin.Noted{Kind: admin.KindTopicDeleted}},
+				{At: end, Subject: "orders", Detail: admin.Noted{Kind: admin.KindPartitions, Old: "3", New: "4"}},
 			},
 		},
 		{
 			name:   "a topic is deleted and made again",
 			change: func(s *admin.Snapshot) { s.Topics[0].ID = "B" },
 			want: []admin.Event{
-				{At: end, Kind: admin.KindTopicDeleted, Subject: "orders"},
-				{At: end, Kind: admin.KindTopicCreated, Subject: "orders", New: "3 partitions"},
+				{At: end, Subject: "orders", Detail: admin.Noted{Kind: admin.KindTopicDeleted}},
+				{At: end, Subject: "orders", Detail: admin.Noted{Kind: admin.KindTopicCreated, New: "3 partitions"}},
 			},
 		},
 		{
@@ -195,8 +216,8 @@ func TestDiffTellsWhatHappened(t *testing.T) {
 			change: func(s *admin.Snapshot) { s.Groups[0].State, s.Groups[0].At = "PreparingRebalance", sample.At(900) },
 			want: []admin.Event{
 				{
-					At: sample.At(900), Kind: admin.KindGroup, Subject: "billing",
-					Old: "Stable", New: "PreparingRebalance", Note: "2 members",
+					At: sample.At(900), Subject: "billing",
+					Detail: admin.GroupChanged{From: "Stable", To: "PreparingRebalance", Why: "2 members"},
 				},
 			},
 		},
@@ -205,12 +226,11 @@ func TestDiffTellsWhatHappened(t *testing.T) {
 			change: func(s *admin.Snapshot) { s.Groups[0].Members, s.Groups[0].Coordinator = s.Groups[0].Members[:1], 3 },
 			want: []admin.Event{
 				{
-					At: sample.Base, Kind: admin.KindGroup, Subject: "billing",
-					Old: "broker-2", New: "broker-3", Note: "its coordinator moved",
+					At: sample.Base, Subject: "billing", Detail: admin.CoordinatorMoved{From: 2, To: 3},
 				},
 				{
-					At: sample.Base, Kind: admin.KindGroup, Subject: "billing", Old: "2 members", New: "1 member",
-					Note: "rebalanced: m2 left", Rebalance: "m2 left",
+					At: sample.Base, Subject: "billing",
+					Detail: admin.GroupChanged{From: "2 members", To: "1 member", Rebalance: "m2 left", Why: "rebalanced: m2 left"},
 				},
 			},
 		},
@@ -219,18 +239,18 @@ func TestDiffTellsWhatHappened(t *testing.T) {
 			prev:   func(s *admin.Snapshot) { s.Groups[0].ID = "audit" },
 			change: func(*admin.Snapshot) {},
 			want: []admin.Event{
-				{At: sample.Base, Kind: admin.KindGroup, Subject: "billing", New: "Stable", Note: "2 members"},
-				{At: end, Kind: admin.KindGroup, Subject: "audit", Old: "Stable", New: "gone"},
+				{At: sample.Base, Subject: "billing", Detail: admin.GroupChanged{To: "Stable", Why: "2 members"}},
+				{At: end, Subject: "audit", Detail: admin.GroupChanged{From: "Stable", To: "gone"}},
 			},
 		},
 		{
 			name:   "the cluster cannot be reached",
 			change: func(s *admin.Snapshot) { s.Problem, s.Watching = "no broker answers", false },
 			want: []admin.Event{
-				{At: end, Kind: admin.KindObserver, Subject: "cluster", Note: "no broker answers"},
+				{At: end, Subject: "cluster", Detail: admin.ReachChanged{Text: "no broker answers"}},
 				{
-					At: end, Kind: admin.KindObserver, Subject: "coordinators",
-					Note: "do not serve requests: kdrill polls the brokers for changes instead",
+					At: end, Subject: "coordinators",
+					Detail: admin.ReachChanged{Text: "do not serve requests: kdrill polls the brokers for changes instead"},
 				},
 			},
 		},
@@ -252,7 +272,7 @@ func TestInKRaftABrokerIsFenced(t *testing.T) {
 	before := sample.Three()
 	before.Mode = admin.ModeKRaft
 	events := Between(before, sample.Later(func(s *admin.Snapshot) { s.Mode, s.Brokers[1].Registered = admin.ModeKRaft, false }))
-	if len(events) == 0 || events[0].Kind != admin.KindSession || events[0].New != "fenced" {
+	if len(events) == 0 || events[0].Kind() != admin.KindSession || events[0].Words().New != "fenced" {
 		t.Errorf("%+v", events)
 	}
 	if tag, subject, change, _ := phrases.EventColumns(events[0]); tag+subject+change != "downbroker-2fenced" {
@@ -269,27 +289,26 @@ func TestTheFirstSnapshotIsNoNews(t *testing.T) {
 func TestEventsReadAsATimeline(t *testing.T) {
 	for want, e := range map[string]admin.Event{
 		"lead|orders/0|broker-2 -> broker-3|epoch 3 -> 4": {
-			Kind: admin.KindLeader, Subject: "orders/0", Old: "broker-2", New: "broker-3",
-			OldEpoch: 3, NewEpoch: 4,
+			Subject: "orders/0", Detail: admin.LeaderChanged{From: 2, To: 3, OldEpoch: 3, NewEpoch: 4},
 		},
 		"isr|orders/1|1,3,2 -> 1,3|broker-2 is out of sync": {
-			Kind: admin.KindISR, Subject: "orders/1", Old: "1,3,2", New: "1,3",
-			Note: "broker-2 is out of sync",
+			Subject: "orders/1", Detail: admin.ISRChanged{Before: []int32{1, 3, 2}, After: []int32{1, 3}, Why: "broker-2 is out of sync"},
 		},
-		"exit|broker-2|ended, signal 9|": {Kind: admin.KindExit, Subject: "broker-2", New: "signal 9"},
+		"exit|broker-2|ended, signal 9|": {Subject: "broker-2", Detail: admin.Exited{How: "signal 9"}},
 		"down|broker-2|session ended|its registration is gone": {
-			Kind: admin.KindSession, Subject: "broker-2",
-			Note: "its registration is gone",
+			Subject: "broker-2", Detail: admin.Noted{Kind: admin.KindSession, Note: "its registration is gone"},
 		},
-		"isr|orders/0|below min ISR, 1 of 2|": {Kind: admin.KindBelowMinISR, Subject: "orders/0", New: "1 of 2"},
+		"isr|orders/0|below min ISR, 1 of 2|": {Subject: "orders/0", Detail: admin.BelowMinISR{InSync: 1, Needed: 2}},
 		"lead|orders/0|offline, broker-1 led it|nobody, epoch 3 -> 4": {
-			Kind: admin.KindOffline, Subject: "orders/0", Old: "broker-1", New: "none", Note: "nobody", OldEpoch: 3, NewEpoch: 4,
+			Subject: "orders/0", Detail: admin.LeaderChanged{From: 1, To: -1, OldEpoch: 3, NewEpoch: 4, Why: "nobody"},
 		},
 		"join|broker-2|registered|after 9.4 s outside the cluster": {
-			Kind: admin.KindJoined, Subject: "broker-2", Note: "after 9.4 s outside the cluster",
+			Subject: "broker-2", Detail: admin.Noted{Kind: admin.KindJoined, Note: "after 9.4 s outside the cluster"},
 		},
-		"topic|orders|created, 3 partitions|":    {Kind: admin.KindTopicCreated, Subject: "orders", New: "3 partitions"},
-		"done|broker-2|the fault lasted 11.8 s|": {Kind: admin.KindRecovered, Subject: "broker-2", New: "11.8 s"},
+		"topic|orders|created, 3 partitions|": {
+			Subject: "orders", Detail: admin.Noted{Kind: admin.KindTopicCreated, New: "3 partitions"},
+		},
+		"done|broker-2|the fault lasted 11.8 s|": {Subject: "broker-2", Detail: admin.Recovered{Took: "11.8 s"}},
 	} {
 		tag, subject, change, note := phrases.EventColumns(e)
 		if got := tag + "|" + subject + "|" + change + "|" + note; got != want {
@@ -329,7 +348,7 @@ func TestAStandstillOfAnotherKindIsNoEnd(t *testing.T) {
 	for ends, next := range []*admin.Judgement{judge(now.Add(time.Second), admin.Unconsumed), judge(now.Add(time.Second))} {
 		got := 0
 		diffFindings(judge(now, admin.Stuck), next, func(e admin.Event) {
-			if e.Old != "" {
+			if e.Words().Old != "" {
 				got++
 			}
 		})
@@ -340,8 +359,8 @@ func TestAStandstillOfAnotherKindIsNoEnd(t *testing.T) {
 }
 
 func TestAnEmptyISRIsNamed(t *testing.T) {
-	for want, e := range map[string]admin.Event{"2 -> none": {Old: "2"}, "none -> 2": {New: "2"}} {
-		e.Kind = admin.KindISR
+	for want, d := range map[string]admin.ISRChanged{"2 -> none": {Before: []int32{2}}, "none -> 2": {After: []int32{2}}} {
+		e := admin.Event{Detail: d}
 		if _, _, got, _ := phrases.EventColumns(e); got != want {
 			t.Errorf("got %q, want %q", got, want)
 		}

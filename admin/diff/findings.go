@@ -21,13 +21,14 @@ func diffFindings(prev, next *admin.Judgement, add func(admin.Event)) {
 			if f.Kind == admin.Down { // its summary reads like an event, but the row comes half a minute later
 				note = "for " + phrases.Lasted(f.Beginning(), next.At) + " now; " + note
 			}
-			add(admin.Event{Kind: admin.KindFinding, Subject: f.Subject, New: string(f.Kind), Note: note})
+			add(admin.Event{Subject: f.Subject, Detail: admin.Found{Kind: f.Kind, Text: note}})
 		}
 	}
 	for _, f := range before {
 		if _, continues := isRecorded[f.Key()]; wasRecorded[f.Key()] && !continues && !hasReplaced(next, f, prev) {
 			add(admin.Event{
-				Kind: admin.KindFinding, Subject: f.Subject, Old: string(f.Kind), Note: "after " + phrases.Lasted(f.Beginning(), next.At),
+				Subject: f.Subject,
+				Detail:  admin.Found{Kind: f.Kind, HasEnded: true, Text: "after " + phrases.Lasted(f.Beginning(), next.At)},
 			})
 		}
 	}

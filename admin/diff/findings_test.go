@@ -20,7 +20,7 @@ func TestTheTimelineMarksACountOfLeadersFromBeforeAFault(t *testing.T) {
 		prev := admin.Judgement{At: began.Add(2 * time.Second), Findings: []admin.Finding{f}}
 		next := admin.Judgement{At: began.Add(time.Minute), Findings: []admin.Finding{f}}
 		var notes []string
-		diffFindings(&prev, &next, func(e admin.Event) { notes = append(notes, e.Note) })
+		diffFindings(&prev, &next, func(e admin.Event) { notes = append(notes, e.Words().Note) })
 		if !slices.Equal(notes, []string{want}) {
 			t.Errorf("got %q, want %q", notes, want)
 		}
@@ -32,7 +32,7 @@ func TestTheRowOfADeadBrokerSaysForHowLongItHasBeenDown(t *testing.T) {
 	all := []admin.Finding{{Kind: admin.Down, Subject: "broker-2", Summary: "it has left the cluster", Since: began}}
 	prev, next := admin.Judgement{At: began, Findings: all}, admin.Judgement{At: began.Add(30 * time.Second), Findings: all}
 	var notes []string
-	diffFindings(&prev, &next, func(e admin.Event) { notes = append(notes, e.Note) })
+	diffFindings(&prev, &next, func(e admin.Event) { notes = append(notes, e.Words().Note) })
 	if want := []string{"for 30s now; it has left the cluster"}; !slices.Equal(notes, want) {
 		t.Errorf("got %q, want %q", notes, want)
 	}

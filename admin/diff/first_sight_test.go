@@ -11,7 +11,9 @@ func TestWhichEventsMayBeOlderThanTheirTime(t *testing.T) {
 	begin := time.Date(2026, 3, 2, 12, 0, 0, 0, time.UTC)
 	at := func(seconds int) time.Time { return begin.Add(time.Duration(seconds) * time.Second) }
 	first, afterGap := admin.Looks{at(100)}, admin.Looks{at(0), at(100)}
-	created, appeared := admin.Event{At: at(101), Kind: admin.KindTopicCreated}, admin.Event{At: at(101), Kind: admin.KindGroup}
+	created, appeared := admin.Event{
+		At: at(101), Detail: admin.Noted{Kind: admin.KindTopicCreated},
+	}, admin.Event{At: at(101), Detail: admin.GroupChanged{}}
 	for name, test := range map[string]struct {
 		event      admin.Event
 		looks      admin.Looks
@@ -20,13 +22,13 @@ func TestWhichEventsMayBeOlderThanTheirTime(t *testing.T) {
 	}{
 		"a group of the first readings": {appeared, first, at(100), true},
 		"a group of a later reading":    {appeared, admin.Looks{at(0)}, at(100), false},
-		"a known group changes":         {admin.Event{At: at(101), Kind: admin.KindGroup, Old: "Stable"}, first, at(100), false},
+		"a known group changes":         {admin.Event{At: at(101), Detail: admin.GroupChanged{From: "Stable"}}, first, at(100), false},
 		"a topic after a gap":           {created, afterGap, at(50), true},
 		"one reading later":             {created, afterGap, at(100), false},
 		"topics were never read":        {created, afterGap, time.Time{}, false},
 		"there was no gap":              {created, first, at(50), false},
-		"the cluster has dated it":      {admin.Event{At: at(70), Kind: admin.KindLeader}, afterGap, at(50), false},
-		"the observer's own event":      {admin.Event{At: at(101), Kind: admin.KindObserver}, afterGap, at(50), false},
+		"the cluster has dated it":      {admin.Event{At: at(70), Detail: admin.LeaderChanged{From: -1, To: 1}}, afterGap, at(50), false},
+		"the observer's own event":      {admin.Event{At: at(101), Detail: admin.ReachChanged{}}, afterGap, at(50), false},
 	} {
 		prev, next := &admin.Snapshot{TopicsAt: test.readBefore}, &admin.Snapshot{At: at(101), Looks: test.looks}
 		if got := isFirstSight(&test.event, prev, next); got != test.want {

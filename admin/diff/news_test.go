@@ -33,7 +33,7 @@ func expectNews(t *testing.T, common change, all map[string]news) {
 
 		var events []string
 		for _, e := range Between(prev, next) {
-			events = append(events, strings.Join(strings.Fields(e.Subject+" "+e.Old+" "+e.New+" "+e.Note), " "))
+			events = append(events, strings.Join(strings.Fields(e.Subject+" "+e.Words().Old+" "+e.Words().New+" "+e.Words().Note), " "))
 		}
 		if got := strings.Join(events, "; "); got != test.want {
 			t.Errorf("%s: got %q, want %q", name, got, test.want)
@@ -53,7 +53,7 @@ func TestNewsAboutNodes(t *testing.T) {
 	expectNews(t, nil, map[string]news{
 		"a starting cluster":   {func(s *admin.Snapshot) { s.ClusterID = "" }, silent, ""},
 		"still silent":         {silent, silent, ""},
-		"it answers again":     {silent, nil, "cluster " + admin.AnswersAgain},
+		"it answers again":     {silent, nil, "cluster answers again"},
 		"still polled":         {polled, polled, ""},
 		"watched again":        {polled, nil, "coordinators serve requests again"},
 		"watched at last":      {func(s *admin.Snapshot) { s.Watching, s.Watched = false, false }, nil, ""},
@@ -64,7 +64,7 @@ func TestNewsAboutNodes(t *testing.T) {
 		"back with a new one":  {gone(9, 0), nil, "broker-1 after 1.0 s outside the cluster"},
 		"clocks that disagree": {gone(9, 5000), nil, "broker-1"},
 		"it still hangs":       {hangs, hangs, ""},
-		"it hangs no more":     {hangs, nil, "broker-1 " + admin.AnswersAgain},
+		"it hangs no more":     {hangs, nil, "broker-1 answers again"},
 		"its first answer":     {func(s *admin.Snapshot) { s.Brokers[0].Error, s.Brokers[0].Answered = "hangs", time.Time{} }, nil, ""},
 		"a first controller":   {func(s *admin.Snapshot) { s.Controller = -1 }, nil, ""},
 		"the same epoch":       {nil, func(s *admin.Snapshot) { s.Controller = 2 }, "controller broker-1 broker-2"},
@@ -143,7 +143,7 @@ func TestNewsAboutTopics(t *testing.T) {
 		"still too few":       {short(3), first(1, 3, 1), "orders/0 1,2 1 broker-2 is out of sync"},
 		"a lower min ISR":     {nil, minISR(1), ""},
 		"before an election":  {nil, first(-1, 4, 1, 2, 3), "orders/0 broker-1 none no leader is elected yet"},
-		"the only replica":    {alone(1), alone(-1), "orders/0 broker-1 none " + admin.OnlyReplica},
+		"the only replica":    {alone(1), alone(-1), "orders/0 broker-1 none it has no other replica"},
 		"an outsider leads": {
 			first(1, 3, 1), first(2, 4, 2),
 			"orders/0 broker-1 broker-2; orders/0 1 2 broker-1 is out of sync, broker-2 leads, but was not in the last known ISR",

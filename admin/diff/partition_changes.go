@@ -14,6 +14,8 @@ type Change struct {
 	Partition            admin.TopicPartition
 	OldLeader, NewLeader string
 	OldISR, NewISR       string
+
+	inSync int // the replicas in NewISR
 }
 
 // wavePause separates two waves of changes.
@@ -27,7 +29,7 @@ func Changes(events []admin.Event, enough int) (all []Change) {
 	wave := map[string]*Change{}
 	var last time.Time
 	for _, e := range slices.Backward(events) {
-		if !changesLeader(e) && e.Kind != admin.KindISR || e.Internal() {
+		if !changesLeader(e) && e.Kind() != admin.KindISR || e.Internal() {
 			continue
 		}
 		if last.Sub(e.At) > wavePause {
@@ -48,13 +50,14 @@ func Changes(events []admin.Event, enough int) (all []Change) {
 
 // addEarlier extends a change into the past, unless that would undo it.
 func (c *Change) addEarlier(e admin.Event) {
-	switch {
-	case e.Kind == admin.KindISR && len(e.Old) != len(c.NewISR):
-		c.OldISR = e.Old
-		c.NewISR = cmp.Or(c.NewISR, e.New)
-	case changesLeader(e) && e.Old != c.NewLeader:
-		c.OldLeader = e.Old
-		c.NewLeader = cmp.Or(c.NewLeader, e.New)
+	switch isr, isOfISR := e.Detail.(admin.ISRChanged); {
+	case isOfISR && len(isr.Before) != c.inSync:
+		if c.OldISR = admin.IDs(isr.Before); c.NewISR == "" {
+			c.NewISR, c.inSync = admin.IDs(isr.After), len(isr.After)
+		}
+	case changesLeader(e) && e.Former() != c.NewLeader:
+		c.OldLeader = e.Former()
+		c.NewLeader = cmp.Or(c.NewLeader, e.Next())
 	}
 }
 
@@ -72,5 +75,5 @@ func appendWave(all []Change, wave map[string]*Change) []Change {
 }
 
 func changesLeader(e admin.Event) bool {
-	return e.Kind == admin.KindLeader || e.Kind == admin.KindOffline
+	return e.Kind() == admin.KindLeader || e.Kind() == admin.KindOffline
 }

@@ -39,11 +39,14 @@ func diffTopics(prev, next *admin.Snapshot, add func(admin.Event)) {
 }
 
 func addDeleted(t *admin.Topic, add func(admin.Event)) {
-	add(admin.Event{Kind: admin.KindTopicDeleted, Subject: t.Name})
+	add(admin.Event{Subject: t.Name, Detail: admin.Noted{Kind: admin.KindTopicDeleted}})
 }
 
 func addCreated(t *admin.Topic, add func(admin.Event)) {
-	add(admin.Event{At: t.CreatedAt, Kind: admin.KindTopicCreated, Subject: t.Name, New: human.Plural(len(t.Partitions), "partition")})
+	add(admin.Event{
+		At: t.CreatedAt, Subject: t.Name,
+		Detail: admin.Noted{Kind: admin.KindTopicCreated, New: human.Plural(len(t.Partitions), "partition")},
+	})
 }
 
 // recreated reports whether a topic was deleted and created again with the same name.
@@ -51,7 +54,7 @@ func recreated(was, is *admin.Topic) bool { return was.ID != "" && is.ID != "" &
 
 func diffTopic(was, is *admin.Topic, add func(admin.Event)) {
 	if a, b := len(was.Partitions), len(is.Partitions); a != b {
-		add(admin.Event{Kind: admin.KindPartitions, Subject: is.Name, Old: fmt.Sprint(a), New: fmt.Sprint(b)})
+		add(admin.Event{Subject: is.Name, Detail: admin.Noted{Kind: admin.KindPartitions, Old: fmt.Sprint(a), New: fmt.Sprint(b)}})
 	}
 	for i := range min(len(was.Partitions), len(is.Partitions)) {
 		a, b := &was.Partitions[i], &is.Partitions[i]
@@ -68,8 +71,8 @@ func diffTopic(was, is *admin.Topic, add func(admin.Event)) {
 		}
 		diffLeader(a, b, subject, at, add)
 		diffISR(a, b, subject, at, add)
-		if short := is.ISRShortfall(b); short != "" && was.ISRShortfall(a) == "" && was.MinISR > 0 {
-			add(admin.Event{At: at, Kind: admin.KindBelowMinISR, Subject: subject, New: short})
+		if is.ISRShortfall(b) != "" && was.ISRShortfall(a) == "" && was.MinISR > 0 {
+			add(admin.Event{At: at, Subject: subject, Detail: admin.BelowMinISR{InSync: len(b.ISR), Needed: is.Needs(b)}})
 		}
 	}
 }
@@ -78,19 +81,17 @@ func diffLeader(a, b *admin.Partition, subject string, at time.Time, add func(ad
 	if a.Leader == b.Leader {
 		return
 	}
-	e := admin.Event{
-		At: at, Kind: admin.KindLeader, Subject: subject, Old: admin.NodeName(a.Leader), New: admin.NodeName(b.Leader),
-		OldEpoch: max(0, a.LeaderEpoch), NewEpoch: max(0, b.LeaderEpoch),
+	d := admin.LeaderChanged{From: a.Leader, To: b.Leader, OldEpoch: max(0, a.LeaderEpoch), NewEpoch: max(0, b.LeaderEpoch)}
+	switch {
+	case !b.Offline():
+	case slices.ContainsFunc(b.ISR, func(id int32) bool { return id != a.Leader }): // the controller is about to elect that replica
+		d.Why = "no leader is elected yet"
+	case len(b.Replicas) == 1:
+		d.IsOnlyReplica = true
+	default:
+		d.Why = "no in-sync replica is available"
 	}
-	if b.Offline() {
-		e.Kind, e.Note = admin.KindOffline, "no in-sync replica is available"
-		if slices.ContainsFunc(b.ISR, func(id int32) bool { return id != a.Leader }) { // the controller is about to elect a leader
-			e.Note = "no leader is elected yet"
-		} else if len(b.Replicas) == 1 {
-			e.Note = admin.OnlyReplica
-		}
-	}
-	add(e)
+	add(admin.Event{At: at, Subject: subject, Detail: d})
 }
 
 func diffISR(a, b *admin.Partition, subject string, at time.Time, add func(admin.Event)) {
@@ -98,12 +99,12 @@ func diffISR(a, b *admin.Partition, subject string, at time.Time, add func(admin
 	if len(left)+len(back) == 0 {
 		return
 	}
-	e := admin.Event{At: at, Kind: admin.KindISR, Subject: subject, Old: admin.IDs(a.ISR), New: admin.IDs(b.ISR)}
+	d := admin.ISRChanged{Before: slices.Clone(a.ISR), After: slices.Clone(b.ISR)} // an event outlives its snapshots
 	var notes []string
 	if len(b.Replicas) > 0 {
 		moved := admin.Without(left, b.Replicas)
 		if left = admin.Without(left, moved); len(moved) > 0 {
-			e.Removed = admin.IDs(moved)
+			d.Removed = moved
 			notes = append(notes, admin.NodeNames(moved)+admin.IsAre(moved)+"no longer a replica")
 		}
 	}
@@ -117,8 +118,8 @@ func diffISR(a, b *admin.Partition, subject string, at time.Time, add func(admin
 	if len(back) > 0 {
 		notes = append(notes, admin.NodeNames(back)+admin.IsAre(back)+"back in sync")
 	}
-	e.Note = strings.Join(notes, ", ")
-	add(e)
+	d.Why = strings.Join(notes, ", ")
+	add(admin.Event{At: at, Subject: subject, Detail: d})
 }
 
 func diffGroups(prev, next *admin.Snapshot, add func(admin.Event)) {
@@ -129,14 +130,14 @@ func diffGroups(prev, next *admin.Snapshot, add func(admin.Event)) {
 		g := &next.Groups[i]
 		was, ok := prev.Group(g.ID)
 		if !ok {
-			add(admin.Event{At: g.At, Kind: admin.KindGroup, Subject: g.ID, New: g.State, Note: membersOf(g)})
+			add(admin.Event{At: g.At, Subject: g.ID, Detail: admin.GroupChanged{To: g.State, Why: membersOf(g)}})
 			continue
 		}
 		diffGroup(was, g, add)
 	}
 	for _, g := range prev.Groups {
 		if _, ok := next.Group(g.ID); !ok {
-			add(admin.Event{Kind: admin.KindGroup, Subject: g.ID, Old: g.State, New: "gone"})
+			add(admin.Event{Subject: g.ID, Detail: admin.GroupChanged{From: g.State, To: admin.GroupGone}})
 		}
 	}
 }
@@ -151,8 +152,7 @@ func membersOf(g *admin.Group) string {
 func diffGroup(was, is *admin.Group, add func(admin.Event)) {
 	if was.Coordinator != is.Coordinator && was.Coordinator >= 0 && is.Coordinator >= 0 {
 		add(admin.Event{
-			At: is.At, Kind: admin.KindGroup, Subject: is.ID, Old: admin.NodeName(was.Coordinator),
-			New: admin.NodeName(is.Coordinator), Note: "its coordinator moved",
+			At: is.At, Subject: is.ID, Detail: admin.CoordinatorMoved{From: was.Coordinator, To: is.Coordinator},
 		})
 	}
 	if was.Error != "" || is.Error != "" { // one of the answers is incomplete
@@ -171,17 +171,17 @@ func diffGroup(was, is *admin.Group, add func(admin.Event)) {
 	switch {
 	case isRestart:
 		restart := admin.Rebalance{Joined: admin.Labels(joined), IsRestart: true}
-		add(admin.Event{At: is.At, Kind: admin.KindGroup, Subject: is.ID, Old: was.State, New: is.State, Note: restart.String()})
+		add(admin.Event{At: is.At, Subject: is.ID, Detail: admin.GroupChanged{From: was.State, To: is.State, Why: restart.String()}})
 	case was.State != is.State:
-		e := admin.Event{At: is.At, Kind: admin.KindGroup, Subject: is.ID, Old: was.State, New: is.State, Note: b, Rebalance: who}
+		d := admin.GroupChanged{From: was.State, To: is.State, Rebalance: who, Why: b}
 		if a != b {
-			e.Note = a + " -> " + b
+			d.Why = a + " -> " + b
 		}
 		if who != "" {
-			e.Note += ": " + who
+			d.Why += ": " + who
 		}
-		add(e)
+		add(admin.Event{At: is.At, Subject: is.ID, Detail: d})
 	case who != "":
-		add(admin.Event{At: is.At, Kind: admin.KindGroup, Subject: is.ID, Old: a, New: b, Note: "rebalanced: " + who, Rebalance: who})
+		add(admin.Event{At: is.At, Subject: is.ID, Detail: admin.GroupChanged{From: a, To: b, Rebalance: who, Why: "rebalanced: " + who}})
 	}
 }

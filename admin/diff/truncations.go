@@ -5,7 +5,6 @@ import (
 	"slices"
 
 	"kdrill/admin"
-	"kdrill/internal/human"
 )
 
 // diffTruncations adds the losses that were observed after prev.
@@ -14,10 +13,8 @@ func diffTruncations(prev, next *admin.Snapshot, add func(admin.Event)) {
 		if t.Lost() == 0 || t.At.Before(prev.At) || slices.ContainsFunc(prev.Truncations, t.SameLoss) {
 			continue
 		}
-		add(admin.Event{
-			At: t.At, Kind: admin.KindLost, Subject: t.String(), New: human.Plural(int(t.Lost()), "acknowledged record"),
-			Note: fmt.Sprintf("the end went back from at least %d to %d under %s", t.To, t.From, admin.NodeName(t.Leader)),
-		})
+		why := fmt.Sprintf("the end went back from at least %d to %d under %s", t.To, t.From, admin.NodeName(t.Leader))
+		add(admin.Event{At: t.At, Subject: t.String(), Detail: admin.Lost{Records: t.Lost(), Why: why}})
 	}
 }
 
@@ -30,8 +27,9 @@ func markLosses(events []admin.Event, truncations []admin.Truncation) {
 	}
 	for i := range events {
 		e := &events[i]
-		if e.Kind == admin.KindISR && lost[e.Subject] > 0 {
-			e.Note += "; the partition has lost records"
+		if d, isOfISR := e.Detail.(admin.ISRChanged); isOfISR && lost[e.Subject] > 0 {
+			d.Why += "; the partition has lost records"
+			e.Detail = d
 		}
 	}
 }

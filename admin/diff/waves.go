@@ -64,7 +64,7 @@ func (w *Waves) Of(events []admin.Event, s *admin.Snapshot) []Wave {
 	}
 	for i := len(w.events); i < len(events); i++ {
 		e := &events[i]
-		if !changesLeader(*e) && e.Kind != admin.KindISR || e.Internal() {
+		if !changesLeader(*e) && e.Kind() != admin.KindISR || e.Internal() {
 			continue
 		}
 		if e.At.Sub(w.last) > wavePause {
@@ -72,7 +72,7 @@ func (w *Waves) Of(events []admin.Event, s *admin.Snapshot) []Wave {
 			clear(w.current[:])
 		}
 		w.last = e.At
-		if e.Kind == admin.KindISR {
+		if e.Kind() == admin.KindISR {
 			w.changeISR(e)
 		} else {
 			w.changeLeader(e, s)

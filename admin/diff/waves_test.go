@@ -22,10 +22,12 @@ func TestChangesFoldByBrokerOrRack(t *testing.T) {
 	} {
 		var events []admin.Event
 		for i, id := range lost {
-			e := admin.Event{Kind: admin.KindISR, Subject: "orders/" + strconv.Itoa(i), Old: admin.IDs([]int32{1, id}), New: "1"}
+			e := admin.Event{Subject: "orders/" + strconv.Itoa(i), Detail: admin.ISRChanged{Before: []int32{1, id}, After: []int32{1}}}
 			events = append(events, e)
 		}
-		events = append(events, admin.Event{Kind: admin.KindISR, Subject: "__consumer_offsets/0", Old: "1,5", New: "1"})
+		events = append(events, admin.Event{
+			Subject: "__consumer_offsets/0", Detail: admin.ISRChanged{Before: []int32{1, 5}, After: []int32{1}},
+		})
 		if all := new(Waves).Of(events, s); len(all) != 1 || waveText(all[0]) != want {
 			t.Errorf("%+v, want %q", all, want)
 		}
@@ -36,10 +38,10 @@ func TestWavesGrowWithTheirEvents(t *testing.T) {
 	start := time.Date(2026, 3, 14, 12, 0, 0, 0, time.UTC)
 	none := admin.NodeName(-1)
 	events := []admin.Event{
-		{At: start, Kind: admin.KindOffline, Subject: "orders/0", Old: "broker-1", New: none},
-		{At: start, Kind: admin.KindOffline, Subject: "orders/1", Old: "broker-2", New: none},
-		{At: start, Kind: admin.KindLeader, Subject: "orders/0", Old: none, New: "broker-3"},
-		{At: start.Add(time.Minute), Kind: admin.KindISR, Subject: "orders/0", Old: "3", New: "3,1"},
+		{At: start, Subject: "orders/0", Detail: admin.LeaderChanged{From: 1, To: admin.ParseBroker(none)}},
+		{At: start, Subject: "orders/1", Detail: admin.LeaderChanged{From: 2, To: admin.ParseBroker(none)}},
+		{At: start, Subject: "orders/0", Detail: admin.LeaderChanged{From: admin.ParseBroker(none), To: 3}},
+		{At: start.Add(time.Minute), Subject: "orders/0", Detail: admin.ISRChanged{Before: []int32{3}, After: []int32{3, 1}}},
 	}
 	var waves Waves
 	for _, step := range []struct {
@@ -63,8 +65,8 @@ func TestWavesGrowWithTheirEvents(t *testing.T) {
 
 func TestAWaveNamesOnlyTheLastOfTwoElections(t *testing.T) {
 	events := []admin.Event{
-		{Kind: admin.KindLeader, Subject: "orders/0", Old: "broker-2", New: "broker-1"},
-		{Kind: admin.KindLeader, Subject: "orders/0", Old: "broker-1", New: "broker-3"},
+		{Subject: "orders/0", Detail: admin.LeaderChanged{From: 2, To: 1}},
+		{Subject: "orders/0", Detail: admin.LeaderChanged{From: 1, To: 3}},
 	}
 	if got := waveText(new(Waves).Of(events, &admin.Snapshot{})[0]); got != "1 leader moved to broker-3" {
 		t.Error(got)

@@ -132,7 +132,7 @@ func (f *Fault) Only(target int) *Fault {
 
 // MayCause reports whether an event of the timeline can be an effect of the fault. A paused follower causes no election.
 func (f *Fault) MayCause(e admin.Event) bool {
-	isElection := e.Kind == admin.KindLeader || e.Kind == admin.KindOffline
+	isElection := e.Kind() == admin.KindLeader || e.Kind() == admin.KindOffline
 	return !e.At.Before(f.Begin().Truncate(time.Millisecond)) && (!f.Main().IsOfFollower || !isElection)
 }
 

@@ -153,7 +153,7 @@ func TestAFindingDoesNotEnterTheTimelineAsItsBrokerReturns(t *testing.T) {
 		before := at(1, &admin.Snapshot{})
 		for _, second := range tt.seconds {
 			s := at(second, before)
-			isLogged := slices.ContainsFunc(diff.Between(before, s), func(e admin.Event) bool { return e.Kind == admin.KindFinding })
+			isLogged := slices.ContainsFunc(diff.Between(before, s), func(e admin.Event) bool { return e.Kind() == admin.KindFinding })
 			if isLogged != (second == tt.want) {
 				t.Errorf("%v: logged at %d: %t", tt.seconds, second, isLogged)
 			}

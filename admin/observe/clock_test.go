@@ -35,12 +35,12 @@ func TestChangesAreDatedByOurClock(t *testing.T) {
 		apply(6005, watch.Brokers{IDs: []int32{1, 2}}, watch.Broker{ID: 1, Epoch: 3, At: theirs(6000)})
 		events := append(diff.Between(last, away), diff.Between(away, w.snapshot(ours(6010)))...)
 		for _, e := range events {
-			want, known := map[admin.Kind]int{admin.KindLeader: 1050, admin.KindJoined: 6000}[e.Kind]
+			want, known := map[admin.Kind]int{admin.KindLeader: 1050, admin.KindJoined: 6000}[e.Kind()]
 			if late := e.At.Sub(ours(want)); known && (late < -2*time.Millisecond || late > 6*time.Millisecond) {
-				t.Errorf("our clock is %s ahead: %s is dated %s late", ahead, e.Kind, late)
+				t.Errorf("our clock is %s ahead: %s is dated %s late", ahead, e.Kind(), late)
 			}
-			if e.Kind == admin.KindJoined && e.Note != "after 5.0 s outside the cluster" {
-				t.Errorf("our clock is %s ahead: back %s", ahead, e.Note)
+			if e.Kind() == admin.KindJoined && e.Words().Note != "after 5.0 s outside the cluster" {
+				t.Errorf("our clock is %s ahead: back %s", ahead, e.Words().Note)
 			}
 		}
 		if len(events) != 3 {

@@ -109,7 +109,7 @@ func (d *day) read() {
 		}
 	}
 	d.events = append(
-		d.events, slices.DeleteFunc(diff.Between(d.last, s), func(e admin.Event) bool { return e.Kind != admin.KindFinding })...,
+		d.events, slices.DeleteFunc(diff.Between(d.last, s), func(e admin.Event) bool { return e.Kind() != admin.KindFinding })...,
 	)
 	d.last = s
 }
@@ -225,7 +225,7 @@ func TestAStuckPartitionIsFoundWithinAMinute(t *testing.T) {
 	d.finding(t, admin.Stuck, "billing")
 	d.members = []string{"app:2"}
 	d.play(10, healthy)
-	if len(d.events) != 2 || d.events[0].New != "stuck" || d.events[1].Old != "stuck" {
+	if len(d.events) != 2 || d.events[0].Words().New != "stuck" || d.events[1].Words().Old != "stuck" {
 		t.Errorf("the timeline has %+v", d.events)
 	}
 	delete(d.first, admin.Stuck) // the repaired failure must not count as the group's rhythm

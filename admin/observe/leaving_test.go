@@ -51,7 +51,7 @@ func TestAReplicaThatAMoveRemovesIsNotOutOfSync(t *testing.T) {
 		before := w.snapshot(now)
 		w.applyWatch(ledBy(1, 1, tt.isr...), now)
 		events := diff.Between(before, w.snapshot(now))
-		if len(events) != 1 || events[0].Note != tt.want {
+		if len(events) != 1 || events[0].Words().Note != tt.want {
 			t.Errorf("removing %v, with the ISR %v: %+v, want %q", tt.removing, tt.isr, events, tt.want)
 		}
 	}

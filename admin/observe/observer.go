@@ -404,7 +404,7 @@ func (o *observation) publish() {
 	o.judge(s)
 	var news []admin.Event
 	o.failures.attempt("the events of the timeline", func() { news = diff.Between(o.last, s) })
-	if slices.ContainsFunc(news, func(e admin.Event) bool { return e.Kind != admin.KindGroup && e.Kind != admin.KindFinding }) {
+	if slices.ContainsFunc(news, func(e admin.Event) bool { return e.Kind() != admin.KindGroup && e.Kind() != admin.KindFinding }) {
 		o.topics.soon() // more changes may follow
 		if !o.world.announced() && now.Sub(o.topics.asked) > o.every() {
 			o.poke()
@@ -430,7 +430,7 @@ func (o *observation) publish() {
 }
 
 func (o *observation) noteMissedEvents(why string) {
-	missed := admin.Event{At: time.Now(), Kind: admin.KindObserver, Subject: admin.EventsMissed, Note: "some are missing: " + why}
+	missed := admin.Event{At: time.Now(), Subject: admin.EventsMissed, Detail: admin.ReachChanged{Text: "some are missing: " + why}}
 	o.pending = append(o.pending, missed)
 }
 
@@ -447,7 +447,10 @@ func newest(pending []admin.Event, s *admin.Snapshot) []admin.Event {
 	if extra <= 0 {
 		return pending
 	}
-	missed := admin.Event{At: pending[extra].At, Kind: admin.KindObserver, Subject: admin.EventsMissed, Note: "some are missing: they came faster than kdrill could record them"}
+	missed := admin.Event{
+		At: pending[extra].At, Subject: admin.EventsMissed,
+		Detail: admin.ReachChanged{Text: "some are missing: they came faster than kdrill could record them"},
+	}
 	return append([]admin.Event{missed}, pending[extra+1:]...)
 }
 

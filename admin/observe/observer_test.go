@@ -133,13 +133,13 @@ func TestEventsTellWhatTopicsDo(t *testing.T) {
 		t.Fatal(err)
 	}
 	e := nextEvent(t, o, admin.KindLeader)
-	if e.Subject != "orders/0" || e.Old != admin.NodeName(leader) || e.New != admin.NodeName(next) {
+	if e.Subject != "orders/0" || e.Words().Old != admin.NodeName(leader) || e.Words().New != admin.NodeName(next) {
 		t.Errorf("%+v", e)
 	}
 	if err := f.CreateTopic("payments", 4, nil); err != nil {
 		t.Fatal(err)
 	}
-	if e := nextEvent(t, o, admin.KindTopicCreated); e.Subject != "payments" || e.New != "4 partitions" {
+	if e := nextEvent(t, o, admin.KindTopicCreated); e.Subject != "payments" || e.Words().New != "4 partitions" {
 		t.Errorf("%+v", e)
 	}
 	await(t, o, "all about the new topic, long before everything is asked again", func(s *admin.Snapshot) bool {
@@ -160,7 +160,7 @@ func nextEvent(t *testing.T, o *Observer, kind admin.Kind) admin.Event {
 	for {
 		select {
 		case e := <-o.Events():
-			if e.Kind == kind {
+			if e.Kind() == kind {
 				return e
 			}
 		case <-limit:

@@ -260,8 +260,8 @@ func (o *observation) lookForTrouble(s *admin.Snapshot, events []admin.Event) {
 		return
 	}
 	routine := []admin.Kind{admin.KindGroup, admin.KindFinding, admin.KindTopicCreated, admin.KindTopicDeleted, admin.KindConfig}
-	if i := slices.IndexFunc(events, func(e admin.Event) bool { return !slices.Contains(routine, e.Kind) }); i >= 0 {
-		o.noteTrouble(string(events[i].Kind) + " " + events[i].Subject)
+	if i := slices.IndexFunc(events, func(e admin.Event) bool { return !slices.Contains(routine, e.Kind()) }); i >= 0 {
+		o.noteTrouble(string(events[i].Kind()) + " " + events[i].Subject)
 	}
 	for i := range s.Groups {
 		if g := &s.Groups[i]; keepsRebalancing(g, s.At) {

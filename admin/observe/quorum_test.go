@@ -105,7 +105,7 @@ func TestTheQuorumOfKRaftHasEvents(t *testing.T) {
 	events := append(diff.Between(first, silent), diff.Between(silent, moved)...)
 	var got []string
 	for _, e := range events {
-		got = append(got, e.Kind+" "+e.Subject+" "+e.Old+" "+e.New)
+		got = append(got, e.Kind()+" "+e.Subject+" "+e.Words().Old+" "+e.Words().New)
 	}
 	want := []string{
 		"quorum controller-103 follower silent",
@@ -114,7 +114,7 @@ func TestTheQuorumOfKRaftHasEvents(t *testing.T) {
 	if !slices.Equal(got, want) {
 		t.Errorf("%q, want %q", got, want)
 	}
-	if last := events[len(events)-1]; last.OldEpoch != 5 || last.NewEpoch != 6 {
+	if last := events[len(events)-1]; last.JSON().OldEpoch != 5 || last.JSON().NewEpoch != 6 {
 		t.Errorf("%+v", last)
 	}
 }

@@ -15,8 +15,8 @@ import (
 // reads them when a broker leaves, because min ISR then decides its answer.
 func (o *observation) noteRestarts(news []admin.Event) {
 	mayHaveRestarted := func(e admin.Event) bool {
-		isBack := e.Kind == admin.KindJoined || e.Kind == admin.KindObserver && e.Note == admin.AnswersAgain && o.hasJustJoined(e.Broker())
-		return isBack || e.Kind == admin.KindSession && o.cfg.Local && o.world.mode == admin.ModeKRaft
+		isBack := e.Kind() == admin.KindJoined || e.Kind() == admin.KindObserver && e.AnswersAgain() && o.hasJustJoined(e.Broker())
+		return isBack || e.Kind() == admin.KindSession && o.cfg.Local && o.world.mode == admin.ModeKRaft
 	}
 	if !slices.ContainsFunc(news, mayHaveRestarted) {
 		return

@@ -23,7 +23,7 @@ func TestWhatIsSeenLateIsDatedByAGlimpse(t *testing.T) {
 		next := w.snapshot(at(ms))
 		dated := map[string]int{}
 		for _, e := range diff.Between(last, next) {
-			dated[e.Kind] = int(e.At.Sub(start).Milliseconds())
+			dated[e.Kind()] = int(e.At.Sub(start).Milliseconds())
 		}
 		last = next
 		return dated

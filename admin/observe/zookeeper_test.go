@@ -117,11 +117,12 @@ func TestWithZooKeeperAnEventCarriesTheTimeOfTheChangeAndComesAtOnce(t *testing.
 	if err != nil {
 		t.Fatal(err)
 	}
-	if e.At.UnixMilli() != stat.Mtime || e.Old != admin.NodeName(leader) || e.New != admin.NodeName(next) || e.NewEpoch != 1 {
+	if e.At.UnixMilli() != stat.Mtime || e.Words().Old != admin.NodeName(leader) || e.Words().New != admin.NodeName(next) ||
+		e.JSON().NewEpoch != 1 {
 		t.Errorf("%+v, mtime %d", e, stat.Mtime)
 	}
 	t.Logf("the event came %v after the znode's change", seen.Sub(e.At).Round(time.Millisecond))
-	if e := nextEvent(t, o, admin.KindISR); e.Note != admin.NodeName(leader)+" is out of sync" {
+	if e := nextEvent(t, o, admin.KindISR); e.Words().Note != admin.NodeName(leader)+" is out of sync" {
 		t.Errorf("%+v", e)
 	}
 	// The brokers still say otherwise: they trail behind, and ZooKeeper decides.
@@ -144,13 +145,14 @@ func TestWithZooKeeperAnEventCarriesTheTimeOfTheChangeAndComesAtOnce(t *testing.
 		t.Errorf("%+v", e)
 	}
 	write(t, conn, layout.Broker(2), layout.Encode(layout.BrokerRegistration{Version: 5}), zk.FlagEphemeral)
-	if e := nextEvent(t, o, admin.KindJoined); e.Subject != "broker-2" || !strings.HasPrefix(e.Note, "after ") {
+	if e := nextEvent(t, o, admin.KindJoined); e.Subject != "broker-2" || !strings.HasPrefix(e.Words().Note, "after ") {
 		t.Errorf("%+v", e)
 	}
 
 	write(t, conn, layout.ControllerEpoch, []byte("2"), 0)
 	write(t, conn, layout.Controller, layout.Encode(layout.NewControllerRegistration(1, time.Now())), 0)
-	if e := nextEvent(t, o, admin.KindController); e.Old != "broker-0" || e.New != "broker-1" || e.OldEpoch != 1 || e.NewEpoch != 2 {
+	if e := nextEvent(t, o, admin.KindController); e.Words().Old != "broker-0" || e.Words().New != "broker-1" || e.JSON().OldEpoch != 1 ||
+		e.JSON().NewEpoch != 2 {
 		t.Errorf("%+v", e)
 	}
 }
@@ -217,7 +219,7 @@ func TestWithoutACoordinatorTheBrokersWordCounts(t *testing.T) {
 	if err := f.MoveTopicPartition("orders", 0, (leader+1)%3); err != nil {
 		t.Fatal(err)
 	}
-	if e := nextEvent(t, o, admin.KindLeader); e.Old != admin.NodeName(leader) {
+	if e := nextEvent(t, o, admin.KindLeader); e.Words().Old != admin.NodeName(leader) {
 		t.Errorf("%+v", e)
 	}
 }

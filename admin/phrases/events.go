@@ -4,29 +4,28 @@ import (
 	"cmp"
 	"fmt"
 	"strings"
-	"time"
 
 	"kdrill/admin"
 	"kdrill/internal/human"
 )
 
 // EventChange formats the old and new value: broker-1 -> broker-2, or broker-2 again.
-func EventChange(e admin.Event) string { return changeWith(e, plainArrow) }
+func EventChange(e admin.Event) string { return changeWith(e.Kind(), e.Words(), plainArrow) }
 
 const plainArrow = " -> "
 
-func changeWith(e admin.Event, arrow string) string {
+func changeWith(kind admin.Kind, w admin.Words, arrow string) string {
 	switch {
-	case e.Kind == admin.KindISR && e.Old+e.New != "": // an ISR can be empty
-		return cmp.Or(e.Old, "none") + arrow + cmp.Or(e.New, "none")
-	case e.Old == "":
-		return e.New
-	case e.New == "":
-		return e.Old
-	case e.Old == e.New:
-		return e.New + " again"
+	case kind == admin.KindISR && w.Old+w.New != "": // an ISR can be empty
+		return cmp.Or(w.Old, "none") + arrow + cmp.Or(w.New, "none")
+	case w.Old == "":
+		return w.New
+	case w.New == "":
+		return w.Old
+	case w.Old == w.New:
+		return w.New + " again"
 	}
-	return e.Old + arrow + e.New
+	return w.Old + arrow + w.New
 }
 
 // EventColumns returns an event in words, for command line and screen: a short tag for its kind, its subject, the change,
@@ -37,30 +36,31 @@ func EventColumns(e admin.Event) (tag, subject, change, note string) {
 
 // EventColumnsWith is [EventColumns] with another arrow between the old and the new value.
 func EventColumnsWith(e admin.Event, arrow string) (tag, subject, change, note string) {
-	subject, change, note = e.Subject, changeWith(e, arrow), e.Note
-	switch e.Kind {
+	w := e.Words()
+	subject, change, note = e.Subject, changeWith(e.Kind(), w, arrow), w.Note
+	switch e.Kind() {
 	case admin.KindFault:
-		verb := strings.TrimSuffix(cmp.Or(e.New, e.Kind), "-replication") // that is a flag of the command
-		subject, change, note = verb+" "+e.Subject, e.Note, ""
+		verb := strings.TrimSuffix(cmp.Or(w.New, e.Kind()), "-replication") // that is a flag of the command
+		subject, change, note = verb+" "+e.Subject, w.Note, ""
 		if e.By != "" {
 			note = "by " + e.By
 		}
 	case admin.KindExit:
-		change = "ended, " + e.New
+		change = "ended, " + w.New
 	case admin.KindSession:
-		change = cmp.Or(e.New, "session ended")
+		change = cmp.Or(w.New, "session ended")
 	case admin.KindJoined:
 		change = "registered"
 	case admin.KindOffline:
-		change = "offline, " + cmp.Or(e.Old, "no broker") + " led it"
+		change = "offline, " + FormerLeader(e) + " led it"
 	case admin.KindBelowMinISR:
-		change = "below min ISR, " + e.New
+		change = "below min ISR, " + w.New
 	case admin.KindTruncated:
 		change = describeTruncation(e)
 	case admin.KindLost:
-		change = "lost " + admin.AtLeast + e.New
+		change = "lost " + admin.AtLeast + w.New
 	case admin.KindConfig:
-		change = e.Note + ": " + e.Old + arrow + e.New
+		change = w.Note + ": " + w.Old + arrow + w.New
 		note = ""
 	case admin.KindWriteStall, admin.KindReadStall:
 		change = Stall(e)
@@ -69,57 +69,76 @@ func EventColumnsWith(e admin.Event, arrow string) (tag, subject, change, note s
 	case admin.KindTopicDeleted:
 		change = "deleted"
 	case admin.KindTopicCreated:
-		change = "created, " + e.New
+		change = "created, " + w.New
 	case admin.KindPartitions:
-		change = e.Old + arrow + e.New + " partitions"
+		change = w.Old + arrow + w.New + " partitions"
 	case admin.KindPaused, admin.KindResumed:
-		change = e.Kind
+		change = e.Kind()
 	case admin.KindHealed:
-		change = e.New + " again"
+		change = w.New + " again"
 	case admin.KindStarted:
-		change = "started, pid " + e.New
+		change = "started, pid " + w.New
 	case admin.KindRecovered:
 		change = describeRecovery(e)
 	case admin.KindFinding:
-		if change = "no longer " + e.Old; e.New != "" {
-			change, note = e.New+": "+e.Note, ""
+		if change = "no longer " + w.Old; !e.Found().HasEnded {
+			change, note = w.New+": "+w.Note, ""
 		}
 	case admin.KindDown:
 		change = "taken down"
 	case admin.KindObserver, admin.KindQuorum:
-		change, note = e.Note, ""
+		change, note = w.Note, ""
 	}
-	if e.OldEpoch != 0 || e.NewEpoch != 0 {
-		note = strings.TrimLeft(fmt.Sprintf("%s, epoch %d%s%d", note, e.OldEpoch, arrow, e.NewEpoch), ", ")
+	if was, is := epochsOf(e); was != 0 || is != 0 {
+		note = strings.TrimLeft(fmt.Sprintf("%s, epoch %d%s%d", note, was, arrow, is), ", ")
 	}
 	if e.AtKind == admin.Before {
 		change += ", before this time"
 	}
-	return tagOf(e.Kind), subject, change, note
+	return tagOf(e.Kind()), subject, change, note
+}
+
+// FormerLeader names the broker that has led a partition before an event.
+func FormerLeader(e admin.Event) string {
+	if former, _ := e.Leaders(); former >= 0 {
+		return admin.NodeName(former)
+	}
+	return "no broker"
+}
+
+func epochsOf(e admin.Event) (was, is int32) {
+	switch d := e.Detail.(type) {
+	case admin.LeaderChanged:
+		return d.OldEpoch, d.NewEpoch
+	case admin.ControllerChanged:
+		return d.OldEpoch, d.NewEpoch
+	}
+	return 0, 0
 }
 
 func describeCommit(e admin.Event) string {
-	if e.New == "" {
-		return "fault of its coordinator " + e.Old
+	d, _ := e.Detail.(admin.CommitsPaused)
+	if d.IsOpen {
+		return "fault of its coordinator " + d.Coordinator
 	}
-	return "committed again within " + human.Seconds(Stalled(e))
+	return "committed again within " + human.Seconds(d.For)
 }
 
 func describeRecovery(e admin.Event) string {
 	switch {
 	case e.Unmeasured():
 		return "the fault is over"
-	case e.Rebalance != "": // the consumer may still be dead
-		return "group rebalanced after " + e.New
+	case e.Rebalance() != "": // the consumer may still be dead
+		return "group rebalanced after " + e.Recovered().Took
 	}
-	return "the fault lasted " + e.New
+	return "the fault lasted " + e.Recovered().Took
 }
 
 // describeTruncation gives a lower limit, because an event has one replica's share of a loss. Only the answer to a fault knows all of it.
 func describeTruncation(e admin.Event) string {
 	switch records := e.LostRecords().Records; records {
 	case 0: // Apache's brokers log no size
-		return e.New + " are gone"
+		return e.LogTruncated().Which + " are gone"
 	case 1:
 		return admin.AtLeast + "1 record is gone"
 	default:
@@ -134,22 +153,16 @@ func Stall(e admin.Event) string {
 		client = e.By + " "
 	}
 
+	d := e.Waited()
 	switch {
-	case e.Kind == admin.KindReadStall && e.New == "":
+	case d.IsRead && d.IsOpen:
 		return "cannot read"
-	case e.Kind == admin.KindReadStall:
-		return "could not read for " + human.Seconds(Stalled(e))
-	case e.New == "":
+	case d.IsRead:
+		return "could not read for " + human.Seconds(d.For)
+	case d.IsOpen:
 		return client + "cannot write"
 	}
-	return client + "could not write for " + human.Seconds(Stalled(e))
-}
-
-// Stalled returns how long clients could not write to a partition or read as a group, or the time so far if they still
-// cannot.
-func Stalled(e admin.Event) time.Duration {
-	d, _ := time.ParseDuration(cmp.Or(e.New, e.Old)) // 0 if it is unknown
-	return d
+	return client + "could not write for " + human.Seconds(d.For)
 }
 
 func tagOf(k admin.Kind) string {

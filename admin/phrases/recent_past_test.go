@@ -37,8 +37,8 @@ func TestTheStandingOfAController(t *testing.T) {
 
 func TestAWaitNamesWhatAClientCannotDo(t *testing.T) {
 	for want, e := range map[string]admin.Event{
-		"cannot read":         {Kind: admin.KindReadStall},
-		"could not read for ": {Kind: admin.KindReadStall, New: "2.0 s"},
+		"cannot read":         {Detail: admin.Waited{IsRead: true, IsOpen: true}},
+		"could not read for ": admin.EventJSON{Kind: admin.KindReadStall, New: "2.0 s"}.Event(),
 	} {
 		if got := Stall(e); !strings.HasPrefix(got, want) {
 			t.Errorf("got %q, want %q", got, want)

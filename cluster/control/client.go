@@ -21,6 +21,7 @@ import (
 	"syscall"
 	"time"
 
+	"kdrill/admin"
 	"kdrill/cluster"
 	"kdrill/cluster/host"
 	"kdrill/internal/background"
@@ -279,7 +280,7 @@ func (c *Client) SetRate(ctx context.Context, node string, rate int, by string) 
 }
 
 // Record adds an event to the timeline.
-func (c *Client) Record(ctx context.Context, e cluster.Event) error {
+func (c *Client) Record(ctx context.Context, e admin.Event) error {
 	return c.call(ctx, http.MethodPost, "/v1/events", e, nil)
 }
 
@@ -352,11 +353,11 @@ func (c *Client) follow(ctx context.Context) iter.Seq2[cluster.Status, error] {
 
 // Events yields the timeline, starting with event number from. The first event has number 0; negative numbers count from the end. With follow it then
 // waits for new events, until ctx ends or the cluster goes down. Without follow, the cluster may be down.
-func (c *Client) Events(ctx context.Context, from int, follow bool) iter.Seq2[cluster.Event, error] {
+func (c *Client) Events(ctx context.Context, from int, follow bool) iter.Seq2[admin.Event, error] {
 	if !follow {
 		return cluster.ReadTimeline(c.timelinePath(), from)
 	}
-	return stream[cluster.Event](ctx, c, "/v1/events?follow=1&from="+strconv.Itoa(from))
+	return stream[admin.Event](ctx, c, "/v1/events?follow=1&from="+strconv.Itoa(from))
 }
 
 func (c *Client) timelinePath() string { return filepath.Join(c.dir, cluster.TimelineFile) }

@@ -10,6 +10,7 @@ import (
 	"strings"
 	"testing"
 
+	"kdrill/admin"
 	"kdrill/cluster"
 )
 
@@ -62,7 +63,7 @@ func TestEventsEndQuietlyWithTheSupervisorButNotWithDamage(t *testing.T) {
 			return &http.Response{StatusCode: http.StatusOK, Body: io.NopCloser(strings.NewReader(body))}, nil
 		})
 		var last error
-		for _, err := range stream[cluster.Event](t.Context(), c, "/v1/events") {
+		for _, err := range stream[admin.Event](t.Context(), c, "/v1/events") {
 			last = err
 		}
 		if (last != nil) != isReported {

@@ -46,5 +46,5 @@ func CourseOfEvent(e admin.Event) Course {
 	if len(extent.Peers) > 0 { // a cut between a broker and the quorum may name either end first
 		extent.Peers = append(slices.Clip(extent.Peers), e.Subject)
 	}
-	return CourseOf(Of(cluster.Verb(e.New)), extent)
+	return CourseOf(Of(cluster.VerbOf(e)), extent)
 }

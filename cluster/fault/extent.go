@@ -176,7 +176,7 @@ func effect(f Kind, e cluster.Extent) Fact {
 
 // ExtentOf returns the extent of a recorded fault.
 func ExtentOf(e admin.Event) cluster.Extent {
-	_, extent, _ := Of(cluster.Verb(e.New)).Read(append([]string{e.Subject}, strings.Fields(e.Extent)...))
+	_, extent, _ := Of(cluster.VerbOf(e)).Read(append([]string{e.Subject}, strings.Fields(e.Faulted().Extent)...))
 	return extent
 }
 

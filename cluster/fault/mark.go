@@ -17,7 +17,7 @@ import (
 // Recorder is the supervisor that records a mark: a [control.Client].
 type Recorder interface {
 	Status(context.Context) (cluster.Status, error)
-	Record(context.Context, cluster.Event) error
+	Record(context.Context, admin.Event) error
 }
 
 // Marked is a fault that kdrill did not cause: a pulled plug, a container platform, a chaos tool.
@@ -55,9 +55,13 @@ func Mark(ctx context.Context, record Recorder, m Marked) (node string, err erro
 		return "", err
 	}
 	if m.Over {
-		return node, record.Record(ctx, cluster.Event{At: m.At, Kind: cluster.KindResumed, Subject: node, Note: m.What, By: m.By})
+		return node, record.Record(ctx, admin.Event{
+			At: m.At, Subject: node, By: m.By, Detail: admin.Noted{Kind: admin.KindResumed, Note: m.What},
+		})
 	}
-	return node, record.Record(ctx, cluster.Event{At: m.At, Kind: cluster.KindFault, Subject: node, New: string(cluster.Mark), Note: m.What, By: m.By})
+	return node, record.Record(ctx, admin.Event{
+		At: m.At, Subject: node, By: m.By, Detail: admin.Faulted{Verb: string(cluster.Mark), Text: m.What},
+	})
 }
 
 // nodeNamed returns the name of the node that a word stands for. Without a supervisor that has nodes, the word must be its name.

@@ -87,7 +87,7 @@ func TestResumingARoleEndsItsLatestPause(t *testing.T) {
 	t.Parallel()
 	const role = "leader:orders/0"
 	pause := func(node string) failure.Fault {
-		e := admin.Event{Kind: admin.KindFault, Subject: node, New: string(cluster.Pause), Role: role}
+		e := admin.Event{Subject: node, Detail: admin.Faulted{Verb: string(cluster.Pause), Role: role}}
 		return failure.Fault{Targets: []failure.Target{{Event: e}}}
 	}
 	faults := []failure.Fault{pause("broker-1"), pause("broker-2")}

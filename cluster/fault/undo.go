@@ -57,7 +57,7 @@ func Undo(ctx context.Context, supervisor Nodes, by string, report func(Step), i
 func openOf(status *cluster.Status, ids []string) []admin.Event {
 	return slices.DeleteFunc(Open(status), func(e admin.Event) bool {
 		n, isNode := status.Node(e.Subject)
-		return !slices.Contains(ids, e.Fault) || !isNode || n.IsRemote() || e.New == string(cluster.Mark)
+		return !slices.Contains(ids, e.Fault) || !isNode || n.IsRemote() || cluster.VerbOf(e) == cluster.Mark
 	})
 }
 
@@ -80,7 +80,7 @@ func undoEach(ctx context.Context, supervisor Nodes, by string, report func(Step
 			return err
 		}
 		n, _ := status.Node(e.Subject)
-		report(Step{Text: e.Fault + " undone: " + e.Subject + " " + Of(cluster.Verb(e.New)).Became(ExtentOf(e)), Done: &n})
+		report(Step{Text: e.Fault + " undone: " + e.Subject + " " + Of(cluster.VerbOf(e)).Became(ExtentOf(e)), Done: &n})
 	}
 	return nil
 }
@@ -129,11 +129,11 @@ func Recall(o cluster.Order, status *cluster.Status) cluster.Order {
 }
 
 func isPauseOf(e admin.Event, role string) bool {
-	if e.New != string(cluster.PauseReplication) {
-		return e.Role == role && Of(cluster.Verb(e.New)).Undo == cluster.Resume
+	if cluster.VerbOf(e) != cluster.PauseReplication {
+		return e.Faulted().Role == role && Of(cluster.VerbOf(e)).Undo == cluster.Resume
 	}
 	partition, isFollower := strings.CutPrefix(role, followerRole)
-	return e.Role == role || (isFollower && slices.Contains(ExtentOf(e).Partitions, partition))
+	return e.Faulted().Role == role || (isFollower && slices.Contains(ExtentOf(e).Partitions, partition))
 }
 
 // CheckRecalled refuses to resume the role of a follower that [Recall] has not replaced, unless a pause of the role's present node covers

@@ -46,7 +46,7 @@ func TestOnlyIDsOfFaultsAreTakenForThem(t *testing.T) {
 
 func TestUndoEndsAllNamedFaultsOrNone(t *testing.T) {
 	event := func(id, node string, verb cluster.Verb) admin.Event {
-		return admin.Event{Kind: admin.KindFault, Fault: id, Subject: node, New: string(verb)}
+		return admin.Event{Fault: id, Subject: node, Detail: admin.Faulted{Verb: string(verb)}}
 	}
 	status := statusWithFaults(
 		failure.Target{Event: event("f1", "broker-1", cluster.Pause)},
@@ -71,10 +71,12 @@ func TestUndoEndsAllNamedFaultsOrNone(t *testing.T) {
 func TestOnlyAResumeRecallsThePauseOfARole(t *testing.T) {
 	const ofFollower = string(cluster.PauseReplication)
 	status := statusWithFaults(
-		failure.Target{Event: admin.Event{Subject: "broker-1", New: "pause", Role: "controller"}},
-		failure.Target{Event: admin.Event{Subject: "broker-2", New: "kill", Role: "controller"}},
-		failure.Target{Event: admin.Event{Subject: "broker-2", New: ofFollower, Extent: "orders/0"}},
-		failure.Target{Event: admin.Event{Subject: "broker-3", New: ofFollower, Extent: "orders/1", Role: "leader:pay/0"}},
+		failure.Target{Event: admin.Event{Subject: "broker-1", Detail: admin.Faulted{Verb: "pause", Role: "controller"}}},
+		failure.Target{Event: admin.Event{Subject: "broker-2", Detail: admin.Faulted{Verb: "kill", Role: "controller"}}},
+		failure.Target{Event: admin.Event{Subject: "broker-2", Detail: admin.Faulted{Verb: ofFollower, Extent: "orders/0"}}},
+		failure.Target{
+			Event: admin.Event{Subject: "broker-3", Detail: admin.Faulted{Verb: ofFollower, Extent: "orders/1", Role: "leader:pay/0"}},
+		},
 	)
 	for _, test := range []struct {
 		verb                    cluster.Verb

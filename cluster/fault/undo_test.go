@@ -34,7 +34,7 @@ func newPausedFollowers(pauses []string) *pausedFollowers {
 	p := &pausedFollowers{status: newStage().status}
 	for _, pause := range pauses {
 		node, extent, _ := strings.Cut(pause, " ")
-		e := admin.Event{Subject: node, New: string(cluster.PauseReplication), Extent: extent}
+		e := admin.Event{Subject: node, Detail: admin.Faulted{Verb: string(cluster.PauseReplication), Extent: extent}}
 		p.status.LatestFaults = append(p.status.LatestFaults, failure.Fault{Targets: []failure.Target{{Event: e}}})
 		n := &p.status.Nodes[2*(admin.ParseBroker(node)-1)]
 		for name := range strings.SplitSeq(extent, " ") {

@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"kdrill/admin"
 	"kdrill/admin/records/samples"
 	"kdrill/cluster"
 	"kdrill/node/client"
@@ -223,7 +224,7 @@ func TestTheLimitsOfAClientAreNamed(t *testing.T) {
 }
 
 func TestAClientMayEndAtItsCountOrItsTime(t *testing.T) {
-	exit := []cluster.Event{{At: at(time.Minute), Subject: "writer", By: cluster.Itself, New: "status 0"}}
+	exit := []admin.Event{{At: at(time.Minute), Subject: "writer", By: cluster.Itself, Detail: admin.Faulted{Verb: "status 0"}}}
 	complete := named("writer", "count=5")
 	complete.Traffic.IsComplete = true
 	for name, test := range map[string]struct {

@@ -17,7 +17,7 @@ import (
 
 // onlooker turns the reports of the proxy into events.
 type onlooker struct {
-	record   func(cluster.Event)
+	record   func(admin.Event)
 	proxy    string    // the node whose reports it follows, empty if none serves
 	since    time.Time // older waits are already in the timeline
 	waits    map[side]*waiting
@@ -37,7 +37,7 @@ type waiting struct {
 
 // FollowApplications records when an application behind the proxy cannot write or read, how long that lasted, and the faults that only affect
 // applications. It runs until ctx ends.
-func FollowApplications(ctx context.Context, status func() cluster.Status, record func(cluster.Event)) {
+func FollowApplications(ctx context.Context, status func() cluster.Status, record func(admin.Event)) {
 	o := onlooker{record: record, since: time.Now(), waits: map[side]*waiting{}, faults: map[int]bool{}}
 	var view apps.View
 	for {
@@ -71,7 +71,7 @@ func (o *onlooker) look(name string, v apps.View) {
 	open := o.failed(name, v)
 	o.waited(v)
 	if o.affected && !open {
-		o.record(cluster.Event{Kind: cluster.KindHealed, Subject: admin.Applications, New: "served"})
+		o.record(admin.Event{Subject: admin.Applications, Detail: admin.Noted{Kind: admin.KindHealed, New: "served"}})
 		o.affected = false
 	}
 }
@@ -111,35 +111,30 @@ func (o *onlooker) waited(v apps.View) {
 // works. So a wait also ends when only much later ones are open.
 func (o *onlooker) recordChange(of side, w *waiting, open []waits.Wait, now time.Time) {
 	const muchLater = time.Second
-	e := cluster.Event{At: now, Kind: admin.KindWriteStall, Subject: of.application, By: o.proxy}
-	if of.does == waits.Read {
-		e.Kind = admin.KindReadStall
-	}
+	e, isRead := admin.Event{At: now, Subject: of.application, By: o.proxy}, of.does == waits.Read
 	slices.SortStableFunc(open, func(a, b waits.Wait) int { return a.From.Compare(b.From) })
 	hasEnded := w.longest.Seconds > 0 || !w.began.IsZero()
 	if len(open) > 0 {
 		hasEnded = !w.began.IsZero() && open[0].From.Sub(w.began) > muchLater
 	}
 	if hasEnded {
-		o.record(w.end(e))
+		o.record(w.end(e, isRead))
 	}
 	if len(open) > 0 && w.began.IsZero() {
 		w.began = open[0].From
-		e.Old = now.Sub(w.began).Round(time.Millisecond).String()
-		e.Note = placeOf(open[0], len(open)-1)
-		e.Wait = open[0].Details()
+		soFar := now.Sub(w.began).Round(time.Millisecond)
+		e.Detail = admin.Waited{For: soFar, IsRead: isRead, IsOpen: true, Where: placeOf(open[0], len(open)-1), Wait: open[0].Details()}
 		o.record(e)
 	}
 }
 
 // end completes the event for the end of the wait.
-func (w *waiting) end(e cluster.Event) cluster.Event {
-	e.New = cmp.Or(w.longest.Took(), e.At.Sub(w.began)).Round(time.Millisecond).String()
+func (w *waiting) end(e admin.Event, isRead bool) admin.Event {
+	d := admin.Waited{For: cmp.Or(w.longest.Took(), e.At.Sub(w.began)).Round(time.Millisecond), IsRead: isRead}
 	if w.longest.Seconds > 0 {
-		e.At = w.last
-		e.Wait = w.longest.Details()
+		e.At, d.Wait = w.last, w.longest.Details()
 	}
-	*w = waiting{last: w.last}
+	*w, e.Detail = waiting{last: w.last}, d
 	return e
 }
 
@@ -158,9 +153,9 @@ func (o *onlooker) failed(name string, v apps.View) (open bool) {
 			if name != cluster.DefaultName {
 				line = line.Add("--cluster " + name)
 			}
-			o.record(cluster.Event{
-				At: cmp.Or(f.Began, v.At), Kind: cluster.KindFault, Subject: admin.Applications, New: "fail",
-				Extent: f.Line().Arguments(), Note: line.String(),
+			o.record(admin.Event{
+				At: cmp.Or(f.Began, v.At), Subject: admin.Applications,
+				Detail: admin.Faulted{Verb: "fail", Text: line.String(), Extent: f.Line().Arguments()},
 			})
 			o.affected = true
 		}

@@ -25,8 +25,8 @@ func TestWaitsOfAnApplicationAreOneEvent(t *testing.T) {
 		return apps.View{Report: apps.Report{At: at(now), Clients: []apps.Client{first, second}, Faults: faults}}
 	}
 	var got []string
-	o := onlooker{since: at(0), waits: map[side]*waiting{}, faults: map[int]bool{}, record: func(e cluster.Event) {
-		tag, subject, change, note := phrases.EventColumns(admin.Event(e))
+	o := onlooker{since: at(0), waits: map[side]*waiting{}, faults: map[int]bool{}, record: func(e admin.Event) {
+		tag, subject, change, note := phrases.EventColumns(e)
 		got = append(got, tag+" "+subject+" "+change+" "+note)
 	}}
 	for _, v := range []apps.View{
@@ -57,7 +57,7 @@ func TestWaitsOfAnApplicationAreOneEvent(t *testing.T) {
 func TestShortWaitsThatOverlapDoNotAddUp(t *testing.T) {
 	began := time.Date(2026, 12, 22, 12, 0, 0, 0, time.UTC)
 	var shown waits.Wait
-	o := onlooker{since: began, waits: map[side]*waiting{}, record: func(e cluster.Event) { shown = waits.Of(admin.Event(e)) }}
+	o := onlooker{since: began, waits: map[side]*waiting{}, record: func(e admin.Event) { shown = waits.Of(e) }}
 	for i := range 10 {
 		now := began.Add(time.Duration(i+2) * time.Second)
 		o.waited(apps.View{Report: apps.Report{At: now, Clients: []apps.Client{{

@@ -16,7 +16,7 @@ import (
 
 // follower turns the notes of clients into events.
 type follower struct {
-	record   func(cluster.Event)
+	record   func(admin.Event)
 	journals map[string]*journal
 	began    time.Time // older notes are already in the timeline
 	delivery *delivery
@@ -26,7 +26,7 @@ type follower struct {
 
 // Follow records the begin and the end of each time in which a partition takes no records from a client, or a group gets none. It runs until ctx
 // ends. status returns the clients.
-func Follow(ctx context.Context, status func() cluster.Status, record func(cluster.Event)) {
+func Follow(ctx context.Context, status func() cluster.Status, record func(admin.Event)) {
 	f := &follower{
 		record: record, journals: map[string]*journal{}, began: time.Now(), delivery: newDelivery(), late: map[string]*lateness{},
 		absent: map[string][]time.Time{},
@@ -141,11 +141,11 @@ func (f *follower) lookAtGroups(ended map[string]wait, now time.Time) {
 
 // event records a stall: its length if it has ended, otherwise its length so far.
 func (f *follower) event(kind, subject, by string, w waits.Wait, soFar time.Duration) {
-	e := cluster.Event{At: time.Now(), Kind: kind, Subject: subject, By: by, Wait: w.Details()}
-	if length := w.Took(); length > 0 {
-		e.New = length.Round(time.Millisecond).String()
-	} else {
-		e.Old = soFar.Round(time.Millisecond).String()
+	d := admin.Waited{For: w.Took(), IsRead: kind == admin.KindReadStall, Wait: w.Details()}
+	if d.For <= 0 {
+		d.For, d.IsOpen = soFar, true
 	}
+	d.For = d.For.Round(time.Millisecond)
+	e := admin.Event{At: time.Now(), Subject: subject, By: by, Detail: d}
 	f.record(e)
 }

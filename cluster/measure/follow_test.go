@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"kdrill/cluster"
+	"kdrill/admin"
 	"kdrill/node/client"
 )
 
@@ -15,11 +15,11 @@ func reportedReadWaits(readAt func(acked time.Duration) time.Duration) (reports 
 	const partition = "orders/0"
 	start := time.Date(2027, 1, 5, 12, 0, 0, 0, time.UTC)
 	var now time.Duration
-	f := &follower{delivery: newDelivery(), late: map[string]*lateness{}, record: func(e cluster.Event) {
-		if e.New == "" {
+	f := &follower{delivery: newDelivery(), late: map[string]*lateness{}, record: func(e admin.Event) {
+		if e.Words().New == "" {
 			reports = append(reports, fmt.Sprint(now, " waits"))
 		} else {
-			reports = append(reports, fmt.Sprint(now, " waited ", e.New))
+			reports = append(reports, fmt.Sprint(now, " waited ", e.Words().New))
 		}
 	}}
 	f.delivery.take("reader", client.Note{Group: "billing", Serves: true, Read: []client.Span{{Partition: partition}}})

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"kdrill/admin"
 	"kdrill/admin/apps/waits"
 	"kdrill/cluster"
 	"kdrill/cluster/fault"
@@ -165,11 +166,11 @@ const clockDrift = time.Minute
 
 // ended checks whether a client exited on its own, or by a signal that kdrill did not send. The user's own program may exit with status 0. With a
 // restart policy, it may also fail, if it works again afterwards.
-func (j *judge) ended(r Running, exits []cluster.Event) {
+func (j *judge) ended(r Running, exits []admin.Event) {
 	own, unseen := r.Settings[cluster.RunSetting] != "", cluster.Exit{}.String()
-	exits = slices.DeleteFunc(slices.Clone(exits), func(e cluster.Event) bool {
+	exits = slices.DeleteFunc(slices.Clone(exits), func(e admin.Event) bool {
 		mayEnd := own || r.Traffic.IsComplete || cluster.HasExpired(r.Settings, e.At.Add(clockDrift))
-		return e.Subject != r.Name || e.By != cluster.Itself || (mayEnd && e.New == "status 0")
+		return e.Subject != r.Name || e.By != cluster.Itself || (mayEnd && e.Exited().IsClean())
 	})
 	if len(exits) == 0 {
 		return
@@ -179,7 +180,7 @@ func (j *judge) ended(r Running, exits []cluster.Event) {
 		j.Programs[i].Restarts += len(exits)
 		return
 	}
-	r.Exit, r.Reason = exits[0].New, exits[0].Note
+	r.Exit, r.Reason = exits[0].Exited().How, exits[0].Exited().Why
 	why := fmt.Sprintf("%s exited on its own: %s", r.Name, r.Failure())
 	if !own || r.Exit == unseen || j.ProxyFailed {
 		j.Require(undisturbed(r.Name), false, "%s", why)

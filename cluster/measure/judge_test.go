@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"kdrill/admin"
 	"kdrill/admin/apps/waits"
 	"kdrill/cluster"
 	"kdrill/node/client"
@@ -194,25 +195,31 @@ func TestAGroupDoesNotWaitForWhatIsLost(t *testing.T) {
 }
 
 func TestAClientThatEndsUntoldIsNotedThoughItWasStartedAgain(t *testing.T) {
-	exit := func(client, by, how string) cluster.Event {
-		return cluster.Event{Kind: cluster.KindExit, Subject: client, By: by, New: how}
+	exit := func(client, by, how string) admin.Event {
+		return admin.Event{Subject: client, By: by, Detail: admin.Exited{How: how}}
 	}
 	for name, test := range map[string]struct {
-		exits []cluster.Event
+		exits []admin.Event
 		run   string
 		want  Outcome
 	}{
-		"a program fails":                      {[]cluster.Event{exit("c-1", cluster.Itself, "status 3"), exit("c-1", "", "status 0")}, "a", Broken},
-		"a program fails after it was done":    {[]cluster.Event{exit("c-1", cluster.Itself, "status 0"), exit("c-1", cluster.Itself, "status 3")}, "a", Broken},
-		"a program is done":                    {[]cluster.Event{exit("c-1", cluster.Itself, "status 0")}, "a", Held},
-		"a program fails as it is told to end": {[]cluster.Event{exit("c-1", "", "status 143")}, "a", Held},
-		"it was killed":                        {[]cluster.Event{exit("c-1", "", "signal 9")}, "a", Held},
-		"a program crashes":                    {[]cluster.Event{exit("c-1", cluster.Itself, "signal 11")}, "a", Broken},
-		"how a program ended was not seen":     {[]cluster.Event{exit("c-1", cluster.Itself, "unseen")}, "a", Inconclusive},
-		"another one fails":                    {[]cluster.Event{exit("c-2", cluster.Itself, "status 3")}, "a", Held},
-		"a writer fails":                       {[]cluster.Event{exit("c-1", cluster.Itself, "status 1"), exit("c-1", "", "status 0")}, "", Inconclusive},
-		"another program kills a writer":       {[]cluster.Event{exit("c-1", cluster.Itself, "signal 9")}, "", Inconclusive},
-		"a writer ends":                        {[]cluster.Event{exit("c-1", cluster.Itself, "status 0")}, "", Inconclusive},
+		"a program fails": {
+			[]admin.Event{exit("c-1", cluster.Itself, "status 3"), exit("c-1", "", "status 0")}, "a", Broken,
+		},
+		"a program fails after it was done": {
+			[]admin.Event{exit("c-1", cluster.Itself, "status 0"), exit("c-1", cluster.Itself, "status 3")}, "a", Broken,
+		},
+		"a program is done":                    {[]admin.Event{exit("c-1", cluster.Itself, "status 0")}, "a", Held},
+		"a program fails as it is told to end": {[]admin.Event{exit("c-1", "", "status 143")}, "a", Held},
+		"it was killed":                        {[]admin.Event{exit("c-1", "", "signal 9")}, "a", Held},
+		"a program crashes":                    {[]admin.Event{exit("c-1", cluster.Itself, "signal 11")}, "a", Broken},
+		"how a program ended was not seen":     {[]admin.Event{exit("c-1", cluster.Itself, "unseen")}, "a", Inconclusive},
+		"another one fails":                    {[]admin.Event{exit("c-2", cluster.Itself, "status 3")}, "a", Held},
+		"a writer fails": {
+			[]admin.Event{exit("c-1", cluster.Itself, "status 1"), exit("c-1", "", "status 0")}, "", Inconclusive,
+		},
+		"another program kills a writer": {[]admin.Event{exit("c-1", cluster.Itself, "signal 9")}, "", Inconclusive},
+		"a writer ends":                  {[]admin.Event{exit("c-1", cluster.Itself, "status 0")}, "", Inconclusive},
 	} {
 		j := newJudge()
 		node := cluster.NodeStatus{Name: "c-1", State: cluster.Serving}

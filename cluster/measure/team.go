@@ -386,20 +386,20 @@ func (t Team) judge(ctx context.Context, status cluster.Status, all []Running) (
 		j.careless[r.Name] = r.Settings["acks"] == "0"
 		since, _ = strconv.ParseInt(r.Settings["since"], 10, 64)
 	}
-	var exits []cluster.Event
+	var exits []admin.Event
 	j.past = waits.Past(func(yield func(admin.Event) bool) {
 		for e, err := range t.Cluster.Events(ctx, 0, false) {
 			if err != nil {
 				j.Require("the timeline was read", false, "the timeline could not be read: %v", err)
 				return
 			}
-			if e.Kind == cluster.KindPaused || e.Kind == cluster.KindExit {
+			if e.Kind() == admin.KindPaused || e.Kind() == admin.KindExit {
 				j.hurt[e.Subject] = append(j.hurt[e.Subject], e.At)
 			}
-			if e.Kind == cluster.KindExit && e.At.UnixMilli() >= since {
+			if e.Kind() == admin.KindExit && e.At.UnixMilli() >= since {
 				exits = append(exits, e)
 			}
-			if !yield(admin.Event(e)) {
+			if !yield(e) {
 				return
 			}
 		}

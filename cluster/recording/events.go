@@ -71,7 +71,7 @@ func (r *Recording) readNewEvents() error {
 		if err != nil {
 			return err
 		}
-		r.events = append(r.events, admin.Event(e))
+		r.events = append(r.events, e)
 	}
 }
 
@@ -104,7 +104,7 @@ func (r *Recording) addEvents(p *Past, until time.Time) error {
 		return err
 	}
 	for _, e := range marked {
-		if e.Kind == admin.KindFault {
+		if e.Kind() == admin.KindFault {
 			p.Faults = append(p.Faults, e.At)
 		}
 	}
@@ -140,7 +140,7 @@ func parseEvents(lines []cluster.EventLine) ([]admin.Event, error) {
 		if err != nil {
 			return nil, err
 		}
-		all = append(all, admin.Event(e))
+		all = append(all, e)
 	}
 	return all, nil
 }

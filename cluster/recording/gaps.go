@@ -25,7 +25,7 @@ func (m moment) nextDue() time.Time {
 func (r *Recording) findGaps(events []admin.Event) []Gap {
 	var restarts []time.Time
 	for _, e := range events {
-		if e.Kind == admin.KindObserver && e.Subject == admin.RecordingInterrupted {
+		if e.Kind() == admin.KindObserver && e.Subject == admin.RecordingInterrupted {
 			restarts = append(restarts, e.At.Truncate(time.Millisecond)) // like the times of moments
 		}
 	}

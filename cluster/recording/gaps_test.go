@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"kdrill/admin"
-	"kdrill/cluster"
 )
 
 func TestGapsAreFoundInTheFolderAndInItsExport(t *testing.T) {
@@ -27,7 +26,7 @@ func TestGapsAreFoundInTheFolderAndInItsExport(t *testing.T) {
 		}
 		w.Close()
 	}
-	timeline(t, dir, cluster.Event{At: at(24), Kind: admin.KindObserver, Subject: admin.RecordingInterrupted})
+	timeline(t, dir, admin.Event{At: at(24), Subject: admin.RecordingInterrupted, Detail: admin.ReachChanged{}})
 	file, err := os.Create(filepath.Join(dir, "export"))
 	if err != nil {
 		t.Fatal(err)

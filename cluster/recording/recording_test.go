@@ -48,8 +48,8 @@ func record(t testing.TB, seed uint64) (stored []Moment, exported string) {
 			stored = append(stored, m)
 		}
 	}
-	timeline(t, dir, cluster.Event{At: start.Add(50 * time.Second), Kind: cluster.KindFault, Subject: "broker-1", New: "kill"},
-		cluster.Event{At: start.Add(250 * time.Second), Kind: cluster.KindFault, Subject: "broker-2", New: "kill"})
+	timeline(t, dir, admin.Event{At: start.Add(50 * time.Second), Subject: "broker-1", Detail: admin.Faulted{Verb: "kill"}},
+		admin.Event{At: start.Add(250 * time.Second), Subject: "broker-2", Detail: admin.Faulted{Verb: "kill"}})
 	exported = filepath.Join(dir, "exported")
 	file, err := os.Create(exported)
 	if err != nil {
@@ -64,7 +64,7 @@ func record(t testing.TB, seed uint64) (stored []Moment, exported string) {
 	return stored, exported
 }
 
-func timeline(t testing.TB, dir string, events ...cluster.Event) {
+func timeline(t testing.TB, dir string, events ...admin.Event) {
 	t.Helper()
 	var lines bytes.Buffer
 	for _, e := range events {

@@ -16,6 +16,7 @@ import (
 	"sync"
 	"time"
 
+	"kdrill/admin"
 	"kdrill/cluster"
 	"kdrill/internal/background"
 	"kdrill/internal/sleep"
@@ -229,8 +230,8 @@ func (s *Supervisor) getEvents(w http.ResponseWriter, r *http.Request) error {
 }
 
 func (s *Supervisor) postEvent(w http.ResponseWriter, r *http.Request) error {
-	var e cluster.Event
-	if err := json.NewDecoder(http.MaxBytesReader(w, r.Body, 64<<10)).Decode(&e); err != nil || e.Kind == "" {
+	var e admin.Event
+	if err := json.NewDecoder(http.MaxBytesReader(w, r.Body, 64<<10)).Decode(&e); err != nil || e.Kind() == "" {
 		return httpError{http.StatusBadRequest, errors.New("an event is a JSON object with at least a kind")}
 	}
 	err := s.ask(r.Context(), func() error { s.record(e); return nil })

@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"kdrill/admin"
 	"kdrill/cluster"
 	"kdrill/cluster/host"
 	"kdrill/internal/testkit/need"
@@ -57,7 +58,8 @@ func TestANodeThatHangsAcceptsNothing(t *testing.T) {
 	if !connects("broker-1") || connects("broker-2") || connects("coordinator-1") {
 		t.Error("only the paused node must accept connections")
 	}
-	if fault := events(t, c, cluster.KindFault); len(fault) != 3 || fault[1].New != "hang" || fault[1].Note != "kdrill hang broker-2 --cluster trial" {
+	if fault := events(t, c, admin.KindFault); len(fault) != 3 || fault[1].Words().New != "hang" ||
+		fault[1].Words().Note != "kdrill hang broker-2 --cluster trial" {
 		t.Errorf("%+v", fault)
 	}
 	do(t, c, "broker-2", cluster.Resume)
@@ -129,7 +131,7 @@ func TestEachPauseOfAFollowerEndsByItself(t *testing.T) {
 	expect(c.Heal(t.Context(), cluster.Request{By: "test"}))
 
 	var healed []string
-	for _, e := range events(t, c, cluster.KindHealed) {
+	for _, e := range events(t, c, admin.KindHealed) {
 		healed = append(healed, e.Fault)
 	}
 	if want := []string{"f2", "f1", "f3"}; !slices.Equal(healed, want) {

@@ -14,6 +14,7 @@ import (
 	"syscall"
 	"time"
 
+	"kdrill/admin"
 	"kdrill/cluster"
 	"kdrill/cluster/engine"
 	"kdrill/cluster/host"
@@ -95,7 +96,7 @@ func (s *Supervisor) start(m *member) {
 		s.log.Error("node does not start", "node", m.Name, "err", err)
 		m.Wanted, m.Reason = false, err.Error()
 		m.enter(cluster.Exited)
-		s.record(cluster.Event{Kind: cluster.KindExit, Subject: m.Name, New: "not started", Note: err.Error(), By: cluster.Itself})
+		s.record(admin.Event{Subject: m.Name, By: cluster.Itself, Detail: admin.Exited{How: "not started", Why: err.Error()}})
 		s.noteFailedStart(m)
 		s.changed()
 		return
@@ -109,12 +110,12 @@ func (s *Supervisor) start(m *member) {
 	m.enter(cluster.Starting)
 	s.changed() // first of all, so that a new supervisor would find the process in run.json
 	s.log.Info("node started", "node", m.Name, "pid", p.PID)
-	started := cluster.Event{At: m.Started, Kind: cluster.KindStarted, Subject: m.Name, New: fmt.Sprint(p.PID)}
+	started := admin.Noted{Kind: admin.KindStarted, New: fmt.Sprint(p.PID)}
 	if m.emptied {
 		started.Note = "with an empty disk"
 		m.emptied = false
 	}
-	s.record(started)
+	s.record(admin.Event{At: m.Started, Subject: m.Name, Detail: started})
 	s.reapplyFaults(m)
 	if left > 0 {
 		time.AfterFunc(left, func() { s.post(s.changed) })
@@ -293,13 +294,13 @@ func (s *Supervisor) over(m *member, exit host.Exit) (pending cluster.Verb) {
 		m.Reason = "its disk is full: kdrill heal " + m.Name + " makes space and starts it"
 	}
 	if unrequested && m.Served && m.Role.Member() && !m.Full {
-		s.record(cluster.Event{At: now, Kind: cluster.KindFault, Subject: m.Name, New: string(cluster.KindExit), Note: m.Reason})
+		s.record(admin.Event{At: now, Subject: m.Name, Detail: admin.Faulted{Verb: string(cluster.OwnExit), Text: m.Reason}})
 	}
 	by := ""
 	if unrequested {
 		by = cluster.Itself
 	}
-	s.record(cluster.Event{At: now, Kind: cluster.KindExit, Subject: m.Name, New: exit.String(), Note: m.Reason, By: by})
+	s.record(admin.Event{At: now, Subject: m.Name, By: by, Detail: admin.Exited{How: exit.String(), Why: m.Reason}})
 	s.log.Info("node ended", "node", m.Name, "exit", exit.String(), "reason", m.Reason)
 	return pending
 }
@@ -402,7 +403,7 @@ const haltTime = 5 * time.Second
 func (s *Supervisor) halted(m *member) {
 	m.enter(cluster.Paused)
 	m.seenHalted = false
-	s.record(cluster.Event{Kind: cluster.KindPaused, Subject: m.Name})
+	s.record(admin.Event{Subject: m.Name, Detail: admin.Noted{Kind: admin.KindPaused}})
 	s.changed()
 }
 
@@ -412,7 +413,7 @@ func (s *Supervisor) continued(m *member) {
 	if m.Served {
 		m.enter(cluster.Serving)
 	}
-	s.record(cluster.Event{Kind: cluster.KindResumed, Subject: m.Name})
+	s.record(admin.Event{Subject: m.Name, Detail: admin.Noted{Kind: admin.KindResumed}})
 	s.changed()
 }
 
@@ -438,7 +439,7 @@ func (s *Supervisor) adopt(before cluster.Notes, running []host.Marked) {
 		case !m.Process.IsZero():
 			m.number, m.cancel = 1, func() {}
 			last := s.timeline.earlierChanges[m.Name]
-			m.isExitRecorded = last.Kind == cluster.KindExit && last.At.After(m.Started)
+			m.isExitRecorded = last.Kind() == admin.KindExit && last.At.After(m.Started)
 			s.exited(m, m.number, host.Exit{})
 		case m.Wanted:
 			m.enter(cluster.Waiting)

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"kdrill/admin"
 	"kdrill/cluster"
 	"kdrill/cluster/host"
 )
@@ -17,7 +18,7 @@ func (s *Supervisor) hasEndedAtOnce(before cluster.Notes, running []host.Marked)
 // recordReboot records one stop of the cluster, and returns the notes of a stopped one. No node failed while others served, so there
 // was no failover to measure.
 func (s *Supervisor) recordReboot(before cluster.Notes) cluster.Notes {
-	s.record(cluster.Event{Kind: cluster.KindDown, Subject: "cluster", Note: "at an earlier time, as by a reboot"})
+	s.record(admin.Event{Subject: "cluster", Detail: admin.Noted{Kind: admin.KindDown, Note: "at an earlier time, as by a reboot"}})
 
 	after := cluster.Notes{Nodes: map[string]cluster.Life{}, StoppedWriters: before.StoppedWriters}
 	for _, m := range s.members {
@@ -27,7 +28,7 @@ func (s *Supervisor) recordReboot(before cluster.Notes) cluster.Notes {
 		// ZooKeeper restores the sessions of brokers: see [Supervisor.sessionLeft].
 		after.Nodes[m.Name] = cluster.Life{State: cluster.Stopped, Since: time.Now(), Exit: &host.Exit{}, Ended: time.Now()}
 		if m.Role == cluster.Measuring && s.spec.Settings[m.Name][cluster.DemoSetting] == "" { // the verdict must know of the gap
-			s.record(cluster.Event{Kind: cluster.KindExit, Subject: m.Name, New: host.Exit{}.String(), By: cluster.Itself})
+			s.record(admin.Event{Subject: m.Name, By: cluster.Itself, Detail: admin.Exited{How: host.Exit{}.String()}})
 		}
 	}
 	return after

@@ -99,8 +99,8 @@ func summarize(path string, c cut) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	notice := cluster.Event{At: c.at, Kind: admin.KindObserver, Subject: admin.EventsMissed, Note: "older ones were removed"}
-	head := cluster.TimelineHead{Event: notice, Number: c.number - 1, Faults: faults}
+	notice := admin.Event{At: c.at, Subject: admin.EventsMissed, Detail: admin.ReachChanged{Text: "older ones were removed"}}
+	head := cluster.TimelineHead{EventJSON: notice.JSON(), Number: c.number - 1, Faults: faults}
 	var rest bytes.Buffer
 	if len(carried) > 0 {
 		head.At = carried[0].line.Time()
@@ -108,7 +108,8 @@ func summarize(path string, c cut) ([]byte, error) {
 		for _, one := range carried {
 			rest.Write(one.line)
 		}
-		notice.Note = "some were removed because of their age" // reports of these faults then know that they are incomplete
+		// Reports of these faults then know that they are incomplete.
+		notice.Detail = admin.ReachChanged{Text: "some were removed because of their age"}
 		if err := json.NewEncoder(&rest).Encode(notice); err != nil {
 			return nil, err
 		}

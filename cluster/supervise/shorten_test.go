@@ -39,7 +39,7 @@ func simulateTimeline(tb testing.TB, began time.Time, keep retention) *simulated
 
 func (s *simulatedTimeline) add(kind, subject string) {
 	s.tb.Helper()
-	if err := s.append(cluster.Event{At: s.at, Kind: kind, Subject: subject, New: strconv.Itoa(s.length)}); err != nil {
+	if err := s.append(admin.EventJSON{At: s.at, Kind: kind, Subject: subject, New: strconv.Itoa(s.length)}.Event()); err != nil {
 		s.tb.Fatal(err)
 	}
 }
@@ -68,10 +68,10 @@ func TestTheTimelineKeepsWhatItsRetentionSays(t *testing.T) {
 			line := simulateTimeline(t, time.Unix(0, 0).UTC(), smallRetention)
 			line.rebalance(5000, tt.every)
 			all := collect(t, cluster.ReadTimeline(line.path, 0))
-			if len(all) < tt.least || len(all) > tt.most || all[0].Note != "older ones were removed" {
+			if len(all) < tt.least || len(all) > tt.most || all[0].Words().Note != "older ones were removed" {
 				t.Errorf("%d events, the first is %v", len(all), all[0])
 			}
-			if last := collect(t, cluster.ReadTimeline(line.path, 4998)); len(last) != 2 || last[0].New != "4998" {
+			if last := collect(t, cluster.ReadTimeline(line.path, 4998)); len(last) != 2 || last[0].Words().New != "4998" {
 				t.Errorf("the numbers have changed: %v", last)
 			}
 		})
@@ -88,13 +88,13 @@ func TestAFollowerGetsEachEventOnceAcrossShortenings(t *testing.T) {
 	for range 100 {
 		line.rebalance(30, time.Minute)
 		for e, err := follower.Next(); !errors.Is(err, io.EOF); e, err = follower.Next() {
-			if err != nil || e.New != strconv.Itoa(next) {
+			if err != nil || e.Words().New != strconv.Itoa(next) {
 				t.Fatalf("event %d is %v: %v", next, e, err)
 			}
 			next++
 		}
 		events, err := recorded.Events()
-		if err != nil || len(events) > 100 || events[len(events)-1].New != strconv.Itoa(next-1) {
+		if err != nil || len(events) > 100 || events[len(events)-1].Words().New != strconv.Itoa(next-1) {
 			t.Fatalf("the recording has %d events: %v", len(events), err)
 		}
 	}
@@ -105,10 +105,10 @@ func TestAFollowerGetsEachEventOnceAcrossShortenings(t *testing.T) {
 
 func TestOpenFaultsAndIdsSurviveAShortening(t *testing.T) {
 	line := simulateTimeline(t, time.Unix(0, 0), smallRetention)
-	line.add(cluster.KindFault, "broker-1")
-	line.add(cluster.KindExit, "broker-1")
-	line.add(cluster.KindFault, "broker-2")
-	line.add(cluster.KindRecovered, "broker-2")
+	line.add(admin.KindFault, "broker-1")
+	line.add(admin.KindExit, "broker-1")
+	line.add(admin.KindFault, "broker-2")
+	line.add(admin.KindRecovered, "broker-2")
 	line.rebalance(5000, time.Minute)
 
 	again, err := openTimeline(line.path)

@@ -29,7 +29,7 @@ func (s *Supervisor) holdBrokers() {
 		}
 		returning = append(returning, m.Name)
 		if last, isKnown := s.timeline.earlierChanges[m.Name]; isKnown && m.Starts == 0 { // the notes end with the cluster
-			n.Since, n.Exit = last.At, last.New
+			n.Since, n.Exit = last.At, last.Exited().How
 		}
 		if m.Role == cluster.Broker {
 			m.isHeld, m.downSince = true, n.Since

@@ -300,36 +300,36 @@ func (s *Supervisor) Observes(session int64) {
 }
 
 // Record adds an event to the timeline and assigns it to an open fault. An event without a time gets the current one.
-func (s *Supervisor) Record(e cluster.Event) {
+func (s *Supervisor) Record(e admin.Event) {
 	s.post(func() {
 		s.write(e)
-		if e.Kind == admin.KindTopicDeleted {
+		if e.Kind() == admin.KindTopicDeleted {
 			s.endPausesOf(e.Subject)
 		}
 	})
 }
 
 // record adds an event of this supervisor, which every later status must include in its faults.
-func (s *Supervisor) record(e cluster.Event) {
+func (s *Supervisor) record(e admin.Event) {
 	s.write(e)
 	s.tracking.recorded.Store(int64(s.timeline.length))
 }
 
-func (s *Supervisor) write(e cluster.Event) {
+func (s *Supervisor) write(e admin.Event) {
 	if e.At.IsZero() {
 		e.At = time.Now()
 	}
-	if e.Kind == cluster.KindFault {
-		e.Setup = new(s.Status()).SetupOf(e.Subject)
+	if e.Kind() == admin.KindFault {
+		e = e.WithSetup(new(s.Status()).SetupOf(e.Subject))
 	}
 	if err := s.timeline.append(e); err != nil {
-		s.log.Error("cannot write an event to the timeline", "kind", e.Kind, "subject", e.Subject, "err", err)
+		s.log.Error("cannot write an event to the timeline", "kind", e.Kind(), "subject", e.Subject, "err", err)
 	}
 }
 
 // Events yields the timeline, starting with event number from, and then every new event until ctx or the supervisor ends. Negative numbers count from the
 // end.
-func (s *Supervisor) Events(ctx context.Context, from int) iter.Seq2[cluster.Event, error] {
+func (s *Supervisor) Events(ctx context.Context, from int) iter.Seq2[admin.Event, error] {
 	return s.timeline.follow(ctx, s.ended, from)
 }
 

@@ -17,6 +17,7 @@ import (
 	"testing"
 	"time"
 
+	"kdrill/admin"
 	"kdrill/cluster"
 	"kdrill/cluster/control"
 	"kdrill/cluster/host"
@@ -112,13 +113,13 @@ func pids(s cluster.Status) (all []int) {
 	return all
 }
 
-func events(t *testing.T, c *control.Client, kind string) (found []cluster.Event) {
+func events(t *testing.T, c *control.Client, kind string) (found []admin.Event) {
 	t.Helper()
 	for e, err := range c.Events(t.Context(), 0, false) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if e.Kind == kind {
+		if e.Kind() == kind {
 			found = append(found, e)
 		}
 	}
@@ -129,7 +130,7 @@ func TestUpStartsCoordinatorsThenBrokersAndDownLeavesNothing(t *testing.T) {
 	c := newCluster(t, nil)
 	s := up(t, c)
 	var started []string
-	for _, e := range events(t, c, cluster.KindStarted) {
+	for _, e := range events(t, c, admin.KindStarted) {
 		started = append(started, strings.Split(e.Subject, "-")[0])
 	}
 	if want := []string{"coordinator", "coordinator", "broker", "broker"}; !slices.Equal(started, want) {
@@ -201,11 +202,12 @@ func TestAKilledNodeStaysDownUntilItIsStarted(t *testing.T) {
 	if n := awaitState(t, c, "broker-2", cluster.Serving); n.Restarts != 1 {
 		t.Errorf("%d restarts, want 1", n.Restarts)
 	}
-	fault := events(t, c, cluster.KindFault)
-	if len(fault) != 1 || fault[0].Subject != "broker-2" || fault[0].Note != "kdrill kill broker-2 --cluster trial" || fault[0].By != "test" {
+	fault := events(t, c, admin.KindFault)
+	if len(fault) != 1 || fault[0].Subject != "broker-2" || fault[0].Words().Note != "kdrill kill broker-2 --cluster trial" ||
+		fault[0].By != "test" {
 		t.Fatalf("faults: %+v", fault)
 	}
-	if exit := events(t, c, cluster.KindExit); len(exit) != 1 || exit[0].Fault != fault[0].Fault || exit[0].Since <= 0 || exit[0].By != "" {
+	if exit := events(t, c, admin.KindExit); len(exit) != 1 || exit[0].Fault != fault[0].Fault || exit[0].Since <= 0 || exit[0].By != "" {
 		t.Errorf("exits: %+v", exit)
 	}
 }
@@ -251,7 +253,7 @@ func TestAKillByAnotherProgramIsAFault(t *testing.T) {
 		t.Fatal(err)
 	}
 	awaitState(t, c, "broker-1", cluster.Exited)
-	if faults := events(t, c, cluster.KindFault); len(faults) != 1 || faults[0].Subject != "broker-1" || faults[0].By != "" {
+	if faults := events(t, c, admin.KindFault); len(faults) != 1 || faults[0].Subject != "broker-1" || faults[0].By != "" {
 		t.Errorf("faults: %+v", faults)
 	}
 }
@@ -342,7 +344,7 @@ func TestADeathMissingFromRunJSONIsRecordedOnce(t *testing.T) {
 
 	awaitState(t, c, "broker-1", cluster.Exited)
 	events := collect(t, c.Events(t.Context(), 0, false))
-	faults := slices.DeleteFunc(events, func(e cluster.Event) bool { return e.Kind != cluster.KindFault })
+	faults := slices.DeleteFunc(events, func(e admin.Event) bool { return e.Kind() != admin.KindFault })
 	if len(faults) != 1 {
 		t.Errorf("got the faults %+v, want one", faults)
 	}
@@ -383,7 +385,7 @@ func TestAHaltedSupervisorIsNamed(t *testing.T) {
 		t.Fatal(err)
 	}
 	expectProblem("")
-	if faults := events(t, c, cluster.KindFault); len(faults) > 0 {
+	if faults := events(t, c, admin.KindFault); len(faults) > 0 {
 		t.Errorf("it later carried out a request that had been reported as failed: %+v", faults)
 	}
 }
@@ -595,12 +597,14 @@ func TestAReaderOfEventsGetsNewOnes(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		got = append(got, e.Kind+" "+e.Fault)
-		if e.Kind == cluster.KindRecovered {
+		got = append(got, e.Kind()+" "+e.Fault)
+		if e.Kind() == admin.KindRecovered {
 			break
 		}
-		if e.Kind == cluster.KindExit {
-			for _, e := range []cluster.Event{{Kind: "leader", Subject: "orders/1"}, {Kind: cluster.KindRecovered, Subject: "broker-1"}} {
+		if e.Kind() == admin.KindExit {
+			for _, e := range []admin.Event{
+				{Subject: "orders/1", Detail: admin.LeaderChanged{From: -1, To: 1}}, {Subject: "broker-1", Detail: admin.Recovered{}},
+			} {
 				if err := c.Record(t.Context(), e); err != nil {
 					t.Fatal(err)
 				}

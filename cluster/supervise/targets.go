@@ -8,6 +8,7 @@ import (
 	"slices"
 	"time"
 
+	"kdrill/admin"
 	"kdrill/cluster"
 	"kdrill/cluster/engine"
 	"kdrill/cluster/host"
@@ -100,7 +101,7 @@ func (s *Supervisor) found(m *member, r host.Report, known bool) {
 	m.Starts++
 	m.number++
 	if known {
-		s.record(cluster.Event{Kind: cluster.KindStarted, Subject: m.Name, New: fmt.Sprint(r.Process.PID)})
+		s.record(admin.Event{Subject: m.Name, Detail: admin.Noted{Kind: admin.KindStarted, New: fmt.Sprint(r.Process.PID)}})
 	}
 	m.enter(cluster.Starting)
 	s.probe(m)
@@ -169,9 +170,10 @@ func (s *Supervisor) reach(ctx context.Context, m *member, o cluster.Order) erro
 	if err != nil {
 		return fmt.Errorf("%s %s: %w", verb, m.Name, err)
 	}
-	fault := cluster.Event{Kind: cluster.KindFault, Subject: m.Name, New: string(verb), Note: m.Managed().Line(string(verb)), By: o.By + ", " + userName()}
-	fault.AllNodes, fault.Turn = o.AllNodes, o.Turn
-	fault.Role = o.Role
+	line := m.Managed().Line(string(verb))
+	fault := admin.Event{Subject: m.Name, By: o.By + ", " + userName(), Detail: admin.Faulted{
+		Verb: string(verb), Text: line, AllNodes: o.AllNodes, Role: o.Role, Turn: o.Turn,
+	}}
 	recorded := false
 	err = s.ask(ctx, func() error {
 		m.busy = true
@@ -186,10 +188,10 @@ func (s *Supervisor) reach(ctx context.Context, m *member, o cluster.Order) erro
 	report, err := prepared.Do()
 	return s.ask(context.WithoutCancel(ctx), func() error {
 		m.busy = false
-		s.log.Info("request", "verb", string(verb), "node", m.Name, "by", o.By, "line", fault.Note, "err", err)
+		s.log.Info("request", "verb", string(verb), "node", m.Name, "by", o.By, "line", line, "err", err)
 		if err != nil {
 			if recorded && !errors.Is(err, host.ErrUnanswered) {
-				s.record(cluster.Event{Kind: cluster.KindRecovered, Subject: m.Name, New: "0 s", Note: "not done: " + err.Error()})
+				s.record(admin.Event{Subject: m.Name, Detail: admin.Recovered{Took: "0 s", Text: "not done: " + err.Error()}})
 			}
 			return fmt.Errorf("%s %s: %w", verb, m.Name, err)
 		}

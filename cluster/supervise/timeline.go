@@ -29,7 +29,7 @@ type timeline struct {
 	firstNeeded int // the first event that a tracker needs: the first fault since the cluster was down
 	earlier     int // the events of earlier supervisors
 	// earlierChanges has the last event about the process of each node that earlier supervisors have recorded.
-	earlierChanges map[string]cluster.Event
+	earlierChanges map[string]admin.Event
 	// downAt is when the cluster began to go down, or zero if a node has started since.
 	downAt time.Time
 
@@ -49,10 +49,10 @@ type faultState struct {
 }
 
 // faultKinds are the kinds of events that change a faultState.
-var faultKinds = []string{cluster.KindFault, cluster.KindHealed, cluster.KindRecovered, cluster.KindDown}
+var faultKinds = []string{admin.KindFault, admin.KindHealed, admin.KindRecovered, admin.KindDown}
 
 // processKinds are the kinds of events that report a change of a node's process.
-var processKinds = []string{cluster.KindStarted, cluster.KindPaused, cluster.KindResumed, cluster.KindExit}
+var processKinds = []string{admin.KindStarted, admin.KindPaused, admin.KindResumed, admin.KindExit}
 
 // openFault is a fault whose recovery no event has reported yet.
 type openFault struct {
@@ -81,7 +81,7 @@ func (t *timeline) readFaults() error {
 	lines := cluster.NewTimelineReader(t.path, 0)
 	defer lines.Close()
 	firstFault := math.MaxInt
-	t.earlierChanges = map[string]cluster.Event{}
+	t.earlierChanges = map[string]admin.Event{}
 	for {
 		line, err := lines.NextLine()
 		if errors.Is(err, io.EOF) {
@@ -100,11 +100,11 @@ func (t *timeline) readFaults() error {
 		t.track(e)
 		t.trackDown(e)
 		switch {
-		case e.Kind == cluster.KindFault:
+		case e.Kind() == admin.KindFault:
 			firstFault = min(firstFault, lines.Number()-1)
-		case e.Kind == cluster.KindDown:
+		case e.Kind() == admin.KindDown:
 			firstFault = math.MaxInt
-		case slices.Contains(processKinds, e.Kind):
+		case slices.Contains(processKinds, e.Kind()):
 			t.earlierChanges[e.Subject] = e
 		}
 	}
@@ -134,50 +134,50 @@ func (t *timeline) write(text []byte) error {
 }
 
 // track updates the open faults with an event. A fault is open until a recovery is recorded or its target has another fault.
-func (t *faultState) track(e cluster.Event) {
-	switch e.Kind {
-	case cluster.KindFault:
+func (t *faultState) track(e admin.Event) {
+	switch e.Kind() {
+	case admin.KindFault:
 		number, _ := strconv.Atoi(strings.TrimPrefix(e.Fault, "f")) // earlier faults may be removed
 		t.count = max(t.count+1, number)
-		t.faults = slices.DeleteFunc(t.faults, func(f openFault) bool { return f.HasSameTarget(admin.Event(e)) })
-		t.faults = append(t.faults, openFault{Event: admin.Event(e)})
-	case cluster.KindHealed:
+		t.faults = slices.DeleteFunc(t.faults, func(f openFault) bool { return f.HasSameTarget(e) })
+		t.faults = append(t.faults, openFault{Event: e})
+	case admin.KindHealed:
 		if i := t.indexOfTarget(e); i >= 0 {
 			t.faults[i].isUndone = true
 		}
-	case cluster.KindDown:
+	case admin.KindDown:
 		t.faults = nil
-	case cluster.KindRecovered:
+	case admin.KindRecovered:
 		t.faults = slices.DeleteFunc(t.faults, func(f openFault) bool { return f.Fault == e.Fault })
 	}
 }
 
-func (t *timeline) trackDown(e cluster.Event) {
-	switch e.Kind {
-	case cluster.KindDown:
+func (t *timeline) trackDown(e admin.Event) {
+	switch e.Kind() {
+	case admin.KindDown:
 		t.downAt = e.At
-	case cluster.KindStarted:
+	case admin.KindStarted:
 		t.downAt = time.Time{}
 	}
 }
 
-func (t *faultState) indexOfTarget(e cluster.Event) int {
-	return slices.IndexFunc(t.faults, func(f openFault) bool { return f.HasSameTarget(admin.Event(e)) })
+func (t *faultState) indexOfTarget(e admin.Event) int {
+	return slices.IndexFunc(t.faults, func(f openFault) bool { return f.HasSameTarget(e) })
 }
 
 func (t *faultState) isOpen(id string) bool {
 	return slices.ContainsFunc(t.faults, func(f openFault) bool { return f.Fault == id })
 }
 
-// faultOf returns the open fault that an event belongs to. That is the fault of the event's subject or of its old value, for example the old leader. If there
-// is none, it is the newest fault before the event.
-func (t *timeline) faultOf(e cluster.Event) (openFault, bool) {
+// faultOf returns the open fault that an event belongs to. That is the fault of its subject, or of the former leader. If there is none,
+// it is the newest fault before the event.
+func (t *timeline) faultOf(e admin.Event) (openFault, bool) {
 	if i := t.indexOfTarget(e); i >= 0 && t.faults[i].Precedes(e.At) {
 		return t.faults[i], true
 	}
 	for _, mine := range []bool{true, false} {
 		for _, f := range slices.Backward(t.faults) {
-			if f.Precedes(e.At) && (!mine || f.Subject == e.Subject || f.Subject == e.Old) {
+			if f.Precedes(e.At) && (!mine || f.Subject == e.Subject || f.Subject == e.Former()) {
 				return f, true
 			}
 		}
@@ -187,11 +187,11 @@ func (t *timeline) faultOf(e cluster.Event) (openFault, bool) {
 
 // append assigns an event to an open fault and writes it. It ignores the recovery of a node without an open fault: a new supervisor may observe that the
 // node is well before it has read that its recovery is recorded.
-func (t *timeline) append(e cluster.Event) error {
-	if e.Kind == cluster.KindRecovered && t.indexOfTarget(e) < 0 {
+func (t *timeline) append(e admin.Event) error {
+	if e.Kind() == admin.KindRecovered && t.indexOfTarget(e) < 0 {
 		return nil
 	}
-	if e.Kind == cluster.KindFault {
+	if e.Kind() == admin.KindFault {
 		e.Fault, e.Since = fmt.Sprintf("f%d", t.count+1), 0
 	} else if f, ok := t.faultOf(e); ok {
 		e.Fault, e.Since = f.Fault, max(e.At.Sub(f.At), 0)
@@ -233,8 +233,8 @@ func (t *timeline) more() <-chan struct{} {
 func (t *timeline) close() error { return t.file.Close() }
 
 // follow yields the events, starting with number from, and then every new one until ctx ends or ended is closed.
-func (t *timeline) follow(ctx context.Context, ended <-chan struct{}, from int) iter.Seq2[cluster.Event, error] {
-	return func(yield func(cluster.Event, error) bool) {
+func (t *timeline) follow(ctx context.Context, ended <-chan struct{}, from int) iter.Seq2[admin.Event, error] {
+	return func(yield func(admin.Event, error) bool) {
 		events := cluster.NewTimelineReader(t.path, from)
 		defer events.Close()
 		for {
@@ -247,7 +247,7 @@ func (t *timeline) follow(ctx context.Context, ended <-chan struct{}, from int) 
 				continue
 			}
 			if !errors.Is(err, io.EOF) {
-				yield(cluster.Event{}, err)
+				yield(admin.Event{}, err)
 				return
 			}
 			select {

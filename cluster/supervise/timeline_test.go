@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"kdrill/admin"
 	"kdrill/cluster"
 )
 
@@ -24,9 +25,9 @@ func collect[T any](t *testing.T, seq func(func(T, error) bool)) (all []T) {
 	return all
 }
 
-func kinds(events []cluster.Event) (all []string) {
+func kinds(events []admin.Event) (all []string) {
 	for _, e := range events {
-		all = append(all, e.Kind)
+		all = append(all, e.Kind())
 	}
 	return all
 }
@@ -38,8 +39,8 @@ func TestEventsBelongToTheFaultThatIsOpen(t *testing.T) {
 		t.Fatal(err)
 	}
 	at := time.Unix(1000, 0).UTC()
-	for i, kind := range []string{"joined", cluster.KindFault, "leader", cluster.KindRecovered, "leader", cluster.KindFault, "isr"} {
-		if err := line.append(cluster.Event{At: at.Add(time.Duration(i) * time.Second), Kind: kind}); err != nil {
+	for i, kind := range []string{"joined", admin.KindFault, "leader", admin.KindRecovered, "leader", admin.KindFault, "isr"} {
+		if err := line.append(admin.EventJSON{At: at.Add(time.Duration(i) * time.Second), Kind: kind}.Event()); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -51,8 +52,8 @@ func TestEventsBelongToTheFaultThatIsOpen(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer again.close()
-	for i, kind := range []string{"joined", cluster.KindFault} {
-		if err := again.append(cluster.Event{At: at.Add(time.Duration(10+i) * time.Second), Kind: kind}); err != nil {
+	for i, kind := range []string{"joined", admin.KindFault} {
+		if err := again.append(admin.EventJSON{At: at.Add(time.Duration(10+i) * time.Second), Kind: kind}.Event()); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -63,7 +64,7 @@ func TestEventsBelongToTheFaultThatIsOpen(t *testing.T) {
 	want := []stamp{{"", 0}, {"f1", 0}, {"f1", 1}, {"f1", 2}, {"", 0}, {"f2", 0}, {"f2", 1}, {"f2", 5}, {"f3", 0}}
 	for i, e := range collect(t, cluster.ReadTimeline(path, 0)) {
 		if got := (stamp{e.Fault, e.Since / time.Second}); got != want[i] {
-			t.Errorf("event %d %s: %v, want %v", i, e.Kind, got, want[i])
+			t.Errorf("event %d %s: %v, want %v", i, e.Kind(), got, want[i])
 		}
 	}
 }
@@ -76,17 +77,17 @@ func TestEachEventBelongsToTheFaultOfItsNode(t *testing.T) {
 	}
 	defer line.close()
 	at := time.Unix(1000, 0).UTC()
-	events := []cluster.Event{
-		{Kind: cluster.KindFault, Subject: "broker-1"},
-		{Kind: cluster.KindFault, Subject: "broker-2"},
-		{Kind: "session", Subject: "broker-1"},
-		{Kind: "leader", Subject: "orders/0", Old: "broker-1", New: "broker-3"},
-		{Kind: "isr", Subject: "orders/1", Old: "1,2,3", New: "3"},
-		{Kind: cluster.KindRecovered, Subject: "broker-1"},
-		{Kind: "joined", Subject: "broker-1"},
-		{Kind: cluster.KindFault, Subject: "broker-2"},
-		{Kind: cluster.KindRecovered, Subject: "broker-2"},
-		{Kind: "isr", Subject: "orders/1"},
+	events := []admin.Event{
+		{Subject: "broker-1", Detail: admin.Faulted{}},
+		{Subject: "broker-2", Detail: admin.Faulted{}},
+		{Subject: "broker-1", Detail: admin.Noted{Kind: "session"}},
+		{Subject: "orders/0", Detail: admin.LeaderChanged{From: 1, To: 3}},
+		{Subject: "orders/1", Detail: admin.ISRChanged{Before: []int32{1, 2, 3}, After: []int32{3}}},
+		{Subject: "broker-1", Detail: admin.Recovered{}},
+		{Subject: "broker-1", Detail: admin.Noted{Kind: "joined"}},
+		{Subject: "broker-2", Detail: admin.Faulted{}},
+		{Subject: "broker-2", Detail: admin.Recovered{}},
+		{Subject: "orders/1", Detail: admin.ISRChanged{}},
 	}
 	for i, e := range events {
 		e.At = at.Add(time.Duration(i) * time.Second)
@@ -97,7 +98,7 @@ func TestEachEventBelongsToTheFaultOfItsNode(t *testing.T) {
 	want := []string{"f1", "f2", "f1", "f1", "f2", "f1", "f2", "f3", "f3", ""}
 	for i, e := range collect(t, cluster.ReadTimeline(line.file.Name(), 0)) {
 		if e.Fault != want[i] {
-			t.Errorf("event %d %s of %s: %q, want %q", i, e.Kind, e.Subject, e.Fault, want[i])
+			t.Errorf("event %d %s of %s: %q, want %q", i, e.Kind(), e.Subject, e.Fault, want[i])
 		}
 	}
 }
@@ -109,12 +110,12 @@ func TestARecoveryIsRecordedOnce(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer line.close()
-	for i, e := range []cluster.Event{
-		{Kind: cluster.KindFault, Subject: "broker-2"},
-		{Kind: cluster.KindRecovered, Subject: "broker-2"},
-		{Kind: cluster.KindFault, Subject: "broker-1"},
-		{Kind: cluster.KindRecovered, Subject: "broker-2"},
-		{Kind: "joined", Subject: "broker-1"},
+	for i, e := range []admin.Event{
+		{Subject: "broker-2", Detail: admin.Faulted{}},
+		{Subject: "broker-2", Detail: admin.Recovered{}},
+		{Subject: "broker-1", Detail: admin.Faulted{}},
+		{Subject: "broker-2", Detail: admin.Recovered{}},
+		{Subject: "broker-1", Detail: admin.Noted{Kind: "joined"}},
 	} {
 		e.At = time.Unix(int64(1000+i), 0)
 		if err := line.append(e); err != nil {
@@ -123,7 +124,7 @@ func TestARecoveryIsRecordedOnce(t *testing.T) {
 	}
 	var got []string
 	for _, e := range collect(t, cluster.ReadTimeline(line.file.Name(), 0)) {
-		got = append(got, e.Kind+" "+e.Subject+" "+e.Fault)
+		got = append(got, e.Kind()+" "+e.Subject+" "+e.Fault)
 	}
 	if want := []string{"fault broker-2 f1", "recovered broker-2 f1", "fault broker-1 f2", "joined broker-1 f2"}; !slices.Equal(got, want) {
 		t.Errorf("recorded %q, want %q", got, want)
@@ -144,7 +145,7 @@ func TestAnIncompleteLineIsSkipped(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer line.close()
-	if err := line.append(cluster.Event{Kind: "controller"}); err != nil {
+	if err := line.append(admin.Event{Detail: admin.ControllerChanged{}}); err != nil {
 		t.Fatal(err)
 	}
 	if got := kinds(collect(t, cluster.ReadTimeline(path, 0))); !slices.Equal(got, []string{"joined", "controller"}) {
@@ -161,7 +162,7 @@ func TestAReaderFollowsTheTimeline(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer line.close()
-	if err := line.append(cluster.Event{Kind: "first"}); err != nil {
+	if err := line.append(admin.Event{Detail: admin.Noted{Kind: "first"}}); err != nil {
 		t.Fatal(err)
 	}
 	ctx, stop := context.WithCancel(t.Context())
@@ -171,10 +172,10 @@ func TestAReaderFollowsTheTimeline(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if got = append(got, e.Kind); len(got) == 3 {
+		if got = append(got, e.Kind()); len(got) == 3 {
 			break
 		}
-		if err := line.append(cluster.Event{Kind: "next"}); err != nil {
+		if err := line.append(admin.Event{Detail: admin.Noted{Kind: "next"}}); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -216,17 +217,17 @@ func TestATimelineOfANewerReleaseIsRefused(t *testing.T) {
 func TestAnEventBelongsToAnEarlierFaultOfItsNodeOrToTheNewest(t *testing.T) {
 	second := func(n int64) time.Time { return time.Unix(1000+n, 0) }
 	var line timeline
-	line.track(cluster.Event{At: second(1), Kind: cluster.KindFault, Fault: "f1", Subject: "broker-1", New: "kill"})
-	line.track(cluster.Event{At: second(3), Kind: cluster.KindFault, Fault: "f2", Subject: "broker-2", New: "kill"})
+	line.track(admin.Event{At: second(1), Fault: "f1", Subject: "broker-1", Detail: admin.Faulted{Verb: "kill"}})
+	line.track(admin.Event{At: second(3), Fault: "f2", Subject: "broker-2", Detail: admin.Faulted{Verb: "kill"}})
 	for name, test := range map[string]struct {
-		event cluster.Event
+		event admin.Event
 		want  string
 	}{
-		"its node":             {cluster.Event{At: second(5), Subject: "broker-1"}, "f1"},
-		"its old leader":       {cluster.Event{At: second(5), Subject: "orders/0", Old: "broker-1"}, "f1"},
-		"another node":         {cluster.Event{At: second(5), Subject: "broker-3"}, "f2"},
-		"before its own fault": {cluster.Event{At: second(2), Subject: "broker-2"}, "f1"},
-		"before all faults":    {cluster.Event{At: second(0), Subject: "broker-1"}, ""},
+		"its node":             {admin.Event{At: second(5), Subject: "broker-1"}, "f1"},
+		"its old leader":       {admin.EventJSON{At: second(5), Subject: "orders/0", Old: "broker-1"}.Event(), "f1"},
+		"another node":         {admin.Event{At: second(5), Subject: "broker-3"}, "f2"},
+		"before its own fault": {admin.Event{At: second(2), Subject: "broker-2"}, "f1"},
+		"before all faults":    {admin.Event{At: second(0), Subject: "broker-1"}, ""},
 	} {
 		if got, _ := line.faultOf(test.event); got.Fault != test.want {
 			t.Errorf("%s: got %q, want %q", name, got.Fault, test.want)

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"kdrill/admin"
 	"kdrill/cluster"
 	"kdrill/cluster/fault"
 )
@@ -19,14 +20,14 @@ var healedStates = map[cluster.Verb]string{
 	cluster.Throttle:         "its connections work",
 }
 
-func (f openFault) verb() cluster.Verb { return cluster.Verb(f.New) }
+func (f openFault) verb() cluster.Verb { return cluster.VerbOf(f.Event) }
 
 // pausedPartitions returns the partitions of a fault as in [cluster.ReplicationPause].
 func (f openFault) pausedPartitions() []string {
 	if f.verb() != cluster.PauseReplication {
 		return nil
 	}
-	return strings.Split(f.Extent, " ")
+	return strings.Split(f.Faulted().Extent, " ")
 }
 
 // lastingFaults returns the faults under which a node keeps running, and which are not undone.
@@ -57,7 +58,7 @@ func (s *Supervisor) undo(m *member, o cluster.Order) (err error) {
 		m.Share = 0
 	case cluster.Fill:
 		err = s.freeDisk(m)
-		if hasProcessFault := s.timeline.indexOfTarget(cluster.Event{Subject: m.Name}) >= 0; err == nil && !hasProcessFault {
+		if hasProcessFault := s.timeline.indexOfTarget(admin.Event{Subject: m.Name}) >= 0; err == nil && !hasProcessFault {
 			err = s.restore(m)
 		}
 	default:
@@ -132,14 +133,14 @@ func (s *Supervisor) hasEffect(f openFault) bool {
 }
 
 func (s *Supervisor) recordHealed(f openFault) {
-	s.record(cluster.Event{Kind: cluster.KindHealed, Subject: f.Subject, Scope: f.Scope, New: healedStates[f.verb()]})
+	s.record(admin.Event{Subject: f.Subject, Scope: f.Scope, Detail: admin.Noted{Kind: admin.KindHealed, New: healedStates[f.verb()]}})
 }
 
 // closeFaults ends the open faults of a node without a recovery.
 func (s *Supervisor) closeFaults(node, why string) {
 	for _, f := range slices.Clone(s.timeline.faults) {
 		if f.Subject == node {
-			s.record(cluster.Event{Kind: cluster.KindRecovered, Subject: node, Scope: f.Scope, Note: why})
+			s.record(admin.Event{Subject: node, Scope: f.Scope, Detail: admin.Recovered{Text: why}})
 		}
 	}
 }

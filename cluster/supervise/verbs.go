@@ -8,6 +8,7 @@ import (
 	"syscall"
 	"time"
 
+	"kdrill/admin"
 	"kdrill/cluster"
 	"kdrill/cluster/host"
 )
@@ -28,9 +29,9 @@ func (s *Supervisor) do(m *member, o cluster.Order) error {
 		return err
 	}
 	s.log.Info("request", "verb", string(o.Verb), "node", m.Name, "extent", o.Extent.String(), "by", o.By)
-	fault := cluster.Event{At: time.Now(), Kind: cluster.KindFault, Subject: m.Name, New: string(o.Verb), Extent: o.Extent.String(), Note: s.commandLine(o), By: o.By}
-	fault.AllNodes, fault.Turn = o.AllNodes, o.Turn
-	fault.Scope, fault.Role = o.Scope(), o.Role
+	fault := admin.Event{At: time.Now(), Subject: m.Name, Scope: o.Scope(), By: o.By, Detail: admin.Faulted{
+		Verb: string(o.Verb), Text: s.commandLine(o), Extent: o.Extent.String(), AllNodes: o.AllNodes, Role: o.Role, Turn: o.Turn,
+	}}
 	switch {
 	case !o.Verb.Signals():
 		if err := s.injectFault(m, o.Verb, o.Extent); err != nil {
@@ -237,7 +238,7 @@ func (s *Supervisor) goDown(result chan<- error) {
 		s.log.Warn("cannot undo all faults", "err", err)
 	}
 	if s.spec.Attached == nil { // an attached cluster keeps running, with its faults
-		s.record(cluster.Event{Kind: cluster.KindDown, Subject: "cluster"})
+		s.record(admin.Event{Subject: "cluster", Detail: admin.Noted{Kind: admin.KindDown}})
 	} else if err := s.keepRecording(false); err != nil {
 		s.log.Error("the next supervisor will keep recording", "err", err)
 	}

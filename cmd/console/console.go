@@ -398,7 +398,7 @@ const heapRoom = 6 << 20
 func asEvents(events chan<- admin.Event, subject string) func(string) {
 	return func(text string) {
 		select {
-		case events <- admin.Event{At: time.Now(), Kind: admin.KindObserver, Subject: subject, Note: text}:
+		case events <- admin.Event{At: time.Now(), Subject: subject, Detail: admin.ReachChanged{Text: text}}:
 		default:
 		}
 	}

@@ -51,7 +51,7 @@ func follow(ctx context.Context, client *control.Client, to chan<- admin.Event) 
 			if err != nil {
 				break
 			}
-			event := admin.Event(e)
+			event := e
 			if known > 0 {
 				known--
 				if isSameEvent(event, last) {
@@ -71,5 +71,5 @@ func follow(ctx context.Context, client *control.Client, to chan<- admin.Event) 
 }
 
 func isSameEvent(a, b admin.Event) bool {
-	return a.At.Equal(b.At) && a.Kind == b.Kind && a.Subject == b.Subject
+	return a.At.Equal(b.At) && a.Kind() == b.Kind() && a.Subject == b.Subject
 }

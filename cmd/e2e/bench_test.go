@@ -21,7 +21,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"kdrill/cluster"
+	"kdrill/admin"
 )
 
 // BenchmarkUp measures the start of a cluster with three ZooKeeper nodes and three brokers: the time until all of them
@@ -81,9 +81,9 @@ func BenchmarkFailover(b *testing.B) {
 		for moves > 0 || ended.IsZero() {
 			e := <-events
 			switch {
-			case e.Kind == "session" && e.Subject == name:
+			case e.Kind() == "session" && e.Subject == name:
 				ended = e.At
-			case e.Kind == "leader" && strings.HasPrefix(e.Subject, "orders/") && e.Old == name:
+			case e.Kind() == "leader" && strings.HasPrefix(e.Subject, "orders/") && e.Words().Old == name:
 				moves--
 				last = e.At
 				seen = append(seen, e.seen.Sub(e.At))
@@ -118,7 +118,7 @@ func preferred(b *testing.B, admin *kadm.Client, topic string) bool {
 }
 
 type seenEvent struct {
-	cluster.Event
+	admin.Event
 	seen time.Time
 }
 

@@ -42,7 +42,7 @@ func TestClientsFindRecordsLostWithAcks1(t *testing.T) {
 	c.Run("resume", "broker-2")
 	eventually(t, "broker-2 leads", func() bool {
 		for _, e := range c.Events(time.Time{}) {
-			if e.Kind == "leader" && e.Subject == "orders.kdrill/0" && e.New == "broker-2" {
+			if e.Kind() == "leader" && e.Subject == "orders.kdrill/0" && e.Words().New == "broker-2" {
 				return true
 			}
 		}

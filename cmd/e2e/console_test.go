@@ -20,7 +20,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"kdrill/cluster"
+	"kdrill/admin"
 	"kdrill/internal/testkit/need"
 	"kdrill/tui/testkit/screen"
 )
@@ -155,10 +155,10 @@ func TestConsoleRestartsBrokersOneByOne(t *testing.T) {
 	}
 	away := map[string]bool{}
 	events := c.Events(before.At)
-	slices.SortStableFunc(events, func(a, b cluster.Event) int { return a.At.Compare(b.At) }) // the observer's events are recorded later
+	slices.SortStableFunc(events, func(a, b admin.Event) int { return a.At.Compare(b.At) }) // the observer's events are recorded later
 	for _, e := range events {
-		switch e.Kind {
-		case cluster.KindExit:
+		switch e.Kind() {
+		case admin.KindExit:
 			away[e.Subject] = true
 		case "joined":
 			delete(away, e.Subject)

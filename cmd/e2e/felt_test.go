@@ -11,8 +11,8 @@ import (
 	"text/tabwriter"
 	"time"
 
+	"kdrill/admin"
 	"kdrill/admin/apps/waits"
-	"kdrill/cluster"
 	"kdrill/cluster/measure"
 	"kdrill/internal/testkit/need"
 )
@@ -58,7 +58,7 @@ func measureFaults(t testing.TB) (all []faultReport) {
 	for _, f := range []struct{ verb, node, undo string }{{"kill", "broker-1", "start"}, {"pause", "broker-2", "resume"}, {"stop", "broker-3", "start"}} {
 		begun := time.Now()
 		happened := func(kind, subject string) bool {
-			return slices.ContainsFunc(c.Events(begun), func(e cluster.Event) bool { return e.Kind == kind && e.Subject == subject })
+			return slices.ContainsFunc(c.Events(begun), func(e admin.Event) bool { return e.Kind() == kind && e.Subject == subject })
 		}
 		c.Run(f.verb, f.node, "--yes")
 		eventually(t, f.node+" is given up", func() bool { return happened("session", f.node) && len(hits(c.Events(begun), f.node)) == 4 })
@@ -67,7 +67,7 @@ func measureFaults(t testing.TB) (all []faultReport) {
 		c.Run("elect") // otherwise the next fault may interrupt the controller while it returns the node's partitions
 		one := faultReport{fault: f.verb + " " + f.node, hit: hits(c.Events(begun), f.node)}
 		for _, e := range c.Events(begun) {
-			if e.Kind == "fault" && e.Subject == f.node {
+			if e.Kind() == "fault" && e.Subject == f.node {
 				one.at = e.At
 			}
 		}
@@ -86,10 +86,11 @@ func measureFaults(t testing.TB) (all []faultReport) {
 }
 
 // hits returns the partitions whose isr a node has left, with the first time.
-func hits(events []cluster.Event, node string) map[string]time.Time {
+func hits(events []admin.Event, node string) map[string]time.Time {
 	hit, id := map[string]time.Time{}, strings.TrimPrefix(node, "broker-")
 	for _, e := range events {
-		left := e.Kind == "isr" && slices.Contains(strings.Split(e.Old, ","), id) && !slices.Contains(strings.Split(e.New, ","), id)
+		left := e.Kind() == "isr" && slices.Contains(strings.Split(e.Words().Old, ","), id) &&
+			!slices.Contains(strings.Split(e.Words().New, ","), id)
 		if _, known := hit[e.Subject]; left && !known && strings.HasPrefix(e.Subject, measure.Twin(measuredTopic)+"/") {
 			hit[e.Subject] = e.At
 		}

@@ -16,7 +16,6 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"kdrill/admin"
-	"kdrill/cluster"
 	"kdrill/cluster/fault/history"
 	"kdrill/internal/testkit/need"
 	"kdrill/internal/testkit/seed"
@@ -144,7 +143,7 @@ func (r *lateTrial) playScene(chance *rand.Rand) {
 
 // checkDown requires that a first call of status gives no wrong time for a broker that failed between two times.
 func (r *lateTrial) checkDown(broker string, from, to time.Time) {
-	hasLeft := func(e cluster.Event) bool { return e.Kind == admin.KindSession && e.Subject == broker }
+	hasLeft := func(e admin.Event) bool { return e.Kind() == admin.KindSession && e.Subject == broker }
 	eventually(r.T, "the broker has left the cluster", func() bool { return slices.ContainsFunc(r.Events(from), hasLeft) })
 	r.pass(10 * time.Second)
 	var status struct{ Findings []admin.Finding }
@@ -191,11 +190,11 @@ func (r *lateTrial) checkAbsences() {
 }
 
 // checkAbsence requires a fault of each named broker, or of one suspect.
-func (r *lateTrial) checkAbsence(a *history.Inferred, events []cluster.Event) {
+func (r *lateTrial) checkAbsence(a *history.Inferred, events []admin.Event) {
 	const stopTakes = 3 * time.Second
 	hadFault := func(id int32) bool {
-		return slices.ContainsFunc(events, func(e cluster.Event) bool {
-			return e.Kind == admin.KindFault && e.Subject == admin.NodeName(id) && fits(a.Began, e.At, e.At.Add(stopTakes))
+		return slices.ContainsFunc(events, func(e admin.Event) bool {
+			return e.Kind() == admin.KindFault && e.Subject == admin.NodeName(id) && fits(a.Began, e.At, e.At.Add(stopTakes))
 		})
 	}
 	for _, id := range a.Brokers {

@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"kdrill/admin"
 	"kdrill/cluster"
 	"kdrill/cluster/control"
 	"kdrill/cluster/measure"
@@ -31,7 +32,7 @@ func TestARebootIsNoFault(t *testing.T) {
 	s.waitFor("Started cluster default again")
 	s.waitFor("healthy")
 	for _, e := range c.Events(began) {
-		if e.Kind == cluster.KindFault || e.Kind == cluster.KindExit {
+		if e.Kind() == admin.KindFault || e.Kind() == admin.KindExit {
 			t.Errorf("got %+v, want no fault", e)
 		}
 	}

@@ -181,7 +181,7 @@ func (h storedHome) checkRecordings() {
 // checkKill finds the kill of broker-2 in the events, and its effect in the moments.
 func (h storedHome) checkKill(r *recording.Recording) {
 	events, err := r.Events()
-	kill := slices.IndexFunc(events, func(e admin.Event) bool { return e.Kind == admin.KindFault && e.Subject == "broker-2" })
+	kill := slices.IndexFunc(events, func(e admin.Event) bool { return e.Kind() == admin.KindFault && e.Subject == "broker-2" })
 	if err != nil || kill < 0 {
 		h.t.Fatalf("found no kill in %d events: %v", len(events), err)
 	}

@@ -369,8 +369,8 @@ var lostRecords = regexp.MustCompile(`records? lost`)
 func (r *repairTrial) readLosses() reportedLosses {
 	reported := reportedLosses{certain: map[string]bool{}, truncated: map[string]bool{}}
 	for _, e := range r.Events(r.began) {
-		reported.certain[e.Subject] = reported.certain[e.Subject] || e.Kind == admin.KindLost || admin.Event(e).HasCutCommitted()
-		reported.truncated[e.Subject] = reported.truncated[e.Subject] || e.Kind == admin.KindTruncated
+		reported.certain[e.Subject] = reported.certain[e.Subject] || e.Kind() == admin.KindLost || e.LogTruncated().IsCommitted
+		reported.truncated[e.Subject] = reported.truncated[e.Subject] || e.Kind() == admin.KindTruncated
 	}
 
 	var faults []struct {

@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"kdrill/cluster"
+	"kdrill/admin"
 	"kdrill/internal/testkit/need"
 )
 
@@ -50,13 +50,15 @@ func TestBlockedRollingRestartReportsReason(t *testing.T) {
 	t.Parallel()
 	c := startLocal(t, "--brokers", "2", "--coordinators", "1")
 	c.Run("topic", "create", "orders", "--partitions", "1", "--replication-factor", "2")
-	waitForEvent := func(what string, is func(cluster.Event) bool) {
+	waitForEvent := func(what string, is func(admin.Event) bool) {
 		t.Helper()
 		eventually(t, what, func() bool { return slices.ContainsFunc(c.Events(time.Time{}), is) })
 	}
 	// Only broker-2 has the newest records, and it is down.
 	c.Run("kill", "broker-1")
-	waitForEvent("broker-1 is out of sync", func(e cluster.Event) bool { return e.Kind == "isr" && strings.HasPrefix(e.Note, "broker-1 is out") })
+	waitForEvent("broker-1 is out of sync", func(e admin.Event) bool {
+		return e.Kind() == "isr" && strings.HasPrefix(e.Words().Note, "broker-1 is out")
+	})
 	_, errText, err := c.Try("restart", "broker-2", "coordinator-1", "--timeout", "3s")
 	want := "kdrill: broker-2, coordinator-1 were not restarted: broker-2 is still needed after 3s, for orders/0: see kdrill ps and kdrill topics, or restart it anyway with kdrill restart broker-2"
 	if err == nil || !strings.Contains(errText, want) || !strings.Contains(errText, "broker-2 is needed, waiting to restart it: orders/0") {
@@ -64,7 +66,7 @@ func TestBlockedRollingRestartReportsReason(t *testing.T) {
 	}
 	c.Run("kill", "broker-2")
 	c.Run("start", "broker-1")
-	waitForEvent("orders/0 is offline", func(e cluster.Event) bool { return e.Kind == "offline" && e.Subject == "orders/0" })
+	waitForEvent("orders/0 is offline", func(e admin.Event) bool { return e.Kind() == "offline" && e.Subject == "orders/0" })
 	before := c.Status()
 	_, errText, err = c.Try("restart", "broker-1", "coordinator-1", "--timeout", "15s")
 	want = "kdrill: coordinator-1 was not restarted: broker-1 has not caught up after 15s, it is not in sync in orders/0: see kdrill logs broker-1; continue when kdrill topics shows no under-replicated partitions"

@@ -14,7 +14,6 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"kdrill/admin"
-	"kdrill/cluster"
 	"kdrill/cluster/host"
 	"kdrill/internal/disk"
 	"kdrill/internal/testkit/need"
@@ -202,7 +201,7 @@ func TestSlowSyncsCauseNoFailoverAndHideNoFault(t *testing.T) {
 			c.awaitWrites()
 			c.expectNotLogged(mode.givenUp, mode.leader, "isr shrinks", "connection to ZooKeeper lost")
 			for _, e := range c.Events(c.since) {
-				if slices.Contains([]admin.Kind{admin.KindSession, admin.KindController, admin.KindLeader, admin.KindExit}, e.Kind) {
+				if slices.Contains([]admin.Kind{admin.KindSession, admin.KindController, admin.KindLeader, admin.KindExit}, e.Kind()) {
 					t.Errorf("an event without a fault: %+v", e)
 				}
 			}
@@ -219,14 +218,16 @@ func TestSlowSyncsCauseNoFailoverAndHideNoFault(t *testing.T) {
 			}
 			eventually(t, "the failover is committed", func() bool {
 				former := []string{victim, "none"} // if it was the controller, its partitions are offline first
-				replacesVictim := func(e cluster.Event) bool { return e.Kind == admin.KindLeader && slices.Contains(former, e.Old) }
+				replacesVictim := func(e admin.Event) bool {
+					return e.Kind() == admin.KindLeader && slices.Contains(former, e.Words().Old)
+				}
 				return slices.ContainsFunc(c.Events(c.since), replacesVictim)
 			})
 			c.awaitWrites()
 			c.speedUp()
 			c.Run("resume", victim)
 			eventually(t, "the broker is in sync again", func() bool { // until then, it serves its old log as the leader
-				recovered := func(e cluster.Event) bool { return e.Kind == "recovered" && e.Subject == victim }
+				recovered := func(e admin.Event) bool { return e.Kind() == "recovered" && e.Subject == victim }
 				return slices.ContainsFunc(c.Events(paused), recovered)
 			})
 			c.expectNothingLost()
@@ -253,7 +254,7 @@ func TestSlowSyncsLetAQuorumReplaceItsLeader(t *testing.T) {
 				return err == nil || strings.Contains(errText, "exists")
 			})
 			for _, e := range c.Events(c.since) {
-				if e.Kind == admin.KindSession || e.Kind == admin.KindLeader {
+				if e.Kind() == admin.KindSession || e.Kind() == admin.KindLeader {
 					t.Errorf("an event without a fault: %+v", e)
 				}
 			}

@@ -14,6 +14,7 @@ import (
 	"testing"
 	"time"
 
+	"kdrill/admin"
 	"kdrill/admin/failure"
 	"kdrill/admin/health"
 	"kdrill/admin/phrases"
@@ -121,13 +122,13 @@ func TestACutBesideAnotherFaultLastsFromItsCommandToItsRepair(t *testing.T) {
 func lengthOfLastFault(t *testing.T, lines string) time.Duration {
 	last := map[string]time.Time{}
 	for line := range strings.Lines(lines) {
-		var e cluster.Event
+		var e admin.Event
 		if err := json.Unmarshal([]byte(line), &e); err != nil {
 			t.Fatal(err)
 		}
-		last[string(e.Kind)] = e.At
+		last[string(e.Kind())] = e.At
 	}
-	return last[cluster.KindHealed].Sub(last[cluster.KindFault])
+	return last[admin.KindHealed].Sub(last[admin.KindFault])
 }
 
 // A broker that starts again at once serves nothing until the session of its last process has ended.

@@ -125,7 +125,7 @@ func timelineOf(ctx context.Context, client *control.Client) (events []admin.Eve
 		if err != nil {
 			return nil, err
 		}
-		events = append(events, admin.Event(e))
+		events = append(events, e)
 	}
 	return events, nil
 }

@@ -22,7 +22,7 @@ func TestADamagedRecordingIsKnownUntilItsLastReading(t *testing.T) {
 	w := recording.NewWriter(filepath.Join(dir, recording.Folder))
 	err := w.Add(recording.Moment{Snapshot: &admin.Snapshot{At: read}})
 	w.Close()
-	later, _ := json.Marshal(admin.Event{At: read.Add(time.Minute), Kind: admin.KindStarted, Subject: "broker-1"})
+	later, _ := json.Marshal(admin.Event{At: read.Add(time.Minute), Subject: "broker-1", Detail: admin.Noted{Kind: admin.KindStarted}})
 	var exported bytes.Buffer
 	timeline := filepath.Join(dir, cluster.TimelineFile)
 	err = cmp.Or(err, os.WriteFile(timeline, append(later, '\n'), 0o600), recording.Of(dir).Export(&exported))

@@ -46,7 +46,7 @@ func TestTheFaultsOfAPeriodSayWhatTheLogsCouldShow(t *testing.T) {
 
 func TestAPrintedReportBeginsWithItsParagraph(t *testing.T) {
 	now := time.Now()
-	killed := []admin.Event{{At: now.Add(-time.Minute), Kind: admin.KindFault, Subject: "broker-2", New: "kill", Fault: "f1"}}
+	killed := []admin.Event{{At: now.Add(-time.Minute), Subject: "broker-2", Fault: "f1", Detail: admin.Faulted{Verb: "kill"}}}
 	all := history.Of(history.Source{Events: killed, Failures: recovery.FromEvents(killed), Now: now})
 
 	var out strings.Builder

@@ -133,7 +133,7 @@ func explain(ctx context.Context, a *cli.App, all []waits.Wait) ([]waits.Wait, e
 	var failed error
 	past := waits.Past(func(yield func(admin.Event) bool) {
 		for e, err := range c.Events(ctx, 0, false) {
-			if failed = err; err != nil || !yield(admin.Event(e)) {
+			if failed = err; err != nil || !yield(e) {
 				return
 			}
 		}

@@ -36,7 +36,7 @@ func (l *eventLines) cells(e admin.Event) [6]string {
 		stamp = at.Format("2006-01-02 15:04:05.000")
 	}
 	since := ""
-	if e.Fault != "" && e.Kind != admin.KindFault {
+	if e.Fault != "" && e.Kind() != admin.KindFault {
 		since = fmt.Sprintf("%9s", human.Since(e.Since))
 	}
 	tag, subject, change, note := phrases.EventColumns(e)

@@ -95,10 +95,10 @@ func followEvents(ctx context.Context, a *cli.App, c *control.Client, f eventsFl
 			}
 			return a.Advise(err)
 		}
-		if f.hides(admin.Event(e)) {
+		if f.hides(e) {
 			continue
 		}
-		if err := printEvent(&a.Streams, lines, admin.Event(e)); err != nil {
+		if err := printEvent(&a.Streams, lines, e); err != nil {
 			return err
 		}
 	}
@@ -129,10 +129,10 @@ func (f eventsFlags) readFrom(c *control.Client, from int) (shown []admin.Event,
 			return shown, hidden, timeline.Number(), nil
 		case err != nil:
 			return nil, 0, 0, err
-		case f.hides(admin.Event(e)):
+		case f.hides(e):
 			hidden++
 		default:
-			shown = append(shown, admin.Event(e))
+			shown = append(shown, e)
 		}
 	}
 }

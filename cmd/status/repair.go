@@ -37,7 +37,7 @@ func describeCaused(nodes *cluster.Status) string {
 	var faults []string
 	for _, e := range fault.Open(nodes) {
 		n, _ := nodes.Node(e.Subject)
-		if f := fault.Of(cluster.Verb(e.New)); f.Asks && needsHealing(n) {
+		if f := fault.Of(cluster.VerbOf(e)); f.Asks && needsHealing(n) {
 			faults = append(faults, e.Subject+" "+f.Became(fault.ExtentOf(e)))
 		}
 	}

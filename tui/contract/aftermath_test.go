@@ -12,7 +12,9 @@ import (
 )
 
 func TestAGroupDoesNotKeepUpRightAfterItsRebalance(t *testing.T) {
-	kill := failure.Target{Event: admin.Event{Subject: "reader-1", New: "kill"}, Group: "g", End: failure.End{At: time.Unix(1000, 0)}}
+	kill := failure.Target{
+		Event: admin.Event{Subject: "reader-1", Detail: admin.Faulted{Verb: "kill"}}, Group: "g", End: failure.End{At: time.Unix(1000, 0)},
+	}
 	d := Data{Snapshot: &admin.Snapshot{}}
 	d.Story = d.Story.Next(failure.Failure{Faults: []failure.Fault{{Targets: []failure.Target{kill}}}}, nil)
 	for after, want := range map[time.Duration]string{2 * time.Second: "rebalanced", 11 * time.Second: "keeps up"} {

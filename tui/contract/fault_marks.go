@@ -33,15 +33,15 @@ func (d *Data) MarkFaults(axis *ui.Axis) {
 	var last faultMark
 	for i := range d.Events {
 		e := &d.Events[i]
-		if e.Kind != admin.KindFault || e.At.Before(axis.From) || e.At.After(axis.To) {
+		if e.Kind() != admin.KindFault || e.At.Before(axis.From) || e.At.After(axis.To) {
 			continue
 		}
 		cell := min(ui.CellOf(e.At, axis.From, axis.To, axis.Cells), axis.Cells-1)
-		m := faultMark{e.At, cell, strings.TrimSuffix(e.New, "-replication"), cmp.Or(e.AllNodes, e.Subject)}
+		m := faultMark{e.At, cell, strings.TrimSuffix(e.Faulted().Verb, "-replication"), cmp.Or(e.Faulted().AllNodes, e.Subject)}
 		switch n := len(runs) - 1; {
 		case n < 0 || !m.hides(last):
 			runs = append(runs, []faultMark{m})
-		case e.AllNodes != "" && m.name() == last.name() && m.cell-last.cell <= 1: // another node of the same command
+		case e.Faulted().AllNodes != "" && m.name() == last.name() && m.cell-last.cell <= 1: // another node of the same command
 			continue
 		default:
 			runs[n] = append(runs[n], m)

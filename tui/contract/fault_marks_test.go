@@ -24,7 +24,7 @@ func TestMarksNameTheirNodesAsFarAsThereIsRoom(t *testing.T) {
 		var d Data
 		for i, second := range seconds {
 			at := from.Add(time.Duration(second) * time.Second)
-			d.Events = append(d.Events, admin.Event{At: at, Kind: admin.KindFault, Subject: admin.NodeName(int32(i + 1)), New: "kill"})
+			d.Events = append(d.Events, admin.Event{At: at, Subject: admin.NodeName(int32(i + 1)), Detail: admin.Faulted{Verb: "kill"}})
 		}
 		axis := ui.Axis{From: from, To: from.Add(time.Minute), Cells: 60}
 		d.MarkFaults(&axis)
@@ -38,7 +38,7 @@ func TestOneCommandOnSeveralNodesHasOneMark(t *testing.T) {
 	from := time.Unix(6000, 0)
 	var d Data
 	for _, node := range []string{"broker-1", "broker-2"} {
-		d.Events = append(d.Events, admin.Event{At: from, Kind: admin.KindFault, Subject: node, New: "kill", AllNodes: "rack c"})
+		d.Events = append(d.Events, admin.Event{At: from, Subject: node, Detail: admin.Faulted{Verb: "kill", AllNodes: "rack c"}})
 	}
 	axis := ui.Axis{From: from, To: from.Add(time.Minute), Cells: 60}
 	d.MarkFaults(&axis)

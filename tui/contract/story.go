@@ -152,6 +152,6 @@ func (d *Data) Incident() *history.Incident {
 // ParagraphOf returns the paragraph of some faults, with further sentences.
 func (d *Data) ParagraphOf(faults []impact.Impact, ending ...string) string {
 	first := faults[0].Fault
-	place := impact.Place{Cluster: d.Cluster, Setup: first.Main().Event.Setup, At: d.Local(first.Begin())}
+	place := impact.Place{Cluster: d.Cluster, Setup: first.Main().Event.Faulted().Setup, At: d.Local(first.Begin())}
 	return impact.Paragraph(faults, place, ending...)
 }

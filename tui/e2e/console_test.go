@@ -27,6 +27,7 @@ import (
 	"kdrill/admin/records"
 	"kdrill/admin/records/schemas"
 	"kdrill/admin/records/schemas/codecs"
+	"kdrill/admin/testkit/eventtest"
 	"kdrill/admin/zookeeper/znodes"
 	"kdrill/cluster"
 	"kdrill/cluster/drill/script"
@@ -177,9 +178,9 @@ func (c *console) data(d contract.Data) {
 	events := slices.Clone(d.Events)
 	for i := range events {
 		events[i].At = events[i].At.Add(now)
-		if w := waits.Of(events[i]); len(events[i].Wait) > 0 {
+		if w := waits.Of(events[i]); len(events[i].Waited().Wait) > 0 {
 			w.From = w.From.Add(now)
-			events[i].Wait = w.Details()
+			eventtest.Edit(&events[i], func(d *admin.Waited) { d.Wait = w.Details() })
 		}
 	}
 	var seen *admin.Snapshot

@@ -9,6 +9,7 @@ import (
 	tea "charm.land/bubbletea/v2"
 
 	"kdrill/admin"
+	"kdrill/admin/testkit/eventtest"
 	"kdrill/cluster/recording"
 	"kdrill/internal/testkit/synctest"
 	"kdrill/tui"
@@ -111,9 +112,9 @@ func TestTheGroupsScreenShowsWhatTheFaultOfACoordinatorCost(t *testing.T) {
 	for _, role := range []string{"group-coordinator:billing", ""} {
 		synctest.Test(t, func(t *testing.T) {
 			d, pause := uitest.Failed(), uitest.Killed()
-			pause.Event.Role, pause.Event.New = role, "pause"
+			eventtest.Edit(&pause.Event, func(d *admin.Faulted) { d.Role, d.Verb = role, "pause" })
 			uitest.Hurt(&d, pause)
-			d.Events = append(d.Events, admin.Event{At: d.Now, Kind: admin.KindGroup, Subject: "billing", Old: "broker-2", New: "broker-1"})
+			d.Events = append(d.Events, admin.Event{At: d.Now, Subject: "billing", Detail: admin.CoordinatorMoved{From: 2, To: 1}})
 
 			c := open(t, nil)
 			c.send(tea.WindowSizeMsg{Width: 180, Height: 40})

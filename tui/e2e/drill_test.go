@@ -98,11 +98,11 @@ func played(at time.Time, d script.Drill, cases int) play.Run {
 			}, Writes: []measure.Answered{{At: after(2.1), Took: 3}, {At: after(3.6), Took: 1600}, {At: after(5.7), Took: 3700}, {At: after(6), Took: 900}, {At: after(8), Took: 4}, {At: after(11), Took: 3}}},
 			Steps: []play.Step{{At: after(0), Text: "start 2 clients"}, {At: after(2), Text: "kill leader:topic-a/0: broker-1 killed (pid 41211)"}},
 			Timeline: []admin.Event{
-				{At: after(2), Kind: admin.KindFault, Subject: "broker-1", New: "kill"},
-				{At: after(2), Kind: admin.KindExit, Subject: "broker-1", New: "signal 9"},
-				{At: after(4), Kind: admin.KindController, Subject: "controller", Old: "broker-1", New: "broker-2"},
-				{At: after(12), Kind: admin.KindStarted, Subject: "broker-1", New: "41300"},
-				{At: after(12.5), Kind: admin.KindJoined, Subject: "broker-1"},
+				{At: after(2), Subject: "broker-1", Detail: admin.Faulted{Verb: "kill"}},
+				{At: after(2), Subject: "broker-1", Detail: admin.Exited{How: "signal 9"}},
+				{At: after(4), Subject: "controller", Detail: admin.ControllerChanged{From: "broker-1", To: "broker-2"}},
+				{At: after(12), Subject: "broker-1", Detail: admin.Noted{Kind: admin.KindStarted, New: "41300"}},
+				{At: after(12.5), Subject: "broker-1", Detail: admin.Noted{Kind: admin.KindJoined}},
 			},
 		})
 	}

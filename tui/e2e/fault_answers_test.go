@@ -172,10 +172,10 @@ func TestAnElectionIsNoEffectOfADeadConsumer(t *testing.T) {
 		synctest.Test(t, func(t *testing.T) {
 			c, d := open(t, nil), withLeader(2)
 			kill := uitest.CourseOf(admin.Event{
-				At: uitest.Now.Add(-time.Second), Kind: admin.KindFault, Fault: "f1", Subject: subject, New: string(cluster.Kill),
+				At: uitest.Now.Add(-time.Second), Fault: "f1", Subject: subject, Detail: admin.Faulted{Verb: string(cluster.Kill)},
 			})
 			uitest.Hurt(&d, kill)
-			election := admin.Event{At: uitest.Now, Kind: admin.KindLeader, Subject: "orders/0", Old: "broker-1", New: "broker-2"}
+			election := admin.Event{At: uitest.Now, Subject: "orders/0", Detail: admin.LeaderChanged{From: 1, To: 2}}
 			d.Events = []admin.Event{kill.Event, election}
 			c.data(d)
 			if got := strings.Contains(c.screen(), "orders      ◆"); got != isMarked {

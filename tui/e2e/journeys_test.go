@@ -195,7 +195,9 @@ func withoutQuorum() contract.Data {
 		}
 		n.State = cluster.Exited
 		n.PID = 0
-		killed := admin.Event{At: uitest.Now.Add(-time.Minute), Subject: n.Name, New: "kill", AllNodes: "coordinator-majority"}
+		killed := admin.Event{
+			At: uitest.Now.Add(-time.Minute), Subject: n.Name, Detail: admin.Faulted{Verb: "kill", AllNodes: "coordinator-majority"},
+		}
 		kills = append(kills, uitest.CourseOf(killed))
 	}
 	uitest.Hurt(&d, append(kills, uitest.Killed())...)

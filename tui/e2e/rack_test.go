@@ -62,7 +62,7 @@ func deadRack() contract.Data {
 		if b.Rack == "c" {
 			n.State, n.PID, n.Exit, n.Since = cluster.Exited, 0, "signal 9", killed
 			after.Brokers[i].Registered = false
-			c := uitest.CourseOf(admin.Event{At: killed, Subject: n.Name, New: "kill", AllNodes: "rack:c"})
+			c := uitest.CourseOf(admin.Event{At: killed, Subject: n.Name, Detail: admin.Faulted{Verb: "kill", AllNodes: "rack:c"}})
 			c.Gone, c.Led = noticed, noticed
 			kills = append(kills, c)
 		}

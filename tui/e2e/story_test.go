@@ -27,7 +27,7 @@ func TestAFaultOfAnotherClusterIsFollowedByItsEvents(t *testing.T) {
 		c.send(tui.SnapshotMsg{Snapshot: d.Snapshot})
 		c.send(tui.EventsMsg(uitest.Fault()[2:]))
 		c.sees("broker-2 left the cluster: its effect", "????", "leader 2 → 3")
-		c.send(tui.EventsMsg{{At: uitest.Now, Kind: admin.KindJoined, Subject: "broker-2"}})
+		c.send(tui.EventsMsg{{At: uitest.Now, Subject: "broker-2", Detail: admin.Noted{Kind: admin.KindJoined}}})
 		poll := func(s admin.Snapshot, after time.Duration) {
 			s.At = uitest.Now.Add(after)
 			c.send(tui.SnapshotMsg{Snapshot: &s})
@@ -145,7 +145,7 @@ func TestTheOverviewFillsEverySizeExactly(t *testing.T) {
 func TestAnOlderOpenFaultForbidsGoodNewsAboutWrites(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		d := uitest.Failed()
-		filled := admin.Event{At: uitest.Now.Add(-time.Minute), Kind: admin.KindFault, Subject: "broker-3", New: "fill"}
+		filled := admin.Event{At: uitest.Now.Add(-time.Minute), Subject: "broker-3", Detail: admin.Faulted{Verb: "fill"}}
 		uitest.Hurt(&d, uitest.CourseOf(filled), uitest.Killed())
 		c := open(t, nil)
 		c.data(d)
@@ -175,8 +175,10 @@ func TestANewISRInTheTimelineStartsAPollInKRaft(t *testing.T) {
 			d.Snapshot.Mode = mode
 			c.data(d)
 			before := c.fake.polls
-			c.send(tui.EventsMsg{{At: uitest.Now, Kind: admin.KindGroup, Subject: "billing"}})
-			c.send(tui.EventsMsg{{At: uitest.Now, Kind: admin.KindISR, Subject: "orders/0", Old: "1,2,3", New: "1,2"}})
+			c.send(tui.EventsMsg{{At: uitest.Now, Subject: "billing", Detail: admin.GroupChanged{}}})
+			c.send(tui.EventsMsg{
+				{At: uitest.Now, Subject: "orders/0", Detail: admin.ISRChanged{Before: []int32{1, 2, 3}, After: []int32{1, 2}}},
+			})
 			if got := c.fake.polls - before; got != want {
 				t.Errorf("%v: %d polls, want %d", mode, got, want)
 			}

@@ -83,12 +83,12 @@ func TestEventsStandBetweenTheRecords(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := openTail(t, uitest.Healthy())
 		c.arrive(0, "before")
-		c.happen(admin.Event{Kind: admin.KindFault, Subject: "broker-1", New: "kill"})
+		c.happen(admin.Event{Subject: "broker-1", Detail: admin.Faulted{Verb: "kill"}})
 		c.arrive(1, "during")
 		c.happen(
-			admin.Event{Kind: admin.KindLeader, Subject: "orders/0", Old: "broker-1", New: "broker-2"},
-			admin.Event{Kind: admin.KindISR, Subject: "orders/0", Old: "1,2,3", New: "2,3"},
-			admin.Event{Kind: admin.KindLeader, Subject: "orders.eu/1", Old: "broker-1", New: "broker-3"},
+			admin.Event{Subject: "orders/0", Detail: admin.LeaderChanged{From: 1, To: 2}},
+			admin.Event{Subject: "orders/0", Detail: admin.ISRChanged{Before: []int32{1, 2, 3}, After: []int32{2, 3}}},
+			admin.Event{Subject: "orders.eu/1", Detail: admin.LeaderChanged{From: 1, To: 3}},
 		)
 		c.arrive(0, "after")
 
@@ -108,7 +108,7 @@ func TestTheTailFoldsAThousandPartitions(t *testing.T) {
 			orders.Partitions = append(orders.Partitions, p)
 		}
 		for id := 0; id < 1000; id += 2 {
-			elections = append(elections, admin.Event{Kind: admin.KindLeader, Subject: fmt.Sprint("orders/", id), New: "broker-2"})
+			elections = append(elections, admin.Event{Subject: fmt.Sprint("orders/", id), Detail: admin.LeaderChanged{From: -1, To: 2}})
 		}
 		orders.Partitions[999].Leader = -1
 
@@ -173,9 +173,9 @@ func TestEventsStayInABusyTail(t *testing.T) {
 		flood := strings.Fields(strings.Repeat("paid ", 500))
 		c := openTail(t, uitest.Healthy())
 		c.arrive(0, flood...)
-		c.happen(admin.Event{Kind: admin.KindFault, Subject: "broker-1", New: "kill"})
+		c.happen(admin.Event{Subject: "broker-1", Detail: admin.Faulted{Verb: "kill"}})
 		c.arrive(1, flood...)
-		c.happen(admin.Event{Kind: admin.KindLeader, Subject: "orders/0", Old: "broker-1", New: "broker-2"})
+		c.happen(admin.Event{Subject: "orders/0", Detail: admin.LeaderChanged{From: 1, To: 2}})
 		c.arrive(0, flood...)
 		c.seesLines("offset", "broker-1 killed", "leads partition 0", "paid")
 
@@ -258,7 +258,7 @@ func TestAFaultSaysNothingAboutALaterTopic(t *testing.T) {
 			c.command(command)
 			c.sees(answer)
 
-			c.happen(admin.Event{Kind: admin.KindTopicCreated, Subject: "orders", New: "3 partitions"})
+			c.happen(admin.Event{Subject: "orders", Detail: admin.Noted{Kind: admin.KindTopicCreated, New: "3 partitions"}})
 			lines := strings.Split(c.screen(), "\n")
 			if strings.Contains(strings.Join(lines[:len(lines)-2], ""), answer) { // not the status line
 				t.Errorf("the fault is older than the topic:\n%s", c.screen())
@@ -270,7 +270,9 @@ func TestAFaultSaysNothingAboutALaterTopic(t *testing.T) {
 func TestAHarmlessFaultDoesNotHideTheCostOfAnOpenOne(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		d := uitest.Failed()
-		second := uitest.CourseOf(admin.Event{At: uitest.Now, Subject: "broker-3", New: string(cluster.PauseReplication), Fault: "f2"})
+		second := uitest.CourseOf(admin.Event{
+			At: uitest.Now, Subject: "broker-3", Fault: "f2", Detail: admin.Faulted{Verb: string(cluster.PauseReplication)},
+		})
 		uitest.Hurt(&d, uitest.Killed(), second)
 
 		c := openTail(t, d)
@@ -293,7 +295,7 @@ func TestTheTailPausesAFollowerInTheISR(t *testing.T) {
 
 func TestTheTailMarksOnlyACreationAfterADeletion(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		created := admin.Event{Kind: admin.KindTopicCreated, Subject: "orders", New: "3 partitions"}
+		created := admin.Event{Subject: "orders", Detail: admin.Noted{Kind: admin.KindTopicCreated, New: "3 partitions"}}
 		c := openTail(t, uitest.Healthy())
 		c.arrive(0, "first")
 		c.happen(created)
@@ -301,7 +303,7 @@ func TestTheTailMarksOnlyACreationAfterADeletion(t *testing.T) {
 			t.Errorf("the topic was created after its first record:\n%s", c.screen())
 		}
 
-		c.happen(admin.Event{Kind: admin.KindTopicDeleted, Subject: "orders"}, created)
+		c.happen(admin.Event{Subject: "orders", Detail: admin.Noted{Kind: admin.KindTopicDeleted}}, created)
 		c.seesLines("first", "topic orders created")
 	})
 }

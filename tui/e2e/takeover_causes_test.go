@@ -17,7 +17,7 @@ func secondsAfterNoon(seconds float64) time.Time {
 }
 
 func eventOfMember(name string, at float64, kind admin.Kind, what string) admin.Event {
-	return admin.Event{At: secondsAfterNoon(at), Kind: kind, Subject: name, New: what, Fault: "f1"}
+	return admin.EventJSON{At: secondsAfterNoon(at), Kind: kind, Subject: name, New: what, Fault: "f1"}.Event()
 }
 
 // withFailure returns some events with the failure of their faults.
@@ -70,8 +70,8 @@ func TestATakeoverHasTheTimeOfItsOwnRecovery(t *testing.T) {
 		"missed readings": {"A0 B1,A0 B1,?,?,A01", func(*admin.Event) {}, "2.5 s"},
 		"another fault":   {taken, func(e *admin.Event) { e.Fault = "f2" }, "3.0 s"},
 		"another member":  {taken, func(e *admin.Event) { e.Subject = "c" }, "3.0 s"},
-		"another event":   {taken, func(e *admin.Event) { e.Kind = admin.KindStarted }, "3.0 s"},
-		"no measurement":  {taken, func(e *admin.Event) { e.New, e.Note = "", "not measured" }, "3.0 s"},
+		"another event":   {taken, func(e *admin.Event) { e.Detail = admin.Noted{Kind: admin.KindStarted} }, "3.0 s"},
+		"no measurement":  {taken, func(e *admin.Event) { e.Detail = admin.Recovered{Text: "not measured"} }, "3.0 s"},
 		"no successor":    {"A0 B1,A0 B1,A0 b1", func(*admin.Event) {}, "9.0 s"},
 	} {
 		recovered := eventOfMember("b", 3.5, admin.KindRecovered, "2.5 s")

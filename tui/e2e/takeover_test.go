@@ -59,9 +59,9 @@ func TestWhoTakesOver(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			begin := time.Unix(1e9, 0)
-			events := []admin.Event{{Kind: admin.KindFault, Subject: "b", New: test.fault, At: begin.Add(2 * time.Second)}}
+			events := []admin.Event{{Subject: "b", At: begin.Add(2 * time.Second), Detail: admin.Faulted{Verb: test.fault}}}
 			if test.fault == "stop" { // it is no fault, so only the exit shows it
-				events[0].Kind, events[0].New = admin.KindExit, "status 0"
+				events[0].Detail = admin.Exited{How: "status 0"}
 			}
 			all := readGroup(begin, test.readings).Departures(withFailure(events))
 			if len(all) != 1 || all[0].Name != "b" {
@@ -79,9 +79,9 @@ func TestWhoTakesOver(t *testing.T) {
 func TestAJoinAndAShortPauseAreNoDeparture(t *testing.T) {
 	begin := time.Unix(1e9, 0)
 	events := []admin.Event{
-		{Kind: admin.KindFault, Subject: "a", New: "pause", At: begin.Add(time.Second)},
-		{Kind: admin.KindPaused, Subject: "a", At: begin.Add(time.Second)},
-		{Kind: admin.KindResumed, Subject: "a", At: begin.Add(2 * time.Second)},
+		{Subject: "a", At: begin.Add(time.Second), Detail: admin.Faulted{Verb: "pause"}},
+		{Subject: "a", At: begin.Add(time.Second), Detail: admin.Noted{Kind: admin.KindPaused}},
+		{Subject: "a", At: begin.Add(2 * time.Second), Detail: admin.Noted{Kind: admin.KindResumed}},
 	}
 	if all := readGroup(begin, "A01,a01,A01,a b~,A0 B1").Departures(withFailure(events)); len(all) > 0 {
 		t.Errorf("the departures are %+v, want none", all)
@@ -90,7 +90,7 @@ func TestAJoinAndAShortPauseAreNoDeparture(t *testing.T) {
 
 func TestTheCleanExitOfAnOwnConsumerIsNoGuess(t *testing.T) {
 	begin := time.Unix(1e9, 0)
-	exit := admin.Event{Kind: admin.KindExit, Subject: "b", New: "status 0", At: begin.Add(1500 * time.Millisecond)}
+	exit := admin.Event{Subject: "b", At: begin.Add(1500 * time.Millisecond), Detail: admin.Exited{How: "status 0"}}
 	all := readGroup(begin, "A0 B1,A0 B1,A01").Departures(withFailure([]admin.Event{exit}))
 	if len(all) != 1 || !strings.HasPrefix(all[0].Reason(0), "Clean stop:") {
 		t.Errorf("the departures are %+v, want a clean stop", all)

@@ -222,7 +222,7 @@ func (f *Feed) MayLack(events []admin.Event) bool {
 		return false
 	}
 	return slices.ContainsFunc(events, func(e admin.Event) bool {
-		return e.Kind == admin.KindISR || e.Kind == admin.KindLeader || e.Kind == admin.KindOffline
+		return e.Kind() == admin.KindISR || e.Kind() == admin.KindLeader || e.Kind() == admin.KindOffline
 	})
 }
 

@@ -15,7 +15,7 @@ import (
 
 // faultAt returns the failure of a kill some seconds before now. It is open unless it took some time.
 func faultAt(ago, took time.Duration) failure.Failure {
-	c := uitest.CourseOf(admin.Event{At: uitest.Now.Add(-ago), Subject: "broker-2", New: "kill"})
+	c := uitest.CourseOf(admin.Event{At: uitest.Now.Add(-ago), Subject: "broker-2", Detail: admin.Faulted{Verb: "kill"}})
 	if took > 0 {
 		c.End.At = c.Event.At.Add(took)
 	}

@@ -8,6 +8,7 @@ import (
 	"kdrill/admin"
 	"kdrill/admin/apps/waits"
 	"kdrill/admin/failure"
+	"kdrill/admin/testkit/eventtest"
 	"kdrill/cluster"
 	"kdrill/cluster/fault/impact"
 	"kdrill/tui/shared/failover"
@@ -22,7 +23,7 @@ func impactOf(c uitest.Course, spans ...failure.Span) *impact.Impact {
 
 func TestTheStatusLineBeginsWithTheOutageOfAGroupsCoordinator(t *testing.T) {
 	kill := uitest.Killed()
-	kill.Event.Role = "group-coordinator:billing"
+	eventtest.Edit(&kill.Event, func(d *admin.Faulted) { d.Role = "group-coordinator:billing" })
 	commit := failure.Span{State: failure.NoCommit, From: failure.At(kill.Event.At), To: failure.At(uitest.Now)}
 	commit.Name, commit.Nodes = "billing", []string{"broker-2"}
 
@@ -100,7 +101,9 @@ func TestTheFactsBesideAFaultDoNotRepeatIt(t *testing.T) {
 	kill, restarted := uitest.Killed(), uitest.Killed()
 	restarted.Undone = 3 * time.Second
 	lasting := uitest.Outage(failure.Offline, kill.Event.At, time.Time{}, admin.TopicPartition{Topic: "audit"})
-	ofProxy := uitest.CourseOf(admin.Event{At: kill.Event.At, Subject: admin.Applications, New: string(cluster.Cut)})
+	ofProxy := uitest.CourseOf(admin.Event{
+		At: kill.Event.At, Subject: admin.Applications, Detail: admin.Faulted{Verb: string(cluster.Cut)},
+	})
 	for name, test := range map[string]struct {
 		fault *impact.Impact
 		text  string

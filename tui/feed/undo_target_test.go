@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"kdrill/admin"
+	"kdrill/admin/testkit/eventtest"
 	"kdrill/cluster"
 	"kdrill/cluster/fault/recovery"
 	"kdrill/cluster/recording"
@@ -45,8 +46,8 @@ func (s *faultScene) cause(verb cluster.Verb, node, extent string) *uitest.Cours
 	}
 	count := len(s.faults) + 1
 	s.faults = append(s.faults, uitest.CourseOf(admin.Event{
-		At: uitest.Now.Add(time.Duration(count-10) * time.Second), Kind: admin.KindFault, Fault: fmt.Sprint("f", count),
-		Subject: node, New: string(verb), Extent: extent,
+		At: uitest.Now.Add(time.Duration(count-10) * time.Second), Fault: fmt.Sprint("f", count), Subject: node,
+		Detail: admin.Faulted{Verb: string(verb), Extent: extent},
 	}))
 	return &s.faults[count-1]
 }
@@ -89,8 +90,9 @@ func TestUndoEndsOnlyTheLatestFault(t *testing.T) {
 		return s.cause(cluster.PauseReplication, node, partition)
 	}
 	killTogether := func(s *faultScene) {
-		s.cause(cluster.Kill, "broker-1", "").Event.AllNodes = "broker-1 broker-3"
-		s.cause(cluster.Kill, "broker-3", "").Event.AllNodes = "broker-1 broker-3"
+		for _, node := range []string{"broker-1", "broker-3"} {
+			eventtest.Edit(&s.cause(cluster.Kill, node, "").Event, func(d *admin.Faulted) { d.AllNodes = "broker-1 broker-3" })
+		}
 	}
 	for name, test := range map[string]struct {
 		faults func(*faultScene)

@@ -28,21 +28,21 @@ func (all absences) with(e *admin.Event) absences {
 		latest = &all[len(all)-1]
 	}
 	isCurrent := latest.isStarting || !latest.hasCaughtUp && latest.covers(e.At)
-	isFailure := e.Kind == admin.KindExit || e.Kind == admin.KindPaused
-	serves := e.Kind == admin.KindJoined || e.Kind == admin.KindResumed || latest.isStarting && e.Note == admin.AnswersAgain
+	isFailure := e.Kind() == admin.KindExit || e.Kind() == admin.KindPaused
+	serves := e.Kind() == admin.KindJoined || e.Kind() == admin.KindResumed || latest.isStarting && e.AnswersAgain()
 	switch {
-	case e.Kind == admin.KindSession && !isCurrent:
+	case e.Kind() == admin.KindSession && !isCurrent:
 		return append(all, absence{})
-	case e.Kind == admin.KindSession && latest.isStarting:
+	case e.Kind() == admin.KindSession && latest.isStarting:
 		latest.to = time.Time{}
 	case isFailure && !latest.to.IsZero():
-		return append(all, absence{from: e.At, hasExited: e.Kind == admin.KindExit})
+		return append(all, absence{from: e.At, hasExited: e.Kind() == admin.KindExit})
 	case isFailure:
-		latest.hasExited = e.Kind == admin.KindExit
+		latest.hasExited = e.Kind() == admin.KindExit
 		latest.isStarting = false
-	case e.Kind == admin.KindFault:
+	case e.Kind() == admin.KindFault:
 		latest.isStarting = false
-	case isCurrent && (serves || e.Kind == admin.KindStarted):
+	case isCurrent && (serves || e.Kind() == admin.KindStarted):
 		latest.to = e.At
 		latest.isStarting = !serves
 	}

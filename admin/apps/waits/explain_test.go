@@ -18,7 +18,7 @@ var (
 func at(seconds float64) time.Time { return began.Add(duration(seconds)) }
 
 func event(seconds float64, kind admin.Kind, subject, from, to string) admin.Event {
-	return admin.Event{At: at(seconds), Kind: kind, Subject: subject, Old: from, New: to}
+	return admin.EventJSON{At: at(seconds), Kind: kind, Subject: subject, Old: from, New: to}.Event()
 }
 
 // failover returns the events of a leader of orders/0 that dies, and of the election of the next one.
@@ -77,7 +77,7 @@ func TestObservedStatesExplainWaits(t *testing.T) {
 		"an unknown state excuses nothing": {Wait{Seconds: 5}, nil, observed(admin.ConditionUnknown, 0, 5, ""), "the reason is unknown"},
 		"the timeline names the only replica": {
 			Wait{Seconds: 9, Open: true},
-			[]admin.Event{{At: at(2), Kind: admin.KindOffline, Subject: "orders/0", Old: "broker-1", Note: admin.OnlyReplica}},
+			[]admin.Event{{At: at(2), Subject: "orders/0", Detail: admin.LeaderChanged{From: 1, To: -1, IsOnlyReplica: true}}},
 			observed(admin.Leaderless, 0, -1, "broker-1"),
 			"the partition has only one replica, and broker-1 was away (the replication factor of orders)",
 		},
@@ -91,7 +91,10 @@ func TestObservedStatesExplainWaits(t *testing.T) {
 
 func TestExplain(t *testing.T) {
 	const java = "apache-kafka-java 4.1.0"
-	offline := []admin.Event{event(0, admin.KindExit, "broker-1", "", ""), {At: at(2), Kind: admin.KindOffline, Subject: "orders/0", Old: "broker-1", Note: admin.OnlyReplica}}
+	offline := []admin.Event{
+		event(0, admin.KindExit, "broker-1", "", ""),
+		{At: at(2), Subject: "orders/0", Detail: admin.LeaderChanged{From: 1, To: -1, IsOnlyReplica: true}},
+	}
 	asked := func(seconds float64) Step { return Step{At: at(seconds), What: AskedMetadata} }
 	refused := func(seconds float64, name string) Step {
 		return Step{At: at(seconds), What: Refused, Error: name, Partition: &orders}
@@ -160,7 +163,7 @@ func TestExplain(t *testing.T) {
 		},
 		"a delay of the proxy is not the client's fault": {
 			Wait{Seconds: 2, Software: java, Steps: []Step{asked(1)}},
-			[]admin.Event{{At: at(-1), Kind: admin.KindFault, Subject: admin.Applications, New: "fail", Extent: "produce --delay 2s"}},
+			[]admin.Event{{At: at(-1), Subject: admin.Applications, Detail: admin.Faulted{Verb: "fail", Extent: "produce --delay 2s"}}},
 			"a fault was active: fail produce --delay 2s",
 		},
 		"a consumer that dies, until another one takes over": {
@@ -224,17 +227,19 @@ func TestWaitsInEvents(t *testing.T) {
 	w := Wait{Software: "kgo", Partition: orders, From: began, Seconds: 3, Steps: []Step{{At: at(2.9), What: AskedMetadata}}}
 	for want, e := range map[string]admin.Event{
 		"team/7 (kgo) could not write orders/0 for 3.0 s": {
-			Kind: admin.KindWriteStall, Subject: "team/7", By: "proxy-1", Wait: w.Details(),
+			Subject: "team/7", By: "proxy-1", Detail: admin.Waited{IsOpen: true, Wait: w.Details()},
 		},
-		"team/7 could not write for 3.0 s":          {Kind: admin.KindWriteStall, Subject: "team/7", By: "proxy-1"},
-		"team/7 could not read for 3.0 s":           {Kind: admin.KindReadStall, Subject: "team/7", By: "team/7"},
-		"writer-1 could not write team/7 for 3.0 s": {Kind: admin.KindWriteStall, Subject: "team/7", By: "writer-1"},
+		"team/7 could not write for 3.0 s":          {Subject: "team/7", By: "proxy-1", Detail: admin.Waited{IsOpen: true}},
+		"team/7 could not read for 3.0 s":           {Subject: "team/7", By: "team/7", Detail: admin.Waited{IsRead: true, IsOpen: true}},
+		"writer-1 could not write team/7 for 3.0 s": {Subject: "team/7", By: "writer-1", Detail: admin.Waited{IsOpen: true}},
 	} {
-		e.At, e.New = at(3), "3s"
-		hasSteps := e.Wait != nil
+		d := e.Waited()
+		hasSteps := d.Wait != nil
 		if !hasSteps {
-			e.Wait = Wait{From: began, Seconds: 3}.Details()
+			d.Wait = Wait{From: began, Seconds: 3}.Details()
 		}
+		d.For, d.IsOpen = 3*time.Second, false
+		e.At, e.Detail = at(3), d
 		if got := Fold([]Wait{Of(e)})[0]; got.Headline() != want || !got.From.Equal(began) || hasSteps != (len(got.Steps) == 1) {
 			t.Errorf("%s, want %s: %+v", got.Headline(), want, got)
 		}

@@ -49,15 +49,15 @@ func (t *failures) add(e *admin.Event) {
 		t.byPartition = map[admin.TopicPartition][]*failure{}
 		t.offline = map[admin.TopicPartition]*failure{}
 	}
-	isGap := e.Kind == admin.KindObserver && (e.Subject == admin.EventsMissed || e.Subject == admin.RecordingInterrupted)
+	isGap := e.Kind() == admin.KindObserver && (e.Subject == admin.EventsMissed || e.Subject == admin.RecordingInterrupted)
 	switch {
-	case e.Kind == admin.KindOffline, e.Kind == admin.KindLeader:
+	case e.Kind() == admin.KindOffline, e.Kind() == admin.KindLeader:
 		t.changeLeader(e)
-	case e.Kind == admin.KindISR:
+	case e.Kind() == admin.KindISR:
 		t.changeISR(e)
-	case e.Kind == admin.KindTopicDeleted:
+	case e.Kind() == admin.KindTopicDeleted:
 		t.endOffline(e.At, func(f *failure) bool { return f.Partition.Topic == e.Subject })
-	case e.Kind == admin.KindDown, isGap:
+	case e.Kind() == admin.KindDown, isGap:
 		t.endOffline(e.At, func(*failure) bool { return true })
 	case e.Broker() >= 0:
 		t.changeBroker(e)
@@ -67,7 +67,7 @@ func (t *failures) add(e *admin.Event) {
 func (t *failures) changeBroker(e *admin.Event) {
 	id := e.Broker()
 	t.absences[id] = t.absences[id].with(e)
-	if e.Kind == admin.KindJoined || e.Kind == admin.KindResumed || e.Note == admin.AnswersAgain {
+	if e.Kind() == admin.KindJoined || e.Kind() == admin.KindResumed || e.AnswersAgain() {
 		t.endOffline(e.At, func(f *failure) bool { return f.nextLeader == id })
 	}
 }
@@ -99,7 +99,7 @@ func (t *failures) changeLeader(e *admin.Event) {
 		f = &failure{Partition: at, Broker: next, From: e.At, Seen: e.At}
 		t.note(f)
 	}
-	f.IsOnlyReplica = f.IsOnlyReplica || e.Note == admin.OnlyReplica
+	f.IsOnlyReplica = f.IsOnlyReplica || e.IsOfOnlyReplica()
 	f.nextLeader = next
 	t.offline[at] = f
 	if isLed {
@@ -116,7 +116,7 @@ func (t *failures) changeISR(e *admin.Event) {
 			t.absences[id].endWithCatchUp()
 		}
 	}
-	if !isPartition || e.Removed != "" {
+	if !isPartition || len(e.ISRChanged().Removed) > 0 {
 		return
 	}
 	for _, id := range before {

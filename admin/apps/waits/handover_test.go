@@ -10,7 +10,7 @@ import (
 
 func TestAHandoverExplainsOnlyAShortWaitThatBeginsWithIt(t *testing.T) {
 	moved := time.Date(2026, 3, 14, 12, 0, 0, 0, time.UTC)
-	h := Past(slices.Values([]admin.Event{{At: moved, Kind: admin.KindLeader, Subject: "orders/0", Old: "broker-1", New: "broker-2"}}))
+	h := Past(slices.Values([]admin.Event{{At: moved, Subject: "orders/0", Detail: admin.LeaderChanged{From: 1, To: 2}}}))
 	for name, c := range map[string]struct {
 		wait Wait
 		want Cause

@@ -37,10 +37,10 @@ func Past(events iter.Seq[admin.Event]) History {
 func (h *History) Add(e *admin.Event) {
 	h.timeline.add(e)
 	switch {
-	case e.Kind == admin.KindFault && e.New == "fail":
-		part := Part{Cause: Injected, Why: "a fault was active: fail " + e.Extent}
+	case e.Faulted().Verb == "fail":
+		part := Part{Cause: Injected, Why: "a fault was active: fail " + e.Faulted().Extent}
 		h.faults = append(h.faults, period{from: e.At, seen: e.At, Part: part})
-	case e.Kind == admin.KindHealed && e.Subject == admin.Applications:
+	case e.Kind() == admin.KindHealed && e.Subject == admin.Applications:
 		for i := range h.faults {
 			h.faults[i].to = cmp.Or(h.faults[i].to, e.At)
 		}

@@ -16,7 +16,7 @@ func TestARestartBeforeTheFailover(t *testing.T) {
 		started  = event(7, admin.KindStarted, "broker-2", "", "")
 		expired  = event(9, admin.KindSession, "broker-2", "", "")
 		joined   = event(9, admin.KindJoined, "broker-2", "", "")
-		answers  = admin.Event{At: at(9), Kind: admin.KindObserver, Subject: "broker-2", Note: admin.AnswersAgain}
+		answers  = admin.Event{At: at(9), Subject: "broker-2", Detail: admin.ReachChanged{AnswersAgain: true}}
 		elected  = event(9.1, admin.KindLeader, "orders/0", "broker-2", "broker-1")
 		left     = event(9.1, admin.KindISR, "orders/0", "2,1,3", "1,3")
 		caughtUp = event(9.2, admin.KindISR, "orders/0", "1,3", "1,3,2")
@@ -54,7 +54,9 @@ func TestARestartBeforeTheFailover(t *testing.T) {
 func TestAReplicaThatAMoveRemovesHasNotFailed(t *testing.T) {
 	for removed, want := range map[string]int{"": 1, "2": 0} {
 		var all failures
-		all.add(&admin.Event{At: at(1), Kind: admin.KindISR, Subject: "bills/0", Old: "1,2,3", New: "1,3", Removed: removed})
+		all.add(new(admin.EventJSON{
+			At: at(1), Kind: admin.KindISR, Subject: "bills/0", Old: "1,2,3", New: "1,3", Removed: removed,
+		}.Event()))
 		if got := all.byPartition[admin.TopicPartition{Topic: "bills"}]; len(got) != want {
 			t.Errorf("removed %q: got %d failures, want %d", removed, len(got), want)
 		}

@@ -88,10 +88,10 @@ func (w Wait) Details() json.RawMessage {
 
 // Of returns the wait that an event of the timeline reports.
 func Of(e admin.Event) (w Wait) {
-	_ = json.Unmarshal(e.Wait, &w) // it comes from [Wait.Details]
-	w.Client, w.Does, w.Open = e.Subject, Write, e.New == ""
+	_ = json.Unmarshal(e.Waited().Wait, &w) // it comes from [Wait.Details]
+	w.Client, w.Does, w.Open = e.Subject, Write, e.Waited().IsOpen
 	switch {
-	case e.Kind == admin.KindReadStall:
+	case e.Kind() == admin.KindReadStall:
 		w.Does = Read
 	case !e.OfApplication():
 		w.Client, w.Partition = e.By, PartitionNamed(e.Subject)

@@ -12,7 +12,7 @@ import (
 func TestACaseWithoutAFailureTakesItsFaultsFromItsTimeline(t *testing.T) {
 	start := time.Date(2026, 3, 1, 12, 0, 0, 0, time.UTC)
 	c := Case{
-		Timeline: []admin.Event{{At: start, Kind: admin.KindFault, Subject: "broker-2", New: "kill"}},
+		Timeline: []admin.Event{{At: start, Subject: "broker-2", Detail: admin.Faulted{Verb: "kill"}}},
 		Answers:  []Answer{{"broker-1 killed", "of another fault"}, {"broker-2 killed", "nothing stopped"}},
 		Measured: &Measured{Stalls: []waits.Wait{{Client: "shop", Does: waits.Write, From: start.Add(time.Second), Seconds: 3}}},
 	}
@@ -20,7 +20,7 @@ func TestACaseWithoutAFailureTakesItsFaultsFromItsTimeline(t *testing.T) {
 		t.Errorf("got %+v", got)
 	}
 
-	paused := admin.Event{At: start, Kind: admin.KindFault, Subject: "broker-3", New: "pause"}
+	paused := admin.Event{At: start, Subject: "broker-3", Detail: admin.Faulted{Verb: "pause"}}
 	c.Failure.Faults = []failure.Fault{{Targets: []failure.Target{{Event: paused}}}}
 	if _, got := c.Faults(); len(got) != 1 || got[0].Names[0] != "broker-3 paused" {
 		t.Errorf("with the failure of the supervisor: got %+v", got)

@@ -212,9 +212,9 @@ func TestAPlayedCaseIsJudgedByTheLossesOfItsFaults(t *testing.T) {
 	began := time.Now().Add(-time.Minute)
 	p := Player{Cluster: healthyCluster(t)}
 	p.run.Cases = []Case{{Timeline: []admin.Event{
-		{At: began, Kind: admin.KindFault, Fault: "f1", Subject: "broker-1", New: string(cluster.Kill)},
-		{At: began.Add(time.Second), Kind: admin.KindLeader, Subject: "bills/0", Old: "broker-1", New: "broker-0"},
-		{At: began.Add(2 * time.Second), Kind: admin.KindLost, Subject: "bills/0", New: "5 acknowledged records"},
+		{At: began, Fault: "f1", Subject: "broker-1", Detail: admin.Faulted{Verb: string(cluster.Kill)}},
+		{At: began.Add(time.Second), Subject: "bills/0", Detail: admin.LeaderChanged{From: 1, To: 0}},
+		{At: began.Add(2 * time.Second), Subject: "bills/0", Detail: admin.Lost{Records: 5}},
 	}}}
 	if err := p.measure(t.Context(), script.Case{}); err != nil {
 		t.Fatal(err)

@@ -22,7 +22,7 @@ func (r *Run) hideSecrets() {
 func (r *Run) migrateTimelines() {
 	for _, c := range r.Cases {
 		for i := range c.Timeline {
-			stored.Migrate(r.Format, (*cluster.Event)(&c.Timeline[i]), cluster.EventMigrations...)
+			stored.Migrate(r.Format, &c.Timeline[i], cluster.EventMigrations...)
 		}
 	}
 }

@@ -18,7 +18,8 @@ func TestARunOfFormat1IsCompleted(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if c := r.Cases[0]; !slices.Equal(c.UserPrograms(), []string{"app-1"}) || c.Timeline[0].Rebalance != "m2 left" || r.HasShortTimeouts {
+	if c := r.Cases[0]; !slices.Equal(c.UserPrograms(), []string{"app-1"}) || c.Timeline[0].JSON().Rebalance != "m2 left" ||
+		r.HasShortTimeouts {
 		t.Errorf("got %+v with %+v", r, c.Measured)
 	}
 }

@@ -22,6 +22,7 @@ import (
 	"sync"
 	"time"
 
+	"kdrill/admin"
 	"kdrill/admin/failure"
 	"kdrill/admin/kclient"
 	"kdrill/cluster"
@@ -144,9 +145,9 @@ func (p *Player) closeMarks(ctx context.Context) error {
 	status, err := p.Cluster.Status(ctx)
 	for _, t := range failure.TargetsOf(status.LatestFaults) {
 		if err == nil && impact.IsMarked(t) && t.IsOpen() {
-			err = p.Cluster.Record(ctx, cluster.Event{
-				Kind: cluster.KindRecovered, Subject: t.Node(), By: p.by(), Note: "the cluster was healthy when a drill began",
-				Scope: t.Event.Scope,
+			err = p.Cluster.Record(ctx, admin.Event{
+				Subject: t.Node(), By: p.by(), Scope: t.Event.Scope,
+				Detail: admin.Recovered{Text: "the cluster was healthy when a drill began"},
 			})
 		}
 	}

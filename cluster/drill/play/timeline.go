@@ -41,8 +41,8 @@ func (p *Player) read(ctx context.Context) {
 		if err != nil {
 			return // the next call continues
 		}
-		if p.events++; !admin.Event(e).Internal() && !p.isFromBuild(admin.Event(e)) {
-			news = append(news, admin.Event(e))
+		if p.events++; !e.Internal() && !p.isFromBuild(e) {
+			news = append(news, e)
 		}
 	}
 	if len(news) > 0 {
@@ -52,5 +52,5 @@ func (p *Player) read(ctx context.Context) {
 
 // isFromBuild reports whether an event is a late reading of a config that the copy got before the drill.
 func (p *Player) isFromBuild(e admin.Event) bool {
-	return e.Kind == admin.KindConfig && p.copy != nil && !p.copy.isChanged && !p.book.planned.HasPermanentSteps()
+	return e.Kind() == admin.KindConfig && p.copy != nil && !p.copy.isChanged && !p.book.planned.HasPermanentSteps()
 }

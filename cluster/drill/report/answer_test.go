@@ -60,12 +60,12 @@ func TestReasonsFollowOnePartitionUntilTheRepair(t *testing.T) {
 	c := lessonAbout("", &play.Measured{Acknowledged: 500})
 	c.Lesson.Voters = []string{"coordinator-1", "coordinator-2", "coordinator-3"}
 	c.Timeline = []admin.Event{
-		{At: second(1), Kind: admin.KindExit, Subject: "coordinator-1"},
-		{At: second(2), Kind: admin.KindLeader, Subject: "b/0", Old: "broker-1", New: "broker-3"},
-		{At: second(2), Kind: admin.KindISR, Subject: "a/0", Old: "1,2,3", New: "2,3"},
-		{At: second(3), Kind: admin.KindISR, Subject: "a/0", Old: "2,3", New: "3"},
-		{At: second(4), Kind: admin.KindExit, Subject: "coordinator-2"},
-		{At: second(11), Kind: admin.KindISR, Subject: "a/0", Old: "3", New: "3,1"},
+		{At: second(1), Subject: "coordinator-1", Detail: admin.Exited{}},
+		{At: second(2), Subject: "b/0", Detail: admin.LeaderChanged{From: 1, To: 3}},
+		{At: second(2), Subject: "a/0", Detail: admin.ISRChanged{Before: []int32{1, 2, 3}, After: []int32{2, 3}}},
+		{At: second(3), Subject: "a/0", Detail: admin.ISRChanged{Before: []int32{2, 3}, After: []int32{3}}},
+		{At: second(4), Subject: "coordinator-2", Detail: admin.Exited{}},
+		{At: second(11), Subject: "a/0", Detail: admin.ISRChanged{Before: []int32{3}, After: []int32{3, 1}}},
 	}
 	const want = "The quorum lost its majority (1 of 3 running), so no leader or ISR could change. " +
 		"The ISR of a/0 changed from 1,2,3 to 3.\n" +

@@ -21,7 +21,7 @@ import (
 func killOf(stopped int32, nodes ...string) failure.Failure {
 	f := failure.Failure{AsOf: at(30)}
 	for _, node := range nodes {
-		killed := admin.Event{At: at(3), Kind: admin.KindFault, Subject: node, New: "kill"}
+		killed := admin.Event{At: at(3), Subject: node, Detail: admin.Faulted{Verb: "kill"}}
 		f.Faults = append(f.Faults, failure.Fault{Targets: []failure.Target{{Event: killed}}})
 	}
 	for n := range stopped {

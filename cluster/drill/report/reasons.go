@@ -47,9 +47,9 @@ func describeQuorum(events []admin.Event, voters []string) string {
 	fewest := len(voters)
 	for _, e := range events {
 		switch {
-		case e.Kind == admin.KindExit && slices.Contains(voters, e.Subject):
+		case e.Kind() == admin.KindExit && slices.Contains(voters, e.Subject):
 			exited[e.Subject] = true
-		case e.Kind == admin.KindStarted:
+		case e.Kind() == admin.KindStarted:
 			delete(exited, e.Subject)
 		}
 		fewest = min(fewest, len(voters)-len(exited))
@@ -70,8 +70,8 @@ func describePartition(events []admin.Event, partition string) string {
 	for _, e := range events {
 		switch last := len(changes) - 1; {
 		case e.Subject != partition || describeChange(e) == "":
-		case last >= 0 && e.Kind == admin.KindISR && changes[last].Kind == e.Kind && len(e.New) < len(e.Old):
-			changes[last].New = e.New
+		case last >= 0 && e.ISRChanged().Shrinks() && changes[last].Kind() == admin.KindISR:
+			changes[last].Detail = admin.ISRChanged{Before: changes[last].ISRChanged().Before, After: e.ISRChanged().After}
 		default:
 			changes = append(changes, e)
 		}
@@ -85,16 +85,16 @@ func describePartition(events []admin.Event, partition string) string {
 
 func describeChange(e admin.Event) string {
 	switch {
-	case e.Kind == admin.KindLeader && e.New != "none" && e.New != e.Old:
-		return e.New + " became the leader of " + e.Subject + "."
-	case e.Kind == admin.KindISR:
-		return "The ISR of " + e.Subject + " changed from " + e.Old + " to " + e.New + "."
-	case e.Kind == admin.KindOffline:
+	case e.Kind() == admin.KindLeader && e.Next() != e.Former():
+		return e.Next() + " became the leader of " + e.Subject + "."
+	case e.Kind() == admin.KindISR:
+		return "The ISR of " + e.Subject + " changed from " + e.Words().Old + " to " + e.Words().New + "."
+	case e.Kind() == admin.KindOffline:
 		return e.Subject + " had no leader."
-	case e.Kind == admin.KindBelowMinISR:
+	case e.Kind() == admin.KindBelowMinISR:
 		return "The ISR was then below min ISR."
-	case e.Kind == admin.KindLost:
-		return "The new leader lacked " + admin.AtLeast + e.New + "."
+	case e.Kind() == admin.KindLost:
+		return "The new leader lacked " + admin.AtLeast + e.Words().New + "."
 	}
 	return ""
 }

@@ -39,10 +39,10 @@ func played() play.Run {
 			}, Writes: []measure.Answered{{At: at(3.5), Took: 3}, {At: at(5), Took: stall}}},
 			Steps: []play.Step{{At: at(1), Text: "start 2 clients"}, {At: at(3), Text: "kill leader:orders/0: broker-2 killed"}},
 			Timeline: []admin.Event{
-				{At: at(3), Kind: admin.KindFault, Subject: "broker-2", New: "kill"},
-				{At: at(3.1), Kind: admin.KindExit, Subject: "broker-2", New: "signal 9"},
-				{At: at(5), Kind: admin.KindLeader, Subject: "orders/0", Old: "broker-2", New: "broker-1"},
-				{At: at(13), Kind: admin.KindJoined, Subject: "broker-2"},
+				{At: at(3), Subject: "broker-2", Detail: admin.Faulted{Verb: "kill"}},
+				{At: at(3.1), Subject: "broker-2", Detail: admin.Exited{How: "signal 9"}},
+				{At: at(5), Subject: "orders/0", Detail: admin.LeaderChanged{From: 2, To: 1}},
+				{At: at(13), Subject: "broker-2", Detail: admin.Noted{Kind: admin.KindJoined}},
 			},
 		}
 	}

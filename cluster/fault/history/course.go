@@ -69,17 +69,17 @@ var toldElsewhere = []admin.Kind{
 
 func foldEvents(events []admin.Event) (all []milestone) {
 	for _, e := range events {
-		if slices.Contains(toldElsewhere, e.Kind) || e.Internal() {
+		if slices.Contains(toldElsewhere, e.Kind()) || e.Internal() {
 			continue
 		}
 
 		text := describeEvent(e)
 		_, isOfPartition := admin.ParsePartition(e.Subject)
-		isMany := isOfPartition || e.Kind == admin.KindGroup || e.Kind == admin.KindQuorum
-		joins := func(m milestone) bool { return m.text == text || isMany && m.kind == e.Kind }
+		isMany := isOfPartition || e.Kind() == admin.KindGroup || e.Kind() == admin.KindQuorum
+		joins := func(m milestone) bool { return m.text == text || isMany && m.kind == e.Kind() }
 		switch n := slices.IndexFunc(all, func(m milestone) bool { return e.At.Sub(m.at) < time.Second && joins(m) }); {
 		case n < 0:
-			all = append(all, milestone{at: e.At, text: text, kind: e.Kind})
+			all = append(all, milestone{at: e.At, text: text, kind: e.Kind()})
 		case all[n].text != text:
 			all[n].others++
 		}
@@ -89,7 +89,7 @@ func foldEvents(events []admin.Event) (all []milestone) {
 
 func describeEvent(e admin.Event) string {
 	_, subject, change, note := phrases.EventColumns(e)
-	switch e.Kind {
+	switch e.Kind() {
 	case admin.KindFault:
 		return order(e)
 	case admin.KindStarted:

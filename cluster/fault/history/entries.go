@@ -40,7 +40,7 @@ func (s *Source) entriesOf(f failure.Failure, events eventIndex) (all []Entry) {
 func (s *Source) entry(f failure.Failure, command *impact.Impact, own impact.Impact, index eventIndex) Entry {
 	part, t := own.Fault, own.Fault.Main()
 	clients := command.Spans.Waits(f.AsOf) // they have waited for all nodes that failed together
-	if t.Event.Turn > 0 {
+	if t.Event.Faulted().Turn > 0 {
 		clients = own.Spans.Waits(f.AsOf)
 	}
 
@@ -53,7 +53,7 @@ func (s *Source) entry(f failure.Failure, command *impact.Impact, own impact.Imp
 	for i := range part.Targets {
 		e.ids = append(e.ids, part.Targets[i].IDs()...)
 	}
-	if t.Event.New == cluster.KindExit {
+	if cluster.VerbOf(t.Event) == cluster.OwnExit {
 		e.By = cluster.Itself
 	}
 	if t.IsOfFollower || impact.IsMarked(t) {
@@ -80,14 +80,14 @@ func (s *Source) entry(f failure.Failure, command *impact.Impact, own impact.Imp
 		ID: e.ID, Title: e.What, Recovery: e.Recovery, Course: course, Cluster: s.Cluster, Began: e.At, Ended: e.OverAt, Planned: 1,
 		Cases: []play.Case{played}, Remarks: e.Remarks,
 	}
-	if t.Event.Setup != nil {
-		e.Run.Setup = cluster.DescribeSetup(t.Event.Setup)
+	if t.Event.Faulted().Setup != nil {
+		e.Run.Setup = cluster.DescribeSetup(t.Event.Faulted().Setup)
 	}
 	return e
 }
 
 func isOfMissedEvents(e admin.Event) bool {
-	return e.Kind == admin.KindObserver && e.Note != admin.AnswersAgain && (e.Subject == admin.EventsMissed || e.Subject == "cluster")
+	return e.Kind() == admin.KindObserver && !e.AnswersAgain() && (e.Subject == admin.EventsMissed || e.Subject == "cluster")
 }
 
 func (f *Entry) setState(whole failure.Failure, own *impact.Impact) {
@@ -123,7 +123,7 @@ func keyOf(w waits.Wait) waitKey { return waitKey{w.Client, w.Does, w.Partition,
 func indexEvents(all []admin.Event) eventIndex {
 	x := eventIndex{map[string][]admin.Event{}, map[waitKey][]admin.Event{}}
 	for _, e := range all {
-		if e.Kind == admin.KindWriteStall || e.Kind == admin.KindReadStall {
+		if e.Kind() == admin.KindWriteStall || e.Kind() == admin.KindReadStall {
 			key := keyOf(waits.Of(e))
 			x.byWait[key] = append(x.byWait[key], e)
 		} else if e.Fault != "" {
@@ -161,7 +161,7 @@ func (f *Entry) addWaits(all []waits.Wait) {
 // orders returns the faults as steps.
 func orders(events []admin.Event) (steps []play.Step) {
 	for _, e := range events {
-		if e.Kind == admin.KindFault {
+		if e.Kind() == admin.KindFault {
 			steps = append(steps, play.Step{At: e.At, Text: order(e)})
 		}
 	}
@@ -170,12 +170,12 @@ func orders(events []admin.Event) (steps []play.Step) {
 
 // order describes a fault by the command that causes it, if there is one.
 func order(e admin.Event) string {
-	text := e.Note
-	switch e.New {
-	case cluster.KindExit:
-		text = strings.TrimSuffix(e.Subject+" exited on its own: "+e.Note, ": ")
-	case string(cluster.Mark):
-		text = e.Subject + ": " + e.Note
+	text := e.Faulted().Text
+	switch cluster.VerbOf(e) {
+	case cluster.OwnExit:
+		text = strings.TrimSuffix(e.Subject+" exited on its own: "+text, ": ")
+	case cluster.Mark:
+		text = e.Subject + ": " + text
 	}
 	if e.By != "" {
 		text += " (" + e.By + ")"

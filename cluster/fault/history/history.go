@@ -160,7 +160,7 @@ func (s *Source) ownRuns() (runs []*play.Run) {
 	for n := range s.Runs {
 		if slices.ContainsFunc(s.Runs[n].Cases, func(c play.Case) bool {
 			return slices.ContainsFunc(c.Timeline, func(e admin.Event) bool {
-				return e.Kind == admin.KindFault && known[cause{e.At.UnixNano(), e.Subject}]
+				return e.Kind() == admin.KindFault && known[cause{e.At.UnixNano(), e.Subject}]
 			})
 		}) {
 			runs = append(runs, &s.Runs[n])

@@ -24,37 +24,32 @@ func at(seconds float64) time.Time { return start.Add(time.Duration(seconds * fl
 func fault(seconds float64, id, node string, verb cluster.Verb, by string) []admin.Event {
 	return []admin.Event{
 		{
-			At:      at(seconds),
-			Kind:    admin.KindFault,
-			Subject: node,
-			New:     string(verb),
-			Note:    "kdrill " + string(verb) + " " + node,
-			By:      by,
-			Fault:   id,
+			At: at(seconds), Subject: node, By: by, Fault: id,
+			Detail: admin.Faulted{Verb: string(verb), Text: "kdrill " + string(verb) + " " + node},
 		},
-		{At: at(seconds + 0.01), Kind: admin.KindExit, Subject: node, New: "signal 9", Fault: id},
+		{At: at(seconds + 0.01), Subject: node, Fault: id, Detail: admin.Exited{How: "signal 9"}},
 	}
 }
 
 // recovers returns the end of a fault.
 func recovers(seconds float64, id, node string) []admin.Event {
 	return []admin.Event{
-		{At: at(seconds - 1), Kind: admin.KindStarted, Subject: node, Fault: id},
-		{At: at(seconds - 0.1), Kind: admin.KindJoined, Subject: node, Fault: id},
-		{At: at(seconds), Kind: admin.KindRecovered, Subject: node, New: "8.0 s", Note: "away 7.9 s", Fault: id},
+		{At: at(seconds - 1), Subject: node, Fault: id, Detail: admin.Noted{Kind: admin.KindStarted}},
+		{At: at(seconds - 0.1), Subject: node, Fault: id, Detail: admin.Noted{Kind: admin.KindJoined}},
+		{At: at(seconds), Subject: node, Fault: id, Detail: admin.Recovered{Took: "8.0 s", Text: "away 7.9 s"}},
 	}
 }
 
 func stall(seconds float64, kind admin.Kind, subject, by, took string) admin.Event {
 	length, _ := time.ParseDuration(took)
 	w := waits.Wait{From: at(seconds).Add(-length), Seconds: length.Seconds()}
-	return admin.Event{At: at(seconds), Kind: kind, Subject: subject, By: by, New: took, Wait: w.Details()}
+	return admin.EventJSON{At: at(seconds), Kind: kind, Subject: subject, By: by, New: took, Wait: w.Details()}.Event()
 }
 
 func TestFaults(t *testing.T) {
 	killed := slices.Concat(fault(0, "f1", "broker-2", cluster.Kill, "console"), []admin.Event{
-		{At: at(2), Kind: admin.KindOffline, Subject: "orders/0", Old: "broker-2", Fault: "f1"},
-		{At: at(2.1), Kind: admin.KindLeader, Subject: "orders/0", Old: "none", New: "broker-1", Fault: "f1"},
+		{At: at(2), Subject: "orders/0", Fault: "f1", Detail: admin.LeaderChanged{From: 2, To: -1}},
+		{At: at(2.1), Subject: "orders/0", Fault: "f1", Detail: admin.LeaderChanged{From: -1, To: 1}},
 		stall(3, admin.KindWriteStall, "orders/0", "writer-1", "2.5s"),
 	})
 	for name, c := range map[string]struct {
@@ -68,11 +63,12 @@ func TestFaults(t *testing.T) {
 		},
 		"open": {killed, "f1|broker-2 killed|console|not yet|writer-1|2.5 s", "The fault is still active after 3.0 s."},
 		"taken down": {
-			append(killed, admin.Event{At: at(9), Kind: admin.KindDown, Subject: "cluster"}), "f1|broker-2 killed|console|?|writer-1|2.5 s",
+			append(killed, admin.Event{At: at(9), Subject: "cluster", Detail: admin.Noted{Kind: admin.KindDown}}),
+			"f1|broker-2 killed|console|?|writer-1|2.5 s",
 			"The recovery is unknown, because the cluster was taken down.",
 		},
 		"on its own": {
-			fault(0, "f1", "broker-2", cluster.KindExit, ""), "f1|broker-2 died|itself|not yet|?|",
+			fault(0, "f1", "broker-2", cluster.OwnExit, ""), "f1|broker-2 died|itself|not yet|?|",
 			"The fault is still active after 10 ms.",
 		},
 		"nobody waited": {
@@ -91,16 +87,16 @@ func TestFaults(t *testing.T) {
 		},
 		"events were missed": {
 			slices.Concat(killed[:2], []admin.Event{
-				{At: at(2), Kind: admin.KindObserver, Subject: admin.EventsMissed, Fault: "f1"},
+				{At: at(2), Subject: admin.EventsMissed, Fault: "f1", Detail: admin.ReachChanged{}},
 			}, recovers(8, "f1", "broker-2")),
 			"f1|broker-2 killed|console|8.0 s (away 7.9 s)|?|", "",
 		},
 		"an application whose name has a slash, with the reason for its wait": {
 			slices.Concat(killed[:4], []admin.Event{{
-				At: at(30), Kind: admin.KindWriteStall, Subject: "team/7", By: "proxy-1", New: "30s", Wait: waits.Wait{
+				At: at(30), Subject: "team/7", By: "proxy-1", Detail: admin.Waited{For: 30 * time.Second, Wait: waits.Wait{
 					Software: "apache-kafka-java", Partition: waits.Partition{Topic: "orders"}, From: at(0), Seconds: 30,
 					Steps: []waits.Step{{At: at(30), What: waits.LostConnection, Broker: 2, Seconds: 30}},
-				}.Details(),
+				}.Details()},
 			}}),
 			"f1|broker-2 killed|console|not yet|team/7|30.0 s",
 			"the cluster had no leader for the partition; then the client waited for a response of broker-2 (request.timeout.ms)",
@@ -152,7 +148,7 @@ func TestDrill(t *testing.T) {
 		Drill: "tutorial",
 		Began: at(-1),
 		Ended: at(9),
-		Cases: []play.Case{{Timeline: []admin.Event{{At: at(0.5), Kind: admin.KindFault, Subject: "broker-1"}}}},
+		Cases: []play.Case{{Timeline: []admin.Event{{At: at(0.5), Subject: "broker-1", Detail: admin.Faulted{}}}}},
 	}
 	for saved, want := range map[bool]string{
 		true:  "f2 drill tutorial: passed 21.0 s, f1 broker-1 killed 8.0 s (away 7.9 s)",
@@ -179,7 +175,7 @@ func TestDrill(t *testing.T) {
 func TestTheElectionsOfInternalPartitionsAreNotInAnAnswer(t *testing.T) {
 	events := fault(0, "f1", "broker-2", cluster.Kill, "console")
 	for _, name := range []string{"orders/0", "__consumer_offsets/7"} {
-		events = append(events, admin.Event{At: at(2), Kind: admin.KindLeader, Subject: name, Old: "broker-2", New: "broker-1"})
+		events = append(events, admin.Event{At: at(2), Subject: name, Detail: admin.LeaderChanged{From: 2, To: 1}})
 	}
 	const want = "writes stopped for 2.0 s on orders/0"
 	if got := ofEvents(Source{Events: events, Now: at(30)})[0]; got.Answer != want || got.Leaderless != 1 {
@@ -207,11 +203,11 @@ func TestAKillEndsAPauseAndBothAreListed(t *testing.T) {
 	events := slices.Concat(
 		[]admin.Event{
 			fault(0, "f1", "broker-2", cluster.Pause, "console")[0],
-			{At: start, Kind: admin.KindPaused, Subject: "broker-2", Fault: "f1"},
-			{At: at(2), Kind: admin.KindOffline, Subject: "orders/0", Old: "broker-2", Fault: "f1"},
+			{At: start, Subject: "broker-2", Fault: "f1", Detail: admin.Noted{Kind: admin.KindPaused}},
+			{At: at(2), Subject: "orders/0", Fault: "f1", Detail: admin.LeaderChanged{From: 2, To: -1}},
 		},
 		fault(3, "f2", "broker-2", cluster.Kill, "console"),
-		[]admin.Event{{At: at(7), Kind: admin.KindLeader, Subject: "orders/0", Old: "none", New: "broker-1", Fault: "f2"}},
+		[]admin.Event{{At: at(7), Subject: "orders/0", Fault: "f2", Detail: admin.LeaderChanged{From: -1, To: 1}}},
 		recovers(8, "f2", "broker-2"),
 	)
 	var got []string
@@ -226,7 +222,9 @@ func TestAKillEndsAPauseAndBothAreListed(t *testing.T) {
 
 func TestEachReportOfAPauseSaysWhatWasNotMeasured(t *testing.T) {
 	events := slices.Concat(fault(0, "f1", "broker-2", cluster.Pause, "console")[:1], recovers(8, "f1", "broker-2"))
-	events[0].Setup = &admin.Setup{Engine: "apache-3.9.1", Version: "v1", Mode: "zookeeper", Timing: "brisk", Session: 2 * time.Second}
+	events[0] = events[0].WithSetup(&admin.Setup{
+		Engine: "apache-3.9.1", Version: "v1", Mode: "zookeeper", Timing: "brisk", Session: 2 * time.Second,
+	})
 	f := ofEvents(Source{Cluster: "shop", Events: events, Now: at(30)})[0]
 
 	const caveats = "Connected clients can wait until their request timeout. " +
@@ -268,7 +266,7 @@ func TestAMarkReplacesTheSymptomThatItExplains(t *testing.T) {
 func TestTheRunOfAFaultHasItsSetupAndTheEventsOfItsWaits(t *testing.T) {
 	events := append(fault(0, "f1", "broker-2", cluster.Kill, "console"),
 		stall(3, admin.KindWriteStall, "orders/0", "writer-1", "2s"), stall(4, admin.KindReadStall, "billing", "billing", "3s"))
-	events[0].Setup = &admin.Setup{Mode: "kraft"}
+	events[0] = events[0].WithSetup(&admin.Setup{Mode: "kraft"})
 	if run := ofEvents(Source{Events: events, Now: at(30)})[0].Run; run.Setup == "" || len(run.Cases[0].Timeline) != len(events) {
 		t.Errorf("got the setup %q and the events %+v", run.Setup, run.Cases[0].Timeline)
 	}
@@ -302,7 +300,7 @@ func span(state failure.State, from, to float64, partitions int32) failure.Span 
 
 func TestAFaultIsUnobservedIfAnyPartOfItWasMissed(t *testing.T) {
 	aboutCluster := func(kind admin.Kind, note string) admin.Event {
-		return admin.Event{At: at(3), Kind: kind, Subject: "cluster", Note: note, Fault: "f1"}
+		return admin.EventJSON{At: at(3), Kind: kind, Subject: "cluster", Note: note, Fault: "f1"}.Event()
 	}
 	for name, test := range map[string]struct {
 		failure failure.Failure
@@ -315,7 +313,7 @@ func TestAFaultIsUnobservedIfAnyPartOfItWasMissed(t *testing.T) {
 		"its beginning":        {killed(nil, span(failure.NotWatching, -1, 2, 0)), admin.Event{}, true},
 		"no recovery":          {killed(func(t *failure.Target) { t.End.At, t.End.Unmeasured = at(9), "a bug" }), admin.Event{}, true},
 		"no broker answered":   {killed(nil), aboutCluster(admin.KindObserver, "no broker answers"), true},
-		"the brokers answered": {killed(nil), aboutCluster(admin.KindObserver, admin.AnswersAgain), false},
+		"the brokers answered": {killed(nil), aboutCluster(admin.KindObserver, "answers again"), false},
 		"a finding":            {killed(nil), aboutCluster(admin.KindFinding, "one rack"), false},
 	} {
 		source := Source{Events: []admin.Event{test.event}, Failures: []failure.Failure{test.failure}, Now: at(30)}

@@ -9,6 +9,7 @@ import (
 	"kdrill/admin"
 	"kdrill/admin/apps/waits"
 	"kdrill/admin/failure"
+	"kdrill/admin/testkit/eventtest"
 	"kdrill/internal/shell"
 )
 
@@ -16,7 +17,9 @@ func TestTheStateOfAFaultSaysWhatToDo(t *testing.T) {
 	for want, change := range map[string]func(*failure.Target){
 		"The fault is still active after 30.0 s. To heal it: " + shell.Command("kdrill heal").String(): nil,
 
-		"The fault is still active after 30.0 s.": func(t *failure.Target) { t.Event.New = "mark" },
+		"The fault is still active after 30.0 s.": func(t *failure.Target) {
+			eventtest.Edit(&t.Event, func(d *admin.Faulted) { d.Verb = "mark" })
+		},
 		"Another fault of broker-2 followed after 4.0 s.": func(t *failure.Target) {
 			t.End = failure.End{At: at(4), Next: &admin.Event{Subject: "broker-2"}}
 		},

@@ -55,11 +55,11 @@ func (s *Source) hasObserved(a *admin.Absence) bool {
 	kinds := []admin.Kind{admin.KindFault, admin.KindSession, admin.KindLeader, admin.KindOffline, admin.KindISR}
 	return slices.ContainsFunc(s.Events, func(e admin.Event) bool {
 		switch {
-		case e.AtKind == admin.Before || !slices.Contains(kinds, e.Kind):
+		case e.AtKind == admin.Before || !slices.Contains(kinds, e.Kind()):
 			return false
 		case isNoticedAt(a.Began, e.At):
 			return true
-		case e.Kind != admin.KindSession || e.Subject != admin.NodeName(a.Broker) || a.HasBrokerTime || e.At.Before(a.Began.Earliest):
+		case e.Kind() != admin.KindSession || e.Subject != admin.NodeName(a.Broker) || a.HasBrokerTime || e.At.Before(a.Began.Earliest):
 			return false
 		}
 		return a.Began.Kind == admin.Before || s.isMissingInLogs(a.Broker, e.At)
@@ -69,7 +69,7 @@ func (s *Source) hasObserved(a *admin.Absence) bool {
 // isMissingInLogs reports whether a broker lost leaders around a time, but has no absence then.
 func (s *Source) isMissingInLogs(broker int32, at time.Time) bool {
 	hasLost := func(e admin.Event) bool {
-		return e.Kind == admin.KindLeader && e.Old == admin.NodeName(broker) && e.At.Sub(at).Abs() < noticedWithin
+		return e.Kind() == admin.KindLeader && e.Former() == admin.NodeName(broker) && e.At.Sub(at).Abs() < noticedWithin
 	}
 	isThen := func(a admin.Absence) bool { return a.Broker == broker && isNoticedAt(a.Began, at) }
 	return slices.ContainsFunc(s.Events, hasLost) && !slices.ContainsFunc(s.Absences.All, isThen)
@@ -85,13 +85,13 @@ func (s *Source) withLaterEnd(a admin.Absence) admin.Absence {
 	for _, e := range s.Events {
 		switch {
 		case e.At.Before(s.Absences.To):
-		case e.Kind == admin.KindLeader && e.New == name:
+		case e.Kind() == admin.KindLeader && e.Next() == name:
 			a.End, a.Ended = admin.LedAgain, admin.Beginning{Kind: admin.Observed, Earliest: e.At, Latest: e.At}
 			if e.AtKind == admin.Before {
 				a.Ended = admin.BeganBefore(e.At)
 			}
 			return a
-		case e.Kind == admin.KindJoined && e.Subject == name:
+		case e.Kind() == admin.KindJoined && e.Subject == name:
 			a.End = admin.LeadsNothing
 		}
 	}

@@ -23,7 +23,7 @@ func Present(cluster string, s *admin.Snapshot, now time.Time, f failure.Failure
 	i := &Incident{place: impact.Place{Cluster: cluster, At: now}, failure: f, impacts: impact.All(f), snapshot: s, now: now}
 	if !f.IsZero() {
 		end := i.end()
-		i.place.At, i.place.Setup = f.Begin().In(now.Location()), f.Faults[0].Main().Event.Setup
+		i.place.At, i.place.Setup = f.Begin().In(now.Location()), f.Faults[0].Main().Event.Faulted().Setup
 		i.events = slices.DeleteFunc(slices.Clone(events), func(e admin.Event) bool {
 			mayCause := func(one failure.Fault) bool { return one.MayCause(e) }
 			return !slices.ContainsFunc(f.Faults, mayCause) || !f.IsOpen() && e.At.After(end)

@@ -123,17 +123,17 @@ func TestAReportClaimsNoEvidenceThatItLacks(t *testing.T) {
 func TestTheTimelineWinsOverTheLogs(t *testing.T) {
 	absence := admin.Absence{Broker: 2, Began: admin.InferredBetween(start, at(1)), End: admin.EndUnknown}
 	found := &admin.Absences{Sampled: 4, From: at(-600), All: []admin.Absence{absence}}
-	left := admin.Event{At: at(600), Kind: admin.KindSession, Subject: "broker-2"}
+	left := admin.Event{At: at(600), Subject: "broker-2", Detail: admin.Noted{Kind: admin.KindSession}}
 	for name, test := range map[string]struct {
 		events []admin.Event
 		rows   int
 	}{
-		"an election":              {[]admin.Event{{At: at(18), Kind: admin.KindLeader}}, 0},
-		"an earlier one":           {[]admin.Event{{At: at(-5), Kind: admin.KindLeader}}, 1},
-		"a later one":              {[]admin.Event{{At: at(60), Kind: admin.KindLeader}}, 1},
-		"one after a gap":          {[]admin.Event{{At: at(18), Kind: admin.KindLeader, AtKind: admin.Before}}, 1},
-		"a rebalance":              {[]admin.Event{{At: at(18), Kind: admin.KindGroup}}, 1},
-		"the writer lagged":        {[]admin.Event{left, {At: at(600), Kind: admin.KindLeader, Old: "broker-2"}}, 0},
+		"an election":              {[]admin.Event{{At: at(18), Detail: admin.LeaderChanged{From: -1, To: 1}}}, 0},
+		"an earlier one":           {[]admin.Event{{At: at(-5), Detail: admin.LeaderChanged{From: -1, To: 1}}}, 1},
+		"a later one":              {[]admin.Event{{At: at(60), Detail: admin.LeaderChanged{From: -1, To: 1}}}, 1},
+		"one after a gap":          {[]admin.Event{{At: at(18), AtKind: admin.Before, Detail: admin.LeaderChanged{From: -1, To: 1}}}, 1},
+		"a rebalance":              {[]admin.Event{{At: at(18), Detail: admin.GroupChanged{}}}, 1},
+		"the writer lagged":        {[]admin.Event{left, {At: at(600), Detail: admin.LeaderChanged{From: 2, To: 1}}}, 0},
 		"it failed while it idled": {[]admin.Event{left}, 1},
 	} {
 		if got := Of(Source{Now: at(900), Events: test.events, Absences: found}); len(got) != test.rows {
@@ -144,9 +144,11 @@ func TestTheTimelineWinsOverTheLogs(t *testing.T) {
 
 func TestAnAbsenceEndsOnlyByEventsAfterTheLogsWereRead(t *testing.T) {
 	leads := func(seconds float64, node string) admin.Event {
-		return admin.Event{At: at(seconds), Kind: admin.KindLeader, New: node}
+		return admin.Event{At: at(seconds), Detail: admin.LeaderChanged{From: -1, To: admin.ParseBroker(node)}}
 	}
-	joins := func(node string) admin.Event { return admin.Event{At: at(400), Kind: admin.KindJoined, Subject: node} }
+	joins := func(node string) admin.Event {
+		return admin.Event{At: at(400), Subject: node, Detail: admin.Noted{Kind: admin.KindJoined}}
+	}
 	afterGap := leads(500, "broker-2")
 	afterGap.AtKind = admin.Before
 	down := admin.Absence{End: admin.StillDown}
@@ -175,7 +177,7 @@ func TestTheReportOfAnAbsenceNamesWhatMustHaveFailed(t *testing.T) {
 		Broker: 2, Began: admin.InferredBetween(start, at(1)), Unexamined: []string{"the commits of audit were not examined"},
 		Failed: []admin.FailedPartitions{{Condition: admin.Leaderless, Partitions: offline}},
 	}}}
-	returned := admin.Event{At: at(360), Kind: admin.KindLeader, New: "broker-2"}
+	returned := admin.Event{At: at(360), Detail: admin.LeaderChanged{From: -1, To: 2}}
 	f := Of(Source{Now: at(400), Absences: found, Events: []admin.Event{returned}})[0]
 	for _, want := range []string{
 		"- clicks/1, clicks/4 must have been offline\n- logs/0 must", "led again 12:06:00", "no replica has moved since",
@@ -237,19 +239,24 @@ func TestWhichLaterSessionShowsThatTheLogsHaveDatedAFailureTooEarly(t *testing.T
 		"the logs have that, too":    {func(s scene) { s.other.Began = then }, false},
 		"a broker's clock dates it":  {func(s scene) { s.absence.HasBrokerTime = true }, false},
 		"another broker's session":   {func(s scene) { s.left.Subject = "broker-3" }, false},
-		"only a fault":               {func(s scene) { s.left.Kind = admin.KindFault }, false},
+		"only a fault":               {func(s scene) { s.left.Detail = admin.Faulted{} }, false},
 		"an earlier session":         {func(s scene) { s.left.At, s.elected.At = at(-600), at(-600) }, false},
-		"another broker's leader":    {func(s scene) { s.elected.Old = "broker-3" }, false},
-		"only the controller moved":  {func(s scene) { s.elected.Kind = admin.KindController }, false},
-		"a much later election":      {func(s scene) { s.elected.At = at(800) }, false},
-		"an undated absence":         {func(s scene) { s.absence.Began, s.elected.Old = admin.BeganBefore(at(900)), "" }, true},
-		"an undated one, another's":  {func(s scene) { s.absence.Began, s.left.Subject = admin.BeganBefore(at(900)), "broker-3" }, false},
+		"another broker's leader":    {func(s scene) { s.elected.Detail = admin.LeaderChanged{From: 3, To: 1} }, false},
+		"only the controller moved": {
+			func(s scene) { s.elected.Detail = admin.ControllerChanged{From: s.elected.Former(), To: "broker-1"} }, false,
+		},
+		"a much later election": {func(s scene) { s.elected.At = at(800) }, false},
+		"an undated absence": {func(s scene) {
+			s.absence.Began, s.elected.Detail = admin.BeganBefore(at(900)), admin.LeaderChanged{From: -1, To: 1}
+		}, true},
+		"an undated one, another's": {func(s scene) { s.absence.Began, s.left.Subject = admin.BeganBefore(at(900)), "broker-3" }, false},
 	} {
 		absences := []admin.Absence{
 			{Broker: 2, Began: admin.InferredBetween(start, at(1))}, {Broker: 2, Began: admin.InferredBetween(at(-9000), at(-9000))},
 		}
 		events := []admin.Event{
-			{At: at(600), Kind: admin.KindSession, Subject: "broker-2"}, {At: at(600), Kind: admin.KindLeader, Old: "broker-2"},
+			{At: at(600), Subject: "broker-2", Detail: admin.Noted{Kind: admin.KindSession}},
+			{At: at(600), Detail: admin.LeaderChanged{From: 2, To: 1}},
 		}
 		test.change(scene{&absences[0], &absences[1], &events[0], &events[1]})
 		s := Source{Events: events, Absences: &admin.Absences{All: absences}}
@@ -261,13 +268,19 @@ func TestWhichLaterSessionShowsThatTheLogsHaveDatedAFailureTooEarly(t *testing.T
 
 func TestOnlyAnElectionEndsTheAbsenceOfABrokerThatIsBack(t *testing.T) {
 	for kind, want := range map[admin.Kind]admin.AbsenceEnd{admin.KindLeader: admin.LedAgain, admin.KindController: admin.LeadsNothing} {
-		s := Source{Events: []admin.Event{{At: at(500), Kind: kind, New: "broker-2"}}, Absences: &admin.Absences{To: at(300)}}
+		s := Source{
+			Events:   []admin.Event{admin.EventJSON{At: at(500), Kind: kind, New: "broker-2"}.Event()},
+			Absences: &admin.Absences{To: at(300)},
+		}
 		if got := s.withLaterEnd(admin.Absence{Broker: 2, End: admin.LeadsNothing}).End; got != want {
 			t.Errorf("after a new %s: got %q, want %q", kind, got, want)
 		}
 	}
 
-	s := Source{Events: []admin.Event{{At: at(500), Kind: admin.KindStarted, Subject: "broker-2"}}, Absences: &admin.Absences{}}
+	s := Source{
+		Events:   []admin.Event{{At: at(500), Subject: "broker-2", Detail: admin.Noted{Kind: admin.KindStarted}}},
+		Absences: &admin.Absences{},
+	}
 	if got := s.withLaterEnd(admin.Absence{Broker: 2}).End; got != admin.StillDown {
 		t.Errorf("a broker that has not registered yet is %q", got)
 	}
@@ -275,10 +288,10 @@ func TestOnlyAnElectionEndsTheAbsenceOfABrokerThatIsBack(t *testing.T) {
 
 func TestAStatusReportHasOnlyTheEventsOfItsFaults(t *testing.T) {
 	events := []admin.Event{
-		{At: at(-5), Kind: admin.KindISR, Subject: "before"},
-		{At: at(2), Kind: admin.KindLeader, Subject: "elected"},
-		{At: at(3), Kind: admin.KindISR, Subject: "shrunk"},
-		{At: at(40), Kind: admin.KindISR, Subject: "later"},
+		{At: at(-5), Subject: "before", Detail: admin.ISRChanged{}},
+		{At: at(2), Subject: "elected", Detail: admin.LeaderChanged{From: -1, To: 1}},
+		{At: at(3), Subject: "shrunk", Detail: admin.ISRChanged{}},
+		{At: at(40), Subject: "later", Detail: admin.ISRChanged{}},
 	}
 	for want, change := range map[string]func(*failure.Target){
 		"elected shrunk later ": nil,

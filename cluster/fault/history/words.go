@@ -87,7 +87,7 @@ func (f *Entry) incident() *Incident {
 	i := &Incident{place: impact.Place{Cluster: f.Run.Cluster, At: f.At}, run: f.Run}
 	i.conclusion = strings.TrimSpace(report.Opening(f.Run) + " " + cmp.Or(f.Run.Course, f.Recovery))
 	if len(f.Run.Cases) > 0 {
-		i.place.Setup = f.impact.Fault.Main().Event.Setup
+		i.place.Setup = f.impact.Fault.Main().Event.Faulted().Setup
 		i.failure, i.events, i.impacts = f.Run.Cases[0].Failure, f.Run.Cases[0].Timeline, []impact.Impact{*f.impact}
 	}
 	return i

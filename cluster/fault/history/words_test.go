@@ -17,7 +17,7 @@ func TestUnreadGroupsMatterOnlyBesideAMissingBroker(t *testing.T) {
 
 func TestACourseFoldsOnlySimilarEventsOfOneSecond(t *testing.T) {
 	event := func(seconds float64, kind admin.Kind, subject string) admin.Event {
-		return admin.Event{At: at(seconds), Kind: kind, Subject: subject}
+		return admin.EventJSON{At: at(seconds), Kind: kind, Subject: subject}.Event()
 	}
 	started, lost := event(0, admin.KindStarted, "broker-1"), event(0, admin.KindLost, "orders/0")
 	for name, test := range map[string]struct {
@@ -45,7 +45,7 @@ func TestACourseFoldsOnlySimilarEventsOfOneSecond(t *testing.T) {
 func TestACourseCountsTheEventsThatItFolds(t *testing.T) {
 	i := incidentOf(killed(nil))
 	for _, partition := range []string{"orders/0", "orders/1"} {
-		i.events = append(i.events, admin.Event{At: at(3), Kind: admin.KindLost, Subject: partition})
+		i.events = append(i.events, admin.Event{At: at(3), Subject: partition, Detail: admin.Lost{}})
 	}
 	if got, want := rowsOf(i.course()), "+3.0 s|orders/0: acknowledged records were lost (and 1 more)\n"; got != want {
 		t.Errorf("got %q, want %q", got, want)

@@ -63,7 +63,7 @@ func OfAbsences(absences []admin.Absence, asOf time.Time, p Present) (all []Impa
 func (i *Impact) addAbsence(a *admin.Absence) {
 	second := cmp.Or(a.Began.Earliest, a.Began.Latest.Truncate(time.Hour)).Unix() // a bound is the time of the look
 	id := fmt.Sprintf("i%d%d", second, max(a.Broker, 0))
-	t := failure.Target{Event: admin.Event{At: a.Began.At(), Kind: admin.KindFault, Subject: phrases.Absent(a), Fault: id}, IsLate: true}
+	t := failure.Target{Event: admin.Event{At: a.Began.At(), Subject: phrases.Absent(a), Fault: id, Detail: admin.Faulted{}}, IsLate: true}
 	s := failure.Span{Subject: failure.Subject{Name: t.Node()}, State: failure.LeadsNothing, From: timeOf(a.Began), Cause: id}
 	if a.End != admin.StillDown {
 		t.End.At, s.To = cmp.Or(a.Ended.At(), i.AsOf), cmp.Or(timeOf(a.Ended), failure.Before(i.AsOf))

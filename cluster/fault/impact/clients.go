@@ -83,7 +83,7 @@ func (i *Impact) NoRecords() string {
 
 // Groups returns the longest pause of each group's commits. The group whose coordinator the user has named comes first, and then the worst.
 func (i *Impact) Groups() failure.Spans {
-	role, aimed, _ := strings.Cut(i.Fault.Main().Event.Role, ":")
+	role, aimed, _ := strings.Cut(i.Fault.Main().Event.Faulted().Role, ":")
 	rank := func(s failure.Span) time.Duration {
 		if role == "group-coordinator" && s.Name == aimed {
 			return failure.Unlimited
@@ -142,7 +142,7 @@ const (
 // Coverage returns [Measured] if a test client has written to the partitions that failed, or if that is unknown.
 func (i *Impact) Coverage() Coverage {
 	t := i.Fault.Main()
-	setup := t.Event.Setup
+	setup := t.Event.Faulted().Setup
 	if setup == nil || !IsOfCluster(t) || len(i.Spans.In(failure.Waiting...)) > 0 {
 		return Measured
 	}

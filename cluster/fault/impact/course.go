@@ -79,7 +79,7 @@ func describeEnd(i *Impact) string {
 		return fmt.Sprintf(rebalanced, took)
 	case !wasAway || KindOf(t).KeepsRunning || !IsOfCluster(t):
 		return fmt.Sprintf(wasOver, took)
-	case t.Event.Turn > 0 && t.Event.Broker() >= 0 && len(i.Fault.Targets) > 1:
+	case t.Event.Faulted().Turn > 0 && t.Event.Broker() >= 0 && len(i.Fault.Targets) > 1:
 		return fmt.Sprintf(eachInSync, human.Seconds(away.Likely))
 	case wasUnnoticed(i.whole, t):
 		return fmt.Sprintf(backInTime, subject, away)

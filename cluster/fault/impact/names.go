@@ -20,12 +20,12 @@ func What(f *failure.Fault) string {
 	e := f.Main().Event
 	switch {
 	case e.Subject == admin.Applications:
-		if injected, err := apps.ParseFault(strings.Fields(e.Extent)); err == nil {
+		if injected, err := apps.ParseFault(strings.Fields(e.Faulted().Extent)); err == nil {
 			return injected.String()
 		}
-		return "fail " + e.Extent
+		return "fail " + e.Faulted().Extent
 	case IsMarked(f.Main()):
-		return Subject(f) + ": " + e.Note
+		return Subject(f) + ": " + e.Faulted().Text
 	}
 	return Subject(f) + " " + KindOf(f.Main()).Became(fault.Reach(Subject(f), fault.ExtentOf(e)))
 }
@@ -35,7 +35,7 @@ func Subject(f *failure.Fault) string {
 	if len(f.Targets) == 1 {
 		return f.Main().Node()
 	}
-	return cmp.Or(selector.NameDomain(f.Main().Event.AllNodes), NameNodes(f.Nodes()))
+	return cmp.Or(selector.NameDomain(f.Main().Event.Faulted().AllNodes), NameNodes(f.Nodes()))
 }
 
 // NameNodes returns the name of one node, or the number of several.
@@ -60,10 +60,10 @@ func namesOf(f *failure.Fault) []string {
 	names := []string{What(f)}
 	switch kind := KindOf(t); {
 	case source.IsSymptom(&t.Event):
-		return []string{subject + " " + t.Event.Note, subject + " " + briefSymptoms[t.Event.Note]}
+		return []string{subject + " " + t.Event.Faulted().Text, subject + " " + briefSymptoms[t.Event.Faulted().Text]}
 	case IsMarked(t): // its note may be long
-		return []string{subject + " (" + t.Event.Note + ")", subject}
-	case t.Event.Turn > 0 && len(f.Targets) > 1:
+		return []string{subject + " (" + t.Event.Faulted().Text + ")", subject}
+	case t.Event.Faulted().Turn > 0 && len(f.Targets) > 1:
 		return []string{What(f) + " in turn", What(f)}
 	case kind.Verb == cluster.PauseReplication:
 		return []string{What(f), subject + " " + kind.Past, subject + " paused"}
@@ -77,7 +77,7 @@ func namesOf(f *failure.Fault) []string {
 }
 
 // KindOf returns the kind of a target's fault.
-func KindOf(t *failure.Target) fault.Kind { return fault.Of(cluster.Verb(t.Event.New)) }
+func KindOf(t *failure.Target) fault.Kind { return fault.Of(cluster.VerbOf(t.Event)) }
 
 // CourseOf returns how a fault takes its target out of the cluster.
 func CourseOf(t *failure.Target) fault.Course {
@@ -88,28 +88,28 @@ func CourseOf(t *failure.Target) fault.Course {
 }
 
 // IsMarked reports whether kdrill did not cause the fault of a target. The state of its process may then be unknown.
-func IsMarked(t *failure.Target) bool { return t.Event.New == string(cluster.Mark) }
+func IsMarked(t *failure.Target) bool { return cluster.VerbOf(t.Event) == cluster.Mark }
 
 // IsRestated reports whether a fault is a symptom that the user has since marked. The mark says what happened, and stands for both.
 func IsRestated(f *failure.Fault) bool {
 	t := f.Main()
-	return source.IsSymptom(&t.Event) && t.End.Next != nil && t.End.Next.New == string(cluster.Mark)
+	return source.IsSymptom(&t.Event) && t.End.Next != nil && cluster.VerbOf(*t.End.Next) == cluster.Mark
 }
 
 // IsOfCluster reports whether a target may be a broker, a controller or a ZooKeeper node.
 func IsOfCluster(t *failure.Target) bool {
-	return source.IsMember(t.Node()) || t.Event.AllNodes != "" && t.Group == "" || IsMarked(t)
+	return source.IsMember(t.Node()) || t.Event.Faulted().AllNodes != "" && t.Group == "" || IsMarked(t)
 }
 
 // IsOfConsumer also knows the consumers whose group the timeline lacks.
 func IsOfConsumer(t *failure.Target) bool {
-	return t.Group != "" || !IsOfCluster(t) && cluster.Verb(t.Event.New).Silences()
+	return t.Group != "" || !IsOfCluster(t) && cluster.VerbOf(t.Event).Silences()
 }
 
 // Hangs reports whether a broker keeps its connections open without answering.
 func Hangs(t *failure.Target) bool {
-	isPaused := t.Event.New == string(cluster.Pause) || t.Event.New == string(cluster.Hang)
-	return t.Event.Broker() >= 0 && (isPaused || source.IsSymptom(&t.Event) && t.Event.Note == source.Silent)
+	isPaused := cluster.VerbOf(t.Event) == cluster.Pause || cluster.VerbOf(t.Event) == cluster.Hang
+	return t.Event.Broker() >= 0 && (isPaused || source.IsSymptom(&t.Event) && t.Event.Faulted().Text == source.Silent)
 }
 
 // systemErrors has what the errors of the operating system mean, and what the user can do.
@@ -122,23 +122,23 @@ var systemErrors = []struct{ logged, means string }{
 
 // exitReason returns why a node exited on its own. It is empty for other faults, and if the log has no reason.
 func exitReason(t *failure.Target) string {
-	if t.Event.New != cluster.KindExit {
+	if cluster.VerbOf(t.Event) != cluster.OwnExit {
 		return ""
 	}
 	for _, e := range systemErrors {
-		if strings.Contains(t.Event.Note, e.logged) {
+		if strings.Contains(t.Event.Faulted().Text, e.logged) {
 			return "because " + e.means
 		}
 	}
-	if t.Event.Note == "" {
+	if t.Event.Faulted().Text == "" {
 		return ""
 	}
-	return "and logged: " + t.Event.Note
+	return "and logged: " + t.Event.Faulted().Text
 }
 
 // quorumName returns the name of the nodes that keep the metadata.
 func quorumName(t *failure.Target) string {
-	switch setup := cmp.Or(t.Event.Setup, &admin.Setup{}); cluster.Metadata(setup.Mode) {
+	switch setup := cmp.Or(t.Event.Faulted().Setup, &admin.Setup{}); cluster.Metadata(setup.Mode) {
 	case cluster.ZooKeeper:
 		return "ZooKeeper"
 	case cluster.KRaft:

@@ -14,6 +14,7 @@ import (
 	"kdrill/admin"
 	"kdrill/admin/apps/waits"
 	"kdrill/admin/failure"
+	"kdrill/admin/testkit/eventtest"
 )
 
 var update = flag.Bool("update", false, "write testdata/sentences.txt again")
@@ -52,7 +53,9 @@ type story struct {
 
 // otherFaultsOfStories are f2, f3 and f4.
 var otherFaultsOfStories = []admin.Event{
-	{Subject: "broker-1", New: "kill"}, {Subject: "broker-3", New: "kill"}, {Subject: "broker-4", New: "pause"},
+	{Subject: "broker-1", Detail: admin.Faulted{Verb: "kill"}},
+	{Subject: "broker-3", Detail: admin.Faulted{Verb: "kill"}},
+	{Subject: "broker-4", Detail: admin.Faulted{Verb: "pause"}},
 }
 
 // other marks a span that another fault has caused.
@@ -66,7 +69,7 @@ func causedBy(id string, s failure.Span) failure.Span {
 func (s story) impact() Impact {
 	setup := &admin.Setup{Mode: "zookeeper", Timing: "brisk", Session: 2 * time.Second, Written: []string{"orders"}}
 	setup.ReplicaLag = 3 * time.Second
-	target := failure.Target{Event: admin.Event{At: began, Kind: admin.KindFault, Subject: s.node, New: s.verb, Fault: "f1", Setup: setup}}
+	target := failure.Target{Event: admin.Event{At: began, Subject: s.node, Fault: "f1", Detail: admin.Faulted{Verb: s.verb, Setup: setup}}}
 	if s.change != nil {
 		s.change(&target)
 	}
@@ -81,7 +84,7 @@ func (s story) impact() Impact {
 			faults = append(faults, failure.Fault{Targets: []failure.Target{{Event: e}}})
 		}
 	}
-	if target.Event.Turn > 0 {
+	if target.Event.Faulted().Turn > 0 {
 		faults[0].Targets = append(faults[0].Targets, target)
 	}
 	if s.title == emptyCluster {
@@ -198,19 +201,28 @@ func rareStories() []story {
 			append(withoutCoordinator(1), failover)...),
 		killed("no log shows the loss of an unclean election", losing(failure.Loss{UncleanLeader: "broker-3"}), failover),
 		killed("the cluster is taken down", ends(failure.End{Unmeasured: "the cluster was taken down"}), failover),
-		killed("Apache's timeouts", func(t *failure.Target) { t.Event.Setup.Session = 18 * time.Second }, failover),
-		{"a mark", "mark", "broker-2", nil, func(t *failure.Target) { t.Event.Note, t.Losses = "cable pulled", []failure.Loss{{}} }},
+		killed("Apache's timeouts", func(t *failure.Target) { t.Event.Faulted().Setup.Session = 18 * time.Second }, failover),
+		{"a mark", "mark", "broker-2", nil, func(t *failure.Target) {
+			eventtest.Edit(&t.Event, func(d *admin.Faulted) { d.Text = "cable pulled" })
+			t.Losses = []failure.Loss{{}}
+		}},
 		killed("only its symptom shows a fault", func(t *failure.Target) { t.IsLate = true }, failover),
-		{"a crash", "exit", "broker-2", failure.Spans{failover}, func(t *failure.Target) { t.Event.Note = "no space left on device" }},
+		{"a crash", "exit", "broker-2", failure.Spans{failover}, func(t *failure.Target) {
+			eventtest.Edit(&t.Event, func(d *admin.Faulted) { d.Text = "no space left on device" })
+		}},
 		{"a kill ends a pause", "pause", "broker-2", failure.Spans{failover}, ends(failure.End{Next: &admin.Event{Subject: "broker-2"}})},
 		{"a broker returns", "kill", "broker-2", failure.Spans{failover, span(broker, failure.CatchingUp, 15, open)}, nil},
 		{"a rolling restart", "restart", "broker-2", failure.Spans{span(broker, failure.Dead, 0, 1)}, func(t *failure.Target) {
-			t.Event.Turn, t.End.At = 1, after(9).Moment()
+			eventtest.Edit(&t.Event, func(d *admin.Faulted) { d.Turn = 1 })
+			t.End.At = after(9).Moment()
 		}},
-		{"a slow link", "slow", "broker-2", nil, func(t *failure.Target) { t.Event.Extent, t.End.At = "100ms", after(9).Moment() }},
+		{"a slow link", "slow", "broker-2", nil, func(t *failure.Target) {
+			eventtest.Edit(&t.Event, func(d *admin.Faulted) { d.Extent = "100ms" })
+			t.End.At = after(9).Moment()
+		}},
 		{"nothing is written", "pause-replication", "broker-2", failure.Spans{span(broker, failure.NothingToFetch, 0, open)}, follows},
 		{"no test client writes", "pause-replication", "broker-2", failure.Spans{failover}, func(t *failure.Target) {
-			t.IsOfFollower, t.Event.Setup.Written = true, nil
+			t.IsOfFollower, t.Event.Faulted().Setup.Written = true, nil
 		}},
 		{"the quorum elects", "kill", "coordinator-1", failure.Spans{
 			span(voter, failure.Dead, 0, open), span(whole, failure.Electing, 0, 1),
@@ -220,9 +232,11 @@ func rareStories() []story {
 			span(whole, failure.NoQuorum, 0, 8), other(failover),
 		}, nil},
 		{"the proxy fails requests", "fail", admin.Applications, failure.Spans{waiting}, func(t *failure.Target) {
-			t.Event.Extent = "produce"
+			eventtest.Edit(&t.Event, func(d *admin.Faulted) { d.Extent = "produce" })
 		}},
-		{"nobody uses the proxy", "fail", admin.Applications, nil, func(t *failure.Target) { t.Event.Extent = "produce" }},
+		{"nobody uses the proxy", "fail", admin.Applications, nil, func(t *failure.Target) {
+			eventtest.Edit(&t.Event, func(d *admin.Faulted) { d.Extent = "produce" })
+		}},
 	}
 }
 

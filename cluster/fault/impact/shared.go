@@ -113,6 +113,6 @@ func (i *Impact) NameOthers() string {
 
 // takesDown reports whether a fault ends the process of its node, or removes the node from the cluster.
 func takesDown(t *failure.Target) bool {
-	verbs := []cluster.Verb{cluster.Kill, cluster.Stop, cluster.Restart, cluster.KindExit}
-	return slices.Contains(verbs, cluster.Verb(t.Event.New)) || (source.IsSymptom(&t.Event) && t.Event.Note == source.Left)
+	verbs := []cluster.Verb{cluster.Kill, cluster.Stop, cluster.Restart, cluster.OwnExit}
+	return slices.Contains(verbs, cluster.VerbOf(t.Event)) || (source.IsSymptom(&t.Event) && t.Event.Faulted().Text == source.Left)
 }

@@ -32,7 +32,7 @@ func watchOf(f failure.Failure, one *failure.Fault, outages failure.Outages) wat
 
 	gaps := f.Spans.In(failure.NotWatching).During(one.Begin().Add(firstReadings), one.End().At)
 	hidesFailover := len(gaps.During(time.Time{}, t.Event.At.Add(max(t.Session, firstReadings)))) > 0
-	hasDiedInGap := t.IsLate && t.Event.New == cluster.KindExit
+	hasDiedInGap := t.IsLate && cluster.VerbOf(t.Event) == cluster.OwnExit
 	longest := gaps.Longest(f.AsOf)
 	endsInGap := func(o failure.Outage) bool {
 		return o.To.Latest.IsZero() && len(gaps.During(o.To.Earliest.Add(-firstReadings), o.To.Earliest.Add(firstReadings))) > 0

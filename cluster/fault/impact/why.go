@@ -119,7 +119,7 @@ type Timeout struct {
 // Timeout returns the timeout on which the length of the outage depends.
 func (i *Impact) Timeout() (timeout Timeout) {
 	t := i.Fault.Main()
-	setup, detected := t.Event.Setup, i.whole.Detection(t)
+	setup, detected := t.Event.Faulted().Setup, i.whole.Detection(t)
 	wasAway := !detected.IsZero() && detected.Moment().Before(t.Event.At) && !t.IsLate
 	switch course := CourseOf(t); {
 	case setup == nil, course == fault.Controlled, wasAway, wasUnnoticed(i.whole, t), awaitedQuorum(i):

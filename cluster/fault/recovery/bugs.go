@@ -15,7 +15,7 @@ func (t *Tracker) analyse(analysis func()) {
 		return
 	}
 	for _, open := range t.ledger.faults.open() {
-		t.supervisor.Record(cluster.Event(t.ledger.abandon(open, t.now(), "a bug in kdrill stopped the measurement")))
+		t.supervisor.Record(t.ledger.abandon(open, t.now(), "a bug in kdrill stopped the measurement"))
 	}
 
 	broken := t.ledger
@@ -30,6 +30,6 @@ func (t *Tracker) analyse(analysis func()) {
 func (t *Tracker) recordBugs(all []*background.Panic) {
 	for _, p := range all {
 		t.log.Error("contained a panic", "err", p)
-		t.supervisor.Record(cluster.Event{At: time.Now(), Kind: admin.KindObserver, Subject: cluster.SupervisorName, Note: p.Error()})
+		t.supervisor.Record(admin.Event{At: time.Now(), Subject: cluster.SupervisorName, Detail: admin.ReachChanged{Text: p.Error()}})
 	}
 }

@@ -9,7 +9,6 @@ import (
 	"kdrill/admin"
 	"kdrill/cluster"
 	"kdrill/internal/background"
-	"kdrill/internal/human"
 	"kdrill/internal/lazy"
 )
 
@@ -28,10 +27,9 @@ var (
 	apacheWarning = lazy.Regexp(`\] Truncating ([\w.-]{1,249})-(\d{1,9}) to offset (\d{1,18}) below high watermark`)
 )
 
-// What a broker's log proves about the truncated records. Without a warning they may still have been committed, because the high
+// What a broker's log says about truncated records for which it has no warning. They may still have been committed, because the high
 // watermark of a follower or a restarted broker lags.
 const (
-	committed     = admin.CutsCommitted
 	uncommitted   = "it wrote them as leader, and had not acknowledged them with acks=all"
 	unknownCommit = "unknown whether they were committed; a cut is usual after a change of leader, and a loss after an unclean election"
 )
@@ -71,19 +69,16 @@ func (t *truncations) readOwn(line string) (e admin.Event, ok bool) {
 	}
 	from, _ := strconv.ParseInt(m[3], 10, 64)
 	to, _ := strconv.ParseInt(m[4], 10, 64)
-	evidence := unknownCommit
-	switch {
-	case strings.Contains(line, "below its high watermark"):
-		evidence = committed
-	case strings.Contains(line, "had not committed as leader"):
-		evidence = uncommitted
+	doubt := unknownCommit
+	if strings.Contains(line, "had not committed as leader") {
+		doubt = uncommitted
 	}
 	at, _ := time.Parse(time.RFC3339, m[1])
 	if step := t.latest[m[2]]; step.to == from && at.Sub(step.at) < time.Second { // a follower may need one step for each leader epoch
 		from = step.from
 	}
 	t.latest[m[2]] = offsets{from, to, at}
-	e = t.event(m[2], human.Plural(int(from-to), "record"), evidence)
+	e = t.event(m[2], admin.LogTruncated{Records: from - to, IsCommitted: strings.Contains(line, "below its high watermark")}, doubt)
 	e.At = at
 	return e, from > to
 }
@@ -98,17 +93,17 @@ func (t *truncations) readApache(line string) (e admin.Event, ok bool) {
 		return e, false
 	}
 	partition := m[1] + "/" + m[2]
-	evidence := unknownCommit
-	if t.warned[partition] == m[3] {
-		evidence = committed
-	}
+	d := admin.LogTruncated{Which: "records from offset " + m[3] + " on", IsCommitted: t.warned[partition] == m[3]}
 	delete(t.warned, partition)
-	return t.event(partition, "records from offset "+m[3]+" on", evidence), true
+	return t.event(partition, d, unknownCommit), true
 }
 
-func (t *truncations) event(partition, records, evidence string) admin.Event {
-	note := "cut off by " + t.broker + ": " + evidence
-	return admin.Event{Kind: admin.KindTruncated, Subject: partition, New: records, Note: note, By: t.broker}
+// event completes a truncation. doubt is its explanation unless the records are known to be committed.
+func (t *truncations) event(partition string, d admin.LogTruncated, doubt string) admin.Event {
+	if d.Why = "cut off by " + t.broker; !d.IsCommitted {
+		d.Why += ": " + doubt
+	}
+	return admin.Event{Subject: partition, By: t.broker, Detail: d}
 }
 
 // readLogs records truncations while a fault is open. Without a fault, no log is truncated.
@@ -136,7 +131,7 @@ func (t *Tracker) recordTruncations(ctx context.Context, broker string) {
 	found := newTruncations(broker)
 	for line, err := range t.supervisor.Log(ctx, broker, 0, true) {
 		if e, ok := found.read(line); ok && err == nil {
-			t.supervisor.Record(cluster.Event(e))
+			t.supervisor.Record(e)
 		}
 	}
 }

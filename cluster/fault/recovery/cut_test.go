@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"kdrill/cluster"
+	"kdrill/admin"
 	"kdrill/internal/testkit/synctest"
 )
 
@@ -24,7 +24,7 @@ func TestWhatAFollowerCutsOffIsReadFromItsLog(t *testing.T) {
 	} {
 		got := ""
 		if e, ok := newTruncations("broker-1").read(line); ok {
-			got = e.Subject + ": " + e.New
+			got = e.Subject + ": " + e.Words().New
 		}
 		if got != want {
 			t.Errorf("%s\ngives %q, want %q", line, got, want)
@@ -40,6 +40,7 @@ func TestATruncationSaysOnlyWhatTheLogProves(t *testing.T) {
 		warning = apache + "pay-eu-3 to offset 40 below high watermark 90 (org.apache.kafka.storage.internals.log.UnifiedLog)"
 		details = `" partition=pay-eu/3 from=90 to=40 hw=40`
 	)
+	const committed = "they include committed records, so writes with acks=all may be lost"
 	tests := []struct {
 		name  string
 		lines []string
@@ -58,7 +59,7 @@ func TestATruncationSaysOnlyWhatTheLogProves(t *testing.T) {
 		got := ""
 		for _, line := range test.lines {
 			e, _ := found.read(line)
-			got = e.Note
+			got = e.Words().Note
 		}
 		if want := "cut off by broker-2: " + test.want; got != want {
 			t.Errorf("%s: %q, want %q", test.name, got, want)
@@ -72,7 +73,7 @@ type logging struct {
 	found chan string
 }
 
-func (l logging) Record(e cluster.Event) { l.found <- e.By + ": " + e.New }
+func (l logging) Record(e admin.Event) { l.found <- e.By + ": " + e.Words().New }
 
 func (l logging) Log(ctx context.Context, node string, _ int, _ bool) iter.Seq2[string, error] {
 	return func(yield func(string, error) bool) {
@@ -115,8 +116,8 @@ func TestTheStepsOfOneTruncationAddUp(t *testing.T) {
 		{"09.000", "from=80 to=75", "5 records"},
 	} {
 		e, _ := log.read("time=2026-03-01T12:00:" + step[0] + `Z level=INFO msg="follower diverged" partition=orders/0 ` + step[1])
-		if e.New != step[2] {
-			t.Errorf("%s: got %q, want %q", step[1], e.New, step[2])
+		if e.Words().New != step[2] {
+			t.Errorf("%s: got %q, want %q", step[1], e.Words().New, step[2])
 		}
 	}
 }

@@ -34,13 +34,13 @@ func newTarget(e *admin.Event, last *admin.Snapshot, status *cluster.Status) fai
 	node, _ := status.Node(e.Subject)
 	extent := fault.ExtentOf(*e)
 	t := failure.Target{
-		Event: *e, Group: node.Group, Session: node.Session, IsLate: source.IsSymptom(e), IsUndone: e.New == string(cluster.Reset),
-		IsOfFollower: e.New == string(cluster.PauseReplication) || e.Scope == source.StuckScope, Followed: extent.Partitions,
+		Event: *e, Group: node.Group, Session: node.Session, IsLate: source.IsSymptom(e), IsUndone: cluster.VerbOf(*e) == cluster.Reset,
+		IsOfFollower: cluster.VerbOf(*e) == cluster.PauseReplication || e.Scope == source.StuckScope, Followed: extent.Partitions,
 	}
-	if e.New == string(cluster.Cut) {
+	if cluster.VerbOf(*e) == cluster.Cut {
 		t.Peers = extent.Peers
 	}
-	if !cluster.Verb(e.New).Silences() {
+	if !cluster.VerbOf(*e).Silences() {
 		t.Group = ""
 	}
 	if impact.IsMarked(&t) && e.Broker() >= 0 && last != nil {
@@ -78,13 +78,13 @@ func (all faults) isContinuedBy(next *failure.Target, spans failure.Spans) bool 
 	command := &all[len(all)-1]
 	last := &command.Targets[len(command.Targets)-1]
 	a, b := &last.Event, &next.Event
-	hasLeft := func(e *admin.Event) bool { return source.IsSymptom(e) && e.Note == source.Left }
+	hasLeft := func(e *admin.Event) bool { return source.IsSymptom(e) && e.Faulted().Text == source.Left }
 	switch {
-	case last.Group != "", next.Group != "", a.AllNodes != b.AllNodes:
+	case last.Group != "", next.Group != "", a.Faulted().AllNodes != b.Faulted().AllNodes:
 		return false
-	case b.Turn > 0:
-		return a.Turn > 0 && b.Turn > a.Turn && (last.IsOpen() || b.At.Sub(last.End.At) < nextTurnWithin)
-	case a.Turn > 0, slices.Contains(command.Nodes(), b.Subject):
+	case b.Faulted().Turn > 0:
+		return a.Faulted().Turn > 0 && b.Faulted().Turn > a.Faulted().Turn && (last.IsOpen() || b.At.Sub(last.End.At) < nextTurnWithin)
+	case a.Faulted().Turn > 0, slices.Contains(command.Nodes(), b.Subject):
 		return false
 	case hasLeft(a) && hasLeft(b):
 		return b.At.Sub(a.At) < togetherWithin && len(spans.Of(a.Subject).In(failure.Unregistered).During(b.At, time.Time{})) > 0
@@ -94,7 +94,7 @@ func (all faults) isContinuedBy(next *failure.Target, spans failure.Spans) bool 
 	if dead := spans.Of(a.Subject).In(failure.Dead).Last(); dead != nil {
 		effect = failure.Later(effect, dead.Begin())
 	}
-	return a.AllNodes != "" && a.New == b.New && b.At.Sub(effect) < nextNodeWithin
+	return a.Faulted().AllNodes != "" && a.Faulted().Verb == b.Faulted().Verb && b.At.Sub(effect) < nextNodeWithin
 }
 
 // add appends a target. It replaces an open fault of the same part of its node, as a kill ends a pause. A further fault for
@@ -105,7 +105,9 @@ func (all *faults) add(next failure.Target, isSameCommand bool) {
 		case !t.Event.HasSameTarget(next.Event):
 		case t.Node() == admin.Applications:
 			t.EarlierIDs = t.IDs()
-			t.Event.Fault, t.Event.Extent, t.IsUndone = next.Event.Fault, next.Event.Extent, false
+			widened := t.Event.Faulted()
+			widened.Extent = next.Event.Faulted().Extent
+			t.Event.Fault, t.Event.Detail, t.IsUndone = next.Event.Fault, widened, false
 			return
 		default:
 			t.End = failure.End{At: failure.Later(t.Event.At, next.Event.At), Next: &next.Event}
@@ -121,19 +123,19 @@ func (all *faults) add(next failure.Target, isSameCommand bool) {
 
 // addEvent takes the undoing of a fault, or an end that another process has recorded. It reports whether a fault may have changed.
 func (all faults) addEvent(e *admin.Event) bool {
-	if !slices.Contains([]admin.Kind{admin.KindHealed, admin.KindResumed, admin.KindRecovered, admin.KindDown}, e.Kind) {
+	if !slices.Contains([]admin.Kind{admin.KindHealed, admin.KindResumed, admin.KindRecovered, admin.KindDown}, e.Kind()) {
 		return false
 	}
 
 	for _, t := range all.open() {
 		switch isOwn := t.Event.HasSameTarget(*e) && t.Event.Precedes(e.At); {
-		case e.Kind == admin.KindDown:
+		case e.Kind() == admin.KindDown:
 			t.End = failure.End{At: failure.Later(e.At, t.Event.At), Unmeasured: "the cluster was taken down"}
-		case e.Kind != admin.KindRecovered:
+		case e.Kind() != admin.KindRecovered:
 			t.IsUndone = t.IsUndone || isOwn
 		case t.Event.Fault != e.Fault || t.Node() != e.Subject:
 		case e.Unmeasured():
-			t.End = failure.End{At: failure.Later(e.At, t.Event.At), Unmeasured: e.Note}
+			t.End = failure.End{At: failure.Later(e.At, t.Event.At), Unmeasured: e.Recovered().Text}
 		default:
 			t.End = failure.End{At: e.At}
 		}

@@ -323,17 +323,14 @@ func changesBetween(before, after *admin.Snapshot) (all []admin.Event) {
 	}
 	for i, b := range after.Brokers[:3] {
 		if was := before.Brokers[i]; was.Registered && !b.Registered {
-			add(b.GoneAt, admin.Event{Kind: admin.KindSession, Subject: admin.NodeName(b.ID)})
+			add(b.GoneAt, admin.Event{Subject: admin.NodeName(b.ID), Detail: admin.Noted{Kind: admin.KindSession}})
 		} else if b.Registered && b.Epoch != was.Epoch {
-			add(b.RegisteredAt, admin.Event{Kind: admin.KindJoined, Subject: admin.NodeName(b.ID)})
+			add(b.RegisteredAt, admin.Event{Subject: admin.NodeName(b.ID), Detail: admin.Noted{Kind: admin.KindJoined}})
 		}
 	}
 	for i, p := range after.Topics[len(after.Topics)-1].Partitions {
 		was := before.Topics[len(before.Topics)-1].Partitions[i].Leader
-		e := admin.Event{Kind: admin.KindLeader, Subject: nameOf(&p), Old: admin.NodeName(was), New: admin.NodeName(p.Leader)}
-		if p.Offline() {
-			e.Kind, e.New = admin.KindOffline, ""
-		}
+		e := admin.Event{Subject: nameOf(&p), Detail: admin.LeaderChanged{From: was, To: p.Leader}}
 		if p.Leader != was {
 			add(p.ChangedAt, e)
 		}

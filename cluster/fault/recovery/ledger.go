@@ -82,7 +82,7 @@ func (l *Ledger) Observe(e Evidence) {
 }
 
 func (l *Ledger) addEvent(e *admin.Event, status *cluster.Status) []admin.Event {
-	if e.Kind == admin.KindFault && !l.faults.has(e) {
+	if e.Kind() == admin.KindFault && !l.faults.has(e) {
 		l.addFault(e, status)
 	}
 	if len(l.faults) > 0 && !l.isFinal {
@@ -93,7 +93,7 @@ func (l *Ledger) addEvent(e *admin.Event, status *cluster.Status) []admin.Event 
 		l.isStale, l.recoveries.isStale = true, true
 	}
 
-	if e.Kind == admin.KindDown {
+	if e.Kind() == admin.KindDown {
 		l.endFailure(e.At)
 		l.sources = source.All{}
 	}
@@ -175,7 +175,7 @@ func (l *Ledger) compose() failure.Failure {
 	f := failure.Failure{Faults: l.faults.clone(), AsOf: l.sources.AsOf()}
 	targets := failure.TargetsOf(f.Faults)
 	for _, t := range targets {
-		t.IsLate = t.IsLate || t.Event.New == cluster.KindExit && l.sources.FollowsGap(t.Event.At)
+		t.IsLate = t.IsLate || cluster.VerbOf(t.Event) == cluster.OwnExit && l.sources.FollowsGap(t.Event.At)
 	}
 	from := f.Begin().Add(-time.Second)
 	if slices.ContainsFunc(targets, func(t *failure.Target) bool { return t.IsLate }) {
@@ -271,11 +271,11 @@ func (l *Ledger) Resume(f failure.Failure, events []admin.Event, status *cluster
 
 	l.faults, l.isStale = faults(f.Faults).clone(), true
 	l.sources.Restore(f)
-	first := slices.IndexFunc(events, func(e admin.Event) bool { return e.Kind == admin.KindFault && l.faults.has(&e) })
+	first := slices.IndexFunc(events, func(e admin.Event) bool { return e.Kind() == admin.KindFault && l.faults.has(&e) })
 	last := failure.TargetsOf(l.faults)
 	for i := max(first, 0); i < len(events); i++ {
 		e := &events[i]
-		isOfOtherFailure := e.Kind == admin.KindFault && !l.faults.has(e) && e.At.Before(last[len(last)-1].Event.At)
+		isOfOtherFailure := e.Kind() == admin.KindFault && !l.faults.has(e) && e.At.Before(last[len(last)-1].Event.At)
 		if !isOfOtherFailure {
 			l.Update(Evidence{Event: e, Status: status})
 		}

@@ -40,8 +40,8 @@ func TestWhatTheTrackerAddsToTheTimeline(t *testing.T) {
 	} {
 		var got []string
 		for _, e := range newStage(t, t.TempDir()).play(test.script).timeline {
-			if e.Kind == test.kind {
-				got = append(got, fmt.Sprintf("%s %s %s: %s", second(e.At), e.Subject, e.New, e.Note))
+			if e.Kind() == test.kind {
+				got = append(got, fmt.Sprintf("%s %s %s: %s", second(e.At), e.Subject, e.Words().New, e.Words().Note))
 			}
 		}
 		if got := strings.Join(got, "|"); got != test.want {

@@ -54,7 +54,7 @@ type Archive interface {
 func Load(a Archive, events []admin.Event, status *cluster.Status) (all []failure.Failure, err error) {
 	isListed := map[string]bool{}
 	for i := range events {
-		if events[i].Kind == admin.KindFault {
+		if events[i].Kind() == admin.KindFault {
 			isListed[events[i].Fault] = false
 		}
 	}
@@ -128,7 +128,7 @@ func storedFailures(a Archive) (all []failure.Failure, err error) {
 func latest(a Archive, events []admin.Event, until time.Time) failure.Failure {
 	var id string
 	for i := range events {
-		if events[i].Kind == admin.KindFault {
+		if events[i].Kind() == admin.KindFault {
 			id = events[i].Fault
 		}
 	}

@@ -243,7 +243,7 @@ func FuzzLoad(f *testing.F) {
 // An older timeline has no scopes. It took a reset for the open fault of its node, and closed that under the id of the reset.
 func TestFaultsOfAnOlderTimelineEnd(t *testing.T) {
 	event := func(at float64, kind admin.Kind, id, text string) admin.Event {
-		return admin.Event{At: after(at), Kind: kind, Fault: id, Subject: "broker-1", New: text}
+		return admin.EventJSON{At: after(at), Kind: kind, Fault: id, Subject: "broker-1", New: text}.Event()
 	}
 	for next, want := range map[string]string{
 		"reset": "f1 broker-1 cut off… (over at 5)",

@@ -6,7 +6,6 @@ import (
 
 	"kdrill/admin"
 	"kdrill/admin/failure"
-	"kdrill/cluster"
 	"kdrill/cluster/fault"
 	"kdrill/cluster/recording"
 	"kdrill/internal/background"
@@ -64,7 +63,7 @@ func (t *Tracker) recordGap(gap admin.Gap, why string) {
 	if !gap.From.IsZero() && gap.From.Before(gap.To) {
 		note += " for up to " + human.Age(max(gap.To.Sub(gap.From), time.Second))
 	}
-	t.supervisor.Record(cluster.Event{At: gap.To, Kind: admin.KindObserver, Subject: admin.RecordingInterrupted, Note: note + ": " + why})
+	t.supervisor.Record(admin.Event{At: gap.To, Subject: admin.RecordingInterrupted, Detail: admin.ReachChanged{Text: note + ": " + why}})
 }
 
 // withGap records a new gap of the observer, or else gives a snapshot the gap before the observer began.

@@ -183,7 +183,7 @@ func (c *clock) target() failure.Target {
 	t.Group, t.Session, t.IsLate, t.EarlierIDs, t.Hindrance = c.Group, c.Session, c.Late, c.Earlier, c.Hindrance
 	t.IsUndone, t.End = c.Resumed > 0, failure.End{At: c.OverAt, Unmeasured: c.Abandoned}
 	if c.Replaced {
-		t.End.Next = &admin.Event{At: c.OverAt, Kind: admin.KindFault, Subject: c.Fault.Subject, New: c.Then, Fault: c.EndedBy}
+		t.End.Next = &admin.Event{At: c.OverAt, Subject: c.Fault.Subject, Fault: c.EndedBy, Detail: admin.Faulted{Verb: c.Then}}
 	}
 	for partition, records := range c.Losses {
 		t.Losses = append(t.Losses, failure.Loss{At: c.at(c.Detected), Partition: partition, Records: records, Leader: c.Fault.Subject})
@@ -212,7 +212,7 @@ func (c *clock) spans() (all failure.Spans) {
 
 	if state := source.ImpairmentOf(&c.Fault); state != "" {
 		add(state, part, c.Fault.At, cmp.Or(c.at(c.Resumed), c.at(c.Returned)))
-	} else if c.Fault.New == string(cluster.Pause) || c.Fault.New == string(cluster.Hang) {
+	} else if cluster.VerbOf(c.Fault) == cluster.Pause || cluster.VerbOf(c.Fault) == cluster.Hang {
 		add(failure.Paused, process, c.Fault.At, cmp.Or(c.at(c.Resumed), c.at(c.Exited)))
 	}
 	add(failure.Dead, process, c.at(c.Exited), c.at(c.Started))
@@ -239,19 +239,19 @@ func migrateEvents(events []admin.Event) []admin.Event {
 	all := make([]admin.Event, 0, len(events))
 	for _, e := range events {
 		before, isOpen := open[e.Subject]
-		switch isFault := e.Kind == admin.KindFault && e.Scope == "" && e.Subject != admin.Applications; {
-		case isFault && isOpen && e.New == string(cluster.Reset):
+		switch isFault := e.Kind() == admin.KindFault && e.Scope == "" && e.Subject != admin.Applications; {
+		case isFault && isOpen && cluster.VerbOf(e) == cluster.Reset:
 			renamed[e.Fault] = before.Fault
 			continue
-		case isFault && isOpen && fault.Of(cluster.Verb(before.New)).KeepsRunning:
+		case isFault && isOpen && fault.Of(cluster.VerbOf(before)).KeepsRunning:
 			why := e.Subject + " had another fault before"
-			all = append(all, admin.Event{At: e.At, Kind: admin.KindRecovered, Subject: e.Subject, Fault: before.Fault, Note: why})
+			all = append(all, admin.Event{At: e.At, Subject: e.Subject, Fault: before.Fault, Detail: admin.Recovered{Text: why}})
 			fallthrough
 		case isFault:
 			open[e.Subject] = e
-		case e.Kind == admin.KindRecovered:
+		case e.Kind() == admin.KindRecovered:
 			delete(open, e.Subject)
-		case e.Kind == admin.KindDown:
+		case e.Kind() == admin.KindDown:
 			clear(open)
 		}
 		e.Fault = cmp.Or(renamed[e.Fault], e.Fault)

@@ -99,7 +99,7 @@ func TestTheReasonsOfTheLastFault(t *testing.T) {
 	} {
 		f := newStage(t, "").play(script).tracker.ledger.Failure()
 		for _, target := range failure.TargetsOf(f.Faults) {
-			target.Event.Setup = &admin.Setup{Mode: "zookeeper", Session: brokerSession, ReplicaLag: replicaLag}
+			target.Event = target.Event.WithSetup(&admin.Setup{Mode: "zookeeper", Session: brokerSession, ReplicaLag: replicaLag})
 		}
 		if got := strings.Join(impact.All(f)[len(f.Faults)-1].Why(), " "); got != want {
 			t.Errorf("%s:\n got %q\nwant %q", script, got, want)

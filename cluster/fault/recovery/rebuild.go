@@ -94,13 +94,13 @@ func (p *replayed) addMoment(m recording.Moment) {
 func (p *replayed) addEvents(until time.Time, status *cluster.Status) {
 	for ; len(p.events) > 0 && !p.events[0].At.After(until); p.events = p.events[1:] {
 		e := p.events[0]
-		if e.Kind == admin.KindFault && e.Setup == nil && status != nil {
-			e.Setup = status.SetupOf(e.Subject)
+		if e.Kind() == admin.KindFault && e.Faulted().Setup == nil && status != nil {
+			e = e.WithSetup(status.SetupOf(e.Subject))
 		}
-		if e.Kind == admin.KindDown {
+		if e.Kind() == admin.KindDown {
 			p.holdUntil(e.At)
 		}
-		if e.Kind != admin.KindFault || p.own.has(&e) {
+		if e.Kind() != admin.KindFault || p.own.has(&e) {
 			p.ledger.Update(Evidence{Event: &e, Status: status})
 		}
 	}

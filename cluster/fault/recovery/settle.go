@@ -95,16 +95,14 @@ func (l *Ledger) reportRecovery(t *failure.Target) (news []admin.Event) {
 	whole := impact.Of(f, command)
 	own := whole.OfTarget(slices.IndexFunc(command.Targets, func(other failure.Target) bool { return other.Key() == t.Key() }))
 
-	e := closingEvent(t, t.End.At, whole.Cost())
-	e.New, e.Course = human.Seconds(t.End.At.Sub(t.Event.At)), own.Course(f.AsOf).Sentence
 	if !whole.Loss.IsZero() { // further evidence may arrive
 		whole.Loss.IsAtLeast = true
-		e.Note = whole.Cost()
 	}
+	d := admin.Recovered{Took: human.Seconds(t.End.At.Sub(t.Event.At)), Text: whole.Cost(), Course: own.Course(f.AsOf).Sentence}
 	if impact.HasRebalanced(f, t) {
-		e.Rebalance = t.Node() + " left"
+		d.Rebalance = t.Node() + " left"
 	}
-	return append(unreportedWait(own.Spans), e)
+	return append(unreportedWait(own.Spans), closingEvent(t, t.End.At, d))
 }
 
 // unreportedWait returns the wait of a consumer's partitions, unless a client has reported it. A paused client cannot measure its own.
@@ -122,20 +120,19 @@ func unreportedWait(spans failure.Spans) []admin.Event {
 		return nil
 	}
 
-	e := admin.Event{At: unread.To.Moment(), Kind: admin.KindReadStall, Subject: unread.Name, By: unread.Name}
-	e.New = wait.Round(time.Millisecond).String()
-	e.Wait = waits.Wait{From: unread.Begin(), Seconds: wait.Seconds(), Cause: waits.SessionTimeout}.Details()
-	return []admin.Event{e}
+	steps := waits.Wait{From: unread.Begin(), Seconds: wait.Seconds(), Cause: waits.SessionTimeout}.Details()
+	waited := admin.Waited{For: wait.Round(time.Millisecond), IsRead: true, Wait: steps}
+	return []admin.Event{{At: unread.To.Moment(), Subject: unread.Name, By: unread.Name, Detail: waited}}
 }
 
-func closingEvent(t *failure.Target, at time.Time, note string) admin.Event {
-	return admin.Event{At: at, Kind: admin.KindRecovered, Subject: t.Node(), Scope: t.Event.Scope, Note: note}
+func closingEvent(t *failure.Target, at time.Time, d admin.Recovered) admin.Event {
+	return admin.Event{At: at, Subject: t.Node(), Scope: t.Event.Scope, Detail: d}
 }
 
 // abandon ends an open fault whose recovery nothing will measure, and returns its event.
 func (l *Ledger) abandon(t *failure.Target, at time.Time, why string) admin.Event {
 	t.End, l.isStale = failure.End{At: failure.Later(at, t.Event.At), Unmeasured: why}, true
-	return closingEvent(t, at, why)
+	return closingEvent(t, at, admin.Recovered{Text: why})
 }
 
 // abandonMissed ends the faults that will never see a recovery. In a cluster that kdrill did not start, nodes return while no supervisor

@@ -70,17 +70,17 @@ func (s *stage) Status() cluster.Status {
 }
 
 // Record gives a fault its id, and repeats that in its recovery.
-func (s *stage) Record(recorded cluster.Event) {
-	e, faults := admin.Event(recorded), 0
+func (s *stage) Record(recorded admin.Event) {
+	e, faults := recorded, 0
 	for _, earlier := range s.timeline {
-		if earlier.Kind != admin.KindFault {
+		if earlier.Kind() != admin.KindFault {
 			continue
 		}
 		if faults++; earlier.HasSameTarget(e) {
 			e.Fault = earlier.Fault
 		}
 	}
-	if e.Kind == admin.KindFault {
+	if e.Kind() == admin.KindFault {
 		e.Fault = fmt.Sprint("f", faults+1)
 	}
 	s.timeline = append(s.timeline, e)
@@ -90,9 +90,9 @@ func (s *stage) ShowFaults(faults []failure.Fault, spans json.RawMessage, at tim
 	s.shown = cluster.Status{LatestFaults: faults, Spans: spans, FaultsAt: at}
 }
 
-func (s *stage) Events(_ context.Context, from int) iter.Seq2[cluster.Event, error] {
-	return func(yield func(cluster.Event, error) bool) {
-		for i := from; i < len(s.timeline) && yield(cluster.Event(s.timeline[i]), nil); i++ {
+func (s *stage) Events(_ context.Context, from int) iter.Seq2[admin.Event, error] {
+	return func(yield func(admin.Event, error) bool) {
+		for i := from; i < len(s.timeline) && yield(s.timeline[i], nil); i++ {
 		}
 	}
 }
@@ -167,8 +167,8 @@ func (s *stage) read(at time.Time) {
 
 // record adds an event of the supervisor, which knows nothing about the nodes of an attached cluster.
 func (s *stage) record(e admin.Event) {
-	if e.At = s.now; !s.options["attached"] || e.New == string(cluster.Mark) {
-		s.Record(cluster.Event(e))
+	if e.At = s.now; !s.options["attached"] || cluster.VerbOf(e) == cluster.Mark {
+		s.Record(e)
 	}
 }
 
@@ -222,31 +222,26 @@ func (s *stage) number(text string) float64 {
 func (s *stage) report(verb string, args []string) {
 	switch verb {
 	case "down":
-		s.record(admin.Event{Kind: admin.KindDown, Subject: "cluster"})
+		s.record(admin.Event{Subject: "cluster", Detail: admin.Noted{Kind: admin.KindDown}})
 	case "mark":
-		s.record(admin.Event{Kind: admin.KindFault, Subject: args[0], New: verb, Note: "power off", By: "console"})
+		s.record(admin.Event{Subject: args[0], By: "console", Detail: admin.Faulted{Verb: verb, Text: "power off"}})
 	case "left":
-		s.Record(cluster.Event(source.Symptom(s.now, args[0], source.Left)))
+		s.Record(source.Symptom(s.now, args[0], source.Left))
 	case "fail":
-		s.record(admin.Event{Kind: admin.KindFault, Subject: admin.Applications, New: verb, Extent: strings.Join(args, " ")})
+		s.record(admin.Event{Subject: admin.Applications, Detail: admin.Faulted{Verb: verb, Extent: strings.Join(args, " ")}})
 	case "serve":
-		s.record(admin.Event{Kind: admin.KindHealed, Subject: admin.Applications})
+		s.record(admin.Event{Subject: admin.Applications, Detail: admin.Noted{Kind: admin.KindHealed}})
 	case "lost": // partition, records
-		s.record(admin.Event{Kind: admin.KindLost, Subject: args[0], New: args[1] + " acknowledged records"})
+		s.record(admin.Event{Subject: args[0], Detail: admin.Lost{Records: int64(s.number(args[1]))}})
 	case "truncate", "truncate-committed": // broker, partition, records
-		e := admin.Event{Kind: admin.KindTruncated, By: args[0], Subject: args[1], New: args[2] + " records"}
-		if verb != "truncate" {
-			e.Note = admin.CutsCommitted
-		}
-		s.record(e)
+		d := admin.LogTruncated{Records: int64(s.number(args[2])), IsCommitted: verb != "truncate"}
+		s.record(admin.Event{By: args[0], Subject: args[1], Detail: d})
 	case "waits", "waited": // reporter, partition or application, since which second
 		w := waits.Wait{From: after(s.number(args[2]))}
 		w.Seconds = s.now.Sub(w.From).Seconds()
-		e := admin.Event{Kind: admin.KindWriteStall, By: args[0], Subject: args[1], Old: w.Took().String(), Wait: w.Details()}
-		if verb == "waited" {
-			e.Old, e.New = "", e.Old
-		}
-		s.record(e)
+		s.record(admin.Event{
+			By: args[0], Subject: args[1], Detail: admin.Waited{IsOpen: verb == "waits", For: w.Took(), Wait: w.Details()},
+		})
 	default:
 		s.order(verb, args)
 	}
@@ -256,53 +251,58 @@ func (s *stage) report(verb string, args []string) {
 // names the fault that it ends.
 func (s *stage) order(verb string, args []string) {
 	for name := range strings.SplitSeq(args[0], ",") {
-		e := admin.Event{Kind: admin.KindFault, Subject: name, New: verb, Extent: strings.Join(args[1:], " ")}
+		d := admin.Faulted{Verb: verb, Extent: strings.Join(args[1:], " ")}
 		switch {
 		case name != args[0]:
-			e.AllNodes = "rack:a"
+			d.AllNodes = "rack:a"
 		case verb == "turn":
-			e.New, e.AllNodes, e.Turn = string(cluster.Restart), "brokers", int(admin.ParseBroker(name))
+			d.Verb, d.AllNodes, d.Turn = string(cluster.Restart), "brokers", int(admin.ParseBroker(name))
 		case verb == "heal":
-			e.Kind, e.New, e.Extent = admin.KindHealed, args[1], strings.Join(args[2:], " ")
+			d.Verb, d.Extent = args[1], strings.Join(args[2:], " ")
 		}
-		e.Scope = cluster.Order{Verb: cluster.Verb(e.New), Extent: fault.ExtentOf(e)}.Scope()
+		e := admin.Event{Subject: name, Detail: d}
+		e.Scope = cluster.Order{Verb: cluster.VerbOf(e), Extent: fault.ExtentOf(e)}.Scope()
+		recorded := e
+		if verb == "heal" {
+			recorded.Detail = admin.Noted{Kind: admin.KindHealed}
+		}
 		if verb != "start" && verb != "resume" {
-			s.record(e)
+			s.record(recorded)
 		}
-		s.signal(s.node(name), cluster.Verb(e.New))
-		s.impair(s.node(name), e)
+		s.signal(s.node(name), cluster.VerbOf(e))
+		s.impair(s.node(name), e, verb != "heal")
 	}
 }
 
 func (s *stage) signal(n *cluster.NodeStatus, verb cluster.Verb) {
 	switch verb {
-	case cluster.Kill, cluster.KindExit:
+	case cluster.Kill, cluster.OwnExit:
 		s.exit(n, cluster.Exited, "signal 9")
 	case cluster.Stop, cluster.Restart:
 		s.enter(n, cluster.Stopping)
 	case cluster.Pause:
 		s.enter(n, cluster.Paused)
-		s.record(admin.Event{Kind: admin.KindPaused, Subject: n.Name})
+		s.record(admin.Event{Subject: n.Name, Detail: admin.Noted{Kind: admin.KindPaused}})
 	case cluster.Resume:
 		s.enter(n, cluster.Serving)
-		s.record(admin.Event{Kind: admin.KindResumed, Subject: n.Name})
+		s.record(admin.Event{Subject: n.Name, Detail: admin.Noted{Kind: admin.KindResumed}})
 	case cluster.Start:
 		if s.enter(n, cluster.Starting); !n.Role.Member() {
 			n.State = cluster.Serving
 		}
 		n.Started = s.now
-		s.record(admin.Event{Kind: admin.KindStarted, Subject: n.Name})
+		s.record(admin.Event{Subject: n.Name, Detail: admin.Noted{Kind: admin.KindStarted}})
 	}
 }
 
-func (s *stage) impair(n *cluster.NodeStatus, e admin.Event) {
-	begins, extent := e.Kind == admin.KindFault, fault.ExtentOf(e)
-	switch cluster.Verb(e.New) {
+func (s *stage) impair(n *cluster.NodeStatus, e admin.Event, begins bool) {
+	extent := fault.ExtentOf(e)
+	switch cluster.VerbOf(e) {
 	case cluster.Fill:
 		n.Full = begins
 	case cluster.PauseReplication:
 		if n.PausedFollowers = nil; begins {
-			n.PausedFollowers = []cluster.ReplicationPause{{Partition: e.Extent, Since: s.now}}
+			n.PausedFollowers = []cluster.ReplicationPause{{Partition: e.Faulted().Extent, Since: s.now}}
 		}
 	case cluster.Cut:
 		n.Hurt = begins
@@ -319,7 +319,7 @@ func (s *stage) impair(n *cluster.NodeStatus, e admin.Event) {
 func (s *stage) exit(n *cluster.NodeStatus, state cluster.State, how string) {
 	s.enter(n, state)
 	n.Exit = how
-	s.record(admin.Event{Kind: admin.KindExit, Subject: n.Name, New: how})
+	s.record(admin.Event{Subject: n.Name, Detail: admin.Exited{How: how}})
 }
 
 // finishExits ends the brokers that have handed over their partitions, and those that have written to a full disk.

@@ -18,12 +18,13 @@ import (
 // which begins with the fault, and not with its detection.
 func (l *Ledger) Explain(e admin.Event, status *cluster.Status) []admin.Event {
 	status = cmp.Or(status, unsupervised)
-	if e.Kind == admin.KindLeader && e.Note == "" {
+	if d, isElection := e.Detail.(admin.LeaderChanged); isElection && d.To >= 0 && d.Why == "" {
 		if since := l.sources.LeaderlessSince(&e); !since.IsZero() && e.At.After(since) {
-			e.Note = human.Seconds(e.At.Sub(since)) + " without a leader"
+			d.Why = human.Seconds(e.At.Sub(since)) + " without a leader"
+			e.Detail = d
 		}
 	}
-	if e.Kind != admin.KindSession || status.Attached == nil {
+	if e.Kind() != admin.KindSession || status.Attached == nil {
 		return []admin.Event{e}
 	}
 

@@ -49,12 +49,12 @@ type Tracker struct {
 // Supervisor is the part of a supervisor that a tracker uses.
 type Supervisor interface {
 	Status() cluster.Status
-	Record(cluster.Event)
+	Record(admin.Event)
 	Observes(session int64)
 	ShowFaults(faults []failure.Fault, spans json.RawMessage, at time.Time, events int)
 	EarlierEvents() (first, end int)
 	Interrupted() bool
-	Events(ctx context.Context, from int) iter.Seq2[cluster.Event, error]
+	Events(ctx context.Context, from int) iter.Seq2[admin.Event, error]
 	Log(ctx context.Context, node string, lines int, follow bool) iter.Seq2[string, error]
 }
 
@@ -78,7 +78,7 @@ func (t *Tracker) Run(ctx context.Context) {
 	t.analyse(func() { t.resume(ctx, dir) })
 
 	observer, ended := t.startObserver(ctx, dir)
-	recorded, first := make(chan cluster.Event), t.events
+	recorded, first := make(chan admin.Event), t.events
 	background.Go(func() { t.read(ctx, first, recorded) })
 	t.followClients(ctx)
 	newBugs := background.Watch()
@@ -98,7 +98,7 @@ func (t *Tracker) Run(ctx context.Context) {
 		case e := <-recorded:
 			t.events++
 			t.pace.noteActivity(time.Now())
-			t.update(Evidence{Event: (*admin.Event)(&e)})
+			t.update(Evidence{Event: &e})
 			continue
 		case <-settled:
 			t.update(Evidence{})
@@ -144,7 +144,7 @@ func (t *Tracker) earlierEvents(ctx context.Context, first, end int) (all []admi
 			t.log.Error("timeline", "err", err)
 			break
 		}
-		if all = append(all, admin.Event(e)); len(all) == end-first {
+		if all = append(all, e); len(all) == end-first {
 			break
 		}
 	}
@@ -260,7 +260,7 @@ func (t *Tracker) allowSlowerPace(observer *observe.Observer, interval time.Dura
 }
 
 // read sends the recorded events to a channel, and then each new one.
-func (t *Tracker) read(ctx context.Context, from int, recorded chan<- cluster.Event) {
+func (t *Tracker) read(ctx context.Context, from int, recorded chan<- admin.Event) {
 	for e, err := range t.supervisor.Events(ctx, from) {
 		if err != nil {
 			t.log.Error("timeline", "err", err)
@@ -279,7 +279,7 @@ func (t *Tracker) recordObserved(e admin.Event) {
 	all := []admin.Event{e}
 	t.analyse(func() { all = t.ledger.Explain(e, new(t.supervisor.Status())) })
 	for _, one := range all {
-		t.supervisor.Record(cluster.Event(one))
+		t.supervisor.Record(one)
 	}
 }
 
@@ -288,7 +288,7 @@ func (t *Tracker) update(e Evidence) {
 	e.Status, e.Now = cmp.Or(e.Status, new(t.supervisor.Status())), t.now()
 	t.analyse(func() {
 		for _, news := range t.ledger.Update(e) {
-			t.supervisor.Record(cluster.Event(news))
+			t.supervisor.Record(news)
 		}
 	})
 	if t.changed == nil {

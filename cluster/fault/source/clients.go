@@ -7,7 +7,6 @@ import (
 	"kdrill/admin"
 	"kdrill/admin/apps/waits"
 	"kdrill/admin/failure"
-	"kdrill/admin/phrases"
 )
 
 // maxWaits limits the spans of clients. Beyond it, the shorter half is dropped.
@@ -15,16 +14,16 @@ const maxWaits = 2000
 
 // addWait takes the events of test clients and of the proxy. They report a wait when it has lasted a moment, and again at its end.
 func addWait(l *list, e *admin.Event) {
-	if e.Kind == admin.KindExit {
+	if e.Kind() == admin.KindExit {
 		endWaitsOf(l, e)
 	}
-	if e.Kind != admin.KindWriteStall && e.Kind != admin.KindReadStall {
+	if e.Kind() != admin.KindWriteStall && e.Kind() != admin.KindReadStall {
 		return
 	}
 
 	w := waits.Of(*e)
 	if w.From.IsZero() { // the event has only its length
-		w.From, w.Seconds = e.At.Add(-phrases.Stalled(*e)), phrases.Stalled(*e).Seconds()
+		w.From, w.Seconds = e.At.Add(-e.Waited().For), e.Waited().For.Seconds()
 	}
 	next := failure.OfWait(w)
 	next.Nodes = []string{e.By} // the reporter, whose exit ends the wait

@@ -34,13 +34,13 @@ func (g *groups) init() {
 
 func (g *groups) addEvent(l *list, e *admin.Event, last *admin.Snapshot, status *cluster.Status) (news []admin.Event) {
 	g.init()
-	switch e.Kind {
+	switch e.Kind() {
 	case admin.KindReadStall:
-		g.waiting[e.Subject] = e.New == "" && !e.OfApplication()
+		g.waiting[e.Subject] = e.Waited().IsOpen && !e.OfApplication()
 	case admin.KindRecovered:
 		endNoReader(l, e.Subject, failure.At(e.At))
 	case admin.KindFault:
-		if node, _ := status.Node(e.Subject); node.Group != "" && cluster.Verb(e.New).Silences() {
+		if node, _ := status.Node(e.Subject); node.Group != "" && cluster.VerbOf(*e).Silences() {
 			g.loseMember(l, e, node.Group, last)
 		}
 		isRecent := last != nil && last.At.Sub(e.At) <= time.Second
@@ -64,7 +64,7 @@ func (g *groups) loseCoordinator(l *list, e *admin.Event, last *admin.Snapshot) 
 		c.awaitsFailover = true
 		g.commits[group.ID] = c
 		if l.begin(noCommit(group, e.At, e.Subject)) {
-			news = append(news, admin.Event{At: e.At, Kind: admin.KindCommit, Subject: group.ID, Old: e.Subject})
+			news = append(news, admin.Event{At: e.At, Subject: group.ID, Detail: admin.CommitsPaused{Coordinator: e.Subject, IsOpen: true}})
 		}
 	}
 	return news
@@ -129,7 +129,7 @@ func (g *groups) followCommits(l *list, r reading, group *admin.Group) []admin.E
 		return nil
 	}
 	took := group.At.Sub(s.Begin()).Round(time.Millisecond)
-	return []admin.Event{{At: group.At, Kind: admin.KindCommit, Subject: group.ID, Old: s.Nodes[0], New: took.String()}}
+	return []admin.Event{{At: group.At, Subject: group.ID, Detail: admin.CommitsPaused{Coordinator: s.Nodes[0], For: took}}}
 }
 
 // hasFailedOver reports whether a reading comes from another coordinator than the failed one, or from that one after its return.

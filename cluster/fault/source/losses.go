@@ -9,7 +9,6 @@ import (
 	"kdrill/admin"
 	"kdrill/admin/failure"
 	"kdrill/cluster"
-	"kdrill/internal/human"
 )
 
 // losses finds the records that partitions have lost, and the leaders that had them.
@@ -65,13 +64,13 @@ type deposal struct {
 }
 
 func (l *losses) addEvent(e *admin.Event, status *cluster.Status) {
-	switch e.Kind {
+	switch e.Kind() {
 	case admin.KindLeader, admin.KindOffline:
 		if former, _ := e.Leaders(); former >= 0 {
 			if l.deposals == nil {
 				l.deposals = map[string][]deposal{}
 			}
-			l.deposals[e.Subject] = append(l.deposals[e.Subject], deposal{e.Old, e.At})
+			l.deposals[e.Subject] = append(l.deposals[e.Subject], deposal{e.Former(), e.At})
 			l.hasChanged = l.hasChanged || len(l.evidence) > 0
 		}
 	case admin.KindISR:
@@ -252,10 +251,8 @@ func (l *losses) addElection(r reading, c admin.ReplicaComparison, p *admin.Part
 	if node, _ := r.status.Node(next); !node.PausesFollower(c.String()) || r.running.Serves(c.Leader) {
 		return nil
 	}
-	return []admin.Event{{
-		At: r.seen.At, Kind: admin.KindTruncated, Subject: c.String(), By: former,
-		New: admin.AtLeast + human.Plural(int(c.LeaderEnd-f.End), "record"), Note: next + " became the leader without them",
-	}}
+	d := admin.LogTruncated{Records: c.LeaderEnd - f.End, IsAtLeast: true, Why: next + " became the leader without them"}
+	return []admin.Event{{At: r.seen.At, Subject: c.String(), By: former, Detail: d}}
 }
 
 func (l *losses) addPossible(loss failure.Loss) {

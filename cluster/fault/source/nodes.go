@@ -41,7 +41,7 @@ var impairments = []failure.State{failure.CutOff, failure.Slow, failure.DiskFull
 
 // ImpairmentOf returns the state that the event of a fault announces, or "" if the events of the process will show it.
 func ImpairmentOf(e *admin.Event) failure.State {
-	switch verb := cluster.Verb(e.New); {
+	switch verb := cluster.VerbOf(*e); {
 	case verb == cluster.PauseReplication, e.Scope == StuckScope:
 		return failure.NotFetching
 	case verb == cluster.Cut:
@@ -64,7 +64,7 @@ func (n *nodes) init() {
 
 func (n *nodes) addEvent(l *list, e *admin.Event, last *admin.Snapshot) {
 	p, at := part{e.Subject, e.Scope}, failure.At(e.At)
-	switch e.Kind {
+	switch e.Kind() {
 	case admin.KindFault:
 		n.addFault(l, e, last)
 	case admin.KindPaused:
@@ -94,7 +94,7 @@ func (n *nodes) addEvent(l *list, e *admin.Event, last *admin.Snapshot) {
 
 // addElection notes the end of a session that no reading may show: a restarted broker registers as soon as its old process is given up.
 func (n *nodes) addElection(l *list, e *admin.Event, last *admin.Snapshot) {
-	p := part{node: e.Old}
+	p := part{node: e.Former()}
 	if l.open(p.in(failure.CatchingUp)) == nil {
 		return
 	}
@@ -132,7 +132,7 @@ func (n *nodes) addFault(l *list, e *admin.Event, last *admin.Snapshot) {
 		}
 	}
 	n.init()
-	n.silent[p.node] = IsSymptom(e) && e.Note == Silent
+	n.silent[p.node] = IsSymptom(e) && e.Faulted().Text == Silent
 	if state == "" {
 		return
 	}
@@ -141,7 +141,7 @@ func (n *nodes) addFault(l *list, e *admin.Event, last *admin.Snapshot) {
 		at = earlier.To // a mark can be dated back into an earlier fault
 	}
 	n.begin(l, p, state, at, last)
-	if e.New == string(cluster.Reset) { // it needs no healing
+	if cluster.VerbOf(*e) == cluster.Reset { // it needs no healing
 		release(l, p, at, state)
 	}
 }

@@ -104,7 +104,7 @@ func (p *partitions) addEvent(e *admin.Event) {
 	}
 
 	at, _ := admin.ParsePartition(e.Subject)
-	switch e.Kind {
+	switch e.Kind() {
 	case admin.KindExit, admin.KindPaused:
 		if e.Broker() >= 0 {
 			p.downSince[e.Subject] = cmp.Or(p.downSince[e.Subject], e.At)
@@ -112,18 +112,18 @@ func (p *partitions) addEvent(e *admin.Event) {
 	case admin.KindJoined, admin.KindResumed:
 		delete(p.downSince, e.Subject)
 	case admin.KindLeader, admin.KindOffline:
-		p.endElections(e.At, func(r *run) bool { return r.Partitions[0] == at && e.Kind == admin.KindLeader })
-		since := p.downSince[e.Old]
+		p.endElections(e.At, func(r *run) bool { return r.Partitions[0] == at && e.Kind() == admin.KindLeader })
+		since := p.downSince[e.Former()]
 		delete(p.offlineSince, e.Subject)
-		if e.Kind == admin.KindOffline && !since.IsZero() {
+		if e.Kind() == admin.KindOffline && !since.IsZero() {
 			p.offlineSince[e.Subject] = since
 		}
-		if since.IsZero() || at.IsInternal() || e.At.Sub(since) < handover || p.hasSeenFailure(e.Old, since) {
+		if since.IsZero() || at.IsInternal() || e.At.Sub(since) < handover || p.hasSeenFailure(e.Former(), since) {
 			return
 		}
 
-		r := run{Condition: admin.AwaitsElection, From: since, Partitions: []admin.TopicPartition{at}, Node: e.Old, IsPassing: true}
-		if e.Kind == admin.KindLeader {
+		r := run{Condition: admin.AwaitsElection, From: since, Partitions: []admin.TopicPartition{at}, Node: e.Former(), IsPassing: true}
+		if e.Kind() == admin.KindLeader {
 			r.To = e.At
 		}
 		if e.AtKind == admin.Before {
@@ -134,7 +134,7 @@ func (p *partitions) addEvent(e *admin.Event) {
 }
 
 func (p *partitions) leaderlessSince(election *admin.Event) time.Time {
-	return cmp.Or(p.offlineSince[election.Subject], p.downSince[election.Old])
+	return cmp.Or(p.offlineSince[election.Subject], p.downSince[election.Former()])
 }
 
 func (p *partitions) endElections(at time.Time, matches func(*run) bool) {

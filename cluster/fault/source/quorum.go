@@ -26,9 +26,9 @@ const shownWithin = 3 * time.Second
 var noQuorum, electing = key{state: failure.NoQuorum}, key{state: failure.Electing}
 
 func (q *quorum) addEvent(l *list, e *admin.Event, last *admin.Snapshot, status *cluster.Status) {
-	switch e.Kind {
+	switch e.Kind() {
 	case admin.KindController, admin.KindZooKeeperLeader:
-		if admin.ParseBroker(e.New) < 0 && e.New != admin.NodeName(-1) {
+		if admin.ParseBroker(e.Next()) < 0 && e.Next() != admin.NodeName(-1) {
 			l.end(electing, failure.At(e.At))
 		}
 	case admin.KindFault, admin.KindExit, admin.KindPaused:
@@ -37,7 +37,7 @@ func (q *quorum) addEvent(l *list, e *admin.Event, last *admin.Snapshot, status 
 			return
 		}
 		q.harmedAt = e.At
-		if m := VoterOf(last, status, e.Subject); m != nil && e.Kind != admin.KindFault {
+		if m := VoterOf(last, status, e.Subject); m != nil && e.Kind() != admin.KindFault {
 			q.addElection(l, m, e.At)
 		}
 	}

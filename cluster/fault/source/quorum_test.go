@@ -35,7 +35,7 @@ func TestAnElectionIsFoundWheneverTheExitOfTheLeaderArrives(t *testing.T) {
 		for second, leader := range test.leaders {
 			read(second, leader)
 		}
-		sources.AddEvent(&admin.Event{At: start, Kind: admin.KindExit, Subject: "coordinator-2"}, &status)
+		sources.AddEvent(&admin.Event{At: start, Subject: "coordinator-2", Detail: admin.Exited{}}, &status)
 		read(0.4, successor)
 		if got := describe(sources.Spans().In(failure.Electing)); got != test.want {
 			t.Errorf("%s: got %q, want %q", name, got, test.want)

@@ -202,7 +202,7 @@ func TestACleanElectionBetweenTwoReadingsLosesNothing(t *testing.T) {
 	nextEpoch := func(s *admin.Snapshot, _ *cluster.Status) { s.Topics[0].Partitions[0].LeaderEpoch++ }
 	for name, isr := range map[string][]int32{"the former leader stays in sync": {1, 2}, "the former leader has stopped": {2}} {
 		sources := play([]step{at(1, partition(1, 1, 1)), at(2, partition(2, 2, isr...), nextEpoch)})
-		cut := admin.Event{At: after(1.9), Kind: admin.KindTruncated, Subject: "orders/0", By: "broker-2", New: "5 records"}
+		cut := admin.Event{At: after(1.9), Subject: "orders/0", By: "broker-2", Detail: admin.LogTruncated{Records: 5}}
 		sources.AddEvent(&cut, &cluster.Status{})
 
 		losses := sources.Losses()
@@ -214,12 +214,9 @@ func TestACleanElectionBetweenTwoReadingsLosesNothing(t *testing.T) {
 
 // wait returns the report of a client. A negative length is that of a wait that lasts.
 func wait(client, partition string, from, seconds float64) admin.Event {
-	e := admin.Event{Kind: admin.KindWriteStall, By: client, Subject: partition}
-	if seconds > 0 {
-		e.New = fmt.Sprint(seconds, "s")
-	}
-	e.Wait = waits.Wait{From: after(from), Seconds: max(seconds, -seconds)}.Details()
-	return e
+	d := admin.Waited{For: time.Duration(max(seconds, 0) * float64(time.Second)), IsOpen: seconds <= 0}
+	d.Wait = waits.Wait{From: after(from), Seconds: max(seconds, -seconds)}.Details()
+	return admin.Event{By: client, Subject: partition, Detail: d}
 }
 
 func TestAWaitEndsOnlyByItsOwnReport(t *testing.T) {
@@ -233,7 +230,7 @@ func TestAWaitEndsOnlyByItsOwnReport(t *testing.T) {
 		"another partition": {[]admin.Event{open, wait("writer-1", "orders/1", 0, 3)}, "cannot_write 0.., cannot_write 0..3"},
 		"another client":    {[]admin.Event{open, wait("writer-2", "orders/0", 0, 3)}, "cannot_write 0.., cannot_write 0..3"},
 		"its next wait":     {[]admin.Event{ended, wait("writer-1", "orders/0", 5, -1)}, "cannot_write 0..3, cannot_write 5.."},
-		"its exit":          {[]admin.Event{open, {At: after(2), Kind: admin.KindExit, Subject: "writer-1"}}, "cannot_write 0..2"},
+		"its exit":          {[]admin.Event{open, {At: after(2), Subject: "writer-1", Detail: admin.Exited{}}}, "cannot_write 0..2"},
 	} {
 		var sources All
 		for _, e := range test.events {

@@ -21,7 +21,7 @@ const byRecording = "recording"
 
 // Symptom returns the event of a symptom.
 func Symptom(at time.Time, broker, note string) admin.Event {
-	e := admin.Event{At: at, Kind: admin.KindFault, Subject: broker, New: string(cluster.Mark), Note: note, By: byRecording}
+	e := admin.Event{At: at, Subject: broker, By: byRecording, Detail: admin.Faulted{Verb: string(cluster.Mark), Text: note}}
 	if note == Stuck {
 		e.Scope = StuckScope
 	}
@@ -29,7 +29,7 @@ func Symptom(at time.Time, broker, note string) admin.Event {
 }
 
 // IsSymptom reports whether the event of a fault is a symptom.
-func IsSymptom(e *admin.Event) bool { return e.New == string(cluster.Mark) && e.By == byRecording }
+func IsSymptom(e *admin.Event) bool { return cluster.VerbOf(*e) == cluster.Mark && e.By == byRecording }
 
 // SymptomOf returns the symptom of a broker that is still a member, if it has one.
 func SymptomOf(s *admin.Snapshot, b *admin.Broker) (_ admin.Event, hasOne bool) {

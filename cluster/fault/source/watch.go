@@ -13,7 +13,7 @@ const sameGapWithin = 2 * time.Second
 
 // addInterruption takes the event with which a supervisor continues after a gap. readAt is the time of the latest reading, or zero.
 func addInterruption(l *list, e *admin.Event, readAt time.Time) {
-	if e.Kind != admin.KindObserver || e.Subject != admin.RecordingInterrupted || readAt.IsZero() || gapUntil(l, e.At) != nil {
+	if e.Kind() != admin.KindObserver || e.Subject != admin.RecordingInterrupted || readAt.IsZero() || gapUntil(l, e.At) != nil {
 		return
 	}
 	from := slices.MinFunc([]time.Time{readAt, e.At}, time.Time.Compare)

@@ -15,6 +15,7 @@ import (
 	"testing"
 	"time"
 
+	"kdrill/admin"
 	"kdrill/cluster"
 )
 
@@ -83,10 +84,10 @@ func (c *Cluster) Status() cluster.Status {
 }
 
 // Events returns the events in the timeline since a time.
-func (c *Cluster) Events(since time.Time) (events []cluster.Event) {
+func (c *Cluster) Events(since time.Time) (events []admin.Event) {
 	c.T.Helper()
 	for line := range strings.Lines(c.Run("events", "--output", "json")) {
-		var e cluster.Event
+		var e admin.Event
 		if json.Unmarshal([]byte(line), &e) == nil && !e.At.Before(since) {
 			events = append(events, e)
 		}

@@ -173,7 +173,7 @@ func TestKRaftControllersElectAndBrokersJoin(t *testing.T) {
 	c.groups()
 	eventually(t, "the timeline contains the new leader", func() bool {
 		for _, e := range c.Events(began) {
-			if e.Kind == "controller" && strings.HasPrefix(e.New, "controller-10") && e.New != killed {
+			if e.Kind() == "controller" && strings.HasPrefix(e.Words().New, "controller-10") && e.Words().New != killed {
 				return true
 			}
 		}

@@ -66,7 +66,7 @@ func (c *local) compareWithBrokers(mode admin.Mode) {
 	for same := 0; same < 10; { // in KRaft, a broker reports a random broker as controller, so ten equal results in a row are not by chance
 		select {
 		case e := <-o.Events():
-			if e.Kind == admin.KindController {
+			if e.Kind() == admin.KindController {
 				elections = append(elections, e)
 			}
 		case s := <-o.Snapshots():

@@ -33,7 +33,7 @@ func detected(b *testing.B, version string) {
 		var reported, logged time.Time
 		eventually(b, fmt.Sprintf("%s of broker-%d", kind, broker), func() bool {
 			for _, e := range c.Events(since) {
-				if e.Kind == kind && e.Subject == fmt.Sprintf("broker-%d", broker) {
+				if e.Kind() == kind && e.Subject == fmt.Sprintf("broker-%d", broker) {
 					reported = e.At
 				}
 			}

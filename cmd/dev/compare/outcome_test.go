@@ -12,7 +12,7 @@ import (
 	"text/tabwriter"
 	"time"
 
-	"kdrill/cluster"
+	"kdrill/admin"
 )
 
 // run contains the outcomes of one drill by engine, apache or embedded, in the order of the steps.
@@ -34,7 +34,7 @@ type eventTime struct {
 // normalise removes events that do not belong to the step, replaces brokers by their roles and sorts sets. Repeated
 // events are numbered. Some elections take two writes: first without a leader and then with one. They count as one,
 // because it depends on a few milliseconds whether an observer sees the first write. The epoch shows both.
-func normalise(events []cluster.Event, p parts, topic, node string) (list []eventTime) {
+func normalise(events []admin.Event, p parts, topic, node string) (list []eventTime) {
 	part := func(text string) string {
 		ids := strings.Split(strings.TrimPrefix(text, "broker-"), ",")
 		for i, id := range ids {
@@ -47,15 +47,16 @@ func normalise(events []cluster.Event, p parts, topic, node string) (list []even
 		return strings.Join(ids, ",")
 	}
 	var began time.Time
-	var left *cluster.Event // the previous leader, while there is none
+	var left *admin.EventJSON // the previous leader, while there is none
 	times := map[string]int{}
-	for _, e := range events {
+	for _, event := range events {
+		e := event.JSON()
 		if began.IsZero() {
 			began = e.At
 		}
 		what := ""
 		switch {
-		case e.Kind == cluster.KindFault && e.Subject == node:
+		case e.Kind == admin.KindFault && e.Subject == node:
 			began = e.At
 		case e.Kind == "session" || e.Kind == "joined":
 			what = fmt.Sprintf("%s %s", map[string]string{"session": "session ends:", "joined": "registered:"}[e.Kind], part(e.Subject))
@@ -75,7 +76,7 @@ func normalise(events []cluster.Event, p parts, topic, node string) (list []even
 			what = fmt.Sprintf("isr %s -> %s", part(e.Old), part(e.New))
 		case e.Subject == topic && strings.HasPrefix(e.Kind, "topic-"):
 			what = e.Kind
-		case e.Kind == cluster.KindExit && e.Subject == node:
+		case e.Kind == admin.KindExit && e.Subject == node:
 			what = "the process has ended"
 		}
 		if what == "" {

@@ -250,7 +250,7 @@ func (s *Screen) about(d *panes.Detail) {
 	}
 	addSessions(d, c)
 	d.Latest(func(e admin.Event) bool {
-		return e.Subject == name || e.Kind == admin.KindZooKeeperLeader || e.Kind == admin.KindQuorum
+		return e.Subject == name || e.Kind() == admin.KindZooKeeperLeader || e.Kind() == admin.KindQuorum
 	})
 }
 

@@ -41,7 +41,7 @@ func (s *Screen) detail(d *panes.Detail) {
 	})
 
 	isOwn := func(e admin.Event) bool {
-		return !e.Internal() && (e.Subject == n.Name || e.Old == n.Name || e.New == n.Name)
+		return !e.Internal() && (e.Subject == n.Name || e.Former() == n.Name || e.Next() == n.Name)
 	}
 	const minWide, eventLines = 160, 8
 	isWide := d.Width >= minWide // the two texts stand side by side, and the chart gets the rest

@@ -21,7 +21,9 @@ func TestACardHasARateOnlyIfItIsOfThePresent(t *testing.T) {
 		s.states.Fill(failure.Spans{uitest.Outage(failure.Offline, from, time.Time{}, admin.TopicPartition{Topic: "orders"})}, from)
 	}
 	justKilled := func(_ *Screen, d *contract.Data) {
-		uitest.Show(d, uitest.Failure(d.Snapshot, uitest.CourseOf(admin.Event{At: d.Now, Subject: "broker-2", New: "kill"})))
+		uitest.Show(d, uitest.Failure(d.Snapshot, uitest.CourseOf(admin.Event{
+			At: d.Now, Subject: "broker-2", Detail: admin.Faulted{Verb: "kill"},
+		})))
 	}
 	atStep := func(_ *Screen, d *contract.Data) {
 		d.Story.Cursor = &failover.Step{At: d.Now, Settled: d.Now}

@@ -21,17 +21,17 @@ import (
 func crowded() contract.Data {
 	d := uitest.Failed()
 	at := func(seconds int) time.Time { return d.Now.Add(time.Duration(-seconds) * time.Second) }
-	d.Events = []admin.Event{{At: at(580), Kind: admin.KindTopicCreated, Subject: "orders", New: "3 partitions"}}
+	d.Events = []admin.Event{{At: at(580), Subject: "orders", Detail: admin.Noted{Kind: admin.KindTopicCreated, New: "3 partitions"}}}
 	for i, name := range []string{"writer-1", "reader-1", "writer-2", "coordinator-1"} {
-		d.Events = append(d.Events, admin.Event{At: at(500 - 50*i), Kind: admin.KindStarted, Subject: name})
+		d.Events = append(d.Events, admin.Event{At: at(500 - 50*i), Subject: name, Detail: admin.Noted{Kind: admin.KindStarted}})
 	}
 	for i, name := range []string{"writer-1", "reader-1"} {
-		d.Events = append(d.Events, admin.Event{At: at(300 - i), Kind: admin.KindExit, Subject: name, New: "status 0"})
+		d.Events = append(d.Events, admin.Event{At: at(300 - i), Subject: name, Detail: admin.Exited{How: "status 0"}})
 	}
 	d.Events = append(d.Events,
-		admin.Event{At: at(100), Kind: admin.KindFault, Subject: "coordinator-3", New: "pause"},
-		admin.Event{At: at(60), Kind: admin.KindFault, Subject: "broker-2", New: "kill"},
-		admin.Event{At: at(60), Kind: admin.KindOffline, Subject: "orders/0", New: "none"})
+		admin.Event{At: at(100), Subject: "coordinator-3", Detail: admin.Faulted{Verb: "pause"}},
+		admin.Event{At: at(60), Subject: "broker-2", Detail: admin.Faulted{Verb: "kill"}},
+		admin.Event{At: at(60), Subject: "orders/0", Detail: admin.LeaderChanged{From: -1, To: -1}})
 	status := *d.Status
 	status.Nodes = append(status.Nodes[:len(status.Nodes):len(status.Nodes)], cluster.NodeStatus{Name: "writer-2", Role: cluster.Measuring, State: cluster.Serving})
 	d.Status = &status

@@ -36,7 +36,7 @@ func twoFaults() contract.Data {
 	failing := []admin.TopicPartition{{Topic: "strict"}, {Topic: "wide"}, {Topic: "wide", Partition: 1}}
 	var kills []uitest.Course
 	for i, after := range []time.Duration{0, 32 * time.Second} {
-		c := uitest.CourseOf(admin.Event{At: begin.Add(after), Subject: admin.NodeName(int32(i + 1)), New: "kill"})
+		c := uitest.CourseOf(admin.Event{At: begin.Add(after), Subject: admin.NodeName(int32(i + 1)), Detail: admin.Faulted{Verb: "kill"}})
 		c.Undone, c.End.At = 40*time.Second-after, begin.Add(41*time.Second)
 		kills = append(kills, c)
 	}
@@ -165,8 +165,10 @@ func TestAClientThatWaitsIsNotGreen(t *testing.T) {
 	d := uitest.Failed()
 	killed := uitest.Killed()
 	since := waits.Wait{From: killed.Event.At}.Details()
-	d.Events = append(d.Events, admin.Event{At: d.Now, Kind: admin.KindWriteStall, Subject: "orders/0", By: "writer-1", Wait: since},
-		admin.Event{At: d.Now, Kind: admin.KindReadStall, Subject: "billing", Wait: since})
+	d.Events = append(d.Events, admin.Event{
+		At: d.Now, Subject: "orders/0", By: "writer-1", Detail: admin.Waited{IsOpen: true, Wait: since},
+	},
+		admin.Event{At: d.Now, Subject: "billing", Detail: admin.Waited{IsRead: true, IsOpen: true, Wait: since}})
 	d.Status.Nodes = append(d.Status.Nodes, cluster.NodeStatus{Name: "reader-1", Group: "billing"},
 		cluster.NodeStatus{Name: "reader-2", Group: "reports"})
 	uitest.Hurt(&d, killed)

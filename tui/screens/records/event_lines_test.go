@@ -44,7 +44,7 @@ func TestARecordIsDatedAmongTheEvents(t *testing.T) {
 // crash records the kill of a broker one second later.
 func (c *tailScene) crash(id int32) {
 	c.d.Now = c.d.Now.Add(time.Second)
-	c.d.Events = append(c.d.Events, admin.Event{At: c.d.Now, Kind: admin.KindFault, Subject: admin.NodeName(id), New: "kill"})
+	c.d.Events = append(c.d.Events, admin.Event{At: c.d.Now, Subject: admin.NodeName(id), Detail: admin.Faulted{Verb: "kill"}})
 	c.Update(c.d)
 }
 
@@ -123,18 +123,20 @@ func TestEventsAreOnlyListedWhereTheirPlaceIsKnown(t *testing.T) {
 func TestMomentsSumUpTheEventsOfATopic(t *testing.T) {
 	type events = []admin.Event
 	fault := func(node string, verb cluster.Verb, extent string) admin.Event {
-		return admin.Event{Kind: admin.KindFault, Subject: node, New: string(verb), Extent: extent}
+		return admin.Event{Subject: node, Detail: admin.Faulted{Verb: string(verb), Extent: extent}}
 	}
 	elect := func(partition, from, to string) admin.Event {
-		return admin.Event{Kind: admin.KindLeader, Subject: partition, Old: from, New: to}
+		return admin.Event{Subject: partition, Detail: admin.LeaderChanged{From: admin.ParseBroker(from), To: admin.ParseBroker(to)}}
 	}
 	kill := func(node string) admin.Event { return fault(node, cluster.Kill, "") }
 	offline := func(partition string) admin.Event {
-		return admin.Event{Kind: admin.KindOffline, Subject: partition, Old: "broker-3"}
+		return admin.Event{Subject: partition, Detail: admin.LeaderChanged{From: 3, To: -1}}
 	}
-	created := func(topic string) admin.Event { return admin.Event{Kind: admin.KindTopicCreated, Subject: topic} }
-	deleted := admin.Event{Kind: admin.KindTopicDeleted, Subject: "orders"}
-	second := admin.Event{Note: "passes"}
+	created := func(topic string) admin.Event {
+		return admin.Event{Subject: topic, Detail: admin.Noted{Kind: admin.KindTopicCreated}}
+	}
+	deleted := admin.Event{Subject: "orders", Detail: admin.Noted{Kind: admin.KindTopicDeleted}}
+	second := admin.EventJSON{Note: "passes"}.Event()
 
 	// orders/0 is on brokers 1 and 2, and orders/1 on brokers 2 and 3. Each wanted fragment is one line.
 	for name, test := range map[string]struct {
@@ -152,14 +154,16 @@ func TestMomentsSumUpTheEventsOfATopic(t *testing.T) {
 		"a paused follower":   {events{fault("broker-2", cluster.PauseReplication, "")}, []string{"follower of partition 0"}},
 		"another partition":   {events{fault("broker-2", cluster.PauseReplication, "pay/0")}, nil},
 		"its own partition":   {events{fault("broker-2", cluster.PauseReplication, "orders/0")}, []string{"follower of partition 0"}},
-		"a foreign fault":     {events{{Kind: admin.KindSession, Subject: "broker-1"}}, []string{"leader of partition 0"}},
-		"an expected expiry":  {events{{Kind: admin.KindSession, Subject: "broker-1", Fault: "f1"}}, nil},
-		"an unknown event":    {events{{Kind: admin.KindJoined, Subject: "broker-1"}}, nil},
-		"a hidden partition":  {events{elect("orders/2", "broker-3", "broker-1")}, nil},
-		"a recreated topic":   {events{kill("broker-1"), second, deleted, created("orders")}, []string{"orders created"}},
-		"another new topic":   {events{kill("broker-1"), second, created("pay")}, []string{"broker-1"}},
-		"a short outage":      {events{offline("orders/1"), elect("orders/1", "", "broker-2")}, []string{"no leader", "leads"}},
-		"different fates":     {events{offline("orders/1"), elect("orders/0", "broker-2", "broker-1")}, []string{"; broker-1"}},
+		"a foreign fault": {
+			events{{Subject: "broker-1", Detail: admin.Noted{Kind: admin.KindSession}}}, []string{"leader of partition 0"},
+		},
+		"an expected expiry": {events{{Subject: "broker-1", Fault: "f1", Detail: admin.Noted{Kind: admin.KindSession}}}, nil},
+		"an unknown event":   {events{{Subject: "broker-1", Detail: admin.Noted{Kind: admin.KindJoined}}}, nil},
+		"a hidden partition": {events{elect("orders/2", "broker-3", "broker-1")}, nil},
+		"a recreated topic":  {events{kill("broker-1"), second, deleted, created("orders")}, []string{"orders created"}},
+		"another new topic":  {events{kill("broker-1"), second, created("pay")}, []string{"broker-1"}},
+		"a short outage":     {events{offline("orders/1"), elect("orders/1", "", "broker-2")}, []string{"no leader", "leads"}},
+		"different fates":    {events{offline("orders/1"), elect("orders/0", "broker-2", "broker-1")}, []string{"; broker-1"}},
 		"a former leader": {
 			events{kill("broker-3"), elect("orders/1", "broker-3", "broker-2")}, []string{"leader of partition 1", "leads"},
 		},
@@ -168,12 +172,13 @@ func TestMomentsSumUpTheEventsOfATopic(t *testing.T) {
 			[]string{"new leaders for partitions 0, 1"},
 		},
 		"an outage and its ISR": {
-			events{offline("orders/1"), {Kind: admin.KindISR, Subject: "orders/1", Old: "2,3", New: "3"}}, []string{"; broker-2 left"},
+			events{offline("orders/1"), {Subject: "orders/1", Detail: admin.ISRChanged{Before: []int32{2, 3}, After: []int32{3}}}},
+			[]string{"; broker-2 left"},
 		},
 	} {
 		at := noon
 		for i, e := range test.events {
-			if at = at.Add(time.Millisecond); e.Note == second.Note {
+			if at = at.Add(time.Millisecond); e.Words().Note == second.Words().Note {
 				at = at.Add(time.Second)
 			}
 			test.events[i].At = at

@@ -103,7 +103,7 @@ func TestAWorkingPartitionIsNotIdleWhileAProducerWaitsForIt(t *testing.T) {
 			Open: isOpen,
 		})
 	}
-	shown := uitest.Failure(c.d.Snapshot, uitest.CourseOf(admin.Event{At: noon, Subject: "broker-2", New: "kill"}))
+	shown := uitest.Failure(c.d.Snapshot, uitest.CourseOf(admin.Event{At: noon, Subject: "broker-2", Detail: admin.Faulted{Verb: "kill"}}))
 	shown.AsOf = c.d.Now
 	uitest.Show(&c.d, uitest.With(shown, wait("orders/3", 2, true), wait("pay/2", 0, true), wait("orders/1", 1, false)))
 	c.Update(c.d)

@@ -137,7 +137,7 @@ func (s *eventList) row(id string, run wording.Run) ui.Row {
 	clock := ui.Cell{Text: s.data.ClockOf(e), Role: themes.Dim, Order: float64(e.At.UnixMicro())}
 	note := ui.Cell{Text: t.Note, Role: themes.Faint}
 	switch {
-	case e.Kind == admin.KindFault:
+	case e.Kind() == admin.KindFault:
 		subject.Role = themes.Accent
 		clock.Role = themes.Strong
 	case e.Fault != "":
@@ -145,14 +145,14 @@ func (s *eventList) row(id string, run wording.Run) ui.Row {
 		clock.Role = themes.Faint
 	}
 	what := ui.Cell{Text: t.What, Role: t.Look}
-	namesMembers := e.Kind == admin.KindGroup && (len(run) > 1 && t.Note != "" || e.Rebalance != "")
+	namesMembers := e.Kind() == admin.KindGroup && (len(run) > 1 && t.Note != "" || e.Rebalance() != "")
 	if namesMembers { // they are more important than the notes of other events
 		what.Text, note.Text = t.What+", "+t.Note, ""
 	}
-	if e.Kind == admin.KindFault {
+	if e.Kind() == admin.KindFault {
 		what.Role = themes.Dim
 	}
-	if e.Kind == admin.KindRecovered && !e.Unmeasured() { // the list of faults has its answer
+	if e.Kind() == admin.KindRecovered && !e.Unmeasured() { // the list of faults has its answer
 		note.Text = ""
 	}
 	return ui.Row{ID: id, Cells: []ui.Cell{clock, since, subject, what, note}}
@@ -294,7 +294,7 @@ func when(e admin.Event) ui.Line {
 
 func detail(e admin.Event, note string, width int) []ui.Line {
 	lines := []ui.Line{when(e)}
-	if e.Fault != "" && e.Kind != admin.KindFault {
+	if e.Fault != "" && e.Kind() != admin.KindFault {
 		lines = append(lines, ui.Line{}.Dim("since     ").Text(human.Since(e.Since)+" s after fault "+e.Fault))
 	}
 	if note != "" {

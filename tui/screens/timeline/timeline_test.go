@@ -10,6 +10,7 @@ import (
 	"github.com/charmbracelet/x/ansi"
 
 	"kdrill/admin"
+	"kdrill/admin/testkit/eventtest"
 	"kdrill/cluster/drill/play"
 	"kdrill/cluster/fault/history"
 	"kdrill/cluster/fault/impact"
@@ -28,7 +29,9 @@ func foreignCluster() contract.Data {
 
 func created(d contract.Data, topics ...string) (all []admin.Event) {
 	for i, topic := range topics {
-		all = append(all, admin.Event{At: d.Now.Add(time.Duration(i-99) * time.Minute), Kind: admin.KindTopicCreated, Subject: topic})
+		all = append(all, admin.Event{
+			At: d.Now.Add(time.Duration(i-99) * time.Minute), Subject: topic, Detail: admin.Noted{Kind: admin.KindTopicCreated},
+		})
 	}
 	return all
 }
@@ -107,7 +110,9 @@ type user struct {
 func openTimeline(t *testing.T) *user {
 	u := &user{t, New(), uitest.Empty()}
 	u.now.Events = created(u.now, "first", "second")
-	u.now.Events[0].Note = "3 partitions"
+	j := u.now.Events[0].JSON()
+	j.Note = "3 partitions"
+	u.now.Events[0] = j.Event()
 	run := play.Run{ID: "f1", Drill: "loss", Verdict: "held", Title: "broker-2 killed"}
 	run.Cases = []play.Case{{Timeline: created(u.now, "during")}}
 	u.Update(u.now)
@@ -321,8 +326,7 @@ func TestAFoldedRowOpensEachOfItsEvents(t *testing.T) {
 	u := openTimeline(t)
 	u.now.Events = nil
 	for i := range 9 {
-		e := admin.Event{At: u.now.Now, Kind: admin.KindLeader, Subject: fmt.Sprint("orders/", i), Old: "broker-1", New: "broker-2"}
-		e.Note = "epoch 7"
+		e := admin.Event{At: u.now.Now, Subject: fmt.Sprint("orders/", i), Detail: admin.LeaderChanged{From: 1, To: 2, Why: "epoch 7"}}
 		u.now.Events = append(u.now.Events, e)
 	}
 	u.Update(u.now)
@@ -380,10 +384,10 @@ func TestAPauseOfAGroupSaysMoreThanARollingRestart(t *testing.T) {
 }
 
 func TestOnlyTheNoteOfARebalanceJoinsItsEvent(t *testing.T) {
-	rebalance := admin.Event{Kind: admin.KindGroup, Subject: "billing", Old: "2 members", New: "3 members", Note: "a note"}
+	rebalance := admin.Event{Subject: "billing", Detail: admin.GroupChanged{From: "2 members", To: "3 members", Why: "a note"}}
 	withCause := rebalance
-	withCause.Rebalance = "a member joined"
-	isr := admin.Event{Kind: admin.KindISR, Subject: "orders/0", Old: "1,2", New: "1", Note: "a note"}
+	eventtest.Edit(&withCause, func(d *admin.GroupChanged) { d.Rebalance = "a member joined" })
+	isr := admin.Event{Subject: "orders/0", Detail: admin.ISRChanged{Before: []int32{1, 2}, After: []int32{1}, Why: "a note"}}
 	for name, test := range map[string]struct {
 		events []admin.Event
 		want   bool

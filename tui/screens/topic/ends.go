@@ -236,7 +236,7 @@ func (s *Screen) warning(p *admin.Partition) ui.Line {
 
 	name := s.at(p).String()
 	for _, e := range slices.Backward(s.events) {
-		if e.Subject == name && (e.Kind == admin.KindTruncated || e.Kind == admin.KindLost) {
+		if e.Subject == name && (e.Kind() == admin.KindTruncated || e.Kind() == admin.KindLost) {
 			text := wording.Describe(e)
 			return ui.Styled(themes.Faint, s.timeOf(e.At)).Gap(2).Add(text.Look, text.What).Gap(2).Dim(text.Note)
 		}

@@ -28,7 +28,7 @@ func (s *Screen) ownEvents() (own []admin.Event) {
 	for _, e := range s.data.Events {
 		topic, _, _ := strings.Cut(e.Subject, "/")
 		isOwn := false
-		switch e.Kind {
+		switch e.Kind() {
 		case admin.KindTopicCreated:
 			if topic == s.name {
 				own = []admin.Event{e}
@@ -60,7 +60,7 @@ func (s *Screen) knownSince(partition string) time.Time {
 		since = s.data.Events[0].At
 	}
 	for _, e := range s.events {
-		if e.Kind == admin.KindTopicCreated || e.Subject == partition && e.At.Before(since) {
+		if e.Kind() == admin.KindTopicCreated || e.Subject == partition && e.At.Before(since) {
 			since = e.At
 		}
 	}
@@ -71,24 +71,22 @@ func (s *Screen) knownSince(partition string) time.Time {
 func leaderPhases(events []admin.Event, partition, present string, since time.Time) []phase {
 	none := admin.NodeName(-1)
 	isChange := func(e admin.Event) bool {
-		return e.Subject == partition && (e.Kind == admin.KindLeader || e.Kind == admin.KindOffline)
+		return e.Subject == partition && (e.Kind() == admin.KindLeader || e.Kind() == admin.KindOffline)
 	}
 	leader := present
 	if first := slices.IndexFunc(events, isChange); first >= 0 {
-		leader = events[first].Old
+		leader = events[first].Former()
 	}
 	phases := []phase{{since, leader}}
 	for _, e := range events {
 		switch {
 		case isChange(e):
-			if leader = e.New; e.Kind == admin.KindOffline {
-				leader = none
-			}
+			leader = e.Next()
 			phases = append(phases, phase{e.At, leader})
 		case e.Subject != leader || e.At.Before(since):
-		case e.Kind == admin.KindExit || e.Kind == admin.KindPaused:
+		case e.Kind() == admin.KindExit || e.Kind() == admin.KindPaused:
 			phases = append(phases, phase{e.At, none})
-		case e.Kind == admin.KindJoined || e.Kind == admin.KindResumed:
+		case e.Kind() == admin.KindJoined || e.Kind() == admin.KindResumed:
 			phases = append(phases, phase{e.At, leader})
 		}
 	}
@@ -97,18 +95,15 @@ func leaderPhases(events []admin.Event, partition, present string, since time.Ti
 
 // isrPhases returns the numbers of replicas in sync.
 func isrPhases(events []admin.Event, partition string, present int, since time.Time) []phase {
-	count := func(ids string) string {
-		return strconv.Itoa(len(strings.FieldsFunc(ids, func(r rune) bool { return r < '0' || r > '9' })))
-	}
 	phases := []phase{{since, strconv.Itoa(present)}}
 	for _, e := range events {
-		if e.Kind != admin.KindISR || e.Subject != partition {
+		if e.Kind() != admin.KindISR || e.Subject != partition {
 			continue
 		}
 		if len(phases) == 1 {
-			phases[0].value = count(e.Old)
+			phases[0].value = strconv.Itoa(len(e.ISRChanged().Before))
 		}
-		phases = append(phases, phase{e.At, count(e.New)})
+		phases = append(phases, phase{e.At, strconv.Itoa(len(e.ISRChanged().After))})
 	}
 	return phases
 }
@@ -242,21 +237,21 @@ func describe(e admin.Event, names *ui.Names, nameWidth int) ui.Line {
 	text := wording.Describe(e)
 	line := ui.Plain(names.Short(text.Subject, nameWidth)).Gap(2)
 	arrow := " " + themes.Arrow + " "
-	switch e.Kind {
+	switch e.Kind() {
 	case admin.KindExit, admin.KindPaused, admin.KindResumed, admin.KindJoined:
 		return nil
 	case admin.KindFault:
 		return ui.Styled(themes.Strong, text.Subject)
 	case admin.KindLeader:
-		return line.Dim("leader "+e.Old+arrow).Add(themes.Changed, e.New)
+		return line.Dim("leader "+e.Former()+arrow).Add(themes.Changed, e.Next())
 	case admin.KindISR:
-		return line.Dim("ISR "+e.Old+arrow).Add(text.Look, e.New)
+		return line.Dim("ISR "+e.Words().Old+arrow).Add(text.Look, e.Words().New)
 	case admin.KindGroup:
 		if _, next := e.Leaders(); next >= 0 {
-			return line.Dim("coordinator now ").Text(e.New)
+			return line.Dim("coordinator now ").Text(e.Next())
 		}
-		if text.What == e.Old+arrow+e.New { // the names of two states do not fit
-			return line.Add(text.Look, e.New)
+		if d := e.GroupChanged(); text.What == d.From+arrow+d.To { // the names of two states do not fit
+			return line.Add(text.Look, d.To)
 		}
 	}
 	return line.Add(text.Look, text.What)

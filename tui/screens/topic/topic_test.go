@@ -119,9 +119,9 @@ func TestAStoppedGroupDoesNotCountBesideARunningOne(t *testing.T) {
 func TestAShortFailoverIsInTheHistory(t *testing.T) {
 	ago := func(seconds time.Duration) time.Time { return uitest.Now.Add(-seconds * time.Second) }
 	phases := leaderPhases([]admin.Event{
-		{At: ago(50), Kind: admin.KindExit, Subject: "broker-3"},
-		{At: ago(31), Kind: admin.KindExit, Subject: "broker-1"},
-		{At: ago(30), Kind: admin.KindLeader, Subject: "orders/0", Old: "broker-1", New: "broker-2"},
+		{At: ago(50), Subject: "broker-3", Detail: admin.Exited{}},
+		{At: ago(31), Subject: "broker-1", Detail: admin.Exited{}},
+		{At: ago(30), Subject: "orders/0", Detail: admin.LeaderChanged{From: 1, To: 2}},
 	}, "orders/0", "broker-2", ago(90))
 	draw := func(leader string, cells int) ui.Span {
 		return stroke(themes.Text, strings.TrimPrefix(leader, "broker-")[:1], cells)
@@ -160,7 +160,7 @@ func TestAPausedFollowerHasNotAcknowledgedItsLastFetch(t *testing.T) {
 }
 
 func TestAChangeOfAGroupShowsItsNewStateWhole(t *testing.T) {
-	e := admin.Event{Kind: admin.KindGroup, Subject: "billing", Old: "PreparingRebalance", New: "Stable"}
+	e := admin.Event{Subject: "billing", Detail: admin.GroupChanged{From: "PreparingRebalance", To: "Stable"}}
 	if got := describe(e, nil, 20).String(); got != "billing  Stable" {
 		t.Errorf("got %q", got)
 	}

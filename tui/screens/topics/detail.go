@@ -46,7 +46,7 @@ func (s *Screen) detail(d *panes.Detail) {
 	const eventsWidth, eventLines = 76, 4 // on a wide screen, they share their lines with another pane
 	d.LatestIn(eventsWidth, eventLines, func(e admin.Event) bool {
 		topic, _, _ := strings.Cut(e.Subject, "/")
-		return topic == t.Name && e.Kind != admin.KindGroup
+		return topic == t.Name && e.Kind() != admin.KindGroup
 	})
 }
 

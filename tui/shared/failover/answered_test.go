@@ -6,6 +6,7 @@ import (
 
 	"kdrill/admin"
 	"kdrill/admin/apps/waits"
+	"kdrill/admin/testkit/eventtest"
 	"kdrill/cluster"
 )
 
@@ -21,8 +22,8 @@ func TestAStepShowsEffectsThatWerePolledLater(t *testing.T) {
 }
 
 func TestAWaitThatBeganBeforeTheFaultCountsForItsPartition(t *testing.T) {
-	stall := admin.Event{At: faultTime, Kind: admin.KindWriteStall, Subject: "orders/3", Old: "2s", By: "writer-1"}
-	stall.Wait = waits.Wait{From: atSecond(-2)}.Details()
+	stall := admin.Event{At: faultTime, Subject: "orders/3", By: "writer-1", Detail: admin.Waited{IsOpen: true, For: 2 * time.Second}}
+	eventtest.Edit(&stall, func(d *admin.Waited) { d.Wait = waits.Wait{From: atSecond(-2)}.Details() })
 	s := storyOf(faultAt(0, cluster.Kill, "broker-2"), stall)
 	if got := s.Spans.Waits(s.AsOf); len(got) != 1 || got[0].Number != 3 || !got[0].Open {
 		t.Errorf("got %+v", got)

@@ -7,6 +7,7 @@ import (
 
 	"kdrill/admin"
 	"kdrill/admin/failure"
+	"kdrill/admin/testkit/eventtest"
 	"kdrill/cluster"
 	"kdrill/cluster/fault/impact"
 	"kdrill/themes"
@@ -15,7 +16,8 @@ import (
 
 func pausedFollower(second int, node, partition string) admin.Event {
 	e := faultAt(second, cluster.PauseReplication, node)
-	e.Extent, e.Scope = partition, "replication "+partition
+	eventtest.Edit(&e, func(d *admin.Faulted) { d.Extent = partition })
+	e.Scope = "replication " + partition
 	return e
 }
 

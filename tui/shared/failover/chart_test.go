@@ -10,6 +10,7 @@ import (
 	"kdrill/admin"
 	"kdrill/admin/apps/waits"
 	"kdrill/admin/failure"
+	"kdrill/admin/testkit/eventtest"
 	"kdrill/cluster"
 	"kdrill/themes"
 	"kdrill/tui/widgets/ui"
@@ -151,7 +152,7 @@ func TestEachTurnOfARollingRestartHasAMark(t *testing.T) {
 	for turn, want := range []int{1, 2} {
 		s := storyOf(faultAt(0, cluster.Stop, "broker-1"))
 		next := failure.Target{Event: faultAt(5, cluster.Stop, "broker-2")}
-		next.Event.Turn = turn
+		eventtest.Edit(&next.Event, func(d *admin.Faulted) { d.Turn = turn })
 		s.Faults[0].Targets = append(s.Faults[0].Targets, next)
 		c := Chart{Story: s, States: statesOf(time.Time{})}
 		got := c.drawLanes([]lane{s.nodesLane()}, 8*time.Second, 100)[0].String()
@@ -247,7 +248,7 @@ func TestTheCommitsOfAGroupHaveALaneUnlessItWasMeasured(t *testing.T) {
 func TestAnElectionBeforeAKillIsNoStepOfIt(t *testing.T) {
 	pause, kill := pausedFollower(0, "broker-1", "orders/0"), faultAt(5, cluster.Kill, "broker-2")
 	for second, want := range map[int]int{2: 2, 7: 3} {
-		election := admin.Event{At: atSecond(second), Kind: admin.KindLeader, Subject: "pay/0", Old: "broker-2", New: "broker-3"}
+		election := admin.Event{At: atSecond(second), Subject: "pay/0", Detail: admin.LeaderChanged{From: 2, To: 3}}
 		if got := storyOf(pause, kill, election).Steps(); len(got) != want {
 			t.Errorf("an election after %d s: got %+v, want %d steps", second, got, want)
 		}
@@ -256,7 +257,7 @@ func TestAnElectionBeforeAKillIsNoStepOfIt(t *testing.T) {
 
 func TestTheLaneOfARecoveredNodeHasNoResult(t *testing.T) {
 	recovered := eventAt(4, admin.KindRecovered, "broker-1")
-	recovered.Fault, recovered.New = "f1", "4.0 s"
+	recovered.Fault, recovered.Detail = "f1", admin.Recovered{Took: "4.0 s"}
 	c := Chart{Story: storyOf(append(slices.Clip(restart), recovered)...), Now: atSecond(10)}
 	if got := c.nodesLanes()[0].result; len(got) > 0 {
 		t.Errorf("the result is %v", got)

@@ -42,17 +42,17 @@ func (e *effects) read(events []admin.Event, begin time.Time) {
 }
 
 func (e *effects) addEarlier(event *admin.Event) {
-	switch event.Kind {
+	switch event.Kind() {
 	case admin.KindLeader, admin.KindOffline:
 		if at, ok := admin.ParsePartition(event.Subject); ok {
 			e.FormerLeaders[at], _ = event.Leaders()
 		}
 	case admin.KindTopicCreated:
-		if e.isLatest(eventKey{kind: event.Kind, subject: event.Subject}) {
+		if e.isLatest(eventKey{kind: event.Kind(), subject: event.Subject}) {
 			e.newTopics[event.Subject] = event.At
 		}
 	case admin.KindExit, admin.KindStarted:
-		if e.isLatest(eventKey{subject: event.Subject}) && event.Kind == admin.KindExit {
+		if e.isLatest(eventKey{subject: event.Subject}) && event.Kind() == admin.KindExit {
 			e.Exits[event.Subject] = event.At
 		}
 	}

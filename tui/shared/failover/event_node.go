@@ -8,11 +8,11 @@ import (
 
 // NodeOf returns the node whose log explains an event. For an event without one, the result is no name of a node.
 func NodeOf(e admin.Event) string {
-	switch e.Kind {
+	switch e.Kind() {
 	case admin.KindLeader, admin.KindController, admin.KindZooKeeperLeader:
-		return e.New
+		return e.Next()
 	case admin.KindOffline:
-		return e.Old
+		return e.Former()
 	case admin.KindWriteStall, admin.KindReadStall, admin.KindTruncated, admin.KindLost:
 		return e.By
 	case admin.KindISR:

@@ -17,11 +17,11 @@ var faultTime = time.Unix(1000, 0)
 func atSecond(n int) time.Time { return faultTime.Add(time.Duration(n) * time.Second) }
 
 func eventAt(second int, kind admin.Kind, node string) admin.Event {
-	return admin.Event{At: atSecond(second), Kind: kind, Subject: node}
+	return admin.EventJSON{At: atSecond(second), Kind: kind, Subject: node}.Event()
 }
 
 func faultAt(second int, verb cluster.Verb, node string) admin.Event {
-	return admin.Event{At: atSecond(second), Kind: admin.KindFault, Subject: node, New: string(verb), Fault: fmt.Sprint("f", second+1)}
+	return admin.Event{At: atSecond(second), Subject: node, Fault: fmt.Sprint("f", second+1), Detail: admin.Faulted{Verb: string(verb)}}
 }
 
 // storyOf returns the story of some events, which kdrill has watched for a minute.

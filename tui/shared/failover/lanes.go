@@ -81,7 +81,7 @@ func (s *Story) nodesLane() lane {
 // writeMarks adds the mark of each fault to the cells of [Story.nodesLane], with its letter if there are several.
 func (s *Story) writeMarks(cells ui.Lane, a axis) {
 	for _, t := range failure.TargetsOf(s.Faults) {
-		if t.Event.Turn > 0 { // the nodes of a rolling restart fail at different times
+		if t.Event.Faulted().Turn > 0 { // the nodes of a rolling restart fail at different times
 			cells[a.cellOf(s.since(t.Event.At))] = mark
 		}
 	}

@@ -106,7 +106,7 @@ func producersWait(n int) func(*scene) {
 }
 
 func consumerDies(s *scene) {
-	s.fault = uitest.CourseOf(admin.Event{At: s.fault.Event.At, Subject: "billing-1", New: string(cluster.Kill)})
+	s.fault = uitest.CourseOf(admin.Event{At: s.fault.Event.At, Subject: "billing-1", Detail: admin.Faulted{Verb: string(cluster.Kill)}})
 	s.fault.Group = "billing"
 }
 
@@ -116,7 +116,9 @@ func partitionIsUnread(s *scene) {
 }
 
 func followerIsIdle(s *scene) {
-	s.fault = uitest.CourseOf(admin.Event{At: s.fault.Event.At, Subject: "broker-2", New: string(cluster.PauseReplication)})
+	s.fault = uitest.CourseOf(admin.Event{
+		At: s.fault.Event.At, Subject: "broker-2", Detail: admin.Faulted{Verb: string(cluster.PauseReplication)},
+	})
 	s.addSpan(failure.Subject{Name: "broker-2"}, failure.NothingToFetch)
 }
 
@@ -135,10 +137,10 @@ func scenes() []namedScene {
 		{"3 replicas out of sync", newScene(3, 4, 1, 1)},
 		{"2 replicas in sync, min ISR 3", newScene(1, 3, 2, 3)},
 		{"3 replicas in sync, min ISR 4", newScene(1, 4, 3, 4)},
-		{"a broker hangs", newScene(3, 3, 2, 2).with(func(s *scene) { s.fault.Event.New = string(cluster.Pause) })},
+		{"a broker hangs", newScene(3, 3, 2, 2).with(func(s *scene) { s.fault.Event.Detail = admin.Faulted{Verb: "pause"} })},
 		{"a broker without replicas is down", calm(func(s *scene) { s.Brokers[4].Registered, s.Brokers[4].Error = false, "refused" })},
 		{"a broker without replicas is cut off", calm(func(s *scene) { s.Brokers[4].Registered = false })},
-		{"a disk is full", calm(func(s *scene) { s.fault.Event.New = string(cluster.Fill) })},
+		{"a disk is full", calm(func(s *scene) { s.fault.Event.Detail = admin.Faulted{Verb: "fill"} })},
 		{"the replicas are unknown", calm(func(s *scene) { s.orders.Partitions[0].Replicas, s.orders.Partitions[0].ISR = nil, nil })},
 		{"a paused follower has all records", calm(followerIsIdle)},
 		{"no broker answers", calm(func(s *scene) { s.Problem = "connection refused" })},

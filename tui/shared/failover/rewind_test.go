@@ -72,18 +72,18 @@ func TestAStepShowsTheFollowersThatWerePausedThen(t *testing.T) {
 
 func TestAnEventLeadsToTheLogOfItsNode(t *testing.T) {
 	for _, e := range []admin.Event{
-		{Kind: admin.KindLeader, Subject: "orders/0", Old: "broker-1", New: "broker-2"},
-		{Kind: admin.KindController, Subject: "controller", Old: "broker-1", New: "broker-2"},
-		{Kind: admin.KindOffline, Subject: "orders/0", Old: "broker-2"},
-		{Kind: admin.KindTruncated, Subject: "orders/0", By: "broker-2"},
-		{Kind: admin.KindLost, Subject: "orders/0", By: "broker-2"},
-		{Kind: admin.KindISR, Subject: "orders/0", Old: "1,2,3", New: "1,3"},
-		{Kind: admin.KindISR, Subject: "orders/0", Old: "1,3", New: "1,3,2"},
-		{Kind: admin.KindISR, Subject: "orders/0", Old: "1,2", New: "1,3"},
-		{Kind: admin.KindSession, Subject: "broker-2"},
+		{Subject: "orders/0", Detail: admin.LeaderChanged{From: 1, To: 2}},
+		{Subject: "controller", Detail: admin.ControllerChanged{From: "broker-1", To: "broker-2"}},
+		{Subject: "orders/0", Detail: admin.LeaderChanged{From: 2, To: -1}},
+		{Subject: "orders/0", By: "broker-2", Detail: admin.LogTruncated{}},
+		{Subject: "orders/0", By: "broker-2", Detail: admin.Lost{}},
+		{Subject: "orders/0", Detail: admin.ISRChanged{Before: []int32{1, 2, 3}, After: []int32{1, 3}}},
+		{Subject: "orders/0", Detail: admin.ISRChanged{Before: []int32{1, 3}, After: []int32{1, 3, 2}}},
+		{Subject: "orders/0", Detail: admin.ISRChanged{Before: []int32{1, 2}, After: []int32{1, 3}}},
+		{Subject: "broker-2", Detail: admin.Noted{Kind: admin.KindSession}},
 	} {
 		if got := NodeOf(e); got != "broker-2" {
-			t.Errorf("%s from %q to %q: got %q, want broker-2", e.Kind, e.Old, e.New, got)
+			t.Errorf("%s from %q to %q: got %q, want broker-2", e.Kind(), e.Words().Old, e.Words().New, got)
 		}
 	}
 }

@@ -71,13 +71,13 @@ func settled(steps []Step) time.Time {
 
 // describe returns the text of an event's step, or "" if it is none.
 func describe(e admin.Event) string {
-	switch e.Kind {
+	switch e.Kind() {
 	case admin.KindSession:
 		return "session of " + e.Subject + " ends"
 	case admin.KindController:
-		return "the controller is now " + e.New
+		return "the controller is now " + e.Next()
 	case admin.KindZooKeeperLeader:
-		return "the leader of ZooKeeper is now " + e.New
+		return "the leader of ZooKeeper is now " + e.Next()
 	case admin.KindOffline:
 		return "partitions lose their leader"
 	case admin.KindLeader:
@@ -88,10 +88,10 @@ func describe(e admin.Event) string {
 		}
 		return "replicas leave the ISR"
 	case admin.KindStarted, admin.KindResumed, admin.KindHealed, admin.KindJoined, admin.KindRecovered:
-		if e.Rebalance != "" {
+		if e.Rebalance() != "" {
 			return "the group has rebalanced"
 		}
-		return e.Subject + " has " + e.Kind
+		return e.Subject + " has " + e.Kind()
 	}
 	return ""
 }
@@ -148,7 +148,7 @@ func rewindNode(n *cluster.NodeStatus, t *failure.Target, spans failure.Spans, a
 		}
 	case own[0].State == failure.Dead:
 		n.State, n.PID = cluster.Exited, 0
-		rewindExit(n, cluster.Verb(t.Event.New))
+		rewindExit(n, cluster.VerbOf(t.Event))
 	}
 }
 
@@ -163,10 +163,10 @@ func rewindExit(n *cluster.NodeStatus, verb cluster.Verb) {
 }
 
 func undo(s *admin.Snapshot, e admin.Event, copied map[string]*admin.Topic) {
-	switch e.Kind {
+	switch e.Kind() {
 	case admin.KindSession, admin.KindJoined:
 		if b, ok := s.Broker(e.Broker()); ok {
-			b.Registered = e.Kind == admin.KindSession
+			b.Registered = e.Kind() == admin.KindSession
 			b.Error = ""
 		}
 	case admin.KindController:

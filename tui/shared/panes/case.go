@@ -105,7 +105,7 @@ func (p *Sheet) waitParts(g waits.Group) {
 func courseLines(c play.Case) (lines []string) {
 	all := slices.Clone(c.Steps)
 	for _, e := range c.Timeline {
-		if t := wording.Describe(e); e.Kind != admin.KindFault { // the steps include it
+		if t := wording.Describe(e); e.Kind() != admin.KindFault { // the steps include it
 			all = append(all, play.Step{At: e.At, Text: ui.Fit(t.Subject, max(ui.Width(t.Subject), 14), false) + "  " + t.What})
 		}
 	}

@@ -13,7 +13,7 @@ import (
 
 func TestLatestShowsTheStateOfAGroupWhateverCameBefore(t *testing.T) {
 	for _, old := range []string{"", "Empty", "PreparingRebalance", "CompletingRebalance"} {
-		change := []admin.Event{{Kind: admin.KindGroup, Subject: "orders.kdrill", Old: old, New: "Stable"}}
+		change := []admin.Event{{Subject: "orders.kdrill", Detail: admin.GroupChanged{From: old, To: "Stable"}}}
 		for _, events := range [][]admin.Event{change, slices.Repeat(change, wording.RebalancesFrom)} {
 			for width := 40; width <= 120; width++ {
 				sheet := Sheet{Frame: contract.Frame{Width: width, Height: 1, Theme: themes.New(themes.Plain)}}

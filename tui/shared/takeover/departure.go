@@ -93,8 +93,8 @@ func (d *Departure) wasMemberAt(at time.Time) bool {
 // findStop finds the clean stop of a client, which is no fault and has no record.
 func (d *Departure) findStop(events []admin.Event) {
 	for _, e := range events {
-		if e.Subject == d.Member.ClientID && e.Kind == admin.KindExit && e.New == "status 0" && d.wasMemberAt(e.At) {
-			d.Fault = admin.Event{At: e.At, Kind: admin.KindFault, Subject: e.Subject, New: string(cluster.Stop)}
+		if e.Subject == d.Member.ClientID && e.Kind() == admin.KindExit && e.Exited().IsClean() && d.wasMemberAt(e.At) {
+			d.Fault = admin.Event{At: e.At, Subject: e.Subject, Detail: admin.Faulted{Verb: string(cluster.Stop)}}
 		}
 	}
 }
@@ -102,7 +102,7 @@ func (d *Departure) findStop(events []admin.Event) {
 // findFault takes the first fault that has silenced the member for good.
 func (d *Departure) findFault(f failure.Failure) {
 	for _, t := range failure.TargetsOf(f.Faults) {
-		if t.Node() != d.Member.ClientID || !cluster.Verb(t.Event.New).Silences() || !d.wasMemberAt(t.Event.At) {
+		if t.Node() != d.Member.ClientID || !cluster.VerbOf(t.Event).Silences() || !d.wasMemberAt(t.Event.At) {
 			continue
 		}
 		own := f.Spans.Of(t.Node()).During(t.Event.At, time.Time{})
@@ -112,8 +112,8 @@ func (d *Departure) findFault(f failure.Failure) {
 		}
 
 		d.Fault = t.Event
-		switch isPause := t.Event.New == string(cluster.Pause); {
-		case isPause && t.End.Next != nil && t.End.Next.New == string(cluster.Kill):
+		switch isPause := cluster.VerbOf(t.Event) == cluster.Pause; {
+		case isPause && t.End.Next != nil && cluster.VerbOf(*t.End.Next) == cluster.Kill:
 			d.then = cluster.Kill
 		case isPause && hasExited:
 			d.then = cluster.Stop

@@ -15,7 +15,7 @@ func (d *Departure) Verb() string {
 		return fault.Of(cluster.Pause).Past + ", then " + fault.Of(d.then).Past
 	}
 	if d.IsOwn() {
-		return fault.Of(cluster.Verb(d.Fault.New)).Past
+		return fault.Of(cluster.VerbOf(d.Fault)).Past
 	}
 	if d.isRestart() {
 		return "restarted"
@@ -78,7 +78,7 @@ func (d *Departure) Reason(session time.Duration) string {
 	switch {
 	case d.isRestart():
 		return "Static member: it returned within its session timeout, without a rebalance."
-	case d.Fault.New == string(cluster.Stop) && d.Member.InstanceID == "":
+	case cluster.VerbOf(d.Fault) == cluster.Stop && d.Member.InstanceID == "":
 		return "Clean stop: the group rebalances without a session timeout."
 	case d.IsOwn() && d.LeftAt.IsZero():
 		return "No heartbeats: the group waits for " + timeout + "."

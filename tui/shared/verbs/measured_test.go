@@ -20,7 +20,7 @@ func TestTheResultOfAMeasurementClaimsOnlyWhatWasMeasured(t *testing.T) {
 	start := time.Date(2026, 3, 14, 12, 0, 0, 0, time.UTC)
 	wait := waits.Wait{Client: "writer-1", Does: waits.Write, Partition: waits.Partition{Topic: "bills"}, From: start, Seconds: 2.5}
 	writes := []measure.Answered{{At: start}, {At: start.Add(time.Minute)}}
-	killed := []admin.Event{{At: start, Kind: admin.KindFault, Subject: "broker-1", New: "kill", Fault: "f1"}}
+	killed := []admin.Event{{At: start, Subject: "broker-1", Fault: "f1", Detail: admin.Faulted{Verb: "kill"}}}
 	failures := []failure.Failure{uitest.With(recovery.FromEvents(killed)[0], failure.OfWait(wait))}
 	for wanted, v := range map[string]measure.Verdict{
 		"No acknowledged record was lost.|acknowledged 900   consumed 900   lost 0|slowest write 2.5 s|broker-1 killed|waited 2.5 s": {
@@ -50,7 +50,7 @@ func TestTheResultOfAMeasurementClaimsOnlyWhatWasMeasured(t *testing.T) {
 
 func TestTheCopyOfAMeasurementIsTheParagraphOfItsFault(t *testing.T) {
 	start := time.Date(2026, 3, 14, 12, 0, 0, 0, time.UTC)
-	killed := []admin.Event{{At: start, Kind: admin.KindFault, Subject: "broker-1", New: "kill", Fault: "f1"}}
+	killed := []admin.Event{{At: start, Subject: "broker-1", Fault: "f1", Detail: admin.Faulted{Verb: "kill"}}}
 	d := contract.Data{Cluster: "shop", Failures: recovery.FromEvents(killed), Now: start.Add(time.Minute)}
 	v := measure.Verdict{Verdict: measure.Held, Lost: 7, Writes: []measure.Answered{{At: start}, {At: d.Now}}}
 

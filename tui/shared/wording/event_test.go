@@ -13,7 +13,7 @@ func TestOnlyACutOfCommittedRecordsLooksLikeALoss(t *testing.T) {
 		"they include committed records, so writes with acks=all may be lost":  themes.Bad,
 		"it wrote them as leader, and had not acknowledged them with acks=all": themes.Warn,
 	} {
-		if got := Describe(admin.Event{Kind: admin.KindTruncated, Note: note}).Look; got != want {
+		if got := Describe(admin.Event{Detail: admin.LogTruncated{Why: note}}).Look; got != want {
 			t.Errorf("%s: %v, want %v", note, got, want)
 		}
 	}

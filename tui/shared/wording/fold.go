@@ -35,7 +35,7 @@ type Run []int
 // and of the replicas that return.
 func (r Run) Dated(events []admin.Event) int {
 	first := &events[r[0]]
-	if first.Kind == admin.KindGroup || first.Kind == admin.KindISR && isrChange(first) == backInSync {
+	if first.Kind() == admin.KindGroup || first.Kind() == admin.KindISR && isrChange(first) == backInSync {
 		return r[len(r)-1]
 	}
 	return r[0]
@@ -57,7 +57,7 @@ func Fold(events []admin.Event, shown func(admin.Event) bool) []Run {
 	rebalances := repeated(events, shown)
 	for i := range events {
 		e := &events[i]
-		if e.Kind == admin.KindFault || e.Kind == admin.KindJoined { // its effects are new, also if it is not shown
+		if e.Kind() == admin.KindFault || e.Kind() == admin.KindJoined { // its effects are new, also if it is not shown
 			maps.DeleteFunc(open, func(other likeness, _ int) bool { return other.kind == admin.KindLeader })
 		}
 		if all, ok := rebalances[i]; all != nil {
@@ -71,7 +71,7 @@ func Fold(events []admin.Event, shown func(admin.Event) bool) []Run {
 			runs[at] = append(runs[at], i)
 			continue
 		}
-		if e.Kind == admin.KindFault { // its effects stay below it
+		if e.Kind() == admin.KindFault { // its effects stay below it
 			clear(open)
 		}
 		open[like] = len(runs)
@@ -99,9 +99,9 @@ func isWorthALine(run Run, events []admin.Event) bool {
 		return false
 	case ofBroker(first):
 		return isOfDifferentNodes(run.Of(events)) || len(run) >= foldFrom && len(silences(run.Of(events))) > 1
-	case slices.Contains(kindsOfNodes, first.Kind):
+	case slices.Contains(kindsOfNodes, first.Kind()):
 		return isOfDifferentNodes(run.Of(events))
-	case first.Kind == admin.KindGroup && len(run) < RebalancesFrom:
+	case first.Kind() == admin.KindGroup && len(run) < RebalancesFrom:
 		return isOfSeveralGroups(run.Of(events))
 	}
 	return len(run) >= foldFrom
@@ -110,7 +110,7 @@ func isWorthALine(run Run, events []admin.Event) bool {
 func isOfDifferentNodes(events []admin.Event) bool {
 	seen := map[string]bool{}
 	for _, e := range events {
-		if seen[e.Subject] || (e.Note == admin.AnswersAgain) != (events[0].Note == admin.AnswersAgain) {
+		if seen[e.Subject] || e.AnswersAgain() != events[0].AnswersAgain() {
 			return false
 		}
 		seen[e.Subject] = true
@@ -133,7 +133,7 @@ func repeated(events []admin.Event, shown func(admin.Event) bool) map[int]Run {
 	}
 	for i := range events {
 		e := &events[i]
-		if e.Kind != admin.KindGroup || e.New == "gone" || movesCoordinator(e) || !shown(*e) {
+		if e.Kind() != admin.KindGroup || e.GroupChanged().To == admin.GroupGone || movesCoordinator(e) || !shown(*e) {
 			continue
 		}
 		run := open[e.Subject]
@@ -153,9 +153,9 @@ func repeated(events []admin.Event, shown func(admin.Event) bool) map[int]Run {
 func rebalancing(events []admin.Event) EventText {
 	last := events[len(events)-1]
 	t := Describe(last)
-	named := slices.DeleteFunc(slices.Clone(events), func(e admin.Event) bool { return e.Rebalance == "" })
-	t.What = fmt.Sprintf("%s after %d changes in %s", last.New, len(events), human.Age(last.At.Sub(events[0].At)))
-	t.Note = tally(named, func(e admin.Event) string { return e.Rebalance })
+	named := slices.DeleteFunc(slices.Clone(events), func(e admin.Event) bool { return e.Rebalance() == "" })
+	t.What = fmt.Sprintf("%s after %d changes in %s", last.GroupChanged().To, len(events), human.Age(last.At.Sub(events[0].At)))
+	t.Note = tally(named, func(e admin.Event) string { return e.Rebalance() })
 	return t
 }
 
@@ -174,31 +174,31 @@ type likeness struct {
 
 // likenessOf also returns the longest time between two such events, or 0 for an event that needs its own line.
 func likenessOf(e *admin.Event) (likeness, time.Duration) {
-	like := likeness{kind: e.Kind, isInternal: e.Internal()}
+	like := likeness{kind: e.Kind(), isInternal: e.Internal()}
 	switch {
 	case ofBroker(*e):
 		like.change = "answers"
 		return like, unsteadyWithin
-	case e.Kind == admin.KindISR:
+	case e.Kind() == admin.KindISR:
 		like.change = isrChange(e)
-	case e.Kind == admin.KindFinding && phrases.EventChange(*e) == string(admin.Down):
-		like.change = e.New
-	case e.Kind == admin.KindFinding && admin.FindingKind(phrases.EventChange(*e)).Subject() == admin.OfGroup:
-		like.change = e.Old + " " + e.New
+	case e.Found().Kind == admin.Down:
+		like.change = e.Words().New
+	case e.Kind() == admin.KindFinding && e.Found().Kind.Subject() == admin.OfGroup:
+		like.change = e.Words().Old + " " + e.Words().New
 		return like, groupsWithin
-	case e.Kind == admin.KindFinding:
+	case e.Kind() == admin.KindFinding:
 		return likeness{}, 0
 	case movesCoordinator(e):
 		like.change = "coordinator"
 		return like, groupsWithin
-	case e.Kind == admin.KindGroup && (e.Old == "" && e.New != "" || e.New == "gone"):
-		like.change = "listed " + e.New
+	case e.GroupChanged().IsNew(), e.GroupChanged().To == admin.GroupGone:
+		like.change = "listed " + e.GroupChanged().To
 		return like, groupsWithin
-	case e.Kind == admin.KindLeader, e.Kind == admin.KindOffline, e.Kind == admin.KindBelowMinISR:
-	case e.Fault == "", !slices.Contains(kindsOfNodes, e.Kind), e.Kind == admin.KindFault && e.AllNodes == "":
+	case e.Kind() == admin.KindLeader, e.Kind() == admin.KindOffline, e.Kind() == admin.KindBelowMinISR:
+	case e.Fault == "", !slices.Contains(kindsOfNodes, e.Kind()), e.Kind() == admin.KindFault && e.Faulted().AllNodes == "":
 		return likeness{}, 0
-	case e.Kind == admin.KindFault, e.Kind == admin.KindExit:
-		like.change = e.New + " " + e.AllNodes
+	case e.Kind() == admin.KindFault, e.Kind() == admin.KindExit:
+		like.change = e.Words().New + " " + e.Faulted().AllNodes
 	}
 	if e.Fault == "" {
 		return like, foldWithin
@@ -209,13 +209,14 @@ func likenessOf(e *admin.Event) (likeness, time.Duration) {
 const backInSync = "replicas are back in sync"
 
 func isrChange(e *admin.Event) string {
-	switch cmp.Compare(strings.Count(e.New, ","), strings.Count(e.Old, ",")) {
+	d := e.ISRChanged()
+	switch cmp.Compare(max(len(d.After), 1), max(len(d.Before), 1)) { // the last replica keeps its own words
 	case -1:
 		return "replicas left the ISR"
 	case 1:
 		return backInSync
 	}
-	return e.Note
+	return d.Why
 }
 
 // describeISRChanges names the broker if a single one has left all ISRs.
@@ -241,13 +242,13 @@ func ofNodes(events []admin.Event) EventText {
 	all.Subject = impact.NameNodes(names)
 	t := Describe(all)
 	t.Note = strings.Join(names, ", ")
-	switch last.Kind {
+	switch last.Kind() {
 	case admin.KindFinding:
-		t.What = cmp.Or(last.New, t.What)
+		t.What = cmp.Or(last.Words().New, t.What)
 	case admin.KindStarted:
 		t.What = "started"
 	case admin.KindFault:
-		t.What = strings.Replace(t.What, last.Subject, last.AllNodes, 1)
+		t.What = strings.Replace(t.What, last.Subject, last.Faulted().AllNodes, 1)
 	}
 	return t
 }
@@ -270,26 +271,26 @@ func DescribeAll(events []admin.Event) EventText {
 	if isOfSeveralGroups(events) {
 		return ofGroups(events)
 	}
-	if slices.Contains(kindsOfNodes, events[0].Kind) || ofBroker(events[0]) && isOfDifferentNodes(events) {
+	if slices.Contains(kindsOfNodes, events[0].Kind()) || ofBroker(events[0]) && isOfDifferentNodes(events) {
 		return ofNodes(events)
 	}
-	if events[0].Kind == admin.KindObserver {
+	if events[0].Kind() == admin.KindObserver {
 		return unsteady(events)
 	}
-	if events[0].Kind == admin.KindGroup {
+	if events[0].Kind() == admin.KindGroup {
 		return rebalancing(events)
 	}
 	t.Subject = human.Counted(distinct(events, func(e *admin.Event) string { return e.Subject }), "partition")
-	former := cmp.Or(events[0].Old, "no broker")
-	if n := distinct(events, func(e *admin.Event) string { return e.Old }); n > 1 {
+	former := phrases.FormerLeader(events[0])
+	if n := distinct(events, func(e *admin.Event) string { return e.Former() }); n > 1 {
 		former = human.Counted(n, "broker")
 	}
-	switch events[0].Kind {
+	switch events[0].Kind() {
 	case admin.KindLeader:
-		t.What = "leaders moved to " + tally(events, func(e admin.Event) string { return e.New })
+		t.What = "leaders moved to " + tally(events, func(e admin.Event) string { return e.Next() })
 	case admin.KindISR:
 		t.What = t.Note
-		if slices.ContainsFunc(events, func(e admin.Event) bool { return e.Note != events[0].Note }) {
+		if slices.ContainsFunc(events, func(e admin.Event) bool { return e.ISRChanged().Why != events[0].ISRChanged().Why }) {
 			t.What = describeISRChanges(events)
 		}
 	case admin.KindOffline:
@@ -306,12 +307,12 @@ func DescribeAll(events []admin.Event) EventText {
 
 // ofBroker reports whether an event says that a broker answers, or does not.
 func ofBroker(e admin.Event) bool {
-	return e.Kind == admin.KindObserver && e.Broker() >= 0
+	return e.Kind() == admin.KindObserver && e.Broker() >= 0
 }
 
 // silences returns the events of brokers that no longer answer.
 func silences(events []admin.Event) []admin.Event {
-	return slices.DeleteFunc(slices.Clone(events), func(e admin.Event) bool { return e.Note == admin.AnswersAgain })
+	return slices.DeleteFunc(slices.Clone(events), func(e admin.Event) bool { return e.AnswersAgain() })
 }
 
 // unsteady describes brokers that answered and did not answer in turn.
@@ -324,7 +325,7 @@ func unsteady(events []admin.Event) EventText {
 		t.Subject, t.Note = "several brokers", tally(silent, func(e admin.Event) string { return e.Subject })
 	}
 	t.What = fmt.Sprintf("no answer %d times in %s", len(silent), human.Age(last.At.Sub(events[0].At)))
-	if last.Note != admin.AnswersAgain {
+	if !last.AnswersAgain() {
 		t.What += ", silent now"
 	}
 	return t
@@ -340,7 +341,7 @@ func tally(events []admin.Event, of func(admin.Event) string) string {
 		counts[of(e)]++
 	}
 	names := slices.Sorted(maps.Keys(counts))
-	if len(names) == 1 && (events[0].Kind != admin.KindGroup || movesCoordinator(&events[0])) { // the subject has the count
+	if len(names) == 1 && (events[0].Kind() != admin.KindGroup || movesCoordinator(&events[0])) { // the subject has the count
 		return names[0]
 	}
 	slices.SortStableFunc(names, func(a, b string) int { return counts[b] - counts[a] })

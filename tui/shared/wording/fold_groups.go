@@ -9,15 +9,16 @@ import (
 )
 
 func movesCoordinator(e *admin.Event) bool {
-	return e.Kind == admin.KindGroup && admin.ParseBroker(e.New) >= 0
+	_, isMove := e.Detail.(admin.CoordinatorMoved)
+	return isMove
 }
 
 func subjectOf(e *admin.Event) string { return e.Subject }
 
 func isOfSeveralGroups(events []admin.Event) bool {
 	first := &events[0]
-	isGroupFinding := first.Kind == admin.KindFinding && admin.FindingKind(phrases.EventChange(*first)).Subject() == admin.OfGroup
-	isOfGroup := first.Kind == admin.KindGroup || isGroupFinding
+	isGroupFinding := first.Kind() == admin.KindFinding && admin.FindingKind(phrases.EventChange(*first)).Subject() == admin.OfGroup
+	isOfGroup := first.Kind() == admin.KindGroup || isGroupFinding
 	return isOfGroup && distinct(events, subjectOf) > 1
 }
 
@@ -30,12 +31,12 @@ func ofGroups(events []admin.Event) EventText {
 
 	switch {
 	case movesCoordinator(first):
-		t.What = "coordinators moved to " + tally(events, func(e admin.Event) string { return e.New })
-		t.Note = "from " + tally(events, func(e admin.Event) string { return e.Old })
-	case first.Kind == admin.KindFinding && first.New == "":
-		t.What = "no longer " + first.Old
+		t.What = "coordinators moved to " + tally(events, func(e admin.Event) string { return e.Next() })
+		t.Note = "from " + tally(events, func(e admin.Event) string { return e.Former() })
+	case first.Found().HasEnded:
+		t.What = "no longer " + string(first.Found().Kind)
 	default:
-		t.What = cmp.Or(first.New, t.What)
+		t.What = cmp.Or(first.Words().New, t.What)
 	}
 	return t
 }

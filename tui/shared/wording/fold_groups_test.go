@@ -12,9 +12,9 @@ import (
 
 func TestEqualEventsOfManyGroupsShareALine(t *testing.T) {
 	finding := func(before, after admin.FindingKind) admin.Event {
-		return admin.Event{Kind: admin.KindFinding, Old: string(before), New: string(after)}
+		return admin.EventJSON{Kind: admin.KindFinding, Old: string(before), New: string(after)}.Event()
 	}
-	moved := admin.Event{Kind: admin.KindGroup, Old: "broker-1", New: "broker-2", Note: "its coordinator moved"}
+	moved := admin.Event{Detail: admin.CoordinatorMoved{From: 1, To: 2}}
 	for _, test := range []struct {
 		event          admin.Event
 		events, groups int
@@ -22,10 +22,10 @@ func TestEqualEventsOfManyGroupsShareALine(t *testing.T) {
 	}{
 		{moved, 1, 1, "g0 coordinator broker-1 → broker-2"},
 		{moved, 3, 3, "3 groups coordinators moved to broker-2 from broker-1"},
-		{admin.Event{Kind: admin.KindGroup, New: "Stable"}, 3, 3, "3 groups Stable such as g0"},
-		{admin.Event{Kind: admin.KindGroup, Old: "Empty", New: "gone"}, 3, 3, "3 groups gone such as g0"},
-		{admin.Event{Kind: admin.KindGroup, Old: "Empty", New: "gone"}, 4, 1, "4 lines"},
-		{admin.Event{Kind: admin.KindGroup, Old: "Empty", New: "Stable"}, 3, 3, "3 lines"},
+		{admin.Event{Detail: admin.GroupChanged{To: "Stable"}}, 3, 3, "3 groups Stable such as g0"},
+		{admin.Event{Detail: admin.GroupChanged{From: "Empty", To: "gone"}}, 3, 3, "3 groups gone such as g0"},
+		{admin.Event{Detail: admin.GroupChanged{From: "Empty", To: "gone"}}, 4, 1, "4 lines"},
+		{admin.Event{Detail: admin.GroupChanged{From: "Empty", To: "Stable"}}, 3, 3, "3 lines"},
 		{finding("", admin.Stuck), 4, 4, "4 groups stuck such as g0"},
 		{finding(admin.Stuck, ""), 4, 4, "4 groups no longer stuck such as g0"},
 		{finding("", admin.Fragile), 4, 4, "4 lines"},
@@ -50,17 +50,17 @@ func TestEqualEventsOfManyGroupsShareALine(t *testing.T) {
 }
 
 func TestOnlyShownRebalancesOfAGroupAreCounted(t *testing.T) {
-	rebalance := admin.Event{Kind: admin.KindGroup, Subject: "billing", Old: "Stable", New: "PreparingRebalance"}
+	rebalance := admin.Event{Subject: "billing", Detail: admin.GroupChanged{From: "Stable", To: "PreparingRebalance"}}
 	for last, want := range map[*admin.Event]string{
 		&rebalance: "[7]",
-		{Kind: admin.KindGroup, Subject: "billing", Old: "Stable", New: "Empty", Note: "hidden"}: "[6]",
-		{Kind: admin.KindGroup, Subject: "billing", Old: "Empty", New: "gone"}:                   "[6 1]",
-		{Kind: admin.KindGroup, Subject: "billing", Old: "broker-1", New: "broker-2"}:            "[6 1]",
-		{Kind: admin.KindTopicCreated, Subject: "billing"}:                                       "[6 1]",
+		{Subject: "billing", Detail: admin.GroupChanged{From: "Stable", To: "Empty", Why: "hidden"}}: "[6]",
+		{Subject: "billing", Detail: admin.GroupChanged{From: "Empty", To: "gone"}}:                  "[6 1]",
+		{Subject: "billing", Detail: admin.CoordinatorMoved{From: 1, To: 2}}:                         "[6 1]",
+		{Subject: "billing", Detail: admin.Noted{Kind: admin.KindTopicCreated}}:                      "[6 1]",
 	} {
 		events := append(slices.Repeat([]admin.Event{rebalance}, RebalancesFrom), *last)
 		var lengths []int
-		for _, run := range Fold(events, func(e admin.Event) bool { return e.Note != "hidden" }) {
+		for _, run := range Fold(events, func(e admin.Event) bool { return e.Words().Note != "hidden" }) {
 			lengths = append(lengths, len(run))
 		}
 		if got := fmt.Sprint(lengths); got != want {

@@ -12,7 +12,7 @@ import (
 func TestFoldJoinsWhatHappensToManyPartitionsAtOnce(t *testing.T) {
 	at := time.Date(2026, 3, 14, 12, 0, 0, 0, time.UTC)
 	event := func(kind admin.Kind, subject, old, note string, after time.Duration) admin.Event {
-		return admin.Event{At: at.Add(after), Kind: kind, Subject: subject, Old: old, New: "broker-1", Note: note}
+		return admin.EventJSON{At: at.Add(after), Kind: kind, Subject: subject, Old: old, New: "broker-1", Note: note}.Event()
 	}
 	many := func(n int, kind admin.Kind, topic, old, note string, after time.Duration) (events []admin.Event) {
 		for i := range n {
@@ -75,9 +75,9 @@ func TestFoldJoinsWhatHappensToManyPartitionsAtOnce(t *testing.T) {
 func unsteadily(n int, every time.Duration) (events []admin.Event) {
 	at := time.Date(2026, 3, 14, 12, 0, 0, 0, time.UTC)
 	for i := range n {
-		note := []string{"did not answer within 900 ms", admin.AnswersAgain}[i%2]
+		detail := []admin.ReachChanged{{Text: "did not answer within 900 ms"}, {AnswersAgain: true}}[i%2]
 		subject := fmt.Sprintf("broker-%d", 2+i/4)
-		events = append(events, admin.Event{At: at.Add(time.Duration(i) * every), Kind: admin.KindObserver, Subject: subject, Note: note})
+		events = append(events, admin.Event{At: at.Add(time.Duration(i) * every), Subject: subject, Detail: detail})
 	}
 	return events
 }
@@ -99,18 +99,18 @@ func TestTheEventsOfARackFoldIntoAFewLines(t *testing.T) {
 	for id := range 10 {
 		node := fmt.Sprint("broker-", 20+id)
 		events = append(events,
-			admin.Event{Kind: admin.KindFault, Subject: node, New: "kill", Note: "kdrill kill " + node, AllNodes: "rack:c", Fault: node},
-			admin.Event{Kind: admin.KindExit, Subject: node, New: "signal 9", Fault: node})
+			admin.Event{Subject: node, Fault: node, Detail: admin.Faulted{Verb: "kill", Text: "kdrill kill " + node, AllNodes: "rack:c"}},
+			admin.Event{Subject: node, Fault: node, Detail: admin.Exited{How: "signal 9"}})
 	}
 	for i := range 1000 {
 		node, name := fmt.Sprint("broker-", 20+i%10), fmt.Sprint("orders/", i)
 		if i == 500 {
-			events = append(events, admin.Event{Kind: admin.KindController, Subject: "controller", New: "broker-1"})
+			events = append(events, admin.Event{Subject: "controller", Detail: admin.ControllerChanged{To: "broker-1"}})
 		}
 		isr := fmt.Sprint("1,2,", 20+i%10)
 		events = append(events,
-			admin.Event{Kind: admin.KindLeader, Subject: name, Old: node, New: "broker-1", Fault: node},
-			admin.Event{Kind: admin.KindISR, Subject: name, Old: isr, New: "1,2", Note: node + " is out of sync", Fault: node})
+			admin.Event{Subject: name, Fault: node, Detail: admin.LeaderChanged{From: admin.ParseBroker(node), To: 1}},
+			admin.EventJSON{Kind: admin.KindISR, Subject: name, Old: isr, New: "1,2", Note: node + " is out of sync", Fault: node}.Event())
 	}
 	var got []string
 	for _, run := range Fold(events, func(admin.Event) bool { return true }) {
@@ -129,8 +129,8 @@ func TestTheEventsOfARackFoldIntoAFewLines(t *testing.T) {
 
 func TestFoldedISRChangesNameTheOnlyBrokerThatLeft(t *testing.T) {
 	events := []admin.Event{
-		{Kind: admin.KindISR, Subject: "orders/0", Old: "1,2,3", New: "2,3", Note: "broker-1 is out of sync"},
-		{Kind: admin.KindISR, Subject: "orders/1", Old: "2,1", New: "2"},
+		{Subject: "orders/0", Detail: admin.ISRChanged{Before: []int32{1, 2, 3}, After: []int32{2, 3}, Why: "broker-1 is out of sync"}},
+		{Subject: "orders/1", Detail: admin.ISRChanged{Before: []int32{2, 1}, After: []int32{2}}},
 	}
 	if got := DescribeAll(events).What; got != "broker-1 left the ISR" {
 		t.Errorf("got %q", got)
@@ -141,7 +141,7 @@ func TestLeadersThatReturnAreNotFoldedIntoTheirFailover(t *testing.T) {
 	var events []admin.Event
 	add := func(kind admin.Kind, subject, from, to string) {
 		at := time.Unix(int64(len(events)), 0)
-		events = append(events, admin.Event{At: at, Kind: kind, Subject: subject, Old: from, New: to, Fault: "f1"})
+		events = append(events, admin.EventJSON{At: at, Kind: kind, Subject: subject, Old: from, New: to, Fault: "f1"}.Event())
 	}
 	add(admin.KindLeader, "orders/0", "broker-2", "broker-1")
 	add(admin.KindLeader, "orders/1", "broker-2", "broker-1")
@@ -149,7 +149,7 @@ func TestLeadersThatReturnAreNotFoldedIntoTheirFailover(t *testing.T) {
 	add(admin.KindLeader, "orders/0", "broker-1", "broker-2")
 	add(admin.KindLeader, "orders/1", "broker-1", "broker-2")
 
-	if runs := Fold(events, func(e admin.Event) bool { return e.Kind == admin.KindLeader }); len(runs) != 4 {
+	if runs := Fold(events, func(e admin.Event) bool { return e.Kind() == admin.KindLeader }); len(runs) != 4 {
 		t.Errorf("got the runs %v, want a line for each election", runs)
 	}
 }

@@ -28,7 +28,7 @@ type Course struct {
 
 // CourseOf returns a fault that has no effect yet.
 func CourseOf(e admin.Event) Course {
-	e.Kind = admin.KindFault
+	e.Detail = e.Faulted()
 	return Course{Target: recovery.FromEvents([]admin.Event{e})[0].Faults[0].Targets[0]}
 }
 
@@ -64,7 +64,7 @@ func (c *Course) spans() (all failure.Spans) {
 	}
 
 	state := cmp.Or(source.ImpairmentOf(&c.Event), failure.Dead)
-	if c.Event.New == string(cluster.Pause) {
+	if cluster.VerbOf(c.Event) == cluster.Pause {
 		state = failure.Paused
 	}
 	add(state, failure.At(c.Event.At), c.after(c.Undone))
@@ -79,10 +79,10 @@ func Failure(before *admin.Snapshot, all ...Course) failure.Failure {
 	f := failure.Failure{AsOf: Now}
 	var missing []admin.Missing
 	for i, c := range all {
-		if i == 0 || c.Event.AllNodes == "" || c.Event.AllNodes != all[i-1].Event.AllNodes {
+		if i == 0 || c.Event.Faulted().AllNodes == "" || c.Event.Faulted().AllNodes != all[i-1].Event.Faulted().AllNodes {
 			f.Faults = append(f.Faults, failure.Fault{Partitions: health.UserPartitions(before)})
 		}
-		c.IsUndone = c.IsUndone || c.Undone > 0 && cluster.Verb(c.Event.New) != cluster.Kill
+		c.IsUndone = c.IsUndone || c.Undone > 0 && cluster.VerbOf(c.Event) != cluster.Kill
 		command := &f.Faults[len(f.Faults)-1]
 		command.Targets, f.Spans = append(command.Targets, c.Target), append(f.Spans, c.spans()...)
 		if len(f.Faults) == 1 && c.Led > 0 {
@@ -140,7 +140,7 @@ func Supervise(d *contract.Data) {
 	}
 	var since time.Time
 	for _, t := range failure.TargetsOf(f.Faults) {
-		t.Event.Setup, since = cmp.Or(t.Event.Setup, d.Status.SetupOf(t.Node())), t.Event.At
+		t.Event, since = t.Event.WithSetup(cmp.Or(t.Event.Faulted().Setup, d.Status.SetupOf(t.Node()))), t.Event.At
 	}
 	for _, s := range f.Spans.In(failure.Conditions...) {
 		since = failure.Later(since, s.To.Moment())

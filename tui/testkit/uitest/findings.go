@@ -80,5 +80,7 @@ func StuckLags(until time.Time) (points []admin.LagPoint) {
 }
 
 func rebalanced(at time.Time, before, after, who string) admin.Event {
-	return admin.Event{At: at, Kind: admin.KindGroup, Subject: "email", Old: before, New: after, Note: "rebalanced: " + who, Rebalance: who}
+	return admin.Event{
+		At: at, Subject: "email", Detail: admin.GroupChanged{From: before, To: after, Rebalance: who, Why: "rebalanced: " + who},
+	}
 }

@@ -82,7 +82,9 @@ func CutOff() contract.Data {
 	s.Brokers = slices.Clone(s.Brokers)
 	s.Brokers[2].Registered = false
 	d.SetSnapshot(&s)
-	cut := CourseOf(admin.Event{At: Now.Add(-5 * time.Second), Subject: "broker-3", New: string(cluster.Cut), Extent: "coordinators"})
+	cut := CourseOf(admin.Event{
+		At: Now.Add(-5 * time.Second), Subject: "broker-3", Detail: admin.Faulted{Verb: string(cluster.Cut), Extent: "coordinators"},
+	})
 	cut.Session, cut.Gone = 2*time.Second, 2*time.Second
 	Hurt(&d, cut)
 	return d
@@ -96,34 +98,32 @@ func Fault() []admin.Event {
 		e.At, e.Fault, e.Since = start.Add(after), "f1", after
 		events = append(events, e)
 	}
-	add(0, admin.Event{Kind: admin.KindFault, Subject: "broker-2", New: "kill", Note: "kdrill kill broker-2"})
-	add(3*time.Millisecond, admin.Event{Kind: admin.KindExit, Subject: "broker-2", New: "signal 9"})
-	add(2021*time.Millisecond, admin.Event{Kind: admin.KindSession, Subject: "broker-2"})
-	add(2052*time.Millisecond, admin.Event{Kind: admin.KindController, Subject: "controller", Old: "broker-2", New: "broker-1", OldEpoch: 4, NewEpoch: 5})
-	add(2101*time.Millisecond, admin.Event{Kind: admin.KindLeader, Subject: "orders/0", Old: "broker-2", New: "broker-3", OldEpoch: 3, NewEpoch: 4})
-	add(2104*time.Millisecond, admin.Event{Kind: admin.KindISR, Subject: "orders/1", Old: "1,3,2", New: "1,3"})
-	add(2170*time.Millisecond, admin.Event{Kind: admin.KindGroup, Subject: "billing", Old: "Stable", New: "PreparingRebalance"})
+	add(0, admin.Event{Subject: "broker-2", Detail: admin.Faulted{Verb: "kill", Text: "kdrill kill broker-2"}})
+	add(3*time.Millisecond, admin.Event{Subject: "broker-2", Detail: admin.Exited{How: "signal 9"}})
+	add(2021*time.Millisecond, admin.Event{Subject: "broker-2", Detail: admin.Noted{Kind: admin.KindSession}})
+	add(2052*time.Millisecond, admin.Event{
+		Subject: "controller", Detail: admin.ControllerChanged{From: "broker-2", To: "broker-1", OldEpoch: 4, NewEpoch: 5},
+	})
+	add(2101*time.Millisecond, admin.Event{Subject: "orders/0", Detail: admin.LeaderChanged{From: 2, To: 3, OldEpoch: 3, NewEpoch: 4}})
+	add(2104*time.Millisecond, admin.Event{Subject: "orders/1", Detail: admin.ISRChanged{Before: []int32{1, 3, 2}, After: []int32{1, 3}}})
+	add(2170*time.Millisecond, admin.Event{Subject: "billing", Detail: admin.GroupChanged{From: "Stable", To: "PreparingRebalance"}})
 	return events
 }
 
 // Crowded is a cluster after the death of a broker that led many partitions.
 func Crowded() contract.Data {
 	d := Failed()
-	at := func(kind admin.Kind, partition int, after time.Duration) admin.Event {
-		return admin.Event{
-			At: Now.Add(after - 5*time.Second), Kind: kind, Subject: fmt.Sprintf("%s/%d", []string{"shipments", "invoices"}[partition%3/2], partition),
-			Fault: "f1", Since: after,
-		}
+	add := func(partition int, after time.Duration, detail admin.Detail) {
+		subject := fmt.Sprintf("%s/%d", []string{"shipments", "invoices"}[partition%3/2], partition)
+		d.Events = append(d.Events, admin.Event{
+			At: Now.Add(after - 5*time.Second), Subject: subject, Fault: "f1", Since: after, Detail: detail,
+		})
 	}
 	for i := range 40 {
-		e := at(admin.KindLeader, i, 2400*time.Millisecond)
-		e.Old, e.New, e.OldEpoch, e.NewEpoch = "broker-2", []string{"broker-1", "broker-3"}[i%5/4], 1, 2
-		d.Events = append(d.Events, e)
+		add(i, 2400*time.Millisecond, admin.LeaderChanged{From: 2, To: []int32{1, 3}[i%5/4], OldEpoch: 1, NewEpoch: 2})
 	}
 	for i := range 80 {
-		e := at(admin.KindISR, i, 2401*time.Millisecond)
-		e.Old, e.New, e.Note = "1,2,3", "1,3", "broker-2 is out of sync"
-		d.Events = append(d.Events, e)
+		add(i, 2401*time.Millisecond, admin.ISRChanged{Before: []int32{1, 2, 3}, After: []int32{1, 3}, Why: "broker-2 is out of sync"})
 	}
 	return d
 }
@@ -132,8 +132,11 @@ func Crowded() contract.Data {
 func Second() []admin.Event {
 	at := Now.Add(-time.Second)
 	return []admin.Event{
-		{At: at, Kind: admin.KindFault, Subject: "broker-3", New: "pause", Note: "kdrill pause broker-3", Fault: "f2"},
-		{At: at.Add(time.Millisecond), Kind: admin.KindPaused, Subject: "broker-3", Fault: "f2", Since: time.Millisecond},
+		{At: at, Subject: "broker-3", Fault: "f2", Detail: admin.Faulted{Verb: "pause", Text: "kdrill pause broker-3"}},
+		{
+			At: at.Add(time.Millisecond), Subject: "broker-3", Fault: "f2", Since: time.Millisecond,
+			Detail: admin.Noted{Kind: admin.KindPaused},
+		},
 	}
 }
 
@@ -143,7 +146,9 @@ func Resumed() contract.Data {
 	c := Paused()
 	c.Undone, c.End.At = 800*time.Millisecond, c.Event.At.Add(800*time.Millisecond)
 	Hurt(&d, Killed(), c)
-	d.Events = []admin.Event{{At: c.End.At, Kind: admin.KindResumed, Subject: "broker-3", Fault: "f2", Since: c.Undone}}
+	d.Events = []admin.Event{
+		{At: c.End.At, Subject: "broker-3", Fault: "f2", Since: c.Undone, Detail: admin.Noted{Kind: admin.KindResumed}},
+	}
 	return d
 }
 
@@ -246,9 +251,18 @@ func Status() *cluster.Status {
 func Events() []admin.Event {
 	at := func(before time.Duration) time.Time { return Now.Add(-before) }
 	return []admin.Event{
-		{At: at(4 * time.Minute), Kind: admin.KindTopicCreated, Subject: "orders", New: "3 partitions"},
-		{At: at(80 * time.Second), Kind: admin.KindController, Subject: "controller", Old: "broker-1", New: "broker-2", OldEpoch: 3, NewEpoch: 4},
-		{At: at(71 * time.Second), Kind: admin.KindJoined, Subject: "broker-2", Note: "after 9.4 s outside the cluster"},
-		{At: at(70 * time.Second), Kind: admin.KindISR, Subject: "orders/2", Old: "3,1", New: "3,1,2", Note: "broker-2 is back in sync"},
+		{At: at(4 * time.Minute), Subject: "orders", Detail: admin.Noted{Kind: admin.KindTopicCreated, New: "3 partitions"}},
+		{
+			At: at(80 * time.Second), Subject: "controller",
+			Detail: admin.ControllerChanged{From: "broker-1", To: "broker-2", OldEpoch: 3, NewEpoch: 4},
+		},
+		{
+			At: at(71 * time.Second), Subject: "broker-2",
+			Detail: admin.Noted{Kind: admin.KindJoined, Note: "after 9.4 s outside the cluster"},
+		},
+		{
+			At: at(70 * time.Second), Subject: "orders/2",
+			Detail: admin.ISRChanged{Before: []int32{3, 1}, After: []int32{3, 1, 2}, Why: "broker-2 is back in sync"},
+		},
 	}
 }

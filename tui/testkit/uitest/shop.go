@@ -49,8 +49,8 @@ func CalmDay() contract.Data {
 	d.Snapshot = s
 	d.SetSnapshot(s)
 	d.Events = []admin.Event{
-		{At: Now.Add(-9 * time.Minute), Kind: admin.KindTopicCreated, Subject: "returns", New: "6 partitions"},
-		{At: Now.Add(-4 * time.Minute), Kind: admin.KindGroup, Subject: "ranking", Old: "3 members", New: "4 members"},
+		{At: Now.Add(-9 * time.Minute), Subject: "returns", Detail: admin.Noted{Kind: admin.KindTopicCreated, New: "6 partitions"}},
+		{At: Now.Add(-4 * time.Minute), Subject: "ranking", Detail: admin.GroupChanged{From: "3 members", To: "4 members"}},
 	}
 	return d
 }
@@ -109,9 +109,11 @@ func BadDay() contract.Data {
 		g.SumLag()
 	}
 	d.Events = append(d.Events,
-		admin.Event{At: Now.Add(-6 * time.Minute), Kind: admin.KindLeader, Subject: "payments/3", Old: "broker-1", New: "broker-5"},
-		admin.Event{At: Now.Add(-3 * time.Minute), Kind: admin.KindFinding, Subject: "broker-2", New: "slow", Note: "answers in 840 ms"},
-		admin.Event{At: Now.Add(-2 * time.Minute), Kind: admin.KindISR, Subject: "orders/1", Old: "4,5", New: "4,5,2"})
+		admin.Event{At: Now.Add(-6 * time.Minute), Subject: "payments/3", Detail: admin.LeaderChanged{From: 1, To: 5}},
+		admin.Event{At: Now.Add(-3 * time.Minute), Subject: "broker-2", Detail: admin.Found{Kind: "slow", Text: "answers in 840 ms"}},
+		admin.Event{
+			At: Now.Add(-2 * time.Minute), Subject: "orders/1", Detail: admin.ISRChanged{Before: []int32{4, 5}, After: []int32{4, 5, 2}},
+		})
 	slices.SortFunc(d.Events, func(a, b admin.Event) int { return cmp.Compare(a.At.UnixNano(), b.At.UnixNano()) })
 	return d
 }

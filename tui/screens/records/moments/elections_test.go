@@ -8,8 +8,8 @@ import (
 
 func TestTwoElectionsOfAPartitionGetTwoLines(t *testing.T) {
 	events := []admin.Event{
-		{Kind: admin.KindLeader, Subject: "orders/0", Old: "broker-2", New: "broker-1"},
-		{Kind: admin.KindLeader, Subject: "orders/0", Old: "broker-1", New: "broker-3"},
+		{Subject: "orders/0", Detail: admin.LeaderChanged{From: 2, To: 1}},
+		{Subject: "orders/0", Detail: admin.LeaderChanged{From: 1, To: 3}},
 	}
 	all := Of("orders", []admin.Partition{{Leader: 3, Replicas: []int32{1, 2, 3}}}, events, nil)
 	if len(all) != 2 || all[1].Describe(80).String() != "broker-3 now leads partition 0" {
@@ -19,9 +19,9 @@ func TestTwoElectionsOfAPartitionGetTwoLines(t *testing.T) {
 
 func TestANewControllerIsPartOfItsFault(t *testing.T) {
 	events := []admin.Event{
-		{Kind: admin.KindController, Subject: "controller", Old: "broker-3", New: "broker-2"},
-		{Kind: admin.KindController, Subject: "controller", Old: "broker-2", New: "broker-3", Fault: "f1"},
-		{Kind: admin.KindLeader, Subject: "orders/0", Old: "broker-2", New: "broker-1", Fault: "f1"},
+		{Subject: "controller", Detail: admin.ControllerChanged{From: "broker-3", To: "broker-2"}},
+		{Subject: "controller", Fault: "f1", Detail: admin.ControllerChanged{From: "broker-2", To: "broker-3"}},
+		{Subject: "orders/0", Fault: "f1", Detail: admin.LeaderChanged{From: 2, To: 1}},
 	}
 	all := Of("orders", []admin.Partition{{Leader: 1, Replicas: []int32{1, 2, 3}}}, events, nil)
 	if len(all) != 1 || all[0].Describe(80).String() != "broker-1 now leads partition 0; broker-3 became the controller" {

@@ -118,17 +118,17 @@ func changesOf(topic string, partitions []admin.Partition, events []admin.Event)
 	prefix := topic + "/"
 	for i := len(events) - 1; i >= 0; i-- {
 		switch e := &events[i]; {
-		case e.Kind == admin.KindTopicCreated && e.Subject == topic:
+		case e.Kind() == admin.KindTopicCreated && e.Subject == topic:
 			return append(all, recreation(e, events[:i])...)
 		case strings.HasPrefix(e.Subject, prefix):
 			all = append(all, then.undo(e)...)
-		case e.Kind == admin.KindFault:
-			all = append(all, then.faultOf(e, fault.Of(cluster.Verb(e.New)).Past)...)
-		case e.Kind == admin.KindController && e.Fault != "":
+		case e.Kind() == admin.KindFault:
+			all = append(all, then.faultOf(e, fault.Of(cluster.VerbOf(*e)).Past)...)
+		case e.Kind() == admin.KindController && e.Fault != "":
 			if _, next := e.Leaders(); next >= 0 {
-				all = append(all, change{kind: controllerElected, at: e.At, nodes: []string{e.New}})
+				all = append(all, change{kind: controllerElected, at: e.At, nodes: []string{e.Next()}})
 			}
-		case e.Kind == admin.KindSession && e.Fault == "": // the only sign of a fault that kdrill did not cause
+		case e.Kind() == admin.KindSession && e.Fault == "": // the only sign of a fault that kdrill did not cause
 			all = append(all, then.faultOf(e, "left the cluster")...)
 		}
 	}
@@ -147,7 +147,7 @@ func (p *past) undo(e *admin.Event) (all []change) {
 		}
 	}
 
-	switch former, next := e.Leaders(); e.Kind {
+	switch former, next := e.Leaders(); e.Kind() {
 	case admin.KindLeader:
 		p.leaders[at.Partition] = former
 		add(leaderElected, next)
@@ -169,7 +169,7 @@ func (p *past) faultOf(e *admin.Event, verb string) []change {
 	c := change{kind: nodeFailed, at: e.At, verb: verb, nodes: []string{e.Subject}}
 	broker := admin.ParseBroker(e.Subject)
 	named := fault.ExtentOf(*e).Partitions
-	keepsLeading := e.New == string(cluster.PauseReplication)
+	keepsLeading := cluster.VerbOf(*e) == cluster.PauseReplication
 	for i := range p.partitions {
 		id := p.partitions[i].ID
 		isSpared := len(named) > 0 && !slices.Contains(named, admin.TopicPartition{Topic: p.topic, Partition: id}.String())
@@ -187,7 +187,7 @@ func (p *past) faultOf(e *admin.Event, verb string) []change {
 	if len(c.partitions)+len(c.followed) == 0 && !isVoter {
 		return nil
 	}
-	switch cluster.Verb(e.New) {
+	switch cluster.VerbOf(*e) {
 	case cluster.PauseReplication:
 		c.verb = "paused"
 	case cluster.Resume, cluster.Start, cluster.Restart:
@@ -198,7 +198,7 @@ func (p *past) faultOf(e *admin.Event, verb string) []change {
 
 // recreation returns the creation of a topic if it replaces a deleted one. The first creation may be seen after its first records.
 func recreation(created *admin.Event, before []admin.Event) []change {
-	isDeletion := func(e admin.Event) bool { return e.Kind == admin.KindTopicDeleted && e.Subject == created.Subject }
+	isDeletion := func(e admin.Event) bool { return e.Kind() == admin.KindTopicDeleted && e.Subject == created.Subject }
 	if !slices.ContainsFunc(before, isDeletion) {
 		return nil
 	}
