@@ -33,12 +33,11 @@ const (
 
 // The kinds of [Noted], with their subjects and words.
 const (
-	KindStarted Kind = "started" // node; New is its pid
-	KindPaused  Kind = "paused"  // node
-	KindResumed Kind = "resumed" // node
-	KindHealed  Kind = "healed"  // node; New is what works again: "reaches all nodes"
-	// Broker; its ZooKeeper session has ended, or the KRaft controller has fenced it (New is "fenced").
-	KindSession      Kind = "session"
+	KindStarted      Kind = "started"       // node; New is its pid
+	KindPaused       Kind = "paused"        // node
+	KindResumed      Kind = "resumed"       // node
+	KindHealed       Kind = "healed"        // node; New is what works again: "reaches all nodes"
+	KindSession      Kind = "session"       // broker; its ZooKeeper session has ended, or KRaft has fenced it (New is "fenced")
 	KindJoined       Kind = "joined"        // node; it has registered
 	KindConfig       Kind = "config"        // topic, broker or all brokers; Old and New are values, and Note is the config
 	KindTopicCreated Kind = "topic-created" // topic; New is "3 partitions"

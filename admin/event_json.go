@@ -198,8 +198,8 @@ func (j *EventJSON) detail() Detail {
 			For: parseLength(cmp.Or(j.New, j.Old)), IsRead: j.Kind == KindReadStall, IsOpen: j.New == "", Where: j.Note, Wait: j.Wait,
 		}
 	case KindGroup:
-		if to := ParseBroker(j.New); to >= 0 {
-			return CoordinatorMoved{From: ParseBroker(j.Old), To: to}
+		if strings.HasPrefix(j.New, "broker-") {
+			return CoordinatorMoved{From: ParseBroker(j.Old), To: ParseBroker(j.New)}
 		}
 		return GroupChanged{From: j.Old, To: j.New, Rebalance: j.Rebalance, Why: j.Note}
 	case KindCommit:

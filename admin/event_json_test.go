@@ -8,8 +8,8 @@ import (
 
 // storedEvents has the fields that the releases have written after the time, and what they mean.
 var storedEvents = map[string]Detail{
-	`"kind":"fault","subject":"broker-2","new":"cut","note":"kdrill cut","extent":"broker-1","all_nodes":"rack:a","turn":2,"role":"x"`: Faulted{
-		Verb: "cut", Text: "kdrill cut", Extent: "broker-1", AllNodes: "rack:a", Turn: 2, Role: "x",
+	`"kind":"fault","subject":"broker-2","new":"cut","note":"cut","extent":"broker-1","all_nodes":"rack:a","turn":2,"role":"x"`: Faulted{
+		Verb: "cut", Text: "cut", Extent: "broker-1", AllNodes: "rack:a", Turn: 2, Role: "x",
 	},
 	`"kind":"leader","subject":"a/0","old":"none","new":"broker-0","old_epoch":3,"new_epoch":4`: LeaderChanged{
 		From: -1, OldEpoch: 3, NewEpoch: 4,

@@ -11,9 +11,8 @@ func TestWhichEventsMayBeOlderThanTheirTime(t *testing.T) {
 	begin := time.Date(2026, 3, 2, 12, 0, 0, 0, time.UTC)
 	at := func(seconds int) time.Time { return begin.Add(time.Duration(seconds) * time.Second) }
 	first, afterGap := admin.Looks{at(100)}, admin.Looks{at(0), at(100)}
-	created, appeared := admin.Event{
-		At: at(101), Detail: admin.Noted{Kind: admin.KindTopicCreated},
-	}, admin.Event{At: at(101), Detail: admin.GroupChanged{}}
+	created := admin.Event{At: at(101), Detail: admin.Noted{Kind: admin.KindTopicCreated}}
+	appeared := admin.Event{At: at(101), Detail: admin.GroupChanged{To: "Stable"}}
 	for name, test := range map[string]struct {
 		event      admin.Event
 		looks      admin.Looks

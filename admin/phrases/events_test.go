@@ -14,7 +14,7 @@ func TestATruncationCountsItsRecords(t *testing.T) {
 		"at least 11 records":      "at least 11 records are gone",
 		"records from offset 4 on": "records from offset 4 on are gone",
 	} {
-		if _, _, got, _ := EventColumns((admin.EventJSON{Kind: admin.KindTruncated, New: records}.Event())); got != want {
+		if _, _, got, _ := EventColumns(admin.EventJSON{Kind: admin.KindTruncated, New: records}.Event()); got != want {
 			t.Errorf("got %q, want %q", got, want)
 		}
 	}
@@ -22,11 +22,10 @@ func TestATruncationCountsItsRecords(t *testing.T) {
 
 func TestAWaitToWriteNamesItsClient(t *testing.T) {
 	for want, e := range map[string]admin.Event{
-		"orders/0 writer-1 cannot write":              {Subject: "orders/0", By: "writer-1"},
-		"orders/0 writer-1 could not write for 3.0 s": {Subject: "orders/0", By: "writer-1"},
-		"billing could not write for 3.0 s":           {Subject: "billing", By: "proxy-1"},
+		"orders/0 writer-1 cannot write":              {Subject: "orders/0", By: "writer-1", Detail: admin.Waited{IsOpen: true}},
+		"orders/0 writer-1 could not write for 3.0 s": {Subject: "orders/0", By: "writer-1", Detail: admin.Waited{For: 3 * time.Second}},
+		"billing could not write for 3.0 s":           {Subject: "billing", By: "proxy-1", Detail: admin.Waited{For: 3 * time.Second}},
 	} {
-		e.Detail = admin.Waited{For: 3 * time.Second}
 		if _, subject, change, _ := EventColumns(e); subject+" "+change != want {
 			t.Errorf("got %q, want %q", subject+" "+change, want)
 		}

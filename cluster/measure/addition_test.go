@@ -224,7 +224,7 @@ func TestTheLimitsOfAClientAreNamed(t *testing.T) {
 }
 
 func TestAClientMayEndAtItsCountOrItsTime(t *testing.T) {
-	exit := []admin.Event{{At: at(time.Minute), Subject: "writer", By: cluster.Itself, Detail: admin.Faulted{Verb: "status 0"}}}
+	exit := []admin.Event{{At: at(time.Minute), Subject: "writer", By: cluster.Itself, Detail: admin.Exited{How: "status 0"}}}
 	complete := named("writer", "count=5")
 	complete.Traffic.IsComplete = true
 	for name, test := range map[string]struct {

@@ -224,7 +224,7 @@ func TestAnEventBelongsToAnEarlierFaultOfItsNodeOrToTheNewest(t *testing.T) {
 		want  string
 	}{
 		"its node":             {admin.Event{At: second(5), Subject: "broker-1"}, "f1"},
-		"its old leader":       {admin.EventJSON{At: second(5), Subject: "orders/0", Old: "broker-1"}.Event(), "f1"},
+		"its old leader":       {admin.Event{At: second(5), Subject: "orders/0", Detail: admin.LeaderChanged{From: 1, To: 3}}, "f1"},
 		"another node":         {admin.Event{At: second(5), Subject: "broker-3"}, "f2"},
 		"before its own fault": {admin.Event{At: second(2), Subject: "broker-2"}, "f1"},
 		"before all faults":    {admin.Event{At: second(0), Subject: "broker-1"}, ""},

@@ -138,7 +138,7 @@ const mostSubject = 32
 // Timeline returns the steps and events of a case, with the seconds since the first step.
 func Timeline(c play.Case) (lines []string) {
 	all := slices.Clone(c.Steps)
-	// The steps include it.
+	// The steps include the faults.
 	events := slices.DeleteFunc(slices.Clone(c.Timeline), func(e admin.Event) bool { return e.Kind() == admin.KindFault })
 	width := 14
 	for _, e := range events {

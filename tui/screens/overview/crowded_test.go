@@ -31,7 +31,7 @@ func crowded() contract.Data {
 	d.Events = append(d.Events,
 		admin.Event{At: at(100), Subject: "coordinator-3", Detail: admin.Faulted{Verb: "pause"}},
 		admin.Event{At: at(60), Subject: "broker-2", Detail: admin.Faulted{Verb: "kill"}},
-		admin.Event{At: at(60), Subject: "orders/0", Detail: admin.LeaderChanged{From: -1, To: -1}})
+		admin.Event{At: at(60), Subject: "orders/0", Detail: admin.LeaderChanged{From: 2, To: -1}})
 	status := *d.Status
 	status.Nodes = append(status.Nodes[:len(status.Nodes):len(status.Nodes)], cluster.NodeStatus{Name: "writer-2", Role: cluster.Measuring, State: cluster.Serving})
 	d.Status = &status

@@ -136,7 +136,7 @@ func TestMomentsSumUpTheEventsOfATopic(t *testing.T) {
 		return admin.Event{Subject: topic, Detail: admin.Noted{Kind: admin.KindTopicCreated}}
 	}
 	deleted := admin.Event{Subject: "orders", Detail: admin.Noted{Kind: admin.KindTopicDeleted}}
-	second := admin.EventJSON{Note: "passes"}.Event()
+	second := admin.Event{Subject: "a second passes"}
 
 	// orders/0 is on brokers 1 and 2, and orders/1 on brokers 2 and 3. Each wanted fragment is one line.
 	for name, test := range map[string]struct {
@@ -178,7 +178,7 @@ func TestMomentsSumUpTheEventsOfATopic(t *testing.T) {
 	} {
 		at := noon
 		for i, e := range test.events {
-			if at = at.Add(time.Millisecond); e.Words().Note == second.Words().Note {
+			if at = at.Add(time.Millisecond); e.Subject == second.Subject {
 				at = at.Add(time.Second)
 			}
 			test.events[i].At = at

@@ -171,10 +171,8 @@ func (s *Screen) faultLogKey() ui.Key {
 	f, _ := s.find(s.faults.Selection())
 	var node string
 	for _, c := range f.Run.Cases {
-		if i := slices.IndexFunc(c.Timeline, func(e admin.Event) bool {
-			return e.Kind() == admin.KindFault &&
-				!e.At.Before(f.At)
-		}); i >= 0 {
+		isItsFault := func(e admin.Event) bool { return e.Kind() == admin.KindFault && !e.At.Before(f.At) }
+		if i := slices.IndexFunc(c.Timeline, isItsFault); i >= 0 {
 			node = c.Timeline[i].Subject
 			break
 		}

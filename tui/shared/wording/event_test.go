@@ -9,12 +9,9 @@ import (
 
 func TestOnlyACutOfCommittedRecordsLooksLikeALoss(t *testing.T) {
 	t.Parallel()
-	for note, want := range map[string]themes.Role{
-		"they include committed records, so writes with acks=all may be lost":  themes.Bad,
-		"it wrote them as leader, and had not acknowledged them with acks=all": themes.Warn,
-	} {
-		if got := Describe(admin.Event{Detail: admin.LogTruncated{Why: note}}).Look; got != want {
-			t.Errorf("%s: %v, want %v", note, got, want)
+	for isCommitted, want := range map[bool]themes.Role{true: themes.Bad, false: themes.Warn} {
+		if got := Describe(admin.Event{Detail: admin.LogTruncated{Records: 5, IsCommitted: isCommitted}}).Look; got != want {
+			t.Errorf("committed is %t: %v, want %v", isCommitted, got, want)
 		}
 	}
 }
