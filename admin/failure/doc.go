@@ -33,24 +33,11 @@
 //	the end of a fault         [Spans.EndOf]
 //	the waits of clients       [Spans.Waits]
 //
-// For example, a partition has three replicas and min ISR 2, and the session timeout is 2 s. Its leader broker-1 is killed (f1), and its
-// follower broker-2 a second later (f2). Both are started again after 10 s:
+// The example of [Attribute] has two kills whose spans are one outage. Causes do not cut it: both faults show its whole length, and each
+// names the other one.
 //
-//	subject   state               from  to    nodes               cause
-//	broker-1  dead                0 s   10 s                      f1
-//	broker-1  unregistered        2 s   11 s                      f1
-//	broker-1  catching_up         10 s  12 s                      f1
-//	broker-2  the same three, from 1 s, 3 s and 10 s              f2
-//	orders/0  waits_for_election  0 s   1 s   broker-1            f1
-//	orders/0  waits_for_follower  1 s   3 s   broker-2            f2
-//	orders/0  too_few_in_sync     3 s   12 s  broker-1, broker-2  f2
-//
-// The election at 2 s leaves the partition waiting for broker-2, so that span begins with f2. The last span belongs to f2 by rule 2.
-// The three spans touch, so they are one outage of 12 s, which is what a client has felt. Causes do not cut it: both faults show these
-// 12 s, and each names the other one. Their own shares are 1 s and 11 s.
-//
-// A fault has a part in an outage if it has caused one of its spans, or a loss of the quorum that has prolonged it. Had broker-2 been
-// killed after the failover, f1 would have an outage of its own, and the outage of f2 would only name broker-1 as being down, too.
+// A fault has a part in an outage if it has caused one of its spans, or a loss of the quorum that has prolonged it. If a second
+// broker is killed after the failover of the first, the first fault has an outage of its own, and the second only names it as being down.
 //
 // # A new state
 //

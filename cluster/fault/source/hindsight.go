@@ -30,16 +30,25 @@ type hindsight struct {
 }
 
 // revise returns the history to which the caller adds a snapshot. h ends with the snapshot of the previous call.
+//
+// For example, broker-1 is killed at 0 s. The snapshot at 2 s already shows new leaders, but the status that reports the kill arrives only
+// at 3 s. No snapshot has shown partitions with a dead leader, so the history would have no outage. revise goes back to the last
+// snapshot before the kill, removes broker-1 from it, and adds that as the state at 0 s.
 func (w *hindsight) revise(h states, seen *admin.Snapshot, status *cluster.Status) states {
+	// While all is explained, the point to go back to moves on with each snapshot.
 	if w.doubtAt.IsZero() {
 		w.sure = w.last
 		w.history = h
 	}
+
 	missing := fault.Missing(status)
 	if diedAt := w.missedDeath(seen, status, missing); !diedAt.IsZero() {
 		then := health.Counted(w.sure.Without(missing...))
 		h = w.history.with(then, health.TroublesOf(then), diedAt, doubt{})
 	}
+
+	// A broker has left, and no status says why yet, as at 2 s above. The point to go back to stays until one does, or until it is
+	// too late for that: the broker may simply have lost its session.
 	doubtAt := w.doubtAt
 	if doubtAt.IsZero() {
 		doubtAt = seen.At

@@ -73,11 +73,15 @@ func (t *transition) newEntry(states admin.States, trouble *health.Trouble, at a
 	for _, id := range slices.Sorted(slices.Values(states.Causes(topic, p, state))) {
 		e.causes += admin.NodeName(id) + " "
 	}
+
+	// A follower was paused at 0 s, and the first write came at 2 s. That write has waited since 2 s, and not since the pause.
 	if state.Condition == admin.AwaitsFollower && t.wasIdle(at, admin.ParseBroker(e.node), state.Since) {
 		e.from = t.now
 	}
+	// A high watermark must stand still for seconds before it proves that a follower is stuck. [transition.beginningOf] would take so old
+	// a cause for outdated, and the span would lack those seconds.
 	if isStuck := p.IsStalled && !state.IsPassing && state.Condition == admin.AwaitsFollower; isStuck && !state.Since.IsZero() {
-		e.from = state.Since.Round(resolution) // it takes seconds to confirm
+		e.from = state.Since.Round(resolution)
 	}
 	return e
 }
@@ -142,7 +146,8 @@ func (t *transition) apply() []run {
 	return append(spans, t.newSpans()...)
 }
 
-// beginAfter keeps new spans from overlapping one that has ended.
+// beginAfter keeps new spans from overlapping one that has ended. For example, a broker died at 0 s, a span for its failover ended at 2 s,
+// and a snapshot at 3 s shows a new trouble with the same cause. Dated by that cause, it would count the first two seconds twice.
 func (t *transition) beginAfter(ended run) {
 	if ended.To.Before(t.before.readAt.Add(-observerDelay - admin.StalledAfter)) {
 		return
@@ -171,7 +176,9 @@ func (t *transition) split(open run) (all []run) {
 		all[i].Partitions = append(all[i].Partitions, at)
 	}
 
-	for i := range all { // a pause can end before its replicas are compared
+	// A pause of one second can end before the replicas are compared, so nothing has proved that writes waited. On a busy partition they
+	// must have, and the span would otherwise report an unknown state.
+	for i := range all {
 		if s := &all[i]; s.IsOfPause && s.isBusy && !s.IsOpen() {
 			s.Condition, s.IsOfPause = admin.AwaitsFollower, false
 		}
@@ -186,16 +193,24 @@ func (t *transition) endOf(open run, at admin.TopicPartition) time.Time {
 		delete(t.entering, at)
 		return time.Time{}
 	}
+
+	// The partition has waited for a paused follower, and has just got another leader. That leader waits for the follower, too, but has
+	// not been compared with it yet. Ending the span here would cut one outage in two.
 	isUndecided := (!enters || next.isOfPause) && t.s.IsNewPause(at, admin.ParseBroker(open.Node))
-	if open.Condition == admin.AwaitsFollower && isUndecided { // a new leader, which has not been compared yet, waits for it, too
+	if open.Condition == admin.AwaitsFollower && isUndecided {
 		delete(t.entering, at)
 		return time.Time{}
 	}
+
+	// The span began with a pause on the assumption that writes wait. A comparison now shows that no write has come. An end at its own
+	// beginning removes the span.
 	if !enters && t.isOnlyAssumed(open, at) && t.s.IsIdlePause(at, admin.ParseBroker(open.Node)) {
-		return open.From // no write has waited
+		return open.From
 	}
+
+	// The state was unknown since a pause, and a comparison now proves that writes have waited all that time. The wait replaces the span.
 	if enters && open.IsOfPause && next.condition == admin.AwaitsFollower && !next.from.After(open.From) {
-		next.from = open.From // a comparison has shown that writes wait
+		next.from = open.From
 		t.entering[at] = next
 		return open.From
 	}
@@ -204,9 +219,11 @@ func (t *transition) endOf(open run, at admin.TopicPartition) time.Time {
 	if !enters && end.Equal(t.now) {
 		end = t.lastSeen(open, at)
 	}
+	// A leader died at 0 s and its follower at 1 s, and the election is at 2 s. The wait for that follower counts from its death.
 	if enters && next.from.Before(end) && next.from.After(open.From) {
 		end = next.from
 	}
+	// The cluster has dated the change before the span began, for example by another clock. Only the time of the snapshot is usable then.
 	if end.Before(open.From) {
 		end = t.now
 	}
