@@ -26,7 +26,7 @@ import (
 )
 
 // lastRelease is the commit whose running clusters this release must take over.
-const lastRelease = "bf136e94"
+const lastRelease = "3a6b4da1"
 
 func TestTakeOverLastRelease(t *testing.T) {
 	need.Long(t, "to build the last release")
