@@ -5,7 +5,6 @@ import (
 	"slices"
 
 	"kdrill/admin"
-	"kdrill/internal/human"
 )
 
 // diffTruncations adds the losses that were observed after prev.
@@ -20,10 +19,8 @@ func diffTruncations(prev, next *admin.Snapshot, add func(admin.Event)) {
 
 // LossEvent returns the event of a truncation that has cost records.
 func LossEvent(t admin.Truncation) admin.Event {
-	return admin.Event{
-		At: t.At, Kind: admin.KindLost, Subject: t.String(), New: human.Plural(int(t.Lost()), "acknowledged record"),
-		Note: fmt.Sprintf("the end went back from at least %d to %d under %s", t.To, t.From, admin.NodeName(t.Leader)),
-	}
+	why := fmt.Sprintf("the end went back from at least %d to %d under %s", t.To, t.From, admin.NodeName(t.Leader))
+	return admin.Event{At: t.At, Subject: t.String(), Detail: admin.Lost{Records: t.Lost(), Why: why}}
 }
 
 // markLosses extends the events of replicas that return to a partition with a loss. "Back in sync" alone would read as a
@@ -35,8 +32,9 @@ func markLosses(events []admin.Event, truncations []admin.Truncation) {
 	}
 	for i := range events {
 		e := &events[i]
-		if e.Kind == admin.KindISR && lost[e.Subject] > 0 {
-			e.Note += "; the partition has lost records"
+		if d, isOfISR := e.Detail.(admin.ISRChanged); isOfISR && lost[e.Subject] > 0 {
+			d.Why += "; the partition has lost records"
+			e.Detail = d
 		}
 	}
 }

@@ -5,14 +5,12 @@ import (
 	"fmt"
 
 	"kdrill/admin"
-	"kdrill/admin/kclient"
 	"kdrill/admin/reassign"
 	"kdrill/internal/shell"
 )
 
 // CancelMoves cancels the unfinished plan, and perhaps all moves; see [reassign.Cancellation].
 type CancelMoves struct {
-	Moving   []reassign.Ongoing // the last known moves, for a plan without a client
 	OnlyPlan bool
 	Force    bool
 
@@ -31,14 +29,9 @@ func (o CancelMoves) Line() shell.Line {
 	return line
 }
 
-// Plan implements Operation.
-func (o CancelMoves) Plan(*admin.Snapshot) (Plan, error) {
-	return o.planOf(&reassign.CancellationPreview{Moves: o.Moving}), nil
-}
-
-// PlanNow implements Current.
-func (o CancelMoves) PlanNow(ctx context.Context, c *kclient.Client) (Plan, error) {
-	p, err := Executor(c).PreviewCancellation(ctx, reassign.Cancellation{OnlyPlan: o.OnlyPlan})
+// prepare implements Operation.
+func (o CancelMoves) prepare(ctx context.Context, env Env) (Plan, error) {
+	p, err := Executor(env.Client).PreviewCancellation(ctx, reassign.Cancellation{OnlyPlan: o.OnlyPlan})
 	if err != nil {
 		return Plan{}, err
 	}
@@ -83,8 +76,8 @@ func changesOfCancellation(m reassign.Ongoing, continues bool) (all []Change) {
 	return all
 }
 
-// Do implements Operation.
-func (o CancelMoves) Do(ctx context.Context, c *kclient.Client) (string, error) {
+// apply implements Operation.
+func (o CancelMoves) apply(ctx context.Context, env Env) (Result, error) {
 	cancellation := reassign.Cancellation{OnlyPlan: o.OnlyPlan, Force: o.Force, Confirmed: o.confirmed}
 	if o.confirmed != nil {
 		cancellation.Check = func(now *reassign.CancellationPreview) error {
@@ -94,5 +87,5 @@ func (o CancelMoves) Do(ctx context.Context, c *kclient.Client) (string, error) 
 			return nil
 		}
 	}
-	return Executor(c).Cancel(ctx, cancellation)
+	return resultOf(Executor(env.Client).Cancel(ctx, cancellation))
 }

@@ -8,7 +8,6 @@ import (
 	"strconv"
 	"strings"
 
-	"kdrill/admin/kclient"
 	"kdrill/admin/records/recordio"
 	"kdrill/admin/records/schemas"
 	"kdrill/internal/human"
@@ -36,12 +35,18 @@ func (o DeleteSchema) Line() shell.Line {
 	return line.Add("--yes")
 }
 
-// PlanNow implements Current.
-func (o DeleteSchema) PlanNow(ctx context.Context, c *kclient.Client) (Plan, error) {
+// prepare implements Operation.
+func (o DeleteSchema) prepare(ctx context.Context, env Env) (Plan, error) {
+	c := env.Client
 	registry, err := recordio.Registry(c)
 	if err != nil {
 		return Plan{}, err
 	}
+	after := "deleted"
+	if o.Permanent {
+		after = "gone"
+	}
+
 	var plan Plan
 	var uses, used []string
 	deleted := map[string]bool{} // versions of earlier subjects, which no longer refer to later ones
@@ -51,12 +56,10 @@ func (o DeleteSchema) PlanNow(ctx context.Context, c *kclient.Client) (Plan, err
 			return Plan{}, err
 		}
 		for _, v := range versions {
-			change := Change{What: fmt.Sprintf("%s v%d", subject, v.Version), Before: fmt.Sprintf("%s, id %d", schemas.TypeName(v.Type), v.ID), After: "deleted"}
+			before := fmt.Sprintf("%s, id %d", schemas.TypeName(v.Type), v.ID)
+			change := Change{What: fmt.Sprintf("%s v%d", subject, v.Version), Before: before, After: after}
 			if v.Problem != "" {
 				change.Before = human.Unknown
-			}
-			if o.Permanent {
-				change.After = "gone"
 			}
 			plan.Changes = append(plan.Changes, change)
 		}
@@ -121,11 +124,11 @@ func unused(ctx context.Context, registry *schemas.Registry, subject string, ver
 	return nil
 }
 
-// Do implements Operation.
-func (o DeleteSchema) Do(ctx context.Context, c *kclient.Client) (string, error) {
-	registry, err := changeRegistry(ctx, c)
+// apply implements Operation.
+func (o DeleteSchema) apply(ctx context.Context, env Env) (Result, error) {
+	registry, err := changeRegistry(ctx, env.Client)
 	if err != nil {
-		return "", err
+		return Result{}, err
 	}
 	count := 0
 	err = each(o.Subjects, func(subject string) error {
@@ -140,13 +143,13 @@ func (o DeleteSchema) Do(ctx context.Context, c *kclient.Client) (string, error)
 		return nil
 	})
 	if err != nil {
-		return "", err
+		return Result{}, err
 	}
 	how := "deleted; they can still be read by their ids"
 	if o.Permanent {
 		how = "deleted permanently"
 	}
-	return fmt.Sprintf("%s of %s %s.", human.Plural(count, "version"), human.And(o.Subjects), how), nil
+	return Result{Done: fmt.Sprintf("%s of %s %s.", human.Plural(count, "version"), human.And(o.Subjects), how)}, nil
 }
 
 // delete deletes versions softly, then permanently if that is wanted. Registries refuse the second step without the

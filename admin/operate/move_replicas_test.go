@@ -266,12 +266,12 @@ func TestAConfirmedBalanceSurvivesGrowthButNotAFullDisk(t *testing.T) {
 	for i := range s.Topics[0].Partitions {
 		s.Topics[0].Partitions[i].Size += int64(i) * 50e3
 	}
-	bound, err := Verify(o, plan, preview)
+	bound, err := verify(o, plan, preview)
 	if again, _ := preview(bound); err != nil || len(again.Changes) != 6 {
 		t.Error(again.Changes, err)
 	}
 	s.Brokers[2].Dirs[0].Usable = 15e9 + 30e6
-	if _, err := Verify(o, plan, preview); err == nil || !strings.Contains(err.Error(), "broker-3 has no room") {
+	if _, err := verify(o, plan, preview); err == nil || !strings.Contains(err.Error(), "broker-3 has no room") {
 		t.Error(err)
 	}
 }
@@ -318,7 +318,7 @@ func TestMovesAreSentAndCancelledOverTheWire(t *testing.T) {
 		t.Error(got)
 	}
 	moving := reassign.Ongoing{TopicPartition: second, Replicas: []int32{1, 2, 0}, Adding: []int32{0}, Removing: []int32{1}}
-	plan, _ := CancelMoves{Moving: []reassign.Ongoing{moving}}.Plan(nil)
+	plan := CancelMoves{}.planOf(&reassign.CancellationPreview{Moves: []reassign.Ongoing{moving}})
 	if want := (Change{What: "replicas of orders/1", Before: "moving to 2,0", After: "1,2"}); !slices.Equal(plan.Changes, []Change{want}) {
 		t.Errorf("%+v", plan)
 	}

@@ -34,7 +34,7 @@ func newPausedFollowers(pauses []string) *pausedFollowers {
 	p := &pausedFollowers{status: newStage().status}
 	for _, pause := range pauses {
 		node, extent, _ := strings.Cut(pause, " ")
-		e := admin.Event{Subject: node, New: string(cluster.PauseReplication), Extent: extent}
+		e := admin.Event{Subject: node, Detail: admin.Faulted{Verb: string(cluster.PauseReplication), Extent: extent}}
 		p.status.LatestFaults = append(p.status.LatestFaults, failure.Fault{Targets: []failure.Target{{Event: e}}})
 		n := &p.status.Nodes[2*(admin.ParseBroker(node)-1)]
 		for name := range strings.SplitSeq(extent, " ") {
@@ -62,7 +62,7 @@ func TestTheRoleOfAFollowerResumesOnlyPausesOfItsPartition(t *testing.T) {
 		p := newPausedFollowers(c.pauses)
 		o := Recall(cluster.Order{Verb: cluster.Resume, Words: strings.Fields(c.words)}, &p.status)
 		o.Nodes = strings.Fields(strings.ReplaceAll(strings.Join(o.Words, " "), "follower:rs/0", "broker-2"))
-		err := Do(t.Context(), p, o, func(Step) {})
+		err := cause(t.Context(), p, o, func(Step) {})
 		if got := fmt.Sprint(strings.Join(p.orders, " "), err); !strings.HasPrefix(got, c.want) {
 			t.Errorf("resume %s after %q: got %q, want %q", c.words, c.pauses, got, c.want)
 		}

@@ -95,7 +95,7 @@ func (i *Impact) OutagesOf(part *failure.Fault) failure.Outages {
 	return i.Outages.Where(func(o *failure.Outage) bool {
 		return o.HasCause(part.HasKey) || slices.ContainsFunc(part.Targets, func(t failure.Target) bool {
 			isOffline := func(s *failure.Span) bool { return s.State == failure.Offline && s.Overlaps(t.Event.At, t.End.At) }
-			isSimultaneous := t.Event.Broker() >= 0 && t.Event.Turn == 0 && !t.IsOfFollower
+			isSimultaneous := t.Event.Broker() >= 0 && t.Event.Faulted().Turn == 0 && !t.IsOfFollower
 			return wasMissingIn(o, &t) || isSimultaneous && slices.ContainsFunc(o.Spans, isOffline)
 		})
 	})
@@ -129,6 +129,6 @@ func (i *Impact) NameOthers() string {
 
 // takesDown reports whether a fault ends the process of its node, or removes the node from the cluster.
 func takesDown(t *failure.Target) bool {
-	verbs := []cluster.Verb{cluster.Kill, cluster.Stop, cluster.Restart, cluster.KindExit}
-	return slices.Contains(verbs, cluster.Verb(t.Event.New)) || (source.IsSymptom(&t.Event) && t.Event.Note == source.Left)
+	verbs := []cluster.Verb{cluster.Kill, cluster.Stop, cluster.Restart, cluster.OwnExit}
+	return slices.Contains(verbs, cluster.VerbOf(t.Event)) || (source.IsSymptom(&t.Event) && t.Event.Faulted().Text == source.Left)
 }

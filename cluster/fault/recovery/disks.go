@@ -30,7 +30,7 @@ func (t *Tracker) recordLossesOnDisks(status *cluster.Status, last, s *admin.Sna
 	slices.SortFunc(news, func(a, b admin.Truncation) int { return a.Compare(b.TopicPartition) })
 	background.Go(func() {
 		for _, loss := range fault.FindGreaterLosses(status, s, news) {
-			t.supervisor.Record(cluster.Event(diff.LossEvent(loss)))
+			t.supervisor.Record(diff.LossEvent(loss))
 		}
 	})
 }
