@@ -40,11 +40,6 @@ func ByPartition(all []Loss) map[string]admin.LostRecords {
 	return found
 }
 
-// IsUncounted reports whether the result of [ByPartition] says nothing about the loss. Any count covers a loss without a partition.
-func (l Loss) IsUncounted(counted map[string]admin.LostRecords) bool {
-	return len(counted) == 0 || l.Partition != "" && counted[l.Partition].IsZero()
-}
-
 // RevisedFor is how long after a recovery a loss may still be found, because the returning broker logs it a moment later.
 const RevisedFor = 5 * time.Second
 

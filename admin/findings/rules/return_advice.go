@@ -38,7 +38,7 @@ func adviseOrder(s *admin.Snapshot, order predict.Starts) string {
 	case len(order.Losses) > 0 && order.CanForbidUnclean(s):
 		return "In any order of starts, " + order.DescribeLosses() + " First forbid that: " + order.ForbidUnclean().String()
 	case len(order.Losses) > 0:
-		return "When the nodes return, " + order.DescribeLosses() + " To accept that: " + heal.Add("--yes").String()
+		return "When the nodes return, " + order.DescribeLosses() + " To accept the loss: " + heal.Add("--yes").String()
 	case isOrdered:
 		const text = "Start %s first, so that no unclean election loses records of %s. This command keeps that order: %s"
 		var topics []string

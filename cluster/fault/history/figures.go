@@ -70,11 +70,14 @@ func (l *Loss) plus(other *Loss) *Loss {
 }
 
 // lossOf returns nil unless the headline has a loss, or a remark warns of one.
+//
+// An exact count settles the losses that were only possible, because the former leader has then returned and logged all its truncations.
 func lossOf(f *failure.Fault) (sum *Loss) {
 	counted := failure.ByPartition(f.Losses())
+	isExact := len(counted) > 0 && !impact.SumLosses(f.Losses()).IsAtLeast
 	for _, l := range f.Losses() {
 		r := l.Records
-		isPossible := (l.UncleanLeader != "" || impact.IsMarked(f.Main())) && l.IsUncounted(counted)
+		isPossible := (l.UncleanLeader != "" || impact.IsMarked(f.Main())) && !isExact && counted[l.Partition].IsZero()
 		if !r.IsZero() || isPossible {
 			sum = sum.with(l.Partition, LostRecords{r.Records, r.IsAtLeast || r.Records == 0, r.Acknowledged, r.IsCommitted})
 		}

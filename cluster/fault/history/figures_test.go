@@ -33,11 +33,16 @@ func TestTheJSONOfAFaultCountsItsLostRecords(t *testing.T) {
 			`{"records":5,"at_least":false,"acknowledged":5,"committed":true,"partitions":[` +
 				`{"partition":"orders/0","records":5,"at_least":false,"acknowledged":5,"committed":true}]}`,
 		},
-		"a count for one of two unclean elections": {
+		"an exact count for one of two unclean elections": {
 			[]failure.Loss{lost("orders/0", 5), {Partition: "orders/1", UncleanLeader: "broker-3"}},
-			`{"records":5,"at_least":true,"acknowledged":5,"committed":true,"partitions":[` +
-				`{"partition":"orders/0","records":5,"at_least":false,"acknowledged":5,"committed":true},` +
-				`{"partition":"orders/1","records":0,"at_least":true,"acknowledged":0,"committed":false}]}`,
+			`{"records":5,"at_least":false,"acknowledged":5,"committed":true,"partitions":[` +
+				`{"partition":"orders/0","records":5,"at_least":false,"acknowledged":5,"committed":true}]}`,
+		},
+		"a lower limit for one of two unclean elections": {
+			[]failure.Loss{truncated, {Partition: "orders/0", UncleanLeader: "broker-3"}},
+			`{"records":2,"at_least":true,"acknowledged":0,"committed":false,"partitions":[` +
+				`{"partition":"orders/0","records":0,"at_least":true,"acknowledged":0,"committed":false},` +
+				`{"partition":"orders/1","records":2,"at_least":true,"acknowledged":0,"committed":false}]}`,
 		},
 		"an unclean election without a count": {
 			[]failure.Loss{{Partition: "orders/0", UncleanLeader: "broker-3"}},
@@ -46,7 +51,7 @@ func TestTheJSONOfAFaultCountsItsLostRecords(t *testing.T) {
 		},
 	} {
 		entry := Of(Source{Failures: []failure.Failure{killed(func(t *failure.Target) { t.Losses = test.losses })}})[0]
-		if l := entry.Loss; l != nil && l.Records > 0 && l.AtLeast != strings.HasPrefix(entry.Answer, "at least ") {
+		if l := entry.Loss; l != nil && l.Records > 0 && l.AtLeast != strings.Contains(entry.Answer, "at least ") {
 			t.Errorf("%s: at_least is %t beside %q", name, l.AtLeast, entry.Answer)
 		}
 		var drill Entry

@@ -121,12 +121,8 @@ func (i Impact) Share(includes func(admin.TopicPartition) bool) Impact {
 
 // SumLosses adds up the records that are known to be gone.
 func SumLosses(all []failure.Loss) (sum Loss) {
-	counted := failure.ByPartition(all)
-	for partition, records := range counted {
+	for partition, records := range failure.ByPartition(all) {
 		sum.LostRecords, sum.Partition, sum.Partitions = sum.Add(records), partition, sum.Partitions+1
-	}
-	if len(counted) > 0 && slices.ContainsFunc(all, func(l failure.Loss) bool { return l.IsUncounted(counted) }) {
-		sum.IsAtLeast = true // another partition had an unclean election
 	}
 	if sum.Partitions > 1 {
 		sum.Partition = ""
