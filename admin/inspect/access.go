@@ -32,7 +32,7 @@ func (p Access) List(rules access.Rules) *List {
 		{Title: "host", Kind: tabular.Name, Priority: 1},
 	}}
 	for _, on := range rules.Permissions(p.Principal) {
-		row := Row{ID: on.Resource.String() + " from " + on.Host, Value: on, Cells: []tabular.Cell{
+		row := Row{ID: on.String() + " from " + on.Host, Value: on, Cells: []tabular.Cell{
 			{Text: on.Name, Role: themes.Strong},
 			{Text: on.Type},
 			usual(on.Pattern, access.Literal),

@@ -45,7 +45,7 @@ func (h Hanging) Read(ctx context.Context, c *kclient.Client) (*List, error) {
 	for _, p := range found {
 		age := time.Since(time.UnixMilli(p.LastWrite))
 		list.Rows = append(list.Rows, Row{ID: fmt.Sprintf("%s %d", p.TopicPartition, p.ID), Value: p, Cells: []tabular.Cell{
-			{Text: p.TopicPartition.String(), Role: themes.Strong},
+			{Text: p.String(), Role: themes.Strong},
 			Number(p.OpenSince),
 			{Text: human.Age(age) + " ago", Role: themes.Warn, Order: age.Seconds()},
 			{Text: strconv.FormatInt(p.ID, 10), Order: float64(p.ID)},

@@ -45,33 +45,7 @@ func (page LastWrites) Read(ctx context.Context, c *kclient.Client) (*List, erro
 			}
 		}
 	}
-	var mu sync.Mutex
-	var asking background.Group
-	var failed error
-	newest := map[string]int64{}
-	for leader, partitions := range led {
-		if leader < 0 {
-			continue
-		}
-		asking.Go(func() {
-			for some := range slices.Chunk(partitions, admin.OffsetsAtOnce) {
-				results, err := listoffsets.Query{Partitions: slices.Values(some), Time: listoffsets.Newest}.Read(ctx, c.To(c.Addr(leader)))
-				mu.Lock()
-				failed = cmp.Or(failed, err)
-				for r := range results.All {
-					if r.ErrorCode == 0 {
-						unread[r.Topic]--
-						newest[r.Topic] = max(newest[r.Topic], r.Time().UnixMilli())
-					}
-				}
-				mu.Unlock()
-				if err != nil {
-					return
-				}
-			}
-		})
-	}
-	asking.Wait()
+	newest, failed := readNewest(ctx, c, led, unread)
 	list := &List{Columns: []Column{{Title: "topic", Kind: tabular.Name, Fill: true}, {Title: "last write"}}}
 	if failed != nil {
 		list.Notes = []string{"The last write of some topics is unknown: " + kclient.Reason(failed) + "."}
@@ -96,6 +70,40 @@ func (page LastWrites) Read(ctx context.Context, c *kclient.Client) (*List, erro
 	}
 	slices.SortFunc(list.Rows, func(a, b Row) int { return cmp.Compare(a.ID, b.ID) })
 	return list, nil
+}
+
+// readNewest returns the highest timestamp of each topic, in milliseconds. It subtracts the partitions that it has read from unread.
+func readNewest(
+	ctx context.Context, c *kclient.Client, led map[int32][]admin.TopicPartition, unread map[string]int,
+) (newest map[string]int64, failed error) {
+	var mu sync.Mutex
+	newest = map[string]int64{}
+	read := func(leader int32, some []admin.TopicPartition) error {
+		results, err := listoffsets.Query{Partitions: slices.Values(some), Time: listoffsets.Newest}.Read(ctx, c.To(c.Addr(leader)))
+		mu.Lock()
+		defer mu.Unlock()
+		failed = cmp.Or(failed, err)
+		for r := range results.All {
+			if r.ErrorCode == 0 {
+				unread[r.Topic]--
+				newest[r.Topic] = max(newest[r.Topic], r.Time().UnixMilli())
+			}
+		}
+		return err
+	}
+
+	var asking background.Group
+	for leader, partitions := range led {
+		asking.Go(func() {
+			for some := range slices.Chunk(partitions, admin.OffsetsAtOnce) {
+				if leader < 0 || read(leader, some) != nil {
+					return
+				}
+			}
+		})
+	}
+	asking.Wait()
+	return newest, failed
 }
 
 // maxProducerAge is longer than brokers remember a producer by default: a day since Kafka 3.4 (KIP-854), and 7 days before.

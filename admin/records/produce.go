@@ -273,18 +273,7 @@ func (p *Producer) put(ctx context.Context, r *Record, origin int32) error {
 		now = l.open.began.Add(time.Since(l.open.began)) // half the cost of time.Now
 	} else {
 		now = time.Now()
-		var buffer []byte
-		if n := len(p.spare); n > 0 {
-			buffer, p.spare = p.spare[n-1], p.spare[:n-1]
-		}
-		l.open = newOutgoing(buffer, now)
-		if !l.active {
-			l.active = true
-			p.active = append(p.active, l)
-		}
-		if len(l.waiting) == l.underWay {
-			p.wakeBy(now.Add(linger))
-		}
+		p.openBatch(l, now)
 	}
 	ms := now.UnixMilli()
 	if r.Dated() {
@@ -293,6 +282,22 @@ func (p *Producer) put(ctx context.Context, r *Record, origin int32) error {
 	p.held += l.open.add(r, ms, now)
 	l.open.origins.lower(origin, r.Offset)
 	return nil
+}
+
+// openBatch begins the next batch of a partition.
+func (p *Producer) openBatch(l *lane, now time.Time) {
+	var buffer []byte
+	if n := len(p.spare); n > 0 {
+		buffer, p.spare = p.spare[n-1], p.spare[:n-1]
+	}
+	l.open = newOutgoing(buffer, now)
+	if !l.active {
+		l.active = true
+		p.active = append(p.active, l)
+	}
+	if len(l.waiting) == l.underWay {
+		p.wakeBy(now.Add(linger))
+	}
 }
 
 // await waits until holds returns true. It checks again whenever records were acknowledged or have failed.

@@ -64,14 +64,8 @@ field "region".
 			if o.From = args[0]; o.Route == "" && !o.Back {
 				o.To = args[len(args)-1]
 			}
-			if err := checkMaxNewer(o.MaxNewer, o.Until); err != nil {
+			if err := checkCopy(o); err != nil {
 				return err
-			}
-			if err := o.Check(); err != nil {
-				if (operate.CreateTopic{Topic: o.Route}).Check() == nil {
-					err = fmt.Errorf("%w: if %s is a topic, write %s", err, o.Route, shell.Command("kdrill copy", o.From, o.Route))
-				}
-				return cli.Usage(err)
 			}
 			err := a.WithClient(cmd.Context(), func(from *kclient.Client) error {
 				switch {
@@ -111,6 +105,19 @@ field "region".
 	flags.BoolVarP(&f.Yes, "yes", "y", false, "do not ask for confirmation")
 	flags.BoolVar(&f.Dry, "dry-run", false, "count the matching records without copying them")
 	return c
+}
+
+func checkCopy(o operate.CopyRecords) error {
+	if err := checkMaxNewer(o.MaxNewer, o.Until); err != nil {
+		return err
+	}
+	if err := o.Check(); err != nil {
+		if (operate.CreateTopic{Topic: o.Route}).Check() == nil {
+			err = fmt.Errorf("%w: if %s is a topic, write %s", err, o.Route, shell.Command("kdrill copy", o.From, o.Route))
+		}
+		return cli.Usage(err)
+	}
+	return nil
 }
 
 // explainEarlyInterrupt replaces the error of a ctrl+c before the first record. A copy that has begun has its own error for ctrl+c.

@@ -289,7 +289,7 @@ func printMoves(ctx context.Context, a *cli.App, client *kclient.Client) error {
 		return err
 	}
 	return cli.PrintFields(&a.Streams, tabular.Fields[reassign.Ongoing]{
-		tabular.TextField(tabular.Name.Titled("partition"), func(m *reassign.Ongoing) string { return m.TopicPartition.String() }),
+		tabular.TextField(tabular.Name.Titled("partition"), func(m *reassign.Ongoing) string { return m.String() }),
 		tabular.TextField(tabular.Value.Titled("replicas"), func(m *reassign.Ongoing) string { return admin.IDs(m.Replicas) }),
 		tabular.TextField(tabular.Value.Titled("new"), func(m *reassign.Ongoing) string { return describeMoving(m, true) }),
 		tabular.TextField(tabular.Value.Titled("leaving"), func(m *reassign.Ongoing) string { return describeMoving(m, false) }),

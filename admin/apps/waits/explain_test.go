@@ -105,7 +105,9 @@ func TestExplain(t *testing.T) {
 		want   string
 	}{
 		"a killed leader, and a client that looks for the next one late": {
-			Wait{Seconds: 5.3, Software: "kgo v1.22.4", Steps: []Step{{At: at(0), What: LostConnection, Broker: 1}, asked(0.01), asked(5.2)}},
+			Wait{
+				Seconds: 5.3, Software: "kgo v1.22.4", Steps: []Step{{At: at(0), What: LostConnection, Broker: 1}, asked(0.01), asked(5.2)},
+			},
 			slices.Concat(failover(-62, -60), failover(0, 1.7), failover(68, 70)),
 			"for 1.7 s, the cluster had no leader for the partition; for 3.5 s, the client did not ask for new metadata (MetadataMinAge)",
 		},
@@ -117,22 +119,31 @@ func TestExplain(t *testing.T) {
 		"a host that hangs": {
 			Wait{Seconds: 30.5, Software: java, Steps: []Step{{At: at(30), What: LostConnection, Broker: 1, Seconds: 30}, asked(30.1)}},
 			failover(0, 1.5),
-			"for 1.5 s, the cluster had no leader for the partition; for 28.5 s, the client waited for a response of broker-1 (request.timeout.ms); " +
+			"for 1.5 s, the cluster had no leader for the partition; " +
+				"for 28.5 s, the client waited for a response of broker-1 (request.timeout.ms); " +
 				"for 500 ms, the client waited before it tried again (retry.backoff.ms)",
 		},
 		"a second failover does not excuse the time before it": {
-			Wait{Seconds: 30, Software: "confluent-kafka-dotnet 2.6.0", Steps: []Step{{At: at(30), What: LostConnection, Broker: 1, Seconds: 30}}},
+			Wait{
+				Seconds: 30, Software: "confluent-kafka-dotnet 2.6.0",
+				Steps: []Step{{At: at(30), What: LostConnection, Broker: 1, Seconds: 30}},
+			},
 			slices.Concat(failover(0, 2), failover(20, 22)),
-			"for 4.0 s, the cluster had no leader for the partition; for 26.0 s, the client waited for a response of broker-1 (socket.timeout.ms)",
+			"for 4.0 s, the cluster had no leader for the partition; " +
+				"for 26.0 s, the client waited for a response of broker-1 (socket.timeout.ms)",
 		},
-		"a leader that was noticed after the client had found it": {Wait{Seconds: 2}, failover(0, 2.8), "the cluster had no leader for the partition"},
+		"a leader that was noticed after the client had found it": {
+			Wait{Seconds: 2}, failover(0, 2.8), "the cluster had no leader for the partition",
+		},
 		"a broker that was fenced, on a cluster that kdrill did not start": {
 			Wait{Seconds: 4},
 			[]admin.Event{event(4, admin.KindSession, "broker-1", "", ""), event(4, admin.KindLeader, "orders/0", "broker-1", "broker-2")},
 			"the cluster had no leader for the partition",
 		},
 		"a leader that hands over leaves no gap": {
-			Wait{Seconds: 5}, append(failover(-9, -7), event(4, admin.KindLeader, "orders/0", "broker-1", "broker-2")), "the reason is unknown",
+			Wait{Seconds: 5},
+			append(failover(-9, -7), event(4, admin.KindLeader, "orders/0", "broker-1", "broker-2")),
+			"the reason is unknown",
 		},
 		"a write waits for a replica, and kdrill notices that later": {
 			Wait{Seconds: 2},
@@ -157,9 +168,16 @@ func TestExplain(t *testing.T) {
 			append(offline, event(20, admin.KindLeader, "orders/0", "none", "broker-1")),
 			"the partition has only one replica, and broker-1 was away (the replication factor of orders)",
 		},
-		"one replica, which has not returned": {Wait{Seconds: 9, Open: true}, offline, "the partition has only one replica, and broker-1 was away (the replication factor of orders)"},
+		"one replica, which has not returned": {
+			Wait{Seconds: 9, Open: true},
+			offline,
+			"the partition has only one replica, and broker-1 was away (the replication factor of orders)",
+		},
 		"errors, while the cluster was well": {
-			Wait{Seconds: 2, Software: java, Steps: []Step{refused(0.1, "NOT_ENOUGH_REPLICAS"), asked(0.9), refused(1, "NOT_ENOUGH_REPLICAS")}}, nil, "brokers returned NOT_ENOUGH_REPLICAS",
+			Wait{
+				Seconds: 2, Software: java,
+				Steps: []Step{refused(0.1, "NOT_ENOUGH_REPLICAS"), asked(0.9), refused(1, "NOT_ENOUGH_REPLICAS")},
+			}, nil, "brokers returned NOT_ENOUGH_REPLICAS",
 		},
 		"a delay of the proxy is not the client's fault": {
 			Wait{Seconds: 2, Software: java, Steps: []Step{asked(1)}},
@@ -167,7 +185,9 @@ func TestExplain(t *testing.T) {
 			"a fault was active: fail produce --delay 2s",
 		},
 		"a consumer that dies, until another one takes over": {
-			Wait{Seconds: 45, Software: "confluent-kafka-go 2.6.0", Steps: []Step{asked(1), {At: at(45), What: Unread, Partition: &orders}}},
+			Wait{
+				Seconds: 45, Software: "confluent-kafka-go 2.6.0", Steps: []Step{asked(1), {At: at(45), What: Unread, Partition: &orders}},
+			},
 			nil,
 			"the group had not yet replaced its missing consumer (session.timeout.ms)",
 		},
@@ -195,8 +215,10 @@ func TestSimilarWaitsAreFolded(t *testing.T) {
 	for kill := range 3 {
 		for i := range 26 {
 			all = append(all, Wait{
-				Client: fmt.Sprint("thread/", i/2%4), Software: "apache-kafka-java 4.1.0", Does: []string{Write, Read}[i%2], Partition: Partition{"orders", int32(i / 2)},
-				From: at(float64(60 * kill)), Seconds: 2.5 + float64(kill) - float64(i)/50, Cause: []Cause{NoLeader, []Cause{NoLeader, SlowReplica}[i/2%2], MetadataAge}[kill],
+				Client: fmt.Sprint("thread/", i/2%4), Software: "apache-kafka-java 4.1.0", Does: []string{Write, Read}[i%2],
+				Partition: Partition{"orders", int32(i / 2)},
+				From:      at(float64(60 * kill)), Seconds: 2.5 + float64(kill) - float64(i)/50,
+				Cause: []Cause{NoLeader, []Cause{NoLeader, SlowReplica}[i/2%2], MetadataAge}[kill],
 			})
 		}
 	}
@@ -205,7 +227,8 @@ func TestSimilarWaitsAreFolded(t *testing.T) {
 	if len(groups) != 6 || groups[0].Headline() != headline {
 		t.Errorf("%d groups, the first: %s", len(groups), groups[0].Headline())
 	}
-	if got := Conclusion(groups); !strings.HasPrefix(got, "The longest of 6 waits took 4.5 s") || !strings.HasSuffix(got, "4.5 s of it depend on retry.backoff.ms, metadata.max.age.ms.") {
+	if got := Conclusion(groups); !strings.HasPrefix(got, "The longest of 6 waits took 4.5 s") ||
+		!strings.HasSuffix(got, "4.5 s of it depend on retry.backoff.ms, metadata.max.age.ms.") {
 		t.Error(got)
 	}
 }

@@ -50,10 +50,10 @@ func (i *Impact) describeStranded() string {
 // WhyNoCoordinator returns why the groups in the headline could not fail over, or "".
 func (i *Impact) WhyNoCoordinator() string {
 	groups := i.StrandedGroups()
-	switch single := count(groups, func(s failure.Span) bool { return s.HasOneReplica }); {
-	case single == 0:
+	switch single := count(groups, func(s failure.Span) bool { return s.HasOneReplica }); single {
+	case 0:
 		return ""
-	case single == 1:
+	case 1:
 		return fmt.Sprintf(offsetsOfOne, groups.Where(func(s *failure.Span) bool { return s.HasOneReplica })[0].Name)
 	default:
 		return fmt.Sprintf(offsetsOfSeveral, human.Counted(single, "group"))

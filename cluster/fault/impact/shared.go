@@ -96,7 +96,7 @@ func (i *Impact) OutagesOf(part *failure.Fault) failure.Outages {
 		return o.HasCause(part.HasKey) || slices.ContainsFunc(part.Targets, func(t failure.Target) bool {
 			isOffline := func(s *failure.Span) bool { return s.State == failure.Offline && s.Overlaps(t.Event.At, t.End.At) }
 			isSimultaneous := t.Event.Broker() >= 0 && t.Event.Faulted().Turn == 0 && !t.IsOfFollower
-			return wasMissingIn(o, &t) || isSimultaneous && slices.ContainsFunc(o.Spans, isOffline)
+			return wasMissingIn(o, &t) || (isSimultaneous && slices.ContainsFunc(o.Spans, isOffline))
 		})
 	})
 }

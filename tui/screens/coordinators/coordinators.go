@@ -1,8 +1,8 @@
-// Package coordinators is the first screen of the ZooKeeper tab: the ZooKeeper nodes, each as its own answers describe it. For a KRaft cluster, it
-// shows the controllers of the quorum.
+// Package coordinators is the first screen of the ZooKeeper tab: the ZooKeeper nodes, each as its own answers describe it. For a KRaft
+// cluster, it shows the controllers of the quorum.
 //
-// There is one row for each node, and the details of the selected one next to the table or below it. A node that does not answer keeps its last
-// values, dimmed and with their age.
+// There is one row for each node, and the details of the selected one next to the table or below it. A node that does not answer keeps its
+// last values, dimmed and with their age.
 //
 // Like all screens, it runs on the root model's goroutine.
 package coordinators
@@ -273,7 +273,8 @@ func (s *Screen) addFacts(p *panes.Sheet, c admin.Coordinator) {
 			p.Fact("packets", human.Count(d.Received)+" received, "+human.Count(d.Sent)+" sent", themes.Text)
 		}
 		if d.DataBytes >= 0 {
-			p.Fact("data", fmt.Sprintf("%s znodes in %s, %s ephemeral, %s watches", human.Count(int64(c.Znodes)), human.Bytes(d.DataBytes), human.Count(int64(d.Ephemerals)), human.Count(int64(d.Watches))), themes.Text)
+			p.Fact("data", fmt.Sprintf("%s znodes in %s, %s ephemeral, %s watches", human.Count(int64(c.Znodes)), human.Bytes(d.DataBytes),
+				human.Count(int64(d.Ephemerals)), human.Count(int64(d.Watches))), themes.Text)
 		}
 		p.Fact("unknown", d.Hidden, themes.Dim)
 	}

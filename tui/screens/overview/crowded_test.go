@@ -33,7 +33,9 @@ func crowded() contract.Data {
 		admin.Event{At: at(60), Subject: "broker-2", Detail: admin.Faulted{Verb: "kill"}},
 		admin.Event{At: at(60), Subject: "orders/0", Detail: admin.LeaderChanged{From: 2, To: -1}})
 	status := *d.Status
-	status.Nodes = append(status.Nodes[:len(status.Nodes):len(status.Nodes)], cluster.NodeStatus{Name: "writer-2", Role: cluster.Measuring, State: cluster.Serving})
+	status.Nodes = append(status.Nodes[:len(status.Nodes):len(status.Nodes)], cluster.NodeStatus{
+		Name: "writer-2", Role: cluster.Measuring, State: cluster.Serving,
+	})
 	d.Status = &status
 	wait := waits.Wait{Does: "write", Partition: waits.Partition{Topic: "orders"}, From: at(60), Seconds: 5}
 	d.Apps.Clients = []apps.Client{
@@ -50,7 +52,8 @@ func TestCrowdedScreen(t *testing.T) {
 	for _, size := range uitest.Sizes {
 		s := New()
 		s.Update(d)
-		uitest.Golden(t, fmt.Sprintf("crowded-%dx%d", size[0], size[1]), themes.New(themes.Dark), size[0], size[1], s.View(uitest.Frame(d, size[0], size[1])))
+		uitest.Golden(t, fmt.Sprintf("crowded-%dx%d", size[0], size[1]), themes.New(themes.Dark), size[0], size[1], s.View(uitest.Frame(d,
+			size[0], size[1])))
 	}
 }
 

@@ -1,4 +1,5 @@
-// Package sessions lists the sessions of ZooKeeper: the owner of each, its ephemeral znodes, and how long the session of a silent client lasts.
+// Package sessions lists the sessions of ZooKeeper: the owner of each, its ephemeral znodes, and how long the session of a silent client
+// lasts.
 //
 // There is one row for each session, and below the table the ephemeral znodes of the selected one. If the configuration of ZooKeeper hides
 // something, the screen names the setting that shows it.

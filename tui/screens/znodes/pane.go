@@ -90,7 +90,8 @@ func (s *Screen) facts(e *znodes.Entry, as znodes.Format, f contract.Frame) []ui
 		fact("created", ui.Plain(moment(f.Data, st.Created)).Dim("  zxid "+znodes.Session(st.Czxid)))
 	}
 	if e.Total > 0 || st.Cversion > 0 {
-		fact("children", ui.Plain(human.Count(int64(e.Total))).Dim(fmt.Sprintf("  version %d  zxid %s", st.Cversion, znodes.Session(st.Pzxid))))
+		change := fmt.Sprintf("  version %d  zxid %s", st.Cversion, znodes.Session(st.Pzxid))
+		fact("children", ui.Plain(human.Count(int64(e.Total))).Dim(change))
 	}
 	for i, a := range e.ACL {
 		name := "acl"
