@@ -35,17 +35,6 @@ type eventTime struct {
 // events are numbered. Some elections take two writes: first without a leader and then with one. They count as one,
 // because it depends on a few milliseconds whether an observer sees the first write. The epoch shows both.
 func normalise(events []admin.Event, p parts, topic, node string) (list []eventTime) {
-	part := func(text string) string {
-		ids := strings.Split(strings.TrimPrefix(text, "broker-"), ",")
-		for i, id := range ids {
-			var n int32
-			if _, err := fmt.Sscan(id, &n); err == nil {
-				ids[i] = p.name(n)
-			}
-		}
-		slices.Sort(ids)
-		return strings.Join(ids, ",")
-	}
 	var began time.Time
 	var left *admin.EventJSON // the previous leader, while there is none
 	times := map[string]int{}
@@ -59,7 +48,7 @@ func normalise(events []admin.Event, p parts, topic, node string) (list []eventT
 		case e.Kind == admin.KindFault && e.Subject == node:
 			began = e.At
 		case e.Kind == "session" || e.Kind == "joined":
-			what = fmt.Sprintf("%s %s", map[string]string{"session": "session ends:", "joined": "registered:"}[e.Kind], part(e.Subject))
+			what = fmt.Sprintf("%s %s", map[string]string{"session": "session ends:", "joined": "registered:"}[e.Kind], p.names(e.Subject))
 		case e.Kind == "controller":
 			what = fmt.Sprintf("controller moves, epoch +%d", e.NewEpoch-e.OldEpoch)
 		case e.Kind == "coordinator":
@@ -71,9 +60,9 @@ func normalise(events []admin.Event, p parts, topic, node string) (list []eventT
 			if left != nil {
 				e.Old, e.OldEpoch, left = left.Old, left.OldEpoch, nil
 			}
-			what = fmt.Sprintf("leader %s -> %s, epoch +%d", part(e.Old), part(e.New), e.NewEpoch-e.OldEpoch)
+			what = fmt.Sprintf("leader %s -> %s, epoch +%d", p.names(e.Old), p.names(e.New), e.NewEpoch-e.OldEpoch)
 		case e.Subject == topic+"/0" && e.Kind == "isr":
-			what = fmt.Sprintf("isr %s -> %s", part(e.Old), part(e.New))
+			what = fmt.Sprintf("isr %s -> %s", p.names(e.Old), p.names(e.New))
 		case e.Subject == topic && strings.HasPrefix(e.Kind, "topic-"):
 			what = e.Kind
 		case e.Kind == admin.KindExit && e.Subject == node:
@@ -91,6 +80,19 @@ func normalise(events []admin.Event, p parts, topic, node string) (list []eventT
 		list = append(list, eventTime{"no leader", left.At.Sub(began)})
 	}
 	return list
+}
+
+// names replaces the brokers in a text with their parts.
+func (p parts) names(text string) string {
+	ids := strings.Split(strings.TrimPrefix(text, "broker-"), ",")
+	for i, id := range ids {
+		var n int32
+		if _, err := fmt.Sscan(id, &n); err == nil {
+			ids[i] = p.name(n)
+		}
+	}
+	slices.Sort(ids)
+	return strings.Join(ids, ",")
 }
 
 // measures contains the times of one event in all runs of one engine.
