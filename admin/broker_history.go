@@ -3,6 +3,8 @@ package admin
 import (
 	"slices"
 	"time"
+
+	"kdrill/admin/values/logs"
 )
 
 // BrokerHistory is what an observer remembers about a broker. Snapshots share its lists.
@@ -56,8 +58,8 @@ type OrderedFault struct {
 	Broker   int32     // -1 for a ZooKeeper node or a controller, whose fault can affect every broker
 	From, To time.Time // To is zero while it lasts
 
-	Pauses []Missing              // the followers that it keeps from fetching
-	Losses map[string]LostRecords // by partition
+	Pauses []Missing                   // the followers that it keeps from fetching
+	Losses map[string]logs.LostRecords // by partition
 }
 
 // Explains reports whether a broker has left an ISR during the fault, and was either its target or a follower of that.

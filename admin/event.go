@@ -4,6 +4,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"kdrill/admin/values/logs"
 )
 
 // Kind is the type of an [Event], as shown in the timeline.
@@ -132,12 +134,12 @@ func (e Event) ISRs() (before, after []int32) {
 }
 
 // LostRecords returns the evidence of a loss or of a truncation.
-func (e Event) LostRecords() LostRecords {
+func (e Event) LostRecords() logs.LostRecords {
 	if d, isLost := e.Detail.(Lost); isLost {
-		return LostRecords{Records: d.Records, Acknowledged: d.Records, IsAtLeast: true, IsCommitted: true}
+		return logs.LostRecords{Records: d.Records, Acknowledged: d.Records, IsAtLeast: true, IsCommitted: true}
 	}
 	d := e.LogTruncated()
-	return LostRecords{Records: d.Records, IsAtLeast: d.IsAtLeast || d.Records == 0, IsCommitted: d.IsCommitted}
+	return logs.LostRecords{Records: d.Records, IsAtLeast: d.IsAtLeast || d.Records == 0, IsCommitted: d.IsCommitted}
 }
 
 // Setup describes a cluster at the beginning of a fault. Its engine, its timeouts and its clients may change later.

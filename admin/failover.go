@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"kdrill/admin/values/zkstate"
 	"kdrill/internal/human"
 	"kdrill/internal/majority"
 )
@@ -47,7 +48,7 @@ func (s *Snapshot) Failover() Failover {
 		return Failover{FailoverLost, s.DescribeServing()}
 	case s.stoppedVoters > 0 && !majority.Holds(s.voters-s.stoppedVoters, s.voters): // brokers cannot list the voters then
 		return Failover{FailoverLost, fmt.Sprintf("%d of %d %s serve", s.voters-s.stoppedVoters, s.voters, s.Ensemble())}
-	case s.FoundZooKeeper.State == FoundWithoutQuorum:
+	case s.FoundZooKeeper.State == zkstate.FoundWithoutQuorum:
 		return Failover{FailoverLost, s.FoundZooKeeper.Problem()}
 	case s.ZooKeeperSuspected:
 		return Failover{FailoverLost, "the brokers answer, except when they need ZooKeeper"}
@@ -156,7 +157,7 @@ func (s *Snapshot) DescribeLostFailover(f Failover, offline int) string {
 
 // LostQuorum returns a few words for a quorum that is lost, according to the evidence for that.
 func (s *Snapshot) LostQuorum() string {
-	if s.ZooKeeperSuspected && !s.countsNoMajority() && s.FoundZooKeeper.State != FoundWithoutQuorum {
+	if s.ZooKeeperSuspected && !s.countsNoMajority() && s.FoundZooKeeper.State != zkstate.FoundWithoutQuorum {
 		return "ZooKeeper seems lost"
 	}
 	return "no quorum"
@@ -218,4 +219,9 @@ func (s *Snapshot) Ensemble() string {
 		return "controllers"
 	}
 	return "ZooKeeper nodes"
+}
+
+// HasSilentZooKeeper reports whether [zkstate.FoundSilent] is all that is known about ZooKeeper, because no broker could be asked.
+func (s *Snapshot) HasSilentZooKeeper() bool {
+	return s.FoundZooKeeper.State == zkstate.FoundSilent && s.ConfigsSkipped && !s.ShowsWorkingZooKeeper()
 }

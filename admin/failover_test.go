@@ -8,6 +8,7 @@ import (
 	"kdrill/admin/health"
 	"kdrill/admin/internal/sample"
 	"kdrill/admin/predict"
+	"kdrill/admin/values/zkstate"
 )
 
 func TestOnlyAWorkingQuorumPromisesALeader(t *testing.T) {
@@ -74,7 +75,7 @@ func TestASilentZooKeeperIsOnlyHealthyIfABrokerHasReadFromIt(t *testing.T) {
 	s.Watching = false
 	s.Coordinators = nil
 	s.ConfigsSkipped = true
-	s.FoundZooKeeper = admin.FoundZooKeeper{Address: "z1:2181", State: admin.FoundSilent}
+	s.FoundZooKeeper = zkstate.Found{Address: "z1:2181", State: zkstate.FoundSilent}
 	if h := health.Check(s); h.Level != health.Unjudged {
 		t.Errorf("without an answer: %+v", h)
 	}

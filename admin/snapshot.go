@@ -101,7 +101,7 @@ type Snapshot struct {
 	// MajorityProven reports that ZooKeeper has shown a majority since the last failure of a node. That outranks failed probes.
 	MajorityProven bool `json:"-"`
 
-	FoundZooKeeper FoundZooKeeper `json:"-"`
+	FoundZooKeeper zkstate.Found `json:"-"`
 	// ConfigsSkipped reports that the configs of topics were withheld or not answered. A denial does not count.
 	ConfigsSkipped bool `json:"-"`
 

@@ -3,6 +3,8 @@ package admin
 import (
 	"slices"
 	"time"
+
+	"kdrill/admin/values/logs"
 )
 
 // Truncation is an observed loss of committed records at the end of a partition, or an election that may have caused one.
@@ -14,7 +16,7 @@ type Truncation struct {
 	LeaderEpoch int32
 	Unclean     bool // the leader came from outside the ISR
 
-	OfFault LostRecords // the count in the answer to the fault that has caused it, or zero
+	OfFault logs.LostRecords // the count in the answer to the fault that has caused it, or zero
 }
 
 // TruncationsKept is how long a snapshot lists a [Truncation].

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"time"
 
-	"kdrill/admin"
+	"kdrill/admin/values/logs"
 )
 
 // Loss has the records that a partition has lost with one of its leaders.
@@ -12,8 +12,8 @@ type Loss struct {
 	At time.Time `json:"at"` // of the first evidence
 	// Records is zero if a loss is only possible: a lagging replica was elected, but no log shows a truncation. Partition is then
 	// empty, unless that election was unclean.
-	Partition string            `json:"partition,omitempty"`
-	Records   admin.LostRecords `json:"records,omitzero"`
+	Partition string           `json:"partition,omitempty"`
+	Records   logs.LostRecords `json:"records,omitzero"`
 
 	// Leader is the broker that had the records, and DeposedAt the election that replaced it. Both are zero if they are unknown.
 	Leader    string    `json:"leader,omitempty"`
@@ -30,8 +30,8 @@ func (l Loss) IsHarmful() bool {
 }
 
 // ByPartition returns the records that are known to be lost.
-func ByPartition(all []Loss) map[string]admin.LostRecords {
-	found := map[string]admin.LostRecords{}
+func ByPartition(all []Loss) map[string]logs.LostRecords {
+	found := map[string]logs.LostRecords{}
 	for _, l := range all {
 		if !l.Records.IsZero() {
 			found[l.Partition] = found[l.Partition].Add(l.Records)

@@ -38,7 +38,7 @@ type Config struct {
 	// UnattendedSince is the start of a command that may be a job in a fresh container, and is otherwise zero. Such a command sends no
 	// request that can keep a broker's thread, unless Memos shows an earlier command or ZooKeeper lists that broker.
 	UnattendedSince time.Time
-	// NeedsConfigs limits the caution of an unattended command to a ZooKeeper that is [admin.FoundSilent].
+	// NeedsConfigs limits the caution of an unattended command to a ZooKeeper that is [zkstate.FoundSilent].
 	NeedsConfigs bool
 	// WithoutFoundZooKeeper forbids connections to the brokers' zookeeper.connect, which are tried if ZooKeeper is empty.
 	WithoutFoundZooKeeper bool

@@ -9,8 +9,8 @@ import (
 	"sync/atomic"
 	"time"
 
-	"kdrill/admin"
 	"kdrill/admin/security/identity"
+	"kdrill/admin/values/zkstate"
 	"kdrill/admin/zookeeper/ensemble"
 	"kdrill/admin/zookeeper/znodes"
 	"kdrill/internal/background"
@@ -26,7 +26,7 @@ type zooKeeperState int
 
 const (
 	zooKeeperDown   zooKeeperState = iota
-	zooKeeperSilent                // see [admin.FoundSilent]
+	zooKeeperSilent                // see [zkstate.FoundSilent]
 	zooKeeperClosed                // kdrill cannot reach it, or may not read it
 	zooKeeperServes
 )
@@ -255,13 +255,13 @@ func mayServe(server ensemble.Server, err error) bool {
 }
 
 // FoundZooKeeper returns the result of the last look, if the user has not named ZooKeeper.
-func (c *Client) FoundZooKeeper() admin.FoundZooKeeper {
+func (c *Client) FoundZooKeeper() zkstate.Found {
 	z := c.zooKeeper.view.Load()
 	if z == nil || z.state == zooKeeperClosed || c.cfg.ZooKeeper != "" {
-		return admin.FoundZooKeeper{}
+		return zkstate.Found{}
 	}
-	states := map[zooKeeperState]admin.FoundState{
-		zooKeeperDown: admin.FoundWithoutQuorum, zooKeeperSilent: admin.FoundSilent, zooKeeperServes: admin.FoundServing,
+	states := map[zooKeeperState]zkstate.FoundState{
+		zooKeeperDown: zkstate.FoundWithoutQuorum, zooKeeperSilent: zkstate.FoundSilent, zooKeeperServes: zkstate.FoundServing,
 	}
-	return admin.FoundZooKeeper{Address: z.address, State: states[z.state]}
+	return zkstate.Found{Address: z.address, State: states[z.state]}
 }

@@ -12,7 +12,7 @@ import (
 	"syscall"
 	"time"
 
-	"kdrill/admin"
+	"kdrill/admin/values/zkstate"
 	"kdrill/admin/zookeeper/ensemble"
 	"kdrill/internal/background"
 	"kdrill/internal/sleep"
@@ -174,7 +174,7 @@ func DescribeFound(address string) string {
 func (c *Client) AbsentFoundNodes(ctx context.Context) []string {
 	found := c.FoundZooKeeper()
 	servers, _ := ensemble.Servers(found.Address)
-	if found.State != admin.FoundServing || len(servers) < 2 {
+	if found.State != zkstate.FoundServing || len(servers) < 2 {
 		return nil
 	}
 

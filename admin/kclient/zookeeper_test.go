@@ -13,7 +13,7 @@ import (
 	"github.com/go-zookeeper/zk"
 	"github.com/twmb/franz-go/pkg/kerr"
 
-	"kdrill/admin"
+	"kdrill/admin/values/zkstate"
 	"kdrill/admin/zookeeper/ensemble"
 	"kdrill/admin/zookeeper/znodes"
 	"kdrill/internal/layout"
@@ -107,7 +107,7 @@ func TestTheConfigsOfTopicsComeFromTheZnodes(t *testing.T) {
 	if !maps.Equal(got, want) {
 		t.Errorf("got %v\nwant %v", got, want)
 	}
-	if !slices.Equal(c.CutOff(), []int32{1}) || c.FoundZooKeeper().State != admin.FoundServing {
+	if !slices.Equal(c.CutOff(), []int32{1}) || c.FoundZooKeeper().State != zkstate.FoundServing {
 		t.Errorf("cut off: %v; found: %+v", c.CutOff(), c.FoundZooKeeper())
 	}
 	if len(notices) != 1 || !strings.Contains(notices[0], z.address) {
@@ -158,12 +158,12 @@ func TestWhatTheBrokersZooKeeperShows(t *testing.T) {
 	working := startZooKeeper(t, clusterOfTests, 0).address
 	for _, scene := range []struct {
 		name, zookeeper, listener string
-		want                      admin.FoundState
+		want                      zkstate.FoundState
 		isOff                     bool
 	}{
-		{name: "a node of two is down", zookeeper: refusing + "," + working, listener: beside, want: admin.FoundServing},
-		{name: "it is down", zookeeper: refusing, listener: beside, want: admin.FoundSilent},
-		{name: "no majority", zookeeper: refusing + "," + zooKeeperSaying(t, noQuorum), listener: beside, want: admin.FoundWithoutQuorum},
+		{name: "a node of two is down", zookeeper: refusing + "," + working, listener: beside, want: zkstate.FoundServing},
+		{name: "it is down", zookeeper: refusing, listener: beside, want: zkstate.FoundSilent},
+		{name: "no majority", zookeeper: refusing + "," + zooKeeperSaying(t, noQuorum), listener: beside, want: zkstate.FoundWithoutQuorum},
 		{name: "the localhost of a container", zookeeper: refusing, listener: container},
 		{name: "it wants TLS", zookeeper: zooKeeperSaying(t, ""), listener: beside},
 		{name: "another cluster", zookeeper: startZooKeeper(t, "other", 0).address, listener: beside},
@@ -173,7 +173,7 @@ func TestWhatTheBrokersZooKeeperShows(t *testing.T) {
 		o.cfg.WithoutFoundZooKeeper = scene.isOff
 		c := o.unattended(t, scene.zookeeper, scene.listener)
 		_, err := c.DescribeConfigs(t.Context(), []string{"orders"})
-		if got := c.FoundZooKeeper().State; got != scene.want || Withheld(err) == (got == admin.FoundServing) || o.kept.Load() > 0 {
+		if got := c.FoundZooKeeper().State; got != scene.want || Withheld(err) == (got == zkstate.FoundServing) || o.kept.Load() > 0 {
 			t.Errorf("%s: state %d, error %v, %d requests to brokers", scene.name, got, err, o.kept.Load())
 		}
 	}

@@ -5,6 +5,7 @@ import (
 
 	"kdrill/admin"
 	"kdrill/admin/values/connectstate"
+	"kdrill/admin/values/zkstate"
 	"kdrill/admin/verdict"
 	"kdrill/internal/human"
 )
@@ -101,7 +102,7 @@ func OmittedConfigs(s *admin.Snapshot) []Omission {
 // OmittedQuorum returns an omission if it is unknown whether a cluster with ZooKeeper could fail over. Hosted services never show
 // their KRaft controllers, so there only a failed request counts.
 func OmittedQuorum(s *admin.Snapshot) []Omission {
-	isKnown := s.Mode == admin.ModeKRaft || s.FoundZooKeeper.State == admin.FoundServing
+	isKnown := s.Mode == admin.ModeKRaft || s.FoundZooKeeper.State == zkstate.FoundServing
 	if failover := s.Failover(); !isKnown && failover.State == admin.FailoverUnknown {
 		return []Omission{{Subject: Quorum, Reason: failover.Why}}
 	}

@@ -7,6 +7,7 @@ import (
 
 	"kdrill/admin"
 	"kdrill/admin/values/connectstate"
+	"kdrill/admin/values/zkstate"
 	"kdrill/admin/verdict"
 )
 
@@ -39,12 +40,12 @@ func TestEachUnknownPartOfAClusterIsAnOmission(t *testing.T) {
 	gap := func(isFailure bool) func(*snapshot) {
 		return func(s *snapshot) { s.Survey.Gaps = []admin.SurveyGap{{Kind: admin.Stuck, IsFailure: isFailure}} }
 	}
-	zooKeeper := func(found admin.FoundState, isSkipped bool) func(*snapshot) {
+	zooKeeper := func(found zkstate.FoundState, isSkipped bool) func(*snapshot) {
 		return func(s *snapshot) {
 			s.Mode, s.FoundZooKeeper.State, s.ConfigsSkipped = admin.ModeZooKeeper, found, isSkipped
 		}
 	}
-	var notFound admin.FoundState
+	var notFound zkstate.FoundState
 	hiddenControllers := map[string]string{admin.UnreadController: admin.NotSupported + "DescribeQuorum"}
 
 	for name, c := range map[string]struct {
@@ -69,10 +70,10 @@ func TestEachUnknownPartOfAClusterIsAnOmission(t *testing.T) {
 
 		"hidden controllers":    {func(s *snapshot) { s.Controller, s.Unread = -1, hiddenControllers }, ""},
 		"an unknown ZooKeeper":  {zooKeeper(notFound, false), Quorum},
-		"a serving one":         {zooKeeper(admin.FoundServing, false), ""},
-		"one without a quorum":  {zooKeeper(admin.FoundWithoutQuorum, false), ""},
+		"a serving one":         {zooKeeper(zkstate.FoundServing, false), ""},
+		"one without a quorum":  {zooKeeper(zkstate.FoundWithoutQuorum, false), ""},
 		"one that is not asked": {zooKeeper(notFound, true), ""},
-		"a silent one":          {zooKeeper(admin.FoundSilent, true), Quorum},
+		"a silent one":          {zooKeeper(zkstate.FoundSilent, true), Quorum},
 	} {
 		s := &snapshot{Mode: admin.ModeKRaft}
 		c.change(s)

@@ -17,6 +17,7 @@ import (
 	"kdrill/admin/listing"
 	"kdrill/admin/observe/history"
 	"kdrill/admin/phrases"
+	"kdrill/admin/values/zkstate"
 )
 
 // ledger is the topic of a [shift].
@@ -592,7 +593,7 @@ func TestChangesOfBrokerConfigsContainNoSecrets(t *testing.T) {
 
 func TestASilentLeaderIsUrgentAtOnceWithoutZooKeeper(t *testing.T) {
 	s := newShift()
-	s.w.ofClient.found = admin.FoundZooKeeper{Address: "zk:2181", State: admin.FoundWithoutQuorum}
+	s.w.ofClient.found = zkstate.Found{Address: "zk:2181", State: zkstate.FoundWithoutQuorum}
 	s.silent = []int32{2}
 	s.wait(5)
 	for _, f := range s.last.Judgement.Findings {

@@ -5,12 +5,13 @@ import (
 
 	"kdrill/admin"
 	"kdrill/admin/kclient"
+	"kdrill/admin/values/zkstate"
 )
 
 // clientsView is what the client has learnt about ZooKeeper through the requests that need it, and the user's notes about brokers.
 type clientsView struct {
 	isSuspected bool
-	found       admin.FoundZooKeeper
+	found       zkstate.Found
 	cutOff      []int32
 	retirements map[int32]kclient.RetirementNote
 	failedReads []string

@@ -10,6 +10,7 @@ import (
 	"kdrill/admin/interests"
 	"kdrill/admin/kclient"
 	"kdrill/admin/observe/connectors"
+	"kdrill/internal/background"
 )
 
 // Judge adds findings to the snapshots. The observer then reads all groups, offsets and sizes every few seconds, whatever
@@ -102,30 +103,30 @@ func readAndJudge(
 	var before admin.Judgement
 	var lastSurvey admin.Survey
 	var isTooNarrow, isOutdated bool
-	failed := failures{}
+	failed := background.Failures{}
 	s, err := once(ctx, c, interest, func(l *look) {
 		w, readAt := l.world, time.Now()
 		w.recorded = recorded
 		w.groupHistory.Former.DeletedByKdrill = c.DeletedGroups
 		w.groupHistory.ResetByKdrill = c.ResetTimes
-		failed.attempt("the evidence about groups", func() {
+		failed.Attempt("the evidence about groups", func() {
 			if interest.Groups {
 				l.seekRecordedGroups(ctx, c)
 			}
 			w.backlog.ResumeProbes(w.usable())
 			l.readGroupEvidence(ctx, c, interest)
 		})
-		failed.attempt("the continuation of the recording", func() { w.resume(time.Now()) })
+		failed.Attempt("the continuation of the recording", func() { w.resume(time.Now()) })
 		if interest.Group != "" && !interest.AllOffsets {
-			failed.attempt("the check of the named group", func() { isTooNarrow = l.needsWholeCluster(interest.Group) })
+			failed.Attempt("the check of the named group", func() { isTooNarrow = l.needsWholeCluster(interest.Group) })
 		}
 		if isTooNarrow {
 			return
 		}
-		failed.attempt("the watch of suspected groups", func() { l.watchSuspects(ctx, c, interest, readAt) })
-		failed.attempt("the past of groups", func() { l.lookBack(ctx, c, interest) })
-		failed.attempt("the past of a missing group", func() { l.seekFormerGroup(ctx, c, interest.Group) })
-		failed.attempt("the evidence about brokers", func() { l.readBrokerEvidence(ctx, c, interest) })
+		failed.Attempt("the watch of suspected groups", func() { l.watchSuspects(ctx, c, interest, readAt) })
+		failed.Attempt("the past of groups", func() { l.lookBack(ctx, c, interest) })
+		failed.Attempt("the past of a missing group", func() { l.seekFormerGroup(ctx, c, interest.Group) })
+		failed.Attempt("the evidence about brokers", func() { l.readBrokerEvidence(ctx, c, interest) })
 		before = w.judgement
 		lastSurvey = w.lastSurvey()
 		isOutdated = mayRepeat && l.hasBrokerReturned(ctx, c)
@@ -142,12 +143,12 @@ func readAndJudge(
 		return readAndJudge(ctx, c, interest, recorded, false)
 	}
 	if interest.AllOffsets {
-		failed.attempt("the survey", func() { s.Survey = takeSurvey(ctx, c, s, lastSurvey) })
+		failed.Attempt("the survey", func() { s.Survey = takeSurvey(ctx, c, s, lastSurvey) })
 	} else if interest.Group != "" {
-		failed.attempt("the connectors", func() { s.Survey.Connect = connectors.SurveyConnectors(ctx, c, Once, s, lastSurvey.Connect) })
+		failed.Attempt("the connectors", func() { s.Survey.Connect = connectors.SurveyConnectors(ctx, c, Once, s, lastSurvey.Connect) })
 	}
 	s.FailedReads = c.FailedReads() // now with those of the survey
-	s.Bugs = failed.lines(s.At)
+	s.Bugs = failed.Lines(s.At)
 	s.Judgement = findings.Judge(s, before)
 	return s, nil
 }

@@ -169,7 +169,7 @@ func (o *Observer) Run(ctx context.Context) error {
 		return err
 	}
 	defer client.Close()
-	failed := failures{}
+	failed := background.Failures{}
 	isRestart := false
 	background.Retry(ctx, "the observation of the cluster", func() {
 		defer func() { isRestart = true }()
@@ -179,7 +179,7 @@ func (o *Observer) Run(ctx context.Context) error {
 }
 
 // observe runs until ctx ends. After a panic, the next call begins with an empty world, because the old one may be half updated.
-func (o *Observer) observe(ctx context.Context, client *kclient.Client, failed failures, isRestart bool) {
+func (o *Observer) observe(ctx context.Context, client *kclient.Client, failed background.Failures, isRestart bool) {
 	ctx, stop := context.WithCancel(ctx)
 	run := &observation{
 		Observer: o, client: client, prober: o.cfg.Prober(), world: newWorld(o.cfg), failures: failed,
@@ -224,7 +224,7 @@ type observation struct {
 	tasks   background.Tasks
 	answers chan func(*world)
 
-	failures failures
+	failures background.Failures
 
 	asked interests.Interest   // interest of the last poll
 	busy  map[string]bool      // running queries: none runs twice at the same time
@@ -392,7 +392,7 @@ func (o *observation) metadataForRepair(ctx context.Context, now time.Time) {
 
 func (o *observation) publish() {
 	now := time.Now()
-	o.failures.attempt("the continuation of the recording", func() { o.world.resume(now) })
+	o.failures.Attempt("the continuation of the recording", func() { o.world.resume(now) })
 	o.world.brokerHistory.MarkOrderedDrops(o.orderedFaults())
 	o.world.partitionHistory.AdoptLosses(o.orderedFaults())
 	o.noteStoppedWriters(o.world)
@@ -400,10 +400,10 @@ func (o *observation) publish() {
 	if !o.world.known() {
 		return
 	}
-	s.Bugs = o.failures.lines(now)
+	s.Bugs = o.failures.Lines(now)
 	o.judge(s)
 	var news []admin.Event
-	o.failures.attempt("the events of the timeline", func() { news = diff.Between(o.last, s) })
+	o.failures.Attempt("the events of the timeline", func() { news = diff.Between(o.last, s) })
 	if slices.ContainsFunc(news, func(e admin.Event) bool { return e.Kind() != admin.KindGroup && e.Kind() != admin.KindFinding }) {
 		o.topics.soon() // more changes may follow
 		if !o.world.announced() && now.Sub(o.topics.asked) > o.every() {

@@ -146,18 +146,18 @@ func (o *observation) askTogether(ctx context.Context, rounds []round) {
 func (o *observation) askDetails(ctx context.Context) {
 	now := time.Now()
 	interest := o.wanted()
-	o.failures.attempt("the comparison of replicas", func() {
+	o.failures.Attempt("the comparison of replicas", func() {
 		o.askEpochEnds(ctx, now)
 		o.compareFollowers(ctx, now)
 		o.compareSuspects(ctx, now)
 		o.watchWatermarks(ctx, now)
 		o.askReplicaEnds(ctx, slices.Concat(interest.Replicas, o.world.offline(o.world.needsEnds)))
 	})
-	o.failures.attempt("the history of configs", func() { o.askConfigSets(ctx, now) })
+	o.failures.Attempt("the history of configs", func() { o.askConfigSets(ctx, now) })
 	o.askConfigs(ctx, interest, now)
-	o.failures.attempt("the search for evidence", func() { o.askEvidence(ctx, now) })
-	o.failures.attempt("the survey", func() { o.askSurvey(ctx, now) })
-	o.failures.attempt("the connectors", func() { o.askConnectors(ctx, interest, now) })
+	o.failures.Attempt("the search for evidence", func() { o.askEvidence(ctx, now) })
+	o.failures.Attempt("the survey", func() { o.askSurvey(ctx, now) })
+	o.failures.Attempt("the connectors", func() { o.askConnectors(ctx, interest, now) })
 	if urls := o.world.metricsURLs(interest.Group, o.cfg.Metrics); len(urls) == 0 {
 		o.world.groupHistory.InFlight = nil // it would be outdated when it is shown again
 	} else if o.isDue(askInFlight, metrics.InFlightEvery, now) {
@@ -171,7 +171,7 @@ func (o *observation) known() bool { return !o.world.TopicsAt.IsZero() }
 
 // start runs ask in a goroutine, unless the same query is still running, or rests after a panic.
 func (o *observation) start(ctx context.Context, key string, ask func(ctx context.Context, post func(func(*world)))) {
-	if o.busy[key] || o.failures.rests(key) {
+	if o.busy[key] || o.failures.Rests(key) {
 		return
 	}
 	o.busy[key] = true
@@ -191,8 +191,8 @@ func (o *observation) start(ctx context.Context, key string, ask func(ctx contex
 		err := background.Contain("the query "+key, func() { ask(ctx, post) })
 		send(func(*world) {
 			delete(o.busy, key)
-			o.failures.note(key, err)
-			o.failures.note("responses of "+key, unapplied) // the query does not rest, because its other responses are needed
+			o.failures.Note(key, err)
+			o.failures.Note("responses of "+key, unapplied) // the query does not rest, because its other responses are needed
 		})
 	})
 }

@@ -103,7 +103,7 @@ func (o *observation) noteTrouble(reason string) {
 func (o *observation) afterAnswer(ctx context.Context) {
 	o.startStages(ctx)
 	if len(o.world.partitionHistory.Stopped) > 0 {
-		o.failures.attempt("the comparison of replicas", func() { o.compareSuspects(ctx, time.Now()) })
+		o.failures.Attempt("the comparison of replicas", func() { o.compareSuspects(ctx, time.Now()) })
 	}
 	switch {
 	case !o.quiet.pace.isQuiet:

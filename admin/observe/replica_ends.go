@@ -2,6 +2,7 @@ package observe
 
 import (
 	"context"
+	"iter"
 	"slices"
 	"strconv"
 	"time"
@@ -9,6 +10,7 @@ import (
 	"kdrill/admin"
 	"kdrill/admin/kclient"
 	"kdrill/admin/observe/history"
+	"kdrill/admin/observe/lastepoch"
 )
 
 // askEnds is the name of this query in observation.busy.
@@ -27,7 +29,7 @@ func (o *observation) askReplicaEnds(ctx context.Context, shown []admin.TopicPar
 		o.start(ctx, askEnds+strconv.Itoa(int(broker)), func(ctx context.Context, post func(func(*world))) {
 			if ends, err := readLogEndsOf(ctx, o.client, broker, partitions); err == nil {
 				at := time.Now()
-				epochs := searches.run(ctx, o.client, broker, ends)
+				epochs := searches.Run(ctx, o.client, broker, ends)
 				post(func(w *world) {
 					w.brokerHistory.NoteReplicaEnds(broker, ends, epochs, at)
 					w.noteLogEnds(broker, ends, at)
@@ -89,14 +91,28 @@ func (l *look) readOfflineEnds(ctx context.Context, c *kclient.Client) {
 
 func (l *look) readEnds(ctx context.Context, c *kclient.Client, byBroker map[int32]history.PartitionList) {
 	for broker, partitions := range byBroker {
-		var searches epochSearches
+		var searches lastepoch.Searches
 		l.post(func(w *world) { searches = w.planEpochSearches(broker, partitions.Each) })
 		l.ask(func() {
 			if ends, err := readLogEndsOf(ctx, c, broker, partitions); err == nil {
-				epochs := searches.run(ctx, c, broker, ends)
+				epochs := searches.Run(ctx, c, broker, ends)
 				l.post(func(w *world) { w.brokerHistory.NoteReplicaEnds(broker, ends, epochs, time.Now()) })
 			}
 		})
 	}
 	l.waiting.Wait()
+}
+
+// planEpochSearches returns the searches for the offline partitions in which an unclean election could choose among several replicas.
+func (w *world) planEpochSearches(broker int32, partitions iter.Seq[admin.TopicPartition]) lastepoch.Searches {
+	all := lastepoch.Searches{}
+	for at := range partitions {
+		p := w.Partition(at)
+		isRival := func(id int32) bool { return id != broker && w.Answers(id) }
+		if p == nil || !p.Offline() || !slices.ContainsFunc(p.Replicas, isRival) {
+			continue
+		}
+		all.Add(at, w.Topics[at.Topic].ID, p, w.brokerHistory.ReplicaEnds[broker][at])
+	}
+	return all
 }

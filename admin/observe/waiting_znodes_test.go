@@ -8,13 +8,14 @@ import (
 	"kdrill/admin"
 	"kdrill/admin/kclient"
 	"kdrill/admin/zookeeper/watch"
+	"kdrill/internal/background"
 )
 
 // An outage lasts as long as snapshots show it, so a busy observer must not publish a state that it knows to be outdated.
 func TestASnapshotHasAllZnodesThatWereReadBeforeIt(t *testing.T) {
 	o := idleObservation(kclient.Config{})
 	o.world = watchedWorld(time.Now(), ledBy(1, 1, 1))
-	o.failures = failures{}
+	o.failures = background.Failures{}
 	o.due = map[string]time.Time{}
 	o.note(true)
 

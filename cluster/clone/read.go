@@ -18,6 +18,7 @@ import (
 	"kdrill/admin/observe"
 	"kdrill/admin/observe/survey"
 	"kdrill/admin/values/configset"
+	"kdrill/admin/values/zkstate"
 	"kdrill/admin/zookeeper/ensemble"
 	"kdrill/internal/background"
 	"kdrill/internal/sleep"
@@ -187,7 +188,7 @@ func topicsOnDisks(ctx context.Context, c *kclient.Client, s *admin.Snapshot) (n
 // probeZooKeeper asks each node of the brokers' ZooKeeper for its role, if the client has found it. The observer asks only those that the
 // user has named.
 func probeZooKeeper(ctx context.Context, c *kclient.Client, s *admin.Snapshot) {
-	if len(s.Coordinators) > 0 || s.FoundZooKeeper.State != admin.FoundServing {
+	if len(s.Coordinators) > 0 || s.FoundZooKeeper.State != zkstate.FoundServing {
 		return
 	}
 	const timeout = 3 * time.Second

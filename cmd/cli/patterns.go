@@ -141,8 +141,8 @@ func refuseBrackets(words, listed []string, isName func(string) bool) error {
 		}
 		asPattern, _ := glob.Compile(word) // a malformed pattern matches nothing
 		if slices.ContainsFunc(listed, asPattern.Match) {
-			const text = "there is no group %q, and only a word with * or ? is a pattern here: to see its matches, run: kdrill groups %s"
-			return Usagef(text, word, shell.Quote(word))
+			const text = "there is no group %q, and only a word with * or ? is a pattern here: to see its matches, run: %s"
+			return Usagef(text, word, shell.Command("kdrill groups", word))
 		}
 	}
 	return nil

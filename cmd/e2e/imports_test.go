@@ -30,7 +30,7 @@ var layers = []string{
 	"themes",
 	"tui/widgets/abbrev", "tui/widgets/ui", "tui/widgets/form", "tui/widgets/recall",
 	"admin/values", "admin",
-	"admin/interests", "admin/optional", "admin/selector", // what callers ask for
+	"admin/interests", "admin/optional", "admin/selector", "admin/testkit", // what callers ask for
 	"admin/verdict",                                                                                   // about connectors
 	"admin/internal", "admin/phrases", "admin/listing", "admin/health", "admin/predict", "admin/diff", // about snapshots alone
 	"admin/apps", "admin/failure", "admin/security/access", "admin/findings", // conclusions from values

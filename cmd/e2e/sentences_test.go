@@ -19,7 +19,7 @@ var sentenceReaders = map[string][]string{
 		"admin/kclient/connect", "admin/doctor/visit.go", "admin/zookeeper/ensemble", "admin/kclient/answer.go", "admin/kclient/ask.go",
 		"admin/kclient/unsupported.go", "admin/operate/create_topic.go", "admin/records/schemas/avro/avrofiles.go",
 		"admin/records/schemas/protobuf/protofile.go", "admin/records/schemas/subjects.go",
-		"admin/security/awssdk", "admin/security/krb5", "cluster/host", "cluster/fault/impact/names.go",
+		"admin/security/awssdk", "admin/security/krb5", "cluster/host",
 		"internal/certs", "internal/route", "internal/stored", "internal/strict", "themes/parse.go",
 	},
 	"the user's input, files and records": {
@@ -36,7 +36,7 @@ var sentenceReaders = map[string][]string{
 	"Go's words for a signal, in printed text": {"cmd/signals.go"},
 	"stored texts and logs of each release": {
 		"admin/contexts/migrate_filters.go",
-		"cluster/migrate.go", "admin/event_values.go", "cluster/fault/recovery/cut.go", "cluster/values.go",
+		"cluster/migrate.go", "admin/event_json.go", "cluster/fault/recovery/cut.go", "cluster/values.go",
 	},
 	"the cluster or the user, in printed text": {"admin/doctor/explain.go", "cmd/cli/advice.go"},
 }

@@ -19,6 +19,7 @@ import (
 	"kdrill/admin/kclient"
 	"kdrill/admin/listing"
 	"kdrill/admin/phrases"
+	"kdrill/admin/values/zkstate"
 	"kdrill/cluster"
 	"kdrill/cluster/host"
 	"kdrill/cluster/recording/examine"
@@ -279,7 +280,7 @@ func readStatus(ctx context.Context, a *cli.App, client *kclient.Client, f statu
 	status.conclude(mutes, absent...)
 	status.CopyOf = originOf(a)
 	status.WriteSpeedUnchecked = mayMissSlowWrites(s)
-	if s.FoundZooKeeper.State == admin.FoundServing {
+	if s.FoundZooKeeper.State == zkstate.FoundServing {
 		status.FoundZooKeeper = s.FoundZooKeeper.Address
 	}
 	for _, b := range s.Brokers {

@@ -12,6 +12,7 @@ import (
 	"kdrill/admin"
 	"kdrill/admin/failure"
 	"kdrill/admin/findings/rules"
+	"kdrill/admin/values/logs"
 	"kdrill/internal/testkit/synctest"
 	"kdrill/tui"
 	"kdrill/tui/screens"
@@ -45,7 +46,7 @@ func TestTheBadgeNamesALossWhileItsAnswerIsShown(t *testing.T) {
 		c := open(t, nil)
 		c.send(tea.WindowSizeMsg{Width: 140, Height: 40})
 		killed := uitest.Killed()
-		killed.Losses = []failure.Loss{{At: uitest.Now, Partition: "orders/0", Records: admin.LostRecords{Records: 122}}}
+		killed.Losses = []failure.Loss{{At: uitest.Now, Partition: "orders/0", Records: logs.LostRecords{Records: 122}}}
 		failed := uitest.Failed()
 		uitest.Hurt(&failed, killed)
 		c.data(failed)

@@ -9,6 +9,7 @@ import (
 	"kdrill/admin/apps/waits"
 	"kdrill/admin/failure"
 	"kdrill/admin/testkit/eventtest"
+	"kdrill/admin/values/logs"
 	"kdrill/cluster"
 	"kdrill/cluster/fault/impact"
 	"kdrill/tui/shared/failover"
@@ -122,7 +123,7 @@ func TestTheFactsBesideAFaultDoNotRepeatIt(t *testing.T) {
 	}
 }
 
-var fortyLost = []failure.Loss{{At: uitest.Now, Partition: "orders/0", Records: admin.LostRecords{Records: 40, IsCommitted: true}}}
+var fortyLost = []failure.Loss{{At: uitest.Now, Partition: "orders/0", Records: logs.LostRecords{Records: 40, IsCommitted: true}}}
 
 func TestTheStatusLineNamesALossInEveryWidth(t *testing.T) {
 	kill := uitest.Killed()

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"kdrill/admin"
+	"kdrill/admin/values/logs"
 	"kdrill/internal/human"
 )
 
@@ -47,12 +48,12 @@ func (l *partitionLoss) certain() (lost, from int64) {
 }
 
 // count prefers the number in the answer to a fault, so that all screens agree.
-func (l *partitionLoss) count() admin.LostRecords {
+func (l *partitionLoss) count() logs.LostRecords {
 	if len(l.truncations) == 1 && !l.truncations[0].OfFault.IsZero() {
 		return l.truncations[0].OfFault
 	}
 	n, _ := l.certain()
-	return admin.LostRecords{Records: n, Acknowledged: n, IsAtLeast: true, IsCommitted: true}
+	return logs.LostRecords{Records: n, Acknowledged: n, IsAtLeast: true, IsCommitted: true}
 }
 
 func findTruncations(out *Report, s *admin.Snapshot) {
@@ -92,7 +93,7 @@ func findTruncations(out *Report, s *admin.Snapshot) {
 func addTruncated(out *Report, topic string, losses map[int32]*partitionLoss) {
 	f := admin.Finding{Kind: admin.Truncated, Subject: topic}
 	c := Reach{Partitions: map[admin.TopicPartition]bool{}}
-	var lost admin.LostRecords
+	var lost logs.LostRecords
 	var all partitionLoss
 	for _, id := range slices.Sorted(maps.Keys(losses)) {
 		at := admin.TopicPartition{Topic: topic, Partition: id}
@@ -129,7 +130,7 @@ func addTruncated(out *Report, topic string, losses map[int32]*partitionLoss) {
 	out.add(f)
 }
 
-func summarizeLoss(lost admin.LostRecords, all *partitionLoss) (summary, advice string) {
+func summarizeLoss(lost logs.LostRecords, all *partitionLoss) (summary, advice string) {
 	const resend = "Let the producers send them again. If another replica is still stopped, copy its log directory before you start it: " +
 		"it deletes these records when it returns."
 	const reset = "Its members may skip records or read some twice. Find out what commits these offsets before you reset them: "

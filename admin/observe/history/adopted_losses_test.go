@@ -5,13 +5,14 @@ import (
 	"time"
 
 	"kdrill/admin"
+	"kdrill/admin/values/logs"
 )
 
 func TestATruncationTakesTheCountOfTheLatestFaultBeforeIt(t *testing.T) {
 	at := time.Unix(1e9, 0)
 	fault := func(from time.Duration, partition string, records int64, isCommitted bool) admin.OrderedFault {
-		loss := admin.LostRecords{Records: records, IsCommitted: isCommitted}
-		return admin.OrderedFault{From: at.Add(from * time.Second), Losses: map[string]admin.LostRecords{partition: loss}}
+		loss := logs.LostRecords{Records: records, IsCommitted: isCommitted}
+		return admin.OrderedFault{From: at.Add(from * time.Second), Losses: map[string]logs.LostRecords{partition: loss}}
 	}
 	own := fault(-5, "orders/1", 7, true)
 	ended := fault(-600, "orders/1", 99, true)

@@ -1,4 +1,4 @@
-// Package zkstate has the sessions of ZooKeeper, as a snapshot knows them.
+// Package zkstate has the sessions of ZooKeeper, and the result of a search for it, as a snapshot knows them.
 package zkstate
 
 import (

@@ -7,6 +7,7 @@ import (
 
 	"kdrill/admin"
 	"kdrill/admin/failure"
+	"kdrill/admin/values/logs"
 	"kdrill/cluster/drill/script"
 	"kdrill/cluster/measure"
 	"kdrill/internal/human"
@@ -35,7 +36,7 @@ func (c *Case) judgeLosses(planned script.Case) {
 		return
 	}
 
-	var committed admin.LostRecords
+	var committed logs.LostRecords
 	var partitions, doubts []string
 	losses := c.UncountedLosses()
 	for _, partition := range slices.Sorted(maps.Keys(losses)) {
@@ -58,13 +59,13 @@ func (c *Case) judgeLosses(planned script.Case) {
 }
 
 // UncountedLosses returns the losses of the faults in the partitions without numbered records.
-func (c *Case) UncountedLosses() map[string]admin.LostRecords {
+func (c *Case) UncountedLosses() map[string]logs.LostRecords {
 	var all []failure.Loss
 	for i := range c.Failure.Faults {
 		all = append(all, c.Failure.Faults[i].Losses()...)
 	}
 	losses := failure.ByPartition(all)
-	if _, isCounted := c.Cost(script.Lost); isCounted {
+	if _, isCounted := c.Cost(script.Lost); isCounted && c.Measured != nil { // a check counts results, and measures no partition
 		for _, p := range c.Measured.Partitions {
 			if !p.NoWriter {
 				delete(losses, p.Partition)

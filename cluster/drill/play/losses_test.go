@@ -23,20 +23,21 @@ import (
 
 	"kdrill/admin"
 	"kdrill/admin/failure"
+	"kdrill/admin/values/logs"
 	"kdrill/cluster/drill/script"
 	"kdrill/cluster/measure"
 	"kdrill/cluster/recording"
 )
 
 // lossIn returns a failure whose only fault has lost some records.
-func lossIn(partition string, records admin.LostRecords) failure.Failure {
+func lossIn(partition string, records logs.LostRecords) failure.Failure {
 	target := failure.Target{Losses: []failure.Loss{{Partition: partition, Records: records}}}
 	return failure.Failure{Faults: []failure.Fault{{Targets: []failure.Target{target}}}}
 }
 
 func TestALossThatNoWriterCountsStillDecidesTheCase(t *testing.T) {
 	t.Parallel()
-	committed, truncated := admin.LostRecords{Records: 9, Acknowledged: 9, IsCommitted: true}, admin.LostRecords{Records: 9}
+	committed, truncated := logs.LostRecords{Records: 9, Acknowledged: 9, IsCommitted: true}, logs.LostRecords{Records: 9}
 	program := func(weakTopics ...string) *Measured {
 		return &Measured{NoWriter: true, Programs: []measure.Program{{Name: "app", User: true, WeakTopics: weakTopics}}}
 	}
@@ -46,7 +47,7 @@ func TestALossThatNoWriterCountsStillDecidesTheCase(t *testing.T) {
 	const lost = "9 acknowledged records are lost in bills/0, and the limit is 0"
 	for name, tt := range map[string]struct {
 		measured *Measured
-		loss     admin.LostRecords
+		loss     logs.LostRecords
 		planned  script.Case
 		want     measure.Outcome
 		why      string
@@ -54,7 +55,7 @@ func TestALossThatNoWriterCountsStillDecidesTheCase(t *testing.T) {
 		"of a program":        {program(), committed, script.Case{}, measure.Broken, lost},
 		"without clients":     {nil, committed, script.Case{}, measure.Broken, lost},
 		"beside a writer":     {writer("orders/0"), committed, script.Case{}, measure.Broken, lost},
-		"of an unknown size":  {program(), admin.LostRecords{IsCommitted: true}, script.Case{}, measure.Broken, "bills/0"},
+		"of an unknown size":  {program(), logs.LostRecords{IsCommitted: true}, script.Case{}, measure.Broken, "bills/0"},
 		"counted by a writer": {writer("bills/0"), committed, script.Case{}, measure.Held, ""},
 		"allowed":             {program(), committed, script.Case{AllowsLoss: true}, measure.Held, ""},
 		"within a limit": {
@@ -97,7 +98,7 @@ func TestABrokenGuaranteeNeedsNoLimit(t *testing.T) {
 func TestAPossibleLossLeavesABrokenCaseBroken(t *testing.T) {
 	t.Parallel()
 	c := Case{Outcome: measure.Broken, Measured: &Measured{Programs: []measure.Program{{Name: "app", WeakTopics: []string{"bills"}}}}}
-	c.Failure = lossIn("bills/0", admin.LostRecords{Records: 9})
+	c.Failure = lossIn("bills/0", logs.LostRecords{Records: 9})
 	if c.judgeLosses(script.Case{}); c.Outcome != measure.Broken {
 		t.Errorf("got %s %q, want %s", c.Outcome, c.Why, measure.Broken)
 	}

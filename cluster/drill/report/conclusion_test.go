@@ -4,8 +4,8 @@ import (
 	"strings"
 	"testing"
 
-	"kdrill/admin"
 	"kdrill/admin/failure"
+	"kdrill/admin/values/logs"
 	"kdrill/cluster/drill/play"
 	"kdrill/cluster/drill/script"
 	"kdrill/cluster/measure"
@@ -32,7 +32,7 @@ func TestTheConclusionSaysWhereLossesWereNotMeasured(t *testing.T) {
 	}
 	truncated := withoutWriter()
 	truncated.Failure = killOf(1, "broker-2")
-	truncated.Failure.Faults[0].Targets[0].Losses = []failure.Loss{{Partition: "orders/0", Records: admin.LostRecords{Records: 9}}}
+	truncated.Failure.Faults[0].Targets[0].Losses = []failure.Loss{{Partition: "orders/0", Records: logs.LostRecords{Records: 9}}}
 	for want, cases := range map[string][]play.Case{
 		" Losses were not measured: that needs a writer.":      {withoutWriter()},
 		" Losses were not measured in a: that needs a writer.": {withoutWriter(), withoutWriter(), {Name: "b", Measured: &play.Measured{}}},
@@ -62,9 +62,9 @@ func TestTheEffectsClaimNoMoreThanWasMeasured(t *testing.T) {
 func TestTheEffectsDenyNoLossInATopicWithoutAWriter(t *testing.T) {
 	t.Parallel()
 	for want, loss := range map[string]failure.Loss{
-		"records of other writers were lost in bills/0": {Partition: "bills/0", Records: admin.LostRecords{Records: 9, IsCommitted: true}},
-		"kdrill's writers lost nothing":                 {Partition: "bills/0", Records: admin.LostRecords{Records: 9}},
-		"nothing was lost":                              {Partition: "__consumer_offsets/3", Records: admin.LostRecords{Records: 1}},
+		"records of other writers were lost in bills/0": {Partition: "bills/0", Records: logs.LostRecords{Records: 9, IsCommitted: true}},
+		"kdrill's writers lost nothing":                 {Partition: "bills/0", Records: logs.LostRecords{Records: 9}},
+		"nothing was lost":                              {Partition: "__consumer_offsets/3", Records: logs.LostRecords{Records: 1}},
 	} {
 		c := play.Case{Measured: &play.Measured{}, Failure: killOf(1, "broker-2")}
 		c.Failure.Faults[0].Targets[0].Losses = []failure.Loss{loss}

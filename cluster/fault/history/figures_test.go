@@ -6,16 +6,16 @@ import (
 	"strings"
 	"testing"
 
-	"kdrill/admin"
 	"kdrill/admin/failure"
+	"kdrill/admin/values/logs"
 	"kdrill/cluster"
 )
 
 func TestTheJSONOfAFaultCountsItsLostRecords(t *testing.T) {
 	lost := func(partition string, records int64) failure.Loss {
-		return failure.Loss{Partition: partition, Records: admin.LostRecords{Records: records, Acknowledged: records, IsCommitted: true}}
+		return failure.Loss{Partition: partition, Records: logs.LostRecords{Records: records, Acknowledged: records, IsCommitted: true}}
 	}
-	truncated := failure.Loss{Partition: "orders/1", Records: admin.LostRecords{Records: 2, IsAtLeast: true}}
+	truncated := failure.Loss{Partition: "orders/1", Records: logs.LostRecords{Records: 2, IsAtLeast: true}}
 	for name, test := range map[string]struct {
 		losses []failure.Loss
 		want   string

@@ -23,6 +23,7 @@ import (
 
 	"kdrill/admin"
 	"kdrill/admin/failure"
+	"kdrill/admin/values/logs"
 )
 
 // Impact is the cost of one fault.
@@ -47,7 +48,7 @@ type Impact struct {
 
 // Loss sums up the records that are gone.
 type Loss struct {
-	admin.LostRecords
+	logs.LostRecords
 	Partitions int
 	Partition  string // if it is the only one
 	// IsHarmful is false if only writers with acks=1 would miss the records, and kdrill knows of none.

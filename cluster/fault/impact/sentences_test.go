@@ -15,6 +15,7 @@ import (
 	"kdrill/admin/apps/waits"
 	"kdrill/admin/failure"
 	"kdrill/admin/testkit/eventtest"
+	"kdrill/admin/values/logs"
 )
 
 var update = flag.Bool("update", false, "write testdata/sentences.txt again")
@@ -124,11 +125,11 @@ func withCount(n int) []story {
 		}, nil},
 		killed("states that kdrill could not read", nil, span(orders(0, n), failure.Unknown, 0, 9)),
 		killed("an unclean election", losing(failure.Loss{
-			Records: admin.LostRecords{Records: records, Acknowledged: records, IsCommitted: true}, UncleanLeader: "broker-3",
+			Records: logs.LostRecords{Records: records, Acknowledged: records, IsCommitted: true}, UncleanLeader: "broker-3",
 		}), failover),
-		killed("a truncation", losing(failure.Loss{Records: admin.LostRecords{Records: records}}), failover),
+		killed("a truncation", losing(failure.Loss{Records: logs.LostRecords{Records: records}}), failover),
 		killed("a truncation with a writer that uses acks=1",
-			losing(failure.Loss{Records: admin.LostRecords{Records: records}, HasWeakWriter: true})),
+			losing(failure.Loss{Records: logs.LostRecords{Records: records}, HasWeakWriter: true})),
 		killed("partitions get no records", nil, slices.Concat(failure.Spans{failover}, silences(n))...),
 		killed("a later fault stops partitions", nil, other(span(orders(0, n), failure.Offline, 5, open))),
 		killed("an earlier fault has stopped partitions", nil, other(since(span(orders(0, n), failure.Offline, 0, open)))),
@@ -195,9 +196,9 @@ func rareStories() []story {
 		{"a new leader restarts the timeout", "pause-replication", "broker-2", stalled(7.1), follows},
 		{"that does not explain all", "pause-replication", "broker-2", stalled(12), follows},
 		killed("only a group suffers", nil, withoutCoordinator(1)...),
-		killed("a group and a loss", losing(failure.Loss{Records: admin.LostRecords{Records: 5, IsCommitted: true}}),
+		killed("a group and a loss", losing(failure.Loss{Records: logs.LostRecords{Records: 5, IsCommitted: true}}),
 			append(withoutCoordinator(1), failover)...),
-		killed("a group and a truncation", losing(failure.Loss{Records: admin.LostRecords{Records: 5}}),
+		killed("a group and a truncation", losing(failure.Loss{Records: logs.LostRecords{Records: 5}}),
 			append(withoutCoordinator(1), failover)...),
 		killed("no log shows the loss of an unclean election", losing(failure.Loss{UncleanLeader: "broker-3"}), failover),
 		killed("the cluster is taken down", ends(failure.End{Unmeasured: "the cluster was taken down"}), failover),

@@ -9,6 +9,7 @@ import (
 	"kdrill/admin"
 	"kdrill/admin/apps/waits"
 	"kdrill/admin/failure"
+	"kdrill/admin/values/logs"
 	"kdrill/cluster"
 	"kdrill/cluster/fault"
 	"kdrill/cluster/fault/source"
@@ -78,7 +79,7 @@ type clock struct {
 	Session time.Duration
 	Late    bool
 	Earlier []string
-	Losses  map[string]admin.LostRecords
+	Losses  map[string]logs.LostRecords
 
 	Exited, Started, Resumed, Detected, Gone, Quorum, Returned time.Duration
 

@@ -8,6 +8,7 @@ import (
 	"kdrill/admin"
 	"kdrill/admin/failure"
 	"kdrill/admin/testkit/eventtest"
+	"kdrill/admin/values/logs"
 	"kdrill/cluster"
 	"kdrill/cluster/fault/impact"
 	"kdrill/themes"
@@ -39,7 +40,7 @@ func TestANarrowHeadlineKeepsTheDuration(t *testing.T) {
 }
 
 func TestTheLossOfAPartitionHasItsNameWhereThatFits(t *testing.T) {
-	loss := failure.Loss{Partition: "orders/0", Records: admin.LostRecords{Records: 34, IsCommitted: true}}
+	loss := failure.Loss{Partition: "orders/0", Records: logs.LostRecords{Records: 34, IsCommitted: true}}
 	for width, want := range map[int]string{
 		96: "Earlier, broker-2 killed: 34 records lost in orders/0",
 		50: "broker-2 killed: 34 records lost in orders/0",
@@ -75,7 +76,7 @@ func TestRefusedWritesLookDifferentFromAWait(t *testing.T) {
 }
 
 func TestANarrowLineKeepsATruncationBesideTheOutage(t *testing.T) {
-	loss := failure.Loss{Partition: "orders/0", Records: admin.LostRecords{Records: 123}}
+	loss := failure.Loss{Partition: "orders/0", Records: logs.LostRecords{Records: 123}}
 	kill := killedUntil(atSecond(5), loss).with(outageOf(failure.AwaitsElection, faultTime, atSecond(2), 0, 1, 2)).first()
 	for width, want := range map[int]string{
 		116: "writes stopped for 2.0 s on all 3 partitions, and 123 records were truncated (lost if acks=1)",

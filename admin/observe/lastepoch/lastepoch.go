@@ -1,10 +1,15 @@
-package observe
+// Package lastepoch reads the leader epoch of the last record of a replica.
+//
+// Only a leader answers OffsetForLeaderEpoch, and ListOffsets returns the partition's present epoch. But every replica answers a fetch,
+// and since Kafka 2.7 it first compares the reader's last epoch with its log (KIP-595, Partition.readRecords). For an offset beyond the
+// log, it returns no records, but the end of that epoch, or an error if it has no such epoch or a later one. The epoch of the last record
+// is the lowest one that ends where the log ends, so a binary search finds it.
+package lastepoch
 
 import (
 	"cmp"
 	"context"
 	"encoding/base64"
-	"iter"
 	"maps"
 	"slices"
 
@@ -16,23 +21,18 @@ import (
 	"kdrill/admin/values/logs"
 )
 
-// Only a leader answers OffsetForLeaderEpoch, and ListOffsets returns the partition's present epoch. But every replica answers a fetch,
-// and since Kafka 2.7 it first compares the reader's last epoch with its log (KIP-595, Partition.readRecords). For an offset beyond the
-// log, it returns no records, but the end of that epoch, or an error if it has no such epoch or a later one. The epoch of the last record
-// is the lowest one that ends where the log ends, so a binary search finds it.
-
-// epochSearch looks for the leader epoch of the last record of one replica.
-type epochSearch struct {
+// search looks for the leader epoch of the last record of one replica.
+type search struct {
 	topicID   string
 	end       int64
 	low, high int32 // the epochs that remain to be asked
 	found     int32
 }
 
-func (s *epochSearch) middle() int32 { return s.low + (s.high-s.low)/2 }
+func (s *search) middle() int32 { return s.low + (s.high-s.low)/2 }
 
 // narrow takes the response about the middle epoch.
-func (s *epochSearch) narrow(p *kmsg.FetchResponseTopicPartition) {
+func (s *search) narrow(p *kmsg.FetchResponseTopicPartition) {
 	switch d := p.DivergingEpoch; {
 	case p.ErrorCode == kerr.OffsetOutOfRange.Code:
 		s.high = s.middle() - 1
@@ -45,30 +45,21 @@ func (s *epochSearch) narrow(p *kmsg.FetchResponseTopicPartition) {
 	}
 }
 
-func (s *epochSearch) giveUp() { s.found, s.high = logs.NoEpoch, -1 }
+func (s *search) giveUp() { s.found, s.high = logs.NoEpoch, -1 }
 
-// epochSearches are those of one broker.
-type epochSearches map[admin.TopicPartition]*epochSearch
+// Searches are those of one broker.
+type Searches map[admin.TopicPartition]*search
 
-// planEpochSearches returns the searches for the offline partitions in which an unclean election could choose among several replicas.
-func (w *world) planEpochSearches(broker int32, partitions iter.Seq[admin.TopicPartition]) epochSearches {
-	all := epochSearches{}
-	for at := range partitions {
-		p := w.Partition(at)
-		isRival := func(id int32) bool { return id != broker && w.Answers(id) }
-		if p == nil || !p.Offline() || !slices.ContainsFunc(p.Replicas, isRival) {
-			continue
-		}
-		all[at] = &epochSearch{topicID: w.Topics[at.Topic].ID, end: -1, high: p.LeaderEpoch, found: logs.NoEpoch}
-		if known := w.brokerHistory.ReplicaEnds[broker][at]; known.HasLastEpoch && known.At.After(p.ChangedAt) {
-			all[at].end, all[at].found = known.Offset, known.LastEpoch
-		}
+// Add plans the search in a partition. known is what an earlier search has found.
+func (all Searches) Add(at admin.TopicPartition, topicID string, p *admin.Partition, known admin.ReplicaEnd) {
+	all[at] = &search{topicID: topicID, end: -1, high: p.LeaderEpoch, found: logs.NoEpoch}
+	if known.HasLastEpoch && known.At.After(p.ChangedAt) {
+		all[at].end, all[at].found = known.Offset, known.LastEpoch
 	}
-	return all
 }
 
-// run returns the epochs that a broker reveals. A log that still has its known end needs no request.
-func (all epochSearches) run(
+// Run returns the epochs that a broker reveals. A log that still has its known end needs no request.
+func (all Searches) Run(
 	ctx context.Context, c *kclient.Client, broker int32, ends map[admin.TopicPartition]int64,
 ) map[admin.TopicPartition]int32 {
 	for at, s := range all {
@@ -94,10 +85,10 @@ func (all epochSearches) run(
 }
 
 // ask takes one step in each open search, and reports whether there was one.
-func (all epochSearches) ask(ctx context.Context, c *kclient.Client, broker int32) bool {
+func (all Searches) ask(ctx context.Context, c *kclient.Client, broker int32) bool {
 	const versionWithEpochs = 12
 	open := maps.Clone(all)
-	maps.DeleteFunc(open, func(_ admin.TopicPartition, s *epochSearch) bool { return s.low > s.high })
+	maps.DeleteFunc(open, func(_ admin.TopicPartition, s *search) bool { return s.low > s.high })
 	if len(open) == 0 {
 		return false
 	}
@@ -121,7 +112,7 @@ func (all epochSearches) ask(ctx context.Context, c *kclient.Client, broker int3
 }
 
 // request also returns the names of the topics by id.
-func (all epochSearches) request() (*kmsg.FetchRequest, map[[16]byte]string) {
+func (all Searches) request() (*kmsg.FetchRequest, map[[16]byte]string) {
 	req := kmsg.NewPtrFetchRequest()
 	req.ReplicaID, req.SessionEpoch = -1, -1
 	names := map[[16]byte]string{}

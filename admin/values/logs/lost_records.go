@@ -1,4 +1,4 @@
-package admin
+package logs
 
 import "kdrill/internal/human"
 
@@ -50,7 +50,7 @@ func (l LostRecords) describe(where string) string {
 	}
 	count := human.Counted(int(l.Records), noun)
 	if l.IsAtLeast {
-		count = AtLeast + count
+		count = "at least " + count
 	}
 
 	switch {

@@ -1,15 +1,15 @@
-package admin
+package zkstate
 
-// FoundZooKeeper is the ZooKeeper that the brokers name in zookeeper.connect. kdrill tries it if the user has named none.
-type FoundZooKeeper struct {
+// Found is the ZooKeeper that the brokers name in zookeeper.connect. kdrill tries it if the user has named none.
+type Found struct {
 	Address string // empty if it was not tried, or if it is closed to kdrill
 	State   FoundState
 }
 
-// FoundState is the result of a connection to a [FoundZooKeeper].
+// FoundState is the result of a connection to a [Found].
 type FoundState int8
 
-// The states of a [FoundZooKeeper].
+// The states of a [Found].
 const (
 	FoundNothing       FoundState = iota
 	FoundSilent                   // no node answers, although this computer reaches their hosts; a firewall can cause the same
@@ -18,7 +18,7 @@ const (
 )
 
 // Problem returns a clause that describes a bad state, or "".
-func (f FoundZooKeeper) Problem() string {
+func (f Found) Problem() string {
 	switch f.State {
 	case FoundSilent:
 		return "no node of the brokers' zookeeper.connect answers (" + f.Address + ")"
@@ -26,9 +26,4 @@ func (f FoundZooKeeper) Problem() string {
 		return "no node of the brokers' zookeeper.connect has a majority (" + f.Address + ")"
 	}
 	return ""
-}
-
-// HasSilentZooKeeper reports whether [FoundSilent] is all that is known about ZooKeeper, because no broker could be asked.
-func (s *Snapshot) HasSilentZooKeeper() bool {
-	return s.FoundZooKeeper.State == FoundSilent && s.ConfigsSkipped && !s.ShowsWorkingZooKeeper()
 }
