@@ -1,21 +1,17 @@
 package logs
 
-import (
-	"testing"
-
-	"kdrill/admin/values/logs"
-)
+import "testing"
 
 func TestTwoWitnessesOfALossGiveOneCountInAnyOrder(t *testing.T) {
-	watermark := logs.LostRecords{Records: 50, Acknowledged: 50, IsAtLeast: true, IsCommitted: true}
+	watermark := LostRecords{Records: 50, Acknowledged: 50, IsAtLeast: true, IsCommitted: true}
 	for name, tt := range map[string]struct{ other, want LostRecords }{
-		"no other evidence":    {logs.LostRecords{}, watermark},
-		"a longer truncation":  {logs.LostRecords{Records: 72}, logs.LostRecords{Records: 72, Acknowledged: 50, IsCommitted: true}},
-		"an equal truncation":  {logs.LostRecords{Records: 50}, logs.LostRecords{Records: 50, Acknowledged: 50, IsCommitted: true}},
-		"a shorter truncation": {logs.LostRecords{Records: 20}, watermark},
+		"no other evidence":    {LostRecords{}, watermark},
+		"a longer truncation":  {LostRecords{Records: 72}, LostRecords{Records: 72, Acknowledged: 50, IsCommitted: true}},
+		"an equal truncation":  {LostRecords{Records: 50}, LostRecords{Records: 50, Acknowledged: 50, IsCommitted: true}},
+		"a shorter truncation": {LostRecords{Records: 20}, watermark},
 		"a higher lower limit": {
-			logs.LostRecords{Records: 60, Acknowledged: 10, IsAtLeast: true},
-			logs.LostRecords{Records: 60, Acknowledged: 50, IsAtLeast: true, IsCommitted: true},
+			LostRecords{Records: 60, Acknowledged: 10, IsAtLeast: true},
+			LostRecords{Records: 60, Acknowledged: 50, IsAtLeast: true, IsCommitted: true},
 		},
 	} {
 		if got, reversed := watermark.Merge(tt.other), tt.other.Merge(watermark); got != tt.want || reversed != tt.want {
@@ -25,15 +21,15 @@ func TestTwoWitnessesOfALossGiveOneCountInAnyOrder(t *testing.T) {
 }
 
 func TestALossWithoutACountStaysALowerLimit(t *testing.T) {
-	uncounted := logs.LostRecords{IsAtLeast: true}
-	if got := (logs.LostRecords{}).Merge(uncounted); got != uncounted {
+	uncounted := LostRecords{IsAtLeast: true}
+	if got := (LostRecords{}).Merge(uncounted); got != uncounted {
 		t.Errorf("got %#v", got)
 	}
 }
 
 func TestTheLossesOfPartitionsAddUpInAnyOrder(t *testing.T) {
-	a, b := logs.LostRecords{Records: 7, Acknowledged: 2, IsCommitted: true}, logs.LostRecords{Records: 5, Acknowledged: 1, IsAtLeast: true}
-	want := logs.LostRecords{Records: 12, Acknowledged: 3, IsAtLeast: true, IsCommitted: true}
+	a, b := LostRecords{Records: 7, Acknowledged: 2, IsCommitted: true}, LostRecords{Records: 5, Acknowledged: 1, IsAtLeast: true}
+	want := LostRecords{Records: 12, Acknowledged: 3, IsAtLeast: true, IsCommitted: true}
 	if got, reversed := a.Add(b), b.Add(a); got != want || reversed != want {
 		t.Errorf("got %#v and %#v, want %#v", got, reversed, want)
 	}
