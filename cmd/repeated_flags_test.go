@@ -16,7 +16,8 @@ func TestNoValueOfARepeatedFlagIsDropped(t *testing.T) {
 	var walk func(c *cobra.Command)
 	walk = func(c *cobra.Command) {
 		c.LocalFlags().VisitAll(func(f *pflag.Flag) {
-			if f.Value.Type() == "bool" || slices.Contains(presentation, f.Name) {
+			isNumberOfNodes := f.Value.Type() == "int" && (f.Name == "brokers" || f.Name == "coordinators")
+			if f.Value.Type() == "bool" || isNumberOfNodes || slices.Contains(presentation, f.Name) {
 				return
 			}
 			checkRepeated(t, c, f)

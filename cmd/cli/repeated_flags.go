@@ -18,6 +18,11 @@ import (
 // lastWins has the flags that select nothing. A user may override them after an alias, as in: alias kj='kdrill -o json'.
 var lastWins = []string{"output", "theme", "glyphs", "refresh", "lines", "timeout"}
 
+// isSizeOfCluster reports whether a flag counts the nodes that up starts. A script's wrapper may have a default that a caller overrides.
+func isSizeOfCluster(f *pflag.Flag) bool {
+	return f.Value.Type() == "int" && (f.Name == "brokers" || f.Name == "coordinators")
+}
+
 // RefuseSecondValues applies these rules to all flags of a command and its subcommands.
 func RefuseSecondValues(c *cobra.Command) {
 	c.Flags().VisitAll(refuseSecondValue)
@@ -38,7 +43,7 @@ func refuseSecondValue(f *pflag.Flag) {
 	default:
 		// A switch has no value to lose, and --yes=false overrides an alias.
 		isList, isSwitch := strings.HasSuffix(value.Type(), "Slice"), value.Type() == "bool"
-		if !isList && !isSwitch && !slices.Contains(lastWins, f.Name) {
+		if !isList && !isSwitch && !isSizeOfCluster(f) && !slices.Contains(lastWins, f.Name) {
 			f.Value = single
 		}
 	}
