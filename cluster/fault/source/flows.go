@@ -18,6 +18,8 @@ type flow struct {
 	pulse
 	leader    int32
 	electedAt time.Time // zero after the first growth
+	// hasElected reports that an election has come since the last records.
+	hasElected bool
 
 	// A reading that finds the same end proves that no record came since the one before. The first and the last of those readings since
 	// the growth limit a silence. They are zero until there is one.
@@ -70,6 +72,8 @@ func (f *flows) follow(l *list, at admin.TopicPartition, p *admin.Partition, rea
 func (f flow) isSilent() bool { return !f.stillFrom.IsZero() && f.pulse.isSilent() }
 
 // next ignores the growth across an election, and the first one after it: the new leader confirms records that it has fetched before.
+// That holds only for the first election since the last records. If the preferred leader takes over later, it has no such records, and a
+// growth across that election shows that the producer is back.
 func (f flow) next(p *admin.Partition, at time.Time) flow {
 	const confirmsWithin = 1500 * time.Millisecond
 	if p.End == f.value && !f.readAt.IsZero() {
@@ -77,14 +81,14 @@ func (f flow) next(p *admin.Partition, at time.Time) flow {
 	}
 
 	switch {
-	case p.Leader != f.leader && !f.readAt.IsZero():
-		f.electedAt, f.value = at, p.End
+	case p.Leader != f.leader && !f.readAt.IsZero() && !f.hasElected:
+		f.electedAt, f.hasElected, f.value = at, true, p.End
 	case p.End != f.value && at.Sub(f.electedAt) < confirmsWithin:
 		f.electedAt, f.value = time.Time{}, p.End
 	}
 	f.leader, f.pulse = p.Leader, f.pulse.next(p.End, at)
 	if f.grewAt.Equal(at) {
-		f.stillFrom, f.stillUntil = time.Time{}, time.Time{}
+		f.stillFrom, f.stillUntil, f.hasElected = time.Time{}, time.Time{}, false
 	}
 	return f
 }

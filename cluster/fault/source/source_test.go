@@ -253,3 +253,26 @@ func TestOfTooManyWaitsTheLongestStay(t *testing.T) {
 		t.Errorf("%d waits stay, and the longest one took %s", len(kept), longest)
 	}
 }
+
+// The leader dies at 10 s, and writes resume at about 16 s, just before the preferred leader takes over. A reading sees both at once.
+func TestRecordsThatArriveWithASecondElectionEndASilence(t *testing.T) {
+	var f flows
+	var l list
+	f.byPartition = map[admin.TopicPartition]flow{}
+	read := func(second float64, leader int32, end int64) {
+		f.follow(&l, admin.TopicPartition{Topic: "orders"}, &admin.Partition{Leader: leader, End: end}, after(second), time.Time{})
+	}
+	for second := range 11 {
+		read(float64(second), 1, int64(10*second))
+	}
+	for second := 12; second <= 16; second++ {
+		read(float64(second), 2, 100)
+	}
+	for second := 18; second <= 21; second++ {
+		read(float64(second), 1, int64(10*second))
+	}
+
+	if len(l.spans) != 1 || l.spans[0].To != failure.Between(after(16), after(18)) {
+		t.Errorf("got %+v, want one silence that ends between 16 s and 18 s", l.spans)
+	}
+}
