@@ -39,6 +39,7 @@ import (
 	"kdrill/cmd/status"
 	"kdrill/cmd/topic"
 	"kdrill/cmd/transaction"
+	"kdrill/cmd/undo"
 	"kdrill/cmd/zookeeper"
 	"kdrill/internal/background"
 	"kdrill/internal/route"
@@ -160,7 +161,7 @@ func newRoot(a *cli.App) *cobra.Command {
 	section("Kafka",
 		status.NewStatus(a), topic.NewTopics(a), topic.NewTopic(a),
 		records.NewTail(a), records.NewConsume(a), records.NewProduce(a), records.NewCopy(a),
-		group.NewGroups(a), group.NewGroup(a), topic.NewElect(a), recordings.NewEvents(a))
+		group.NewGroups(a), group.NewGroup(a), topic.NewElect(a), undo.NewUndo(a), recordings.NewEvents(a))
 	section("Access",
 		access.NewACLs(a), access.NewACL(a), access.NewUsers(a), access.NewUser(a), access.NewQuotas(a), access.NewQuota(a))
 	section("Administration",

@@ -11,6 +11,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kdrill/admin"
+	"kdrill/admin/journal"
 	"kdrill/admin/kclient/connect"
 	"kdrill/admin/kclient/topicformat"
 	"kdrill/admin/optional"
@@ -93,6 +94,8 @@ type Config struct {
 	Connect string // URL of a Kafka Connect worker; the properties may also contain it
 	// ThrottleNotes is the folder in which moves of replicas note the settings that they must restore. It may be empty.
 	ThrottleNotes string
+	// Journal has the user's changes of this cluster. It may be nil.
+	Journal *journal.Journal
 	// WithoutRecords forbids reading records for findings.
 	WithoutRecords bool
 	// WithoutPast forbids reading the past of groups and topics from Kafka's logs.

@@ -14,7 +14,19 @@ import (
 )
 
 // AddACLs adds access rules.
-type AddACLs struct{ access.Options }
+type AddACLs struct {
+	access.Options
+
+	rules []access.Rule // of an undo, instead of the options
+}
+
+// Rules returns the rules to add.
+func (o AddACLs) Rules() ([]access.Rule, error) {
+	if o.rules != nil {
+		return o.rules, nil
+	}
+	return o.Options.Rules()
+}
 
 // Line implements Operation.
 func (o AddACLs) Line() shell.Line { return o.Flags(shell.Command("kdrill acl add")) }
@@ -56,6 +68,7 @@ func (o AddACLs) plan(present access.Rules) (plan Plan, err error) {
 	}
 	plan.alert(warnOfRules(present, rules)...)
 	plan.subjects = tabulateRules(missing)
+	plan.recordRules(missing, true)
 	return plan, nil
 }
 
@@ -161,6 +174,7 @@ type DeleteACLs struct {
 	Matching access.Filter
 
 	planned []access.Rule // only these are deleted
+	rules   []access.Rule // of an undo, which deletes those that still exist
 }
 
 // Line implements Operation.
@@ -225,11 +239,15 @@ func deletion(rules []access.Rule) (plan Plan) {
 		plan.Changes = append(plan.Changes, Change{What: r.String(), Before: "in force", After: "deleted"})
 	}
 	plan.subjects = tabulateRules(rules)
+	plan.recordRules(rules, false)
 	return plan
 }
 
 // find returns the rules to delete.
 func (o DeleteACLs) find(present []access.Rule) (found []access.Rule, err error) {
+	if o.rules != nil {
+		return slices.DeleteFunc(slices.Clone(present), func(r access.Rule) bool { return !slices.Contains(o.rules, r) }), nil
+	}
 	var wanted []access.Rule
 	if o.exact() {
 		if wanted, err = o.Exactly.Rules(); err != nil {

@@ -124,7 +124,7 @@ func (o AlterConfigs) changeable(name string, at atBrokers) error {
 // present returns the value of a config that is set for the broker or for all brokers.
 func (o AlterConfigs) present(name string, at atBrokers) present {
 	own := o.own()
-	p := present{withoutWords: "not set"}
+	p := present{withoutWords: "not set", isSensitive: !at.knows(name)} // a plugin's config may be a secret under any name
 	for i, broker := range slices.Sorted(maps.Keys(at)) {
 		e, known := at.entry(broker, name)
 		if !known {
@@ -133,6 +133,7 @@ func (o AlterConfigs) present(name string, at atBrokers) present {
 		if value, set := e.From(own); set {
 			p.value, p.own = value, true
 		}
+		p.isSensitive = p.isSensitive || e.Sensitive
 		value, source := e.Without(own)
 		if o.Broker == kclient.AllBrokers { // the broker's own value applies in any case
 			value, source = e.Below(own)

@@ -1,6 +1,7 @@
 package operate
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"maps"
@@ -28,6 +29,8 @@ type AlterConfigs struct {
 	Unset  []string
 
 	AllowsUnknown bool // a broker may get a config that it does not list, as plugins need it
+
+	isUndo bool
 }
 
 // Line implements Operation.
@@ -66,14 +69,19 @@ type present struct {
 	own   bool   // it is set for this topic or broker
 	// without is the value that applies if there is none of its own. The words also name its source.
 	without, withoutWords string
+
+	isSensitive bool
+	topicID     string
 }
+
+func (p present) isUnknown() bool { return p.value == human.Unknown }
 
 // brokersValue is shown for a config that a topic does not set.
 const brokersValue = "the broker's value"
 
 // ofTopic returns the present state of a topic's config.
 func ofTopic(t *admin.Topic, name string) present {
-	p := present{without: brokersValue, withoutWords: brokersValue}
+	p := present{without: brokersValue, withoutWords: brokersValue, topicID: t.ID}
 	if value, known := t.Inherited[name]; known {
 		p.without, p.withoutWords = value, phrases.ConfigWords(name, value)+" (the broker's)"
 	}
@@ -90,19 +98,21 @@ func (o AlterConfigs) changes(now func(name string) present, judge func(configCh
 		return plan, err
 	}
 	var effects []Consequence
-	change := func(name, after string, own bool) {
-		if c, isChange := o.describeChange(name, now(name), after, own); isChange {
+	change := func(name string, after *string) {
+		before := now(name)
+		if c, isChange := o.describeChange(name, before, *cmp.Or(after, new("")), after != nil); isChange {
+			plan.recordConfig(o, name, before, after)
 			plan.Changes = append(plan.Changes, c.Change)
 			plan.configs = append(plan.configs, c)
 			effects = append(effects, judge(c))
 		}
 	}
 	for _, name := range slices.Sorted(maps.Keys(set)) {
-		change(name, set[name], true)
+		change(name, new(set[name]))
 		plan.harm(StopsWork, tooSmallForRecords(name, set[name]))
 	}
 	for _, name := range o.Unset {
-		change(name, "", false)
+		change(name, nil)
 	}
 	plan.warn(fold(effects)...)
 	return plan, nil
@@ -210,7 +220,7 @@ func (o AlterConfigs) topicWarnings(s *admin.Snapshot, t *admin.Topic) string {
 		warnings = append(warnings, o.topicWarning(s, t, name).Text)
 	}
 	for _, name := range o.Unset {
-		if _, set := t.Configs[name]; !set && t.Configs != nil {
+		if _, set := t.Configs[name]; !set && t.Configs != nil && !o.isUndo {
 			warnings = append(warnings, fmt.Sprintf("%s was not set for %s, so its deletion has no effect.", name, o.Topic))
 		}
 	}
@@ -279,7 +289,14 @@ func (o AlterConfigs) apply(ctx context.Context, env Env) (Result, error) {
 	if o.Broker != "" {
 		o.awaitBroker(ctx, env.Client)
 	}
-	return Result{Done: human.And(append(slices.Sorted(maps.Keys(o.Set)), o.Unset...)) + " of " + o.Owner() + " changed."}, nil
+	return Result{Done: describeAltered(append(slices.Sorted(maps.Keys(o.Set)), o.Unset...), o.Owner(), o.isUndo)}, nil
+}
+
+func describeAltered(names []string, owner string, isUndo bool) string {
+	if isUndo {
+		return human.And(names) + " of " + owner + " changed back."
+	}
+	return human.And(names) + " of " + owner + " changed."
 }
 
 // requested returns the values to send, with nil for the configs to remove.

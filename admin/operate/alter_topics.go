@@ -23,6 +23,8 @@ type AlterTopics struct {
 	Set        map[string]string
 	Unset      []string
 	Partitions int32 // the new total of each topic, 0 for no change
+
+	isUndo bool
 }
 
 // TopicsError is the result of [AlterTopics] if some topics fail.
@@ -173,7 +175,7 @@ func (o AlterTopics) apply(ctx context.Context, env Env) (Result, error) {
 	if o.Partitions != 0 {
 		changed = append(changed, "partitions")
 	}
-	return Result{Done: human.And(changed) + " of " + human.Counted(len(o.Topics), "topic") + " changed."}, nil
+	return Result{Done: describeAltered(changed, human.Counted(len(o.Topics), "topic"), o.isUndo)}, nil
 }
 
 func (o AlterTopics) addPartitions(ctx context.Context, c *kclient.Client, topic string) error {

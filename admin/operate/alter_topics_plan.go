@@ -42,6 +42,8 @@ func (o AlterTopics) plan(s *admin.Snapshot, topics []admin.Topic, refused map[s
 			continue
 		}
 
+		plan.configs = append(plan.configs, one.configs...)
+		plan.recordOthers(one)
 		risk := 0.0
 		for _, w := range fold(one.consequences(asWarning)) {
 			warnings = append(warnings, Consequence{Text: w.Text, Names: []string{t.Name}, Harm: w.Harm})
@@ -81,6 +83,7 @@ func (o AlterTopics) planTopic(s *admin.Snapshot, t admin.Topic) (Plan, error) {
 	t.Name = name
 	growth, err := AddPartitions{Topic: name, Total: o.Partitions}.plan(s, &t)
 	for _, c := range growth.Changes {
+		plan.addLasting(lastingPartitions)
 		plan.configs = append(plan.configs, configChange{Change: c, name: "partitions", before: c.Before, after: c.After})
 	}
 	plan.warn(growth.consequences(asWarning)...)

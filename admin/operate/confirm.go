@@ -112,6 +112,8 @@ func (b *basis) count(name string, amount int64, known bool) {
 func Join(plans ...Plan) (joined Plan) {
 	for _, p := range plans {
 		joined.Changes = append(joined.Changes, p.Changes...)
+		joined.configs = append(joined.configs, p.configs...)
+		joined.recordOthers(p)
 		joined.basis.ids = append(joined.basis.ids, p.basis.ids...)
 		for name, id := range p.basis.topics {
 			joined.basis.noteTopic(name, id)

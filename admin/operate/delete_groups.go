@@ -49,12 +49,14 @@ func (o DeleteGroups) Plan(s *admin.Snapshot) (Plan, error) {
 		if s != nil && s.OtherGroups[name] != "" { // the coordinator refuses if it has members
 			plan.Changes = append(plan.Changes, Change{What: "group " + name, Before: "protocol type " + s.OtherGroups[name], After: "deleted"})
 			plan.subjects.add(0, name, "protocol type "+s.OtherGroups[name])
+			plan.addLasting("Only the offsets of consumer groups are saved.")
 			continue
 		}
 		g, err := stopped(s, name)
 		if err != nil {
 			return Plan{}, err
 		}
+		plan.values = append(plan.values, removedOffsets(s, g, g.Partitions)...)
 		standalone := warnOfStandalone(s, name)
 		plan.alert(standalone)
 		if !isContested(g) {
@@ -65,6 +67,9 @@ func (o DeleteGroups) Plan(s *admin.Snapshot) (Plan, error) {
 		offsets := "offsets in " + human.Plural(len(g.Partitions), "partition")
 		plan.Changes = append(plan.Changes, Change{What: "group " + groupWord(name), Before: offsets, After: "deleted"})
 		plan.subjects.add(riskIf(standalone.Text != "")-1/float64(len(g.Partitions)+2), name, offsets) // more offsets come first
+	}
+	if len(plan.values) == 0 {
+		plan.addLasting("The group had no offsets, and its next member creates it again.")
 	}
 	plan.alert(streamsState(s, o.Groups, ": it is not deleted.", ""))
 	return plan, nil

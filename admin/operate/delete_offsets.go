@@ -48,6 +48,7 @@ func (o DeleteOffsets) Plan(s *admin.Snapshot) (Plan, error) {
 	if hasDroppedThem := g.HasReaders() && !g.HasReadersIn(found); !hasDroppedThem {
 		plan.alert(warnOfStandalone(s, o.Group))
 	}
+	plan.values = removedOffsets(s, g, found)
 	plan.note("If the group reads them again, auto.offset.reset decides where it starts.")
 	for _, p := range found {
 		if isContested(g) {

@@ -38,7 +38,7 @@ func (o ElectAway) Line() shell.Line {
 func (o ElectAway) Plan(s *admin.Snapshot) (Plan, error) {
 	name := admin.NodeName(o.Broker)
 	cost := "No data is copied. " + name + " becomes the last replica, so the leaders do not return by themselves: " +
-		"kdrill topic move TOPIC --brokers LIST spreads them again."
+		"kdrill undo brings them back."
 	if s == nil {
 		return planNoting(cost), nil
 	}
@@ -59,6 +59,7 @@ func (o ElectAway) Plan(s *admin.Snapshot) (Plan, error) {
 		}
 		change.Effect = "replicas " + admin.IDs(r.From) + " -> " + admin.IDs(r.To)
 		plan.Changes = append(plan.Changes, change)
+		plan.recordOrder(s, r)
 	}
 	plan.alertOf(reassign.DescribeOutage(s), o.describeKept())
 	plan.note(cost)
@@ -168,7 +169,7 @@ func (o ElectAway) apply(ctx context.Context, env Env) (Result, error) {
 	if err := Executor(c).Reorder(ctx, o.planned); err != nil {
 		return Result{}, fmt.Errorf("make %s the last replica: %w", name, err)
 	}
-	err := electAndWait(ctx, c, kadm.ElectPreferredReplica, partitions, func(leader int32) bool { return leader != o.Broker })
+	err := electAndWait(ctx, c, kadm.ElectPreferredReplica, partitions, func(p *partitionState) bool { return p.Leader != o.Broker })
 	if err != nil {
 		return Result{}, fmt.Errorf("%s is now the last replica, but the election failed: %w; kdrill elect repeats it", name, err)
 	}
@@ -180,7 +181,9 @@ func (o ElectAway) apply(ctx context.Context, env Env) (Result, error) {
 }
 
 // electAndWait runs elections, and waits until the brokers report an acceptable leader for each partition.
-func electAndWait(ctx context.Context, c *kclient.Client, how kadm.ElectLeadersHow, all kadm.TopicsSet, accept func(int32) bool) error {
+func electAndWait(
+	ctx context.Context, c *kclient.Client, how kadm.ElectLeadersHow, all kadm.TopicsSet, accept func(*partitionState) bool,
+) error {
 	results, err := elect(ctx, c, how, all)
 	if err != nil {
 		return err
@@ -188,7 +191,7 @@ func electAndWait(ctx context.Context, c *kclient.Client, how kadm.ElectLeadersH
 	if err := firstRefusal(results); err != nil {
 		return err
 	}
-	return waitForLeaders(ctx, c, all, func(p *partitionState) bool { return accept(p.Leader) })
+	return waitForLeaders(ctx, c, all, accept)
 }
 
 type partitionState = kmsg.MetadataResponseTopicPartition

@@ -298,7 +298,7 @@ func (o ElectUnclean) elect(ctx context.Context, c *kclient.Client) error {
 			return err
 		}
 	}
-	return electAndWait(ctx, c, kadm.ElectLiveReplica, partitions, func(leader int32) bool { return leader >= 0 })
+	return electAndWait(ctx, c, kadm.ElectLiveReplica, partitions, func(p *partitionState) bool { return p.Leader >= 0 })
 }
 
 // restoreOrder also runs after an interrupt. Otherwise the candidates would stay the preferred leaders.

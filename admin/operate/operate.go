@@ -7,7 +7,7 @@
 // A plan names its harms: see [Harm]. A new operation also needs a case in harm_test.go.
 //
 // [Prepare] reads the plan, and [Prepared.Run] makes the change, given the user's [Consent]. No other package can call the methods
-// that change the cluster, so none can leave out a check.
+// that change the cluster, so none can leave out a check. Run also saves the old values of the plan in the journal, for [Undo].
 //
 // The cluster may change while a question is open. After the answer, Run compares the confirmed plan with the cluster. It binds the
 // operation to the plan's ids, offsets and versions, or returns [ErrChanged], after which the caller asks again.
@@ -28,6 +28,7 @@ import (
 
 	"kdrill/admin"
 	"kdrill/admin/interests"
+	"kdrill/admin/journal"
 	"kdrill/admin/kclient"
 	"kdrill/admin/observe"
 	"kdrill/admin/reassign"
@@ -58,6 +59,8 @@ type Env struct {
 	Source *kclient.Client // the cluster that a copy reads; nil stands for Client
 	// Listener gets the progress and the warnings of a move or a copy.
 	Listener reassign.Listener
+	// Journal gets the old values of a user's change. It is nil for the changes of drills and other programs.
+	Journal *journal.Journal
 }
 
 // Allowed returns an error if the cluster must not be changed. It may ask for the name of a production cluster.
@@ -72,13 +75,18 @@ func (env Env) source() *kclient.Client { return cmp.Or(env.Source, env.Client) 
 
 // Result is what an operation has done. After an error, it may have the part that was done.
 type Result struct {
-	Done string // in sentences
+	Done       string // in sentences
+	Warning    string // why the change is missing in the journal, or empty
+	IsUndoable bool
 
 	Topic     *CreatedTopic  // of [CreateTopic]
 	Elections []Election     // of [Elect]
 	Offsets   []OffsetChange // of [ResetOffsets]
 	Copied    records.Copied // of [CopyRecords]
 	Znode     ZnodeDone      // of an [OnZnode]
+
+	values  []journal.Value // that it has replaced, if isExact
+	isExact bool
 }
 
 func resultOf(done string, err error) (Result, error) { return Result{Done: done}, err }
@@ -144,6 +152,10 @@ type Plan struct {
 	losses   []topicLoss // replaces the subjects
 
 	configs []configChange // its changes, if it alters configs
+
+	values   []journal.Value // that it replaces, if they can be restored
+	lasting  string          // why another part cannot be undone
+	isUnread bool            // the cluster was not read for it
 
 	basis basis
 }

@@ -2,6 +2,8 @@ package operate
 
 import (
 	"context"
+	"maps"
+	"slices"
 
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -42,6 +44,14 @@ func Permitted(ctx context.Context, c *kclient.Client, o Operation) error {
 		if o.Group == "" {
 			return c.MaySendForTopics(ctx, kmsg.IncrementalAlterConfigs, o.Topic)
 		}
+	case AlterTopic:
+		return permitAll(ctx, c, o.Parts())
+	case Undo:
+		parts, _ := inverseOf(o.Entry.Values) // the plan reports a damaged entry
+		return permitAll(ctx, c, parts)
+	case restoreOffsets:
+		groups := slices.Sorted(maps.Keys(o.saved))
+		return mayCommit(ctx, c, groups, o.saved.Topics(groups))
 	case UpdateFeatures:
 		return c.MaySendForCluster(ctx, kmsg.UpdateFeatures)
 	case AddACLs:
@@ -52,7 +62,7 @@ func Permitted(ctx context.Context, c *kclient.Client, o Operation) error {
 		return c.MaySendForCluster(ctx, kmsg.AlterClientQuotas)
 	case Elect, ElectUnclean, ElectAway:
 		return c.MaySendForCluster(ctx, kmsg.ElectLeaders)
-	case Mover, CancelMoves:
+	case Mover, CancelMoves, restoreOrder:
 		return c.MaySendForCluster(ctx, kmsg.AlterPartitionAssignments)
 	case Amend:
 		if _, ok := o.Amendment.(reassign.Steering); ok {
@@ -63,6 +73,15 @@ func Permitted(ctx context.Context, c *kclient.Client, o Operation) error {
 			return kclient.Permission(kerr.ClusterAuthorizationFailed, int16(kmsg.AlterUserSCRAMCredentials), "")
 		}
 		return c.MaySendForCluster(ctx, kmsg.AlterUserSCRAMCredentials)
+	}
+	return nil
+}
+
+func permitAll(ctx context.Context, c *kclient.Client, parts []Operation) error {
+	for _, part := range parts {
+		if err := Permitted(ctx, c, part); err != nil {
+			return err
+		}
 	}
 	return nil
 }

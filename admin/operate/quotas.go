@@ -9,6 +9,7 @@ import (
 	"strconv"
 	"strings"
 
+	"kdrill/admin/journal"
 	"kdrill/admin/security/access"
 	"kdrill/internal/human"
 	"kdrill/internal/shell"
@@ -115,6 +116,8 @@ func (o AlterQuota) plan(before []access.Quota) (plan Plan) {
 		change := Change{What: name + " of " + o.Of.String(), Before: o.describeLimit(before, name), After: o.describeLimit(after, name)}
 		plan.Changes = append(plan.Changes, change)
 		plan.basis.ids = append(plan.basis.ids, fmt.Sprint(old)) // the words are rounded
+		key := journal.Key{Kind: journal.Quota, Client: o.Of, Name: name}
+		plan.values = append(plan.values, journal.Value{Key: key, Old: limitText(old, wasSet), New: limitText(value, isSet)})
 		if !isSet {
 			continue
 		}
@@ -126,6 +129,13 @@ func (o AlterQuota) plan(before []access.Quota) (plan Plan) {
 	plan.alertOf(o.warning(), overridden)
 	plan.note(cost)
 	return plan
+}
+
+func limitText(limit float64, isSet bool) *string {
+	if !isSet {
+		return nil
+	}
+	return new(strconv.FormatFloat(limit, 'f', -1, 64))
 }
 
 // describeLimit returns the client's own limit, and the limit in force if that comes from another quota.

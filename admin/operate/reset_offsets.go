@@ -144,6 +144,7 @@ func (o ResetOffsets) Plan(s *admin.Snapshot) (plan Plan, err error) {
 		plan.basis.noteTopics(s, moves...)
 		plan.basis.noteOffsets(group, moves)
 		moves = slices.DeleteFunc(moves, move.stays)
+		plan.values = append(plan.values, offsetValues(s, group, o.isShare(s, group), moves...)...)
 		if len(o.Groups) > 1 && len(moves) > 0 {
 			plan.Changes = append(plan.Changes, Change{What: "group " + group, After: "new offsets in " + human.Plural(len(moves), "partition"), Effect: effect(moves...)})
 			continue

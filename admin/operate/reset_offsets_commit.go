@@ -36,7 +36,8 @@ func (o ResetOffsets) prepare(ctx context.Context, env Env) (Plan, error) {
 // apply implements Operation. Its result has the offsets that it has replaced, also before an error.
 func (o ResetOffsets) apply(ctx context.Context, env Env) (Result, error) {
 	c := env.Client
-	var changes []OffsetChange
+	result := Result{isExact: true}
+	var made []move
 	var created, leftOut []string
 	err := each(o.Groups, func(group string) error {
 		single := o
@@ -52,17 +53,20 @@ func (o ResetOffsets) apply(ctx context.Context, env Env) (Result, error) {
 		leftOut = append(leftOut, o.findLeftOut(s, group)...)
 		moves, err := o.reset(ctx, c, s, group)
 		for _, m := range moves {
-			changes = append(changes, OffsetChange{group, m.TopicPartition, m.from, m.to})
+			result.Offsets = append(result.Offsets, OffsetChange{group, m.TopicPartition, m.from, m.to})
 		}
+		result.values = append(result.values, offsetValues(s, group, o.isShare(s, group), moves...)...)
+		made = append(made, moves...)
 		return err
 	})
 	if err != nil {
-		return Result{Offsets: changes}, err
+		return result, err
 	}
 	if len(leftOut) > 0 {
-		return Result{Offsets: changes}, o.explainLeftOut(len(changes), leftOut)
+		return result, o.explainLeftOut(len(made), leftOut)
 	}
-	return Result{Done: sentences(o.describeResult(len(changes)), describeNewGroups(created)), Offsets: changes}, nil
+	result.Done = sentences(o.describeResult(made), describeNewGroups(created))
+	return result, nil
 }
 
 func (o ResetOffsets) explainLeftOut(changed int, leftOut []string) error {
@@ -74,16 +78,20 @@ func (o ResetOffsets) explainLeftOut(changed int, leftOut []string) error {
 	return Unfinished(fmt.Sprintf("the reset has changed %s, but leaves out %s: %s", human.Plural(changed, "offset"), names, why))
 }
 
-func (o ResetOffsets) describeResult(moved int) string {
+func (o ResetOffsets) describeResult(made []move) string {
+	moved, jumps := len(made), ""
+	if words := effect(made...); words != "" {
+		jumps = " (" + words + ")"
+	}
 	switch {
 	case len(o.Groups) > 1 && moved == 0:
 		return "Nothing to change: the groups already have these offsets."
 	case len(o.Groups) > 1:
-		return human.Plural(len(o.Groups), "group") + " have new offsets in " + human.Plural(moved, "partition") + "."
+		return human.Plural(len(o.Groups), "group") + " have new offsets in " + human.Plural(moved, "partition") + jumps + "."
 	case moved == 0:
 		return "Nothing to change: group " + groupWord(o.Groups[0]) + " already has these offsets."
 	}
-	return "Group " + groupWord(o.Groups[0]) + " has new offsets in " + human.Plural(moved, "partition") + "."
+	return "Group " + groupWord(o.Groups[0]) + " has new offsets in " + human.Plural(moved, "partition") + jumps + "."
 }
 
 // reset sets the offsets of a group, and returns the moves that it has made.

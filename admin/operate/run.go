@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"time"
 
+	"kdrill/admin/journal"
 	"kdrill/admin/kclient"
 	"kdrill/admin/security"
 	"kdrill/admin/zookeeper/znodes"
@@ -42,6 +43,9 @@ type Prepared struct {
 	change     change
 	plan       Plan
 	unreadable error // why the user may not read the plan
+
+	journal   *journal.Journal // nil for a change that is no operation
+	operation Operation
 }
 
 // Prepare plans an operation for the current state of the cluster. It changes nothing.
@@ -54,7 +58,11 @@ func Prepare(ctx context.Context, env Env, o Operation) (*Prepared, error) {
 
 // PrepareUnexamined is [Prepare] without a request. The plan has the harm [Unexamined], so [Unattended] refuses it. Use it if the
 // consent does not depend on a new plan: a drill deletes its own topics, and the console has a plan that was [Confirmed].
-func PrepareUnexamined(env Env, o Operation) *Prepared { return PrepareExternal(connected{env}, o) }
+func PrepareUnexamined(env Env, o Operation) *Prepared {
+	p := PrepareExternal(connected{env}, o)
+	p.journal, p.operation = env.Journal, o
+	return p
+}
 
 // Driver plans and makes changes of the type O outside of this package, such as faults. Keep its type unexported, so that only
 // [Prepared.Run] calls Apply.
@@ -69,7 +77,7 @@ type Driver[O any] interface {
 
 // PrepareExternal is [PrepareUnexamined] for a change with a driver of its own.
 func PrepareExternal[O any](driver Driver[O], o O) *Prepared {
-	plan := Plan{Changes: []Change{{What: "the cluster", After: "changed"}}}
+	plan := Plan{Changes: []Change{{What: "the cluster", After: "changed"}}, isUnread: true}
 	plan.add(inRefusal, Consequence{Text: "The change was not compared with the cluster.", Harm: Unexamined})
 	return &Prepared{change: driven[O]{driver, o}, plan: plan}
 }
@@ -80,7 +88,8 @@ func (p *Prepared) Examine(ctx context.Context) (*Prepared, error) {
 	if isUnreadable := kclient.Denied(err) || znodes.IsDenied(err); err != nil && !isUnreadable {
 		return nil, err
 	}
-	return &Prepared{change: p.change, plan: plan, unreadable: err}, err
+	plan.isUnread = err != nil
+	return &Prepared{change: p.change, plan: plan, unreadable: err, journal: p.journal, operation: p.operation}, err
 }
 
 // Plan returns what the change would do.
@@ -89,7 +98,7 @@ func (p *Prepared) Plan() Plan { return p.plan }
 // Run makes the change, if the consent covers it. It returns a [HarmError] if [Unattended] meets a harm, and [ErrChanged] if a
 // [Confirmed] plan no longer describes the cluster. On a read-only cluster, the client refuses the first request that would change it.
 func (p *Prepared) Run(ctx context.Context, consent Consent) (Result, error) {
-	covered, err := p.admit(ctx, consent)
+	covered, plan, err := p.admit(ctx, consent)
 	if err != nil {
 		return Result{}, err
 	}
@@ -98,34 +107,36 @@ func (p *Prepared) Run(ctx context.Context, consent Consent) (Result, error) {
 		p.OnStart()
 	}
 	defer background.Changing(Remains)()
-	return covered.apply(ctx)
+	if p.journal == nil {
+		return covered.apply(ctx)
+	}
+	return applyRecorded(ctx, p.journal, p.operation, plan, covered)
 }
 
-// admit returns the change that a consent covers.
-func (p *Prepared) admit(ctx context.Context, consent Consent) (change, error) {
+// admit returns the change that a consent covers, and its latest plan.
+func (p *Prepared) admit(ctx context.Context, consent Consent) (change, Plan, error) {
 	if confirmed, isConfirmed := consent.(Confirmed); isConfirmed {
 		return p.verify(ctx, confirmed)
 	}
 
 	switch harms := p.plan.Harms(); {
-	case consent == Yes:
-		return p.change, nil
-	case p.unreadable != nil:
-		return nil, fmt.Errorf("nothing was changed, because the change could not be checked (--yes tries it anyway): %w", p.unreadable)
-	case len(harms) > 0:
-		return nil, HarmError(harms)
+	case consent != Yes && p.unreadable != nil:
+		const text = "nothing was changed, because the change could not be checked (--yes tries it anyway): %w"
+		return nil, Plan{}, fmt.Errorf(text, p.unreadable)
+	case consent != Yes && len(harms) > 0:
+		return nil, Plan{}, HarmError(harms)
 	case p.plan.basis.isChoice: // a second balance could choose moves whose harms were never checked
-		return p.change.boundTo(p.plan), nil
+		return p.change.boundTo(p.plan), p.plan, nil
 	}
 	// The user has seen no offsets, so a truncation also deletes the records that have arrived since its plan.
-	return p.change, nil
+	return p.change, p.plan, nil
 }
 
 // verify returns the change that is bound to a confirmed plan, unless the cluster has changed.
-func (p *Prepared) verify(ctx context.Context, confirmed Confirmed) (change, error) {
+func (p *Prepared) verify(ctx context.Context, confirmed Confirmed) (change, Plan, error) {
 	// The permission comes first, because the cluster may also change while the user types the name of a production cluster.
 	if err := p.change.allowed(); err != nil {
-		return nil, err
+		return nil, Plan{}, err
 	}
 	if confirmed.Timeout > 0 {
 		limited, cancel := security.WithTimeout(ctx, confirmed.Timeout)
@@ -136,12 +147,12 @@ func (p *Prepared) verify(ctx context.Context, confirmed Confirmed) (change, err
 	bound := p.change.boundTo(confirmed.Plan)
 	now, err := bound.plan(ctx)
 	if err != nil {
-		return nil, err
+		return nil, Plan{}, err
 	}
 	if !confirmed.Plan.covers(now) {
-		return nil, ErrChanged
+		return nil, Plan{}, ErrChanged
 	}
-	return bound, nil
+	return bound, now, nil
 }
 
 // change is a [driven] of any type.

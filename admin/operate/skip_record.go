@@ -60,6 +60,7 @@ func (o SkipRecord) Plan(s *admin.Snapshot) (Plan, error) {
 	plan.note("The group will not process the record. It stays in the topic.")
 	plan.basis.facts = []string{strconv.FormatInt(m.from, 10)} // the members are expected to change
 	plan.basis.noteTopics(s, m)
+	plan.values = offsetValues(s, o.Group, g.Type == admin.Share, m)
 	if len(g.Members) > 0 {
 		const text = "Kafka accepts this only while the group has no members, and it has %d (%s). " +
 			"kdrill waits up to %s for you to stop or restart them%s"
@@ -112,7 +113,7 @@ func (o SkipRecord) apply(ctx context.Context, env Env) (Result, error) {
 	if err := Permitted(ctx, c, o); err != nil {
 		return Result{}, err
 	}
-	return resultOf(o.skipWhenStopped(ctx, c))
+	return o.skipWhenStopped(ctx, c)
 }
 
 // read returns the current state, unless the confirmed plan no longer holds there.
@@ -128,16 +129,16 @@ func (o SkipRecord) read(ctx context.Context, c *kclient.Client) (*admin.Snapsho
 	return s, err
 }
 
-func (o SkipRecord) skipWhenStopped(ctx context.Context, c *kclient.Client) (string, error) {
+func (o SkipRecord) skipWhenStopped(ctx context.Context, c *kclient.Client) (Result, error) {
 	const every = 250 * time.Millisecond
 	for until := time.Now().Add(o.Wait); ; _ = sleep.For(ctx, every) { // the next reading reports a cancellation
 		s, err := o.read(ctx, c)
 		if err != nil {
-			return "", err
+			return Result{}, err
 		}
 		g, m, err := o.move(s)
 		if err != nil {
-			return "", err
+			return Result{}, err
 		}
 		if _, err = stopped(s, o.Group); err != nil && time.Now().Before(until) {
 			if o.Waiting != nil {
@@ -146,13 +147,14 @@ func (o SkipRecord) skipWhenStopped(ctx context.Context, c *kclient.Client) (str
 			}
 			continue
 		} else if err != nil {
-			return "", fmt.Errorf("nothing was skipped: %w", err)
+			return Result{}, fmt.Errorf("nothing was skipped: %w", err)
 		}
 		switch _, err := sendMoves(ctx, c, g, []move{m}); {
 		case err == nil:
-			return fmt.Sprintf("Group %s continues at offset %d of %s.", o.Group, m.to, o.TopicPartition), nil
+			done := fmt.Sprintf("Group %s continues at offset %d of %s.", o.Group, m.to, o.TopicPartition)
+			return Result{Done: done, values: offsetValues(s, o.Group, g.Type == admin.Share, m), isExact: true}, nil
 		case !errors.Is(err, errJoined) || !time.Now().Before(until):
-			return "", fmt.Errorf("skip a record for group %s: %w", o.Group, err)
+			return Result{}, fmt.Errorf("skip a record for group %s: %w", o.Group, err)
 		}
 	}
 }

@@ -29,11 +29,19 @@ type ThrottleRemoval struct {
 
 // RemovedThrottles is the result of a [ThrottleRemoval].
 type RemovedThrottles struct {
-	Changes []Step
-	Removed []string // topics
-	Kept    []string // topics that are still throttled, and do not move
-	InUse   []string // topics whose moves still need their throttle, and the rates
-	Silent  []int32  // brokers that are down or do not answer, and keep a rate
+	Changes  []Step
+	Settings []ThrottleSetting // the values of Changes
+	Removed  []string          // topics
+	Kept     []string          // topics that are still throttled, and do not move
+	InUse    []string          // topics whose moves still need their throttle, and the rates
+	Silent   []int32           // brokers that are down or do not answer, and keep a rate
+}
+
+// ThrottleSetting is a config of a topic, or else of a broker, that a removal changes. An empty value is not set.
+type ThrottleSetting struct {
+	Topic                 string
+	Broker                int32
+	Config, Before, After string
 }
 
 // String describes the result, and is empty if there was no throttle.
@@ -296,6 +304,7 @@ func describeRemoval(now, values throttleSettings, inUse []string) RemovedThrott
 		if value != now[key] {
 			what := key.Config + " of " + key.owner()
 			result.Changes = append(result.Changes, Step{What: what, Before: now[key], After: cmp.Or(value, "not set")})
+			result.Settings = append(result.Settings, ThrottleSetting{key.Topic, key.Broker, key.Config, now[key], value})
 		}
 	}
 	slices.SortFunc(result.Changes, func(a, b Step) int { return cmp.Compare(a.What, b.What) })

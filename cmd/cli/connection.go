@@ -14,10 +14,12 @@ import (
 	"kdrill/admin/contexts"
 	"kdrill/admin/doctor"
 	"kdrill/admin/inspect"
+	"kdrill/admin/journal"
 	"kdrill/admin/kclient"
 	"kdrill/admin/observe/discovery"
 	"kdrill/admin/records/schemas"
 	"kdrill/admin/security"
+	"kdrill/admin/security/identity"
 	"kdrill/admin/zookeeper/ensemble"
 	"kdrill/cluster"
 	"kdrill/cluster/control"
@@ -122,6 +124,7 @@ func settledConfig(ctx context.Context, a *App) (kclient.Config, error) {
 	if err != nil {
 		return cfg, err
 	}
+	cfg.Journal = a.Journal(cfg.Identity)
 	cfg.ZooKeeperAccess, cfg.AdminPort, cfg.Formats = access, strconv.Itoa(int(a.AdminPort)), formats
 	cfg.Stopped = func(address string) (node, start string) { return stopped(ctx, address) }
 	if a.Foreign() {
@@ -144,7 +147,7 @@ func settledConfig(ctx context.Context, a *App) (kclient.Config, error) {
 	cfg.Supervisor = client
 	cfg.Copy = describeCopy(a)
 	cfg.Stopped, cfg.MayChange, cfg.Formats = whoStopped, mayChange, formats
-	cfg.ThrottleNotes = throttleNotes()
+	cfg.ThrottleNotes, cfg.Journal = throttleNotes(), a.Journal(cfg.Identity)
 	cfg.ZooKeeperAccess, cfg.AdminPort = access, strconv.Itoa(int(a.AdminPort))
 	if strings.Contains(status.Engine, "apache-") {
 		cfg.Deadline = coldDeadline
@@ -482,6 +485,19 @@ func (a *App) StatusConfig(ctx context.Context) (kclient.Config, error) {
 		cfg.Deadline = statusDeadline
 	}
 	return cfg, err
+}
+
+// Journal returns the journal of the chosen cluster, or nil if there is no state folder. pin may be nil.
+func (conn *Connection) Journal(pin *identity.Pin) *journal.Journal {
+	state, err := cluster.StateDir()
+	if err != nil {
+		return nil
+	}
+	address := "local " + conn.Cluster
+	if conn.Foreign() {
+		address = cmp.Or(strings.Join(conn.Bootstrap, ","), conn.ZooKeeper)
+	}
+	return &journal.Journal{Folder: filepath.Join(state, ".journal"), ClusterID: pin.ID, Address: address}
 }
 
 // throttleNotes returns the folder for [kclient.Config.ThrottleNotes], or "" if there is none.

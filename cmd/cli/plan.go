@@ -53,7 +53,7 @@ func (a *App) ReadInput(path string, f ChangeFlags) ([]byte, error) {
 
 // Propose returns the usual proposal of an operation.
 func (a *App) Propose(client *kclient.Client, o operate.Operation) Usual {
-	return Usual{App: a, Env: operate.Env{Client: client}, Operation: o}
+	return Usual{App: a, Env: operate.Env{Client: client, Journal: client.Config().Journal}, Operation: o}
 }
 
 // OperationProposal is a [Usual], or a type that embeds it.

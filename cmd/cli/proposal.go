@@ -59,7 +59,18 @@ func (u Usual) Report(_ context.Context, result operate.Result, err error) error
 	if result.Znode != nil {
 		return u.App.Report(result.Znode, err)
 	}
-	return u.App.Report(result.Done, err)
+	return u.App.Report(u.Describe(result), err)
+}
+
+// Describe returns the sentences of a result. It names the undo after those changes whose old values users do not know by heart.
+func (u Usual) Describe(result operate.Result) string {
+	switch u.Operation.(type) {
+	case operate.ResetOffsets, operate.SkipRecord, operate.DeleteOffsets, operate.DeleteGroups, operate.ElectAway:
+		if result.IsUndoable && u.App.Output != "json" {
+			return result.Done + " To take that back, run: kdrill undo"
+		}
+	}
+	return result.Done
 }
 
 // Asking says when a command asks before its change, unless it has --yes.
@@ -150,6 +161,7 @@ func (d decision) run(ctx context.Context, prepared *operate.Prepared, consent o
 
 	result, err := prepared.Run(ctx, consent)
 	if hasStarted {
+		defer d.a.PrintWarning(result.Warning)
 		defer NameCluster(d.a) // unless the result or the question has done that
 		return d.Report(ctx, result, err)
 	}

@@ -430,7 +430,7 @@ func show(ctx context.Context, a *cli.App, cfg tui.Config, client *control.Clien
 	cfg.Clients = newTestClients(a, client, connection)
 	cfg.Observer, cfg.Kafka, cfg.Snapshots, cfg.Events = observer, connection, observer.Snapshots(), observer.Events()
 	if target.ZooKeeper != "" {
-		cfg.Znodes = zookeeper{znodes.Config{Connect: target.ZooKeeper, Access: target.ZooKeeperAccess}}
+		cfg.Znodes = zookeeper{znodes.Config{Connect: target.ZooKeeper, Access: target.ZooKeeperAccess}, target.Journal}
 	}
 
 	ctx, leave := context.WithCancel(ctx)

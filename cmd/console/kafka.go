@@ -108,7 +108,7 @@ func (k *kafka) Run(ctx context.Context, o operate.Operation, consent operate.Co
 	}
 
 	// Run itself reads the plan that it compares with a confirmed one.
-	prepared := operate.PrepareUnexamined(operate.Env{Client: c, Listener: listener}, o)
+	prepared := operate.PrepareUnexamined(operate.Env{Client: c, Listener: listener, Journal: k.cfg.Journal}, o)
 	isMoving := false
 	prepared.OnStart = func() { isMoving = isMover }
 	result, err := prepared.Run(ctx, consent)

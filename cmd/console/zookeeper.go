@@ -3,6 +3,7 @@ package console
 import (
 	"context"
 
+	"kdrill/admin/journal"
 	"kdrill/admin/operate"
 	"kdrill/admin/reassign"
 	"kdrill/admin/zookeeper/znodes"
@@ -10,7 +11,10 @@ import (
 )
 
 // zookeeper gives the console access to znodes. Each browser and each operation has its own session and closes it at the end.
-type zookeeper struct{ cfg znodes.Config }
+type zookeeper struct {
+	cfg     znodes.Config
+	journal *journal.Journal
+}
 
 // The methods are those of [backend.Znodes].
 
@@ -28,7 +32,7 @@ func (z zookeeper) Run(
 	ctx context.Context, o operate.Operation, consent operate.Consent, _ reassign.Listener,
 ) (result operate.Result, err error) {
 	err = znodes.WithSession(ctx, z.cfg, func(c *znodes.Client) (err error) {
-		result, err = operate.PrepareUnexamined(operate.Env{Znodes: c}, o).Run(ctx, consent)
+		result, err = operate.PrepareUnexamined(operate.Env{Znodes: c, Journal: z.journal}, o).Run(ctx, consent)
 		return err
 	})
 	return result, err

@@ -34,7 +34,7 @@ var layers = []string{
 	"admin/verdict",                                                                                   // about connectors
 	"admin/internal", "admin/phrases", "admin/listing", "admin/health", "admin/predict", "admin/diff", // about snapshots alone
 	"admin/apps", "admin/failure", "admin/security/access", "admin/findings", // conclusions from values
-	"admin/security", "admin/zookeeper", "admin/kclient", "admin/contexts", // connections
+	"admin/journal", "admin/security", "admin/zookeeper", "admin/kclient", "admin/contexts", // connections
 	"admin/records", "admin/observe", "admin/inspect", "admin/columns", // reading
 	"admin/reassign", "admin/operate", "admin/doctor", // changing, and advice
 	"node/config", "node/testkit", "node/kafka", "node/coordinator", "node/broker", "node/kraft", "node/proxy", "node/client",

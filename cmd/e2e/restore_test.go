@@ -9,6 +9,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strconv"
+	"strings"
 	"testing"
 	"time"
 
@@ -29,9 +30,11 @@ type backedUp struct {
 	admin   *kadm.Client
 }
 
-func startBackedUp(t *testing.T) *backedUp {
-	c := &backedUp{Cluster: prepare(t), t: t}
-	c.Run("up", "--wait", "--mode", "kraft", "--brokers", "1", "--coordinators", "1", "--set", "broker.offsets.topic.num.partitions=2")
+func startBackedUp(t *testing.T) *backedUp { return startWithClient(t, prepare(t), "--brokers", "1") }
+
+func startWithClient(t *testing.T, cluster *stage.Cluster, flags ...string) *backedUp {
+	c := &backedUp{Cluster: cluster, t: t}
+	c.Run(append(strings.Fields("up --wait --mode kraft --coordinators 1 --set broker.offsets.topic.num.partitions=2"), flags...)...)
 	c.servers = kgo.SeedBrokers(c.Status().Bootstrap...)
 	c.client = c.connect(kgo.RecordPartitioner(kgo.ManualPartitioner()), kgo.ProducerLinger(0), kgo.MetadataMinAge(10*time.Millisecond))
 	c.admin = kadm.NewClient(c.client)

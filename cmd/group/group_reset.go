@@ -215,10 +215,10 @@ func (p resetProposal) Report(_ context.Context, result operate.Result, err erro
 	if !p.showsOffsets {
 		printOffsetChanges(a.Out, result.Offsets)
 	}
-	return a.Report(result.Done, err)
+	return a.Report(p.Describe(result), err)
 }
 
-// printOffsetChanges prints numbers as --to-offset takes them, so that the reset can be undone.
+// printOffsetChanges prints numbers as --to-offset takes them.
 func printOffsetChanges(out io.Writer, changes []operate.OffsetChange) {
 	if len(changes) == 0 {
 		return

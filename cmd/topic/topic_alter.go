@@ -3,7 +3,6 @@ package topic
 import (
 	"context"
 	"errors"
-	"fmt"
 	"slices"
 	"strings"
 
@@ -63,14 +62,19 @@ func alterMatches(ctx context.Context, a *cli.App, client *kclient.Client, words
 		return a.CarryOut(ctx, topicsProposal{a.Propose(client, o), o.Topics}, f)
 	}
 
-	var all []operate.Operation
-	if len(o.ConfigNames()) > 0 {
-		all = append(all, operate.AlterConfigs{Topic: names[0], Set: o.Set, Unset: o.Unset})
+	one := operate.AlterTopic{Configs: operate.AlterConfigs{Topic: names[0], Set: o.Set, Unset: o.Unset}, Partitions: o.Partitions}
+	p := alterationProposal{a.Propose(client, one), one}
+	if !f.Dry {
+		return a.CarryOut(ctx, p, f)
 	}
-	if o.Partitions != 0 {
-		all = append(all, operate.AddPartitions{Topic: names[0], Total: o.Partitions})
+	plans, err := one.PlanParts(ctx, p.Env) // JSON has a plan for each part
+	if err == nil {
+		err = a.PrintDryRun(f, plans...)
 	}
-	return alterTopic(ctx, a, client, names[0], all, f)
+	if err != nil {
+		return err
+	}
+	return operate.Permitted(ctx, client, one)
 }
 
 // checkTopicArgs refuses a further argument that is a config without its flag.
@@ -84,78 +88,17 @@ func checkTopicArgs(cmd *cobra.Command, args []string) error {
 	return nil
 }
 
-// alterTopic carries out all changes of one topic, after one question.
-func alterTopic(ctx context.Context, a *cli.App, client *kclient.Client, topic string, all []operate.Operation, f cli.ChangeFlags) error {
-	env := operate.Env{Client: client}
-	if f.Dry {
-		plans, err := planAll(ctx, env, all)
-		if err == nil {
-			err = a.PrintDryRun(f, plans...)
-		}
-		if err != nil {
-			return err
-		}
-	}
-	for _, o := range all {
-		if err := operate.Permitted(ctx, client, o); err != nil {
-			return err
-		}
-	}
-	if f.Dry {
-		return nil
-	}
-
-	return cli.Decide(ctx, a, alterationProposal{cli.Usual{App: a, Env: env}, topic, all}, f, cli.AskInTerminal)
-}
-
-// alterationProposal has the changes of one topic: first its configs, then its partitions.
+// alterationProposal has the changes of one topic.
 type alterationProposal struct {
 	cli.Usual
-	topic string
-	all   []operate.Operation
-}
-
-func (p alterationProposal) Prepare(ctx context.Context) (*operate.Prepared, error) {
-	return operate.PrepareExternal(together{p.Env}, p.all).Examine(ctx)
+	of operate.AlterTopic
 }
 
 func (p alterationProposal) Report(_ context.Context, _ operate.Result, err error) error {
 	if err != nil {
 		return err
 	}
-	return cli.Changed(p.App, "altered", p.topic)
-}
-
-// together is the [operate.Driver] of an [alterationProposal].
-type together struct{ operate.Env }
-
-func (t together) Plan(ctx context.Context, all []operate.Operation) (operate.Plan, error) {
-	plans, err := planAll(ctx, t.Env, all)
-	return operate.Join(plans...), err
-}
-
-func (t together) Apply(ctx context.Context, all []operate.Operation) (operate.Result, error) {
-	for i, o := range all {
-		_, err := operate.PrepareUnexamined(t.Env, o).Run(ctx, operate.Yes) // the consent to the joined plan covers each part
-		if err != nil && i > 0 {
-			return operate.Result{}, fmt.Errorf("%w (its configs were changed)", err)
-		}
-		if err != nil {
-			return operate.Result{}, err
-		}
-	}
-	return operate.Result{}, nil
-}
-
-func planAll(ctx context.Context, env operate.Env, all []operate.Operation) (plans []operate.Plan, err error) {
-	for _, o := range all {
-		prepared, err := operate.Prepare(ctx, env, o)
-		if err != nil {
-			return nil, err
-		}
-		plans = append(plans, prepared.Plan())
-	}
-	return plans, nil
+	return cli.Changed(p.App, "altered", p.of.Configs.Topic)
 }
 
 // topicsProposal prints a result for each topic, and fails if one of them does.

@@ -248,21 +248,25 @@ func cancelMoves(ctx context.Context, a *cli.App, client *kclient.Client, o oper
 
 // verifyMoves waits for the end of all moves. If it has to remove a throttle then, it checks first that it may.
 func verifyMoves(ctx context.Context, a *cli.App, client *kclient.Client, f moveFlags, rate int64) error {
-	executor := operate.Executor(client)
-	o := reassign.Verification{Throttle: rate, AllThrottles: f.allThrottles}
-	planned, err := executor.PreviewVerification(ctx, o)
+	p := a.Propose(client, operate.VerifyMoves{Verification: reassign.Verification{Throttle: rate, AllThrottles: f.allThrottles}})
+	p.Env.Listener = a.MoveListener()
+	prepared, err := p.Prepare(ctx)
 	switch {
 	case f.Dry && err != nil:
 		return err
 	case f.Dry:
-		return a.PrintPlan(operate.Plan{Changes: operate.ChangesOf(planned.Changes)})
-	case len(planned.Changes) > 0:
+		return a.PrintPlan(prepared.Plan())
+	case err != nil: // the verification reports what matters
+		prepared = operate.PrepareUnexamined(p.Env, p.Operation)
+	case len(prepared.Plan().Changes) > 0:
 		if err := client.Config().Allowed(); err != nil {
 			return fmt.Errorf("--verify has to remove a throttle (--list only shows the moves): %w", err)
 		}
 	}
 	a.Extent.Set(a.Advice(cli.MovesMayRemain))
-	return a.Report(executor.Verify(ctx, o, a.MoveListener()))
+	result, err := prepared.Run(ctx, operate.Yes)
+	a.PrintWarning(result.Warning)
+	return a.Report(result.Done, err)
 }
 
 func printMoves(ctx context.Context, a *cli.App, client *kclient.Client) error {

@@ -34,6 +34,7 @@ func zookeeperConfig(ctx context.Context, a *cli.App) (kclient.Config, error) {
 		access, err := a.ZooKeeperAccess()
 		return kclient.Config{
 			Bootstrap: a.Bootstrap, ZooKeeper: a.ZooKeeper, ZooKeeperAccess: access, AdminPort: strconv.Itoa(int(a.AdminPort)),
+			Journal: a.Journal(nil),
 		}, err
 	}
 	return a.AdminConfig(ctx)

@@ -134,8 +134,10 @@ func changeZnode(ctx context.Context, a *cli.App, o operate.OnZnode, f cli.Chang
 	if _, creates := o.(operate.CreateZnode); creates {
 		asking = cli.AskIfHarmful
 	}
-	return withZnodes(ctx, a, func(client *znodes.Client) error {
-		err := cli.Decide(ctx, a, cli.Usual{App: a, Env: operate.Env{Znodes: client}, Operation: o}, f, asking)
+	return withZooKeeper(ctx, a, func(cfg kclient.Config) error {
+		err := znodes.WithSession(ctx, znodes.Config{Connect: cfg.ZooKeeper, Access: cfg.ZooKeeperAccess}, func(c *znodes.Client) error {
+			return cli.Decide(ctx, a, cli.Usual{App: a, Env: operate.Env{Znodes: c, Journal: cfg.Journal}, Operation: o}, f, asking)
+		})
 		if f.SkipsDone && operate.IsZnodeDone(err) {
 			return cli.ReportNoChange(a, f, err)
 		}

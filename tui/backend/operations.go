@@ -52,7 +52,7 @@ func (b *Backend) operate(ctx context.Context, a contract.Action, consent operat
 		return b.skip(o, consent)
 	}
 	result, err := operator.Run(ctx, o, consent, reassign.Listener{})
-	return result.Done, err
+	return strings.TrimSpace(result.Done + " " + result.Warning), err
 }
 
 // copy copies records until the end of the topic, or until the user stops it.
@@ -72,5 +72,5 @@ func (b *Backend) skip(o operate.SkipRecord, consent operate.Consent) (string, e
 	if errors.Is(err, context.Canceled) {
 		return "Stopped waiting for the members of " + o.Group + ".", nil
 	}
-	return result.Done, err
+	return strings.TrimSpace(result.Done + " " + result.Warning), err
 }

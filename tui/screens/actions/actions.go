@@ -1,4 +1,4 @@
-// Package actions is the action log: the changes of this console as command lines.
+// Package actions lists the user's changes as command lines: those of the journal, and the other actions of this console.
 //
 // The root model sends each action when it has ended.
 //
@@ -6,12 +6,21 @@
 package actions
 
 import (
+	"cmp"
+	"slices"
 	"strconv"
+	"time"
 
+	"kdrill/admin/inspect"
+	"kdrill/admin/journal"
+	"kdrill/admin/operate"
+	"kdrill/admin/reassign"
+	"kdrill/cluster"
 	"kdrill/internal/tabular"
 	"kdrill/themes"
 	"kdrill/tui/contract"
 	"kdrill/tui/shared/panes"
+	"kdrill/tui/shared/verbs"
 	"kdrill/tui/widgets/ui"
 )
 
@@ -21,6 +30,16 @@ type Screen struct {
 	data     contract.Data
 	table    ui.Table
 	done     []contract.Done
+	entries  journal.Entries
+	changes  map[string]change // by the IDs of the rows
+	readAt   time.Time
+}
+
+// change is a row. It has an action of this console, an entry of the journal, or both.
+type change struct {
+	id    string
+	done  *contract.Done
+	entry *journal.Entry
 }
 
 var _ interface {
@@ -32,14 +51,14 @@ var _ interface {
 
 // New returns the screen with the previous actions.
 func New(done []contract.Done) *Screen {
-	s := &Screen{done: append([]contract.Done(nil), done...), table: ui.NewTable(
+	s := &Screen{done: slices.Clone(done), table: ui.NewTable(
 		ui.Column{Title: "time", Min: 8},
 		ui.Column{Title: "", Min: 6},
 		ui.Column{Title: "command line", Min: 30, Fill: true},
 		ui.Column{Title: "result", Kind: tabular.Text, Max: 60, Priority: 1},
 	)}
 	s.table.Stick = true
-	s.table.Empty = "No changes yet. Your changes in this console appear here as command lines for your scripts."
+	s.table.Empty = "No changes yet. Your changes appear here as command lines, and can be undone."
 	return s
 }
 
@@ -50,52 +69,121 @@ func (s *Screen) Filter() string { return s.table.Filter() }
 func (s *Screen) SetFilter(text string) { s.table.SetFilter(text) }
 
 // Selection returns the selected command line.
-func (s *Screen) Selection() string {
-	if i := s.selected(); i >= 0 {
-		return s.data.Line(s.done[i].Action)
+func (s *Screen) Selection() string { return s.line(s.selected()) }
+
+// selected returns the zero value if the list is empty.
+func (s *Screen) selected() change { return s.changes[s.table.Selection()] }
+
+func (s *Screen) line(c change) string {
+	switch {
+	case c.done != nil:
+		return s.data.Line(c.done.Action)
+	case c.entry != nil:
+		return s.data.Advice(ui.Clean(c.entry.Command))
 	}
 	return ""
 }
 
-// selected returns the index of the selected action, -1 if there is none.
-func (s *Screen) selected() int {
-	if i, err := strconv.Atoi(s.table.Selection()); err == nil && i < len(s.done) {
-		return i
+func (c change) at() time.Time {
+	if c.done != nil {
+		return c.done.At
 	}
-	return -1
+	return c.entry.At
 }
 
-func result(d contract.Done) ui.Cell {
-	if d.Err != nil {
-		return ui.Cell{Text: d.Err.Error(), Role: themes.Bad}
+func (c change) state() ui.Cell {
+	switch {
+	case c.entry != nil && c.entry.HasSucceeded() && c.entry.State() != "done":
+		return ui.Cell{Text: c.entry.State(), Role: themes.Dim}
+	case c.done != nil && c.done.Err != nil:
+		return ui.Cell{Text: "failed", Role: themes.Bad}
+	case c.done == nil && !c.entry.HasSucceeded():
+		return ui.Cell{Text: c.entry.State(), Role: themes.Bad}
 	}
-	return ui.Cell{Text: d.Result, Role: themes.Dim}
+	return ui.Cell{Text: "done", Role: themes.Good}
 }
+
+func (c change) result() ui.Cell {
+	switch {
+	case c.done == nil:
+		return ui.Cell{Text: ui.Clean(c.entry.Lasting), Role: themes.Dim}
+	case c.done.Err != nil:
+		return ui.Cell{Text: c.done.Err.Error(), Role: themes.Bad}
+	}
+	return ui.Cell{Text: c.done.Result, Role: themes.Dim}
+}
+
+const journalName = "journal"
 
 // Update implements contract.Screen.
 func (s *Screen) Update(msg any) []ui.Request {
 	switch msg := msg.(type) {
 	case contract.Data:
 		first := s.data.Now.IsZero()
-		s.data = msg
-		if first {
+		if s.data = msg; first {
 			s.fill()
+		}
+		if s.data.Now.Sub(s.readAt).Abs() >= 5*time.Second { // a shell may change the cluster, too
+			return s.read()
 		}
 	case contract.Done:
 		s.done = append(s.done, msg)
 		s.fill()
+		return s.read()
+	case contract.Inspected:
+		if msg.Name == journalName && msg.Err == nil && msg.List != nil {
+			s.entries = nil
+			for _, r := range msg.List.Rows {
+				s.entries = append(s.entries, r.Value.(inspect.Change).Entry)
+			}
+			s.fill()
+		}
 	}
 	return nil
 }
 
-func (s *Screen) fill() {
-	rows := make([]ui.Row, len(s.done))
-	for i, d := range s.done {
-		word := ui.Cell{Text: "done", Role: themes.Good}
-		if d.Err != nil {
-			word = ui.Cell{Text: "failed", Role: themes.Bad}
+func (s *Screen) read() []ui.Request {
+	s.readAt = s.data.Now
+	return []ui.Request{contract.Inspect{Name: journalName, Page: inspect.Changes{}}}
+}
+
+// merge returns the rows, the oldest first.
+func (s *Screen) merge() (all []change) {
+	isTaken := map[int]bool{}
+	for i := range s.done {
+		c := change{id: strconv.Itoa(i), done: &s.done[i]}
+		if n := slices.IndexFunc(s.entries, func(e journal.Entry) bool { return !isTaken[e.ID] && isEntryOf(e, s.done[i]) }); n >= 0 {
+			c.entry, isTaken[s.entries[n].ID] = &s.entries[n], true
 		}
-		rows[i] = ui.Row{ID: strconv.Itoa(i), Cells: []ui.Cell{{Text: s.data.Clock(d.At)[:8], Role: themes.Dim}, word, {Text: s.data.Line(d.Action)}, result(d)}}
+		all = append(all, c)
+	}
+	for i, e := range s.entries {
+		if !isTaken[e.ID] {
+			all = append(all, change{id: "entry " + strconv.Itoa(e.ID), entry: &s.entries[i]})
+		}
+	}
+	slices.SortStableFunc(all, func(a, b change) int { return a.at().Compare(b.at()) })
+	return all
+}
+
+// isEntryOf reports whether an action has made an entry. The console's clock advances in steps, so its times are a little early.
+func isEntryOf(e journal.Entry, done contract.Done) bool {
+	const maxStep = 2 * time.Second
+	o, isOperation := done.Action.(operate.Operation)
+	return isOperation && !e.At.Before(done.At) && e.At.Before(done.At.Add(done.Took+maxStep)) && e.Command == operate.RecordedLine(o)
+}
+
+func (s *Screen) fill() {
+	var rows []ui.Row
+	s.changes = map[string]change{}
+	for _, c := range s.merge() {
+		at := s.data.Local(c.at())
+		clock := at.Format(time.TimeOnly)
+		if at.Format(time.DateOnly) != s.data.Local(s.data.Now).Format(time.DateOnly) {
+			clock = at.Format("Jan _2 15:04")
+		}
+		s.changes[c.id] = c
+		rows = append(rows, ui.Row{ID: c.id, Cells: []ui.Cell{{Text: clock, Role: themes.Dim}, c.state(), {Text: s.line(c)}, c.result()}})
 	}
 	s.table.SetRows(rows, s.data.Now, s.data.Page)
 	draft := DraftOf(s.data, s.done)
@@ -105,19 +193,53 @@ func (s *Screen) fill() {
 
 // Keys implements contract.Screen.
 func (s *Screen) Keys() []ui.Key {
-	none := ""
+	none, save := "", ""
 	if s.Selection() == "" {
 		none = "there are no changes yet"
 	}
-	save := "save as drill"
-	if !s.hasSteps {
-		save = ""
+	if s.hasSteps {
+		save = "save as drill"
 	}
-	keys := []ui.Key{
-		{Keys: "enter", Does: "copy the command line", Hint: "copy", Not: none, Act: func() []ui.Request { return []ui.Request{ui.Copy{Text: s.Selection()}} }},
+	return s.table.With([]ui.Key{
+		{Keys: "enter", Does: "undo the change", Hint: "undo", Task: ui.Changing, Not: cmp.Or(none, s.whyNoUndo()), Act: s.undo},
+		{Keys: "c", Does: "copy the command line", Hint: "copy", Not: none, Act: func() []ui.Request {
+			return []ui.Request{ui.Copy{Text: s.Selection()}}
+		}},
 		{Keys: "w", Does: "save the listed actions as a drill", Label: "save as a drill", Hint: save, Not: none, Act: s.saveDrill},
+	})
+}
+
+func (s *Screen) whyNoUndo() string {
+	switch c := s.selected(); {
+	case c.entry == nil && c.done != nil && c.done.Err == nil && isFault(c.done.Action):
+		return ui.Keyed("a fault is not undone here: {U} heals it")
+	case c.entry == nil:
+		return "this action cannot be undone"
+	case c.entry.UndoneBy != 0:
+		return "this change is already undone"
+	case c.entry.IsFinal():
+		return "this change cannot be undone. " + ui.Clean(c.entry.Lasting)
+	case c.entry.IsMove && slices.ContainsFunc(s.entries, func(e journal.Entry) bool { return e.IsMove && e.ID > c.entry.ID }):
+		return "only the latest move has a way back"
 	}
-	return s.table.With(keys)
+	return s.data.Access.NoWrites
+}
+
+func isFault(a contract.Action) bool {
+	_, isOrder := a.(cluster.Order)
+	return isOrder
+}
+
+// undo opens the question, or the plan of a move.
+func (s *Screen) undo() []ui.Request {
+	e := *s.selected().entry
+	if e.IsMove {
+		return verbs.PlanMoves(reassign.Request{Back: true})
+	}
+	return []ui.Request{contract.Preview{
+		Title: "Undo " + ui.Cut(ui.Clean(e.Command), 60, true), Verb: "Undo", Of: operate.Undo{Entry: e},
+		Needless: "Nothing to undo: the cluster has the values from before this change.",
+	}}
 }
 
 // Title implements contract.Screen.
@@ -132,11 +254,10 @@ func (s *Screen) View(f contract.Frame) string {
 }
 
 func (s *Screen) detail(d *panes.Detail) {
-	i := s.selected()
-	if i < 0 {
+	if s.Selection() == "" {
 		return
 	}
-	of := result(s.done[i])
+	of := s.selected().result()
 	d.Text(ui.Titled("Command and result"), panes.WidePane, func(p *panes.Sheet) {
 		p.Note(themes.Key, s.Selection())
 		p.Note(of.Role, of.Text)
