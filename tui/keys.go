@@ -122,7 +122,7 @@ func (m *Model) keys() []ui.Key {
 		{Keys: "x", Does: "menu of the actions that are possible now", Task: ui.Handling, Act: menu},
 		{Keys: "y", Does: "show the selection as JSON", Not: m.router.notRaw(), Act: m.router.showRaw},
 		{Keys: "ctrl+s", Does: "save this screen to a file", Task: ui.Handling, Act: m.saveScreen},
-		{Keys: "@", Does: "action log: your changes as command lines", Act: opens(contract.ActionsScreen)},
+		{Keys: "@", Does: "action log: your changes, to undo or copy", Act: opens(contract.ActionsScreen)},
 		{
 			Keys: "ctrl+x", Does: "stop a rolling restart after the current node, a copy, a save or a move", Task: ui.Rehearsing,
 			Not: m.tasks.NotStoppable(), Act: m.tasks.Stop,

@@ -34,9 +34,14 @@ func TestPlansForAccess(t *testing.T) {
 		want []Change
 		cost string
 	}{
-		{"a new rule", must(AddACLs{read}.plan(access.Rules{})), []Change{{What: "User:ann may read topic t", After: "new"}}, ""},
-		{"the first rule of an open topic", must(AddACLs{read}.plan(access.Rules{Settings: access.Settings{Open: true}})), []Change{{What: "User:ann may read topic t", After: "new"}}, "lose their access to topic t"},
-		{"an existing rule", must(AddACLs{read}.plan(access.Rules{List: rules, Settings: access.Settings{Open: true}})), nil, ""},
+		{"a new rule", must(AddACLs{Options: read}.plan(access.Rules{})), []Change{{What: "User:ann may read topic t", After: "new"}}, ""},
+		{
+			"the first rule of an open topic",
+			must(AddACLs{Options: read}.plan(access.Rules{Settings: access.Settings{Open: true}})),
+			[]Change{{What: "User:ann may read topic t", After: "new"}},
+			"lose their access to topic t",
+		},
+		{"an existing rule", must(AddACLs{Options: read}.plan(access.Rules{List: rules, Settings: access.Settings{Open: true}})), nil, ""},
 		{"a deletion", deletion(rules), []Change{{What: "User:ann may read topic t", Before: "in force", After: "deleted"}}, ""},
 		{
 			"a new password", SetPassword{User: "ann", Password: "x", Mechanisms: []string{"SCRAM-SHA-256"}}.plan(access.Account{User: "ann", Credentials: []access.Credential{{Mechanism: "SCRAM-SHA-256", Iterations: 8192}}}),

@@ -19,6 +19,7 @@ import (
 	"github.com/twmb/franz-go/pkg/sr"
 
 	"kdrill/admin"
+	"kdrill/admin/journal"
 	"kdrill/admin/kclient"
 	"kdrill/admin/kclient/connect"
 	"kdrill/admin/reassign"
@@ -40,13 +41,17 @@ func resetTo(text string) ResetOffsets {
 	return ResetOffsets{Groups: justBilling, To: to, Only: []Place{{Topic: "orders"}}}
 }
 
+var undoOfReset = Undo{Entry: journal.Entry{ID: 1, Ended: time.Now(), Values: []journal.Value{
+	{Key: journal.Key{Kind: journal.Offset, Group: "billing", Topic: "orders"}, Old: new("40"), New: new("50")},
+}}}
+
 func skipAt(offset int64) SkipRecord {
 	return SkipRecord{Group: "billing", Position: admin.Position{TopicPartition: firstOfOrder, Offset: offset}, Wait: time.Minute}
 }
 
 func allowAnn(operations ...string) AddACLs {
 	on := access.Targets{Topics: justOrders, Pattern: access.Literal}
-	return AddACLs{access.Options{Allowed: []string{"User:ann"}, Operations: operations, Targets: on}}
+	return AddACLs{Options: access.Options{Allowed: []string{"User:ann"}, Operations: operations, Targets: on}}
 }
 
 func limitAnn(bytes float64) AlterQuota {
@@ -164,6 +169,12 @@ func staleQuestions() map[string]staleQuestion {
 		"it is no longer coordinated": {AbortTransaction{TopicPartition: firstOfOrder}, beginTransaction, forgetCoordinator, ""},
 		"the producer has restarted":  {TerminateTransactions{IDs: []string{"checkout"}}, beginTransaction, beginTransaction, ""},
 
+		"a commit before the undo": {
+			undoOfReset, func(s *scene) { stuck(s); run(resetTo("50"))(s) }, run(resetTo("51")),
+			"nothing was undone, because the offset of group billing in orders/0 has changed again: it is 51, and change 1 left 50",
+		},
+		"one of two changes is made": {AlterTopic{Configs: retain("1h"), Partitions: 9}, run(), run(retain("1h")), ""},
+
 		"one rule exists":     {allowAnn("Read", "Write"), run(), run(allowAnn("Read")), ""},
 		"more rules match":    {rulesOfAnn, run(allowAnn("Read")), run(allowAnn("Write")), ""},
 		"a similar limit":     {limitAnn(5e6), run(limitAnn(1e6)), run(limitAnn(1e6 + 1)), ""},
@@ -201,6 +212,7 @@ func staleQuestions() map[string]staleQuestion {
 
 func TestEveryOperationHasAStaleQuestion(t *testing.T) {
 	covered := map[string]bool{"Produce": true} // its question shows only what the user has typed
+	covered["VerifyMoves"] = true               // it has no question
 	for _, q := range staleQuestions() {
 		covered[reflect.TypeOf(q.operation).Name()] = true
 		switch o := q.operation.(type) {
@@ -228,7 +240,7 @@ func typesWithMethod(t *testing.T, methods string) (types []string) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		for _, match := range regexp.MustCompile(`(?m)^func \((?:\w+ )?\*?(\w+)\) (?:`+methods+`)\(`).FindAllSubmatch(text, -1) {
+		for _, match := range regexp.MustCompile(`(?m)^func \((?:\w+ )?\*?([A-Z]\w+)\) (?:`+methods+`)\(`).FindAllSubmatch(text, -1) {
 			types = append(types, string(match[1]))
 		}
 	}

@@ -14,7 +14,7 @@ import (
 
 func ruleFor(principal string, on access.Targets) AddACLs {
 	on.Pattern = access.Literal
-	return AddACLs{access.Options{Allowed: []string{principal}, Targets: on}}
+	return AddACLs{Options: access.Options{Allowed: []string{principal}, Targets: on}}
 }
 
 // Servers accept these changes, but they cannot work. The plan refuses them or warns.
@@ -22,7 +22,9 @@ func TestChangesThatCannotWork(t *testing.T) {
 	parallel.InShortRun(t)
 	s := newScene(t)
 	orders := access.Targets{Topics: justOrders}
-	denial := AddACLs{access.Options{Denied: []string{"User:bob"}, Targets: access.Targets{Topics: []string{"*"}, Pattern: access.Literal}}}
+	denial := AddACLs{Options: access.Options{
+		Denied: []string{"User:bob"}, Targets: access.Targets{Topics: []string{"*"}, Pattern: access.Literal},
+	}}
 	anywhere := ruleFor("User:ann", orders)
 	anywhere.AllowHosts = []string{"0.0.0.0"}
 	compact := map[string]string{"cleanup.policy": "compact"}

@@ -124,7 +124,7 @@ func settledConfig(ctx context.Context, a *App) (kclient.Config, error) {
 	if err != nil {
 		return cfg, err
 	}
-	cfg.Journal = a.Journal(cfg.Identity)
+	cfg.Journal = Journal(&a.Connection, cfg.Identity)
 	cfg.ZooKeeperAccess, cfg.AdminPort, cfg.Formats = access, strconv.Itoa(int(a.AdminPort)), formats
 	cfg.Stopped = func(address string) (node, start string) { return stopped(ctx, address) }
 	if a.Foreign() {
@@ -147,7 +147,7 @@ func settledConfig(ctx context.Context, a *App) (kclient.Config, error) {
 	cfg.Supervisor = client
 	cfg.Copy = describeCopy(a)
 	cfg.Stopped, cfg.MayChange, cfg.Formats = whoStopped, mayChange, formats
-	cfg.ThrottleNotes, cfg.Journal = throttleNotes(), a.Journal(cfg.Identity)
+	cfg.ThrottleNotes, cfg.Journal = throttleNotes(), Journal(&a.Connection, cfg.Identity)
 	cfg.ZooKeeperAccess, cfg.AdminPort = access, strconv.Itoa(int(a.AdminPort))
 	if strings.Contains(status.Engine, "apache-") {
 		cfg.Deadline = coldDeadline
@@ -488,7 +488,7 @@ func (a *App) StatusConfig(ctx context.Context) (kclient.Config, error) {
 }
 
 // Journal returns the journal of the chosen cluster, or nil if there is no state folder. pin may be nil.
-func (conn *Connection) Journal(pin *identity.Pin) *journal.Journal {
+func Journal(conn *Connection, pin *identity.Pin) *journal.Journal {
 	state, err := cluster.StateDir()
 	if err != nil {
 		return nil

@@ -17,6 +17,7 @@ import (
 	"kdrill/admin"
 	"kdrill/admin/apps"
 	"kdrill/admin/inspect"
+	"kdrill/admin/journal"
 	"kdrill/admin/kclient"
 	"kdrill/admin/kclient/connect"
 	"kdrill/admin/operate"
@@ -55,6 +56,9 @@ func TestShownCommandLinesWorkInShell(t *testing.T) {
 			[]string{"a", dashed},
 			map[string]string{"delete-config": "[b]", "partitions": "3"},
 		},
+		{operate.AlterTopic{Configs: operate.AlterConfigs{Topic: dashed}, Partitions: 3}, []string{dashed}, nil},
+		{operate.Undo{Entry: journal.Entry{ID: 12}}, []string{"12"}, nil},
+		{operate.VerifyMoves{Verification: reassign.Verification{AllThrottles: true}}, nil, map[string]string{"all-throttles": "true"}},
 		{operate.AddPartitions{Topic: awkward, Total: 6}, []string{awkward}, map[string]string{"partitions": "6"}},
 		{operate.DeleteTopics{Topics: []string{"a", dashed}}, []string{"a", dashed}, map[string]string{"yes": "true"}},
 		{operate.TruncateTopics{Topics: []string{awkward, quoted}}, []string{awkward, quoted}, map[string]string{"yes": "true"}},
@@ -238,7 +242,7 @@ func contentOf(a contract.Action) any {
 // actionTypes finds the types that have a command line.
 func actionTypes(t *testing.T) map[string]bool {
 	t.Helper()
-	method := regexp.MustCompile(`(?m)^func \((?:\w+ )?\*?(\w+)\) (?:Line|Command)\(\) shell\.Line`)
+	method := regexp.MustCompile(`(?m)^func \((?:\w+ )?\*?([A-Z]\w*)\) (?:Line|Command)\(\) shell\.Line`)
 	types := map[string]bool{}
 	for path, text := range sources(t) {
 		for _, found := range method.FindAllStringSubmatch(text, -1) {

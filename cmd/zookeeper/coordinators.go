@@ -34,7 +34,7 @@ func zookeeperConfig(ctx context.Context, a *cli.App) (kclient.Config, error) {
 		access, err := a.ZooKeeperAccess()
 		return kclient.Config{
 			Bootstrap: a.Bootstrap, ZooKeeper: a.ZooKeeper, ZooKeeperAccess: access, AdminPort: strconv.Itoa(int(a.AdminPort)),
-			Journal: a.Journal(nil),
+			Journal: cli.Journal(&a.Connection, nil),
 		}, err
 	}
 	return a.AdminConfig(ctx)

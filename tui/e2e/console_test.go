@@ -519,6 +519,9 @@ func (f fakeKafka) Plan(ctx context.Context, o operate.Operation) (operate.Plan,
 	if f.fail != nil {
 		return operate.Plan{}, f.fail
 	}
+	if undo, ok := o.(operate.Undo); ok {
+		return operate.Plan{Changes: []operate.Change{{What: undo.Entry.Values[0].Name, After: "not set"}}}, nil
+	}
 	if needsStandIn(o) {
 		return standIn{rules: uitest.AccessRules(), users: []string{"ann", "billing"}, moving: otherMoves()}.plan(ctx, o)
 	}

@@ -23,6 +23,7 @@ import (
 	"github.com/twmb/franz-go/pkg/sr/srfake"
 
 	"kdrill/admin"
+	"kdrill/admin/journal"
 	"kdrill/admin/kclient"
 	"kdrill/admin/kclient/connect"
 	"kdrill/admin/operate"
@@ -196,6 +197,7 @@ func (c crowd) cases() []questionCase {
 		{action: operate.Mover{Work: reassign.Request{Topics: c.names, Factor: 2}}, harm: "!"},
 		{action: operate.CancelMoves{}, facts: standIn{moving: moving}},
 		{action: operate.AlterTopics{Topics: c.names, Set: anHour}, needsClient: true, harm: "are deleted"},
+		{action: operate.Undo{Entry: c.removalOfRetention()}, needsClient: true, harm: "are deleted"},
 		{action: operate.AlterConfigs{Broker: "1", Set: c.withValue("1")}},
 		{action: operate.AddACLs{Options: rules}},
 		{action: operate.DeleteACLs{Exactly: rules}, facts: standIn{rules: slices.Concat(denials, allowances)}, harm: ofDenials},
@@ -216,6 +218,10 @@ func (c crowd) cases() []questionCase {
 		{isSingle: true, action: operate.CreateTopic{Topic: one + ".new", Like: one}},
 		{isSingle: true, action: operate.AddPartitions{Topic: one, Total: 9}, harm: "different partition"},
 		{isSingle: true, action: operate.AlterConfigs{Topic: one, Set: anHour}, harm: "are deleted"},
+		{
+			isSingle: true, action: operate.AlterTopic{Configs: operate.AlterConfigs{Topic: one, Set: anHour}},
+			needsClient: true, harm: "are deleted",
+		},
 		{isSingle: true, action: operate.CopyRecords{From: one, To: "_schemas", Create: true}, harm: "schema registry"},
 		{isSingle: true, action: operate.SkipRecord{Group: one, Position: admin.Position{TopicPartition: first, Offset: 7000}}},
 		{isSingle: true, action: operate.AbortTransaction{TopicPartition: first}},
@@ -228,6 +234,16 @@ func (c crowd) cases() []questionCase {
 		{isSingle: true, action: operate.SetZnode{Path: "/controller", Data: []byte(one), Version: znodes.AnyVersion}, harm: "resigns"},
 		{isSingle: true, action: operate.DeleteZnode{Path: "/brokers/topics/" + one, Version: znodes.AnyVersion}, harm: "may drop"},
 	}
+}
+
+// removalOfRetention returns the entry of a change that has removed a short retention from all topics.
+func (c crowd) removalOfRetention() journal.Entry {
+	e := journal.Entry{ID: 1, Ended: time.Now()}
+	for _, name := range c.names {
+		key := journal.Key{Kind: journal.Config, Topic: name, Name: "retention.ms"}
+		e.Values = append(e.Values, journal.Value{Key: key, Old: new("3600000")})
+	}
+	return e
 }
 
 func (c crowd) plan(tt questionCase, client *kclient.Client) (operate.Plan, error) {
@@ -251,6 +267,7 @@ func (c crowd) plan(tt questionCase, client *kclient.Client) (operate.Plan, erro
 
 func TestEveryOperationHasAQuestionCase(t *testing.T) {
 	covered := map[string]bool{"Produce": true} // it has no plan: its form is its question
+	covered["VerifyMoves"] = true               // it has no question
 	for _, tt := range newCrowd(t, "t%d", 1).cases() {
 		covered[reflect.TypeOf(tt.action).Name()] = true
 	}
@@ -265,7 +282,7 @@ func TestEveryOperationHasAQuestionCase(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		for _, match := range regexp.MustCompile(`(?m)^func \((?:\w+ )?\*?(\w+)\) apply\(.* Env\)`).FindAllSubmatch(text, -1) {
+		for _, match := range regexp.MustCompile(`(?m)^func \((?:\w+ )?\*?([A-Z]\w+)\) apply\(.* Env\)`).FindAllSubmatch(text, -1) {
 			operations = append(operations, string(match[1]))
 		}
 	}

@@ -4,7 +4,10 @@ import (
 	"regexp"
 	"strings"
 	"testing"
+	"time"
 
+	"kdrill/admin/inspect"
+	"kdrill/admin/journal"
 	"kdrill/admin/kclient"
 	"kdrill/tui/contract"
 	"kdrill/tui/screens"
@@ -181,5 +184,21 @@ func TestOneScreenHasTheRecordsOfSeveralTopics(t *testing.T) {
 		}
 		c.command("tail orders/1 payments")
 		c.sees("orders/1 is not the name of a topic")
+	})
+}
+
+func TestTheActionLogOffersToUndoTheChangesOfTheJournal(t *testing.T) {
+	onScreen(t, uitest.Healthy(), onOverview, func(c *console) {
+		at := uitest.Healthy().Now.Add(-time.Hour)
+		retention := journal.Value{Key: journal.Key{Kind: journal.Config, Topic: "orders", Name: "retention.ms"}, New: new("1000")}
+		c.keys("@")
+		c.send(contract.Inspected{Name: "journal", List: inspect.Changes{}.List(journal.Entries{
+			{ID: 7, At: at, Ended: at, Command: "kdrill topic alter orders --config retention.ms=1s", Values: []journal.Value{retention}},
+			{ID: 8, At: at, Ended: at, Command: "kdrill topic delete old", Lasting: "Deleted records are gone."},
+		})})
+		c.keys("down", "enter")
+		c.sees("final", "cannot be undone")
+		c.keys("up", "enter")
+		c.sees("Undo kdrill topic alter orders", "kdrill undo 7")
 	})
 }

@@ -58,7 +58,7 @@ func New(done []contract.Done) *Screen {
 		ui.Column{Title: "result", Kind: tabular.Text, Max: 60, Priority: 1},
 	)}
 	s.table.Stick = true
-	s.table.Empty = "No changes yet. Your changes appear here as command lines, and can be undone."
+	s.table.Empty = "No changes yet. Here you can undo your changes, or copy them as commands."
 	return s
 }
 
@@ -202,9 +202,6 @@ func (s *Screen) Keys() []ui.Key {
 	}
 	return s.table.With([]ui.Key{
 		{Keys: "enter", Does: "undo the change", Hint: "undo", Task: ui.Changing, Not: cmp.Or(none, s.whyNoUndo()), Act: s.undo},
-		{Keys: "c", Does: "copy the command line", Hint: "copy", Not: none, Act: func() []ui.Request {
-			return []ui.Request{ui.Copy{Text: s.Selection()}}
-		}},
 		{Keys: "w", Does: "save the listed actions as a drill", Label: "save as a drill", Hint: save, Not: none, Act: s.saveDrill},
 	})
 }
@@ -261,5 +258,6 @@ func (s *Screen) detail(d *panes.Detail) {
 	d.Text(ui.Titled("Command and result"), panes.WidePane, func(p *panes.Sheet) {
 		p.Note(themes.Key, s.Selection())
 		p.Note(of.Role, of.Text)
+		p.Note(themes.Dim, ui.Keyed("{c} copies the command."))
 	})
 }

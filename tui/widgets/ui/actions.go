@@ -45,7 +45,7 @@ var Actions = []Action{
 	{"copy", "c", "", Looking, "copy to the clipboard"},
 	{"json", "y", "", Looking, "show the selection as JSON"},
 	{"save", "w", "", Looking, "save to a file"},
-	{"action-log", "@", "", Looking, "list your changes as command lines"},
+	{"action-log", "@", "", Looking, "list your changes, to undo or copy them"},
 
 	{"new", "n", "", Changing, "create a topic, a node, or whatever the screen lists"},
 	{"edit", "e", "", Changing, "change the selection: its configs, offsets or data, or the cause of a problem"},
