@@ -102,6 +102,10 @@ func (g *Group) IsAssignedUnevenly() (maxPartitions int, isUneven bool) {
 	return maxPartitions, maxPartitions > 1 && g.IdleMembers() > 0
 }
 
+// HangsAfter is the age at which an open transaction is examined. By default, its coordinator aborts it after 60 s, and
+// checks that every 10 s.
+const HangsAfter = 75 * time.Second
+
 // OpenTransaction is a partition whose last stable offset is before its end.
 type OpenTransaction struct {
 	Position           // of the transaction's first record

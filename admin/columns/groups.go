@@ -7,6 +7,7 @@ import (
 
 	"kdrill/admin"
 	"kdrill/admin/inspect"
+	"kdrill/admin/listing"
 	"kdrill/admin/phrases"
 	"kdrill/internal/human"
 	"kdrill/internal/tabular"
@@ -19,6 +20,7 @@ type Group struct {
 	Snapshot  *admin.Snapshot
 	Now       time.Time
 	LastEntry inspect.LastEntry // zero unless Kafka's log has dated its end
+	Verdict   admin.FindingKind // see [listing.GroupVerdicts]; the console shows findings in Trend
 
 	Trend, Note tabular.Cell // only the console has the history for them
 }
@@ -60,7 +62,10 @@ var (
 			return tabular.Cell{Text: admin.NodeName(g.Coordinator), Role: themes.Dim, IsUnknown: g.Coordinator < 0}
 		})
 	Reader = tabular.NewField(tabular.Column{Title: "reader", Kind: tabular.Text, Values: readerStates()}, func(g *Group) tabular.Cell {
-		return tabular.Cell{Text: g.ReaderState().String(), IsUnknown: g.Error != ""}
+		if state := g.ReaderState(); g.Verdict == "" || state == admin.ReaderStopped || state == admin.ReaderUnsubscribed {
+			return tabular.Cell{Text: state.String(), IsUnknown: g.Error != ""}
+		}
+		return tabular.Cell{Text: string(g.Verdict), IsUnknown: g.Error != ""}
 	})
 	GroupNote = tabular.NewField(tabular.Column{Priority: 1}, func(g *Group) tabular.Cell { return g.Note })
 )
@@ -70,7 +75,12 @@ func readerStates() string {
 	for state := range admin.ReaderStopped + 1 {
 		names = append(names, state.String())
 	}
-	return strings.Join(names, " ")
+	for _, kind := range admin.FindingKinds {
+		if kind.OfGroup() || kind == admin.Hanging {
+			names = append(names, string(kind))
+		}
+	}
+	return strings.Join(append(names, string(listing.Unchecked)), " ")
 }
 
 // noFigure is the cell of a figure that a row does not have.

@@ -35,18 +35,27 @@ type Health struct {
 func (h Health) Impaired() bool { return h.Level == Degraded || h.Level == Broken }
 
 // Check returns the health of a snapshot.
-func Check(s *admin.Snapshot) Health {
+func Check(s *admin.Snapshot) Health { return check(s, s.Brokers, true) }
+
+// CheckPart returns the health of a snapshot that has only some topics. Of its nodes, only the given brokers and the quorum as a whole
+// count.
+func CheckPart(s *admin.Snapshot, brokers []int32) Health {
+	isOther := func(b admin.Broker) bool { return !slices.Contains(brokers, b.ID) }
+	return check(s, slices.DeleteFunc(slices.Clone(s.Brokers), isOther), false)
+}
+
+func check(s *admin.Snapshot, brokers []admin.Broker, isWhole bool) Health {
 	h := Health{Level: Healthy}
 	sum := s.Counted()
 	h.Offline, h.BelowMinISR, h.UnderReplicated = sum.Offline, sum.BelowMinISR, sum.UnderReplicated
-	h.Level, h.Why = h.judge(s)
+	h.Level, h.Why = h.judge(s, brokers, isWhole)
 	return h
 }
 
 // judge returns only the most serious problem, which should be examined first.
-func (h *Health) judge(s *admin.Snapshot) (Level, string) {
+func (h *Health) judge(s *admin.Snapshot, brokers []admin.Broker, isWhole bool) (Level, string) {
 	var gone, cutOff, mute, paused []int32
-	for _, b := range s.Brokers {
+	for _, b := range brokers {
 		switch {
 		case b.IsCutOff():
 			cutOff = append(cutOff, b.ID)
@@ -101,7 +110,7 @@ func (h *Health) judge(s *admin.Snapshot) (Level, string) {
 		return Degraded, brokersAre(s, paused) + "paused as a follower"
 	case len(paused) > 0:
 		return Degraded, brokersAre(s, paused) + "paused as followers"
-	case s.FailedCoordinators() > 0:
+	case isWhole && s.FailedCoordinators() > 0:
 		return Degraded, s.DescribeServing()
 	case s.HasSilentZooKeeper():
 		return Unjudged, s.FoundZooKeeper.Problem()

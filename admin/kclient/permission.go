@@ -4,12 +4,14 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"kdrill/internal/human"
 	"kdrill/internal/shell"
 )
 
@@ -84,4 +86,53 @@ func (e *PermissionError) Unwrap() error { return e.Err }
 func (e *PermissionError) For(user string) string {
 	who := cmp.Or(user, "you")
 	return fmt.Sprintf("%s may not %s: an administrator can allow it with %s", who, e.What, WithUser(user, grant(e.Operation, e.On)))
+}
+
+// DeniedConfigs returns the error of a user who may not read the configs of a topic.
+func DeniedConfigs(topic string) error {
+	return Permission(kerr.TopicAuthorizationFailed, kmsg.DescribeConfigs.Int16(), topic)
+}
+
+// The sentences about access rules: a [PermissionError], and a note on resources that brokers hide without an error.
+var (
+	deniedSentence = regexp.MustCompile(`you may not ([^:]+): an administrator can allow it with .* --operation (\w+ --.*?)\.?$`)
+	hiddenSentence = regexp.MustCompile(`you (are allowed|are not allowed) to (see|describe)|^topics may be missing: `)
+	hiddenKinds    = regexp.MustCompile(`\b(topics|groups|transactional)\b`)
+)
+
+// FoldDenials joins the lines about access rules into one, which comes last. A team's login causes one for each request and broker.
+// It only shortens what is printed: the exit status and JSON come from the omissions.
+func FoldDenials(lines []string) []string {
+	var others, denials, actions, permissions []string
+	add := func(list *[]string, text string) {
+		if !slices.Contains(*list, text) {
+			*list = append(*list, text)
+		}
+	}
+	for _, line := range lines {
+		if parts := deniedSentence.FindStringSubmatch(line); parts != nil {
+			add(&actions, parts[1])
+			add(&permissions, parts[2])
+		} else if hiddenSentence.MatchString(line) {
+			for _, kind := range hiddenKinds.FindAllString(strings.ToLower(line), -1) {
+				add(&actions, "see all "+strings.Replace(kind, "transactional", "transactional IDs", 1))
+			}
+		} else {
+			others = append(others, line)
+			continue
+		}
+		add(&denials, line)
+	}
+	if len(denials) <= 1 || len(actions) == 0 {
+		return lines
+	}
+
+	line := "access rules limit this answer: you may not " + strings.Join(actions, ", ")
+	if last := len(actions) - 1; last > 0 {
+		line = "access rules limit this answer: you may not " + strings.Join(actions[:last], ", ") + " or " + actions[last]
+	}
+	if len(permissions) > 0 {
+		line += " (missing: " + human.Some(permissions, 4) + ")"
+	}
+	return append(others, line)
 }

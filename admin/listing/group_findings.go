@@ -2,6 +2,7 @@ package listing
 
 import (
 	"slices"
+	"time"
 
 	"kdrill/admin"
 )
@@ -23,4 +24,65 @@ func ConcernsGroup(j *admin.Judgement, f *admin.Finding, id string) bool {
 		}
 	}
 	return false
+}
+
+// For how long a judgement describes a group. A group that has not moved from the record of its finding is still stuck later.
+const (
+	verdictLasts    = 2 * time.Minute
+	standstillLasts = 15 * time.Minute
+)
+
+// GroupVerdicts returns a function that finds the verdict on a group in an earlier or the same reading, which may be nil. The verdict is
+// the kind of the group's worst finding, [Unchecked] if the records of its members wait and nothing has judged them lately, or "".
+func GroupVerdicts(judged *admin.Snapshot, now time.Time) func(*admin.Group) admin.FindingKind {
+	if judged == nil {
+		judged = &admin.Snapshot{}
+	}
+	j := &judged.Judgement
+	age := now.Sub(j.At)
+	byGroup, isUndecided := findingsByGroup(judged), map[string]bool{}
+	for _, f := range j.Undecided {
+		isUndecided[f.Subject] = isUndecided[f.Subject] || f.Kind.OfGroup()
+	}
+	return func(g *admin.Group) admin.FindingKind {
+		for _, f := range byGroup[g.ID] {
+			if stillHolds(f, g, age) {
+				return f.Kind
+			}
+		}
+		was, wasRead := judged.Group(g.ID)
+		isJudged := wasRead && was.Error == "" && age <= verdictLasts && !isUndecided[g.ID]
+		waits := slices.ContainsFunc(g.Partitions, func(p admin.GroupLag) bool { return p.Lag != 0 && p.End != 0 && g.IsOwned(&p) })
+		if waits && !isJudged && g.ReaderState() == admin.ReaderAssigned {
+			return Unchecked
+		}
+		return ""
+	}
+}
+
+// findingsByGroup returns the findings of each group, and the hanging transactions for which it waits, the worst first.
+func findingsByGroup(s *admin.Snapshot) map[string][]*admin.Finding {
+	all := map[string][]*admin.Finding{}
+	for i := range s.Judgement.Findings {
+		f := &s.Judgement.Findings[i]
+		if f.Kind.OfGroup() {
+			all[f.Subject] = append(all[f.Subject], f)
+		}
+		for j := 0; f.Kind == admin.Hanging && f.Record != nil && j < len(s.Groups); j++ {
+			if g := &s.Groups[j]; g.WaitsAt(*f.Record) {
+				all[g.ID] = append(all[g.ID], f)
+			}
+		}
+	}
+	return all
+}
+
+func stillHolds(f *admin.Finding, g *admin.Group, age time.Duration) bool {
+	if f.Record == nil || f.Kind != admin.Stuck && f.Kind != admin.Hanging {
+		return age <= verdictLasts
+	}
+	hasNotMoved := slices.ContainsFunc(g.Of(f.Record.Topic), func(p admin.GroupLag) bool {
+		return p.Partition == f.Record.Partition && p.Committed <= f.Record.Offset && g.IsOwned(&p)
+	})
+	return hasNotMoved && age <= standstillLasts
 }

@@ -186,6 +186,34 @@ func lacksGroup(s *admin.Snapshot, id string) bool {
 	return !exists && len(OmittedGroups(s)) == 0
 }
 
+// omittedOwners returns an omission for the old open transactions whose owners are unknown, as those of another team are. Only the
+// coordinator knows whether one has outlived its timeout. The timestamp of its last record is too weak for a finding: it may be the time
+// of an old event.
+func omittedOwners(s *admin.Snapshot) []Omission {
+	var places, waiting []string
+	for i := range s.Open {
+		t := &s.Open[i]
+		isSilent := !t.Owner.WroteAt.IsZero() && t.Owner.AskedAt.Sub(t.Owner.WroteAt) >= admin.HangsAfter
+		if t.Owner.Problem == "" || !isSilent && t.Age() < admin.HangsAfter {
+			continue
+		}
+		places = append(places, t.TopicPartition.String())
+		for j := range s.Groups {
+			if g := &s.Groups[j]; g.WaitsAt(t.Position) && !slices.Contains(waiting, g.ID) {
+				waiting = append(waiting, g.ID)
+			}
+		}
+	}
+	if len(places) == 0 {
+		return nil
+	}
+	reason := "hanging: the owner and the timeout of the old open transaction in " + human.Some(places, 3)
+	if len(waiting) > 0 {
+		reason += ", which blocks " + human.Some(waiting, 3)
+	}
+	return []Omission{{Subject: string(admin.Hanging), Reason: reason}}
+}
+
 // OmittedInCluster returns all that the health and the findings of a whole reading lack.
 func OmittedInCluster(s *admin.Snapshot) []Omission {
 	all := slices.Concat(OmittedTopics(s), OmittedGroups(s))
@@ -195,7 +223,7 @@ func OmittedInCluster(s *admin.Snapshot) []Omission {
 	for i := range s.Groups {
 		all = append(all, OmittedInGroup(&s.Groups[i])...)
 	}
-	all = slices.Concat(all, omittedFigures(s, s.Topics), unreadOmissions(s, "metrics", "records in flight"))
+	all = slices.Concat(all, omittedFigures(s, s.Topics), omittedOwners(s), unreadOmissions(s, "metrics", "records in flight"))
 	if !s.ConfigsSkipped || s.HasSilentZooKeeper() { // otherwise only the same request is missing
 		all = append(all, OmittedQuorum(s)...)
 	}

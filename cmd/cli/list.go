@@ -25,6 +25,7 @@ func (a *App) List(cmd *cobra.Command, page inspect.Page) error {
 
 // Noted returns the list with notes for the user who is logged in.
 func (a *App) Noted(l *inspect.List) *inspect.List {
+	l.Notes = kclient.FoldDenials(l.Notes)
 	for i := range l.Notes {
 		l.Notes[i] = a.Grants(l.Notes[i])
 	}

@@ -10,17 +10,15 @@ import (
 	"kdrill/internal/plain"
 )
 
-// omittedError is an [Incomplete] whose reasons the command has printed. Its message has the keys that mute them.
+// omittedError is an [Incomplete] whose reasons the command has printed.
 type omittedError struct {
 	Incomplete
-	keys string
+	message string
 }
 
 func (e omittedError) Unwrap() error { return e.Incomplete }
 
-func (e omittedError) Error() string {
-	return "the answer is incomplete (" + plain.Line(e.keys) + "); kdrill status --mute KEY accepts a lasting gap"
-}
+func (e omittedError) Error() string { return e.message }
 
 // IncompleteFor returns the error of a read with omissions that are not muted, or nil if all are minor.
 func IncompleteFor(unmuted []listing.Omission) error {
@@ -28,7 +26,16 @@ func IncompleteFor(unmuted []listing.Omission) error {
 	if len(failing) == 0 {
 		return nil
 	}
-	return omittedError{Reasons(unmuted), listing.DescribeKeys(failing)}
+	keys := plain.Line(listing.DescribeKeys(failing))
+	return omittedError{Reasons(unmuted), "the answer is incomplete (" + keys + "); kdrill status --mute KEY accepts a lasting gap"}
+}
+
+// IncompleteUnless is [IncompleteFor] with better advice than a mute.
+func IncompleteUnless(unmuted []listing.Omission, advice string) error {
+	if IncompleteFor(unmuted) == nil {
+		return nil
+	}
+	return omittedError{Reasons(unmuted), "the answer is incomplete: " + advice}
 }
 
 // Reasons returns the reasons of omissions for JSON.

@@ -253,19 +253,19 @@ func (m Matcher) expand(kind, pattern string, listed []string) (found []string, 
 	return found, nil
 }
 
-// allNames is the pattern with which a script selects everything on purpose.
-const allNames = "?*"
+// AllNames is the pattern with which a script selects everything on purpose.
+const AllNames = "?*"
 
 // checkUnattended refuses a word that may select more than a script means. An unset variable turns "$PREFIX*" into *, "*$BRANCH*" into **,
 // "$TEAM.*" into .*, and "$GROUP" into the empty name. Any pattern for groups may be the name of a group that no longer exists.
 func (m Matcher) checkUnattended(kind, word string, found []string) error {
-	mayBeUnset := !glob.HasText(word) && word != "" && word != allNames
+	mayBeUnset := !glob.HasText(word) && word != "" && word != AllNames
 	switch {
 	case m.Purpose == ToRead || (m.Flags.Dry && !m.Flags.Yes) || m.App.Asks(m.Flags.Yes):
 	case mayBeUnset && m.Purpose == ToDelete:
 		const text = "nothing was deleted, because %q has no letter or digit outside brackets, and may come from an unset variable: " +
 			"name the %ss, or, if you mean all of them, write '%s'"
-		return Usagef(text, word, kind, allNames)
+		return Usagef(text, word, kind, AllNames)
 	case !m.Flags.Yes && (mayBeUnset || kind == "group"):
 		return Usagef("nothing was changed: %q selects %s: add --yes to confirm", word, human.Plural(len(found), kind))
 	}

@@ -26,7 +26,8 @@ func warnOnce(w *Streams) func(string) {
 
 // Warn prints to standard error the reasons for missing values: silent brokers, failed requests, and a read's omissions.
 func (a *App) Warn(s *admin.Snapshot, omissions ...listing.Omission) {
-	warn := warnOnce(&a.Streams)
+	var lines []string
+	warn := func(line string) { lines = append(lines, line) }
 	silent := false
 	for _, b := range s.Brokers {
 		switch {
@@ -55,12 +56,16 @@ func (a *App) Warn(s *admin.Snapshot, omissions ...listing.Omission) {
 
 	unread := s.WhyUnread("")
 	for _, line := range unread {
-		warn("unknown: " + a.Grants(line))
+		warn("unknown: " + line)
 	}
 	for _, o := range omissions {
 		if !slices.Contains(unread, o.Reason) {
-			warn(a.Grants(o.Reason))
+			warn(o.Reason)
 		}
+	}
+	printOnce := warnOnce(&a.Streams)
+	for _, line := range kclient.FoldDenials(lines) {
+		printOnce(a.Grants(line))
 	}
 }
 

@@ -29,6 +29,9 @@ type shownGroup struct {
 	Partitions []shownPartition `json:"partitions"` // the group's partitions, sorted by topic and number
 	Reader     string           `json:"reader"`     // whether its partitions are being read; kdrill groups --help lists the values
 	Activity   string           `json:"activity"`   // running, trouble, inactive or unknown
+
+	// Verdict is only set in the list. A description has the findings.
+	Verdict admin.FindingKind `json:"verdict,omitempty"` // the kind of its worst problem in kdrill status, such as stuck, or unchecked
 }
 
 type shownPartition struct {
@@ -43,6 +46,16 @@ func show(g *admin.Group) shownGroup {
 	for i := range g.Partitions {
 		p := &g.Partitions[i]
 		shown.Partitions[i] = shownPartition{p, g.ReaderStateOf(p).String()}
+	}
+	return shown
+}
+
+// showRow returns a group of the list. A stuck group does not count as running.
+func showRow(g *columns.Group) any {
+	shown := show(g.Group)
+	shown.Verdict = g.Verdict
+	if g.Verdict == admin.Stuck && g.ReaderState() == admin.ReaderAssigned {
+		shown.Reader, shown.Activity = admin.ReaderStalled.String(), admin.GroupInTrouble.String()
 	}
 	return shown
 }
@@ -81,7 +94,8 @@ func NewGroups(a *cli.App) *cobra.Command {
 		SuggestFor: []string{"consumers", "lag", "offsets"},
 		Short:      "List consumer groups with their lag",
 		Long: `List consumer groups with their lag. A GROUP can be a pattern with *, ? and [a-z].
-This list does not detect a stalled member: use "kdrill status" or "kdrill group describe" for that.
+If the cluster's recording or a recent "kdrill status" has found a problem of a group, READER shows its kind, such as "stuck". It shows
+"unchecked" if records wait for a member, and kdrill has not judged the group in the last 2 minutes: run "kdrill status" for a verdict.
 
 --filter takes comparisons such as lag>1000 or state=Empty. Beside the listed columns, it knows "name", "partitions", "behind" (how long
 the oldest unread record has waited) and "inactive". ` + cli.FilterHelp + `
@@ -106,11 +120,11 @@ the oldest unread record has waited) and "inactive". ` + cli.FilterHelp + `
 }
 
 func (l *groupList) read(ctx context.Context, a *cli.App, client *kclient.Client) (*admin.Snapshot, error) {
-	if !l.Compares(columns.Behind) {
+	if !l.Compares(columns.Behind, columns.Reader) {
 		hasFigures := a.Output != cli.NameOutput || l.IsFiltered()
 		return observe.Once(ctx, client, interests.Interest{Groups: true, Readers: true, NamesOnly: !hasFigures})
 	}
-	e, err := status.ReadFindings(ctx, a, client, interests.Interest{Groups: true}, 0) // it dates the unread records
+	e, err := status.ReadFindings(ctx, a, client, interests.Interest{Groups: true}, 0) // it dates and judges the unread records
 	return e.Snapshot, err
 }
 
@@ -136,6 +150,7 @@ func (l *groupList) print(ctx context.Context, a *cli.App, client *kclient.Clien
 	}
 
 	rows, unreadable := l.rowsOf(s, patterns)
+	l.addVerdicts(ctx, a, client, s, rows)
 	if l.Compares(columns.Inactive) {
 		omissions = append(omissions, addLastEntries(ctx, client, s, rows)...)
 	}
@@ -148,7 +163,22 @@ func (l *groupList) print(ctx context.Context, a *cli.App, client *kclient.Clien
 	}
 	omissions = cli.Unmuted(a, append(omissions, undecided...))
 	defer a.Warn(s, omissions...)
-	return cmp.Or(l.Print(&a.Streams, rows, func(g *columns.Group) any { return show(g.Group) }), cli.IncompleteFor(omissions))
+	return cmp.Or(l.Print(&a.Streams, rows, showRow), cli.IncompleteFor(omissions))
+}
+
+// addVerdicts adds what status knows about the groups. A judgement of its own would make the list wait for commits.
+func (l *groupList) addVerdicts(ctx context.Context, a *cli.App, client *kclient.Client, s *admin.Snapshot, rows []*columns.Group) {
+	if len(rows) == 0 || a.Output == cli.NameOutput && !l.IsFiltered() {
+		return
+	}
+	judged := s
+	if s.Judgement.At.IsZero() {
+		judged = status.Examined(ctx, a, client).History(ctx)
+	}
+	verdictOf := listing.GroupVerdicts(judged, s.At)
+	for _, row := range rows {
+		row.Verdict = verdictOf(row.Group)
+	}
 }
 
 // omittedIn returns what a group lacks. A login that may describe the cluster gets the names of other people's groups, but nothing else.

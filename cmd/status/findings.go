@@ -151,7 +151,7 @@ func DescribeUnjudged(a *cli.App, lines []string, neededHistory time.Duration, s
 	}
 	var b strings.Builder
 	b.WriteString("\nnot checked:\n")
-	for _, line := range lines {
+	for _, line := range kclient.FoldDenials(lines) {
 		b.WriteString("  " + plain.Line(a.Grants(line)) + "\n")
 	}
 	if neededHistory > 0 && s.Observed.IsZero() && a.Foreign() {
@@ -169,14 +169,19 @@ func ReadFindings(
 		return examine.Reading{}, cli.Usagef("--observe %s: must not be negative", d)
 	}
 	warnOfEdit(ctx, a)
-	c := examine.Cluster{
-		Client: client, Recorded: a.Recorded(ctx), IsLocal: !a.Foreign(),
-		Name: a.ClusterName(), Login: loginName(&a.Connection), Route: a.Route,
-	}
+	c := Examined(ctx, a, client)
 	if d > 0 {
 		fmt.Fprintf(a.Err, "observing the cluster for %s\n", human.Age(d))
 	}
 	return c.Read(ctx, interest, d)
+}
+
+// Examined returns the cluster with the sources of its history.
+func Examined(ctx context.Context, a *cli.App, client *kclient.Client) examine.Cluster {
+	return examine.Cluster{
+		Client: client, Recorded: a.Recorded(ctx), IsLocal: !a.Foreign(),
+		Name: a.ClusterName(), Login: loginName(&a.Connection), Route: a.Route,
+	}
 }
 
 func warnOfEdit(ctx context.Context, a *cli.App) {

@@ -54,12 +54,15 @@ risk also causes status 1. If there is no such problem, but a part of the cluste
 an unreadable part, use --mute unchecked:SUBJECT. If kdrill cannot save its history, --strict and --strict=urgent also fail for a
 problem that is only suspected.
 
+--topic and --group judge only these topics and groups, the topics that the groups read, the brokers that they need, and the
+controllers' quorum. Problems and gaps elsewhere do not count. A name or pattern without a match is an error.
+
 Without --zookeeper, kdrill takes ZooKeeper's address from the brokers, and tries to connect to it.
 ` + kclient.WithoutZooKeeperVariable + `=1 turns that off.
 
 -o prometheus prints health, lag and problems for the textfile collector of Prometheus' node exporter.`,
 		Example: "  kdrill status --details\n  kdrill status --strict\n" +
-			"  kdrill status --observe 2m\n  kdrill status --mute 'unread:test-*'",
+			"  kdrill status --observe 2m\n  kdrill status --mute 'unread:test-*'\n  kdrill status --topic 'shop-*' --group 'shop-*'",
 		Args: cli.NoArgs,
 		RunE: func(c *cobra.Command, _ []string) error { return status(c.Context(), a, f) },
 
@@ -76,6 +79,7 @@ Without --zookeeper, kdrill takes ZooKeeper's address from the brokers, and trie
 		"mute problems of this cluster from now on, also in the console: KIND:SUBJECT, where * matches any text; may be repeated")
 	c.Flags().StringArrayVar(&f.unmute, "unmute", nil, "remove a mute: KIND:SUBJECT, as it was given to --mute; may be repeated")
 	f.muteFile.Define(c.Flags())
+	f.scope.define(c.Flags())
 	c.Flags().BoolVar(&f.isZooKeeperBack, "zookeeper-is-back", false,
 		"resume reading topic configs after a ZooKeeper outage; not for scripts: if ZooKeeper is still down, each run blocks a thread "+
 			"of a broker")
@@ -88,6 +92,7 @@ type statusFlags struct {
 	mute, unmute []string
 	muteFile     MuteFile
 	reports      []string
+	scope        scopeFlags
 
 	isZooKeeperBack bool
 	showsDetails    bool
@@ -110,6 +115,8 @@ type clusterStatus struct {
 	Topics     int      `json:"topics"`               // the number of topics, including internal ones
 	Partitions int      `json:"partitions"`           // the number of partitions in all topics
 
+	Scope *Scope `json:"scope,omitempty"` // what --topic and --group select; the other fields then count only these topics
+
 	Findings  []Finding       `json:"findings"`   // the problems, the worst first
 	Unjudged  []string        `json:"-"`          // a line for each reason, which names only the first subjects
 	NotJudged []listing.Doubt `json:"not_judged"` // the problems that could not be ruled out, by subject
@@ -126,16 +133,21 @@ type clusterStatus struct {
 	CopyOf *cluster.Origin `json:"copy_of,omitempty"`
 
 	repair    string // a line about the faults that kdrill has caused, or ""
+	selection string // the flags of the scope, or ""
 	snapshot  *admin.Snapshot
 	omissions []listing.Omission // not muted
 	undecided []Finding          // see [admin.Judgement.Undecided]
 }
 
 func status(ctx context.Context, a *cli.App, f statusFlags) error {
-	if err := checkReports(f.reports); err != nil {
+	if err := cmp.Or(checkReports(f.reports), f.scope.check()); err != nil {
 		return err
 	}
+	if f.scope.isSet() && len(f.reports) > 0 {
+		return cli.Usagef("--report describes the whole cluster: leave out --topic and --group, or save the output of -o json")
+	}
 	status, err := connectAndReadStatus(ctx, a, f)
+	status.selection = f.scope.String()
 	if err != nil || status.Impaired() {
 		warnOfFullDisk(a)
 	}
@@ -171,12 +183,20 @@ func (s clusterStatus) result(strict strictness) error {
 	if urgent, _ := countFindings(s.Findings); urgent > 0 {
 		return cli.CommandStatus(cli.ExitFailed)
 	}
+	if s.Scope == nil && s.snapshot.MayHide(admin.HiddenGroups) {
+		return cli.IncompleteUnless(s.omissions, "to judge only your own topics and groups, add --topic PATTERN --group PATTERN")
+	}
 	return cli.IncompleteFor(s.omissions)
 }
 
 // conclude corrects the health by the findings and the omissions that are not muted.
 func (s *clusterStatus) conclude(mutes listing.Mutes, more ...listing.Omission) {
-	omissions := append(listing.OmittedInCluster(s.snapshot), more...)
+	omissions := listing.OmittedInCluster(s.snapshot)
+	if s.Scope != nil {
+		omissions = s.Scope.omissions(omissions)
+	} else {
+		omissions = append(omissions, more...)
+	}
 	if s.Level == health.Unjudged && !s.snapshot.HasSilentZooKeeper() { // that has its own omission
 		omissions = append(omissions, listing.Omission{Subject: "replicas", Reason: s.Why})
 	}
@@ -203,6 +223,9 @@ func (s clusterStatus) describeUnchecked() []string {
 		if !o.IsInJudgement && !slices.Contains(lines, o.Reason) && !s.Impaired() { // the findings explain the gaps of an outage
 			lines = append(lines, o.Reason)
 		}
+	}
+	if s.Scope != nil && s.Scope.whole.MayHide(admin.HiddenGroups) {
+		lines = append(lines, "the cluster's disks, quotas and throttles")
 	}
 	if s.WriteSpeedUnchecked {
 		lines = append(lines, "the speed of writes: kdrill writes nothing, and may miss a slow broker")
@@ -256,28 +279,48 @@ func readStatus(ctx context.Context, a *cli.App, client *kclient.Client, f statu
 	}
 	s := WithKnownPast(ctx, a, e.Snapshot)
 	warnOfIdleMutes(a, f.mute, f.muteFile, s)
-	judgement := examine.WithSpentBudgets(s)
 	var historyError string
 	if e.Keep != nil {
-		if err := e.Keep(s); err != nil {
+		if err := e.Keep(s); err != nil { // the whole reading, which a call with another scope continues
 			historyError = err.Error()
-			why := fmt.Sprintf("changes until the next call: this reading cannot be kept (%v); XDG_STATE_HOME selects another folder", err)
-			judgement.Unjudged = append(slices.Clip(judgement.Unjudged), why)
 		}
 	}
-	status := clusterStatus{
-		Health: health.Check(s), Topics: len(s.Topics), Partitions: s.PartitionCount(), Versions: s.Versions(), snapshot: s,
-		Findings: SelectFindings(a, judgement, mutes, func(*admin.Finding) bool { return true }),
-		Unjudged: append([]string{}, judgement.Unjudged...), NotJudged: listing.AllDoubts(&judgement), HistoryError: historyError,
-		ConfigsSkipped: s.ConfigsSkipped,
-		undecided:      SelectFindings(a, admin.Judgement{Findings: judgement.Undecided}, mutes, func(*admin.Finding) bool { return true }),
+	var scope *Scope
+	checkHealth := health.Check
+	if f.scope.isSet() && s.Problem == "" {
+		if scope, err = f.scope.resolve(s); err != nil {
+			return clusterStatus{}, err
+		}
+		s, checkHealth = scope.narrow(), scope.health
 	}
+	status := newStatus(a, s, checkHealth(s), mutes, historyError)
+	status.Scope = scope
 	var absent []listing.Omission
 	for _, address := range client.AbsentFoundNodes(ctx) {
 		reason := "the ZooKeeper node " + address + " does not serve, or is closed to kdrill; --zookeeper judges the nodes"
 		absent = append(absent, listing.Omission{Subject: "zookeeper-nodes", Reason: reason})
 	}
 	status.conclude(mutes, absent...)
+	if !a.Foreign() {
+		status.addProcesses(ctx, a)
+	}
+	return status, nil
+}
+
+// newStatus returns the findings and the figures of a reading.
+func newStatus(a *cli.App, s *admin.Snapshot, h health.Health, mutes listing.Mutes, historyError string) clusterStatus {
+	judgement := examine.WithSpentBudgets(s)
+	if historyError != "" {
+		why := "changes until the next call: this reading cannot be kept (" + historyError + "); XDG_STATE_HOME selects another folder"
+		judgement.Unjudged = append(slices.Clip(judgement.Unjudged), why)
+	}
+	status := clusterStatus{
+		Health: h, Topics: len(s.Topics), Partitions: s.PartitionCount(), Versions: s.Versions(), snapshot: s,
+		Findings: SelectFindings(a, judgement, mutes, func(*admin.Finding) bool { return true }),
+		Unjudged: append([]string{}, judgement.Unjudged...), NotJudged: listing.AllDoubts(&judgement), HistoryError: historyError,
+		ConfigsSkipped: s.ConfigsSkipped,
+		undecided:      SelectFindings(a, admin.Judgement{Findings: judgement.Undecided}, mutes, func(*admin.Finding) bool { return true }),
+	}
 	status.CopyOf = originOf(a)
 	status.WriteSpeedUnchecked = mayMissSlowWrites(s)
 	if s.FoundZooKeeper.State == zkstate.FoundServing {
@@ -291,10 +334,7 @@ func readStatus(ctx context.Context, a *cli.App, client *kclient.Client, f statu
 	if s.Controller >= 0 {
 		status.Controller = phrases.ControllerName(s)
 	}
-	if !a.Foreign() {
-		status.addProcesses(ctx, a)
-	}
-	return status, nil
+	return status
 }
 
 func printStatus(a *cli.App, status clusterStatus, showsDetails bool) error {
@@ -311,7 +351,8 @@ func printStatus(a *cli.App, status clusterStatus, showsDetails bool) error {
 	s := status.snapshot
 	p := page{
 		verdict: status.summary(a.Name()), findings: status.Findings,
-		notes: describeHistory(s) + DescribeUnjudged(a, unchecked, s.Judgement.NeededHistory, s), unchecked: len(unchecked),
+		notes:     describeHistory(s) + DescribeUnjudged(a, unchecked, s.Judgement.NeededHistory, s),
+		unchecked: len(kclient.FoldDenials(unchecked)),
 	}
 	urgent, _ := countFindings(status.Findings)
 	if a.Foreign() && status.Level == health.Healthy && urgent == 0 { // a failure that is over leaves no finding
@@ -353,7 +394,7 @@ func (s *clusterStatus) addProcesses(ctx context.Context, a *cli.App) {
 	nodes, err := c.Status(ctx)
 	missing := nodes.NotServing()
 	s.repair = a.Advice(s.describeRepair(&nodes))
-	if err != nil || len(missing) == 0 {
+	if err != nil || len(missing) == 0 || s.Scope != nil {
 		return
 	}
 	switch {
@@ -414,6 +455,9 @@ func (s clusterStatus) summary(name string) string {
 		size += ", controller " + s.Controller
 	}
 	lines = append(lines, size)
+	if s.Scope != nil {
+		lines = append(lines, s.Scope.String())
+	}
 	if s.repair != "" {
 		lines = append(lines, plain.Line(s.repair))
 	}

@@ -20,7 +20,7 @@ const prometheusOutput = "prometheus"
 
 // gauges collects the metrics of one cluster. An unknown value has no sample, because any number would be a claim.
 type gauges struct {
-	cluster  string
+	labels   []string // of all samples
 	families []*dto.MetricFamily
 }
 
@@ -32,7 +32,7 @@ func (g *gauges) declare(name, help string) gauge {
 	g.families = append(g.families, family)
 	return func(value float64, labels ...string) {
 		sample := &dto.Metric{Gauge: &dto.Gauge{Value: &value}}
-		for pair := range slices.Chunk(append([]string{"cluster", g.cluster}, labels...), 2) {
+		for pair := range slices.Chunk(slices.Concat(g.labels, labels), 2) {
 			sample.Label = append(sample.Label, &dto.LabelPair{Name: &pair[0], Value: new(labelValue(pair[1]))})
 		}
 		family.Metric = append(family.Metric, sample)
@@ -52,7 +52,10 @@ func labelValue(name string) string {
 
 // writeMetrics writes a status in Prometheus' text format. The zero status stands for a cluster that could not be read.
 func writeMetrics(w io.Writer, cluster string, status clusterStatus, now time.Time) error {
-	g := &gauges{cluster: cluster}
+	g := &gauges{labels: []string{"cluster", cluster}}
+	if status.selection != "" { // one collector may read the files of several teams
+		g.labels = append(g.labels, "scope", status.selection)
+	}
 	g.declare("up", "1 if the cluster could be read.")(oneIf(status.snapshot != nil))
 	g.declare("status_timestamp_seconds", "When these values were read.")(float64(now.Unix()))
 	if status.snapshot != nil {

@@ -9,9 +9,8 @@ import (
 	"kdrill/internal/shell"
 )
 
-// HangsAfter is the age at which an open transaction is examined. By default, its coordinator aborts it after 60 s, and
-// checks that every 10 s.
-const HangsAfter = 75 * time.Second
+// HangsAfter is [admin.HangsAfter].
+const HangsAfter = admin.HangsAfter
 
 // silentProducer is the time without a write after which a producer may have ended.
 const silentProducer = time.Minute

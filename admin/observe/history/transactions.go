@@ -72,11 +72,11 @@ func (h *Transactions) WithOpen(list PartitionList, leader int32) PartitionList 
 	return append(list, more...)
 }
 
-// ForSnapshot lists the open transactions that have lasted, or that no coordinator knows. The others are part of
-// the usual traffic.
+// ForSnapshot lists the open transactions that have lasted, that no coordinator knows, or whose owner is hidden. Only the next reading
+// can date the last kind. The others are part of the usual traffic.
 func (h *Transactions) ForSnapshot() (all []admin.OpenTransaction) {
 	for _, t := range h.Open {
-		if t.Seen.After(t.Since) || t.Age() >= probeAfter || t.Owner.Orphaned {
+		if t.Seen.After(t.Since) || t.Age() >= probeAfter || t.Owner.Orphaned || t.Owner.Problem != "" {
 			all = append(all, t)
 		}
 	}

@@ -57,6 +57,12 @@ func (c Cluster) Read(ctx context.Context, interest interests.Interest, d time.D
 	return Reading{s, keep}, err
 }
 
+// History returns the latest moment of the recording or the last stored reading, with its findings, or nil.
+func (c Cluster) History(ctx context.Context) *admin.Snapshot {
+	history, _ := c.findHistory(ctx)
+	return history
+}
+
 // runningRecording is the greatest age of the latest moment of a recording that still runs.
 const runningRecording = time.Minute
 
