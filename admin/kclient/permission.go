@@ -11,6 +11,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"kdrill/admin"
 	"kdrill/internal/human"
 	"kdrill/internal/shell"
 )
@@ -93,46 +94,63 @@ func DeniedConfigs(topic string) error {
 	return Permission(kerr.TopicAuthorizationFailed, kmsg.DescribeConfigs.Int16(), topic)
 }
 
-// The sentences about access rules: a [PermissionError], and a note on resources that brokers hide without an error.
+// The sentences about access rules: a [PermissionError], a note on resources that brokers hide without an error, and a hidden log of
+// commits.
 var (
-	deniedSentence = regexp.MustCompile(`you may not ([^:]+): an administrator can allow it with .* --operation (\w+ --.*?)\.?$`)
-	hiddenSentence = regexp.MustCompile(`you (are allowed|are not allowed) to (see|describe)|^topics may be missing: `)
-	hiddenKinds    = regexp.MustCompile(`\b(topics|groups|transactional)\b`)
+	deniedSentence  = regexp.MustCompile(`you may not ([^:]+): an administrator can allow it with .* --operation (\w+ --.*?)\.?$`)
+	hiddenSentence  = regexp.MustCompile(`you are (not )?allowed to (see|describe)|^topics may be missing: `)
+	hiddenKinds     = regexp.MustCompile(`(?i)\b(topics|groups|transactional IDs)\b`)
+	commitsSentence = regexp.MustCompile(`kdrill needs Read on that topic$`)
 )
+
+// denialIn returns what a line says that the user may not do, and the missing permission if it names one.
+func denialIn(line string) (actions, permissions []string) {
+	switch parts := deniedSentence.FindStringSubmatch(line); {
+	case parts != nil:
+		return parts[1:2], parts[2:3]
+	case commitsSentence.MatchString(line):
+		return []string{"read earlier commits"}, []string{"Read --topic " + admin.OffsetsTopic}
+	case hiddenSentence.MatchString(line):
+		for _, kind := range hiddenKinds.FindAllString(line, -1) {
+			actions = append(actions, "see all "+strings.ToLower(kind[:1])+kind[1:])
+		}
+	}
+	return actions, nil
+}
+
+// IsDenialLine reports whether [FoldDenials] would fold a line.
+func IsDenialLine(line string) bool {
+	actions, _ := denialIn(line)
+	return len(actions) > 0
+}
 
 // FoldDenials joins the lines about access rules into one, which comes last. A team's login causes one for each request and broker.
 // It only shortens what is printed: the exit status and JSON come from the omissions.
 func FoldDenials(lines []string) []string {
-	var others, denials, actions, permissions []string
-	add := func(list *[]string, text string) {
-		if !slices.Contains(*list, text) {
-			*list = append(*list, text)
-		}
-	}
+	var others, actions, permissions []string
+	denials := map[string]bool{}
 	for _, line := range lines {
-		if parts := deniedSentence.FindStringSubmatch(line); parts != nil {
-			add(&actions, parts[1])
-			add(&permissions, parts[2])
-		} else if hiddenSentence.MatchString(line) {
-			for _, kind := range hiddenKinds.FindAllString(strings.ToLower(line), -1) {
-				add(&actions, "see all "+strings.Replace(kind, "transactional", "transactional IDs", 1))
-			}
-		} else {
+		denied, missing := denialIn(line)
+		if len(denied) == 0 {
 			others = append(others, line)
 			continue
 		}
-		add(&denials, line)
+		denials[line] = true
+		actions, permissions = append(actions, denied...), append(permissions, missing...)
 	}
-	if len(denials) <= 1 || len(actions) == 0 {
+	if len(denials) <= 1 {
 		return lines
 	}
 
-	line := "access rules limit this answer: you may not " + strings.Join(actions, ", ")
+	slices.Sort(actions)
+	slices.Sort(permissions)
+	actions = slices.Compact(actions)
+	line := "access rules limit this answer: you may not " + actions[0]
 	if last := len(actions) - 1; last > 0 {
 		line = "access rules limit this answer: you may not " + strings.Join(actions[:last], ", ") + " or " + actions[last]
 	}
 	if len(permissions) > 0 {
-		line += " (missing: " + human.Some(permissions, 4) + ")"
+		line += " (missing: " + human.Some(slices.Compact(permissions), 4) + ")"
 	}
 	return append(others, line)
 }

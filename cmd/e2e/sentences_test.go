@@ -34,7 +34,6 @@ var sentenceReaders = map[string][]string{
 		"admin/reassign/words.go", "cmd/help_wrap.go", "internal/human",
 	},
 	"Go's words for a signal, in printed text": {"cmd/signals.go"},
-	"repeated denials, in printed text":        {"admin/kclient/permission.go"},
 	"stored texts and logs of each release": {
 		"admin/contexts/migrate_filters.go",
 		"cluster/migrate.go", "admin/event_json.go", "cluster/fault/recovery/cut.go", "cluster/values.go",

@@ -120,7 +120,7 @@ func readNamedGroups(
 func showGroups(
 	ctx context.Context, a *cli.App, client *kclient.Client, s *admin.Snapshot, names []string, own groupConfigs, mutes listing.Mutes,
 ) (err error) {
-	var all []listing.Omission
+	var all, denials []listing.Omission
 	for i, name := range names {
 		configs := own[name]
 		if i > 0 && a.Output != "json" {
@@ -129,7 +129,7 @@ func showGroups(
 		switch g, exists := s.Group(name); {
 		case exists:
 			omissions := mutes.Unmuted(append(listing.OmittedInGroup(g), listing.Minor(listing.OmittedOffsets(s)...)...))
-			all = append(all, omissions...)
+			all, denials = append(all, omissions...), append(denials, deniedPast(g)...)
 			err = cmp.Or(err, showGroup(a, s, g, configs, mutes, omissions))
 		case len(configs) > 0 && operate.LacksGroup(ctx, client, s, name):
 			err = cmp.Or(err, showConfigs(a, name, configs))
@@ -137,8 +137,20 @@ func showGroups(
 			err = cmp.Or(err, explainMissingGroup(s, name))
 		}
 	}
-	a.Warn(s, all...)
+	a.Warn(s, append(denials, all...)...)
 	return cmp.Or(err, cli.IncompleteFor(all))
+}
+
+// deniedPast returns the parts of a group's past that access rules hide. They join the command's one line about access rules.
+func deniedPast(g *admin.Group) (all []listing.Omission) {
+	if past := g.CurrentPast(); past != nil {
+		for _, line := range past.Unknown {
+			if kclient.IsDenialLine(line) {
+				all = append(all, listing.Omission{Reason: line})
+			}
+		}
+	}
+	return all
 }
 
 // groupConfigs has the configs that are set, by group.
@@ -212,7 +224,7 @@ func showGroup(
 	printSink(&a.Streams, s, g)
 	past := describePast(a, g)
 	found = withoutLines(found, past)
-	notChecked := status.DescribeUnjudged(a, unjudged, neededHistory, s)
+	notChecked := status.DescribeUnjudged(a, slices.DeleteFunc(unjudged, kclient.IsDenialLine), neededHistory, s)
 	_, err := fmt.Fprint(a.Out, past, status.DescribeFindings(a.Out, found, s.At), notChecked)
 	return err
 }
@@ -272,7 +284,8 @@ func describePast(a *cli.App, g *admin.Group) string {
 	if past == nil {
 		return ""
 	}
-	return a.Grants(status.DescribePast(phrases.GroupRows(past, time.Time.Local)))
+	isDenial := func(row phrases.PastRow) bool { return kclient.IsDenialLine(row.Text) } // see [deniedPast]
+	return a.Grants(status.DescribePast(slices.DeleteFunc(phrases.GroupRows(past, time.Time.Local), isDenial)))
 }
 
 // withoutLines removes the evidence that is already printed.

@@ -17,6 +17,7 @@ import (
 	"kdrill/admin/operate"
 	"kdrill/cmd/cli"
 	"kdrill/cmd/status"
+	"kdrill/internal/background"
 	"kdrill/internal/tabular"
 )
 
@@ -119,17 +120,26 @@ the oldest unread record has waited) and "inactive". ` + cli.FilterHelp + `
 	return c
 }
 
-func (l *groupList) read(ctx context.Context, a *cli.App, client *kclient.Client) (*admin.Snapshot, error) {
-	if !l.Compares(columns.Behind, columns.Reader) {
-		hasFigures := a.Output != cli.NameOutput || l.IsFiltered()
-		return observe.Once(ctx, client, interests.Interest{Groups: true, Readers: true, NamesOnly: !hasFigures})
+// read returns the groups, and the latest reading with findings, which may be nil. A judgement of its own would make each list wait
+// for commits.
+func (l *groupList) read(ctx context.Context, a *cli.App, client *kclient.Client) (s, judged *admin.Snapshot, err error) {
+	if l.Compares(columns.Behind, columns.Reader) {
+		e, err := status.ReadFindings(ctx, a, client, interests.Interest{Groups: true}, 0) // it dates and judges the unread records
+		return e.Snapshot, e.Snapshot, err
 	}
-	e, err := status.ReadFindings(ctx, a, client, interests.Interest{Groups: true}, 0) // it dates and judges the unread records
-	return e.Snapshot, err
+	hasFigures := a.Output != cli.NameOutput || l.IsFiltered()
+	var loading background.Group
+	if hasFigures {
+		examined := status.Examined(ctx, a, client)
+		loading.Go(func() { judged = examined.History(ctx) })
+	}
+	s, err = observe.Once(ctx, client, interests.Interest{Groups: true, Readers: true, NamesOnly: !hasFigures})
+	loading.Wait()
+	return s, judged, err
 }
 
 func (l *groupList) print(ctx context.Context, a *cli.App, client *kclient.Client, words []string) error {
-	s, err := l.read(ctx, a, client)
+	s, judged, err := l.read(ctx, a, client)
 	if err != nil {
 		return err
 	}
@@ -150,7 +160,10 @@ func (l *groupList) print(ctx context.Context, a *cli.App, client *kclient.Clien
 	}
 
 	rows, unreadable := l.rowsOf(s, patterns)
-	l.addVerdicts(ctx, a, client, s, rows)
+	verdictOf := listing.GroupVerdicts(judged, s.At)
+	for _, row := range rows {
+		row.Verdict = verdictOf(row.Group)
+	}
 	if l.Compares(columns.Inactive) {
 		omissions = append(omissions, addLastEntries(ctx, client, s, rows)...)
 	}
@@ -164,21 +177,6 @@ func (l *groupList) print(ctx context.Context, a *cli.App, client *kclient.Clien
 	omissions = cli.Unmuted(a, append(omissions, undecided...))
 	defer a.Warn(s, omissions...)
 	return cmp.Or(l.Print(&a.Streams, rows, showRow), cli.IncompleteFor(omissions))
-}
-
-// addVerdicts adds what status knows about the groups. A judgement of its own would make the list wait for commits.
-func (l *groupList) addVerdicts(ctx context.Context, a *cli.App, client *kclient.Client, s *admin.Snapshot, rows []*columns.Group) {
-	if len(rows) == 0 || a.Output == cli.NameOutput && !l.IsFiltered() {
-		return
-	}
-	judged := s
-	if s.Judgement.At.IsZero() {
-		judged = status.Examined(ctx, a, client).History(ctx)
-	}
-	verdictOf := listing.GroupVerdicts(judged, s.At)
-	for _, row := range rows {
-		row.Verdict = verdictOf(row.Group)
-	}
 }
 
 // omittedIn returns what a group lacks. A login that may describe the cluster gets the names of other people's groups, but nothing else.

@@ -157,7 +157,7 @@ func (sc *Scope) addNeeds() {
 }
 
 func (sc *Scope) String() string {
-	return fmt.Sprintf("judged only: %s, %s, and %s", human.Plural(len(sc.Topics), "topic"), human.Plural(len(sc.Groups), "group"),
+	return fmt.Sprintf("judged only: %s, %s and %s", human.Plural(len(sc.Topics), "topic"), human.Plural(len(sc.Groups), "group"),
 		human.Plural(len(sc.Brokers), "broker"))
 }
 

@@ -183,10 +183,16 @@ func (s clusterStatus) result(strict strictness) error {
 	if urgent, _ := countFindings(s.Findings); urgent > 0 {
 		return cli.CommandStatus(cli.ExitFailed)
 	}
-	if s.Scope == nil && s.snapshot.MayHide(admin.HiddenGroups) {
+	if s.Scope == nil && s.isOfTeam() {
 		return cli.IncompleteUnless(s.omissions, "to judge only your own topics and groups, add --topic PATTERN --group PATTERN")
 	}
 	return cli.IncompleteFor(s.omissions)
+}
+
+// isOfTeam reports whether the login may only see some of the groups.
+func (s clusterStatus) isOfTeam() bool {
+	isDenied := func(g admin.Group) bool { return g.IsDenied }
+	return s.snapshot != nil && (s.snapshot.MayHide(admin.HiddenGroups) || slices.ContainsFunc(s.snapshot.Groups, isDenied))
 }
 
 // conclude corrects the health by the findings and the omissions that are not muted.
@@ -294,7 +300,7 @@ func readStatus(ctx context.Context, a *cli.App, client *kclient.Client, f statu
 		s, checkHealth = scope.narrow(), scope.health
 	}
 	status := newStatus(a, s, checkHealth(s), mutes, historyError)
-	status.Scope = scope
+	status.Scope, status.CopyOf = scope, originOf(a)
 	var absent []listing.Omission
 	for _, address := range client.AbsentFoundNodes(ctx) {
 		reason := "the ZooKeeper node " + address + " does not serve, or is closed to kdrill; --zookeeper judges the nodes"
@@ -321,7 +327,6 @@ func newStatus(a *cli.App, s *admin.Snapshot, h health.Health, mutes listing.Mut
 		ConfigsSkipped: s.ConfigsSkipped,
 		undecided:      SelectFindings(a, admin.Judgement{Findings: judgement.Undecided}, mutes, func(*admin.Finding) bool { return true }),
 	}
-	status.CopyOf = originOf(a)
 	status.WriteSpeedUnchecked = mayMissSlowWrites(s)
 	if s.FoundZooKeeper.State == zkstate.FoundServing {
 		status.FoundZooKeeper = s.FoundZooKeeper.Address
