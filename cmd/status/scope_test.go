@@ -18,7 +18,8 @@ func sharedCluster() *admin.Snapshot {
 	for i, name := range []string{admin.OffsetsTopic, "other", "shop.orders"} {
 		s.Brokers = append(s.Brokers, admin.Broker{ID: int32(i + 1), Registered: true, Answered: now})
 		on := []int32{[]int32{2, 3, 1}[i]}
-		s.Topics = append(s.Topics, &admin.Topic{Name: name, MinISR: 1, Partitions: []admin.Partition{{Leader: on[0], Replicas: on, ISR: on}}})
+		partitions := []admin.Partition{{Leader: on[0], Replicas: on, ISR: on}}
+		s.Topics = append(s.Topics, &admin.Topic{Name: name, MinISR: 1, Partitions: partitions})
 	}
 	s.Groups = []admin.Group{
 		{ID: "other", Coordinator: 3, At: now, Error: "denied"},
@@ -54,6 +55,7 @@ func TestAScopeCountsOnlyWhatItsTopicsAndGroupsNeed(t *testing.T) {
 		openIn("shop.orders", admin.TransactionOwner{ID: "loader"})(s)
 		s.Judgement.Findings = []admin.Finding{{Kind: admin.Hanging, Subject: "other/0", TransactionalID: "loader", Urgent: true}}
 	}
+	unlisted := func(s *admin.Snapshot) { s.Unread = map[string]string{"groups of broker-3": "busy"} }
 	hiddenRead := func(s *admin.Snapshot) {
 		s.Groups[1].Members = []admin.Member{{Assigned: map[string][]int32{"secret": {0}}}}
 	}
@@ -80,7 +82,7 @@ func TestAScopeCountsOnlyWhatItsTopicsAndGroupsNeed(t *testing.T) {
 		"the group reads a hidden topic":    {group, hiddenRead, 4},
 		"a hidden owner blocks the topic":   {group, openIn("shop.orders", admin.TransactionOwner{Problem: "denied"}), 4},
 		"a hidden owner blocks other teams": {group, openIn("other", admin.TransactionOwner{Problem: "denied"}), 0},
-		"a broker has not listed groups":    {group, func(s *admin.Snapshot) { s.Unread = map[string]string{"groups of broker-3": "busy"} }, 4},
+		"a broker has not listed groups":    {group, unlisted, 4},
 		"one pattern matches nothing":       {scopeFlags{topics: []string{"shop.*", "shpo.*"}}, calm, 1},
 		"a name matches nothing":            {scopeFlags{groups: []string{"shop"}}, calm, 1},
 		"a variable is unset":               {scopeFlags{topics: []string{".*"}}, calm, 2},
