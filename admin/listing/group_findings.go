@@ -51,7 +51,7 @@ func GroupVerdicts(judged *admin.Snapshot, now time.Time) func(*admin.Group) adm
 			}
 		}
 		was, wasRead := judged.Group(g.ID)
-		isJudged := wasRead && was.Error == "" && age <= verdictLasts && !isUndecided[g.ID]
+		isJudged := wasRead && was.Error == "" && age <= verdictLasts && !isUndecided[g.ID] && !mayBeStuckSince(was, g, age)
 		waits := slices.ContainsFunc(g.Partitions, func(p admin.GroupLag) bool { return p.Lag != 0 && p.End != 0 && g.IsOwned(&p) })
 		if waits && !isJudged && g.ReaderState() == admin.ReaderAssigned {
 			return Unchecked
@@ -75,6 +75,16 @@ func findingsByGroup(s *admin.Snapshot) map[string][]*admin.Finding {
 		}
 	}
 	return all
+}
+
+// mayBeStuckSince reports whether a commit has not moved since an earlier reading, and may be overdue by now.
+func mayBeStuckSince(was, g *admin.Group, age time.Duration) bool {
+	return age > 0 && slices.ContainsFunc(was.Partitions, func(old admin.GroupLag) bool {
+		isLate := max(old.Waited(), old.Trend.Held)+age+time.Second >= admin.CommitDeadline(old.Trend.Longest) // the rules round
+		return isLate && slices.ContainsFunc(g.Of(old.Topic), func(p admin.GroupLag) bool {
+			return p.Partition == old.Partition && p.Committed == old.Committed && p.Lag > 0
+		})
+	})
 }
 
 func stillHolds(f *admin.Finding, g *admin.Group, age time.Duration) bool {

@@ -123,19 +123,32 @@ the oldest unread record has waited) and "inactive". ` + cli.FilterHelp + `
 // read returns the groups, and the latest reading with findings, which may be nil. A judgement of its own would make each list wait
 // for commits.
 func (l *groupList) read(ctx context.Context, a *cli.App, client *kclient.Client) (s, judged *admin.Snapshot, err error) {
-	if l.Compares(columns.Behind, columns.Reader) {
+	judge := func() (s, judged *admin.Snapshot, err error) {
 		e, err := status.ReadFindings(ctx, a, client, interests.Interest{Groups: true}, 0) // it dates and judges the unread records
 		return e.Snapshot, e.Snapshot, err
 	}
-	hasFigures := a.Output != cli.NameOutput || l.IsFiltered()
-	var loading background.Group
-	if hasFigures {
-		examined := status.Examined(ctx, a, client)
-		loading.Go(func() { judged = examined.History(ctx) })
+	switch {
+	case l.Compares(columns.Behind, columns.Reader):
+		return judge()
+	case a.Output == cli.NameOutput && !l.IsFiltered():
+		s, err = observe.Once(ctx, client, interests.Interest{Groups: true, Readers: true, NamesOnly: true})
+		return s, nil, err
 	}
-	s, err = observe.Once(ctx, client, interests.Interest{Groups: true, Readers: true, NamesOnly: !hasFigures})
+
+	examined := status.Examined(ctx, a, client)
+	var loading background.Group
+	loading.Go(func() { judged = examined.History(ctx) })
+	s, err = observe.Once(ctx, client, interests.Interest{Groups: true, Readers: true})
 	loading.Wait()
-	return s, judged, err
+	if err != nil || judged == nil || judged != examined.Recorded {
+		return s, judged, err
+	}
+	// A recording is some seconds behind status, which continues it.
+	verdictOf := listing.GroupVerdicts(judged, s.At)
+	if slices.ContainsFunc(s.Groups, func(g admin.Group) bool { return verdictOf(&g) == listing.Unchecked }) {
+		return judge()
+	}
+	return s, judged, nil
 }
 
 func (l *groupList) print(ctx context.Context, a *cli.App, client *kclient.Client, words []string) error {

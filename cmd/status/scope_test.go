@@ -128,10 +128,12 @@ func TestAListShowsTheVerdictOfStatusWhileItHolds(t *testing.T) {
 		"it has moved since":   {admin.Judgement{Findings: stuck}, 10 * time.Minute, 6, listing.Unchecked},
 		"it has caught up":     {admin.Judgement{Findings: stuck}, time.Second, 9, ""},
 		"it was fine just now": {admin.Judgement{}, time.Second, 5, ""},
+		"it has stood since":   {admin.Judgement{}, 100 * time.Second, 4, listing.Unchecked},
 		"it was fine long ago": {admin.Judgement{}, time.Hour, 5, listing.Unchecked},
 		"status was undecided": {admin.Judgement{Undecided: stuck}, time.Second, 5, listing.Unchecked},
 	} {
 		s := sharedCluster()
+		s.Groups[1].Partitions[0].Committed = 4
 		s.Judgement, s.Judgement.At = test.judgement, s.At
 		g := &admin.Group{ID: "shop.billing", Members: []admin.Member{{ID: "m"}}, Partitions: []admin.GroupLag{
 			{Topic: "shop.orders", Member: "m", Committed: test.committed, End: 9, Lag: 9 - test.committed, Overdue: admin.OnTime},
