@@ -4,12 +4,15 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"kdrill/admin"
+	"kdrill/internal/human"
 	"kdrill/internal/shell"
 )
 
@@ -84,4 +87,70 @@ func (e *PermissionError) Unwrap() error { return e.Err }
 func (e *PermissionError) For(user string) string {
 	who := cmp.Or(user, "you")
 	return fmt.Sprintf("%s may not %s: an administrator can allow it with %s", who, e.What, WithUser(user, grant(e.Operation, e.On)))
+}
+
+// DeniedConfigs returns the error of a user who may not read the configs of a topic.
+func DeniedConfigs(topic string) error {
+	return Permission(kerr.TopicAuthorizationFailed, kmsg.DescribeConfigs.Int16(), topic)
+}
+
+// The sentences about access rules: a [PermissionError], a note on resources that brokers hide without an error, and a hidden log of
+// commits.
+var (
+	deniedSentence  = regexp.MustCompile(`you may not ([^:]+): an administrator can allow it with .* --operation (\w+ --.*?)\.?$`)
+	hiddenSentence  = regexp.MustCompile(`you are (not )?allowed to (see|describe)|^topics may be missing: `)
+	hiddenKinds     = regexp.MustCompile(`(?i)\b(topics|groups|transactional IDs)\b`)
+	commitsSentence = regexp.MustCompile(`kdrill needs Read on that topic$`)
+)
+
+// denialIn returns what a line says that the user may not do, and the missing permission if it names one.
+func denialIn(line string) (actions, permissions []string) {
+	switch parts := deniedSentence.FindStringSubmatch(line); {
+	case parts != nil:
+		return parts[1:2], parts[2:3]
+	case commitsSentence.MatchString(line):
+		return []string{"read earlier commits"}, []string{"Read --topic " + admin.OffsetsTopic}
+	case hiddenSentence.MatchString(line):
+		for _, kind := range hiddenKinds.FindAllString(line, -1) {
+			actions = append(actions, "see all "+strings.ToLower(kind[:1])+kind[1:])
+		}
+	}
+	return actions, nil
+}
+
+// IsDenialLine reports whether [FoldDenials] would fold a line.
+func IsDenialLine(line string) bool {
+	actions, _ := denialIn(line)
+	return len(actions) > 0
+}
+
+// FoldDenials joins the lines about access rules into one, which comes last. A team's login causes one for each request and broker.
+// It only shortens what is printed: the exit status and JSON come from the omissions.
+func FoldDenials(lines []string) []string {
+	var others, actions, permissions []string
+	denials := map[string]bool{}
+	for _, line := range lines {
+		denied, missing := denialIn(line)
+		if len(denied) == 0 {
+			others = append(others, line)
+			continue
+		}
+		denials[line] = true
+		actions, permissions = append(actions, denied...), append(permissions, missing...)
+	}
+	if len(denials) <= 1 {
+		return lines
+	}
+
+	slices.Sort(actions)
+	slices.Sort(permissions)
+	actions = slices.Compact(actions)
+	line := "access rules limit this answer: you may not " + actions[0]
+	if last := len(actions) - 1; last > 0 {
+		line = "access rules limit this answer: you may not " + strings.Join(actions[:last], ", ") + " or " + actions[last]
+	}
+	if len(permissions) > 0 {
+		line += " (missing: " + human.Some(slices.Compact(permissions), 4) + ")"
+	}
+	return append(others, line)
 }

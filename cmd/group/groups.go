@@ -17,6 +17,7 @@ import (
 	"kdrill/admin/operate"
 	"kdrill/cmd/cli"
 	"kdrill/cmd/status"
+	"kdrill/internal/background"
 	"kdrill/internal/tabular"
 )
 
@@ -29,6 +30,9 @@ type shownGroup struct {
 	Partitions []shownPartition `json:"partitions"` // the group's partitions, sorted by topic and number
 	Reader     string           `json:"reader"`     // whether its partitions are being read; kdrill groups --help lists the values
 	Activity   string           `json:"activity"`   // running, trouble, inactive or unknown
+
+	// Verdict is only set in the list. A description has the findings.
+	Verdict admin.FindingKind `json:"verdict,omitempty"` // the kind of its worst problem in kdrill status, such as stuck, or unchecked
 }
 
 type shownPartition struct {
@@ -43,6 +47,16 @@ func show(g *admin.Group) shownGroup {
 	for i := range g.Partitions {
 		p := &g.Partitions[i]
 		shown.Partitions[i] = shownPartition{p, g.ReaderStateOf(p).String()}
+	}
+	return shown
+}
+
+// showRow returns a group of the list. A stuck group does not count as running.
+func showRow(g *columns.Group) any {
+	shown := show(g.Group)
+	shown.Verdict = g.Verdict
+	if g.Verdict == admin.Stuck && g.ReaderState() == admin.ReaderAssigned {
+		shown.Reader, shown.Activity = admin.ReaderStalled.String(), admin.GroupInTrouble.String()
 	}
 	return shown
 }
@@ -81,7 +95,8 @@ func NewGroups(a *cli.App) *cobra.Command {
 		SuggestFor: []string{"consumers", "lag", "offsets"},
 		Short:      "List consumer groups with their lag",
 		Long: `List consumer groups with their lag. A GROUP can be a pattern with *, ? and [a-z].
-This list does not detect a stalled member: use "kdrill status" or "kdrill group describe" for that.
+If the cluster's recording or a recent "kdrill status" has found a problem of a group, READER shows its kind, such as "stuck". It shows
+"unchecked" if records wait for a member, and kdrill has not judged the group in the last 2 minutes: run "kdrill status" for a verdict.
 
 --filter takes comparisons such as lag>1000 or state=Empty. Beside the listed columns, it knows "name", "partitions", "behind" (how long
 the oldest unread record has waited) and "inactive". ` + cli.FilterHelp + `
@@ -105,17 +120,39 @@ the oldest unread record has waited) and "inactive". ` + cli.FilterHelp + `
 	return c
 }
 
-func (l *groupList) read(ctx context.Context, a *cli.App, client *kclient.Client) (*admin.Snapshot, error) {
-	if !l.Compares(columns.Behind) {
-		hasFigures := a.Output != cli.NameOutput || l.IsFiltered()
-		return observe.Once(ctx, client, interests.Interest{Groups: true, Readers: true, NamesOnly: !hasFigures})
+// read returns the groups, and the latest reading with findings, which may be nil. A judgement of its own would make each list wait
+// for commits.
+func (l *groupList) read(ctx context.Context, a *cli.App, client *kclient.Client) (s, judged *admin.Snapshot, err error) {
+	judge := func() (s, judged *admin.Snapshot, err error) {
+		e, err := status.ReadFindings(ctx, a, client, interests.Interest{Groups: true}, 0) // it dates and judges the unread records
+		return e.Snapshot, e.Snapshot, err
 	}
-	e, err := status.ReadFindings(ctx, a, client, interests.Interest{Groups: true}, 0) // it dates the unread records
-	return e.Snapshot, err
+	switch {
+	case l.Compares(columns.Behind, columns.Reader):
+		return judge()
+	case a.Output == cli.NameOutput && !l.IsFiltered():
+		s, err = observe.Once(ctx, client, interests.Interest{Groups: true, Readers: true, NamesOnly: true})
+		return s, nil, err
+	}
+
+	examined := status.Examined(ctx, a, client)
+	var loading background.Group
+	loading.Go(func() { judged = examined.History(ctx) })
+	s, err = observe.Once(ctx, client, interests.Interest{Groups: true, Readers: true})
+	loading.Wait()
+	if err != nil || judged == nil || judged != examined.Recorded {
+		return s, judged, err
+	}
+	// A recording is some seconds behind status, which continues it.
+	verdictOf := listing.GroupVerdicts(judged, s.At)
+	if slices.ContainsFunc(s.Groups, func(g admin.Group) bool { return verdictOf(&g) == listing.Unchecked }) {
+		return judge()
+	}
+	return s, judged, nil
 }
 
 func (l *groupList) print(ctx context.Context, a *cli.App, client *kclient.Client, words []string) error {
-	s, err := l.read(ctx, a, client)
+	s, judged, err := l.read(ctx, a, client)
 	if err != nil {
 		return err
 	}
@@ -136,6 +173,10 @@ func (l *groupList) print(ctx context.Context, a *cli.App, client *kclient.Clien
 	}
 
 	rows, unreadable := l.rowsOf(s, patterns)
+	verdictOf := listing.GroupVerdicts(judged, s.At)
+	for _, row := range rows {
+		row.Verdict = verdictOf(row.Group)
+	}
 	if l.Compares(columns.Inactive) {
 		omissions = append(omissions, addLastEntries(ctx, client, s, rows)...)
 	}
@@ -148,7 +189,7 @@ func (l *groupList) print(ctx context.Context, a *cli.App, client *kclient.Clien
 	}
 	omissions = cli.Unmuted(a, append(omissions, undecided...))
 	defer a.Warn(s, omissions...)
-	return cmp.Or(l.Print(&a.Streams, rows, func(g *columns.Group) any { return show(g.Group) }), cli.IncompleteFor(omissions))
+	return cmp.Or(l.Print(&a.Streams, rows, showRow), cli.IncompleteFor(omissions))
 }
 
 // omittedIn returns what a group lacks. A login that may describe the cluster gets the names of other people's groups, but nothing else.
