@@ -117,6 +117,12 @@ func Refused(err error) bool {
 	return coded && !silent
 }
 
+// IsUnanswered reports whether a broker could not be reached, or did not respond.
+func IsUnanswered(err error) bool {
+	_, is := errors.AsType[*unansweredError](err)
+	return is
+}
+
 // Plain returns a protocol error in words, without its name in capitals.
 func Plain(err error) string {
 	text := err.Error()

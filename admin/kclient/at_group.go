@@ -23,6 +23,32 @@ func (c *Client) AtGroup(ctx context.Context, group string, req kmsg.Request) (k
 	return c.atCoordinator(ctx, groupCoordinator, group, req)
 }
 
+// ToGroup returns the sender of a member of a group, for one goroutine. It remembers the coordinator until a request fails, and
+// repeats nothing. The coordinator answers a join only when the other members have joined, too.
+func (c *Client) ToGroup(group string) Sender {
+	addr := ""
+	return func(ctx context.Context, req kmsg.Request) (resp kmsg.Response, err error) {
+		if addr == "" {
+			if _, addr, err = c.FindCoordinator(ctx, group); err != nil {
+				return nil, err
+			}
+		}
+		limit := operationTimeout
+		if key := kmsg.Key(req.Key()); key == kmsg.JoinGroup || key == kmsg.SyncGroup {
+			limit = 6 * operationTimeout
+		}
+		if resp, err = c.askWithin(ctx, limit, addr, req); err == nil {
+			if err = Outcome(resp); errors.Is(err, ErrEmptyAnswer) { // most of these responses have no items
+				err = nil
+			}
+		}
+		if kerr.IsRetriable(err) || IsUnanswered(err) {
+			addr = ""
+		}
+		return resp, err
+	}
+}
+
 // AtTransaction is [Client.AtGroup] for a transactional ID. It also waits while the coordinator ends a transaction.
 func (c *Client) AtTransaction(ctx context.Context, id string, req kmsg.Request) (kmsg.Response, error) {
 	resp, err := c.atCoordinator(ctx, transactionCoordinator, id, req)

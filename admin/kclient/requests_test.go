@@ -49,8 +49,8 @@ func TestEveryRequestHasARow(t *testing.T) {
 func TestARequestWithoutARowIsNotSent(t *testing.T) {
 	addrs := newFake(t, kfake.NumBrokers(1)).ListenAddrs()
 	c := clientOf(t, Config{Bootstrap: addrs, Deadline: time.Minute})
-	_, err := c.Ask(t.Context(), addrs[0], kmsg.NewPtrJoinGroupRequest())
-	if err == nil || !strings.Contains(err.Error(), "does not send JoinGroup") {
+	_, err := c.Ask(t.Context(), addrs[0], kmsg.NewPtrEndTxnRequest())
+	if err == nil || !strings.Contains(err.Error(), "does not send EndTxn") {
 		t.Errorf("got %v", err)
 	}
 }

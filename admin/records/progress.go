@@ -3,6 +3,7 @@ package records
 import (
 	"slices"
 
+	"kdrill/admin"
 	"kdrill/internal/human"
 )
 
@@ -13,6 +14,9 @@ func (r *reading) progress() Progress {
 	p.Problem = r.problem()
 	p.Skipped = r.selector.skipped
 	p.Waits = r.waits()
+	if r.spec.Assigned != nil && r.counts.damagedBatches == 0 {
+		p.Advanced = r.advanced()
+	}
 	if !r.spec.several() {
 		r.addPlaces(&p)
 		return p
@@ -41,15 +45,29 @@ func (r *reading) addPlaces(p *Progress) {
 		p.Epochs.topicID = c.topicID
 		p.Epochs.partitions[c.partition] = c.epochs
 
-		switch {
-		case r.phase == backwards:
+		p.To[c.partition] = c.undelivered()
+		if r.phase == backwards {
 			p.To[c.partition] = c.end
-		case c.waiting.first != nil:
-			p.To[c.partition] = c.waiting.first.record.Offset
-		default:
-			p.To[c.partition] = c.next
 		}
 	}
+}
+
+func (r *reading) advanced() map[admin.TopicPartition]int64 {
+	next := map[admin.TopicPartition]int64{}
+	for _, c := range r.cursors {
+		if c.isLocated && c.undelivered() != c.first {
+			next[admin.TopicPartition{Topic: c.topic, Partition: c.partition}] = c.undelivered()
+		}
+	}
+	return next
+}
+
+// undelivered returns the first offset that a forward tail has not delivered.
+func (c *cursor) undelivered() int64 {
+	if c.waiting.first != nil {
+		return c.waiting.first.record.Offset
+	}
+	return c.next
 }
 
 // waits reports whether none of the unfinished partitions can be read now.

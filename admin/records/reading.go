@@ -123,7 +123,10 @@ func (r *reading) close() {
 	r.batches.close()
 }
 
-var errEnough = errors.New("enough")
+var (
+	errEnough  = errors.New("enough")
+	errDamaged = errors.New("stopped at a damaged batch, so that the group does not skip its records: kdrill group reset moves past it")
+)
 
 // run delivers the existing records and then, if the tail follows, the new ones.
 func (r *reading) run(ctx context.Context, deliver func(*Record) error) error {
@@ -208,6 +211,9 @@ func (r *reading) sweep() bool {
 }
 
 func (r *reading) pass(record *Record) error {
+	if r.spec.Assigned != nil && r.counts.damagedBatches > 0 {
+		return errDamaged
+	}
 	if err := r.deliver(record); err != nil {
 		return err
 	}

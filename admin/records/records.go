@@ -30,6 +30,8 @@ import (
 	"time"
 	"unicode/utf8"
 	"unsafe"
+
+	"kdrill/admin"
 )
 
 // Record is one stored record.
@@ -283,6 +285,9 @@ type Progress struct {
 
 	Losses []Loss // since the tail began, the oldest first; To moves back with each one
 	Epochs Epochs // for the [Start] of a tail that continues at To
+
+	// Advanced has the next offset to deliver in the partitions in which a tail with [Spec.Assigned] has left its start.
+	Advanced map[admin.TopicPartition]int64
 
 	Skipped    Skipped
 	Partitions int // of a single topic, when the tail began

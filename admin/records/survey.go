@@ -128,7 +128,7 @@ func (s surveyor) list(topics []kmsg.MetadataResponseTopic) survey {
 		}
 		v.counts[*t.Topic] = len(t.Partitions)
 		for _, p := range t.Partitions {
-			if len(s.spec.Partitions) == 0 || slices.Contains(s.spec.Partitions, p.Partition) {
+			if s.spec.selects(*t.Topic, p.Partition) {
 				found := &surveyed{topicID: t.TopicID, leader: p.Leader, leaderEpoch: p.LeaderEpoch}
 				found.partitionName = partitionName{*t.Topic, p.Partition}
 				v.partitions = append(v.partitions, found)

@@ -3,6 +3,7 @@ package records
 import (
 	"context"
 	"errors"
+	"slices"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kgo"
@@ -48,19 +49,22 @@ type Spec struct {
 	Topics     []string
 	AllTopics  bool
 	Partitions []int32 // nil = all
-	Start      Start
-	Since      time.Time // existing records before this time are left out, wherever the tail starts; zero for none
-	Until      time.Time // so are those of this time or later; zero for none. It cannot follow
-	MaxNewer   int       // a partition ends after this number of records in a row that are not before Until; 0 = no limit
-	Partial    bool      // skip unreadable partitions without an error, and replace a missing offset by the nearest
-	Follow     bool      // continue with new records at the end; otherwise stop there
-	Max        int       // stop after this number of matching records; 0 = no limit
-	Filters    Filters   // nil for none
-	Decoder    Decoder   // nil leaves records undecoded
-	Schema     *Schema   // the user's new choice for Topic, which the provider of the Decoder applies; nil for none
-	Buffer     int       // number of records that Batches may buffer for a slow reader; 1000 if 0, and at least Max
-	Committed  bool      // skip records of aborted and open transactions
-	Most       int       // maximum bytes to keep of a key, a value, or all headers; if 0, 64 kB and 1 MB of headers
+	// Assigned limits the tail to the partitions of a member of a group, unless it is nil. Such a tail passes no record that it cannot
+	// read, and reports [Progress.Advanced].
+	Assigned  map[string][]int32
+	Start     Start
+	Since     time.Time // existing records before this time are left out, wherever the tail starts; zero for none
+	Until     time.Time // so are those of this time or later; zero for none. It cannot follow
+	MaxNewer  int       // a partition ends after this number of records in a row that are not before Until; 0 = no limit
+	Partial   bool      // skip unreadable partitions without an error, and replace a missing offset by the nearest
+	Follow    bool      // continue with new records at the end; otherwise stop there
+	Max       int       // stop after this number of matching records; 0 = no limit
+	Filters   Filters   // nil for none
+	Decoder   Decoder   // nil leaves records undecoded
+	Schema    *Schema   // the user's new choice for Topic, which the provider of the Decoder applies; nil for none
+	Buffer    int       // number of records that Batches may buffer for a slow reader; 1000 if 0, and at least Max
+	Committed bool      // skip records of aborted and open transactions
+	Most      int       // maximum bytes to keep of a key, a value, or all headers; if 0, 64 kB and 1 MB of headers
 
 	// Whole lets only Most shorten a record. Otherwise, the last records are shortened or dropped if they exceed the memory together.
 	Whole bool
@@ -86,6 +90,11 @@ type Spec struct {
 
 // HasFilters reports whether the tail may leave out records.
 func (s *Spec) HasFilters() bool { return s.Filters != nil && s.Filters.Len() > 0 }
+
+func (s *Spec) selects(topic string, partition int32) bool {
+	isAssigned := s.Assigned == nil || slices.Contains(s.Assigned[topic], partition)
+	return isAssigned && (len(s.Partitions) == 0 || slices.Contains(s.Partitions, partition))
+}
 
 // searchedTime returns a time for ListOffsets, where negative numbers have other meanings.
 func searchedTime(t time.Time) int64 { return max(t.UnixMilli(), 0) }
@@ -131,6 +140,7 @@ func NewTail(spec Spec, opts ...kgo.Opt) *Tail {
 		spec.Most = 64 << 10
 		spec.headerLimit = 1 << 20
 	}
+	spec.needsAll = spec.needsAll || spec.Assigned != nil
 	dial := func() (kafkaClient, error) { return dialForReading(spec.Cluster, opts) }
 	return &Tail{spec: spec, dial: dial, batches: make(chan Batch, 1), maxWaiting: mostHeld}
 }

@@ -36,6 +36,7 @@ func Arguments(a *cli.App, c *cobra.Command) {
 	}
 	if c.Flags().Lookup("unread-by") != nil {
 		_ = c.RegisterFlagCompletionFunc("unread-by", completeWith(a, groupNames)) // fails only for an unknown flag
+		_ = c.RegisterFlagCompletionFunc("group", completeWith(a, groupNames))     // of consume
 	}
 	for argument, names := range map[string]nameSource{
 		"NODE": nodeNames, "TOPIC": topicNames, "GROUP": groupNames, "CLUSTER": clusterNames, "ENGINE": engineNames,

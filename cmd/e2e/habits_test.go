@@ -54,8 +54,16 @@ tail orders -f %k:%s => tail orders --format %k:%s
 -C -t orders -o e@1700000060000 -c 2 => tail orders --from-beginning --until 1700000060000 --max 2
 -C -t orders -o 7 => tail orders --offset 7 -p 0
 -P -l records.txt -t orders => produce orders < records.txt
--G billing orders => tail orders -f
--G billing orders -e => tail orders
+-G billing orders => consume orders --group billing -f
+-G billing orders -e => consume orders --group billing
+-C -G billing orders -o stored -X auto.offset.reset=earliest -c 3 => consume orders --group billing -f --max 3
+consume orders --consumer-group billing => consume orders --group billing
+consume orders -g billing => consume orders --group billing
+tail orders -X group.id=billing => consume orders --group billing
+kafka-console-consumer.sh --topic orders --group billing --from-beginning => consume orders --group billing
+tail --group billing => tail --unread-by billing
+tail orders --count => consume orders --count
+tail orders --count 5 => tail orders --max 5
 -t orders => tail orders --from-beginning
 | -t orders => produce orders
 | -t orders -Z -K: => produce orders --null-marker NULL -K :

@@ -18,10 +18,10 @@ type origin struct {
 }
 
 // isHarmful reports whether a command needs more certainty than one that reads. All that can destroy something have their own --yes,
-// which produce and topic create need only in unusual cases.
+// which produce, consume and topic create need only in unusual cases.
 func isHarmful(c *cobra.Command) bool {
-	onlyAdds := c.Name() == "produce" || c.CommandPath() == "kdrill topic create"
-	return (c.LocalNonPersistentFlags().Lookup("yes") != nil && !onlyAdds) || c.Name() == "up"
+	isEveryday := c.Name() == "produce" || c.Name() == "consume" || c.CommandPath() == "kdrill topic create"
+	return (c.LocalNonPersistentFlags().Lookup("yes") != nil && !isEveryday) || c.Name() == "up"
 }
 
 // isUnderstood reports whether each typed word has a certain place in the translated line.

@@ -36,7 +36,7 @@ func startFake(t *testing.T) fakeCluster {
 func (c fakeCluster) run(ctx context.Context, streams cli.Streams, line string) error {
 	a := &cli.App{Streams: streams}
 	root := cli.NewRoot(a)
-	root.AddCommand(NewTail(a), NewProduce(a), NewCopy(a))
+	root.AddCommand(NewTail(a), NewConsume(a), NewProduce(a), NewCopy(a))
 	root.SetArgs(append(strings.Fields(line), "--bootstrap-server", c.ListenAddrs()[0]))
 	return root.ExecuteContext(ctx)
 }

@@ -39,6 +39,12 @@ type tailFlags struct {
 	offset                    int64
 	record                    string // PARTITION/OFFSET
 	unreadBy                  string // a group
+
+	// Only consume has these.
+	count              bool
+	group              string
+	change             cli.ChangeFlags
+	insistsOnBeginning bool // --from-beginning is not just the default
 }
 
 // fieldPatterns are the regular expressions of one flag.
@@ -47,8 +53,10 @@ type fieldPatterns struct {
 	texts *[]string
 }
 
-func NewTail(a *cli.App) *cobra.Command {
-	f := tailFlags{partition: cli.PartitionFlag{Several: true}}
+func NewTail(a *cli.App) *cobra.Command { return newTail(a, &tailFlags{}) }
+
+func newTail(a *cli.App, f *tailFlags) *cobra.Command {
+	f.partition.Several = true
 	c := &cobra.Command{
 		Use:   "tail TOPIC…",
 		Short: "Print the last records of topics, or search them; with -f, also print new ones",
@@ -64,7 +72,7 @@ func NewTail(a *cli.App) *cobra.Command {
 			"  kdrill tail orders --since 13:00 --until 14:00 -o csv\n  kdrill tail orders --format '%o %k %h %s\\n'",
 		Annotations: map[string]string{cli.ScopeKey: string(cli.Brokers), cli.ExtraOutput: csvOutput},
 		Args:        func(cmd *cobra.Command, topics []string) error { return f.checkTopics(cmd, topics) },
-		RunE:        func(cmd *cobra.Command, args []string) error { return runTail(a, cmd, f, args) },
+		RunE:        func(cmd *cobra.Command, args []string) error { return runTail(a, cmd, *f, args) },
 	}
 	flags := c.Flags()
 	flags.SortFlags = false // the common ones come first
@@ -138,36 +146,49 @@ func runTail(a *cli.App, cmd *cobra.Command, f tailFlags, args []string) error {
 		return err
 	}
 	return a.WithClient(cmd.Context(), func(client *kclient.Client) error {
-		if len(spec.Topics) > 0 {
-			if spec.Topics, err = (cli.Matcher{App: a}).Topics(cmd.Context(), client, spec.Topics); err != nil {
-				return err
-			}
-		}
-		if f.unreadBy != "" {
-			if err := startAtCommits(cmd.Context(), a, client, f.unreadBy, &spec); err != nil {
-				return err
-			}
-		}
-		return printRecords(cmd.Context(), a, client, f, spec, len(starts) > 0)
+		return read(cmd.Context(), a, client, f, spec, len(starts) > 0)
 	})
 }
 
-func printRecords(ctx context.Context, a *cli.App, client *kclient.Client, f tailFlags, spec records.Spec, hasStart bool) error {
+func read(ctx context.Context, a *cli.App, client *kclient.Client, f tailFlags, spec records.Spec, hasStart bool) (err error) {
+	if len(spec.Topics) > 0 {
+		if spec.Topics, err = (cli.Matcher{App: a}).Topics(ctx, client, spec.Topics); err != nil {
+			return err
+		}
+	}
+	if f.unreadBy != "" {
+		if err := startAtCommits(ctx, a, client, f.unreadBy, &spec); err != nil {
+			return err
+		}
+	}
+	switch {
+	case f.group != "":
+		return consumeAsGroup(ctx, a, client, f, spec)
+	case f.count:
+		return printCount(ctx, a, client, f, spec)
+	}
+	return printRecords(ctx, a, client, f, spec, tailOf(client), hasStart)
+}
+
+func printRecords(
+	ctx context.Context, a *cli.App, client *kclient.Client, f tailFlags, spec records.Spec, from source, hasStart bool,
+) error {
 	out, err := f.output(&a.Streams, spec)
 	if err != nil {
 		return err
 	}
 	spec.Most, spec.Whole = out.maxBytes, out.maxBytes == maxPassedOn
+	out.isCommitted = out.isCommitted || f.group != "" // a commit would pass the records of an open transaction
 	spec.Committed = f.committed || out.isCommitted
 	spec.AwaitsTransactions = !f.committed && (out.isCommitted || f.latest)
-	t, err := recordio.Tail(client, spec)
-	if err != nil {
-		return err
-	}
 	if f.record != "" {
+		t, err := recordio.Tail(client, spec)
+		if err != nil {
+			return err
+		}
 		return printValue(ctx, &a.Streams, t, cli.IsTerminal(a.Out))
 	}
-	printed, err := tail(ctx, &a.Streams, client, t, f, out, spec)
+	printed, err := tail(ctx, &a.Streams, client, from, f, out, spec)
 	if _, isIncomplete := errors.AsType[cli.Incomplete](err); err != nil && !isIncomplete {
 		return err
 	}
@@ -355,9 +376,49 @@ func parseFilters(texts []string) (all filter.List, err error) {
 	return all, nil
 }
 
-// tail prints the records of a tail, and returns their number.
+// source passes records to a sink. It may use one tail after another.
+type source func(ctx context.Context, spec records.Spec, to *sink) error
+
+// tailOf returns the source that is a single tail.
+func tailOf(client *kclient.Client) source {
+	return func(ctx context.Context, spec records.Spec, to *sink) error {
+		t, err := recordio.Tail(client, spec)
+		if err != nil {
+			return err
+		}
+		to.attach(t)
+		return t.Lend(ctx, to.add)
+	}
+}
+
+// sink prints records.
+type sink struct {
+	*watcher
+	stream *printer.Stream
+	out    output
+
+	found, shortened int
+	reported         map[string]bool
+}
+
+func (s *sink) attach(t *records.Tail) {
+	s.watcher.attach(t)
+	t.Idle = s.stream.Flush
+}
+
+func (s *sink) add(r *records.Record) error {
+	s.found++
+	warnOfRecord(s.w, r, s.reported)
+	if s.spec.Whole && !r.IsWhole() {
+		s.shortened++
+	}
+	s.out.prepare(r)
+	return s.stream.Add(r)
+}
+
+// tail prints the records of a source, and returns their number.
 func tail(
-	ctx context.Context, w *cli.Streams, client *kclient.Client, t *records.Tail, f tailFlags, out output, spec records.Spec,
+	ctx context.Context, w *cli.Streams, client *kclient.Client, from source, f tailFlags, out output, spec records.Spec,
 ) (int, error) {
 	memory.Tune(searchHeapGrowth)
 	reading, stop := context.WithCancel(ctx)
@@ -368,51 +429,66 @@ func tail(
 		return "the output is incomplete, with at least " + human.Counted(stream.Written(), "record")
 	})
 
-	var last records.Progress
-	report := searchProgress(w, &spec, out.hasSeveralTopics)
-	t.Idle = stream.Flush
-	t.Lost = func(problem string) { fmt.Fprintf(w.Err, "kdrill: %s\n", problem) }
-	t.Seen = func(p records.Progress) {
-		last = p
-		report(p)
-	}
-
-	found, shortened := 0, 0
-	reported := map[string]bool{}
-	err := t.Lend(reading, func(r *records.Record) error {
-		found++
-		warnOfRecord(w, r, reported)
-		if spec.Whole && !r.IsWhole() {
-			shortened++
-		}
-		out.prepare(r)
-		return stream.Add(r)
-	})
-	var missing cli.Incomplete
-	if open, isOpen := errors.AsType[records.OpenTransaction](err); isOpen {
-		err = nil
-		if !observe.AreTransactionsInTime(ctx, client, open.Starts, 0) {
-			missing = cli.Incomplete{open.Error() + ", and may hang: to accept this end, add --committed"}
-		} else {
-			defer fmt.Fprintf(w.Err, "kdrill: %s, until its producer ends it\n", open) // after the records
-		}
-	}
-	if err != nil && found == 0 {
+	s := &sink{watcher: newWatcher(w, spec), stream: stream, out: out, reported: map[string]bool{}}
+	missing, err := s.judge(ctx, client, from(reading, spec, s))
+	if err != nil && s.found == 0 {
 		stream.Abandon()
 	} else if failed := stream.Close(); failed != nil {
 		return 0, failed
 	}
 
-	if err == nil && found == 0 && missing == nil {
-		explainMiss(w, last.Skipped, f.filters)
-		explainEmptyRange(w, &last, spec)
+	missing = s.explain(missing, err == nil && s.found == 0, f.filters)
+	if s.shortened > 0 {
+		missing = append(missing, fmt.Sprintf("shortened %s of more than %s", human.Plural(s.shortened, "record"), human.Bytes(maxPassedOn)))
 	}
-	explainGuessedEnd(w, &last, spec)
-	missing = append(missing, last.Unexamined()...)
-	if shortened > 0 {
-		missing = append(missing, fmt.Sprintf("shortened %s of more than %s", human.Plural(shortened, "record"), human.Bytes(maxPassedOn)))
+	return s.found, resultOfTail(err, missing, f.follow && f.max == 0)
+}
+
+// watcher reports the progress of a tail, and what it has not read.
+type watcher struct {
+	w      *cli.Streams
+	spec   records.Spec
+	report func(records.Progress)
+	last   records.Progress
+	open   error // a transaction that is in time, and hides records
+}
+
+func newWatcher(w *cli.Streams, spec records.Spec) *watcher {
+	return &watcher{w: w, spec: spec, report: searchProgress(w, &spec, spec.Topic == "")}
+}
+
+func (v *watcher) attach(t *records.Tail) {
+	t.Lost = func(problem string) { fmt.Fprintf(v.w.Err, "kdrill: %s\n", problem) }
+	t.Seen = func(p records.Progress) {
+		v.last = p
+		v.report(p)
 	}
-	return found, resultOfTail(err, missing, f.follow && f.max == 0)
+}
+
+// judge takes the error of a tail. An open transaction is no error, but makes the result incomplete if it may hang.
+func (v *watcher) judge(ctx context.Context, client *kclient.Client, err error) (cli.Incomplete, error) {
+	open, isOpen := errors.AsType[records.OpenTransaction](err)
+	switch {
+	case !isOpen:
+		return nil, err
+	case !observe.AreTransactionsInTime(ctx, client, open.Starts, 0):
+		return cli.Incomplete{open.Error() + ", and may hang: to accept this end, add --committed"}, nil
+	}
+	v.open = open
+	return nil, nil
+}
+
+// explain prints the remarks that follow the records, and returns all reasons why the result is incomplete.
+func (v *watcher) explain(missing cli.Incomplete, isEmpty bool, filters []string) cli.Incomplete {
+	if isEmpty && missing == nil {
+		explainMiss(v.w, v.last.Skipped, filters)
+		explainEmptyRange(v.w, &v.last, v.spec)
+	}
+	explainGuessedEnd(v.w, &v.last, v.spec)
+	if v.open != nil {
+		fmt.Fprintf(v.w.Err, "kdrill: %s, until its producer ends it\n", v.open)
+	}
+	return append(missing, v.last.Unexamined()...)
 }
 
 func resultOfTail(err error, missing cli.Incomplete, isEndless bool) error {

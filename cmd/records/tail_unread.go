@@ -62,7 +62,7 @@ func startAtCommits(ctx context.Context, a *cli.App, client *kclient.Client, gro
 		case p.IsBeyondEnd():
 			a.PrintWarning(fmt.Sprintf("%s has committed offset %d of %s, which ends at %d", group, p.Committed, p.At(), p.End))
 		case p.Missed > 0:
-			a.PrintWarning(fmt.Sprintf("%s lost %s before %s committed them", p.At(), human.Counted(int(p.Missed), "record"), group))
+			a.PrintWarning(describeMissed(group, p))
 		}
 	}
 	if len(commits) == 0 {

@@ -42,10 +42,11 @@ type Stream struct {
 	open     *chunk // receives the next records; nil if there are none
 	hasBegun bool   // the printer has got a chunk
 
-	free, queue chan *chunk // each has room for all chunks
-	writing     background.Tasks
-	failure     atomic.Pointer[error]
-	written     atomic.Int64 // records
+	free, queue  chan *chunk // each has room for all chunks
+	writing      background.Tasks
+	failure      atomic.Pointer[error]
+	written      atomic.Int64 // records
+	writtenBytes atomic.Int64
 }
 
 type chunk struct {
@@ -95,6 +96,14 @@ func (s *Stream) Flush() {
 	}
 }
 
+// Drain waits until all added records are written, or the writer has failed.
+func (s *Stream) Drain() {
+	if s.open != nil {
+		s.start()
+	}
+	s.drain()
+}
+
 // Close waits until all records are written, and returns the first error of the writer.
 func (s *Stream) Close() error {
 	if s.open == nil && !s.hasBegun { // the printer may have a heading
@@ -115,6 +124,9 @@ func (s *Stream) Abandon() {
 
 // Written returns the number of records that are written whole. Any goroutine may call it.
 func (s *Stream) Written() int { return int(s.written.Load()) }
+
+// WrittenBytes returns the size of at least the records that an earlier call of [Stream.Written] has counted.
+func (s *Stream) WrittenBytes() int64 { return s.writtenBytes.Load() }
 
 func (s *Stream) isSampling() bool { return s.AwaitsSample && !s.hasBegun }
 
@@ -156,6 +168,7 @@ func (s *Stream) write(w io.Writer, failed func()) {
 			}
 		}
 		if s.err() == nil {
+			s.writtenBytes.Add(int64(len(c.out)))
 			s.written.Add(int64(len(c.records)))
 		}
 

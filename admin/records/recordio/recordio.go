@@ -36,10 +36,11 @@ func newDecoder(cfg kclient.Config, registry security.Server) kclient.Decoder {
 // Tail returns a reader of one topic.
 func Tail(c *kclient.Client, spec records.Spec) (*records.Tail, error) {
 	spec.Decoder = Decoder(c)
-	return newTail(c, spec)
+	return RawTail(c, spec)
 }
 
-func newTail(c *kclient.Client, spec records.Spec) (*records.Tail, error) {
+// RawTail is [Tail] without the decoder of the cluster.
+func RawTail(c *kclient.Client, spec records.Spec) (*records.Tail, error) {
 	opts, err := kclient.ClientOptions(c.Config())
 	if err != nil {
 		return nil, err

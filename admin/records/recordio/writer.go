@@ -50,7 +50,7 @@ func (s *Sample) Read(ctx context.Context) {
 }
 
 func (s *Sample) read(ctx context.Context) error {
-	tail, err := newTail(s.client, records.Spec{Topic: s.topic, Start: records.Start{Kind: records.StartSample}, Partial: true})
+	tail, err := RawTail(s.client, records.Spec{Topic: s.topic, Start: records.Start{Kind: records.StartSample}, Partial: true})
 	if err != nil {
 		return err
 	}
@@ -85,7 +85,7 @@ func (s *Sample) HasMovedKeys(ctx context.Context) bool {
 	ctx, cancel := security.WithTimeout(ctx, s.timeout)
 	defer cancel()
 	start := records.Start{Kind: records.StartBeginning}
-	tail, err := newTail(s.client, records.Spec{Topic: s.topic, Partitions: []int32{0}, Start: start, Max: enough, Partial: true})
+	tail, err := RawTail(s.client, records.Spec{Topic: s.topic, Partitions: []int32{0}, Start: start, Max: enough, Partial: true})
 	if err != nil {
 		return false
 	}
