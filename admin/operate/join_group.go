@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"slices"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
@@ -57,14 +56,7 @@ func (o JoinGroup) Plan(s *admin.Snapshot) (plan Plan, err error) {
 			return plan, kclient.NoTopic(s, name)
 		}
 		uncommitted = append(uncommitted, uncommittedIn(g, t)...)
-		before := "no offsets"
-		if part, _ := g.In(name); slices.ContainsFunc(part.Partitions, func(p admin.GroupLag) bool { return p.Committed >= 0 }) {
-			before = "unknown lag"
-			if part.Lag >= 0 {
-				before = "lag " + human.Count(part.Lag)
-			}
-		}
-		plan.Changes = append(plan.Changes, Change{What: o.Group + " in " + name, Before: before, After: "after the printed records"})
+		plan.Changes = append(plan.Changes, Change{What: o.Group + " in " + name, Before: describeLagIn(g, t), After: "read and committed"})
 	}
 	if len(uncommitted) > 0 {
 		plan.alertOf(fmt.Sprintf("Group %s has no offset in %s, and starts at the first record there.", o.Group, human.Some(uncommitted, 3)))
@@ -128,4 +120,21 @@ func uncommittedIn(g *admin.Group, t *admin.Topic) (names []string) {
 		}
 	}
 	return names
+}
+
+// describeLagIn returns the lag of a group that starts at the first record wherever it has no offset.
+func describeLagIn(g *admin.Group, t *admin.Topic) string {
+	committed := map[int32]int64{}
+	for _, row := range g.Of(t.Name) {
+		committed[row.Partition] = row.Committed
+	}
+	var lag int64
+	for i := range t.Partitions {
+		p := &t.Partitions[i]
+		if p.Start < 0 || p.End < 0 {
+			return "unknown lag"
+		}
+		lag += max(p.End-max(p.Start, committed[p.ID]), 0)
+	}
+	return "lag " + human.Count(lag)
 }

@@ -60,6 +60,9 @@ func (r *reading) isAwaited(c *cursor) bool {
 
 // merge delivers a match, or lets it wait.
 func (r *reading) merge(c *cursor, record *Record) error {
+	if r.spec.Unmerged {
+		return r.pass(record)
+	}
 	if len(r.open) > 1 && !r.merger.isOverLimit() {
 		r.merger.push(&c.waiting, record)
 		return nil

@@ -71,6 +71,8 @@ type Spec struct {
 	// AwaitsTransactions makes a Committed tail wait a moment for the transactions that are open at its start. If one stays open, the tail
 	// delivers the records before it, and returns an [OpenTransaction]. It does not apply to a tail that follows.
 	AwaitsTransactions bool
+	// Unmerged delivers existing records as they arrive, instead of by time over all partitions. That is quicker.
+	Unmerged bool
 	// OnlyAborted makes a Committed tail deliver the records that it would skip, instead of the others.
 	OnlyAborted bool
 

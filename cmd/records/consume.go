@@ -102,11 +102,12 @@ type recordCount struct {
 func printCount(ctx context.Context, a *cli.App, client *kclient.Client, f tailFlags, spec records.Spec) error {
 	memory.Tune(searchHeapGrowth)
 	spec.Most, spec.AwaitsTransactions = maxPassedOn, f.latest && !f.committed
-	newTail := recordio.RawTail
+	spec.Unmerged = spec.Max == 0
+	open := recordio.RawTail
 	if spec.HasFilters() {
-		newTail = recordio.Tail
+		open = recordio.Tail
 	}
-	t, err := newTail(client, spec)
+	t, err := open(client, spec)
 	if err != nil {
 		return err
 	}

@@ -107,24 +107,26 @@ func (p *joinProposal) checkCommits(ctx context.Context, s *admin.Snapshot, g *a
 	}
 	p.replaced = map[admin.TopicPartition]replacedCommit{}
 	for _, row := range g.Partitions {
-		rewind := shell.Command("kdrill group reset", g.ID).With("--topic", row.Topic).With("--to-earliest")
 		switch from, hasDiverged := diverged[row.At()]; {
 		case !isSelected(row.At()) || row.Committed < 0:
 		case p.flags.insistsOnBeginning:
-			problem := fmt.Errorf("group %s has offsets in %s, and continues there: leave out --from-beginning", g.ID, row.Topic)
-			return shell.Suggest(problem, "or first rewind the group with", rewind)
+			problem := fmt.Errorf("group %s has offsets in %s, and continues there", g.ID, row.Topic)
+			return shell.Suggest(problem, "leave out --from-beginning, or first rewind the group with", rewind(g.ID, row.Topic))
 		case hasDiverged:
 			p.replaced[row.At()] = replacedCommit{row.Committed, from}
 		case row.IsBeyondEnd():
 			const text = "group %s has committed offset %d of %s, which ends at %d, so it is unknown which records the group has read"
 			problem := fmt.Errorf(text, g.ID, row.Committed, row.At(), row.End)
-			rewind = shell.Command("kdrill group reset", g.ID).With("--topic", row.At().String()).With("--to-earliest")
-			return shell.Suggest(problem, "read them all after", rewind)
+			return shell.Suggest(problem, "read them all after", rewind(g.ID, row.At().String()))
 		case row.Missed > 0:
 			p.App.PrintWarning(describeMissed(g.ID, row))
 		}
 	}
 	return nil
+}
+
+func rewind(group, place string) shell.Line {
+	return shell.Command("kdrill group reset", group).With("--topic", place).Add("--to-earliest")
 }
 
 // Ask leaves standard output to the records.

@@ -31,6 +31,8 @@ type ledger struct {
 	open    map[admin.TopicPartition]membership.Position // since the last checkpoint
 	reached map[admin.TopicPartition]int64
 	added   int
+	last    admin.TopicPartition // of the last record, whose position open still lacks
+	next    membership.Position
 
 	mu          sync.Mutex
 	checkpoints []checkpoint // the oldest first
@@ -54,7 +56,10 @@ func newLedger(stream *printer.Stream, pipe *cli.Pipe) *ledger {
 // add notes a record that the stream has got.
 func (l *ledger) add(r *records.Record) {
 	at := admin.TopicPartition{Topic: r.Topic, Partition: r.Partition}
-	l.open[at] = membership.Position{Offset: r.Offset + 1, LeaderEpoch: r.LeaderEpoch}
+	if l.added > 0 && at != l.last {
+		l.open[l.last] = l.next
+	}
+	l.last, l.next = at, membership.Position{Offset: r.Offset + 1, LeaderEpoch: r.LeaderEpoch}
 	if l.added++; l.added == checkpointRecords {
 		l.advance(nil)
 	}
@@ -62,6 +67,9 @@ func (l *ledger) add(r *records.Record) {
 
 // advance makes a checkpoint. next has the positions of the tail, which also passes aborted records and the markers of transactions.
 func (l *ledger) advance(next map[admin.TopicPartition]int64) {
+	if l.added > 0 {
+		l.open[l.last] = l.next
+	}
 	for at, p := range l.open {
 		l.reached[at] = p.Offset
 	}

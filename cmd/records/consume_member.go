@@ -208,6 +208,7 @@ func (c *consumer) print(ctx context.Context, spec records.Spec) error {
 	}
 
 	spec.Assigned, spec.Start = c.assigned.Partitions, records.Start{Kind: records.StartBeginning, Commits: c.firstUnread()}
+	spec.Unmerged = spec.Max == 0 && !cli.IsTerminal(c.app.Out)
 	if spec.Max > 0 {
 		spec.Max -= c.ledger.printed()
 	}
