@@ -4,12 +4,15 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"strings"
 
+	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kdrill/admin"
 	"kdrill/admin/kclient"
 	"kdrill/admin/observe"
+	"kdrill/admin/operate/membership"
 	"kdrill/internal/background"
 	"kdrill/internal/human"
 	"kdrill/internal/shell"
@@ -28,12 +31,17 @@ func (o JoinGroup) Look() shell.Line {
 
 // Permitted is [Permitted] for this change.
 func (o JoinGroup) Permitted(ctx context.Context, c *kclient.Client) error {
-	var ofTopics error
+	var ofTopics, ofHidden error
 	var asking background.Group
 	asking.Go(func() { ofTopics = c.MaySendForTopics(ctx, kmsg.Fetch, o.Topics...) })
+	asking.Go(func() { // a login without any rule for the group may not even ask for its permissions
+		if _, _, err := c.FindCoordinator(ctx, o.Group); kclient.Denied(err) {
+			ofHidden = kclient.Permission(kerr.GroupAuthorizationFailed, int16(kmsg.JoinGroup), o.Group)
+		}
+	})
 	ofGroup := c.MaySendForGroups(ctx, kmsg.JoinGroup, o.Group)
 	asking.Wait()
-	return cmp.Or(ofTopics, ofGroup)
+	return cmp.Or(ofTopics, ofHidden, ofGroup)
 }
 
 // Read returns the snapshot for [JoinGroup.Plan].
@@ -94,6 +102,10 @@ func (o JoinGroup) find(s *admin.Snapshot) (*admin.Group, error) {
 func (o JoinGroup) describeReaders(s *admin.Snapshot, g *admin.Group) string {
 	look := fmt.Sprintf(" To look without committing, use %s instead of --group.", shell.Command("--unread-by", o.Group))
 	switch {
+	case len(g.Members) == 1 && strings.HasPrefix(g.Members[0].ClientID, "kdrill"):
+		const text = "Group %s has 1 member, which is another kdrill. If that was killed, repeat the command in %d s. " +
+			"Otherwise each would miss the records that the other prints."
+		return fmt.Sprintf(text, o.Group, int(membership.SessionTimeout.Seconds())) + look
 	case len(g.Members) > 0:
 		const text = "Group %s has %s. kdrill would cause a rebalance, and the application would never get the records that kdrill prints."
 		return fmt.Sprintf(text, o.Group, human.Plural(len(g.Members), "member")) + look

@@ -20,8 +20,8 @@ import (
 // checkGroup refuses the flags that would make a group skip or repeat records.
 func (f tailFlags) checkGroup(c *cobra.Command) error {
 	if !c.Flags().Changed("group") {
-		if flag := firstChosen(c, "dry-run", "yes"); flag != "" {
-			return cli.Usagef("%s needs --group, without which the command changes nothing", flag)
+		if f.change.Dry {
+			return cli.Usagef("--dry-run needs --group, without which the command changes nothing")
 		}
 		return nil
 	}

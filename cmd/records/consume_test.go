@@ -176,6 +176,19 @@ func TestARefusedCommitIsAnError(t *testing.T) {
 	c.expectGroup(t, 0, 0)
 }
 
+func TestALoginWithoutARuleForTheGroupLearnsWhichOneItNeeds(t *testing.T) {
+	c := startQueue(t)
+	c.ControlKey(int16(kmsg.FindCoordinator), func(r kmsg.Request) (kmsg.Response, error, bool) {
+		c.KeepControl()
+		resp := r.ResponseKind().(*kmsg.FindCoordinatorResponse)
+		resp.Coordinators = []kmsg.FindCoordinatorResponseCoordinator{{Key: "g", ErrorCode: kerr.GroupAuthorizationFailed.Code}}
+		return resp, nil, true
+	})
+	for _, flags := range []string{"", "--dry-run", "--yes"} {
+		c.expectStatus(t, "", "consume q --group g "+flags, cli.ExitFailed, "--operation Read --group g")
+	}
+}
+
 func TestAGroupPassesAbortedRecordsButNoOpenOnes(t *testing.T) {
 	c := startFake(t)
 	producer := c.client(t, kgo.TransactionalID("x"), kgo.DefaultProduceTopic("a"))

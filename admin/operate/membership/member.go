@@ -26,8 +26,8 @@ import (
 )
 
 const (
-	// sessionTimeout is how long a killed kdrill stays a member. Brokers accept 6 s or more by default.
-	sessionTimeout = 10 * time.Second
+	// SessionTimeout is how long a killed kdrill stays a member. Brokers accept 6 s or more by default.
+	SessionTimeout = 10 * time.Second
 	// rebalanceTimeout is how long the other members wait for kdrill while its output is blocked.
 	rebalanceTimeout = 30 * time.Second
 	// joinTimeout is how long kdrill waits for the other members: Java's default of max.poll.interval.ms, and a margin.
@@ -108,7 +108,7 @@ func (m *Member) Join(ctx context.Context, isPatient bool) (Assignment, error) {
 func (m *Member) join(ctx context.Context) (a Assignment, err error) {
 	req := kmsg.NewPtrJoinGroupRequest()
 	req.Group, req.MemberID, req.ProtocolType = m.group, m.id, "consumer"
-	req.SessionTimeoutMillis, req.RebalanceTimeoutMillis = int32(sessionTimeout.Milliseconds()), int32(rebalanceTimeout.Milliseconds())
+	req.SessionTimeoutMillis, req.RebalanceTimeoutMillis = int32(SessionTimeout.Milliseconds()), int32(rebalanceTimeout.Milliseconds())
 	for _, b := range balancers() {
 		subscription := b.JoinGroupMetadata(m.topics, nil, -1)
 		req.Protocols = append(req.Protocols, kmsg.JoinGroupRequestProtocol{Name: b.ProtocolName(), Metadata: subscription})
@@ -248,7 +248,7 @@ func (m *Member) Leave(ctx context.Context) error {
 	req.Group, req.MemberID, req.Members = m.group, m.id, []kmsg.LeaveGroupRequestMember{{MemberID: m.id}}
 	m.id = ""
 	if _, err := m.request(ctx, req); err != nil && !errors.Is(err, ErrEvicted) {
-		return fmt.Errorf("could not leave group %s, so kdrill stays a member for up to %s: %w", m.group, sessionTimeout, err)
+		return fmt.Errorf("could not leave group %s, so kdrill stays a member for up to %s: %w", m.group, SessionTimeout, err)
 	}
 	return nil
 }
