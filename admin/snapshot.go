@@ -255,6 +255,8 @@ type Topic struct {
 	AllowsUnclean bool `json:"-"` // unclean.leader.election.enable is known to be true
 	HasAppendTime bool `json:"-"` // message.timestamp.type is known to be LogAppendTime
 
+	Compaction Compaction `json:"-"` // read with MinISR; see [Topic.IsCompacted]
+
 	Retention Retention `json:"-"` // only read for topics that groups read
 	Spread    Spread    `json:"-"`
 	Storage   Storage   `json:"-"`

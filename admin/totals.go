@@ -11,7 +11,7 @@ import (
 // Totals are the sums over the partitions of a topic.
 type Totals struct {
 	Replicas                              int   // the highest number of replicas of a partition
-	Records                               int64 // offsets from start to end, -1 while any part is unknown; see [Topic.Unit]
+	Records                               int64 // offsets from start to end, -1 while any part is unknown; see [Topic.IsCompacted]
 	Size                                  int64 // -1 while any part is unknown
 	Offline, BelowMinISR, UnderReplicated int   // number of partitions
 	New                                   int   // partitions that never had a leader
@@ -32,28 +32,40 @@ func (t *Topic) Totals() Totals {
 	return totalsOf(t)
 }
 
-// Unit returns the word for [Totals.Records]. Compacted topics have fewer records than offsets, and their number is
-// unknown.
-func (t *Topic) Unit() string {
-	if t.IsCompacted() {
-		return "offsets"
+// Compaction is whether the cleanup.policy of a topic includes compact.
+type Compaction int8
+
+// The values of [Compaction].
+const (
+	CompactionUnknown Compaction = iota
+	CompactionOff
+	CompactionOn
+)
+
+// CompactionOf returns the compaction of a cleanup.policy.
+func CompactionOf(policy string) Compaction {
+	if strings.Contains(policy, "compact") {
+		return CompactionOn
 	}
-	return "records"
+	return CompactionOff
 }
 
-// IsCompacted reports whether the topic is known to be compacted.
+// IsCompacted reports whether the topic is known to be compacted. [Totals.Records] is then an upper limit.
 func (t *Topic) IsCompacted() bool {
-	const policy = "cleanup.policy"
-	return strings.Contains(cmp.Or(t.Configs[policy], t.Inherited[policy]), "compact")
+	const name = "cleanup.policy"
+	if policy := cmp.Or(t.Configs[name], t.Inherited[name]); policy != "" {
+		return CompactionOf(policy) == CompactionOn
+	}
+	return t.Compaction == CompactionOn
 }
 
-// Holds formats the number of records in the topic: 1 record, 1,204 offsets.
+// Holds formats the number of records in the topic: 1 record, <=1,204 records.
 func (t *Topic) Holds() string {
-	n, unit := t.Totals().Records, t.Unit()
+	n := t.Totals().Records
 	if n == 1 {
-		unit = strings.TrimSuffix(unit, "s")
+		return human.AtMostIf(n, t.IsCompacted()) + " record"
 	}
-	return human.Count(n) + " " + unit
+	return human.AtMostIf(n, t.IsCompacted()) + " records"
 }
 
 func totalsOf(t *Topic) Totals {

@@ -178,7 +178,11 @@ func newRoot(a *cli.App) *cobra.Command {
 	addReadConfigs(root)
 	for _, name := range lists {
 		c, _, _ := root.Find(strings.Fields(name))
-		cli.OfferNames(c)
+		cli.OfferList(c, cli.NameOutput)
+	}
+	for _, name := range namelessLists {
+		c, _, _ := root.Find(strings.Fields(name))
+		cli.OfferList(c)
 	}
 	habits.RefuseFormats(root)
 	cli.UseDecimalNumbers(root)
@@ -191,6 +195,9 @@ var lists = []string{
 	"brokers", "acls", "users", "quotas", "transactions", "features", "schemas", "schema versions", "connectors", "coordinators",
 	"sessions", "znodes", "faults", "ps", "clusters", "context list", "engine list", "drill list",
 }
+
+// namelessLists take --sort and -o csv like [lists], but no single column identifies their rows.
+var namelessLists = []string{"log-dirs", "producers", "transaction find-hanging", "schema topics", "connector offsets"}
 
 // repeatedCommands are run by monitoring jobs, and read the configs of topics only in passing.
 var repeatedCommands = []string{

@@ -2,6 +2,7 @@ package themes
 
 import (
 	"image/color"
+	"slices"
 	"strings"
 	"sync"
 
@@ -268,3 +269,6 @@ func basic(name string, accent, warn color.Color) Theme {
 	}
 	return Theme{Name: name, palette: &palette{styles: p}}
 }
+
+// Gravity ranks the colour of a verdict, for sorting.
+func Gravity(role Role) int { return slices.Index([]Role{Warn, Bad}, role) }

@@ -52,7 +52,12 @@ var (
 	Offline         = count("offline", "", 0, func(t *Topic) int { return t.Totals().Offline + t.Totals().New })
 
 	Records = tabular.NewField(tabular.Column{Title: "records", Kind: tabular.Figure, Priority: 4, Min: 9},
-		func(t *Topic) tabular.Cell { return Number(t.Totals().Records) })
+		func(t *Topic) tabular.Cell {
+			n := t.Totals().Records
+			cell := Number(n)
+			cell.Text, cell.IsUpperLimit = human.AtMostIf(n, t.IsCompacted()), t.IsCompacted() && n > 0
+			return cell
+		})
 	Size = tabular.NewField(
 		tabular.Column{Title: "replica size", Aliases: "size", Kind: tabular.Figure, Unit: tabular.Bytes, Priority: sizePriority, Min: 7},
 		func(t *Topic) tabular.Cell {

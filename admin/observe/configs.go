@@ -51,7 +51,7 @@ const uncleanElections = "unclean.leader.election.enable"
 func readMinISR(ctx context.Context, c *kclient.Client, topics []string, post func(func(*world))) {
 	isFirst := true
 	for chunk := range slices.Chunk(topics, configsAtOnce) {
-		resp, err := c.DescribeConfigs(ctx, chunk, admin.WithStorageConfigs(minISRs, uncleanElections, timestampType)...)
+		resp, err := c.DescribeConfigs(ctx, chunk, admin.WithStorageConfigs(minISRs, uncleanElections, timestampType, cleanupPolicy)...)
 		if err != nil {
 			post(func(w *world) { w.noteUnread(minISRs, err) })
 			return
@@ -71,7 +71,10 @@ func readMinISR(ctx context.Context, c *kclient.Client, topics []string, post fu
 	}
 }
 
-const timestampType = "message.timestamp.type"
+const (
+	timestampType = "message.timestamp.type"
+	cleanupPolicy = "cleanup.policy"
+)
 
 // applyNamedConfigs processes a response to a request with [admin.WithStorageConfigs]. It returns the values by name, because some
 // services send more configs than were requested. It returns nil for an error or an unknown topic.
@@ -96,6 +99,9 @@ func (w *world) applyNamedConfigs(r *kmsg.DescribeConfigsResponseResource) map[s
 	}
 	if kind, isNamed := values[timestampType]; isNamed && (kind == "LogAppendTime") != t.HasAppendTime {
 		w.Topic(t.Name).HasAppendTime = !t.HasAppendTime
+	}
+	if policy, isNamed := values[cleanupPolicy]; isNamed && admin.CompactionOf(policy) != t.Compaction {
+		w.Topic(t.Name).Compaction = admin.CompactionOf(policy)
 	}
 	if storage := admin.RecogniseStorage(w.clusterID, values); storage != t.Storage {
 		t = w.Topic(t.Name)

@@ -134,6 +134,7 @@ func staleQuestions() map[string]staleQuestion {
 		"a group begins to read":        {DeleteTopics{Topics: justOrders}, run(), func(s *scene) { s.join() }, ""},
 		"a small topic grows":           {DeleteTopics{Topics: justOrders}, write(10), write(500), ""},
 		"other records":                 {TruncateTopics{Topics: justOrders}, write(10), run(recreate, write(10)), ""},
+		"another topic to cut":          {TruncateTopics{Topics: justOrders, BeforeOffset: new(int64(5))}, write(10), run(recreate, write(10)), ""},
 		"more records to copy":          {CopyRecords{From: "orders", To: "copy", Create: true}, write(10), write(500), ""},
 		"the model changes":             {CreateTopic{Topic: "returns", Like: "orders"}, run(), run(retain("1h")), ""},
 		"partitions were added":         {AddPartitions{"orders", 5}, run(), run(AddPartitions{"orders", 2}), ""},

@@ -46,7 +46,7 @@ func (o CopyRecords) planBetween(source, target *admin.Snapshot) (Plan, error) {
 		plan.basis.noteTopic(to.Name, to.ID)
 		had, known := recordsOf(to)
 		plan.basis.facts = append(plan.basis.facts, fmt.Sprint("the target is empty: ", had == 0 && known))
-		change.Before = holds(len(to.Partitions), had, known)
+		change.Before = holds(len(to.Partitions), had, known, to.IsCompacted())
 		if err := o.checkPartitions(len(from.Partitions), o.To, len(to.Partitions)); err != nil {
 			return Plan{}, err
 		}
@@ -65,7 +65,8 @@ func (o CopyRecords) planBetween(source, target *admin.Snapshot) (Plan, error) {
 	plan.Changes = []Change{change}
 	plan.harm(LosesData, stateOverwrite(target, o.To))
 	const text = "Reads from %s: %s. Keys, headers and times do not change."
-	plan.prepend(asEffect|inCost, Consequence{Text: fmt.Sprintf(text, o.From, holds(len(from.Partitions), n, known))})
+	amount := holds(len(from.Partitions), n, known, from.IsCompacted())
+	plan.prepend(asEffect|inCost, Consequence{Text: fmt.Sprintf(text, o.From, amount)})
 	return plan, nil
 }
 

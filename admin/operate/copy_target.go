@@ -181,10 +181,9 @@ func portableConfigs(entries []kclient.ConfigEntry, isOtherCluster bool) (vital,
 	vital, others = map[string]string{}, map[string]string{}
 	for _, e := range entries {
 		isOwn := e.Source == kclient.SourceTopic
-		namesBrokers := strings.HasSuffix(e.Name, ".throttled.replicas")
 		rejectsOldTimes := strings.HasPrefix(e.Name, "message.timestamp.")
 		switch {
-		case e.Sensitive || namesBrokers || rejectsOldTimes:
+		case e.Sensitive || listsThrottledReplicas(e.Name) || rejectsOldTimes:
 		case slices.Contains(vitalConfigs, e.Name) && (isOwn || isOtherCluster):
 			vital[e.Name] = e.Value
 		case isOwn:

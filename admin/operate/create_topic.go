@@ -38,7 +38,10 @@ type CreateTopic struct {
 
 // Line implements Operation.
 func (o CreateTopic) Line() shell.Line {
-	line := shell.Command("kdrill topic create", o.Topic)
+	return o.withFlags(shell.Command("kdrill topic create", o.Topic))
+}
+
+func (o CreateTopic) withFlags(line shell.Line) shell.Line {
 	if o.Partitions > 0 {
 		line = line.With("--partitions", strconv.Itoa(int(o.Partitions)))
 	}
@@ -108,6 +111,13 @@ func (o CreateTopic) Plan(s *admin.Snapshot) (Plan, error) {
 			return Plan{}, fmt.Errorf("replication factor %d needs %[1]d brokers, but the cluster has only %d", o.ReplicationFactor, brokers)
 		}
 	}
+	plan := Plan{Changes: []Change{o.change()}}
+	plan.alert(losses...)
+	plan.warnOf(o.ownWarnings())
+	return plan, nil
+}
+
+func (o CreateTopic) change() Change {
 	partitions, factor := "the brokers' default number of partitions", "their default replication factor"
 	if o.Partitions > 0 {
 		partitions = human.Plural(int(o.Partitions), "partition")
@@ -120,11 +130,7 @@ func (o CreateTopic) Plan(s *admin.Snapshot) (Plan, error) {
 	for _, name := range slices.Sorted(maps.Keys(configs)) {
 		parts = append(parts, name+" "+phrases.ConfigWords(name, configs[name]))
 	}
-	change := Change{What: "topic " + o.Topic, After: strings.Join(parts, ", ")}
-	plan := Plan{Changes: []Change{change}}
-	plan.alert(losses...)
-	plan.warnOf(o.ownWarnings())
-	return plan, nil
+	return Change{What: "topic " + o.Topic, After: strings.Join(parts, ", ")}
 }
 
 // unitlessLimits returns a harm for each retention limit that seems to lack its unit.
@@ -221,6 +227,18 @@ func (o CreateTopic) request(ctx context.Context, c *kclient.Client, check bool)
 	if err := checkZnode(ctx, c, int(o.Partitions), int(o.ReplicationFactor)); err != nil {
 		return created, err
 	}
+	req := kmsg.NewPtrCreateTopicsRequest()
+	req.TimeoutMillis, req.ValidateOnly, req.Topics = requestTimeout, check, append(req.Topics, o.requestTopic())
+	resp, err := c.Change(ctx, req)
+	if err != nil {
+		return created, suggestConfigs(err, o.Configs, nil)
+	}
+	created = resp.(*kmsg.CreateTopicsResponse).Topics[0]
+	created.NumPartitions = max(created.NumPartitions, o.Partitions) // old brokers do not report it
+	return created, nil
+}
+
+func (o CreateTopic) requestTopic() kmsg.CreateTopicsRequestTopic {
 	t := kmsg.NewCreateTopicsRequestTopic()
 	t.Topic, t.NumPartitions, t.ReplicationFactor = o.Topic, cmp.Or(o.Partitions, -1), cmp.Or(o.ReplicationFactor, -1)
 	configs, _ := configValues(o.Configs) // already checked
@@ -229,15 +247,7 @@ func (o CreateTopic) request(ctx context.Context, c *kclient.Client, check bool)
 		one.Name, one.Value = name, new(configs[name])
 		t.Configs = append(t.Configs, one)
 	}
-	req := kmsg.NewPtrCreateTopicsRequest()
-	req.TimeoutMillis, req.ValidateOnly, req.Topics = requestTimeout, check, append(req.Topics, t)
-	resp, err := c.Change(ctx, req)
-	if err != nil {
-		return created, suggestConfigs(err, o.Configs, nil)
-	}
-	created = resp.(*kmsg.CreateTopicsResponse).Topics[0]
-	created.NumPartitions = max(created.NumPartitions, o.Partitions) // old brokers do not report it
-	return created, nil
+	return t
 }
 
 // prepare implements Operation.
@@ -332,7 +342,7 @@ func OnceGone(ctx context.Context, create func() error) error {
 	defer again.Stop()
 	for {
 		err := create()
-		if !errors.Is(err, kerr.TopicAlreadyExists) || !strings.Contains(err.Error(), "marked for deletion") || time.Now().After(deadline) {
+		if !isBeingDeleted(err) || time.Now().After(deadline) {
 			return err
 		}
 		select {
@@ -341,6 +351,10 @@ func OnceGone(ctx context.Context, create func() error) error {
 		case <-again.C:
 		}
 	}
+}
+
+func isBeingDeleted(err error) bool {
+	return Exists(err) && strings.Contains(err.Error(), "marked for deletion")
 }
 
 // Exists reports whether [CreateTopic] failed because its topic exists.
@@ -359,6 +373,38 @@ func Existing(ctx context.Context, c *kclient.Client, o CreateTopic) (s *admin.S
 		return nil, nil, kclient.NoTopic(s, o.Topic)
 	}
 
+	differences, err = o.differences(t)
+	return s, differences, err
+}
+
+// Compare returns a phrase for each difference of an existing topic, also for a config that only the topic has. gap is why some
+// configs were not compared, or "". Lists of throttled replicas come and go with moves, so they are no difference.
+func (w WantedTopic) Compare(t *admin.Topic) (differences []string, gap string) {
+	if gap = w.Gap; t.Configs == nil {
+		gap, w.Configs = "the configs of the topic could not be read", nil
+	}
+	differences, err := w.differences(t)
+	if err != nil {
+		gap = err.Error()
+	}
+	if gap != "" {
+		return differences, gap
+	}
+	for _, name := range slices.Sorted(maps.Keys(t.Configs)) {
+		if _, isWanted := w.Configs[name]; isWanted || listsThrottledReplicas(name) {
+			continue
+		}
+		value := phrases.ConfigWords(name, t.Configs[name])
+		if IsSecretConfig(name) {
+			value = secretWords(true)
+		}
+		differences = append(differences, name+" "+value+" instead of the default")
+	}
+	return differences, ""
+}
+
+// differences compares the values that the operation names.
+func (o CreateTopic) differences(t *admin.Topic) (differences []string, err error) {
 	if o.Partitions > 0 && int(o.Partitions) != len(t.Partitions) {
 		differences = append(differences, fmt.Sprintf("%s instead of %d", human.Plural(len(t.Partitions), "partition"), o.Partitions))
 	}
@@ -369,5 +415,5 @@ func Existing(ctx context.Context, c *kclient.Client, o CreateTopic) (s *admin.S
 	for _, c := range plan.configs {
 		differences = append(differences, fmt.Sprintf("%s %s instead of %s", c.name, c.Before, c.After))
 	}
-	return s, differences, err
+	return differences, err
 }

@@ -45,7 +45,7 @@ func (o DeleteTopics) Plan(s *admin.Snapshot) (Plan, error) {
 	}
 	var plan Plan
 	o.ids = map[string]string{}
-	partitions, records, whole := 0, int64(0), true
+	partitions, records, whole, anyCompacted := 0, int64(0), true, false
 	for _, name := range o.Topics {
 		t, ok := s.Topic(name)
 		if !ok {
@@ -53,10 +53,12 @@ func (o DeleteTopics) Plan(s *admin.Snapshot) (Plan, error) {
 		}
 		o.ids[name] = t.ID
 		n, known := plan.basis.countRecords(t)
-		plan.Changes = append(plan.Changes, Change{What: "topic " + name, Before: holds(len(t.Partitions), n, known), After: "deleted"})
+		before := holds(len(t.Partitions), n, known, t.IsCompacted())
+		plan.Changes = append(plan.Changes, Change{What: "topic " + name, Before: before, After: "deleted"})
+		anyCompacted = anyCompacted || (t.IsCompacted() && n > 0)
 		partitions, records, whole = partitions+len(t.Partitions), records+n, whole && known
 	}
-	plan.describeLosses(s, o.Topics, "This permanently deletes "+holds(partitions, records, whole)+".")
+	plan.describeLosses(s, o.Topics, "This permanently deletes "+holds(partitions, records, whole, anyCompacted)+".")
 	plan.basis.bound = o
 	plan.basis.whenBusy = "Records are still being written: those that arrive before the deletion are deleted, too."
 	return plan, nil
@@ -112,8 +114,16 @@ func recordsOf(t *admin.Topic) (n int64, known bool) {
 	return n, known
 }
 
-func holds(partitions int, records int64, known bool) string {
-	text := human.Plural(partitions, "partition") + " with " + human.AtLeast(records, known) + " record"
+// countText formats a result of [recordsOf]. The offsets of a compacted topic are an upper limit of its records.
+func countText(records int64, known, isCompacted bool) string {
+	if known {
+		return human.AtMostIf(records, isCompacted)
+	}
+	return human.AtLeast(records, known)
+}
+
+func holds(partitions int, records int64, known, isCompacted bool) string {
+	text := human.Plural(partitions, "partition") + " with " + countText(records, known, isCompacted) + " record"
 	if records != 1 || !known {
 		text += "s"
 	}

@@ -12,11 +12,12 @@ import (
 
 // topicLoss is a topic whose records a plan deletes.
 type topicLoss struct {
-	name       string
-	partitions int
-	records    int64
-	isCounted  bool // in all partitions
-	stateRank  int  // positive if it holds state, and greater for a graver kind
+	name        string
+	partitions  int
+	records     int64
+	isCounted   bool // in all partitions
+	isCompacted bool
+	stateRank   int // positive if it holds state, and greater for a graver kind
 	readers
 }
 
@@ -38,6 +39,7 @@ func (p *Plan) describeLosses(s *admin.Snapshot, topics []string, loss string) {
 		t, _ := s.Topic(name)
 		one := topicLoss{name: name, partitions: len(t.Partitions), stateRank: stateRanks[name], readers: byTopic[name]}
 		one.records, one.isCounted = recordsOf(t)
+		one.isCompacted = t.IsCompacted()
 		p.losses = append(p.losses, one)
 	}
 }
@@ -76,7 +78,7 @@ func tabulateLosses(losses []topicLoss, observed *admin.Snapshot) Subjects {
 	for _, l := range slices.SortedStableFunc(slices.Values(losses), riskiestFirst) {
 		rate := rateOf(observed, l.name)
 		isInUse := len(l.reading)+len(l.possible)+l.stateRank > 0 || rate > 0
-		cells := []string{l.name, strconv.Itoa(l.partitions), human.AtLeast(l.records, l.isCounted), human.Rate(rate), l.summarize()}
+		cells := []string{l.name, strconv.Itoa(l.partitions), countText(l.records, l.isCounted, l.isCompacted), human.Rate(rate), l.summarize()}
 		row := Subject{Cells: cells, Risk: riskIf(isInUse)}
 		if len(l.reading) == 1 {
 			row.Brief = "1 active group"

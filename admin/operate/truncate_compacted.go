@@ -25,6 +25,9 @@ func (o TruncateTopics) prepare(ctx context.Context, env Env) (Plan, error) {
 	if err := o.findCompacted(ctx, env.Client); err != nil {
 		return Plan{}, err
 	}
+	if o.IsPartial() {
+		return o.planPart(ctx, env.Client, o.interest())
+	}
 	return planFromSnapshot(ctx, env.Client, o, o.interest())
 }
 

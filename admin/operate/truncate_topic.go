@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strconv"
 	"sync"
 	"time"
 
@@ -22,10 +23,14 @@ import (
 	"kdrill/internal/shell"
 )
 
-// TruncateTopics deletes all records of topics. The topics stay, and new records continue with the next offsets.
+// TruncateTopics deletes the records of topics, or a part of them. The topics stay, and new records continue with the next offsets.
 type TruncateTopics struct {
-	Topics []string
+	Topics       []string
+	Partitions   []int32   // of a single topic; none for all
+	BeforeOffset *int64    // the first offset that stays; nil for no such limit
+	Before       time.Time // the first record at or after this time stays; zero for no such limit
 
+	cuts []cut                      // of a partial truncation
 	ends map[string]map[int32]int64 // by topic and partition: only records before these offsets are deleted
 	// compacted has the topics that are only compacted, each with its own values of [deletable].
 	compacted map[string]map[string]string
@@ -35,12 +40,22 @@ type TruncateTopics struct {
 
 // Line implements Operation.
 func (o TruncateTopics) Line() shell.Line {
-	return shell.Command("kdrill topic truncate", o.Topics...).Add("--yes")
+	line := shell.Command("kdrill topic truncate", o.Topics...)
+	for _, id := range o.Partitions {
+		line = line.With("--partition", strconv.Itoa(int(id)))
+	}
+	if o.BeforeOffset != nil {
+		line = line.With("--before-offset", strconv.FormatInt(*o.BeforeOffset, 10))
+	}
+	if !o.Before.IsZero() {
+		line = line.With("--before", o.Before.Format(time.RFC3339Nano))
+	}
+	return line.Add("--yes")
 }
 
 func (o TruncateTopics) interest() interests.Interest { return interestInReaders(o.Topics) }
 
-// Plan returns the plan for a snapshot. It ignores empty topics.
+// Plan returns the plan of a whole truncation for a snapshot. It ignores empty topics.
 func (o TruncateTopics) Plan(s *admin.Snapshot) (Plan, error) {
 	if s == nil {
 		return blindDeletion(o.Topics), nil
@@ -58,7 +73,8 @@ func (o TruncateTopics) Plan(s *admin.Snapshot) (Plan, error) {
 		}
 		o.ends[name] = endsOf(t)
 		if n, known := plan.basis.countRecords(t); n > 0 || !known {
-			plan.Changes = append(plan.Changes, Change{What: "topic " + name, Before: holds(len(t.Partitions), n, known), After: "no records"})
+			before := holds(len(t.Partitions), n, known, t.IsCompacted())
+			plan.Changes = append(plan.Changes, Change{What: "topic " + name, Before: before, After: "no records"})
 			emptied = append(emptied, name)
 		}
 	}
@@ -90,16 +106,33 @@ func (o TruncateTopics) keptRecords(ctx context.Context, c *kclient.Client) bool
 	return err != nil || slices.ContainsFunc(s.Topics, func(t *admin.Topic) bool { return !maps.Equal(endsOf(t), o.ends[t.Name]) })
 }
 
+// bind reads what the operation needs, unless a confirmed plan has provided it.
+func (o TruncateTopics) bind(ctx context.Context, c *kclient.Client) (TruncateTopics, error) {
+	if o.ends != nil {
+		return o, nil
+	}
+	if err := o.findCompacted(ctx, c); err != nil || !o.IsPartial() {
+		return o, err
+	}
+	plan, err := o.planPart(ctx, c, interestInTopics(o.Topics))
+	if err != nil {
+		return o, err
+	}
+	return plan.basis.bound.(TruncateTopics), nil
+}
+
 // apply implements Operation.
 func (o TruncateTopics) apply(ctx context.Context, env Env) (Result, error) {
 	c := env.Client
-	if o.ends == nil { // no plan has bound it
-		if err := o.findCompacted(ctx, c); err != nil {
-			return Result{}, err
-		}
+	o, err := o.bind(ctx, c)
+	if err != nil {
+		return Result{}, err
 	}
 	if err := each(o.Topics, func(name string) error { return o.empty(ctx, c, name) }); err != nil {
 		return Result{}, err
+	}
+	if o.IsPartial() {
+		return Result{Done: o.describePart()}, nil
 	}
 	if o.ends != nil && o.keptRecords(ctx, c) {
 		return Result{Done: "Records of " + human.And(o.Topics) + " deleted, except for those that arrived after the question."}, nil
@@ -116,6 +149,7 @@ type truncation struct {
 	c            *kclient.Client
 	topic        string
 	hasNewPolicy bool // a leader may not know yet that it may delete records
+	isPartial    bool // only the partitions in ends lose records, and their ends never change
 
 	mu    sync.Mutex
 	ends  map[int32]int64 // by partition: all records before this offset are deleted
@@ -129,6 +163,9 @@ const leaderTimeout = 3 * time.Second
 func (o TruncateTopics) truncate(ctx context.Context, c *kclient.Client, topic string) error {
 	t := &truncation{c: c, topic: topic, ends: map[int32]int64{}, empty: map[int32]bool{}, hasNewPolicy: o.compacted[topic] != nil}
 	maps.Copy(t.ends, o.ends[topic])
+	if t.isPartial = o.IsPartial(); t.isPartial && len(t.ends) == 0 {
+		return nil
+	}
 	again := time.NewTicker(100 * time.Millisecond)
 	defer again.Stop()
 	for begun := time.Now(); ; {
@@ -137,7 +174,7 @@ func (o TruncateTopics) truncate(ctx context.Context, c *kclient.Client, topic s
 			return nil
 		}
 		if _, passes := errors.AsType[passingError](err); !passes || time.Since(begun) > kclient.LeaderPatience {
-			return fmt.Errorf("truncate topic %s: %w (%s emptied)", topic, err, human.Plural(len(t.empty), "partition"))
+			return fmt.Errorf("truncate topic %s: %w (%s truncated)", topic, err, human.Plural(len(t.empty), "partition"))
 		}
 		select {
 		case <-ctx.Done():
@@ -164,7 +201,7 @@ func (t *truncation) try(ctx context.Context) error {
 			return orNoSuchTopic(t.topic, err)
 		}
 		for _, p := range topic.Partitions {
-			if !t.empty[p.Partition] {
+			if t.isDue(p.Partition) {
 				leaders[p.Leader] = append(leaders[p.Leader], p.Partition)
 			}
 		}
@@ -183,6 +220,11 @@ func (t *truncation) try(ctx context.Context) error {
 	}
 	asking.Wait()
 	return refused
+}
+
+func (t *truncation) isDue(partition int32) bool {
+	_, isChosen := t.ends[partition]
+	return !t.empty[partition] && (isChosen || !t.isPartial)
 }
 
 func noLeader(topic string, partition int32) error {
@@ -264,7 +306,7 @@ func (t *truncation) judge(p kmsg.DeleteRecordsResponseTopicPartition) error {
 		return passingError{errCompacted}
 	case errors.Is(code, kerr.PolicyViolation):
 		return errCompacted
-	case errors.Is(code, kerr.OffsetOutOfRange): // the new leader has fewer records: read its end again
+	case errors.Is(code, kerr.OffsetOutOfRange) && !t.isPartial: // the new leader has fewer records: read its end again
 		delete(t.ends, p.Partition)
 		return passingError{t.refusal(p.Partition, p.ErrorCode)}
 	}

@@ -53,6 +53,9 @@ func balanceDirs(ctx context.Context, a *cli.App, page inspect.LogDirs, f balanc
 	if !f.balance {
 		return cli.Usagef("log-dirs: --throttle, --disk-limit, --moves-per-broker, --yes and --dry-run need --balance")
 	}
+	if err := cli.RefuseListFlags(&a.Streams, "log-dirs --balance"); err != nil {
+		return err
+	}
 	if page.ByTopic {
 		return cli.Usagef("log-dirs: --by-topic only lists sizes: leave it out with --balance")
 	}

@@ -79,21 +79,11 @@ func (w *Streams) PrintList(l *inspect.List) error {
 	for _, note := range l.Notes {
 		fmt.Fprintln(w.Err, "kdrill: "+note)
 	}
-	if w.Output == "json" {
-		values := make([]any, len(l.Rows))
-		for i, r := range l.Rows {
+	return PrintRows(w, fieldsOf(l.Columns), l.Rows, func(sorted []inspect.Row) error {
+		values := make([]any, len(sorted))
+		for i, r := range sorted {
 			values[i] = r.Value
 		}
 		return w.PrintJSON(values)
-	}
-	table := document.NewTable(l.Columns...)
-	for _, r := range l.Rows {
-		cells := make([]any, len(r.Cells))
-		for i, c := range r.Cells {
-			cells[i] = c.Text
-		}
-		table.Add(cells...)
-	}
-	PrintNamed(w, table)
-	return nil
+	})
 }

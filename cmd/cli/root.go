@@ -22,7 +22,8 @@ func NewRoot(a *App) *cobra.Command {
 		PersistentPreRunE: func(c *cobra.Command, args []string) error {
 			Prepare(&a.Connection, c)
 			a.isCompleting = c.Name() == cobra.ShellCompRequestCmd
-			a.isClusterNamed = !c.HasParent() // the console has it in its header
+			a.isClusterNamed = !c.HasParent()         // the console has it in its header
+			a.Sort, _ = c.Flags().GetString(sortFlag) // only lists have it
 			tidyFlags(&a.Connection)
 			noteUnattended(a, c)
 			if err := cmp.Or(RefuseEmpty(c, args), refusePatterns(c, args)); err != nil {
@@ -76,7 +77,7 @@ func NewRoot(a *App) *cobra.Command {
 	flags.BoolP("yes", "y", false, "do not ask for confirmation") // a command that asks has its own flag
 	flags.BoolVar(&a.ReadOnly, "read-only", false, "refuse every change and fault; --dry-run still shows them")
 	flags.StringVarP(&a.Output, "output", "o", "text",
-		"output format: text or json; also name for lists, prometheus for status, and csv for tail")
+		"output format: text or json; also name and csv for lists, prometheus for status, and csv for tail")
 	return root
 }
 
@@ -88,15 +89,12 @@ func topLevel(c *cobra.Command) *cobra.Command {
 	return c
 }
 
-// ExtraOutput annotates a command with another value for --output than text and json.
+// ExtraOutput annotates a command with its values for --output beside text and json, separated by spaces.
 const ExtraOutput = "extra-output"
 
 // CheckOutput returns an error if a command lacks an output format.
 func CheckOutput(c *cobra.Command, output string) error {
-	formats := []string{"text", "json"}
-	if extra := c.Annotations[ExtraOutput]; extra != "" {
-		formats = append(formats, extra)
-	}
+	formats := append([]string{"text", "json"}, strings.Fields(c.Annotations[ExtraOutput])...)
 	if last := len(formats) - 1; !slices.Contains(formats, output) {
 		return Usagef("--output %s: must be %s or %s", output, strings.Join(formats[:last], ", "), formats[last])
 	}

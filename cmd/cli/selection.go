@@ -81,10 +81,11 @@ func PatternArgs(noun string) cobra.PositionalArgs {
 // Selection filters and prints a list whose columns the console has, too. The first column has the names.
 type Selection[T any] struct {
 	Shown  tabular.Fields[T]
-	Others tabular.Fields[T] // they are shown if the filter compares them
+	Others tabular.Fields[T] // they are shown if the filter or the order compares them
 
-	filters []string
-	queries []query.Query // a row must pass all of them
+	filters  []string
+	queries  []query.Query // a row must pass all of them
+	sortedBy *tabular.Field[T]
 }
 
 // FilterHelp explains --filter, after a sentence about the columns of a list.
@@ -92,11 +93,18 @@ const FilterHelp = `Join comparisons with "and" (or only a space) and "or", and 
 	`A text compares with = or !=, and may be a pattern. ` +
 	`A word without an operator is a regular expression for the name, which ignores case.`
 
-// Define adds --filter and -o name to a command.
+// Define adds --filter and the flags of [OfferList] to a command.
 func (s *Selection[T]) Define(c *cobra.Command, examples string) {
 	c.Flags().Var(NewListFlag(&s.filters), "filter", "list only the rows that match a filter, such as "+examples+"; may be repeated")
-	OfferNames(c)
+	OfferList(c, NameOutput)
 	c.PreRunE = func(*cobra.Command, []string) error {
+		if order, _ := c.Flags().GetString(sortFlag); order != "" {
+			column, _, err := parseSort(order, s.fields().Columns())
+			if err != nil {
+				return err
+			}
+			s.sortedBy = s.fields()[column]
+		}
 		for _, filter := range s.filters {
 			q, err := query.Parse(filter, s.fields().Columns())
 			if problem, isWrong := errors.AsType[*query.Error](err); isWrong {
@@ -119,11 +127,16 @@ func (s *Selection[T]) fields() tabular.Fields[T] { return slices.Concat(s.Shown
 // IsFiltered reports whether the command line has a filter.
 func (s *Selection[T]) IsFiltered() bool { return len(s.filters) > 0 }
 
-// Compares reports whether the filter needs one of some columns.
+// NeedsFigures reports whether the output, the filter or the order needs more than the names.
+func (s *Selection[T]) NeedsFigures(w *Streams) bool {
+	return w.Output != NameOutput || s.IsFiltered() || s.sortedBy != nil
+}
+
+// Compares reports whether the filter or the order needs one of some columns.
 func (s *Selection[T]) Compares(fields ...*tabular.Field[T]) bool {
 	return slices.ContainsFunc(fields, func(f *tabular.Field[T]) bool {
 		column := slices.Index(s.fields(), f)
-		return slices.ContainsFunc(s.queries, func(q query.Query) bool { return q.Compares(column) })
+		return f == s.sortedBy || slices.ContainsFunc(s.queries, func(q query.Query) bool { return q.Compares(column) })
 	})
 }
 
@@ -158,18 +171,16 @@ func (s *Selection[T]) Filter(all []*T) (matches []*T, undecided []listing.Omiss
 
 // Print prints the rows in the chosen format. last are further columns.
 func (s *Selection[T]) Print(w *Streams, rows []*T, asJSON func(*T) any, last ...*tabular.Field[T]) error {
-	if w.Output == "json" {
-		all := make([]any, len(rows))
-		for i, row := range rows {
-			all[i] = asJSON(row)
-		}
-		return w.PrintJSON(all)
-	}
 	compared := slices.DeleteFunc(slices.Clone(s.Others), func(f *tabular.Field[T]) bool { return !s.Compares(f) })
 	values := make([]T, len(rows))
 	for i, row := range rows {
 		values[i] = *row
 	}
-	PrintNamed(w, TableOf(slices.Concat(s.Shown, compared, last), values))
-	return nil
+	return PrintRows(w, slices.Concat(s.Shown, compared, last), values, func(sorted []T) error {
+		all := make([]any, len(sorted))
+		for i := range sorted {
+			all[i] = asJSON(&sorted[i])
+		}
+		return w.PrintJSON(all)
+	})
 }

@@ -18,6 +18,7 @@ type Streams struct {
 	In       io.Reader
 	Out, Err io.Writer
 	Output   string // the format of results, "text" or "json"
+	Sort     string // the value of --sort
 	Extent   *Extent
 }
 

@@ -10,6 +10,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"kdrill/admin/columns"
 	"kdrill/cluster"
 	"kdrill/cluster/drill/check"
 	"kdrill/cluster/drill/play"
@@ -48,27 +49,18 @@ func newDrillList(w *cli.Streams) *cobra.Command {
 		Short: "List the built-in drills and the saved runs",
 		Args:  cli.NoArgs,
 		RunE: func(*cobra.Command, []string) error {
-			table := document.NewTable(
-				tabular.Name.Titled("name"), tabular.Figure.Titled("cases"), tabular.Text.Titled("about"),
-			)
+			var rows []cli.Row
 			for _, name := range script.Listed() {
 				d, err := script.Find(name)
 				if err != nil {
 					return err
 				}
-				if w.Output == "json" {
-					if err := w.PrintJSON(map[string]any{"name": name, "cases": len(d.Cases), "about": d.Title}); err != nil {
-						return err
-					}
-					continue
-				}
-				table.Add(name, human.Count(int64(len(d.Cases))), d.Title)
+				value := map[string]any{"name": name, "cases": len(d.Cases), "about": d.Title}
+				rows = append(rows, cli.NewRow(value, name, columns.Number(int64(len(d.Cases))), d.Title))
 			}
-			if w.Output != "json" {
-				cli.PrintNamed(w, table)
-			}
-			if w.Output == cli.NameOutput {
-				return nil
+			err := cli.PrintLines(w, rows, tabular.Name.Titled("name"), tabular.Figure.Titled("cases"), tabular.Text.Titled("about"))
+			if err != nil || w.Output == cli.NameOutput || w.Output == cli.CSVOutput {
+				return err
 			}
 			return listRuns(w)
 		},

@@ -47,6 +47,9 @@ of no partition. The id of such a fault begins with i. To see its report, give b
 			"  kdrill faults --since 24h\n  kdrill faults --recording monday.kdrill",
 		Args: cobra.MaximumNArgs(1),
 		RunE: func(c *cobra.Command, args []string) error {
+			if err := cli.RefuseListFlags(&a.Streams, "faults FAULT"); err != nil && len(args) > 0 {
+				return err
+			}
 			for _, path := range reports.paths {
 				if err := report.Check(path); err != nil {
 					return cli.Usage(err)
@@ -147,9 +150,13 @@ func printFaults(w *cli.Streams, all []history.Entry) error {
 	})
 	return cli.PrintFields(w, tabular.Fields[history.Entry]{
 		history.IDField, history.BeganField(time.Now()), history.WhatField.In(tabular.Column{Max: 24}), impact,
-		tabular.TextField(tabular.Value.Titled("recovery").Optional(1), (*history.Entry).Duration),
+		tabular.NewField(tabular.Value.Titled("recovery").Optional(1), func(f *history.Entry) tabular.Cell {
+			return tabular.Cell{Text: f.Duration(), Order: float64(f.Took)}
+		}),
 		history.ClientsField.Dropped(3),
-		tabular.TextField(tabular.Value.Titled("longest wait").Optional(2), (*history.Entry).Wait),
+		tabular.NewField(tabular.Value.Titled("longest wait").Optional(2), func(f *history.Entry) tabular.Cell {
+			return tabular.Cell{Text: f.Wait(), Order: float64(max(f.Longest, f.LongestOutage))}
+		}),
 		history.ByField.Dropped(4),
 		tabular.TextField(tabular.Value.Titled("remarks").Optional(5), (*history.Entry).Caveats),
 	}, all)

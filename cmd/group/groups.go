@@ -107,7 +107,7 @@ the oldest unread record has waited) and "inactive". ` + cli.FilterHelp + `
 
 func (l *groupList) read(ctx context.Context, a *cli.App, client *kclient.Client) (*admin.Snapshot, error) {
 	if !l.Compares(columns.Behind) {
-		hasFigures := a.Output != cli.NameOutput || l.IsFiltered()
+		hasFigures := l.NeedsFigures(&a.Streams)
 		return observe.Once(ctx, client, interests.Interest{Groups: true, Readers: true, NamesOnly: !hasFigures})
 	}
 	e, err := status.ReadFindings(ctx, a, client, interests.Interest{Groups: true}, 0) // it dates the unread records

@@ -9,7 +9,6 @@ import (
 	"kdrill/cluster"
 	"kdrill/cluster/control"
 	"kdrill/cmd/cli"
-	"kdrill/internal/document"
 	"kdrill/internal/tabular"
 )
 
@@ -33,19 +32,13 @@ func clusters(ctx context.Context, w *cli.Streams) error {
 	if err != nil {
 		return err
 	}
-	if w.Output == "json" {
-		for _, s := range all {
-			if err := w.PrintJSON(s); err != nil {
-				return err
-			}
-		}
-		return nil
-	}
-	if len(all) == 0 {
+	if len(all) == 0 && w.Output != "json" && w.Output != cli.CSVOutput {
 		fmt.Fprintf(w.Err, "there is no local cluster in %s: kdrill up starts one\n", stateDir)
 		return nil
 	}
-	printClusters(w, all)
+	if err := printClusters(w, all); err != nil || w.Output == "json" {
+		return err
+	}
 	for _, s := range all {
 		if s.Status.Problem != "" {
 			fmt.Fprintf(w.Err, "%s: %s\n", s.Name, s.Status.Problem)
@@ -54,12 +47,8 @@ func clusters(ctx context.Context, w *cli.Streams) error {
 	return nil
 }
 
-func printClusters(w *cli.Streams, all []control.Summary) {
-	table := document.NewTable(
-		tabular.Name.Titled("name"), tabular.Verdict.Titled("state"), tabular.Value.Titled("nodes"),
-		tabular.Value.Titled("engine").Optional(2), tabular.Value.Titled("timing").Optional(3),
-		tabular.Value.Titled("bootstrap").Optional(1), tabular.Value.Titled("directory").Optional(4),
-	)
+func printClusters(w *cli.Streams, all []control.Summary) error {
+	var rows []cli.Row
 	for _, s := range all {
 		running := 0
 		for _, n := range s.Status.Nodes {
@@ -71,9 +60,12 @@ func printClusters(w *cli.Streams, all []control.Summary) {
 		if s.Presence == control.Up && len(s.Status.Bootstrap) > 0 {
 			bootstrap = s.Status.Bootstrap[0]
 		}
-		table.Add(s.Name, s.Presence, fmt.Sprintf("%d of %d", running, len(s.Status.Nodes)), s.Status.Engine,
-			s.Status.Timing.Name(), bootstrap,
-			s.Status.Directory)
+		rows = append(rows, cli.NewRow(s, s.Name, s.Presence, fmt.Sprintf("%d of %d", running, len(s.Status.Nodes)), s.Status.Engine,
+			s.Status.Timing.Name(), bootstrap, s.Status.Directory))
 	}
-	cli.PrintNamed(w, table)
+	return cli.PrintLines(w, rows,
+		tabular.Name.Titled("name"), tabular.Verdict.Titled("state"), tabular.Value.Titled("nodes"),
+		tabular.Value.Titled("engine").Optional(2), tabular.Value.Titled("timing").Optional(3),
+		tabular.Value.Titled("bootstrap").Optional(1), tabular.Value.Titled("directory").Optional(4),
+	)
 }

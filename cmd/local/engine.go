@@ -14,7 +14,6 @@ import (
 	"kdrill/cluster/control"
 	"kdrill/cluster/engine/apache"
 	"kdrill/cmd/cli"
-	"kdrill/internal/document"
 	"kdrill/internal/human"
 	"kdrill/internal/shell"
 	"kdrill/internal/tabular"
@@ -149,32 +148,25 @@ func listEngines(w *cli.Streams, engines apache.Store) error {
 	if err != nil {
 		return err
 	}
-	table := document.NewTable(
-		tabular.Name.Titled("name"), tabular.Value.Titled("kafka"), tabular.Value.Titled("zookeeper"),
-		tabular.Value.Titled("modes"), tabular.Value.Titled("folder").Optional(1),
-	)
-	table.Add(cluster.Embedded, "3.9", "3.9", apache.ZooKeeperMode+","+apache.KRaftMode, "this program")
+	rows := []cli.Row{cli.NewRow(nil, cluster.Embedded, "3.9", "3.9", apache.ZooKeeperMode+","+apache.KRaftMode, "this program")}
 	for _, name := range names {
 		d, err := engines.Get(name)
-		if w.Output == "json" {
-			if err := w.PrintJSON(d); err != nil {
-				return err
-			}
-		}
 		if err != nil {
 			fmt.Fprintln(w.Err, err)
-			continue
+			if w.Output != "json" {
+				continue
+			}
 		}
 		zookeeper := d.ZooKeeper
 		if zookeeper == "" {
 			zookeeper = "-"
 		}
-		table.Add(d.Name, d.Version, zookeeper, strings.Join(d.Modes(), ","), d.Folder)
+		rows = append(rows, cli.NewRow(d, d.Name, d.Version, zookeeper, strings.Join(d.Modes(), ","), d.Folder))
 	}
-	if w.Output != "json" {
-		cli.PrintNamed(w, table)
-	}
-	return nil
+	return cli.PrintLines(w, rows,
+		tabular.Name.Titled("name"), tabular.Value.Titled("kafka"), tabular.Value.Titled("zookeeper"),
+		tabular.Value.Titled("modes"), tabular.Value.Titled("folder").Optional(1),
+	)
 }
 
 // engineReport is the JSON output of engine check.

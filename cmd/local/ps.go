@@ -8,9 +8,11 @@ import (
 	"io"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/spf13/cobra"
 
+	"kdrill/admin/columns"
 	"kdrill/admin/failure"
 	"kdrill/cluster"
 	"kdrill/cluster/clone"
@@ -19,7 +21,6 @@ import (
 	"kdrill/cluster/fault/impact"
 	"kdrill/cluster/fault/recovery"
 	"kdrill/cmd/cli"
-	"kdrill/internal/document"
 	"kdrill/internal/human"
 	"kdrill/internal/tabular"
 )
@@ -49,20 +50,16 @@ func ps(ctx context.Context, a *cli.App) error {
 		return a.Advise(err)
 	}
 	tellOutdated(a, status)
-	if a.Output == "json" {
-		return a.PrintJSON(withEntries(status))
-	}
-	if a.Output == cli.NameOutput {
-		for _, n := range status.Nodes {
-			fmt.Fprintln(a.Out, n.Name)
-		}
-		return nil
+	if a.Output != "text" {
+		return printNodes(&a.Streams, status)
 	}
 	if status.Attached != nil && a.Targets == nil {
 		fmt.Fprintln(a.Err, "kdrill did not start this cluster: the list only shows the test clients that run on this machine")
 	}
 	printOrigin(a.Out, status)
-	printNodes(a.Out, status)
+	if err := printNodes(&a.Streams, status); err != nil {
+		return err
+	}
 	for _, line := range fault.Links(status.Links, "") {
 		fmt.Fprintln(a.Out, line)
 	}
@@ -135,28 +132,45 @@ func printOrigin(out io.Writer, s cluster.Status) {
 	}
 }
 
-func printNodes(out io.Writer, s cluster.Status) {
-	table := document.NewTable(
-		tabular.Name.Titled("name"), tabular.Value.Titled("role").Optional(7), tabular.Value.Titled("id").Optional(8),
-		tabular.Value.Titled("engine").Optional(9), tabular.Verdict.Titled("state"),
-		tabular.Value.Titled("pid").Optional(2), tabular.Value.Titled("address").Optional(1),
-		tabular.Value.Titled("uptime").Optional(3), tabular.Value.Titled("rss").Optional(5),
-		tabular.Value.Titled("cpu").Optional(6), tabular.Value.Titled("restarts").Optional(4),
-		tabular.Text.Titled("last exit"),
-	)
-	for _, n := range s.Nodes {
-		pid, uptime, rss, cpu := "-", "-", "-", "-"
-		if n.State.Runs() {
-			pid, uptime = fmt.Sprint(n.PID), human.Age(s.At.Sub(n.Started))
-			rss, cpu = human.Memory(n.RSS), human.Age(n.CPU)
-		}
-		exit := cmp.Or(n.Exit, n.Reason, "-")
-		if n.Exit != "" && n.Reason != "" {
-			exit += ": " + n.Reason
-		}
-		table.Add(n.Name, n.Role, n.ID, n.Engine, n.State, pid, n.Address, uptime, rss, cpu, n.Restarts, exit)
+func printNodes(w *cli.Streams, s cluster.Status) error {
+	type node = cluster.NodeStatus
+	text := func(c tabular.Column, of func(*node) any) *tabular.Field[node] {
+		return tabular.TextField(c, func(n *node) string { return fmt.Sprint(of(n)) })
 	}
-	cli.PrintTable(out, table)
+	ofProcess := func(c tabular.Column, of func(*node) (string, float64)) *tabular.Field[node] {
+		return tabular.NewField(c, func(n *node) (cell tabular.Cell) {
+			if cell.Text, cell.Order = "-", -1; n.State.Runs() {
+				cell.Text, cell.Order = of(n)
+			}
+			return cell
+		})
+	}
+	age := func(d time.Duration) (string, float64) { return human.Age(d), d.Seconds() }
+	return cli.PrintRows(w, tabular.Fields[node]{
+		text(tabular.Name.Titled("name"), func(n *node) any { return n.Name }),
+		text(tabular.Value.Titled("role").Optional(7), func(n *node) any { return n.Role }),
+		text(tabular.Value.Titled("id").Optional(8), func(n *node) any { return n.ID }),
+		text(tabular.Value.Titled("engine").Optional(9), func(n *node) any { return n.Engine }),
+		text(tabular.Verdict.Titled("state"), func(n *node) any { return n.State }),
+		ofProcess(tabular.Value.Titled("pid").Optional(2), func(n *node) (string, float64) { return fmt.Sprint(n.PID), float64(n.PID) }),
+		text(tabular.Value.Titled("address").Optional(1), func(n *node) any { return n.Address }),
+		ofProcess(tabular.Figure.Titled("uptime").Optional(3), func(n *node) (string, float64) { return age(s.At.Sub(n.Started)) }),
+		ofProcess(tabular.Figure.Titled("rss").Optional(5), func(n *node) (string, float64) { return human.Memory(n.RSS), float64(n.RSS) }),
+		ofProcess(tabular.Figure.Titled("cpu").Optional(6), func(n *node) (string, float64) { return age(n.CPU) }),
+		tabular.NewField(tabular.Figure.Titled("restarts").Optional(4), func(n *node) tabular.Cell { return columns.Number(int64(n.Restarts)) }),
+		tabular.TextField(tabular.Text.Titled("last exit"), describeExit),
+	}, s.Nodes, func(sorted []node) error {
+		listed := withEntries(s)
+		listed.Nodes = sorted
+		return w.PrintJSON(listed)
+	})
+}
+
+func describeExit(n *cluster.NodeStatus) string {
+	if n.Exit != "" && n.Reason != "" {
+		return n.Exit + ": " + n.Reason
+	}
+	return cmp.Or(n.Exit, n.Reason, "-")
 }
 
 // listedStatus is a status with the entries of "kdrill faults" for its open and its latest faults.

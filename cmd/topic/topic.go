@@ -25,11 +25,9 @@ import (
 	"kdrill/admin/operate"
 	"kdrill/admin/phrases"
 	"kdrill/cmd/cli"
-	"kdrill/cmd/complete"
 	"kdrill/cmd/status"
 	"kdrill/internal/glob"
 	"kdrill/internal/human"
-	"kdrill/internal/shell"
 	"kdrill/internal/tabular"
 )
 
@@ -46,101 +44,6 @@ func NewTopic(a *cli.App) *cobra.Command {
 		cli.AddConfirmTimeout(a, newTopicAlter(a)), newTopicMove(a), newTopicTruncate(a, &a.Streams),
 		cli.AddConfirmTimeout(a, newTopicDelete(a)))
 	return c
-}
-
-func newTopicCreate(a *cli.App) *cobra.Command {
-	var o operate.CreateTopic
-	var configs []string
-	var f cli.ChangeFlags
-	c := &cobra.Command{
-		Use:   "create TOPIC",
-		Short: "Create a topic and wait until every partition has a leader",
-		Example: "  kdrill topic create orders --partitions 6 --replication-factor 3\n" +
-			"  kdrill topic create returns --like orders --config retention.ms=7d",
-		Args: cli.OneArg("name of the topic"),
-		RunE: func(cmd *cobra.Command, args []string) error {
-			o.Topic = args[0]
-			if cmd.Flags().Changed("partitions") && o.Partitions < 1 {
-				return cli.Usagef("--partitions %d: a topic has at least 1 partition", o.Partitions)
-			}
-			if cmd.Flags().Changed("replication-factor") && o.ReplicationFactor < 1 {
-				return cli.Usagef("--replication-factor %d: must be at least 1", o.ReplicationFactor)
-			}
-			var err error
-			if o.Configs, err = cli.ParseConfigs(configs); err != nil {
-				return err
-			}
-			if err := o.Check(); err != nil {
-				return cli.Usage(err)
-			}
-			return a.WithClient(cmd.Context(), func(client *kclient.Client) error {
-				o.SkipsChecks = !f.Dry
-				err := cli.Decide(cmd.Context(), a, creationProposal{a.Propose(client, o), o.Topic}, f, cli.AskIfHarmful)
-				// The controller decides whether the topic exists, because a broker may still list a deleted one.
-				if f.SkipsDone && (operate.Exists(err) || kclient.Denied(err)) {
-					return keepTopic(cmd.Context(), a, client, o, f, err)
-				}
-				return err
-			})
-		},
-	}
-	c.Flags().Int32VarP(&o.Partitions, "partitions", "p", 0, "number of partitions (default: the brokers' num.partitions)")
-	c.Flags().Int16VarP(&o.ReplicationFactor, "replication-factor", "r", 0,
-		"number of replicas of each partition (default: the brokers' default.replication.factor)")
-	c.Flags().StringArrayVar(&configs, "config", nil, "set a config, as NAME=VALUE, such as retention.ms=7d; may be repeated")
-	complete.ConfigFlag(a, c)
-	c.Flags().StringVar(&o.Like, "like", "", "copy partitions, replication factor and configs from this topic, unless other flags set them")
-	return f.IfNotExists(f.Define(c))
-}
-
-// keepTopic reports that a topic exists, and how it differs from the command line. It returns refusal if it cannot read the topic.
-func keepTopic(ctx context.Context, a *cli.App, client *kclient.Client, o operate.CreateTopic, f cli.ChangeFlags, refusal error) error {
-	s, differences, err := operate.Existing(ctx, client, o)
-	if err != nil {
-		return refusal
-	}
-	if len(differences) > 0 {
-		a.PrintWarning("topic " + o.Topic + " differs from the command line: it has " + strings.Join(differences, ", "))
-	}
-	switch t, _ := s.Topic(o.Topic); {
-	case f.Dry:
-		return cli.ReportNoChange(a, f)
-	case a.Output == "json":
-		return a.PrintJSON(struct {
-			topicJSON
-			Existed     bool     `json:"existed"`
-			Differences []string `json:"differences,omitempty"`
-		}{newTopicJSON(s, t), true, differences})
-	}
-	return cli.Changed(a, "kept the existing topic", o.Topic)
-}
-
-// creationProposal prints the new topic.
-type creationProposal struct {
-	cli.Usual
-	topic string
-}
-
-func (p creationProposal) Report(ctx context.Context, result operate.Result, err error) error {
-	if err != nil {
-		return err
-	}
-	a, created := p.App, result.Topic
-	a.PrintWarning(created.Warnings)
-	cluster := cli.ChangedCluster(a) // JSON has no remark on standard error
-	if a.Output != "json" {
-		fmt.Fprintf(a.Out, "created %s with %s, replication factor %d%s\n",
-			p.topic, human.Plural(created.Partitions, "partition"), created.Replicas, cluster)
-		return nil
-	}
-
-	s, err := describe(ctx, p.Env.Client, interestIn(p.topic))
-	if err != nil {
-		const text = "topic %s was created, but a broker does not report it yet: check again with %s"
-		return operate.Unfinished(fmt.Sprintf(text, p.topic, shell.Command("kdrill topic describe", p.topic)))
-	}
-	t, _ := s.Topic(p.topic)
-	return a.PrintJSON(newTopicJSON(s, t))
 }
 
 // interestIn selects topics, and the configs of the first one.
@@ -315,18 +218,61 @@ func printTroubles(w *cli.Streams, s *admin.Snapshot, topic string) {
 
 func newTopicTruncate(changer cli.Changer, w *cli.Streams) *cobra.Command {
 	var f cli.ChangeFlags
-	return f.Define(&cobra.Command{
-		Use:     "truncate TOPIC…",
-		Short:   "Delete all records of topics, but keep the topics",
-		Example: "  kdrill topic truncate orders",
-		Args:    cli.SomeArgs("topic"),
-		RunE: func(cmd *cobra.Command, names []string) error {
-			if !f.Dry && !f.Yes && !w.Asks(f.Yes) {
-				return cli.Usagef("topic truncate %s deletes all records: add --yes to confirm", strings.Join(names, " "))
+	var offset int64
+	var before string
+	partitions := cli.PartitionFlag{Several: true}
+	c := &cobra.Command{
+		Use:   "truncate TOPIC…",
+		Short: "Delete the records of topics, or their oldest ones, but keep the topics",
+		Long: `Delete all records of topics, but keep the topics. The flags limit that to some partitions, or to the oldest records.
+
+Kafka can only delete from the start of a partition. --before stops at the first record that is not older than the time, so an older record
+at a later offset stays. A time without a zone is local time, as in "kdrill consume --until".`,
+		Example: "  kdrill topic truncate orders\n  kdrill topic truncate orders --before 7d\n" +
+			"  kdrill topic truncate orders -p 2 --before-offset 1200 --dry-run",
+		Args: cli.SomeArgs("topic"),
+		RunE: func(cmd *cobra.Command, names []string) (err error) {
+			var o operate.TruncateTopics
+			if o.Topics, o.Partitions, err = partitions.OfTopics(distinct(names)); err != nil {
+				return err
 			}
-			return changer.Change(cmd, f, operate.TruncateTopics{Topics: names})
+			if cmd.Flags().Changed("before-offset") {
+				o.BeforeOffset = &offset
+			}
+			if o.Before, err = parseBefore(before); err != nil {
+				return err
+			}
+			if err := o.Check(time.Now()); err != nil {
+				return cli.Usage(err)
+			}
+
+			switch {
+			case f.Dry || f.Yes || w.Asks(f.Yes):
+				return changer.Change(cmd, f, o)
+			case o.IsPartial():
+				return cli.Usagef("topic truncate %s deletes records: add --dry-run to count them, or --yes to confirm", strings.Join(names, " "))
+			}
+			return cli.Usagef("topic truncate %s deletes all records: add --yes to confirm", strings.Join(names, " "))
 		},
-	})
+	}
+	c.Flags().VarP(&partitions, "partition", "p", "only these partitions of a single topic, such as 0,2")
+	c.Flags().Int64Var(&offset, "before-offset", 0, "only the records before this offset; the record at the offset stays")
+	c.Flags().StringVar(&before, "before", "", "only the records before this time, such as 7d, 14:00 or 2026-01-31T00:00:00Z")
+	return f.Define(c)
+}
+
+// parseBefore returns the zero time, which stands for no limit, only for an empty text.
+func parseBefore(text string) (at time.Time, err error) {
+	if text == "" {
+		return at, nil
+	}
+	if at, err = human.ParseTime(text, time.Now()); err != nil {
+		return at, cli.Usagef("--before: %w", err)
+	}
+	if at.IsZero() {
+		return at, cli.Usagef("--before %s: that is an unset time: check the year", text)
+	}
+	return at, nil
 }
 
 func newTopicDelete(a *cli.App) *cobra.Command {

@@ -36,7 +36,8 @@ func NewTopics(a *cli.App) *cobra.Command {
 		Short: "List topics with their partitions, records and size",
 		Long: `List topics with their partitions, records and size. A TOPIC can be a pattern with *, ? and [a-z].
 
-RECORDS is the end offset minus the start offset, summed over all partitions. A compacted topic can have fewer records than that.
+RECORDS is the end offset minus the start offset, summed over all partitions. A compacted topic can have fewer records, so its
+figure has the mark <=. The markers and aborted records of transactions count in every topic.
 
 --filter takes comparisons such as RF<3 or cleanup=*compact*. Beside the listed columns, it knows "name", "size", "write" (the time since
 the last write), "read" (the number of groups), "lag", "retention" and "cleanup". ` + cli.FilterHelp,
@@ -69,7 +70,7 @@ func newTopicList() *topicList {
 }
 
 func (l *topicList) print(ctx context.Context, a *cli.App, client *kclient.Client, patterns cli.Patterns) error {
-	hasFigures, needsGroups := a.Output != cli.NameOutput || l.IsFiltered(), l.Compares(columns.ReadBy, columns.TopicLag)
+	hasFigures, needsGroups := l.NeedsFigures(&a.Streams), l.Compares(columns.ReadBy, columns.TopicLag)
 	interest := interests.Interest{NamesOnly: !hasFigures, AllOffsets: true, LogDirs: true, Groups: needsGroups, Readers: needsGroups}
 	s, err := observe.Once(ctx, client, interest)
 	if err != nil {
@@ -95,6 +96,9 @@ func (l *topicList) print(ctx context.Context, a *cli.App, client *kclient.Clien
 	if l.showsConfigs && a.Output != cli.NameOutput {
 		omissions, last = append(omissions, addConfigs(ctx, client, rows)...), append(last, columns.Overrides)
 	}
+	if a.Output == cli.CSVOutput {
+		l.Shown[slices.Index(l.Shown, columns.Records)], last = unmarkedRecords, append(last, upperLimit)
+	}
 	if hasFigures {
 		omissions = append(omissions, listing.Minor(listing.OmittedInTopics(s, topicsOf(rows)...)...)...)
 	}
@@ -102,10 +106,29 @@ func (l *topicList) print(ctx context.Context, a *cli.App, client *kclient.Clien
 	defer a.Warn(s, omissions...)
 
 	err = l.Print(&a.Streams, rows, func(t *columns.Topic) any { return newTopicJSON(s, t.Topic) }, last...)
-	if h := health.Check(s); h.Impaired() && a.Output == "text" {
+	if h := health.Check(s); h.Impaired() && (a.Output == "text" || a.Output == cli.CSVOutput) {
 		fmt.Fprintf(a.Err, "kdrill: the cluster is %s: %s\n", h.Level, h.Why)
 	}
 	return cmp.Or(err, cli.IncompleteFor(omissions))
+}
+
+// In CSV, the mark of an upper limit has its own column, because a spreadsheet would leave a marked figure out of a sum.
+var (
+	unmarkedRecords = columns.Records.Edited(func(_ *columns.Topic, c *tabular.Cell) { c.IsUpperLimit = false })
+	upperLimit      = tabular.TextField(tabular.Value.Titled("records upper limit"), func(t *columns.Topic) string {
+		if is := isUpperLimit(t.Topic); is != nil {
+			return strconv.FormatBool(*is)
+		}
+		return human.Unknown
+	})
+)
+
+// isUpperLimit reports whether compaction may have removed some of the counted records. It is nil if the cleanup.policy is unknown.
+func isUpperLimit(t *admin.Topic) *bool {
+	if !t.IsCompacted() && t.Compaction == admin.CompactionUnknown {
+		return nil
+	}
+	return new(t.IsCompacted())
 }
 
 // rowsOf returns the selected topics, with the facts that a snapshot has about them. A pattern selects no internal topic by itself.
@@ -167,6 +190,9 @@ type topicJSON struct {
 	Partitions []partitionJSON   `json:"partitions"` // the partitions, sorted by id
 	Past       *admin.TopicPast  `json:"past,omitempty"`
 	Incomplete []string          `json:"incomplete,omitempty"` // only topic describe: what could not be read
+
+	Records           *int64 `json:"records"`             // the offsets from start to end in all partitions, nil unknown
+	RecordsUpperLimit *bool  `json:"records_upper_limit"` // whether the topic is compacted, and may have fewer records; nil unknown
 }
 
 // partitionJSON has null for unknown times.
@@ -182,6 +208,10 @@ type partitionJSON struct {
 
 func newTopicJSON(s *admin.Snapshot, t *admin.Topic) topicJSON {
 	out := topicJSON{Topic: t, Configs: t.Configs, Partitions: make([]partitionJSON, len(t.Partitions)), Past: s.PastOf(t.Name)}
+	out.RecordsUpperLimit = isUpperLimit(t)
+	if n := t.Totals().Records; n >= 0 {
+		out.Records = &n
+	}
 	for i, p := range t.Partitions {
 		to := &out.Partitions[i]
 		to.Partition, to.ChangedAt = p, timeOrNull(p.ChangedAt)

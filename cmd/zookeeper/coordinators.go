@@ -123,14 +123,14 @@ func omittedCoordinators(all []admin.Coordinator) (omissions []listing.Omission)
 }
 
 func printCoordinators(w *cli.Streams, all []admin.Coordinator) error {
-	if w.Output == "json" {
-		return w.PrintJSON(all)
-	}
 	rows := make([]columns.QuorumNode, len(all))
 	for i := range all {
 		rows[i] = columns.QuorumNode{Coordinator: &all[i], Voters: len(all)}
 	}
-	cli.PrintNamed(w, cli.TableOf(zooKeeperFields(), rows))
+	err := cli.PrintRows(w, zooKeeperFields(), rows, func(sorted []columns.QuorumNode) error { return w.PrintJSON(nodesOf(sorted, all)) })
+	if err != nil || w.Output == "json" {
+		return err
+	}
 	hidden := map[string][]string{}
 	for _, c := range all {
 		switch {
@@ -148,6 +148,17 @@ func printCoordinators(w *cli.Streams, all []admin.Coordinator) error {
 		fmt.Fprintf(w.Err, "%s %s%s\n", hidden[reason][0], reason, others)
 	}
 	return nil
+}
+
+// nodesOf returns the nodes of a list in the order of their rows.
+func nodesOf(rows []columns.QuorumNode, list []admin.Coordinator) []admin.Coordinator {
+	sorted := slices.Clone(list)[:0]
+	for _, row := range rows {
+		if slices.ContainsFunc(list, func(c admin.Coordinator) bool { return c.ID == row.ID && c.Address == row.Address }) {
+			sorted = append(sorted, *row.Coordinator)
+		}
+	}
+	return sorted
 }
 
 func zooKeeperFields() tabular.Fields[columns.QuorumNode] {
@@ -180,23 +191,24 @@ func PrintControllers(a *cli.App, s *admin.Snapshot) error {
 	if s.Controller < 0 { // only the leader reports the others
 		omissions = []listing.Omission{{Subject: listing.Quorum, Reason: admin.NoLeader}}
 	}
-	if a.Output == "json" {
-		shown := quorum{s.Controller, s.ControllerEpoch, controllers(s.Coordinators), controllers(s.Observers), s.Features}
-		return cli.Conclude(a, a.PrintJSON(shown), omissions)
+	if a.Output != "json" {
+		fmt.Fprintln(a.Err, "this cluster runs in KRaft mode: the list shows the voters and observers of its metadata quorum")
 	}
-	fmt.Fprintln(a.Err, "this cluster runs in KRaft mode: the list shows the voters and observers of its metadata quorum")
 	var rows []columns.QuorumNode
 	for _, c := range slices.Concat(s.Coordinators, s.Observers) {
 		rows = append(rows, columns.QuorumNode{Coordinator: &c, Name: s.NameOf(c.ID)})
 	}
-	table := cli.TableOf(tabular.Fields[columns.QuorumNode]{
+	err := cli.PrintRows(&a.Streams, tabular.Fields[columns.QuorumNode]{
 		columns.QuorumName.In(tabular.Column{Kind: tabular.Name}), columns.QuorumAddress.Dropped(1), columns.QuorumRole, columns.LogEnd,
 		columns.QuorumLag, tabular.TextField(tabular.Text.Titled(""), func(n *columns.QuorumNode) string { return n.Error }),
-	}, rows)
-	if cli.PrintNamed(&a.Streams, table); a.Output != cli.NameOutput {
+	}, rows, func(sorted []columns.QuorumNode) error {
+		voters, observers := controllers(nodesOf(sorted, s.Coordinators)), controllers(nodesOf(sorted, s.Observers))
+		return a.PrintJSON(quorum{s.Controller, s.ControllerEpoch, voters, observers, s.Features})
+	})
+	if err == nil && a.Output == "text" {
 		fmt.Fprintf(a.Out, "\nepoch %d  features %s\n", s.ControllerEpoch, cmp.Or(phrases.Agreed(s), human.Unknown))
 	}
-	return cli.Conclude(a, nil, omissions)
+	return cli.Conclude(a, err, omissions)
 }
 
 // quorum is the JSON output for KRaft controllers.

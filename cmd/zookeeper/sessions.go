@@ -30,11 +30,11 @@ func NewSessions(a *cli.App) *cobra.Command {
 					omissions = []listing.Omission{{Subject: "sessions", Reason: all.Hidden}}
 					defer fmt.Fprintf(a.Err, "the list may be incomplete: %s\n", all.Hidden)
 				}
-				if a.Output == "json" {
-					return cli.Conclude(a, a.PrintJSON(all), omissions)
-				}
-				cli.PrintNamed(&a.Streams, cli.TableOf(sessionFields(), all.List))
-				return cli.Conclude(a, nil, omissions)
+				err = cli.PrintRows(&a.Streams, sessionFields(), all.List, func(sorted []zkstate.Session) error {
+					all.List = sorted
+					return a.PrintJSON(all)
+				})
+				return cli.Conclude(a, err, omissions)
 			})
 		},
 

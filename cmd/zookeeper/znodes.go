@@ -58,18 +58,21 @@ func printZnodes(w *cli.Streams, nodes []znodes.Node, total int) error {
 	if more := total - len(nodes); more > 0 && w.Output != "json" {
 		defer fmt.Fprintf(w.Err, "%s are not shown: --limit %d lists all\n", human.More(more, ""), total)
 	}
-	if w.Output == "json" {
-		return w.PrintJSON(append([]znodes.Node{}, nodes...))
-	}
 
 	rows := make([]znodes.Entry, len(nodes))
 	for i, n := range nodes {
 		rows[i] = znodes.Entry{Node: n, Total: int(n.Stat.Children)}
 	}
-	bytes := func(e *znodes.Entry) string { return human.Count(int64(e.Stat.Length)) }
-	return cli.PrintFields(w, tabular.Fields[znodes.Entry]{
+	bytes := func(e *znodes.Entry) tabular.Cell { return columns.Number(int64(e.Stat.Length)) }
+	return cli.PrintRows(w, tabular.Fields[znodes.Entry]{
 		columns.ZnodePath, columns.ZnodeVersion.Dropped(3), columns.Children,
-		tabular.TextField(tabular.Figure.Titled("bytes").Optional(1), bytes), columns.Modified.Dropped(2), columns.ZnodeOwner.Dropped(4),
+		tabular.NewField(tabular.Figure.Titled("bytes").Optional(1), bytes), columns.Modified.Dropped(2), columns.ZnodeOwner.Dropped(4),
 		columns.ZnodeData.In(tabular.Column{Kind: tabular.Text}),
-	}, rows)
+	}, rows, func(sorted []znodes.Entry) error {
+		all := make([]znodes.Node, len(sorted))
+		for i, e := range sorted {
+			all[i] = e.Node
+		}
+		return w.PrintJSON(all)
+	})
 }

@@ -10,6 +10,9 @@ import (
 // Unknown is shown for a value that was never read.
 const Unknown = "?"
 
+// AtMost precedes a figure that is an upper limit.
+const AtMost = "<="
+
 // Count formats a number with separated thousands; negative means unknown.
 func Count(n int64) string {
 	if n < 0 {
@@ -20,6 +23,14 @@ func Count(n int64) string {
 		s = s[:i] + "," + s[i:]
 	}
 	return s
+}
+
+// AtMostIf formats a count that may be an upper limit: <=1,204. A limit of 0 is exact.
+func AtMostIf(n int64, isLimit bool) string {
+	if isLimit && n > 0 {
+		return AtMost + Count(n)
+	}
+	return Count(n)
 }
 
 // AtLeast formats a sum that may be incomplete: 1,204+, or ? if no part is known.

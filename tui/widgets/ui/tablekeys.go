@@ -11,7 +11,7 @@ func (t *Table) sortNext() {
 	if t.sort >= len(t.Columns) {
 		t.sort = -1
 	}
-	t.descending = t.sort >= 0 && startsDownwards(t.Columns[t.sort])
+	t.descending = t.sort >= 0 && t.Columns[t.sort].StartsDownwards()
 	t.arrange()
 }
 
@@ -68,7 +68,7 @@ func (t *Table) sortColumn(column int) {
 		t.SortBy(column, !t.descending)
 		return
 	}
-	t.SortBy(column, startsDownwards(t.Columns[column]))
+	t.SortBy(column, t.Columns[column].StartsDownwards())
 }
 
 // Keys returns the keys that move and sort.

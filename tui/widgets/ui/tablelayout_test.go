@@ -116,7 +116,7 @@ func TestNumbersInNamesSortByTheirValue(t *testing.T) {
 	want := []string{"a-2", "a-10", "a-10b", "a-b", "a-c", "b1"}
 	for i, first := range want {
 		for _, second := range want[i+1:] {
-			if compareNaturally(first, second) >= 0 || compareNaturally(second, first) <= 0 {
+			if tabular.CompareNaturally(first, second) >= 0 || tabular.CompareNaturally(second, first) <= 0 {
 				t.Errorf("%s does not precede %s", first, second)
 			}
 		}

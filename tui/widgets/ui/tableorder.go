@@ -112,40 +112,9 @@ func (t *Table) sortedFigure(row int) (id string, figure float64) {
 }
 
 func (t *Table) compareRows(a, b int) int {
-	x, y := t.rows[a].Cells[t.sort], t.rows[b].Cells[t.sort]
-	by := cmp.Compare(x.Order, y.Order)
-	if sortsByColour(t.Columns[t.sort]) {
-		by = cmp.Or(cmp.Compare(gravity(x.Role), gravity(y.Role)), by)
-	}
-	if by == 0 {
-		by = compareNaturally(x.Text, y.Text)
-	}
+	by := t.Columns[t.sort].Compare(&t.rows[a].Cells[t.sort], &t.rows[b].Cells[t.sort], themes.Gravity)
 	if t.descending {
 		by = -by
 	}
 	return cmp.Or(by, strings.Compare(t.rows[a].ID, t.rows[b].ID))
-}
-
-func sortsByColour(c Column) bool { return c.Kind == tabular.Verdict && !c.Ranked }
-
-// gravity ranks the colour of a verdict.
-func gravity(role themes.Role) int { return slices.Index([]themes.Role{themes.Warn, themes.Bad}, role) }
-
-// startsDownwards reports whether a column is first sorted with the greatest figure or the worst verdict at the top.
-func startsDownwards(c Column) bool { return c.Kind == tabular.Figure || sortsByColour(c) }
-
-// compareNaturally compares texts, and the numbers in them by their value: broker-2 precedes broker-10.
-func compareNaturally(a, b string) int {
-	const digits = "0123456789"
-	same := 0
-	for same < min(len(a), len(b)) && a[same] == b[same] {
-		same++
-	}
-	number := len(strings.TrimRight(a[:same], digits))
-	x, y := a[number:], b[number:]
-	xDigits, yDigits := len(x)-len(strings.TrimLeft(x, digits)), len(y)-len(strings.TrimLeft(y, digits))
-	if xDigits > 0 && yDigits > 0 && xDigits != yDigits {
-		return cmp.Compare(xDigits, yDigits)
-	}
-	return strings.Compare(x, y)
 }

@@ -1,16 +1,11 @@
 package ui
 
 import (
-	"encoding/json"
-	"math"
 	"slices"
-	"strconv"
 	"strings"
 	"unicode"
 
 	"kdrill/internal/document"
-	"kdrill/internal/human"
-	"kdrill/internal/tabular"
 )
 
 // SaveList asks for the name of a file, and writes a table to it.
@@ -51,33 +46,14 @@ func (t *Table) asDocument() *document.Table {
 	})
 }
 
-// valuesOf returns a number for each figure, and nil for an unknown one. A figure that no number describes stays a text, such as "no
-// limit", and so does a lower limit, which ends in a plus.
+// valuesOf returns the [tabular.Column.Value] of each cell.
 func (t *Table) valuesOf(cells []Cell, texts []string) []any {
 	values := make([]any, len(texts))
 	for i, cell := range cells {
 		cell.IsUnknown = cell.IsUnknown || t.isUnread(i, &cell)
-		number, has := t.Columns[i].Figure(&cell)
-		lacksNumber := number == 0 && cell.Text != "" && cell.Text != human.Unknown && !meansZero(t.Columns[i].Unit, &cell)
-		switch {
-		case t.Columns[i].Kind != tabular.Figure, has == tabular.Absent, number >= math.MaxInt64, lacksNumber:
-			values[i] = texts[i]
-		case has == tabular.Unknown:
-		case cell.IsLowerLimit:
-			values[i] = strconv.FormatFloat(number, 'f', -1, 64) + "+"
-		default:
-			values[i] = json.Number(strconv.FormatFloat(math.Round(number*1000)/1000, 'f', -1, 64))
-		}
+		values[i] = t.Columns[i].Value(&cell, texts[i])
 	}
 	return values
-}
-
-// meansZero tells a figure of 0 from a cell that only has a text. Of the words, only an age ("now") and a rank ("none") are figures.
-func meansZero(unit tabular.Unit, cell *Cell) bool {
-	if strings.ContainsAny(cell.Text, "0123456789") {
-		return !strings.ContainsAny(cell.Text, "123456789")
-	}
-	return (unit == tabular.Seconds || unit == tabular.Rank) && cell.Order >= 0 && strings.ContainsFunc(cell.Text, unicode.IsLetter)
 }
 
 // withoutBars drops Unicode's block elements, of which sparklines and bars consist.
