@@ -108,7 +108,11 @@ func TestAScriptCanRunTwice(t *testing.T) {
 		{Command: "topic create parcels", Fails: "exists"},
 		{Command: "topic delete old --yes", Fails: "there is no topic old"},
 		{Command: "group delete billing", Fails: "there is no group billing"},
-		{Command: "topic create parcels -p 2 --config retention.ms=24h --if-not-exists -o json", Want: `"existed":true}`},
+		{
+			Command: "topic create parcels -p 2 --config retention.ms=24h --config segment.ms=2d --if-not-exists -o json",
+			Want:    `"existed":true}`,
+		},
+		{Command: "topic create parcels --config retention.ms=24h --if-not-exists", Want: "it has segment.ms 2 d instead of the default"},
 		{
 			Command: "topic create parcels -p 3 --config retention.ms=2d --if-not-exists",
 			Want:    "it has 2 partitions instead of 3, retention.ms 1 d instead of 2 d\nkept the existing topic parcels",

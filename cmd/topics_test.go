@@ -66,7 +66,7 @@ func TestAPartialTruncationDeletesOnlyWhatItNames(t *testing.T) {
 		testkit.Call{Command: "topic truncate days --before 2019-01-05T00:00:00Z --yes", Want: "Nothing was deleted\n2019-01-05"},
 		testkit.Call{
 			Command: "topic truncate orders --before-offset 3 --dry-run",
-			Want:    "start of orders/0 0 3 deletes 3 records, keeps 2\nNot read by: billing (2 records).",
+			Want:    "start of orders/0 0 3 deletes 3 records, keeps 2\nnot read by billing (2 records).",
 		},
 	)
 	s.startsAt("orders", 0)

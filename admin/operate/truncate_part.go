@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"maps"
 	"slices"
-	"strings"
 	"sync"
 	"time"
 
@@ -250,7 +249,7 @@ func (o TruncateTopics) describeCuts(plan *Plan, s *admin.Snapshot) {
 		}
 	}
 	if len(unread) > 0 {
-		plan.harm(LosesData, "Not read by: "+strings.Join(unread, ", ")+".")
+		plan.harm(LosesData, "This deletes records that were not read by "+human.And(unread)+".")
 	}
 	if why := whyGroupsUnknown(s); why != "" {
 		plan.harm(Unexamined, "It is unknown whether all groups have read these records: "+why+".")

@@ -58,6 +58,16 @@ func TestShownCommandLinesWorkInShell(t *testing.T) {
 		{operate.AddPartitions{Topic: awkward, Total: 6}, []string{awkward}, map[string]string{"partitions": "6"}},
 		{operate.DeleteTopics{Topics: []string{"a", dashed}}, []string{"a", dashed}, map[string]string{"yes": "true"}},
 		{operate.TruncateTopics{Topics: []string{awkward, quoted}}, []string{awkward, quoted}, map[string]string{"yes": "true"}},
+		{
+			operate.TruncateTopics{Topics: []string{dashed}, Partitions: []int32{0, 2}, BeforeOffset: new(int64(0))},
+			[]string{dashed},
+			map[string]string{"partition": "0,2", "before-offset": "0", "yes": "true"},
+		},
+		{
+			operate.CreateTopics{Names: []string{"a", dashed}, Saved: &operate.SavedTopics{Path: awkward}, IfNotExists: true},
+			[]string{"a", dashed},
+			map[string]string{"from-file": awkward, "if-not-exists": "true"},
+		},
 		{operate.Amend{Amendment: reassign.Steering{Pause: true, Throttle: 50}}, nil, map[string]string{"pause": "true", "throttle": "50"}},
 		{
 			operate.Mover{Work: reassign.Request{Topics: []string{dashed}, Brokers: []int32{1, 2}, Throttle: 50}},
