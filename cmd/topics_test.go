@@ -134,8 +134,8 @@ func TestNoTopicIsCreatedIfAnotherIsImpossible(t *testing.T) {
 func TestAFileRestoresTopicsAndShowsTheirDifferences(t *testing.T) {
 	s := newShop(t)
 	const throttled = `{"retention.ms":"1000","leader.replication.throttled.replicas":"0:7"}`
-	testkit.WriteFile(t, ".", "topics.json", "\uFEFF["+savedTopic("a", "[7,8,9]", throttled)+","+savedTopic("__consumer_offsets", "[7]", "{}")+
-		"]\r\n\uFEFF"+savedTopic("b", "[7]", "{}")+"\r\n")
+	list := savedTopic("a", "[7,8,9]", throttled) + "," + savedTopic("__consumer_offsets", "[7]", "{}")
+	testkit.WriteFile(t, ".", "topics.json", "\uFEFF["+list+"]\r\n\uFEFF"+savedTopic("b", "[7]", "{}")+"\r\n")
 	const restore = "topic create --from-file topics.json -r 1 --if-not-exists"
 	const differences = `"differences":["retention.ms 7 d instead of 1 s","segment.ms 1 d instead of the default"]`
 	s.expect(
@@ -198,7 +198,10 @@ func TestListsSortAndMarkUpperLimitsInEachFormat(t *testing.T) {
 			Command: "topics --sort records -o json",
 			Want:    `"records":10,"records_upper_limit":true` + "\n" + `"records":5,"records_upper_limit":false`,
 		},
-		testkit.Call{Command: "topics --sort records -o csv", Want: "offline,records upper limit\nprices,1,1,1,10,\n,true\n'-x,1,1,1,0,0,0,0,false"},
+		testkit.Call{
+			Command: "topics --sort records -o csv",
+			Want:    "offline,records upper limit\nprices,1,1,1,10,\n,true\n'-x,1,1,1,0,0,0,0,false",
+		},
 		testkit.Call{Command: "topics --filter records>7 -o name", Want: "prices"},
 		testkit.Call{Command: "topic describe prices", Want: "<=10 records"},
 		testkit.Call{Command: "topic delete prices --dry-run", Want: "<=10 records"},

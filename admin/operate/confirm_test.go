@@ -129,14 +129,19 @@ func staleQuestions() map[string]staleQuestion {
 	static := event(func(s *scene) { s.join(kgo.InstanceID("pod-1")).Close() })
 	forgetCoordinator := func(s *scene) { answer(s, kmsg.ListTransactions, func(*kmsg.ListTransactionsResponse) {}) }
 	return map[string]staleQuestion{
-		"a new topic has the name":      {DeleteTopics{Topics: justOrders}, run(), recreate, ""},
-		"an empty topic gets records":   {DeleteTopics{Topics: justOrders}, run(), write(1), ""},
-		"a group begins to read":        {DeleteTopics{Topics: justOrders}, run(), func(s *scene) { s.join() }, ""},
-		"a small topic grows":           {DeleteTopics{Topics: justOrders}, write(10), write(500), ""},
-		"other records":                 {TruncateTopics{Topics: justOrders}, write(10), run(recreate, write(10)), ""},
-		"another topic to cut":          {TruncateTopics{Topics: justOrders, BeforeOffset: new(int64(5))}, write(10), run(recreate, write(10)), ""},
-		"more records to copy":          {CopyRecords{From: "orders", To: "copy", Create: true}, write(10), write(500), ""},
-		"the model changes":             {CreateTopic{Topic: "returns", Like: "orders"}, run(), run(retain("1h")), ""},
+		"a new topic has the name":    {DeleteTopics{Topics: justOrders}, run(), recreate, ""},
+		"an empty topic gets records": {DeleteTopics{Topics: justOrders}, run(), write(1), ""},
+		"a group begins to read":      {DeleteTopics{Topics: justOrders}, run(), func(s *scene) { s.join() }, ""},
+		"a small topic grows":         {DeleteTopics{Topics: justOrders}, write(10), write(500), ""},
+		"other records":               {TruncateTopics{Topics: justOrders}, write(10), run(recreate, write(10)), ""},
+		"another topic to cut": {
+			TruncateTopics{Topics: justOrders, BeforeOffset: new(int64(5))}, write(10), run(recreate, write(10)), "",
+		},
+		"more records to copy": {CopyRecords{From: "orders", To: "copy", Create: true}, write(10), write(500), ""},
+		"the model changes":    {CreateTopic{Topic: "returns", Like: "orders"}, run(), run(retain("1h")), ""},
+		"the model of several changes": {
+			CreateTopics{Names: []string{"returns", "refunds"}, With: CreateTopic{Like: "orders"}}, run(), run(retain("1h")), "",
+		},
 		"partitions were added":         {AddPartitions{"orders", 5}, run(), run(AddPartitions{"orders", 2}), ""},
 		"partitions of a new topic":     {AddPartitions{"orders", 5}, run(), recreate, ""},
 		"the config has changed":        {retain("1h"), run(), run(retain("30d")), ""},

@@ -91,7 +91,8 @@ func (o CreateTopics) selected() (all []WantedTopic, err error) {
 		}
 	}
 	words, err := glob.Compile(o.Names...)
-	return slices.DeleteFunc(slices.Clone(o.Saved.Topics), func(t WantedTopic) bool { return len(o.Names) > 0 && !words.Match(t.Topic) }), err
+	isLeftOut := func(t WantedTopic) bool { return len(o.Names) > 0 && !words.Match(t.Topic) }
+	return slices.DeleteFunc(slices.Clone(o.Saved.Topics), isLeftOut), err
 }
 
 // Remaining lets the controller check all topics. It returns the operation for the missing ones, and those that exist.
@@ -172,7 +173,8 @@ func (r *refusedTopics) err() error {
 	if len(r.names) == 1 {
 		return fmt.Errorf("topic %s cannot be created: %w", r.names[0], r.first)
 	}
-	return fmt.Errorf("%s cannot be created (%s). Topic %s: %w", human.Plural(len(r.names), "topic"), human.Some(r.names, 5), r.names[0], r.first)
+	const text = "%s cannot be created (%s). Topic %s: %w"
+	return fmt.Errorf(text, human.Plural(len(r.names), "topic"), human.Some(r.names, 5), r.names[0], r.first)
 }
 
 // Missing returns the names of the topics that the result of [CreateTopics.Remaining] creates.
@@ -309,7 +311,8 @@ func topicRequests(ctx context.Context, c *kclient.Client, all []WantedTopic) (r
 	var req *kmsg.CreateTopicsRequest
 	records := 0
 	for _, t := range all {
-		t.Partitions, t.ReplicationFactor = cmp.Or(t.Partitions, defaults.Partitions), cmp.Or(t.ReplicationFactor, defaults.ReplicationFactor)
+		t.Partitions = cmp.Or(t.Partitions, defaults.Partitions)
+		t.ReplicationFactor = cmp.Or(t.ReplicationFactor, defaults.ReplicationFactor)
 		if err := checkZnode(ctx, c, int(t.Partitions), int(t.ReplicationFactor)); err != nil {
 			return nil, fmt.Errorf("topic %s: %w", t.Topic, err)
 		}

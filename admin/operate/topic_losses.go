@@ -78,7 +78,8 @@ func tabulateLosses(losses []topicLoss, observed *admin.Snapshot) Subjects {
 	for _, l := range slices.SortedStableFunc(slices.Values(losses), riskiestFirst) {
 		rate := rateOf(observed, l.name)
 		isInUse := len(l.reading)+len(l.possible)+l.stateRank > 0 || rate > 0
-		cells := []string{l.name, strconv.Itoa(l.partitions), countText(l.records, l.isCounted, l.isCompacted), human.Rate(rate), l.summarize()}
+		records := countText(l.records, l.isCounted, l.isCompacted)
+		cells := []string{l.name, strconv.Itoa(l.partitions), records, human.Rate(rate), l.summarize()}
 		row := Subject{Cells: cells, Risk: riskIf(isInUse)}
 		if len(l.reading) == 1 {
 			row.Brief = "1 active group"

@@ -174,7 +174,7 @@ func (o TruncateTopics) truncate(ctx context.Context, c *kclient.Client, topic s
 			return nil
 		}
 		if _, passes := errors.AsType[passingError](err); !passes || time.Since(begun) > kclient.LeaderPatience {
-			return fmt.Errorf("truncate topic %s: %w (%s truncated)", topic, err, human.Plural(len(t.empty), "partition"))
+			return fmt.Errorf("truncate topic %s: %w (%s)", topic, err, t.progress())
 		}
 		select {
 		case <-ctx.Done():
@@ -182,6 +182,13 @@ func (o TruncateTopics) truncate(ctx context.Context, c *kclient.Client, topic s
 		case <-again.C:
 		}
 	}
+}
+
+func (t *truncation) progress() string {
+	if t.isPartial {
+		return human.Plural(len(t.empty), "partition") + " truncated"
+	}
+	return human.Plural(len(t.empty), "partition") + " emptied"
 }
 
 // passingError is a temporary refusal, until a new leader is known or followers have caught up.

@@ -157,7 +157,9 @@ func printNodes(w *cli.Streams, s cluster.Status) error {
 		ofProcess(tabular.Figure.Titled("uptime").Optional(3), func(n *node) (string, float64) { return age(s.At.Sub(n.Started)) }),
 		ofProcess(tabular.Figure.Titled("rss").Optional(5), func(n *node) (string, float64) { return human.Memory(n.RSS), float64(n.RSS) }),
 		ofProcess(tabular.Figure.Titled("cpu").Optional(6), func(n *node) (string, float64) { return age(n.CPU) }),
-		tabular.NewField(tabular.Figure.Titled("restarts").Optional(4), func(n *node) tabular.Cell { return columns.Number(int64(n.Restarts)) }),
+		tabular.NewField(tabular.Figure.Titled("restarts").Optional(4), func(n *node) tabular.Cell {
+			return columns.Number(int64(n.Restarts))
+		}),
 		tabular.TextField(tabular.Text.Titled("last exit"), describeExit),
 	}, s.Nodes, func(sorted []node) error {
 		listed := withEntries(s)

@@ -250,7 +250,8 @@ at a later offset stays. A time without a zone is local time, as in "kdrill cons
 			case f.Dry || f.Yes || w.Asks(f.Yes):
 				return changer.Change(cmd, f, o)
 			case o.IsPartial():
-				return cli.Usagef("topic truncate %s deletes records: add --dry-run to count them, or --yes to confirm", strings.Join(names, " "))
+				const text = "topic truncate %s deletes records: add --dry-run to count them, or --yes to confirm"
+				return cli.Usagef(text, strings.Join(names, " "))
 			}
 			return cli.Usagef("topic truncate %s deletes all records: add --yes to confirm", strings.Join(names, " "))
 		},

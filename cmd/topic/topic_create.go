@@ -68,8 +68,10 @@ out. To create only some topics of the file, give their names or patterns.
 		"number of replicas of each partition (default: the brokers' default.replication.factor)")
 	c.Flags().StringArrayVar(&o.configs, "config", nil, "set a config, as NAME=VALUE, such as retention.ms=7d; may be repeated")
 	complete.ConfigFlag(a, c)
-	c.Flags().StringVar(&o.With.Like, "like", "", "copy partitions, replication factor and configs from this topic, unless other flags set them")
-	c.Flags().StringVar(&o.file, "from-file", "", `create the topics in this file from "kdrill topics --configs -o json"; - is standard input`)
+	c.Flags().StringVar(&o.With.Like, "like", "",
+		"copy partitions, replication factor and configs from this topic, unless other flags set them")
+	c.Flags().StringVar(&o.file, "from-file", "",
+		`create the topics in this file from "kdrill topics --configs -o json"; - is standard input`)
 	return o.flags.IfNotExists(o.flags.Define(c))
 }
 
@@ -97,7 +99,8 @@ func (o *creation) parse(cmd *cobra.Command) (err error) {
 	}
 	for _, name := range o.Names {
 		if len(o.Names) > 1 && strings.Trim(name, "0123456789") == "" {
-			return cli.Usagef("topic create: %s may be a number whose flag is missing: write --partitions %[1]s, or create this topic alone", name)
+			const text = "topic create: %s may be a number whose flag is missing: write --partitions %[1]s, or create this topic alone"
+			return cli.Usagef(text, name)
 		}
 		one := o.With
 		one.Topic = name
@@ -297,7 +300,7 @@ func (p *creationsProposal) Report(ctx context.Context, result operate.Result, e
 	}
 	topics, err := p.creation.compare(ctx, a, p.Env.Client, p.existing, p.missing)
 	if err != nil {
-		return operate.Unfinished("the missing topics were created, but the topics could not be read afterwards: " + cli.DescribeError(a, err))
+		return operate.Unfinished("the missing topics were created, but reading the topics failed: " + cli.DescribeError(a, err))
 	}
 	if a.Output == "json" {
 		for _, t := range topics {
