@@ -127,7 +127,7 @@ func addPartitions(d *panes.Detail, t *admin.Topic) {
 			records = p.End - p.Start
 		}
 		cells = append(cells, replicaCells(d, t, p, hasDots)...)
-		cells = append(cells, ui.Cell{Text: human.Count(records)}, wording.Rate(p.PerSecond, isHot(p)))
+		cells = append(cells, ui.Cell{Text: human.AtMostIf(records, t.IsCompacted())}, wording.Rate(p.PerSecond, isHot(p)))
 		rows = append(rows, ui.Row{Cells: cells})
 	}
 	titles = append(
