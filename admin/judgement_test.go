@@ -93,20 +93,21 @@ func TestWhatIsOfflineHasNoRate(t *testing.T) {
 	}
 }
 
-func TestCompactedTopicsCountOffsets(t *testing.T) {
+func TestCompactedTopicsHaveAnUpperLimitOfRecords(t *testing.T) {
 	for _, tt := range []struct {
 		own, inherited, want string
 	}{
-		{"", "", "records"},
-		{"", "delete", "records"},
-		{"compact,delete", "delete", "offsets"},
-		{"", "compact", "offsets"},
-		{"delete", "compact", "records"},
+		{"", "", "9 records"},
+		{"", "delete", "9 records"},
+		{"compact,delete", "delete", "<=9 records"},
+		{"", "compact", "<=9 records"},
+		{"delete", "compact", "9 records"},
 	} {
 		topic := &admin.Topic{
-			Configs: map[string]string{"cleanup.policy": tt.own}, Inherited: map[string]string{"cleanup.policy": tt.inherited},
+			Partitions: []admin.Partition{{End: 9}},
+			Configs:    map[string]string{"cleanup.policy": tt.own}, Inherited: map[string]string{"cleanup.policy": tt.inherited},
 		}
-		if got := topic.Unit(); got != tt.want {
+		if got := topic.Holds(); got != tt.want {
 			t.Errorf("%+v: %s", tt, got)
 		}
 	}
