@@ -130,7 +130,7 @@ func (l *groupList) read(ctx context.Context, a *cli.App, client *kclient.Client
 	switch {
 	case l.Compares(columns.Behind, columns.Reader):
 		return judge()
-	case a.Output == cli.NameOutput && !l.IsFiltered():
+	case !l.NeedsFigures(&a.Streams):
 		s, err = observe.Once(ctx, client, interests.Interest{Groups: true, Readers: true, NamesOnly: true})
 		return s, nil, err
 	}

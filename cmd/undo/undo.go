@@ -44,6 +44,9 @@ func NewUndo(a *cli.App) *cobra.Command {
 			case list:
 				return a.List(c, inspect.Changes{})
 			}
+			if err := cli.RefuseListFlags(&a.Streams, "undo without --list"); err != nil {
+				return err
+			}
 			return undo(c.Context(), a, id, f)
 		},
 
