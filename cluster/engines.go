@@ -6,11 +6,11 @@ import (
 	"fmt"
 	"maps"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
 
 	"kdrill/cluster/engine/apache"
+	"kdrill/internal/lazy"
 )
 
 // Embedded is the engine whose nodes run this program. Other engines are distributions of Apache Kafka, such as apache-3.9.1.
@@ -130,7 +130,7 @@ func FindEngine(ctx context.Context, stateDir, name string, mode Metadata) (d ap
 	switch {
 	case name == "apache":
 		d, err = Engines(stateDir).Newest(string(mode))
-	case !validEngine.MatchString(name):
+	case !validEngine().MatchString(name):
 		err = fmt.Errorf("no engine %q: kdrill engine list shows all engines, such as apache-3.9.1", name)
 	default:
 		d, err = Engines(stateDir).Get(name)
@@ -156,7 +156,7 @@ func (s *Spec) RunsApache() bool { return slices.ContainsFunc(s.UsedEngines(), I
 
 func IsApache(engine string) bool { return strings.HasPrefix(engine, "apache-") }
 
-var validEngine = regexp.MustCompile(`^(embedded|apache-\d+\.\d+(\.\d+)?(-[A-Za-z0-9][A-Za-z0-9.-]*)?)$`)
+var validEngine = lazy.Regexp(`^(embedded|apache-\d+\.\d+(\.\d+)?(-[A-Za-z0-9][A-Za-z0-9.-]*)?)$`)
 
 // checkMixed returns an error if brokers cannot join the controllers of another engine in KRaft mode.
 func checkMixed(brokers, controllers string) error {
@@ -172,10 +172,10 @@ func checkMixed(brokers, controllers string) error {
 // checkEngines returns the mistakes in the choice of engines that the spec alone shows.
 func (s *Spec) checkEngines() (errs []error) {
 	for _, name := range s.UsedEngines() {
-		if !validEngine.MatchString(name) {
+		if !validEngine().MatchString(name) {
 			errs = append(errs, fmt.Errorf("engine %q: must be %s or a distribution such as apache-3.9.1 (kdrill engine list)", name, Embedded))
 		}
-		if validEngine.MatchString(name) && IsApache(name) && s.Metadata() == ZooKeeper && !strings.HasPrefix(name, "apache-3.") {
+		if validEngine().MatchString(name) && IsApache(name) && s.Metadata() == ZooKeeper && !strings.HasPrefix(name, "apache-3.") {
 			errs = append(errs, fmt.Errorf("engine %s has no ZooKeeper mode: use --mode kraft, or a Kafka 3.9", name))
 		}
 	}

@@ -2,11 +2,11 @@ package cmd
 
 import (
 	"fmt"
-	"regexp"
 
 	"github.com/spf13/cobra"
 
 	"kdrill/cmd/cli"
+	"kdrill/internal/lazy"
 )
 
 // shortHelp fits a terminal of 80x24, with the next prompt.
@@ -90,8 +90,8 @@ func newConnectionsHelp() *cobra.Command {
 
 // globalFlagsSection matches the inherited flags in a help text of cobra. Its templates could leave them out, but with a template
 // the linker keeps all unused methods of the program.
-var globalFlagsSection = regexp.MustCompile(`(?m)^Global Flags:(?:\n .*)+`)
+var globalFlagsSection = lazy.Regexp(`(?m)^Global Flags:(?:\n .*)+`)
 
 func withoutGlobalFlags(help string) string {
-	return globalFlagsSection.ReplaceAllLiteralString(help, globalFlagsHint)
+	return globalFlagsSection().ReplaceAllLiteralString(help, globalFlagsHint)
 }

@@ -3,9 +3,10 @@ package cmd
 import (
 	"cmp"
 	"io"
-	"regexp"
 	"strings"
 	"unicode/utf8"
+
+	"kdrill/internal/lazy"
 
 	"github.com/spf13/cobra"
 )
@@ -15,11 +16,11 @@ const helpWidth = 80
 
 var (
 	// helpRow matches the beginning of a row of a table or list, up to its description.
-	helpRow = regexp.MustCompile(`^ +\S.*?  +|^ *(?:\d\.|-) |^ +`)
+	helpRow = lazy.Regexp(`^ +\S.*?  +|^ *(?:\d\.|-) |^ +`)
 	// helpCommandRow matches the same in a list of commands, where one space follows the longest name.
-	helpCommandRow = regexp.MustCompile(`^  [a-z-]+ +`)
-	helpComment    = regexp.MustCompile(`^(\s+)(\S.*?) +# (.*)$`)
-	shellWord      = regexp.MustCompile(`(?:'[^']*'|"[^"]*"|\S)+`)
+	helpCommandRow = lazy.Regexp(`^  [a-z-]+ +`)
+	helpComment    = lazy.Regexp(`^(\s+)(\S.*?) +# (.*)$`)
+	shellWord      = lazy.Regexp(`(?:'[^']*'|"[^"]*"|\S)+`)
 )
 
 // wrappedHelp fits the output of a help function into [helpWidth], and leaves out the global flags.
@@ -61,27 +62,27 @@ func joinParagraphs(lines []string) (joined []string) {
 }
 
 func continuesWideLine(before, line string) bool {
-	isCommand := strings.HasPrefix(before, "  ") && len(helpRow.FindString(before)) == 2 || strings.HasPrefix(before, "\t")
+	isCommand := strings.HasPrefix(before, "  ") && len(helpRow().FindString(before)) == 2 || strings.HasPrefix(before, "\t")
 	if line == "" || isCommand || fitsHelp(before) {
 		return false
 	}
-	return helpRow.FindString(line) == blanksFor(helpRow.FindString(before))
+	return helpRow().FindString(line) == blanksFor(helpRow().FindString(before))
 }
 
 func wrapHelpLine(line, section string) string {
 	if fitsHelp(line) {
 		return line
 	}
-	if m := helpComment.FindStringSubmatch(line); m != nil {
+	if m := helpComment().FindStringSubmatch(line); m != nil {
 		start := m[1] + "# "
 		return fillLines(start, start, "", strings.Fields(m[3])) + "\n" + wrapHelpLine(m[1]+m[2], section)
 	}
-	start := helpRow.FindString(line)
+	start := helpRow().FindString(line)
 	switch {
 	case section == "Examples:", strings.HasPrefix(line, "  kdrill ") && start == "  ":
-		return fillLines("  ", "    ", ` \`, shellWord.FindAllString(line, -1))
+		return fillLines("  ", "    ", ` \`, shellWord().FindAllString(line, -1))
 	case section != "":
-		start = cmp.Or(helpCommandRow.FindString(line), start)
+		start = cmp.Or(helpCommandRow().FindString(line), start)
 	}
 	return fillLines(start, blanksFor(start), "", strings.Fields(line[len(start):]))
 }

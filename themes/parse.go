@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"maps"
-	"regexp"
 	"slices"
 	"strings"
 	"unicode"
@@ -13,6 +12,7 @@ import (
 	"charm.land/lipgloss/v2"
 	"go.yaml.in/yaml/v3"
 
+	"kdrill/internal/lazy"
 	"kdrill/internal/spelling"
 	"kdrill/internal/yamltext"
 )
@@ -26,8 +26,8 @@ type scheme struct {
 }
 
 var (
-	baseKey   = regexp.MustCompile(`^base0[0-9a-f]$`)
-	hexColour = regexp.MustCompile(`^#?[0-9a-fA-F]{6}$`)
+	baseKey   = lazy.Regexp(`^base0[0-9a-f]$`)
+	hexColour = lazy.Regexp(`^#?[0-9a-fA-F]{6}$`)
 )
 
 // Parse reads a base16 scheme, with its colours at the top level or below "palette". The sections "colours" and "glyphs" replace
@@ -113,7 +113,7 @@ func (s *scheme) readSection(key string, value *yaml.Node) error {
 
 // readBase ignores other keys, such as the author and the further colours of base24.
 func (s *scheme) readBase(key string, value *yaml.Node) (err error) {
-	if baseKey.MatchString(key) {
+	if baseKey().MatchString(key) {
 		s.base[key], err = parseColour(key, value)
 	}
 	return err
@@ -131,7 +131,7 @@ func (s *scheme) readColour(key string, value *yaml.Node) (err error) {
 // parseColour uses the text of a value, because YAML takes 001100 and 1e1010 for numbers.
 func parseColour(key string, value *yaml.Node) (string, error) {
 	text := strings.TrimSpace(value.Value)
-	if !hexColour.MatchString(text) {
+	if !hexColour().MatchString(text) {
 		return "", fmt.Errorf(`line %d: %s: must be six hexadecimal digits in quotes, such as "#5ec4d6"`, value.Line, key)
 	}
 	return "#" + strings.ToLower(strings.TrimPrefix(text, "#")), nil

@@ -7,7 +7,6 @@ import (
 	"net/url"
 	"os"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
 
@@ -15,6 +14,7 @@ import (
 
 	"kdrill/admin/security"
 	"kdrill/internal/bootstrap"
+	"kdrill/internal/lazy"
 	"kdrill/internal/plain"
 	"kdrill/internal/properties"
 	"kdrill/internal/shell"
@@ -50,7 +50,7 @@ func Import(path string) ([]Found, error) {
 	if err != nil {
 		return nil, err
 	}
-	if mistake := yamltext.Check(data); mistake != nil && sections.Match(data) {
+	if mistake := yamltext.Check(data); mistake != nil && sections().Match(data) {
 		return nil, fmt.Errorf("%s: %w", path, mistake)
 	}
 	var known struct {
@@ -80,7 +80,7 @@ func Import(path string) ([]Found, error) {
 		}
 		return found, nil
 	}
-	if sections.Match(data) {
+	if sections().Match(data) {
 		if wrongYAML != nil {
 			return nil, fmt.Errorf("%s: %w", path, stored.WithoutValues(wrongYAML))
 		}
@@ -105,7 +105,7 @@ func (f *Found) locate(dir string) {
 }
 
 // sections matches keys that only occur in the files of kaf and rpk.
-var sections = regexp.MustCompile(`(?m)^(clusters|profiles|kafka_api|rpk)\s*:`)
+var sections = lazy.Regexp(`(?m)^(clusters|profiles|kafka_api|rpk)\s*:`)
 
 func stem(path string) string {
 	name := filepath.Base(path)

@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -14,6 +13,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kdrill/admin/phrases"
+	"kdrill/internal/lazy"
 )
 
 // ConfigEntry is one config of a topic or a broker.
@@ -120,7 +120,7 @@ func configEntry(c kmsg.DescribeConfigsResponseResourceConfig, sourceOf func(kms
 		e.Instead, e.InsteadOf = e.Without(SourceTopic)
 	}
 	if c.Documentation != nil { // Apache's documentation contains HTML
-		e.Doc = strings.Join(strings.Fields(markup.ReplaceAllString(*c.Documentation, "")), " ")
+		e.Doc = strings.Join(strings.Fields(markup().ReplaceAllString(*c.Documentation, "")), " ")
 	}
 	return e
 }
@@ -152,7 +152,7 @@ func sourceOf(s kmsg.ConfigSource) string {
 	return sourceBroker
 }
 
-var markup = regexp.MustCompile(`<[^<>]*>`)
+var markup = lazy.Regexp(`<[^<>]*>`)
 
 // SessionTimeout returns how long the cluster waits for a silent broker before other brokers take over, as configured
 // on one of them.

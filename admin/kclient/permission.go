@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 
@@ -13,6 +12,7 @@ import (
 
 	"kdrill/admin"
 	"kdrill/internal/human"
+	"kdrill/internal/lazy"
 	"kdrill/internal/shell"
 )
 
@@ -97,21 +97,21 @@ func DeniedConfigs(topic string) error {
 // The sentences about access rules: a [PermissionError], a note on resources that brokers hide without an error, and a hidden log of
 // commits.
 var (
-	deniedSentence  = regexp.MustCompile(`you may not ([^:]+): an administrator can allow it with .* --operation (\w+ --.*?)\.?$`)
-	hiddenSentence  = regexp.MustCompile(`you are (not )?allowed to (see|describe)|^topics may be missing: `)
-	hiddenKinds     = regexp.MustCompile(`(?i)\b(topics|groups|transactional IDs)\b`)
-	commitsSentence = regexp.MustCompile(`kdrill needs Read on that topic$`)
+	deniedSentence  = lazy.Regexp(`you may not ([^:]+): an administrator can allow it with .* --operation (\w+ --.*?)\.?$`)
+	hiddenSentence  = lazy.Regexp(`you are (not )?allowed to (see|describe)|^topics may be missing: `)
+	hiddenKinds     = lazy.Regexp(`(?i)\b(topics|groups|transactional IDs)\b`)
+	commitsSentence = lazy.Regexp(`kdrill needs Read on that topic$`)
 )
 
 // denialIn returns what a line says that the user may not do, and the missing permission if it names one.
 func denialIn(line string) (actions, permissions []string) {
-	switch parts := deniedSentence.FindStringSubmatch(line); {
+	switch parts := deniedSentence().FindStringSubmatch(line); {
 	case parts != nil:
 		return parts[1:2], parts[2:3]
-	case commitsSentence.MatchString(line):
+	case commitsSentence().MatchString(line):
 		return []string{"read earlier commits"}, []string{"Read --topic " + admin.OffsetsTopic}
-	case hiddenSentence.MatchString(line):
-		for _, kind := range hiddenKinds.FindAllString(line, -1) {
+	case hiddenSentence().MatchString(line):
+		for _, kind := range hiddenKinds().FindAllString(line, -1) {
 			actions = append(actions, "see all "+strings.ToLower(kind[:1])+kind[1:])
 		}
 	}

@@ -6,7 +6,6 @@ import (
 	"net"
 	"net/netip"
 	"os"
-	"regexp"
 	"slices"
 	"strings"
 	"syscall"
@@ -15,6 +14,7 @@ import (
 	"kdrill/admin/values/zkstate"
 	"kdrill/admin/zookeeper/ensemble"
 	"kdrill/internal/background"
+	"kdrill/internal/lazy"
 	"kdrill/internal/sleep"
 )
 
@@ -36,7 +36,7 @@ const (
 	mostFoundNodes = 15
 )
 
-var plainConnectString = regexp.MustCompile(`^[\w.,:\[\] -]+(/[\w./-]*)?$`)
+var plainConnectString = lazy.Regexp(`^[\w.,:\[\] -]+(/[\w./-]*)?$`)
 
 // findZooKeeper returns the brokers' ZooKeeper and its state.
 func (c *Client) findZooKeeper(ctx context.Context, v *clusterView) (address string, state zooKeeperState) {
@@ -77,7 +77,7 @@ func (c *Client) zooKeeperOf(ctx context.Context, v *clusterView, broker string)
 	address = strings.TrimSpace(valueOf(configs[connect]))
 	servers, _ := ensemble.Servers(address)
 	lacksTLS := valueOf(configs[tls]) == "true" && c.cfg.ZooKeeperAccess.TLS == nil
-	isUsable := plainConnectString.MatchString(address) && len(servers) > 0 && len(servers) <= mostFoundNodes
+	isUsable := plainConnectString().MatchString(address) && len(servers) > 0 && len(servers) <= mostFoundNodes
 	if err != nil || lacksTLS || !isUsable {
 		return "", false
 	}

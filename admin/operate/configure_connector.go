@@ -9,12 +9,12 @@ import (
 	"fmt"
 	"maps"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
 
 	"kdrill/admin/kclient"
 	"kdrill/admin/kclient/connect"
+	"kdrill/internal/lazy"
 	"kdrill/internal/properties"
 	"kdrill/internal/shell"
 	"kdrill/internal/userfile"
@@ -119,7 +119,7 @@ func ParseConnector(path string, data []byte, name string) (o ConfigureConnector
 	if data, err = userfile.Unmark(path, data); err != nil {
 		return o, err
 	}
-	if filepath.Ext(path) == ".properties" || classProperty.Match(data) {
+	if filepath.Ext(path) == ".properties" || classProperty().Match(data) {
 		o.Config, err = connectorProperties(path, data)
 	} else {
 		o.Config, err = connectorJSON(path, data, name)
@@ -140,7 +140,7 @@ func ParseConnector(path string, data []byte, name string) (o ConfigureConnector
 	return o, nil
 }
 
-var classProperty = regexp.MustCompile(`(?m)^\s*connector\.class\s*=`)
+var classProperty = lazy.Regexp(`(?m)^\s*connector\.class\s*=`)
 
 func connectorProperties(path string, data []byte) (map[string]string, error) {
 	entries, err := properties.ParseAssigned(data)
@@ -195,7 +195,7 @@ func connectorJSON(path string, data []byte, name string) (map[string]string, er
 }
 
 // startField matches fields that decide when or where a connector starts. The others only describe it.
-var startField = regexp.MustCompile(`(?i)initial|offset`)
+var startField = lazy.Regexp(`(?i)initial|offset`)
 
 // inherit copies the fields beside "config" into it.
 func inherit(config, outer map[string]any, name string) error {
@@ -206,7 +206,7 @@ func inherit(config, outer map[string]any, name string) error {
 			config[key] = value
 		case key == "name" && name == "" && fmt.Sprint(value) != fmt.Sprint(config[key]):
 			return errors.New(`the name beside "config" differs from the name in it: change one of them`)
-		case startField.MatchString(key):
+		case startField().MatchString(key):
 			return fmt.Errorf(`kdrill cannot apply %q: remove it; beside "config", only "name" and %q have an effect`, key, initialState)
 		}
 	}

@@ -6,7 +6,6 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -17,6 +16,7 @@ import (
 	"kdrill/admin/records/recordio"
 	"kdrill/admin/records/schemas"
 	"kdrill/internal/human"
+	"kdrill/internal/lazy"
 	"kdrill/internal/shell"
 )
 
@@ -72,13 +72,13 @@ func (o Produce) Line() shell.Line {
 type Outline struct{ Produce }
 
 // isShortWord matches the values that need no abbreviation, and no quotes after echo.
-var isShortWord = regexp.MustCompile(`^\w{1,16}$`)
+var isShortWord = lazy.Regexp(`^\w{1,16}$`)
 
 // Line uses flags for the key and the headers if they allow it, because JSON is much longer.
 func (o Outline) Line() shell.Line {
 	r := &o.Record
 	value := "VALUE"
-	if isShortWord.Match(r.Value) && r.ValueAs.JSON == nil {
+	if isShortWord().Match(r.Value) && r.ValueAs.JSON == nil {
 		value = string(r.Value)
 	}
 	if r.Value != nil || r.Key == nil {

@@ -4,12 +4,12 @@ import (
 	"cmp"
 	"fmt"
 	"math"
-	"regexp"
 	"strconv"
 	"strings"
 	"time"
 
 	"kdrill/admin/values/configset"
+	"kdrill/internal/lazy"
 )
 
 // unit is a unit of time or size.
@@ -97,7 +97,7 @@ var spelledUnits = map[string]string{
 	"day": "d", "hour": "h", "minute": "min", "min": "min", "second": "s", "sec": "s", "millisecond": "ms", "byte": "B",
 }
 
-var quantity = regexp.MustCompile(`^(\d+(?:\.\d+)?)\s*([A-Za-z]+)$`)
+var quantity = lazy.Regexp(`^(\d+(?:\.\d+)?)\s*([A-Za-z]+)$`)
 
 // ParseConfig parses a value with a unit, such as 7d for retention.ms or 1GiB for segment.bytes. It returns all other
 // values unchanged, and the broker checks them.
@@ -116,7 +116,7 @@ func ParseConfig(config, text string) (string, error) {
 	if _, err := strconv.ParseInt(text, 10, 64); err == nil || units == nil {
 		return text, nil
 	}
-	parts := quantity.FindStringSubmatch(text)
+	parts := quantity().FindStringSubmatch(text)
 	if parts == nil {
 		parts = []string{"", "", ""}
 	}

@@ -11,9 +11,10 @@ import (
 	"net"
 	"net/http"
 	"net/url"
-	"regexp"
 	"strings"
 	"time"
+
+	"kdrill/internal/lazy"
 
 	"github.com/twmb/franz-go/pkg/sasl"
 	"github.com/twmb/franz-go/pkg/sasl/oauth"
@@ -102,11 +103,11 @@ func (iamSession) Challenge(response []byte) (bool, []byte, error) {
 	return true, nil, nil
 }
 
-var regionInName = regexp.MustCompile(`\.([a-z]+(?:-[a-z]+)+-\d+)\.(?:vpce\.)?(?:amazonaws\.|api\.|c2s\.|sc2s\.|cloud\.|csp\.)`)
+var regionInName = lazy.Regexp(`\.([a-z]+(?:-[a-z]+)+-\d+)\.(?:vpce\.)?(?:amazonaws\.|api\.|c2s\.|sc2s\.|cloud\.|csp\.)`)
 
 // awsRegion returns the region in the address of a broker, or "".
 func awsRegion(address string) string {
-	if found := regionInName.FindStringSubmatch(strings.ToLower(address)); found != nil {
+	if found := regionInName().FindStringSubmatch(strings.ToLower(address)); found != nil {
 		return found[1]
 	}
 	return ""

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"kdrill/internal/lazy"
 	"kdrill/internal/properties"
 	"kdrill/internal/userfile"
 )
@@ -15,7 +16,7 @@ import (
 // A value may refer to another place: ${NAME:KEY} and ${NAME:PATH:KEY} are replaced by the provider NAME of
 // config.providers.
 
-var variable = regexp.MustCompile(`\$\{([^}:]*):(?:([^}]*?):)?([^}]*?)\}`)
+var variable = lazy.Regexp(`\$\{([^}:]*):(?:([^}]*?):)?([^}]*?)\}`)
 
 const (
 	providers   = "config.providers"
@@ -33,8 +34,8 @@ func (f *file) provide() (err error) {
 		if !slices.Contains(used, key) {
 			continue
 		}
-		f.values[key] = variable.ReplaceAllStringFunc(f.values[key], func(whole string) string {
-			m := variable.FindStringSubmatch(whole)
+		f.values[key] = variable().ReplaceAllStringFunc(f.values[key], func(whole string) string {
+			m := variable().FindStringSubmatch(whole)
 			if !slices.Contains(names, m[1]) {
 				const advice = "it refers to a provider that config.providers does not list: add the provider and its class, " +
 					"as in config.providers=env and config.providers.env.class=" + envProvider

@@ -5,8 +5,9 @@ import (
 	"errors"
 	"net/http"
 	"net/url"
-	"regexp"
 	"slices"
+
+	"kdrill/internal/lazy"
 
 	"golang.org/x/oauth2"
 	"golang.org/x/oauth2/clientcredentials"
@@ -35,9 +36,9 @@ var (
 	// otherFaults are the error codes that are not about the client's authentication: RFC 6749, 5.2, and RFC 8707.
 	otherFaults = []string{"invalid_grant", "invalid_scope", "invalid_target", "unsupported_grant_type", "temporarily_unavailable"}
 	// knownClient matches descriptions that an endpoint can only give after it has read the credentials.
-	knownClient = regexp.MustCompile(`(?i)\b(expired|locked|disabled|revoked)\b`)
+	knownClient = lazy.Regexp(`(?i)\b(expired|locked|disabled|revoked)\b`)
 	// openReason matches descriptions that list alternatives, or that concern the form of the request.
-	openReason = regexp.MustCompile(`(?i)\b(or|missing|required|basic|header|body|method)\b`)
+	openReason = lazy.Regexp(`(?i)\b(or|missing|required|basic|header|body|method)\b`)
 )
 
 // mayWantBody reports whether an endpoint may have ignored or rejected Basic authentication as such. A plain invalid_client
@@ -53,5 +54,5 @@ func mayWantBody(err error) bool {
 	if unavailable || slices.Contains(otherFaults, answer.ErrorCode) {
 		return false
 	}
-	return !knownClient.MatchString(answer.ErrorDescription) || openReason.MatchString(answer.ErrorDescription)
+	return !knownClient().MatchString(answer.ErrorDescription) || openReason().MatchString(answer.ErrorDescription)
 }

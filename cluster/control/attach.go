@@ -6,23 +6,23 @@ import (
 	"os"
 	"path/filepath"
 	"reflect"
-	"regexp"
 	"slices"
 	"strings"
 	"time"
 
 	"kdrill/cluster"
 	"kdrill/cluster/host"
+	"kdrill/internal/lazy"
 )
 
-var unsafeChars = regexp.MustCompile(`[^a-z0-9._-]`)
+var unsafeChars = lazy.Regexp(`[^a-z0-9._-]`)
 
 // Attach returns a client for a cluster that kdrill did not start. The first call that needs a supervisor starts it.
 func Attach(stateDir string, a cluster.Attached, nodes ...cluster.Node) (*Client, error) {
 	if a.ID == "" {
 		return nil, errors.New("the cluster reports no id, which kdrill needs to record its events")
 	}
-	name := "id-" + unsafeChars.ReplaceAllString(strings.ToLower(a.ID), "-")
+	name := "id-" + unsafeChars().ReplaceAllString(strings.ToLower(a.ID), "-")
 	name = name[:min(len(name), 60)]
 	c := newClient(filepath.Join(stateDir, cluster.AttachedHome, name))
 	c.name, c.attached, c.targets = a.Name, &a, nodes

@@ -13,7 +13,6 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -23,6 +22,7 @@ import (
 
 	"kdrill/cluster/host/remote"
 	"kdrill/internal/background"
+	"kdrill/internal/lazy"
 )
 
 // container is a container that the user's docker command manages. Podman's docker command works, too.
@@ -35,19 +35,19 @@ type container struct{ Place }
 func docker(p Place) Managed { return container{p} }
 
 var (
-	containerName = regexp.MustCompile(`^[A-Za-z0-9][A-Za-z0-9_.-]*$`)
-	contextName   = regexp.MustCompile(`^[A-Za-z0-9_][A-Za-z0-9_.@:/+-]*$`)
+	containerName = lazy.Regexp(`^[A-Za-z0-9][A-Za-z0-9_.-]*$`)
+	contextName   = lazy.Regexp(`^[A-Za-z0-9_][A-Za-z0-9_.@:/+-]*$`)
 )
 
 func (c container) Valid() error {
-	if !containerName.MatchString(c.Docker) {
+	if !containerName().MatchString(c.Docker) {
 		return fmt.Errorf("docker: %q is not the name of a container: docker ps lists the names", c.Docker)
 	}
 	return validContext(c.Context)
 }
 
 func validContext(name string) error {
-	if name != "" && !contextName.MatchString(name) {
+	if name != "" && !contextName().MatchString(name) {
 		return fmt.Errorf("context: %q is not the name of a context", name)
 	}
 	return nil
@@ -64,7 +64,7 @@ func (c container) Terms() Terms {
 // process. It is empty with Podman.
 var DockerContext = sync.OnceValue(func() string {
 	out, err := remote.Run(context.Background(), "docker", "context", "inspect", "--format", "{{.Name}}")
-	if name := strings.TrimSpace(string(out)); err == nil && contextName.MatchString(name) {
+	if name := strings.TrimSpace(string(out)); err == nil && contextName().MatchString(name) {
 		return name
 	}
 	return ""

@@ -1,13 +1,14 @@
 package host
 
 import (
-	"regexp"
 	"strings"
+
+	"kdrill/internal/lazy"
 )
 
 var (
-	log4jError = regexp.MustCompile(`^\[[0-9-]{10} [0-9:,.]+\] (?:ERROR|FATAL) (.*?)(?: \([\w.$]+\))?$`)
-	throwable  = regexp.MustCompile(`^(?:Caused by: |Exception in thread "[^"]*" )?(?:[a-z]\w*\.)+([A-Z][\w$]*): (.*)$`)
+	log4jError = lazy.Regexp(`^\[[0-9-]{10} [0-9:,.]+\] (?:ERROR|FATAL) (.*?)(?: \([\w.$]+\))?$`)
+	throwable  = lazy.Regexp(`^(?:Caused by: |Exception in thread "[^"]*" )?(?:[a-z]\w*\.)+([A-Z][\w$]*): (.*)$`)
 )
 
 // jvmCause returns why a JVM ended: the message of the deepest exception of the last error in its log. It is empty if the log is not from a JVM or has
@@ -24,9 +25,9 @@ func jvmCause(lines []string) string {
 		case strings.HasPrefix(line, "Terminating due to java.lang.OutOfMemoryError"):
 			return "out of memory (" + strings.TrimPrefix(line, "Terminating due to java.lang.OutOfMemoryError: ") + "): use a larger --heap"
 		}
-		if m := log4jError.FindStringSubmatch(line); m != nil {
+		if m := log4jError().FindStringSubmatch(line); m != nil {
 			logged, thrown = m[1], ""
-		} else if m := throwable.FindStringSubmatch(line); m != nil {
+		} else if m := throwable().FindStringSubmatch(line); m != nil {
 			thrown = strings.TrimPrefix(m[2], "requirement failed: ")
 			if thrown == "" {
 				thrown = m[1]

@@ -6,13 +6,13 @@ import (
 	"errors"
 	"fmt"
 	"iter"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 	"time"
 
 	"kdrill/cluster/host/remote"
+	"kdrill/internal/lazy"
 	"kdrill/internal/route"
 )
 
@@ -31,10 +31,10 @@ func pod(p Place) Managed {
 	return inPod{p, parts[0], parts[1], parts[2]}
 }
 
-var podName = regexp.MustCompile(`^[a-z0-9][a-z0-9-]*/[a-z0-9][a-z0-9.-]*(/[a-z0-9][a-z0-9-]*)?$`)
+var podName = lazy.Regexp(`^[a-z0-9][a-z0-9-]*/[a-z0-9][a-z0-9.-]*(/[a-z0-9][a-z0-9-]*)?$`)
 
 func (p inPod) Valid() error {
-	if !podName.MatchString(p.Pod) {
+	if !podName().MatchString(p.Pod) {
 		return fmt.Errorf("pod: %q is not the name of a pod: write NAMESPACE/POD, such as kafka/my-cluster-kafka-0", p.Pod)
 	}
 	return validContext(p.Context)
@@ -373,7 +373,7 @@ func (p inPod) Examine(ctx context.Context, proof Proof) (Examination, error) {
 var strimzi = Finder{Flag: "strimzi", Of: "NAMESPACE/CLUSTER", Help: "the running Strimzi cluster", Find: func(ctx context.Context, name string) ([]Found, error) {
 	var p inPod
 	var named bool
-	if p.namespace, name, named = strings.Cut(name, "/"); !named || !podName.MatchString(p.namespace+"/"+name) {
+	if p.namespace, name, named = strings.Cut(name, "/"); !named || !podName().MatchString(p.namespace+"/"+name) {
 		return nil, errors.New("write NAMESPACE/CLUSTER, such as kafka/my-cluster: kubectl get kafka --all-namespaces lists them")
 	}
 	current, _ := p.run(ctx, "config", "current-context")

@@ -16,7 +16,6 @@ import (
 	"fmt"
 	"maps"
 	"os"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -24,6 +23,7 @@ import (
 
 	"kdrill/admin/apps/library"
 	"kdrill/cluster"
+	"kdrill/internal/lazy"
 	"kdrill/node/client"
 )
 
@@ -84,7 +84,7 @@ func (r *Rate) UnmarshalText(text []byte) error {
 	return nil
 }
 
-var validName = regexp.MustCompile(`^[a-z][a-z0-9_-]{0,30}$`)
+var validName = lazy.Regexp(`^[a-z][a-z0-9_-]{0,30}$`)
 
 // Check returns an error if the description is wrong.
 func (c *Client) Check() error {
@@ -95,7 +95,7 @@ func (c *Client) Check() error {
 		}
 	}
 	switch {
-	case !validName.MatchString(c.Name):
+	case !validName().MatchString(c.Name):
 		return fmt.Errorf("client %q: a name is up to 31 lower-case letters, digits, dashes and underscores", c.Name)
 	case does == 0:
 		return fmt.Errorf("client %s does nothing: set produce, consume, copy or run", c.Name)

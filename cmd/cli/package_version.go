@@ -1,12 +1,13 @@
 package cli
 
 import (
-	"regexp"
 	"strings"
+
+	"kdrill/internal/lazy"
 )
 
 // pseudoVersion matches the versions that Go gives to builds between releases.
-var pseudoVersion = regexp.MustCompile(`\d{14}-[0-9a-f]{12}|\+dirty$`)
+var pseudoVersion = lazy.Regexp(`\d{14}-[0-9a-f]{12}|\+dirty$`)
 
 // CheckPackageVersion returns an error if a package and this program are different releases. Builds between releases
 // work with every version.
@@ -14,7 +15,7 @@ func CheckPackageVersion(wanted, own string) error {
 	wanted = strings.TrimPrefix(wanted, "v")
 	own = strings.TrimPrefix(own, "v")
 	for _, v := range []string{wanted, own} {
-		if v == "" || v == "0.0.0" || v == "(devel)" || pseudoVersion.MatchString(v) {
+		if v == "" || v == "0.0.0" || v == "(devel)" || pseudoVersion().MatchString(v) {
 			return nil
 		}
 	}

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -18,6 +17,7 @@ import (
 	"kdrill/cluster/recording/examine"
 	"kdrill/cmd/cli"
 	"kdrill/internal/human"
+	"kdrill/internal/lazy"
 	"kdrill/internal/plain"
 	"kdrill/internal/userfile"
 )
@@ -31,7 +31,7 @@ type Finding struct {
 }
 
 // changingCommand matches the commands in the advice of findings that a read-only context refuses.
-var changingCommand = regexp.MustCompile(
+var changingCommand = lazy.Regexp(
 	`\b(acl add|broker retire|connector restart|group reset|quota set|topic (alter|move)|transaction terminate)\b`)
 
 // SelectFindings returns the findings that match, with their commands. On a read-only context, advice says how to allow its changes.
@@ -48,7 +48,7 @@ func SelectFindings(a *cli.App, j admin.Judgement, mutes listing.Mutes, match fu
 		if o := operate.RemedyFor(&f.Finding); o != nil {
 			f.Command = o.Line().Add(cli.FlagsFor(&a.Connection, "group")).String()
 		}
-		if a.Named != nil && a.Named.Locked() && (f.Command != "" || changingCommand.MatchString(f.Advice)) {
+		if a.Named != nil && a.Named.Locked() && (f.Command != "" || changingCommand().MatchString(f.Advice)) {
 			f.Advice = strings.TrimSpace(fmt.Sprintf("%s (Cluster %s is read-only: %s)", f.Advice, a.Context, a.Unlock()))
 		}
 		all = append(all, f)

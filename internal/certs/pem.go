@@ -8,8 +8,9 @@ import (
 	"encoding/pem"
 	"errors"
 	"fmt"
-	"regexp"
 	"strings"
+
+	"kdrill/internal/lazy"
 
 	"github.com/youmark/pkcs8"
 )
@@ -71,12 +72,12 @@ func privateKey(block *pem.Block, password string) (crypto.PrivateKey, error) {
 	return secret, nil
 }
 
-var pemForm = regexp.MustCompile(`(-----BEGIN [A-Z ]+-----)([^-]*)(-----END [A-Z ]+-----)`)
+var pemForm = lazy.Regexp(`(-----BEGIN [A-Z ]+-----)([^-]*)(-----END [A-Z ]+-----)`)
 
 // Flow restores the line breaks of a PEM text from a property, which may have it on one line.
 func Flow(text string) []byte {
-	return []byte(pemForm.ReplaceAllStringFunc(text, func(block string) string {
-		m := pemForm.FindStringSubmatch(block)
+	return []byte(pemForm().ReplaceAllStringFunc(text, func(block string) string {
+		m := pemForm().FindStringSubmatch(block)
 		return m[1] + "\n" + strings.Join(strings.Fields(m[2]), "\n") + "\n" + m[3] + "\n"
 	}))
 }

@@ -1,9 +1,9 @@
 package document
 
 import (
-	"regexp"
 	"strings"
 
+	"kdrill/internal/lazy"
 	"kdrill/internal/plain"
 	"kdrill/internal/tabular"
 )
@@ -77,9 +77,9 @@ func (t *Table) Markdown() string {
 }
 
 // markup matches characters that have a meaning in Markdown.
-var markup = regexp.MustCompile("[\\\\`*_\\[\\]<>|~&$#]")
+var markup = lazy.Regexp("[\\\\`*_\\[\\]<>|~&$#]")
 
 // escape makes Markdown show a text unchanged, in one line.
 func escape(text string) string {
-	return markup.ReplaceAllString(plain.Line(strings.Join(strings.Fields(text), " ")), `\$0`)
+	return markup().ReplaceAllString(plain.Line(strings.Join(strings.Fields(text), " ")), `\$0`)
 }

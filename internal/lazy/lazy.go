@@ -6,7 +6,7 @@ import (
 	"sync"
 )
 
-// Regexp compiles a pattern at its first use. It is for costly patterns: those with Unicode classes, many alternatives, or counts such as {1,249}.
+// Regexp compiles a pattern at its first use. Use it for every pattern in a variable of a package.
 func Regexp(pattern string) func() *regexp.Regexp {
 	return sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(pattern) })
 }

@@ -2,10 +2,11 @@ package plain
 
 import (
 	"iter"
-	"regexp"
 	"strings"
 	"unicode"
 	"unicode/utf8"
+
+	"kdrill/internal/lazy"
 
 	"github.com/charmbracelet/x/ansi"
 	"github.com/clipperhouse/displaywidth"
@@ -119,10 +120,10 @@ func Align(screen string, measuresGraphemes bool) string {
 	}
 	screen = b.String() + strings.Repeat(" ", missing)
 	if !measuresGraphemes && strings.Contains(screen, "\u200d") {
-		return joinedLetter.ReplaceAllString(screen, "$1")
+		return joinedLetter().ReplaceAllString(screen, "$1")
 	}
 	return screen
 }
 
 // joinedLetter finds a joiner in a word. tmux gives no cell to the letter after it.
-var joinedLetter = regexp.MustCompile("\u200d+([^[:ascii:]])")
+var joinedLetter = lazy.Regexp("\u200d+([^[:ascii:]])")

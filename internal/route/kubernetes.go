@@ -10,21 +10,21 @@ import (
 	"net"
 	"net/http"
 	"net/url"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 
 	"golang.org/x/net/websocket"
 
+	"kdrill/internal/lazy"
 	"kdrill/internal/shell"
 )
 
 const label = `[a-z0-9]([-a-z0-9]*[a-z0-9])?`
 
 var (
-	forwardSpec = regexp.MustCompile(`^` + label + `/` + label + `$`)
-	validName   = regexp.MustCompile(`^` + label + `$`)
+	forwardSpec = lazy.Regexp(`^` + label + `/` + label + `$`)
+	validName   = lazy.Regexp(`^` + label + `$`)
 )
 
 // kubernetes forwards connections to pods through "kubectl proxy". "kubectl port-forward" would need a process for each pod, end with that pod, and
@@ -197,7 +197,7 @@ func (k *kubernetes) find(ctx context.Context, address string) (namespace string
 	switch {
 	case net.ParseIP(host) != nil:
 		err = k.get(ctx, namespace, "pods?fieldSelector=status.podIP="+url.QueryEscape(host), &some)
-	case !validName.MatchString(labels[0]) || !validName.MatchString(namespace):
+	case !validName().MatchString(labels[0]) || !validName().MatchString(namespace):
 	default:
 		if err = k.get(ctx, namespace, "pods/"+labels[0], &found); err == nil {
 			some.Items = []pod{found}

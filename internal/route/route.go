@@ -69,7 +69,7 @@ func (s Spec) Check() error {
 		return fmt.Errorf("--ssh %s: write a host, user@host or ssh://user@host:port, and put options into ~/.ssh/config", s.SSH)
 	case s.SOCKS != "" && (normal(s.SOCKS) == "" || strings.Contains(s.SOCKS, "@")):
 		return errors.New("--socks: write host:port of a proxy that needs no login, such as localhost:1080")
-	case s.PortForward != "" && !forwardSpec.MatchString(s.PortForward):
+	case s.PortForward != "" && !forwardSpec().MatchString(s.PortForward):
 		return fmt.Errorf("--port-forward %s: write the namespace and the name of the cluster, such as kafka/my-cluster", s.PortForward)
 	}
 	mapped := map[string]string{}

@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"regexp"
 	"slices"
 	"sort"
 	"strconv"
@@ -14,6 +13,7 @@ import (
 	"time"
 
 	"kdrill/internal/human"
+	"kdrill/internal/lazy"
 	"kdrill/internal/spelling"
 
 	"go.yaml.in/yaml/v3"
@@ -33,11 +33,11 @@ func (r *Reader) Wrong(n *yaml.Node, format string, args ...any) {
 }
 
 var (
-	linePrefix = regexp.MustCompile(`^yaml: (?:line (\d+): )?`)
+	linePrefix = lazy.Regexp(`^yaml: (?:line (\d+): )?`)
 	// reportsLineBefore matches errors of the YAML library that name the line before the mistake.
-	reportsLineBefore = regexp.MustCompile(`did not find expected (['<]|key|node)`)
+	reportsLineBefore = lazy.Regexp(`did not find expected (['<]|key|node)`)
 	// reportsBlockStart matches errors that name the beginning of the list or the mapping with the mistake.
-	reportsBlockStart = regexp.MustCompile(`did not find expected ('-' indicator|key)`)
+	reportsBlockStart = lazy.Regexp(`did not find expected ('-' indicator|key)`)
 )
 
 // syntax turns an error of the YAML library into an [Error].
@@ -49,14 +49,14 @@ func (r *Reader) syntax(text []byte, err error, hint string) error {
 		return &Error{r.file, 1, "the file is not in UTF-8: save it in that encoding"}
 	}
 	line := 1
-	if m := linePrefix.FindStringSubmatch(err.Error()); m != nil && m[1] != "" {
+	if m := linePrefix().FindStringSubmatch(err.Error()); m != nil && m[1] != "" {
 		line, _ = strconv.Atoi(m[1])
-		if reportsLineBefore.MatchString(err.Error()) {
+		if reportsLineBefore().MatchString(err.Error()) {
 			line++
 		}
 	}
-	problem := "invalid YAML: " + linePrefix.ReplaceAllString(err.Error(), "")
-	if reportsBlockStart.MatchString(problem) {
+	problem := "invalid YAML: " + linePrefix().ReplaceAllString(err.Error(), "")
+	if reportsBlockStart().MatchString(problem) {
 		line = cmp.Or(firstFailingLine(text, err), line)
 		problem += ": check the indentation and the quotes of this line"
 	}

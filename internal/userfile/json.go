@@ -5,18 +5,19 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"regexp"
+
+	"kdrill/internal/lazy"
 )
 
 // stringOrComment also matches strings, so that the slashes of a URL begin no comment.
-var stringOrComment = regexp.MustCompile(`"(?:[^"\\\n]|\\.)*"|//[^\r\n]*|/\*(?s:.*?)\*/`)
+var stringOrComment = lazy.Regexp(`"(?:[^"\\\n]|\\.)*"|//[^\r\n]*|/\*(?s:.*?)\*/`)
 
 // JSON returns a text without the comments that Avro's parser and many editors allow. The rest must be one JSON value.
 func JSON(name string, text []byte) ([]byte, error) {
 	if json.Valid(text) {
 		return text, nil
 	}
-	text = stringOrComment.ReplaceAllFunc(text, func(found []byte) []byte {
+	text = stringOrComment().ReplaceAllFunc(text, func(found []byte) []byte {
 		if found[0] == '"' {
 			return found
 		}

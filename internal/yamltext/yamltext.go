@@ -9,9 +9,10 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"regexp"
 	"strings"
 	"unicode"
+
+	"kdrill/internal/lazy"
 
 	"go.yaml.in/yaml/v3"
 )
@@ -64,7 +65,7 @@ func findInLines(text string) *Mistake {
 }
 
 // entryStart matches the beginning of an entry in a mapping or a list.
-var entryStart = regexp.MustCompile(`^(-|[\w.-]+:)`)
+var entryStart = lazy.Regexp(`^(-|[\w.-]+:)`)
 
 // isOddSpace reports whether a character looks like a space or like nothing, but is a part of a word for YAML.
 func isOddSpace(r rune) bool { return r != ' ' && unicode.Is(unicode.Zs, r) || hasNoWidth(r) }
@@ -104,6 +105,6 @@ func hasStraySpace(text string, followsKey bool) bool {
 	if trimmed != text && (!followsKey || !strings.Contains(trimmed, " ")) {
 		return true
 	}
-	start := entryStart.FindString(text)
+	start := entryStart().FindString(text)
 	return !followsKey && start != "" && strings.IndexFunc(text, isOddSpace) == len(start)
 }

@@ -5,7 +5,6 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -15,6 +14,7 @@ import (
 	"kdrill/admin/apps/library"
 	"kdrill/admin/records/samples"
 	"kdrill/admin/security"
+	"kdrill/internal/lazy"
 	"kdrill/node/config"
 )
 
@@ -70,13 +70,13 @@ func Check(values map[string]string) error {
 		_, err = readSettings(f)
 	}
 	if err != nil {
-		return errors.New(place.ReplaceAllString(err.Error(), ""))
+		return errors.New(place().ReplaceAllString(err.Error(), ""))
 	}
 	return nil
 }
 
 // place matches the position in the errors of a file without a name.
-var place = regexp.MustCompile(`(?m)^(:\d+)?: `)
+var place = lazy.Regexp(`(?m)^(:\d+)?: `)
 
 func readSettings(f *config.File) (settings, error) {
 	s := settings{

@@ -16,6 +16,7 @@ import (
 	"slices"
 	"strings"
 
+	"kdrill/internal/lazy"
 	"kdrill/internal/properties"
 	"kdrill/node/config"
 	"kdrill/node/kafka/settings"
@@ -31,7 +32,7 @@ const (
 const defaultClusterID = "5L6g3nShT-eMCtK--X86sw"
 
 // notProperties matches the variables that configure a JVM or its log.
-var notProperties = regexp.MustCompile(`^KAFKA_(VERSION|(.*_)?OPTS|(TOOLS_)?LOG4J_.*|JMX_.*)$`)
+var notProperties = lazy.Regexp(`^KAFKA_(VERSION|(.*_)?OPTS|(TOOLS_)?LOG4J_.*|JMX_.*)$`)
 
 // singleNode has the properties of a container that is not told its roles.
 var singleNode = Properties{
@@ -61,7 +62,7 @@ func Read(environment []string, readFile func(string) ([]byte, error)) (Properti
 	for _, variable := range environment {
 		name, value, _ := strings.Cut(variable, "=")
 		variables[name] = value
-		if key, ok := strings.CutPrefix(name, "KAFKA_"); ok && !notProperties.MatchString(name) {
+		if key, ok := strings.CutPrefix(name, "KAFKA_"); ok && !notProperties().MatchString(name) {
 			p[strings.NewReplacer("___", "-", "__", "_", "_", ".").Replace(strings.ToLower(key))] = value
 		}
 	}
@@ -142,13 +143,13 @@ func (p Properties) readStores(readFile func(string) ([]byte, error)) error {
 }
 
 var (
-	loginOption  = regexp.MustCompile(`-Djava\.security\.auth\.login\.config==?(\S+)`)
-	loginSection = regexp.MustCompile(`(?m)^\s*KafkaServer\s*\{((?:"(?:[^"\\]|\\.)*"|[^"}])*)\}`)
+	loginOption  = lazy.Regexp(`-Djava\.security\.auth\.login\.config==?(\S+)`)
+	loginSection = lazy.Regexp(`(?m)^\s*KafkaServer\s*\{((?:"(?:[^"\\]|\\.)*"|[^"}])*)\}`)
 )
 
 // readLogin reads the login module of the brokers from the JAAS file that the options of a JVM name.
 func (p Properties) readLogin(options string, readFile func(string) ([]byte, error)) error {
-	option := loginOption.FindStringSubmatch(options)
+	option := loginOption().FindStringSubmatch(options)
 	if option == nil {
 		return nil
 	}
@@ -156,7 +157,7 @@ func (p Properties) readLogin(options string, readFile func(string) ([]byte, err
 	if err != nil {
 		return config.Errorf("KAFKA_OPTS: %v: mount the file there", err)
 	}
-	section := loginSection.FindSubmatch(text)
+	section := loginSection().FindSubmatch(text)
 	if section == nil {
 		return config.Errorf("KAFKA_OPTS: %s has no section KafkaServer: add one, or set the login modules with variables", option[1])
 	}

@@ -8,7 +8,6 @@ import (
 	"cmp"
 	"fmt"
 	"maps"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -16,6 +15,7 @@ import (
 	"kdrill/admin"
 	"kdrill/admin/listing"
 	"kdrill/admin/values/configset"
+	"kdrill/internal/lazy"
 )
 
 // fixedSubjects has the subjects of findings and aliases that are words, and not names.
@@ -28,9 +28,9 @@ var fixedSubjects = map[admin.FindingKind][]string{
 }
 
 var (
-	topicPattern     = regexp.MustCompile(`^[\w.*-]+$`)
-	partitionPattern = regexp.MustCompile(`^[\w.*-]+/[\d*]+$|^[\w.*-]*\*\d*$`)
-	notDigits        = regexp.MustCompile(`\D`)
+	topicPattern     = lazy.Regexp(`^[\w.*-]+$`)
+	partitionPattern = lazy.Regexp(`^[\w.*-]+/[\d*]+$|^[\w.*-]*\*\d*$`)
+	notDigits        = lazy.Regexp(`\D`)
 )
 
 // mutedKinds returns the kinds that a pattern applies to.
@@ -47,7 +47,7 @@ func mutesAny(pattern string, kind admin.FindingKind, subjects ...string) bool {
 
 // isBrokerAlias reports whether a pattern matches the [admin.Finding.Alias] of a broker's throttles.
 func isBrokerAlias(pattern string) bool {
-	broker := "broker-" + cmp.Or(notDigits.ReplaceAllString(pattern, ""), "1")
+	broker := "broker-" + cmp.Or(notDigits().ReplaceAllString(pattern, ""), "1")
 	return !strings.HasPrefix(pattern, "*") && listing.Mutes{pattern}.Match(&admin.Finding{Alias: "throttled:" + broker}) != ""
 }
 
@@ -70,13 +70,13 @@ func subjectForm(pattern string, kind admin.FindingKind) (form string, fits bool
 	case admin.OfCluster:
 		return "one of " + strings.Join(fixedSubjects[kind], ", "), false
 	case admin.OfBroker:
-		id := cmp.Or(notDigits.ReplaceAllString(subject, ""), "1")
+		id := cmp.Or(notDigits().ReplaceAllString(subject, ""), "1")
 		return "a broker, such as broker-2", mutesAny(pattern, kind, "broker-"+id)
 	case admin.OfTopic:
-		return "a topic, such as orders or test-*", topicPattern.MatchString(subject)
+		return "a topic, such as orders or test-*", topicPattern().MatchString(subject)
 	case admin.OfPartition:
-		isWholeTopic := kind == admin.Truncated && topicPattern.MatchString(subject)
-		return "a partition, such as orders/0 or orders/*", isWholeTopic || partitionPattern.MatchString(subject)
+		isWholeTopic := kind == admin.Truncated && topicPattern().MatchString(subject)
+		return "a partition, such as orders/0 or orders/*", isWholeTopic || partitionPattern().MatchString(subject)
 	}
 	return "any name", true
 }

@@ -2,12 +2,12 @@ package rules
 
 import (
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 	"sync"
 
 	"kdrill/admin"
+	"kdrill/internal/lazy"
 )
 
 var wrongTopic = Rule{
@@ -82,7 +82,7 @@ func writtenWithoutGroup(s *admin.Snapshot) map[string]string {
 	return topics
 }
 
-var nameVariants = sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(`s?([._-]v\d+$|[._-]|$)`) })
+var nameVariants = lazy.Regexp(`s?([._-]v\d+$|[._-]|$)`)
 
 // stemOf returns the same text for Orders_Created and order.created.v2.
 func stemOf(topic string) string { return nameVariants().ReplaceAllString(strings.ToLower(topic), "") }

@@ -21,13 +21,13 @@ import (
 	"net/http"
 	"net/http/httptrace"
 	"net/netip"
-	"regexp"
 	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
 
 	"kdrill/admin/security"
+	"kdrill/internal/lazy"
 	"kdrill/internal/secret"
 	"kdrill/internal/sleep"
 )
@@ -286,7 +286,7 @@ func (c *Client) refusal(at security.URL, path string, status int, text []byte) 
 			"Kafka Connect %s refuses this user: the login is connect.basic.auth.user.info in the file of --command-config",
 			at,
 		)
-	case status == http.StatusBadRequest && (err != nil || strings.Contains(refused.Message, "URI")) && ambiguous.MatchString(path):
+	case status == http.StatusBadRequest && (err != nil || strings.Contains(refused.Message, "URI")) && ambiguous().MatchString(path):
 		refused.Message = fmt.Sprintf(`the web server of Kafka Connect %s refuses names with /, \ or %% in a URL, `+
 			"so no tool can address this connector; kdrill connectors shows its state", at)
 	case err != nil && status == http.StatusNotFound: // a worker opens its port before it serves its API
@@ -300,7 +300,7 @@ func (c *Client) refusal(at security.URL, path string, status int, text []byte) 
 }
 
 // ambiguous matches the escapes that Jetty 12, the web server of Kafka Connect 4, refuses in a path.
-var ambiguous = regexp.MustCompile(`%2F|%5C|%25`)
+var ambiguous = lazy.Regexp(`%2F|%5C|%25`)
 
 // stranger returns the error for a server that is not a Connect worker.
 func (c *Client) stranger(at security.URL) error {

@@ -6,11 +6,11 @@ import (
 	"maps"
 	"net/http"
 	"net/url"
-	"regexp"
 	"slices"
 	"strings"
 	"sync"
 
+	"kdrill/internal/lazy"
 	"kdrill/internal/secret"
 )
 
@@ -21,7 +21,7 @@ const Hidden = secret.Hidden
 const classSetting = "connector.class"
 
 // pluginSetting matches settings that name a plugin. Its group is the prefix of the plugin's own settings.
-var pluginSetting = regexp.MustCompile(`^(?:connector\.class|((?:key|value|header)\.converter)|((?:transforms|predicates)\..+)\.type)$`)
+var pluginSetting = lazy.Regexp(`^(?:connector\.class|((?:key|value|header)\.converter)|((?:transforms|predicates)\..+)\.type)$`)
 
 // secrets knows the secrets of one connector.
 type secrets struct {
@@ -60,7 +60,7 @@ func (c Connector) HideSettings(settings map[string]string) map[string]string {
 		maps.Copy(declared, c.secrets.names)
 	}
 	for key := range settings {
-		m := pluginSetting.FindStringSubmatch(key)
+		m := pluginSetting().FindStringSubmatch(key)
 		if m == nil {
 			continue
 		}
@@ -84,7 +84,7 @@ func (c *Client) secrets(ctx context.Context, configs ...map[string]string) (*se
 	declared := map[string]bool{}
 	for _, config := range configs {
 		for key, class := range config {
-			m := pluginSetting.FindStringSubmatch(key)
+			m := pluginSetting().FindStringSubmatch(key)
 			if m == nil || class == "" {
 				continue
 			}

@@ -3,10 +3,10 @@ package filter
 import (
 	"bytes"
 	"fmt"
-	"regexp"
 	"slices"
 
 	"kdrill/admin/records"
+	"kdrill/internal/lazy"
 	"kdrill/internal/packed"
 )
 
@@ -87,4 +87,4 @@ func doubtOfField(parts []string, r *records.Record) doubt {
 }
 
 // aboutNull matches the errors of gojq for a missing field.
-var aboutNull = regexp.MustCompile(`(: |and )null( and |$)`)
+var aboutNull = lazy.Regexp(`(: |and )null( and |$)`)

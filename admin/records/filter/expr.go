@@ -144,7 +144,7 @@ func (e *Expr) test(r *records.Record) (holds bool, d doubt) {
 		d = doubt{notJSON, err.Error()}
 	case isOverLimit(err):
 		d = doubt{tooSlow, err.Error()}
-	case err != nil && !aboutNull.MatchString(err.Error()):
+	case err != nil && !aboutNull().MatchString(err.Error()):
 		d = doubt{exprFailed, err.Error()}
 	}
 	return holds, d

@@ -2,8 +2,9 @@ package schemas
 
 import (
 	"encoding/json"
-	"regexp"
 	"strings"
+
+	"kdrill/internal/lazy"
 
 	"github.com/twmb/franz-go/pkg/sr"
 )
@@ -54,19 +55,19 @@ func (u Use) String() string {
 }
 
 var (
-	protoPackage = regexp.MustCompile(`(?m)^\s*package\s+([\w.]+)\s*;`)
-	protoMessage = regexp.MustCompile(`(?m)^\s*message\s+(\w+)`)
+	protoPackage = lazy.Regexp(`(?m)^\s*package\s+([\w.]+)\s*;`)
+	protoMessage = lazy.Regexp(`(?m)^\s*message\s+(\w+)`)
 )
 
 // recordName returns the full name of the type that a schema describes, empty if it has none.
 func recordName(s sr.Schema) string {
 	switch s.Type {
 	case sr.TypeProtobuf:
-		message := protoMessage.FindStringSubmatch(s.Schema)
+		message := protoMessage().FindStringSubmatch(s.Schema)
 		if message == nil {
 			return ""
 		}
-		if in := protoPackage.FindStringSubmatch(s.Schema); in != nil {
+		if in := protoPackage().FindStringSubmatch(s.Schema); in != nil {
 			return in[1] + "." + message[1]
 		}
 		return message[1]

@@ -7,7 +7,6 @@ import (
 	"errors"
 	"fmt"
 	"os"
-	"regexp"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -26,6 +25,7 @@ import (
 
 	"kdrill/admin/security"
 	"kdrill/admin/security/krb5/krb5conf"
+	"kdrill/internal/lazy"
 )
 
 // login implements [security.Kerberos].
@@ -175,7 +175,7 @@ func kdcUnavailable(err error) bool {
 }
 
 // kdcCode finds the KDC's error in a message of gokrb5, which keeps only its text.
-var kdcCode = regexp.MustCompile(`K(?:DC|RB)_(?:AP_)?ERR_[A-Z_]+`)
+var kdcCode = lazy.Regexp(`K(?:DC|RB)_(?:AP_)?ERR_[A-Z_]+`)
 
 var kdcReasons = map[string]string{
 	"KDC_ERR_PREAUTH_FAILED":      "the KDC refuses the key, which may be outdated",
@@ -188,7 +188,7 @@ var kdcReasons = map[string]string{
 
 // explainKerberos returns an error of gokrb5 in words for users.
 func explainKerberos(err error) error {
-	code := kdcCode.FindString(err.Error())
+	code := kdcCode().FindString(err.Error())
 	if words, known := kdcReasons[code]; known {
 		return fmt.Errorf("%s: %s", words, code)
 	}

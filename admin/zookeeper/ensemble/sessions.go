@@ -1,10 +1,11 @@
 package ensemble
 
 import (
-	"regexp"
 	"strconv"
 	"strings"
 	"time"
+
+	"kdrill/internal/lazy"
 )
 
 // Connection is one client of a server, as reported by cons.
@@ -25,13 +26,13 @@ type Dump struct {
 }
 
 // connectionLine matches one line of cons: " /127.0.0.1:44020[1](queued=0,recved=2,sent=2,sid=0x1…,to=6000,…)".
-var connectionLine = regexp.MustCompile(`^\s*/(\S+?)\[\d+\]\((.*)\)\s*$`)
+var connectionLine = lazy.Regexp(`^\s*/(\S+?)\[\d+\]\((.*)\)\s*$`)
 
 // ParseConnections parses an answer to cons.
 func ParseConnections(text string) []Connection {
 	var all []Connection
 	for line := range strings.Lines(text) {
-		found := connectionLine.FindStringSubmatch(strings.TrimRight(line, "\r\n"))
+		found := connectionLine().FindStringSubmatch(strings.TrimRight(line, "\r\n"))
 		if found == nil {
 			continue
 		}

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"iter"
 	"math/rand/v2"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -83,16 +82,16 @@ func marksInBinary(data []byte) (text []byte) {
 }
 
 var (
-	fixedLength = regexp.MustCompile(`^[0-9A-Za-z-]{6,}[0-9A-Za-z]{10}$`) // a UUID, a ULID or a hash
-	lastNumber  = regexp.MustCompile(`^(.*?)([0-9]+)([^0-9]*)$`)
+	fixedLength = lazy.Regexp(`^[0-9A-Za-z-]{6,}[0-9A-Za-z]{10}$`) // a UUID, a ULID or a hash
+	lastNumber  = lazy.Regexp(`^(.*?)([0-9]+)([^0-9]*)$`)
 )
 
 // shaped returns a text that has the shape of the original, and contains a mark.
 func shaped(original, mark string) string {
-	switch parts := lastNumber.FindStringSubmatch(original); {
+	switch parts := lastNumber().FindStringSubmatch(original); {
 	case strings.Contains(original, `\`): // digits may belong to an escape
 		return original + "-" + mark
-	case fixedLength.MatchString(original) && strings.ContainsAny(original, "abcdefABCDEF"):
+	case fixedLength().MatchString(original) && strings.ContainsAny(original, "abcdefABCDEF"):
 		letter := "a"
 		if original == strings.ToUpper(original) {
 			letter = "A"
@@ -108,7 +107,7 @@ func shaped(original, mark string) string {
 
 // varied returns a key that has the shape of the original. It differs for each lane, and is the original for the first one.
 func varied(original string, lane int) string {
-	parts := lastNumber.FindStringSubmatch(original)
+	parts := lastNumber().FindStringSubmatch(original)
 	switch {
 	case lane == 0:
 		return original
@@ -119,7 +118,7 @@ func varied(original string, lane int) string {
 	n, _ := strconv.Atoi(parts[2][len(kept):])
 	width := len(parts[2]) - len(kept)
 	digits := fmt.Sprintf("%0*d", width, n+lane)
-	if fixedLength.MatchString(original) {
+	if fixedLength().MatchString(original) {
 		digits = digits[len(digits)-width:]
 	}
 	return parts[1] + kept + digits + parts[3]

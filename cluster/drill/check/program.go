@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"maps"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -14,6 +13,7 @@ import (
 
 	"kdrill/cluster/host"
 	"kdrill/internal/background"
+	"kdrill/internal/lazy"
 	"kdrill/internal/sleep"
 )
 
@@ -45,14 +45,14 @@ func (g *program) launch(command host.Program, in *instance) (*host.RunningProgr
 }
 
 var (
-	quotedPart    = regexp.MustCompile(`'[^']*'|"[^"]*"|\\.`)
-	simpleCommand = regexp.MustCompile("^[^\\s=;&|()`]+( [^\\n;&|()`]*)?$")
+	quotedPart    = lazy.Regexp(`'[^']*'|"[^"]*"|\\.`)
+	simpleCommand = lazy.Regexp("^[^\\s=;&|()`]+( [^\\n;&|()`]*)?$")
 )
 
 // withoutShell lets a simple command replace its shell, so that its own exit status is known.
 func withoutShell(line string) string {
 	first, _, _ := strings.Cut(line, " ")
-	if simpleCommand.MatchString(quotedPart.ReplaceAllString(line, "x")) && !slices.Contains([]string{"exec", "exit", "."}, first) {
+	if simpleCommand().MatchString(quotedPart().ReplaceAllString(line, "x")) && !slices.Contains([]string{"exec", "exit", "."}, first) {
 		return "exec " + line
 	}
 	return line

@@ -6,7 +6,6 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -15,6 +14,7 @@ import (
 	"kdrill/admin/records"
 	"kdrill/admin/records/samples"
 	"kdrill/cluster/drill/script"
+	"kdrill/internal/lazy"
 	"kdrill/internal/spelling"
 	"kdrill/internal/userfile"
 )
@@ -209,9 +209,9 @@ func (s *sample) hidesMark(p place) bool {
 func (s *sample) text(p place) []byte { return s.Value[p.from:p.to] }
 
 var (
-	reference = regexp.MustCompile(`(?i)(id|ref|reference|number|no|code|key)$`)
-	date      = regexp.MustCompile(`^\d{4}-\d\d-\d\d($|[T ])|^\d\d:\d\d`)
-	word      = regexp.MustCompile(`[\w@-]+`)
+	reference = lazy.Regexp(`(?i)(id|ref|reference|number|no|code|key)$`)
+	date      = lazy.Regexp(`^\d{4}-\d\d-\d\d($|[T ])|^\d\d:\d\d`)
+	word      = lazy.Regexp(`[\w@-]+`)
 )
 
 // fieldsOf returns the texts and whole numbers of a JSON value, or the words of another text.
@@ -220,9 +220,9 @@ func fieldsOf(value []byte) (all []place) {
 		if !utf8.Valid(value) {
 			return nil
 		}
-		for i, at := range word.FindAllIndex(value, -1) {
+		for i, at := range word().FindAllIndex(value, -1) {
 			p := place{name: "word " + strconv.Itoa(i+1), from: at[0], to: at[1], rank: rankText}
-			if text := value[p.from:p.to]; date.Match(text) {
+			if text := value[p.from:p.to]; date().Match(text) {
 				continue
 			} else if bytes.ContainsAny(text, "0123456789") {
 				p.rank = rankReference
@@ -250,7 +250,7 @@ func fieldsOf(value []byte) (all []place) {
 			_, _ = in.Token()
 			return
 		case string:
-			if p.from, p.to, p.rank = before+bytes.IndexByte(value[before:], '"')+1, p.to-1, rankText; date.MatchString(token) {
+			if p.from, p.to, p.rank = before+bytes.IndexByte(value[before:], '"')+1, p.to-1, rankText; date().MatchString(token) {
 				return
 			}
 		case json.Number:
@@ -265,7 +265,7 @@ func fieldsOf(value []byte) (all []place) {
 			return
 		case strings.EqualFold(path, "id"):
 			p.rank = rankID
-		case reference.MatchString(path):
+		case reference().MatchString(path):
 			p.rank = rankReference
 		}
 		all = append(all, p)

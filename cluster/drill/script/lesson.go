@@ -1,7 +1,6 @@
 package script
 
 import (
-	"regexp"
 	"slices"
 	"strings"
 	"unicode/utf8"
@@ -9,6 +8,7 @@ import (
 	"go.yaml.in/yaml/v3"
 
 	"kdrill/admin/selector"
+	"kdrill/internal/lazy"
 	"kdrill/internal/spelling"
 	"kdrill/internal/strict"
 )
@@ -38,7 +38,7 @@ const (
 	longestQuestion = 140
 )
 
-var inBraces = regexp.MustCompile(`\{[^{}\s]+\}`)
+var inBraces = lazy.Regexp(`\{[^{}\s]+\}`)
 
 // WithNodes returns the lesson with the names of nodes for roles in braces, such as {leader:orders/0}.
 func (l Lesson) WithNodes(nodesOf func(role string) string) Lesson {
@@ -48,8 +48,8 @@ func (l Lesson) WithNodes(nodesOf func(role string) string) Lesson {
 		}
 		return text
 	}
-	l.Text = inBraces.ReplaceAllStringFunc(l.Text, replace)
-	l.Question = inBraces.ReplaceAllStringFunc(l.Question, replace)
+	l.Text = inBraces().ReplaceAllStringFunc(l.Text, replace)
+	l.Question = inBraces().ReplaceAllStringFunc(l.Question, replace)
 	return l
 }
 

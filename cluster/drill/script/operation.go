@@ -3,7 +3,6 @@ package script
 import (
 	"cmp"
 	"fmt"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -13,6 +12,7 @@ import (
 	"kdrill/admin"
 	"kdrill/admin/selector"
 	"kdrill/cluster/clone/fidelity"
+	"kdrill/internal/lazy"
 	"kdrill/internal/secret"
 	"kdrill/internal/shell"
 	"kdrill/internal/spelling"
@@ -56,7 +56,7 @@ func (o Operation) MovesReplicas() bool {
 	return o.Runs("topic move") || o.Runs("broker retire") || o.Runs("log-dirs")
 }
 
-var configName = regexp.MustCompile(`(?:^|,)\s*([a-z][\w-]*(?:\.[\w-]+)+|preallocate|listeners)=`)
+var configName = lazy.Regexp(`(?:^|,)\s*([a-z][\w-]*(?:\.[\w-]+)+|preallocate|listeners)=`)
 
 // ChangedConfigs returns the names of the configs that topic alter or broker alter sets or deletes.
 func (o Operation) ChangedConfigs() (names []string) {
@@ -73,7 +73,7 @@ func (o Operation) ChangedConfigs() (names []string) {
 			name, _, _ := strings.Cut(value, "=")
 			names = append(names, name)
 		case "--add-config":
-			for _, match := range configName.FindAllStringSubmatch(value, -1) {
+			for _, match := range configName().FindAllStringSubmatch(value, -1) {
 				names = append(names, match[1])
 			}
 		case "--delete-config":
@@ -109,17 +109,19 @@ const (
 
 var milestones = []Milestone{FailoverEnded, InSync, MovesBegun, OperationsEnded}
 
+const argumentPartPattern = `"[^"]*"|'[^']*'|\\.|[^\s"'\\]+`
+
 var (
-	argumentPart = regexp.MustCompile(`"[^"]*"|'[^']*'|\\.|[^\s"'\\]+`)
-	argument     = regexp.MustCompile(`(?:` + argumentPart.String() + `)+`)
+	argumentPart = lazy.Regexp(argumentPartPattern)
+	argument     = lazy.Regexp(`(?:` + argumentPartPattern + `)+`)
 )
 
 // splitArguments removes quotes like a shell, and expands nothing.
 func splitArguments(line string) (words []string, isComplete bool) {
-	for _, quoted := range argument.FindAllString(line, -1) {
-		words = append(words, argumentPart.ReplaceAllStringFunc(quoted, unquote))
+	for _, quoted := range argument().FindAllString(line, -1) {
+		words = append(words, argumentPart().ReplaceAllStringFunc(quoted, unquote))
 	}
-	return words, strings.TrimSpace(argument.ReplaceAllString(line, "")) == ""
+	return words, strings.TrimSpace(argument().ReplaceAllString(line, "")) == ""
 }
 
 func unquote(part string) string {

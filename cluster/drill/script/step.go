@@ -3,7 +3,6 @@ package script
 import (
 	"cmp"
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -16,6 +15,7 @@ import (
 	"kdrill/cluster"
 	"kdrill/cluster/fault"
 	"kdrill/internal/human"
+	"kdrill/internal/lazy"
 	"kdrill/internal/secret"
 	"kdrill/internal/spelling"
 	"kdrill/internal/strict"
@@ -75,14 +75,14 @@ func (r *reader) steps(n *yaml.Node) (steps []Step) {
 // failVerb begins a step with the words of kdrill fail.
 const failVerb = "fail"
 
-var word = regexp.MustCompile(`"[^"]*"|'[^']*'|[^\s"']+`)
+var word = lazy.Regexp(`"[^"]*"|'[^']*'|[^\s"']+`)
 
 func (r *reader) step(n *yaml.Node, text string) Step {
 	if s, is := r.runbookStep(n, text); is {
 		return s
 	}
 	s := Step{Text: text, Line: n.Line}
-	words := word.FindAllString(text, -1)
+	words := word().FindAllString(text, -1)
 	for i, w := range words {
 		words[i] = strings.Trim(w, `"'`)
 	}
@@ -173,7 +173,7 @@ func (r *reader) change(n *yaml.Node, s *Step) (nodes []string) {
 	return nodes
 }
 
-var nodeName = regexp.MustCompile(`^(broker|coordinator|controller)-(0|[1-9][0-9]{0,9})$`)
+var nodeName = lazy.Regexp(`^(broker|coordinator|controller)-(0|[1-9][0-9]{0,9})$`)
 
 // Fits returns an error if the cluster lacks something that the drill needs: a node, enough brokers, or a relay.
 func (d Drill) Fits(status cluster.Status) error {
@@ -228,7 +228,7 @@ func lacks(status cluster.Status, word string) bool {
 		return err != nil
 	}
 	_, exists := status.Node(word)
-	return nodeName.MatchString(word) && !exists
+	return nodeName().MatchString(word) && !exists
 }
 
 // Where returns a position in the drill: file and line.
@@ -241,7 +241,7 @@ func (r *reader) means(s Step, c *Case) {
 	for _, w := range append(others, s.Nodes...) {
 		kind, of, _ := strings.Cut(w, ":")
 		switch {
-		case nodeName.MatchString(w), c.runs(w):
+		case nodeName().MatchString(w), c.runs(w):
 		case strings.HasPrefix(w, "$") && StandsForBrokers(w):
 		case r.subject.Name != "" && (r.subject.Instance(w) > 0 || selector.IsRole(w)): // its topics are known only when it runs
 		case !selector.IsRole(w):

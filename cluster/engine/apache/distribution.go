@@ -7,10 +7,11 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
+
+	"kdrill/internal/lazy"
 )
 
 // Distribution is one Apache Kafka on this machine.
@@ -42,9 +43,9 @@ var requiredJars = []string{"kafka-clients-", "kafka-server-common-", "kafka-sto
 
 var (
 	// kafkaJar matches the broker's jar. Vendors append to the version: kafka_2.13-3.7.0.redhat-00007.jar.
-	kafkaJar     = regexp.MustCompile(`^kafka_2\.1\d-(\d+\.\d+\.\d+(?:-rc\d+|-SNAPSHOT)?)(?:[.-]([A-Za-z0-9][A-Za-z0-9.-]*))?\.jar$`)
-	extraJar     = regexp.MustCompile(`-(?:test|sources|test-sources|javadoc|scaladoc)\.jar$`)
-	zookeeperJar = regexp.MustCompile(`^zookeeper-(\d+\.\d+\.\d+)\.jar$`)
+	kafkaJar     = lazy.Regexp(`^kafka_2\.1\d-(\d+\.\d+\.\d+(?:-rc\d+|-SNAPSHOT)?)(?:[.-]([A-Za-z0-9][A-Za-z0-9.-]*))?\.jar$`)
+	extraJar     = lazy.Regexp(`-(?:test|sources|test-sources|javadoc|scaladoc)\.jar$`)
+	zookeeperJar = lazy.Regexp(`^zookeeper-(\d+\.\d+\.\d+)\.jar$`)
 )
 
 // Inspect returns the Kafka in a folder. The folder is an unpacked archive or contains only jars.
@@ -97,11 +98,11 @@ func jarsIn(folder string, optional bool) ([]string, error) {
 func fromJars(jars []string) (d Distribution, err error) {
 	var versions []string
 	for _, jar := range jars {
-		if m := kafkaJar.FindStringSubmatch(jar); m != nil && !extraJar.MatchString(jar) {
+		if m := kafkaJar().FindStringSubmatch(jar); m != nil && !extraJar().MatchString(jar) {
 			versions = append(versions, m[1])
 			d.Version, d.Name = kafkaVersion(m[1], m[2])
 		}
-		if m := zookeeperJar.FindStringSubmatch(jar); m != nil {
+		if m := zookeeperJar().FindStringSubmatch(jar); m != nil {
 			d.ZooKeeper = m[1]
 		}
 		switch {
@@ -227,10 +228,10 @@ func versionPart(parts []string, i int) int {
 // ProtocolSetting pins the protocol between brokers with ZooKeeper.
 const ProtocolSetting = "inter.broker.protocol.version"
 
-var releaseNumbers = regexp.MustCompile(`\d+\.\d+`)
+var releaseNumbers = lazy.Regexp(`\d+\.\d+`)
 
 // Release returns the first two numbers of an engine, a protocol or a metadata version: 3.9 for apache-3.9.1 and for 3.9-IV0.
-func Release(name string) string { return releaseNumbers.FindString(name) }
+func Release(name string) string { return releaseNumbers().FindString(name) }
 
 // IsOlder reports whether the release in the first name precedes that in the second.
 func IsOlder(name, other string) bool { return compareVersions(Release(name), Release(other)) < 0 }

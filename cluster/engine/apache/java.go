@@ -6,10 +6,11 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
-	"regexp"
 	"strconv"
 	"strings"
 	"time"
+
+	"kdrill/internal/lazy"
 )
 
 type Java struct {
@@ -34,7 +35,7 @@ func JavaPath() (string, error) {
 	return filepath.Abs(path)
 }
 
-var javaVersion = regexp.MustCompile(`version "((\d+)(?:\.(\d+))?[^"]*)"`)
+var javaVersion = lazy.Regexp(`version "((\d+)(?:\.(\d+))?[^"]*)"`)
 
 // FindJava returns the java of [JavaPath] and its version.
 func FindJava(ctx context.Context) (Java, error) {
@@ -45,7 +46,7 @@ func FindJava(ctx context.Context) (Java, error) {
 	ctx, cancel := context.WithTimeout(ctx, 20*time.Second)
 	defer cancel()
 	output, err := exec.CommandContext(ctx, path, "-version").CombinedOutput()
-	m := javaVersion.FindStringSubmatch(string(output))
+	m := javaVersion().FindStringSubmatch(string(output))
 	if m == nil {
 		line, _, _ := strings.Cut(strings.TrimSpace(string(output)), "\n")
 		return Java{}, fmt.Errorf("%s -version prints no version (%v: %q): set JAVA_HOME to a working Java", path, err, line)

@@ -14,9 +14,9 @@ import (
 	"context"
 	_ "embed"
 	"fmt"
-	"regexp"
 	"strings"
 
+	"kdrill/internal/lazy"
 	"kdrill/internal/openssh"
 	"kdrill/internal/tether"
 )
@@ -28,16 +28,16 @@ type Unit struct {
 }
 
 var (
-	destination = regexp.MustCompile(`^[A-Za-z0-9_][A-Za-z0-9_.@:%\[\]-]*$`)
-	unitName    = regexp.MustCompile(`^[A-Za-z0-9_][A-Za-z0-9_.@:-]*$`)
+	destination = lazy.Regexp(`^[A-Za-z0-9_][A-Za-z0-9_.@:%\[\]-]*$`)
+	unitName    = lazy.Regexp(`^[A-Za-z0-9_][A-Za-z0-9_.@:-]*$`)
 )
 
 // Valid returns an error for a wrong name. Valid names cannot be read as options or patterns.
 func (u Unit) Valid() error {
 	switch {
-	case !destination.MatchString(u.SSH):
+	case !destination().MatchString(u.SSH):
 		return fmt.Errorf("ssh: %q is not a destination: write USER@HOST, or a name from your ssh configuration", u.SSH)
-	case !unitName.MatchString(u.Name):
+	case !unitName().MatchString(u.Name):
 		return fmt.Errorf("unit: %q is not a systemd unit: write a name such as kafka, without wildcards", u.Name)
 	}
 	return nil

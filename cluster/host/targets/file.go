@@ -16,13 +16,13 @@ package targets
 import (
 	"net"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 	"time"
 
 	"kdrill/cluster"
+	"kdrill/internal/lazy"
 	"kdrill/internal/shell"
 	"kdrill/internal/spelling"
 	"kdrill/internal/strict"
@@ -118,10 +118,10 @@ func allowed(r *strict.Reader, n *yaml.Node) (verbs []cluster.Verb) {
 	return verbs
 }
 
-var nodeName = regexp.MustCompile(`^(broker|coordinator|controller)-(0|[1-9][0-9]{0,8})$`)
+var nodeName = lazy.Regexp(`^(broker|coordinator|controller)-(0|[1-9][0-9]{0,8})$`)
 
 func node(r *strict.Reader, name string, at, value *yaml.Node) cluster.Node {
-	parts := nodeName.FindStringSubmatch(name)
+	parts := nodeName().FindStringSubmatch(name)
 	if parts == nil {
 		r.Wrong(at, "nodes: %q: name a node by what it is and its id, such as broker-1, coordinator-2 or controller-3", name)
 		return cluster.Node{}

@@ -6,11 +6,12 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 	"time"
+
+	"kdrill/internal/lazy"
 
 	"github.com/go-jose/go-jose/v4"
 	"github.com/go-jose/go-jose/v4/jwt"
@@ -135,9 +136,9 @@ type bearerServer struct {
 }
 
 // firstMessage matches n,[a=id],^Aauth=Bearer token^A, optional further fields that each end with ^A, and a final ^A.
-var firstMessage = regexp.MustCompile(`^n,(?:a=([^,]+))?,\x01((?:[A-Za-z]+=[\x21-\x7e \t\r\n]+\x01)*)\x01$`)
+var firstMessage = lazy.Regexp(`^n,(?:a=([^,]+))?,\x01((?:[A-Za-z]+=[\x21-\x7e \t\r\n]+\x01)*)\x01$`)
 
-var bearerToken = regexp.MustCompile(`(?i)^bearer +([-_~+/.a-z0-9]+=*)$`)
+var bearerToken = lazy.Regexp(`(?i)^bearer +([-_~+/.a-z0-9]+=*)$`)
 
 // step handles a message of the client. If its token is refused, the client receives the reason as JSON and answers
 // with ^A.
@@ -145,14 +146,14 @@ func (s *bearerServer) step(message []byte, now time.Time) (who Identity, answer
 	if s.refused != nil {
 		return who, nil, false, s.refused
 	}
-	fields := firstMessage.FindStringSubmatch(string(message))
+	fields := firstMessage().FindStringSubmatch(string(message))
 	if fields == nil {
 		return who, nil, false, errors.New("the first message does not have the form n,[a=id],^Aauth=Bearer TOKEN^A^A")
 	}
 	var token []string
 	for field := range strings.SplitSeq(fields[2], "\x01") {
 		if value, ok := strings.CutPrefix(field, "auth="); ok {
-			token = bearerToken.FindStringSubmatch(value)
+			token = bearerToken().FindStringSubmatch(value)
 		}
 	}
 	if token == nil {

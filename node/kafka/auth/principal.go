@@ -8,6 +8,8 @@ import (
 	"fmt"
 	"regexp"
 	"strings"
+
+	"kdrill/internal/lazy"
 )
 
 // Rules map the distinguished name of a certificate to a principal, as ssl.principal.mapping.rules defines (KIP-371).
@@ -21,13 +23,13 @@ type rule struct {
 }
 
 // ruleForm matches one rule in a list: RULE:pattern/replacement/[L|U], or DEFAULT. Slashes in a pattern are escaped.
-var ruleForm = regexp.MustCompile(`^\s*(?:(DEFAULT)|RULE:((?:\\.|[^\\/])*)/((?:\\.|[^\\/])*)/([LU]?))\s*(?:,|$)`)
+var ruleForm = lazy.Regexp(`^\s*(?:(DEFAULT)|RULE:((?:\\.|[^\\/])*)/((?:\\.|[^\\/])*)/([LU]?))\s*(?:,|$)`)
 
 // ParseRules parses ssl.principal.mapping.rules.
 func ParseRules(text string) (Rules, error) {
 	var rules Rules
 	for rest := text; strings.TrimSpace(rest) != ""; {
-		m := ruleForm.FindStringSubmatch(rest)
+		m := ruleForm().FindStringSubmatch(rest)
 		if m == nil {
 			return nil, fmt.Errorf("%q does not begin with DEFAULT or RULE:pattern/replacement/[LU]", strings.TrimSpace(rest))
 		}
@@ -55,10 +57,10 @@ func ParseRules(text string) (Rules, error) {
 	return rules, nil
 }
 
-var groupReference = regexp.MustCompile(`\$(\d+)`)
+var groupReference = lazy.Regexp(`\$(\d+)`)
 
 // goReplacement converts $1 to ${1}, because Go would read following letters as part of the name.
-func goReplacement(text string) string { return groupReference.ReplaceAllString(text, `$${$1}`) }
+func goReplacement(text string) string { return groupReference().ReplaceAllString(text, `$${$1}`) }
 
 // Name applies the first matching rule.
 func (rules Rules) Name(distinguished string) (string, error) {

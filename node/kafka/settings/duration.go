@@ -2,19 +2,20 @@ package settings
 
 import (
 	"errors"
-	"regexp"
 	"strconv"
 	"time"
+
+	"kdrill/internal/lazy"
 )
 
 // ByDuration begins a value of share.auto.offset.reset with a duration.
 const ByDuration = "by_duration:"
 
-var iso8601 = regexp.MustCompile(`(?i)^P(?:(\d+)D)?(?:T(?:(\d+)H)?(?:(\d+)M)?(?:(\d+(?:\.\d+)?)S)?)?$`)
+var iso8601 = lazy.Regexp(`(?i)^P(?:(\d+)D)?(?:T(?:(\d+)H)?(?:(\d+)M)?(?:(\d+(?:\.\d+)?)S)?)?$`)
 
 // ParseDuration parses a duration in Java's form of ISO 8601, such as PT1H30M or P7D.
 func ParseDuration(s string) (time.Duration, error) {
-	parts := iso8601.FindStringSubmatch(s)
+	parts := iso8601().FindStringSubmatch(s)
 	if parts == nil || len(s) < 3 {
 		return 0, errors.New("not a duration such as PT1H or P7D")
 	}

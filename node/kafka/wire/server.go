@@ -9,7 +9,6 @@ import (
 	"io"
 	"log/slog"
 	"net"
-	"regexp"
 	"runtime/debug"
 	"sync"
 	"sync/atomic"
@@ -19,6 +18,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kdrill/internal/closing"
+	"kdrill/internal/lazy"
 	"kdrill/internal/sameuser"
 	"kdrill/internal/sleep"
 	"kdrill/internal/socket"
@@ -312,14 +312,15 @@ func (c *served) serveRequest(ctx context.Context) error {
 }
 
 // software matches valid names and versions of client software (KIP-511).
-var software = regexp.MustCompile(`^[a-zA-Z0-9](?:[a-zA-Z0-9\-.]*[a-zA-Z0-9])?$`)
+var software = lazy.Regexp(`^[a-zA-Z0-9](?:[a-zA-Z0-9\-.]*[a-zA-Z0-9])?$`)
 
 // answerVersions answers ApiVersions. It returns an error code to clients without a valid software name or version.
 func (c *served) answerVersions(arrived time.Time, h header, body kmsg.Request) error {
 	r := &Request{Key: h.Key, Version: h.Version, CorrelationID: h.CorrelationID, ClientID: h.ClientID, Body: body, Conn: c.info}
 	r.Times.Arrived, r.Times.Began = arrived, time.Now()
 	answer := c.Table.response(h.Version)
-	if asks := body.(*kmsg.ApiVersionsRequest); asks.Version >= 3 && !(software.MatchString(asks.ClientSoftwareName) && software.MatchString(asks.ClientSoftwareVersion)) {
+	asks := body.(*kmsg.ApiVersionsRequest)
+	if asks.Version >= 3 && !(software().MatchString(asks.ClientSoftwareName) && software().MatchString(asks.ClientSoftwareVersion)) {
 		answer.ErrorCode, answer.ApiKeys = kerr.InvalidRequest.Code, nil
 	} else if c.Features != nil {
 		c.Features(answer)

@@ -2,19 +2,20 @@ package compat
 
 import (
 	"encoding/json"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
+
+	"kdrill/internal/lazy"
 )
 
 // javaDouble matches the texts that Java accepts as the default of a float or a double, except hexadecimal ones.
-var javaDouble = regexp.MustCompile(`^\s*[+-]?(NaN|Infinity|(\d+\.?\d*|\.\d+)([eE][+-]?\d+)?[fFdD]?)\s*$`)
+var javaDouble = lazy.Regexp(`^\s*[+-]?(NaN|Infinity|(\d+\.?\d*|\.\d+)([eE][+-]?\d+)?[fFdD]?)\s*$`)
 
 func (f *avroField) hasFloatAsText() bool {
 	text, _ := f.defaultValue.(string)
 	isFloat := f.of.kind == "float" || f.of.kind == "double"
-	return isFloat && javaDouble.MatchString(text)
+	return isFloat && javaDouble().MatchString(text)
 }
 
 // convertFloatDefault turns a default such as "1.5" into a number, as Java does. NaN and Infinity stay strings.

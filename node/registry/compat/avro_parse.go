@@ -5,7 +5,6 @@ import (
 	"context"
 	"encoding/json"
 	"math"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -13,6 +12,7 @@ import (
 	"github.com/twmb/franz-go/pkg/sr"
 
 	"kdrill/admin/records/schemas/codecs"
+	"kdrill/internal/lazy"
 )
 
 // avroType is a type in an Avro schema. All uses of a named type share one value.
@@ -49,7 +49,7 @@ type avroField struct {
 var (
 	avroPrimitives = []string{"null", "boolean", "int", "long", "float", "double", "bytes", "string"}
 	avroComplex    = []string{"record", "error", "enum", "fixed", "array", "map"}
-	avroName       = regexp.MustCompile(`^[A-Za-z_][A-Za-z0-9_]*$`)
+	avroName       = lazy.Regexp(`^[A-Za-z_][A-Za-z0-9_]*$`)
 )
 
 const longestJavaArray = math.MaxInt32 - 8
@@ -241,7 +241,7 @@ func (p *avroParser) define(name string) *avroType {
 }
 
 func (p *avroParser) checkName(name, what string) {
-	if !avroName.MatchString(name) {
+	if !avroName().MatchString(name) {
 		p.reject("the %s %q is not valid: use letters, digits and _, and no digit at the start", what, name)
 	}
 }

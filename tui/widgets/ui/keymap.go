@@ -3,12 +3,13 @@ package ui
 import (
 	"cmp"
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 	"sync/atomic"
 	"unicode"
 	"unicode/utf8"
+
+	"kdrill/internal/lazy"
 
 	tea "charm.land/bubbletea/v2"
 )
@@ -96,11 +97,11 @@ func clash(key string, owner Binding) error {
 
 // keyNames matches what Bubble Tea calls a key with a name or a modifier. Terminals send ctrl+i as tab, ctrl+m as enter, and
 // shift+k as K.
-var keyNames = regexp.MustCompile(`^(space|ctrl\+space|(ctrl\+)?(alt\+)?(shift\+)?(f[1-9]|f1[0-2]|insert|delete|up|down|left|right|` +
+var keyNames = lazy.Regexp(`^(space|ctrl\+space|(ctrl\+)?(alt\+)?(shift\+)?(f[1-9]|f1[0-2]|insert|delete|up|down|left|right|` +
 	`home|end|pgup|pgdown)|ctrl\+(alt\+)?[a-hj-ln-z]|alt\+(shift\+)?[a-z]|alt\+[0-9])$`)
 
 var (
-	keyModifier = regexp.MustCompile(`^(ctrl|alt|shift)[+-]`)
+	keyModifier = lazy.Regexp(`^(ctrl|alt|shift)[+-]`)
 	keyAliases  = map[string]string{"pageup": "pgup", "pagedown": "pgdown", "pgdn": "pgdown", "del": "delete", "ins": "insert"}
 )
 
@@ -111,8 +112,8 @@ func canonicalKey(written string) string {
 	}
 	name := strings.ToLower(written)
 	var held []string
-	for keyModifier.MatchString(name) {
-		prefix := keyModifier.FindStringSubmatch(name)
+	for keyModifier().MatchString(name) {
+		prefix := keyModifier().FindStringSubmatch(name)
 		held = append(held, prefix[1])
 		name = name[len(prefix[0]):]
 	}
@@ -126,7 +127,7 @@ func canonicalKey(written string) string {
 func isKey(name string) bool {
 	r, size := utf8.DecodeRuneInString(name)
 	isCharacter := size == len(name) && r != utf8.RuneError && unicode.IsPrint(r) && r != ' ' && Width(name) > 0
-	return isCharacter || keyNames.MatchString(name)
+	return isCharacter || keyNames().MatchString(name)
 }
 
 // Keys returns all keys of an action.

@@ -1,10 +1,10 @@
 package ui
 
 import (
-	"regexp"
 	"slices"
 	"strings"
 
+	"kdrill/internal/lazy"
 	"kdrill/tui/widgets/abbrev"
 )
 
@@ -12,10 +12,10 @@ import (
 var joints = []string{". ", ": ", "; ", ", ", " (", " before ", " after ", " without ", " in ", " of the ", " for the ", "  "}
 
 // furtherItems matches the rest of a list of names or numbers, each perhaps with a remark in brackets.
-var furtherItems = regexp.MustCompile(`^( \([^)]*\))?(, \S+( \([^)]*\))?(,|;|$| and | {2})| and \d|, [\d,]+ more| {2}\S+/\d)`)
+var furtherItems = lazy.Regexp(`^( \([^)]*\))?(, \S+( \([^)]*\))?(,|;|$| and | {2})| and \d|, [\d,]+ more| {2}\S+/\d)`)
 
 // completion matches phrases without which the words before them mean something else: "done in 5m".
-var completion = regexp.MustCompile(`^ in (sync|the ISR|about |\d+(\.\d+)? ?[smhd]\b|\d+[mhd]\d)`)
+var completion = lazy.Regexp(`^ in (sync|the ISR|about |\d+(\.\d+)? ?[smhd]\b|\d+[mhd]\d)`)
 
 // moreItems ends a list that has lost its last items.
 const moreItems = ", " + abbrev.Mark
@@ -29,9 +29,9 @@ func Shorten(sentence string, width int) string {
 		start, rest := sentence[:end], sentence[end:]
 		isJoint := slices.ContainsFunc(joints, func(joint string) bool { return strings.HasPrefix(rest, joint) })
 		isInBrackets := strings.LastIndexByte(start, '(') > strings.LastIndexByte(start, ')')
-		isList := isJoint && furtherItems.MatchString(rest)
+		isList := isJoint && furtherItems().MatchString(rest)
 		switch {
-		case !isJoint, isInBrackets, strings.HasSuffix(start, ","), completion.MatchString(rest):
+		case !isJoint, isInBrackets, strings.HasSuffix(start, ","), completion().MatchString(rest):
 		case isList && Width(start+moreItems) <= width:
 			return start + moreItems
 		case !isList && !strings.HasPrefix(rest, "  "):

@@ -3,13 +3,13 @@ package avro
 import (
 	"encoding/binary"
 	"encoding/json"
-	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/tidwall/gjson"
 
 	"kdrill/admin/records/schemas/codecs"
+	"kdrill/internal/lazy"
 )
 
 // avroWriter converts JSON to Avro's binary encoding. The library encodes single values of bytes and of logical types, and defaults.
@@ -82,7 +82,7 @@ func (w *avroWriter) string(text string) {
 	w.data = append(w.data, text...)
 }
 
-var uuidForm = regexp.MustCompile(`^[[:xdigit:]]{8}(-[[:xdigit:]]{4}){3}-[[:xdigit:]]{12}$`)
+var uuidForm = lazy.Regexp(`^[[:xdigit:]]{8}(-[[:xdigit:]]{4}){3}-[[:xdigit:]]{12}$`)
 
 // scalar reports whether the type accepts the value.
 func (w *avroWriter) scalar(t *avroType, v gjson.Result) bool {
@@ -98,7 +98,7 @@ func (w *avroWriter) scalar(t *avroType, v gjson.Result) bool {
 		return v.Type == gjson.String && i >= 0
 	case kind == "float", kind == "double":
 		return w.float(t, v)
-	case t.node.LogicalType == "uuid" && kind == "string" && !uuidForm.MatchString(v.Str): // the library takes any text
+	case t.node.LogicalType == "uuid" && kind == "string" && !uuidForm().MatchString(v.Str): // the library takes any text
 		return false
 	case t.node.LogicalType != "":
 	case kind == "string":

@@ -12,11 +12,11 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 
+	"kdrill/internal/lazy"
 	"kdrill/internal/userfile"
 )
 
@@ -66,7 +66,7 @@ func Load(paths []string) (*Profile, error) {
 }
 
 // includedName matches the files that includedir reads, which leaves out the backups of editors and package managers.
-var includedName = regexp.MustCompile(`^([A-Za-z0-9_-]+|[^.].*\.conf)$`)
+var includedName = lazy.Regexp(`^([A-Za-z0-9_-]+|[^.].*\.conf)$`)
 
 func (p *Profile) readFolder(folder string, closed [][]string) error {
 	entries, err := os.ReadDir(folder)
@@ -74,7 +74,7 @@ func (p *Profile) readFolder(folder string, closed [][]string) error {
 		return err
 	}
 	for _, entry := range entries {
-		if entry.IsDir() || !includedName.MatchString(entry.Name()) {
+		if entry.IsDir() || !includedName().MatchString(entry.Name()) {
 			continue
 		}
 		if err := p.readFile(filepath.Join(folder, entry.Name()), closed); err != nil {
@@ -120,10 +120,10 @@ type parser struct {
 	lastKey string     // a key without a value, whose block may begin in the next line
 }
 
-var include = regexp.MustCompile(`^(include|includedir)\s+([^=\s].*)$`)
+var include = lazy.Regexp(`^(include|includedir)\s+([^=\s].*)$`)
 
 func (s *parser) readLine(line string) error {
-	if found := include.FindStringSubmatch(line); found != nil {
+	if found := include().FindStringSubmatch(line); found != nil {
 		return s.include(found[1], found[2])
 	}
 	switch {
@@ -168,7 +168,7 @@ func (s *parser) markFinal(rest string) {
 	}
 }
 
-var trailingComment = regexp.MustCompile(`\s*[#;].*`)
+var trailingComment = lazy.Regexp(`\s*[#;].*`)
 
 func (s *parser) readSetting(line string) error {
 	key, value, found := strings.Cut(line, "=")
@@ -180,7 +180,7 @@ func (s *parser) readSetting(line string) error {
 	if quoted, err := strconv.QuotedPrefix(value); err == nil && quoted[0] == '"' {
 		value, _ = strconv.Unquote(quoted)
 	} else {
-		value = trailingComment.ReplaceAllString(value, "")
+		value = trailingComment().ReplaceAllString(value, "")
 	}
 	path := append(slices.Clone(s.path), key)
 	isClosed := slices.ContainsFunc(s.closed, func(final []string) bool { return hasPrefix(path, final) })
