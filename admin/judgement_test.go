@@ -99,8 +99,8 @@ func TestCompactedTopicsHaveAnUpperLimitOfRecords(t *testing.T) {
 	}{
 		{"", "", "9 records"},
 		{"", "delete", "9 records"},
-		{"compact,delete", "delete", "<=9 records"},
-		{"", "compact", "<=9 records"},
+		{"compact,delete", "delete", "at most 9 records"},
+		{"", "compact", "at most 9 records"},
 		{"delete", "compact", "9 records"},
 	} {
 		topic := &admin.Topic{

@@ -59,14 +59,8 @@ func (t *Topic) IsCompacted() bool {
 	return t.Compaction == CompactionOn
 }
 
-// Holds formats the number of records in the topic: 1 record, <=1,204 records.
-func (t *Topic) Holds() string {
-	n := t.Totals().Records
-	if n == 1 {
-		return human.AtMostIf(n, t.IsCompacted()) + " record"
-	}
-	return human.AtMostIf(n, t.IsCompacted()) + " records"
-}
+// Holds formats the number of records in the topic: 1 record, at most 1,204 records.
+func (t *Topic) Holds() string { return human.Records(t.Totals().Records, t.IsCompacted()) }
 
 func totalsOf(t *Topic) Totals {
 	var sum Totals

@@ -203,9 +203,9 @@ func TestListsSortAndMarkUpperLimitsInEachFormat(t *testing.T) {
 			Want:    "offline,records upper limit\nprices,1,1,1,10,\n,true\n'-x,1,1,1,0,0,0,0,false",
 		},
 		testkit.Call{Command: "topics --filter records>7 -o name", Want: "prices"},
-		testkit.Call{Command: "topic describe prices", Want: "<=10 records"},
-		testkit.Call{Command: "topic delete prices --dry-run", Want: "<=10 records"},
-		testkit.Call{Command: "topic truncate prices --before-offset 4 --dry-run", Want: "deletes <=4 records\na key disappears"},
+		testkit.Call{Command: "topic describe prices", Want: "at most 10 records"},
+		testkit.Call{Command: "topic delete prices --dry-run", Want: "at most 10 records"},
+		testkit.Call{Command: "topic truncate prices --before-offset 4 --dry-run", Want: "deletes at most 4 records\na key disappears"},
 		testkit.Call{Command: "topics --sort colour", Fails: "name one of the columns topic, partitions"},
 		testkit.Call{Command: "topics --sort size:up", Fails: "asc or desc"},
 	)

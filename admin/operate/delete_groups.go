@@ -68,6 +68,10 @@ func (o DeleteGroups) Plan(s *admin.Snapshot) (Plan, error) {
 		plan.Changes = append(plan.Changes, Change{What: "group " + groupWord(name), Before: offsets, After: "deleted"})
 		plan.subjects.add(riskIf(standalone.Text != "")-1/float64(len(g.Partitions)+2), name, offsets) // more offsets come first
 	}
+	if s.MayHide(admin.HiddenTopics) { // Kafka leaves out their offsets without an error
+		plan.alertOf("This also deletes any offsets in topics that you are not allowed to describe, which cannot be undone.")
+		plan.addLasting("Offsets in topics that your login may not describe were not saved.")
+	}
 	if len(plan.values) == 0 {
 		plan.addLasting("The group had no offsets, and its next member creates it again.")
 	}

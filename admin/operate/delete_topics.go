@@ -123,11 +123,10 @@ func countText(records int64, known, isCompacted bool) string {
 }
 
 func holds(partitions int, records int64, known, isCompacted bool) string {
-	text := human.Plural(partitions, "partition") + " with " + countText(records, known, isCompacted) + " record"
-	if records != 1 || !known {
-		text += "s"
+	if known {
+		return human.Plural(partitions, "partition") + " with " + human.Records(records, isCompacted)
 	}
-	return text
+	return human.Plural(partitions, "partition") + " with " + human.AtLeast(records, known) + " records"
 }
 
 // prepare implements Operation.

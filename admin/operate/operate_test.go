@@ -83,7 +83,7 @@ func TestTheLifeOfATopic(t *testing.T) {
 		},
 		{
 			TruncateTopics{Topics: []string{"orders"}},
-			[]Change{{What: "topic orders", Before: "5 partitions with 1 record", After: "no records"}},
+			[]Change{{What: "topic orders", Before: "5 partitions with at most 1 record", After: "no records"}},
 			"Topic orders is now empty.",
 		},
 		{TruncateTopics{Topics: []string{"orders"}}, nil, "Topic orders is now empty."},

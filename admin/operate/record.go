@@ -54,6 +54,7 @@ func applyRecorded(ctx context.Context, j *journal.Journal, o Operation, plan Pl
 	}
 	if unsaved != nil && !entry.IsFinal() {
 		result.Warning = "This change cannot be undone, because the journal could not be written: " + unsaved.Error() + "."
+		result.Warning += " A later kdrill undo would take back the change before this one."
 	}
 	return result, err
 }
@@ -116,7 +117,7 @@ func lastingEffect(o Operation) string {
 	case line.Runs("kdrill topic delete", "kdrill topic truncate"):
 		return "Deleted records are gone."
 	case line.Runs("kdrill topic create"):
-		return "A new topic may have records by now: kdrill topic delete deletes it."
+		return "A new topic may have records by now, so only kdrill topic delete deletes it."
 	case line.Runs("kdrill topic alter"):
 		return lastingPartitions
 	case line.Runs("kdrill user"):

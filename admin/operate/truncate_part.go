@@ -219,11 +219,7 @@ func countCuts(cuts ...cut) string {
 	for _, c := range cuts {
 		records += c.to - c.start
 	}
-	text := human.AtMostIf(records, slices.ContainsFunc(cuts, func(c cut) bool { return c.isCompacted })) + " record"
-	if records != 1 {
-		text += "s"
-	}
-	return text
+	return human.Records(records, slices.ContainsFunc(cuts, func(c cut) bool { return c.isCompacted }))
 }
 
 func (o TruncateTopics) describeCuts(plan *Plan, s *admin.Snapshot) {

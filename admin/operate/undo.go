@@ -97,7 +97,9 @@ func (o Undo) planValues(ctx context.Context, env Env) (plan Plan, err error) {
 // judge adds the harms of an undo. Its command line names no value, so no loss of records was asked for.
 func (o Undo) judge(plan *Plan) {
 	for _, c := range plan.configs {
-		if effect := effectOf(cmp.Or(asTopic[c.name], c.name), c.before, cmp.Or(c.after, brokersValue)); effect.Harm == LosesData {
+		effect := effectOf(cmp.Or(asTopic[c.name], c.name), c.before, cmp.Or(c.after, brokersValue))
+		isNamed := func(harm Consequence) bool { return strings.Contains(harm.Text, effect.Text) }
+		if effect.Harm == LosesData && !slices.ContainsFunc(plan.Harms(), isNamed) {
 			plan.add(inRefusal, effect)
 		}
 	}
@@ -251,9 +253,10 @@ func (o Undo) apply(ctx context.Context, env Env) (Result, error) {
 	if len(done) > maxSentences && !isPartial {
 		done = []string{human.Plural(len(o.Entry.Values), "value") + " are as they were before."}
 	}
-	text := sentences(sentences(done...), o.describeExpired(), o.Entry.Lasting)
+	text := sentences(sentences(done...), o.describeExpired())
 	if isPartial {
-		return Result{}, Unfinished(text)
+		const lead = "change %d is undone as far as possible, so do not repeat the command."
+		return Result{}, Unfinished(sentences(fmt.Sprintf(lead, o.Entry.ID), text, o.Entry.Lasting))
 	}
 	return Result{Done: text}, nil
 }

@@ -182,10 +182,10 @@ func (o restoreOffsets) prepare(ctx context.Context, env Env) (Plan, error) {
 	return plan, nil
 }
 
-// hasOnlyOwnOffsets reports whether a group exists, and has no offsets but those of the change.
+// hasOnlyOwnOffsets reports whether a group exists, and certainly has no offsets but those of the change.
 func (o restoreOffsets) hasOnlyOwnOffsets(s *admin.Snapshot, group string) bool {
 	g, exists := s.Group(group)
-	return exists && !slices.ContainsFunc(g.Partitions, func(p admin.GroupLag) bool {
+	return exists && !s.MayHide(admin.HiddenTopics) && !slices.ContainsFunc(g.Partitions, func(p admin.GroupLag) bool {
 		_, isOwn := o.saved[group].offsets[p.At()]
 		return !isOwn && p.Committed >= 0
 	})
@@ -205,7 +205,7 @@ func (o restoreOffsets) apply(ctx context.Context, env Env) (restored Result, er
 		}
 	}
 	if o.isInexact {
-		const text = "The logs no longer have all earlier offsets, so the groups have the nearest ones."
+		const text = "A log no longer has an earlier offset, so its group has the nearest one."
 		return Result{}, Unfinished(sentences(text, deleted.Done))
 	}
 	return Result{Done: sentences(describeRestored(restored.Offsets), deleted.Done)}, nil
@@ -214,10 +214,12 @@ func (o restoreOffsets) apply(ctx context.Context, env Env) (restored Result, er
 func describeRestored(changes []OffsetChange) string {
 	groups := slices.CompactFunc(slices.Clone(changes), func(a, b OffsetChange) bool { return a.Group == b.Group })
 	partitions := " earlier offsets in " + human.Plural(len(changes), "partition") + "."
-	switch len(groups) {
-	case 0:
+	switch {
+	case len(groups) == 0:
 		return ""
-	case 1:
+	case !slices.ContainsFunc(changes, func(c OffsetChange) bool { return c.New != noOffset }):
+		return "Offsets removed again in " + human.Plural(len(changes), "partition") + "."
+	case len(groups) == 1:
 		return "Group " + groupWord(groups[0].Group) + " has its" + partitions
 	}
 	return human.Plural(len(groups), "group") + " have their" + partitions

@@ -174,7 +174,10 @@ func (sc *Scope) narrow() *admin.Snapshot {
 	s.Open = slices.DeleteFunc(slices.Clone(s.Open), func(t admin.OpenTransaction) bool { return !has(sc.Topics, t.Topic) })
 	s.Survey.Gaps = slices.DeleteFunc(slices.Clone(s.Survey.Gaps), func(gap admin.SurveyGap) bool { return !sc.hasGap(gap) })
 	s.Survey.Connect = connectstate.Connect{}
-	s.Hidden, s.Unread, s.ConfigsRefused = nil, nil, "" // see [Scope.omissions]
+	s.Hidden, s.Unread, s.ConfigsRefused = nil, nil, ""            // see [Scope.omissions]
+	if why := sc.whole.Unread[admin.UnreadController]; why != "" { // a controller that the login may not see is not a missing one
+		s.Unread = map[string]string{admin.UnreadController: why}
+	}
 	s.Sum = admin.SumOf(s.Topics)
 
 	// The rules run again only for their doubts. The findings need the whole cluster for their causes.

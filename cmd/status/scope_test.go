@@ -56,6 +56,9 @@ func TestAScopeCountsOnlyWhatItsTopicsAndGroupsNeed(t *testing.T) {
 		s.Judgement.Findings = []admin.Finding{{Kind: admin.Hanging, Subject: "other/0", TransactionalID: "loader", Urgent: true}}
 	}
 	unlisted := func(s *admin.Snapshot) { s.Unread = map[string]string{"groups of broker-3": "busy"} }
+	hiddenQuorum := func(s *admin.Snapshot) {
+		s.Controller, s.Mode, s.Unread = -1, admin.ModeKRaft, map[string]string{admin.UnreadController: "denied"}
+	}
 	hiddenRead := func(s *admin.Snapshot) {
 		s.Groups[1].Members = []admin.Member{{Assigned: map[string][]int32{"secret": {0}}}}
 	}
@@ -70,6 +73,7 @@ func TestAScopeCountsOnlyWhatItsTopicsAndGroupsNeed(t *testing.T) {
 		"the group's offsets are offline":   {group, down(2), 1},
 		"a topic needs no offsets":          {topic, down(2), 0},
 		"there is no controller":            {topic, func(s *admin.Snapshot) { s.Controller, s.Mode = -1, admin.ModeZooKeeper }, 1},
+		"the login may not see the quorum":  {scopeFlags{topic.topics, group.groups}, hiddenQuorum, 0},
 		"another group is stuck":            {group, urgent(admin.Stuck, "other"), 0},
 		"the group is stuck":                {group, urgent(admin.Stuck, "shop.billing"), 1},
 		"a group has the topic's name":      {topic, urgent(admin.Stuck, "shop.orders"), 0},

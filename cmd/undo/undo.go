@@ -128,8 +128,8 @@ func choose(j *journal.Journal, id int) (o operate.Undo, err error) {
 		return o, errors.New("nothing to undo: the journal of this cluster has no further change")
 	}
 	if err := o.Check(); err != nil {
-		err = fmt.Errorf("the last change was at %s\n%w", describe(o.Entry), err)
-		return o, shell.Suggest(err, "to undo an earlier change, find its ID with", listLine)
+		err = fmt.Errorf("the last change was at %s\n%w. An earlier change needs its ID", describe(o.Entry), err)
+		return o, shell.Suggest(err, "list them with", listLine)
 	}
 	return o, nil
 }

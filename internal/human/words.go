@@ -25,6 +25,14 @@ func Count(n int64) string {
 	return s
 }
 
+// Records counts records in a sentence: 1 record, at most 1,204 records. A limit of 0 is exact.
+func Records(n int64, isLimit bool) string {
+	if isLimit && n > 0 {
+		return "at most " + Counted(int(n), "record")
+	}
+	return Counted(int(n), "record")
+}
+
 // AtMostIf formats a count that may be an upper limit: <=1,204. A limit of 0 is exact.
 func AtMostIf(n int64, isLimit bool) string {
 	if isLimit && n > 0 {

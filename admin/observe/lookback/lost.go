@@ -17,7 +17,7 @@ type deletion struct {
 	returnedAt time.Time // of the first later member or commit, or zero
 }
 
-// deletions returns the last deletion of each partition's offset before a time, except for the user's own.
+// deletions returns the last deletion of each partition's offset before a time, except for the user's own and restored ones.
 func (l *Log) deletions(until time.Time) map[admin.TopicPartition]*deletion {
 	all := map[admin.TopicPartition]*deletion{}
 	last := map[admin.TopicPartition]Entry{}
@@ -44,7 +44,10 @@ func (l *Log) deletions(until time.Time) map[admin.TopicPartition]*deletion {
 		}
 		last[e.TopicPartition] = e
 	}
-	maps.DeleteFunc(all, func(_ admin.TopicPartition, d *deletion) bool { return l.isOwnChange(d.at) || d.at.After(until) })
+	maps.DeleteFunc(all, func(_ admin.TopicPartition, d *deletion) bool {
+		isRestored := d.from >= 0 && d.next == d.from
+		return isRestored || l.isOwnChange(d.at) || d.at.After(until)
+	})
 	return all
 }
 

@@ -84,6 +84,14 @@ func (s *Screen) line(c change) string {
 	return ""
 }
 
+// command leaves out the flags of the cluster, which would fill the column.
+func (c change) command() string {
+	if c.done != nil {
+		return c.done.Action.Line().String()
+	}
+	return ui.Clean(c.entry.Command)
+}
+
 func (c change) at() time.Time {
 	if c.done != nil {
 		return c.done.At
@@ -183,7 +191,7 @@ func (s *Screen) fill() {
 			clock = at.Format("Jan _2 15:04")
 		}
 		s.changes[c.id] = c
-		rows = append(rows, ui.Row{ID: c.id, Cells: []ui.Cell{{Text: clock, Role: themes.Dim}, c.state(), {Text: s.line(c)}, c.result()}})
+		rows = append(rows, ui.Row{ID: c.id, Cells: []ui.Cell{{Text: clock, Role: themes.Dim}, c.state(), {Text: c.command()}, c.result()}})
 	}
 	s.table.SetRows(rows, s.data.Now, s.data.Page)
 	draft := DraftOf(s.data, s.done)
