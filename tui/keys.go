@@ -55,12 +55,27 @@ func (m *Model) pressed(k tea.KeyPressMsg) ui.Request {
 	}
 	m.lock.pressed = name
 	if key, ok := ui.Find(m.router.screen().Keys(), name); ok && (name != "x" || key.Not == "") { // else the footer offers the menu
-		return m.pressOrExplain(key, name)
+		hint := m.pointToDelete(k.String())
+		return ui.InOrder(m.pressOrExplain(key, name), hint)
 	}
 	if key, ok := ui.Find(m.keys(), name); ok {
 		return key.Press()
 	}
 	return ui.Unbound(k, append(m.router.screen().Keys(), m.keys()...))
+}
+
+// pointToDelete names the key that deletes a topic, after a key that does so in other programs. Here, that key has another action.
+func (m *Model) pointToDelete(pressed string) ui.Request {
+	here := m.router.here().Screen
+	isHabit := pressed == "d" && here == contract.TopicsScreen ||
+		pressed == "ctrl+d" && (here == contract.TopicsScreen || here == contract.TopicScreen)
+	if !isHabit {
+		return nil
+	}
+	if key, exists := ui.Find(m.router.screen().Keys(), "D"); !exists || key.Not != "" {
+		return nil
+	}
+	return ui.Toast{Text: pressed + ui.Keyed(" does not delete: use {D} (delete the topic)."), Refusal: ui.NoEffect}
 }
 
 // pressOrExplain presses a key of the screen, and reports if it has no effect, such as a sort of an empty list. A cursor at the end of its

@@ -306,7 +306,7 @@ func (m *Model) dispatch(r ui.Request) ui.Request {
 	case deliver:
 		return m.route(r.Msg)
 	case ui.Open:
-		return m.router.open(m.router.withSelectedTopic(screens.Place{Screen: r.Screen, Arg: r.Arg}))
+		return m.router.openRequested(screens.Place{Screen: r.Screen, Arg: r.Arg})
 	case contract.Selection:
 		return m.router.send(m.router.here(), r)
 	case contract.Redirect:

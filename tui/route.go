@@ -93,6 +93,16 @@ func (r *router) clearFilter(p screens.Place) {
 	r.send(p, contract.Reopened{})
 }
 
+// openRequested opens a place for a key or a command. A named tail starts again, while the tab Records stays as the user has left it.
+func (r *router) openRequested(p screens.Place) ui.Request {
+	_, isKept := r.kept[p]
+	opened := r.open(r.withSelectedTopic(p))
+	if isKept && p.Screen == contract.RecordsScreen && p.Arg != "" {
+		return ui.InOrder(opened, r.send(p, contract.Reopened{}))
+	}
+	return opened
+}
+
 // withSelectedTopic gives the tab Records the topics that the user has looked at last, if they still exist.
 func (r *router) withSelectedTopic(p screens.Place) screens.Place {
 	snapshot := r.feed.Shown().Snapshot

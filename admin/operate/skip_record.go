@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strconv"
 	"time"
 
@@ -25,6 +26,8 @@ type SkipRecord struct {
 	Wait time.Duration // for the members to stop
 	// Waiting receives the names of the members when the wait begins. It may be nil.
 	Waiting func(members string)
+	// Restarts has the client ids of the members that the caller stops before the skip, and starts afterwards.
+	Restarts []string
 
 	planned *Plan // the record is only skipped while this plan holds
 }
@@ -61,11 +64,15 @@ func (o SkipRecord) Plan(s *admin.Snapshot) (Plan, error) {
 	plan.basis.facts = []string{strconv.FormatInt(m.from, 10)} // the members are expected to change
 	plan.basis.noteTopics(s, m)
 	plan.values = offsetValues(s, o.Group, g.Type == admin.Share, m)
-	if len(g.Members) > 0 {
+	if len(o.Restarts) > 0 {
+		plan.note("kdrill restarts " + human.Some(o.Restarts, 3) + " to finish the skip.")
+	}
+	others := slices.DeleteFunc(slices.Clone(g.Members), func(m admin.Member) bool { return slices.Contains(o.Restarts, m.ClientID) })
+	if len(others) > 0 {
 		const text = "Kafka accepts this only while the group has no members, and it has %d (%s). " +
 			"kdrill waits up to %s for you to stop or restart them%s"
-		ending := cmp.Or(adviseOnStaticMembers(g.ID, g.Members), ".")
-		plan.warnOf(fmt.Sprintf(text, len(g.Members), where(g.Members), human.Age(o.Wait), ending))
+		ending := cmp.Or(adviseOnStaticMembers(g.ID, others), ".")
+		plan.warnOf(fmt.Sprintf(text, len(others), where(others), human.Age(o.Wait), ending))
 	}
 	o.planned = new(plan)
 	plan.basis.bound = o

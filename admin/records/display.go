@@ -42,3 +42,10 @@ func (r *Record) TypeName() string {
 	subject, _, _ := strings.Cut(r.ValueAs.Schema, " ")
 	return strings.TrimSuffix(subject, ",")
 }
+
+// HeadText is [Decoded.Text] for the first bytes of a key or a value. Its cost does not depend on their size.
+func (d Decoded) HeadText(data []byte, maxBytes int) string {
+	d.JSON = Head(d.JSON, maxBytes)
+	d.Unpacked = Head(d.Unpacked, maxBytes)
+	return d.Text(Head(data, maxBytes))
+}

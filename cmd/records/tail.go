@@ -56,6 +56,8 @@ func NewTail(a *cli.App) *cobra.Command {
 			"A TOPIC can be a pattern, such as 'shop.*'. A pattern does not match topics that are created while the command runs.\n\n" +
 			"To search, add --filter, which may be repeated. --match is like --filter, but always takes a regular expression.\n\n" +
 			filterHelp + "\n\n" +
+			"--unread-by prints the records that are not read by a group: those at or above its committed offsets. Kafka does not know " +
+			"whether the group has processed or skipped the earlier ones.\n\n" +
 			"The default output and -o json include the records of aborted and open transactions, and mark them. --values, --format " +
 			"and -o csv print only committed records, so they cannot read past an open transaction. The exit status is 4 if that " +
 			"transaction has exceeded its timeout, or if a filter cannot examine a record.",

@@ -33,23 +33,26 @@ func EscapeJSON(data []byte) []byte {
 	return out
 }
 
-// deepest limits the indentation, so that text consisting only of brackets does not grow without limit.
+// deepest is the last level that [Indent] breaks into lines. Without a limit, the indents would grow with the square of the depth.
 const deepest = 20
 
+var indents = "\n" + strings.Repeat("  ", deepest)
+
 // Indent formats JSON with one field per line, and escapes it like [EscapeJSON]. Incomplete JSON is formatted as far as
-// possible.
+// possible. Very deep levels stay in one line.
 func Indent(data []byte) string {
 	data = EscapeJSON(data)
 	var out strings.Builder
 	out.Grow(2 * len(data))
 	depth, quoted := 0, false
-	line := func() {
-		out.WriteByte('\n')
-		for range min(depth, deepest) {
-			out.WriteString("  ")
+	last := byte(0) // the last character outside of quotes
+	line := func(level int) {
+		if depth <= deepest {
+			out.WriteString(indents[:1+2*max(level, 0)])
+		} else if last == ',' {
+			out.WriteByte(' ')
 		}
 	}
-	last := byte(0) // the last character outside of quotes
 	for i, c := range data {
 		if quoted {
 			out.WriteByte(c)
@@ -60,13 +63,13 @@ func Indent(data []byte) string {
 		case ' ', '\t', '\n', '\r':
 			continue
 		case '}', ']':
-			depth = max(depth-1, 0)
 			if last != '{' && last != '[' {
-				line()
+				line(depth - 1)
 			}
+			depth = max(depth-1, 0)
 		default:
 			if last == '{' || last == '[' || last == ',' {
-				line()
+				line(depth)
 			}
 		}
 		out.WriteByte(c)

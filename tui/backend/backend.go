@@ -290,9 +290,14 @@ func (b *Backend) Preview(p contract.Preview) tea.Cmd {
 	return func() tea.Msg {
 		ctx, cancel := security.WithTimeout(b.ctx, timeoutOf(p.Of))
 		defer cancel()
+		skip, isSkip := p.Of.(operate.SkipRecord)
+		if isSkip {
+			skip.Restarts = b.ownMembers(ctx, skip.Group)
+			p.Of = skip
+		}
 		plan, err := b.plan(ctx, p.Of)
 		planned := contract.Planned{Preview: p, Plan: plan, Err: err}
-		if skip, isSkip := p.Of.(operate.SkipRecord); isSkip && err == nil {
+		if isSkip && err == nil {
 			planned.Record = b.describeRecord(skip.Position)
 		}
 		return planned

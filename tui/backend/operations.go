@@ -8,6 +8,8 @@ import (
 
 	"kdrill/admin/operate"
 	"kdrill/admin/reassign"
+	"kdrill/cluster"
+	"kdrill/internal/human"
 	"kdrill/tui/contract"
 )
 
@@ -65,10 +67,46 @@ func (b *Backend) copy(o operate.CopyRecords, consent operate.Consent) (string, 
 	return strings.TrimSpace(result.Done + " " + notices.String()), err
 }
 
-// skip skips a record once the members of its group have stopped, unless the user ends the wait.
+// ownMembers returns the running test clients of a group. Without the supervisor's status, the user has to stop them like any member.
+func (b *Backend) ownMembers(ctx context.Context, group string) (names []string) {
+	if b.with.Nodes == nil || group == "" {
+		return nil
+	}
+	status, err := b.with.Nodes.StatusWithSpans(ctx)
+	if err != nil {
+		return nil
+	}
+	for _, n := range status.Nodes {
+		if n.Role == cluster.Measuring && n.Group == group && n.State == cluster.Serving {
+			names = append(names, n.Name)
+		}
+	}
+	return names
+}
+
+// skip stops the test clients of a group, and skips a record. It starts the clients again, even if the skip has failed.
 func (b *Backend) skip(o operate.SkipRecord, consent operate.Consent) (string, error) {
+	ctx := b.start(SkipJob)
 	defer b.Cancel(SkipJob)
-	result, err := b.with.Kafka.Run(b.start(SkipJob), o, consent, reassign.Listener{})
+	if len(o.Restarts) == 0 {
+		return b.awaitSkip(ctx, o, consent)
+	}
+
+	var result string
+	_, err := b.order(cluster.Order{Verb: cluster.Stop, Nodes: o.Restarts, By: "console"})
+	if err == nil {
+		result, err = b.awaitSkip(ctx, o, consent)
+	}
+	names := human.Some(o.Restarts, 3)
+	if _, failure := b.order(cluster.Order{Verb: cluster.Start, Nodes: o.Restarts, By: "console"}); failure != nil {
+		return "", errors.Join(err, fmt.Errorf("%s Could not start %s again: %w", result, names, failure))
+	}
+	return "Restarted " + names + ". " + result, err
+}
+
+// awaitSkip skips a record once the members of its group have stopped, unless the user ends the wait.
+func (b *Backend) awaitSkip(ctx context.Context, o operate.SkipRecord, consent operate.Consent) (string, error) {
+	result, err := b.with.Kafka.Run(ctx, o, consent, reassign.Listener{})
 	if errors.Is(err, context.Canceled) {
 		return "Stopped waiting for the members of " + o.Group + ".", nil
 	}

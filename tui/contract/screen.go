@@ -31,7 +31,7 @@ type Screen interface {
 	Keys() []ui.Key
 }
 
-// Reopened is sent to a topic or group that the user opens again, other than by going back.
+// Reopened is sent to a topic, a group or a tail that the user opens again, other than by going back.
 type Reopened struct{}
 
 // Paned is a screen that draws its own panes. The console puts every other screen into one pane with its title.

@@ -202,3 +202,14 @@ func TestTheActionLogOffersToUndoTheChangesOfTheJournal(t *testing.T) {
 		c.sees("Undo kdrill topic alter orders", "kdrill undo 7")
 	})
 }
+
+func TestKeysThatDeleteElsewherePointToD(t *testing.T) {
+	for _, p := range []screens.Place{onTopics, {Screen: contract.TopicScreen, Arg: "orders"}} {
+		for _, key := range []string{"d", "ctrl+d"} {
+			onScreen(t, uitest.Healthy(), p, func(c *console) {
+				c.keys(key)
+				c.sees("use D (delete the topic)")
+			})
+		}
+	}
+}

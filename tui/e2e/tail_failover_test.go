@@ -276,7 +276,10 @@ func TestAHarmlessFaultDoesNotHideTheCostOfAnOpenOne(t *testing.T) {
 		uitest.Hurt(&d, uitest.Killed(), second)
 
 		c := openTail(t, d)
-		c.sees("─ broker-2 killed: writes stopped for", "on all 9 partitions", "acks=all writes wait  ? not watched")
+		c.sees("─ broker-2 killed: writes stopped for", "on all 9 partitions", "acks=all writes wait")
+		if strings.Contains(c.screen(), "not watched") {
+			t.Errorf("the lanes mark the time before the tail:\n%s", c.screen())
+		}
 	})
 }
 

@@ -16,6 +16,7 @@ import (
 	"kdrill/tui/contract"
 	"kdrill/tui/feed"
 	"kdrill/tui/shared/verbs"
+	"kdrill/tui/shared/wording"
 	"kdrill/tui/widgets/ui"
 )
 
@@ -23,14 +24,15 @@ import (
 type Tasks struct {
 	backend *backend.Backend
 
-	restart   *restart
-	moves     *moves
-	copying   string // the progress of a copy, empty if there is none
-	skipping  string // the group that is to skip a record, empty if there is none
-	launching string // the progress of a new node or cluster, empty if there is none
-	isCloning bool   // the new cluster is a copy
-	judging   string // the progress of the end of a measurement, empty if there is none
-	saving    string // the progress of a save, empty if there is none
+	restart      *restart
+	moves        *moves
+	copying      string   // the progress of a copy, empty if there is none
+	skipping     string   // the group that is to skip a record, empty if there is none
+	skipRestarts []string // the test clients that the skip restarts
+	launching    string   // the progress of a new node or cluster, empty if there is none
+	isCloning    bool     // the new cluster is a copy
+	judging      string   // the progress of the end of a measurement, empty if there is none
+	saving       string   // the progress of a save, empty if there is none
 
 	pending []string // the command lines of other actions without a result yet
 }
@@ -72,7 +74,7 @@ func (t *Tasks) Begin(r ui.Request) error {
 		if t.skipping != "" {
 			return errors.New("kdrill already waits for the members of " + t.skipping + ui.Keyed(", {ctrl+x} stops this"))
 		}
-		t.skipping = r.Group
+		t.skipping, t.skipRestarts = wording.GroupName(r.Group), r.Restarts
 	case contract.AddNode, contract.StartCluster:
 		if t.launching != "" {
 			return errors.New("a node or a cluster is still starting")
@@ -190,7 +192,11 @@ func (t *Tasks) Lines() (lines []ui.Line) {
 		add("copy", t.copying, " stops")
 	}
 	if t.skipping != "" {
-		add("skip", "waits until "+t.skipping+" has no members: stop or restart them", " stops")
+		advice := "stop or restart its application"
+		if len(t.skipRestarts) > 0 {
+			advice = "kdrill restarts " + human.Some(t.skipRestarts, 1)
+		}
+		add("skip", "waits until "+t.skipping+" has no members: "+advice, " stops")
 	}
 	if t.saving != "" {
 		add("save", t.saving, " stops")

@@ -3,7 +3,6 @@ package terminal
 import (
 	"bytes"
 	"cmp"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"os"
@@ -13,6 +12,7 @@ import (
 
 	"kdrill/admin/operate"
 	"kdrill/admin/records"
+	"kdrill/internal/plain"
 	"kdrill/tui/contract"
 	"kdrill/tui/widgets/ui"
 )
@@ -22,14 +22,10 @@ type Edited struct{ operate.Produce }
 
 // Edit opens a record in the user's editor. If the result is not a record, the file stays.
 func (t *Terminal) Edit(o contract.EditRecord) ui.Request {
-	var text bytes.Buffer
-	if err := json.Indent(&text, o.Record.Draft(true), "", "  "); err != nil {
-		return ui.Failure(err)
-	}
-	text.WriteByte('\n')
+	text := []byte(plain.Indent(o.Record.Draft(true)) + "\n")
 	file, err := os.CreateTemp("", "kdrill-record-*.json") // for the user only
 	if err == nil {
-		_, err = file.Write(text.Bytes())
+		_, err = file.Write(text)
 		err = errors.Join(err, file.Close())
 	}
 	if err != nil {
@@ -45,7 +41,7 @@ func (t *Terminal) Edit(o contract.EditRecord) ui.Request {
 		if err != nil {
 			err = fmt.Errorf("the editor from VISUAL or EDITOR failed: %w", err)
 		}
-		return readEdited(o, file.Name(), text.Bytes(), err)
+		return readEdited(o, file.Name(), text, err)
 	})
 }
 

@@ -18,10 +18,16 @@ import (
 func (s *Screen) fillLag(g *admin.Group) {
 	fields, isOld := s.lagFields(g), s.data.StaleGroup(g) > 0
 	rows := make([]ui.Row, 0, len(g.Partitions))
+	column := func(title string) int {
+		return slices.IndexFunc(fields.Columns(), func(c ui.Column) bool { return c.Title == title })
+	}
+	lag, trend := column("lag"), column("trend")
 	var row columns.Commit
 	for _, p := range g.WorstFirst() {
 		row = columns.Commit{GroupLag: p, Group: g, Now: s.data.Now}
-		rows = append(rows, ui.Row{ID: p.At().String(), Old: isOld, Cells: fields.Cells(&row)})
+		cells := fields.Cells(&row)
+		wording.ColourSick(cells[trend], &cells[0], &cells[lag])
+		rows = append(rows, ui.Row{ID: p.At().String(), Old: isOld, Cells: cells})
 	}
 	s.tables[lagTab].ChangeColumns(fields.Columns())
 	s.tables[lagTab].SetRows(rows, s.data.Now, s.data.Page)

@@ -1,16 +1,11 @@
 package group
 
 import (
-	"bytes"
 	"cmp"
-	"encoding/json"
 	"fmt"
-	"strings"
-	"time"
 
 	"kdrill/admin"
 	"kdrill/admin/records"
-	"kdrill/internal/shell"
 	"kdrill/themes"
 	"kdrill/tui/contract"
 	"kdrill/tui/shared/wording"
@@ -112,48 +107,8 @@ func (s *Screen) nextLine() ui.Line {
 	return wording.RecordLine(r)
 }
 
-// openNext shows the whole record.
+// openNext opens the page of the record.
 func (s *Screen) openNext() []ui.Request {
-	r := s.next.record
-	value := r.ValueAs.Text(r.Value)
-	shown := value
-	if indented := (bytes.Buffer{}); json.Indent(&indented, []byte(value), "", "  ") == nil {
-		shown = indented.String()
-	} else if r.Value == nil {
-		shown = "(a tombstone)"
-	}
-	facts := [][2]string{{"time", "none"}, {"key", r.KeyAs.Text(r.Key)}}
-	if r.Dated() {
-		facts[0][1] = s.data.Local(r.Time).Format(time.DateTime + ".000")
-	}
-	for _, h := range r.Headers {
-		facts = append(facts, [2]string{"header", h.Key + "=" + h.Text()})
-	}
-	if problem := cmp.Or(r.KeyAs.Problem, r.ValueAs.Problem); problem != "" {
-		facts = append(facts, [2]string{"problem", problem})
-	}
-	if r.Cut.Value > 0 {
-		tail := shell.Command("kdrill tail", r.Topic).With("--record", fmt.Sprint(r.Partition, "/", r.Offset)).Add(s.data.Flags)
-		facts = append(facts, [2]string{"cut", tail.String() + " prints the whole value"})
-	}
-	var lines []ui.Line
-	linesWidth := 0
-	title := fmt.Sprintf("%s at offset %d, the next record of %s", s.next.at.TopicPartition, r.Offset, s.id)
-	return []ui.Request{ui.Ask{Overlay: &ui.Pager{Title: title, Copy: value, Lines: func(width int) []ui.Line {
-		if width == linesWidth {
-			return lines
-		}
-		lines, linesWidth = nil, width
-		for _, f := range facts {
-			lines = append(lines, ui.Line{}.Dim(ui.Fit(f[0], 9, false)).Text(ui.Cut(ui.Clean(f[1]), width-9, true)))
-		}
-		lines = append(lines, nil)
-		for line := range strings.Lines(shown) {
-			for line = ui.Clean(strings.TrimSuffix(line, "\n")); line != ""; {
-				part := cmp.Or(ui.Cut(line[:min(len(line), 8*width)], width, false), line)
-				lines, line = append(lines, ui.Plain(part)), line[len(part):]
-			}
-		}
-		return lines
-	}}}}
+	place := fmt.Sprintf("%s@%d", s.next.at.TopicPartition, s.next.record.Offset)
+	return []ui.Request{ui.Open{Screen: contract.RecordsScreen, Arg: place}}
 }

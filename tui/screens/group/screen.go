@@ -188,9 +188,9 @@ func (s *Screen) draw(f contract.Frame) string {
 func (s *Screen) Title(f contract.Frame) (left, right ui.Line) {
 	left = ui.Line{}.Dim("Groups > ")
 	if s.Filter() == "" { // the rows include members that have left
-		left = left.Strong(s.id)
+		left = left.Strong(wording.GroupName(s.id))
 	} else {
-		left = append(left, s.tables[s.tab].Heading(s.id)...)
+		left = append(left, s.tables[s.tab].Heading(wording.GroupName(s.id))...)
 	}
 	g := s.group
 	if g == nil {
@@ -369,7 +369,7 @@ func (s *Screen) Selected() contract.Selection {
 // Interest implements contract.Interested.
 func (s *Screen) Interest() interests.Interest {
 	isOfSink := s.group != nil && s.data.Snapshot.Survey.Connect.SinkOf(s.id) != nil
-	return interests.Interest{Group: s.id, Connectors: isOfSink}
+	return interests.Interest{Group: s.id, Groups: s.id == "", Connectors: isOfSink} // an empty Group selects none
 }
 
 // Raw implements contract.Rawer.

@@ -17,7 +17,7 @@ import (
 // detail shows the selected group: its findings, the partitions with the greatest lag, its members and its events.
 func (s *Screen) detail(d *panes.Detail) {
 	g, ok := d.Snapshot.Group(s.table.Selection())
-	if !ok {
+	if !ok || s.none() != "" {
 		return
 	}
 	g = d.Snapshot.WithAllPartitions(g)
@@ -46,7 +46,7 @@ func (s *Screen) addNotes(d *panes.Detail, g *admin.Group) {
 		return
 	}
 
-	d.Text(ui.Titled(g.ID), panes.WidePane, func(p *panes.Sheet) {
+	d.Text(ui.Titled(wording.GroupName(g.ID)), panes.WidePane, func(p *panes.Sheet) {
 		p.Note(themes.Warn, g.Error)
 		for _, f := range found {
 			kind := wording.FindingKind(f)
@@ -68,12 +68,14 @@ var partitionColumns = []ui.Column{
 func partitionRows(d *panes.Detail, g *admin.Group) (rows []ui.Row) {
 	for _, l := range g.WorstFirst()[:min(len(g.Partitions), d.Height)] { // the lags of healthy partitions change with each commit
 		trend := wording.ShortTrend(predict.OutlookOfPartition(g, l))
-		rows = append(rows, ui.Row{Old: d.StaleGroup(g) > 0, Cells: []ui.Cell{
+		cells := []ui.Cell{
 			{Text: l.At().String()},
 			{Text: phrases.PartitionBehind(*l)},
 			d.ProgressIn(g, []admin.GroupLag{*l}, trend),
 			{Text: human.Rate(l.PerSecond), Role: themes.Dim},
-		}})
+		}
+		wording.ColourSick(cells[2], &cells[0], &cells[1])
+		rows = append(rows, ui.Row{Old: d.StaleGroup(g) > 0, Cells: cells})
 	}
 	return rows
 }

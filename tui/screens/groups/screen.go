@@ -33,6 +33,7 @@ type Screen struct {
 	faulty   bool
 	totals   ui.Line
 	inactive inactivity
+	ranks    wording.SteadyRanks
 }
 
 var _ interface {
@@ -100,16 +101,13 @@ func (s *Screen) fill() {
 	groups := s.data.Snapshot.Groups
 	rows := make([]ui.Row, 0, len(groups))
 	found := s.data.Findings().ByGroup
-	ranks := map[string]float64{} // only of groups in trouble, and of inactive ones
+	s.ranks = s.ranks.Next(&s.data)
 	for i := range groups {
 		if g := &groups[i]; !s.faulty || g.Lag > 0 || found[g.ID] != nil || g.Error != "" || g.Rebalancing() || !g.HasReaders() {
 			rows = append(rows, s.row(g, contract.Worst(found[g.ID])))
-			if rank := wording.GroupRank(g, contract.Worst(found[g.ID])); rank != 0 {
-				ranks[g.ID] = rank
-			}
 		}
 	}
-	slices.SortStableFunc(rows, func(a, b ui.Row) int { return cmp.Compare(ranks[b.ID], ranks[a.ID]) })
+	slices.SortStableFunc(rows, func(a, b ui.Row) int { return cmp.Compare(s.ranks.Of(b.ID), s.ranks.Of(a.ID)) })
 	s.table.Empty = cmp.Or(wording.NoneVisible(s.data.Snapshot, admin.HiddenGroups), noGroups)
 	if s.table.Empty == noGroups && ask.ClientKey(s.data, ask.ClientFor{WantsConsumer: true}).Not == "" {
 		s.table.Empty += ui.Keyed(" Press {+} to start a test consumer.")
@@ -144,7 +142,10 @@ func (s *Screen) row(g *admin.Group, f *admin.Finding) ui.Row {
 	}
 	row := s.inactive.row(g, d)
 	row.Trend, row.Note = trend, note
-	return ui.Row{ID: g.ID, Old: age > 0, Cells: fields.Cells(row)}
+	cells := fields.Cells(row)
+	cells[0].Text = wording.GroupName(g.ID)
+	wording.ColourSick(trend, &cells[0], &cells[slices.Index(fields, columns.GroupLag)], &cells[slices.Index(fields, columns.Behind)])
+	return ui.Row{ID: g.ID, Old: age > 0, Cells: cells}
 }
 
 // DrawsPanes implements contract.Paned.
@@ -206,7 +207,7 @@ func (s *Screen) Keys() []ui.Key {
 		},
 	}}
 	writes := cmp.Or(s.data.Access.NoWrites, s.none())
-	chosen := s.table.Chosen()
+	chosen := s.Chosen()
 	one, several := ui.Only(chosen, "group")
 	keys = append(keys,
 		ui.Key{
@@ -237,7 +238,7 @@ func (s *Screen) Keys() []ui.Key {
 }
 
 func (s *Screen) none() string {
-	if s.table.Selection() == "" {
+	if _, exists := s.table.SelectedRow(); !exists {
 		return "no group is selected"
 	}
 	return ""
@@ -278,7 +279,12 @@ func (s *Screen) SetFilter(text string) { s.table.SetFilter(text) }
 func (s *Screen) Unmark() bool { return s.table.Unmark() }
 
 // Chosen implements contract.Chooser.
-func (s *Screen) Chosen() []string { return s.table.Chosen() }
+func (s *Screen) Chosen() []string {
+	if row, exists := s.table.SelectedRow(); exists && s.table.Marked() == 0 { // its id may be empty
+		return []string{row.ID}
+	}
+	return s.table.Chosen()
+}
 
 // Selection implements contract.Selector.
 func (s *Screen) Selection() string { return s.table.Selection() }
@@ -288,7 +294,7 @@ func (s *Screen) Interest() interests.Interest { return interests.Interest{Group
 
 // Raw implements contract.Rawer.
 func (s *Screen) Raw() any {
-	if s.data.Snapshot != nil {
+	if s.data.Snapshot != nil && s.none() == "" {
 		if g, ok := s.data.Snapshot.Group(s.table.Selection()); ok {
 			return g
 		}

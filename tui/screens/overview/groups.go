@@ -2,7 +2,6 @@ package overview
 
 import (
 	"cmp"
-	"math"
 	"slices"
 	"time"
 
@@ -46,11 +45,9 @@ func (s *Screen) fillGroups(d contract.Data) {
 	found := d.Findings().ByGroup
 	s.groups.trouble = map[string]themes.Role{}
 	active := s.countGroups(&d, all)
-	rank := func(g *admin.Group) float64 { // the lag orders the groups that are otherwise equal
-		return wording.GroupRank(g, contract.Worst(found[g.ID])) + math.Log1p(float64(max(g.Lag, 0)))/100
-	}
+	s.groupRanks = s.groupRanks.Next(&d)
+	rank := func(g *admin.Group) float64 { return s.groupRanks.WithLag(g.ID) }
 	shown := ui.Greatest(active, rowLimit(d), rank)
-	slices.SortStableFunc(shown, func(a, b *admin.Group) int { return cmp.Compare(rank(b), rank(a)) })
 
 	trendWidth := min(d.Columns/5, 40)
 	for _, g := range shown {
@@ -172,7 +169,8 @@ func groupRow(d contract.Data, g *admin.Group, f *admin.Finding, top float64, tr
 	if state.Role == themes.Warn || state.Role == themes.Bad {
 		trend.Role = themes.Warn
 	}
-	cells := []ui.Cell{{Text: g.ID}, trend, {Text: wording.Lag(lag, isWhole), Role: themes.Strong}, {Text: behind}, state}
+	cells := []ui.Cell{{Text: wording.GroupName(g.ID)}, trend, {Text: wording.Lag(lag, isWhole), Role: themes.Strong}, {Text: behind}, state}
+	wording.ColourSick(state, &cells[0], &cells[2], &cells[3])
 	return ui.Row{ID: g.ID, Old: d.StaleGroup(g) > 0, Cells: cells}
 }
 

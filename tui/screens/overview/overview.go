@@ -51,6 +51,7 @@ type Screen struct {
 	readers       groupCounts
 	hasLongTopics bool
 	longestGroup  int
+	groupRanks    wording.SteadyRanks
 	cardTopics    []*admin.Topic
 	writeRate     float64 // the sum of the topics' rates, which stand below it
 	readRate      string  // it lasts as long as snapshots share their groups

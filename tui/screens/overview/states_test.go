@@ -232,3 +232,15 @@ func TestTheMeaningOffersOnlyAKeyThatWorks(t *testing.T) {
 		}
 	}
 }
+
+func TestHealthyGroupsKeepTheirOrder(t *testing.T) {
+	s := New()
+	for _, lags := range [][2]int64{{5, 1}, {0, 7}, {20_000, 3}, {2, 9}} {
+		d := uitest.Healthy()
+		d.Snapshot.Groups = []admin.Group{running("audit", lags[0]), running("billing", lags[1])}
+		s.Update(d)
+		if first := s.groups.table.Rows()[0].ID; first != "audit" {
+			t.Errorf("with the lags %v, the first row is %s", lags, first)
+		}
+	}
+}

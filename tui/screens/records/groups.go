@@ -15,6 +15,7 @@ import (
 	"kdrill/tui/contract"
 	"kdrill/tui/screens/records/session"
 	"kdrill/tui/screens/records/table"
+	"kdrill/tui/shared/wording"
 	"kdrill/tui/widgets/ui"
 )
 
@@ -22,20 +23,20 @@ import (
 type reach int
 
 const (
-	committedPast reach = iota
+	hasRead reach = iota
 	reachUnknown
 	notReading // it has no offset in the partition, or is inactive
 	notReached
 	inTrouble // not reached, and the group does not read the partition
 )
 
-var reachRoles = [...]themes.Role{committedPast: themes.Dim, reachUnknown: themes.Dim, notReading: themes.Dim, inTrouble: themes.Warn}
+var reachRoles = [...]themes.Role{hasRead: themes.Dim, reachUnknown: themes.Dim, notReading: themes.Dim, inTrouble: themes.Warn}
 
 // groupReach says how far one group is from a record.
 type groupReach struct {
 	group string
 	reach reach
-	text  string
+	text  string // the reason; a group that has read the record needs none
 }
 
 // usualGroupAge allows for the readings of groups in the background, which are all that a list of records uses.
@@ -60,27 +61,29 @@ func reachOf(g *admin.Group, p *admin.GroupLag, r *records.Record) (reach, strin
 	offset := r.Offset
 	switch {
 	case g.Error != "":
-		return reachUnknown, "unknown: " + g.Error
+		return reachUnknown, g.Error
 	case p == nil || p.Committed < 0:
-		return notReading, "has no offset in this partition"
+		return notReading, "no offset in this partition"
 	case p.IsBeyondEnd():
-		return reachUnknown, "has committed beyond the end"
+		return reachUnknown, "its commit is beyond the end"
 	case g.Type == admin.Share && p.Committed > offset:
-		return committedPast, "share group, start offset past it"
+		return hasRead, ""
 	case g.Type == admin.Share && p.Committed < offset && g.ProcessedAhead(*p) != 0:
 		return reachUnknown, "share group, may have acknowledged it"
 	case p.Committed > offset:
 		return reachBeforeCommit(g, p, r)
 	}
 
-	text := "is " + human.Counted(int(offset-p.Committed), "offset") + " behind it"
+	state := g.ReaderStateOf(p)
+	text := human.Counted(int(offset-p.Committed), "offset") + " behind"
 	if offset <= firstWaiting(p) {
-		text = "waits here"
+		if text = "waits here"; state == admin.ReaderStalled {
+			text = "stuck here"
+		}
 		if p.Delay() >= time.Second {
-			text += ", written " + human.Age(p.Delay()) + " ago"
+			text += ", " + human.Age(p.Delay())
 		}
 	}
-	state := g.ReaderStateOf(p)
 	switch {
 	case g.Type == admin.Share:
 		text = "share group, " + text
@@ -106,11 +109,11 @@ func reachBeforeCommit(g *admin.Group, p *admin.GroupLag, r *records.Record) (re
 	read := logs.UpTo(logs.Position{Epoch: p.LeaderEpoch, Offset: p.Committed})
 	switch {
 	case read.Has(logs.Position{Epoch: r.LeaderEpoch, Offset: r.Offset + 1}) != logs.No:
-		return committedPast, "has committed past it"
+		return hasRead, ""
 	case g.MayRepeatEpochs():
-		return reachUnknown, "has committed past it, in an earlier epoch"
+		return reachUnknown, "its commit is from an earlier epoch"
 	}
-	return inTrouble, "has not read it: its commit is from a lost log"
+	return inTrouble, "its commit is from a lost log"
 }
 
 // topicGroups has the known groups of a topic, and the reason why there may be more.
@@ -180,34 +183,57 @@ func whyGroupsMayLack(snapshot *admin.Snapshot) string {
 	return ""
 }
 
-// lines returns at most maxLines lines about the groups of a record. A text without room gets a line below its group.
-func (gs *groups) lines(r *records.Record, ses *session.Session, d *contract.Data, f *contract.Frame, maxLines int) (lines []ui.Line) {
-	all := gs.reaches(r, ses, d)
-	names, width := f.Names, f.Width-ui.Margin
-	nameWidth, textWidth := 0, 0
-	for _, g := range all {
-		nameWidth, textWidth = max(nameWidth, ui.Width(g.group)), max(textWidth, ui.Width(g.text))
+// describe returns the lines about one group. The reason gets a line of its own if it has no room beside the name.
+func (g groupReach) describe(names *ui.Names, width int) []ui.Line {
+	label, role := "not read by ", reachRoles[g.reach]
+	switch g.reach {
+	case hasRead:
+		label = "read by "
+	case reachUnknown:
+		label = "maybe read by "
 	}
-	const minName = 24
-	room := width - columnGap - textWidth
-	lack := gs.of(ses.TopicOf(r), d).lack
-	for i, g := range all {
-		text := ui.Styled(reachRoles[g.reach], g.text)
-		var part []ui.Line
-		if cells := min(nameWidth, room); cells >= min(nameWidth, minName) {
-			part = []ui.Line{append(ui.Plain(ui.Fit(ui.Clean(names.Short(g.group, cells)), cells, false)).Gap(columnGap), text...)}
-		} else {
-			part = []ui.Line{ui.Plain(names.Short(g.group, width)), append(ui.Line{}.Gap(columnGap), text...)}
-		}
-		if i > 0 && len(lines)+len(part)+min(len(all)-1-i, 1) > maxLines {
-			return append(lines, ui.Hint("enter", human.More(len(all)-i, "group")))
+	line := ui.Styled(role, label+ui.Clean(names.Short(wording.GroupName(g.group), width-len(label)-1)))
+	switch {
+	case g.reach == hasRead:
+		return []ui.Line{line.Add(role, g.text)}
+	case line.Width()+len(": ")+ui.Width(g.text) <= width:
+		return []ui.Line{line.Add(role, ": "+g.text)}
+	}
+	return []ui.Line{line.Add(role, ":"), ui.Line{}.Gap(columnGap).Add(role, g.text)}
+}
+
+// describeReaders returns a line that counts the groups that have read a record, or names the only one.
+func describeReaders(readers []groupReach, hasOthers bool, names *ui.Names, width int) []ui.Line {
+	switch {
+	case len(readers) == 0:
+		return nil
+	case len(readers) == 1:
+		return readers[0].describe(names, width)
+	case hasOthers:
+		return []ui.Line{ui.Styled(themes.Dim, "read by "+human.Counted(len(readers), "other group"))}
+	}
+	return []ui.Line{ui.Styled(themes.Dim, "read by "+human.Counted(len(readers), "group"))}
+}
+
+// lines returns about maxLines lines: the groups that have not read a record by name, and the others as a count.
+func (gs *groups) lines(r *records.Record, ses *session.Session, d *contract.Data, f *contract.Frame, maxLines int) (lines []ui.Line) {
+	all, width := gs.reaches(r, ses, d), f.Width-ui.Margin
+	named := slices.DeleteFunc(slices.Clone(all), func(g groupReach) bool { return g.reach == hasRead })
+	readers := describeReaders(all[len(named):], len(named) > 0, f.Names, width)
+	for i, g := range named {
+		part := g.describe(f.Names, width)
+		if i > 0 && len(lines)+len(part)+min(len(named)-1-i, 1)+len(readers) > maxLines {
+			lines = append(lines, ui.Hint("enter", human.More(len(named)-i, "group")))
+			break
 		}
 		lines = append(lines, part...)
 	}
+
+	lack := gs.of(ses.TopicOf(r), d).lack
 	if len(all) == 0 && !ses.Lost.Has(r) {
 		lack = cmp.Or(lack, "no group has offsets in this topic")
 	}
-	return append(lines, ui.Wrap(themes.Dim, lack, width)...)
+	return slices.Concat(lines, readers, ui.Wrap(themes.Dim, lack, width))
 }
 
 // pending returns the first group that has not reached a record, and the number of the others.
@@ -226,5 +252,5 @@ func (gs *groups) pending(r *records.Record, ses *session.Session, d *contract.D
 	default:
 		return table.Pending{Role: themes.Faint, Others: "-"}
 	}
-	return table.Pending{Role: reachRoles[pending[0].reach], Group: pending[0].group, Others: others}
+	return table.Pending{Role: reachRoles[pending[0].reach], Group: wording.GroupName(pending[0].group), Others: others}
 }

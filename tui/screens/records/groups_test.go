@@ -1,6 +1,7 @@
 package records
 
 import (
+	"strconv"
 	"strings"
 	"testing"
 	"time"
@@ -28,30 +29,30 @@ func TestARecordListsTheGroupsOfItsTopic(t *testing.T) {
 		committed int64
 		change    change
 	}{
-		"billing has committed past it ┃":      {committed: 10},
-		"billing is 6 offsets behind it ┃":     {committed: 3},
-		"billing has committed beyond the end": {committed: 70},
-		"billing waits here, written 36s ago":  {9, func(_ *admin.Snapshot, _ *admin.Group, p *admin.GroupLag) { p.BehindMS = 36000 }},
-		"billing waits here ┃":                 {8, func(_ *admin.Snapshot, _ *admin.Group, p *admin.GroupLag) { p.EmptyUntil = 9 }},
-		"billing has no offset in this":        {10, func(_ *admin.Snapshot, _ *admin.Group, p *admin.GroupLag) { p.Partition = 1 }},
-		"no group has offsets in this topic":   {10, func(_ *admin.Snapshot, _ *admin.Group, p *admin.GroupLag) { p.Topic = "other" }},
-		"is 6 offsets behind it, no members": {3, func(_ *admin.Snapshot, g *admin.Group, p *admin.GroupLag) {
+		"┃ read by billing ┃":                                 {committed: 10},
+		"not read by billing: 6 offsets behind ┃":             {committed: 3},
+		"maybe read by billing: its commit is beyond the end": {committed: 70},
+		"billing: waits here, 36s":                            {9, func(_ *admin.Snapshot, _ *admin.Group, p *admin.GroupLag) { p.BehindMS = 36000 }},
+		"billing: waits here ┃":                               {8, func(_ *admin.Snapshot, _ *admin.Group, p *admin.GroupLag) { p.EmptyUntil = 9 }},
+		"billing: no offset in this":                          {10, func(_ *admin.Snapshot, _ *admin.Group, p *admin.GroupLag) { p.Partition = 1 }},
+		"no group has offsets in this topic":                  {10, func(_ *admin.Snapshot, _ *admin.Group, p *admin.GroupLag) { p.Topic = "other" }},
+		"6 offsets behind, no members": {3, func(_ *admin.Snapshot, g *admin.Group, p *admin.GroupLag) {
 			g.Members, p.Member = nil, ""
 		}},
-		"past it (40 s old)": {10, func(_ *admin.Snapshot, g *admin.Group, _ *admin.GroupLag) { g.At = noon.Add(-40 * time.Second) }},
+		"┃ read by billing (40 s old)": {10, func(_ *admin.Snapshot, g *admin.Group, _ *admin.GroupLag) { g.At = noon.Add(-40 * time.Second) }},
 		"offset not read since this record": {3, func(_ *admin.Snapshot, g *admin.Group, _ *admin.GroupLag) {
 			g.At = noon.Add(-time.Second)
 		}},
 		"share group, may have acknowledged it": {3, func(_ *admin.Snapshot, g *admin.Group, p *admin.GroupLag) {
 			g.Type, p.Lag = admin.Share, 1
 		}},
-		"billing has not read it": {10, func(_ *admin.Snapshot, g *admin.Group, p *admin.GroupLag) {
+		"not read by billing: its commit is from a lost log": {10, func(_ *admin.Snapshot, g *admin.Group, p *admin.GroupLag) {
 			g.Members, p.LeaderEpoch = nil, 2
 		}},
-		"has committed past it, in an earlier epoch": {10, func(_ *admin.Snapshot, _ *admin.Group, p *admin.GroupLag) {
+		"maybe read by billing: its commit is from an earlier epoch": {10, func(_ *admin.Snapshot, _ *admin.Group, p *admin.GroupLag) {
 			p.LeaderEpoch = 2
 		}},
-		"billing unknown: timed out": {10, func(_ *admin.Snapshot, g *admin.Group, _ *admin.GroupLag) { g.Error = "timed out" }},
+		"maybe read by billing: timed out": {10, func(_ *admin.Snapshot, g *admin.Group, _ *admin.GroupLag) { g.Error = "timed out" }},
 		"some groups could not be read": {10, func(_ *admin.Snapshot, g *admin.Group, _ *admin.GroupLag) {
 			*g = admin.Group{Error: "denied"}
 		}},
@@ -118,7 +119,7 @@ func TestASearchShowsTheGroupsThatHaveNotReachedEachMatch(t *testing.T) {
 	found.Records = []records.Record{record(0, 1, "ORD-1", "a"), record(0, 3, "ORD-3", "a"), record(0, 5, "ORD-5", "a")}
 	s.Update(found)
 	got := see(s, 80, 24)
-	for _, want := range []string{"not committed by", "ORD-1 - a", "ORD-3 audit a", "ORD-5 audit +1 a", "billing waits here"} {
+	for _, want := range []string{"not read by", "ORD-1 - a", "ORD-3 audit a", "ORD-5 audit +1 a", "billing: waits here"} {
 		if !strings.Contains(words(got), want) {
 			t.Errorf("%q is missing in\n%s", want, got)
 		}
@@ -153,5 +154,39 @@ func TestLargeObjectsAndArraysFold(t *testing.T) {
 		if got := see(s, 80, 24); !strings.Contains(got, `{"at": "13:00", "state": "lost"}`) {
 			t.Errorf("%s:\n%s", name, got)
 		}
+	}
+}
+
+func TestARecordBeginsWithItsKeyAndValue(t *testing.T) {
+	groups := []admin.Group{groupAt("audit", 3)}
+	for i := range 20 {
+		groups = append(groups, groupAt("service-"+strconv.Itoa(i), 10))
+	}
+	s := New("orders")
+	s.Update(withGroups(groups...))
+	s.Enter()
+	s.Update(batch(0, 10))
+	press(t, s, "enter")
+
+	got := see(s, 80, 24)
+	rest := got
+	for _, want := range []string{"k9", `"n": 9`, "CreateTime", "not read by audit", "read by 20 other groups"} {
+		_, after, found := strings.Cut(rest, want)
+		if rest = after; !found {
+			t.Fatalf("%q is missing, or too early, in\n%s", want, got)
+		}
+	}
+}
+
+func TestQuotedNumbersAlignRight(t *testing.T) {
+	s := New("orders")
+	s.Enter()
+	b := batch(0, 3)
+	for i, amount := range []string{"4.20", "112.50", "NaN"} {
+		b.Records[i].Value = []byte(`{"amount":"` + amount + `"}`)
+	}
+	s.Update(b)
+	for _, want := range []string{"k0     4.20", "k1   112.50", "k2      NaN"} {
+		shows(t, s, want)
 	}
 }

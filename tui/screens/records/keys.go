@@ -64,7 +64,10 @@ func (s *Screen) escapeKeys() []ui.Key {
 
 func (s *Screen) listKeys() []ui.Key {
 	r := s.list.selected()
-	open := ui.Key{Keys: "enter d", Does: "open the record", Hint: "open", Act: s.enter}
+	open := ui.Key{
+		Keys: "enter d", Label: "open the record", Hint: "open", Act: s.enter,
+		Does: `open the record; "read by" only means that a group has committed it`,
+	}
 	mark := ui.Key{Keys: "space", Does: "mark the record, to compare, copy, save or send back several", Hint: "mark", Act: s.mark}
 	produce := ui.Key{
 		Keys: "p", Does: "produce one record", Task: ui.Changing, Hint: "produce", Not: s.data.Access.NoWrites,

@@ -70,7 +70,7 @@ func TestKeysChangeTheirMeaning(t *testing.T) {
 		"no match":                  {after("a,b", found()), "t", "tail another topic"},
 		"a match in one topic":      {after("a /one", one), "t", "tail its topic, at this record"},
 		"a record of several":       {after("a,b", one), "t", "tail its topic, at this record"},
-		"another record":            {after("a", one), "d", "open the record"},
+		"another record":            {after("a", one), "d", `open the record; "read by" only means that a group has committed it`},
 		"a dead letter has a trace": {after("orders", sent(deadLetterBatch())), "d", "show the stack trace of a dead letter"},
 		"no record and no fault":    {after("a", found()), "c", ""},
 	} {

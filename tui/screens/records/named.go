@@ -2,8 +2,8 @@ package records
 
 import (
 	"fmt"
+	"slices"
 
-	"kdrill/tui/contract"
 	"kdrill/tui/widgets/ui"
 )
 
@@ -39,16 +39,24 @@ func (s *Screen) openWanted() {
 	}
 }
 
-// selectNamed puts the cursor on the record in the screen's name, also if the user has left it before.
-func (s *Screen) selectNamed(chosen contract.Selection) []ui.Request {
-	if s.named.isInList = chosen.IsInList; !s.named.isInList || s.named.offset == nil || s.named.wanted != nil {
-		return nil
-	}
-	s.SetFilter("")
-	s.filter.since, s.filter.until, s.filter.stored = "", "", ""
-	s.named.wanted = s.named.offset
-
+// reopen returns to what the name of the screen selects: a record, or the newest records. A search keeps its results, and the tail of a
+// group returns to its commit in [Screen.takeSelection].
+func (s *Screen) reopen() []ui.Request {
 	source, start := parseName(s.session.Name)
 	source.Schema = s.session.Schema
+	switch {
+	case s.named.wanted != nil: // it is still being read
+		s.named.isInList = false
+		return nil
+	case s.named.offset != nil:
+		s.SetFilter("")
+		s.filter.since, s.filter.until, s.filter.stored = "", "", ""
+		s.named.wanted, s.named.isInList = s.named.offset, false
+	case s.session.IsSearch(), s.session.Group != "":
+		return nil
+	case s.list.follow && !s.session.Latest && slices.Equal(source.Partitions, s.session.Partitions):
+		s.detail.Close()
+		return s.focusList()
+	}
 	return s.restartOn(source, start)
 }

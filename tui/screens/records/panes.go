@@ -13,10 +13,14 @@ import (
 )
 
 func (s *Screen) laneSubject() lanes.Subject {
-	return lanes.Subject{
+	subject := lanes.Subject{
 		Data: &s.data, Name: s.session.Topic, Topic: s.session.Described(s.data.Snapshot),
 		Partitions: s.session.ShownPartitions(s.data.Snapshot), Target: s.target.id(s.session, &s.list),
 	}
+	if s.session.Filter == "" {
+		subject.Records = s.session.Window.Records
+	}
+	return subject
 }
 
 // ShowsAnswer implements contract.Answering.

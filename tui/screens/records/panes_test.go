@@ -199,7 +199,7 @@ func TestARecordWithBinaryPartsIsShownAndSentAsItIs(t *testing.T) {
 
 func TestAnOpenRecordScrollsToItsEndAndBack(t *testing.T) {
 	s := opened(batchOf(0, strings.Repeat("line\n", 200)+"the end"))
-	for _, step := range [][2]string{{"enter", "more lines"}, {"G", "the end"}, {"j", "the end"}, {"k", " 1 more line"}, {"g", "Headers"}} {
+	for _, step := range [][2]string{{"enter", "more lines"}, {"G", "the end"}, {"j", "the end"}, {"k", " 1 more line"}, {"g", "Key"}} {
 		press(t, s, step[0])
 		shows(t, s, step[1])
 	}

@@ -37,6 +37,7 @@ func TestTheScreenReadsOnlyWhatItLacks(t *testing.T) {
 	unread := deliver(func(b *contract.Batch) { b.Live, b.Begins = false, false }, "one")
 	both, some, latest, up := found("one", "two"), foundSoFar("one", "two"), pressed("L"), pressed("k")
 	past, inList := searchedBetween("", "1h"), contract.Selection{IsInList: true}
+	reopened := update(contract.Reopened{})
 	produced := operate.Produce{Topic: "a"}
 	local := dataOf(admin.Topic{MinISR: 1})
 
@@ -67,7 +68,7 @@ func TestTheScreenReadsOnlyWhatItLacks(t *testing.T) {
 		"refresh during a search":    {after("a /o", some), refresh, ""},
 		"refresh undecoded matches":  {after("a /o", undecoded), refresh, "tail"},
 		"refresh a finished search":  {after("a /o", both), refresh, "tail"},
-		"refresh after a jump":       {after("a/0@0", both, pressed("left"), sent(inList), both, pressed("G")), refresh, "tail map[0:0]"},
+		"refresh after a jump":       {after("a/0@0", both, pressed("left"), sent(contract.Reopened{}), sent(inList), both, pressed("G")), refresh, "tail map[0:0]"},
 		"count the values of a tail": {after("a", both), (*Screen).openValues, ""},
 		"count those of a search":    {after("a /o", foundNewest("one")), (*Screen).openValues, ""},
 		"count while reading":        {after("a", unread), (*Screen).openValues, ""},
@@ -78,8 +79,13 @@ func TestTheScreenReadsOnlyWhatItLacks(t *testing.T) {
 		"a copy to the topic":          {after("a", latest, both), done(operate.CopyRecords{To: "a"}), "tail"},
 		"a copy to any topic":          {after("a", latest, both), done(operate.CopyRecords{Back: true}), "tail"},
 		"a copy to another topic":      {after("a", latest, both), done(operate.CopyRecords{To: "b"}), ""},
-		"the same match again":         {after("a/0@0", both), update(inList), "tail"},
-		"a match that is being read":   {after("a/0@0"), update(inList), ""},
+		"the same match again":         {after("a/0@0", both), reopened, "tail"},
+		"a match that is being read":   {after("a/0@0"), reopened, ""},
+		"t on a frozen list":           {after("a", both, up), reopened, "tail"},
+		"t on an open record":          {after("a", both, pressed("enter")), reopened, "tail"},
+		"t on the latest values":       {after("a", latest, both), reopened, "tail"},
+		"t on a list that follows":     {after("a", both), reopened, ""},
+		"a search is opened again":     {after("a,b /o", both, up), reopened, ""},
 		"another selection":            {after("a/0@0", both), update(contract.Selection{}), ""},
 		"a selection without a record": {after("a", both), update(inList), ""},
 

@@ -116,6 +116,8 @@ func (s *Screen) Update(msg any) []ui.Request {
 		return slices.Concat(s.trackCommit(), s.readStripOnce(), s.settleTransactions())
 	case contract.Selection:
 		return s.takeSelection(msg)
+	case contract.Reopened:
+		return s.reopen()
 	case contract.Done:
 		if s.deadLetters.noteSent(msg, s.session.Topic, &s.data) {
 			s.Unmark()
@@ -141,7 +143,8 @@ func (s *Screen) takeSelection(chosen contract.Selection) []ui.Request {
 		s.SetFilter("")
 		return s.startAtCommit(source)
 	}
-	return s.selectNamed(chosen)
+	s.named.isInList = chosen.IsInList
+	return nil
 }
 
 // takeBatch passes a batch to the part whose tail has sent it.

@@ -111,7 +111,7 @@ func TestAnOpenRecordStaysWhenOthersCome(t *testing.T) {
 		s.Update(batch(10+i*2000, 2000))
 	}
 	got := see(s, 80, 24)
-	for _, want := range []string{"offset  9", `  "n": 9`, "bytes, JSON", "Headers"} {
+	for _, want := range []string{"offset  9", `  "n": 9`, "bytes, JSON", "CreateTime"} {
 		if !strings.Contains(got, want) {
 			t.Errorf("%q is missing in\n%s", want, got)
 		}

@@ -94,8 +94,8 @@ func TestOptionalColumns(t *testing.T) {
 		"a search in it":     {after("a /o", both), 120, "p offset time key value"},
 		"a search for sizes": {after("a /$size > 1", both), 120, "p offset time size key value"},
 		"several topics":     {after("a,b", both), 120, "topic p offset time key value"},
-		"a search in them":   {after("a,b /o", both), 120, "topic p offset time after key not committed by value"},
-		"a narrow search":    {after("a,b /o", both), 90, "topic time key not committed by value"},
+		"a search in them":   {after("a,b /o", both), 120, "topic p offset time after key not read by value"},
+		"a narrow search":    {after("a,b /o", both), 90, "topic time key not read by value"},
 	} {
 		titles := strings.Fields(strings.Trim(lineWith(see(test.story.play(t), test.width, 30), "  value"), "┃\n"))
 		if got := strings.Join(titles, " "); got != test.want {

@@ -1,7 +1,6 @@
 package ask
 
 import (
-	"bytes"
 	"encoding/json"
 	"errors"
 	"slices"
@@ -9,16 +8,16 @@ import (
 	"strings"
 
 	"kdrill/admin/records/schemas/codecs"
+	"kdrill/internal/plain"
 	"kdrill/themes"
 )
 
 // indent returns JSON with a line for each field. Other text stays as it is.
 func indent(text []byte) []byte {
-	var indented bytes.Buffer
-	if json.Indent(&indented, text, "", "  ") != nil {
+	if !json.Valid(text) {
 		return text
 	}
-	return indented.Bytes()
+	return []byte(plain.Indent(text))
 }
 
 // highlightJSON marks the names of fields, and the value that does not fit its schema. It stops at the first mistake in the syntax.

@@ -1,6 +1,7 @@
 package wording
 
 import (
+	"cmp"
 	"strings"
 
 	"kdrill/admin"
@@ -154,4 +155,17 @@ func Lag(lag int64, isWhole bool) string {
 		return human.Count(lag)
 	}
 	return human.Count(lag) + "+"
+}
+
+// GroupName returns the id of a group, or a word for the empty id, which old clients use by default.
+func GroupName(id string) string { return cmp.Or(id, "(no name)") }
+
+// ColourSick gives cells the colour of a verdict that reports a problem.
+func ColourSick(verdict ui.Cell, cells ...*ui.Cell) {
+	if verdict.Role != themes.Warn && verdict.Role != themes.Bad {
+		return
+	}
+	for _, cell := range cells {
+		cell.Role = verdict.Role
+	}
 }

@@ -19,13 +19,13 @@ func RecordAt(at admin.Position) records.Spec {
 // RecordLine returns the offset, the key and the beginning of the value of a record.
 func RecordLine(r *records.Record) ui.Line {
 	const mostKey, mostValue = 80, 600
-	shown := func(text string, cells int) string {
-		return ui.Cut(ui.Clean(text[:min(len(text), 8*cells)]), cells, true)
+	shown := func(as records.Decoded, data []byte, cells int) string {
+		return ui.Cut(ui.Clean(as.HeadText(data, 8*cells)), cells, true)
 	}
-	value := shown(r.ValueAs.Text(r.Value), mostValue)
+	value := shown(r.ValueAs, r.Value, mostValue)
 	if r.Value == nil {
 		value = "(a tombstone)"
 	}
 	line := ui.Line{}.Dim("offset " + strconv.FormatInt(r.Offset, 10) + "  ")
-	return line.Strong(shown(r.KeyAs.Text(r.Key), mostKey)).Gap(2).Text(value)
+	return line.Strong(shown(r.KeyAs, r.Key, mostKey)).Gap(2).Text(value)
 }

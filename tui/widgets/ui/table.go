@@ -94,6 +94,7 @@ type Table struct {
 	marked     map[string]bool // by ID
 	changed    map[cellKey]change
 	set        time.Time // when the rows were last set
+	pinsFrom   time.Time // new rows have found their ranks by then
 	widest     []int     // the widest cell of each column
 	widths     []int     // of each column, with its limits
 	whole      []int     // the same without Max

@@ -291,6 +291,7 @@ func TestARankedTableKeepsTheSelectedRowInPlace(t *testing.T) {
 		{"leave", "dca[b]"},
 		{"bacd", "[b]acd"},
 		{"xbacd", "x[b]acd"}, // a new row
+		{"bacdx", "[b]acdx"}, // it finds its rank
 	} {
 		if key, isKey := Find(table.Keys(), step.do); isKey {
 			key.Press()

@@ -47,13 +47,17 @@ func (t *Table) SelectedRow() (_ Row, exists bool) {
 	return t.rows[t.shown[t.at]], true
 }
 
-// rearrange orders new rows. In a ranked table, the selected row keeps its place, unless rows have come or gone.
+// rearrange orders new rows. In a ranked table, the selected row keeps its place, unless rows have just come or gone. New
+// rows often pass through other ranks, and a pin would keep that order.
 func (t *Table) rearrange() {
 	id, at, count := t.cursor, t.at, len(t.shown)
 	pins := t.Ranked && t.mayPin && t.sort < 0 && t.expected == ""
 	t.arrange()
+	if t.mayPin && len(t.shown) > count {
+		t.pinsFrom = t.set.Add(rememberFor)
+	}
 	t.mayPin = true
-	if !pins || len(t.shown) != count {
+	if !pins || len(t.shown) != count || t.set.Before(t.pinsFrom) {
 		return
 	}
 	rank := slices.IndexFunc(t.shown, func(i int) bool { return t.rows[i].ID == id })

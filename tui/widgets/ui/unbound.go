@@ -9,7 +9,7 @@ import (
 
 // habits has the keys that do here what a key does in other programs, or on other screens.
 var habits = map[string]string{
-	"a": "n", "b": "esc", "d": "enter", "f": "/", "h": "?", "i": "n", "l": "t enter", "o": "enter", "s": "/", "v": "enter", "w": "ctrl+s",
+	"a": "n", "b": "esc", "d": "D enter", "f": "/", "h": "?", "i": "n", "l": "t enter", "o": "enter", "s": "/", "v": "enter", "w": "ctrl+s",
 	"backspace": "esc", "left": "esc", "right": "enter", "delete": "D", "insert": "n", "f1": "?", "f5": "r",
 	"+": "n", "-": "D", "ctrl+f": "/", "ctrl+p": ":",
 }

@@ -2,7 +2,9 @@ package detail
 
 import (
 	"strings"
+	"unicode/utf8"
 
+	"kdrill/admin/records"
 	"kdrill/themes"
 	"kdrill/tui/widgets/ui"
 )
@@ -22,9 +24,12 @@ func coloured(line string) ui.Line {
 		case strings.IndexByte(punctuation, line[0]) >= 0:
 			n = len(line) - len(strings.TrimLeft(line, punctuation))
 		default:
-			n = strings.IndexAny(line+"}", `]}"`)
-			if token, _, _ := strings.Cut(line[:n], ", "); !strings.Contains(token, " ") {
-				role, n = themes.Changed, len(strings.TrimRight(token, ","))
+			n = len(line)
+			if end := strings.IndexAny(line, `]}",`); end >= 0 {
+				n = end
+			}
+			if !strings.Contains(line[:n], " ") {
+				role = themes.Changed
 			}
 		}
 		out, line = out.Add(role, line[:n]), line[n:]
@@ -60,6 +65,9 @@ func BreakLine(line ui.Line, width, indent int) (lines []ui.Line) {
 	for _, span := range line {
 		for text := span.Text; text != ""; {
 			part := ui.Cut(text, width-current.Width(), false)
+			if part == "" && current.Width() <= indent { // a letter with very many marks is wider than any line
+				part = string(records.Head([]byte(text[:min(len(text), width+utf8.UTFMax)]), max(width-indent, utf8.UTFMax)))
+			}
 			current = current.Add(span.Role, part)
 			if text = text[len(part):]; text != "" {
 				lines = append(lines, current)

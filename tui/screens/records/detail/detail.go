@@ -1,4 +1,4 @@
-// Package detail shows one record of a tail: its position, its headers, its key and its value.
+// Package detail shows one record of a tail: its key, its value, its headers and its position.
 //
 // The screen passes the selected record with each frame. A page lays it out in lines, and [Detail] caches them.
 //
@@ -43,12 +43,11 @@ const columnGap = entry.ColumnGap
 
 // layout caches the lines of an open record, because a screen is drawn many times a second.
 type layout struct {
-	of       layoutKey
-	lines    []ui.Line
-	folded   int     // objects and arrays
-	groupsAt int     // the line of an open record before which its groups belong
-	hidden   int     // lines without room
-	note     ui.Line // the size and the kind of a previewed value
+	of     layoutKey
+	lines  []ui.Line
+	folded int     // objects and arrays
+	hidden int     // lines without room
+	note   ui.Line // the size and the kind of a previewed value
 }
 
 type layoutKey struct {
@@ -126,10 +125,10 @@ func (d *Detail) lines(f contract.Frame, subject Subject, height int) []ui.Line 
 
 // DrawOpen draws the open record into a pane.
 func (d *Detail) DrawOpen(f contract.Frame, pane ui.Pane, subject Subject) string {
-	groups := append(subject.Groups, nil)
-	lines := d.lines(f, subject, f.Area().Inside().Height-len(groups))
-	if len(groups) > 1 {
-		lines = slices.Concat(lines[:d.cached.groupsAt], groups, lines[d.cached.groupsAt:])
+	const roomForGroups = 4 // further ones scroll, so that the value need not fold for them
+	lines := d.lines(f, subject, f.Area().Inside().Height-roomForGroups)
+	if len(subject.Groups) > 0 {
+		lines = slices.Concat(lines, []ui.Line{nil}, subject.Groups)
 	}
 
 	beyond := max(len(lines)-f.Area().Inside().Height, 0)
@@ -147,9 +146,9 @@ func (d *Detail) DrawOpen(f contract.Frame, pane ui.Pane, subject Subject) strin
 func (d *Detail) DrawPreview(f contract.Frame, pane ui.Pane, subject Subject) string {
 	groups, height := subject.Groups, f.Area().Inside().Height
 	if len(groups) > 0 && height > 12 {
-		groups = append(groups, nil)
+		groups = slices.Insert(groups, 0, nil)
 	}
-	lines := slices.Concat(groups, d.lines(f, subject, max(height-len(groups), 1)))
+	lines := slices.Concat(d.lines(f, subject, max(height-len(groups), 1)), groups)
 
 	if pane.Note == nil {
 		pane.Note = d.cached.note

@@ -4,9 +4,9 @@ import (
 	"slices"
 	"strings"
 
+	"kdrill/admin/records/filter"
 	"kdrill/internal/human"
 	"kdrill/themes"
-	"kdrill/tui/screens/records/entry"
 	"kdrill/tui/widgets/ui"
 )
 
@@ -48,7 +48,7 @@ func (o outline) oneLine(at int) string {
 		if strings.HasSuffix(line, ",") {
 			line += " "
 		}
-		if line += strings.TrimLeft(o.rows[i], " "); ui.Width(line) > o.width {
+		if line += strings.TrimLeft(o.rows[i], " "); ui.Cut(line, o.width, false) != line {
 			return ""
 		}
 	}
@@ -62,10 +62,7 @@ func (p page) fold(text string) (_ string, folded int) {
 		return text, 0
 	}
 	o := newOutline(text, p.width-2)
-	isMatch := func(row string) bool {
-		marked := entry.Highlight(ui.Plain(row), "value", p.filters)
-		return slices.ContainsFunc(marked, func(s ui.Span) bool { return s.Role == themes.WarnBadge })
-	}
+	matches := p.matchesBefore(o.rows)
 	queue := o.members(0, len(o.rows))
 	for lines := len(queue); len(queue) > 0; queue = queue[1:] {
 		at := queue[0]
@@ -73,11 +70,24 @@ func (p page) fold(text string) (_ string, folded int) {
 			continue
 		}
 		members := o.members(at+1, o.end[at])
-		if at == 0 || p.unfolded || lines+len(members) < p.height || slices.ContainsFunc(o.rows[at+1:o.end[at]], isMatch) {
+		if at == 0 || p.unfolded || lines+len(members) < p.height || matches[o.end[at]] > matches[at+1] {
 			o.isOpen[at], lines, queue = true, lines+len(members)+1, append(queue, members...)
 		}
 	}
 	return o.join()
+}
+
+// matchesBefore returns for each row how many earlier rows have a match. So a row is searched once, and not for each object around it.
+func (p page) matchesBefore(rows []string) []int {
+	counts := make([]int, len(rows)+1)
+	for i, row := range rows {
+		counts[i+1] = counts[i]
+		row = strings.TrimLeft(row, " ")
+		if slices.ContainsFunc(p.filters, func(f filter.Filter) bool { return len(f.Places("value", row)) > 0 }) {
+			counts[i+1]++
+		}
+	}
+	return counts
 }
 
 func (o outline) join() (text string, folded int) {

@@ -6,7 +6,6 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
-	"math"
 	"slices"
 	"strconv"
 	"strings"
@@ -33,9 +32,27 @@ type page struct {
 	filters  filter.List
 }
 
-// whole returns the failure, position, headers, key and value.
+// whole returns the key and the value, and then the failure, the headers and the position. The value folds to leave them some room.
 func (p page) whole(d contract.Data, height int) layout {
 	p.isOpen = true
+	r := p.record
+	blank := []ui.Line{nil}
+	var rest []ui.Line
+	for _, part := range [][]ui.Line{p.failure(), p.headers(), p.position(d)} {
+		if part != nil {
+			rest = slices.Concat(rest, blank, part)
+		}
+	}
+
+	p.height = height / 3
+	key, foldedInKey := p.block("Key", r.Key, r.KeyAs, r.Cut.Key)
+	p.height = height - len(key) - len(blank) - 1 - min(len(rest), height/2)
+	value, folded := p.block("Value", r.Value, r.ValueAs, r.Cut.Value)
+	return layout{lines: slices.Concat(key, blank, value, rest), folded: foldedInKey + folded}
+}
+
+// position returns where, when and by which producer the record was written.
+func (p page) position(d contract.Data) []ui.Line {
 	r := p.record
 	when := pair("time", "none")
 	if r.Dated() {
@@ -53,21 +70,14 @@ func (p page) whole(d contract.Data, height int) layout {
 	if r.Transaction != "" {
 		lines = append(lines, ui.Line{}.Dim(ui.Fit("transaction", 13, false)).Add(themes.Warn, r.Transaction))
 	}
-	blank := []ui.Line{nil}
-	if failure := p.failure(); failure != nil {
-		lines = slices.Concat(failure, blank, lines)
-	}
-	groupsAt := len(lines) + 1
-	p.height = math.MaxInt
-	key, _ := p.block("Key", r.Key, r.KeyAs, r.Cut.Key)
-	lines = slices.Concat(lines, blank, p.headers(), blank, key, blank)
-	p.height = height - len(lines) - 1
-	value, folded := p.block("Value", r.Value, r.ValueAs, r.Cut.Value)
-	return layout{lines: append(lines, value...), groupsAt: groupsAt, folded: folded}
+	return lines
 }
 
 func (p page) headers() []ui.Line {
 	r := p.record
+	if len(r.Headers) == 0 && r.Cut.Headers == 0 {
+		return nil
+	}
 	letter, _ := r.DeadLetter()
 	lines := []ui.Line{heading("Headers", len(r.Headers))}
 	if r.Cut.Headers > 0 {

@@ -1,6 +1,7 @@
 package detail
 
 import (
+	"runtime"
 	"slices"
 	"strings"
 	"testing"
@@ -9,6 +10,7 @@ import (
 	"kdrill/admin/records"
 	"kdrill/admin/records/filter"
 	"kdrill/themes"
+	"kdrill/tui/contract"
 	"kdrill/tui/screens/records/entry"
 )
 
@@ -94,6 +96,32 @@ func TestRecordsThatAreNotShownWholeAreNeverCalledEqual(t *testing.T) {
 	} {
 		if got := Diff(pair[0], pair[1])[0].Text; !strings.Contains(got, "only the beginnings are compared") {
 			t.Errorf("%s: the comparison begins with %.80q", name, got)
+		}
+	}
+}
+
+func TestAHostileValueCostsLittleMemory(t *testing.T) {
+	nested := func(depth int, inner string) string {
+		return strings.Repeat("[", depth) + inner + strings.Repeat("]", depth)
+	}
+	numbers := strings.Repeat("1,", 30_000) + `"needle"`
+	filters, _ := filter.Parse("needle")
+	for name, value := range map[string]string{
+		"deep":               nested(9000, `"needle"`),
+		"deep and cut":       nested(300_000, `"needle"`),
+		"wide":               nested(19, numbers),
+		"wide in one line":   nested(30, numbers),
+		"one endless letter": "क" + strings.Repeat("ा", 20_000),
+	} {
+		r := record(0, 0, "k", value)
+		p := page{record: &r, width: 76, filters: filters}
+		var before, after runtime.MemStats
+		runtime.ReadMemStats(&before)
+		p.preview(10)
+		p.whole(contract.Data{Location: time.UTC}, 20)
+		runtime.ReadMemStats(&after)
+		if megabytes := (after.TotalAlloc - before.TotalAlloc) >> 20; megabytes > 200 {
+			t.Errorf("%s: allocated %d MB", name, megabytes)
 		}
 	}
 }

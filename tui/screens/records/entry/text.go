@@ -29,11 +29,7 @@ func Key(r *records.Record) string {
 }
 
 // Head returns the beginning of a key or a value.
-func Head(as records.Decoded, data []byte) string {
-	as.JSON = records.Head(as.JSON, MaxInRow)
-	as.Unpacked = records.Head(as.Unpacked, MaxInRow)
-	return as.Text(records.Head(data, MaxInRow))
-}
+func Head(as records.Decoded, data []byte) string { return as.HeadText(data, MaxInRow) }
 
 // CellText returns a copy of the beginning of a text, so that the rest can be freed.
 func CellText(text string) string { return ui.Clean(string(records.Head([]byte(text), MaxInCell))) }

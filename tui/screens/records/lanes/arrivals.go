@@ -96,6 +96,9 @@ func (a *arrivals) sums(partitions []int32, from time.Time, n int) []float64 {
 	return sums
 }
 
+// hadStarted reports whether the tail had read new records by a time.
+func (a *arrivals) hadStarted(at time.Time) bool { return !a.since.IsZero() && !at.Before(a.since) }
+
 // isSilent reports whether the last seconds had at most one arrival, such as a record that the user has typed.
 func (a *arrivals) isSilent(now time.Time) bool {
 	const recent = 5 * time.Second

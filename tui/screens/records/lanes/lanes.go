@@ -36,6 +36,8 @@ type Subject struct {
 	Topic      *admin.Topic // nil if the snapshot lacks it
 	Partitions []admin.Partition
 	Target     int32 // the partition for faults
+	// Records has the newest records, the oldest first. It is nil if some between them are missing, as after a search.
+	Records []records.Record
 }
 
 const (
@@ -160,6 +162,9 @@ func (ls *Lanes) drawArrivals(s Subject, lanes []lane, from time.Time, cells int
 		drawn = append(drawn, ui.NewLane(cells, ui.Span{}))
 		isOwn := func(at admin.TopicPartition) bool { return slices.Contains(l.partitions, at.Partition) }
 		failover.Paint(drawn[i], spans.OfPartitions(isOwn), from, cellTime)
+		if ls.isWatching {
+			fillUnwatched(sums[i], drawn[i], s.timesOf(l.partitions, from, cells))
+		}
 	}
 
 	top := clampPeaks(sums)
@@ -170,7 +175,7 @@ func (ls *Lanes) drawArrivals(s Subject, lanes []lane, from time.Time, cells int
 			case sums[i][x] > 0:
 				drawn[i][x] = ui.Span{Role: themes.Accent, Text: string(bar)}
 			case drawn[i][x].Text != "":
-			case sums[i][x] < 0 && x > 0 && drawn[i][x-1].Text != " ": // a hole would look like an outage
+			case sums[i][x] < 0 && ls.arrivals.hadStarted(from.Add(time.Duration(x)*cellTime)): // a hole would look like an outage
 				drawn[i][x] = unwatched
 			default:
 				drawn[i][x] = ui.Span{Role: themes.Faint, Text: string(bar)}
@@ -178,6 +183,40 @@ func (ls *Lanes) drawArrivals(s Subject, lanes []lane, from time.Time, cells int
 		}
 	}
 	return drawn, ui.Legend(drawn, append(slices.Clip(failover.WritesLegend), ui.Line{unwatched}.Dim(" not watched"))...)
+}
+
+// timesOf counts the records of some partitions by their timestamps. The cells before the first record are negative. So are all cells
+// if no record has a time in them, because the timestamps may have nothing to do with the time of the writes.
+func (s Subject) timesOf(partitions []int32, from time.Time, cells int) []float64 {
+	counts := make([]float64, cells)
+	first := cells
+	for i := range s.Records {
+		r := &s.Records[i]
+		x := int(r.Time.Sub(from) / cellTime)
+		if r.Time.Before(from) || x >= cells {
+			continue
+		}
+		if first = min(first, x); slices.Contains(partitions, r.Partition) {
+			counts[x]++
+		}
+	}
+	if first < cells && s.Records[0].Time.Before(from) {
+		first = 0
+	}
+	for x := range first {
+		counts[x] = -1
+	}
+	return counts
+}
+
+// fillUnwatched fills the unwatched cells of a lane from the timestamps of records. An outage stays, because a producer dates a record
+// before it waits.
+func fillUnwatched(sums []float64, drawn ui.Lane, byTime []float64) {
+	for x := range sums {
+		if sums[x] < 0 && drawn[x].Text == "" {
+			sums[x] = byTime[x]
+		}
+	}
 }
 
 // clampPeaks limits values to twice the usual one of the busiest lane, and returns that limit. Otherwise the backlog after an outage

@@ -143,7 +143,7 @@ func TestAWorkingPartitionIsNotIdleWhileAProducerWaitsForIt(t *testing.T) {
 		got = append(got, fmt.Sprint(l.partitions, " ", outageCells(drawn[i]), " ", l.lastLabel()))
 	}
 	want := []string{"[3] .." + awaited + awaited + " producer waits", "[0] .... ", "[1 4] ." + awaited + awaited + ". ", "[2 5] .... "}
-	if !slices.Equal(got, want) || legend.String() != awaited+" producer waits  ? not watched" {
+	if !slices.Equal(got, want) || legend.String() != awaited+" producer waits" {
 		t.Errorf("got %q with the legend %q, want %q", got, legend, want)
 	}
 
@@ -273,5 +273,22 @@ func TestASearchKeepsTheArrivalsAndLeavesAGapIfItTakesLongerThanACell(t *testing
 		if got := a.sums([]int32{0}, start, 3); !slices.Equal(got, want) {
 			t.Errorf("after %s: %v, want %v", took, got, want)
 		}
+	}
+}
+
+func TestTimestampsFillTheTimeBeforeTheTail(t *testing.T) {
+	cell := func(n int) time.Time { return noon.Add(time.Duration(n) * cellTime) }
+	c := newScene(0)
+	c.fails(uitest.Outage(failure.Offline, cell(1), cell(3), admin.TopicPartition{Topic: "orders"}))
+	c.Add(&records.Batch{At: cell(7)}, true)
+	s := c.subject()
+	for _, n := range []int{0, 1, 3, 4, 5} { // the producer has dated the second record during the outage
+		s.Records = append(s.Records, records.Record{Time: cell(n)})
+	}
+
+	drawn, _ := c.drawArrivals(s, s.lanes(3), noon, 6)
+	bar := drawn[0][0].Text
+	if got := drawn[0].Line().String(); bar == " " || got != bar+themes.Stopped+themes.Stopped+bar+bar+bar {
+		t.Errorf("the lane is %q", got)
 	}
 }

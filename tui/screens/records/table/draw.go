@@ -49,7 +49,7 @@ type Pending struct {
 }
 
 // pendingTitle names the column of a search with the groups that have not reached a match.
-const pendingTitle = "not committed by"
+const pendingTitle = "not read by"
 
 // Draw returns the titles, and a line for each row. It also returns the number of fields without room.
 func (t *Table) Draw(f contract.Frame, v View) (titles ui.Line, lines []ui.Line, hidden int) {

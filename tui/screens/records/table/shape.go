@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"kdrill/admin/records"
+	"kdrill/internal/lazy"
 	"kdrill/tui/screens/records/entry"
 	"kdrill/tui/widgets/ui"
 )
@@ -24,6 +25,7 @@ type Column struct {
 	text            int    // cells of its widest text
 	whole, fraction int    // cells of its numbers before and from the decimal point
 	records         int    // how many measured records have it
+	numbers         int    // how many of these have a number, with or without quotes
 	hasValue        bool   // other than null
 
 	index       int // in the order in which the fields were first seen
@@ -56,7 +58,14 @@ func (c *Column) leastWidth() int {
 	return max(cutColumn, c.whole+c.fraction)
 }
 
-func (c *Column) isNumeric() bool { return c.whole > 0 && c.text <= len("null") }
+func (c *Column) isNumeric() bool {
+	return c.whole > 0 && (c.text <= len("null") || 2*c.numbers > c.records)
+}
+
+// quotedNumber matches the strings in which amounts and 64-bit numbers are usually written.
+var quotedNumber = lazy.Regexp(`^-?\d{1,20}(\.\d{1,18})?$`)
+
+func isNumber(f records.Column) bool { return f.IsNumber || quotedNumber().MatchString(f.Text) }
 
 func splitNumber(number string) (whole, fraction int) {
 	before, _, _ := strings.Cut(number, ".")
@@ -64,7 +73,7 @@ func splitNumber(number string) (whole, fraction int) {
 }
 
 func (c *Column) widen(f records.Column) {
-	if !f.IsNumber {
+	if !isNumber(f) {
 		c.text = max(c.text, ui.Width(f.Text))
 		return
 	}
@@ -75,7 +84,7 @@ func (c *Column) widen(f records.Column) {
 
 // format returns a cell. Numbers align at their decimal points. Texts without room lose their common beginning first.
 func (c *Column) format(f records.Column, width int) string {
-	if _, fraction := splitNumber(f.Text); f.IsNumber {
+	if _, fraction := splitNumber(f.Text); f.IsNumber || c.isNumeric() && isNumber(f) {
 		return ui.Fit(f.Text+ui.Spaces(min(c.fraction-fraction, width-len(f.Text))), width, true)
 	}
 	if rest, ok := strings.CutPrefix(f.Text, c.prefix); ok && c.prefix != "" && c.text > width {
@@ -115,6 +124,9 @@ func (s *shape) add(r *records.Record, fields []records.Column) {
 			continue
 		}
 		c.records++
+		if isNumber(f) {
+			c.numbers++
+		}
 		c.hasValue = c.hasValue || f.Text != "null"
 		c.widen(f)
 	}
