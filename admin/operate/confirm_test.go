@@ -358,6 +358,20 @@ func TestASkipThatWaitsKeepsToItsPlan(t *testing.T) {
 	}
 }
 
+func TestASkipAsksOnlyForMembersThatItsCallerDoesNotRestart(t *testing.T) {
+	s := newScene(t)
+	run(write(100), resetTo("42"))(s)
+	s.join(kgo.ClientID("own"))
+	for client, asks := range map[string]bool{"another": true, "own": false} {
+		skip := skipAt(42)
+		skip.Restarts = []string{client}
+		cost := s.plan(skip).Cost()
+		if !strings.Contains(cost, "kdrill restarts "+client) || strings.Contains(cost, "for you to stop") != asks {
+			t.Errorf("%s: %s", client, cost)
+		}
+	}
+}
+
 func TestASkipIsRefusedBeforeItWaits(t *testing.T) {
 	parallel.InShortRun(t)
 	s := newScene(t)

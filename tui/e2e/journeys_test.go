@@ -144,7 +144,9 @@ func (c *console) step(word, rest string) bool {
 		r := records.Record{Topic: "orders.created", Partition: 4, Offset: 42, Time: uitest.Now, TimeType: "CreateTime", Key: []byte("ORD-10240"), Value: []byte(`{"amount":"NaN"}`)}
 		c.send(contract.Lags{ReadLags: contract.ReadLags{Group: rest}, Points: uitest.StuckLags(time.Now())})
 		c.send(contract.Batch{Name: "next of " + rest, Batch: records.Batch{Records: []records.Record{r}}})
-		c.send(contract.Batch{Name: "orders.created/4@42", Batch: records.Batch{Records: []records.Record{r}}}) // for its page
+		page := records.Batch{Records: []records.Record{r}}
+		page.From, page.To = records.Place{4: 42}, records.Place{4: 43}
+		c.send(contract.Batch{Name: "orders.created/4@42", Batch: page})
 	case "found":
 		c.found(rest)
 	case "znodes":

@@ -169,7 +169,9 @@ func groupRow(d contract.Data, g *admin.Group, f *admin.Finding, top float64, tr
 	if state.Role == themes.Warn || state.Role == themes.Bad {
 		trend.Role = themes.Warn
 	}
-	cells := []ui.Cell{{Text: wording.GroupName(g.ID)}, trend, {Text: wording.Lag(lag, isWhole), Role: themes.Strong}, {Text: behind}, state}
+	cells := []ui.Cell{
+		{Text: wording.GroupName(g.ID)}, trend, {Text: wording.Lag(lag, isWhole), Role: themes.Strong}, {Text: behind}, state,
+	}
 	wording.ColourSick(state, &cells[0], &cells[2], &cells[3])
 	return ui.Row{ID: g.ID, Old: d.StaleGroup(g) > 0, Cells: cells}
 }

@@ -32,14 +32,24 @@ func TestARecordListsTheGroupsOfItsTopic(t *testing.T) {
 		"┃ read by billing ┃":                                 {committed: 10},
 		"not read by billing: 6 offsets behind ┃":             {committed: 3},
 		"maybe read by billing: its commit is beyond the end": {committed: 70},
-		"billing: waits here, 36s":                            {9, func(_ *admin.Snapshot, _ *admin.Group, p *admin.GroupLag) { p.BehindMS = 36000 }},
-		"billing: waits here ┃":                               {8, func(_ *admin.Snapshot, _ *admin.Group, p *admin.GroupLag) { p.EmptyUntil = 9 }},
-		"billing: no offset in this":                          {10, func(_ *admin.Snapshot, _ *admin.Group, p *admin.GroupLag) { p.Partition = 1 }},
-		"no group has offsets in this topic":                  {10, func(_ *admin.Snapshot, _ *admin.Group, p *admin.GroupLag) { p.Topic = "other" }},
+		"billing: waits here, 36s": {9, func(_ *admin.Snapshot, _ *admin.Group, p *admin.GroupLag) {
+			p.BehindMS = 36000
+		}},
+		"billing: waits here ┃": {8, func(_ *admin.Snapshot, _ *admin.Group, p *admin.GroupLag) {
+			p.EmptyUntil = 9
+		}},
+		"billing: no offset in this": {10, func(_ *admin.Snapshot, _ *admin.Group, p *admin.GroupLag) {
+			p.Partition = 1
+		}},
+		"no group has offsets in this topic": {10, func(_ *admin.Snapshot, _ *admin.Group, p *admin.GroupLag) {
+			p.Topic = "other"
+		}},
 		"6 offsets behind, no members": {3, func(_ *admin.Snapshot, g *admin.Group, p *admin.GroupLag) {
 			g.Members, p.Member = nil, ""
 		}},
-		"┃ read by billing (40 s old)": {10, func(_ *admin.Snapshot, g *admin.Group, _ *admin.GroupLag) { g.At = noon.Add(-40 * time.Second) }},
+		"┃ read by billing (40 s old)": {10, func(_ *admin.Snapshot, g *admin.Group, _ *admin.GroupLag) {
+			g.At = noon.Add(-40 * time.Second)
+		}},
 		"offset not read since this record": {3, func(_ *admin.Snapshot, g *admin.Group, _ *admin.GroupLag) {
 			g.At = noon.Add(-time.Second)
 		}},
@@ -52,11 +62,15 @@ func TestARecordListsTheGroupsOfItsTopic(t *testing.T) {
 		"maybe read by billing: its commit is from an earlier epoch": {10, func(_ *admin.Snapshot, _ *admin.Group, p *admin.GroupLag) {
 			p.LeaderEpoch = 2
 		}},
-		"maybe read by billing: timed out": {10, func(_ *admin.Snapshot, g *admin.Group, _ *admin.GroupLag) { g.Error = "timed out" }},
+		"maybe read by billing: timed out": {10, func(_ *admin.Snapshot, g *admin.Group, _ *admin.GroupLag) {
+			g.Error = "timed out"
+		}},
 		"some groups could not be read": {10, func(_ *admin.Snapshot, g *admin.Group, _ *admin.GroupLag) {
 			*g = admin.Group{Error: "denied"}
 		}},
-		"groups not read yet": {10, func(s *admin.Snapshot, _ *admin.Group, _ *admin.GroupLag) { *s = admin.Snapshot{} }},
+		"groups not read yet": {10, func(s *admin.Snapshot, _ *admin.Group, _ *admin.GroupLag) {
+			*s = admin.Snapshot{}
+		}},
 		"your login may not see all groups": {10, func(s *admin.Snapshot, _ *admin.Group, _ *admin.GroupLag) {
 			s.Hidden = []string{admin.HiddenGroups}
 		}},
@@ -178,15 +192,17 @@ func TestARecordBeginsWithItsKeyAndValue(t *testing.T) {
 	}
 }
 
-func TestQuotedNumbersAlignRight(t *testing.T) {
-	s := New("orders")
-	s.Enter()
-	b := batch(0, 3)
-	for i, amount := range []string{"4.20", "112.50", "NaN"} {
-		b.Records[i].Value = []byte(`{"amount":"` + amount + `"}`)
-	}
-	s.Update(b)
-	for _, want := range []string{"k0     4.20", "k1   112.50", "k2      NaN"} {
-		shows(t, s, want)
+func TestNumbersAlignRight(t *testing.T) {
+	for _, amounts := range [][]string{{`"4.20"`, `"112.50"`, `"NaN"`}, {`4.2`, `112.50`, `"NaN"`}} {
+		s := New("orders")
+		s.Enter()
+		b := batch(0, 3)
+		for i, amount := range amounts {
+			b.Records[i].Value = []byte(`{"amount":` + amount + `}`)
+		}
+		s.Update(b)
+		for _, want := range []string{"k0     4.20", "k1   112.50", "k2      NaN"} {
+			shows(t, s, want)
+		}
 	}
 }

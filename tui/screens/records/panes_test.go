@@ -53,12 +53,12 @@ func requestOf(s *Screen, key string) ui.Request {
 
 func TestFieldsAreSteadyColumns(t *testing.T) {
 	s := opened(batchOf(0, `{"to":{"name":"Zo\u00eb"},"sum":112.5}`, `{"sum":3.25,"to":{"name":"Al"}}`, "plain text"))
-	shows(t, s, "to.name     sum", "Zoë      112.5 ", "Al         3.25", "k2   plain text")
+	shows(t, s, "to.name     sum", "Zoë      112.50 ", "Al         3.25", "k2   plain text")
 	for i := range table.SettledAfter {
 		s.Update(batchOf(3+i, fmt.Sprintf(`{"sum":1,"to":{"name":"A%d"}}`, i)))
 	}
 	s.Update(batchOf(30, `{"to":{"name":"Maximiliane"},"sum":2}`))
-	shows(t, s, "to.name         sum", "Maximiliane    2   ")
+	shows(t, s, "to.name         sum", "Maximiliane    2.00")
 	press(t, s, "f")
 	shows(t, s, `"name": "Maximiliane"`)
 	press(t, s, "f")

@@ -82,15 +82,24 @@ func (c *Column) widen(f records.Column) {
 	c.fraction = max(c.fraction, fraction)
 }
 
-// format returns a cell. Numbers align at their decimal points. Texts without room lose their common beginning first.
+// format returns a cell. Numbers align right. Texts without room lose their common beginning first.
 func (c *Column) format(f records.Column, width int) string {
-	if _, fraction := splitNumber(f.Text); f.IsNumber || c.isNumeric() && isNumber(f) {
-		return ui.Fit(f.Text+ui.Spaces(min(c.fraction-fraction, width-len(f.Text))), width, true)
+	if f.IsNumber {
+		return ui.Fit(c.withZeros(f.Text, width), width, true)
 	}
 	if rest, ok := strings.CutPrefix(f.Text, c.prefix); ok && c.prefix != "" && c.text > width {
 		return ui.Fit("~"+rest, width, false)
 	}
 	return ui.Fit(f.Text, width, c.isNumeric())
+}
+
+// withZeros gives a number the decimals of its column, so that the points of amounts align. Many zeros would suggest a precision.
+func (c *Column) withZeros(number string, width int) string {
+	whole, fraction := splitNumber(number)
+	if fraction >= c.fraction || c.fraction > len(".000") || whole+c.fraction > width || strings.Trim(number, "-.0123456789") != "" {
+		return number
+	}
+	return number + ".000"[fraction:c.fraction]
 }
 
 // shape has the fields that the records share.
