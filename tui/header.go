@@ -1,9 +1,9 @@
 package tui
 
 import (
-	"cmp"
 	"fmt"
 	"net"
+	"slices"
 	"strings"
 	"time"
 
@@ -140,7 +140,7 @@ func (h header) nameRole() themes.Role {
 	return themes.Strong
 }
 
-// verdict describes the cluster. Next to findings, it claims no more than that the brokers are up.
+// verdict describes the cluster. Next to findings, it does not call the cluster healthy.
 func (h header) verdict(width int, namesLoss bool) (level, reasons string, role themes.Role) {
 	s := h.feed.Shown().Snapshot
 	switch {
@@ -170,11 +170,14 @@ func (h header) verdict(width int, namesLoss bool) (level, reasons string, role 
 		return string(checked.Level), failing, role
 	case checked.Level != health.Healthy && urgent+muted > 0:
 		level = " " + themes.Upright + " " + string(checked.Level)
-		problems := countProblems(urgent, 0, muted)
-		if named := nameUrgent(h.feed.Shown()); urgent == 1 && muted == 0 && ui.Width(named+level+": "+checked.Why) <= width {
-			problems = cmp.Or(named, problems)
+		named := nameProblem(h.feed.Shown(), namesLoss, width-ui.Width(level+": "+checked.Why))
+		switch {
+		case urgent > 1 || muted > 0 || named == "":
+			return countProblems(urgent, 0, muted) + level, checked.Why, role
+		case strings.Contains(checked.Why, named):
+			return string(checked.Level), checked.Why, role
 		}
-		return problems + level, checked.Why, role
+		return named + level, checked.Why, role
 	case checked.Level != health.Healthy:
 		return string(checked.Level), checked.Why, role
 	case len(waiting) > 0 && urgent == 0:
@@ -182,9 +185,7 @@ func (h header) verdict(width int, namesLoss bool) (level, reasons string, role 
 	case muted > 0:
 		return countProblems(urgent, risks, muted), "", role
 	case urgent+risks > 0:
-		up := "; " + human.Plural(s.Members(), "broker") + " up"
-		problems := countProblems(urgent, risks, 0)
-		return problems + nameOnlyFinding(h.feed.Shown(), width-ui.Width(problems+up)) + up, "", role
+		return describeProblems(h.feed.Shown(), namesLoss, width), "", role
 	case len(s.Bugs)+len(s.Judgement.Bugs) > 0:
 		return string(health.Unjudged), feed.StoppedByBug, role
 	case len(s.Hidden) > 0:
@@ -193,28 +194,47 @@ func (h header) verdict(width int, namesLoss bool) (level, reasons string, role 
 	return string(checked.Level), "", themes.GoodBadge
 }
 
-// nameOnlyFinding returns a text such as " (billing: stuck)" if there is exactly one finding, and room for it.
-func nameOnlyFinding(d *contract.Data, width int) string {
-	all := d.Findings().Folded
-	if len(all) != 1 {
-		return ""
+// describeProblems names the only urgent problem or the only risk, and otherwise counts them.
+func describeProblems(d *contract.Data, namesLoss bool, width int) string {
+	urgent, risks := countFindings(d, namesLoss)
+	var before, after string
+	switch {
+	case urgent == 0 && risks == 1:
+		before = "risk: "
+	case urgent != 1:
+		return countProblems(urgent, risks, 0)
+	case risks > 0:
+		after = "; " + countProblems(0, risks, 0)
 	}
-	kind := strings.ToLower(wording.FindingKind(all[0]).Text)
-	room := width - ui.Width(" (: )"+kind)
-	if room < min(ui.Width(all[0].Subject), ui.MinNameWidth) {
-		return ""
+	if named := nameProblem(d, namesLoss, width-ui.Width(before+after)); named != "" {
+		return before + named + after
 	}
-	return " (" + d.Names.Short(all[0].Subject, room) + ": " + kind + ")"
+	return countProblems(urgent, risks, 0)
 }
 
-// nameUrgent returns a text such as "urgent: billing stuck" for the first urgent finding that is no loss, or "".
-func nameUrgent(d *contract.Data) string {
-	for _, f := range d.Findings().Folded {
-		if f.Urgent && f.Kind != admin.Truncated {
-			return "urgent: " + ui.Clean(f.Subject) + " " + strings.ToLower(wording.FindingKind(f).Text)
-		}
+// adjectives are the kinds of findings that can follow "is".
+var adjectives = []admin.FindingKind{
+	admin.Behind, admin.Damaged, admin.Down, admin.Failing, admin.Flapping, admin.Fragile, admin.Full, admin.Hanging, admin.Hot, admin.Idle,
+	admin.Isolated, admin.Offline, admin.Rebalancing, admin.Restless, admin.Silent, admin.Slow, admin.Stuck, admin.Throttled,
+}
+
+// nameProblem returns a text such as "billing is stuck" for the worst finding that [countFindings] counts, or "" without room.
+func nameProblem(d *contract.Data, namesLoss bool, width int) string {
+	all := slices.DeleteFunc(slices.Clone(d.Findings().Folded), func(f *admin.Finding) bool { return namesLoss && f.Kind == admin.Truncated })
+	if len(all) == 0 {
+		return ""
 	}
-	return ""
+	f := all[max(slices.IndexFunc(all, func(f *admin.Finding) bool { return f.Urgent }), 0)]
+	verb := ": "
+	if slices.Contains(adjectives, f.Kind) && contract.SubjectTypeOf(f) != admin.OfCluster {
+		verb = " is "
+	}
+	state := verb + strings.ToLower(wording.FindingKind(f).Text)
+	room := width - ui.Width(state)
+	if room < min(ui.Width(f.Subject), ui.MinNameWidth) {
+		return ""
+	}
+	return d.Names.Short(f.Subject, room) + state
 }
 
 func countProblems(urgent, risks, mutedUrgent int) string {

@@ -132,11 +132,12 @@ type clusterStatus struct {
 
 	CopyOf *cluster.Origin `json:"copy_of,omitempty"`
 
-	repair    string // a line about the faults that kdrill has caused, or ""
-	selection string // the flags of the scope, or ""
-	snapshot  *admin.Snapshot
-	omissions []listing.Omission // not muted
-	undecided []Finding          // see [admin.Judgement.Undecided]
+	repair     string // a line about the faults that kdrill has caused, or ""
+	isEmbedded bool
+	selection  string // the flags of the scope, or ""
+	snapshot   *admin.Snapshot
+	omissions  []listing.Omission // not muted
+	undecided  []Finding          // see [admin.Judgement.Undecided]
 }
 
 func status(ctx context.Context, a *cli.App, f statusFlags) error {
@@ -397,6 +398,7 @@ func (s *clusterStatus) addProcesses(ctx context.Context, a *cli.App) {
 		return
 	}
 	nodes, err := c.Status(ctx)
+	s.isEmbedded = err == nil && nodes.IsEmbedded()
 	missing := nodes.NotServing()
 	s.repair = a.Advice(s.describeRepair(&nodes))
 	if err != nil || len(missing) == 0 || s.Scope != nil {
@@ -453,7 +455,11 @@ func (s clusterStatus) summary(name string) string {
 		lines = append(lines, "healthy")
 	}
 	size := human.Plural(s.Brokers, "broker") + ", " + human.Plural(s.Topics, "topic") + " with " + human.Plural(s.Partitions, "partition")
-	if len(s.Versions) > 0 {
+	switch {
+	case len(s.Versions) == 0:
+	case s.isEmbedded:
+		size = "kdrill's own engine (protocol of Kafka " + human.And(s.Versions) + ") on " + size
+	default:
 		size = "Kafka " + human.And(s.Versions) + " on " + size
 	}
 	if s.Controller != "" {

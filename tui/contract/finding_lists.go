@@ -22,10 +22,10 @@ type FindingLists struct {
 
 // FindingCache keeps the last result of [Data.Findings]. Many frames share a judgement, which may have thousands of findings.
 type FindingCache struct {
-	harmed []string
-	all    []admin.Finding
-	mutes  listing.Mutes
-	lists  FindingLists
+	hasHarmed bool
+	all       []admin.Finding
+	mutes     listing.Mutes
+	lists     FindingLists
 }
 
 // Findings returns the findings of the snapshot.
@@ -35,35 +35,31 @@ func (d Data) Findings() FindingLists {
 	}
 	all := d.Snapshot.Judgement.Findings
 	mutes := slices.Concat(d.Muted, d.SharedMutes)
-	harmed := d.harmedByUser()
+	hasHarmed := d.hasUserHarmedBroker()
 	cache := d.FindingCache
 	if cache == nil {
-		return listFindings(all, mutes, harmed)
+		return listFindings(all, mutes, hasHarmed)
 	}
 	isSameJudgement := len(all) == len(cache.all) && &all[0] == &cache.all[0]
-	if !isSameJudgement || !slices.Equal(mutes, cache.mutes) || !slices.Equal(harmed, cache.harmed) {
-		*cache = FindingCache{all: all, mutes: mutes, harmed: harmed, lists: listFindings(all, mutes, harmed)}
+	if !isSameJudgement || !slices.Equal(mutes, cache.mutes) || hasHarmed != cache.hasHarmed {
+		*cache = FindingCache{all: all, mutes: mutes, hasHarmed: hasHarmed, lists: listFindings(all, mutes, hasHarmed)}
 	}
 	return cache.lists
 }
 
-// harmedByUser returns the brokers in the shown story whose faults the user has caused.
-func (d Data) harmedByUser() (names []string) {
-	for _, t := range failure.TargetsOf(cmp.Or(d.Story, &failover.Story{}).Faults) {
-		if t.Event.Broker() >= 0 && !impact.IsMarked(t) && t.Event.By != cluster.Itself {
-			names = append(names, t.Node())
-		}
-	}
-	return names
+// hasUserHarmedBroker reports whether the user has caused a fault of a broker in the shown story.
+func (d Data) hasUserHarmedBroker() bool {
+	return slices.ContainsFunc(failure.TargetsOf(cmp.Or(d.Story, &failover.Story{}).Faults), func(t *failure.Target) bool {
+		return t.Event.Broker() >= 0 && !impact.IsMarked(t) && t.Event.By != cluster.Itself
+	})
 }
 
-// isExpected reports whether a risk only repeats what the user has just done to some brokers.
-func isExpected(f *admin.Finding, harmed []string) bool {
-	hasMovedLeaders := f.Kind == admin.Skewed && f.Remedy == admin.RemedyElect && len(harmed) > 0
-	return !f.Urgent && (hasMovedLeaders || f.Kind == admin.Down && slices.Contains(harmed, f.Subject))
+// isExpected reports whether a risk is only about the leaders that the faults of the user have moved.
+func isExpected(f *admin.Finding, hasHarmed bool) bool {
+	return !f.Urgent && f.Kind == admin.Skewed && f.Remedy == admin.RemedyElect && hasHarmed
 }
 
-func listFindings(all []admin.Finding, mutes listing.Mutes, harmed []string) FindingLists {
+func listFindings(all []admin.Finding, mutes listing.Mutes, hasHarmed bool) FindingLists {
 	l := FindingLists{
 		Shown:    make([]*admin.Finding, 0, len(all)),
 		ByGroup:  map[string][]*admin.Finding{},
@@ -71,7 +67,7 @@ func listFindings(all []admin.Finding, mutes listing.Mutes, harmed []string) Fin
 	}
 	for i := range all {
 		f := &all[i]
-		if isExpected(f, harmed) {
+		if isExpected(f, hasHarmed) {
 			continue
 		}
 		if mutes.Match(f) != "" {

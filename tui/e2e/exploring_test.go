@@ -97,7 +97,7 @@ func TestTheHeaderNamesItsOnlyFinding(t *testing.T) {
 		c, d := open(t, nil), uitest.Healthy()
 		d.Snapshot.Judgement.Findings = []admin.Finding{{Kind: admin.Unconsumed, Subject: "billing", Since: uitest.Now}}
 		c.data(d)
-		c.sees("1 risk (billing: unread); 3 brokers up")
+		c.sees("risk: billing: unread")
 	})
 }
 

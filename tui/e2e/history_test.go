@@ -18,7 +18,7 @@ func TestFaultsInTheConsole(t *testing.T) {
 		c.keys("enter")
 		c.sees("Fault  broker-2 killed", "writes stopped for 2.1 s on all 9 partitions")
 		c.keys("d")
-		c.sees("Impact", "topic orders")
+		c.sees("Cause", "Events")
 		c.keys("esc")
 		c.keys("w")
 		c.sees("fault-f1.html")

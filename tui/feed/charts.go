@@ -9,6 +9,7 @@ import (
 
 	"kdrill/admin"
 	"kdrill/admin/apps"
+	"kdrill/admin/failure"
 	"kdrill/admin/interests"
 	"kdrill/cluster/fault"
 	"kdrill/cluster/recording"
@@ -28,15 +29,27 @@ const (
 )
 
 // meters measure the traffic for the charts.
-type meters struct{ fine, coarse traffic.Meter }
+type meters struct {
+	fine, coarse traffic.Meter
+	averages     traffic.Averages
+}
 
 // addRates adds the records that were confirmed until a snapshot. The empty name has the sum, and no history until something is measured.
-// Topics that never had a rate are left out.
+// Topics that never had a rate are left out. The shown snapshot gets the same averages as the charts.
 func (m *meters) addRates(d *contract.Data, s *admin.Snapshot) {
 	m.addTraffic(d, s)
 	if i, ok := m.coarse.Next(s, minRateLength); ok {
-		addInterval(d, s, i, i.To)
+		addInterval(d, s, m.averages.Add(i, lastFault(d)), i.To)
 	}
+	d.Snapshot = m.averages.Apply(s) // the health does not depend on rates
+}
+
+// lastFault returns when the latest fault began or ended, or zero.
+func lastFault(d *contract.Data) (at time.Time) {
+	for _, t := range failure.TargetsOf(d.Failure().Faults) {
+		at = failure.Later(at, failure.Later(t.Event.At, t.End.At))
+	}
+	return at
 }
 
 func (m *meters) addTraffic(d *contract.Data, s *admin.Snapshot) {

@@ -11,6 +11,7 @@ import (
 	"kdrill/admin/diff"
 	"kdrill/admin/failure"
 	"kdrill/admin/phrases"
+	"kdrill/cluster/fault/impact"
 	"kdrill/internal/document"
 	"kdrill/internal/human"
 	"kdrill/internal/tabular"
@@ -42,15 +43,33 @@ func (i *Incident) course() *document.Table {
 			all = append(all, newLeaders(f.LeaderChanges())...)
 		}
 	}
+	all = append(all, i.healings()...)
 	slices.SortStableFunc(all, func(a, b milestone) int { return a.at.Compare(b.at) })
 
+	previous := ""
 	for _, m := range all {
 		if m.others > 0 {
 			m.text += " (and " + human.More(m.others, "") + ")"
 		}
-		t.Add(fmt.Sprintf("%+.1f s", m.at.Sub(i.failure.Begin()).Seconds()), m.text)
+		at := fmt.Sprintf("%+.1f s", m.at.Sub(i.failure.Begin()).Seconds())
+		if at == previous {
+			t.Add("", m.text)
+		} else {
+			t.Add(at, m.text)
+		}
+		previous = at
 	}
 	return t
+}
+
+// healings returns the ends of the healed faults. A rebalance has an event of its own.
+func (i *Incident) healings() (all []milestone) {
+	for n := range i.failure.Faults {
+		if f := &i.impacts[n]; isHealed(f) && !impact.HasRebalanced(i.failure, f.Fault.Main()) {
+			all = append(all, milestone{at: f.Fault.End().At, text: "healed: " + impact.Subject(f.Fault)})
+		}
+	}
+	return all
 }
 
 func newLeaders(changes failure.Spans) (all []milestone) {

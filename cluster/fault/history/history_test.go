@@ -59,7 +59,7 @@ func TestFaults(t *testing.T) {
 	}{
 		"recovered": {
 			slices.Concat(killed, recovers(8, "f1", "broker-2")), "f1|broker-2 killed|console|8.0 s (away 7.9 s)|writer-1|2.5 s",
-			"broker-2 returned after 7.9 s, and is in sync.",
+			"+8.0 s  healed: broker-2",
 		},
 		"open": {killed, "f1|broker-2 killed|console|not yet|writer-1|2.5 s", "The fault is still active after 3.0 s."},
 		"taken down": {

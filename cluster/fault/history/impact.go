@@ -18,15 +18,18 @@ import (
 	"kdrill/internal/tabular"
 )
 
-// impactTable has the topics, groups and clients that have suffered.
+// impactTable has the topics, groups and clients that have suffered. Without details, it has no row that the result of its fault states.
 type impactTable struct {
 	*document.Table
 	most  int      // rows of one kind
 	fault string   // of the next row
 	rest  []string // sentences that count the others
+
+	result string   // of that fault; empty with details
+	causes []string // of the rows that it replaces
 }
 
-func (i *Incident) impactTable(hasDetails bool) (_ *document.Table, rest []string) {
+func (i *Incident) impactTable(hasDetails bool) impactTable {
 	t := impactTable{most: maxRows, Table: document.NewTable(
 		tabular.Text.Titled("fault"), tabular.Text.Titled("affected"), tabular.Text.Titled("impact"), tabular.Text.Titled("why"),
 	)}
@@ -37,6 +40,9 @@ func (i *Incident) impactTable(hasDetails bool) (_ *document.Table, rest []strin
 	for n := range i.failure.Faults {
 		f := &i.impacts[n]
 		t.fault = f.Names[len(f.Names)-1]
+		if result, _ := impact.Account(f); !hasDetails {
+			t.result = strings.Join(result, " ")
+		}
 		t.addTopics(f)
 		if share, isPart := f.OwnShare(); isPart {
 			t.add("this fault's share", human.Seconds(share)+" of the outage", "other faults caused the rest")
@@ -53,7 +59,8 @@ func (i *Incident) impactTable(hasDetails bool) (_ *document.Table, rest []strin
 		hasText := slices.ContainsFunc(t.Rows, func(r document.Row) bool { return r.Cells[column] != "" })
 		return hasText && (column > 0 || len(i.impacts) > 1 && !i.failure.IsZero())
 	}
-	return t.Where(isTelling), t.rest
+	t.Table = t.Where(isTelling)
+	return t
 }
 
 // add names the fault only in its first row.
@@ -71,6 +78,10 @@ func (t *impactTable) count(others int, noun string) {
 
 func (t *impactTable) addTopics(f *impact.Impact) {
 	topics := impact.TopicsOf(f)
+	if t.result != "" && len(topics) > 0 && (len(topics) == 1 || f.Loss.IsZero() && f.Outage.Shorter.Count+f.Outage.CutOff.Count == 0) {
+		t.sumUpTopics(f, topics)
+		topics = nil
+	}
 	for _, topic := range topics[:min(len(topics), t.most)] {
 		share := f.Share(func(at admin.TopicPartition) bool { return at.Topic == topic })
 		why := cmp.Or(share.WhyLost(), share.WhyStopped(), describeFailover(&share))
@@ -78,6 +89,38 @@ func (t *impactTable) addTopics(f *impact.Impact) {
 	}
 	t.count(len(topics)-t.most, "topic")
 	t.rest = append(t.rest, impact.Rest(f)...)
+}
+
+// sumUpTopics replaces the rows of topics that have all suffered what the headline says.
+func (t *impactTable) sumUpTopics(f *impact.Impact, topics []string) {
+	switch {
+	case len(topics) > 1:
+		t.rest = append(t.rest, "Topics: "+human.Some(topics, maxRows)+".")
+	case !strings.Contains(t.result, topics[0]+"/"):
+		t.rest = append(t.rest, "Topic: "+topics[0]+".")
+	}
+	switch why := describeFailover(f); {
+	case why == "" || f.WhyStopped() != "":
+	case strings.HasPrefix(why, "waited"):
+		t.causes = append(t.causes, "Writes "+why+".")
+	default:
+		t.causes = append(t.causes, "Of the partitions, "+why+".")
+	}
+}
+
+// addUnlessStated adds a row, or else only its reason to the causes.
+func (t *impactTable) addUnlessStated(isStated bool, affected, harm, why string) {
+	switch {
+	case !isStated:
+		t.add(affected, harm, why)
+	case why != "":
+		t.causes = append(t.causes, affected+": "+why+".")
+	}
+}
+
+// states reports whether the result has a name with a figure.
+func (t *impactTable) states(name, figure string) bool {
+	return strings.Contains(t.result, name) && strings.Contains(t.result, " "+figure)
 }
 
 // describeFailover divides the partitions of an ordinary failover by what they have waited for.
@@ -99,7 +142,7 @@ func describeFailover(share *impact.Impact) string {
 // addSilences adds the partitions without records, and the groups without a coordinator or without commits.
 func (t *impactTable) addSilences(f *impact.Impact) {
 	if sentence := f.NoRecords(); sentence != "" {
-		t.add("producers", strings.TrimSuffix(sentence, "."), "they still waited for the old leader, or had stopped")
+		t.addUnlessStated(strings.Contains(t.result, sentence), "producers", strings.TrimSuffix(sentence, "."), "they still waited for the old leader, or had stopped")
 	}
 
 	stranded := f.StrandedGroups()
@@ -114,7 +157,8 @@ func (t *impactTable) addSilences(f *impact.Impact) {
 		case len(g.Nodes) > 0:
 			why = "it lost its coordinator"
 		}
-		t.add("group "+g.Name, "no "+lacked+" for "+g.Length(f.AsOf).String(), why)
+		length := g.Length(f.AsOf).String()
+		t.addUnlessStated(t.states(" "+g.Name+" ", length), "group "+g.Name, "no "+lacked+" for "+length, why)
 	}
 	t.count(len(groups)-t.most, "group")
 }
@@ -122,7 +166,7 @@ func (t *impactTable) addSilences(f *impact.Impact) {
 // addClients gives the causes of a wait no durations: they are those of one partition, and would compete with the outage.
 func (t *impactTable) addClients(f *impact.Impact) {
 	all := waits.Fold(slices.DeleteFunc(f.Spans.Waits(f.AsOf), func(w waits.Wait) bool { return w.Took() < time.Second }))
-	for _, g := range all[:min(len(all), t.most)] {
+	for n, g := range all[:min(len(all), t.most)] {
 		text := "could not " + g.Does + " for " + human.Seconds(g.Took())
 		if g.Open || g.Unfinished {
 			text += " or more"
@@ -138,7 +182,9 @@ func (t *impactTable) addClients(f *impact.Impact) {
 		for _, part := range g.Parts {
 			causes = append(causes, strings.TrimSuffix(part.Why+" ("+part.Settings+")", " ()"))
 		}
-		t.add(g.Who(), text, strings.Join(slices.Compact(causes), "; then "))
+		isHeadline := n == 0 && t.result != "" && !impact.IsOfCluster(f.Fault.Main()) && strings.Contains(t.result, g.Client)
+		isStated := isHeadline || t.states(g.Client, g.Does+" for "+human.Seconds(g.Took()))
+		t.addUnlessStated(isStated, g.Who(), text, strings.Join(slices.Compact(causes), "; then "))
 	}
 	t.count(len(all)-t.most, "client")
 }

@@ -22,8 +22,8 @@ func rowsOf(table *document.Table) (text string) {
 }
 
 func impactOf(i *Incident, hasDetails bool) string {
-	table, rest := i.impactTable(hasDetails)
-	return rowsOf(table) + strings.Join(rest, " ")
+	table := i.impactTable(hasDetails)
+	return rowsOf(table.Table) + strings.Join(table.rest, " ")
 }
 
 func TestOnlyDetailsListAllThatHasSuffered(t *testing.T) {
@@ -109,7 +109,7 @@ func TestTheImpactOfAFaultListsWhatHasSuffered(t *testing.T) {
 		"an unfinished wait": {failure.Spans{waiting(waits.Wait{Unfinished: true})}, waited + " or more\n"},
 		"a group":            {failure.Spans{noCommit("pay")}, "group pay|no commit for 5.0 s|it lost its coordinator\n"},
 	} {
-		if got := impactOf(incidentOf(killed(nil, test.spans...)), false); got != test.want {
+		if got := impactOf(incidentOf(killed(nil, test.spans...)), true); got != test.want {
 			t.Errorf("%s:\n got %q\nwant %q", name, got, test.want)
 		}
 	}

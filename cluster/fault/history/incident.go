@@ -41,23 +41,32 @@ func (i *Incident) Paragraph() string {
 	return impact.Paragraph(i.impacts, i.place)
 }
 
-// Report returns a post-mortem. With details, it also lists all events and partitions.
+// Report returns a post-mortem: the result, its cause and the events. With details, it also lists the impact on each topic and client, and
+// all events and partitions.
 func (i *Incident) Report(chart report.Chart, hasDetails bool) report.Report {
 	var names []string
 	for n := range i.impacts {
 		names = append(names, i.impacts[n].Names[0])
 	}
 	d := document.Document{Title: cmp.Or(strings.Join(human.Shorten(names, 3), "; "), i.run.Title)}
-	lead, place, _ := strings.Cut(i.Paragraph(), "\n")
-	d.Add(document.Paragraph{Text: lead, Tone: document.Lead}, document.Paragraph{Text: place, Tone: document.Dim})
+	results, causes := i.account()
+	for _, text := range results {
+		d.Add(document.Paragraph{Text: text, Tone: document.Lead})
+	}
 	if i.run.Problem != "" {
 		d.Add(document.Paragraph{Text: "Incomplete: " + i.run.Problem + ".", Tone: document.Warn})
 	}
 
-	table, rest := i.impactTable(hasDetails)
-	d.AddSection("Impact", table, document.Paragraph{Text: strings.Join(rest, " ")})
-	d.AddSection("Course", i.drawChart(chart), i.course())
-	d.AddSection("State, and what to do", document.List(i.state()))
+	table := i.impactTable(hasDetails)
+	d.Add(document.Paragraph{Text: strings.Join(table.rest, " ")})
+	d.AddSection("Cause", document.List(withoutRepeats(slices.Concat(table.causes, causes))))
+	title := "Also affected"
+	if hasDetails || i.failure.IsZero() {
+		title = "Impact"
+	}
+	d.AddSection(title, table.Table)
+	d.AddSection("Events", i.drawChart(chart), i.course())
+	d.AddSection("State, and what to do", document.List(slices.DeleteFunc(i.state(), func(s string) bool { return slices.Contains(causes, s) })))
 	d.AddSection("Evidence and limits", document.List(i.limits(hasDetails)))
 
 	if i.snapshot == nil { // the logs have shown the fault
@@ -69,7 +78,41 @@ func (i *Incident) Report(chart report.Chart, hasDetails bool) report.Report {
 		d.AddSection("All events", document.Listing{Title: "events", Rows: i.allEvents()})
 		d.AddSection("All affected partitions", document.Listing{Title: "partitions", Rows: i.allPartitions()})
 	}
+	place := i.place.String()
+	if setup := i.place.Setup; setup != nil {
+		place += " " + cluster.DescribeSetup(setup) + "."
+	}
+	d.Add(document.Paragraph{Text: place, Tone: document.Dim})
 	return report.Report{Document: d, Run: i.run, Conclusion: i.conclusion}
+}
+
+// account returns a paragraph for each fault, and the reasons of all.
+func (i *Incident) account() (results, causes []string) {
+	if len(i.impacts) == 0 {
+		lead, _, _ := strings.Cut(i.Paragraph(), "\n")
+		return []string{lead}, nil
+	}
+
+	var advice []string
+	for n := range i.impacts {
+		f := &i.impacts[n]
+		result, why := impact.Account(f)
+		for k := 1; k < len(result) && !f.Outage.IsZero(); k++ { // a client that has waited as long as the outage
+			result[k] = strings.Replace(result[k], " for "+f.Outage.Worst.Length()+".", " for the same time.", 1)
+		}
+		results, causes, advice = append(results, strings.Join(result, " ")), append(causes, why...), append(advice, f.Timeout().Advice())
+	}
+	return results, append(causes, advice...)
+}
+
+// withoutRepeats also leaves out empty lines.
+func withoutRepeats(all []string) (lines []string) {
+	for _, text := range all {
+		if text != "" && !slices.Contains(lines, text) {
+			lines = append(lines, text)
+		}
+	}
+	return lines
 }
 
 // drawChart adds the faults that share the outage of a single one, so that the axis shows all the time in the headline.
@@ -103,10 +146,18 @@ func (i *Incident) end() time.Time {
 	return end
 }
 
-// state returns how far each fault is, and the findings.
+// isHealed reports whether the events have all that is known about the end of a fault.
+func isHealed(f *impact.Impact) bool {
+	return !f.Fault.IsOpen() && f.Fault.End().IsRecovery() && f.Fault.Main().Event.Faulted().Turn == 0
+}
+
+// state returns how far each fault is unless it is healed, and the findings.
 func (i *Incident) state() (lines []string) {
 	for n := range i.failure.Faults {
 		f := &i.impacts[n]
+		if isHealed(f) {
+			continue
+		}
 		text := f.Course(f.AsOf).Sentence
 		if len(i.failure.Faults) > 1 {
 			text = f.Names[0] + ": " + text
@@ -132,40 +183,25 @@ func (i *Incident) state() (lines []string) {
 
 // limits returns the evidence for the times, and what is not known. Each sentence appears once.
 func (i *Incident) limits(hasDetails bool) (lines []string) {
-	add := func(texts ...string) {
-		for _, text := range texts {
-			if text != "" && !slices.Contains(lines, text) {
-				lines = append(lines, text)
-			}
-		}
-	}
-
 	if len(i.impacts) == 0 { // the paragraph may lack room for them
-		add(i.run.Remarks...)
+		lines = append(lines, i.run.Remarks...)
 	}
 	faults := i.impacts[:len(i.failure.Faults)]
 	for n := range faults {
-		if !faults[n].Outage.IsZero() {
-			add("An outage is the time in which a partition took no writes with acks=all.")
-		}
-		add(impact.Limits(&faults[n])...)
-		add(faults[n].Timeout().Advice())
-	}
-	if setup := i.place.Setup; setup != nil {
-		add(cluster.DescribeSetup(setup) + ".")
+		lines = append(lines, impact.Limits(&faults[n])...)
 	}
 	if i.snapshot == nil {
-		return lines
+		return withoutRepeats(lines)
 	}
 
-	add(shortened(i.evidence(hasDetails), hasDetails)...)
+	lines = append(lines, shortened(i.evidence(hasDetails), hasDetails)...)
 	if slices.ContainsFunc(i.departures, func(d impact.Impact) bool { return wasSearched(d.Absence) }) {
-		add(logsShowNoWaits)
+		lines = append(lines, logsShowNoWaits)
 	}
 	for n := 0; len(faults) == 0 && n < len(i.snapshot.Judgement.Unjudged); n++ { // they are no limits of a fault
-		add("Not checked: " + i.snapshot.Judgement.Unjudged[n] + ".")
+		lines = append(lines, "Not checked: "+i.snapshot.Judgement.Unjudged[n]+".")
 	}
-	return lines
+	return withoutRepeats(lines)
 }
 
 func (i *Incident) allEvents() []string {

@@ -33,6 +33,17 @@ func TestTheStateOfAFaultSaysWhatToDo(t *testing.T) {
 	}
 }
 
+func TestAReportStatesEachFigureOnce(t *testing.T) {
+	wait := waits.Wait{Client: "shop", Does: waits.Write, From: start, Seconds: 7, Partition: waits.PartitionNamed("orders/0")}
+	i := incidentOf(killed(overAt(11), span(failure.AwaitsElection, 0, 7, 2), failure.OfWait(wait), noCommit("pay")))
+	got := i.Report(nil, false).Document.Text(0)
+	for _, text := range []string{"7.0 s", "11.0 s", "5.0 s", "Topic: orders.", "shop could not write for the same time.", "\nCause\n"} {
+		if strings.Count(got, text) != 1 {
+			t.Errorf("want %q once:\n%s", text, got)
+		}
+	}
+}
+
 func TestAReportOfADamagedRecordingClaimsNoEnd(t *testing.T) {
 	i := incidentOf(killed(nil))
 	i.run.Problem = "the recording is damaged"

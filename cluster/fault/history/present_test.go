@@ -60,13 +60,11 @@ func TestTheReportOfABrokerThatIsStillDown(t *testing.T) {
 
 broker-2 down since about 13:00:00: orders/2 offline.
 
-Cluster shop, 1 March 2026, 13:05 CET.
+Under-replicated, but writable: 2 partitions, counting internal topics.
 
 Impact
 AFFECTED      IMPACT
 topic orders  1 of 3 partitions offline
-
-Under-replicated, but writable: 2 partitions, counting internal topics.
 
 State, and what to do
 - The cluster is broken: 1 partition offline: broker-2 must return first.
@@ -77,6 +75,8 @@ State, and what to do
 Evidence and limits
 - broker-2: The time of its failure is inferred from its last fetch from the controller and the ends of leader epochs in 1 partition.
 - ` + logsShowNoWaits + `
+
+Cluster shop, 1 March 2026, 13:05 CET.
 `
 	if got := presentOf(withDeadBroker(), at(300).In(time.FixedZone("CET", 3600)), false).Document.Text(0); got != want {
 		t.Errorf("got:\n%s\nwant:\n%s", got, want)

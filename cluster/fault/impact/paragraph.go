@@ -96,6 +96,20 @@ func sentencesOf(i *Impact) []sentence {
 	return all
 }
 
+// Account returns the sentences of a report on a fault: the headline with the clients, and the reasons.
+func Account(i *Impact) (result, causes []string) {
+	for _, s := range sentencesOf(i) {
+		switch {
+		case s.text == "":
+		case s.rank <= rankOfClients:
+			result = append(result, s.text)
+		case s.rank == rankOfCause:
+			causes = append(causes, s.text)
+		}
+	}
+	return result, causes
+}
+
 // fitSentences joins the most important sentences that fit, in their order.
 func fitSentences(all []sentence, words int) string {
 	texts, free := make([]string, len(all)), words

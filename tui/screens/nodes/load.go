@@ -42,7 +42,7 @@ func (s *Screen) loadOf(n contract.Node, l load) float64 {
 		return float64(n.Leads)
 	case l == logBytes:
 		return float64(n.LogBytes)
-	case n.DiskShare == 0:
+	case n.DiskShare == 0, s.data.IsLocal(): // local brokers report the computer's disk
 		return -1
 	}
 	return n.DiskShare

@@ -242,7 +242,9 @@ func (s *Screen) Title(f contract.Frame) (left, right ui.Line) {
 	for _, n := range s.nodes {
 		rss += n.RSS
 	}
-	if versions := s.versions(); len(versions) > 0 {
+	if status := s.data.Status; status != nil && status.IsEmbedded() {
+		right = right.Dim("kdrill's own brokers")
+	} else if versions := s.versions(); len(versions) > 0 {
 		right = right.Dim("Kafka ").Text(human.And(versions))
 	}
 	if rss > 0 {

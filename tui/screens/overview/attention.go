@@ -178,11 +178,6 @@ func describeRow(d contract.Data, id string, all []*admin.Finding) (subject, tex
 	for _, f := range all {
 		brokers = append(brokers, admin.ParseBroker(f.Subject))
 	}
-	for _, b := range d.Snapshot.Brokers { // the user's own faults have no finding while they stop no partition
-		if b.IsStopped() && !slices.Contains(brokers, b.ID) {
-			brokers = append(brokers, b.ID)
-		}
-	}
 	slices.Sort(brokers)
 	return human.Plural(len(brokers), "broker"), kind + strings.ReplaceAll(admin.IDs(brokers), ",", ", ")
 }

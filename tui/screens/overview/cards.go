@@ -213,7 +213,7 @@ func (s *Screen) summary(f contract.Frame, n contract.Node) ui.Line {
 		}
 		var trend ui.Line
 		if cells := min(width-leadsWidth-rateWidth-1, 60); cells >= leastTrend {
-			trend = ui.Styled(themes.Accent, ui.Trend(rates, max(2*rate, s.cardTop(&f.Data, cells)), cells))
+			trend = ui.Styled(themes.Accent, ui.Trend(rates, max(headroom*rate, s.cardTop(&f.Data, cells)), cells))
 		}
 		figure := wording.Rate(rate, s.hot.Brokers[n.ID])
 		if s.states.OpenID() != "" && precedesFault(&f.Data) {

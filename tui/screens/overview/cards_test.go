@@ -57,12 +57,14 @@ func TestACardHasARateOnlyIfItIsOfThePresent(t *testing.T) {
 	}
 }
 
-func TestACardCountsTheLeadersOfInternalTopicsAsNodesDoes(t *testing.T) {
+func TestACardCountsTheLeadersThatItDraws(t *testing.T) {
 	d, s := seen(), New()
 	s.Update(d)
 	for _, n := range s.brokers {
-		if line := s.summary(uitest.Frame(d, 40, 10), n).String(); !strings.HasPrefix(line, fmt.Sprint(n.Leads, " leaders")) {
-			t.Errorf("%s leads %d partitions, but its card has %q", n.Name, n.Leads, line)
+		card := s.drawCard(uitest.Frame(d, 40, 4+s.ownTopics), n, 40, true)
+		drawn := strings.Count(card, contract.Leads.Glyph().Text)
+		if line := s.summary(uitest.Frame(d, 40, 10), n).String(); drawn == 0 || !strings.HasPrefix(line, fmt.Sprint(drawn, " leader")) {
+			t.Errorf("%q is on the card\n%s", line, card)
 		}
 	}
 }
@@ -93,10 +95,11 @@ func TestTheStateOfTheQuorumIsNamedUnlessItsSignsShowIt(t *testing.T) {
 	}
 }
 
-func TestTheLeadersThatAnInternalTopicLosesAreCounted(t *testing.T) {
+func TestTheLeadersThatAnInternalTopicLosesAreNotCounted(t *testing.T) {
 	d := uitest.Healthy()
 	d.Predicted = &contract.Prediction{Loss: predict.Lose(d.Snapshot, admin.Missing{ID: 2, Broker: true})}
-	if got := countLeaders(&d)[2]; got.before != 9 || got.now != 0 {
-		t.Errorf("broker-2 has %+v, want 9 leaders before and none after", got)
+	own := 9 - failover.InternalTotals(d.Snapshot).By[2].Leads
+	if got := countLeaders(&d)[2]; own == 9 || got.before != own || got.now != 0 {
+		t.Errorf("broker-2 has %+v, want %d leaders before and none after", got, own)
 	}
 }

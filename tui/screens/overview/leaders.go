@@ -6,6 +6,7 @@ import (
 	"kdrill/internal/human"
 	"kdrill/themes"
 	"kdrill/tui/contract"
+	"kdrill/tui/shared/failover"
 	"kdrill/tui/widgets/ui"
 )
 
@@ -21,14 +22,16 @@ func (by leadersByBroker) add(broker int32, before, now int) {
 	by[broker] = leaders{before: by[broker].before + before, now: by[broker].now + now}
 }
 
-// countLeaders counts all topics, as Nodes and "kdrill brokers" do.
+// countLeaders leaves out internal topics, as the cards and the changes of leaders do.
 func countLeaders(d *contract.Data) leadersByBroker {
 	by := leadersByBroker{}
 	if d.Snapshot == nil {
 		return by
 	}
+	internal := failover.InternalTotals(d.Snapshot).By
 	for id, load := range d.Snapshot.Loads() {
-		by.add(id, load.Leads, load.Leads)
+		leads := load.Leads - internal[id].Leads
+		by.add(id, leads, leads)
 	}
 	if !d.Facts.HasFaults() && d.Predicted == nil {
 		return by
@@ -51,7 +54,7 @@ type leaderMove struct{ counted, former, present int32 }
 func countMoves(d *contract.Data) map[leaderMove]int {
 	moves := map[leaderMove]int{}
 	for _, t := range d.Snapshot.Topics {
-		for i := range t.Partitions {
+		for i := 0; i < len(t.Partitions) && !t.Internal; i++ {
 			p := &t.Partitions[i]
 			if former, present := d.Leaders(t, p); former != present {
 				moves[leaderMove{p.Leader, former, present}]++

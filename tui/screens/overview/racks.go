@@ -41,6 +41,9 @@ func (s *Screen) brokersPane(f contract.Frame) ui.Pane {
 	if f.Snapshot != nil && f.Snapshot.Problem == "" {
 		pane.Note = ui.Styled(themes.Dim, fmt.Sprintf("%d of %d up", f.Snapshot.Members(), len(s.brokers)))
 	}
+	if internal := describeInternal(f.Snapshot); internal != "" {
+		pane.Note = ui.FirstFitting(f.Width-20, slices.Concat(ui.Styled(themes.Faint, internal+"   "), pane.Note), pane.Note)
+	}
 	return pane
 }
 

@@ -67,14 +67,25 @@ func (s *Screen) legends(d *contract.Data, hiddenTopics int) []ui.Line {
 	if absent := contract.NoReplica.Glyph(); signs[absent.Text] {
 		all = slices.Insert(all, 0, slices.Concat(whole, ui.Line{}.Gap(2), ui.Line{absent}.Dim(" no replica")))
 	}
-	if remark := failover.WithInternal(d.Snapshot); remark != "" && len(signs) > 0 { // a card counts more leaders than it has signs
-		all = slices.Insert(all, 0, slices.Concat(ui.Styled(themes.Faint, "leaders "+remark+"   "), all[0]))
+	if internal := describeInternal(d.Snapshot); internal != "" && len(signs) > 0 {
+		all = slices.Insert(all, 0, slices.Concat(ui.Styled(themes.Faint, internal+"   "), all[0]))
 	}
 	if hiddenTopics > 0 {
 		more := ui.Styled(themes.Faint, human.Plural(hiddenTopics, "more topic")+"   ")
 		return append([]ui.Line{slices.Concat(more, whole), slices.Concat(more, short), slices.Concat(more, shortest)}, all...)
 	}
 	return all
+}
+
+// describeInternal counts the partitions that the brokers' figures leave out, or is empty.
+func describeInternal(s *admin.Snapshot) string {
+	if s == nil {
+		return ""
+	}
+	if n := failover.InternalTotals(s).Partitions; n > 0 {
+		return human.Counted(n, "internal partition") + " hidden"
+	}
+	return ""
 }
 
 // describeSpare returns the state of the quorum.

@@ -96,9 +96,12 @@ func (s *Screen) topicRows(d *contract.Data, topics []*admin.Topic, trendWidth i
 	return rows
 }
 
-// chartTop returns the scale that the latest rates need in a chart of some cells. A steady rate gets half of its height.
+// headroom gives a steady rate about half of a chart's height. Exactly half would flicker between two of the eight heights of a cell.
+const headroom = 2.25
+
+// chartTop returns the scale that the latest rates need in a chart of some cells.
 func chartTop(rates []float64, present float64, cells int) float64 {
-	top := 2 * present
+	top := headroom * present
 	for _, rate := range rates[max(len(rates)-cells, 0):] {
 		top = max(top, rate)
 	}

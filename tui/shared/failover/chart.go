@@ -65,7 +65,7 @@ func (c *Chart) Lines(width, height int) []ui.Line {
 	gap := free.take(min(answers+meaning, 1))
 
 	writesLanes := []lane{c.writesLane(now)}[:writes]
-	axis := c.drawLanes(slices.Concat(nodes, writesLanes, foldClients(clients, waiting)), now, width)
+	axis := c.drawLanes(slices.Concat(nodes, writesLanes, clients[:waiting]), now, width)
 	return slices.Concat(
 		c.answerLines(answers, width), Shorten(c.Names, second, width, secondLine),
 		Shorten(c.Names, c.Warning, width, warning), Shorten(c.Names, c.Meaning, width, meaning),

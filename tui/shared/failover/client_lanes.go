@@ -3,6 +3,7 @@ package failover
 import (
 	"cmp"
 	"slices"
+	"time"
 
 	"kdrill/admin/apps/waits"
 	"kdrill/admin/failure"
@@ -52,26 +53,29 @@ func (s *Story) clientLane(w waits.Wait) lane {
 	if w.Does == waits.Read {
 		own = s.Spans.Of(w.Client).In(failure.CannotRead, failure.NoReader)
 	}
-	l.addSpans(own.Open(), s.Begin())
-	l.addSpans(own.Where(func(wait *failure.Span) bool { return !wait.IsOpen() }), s.Begin())
+	bars, overlapping := splitWaits(own, s.AsOf)
+	l.addSpans(bars, s.Begin())
+	first := len(l.parts)
+	l.addSpans(overlapping, s.Begin())
+	for i := first; i < len(l.parts); i++ {
+		l.parts[i].look = catching
+	}
 	if exit, hasExited := s.Exits[w.Client]; hasExited {
 		l.add(s.since(exit), forever, nothing)
 	}
 	return l
 }
 
-// foldClients returns at most n lanes. The last one has the waits of all others, and the result of their worst.
-func foldClients(all []lane, n int) []lane {
-	if len(all) <= n || n == 0 {
-		return all[:min(len(all), n)]
+// splitWaits separates the waits that get a bar from those that would extend such a bar beyond its figure: a client waits for each of its
+// partitions. The open waits come first, and then the longest.
+func splitWaits(all failure.Spans, asOf time.Time) (bars, overlapping failure.Spans) {
+	slices.SortStableFunc(all, func(a, b failure.Span) int { return cmp.Compare(b.Length(asOf).Likely, a.Length(asOf).Likely) })
+	for _, wait := range slices.Concat(all.Open(), all.Where(func(s *failure.Span) bool { return !s.IsOpen() })) {
+		if slices.ContainsFunc(bars, func(bar failure.Span) bool { return bar.Overlap(&wait, asOf) > 0 }) {
+			overlapping = append(overlapping, wait)
+		} else {
+			bars = append(bars, wait)
+		}
 	}
-
-	rest := lane{name: "other clients", usual: works, result: all[n-1].result} // a count would add up clients, groups and their directions
-	if n == 1 {
-		rest.name = "clients"
-	}
-	for _, l := range all[n-1:] {
-		rest.parts = append(rest.parts, slices.DeleteFunc(l.parts, func(p lanePart) bool { return p.look == nothing })...)
-	}
-	return append(all[:n-1], rest)
+	return bars, overlapping
 }

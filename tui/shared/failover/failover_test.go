@@ -10,23 +10,25 @@ import (
 	"kdrill/tui/shared/traffic"
 )
 
-func TestClientsWithoutRoomShareALane(t *testing.T) {
+func TestTheBarOfAClientIsAsLongAsItsFigure(t *testing.T) {
 	c := Chart{Story: waitingAfterKill(
 		waits.Wait{Client: "billing", Does: waits.Write, From: faultTime, Seconds: 1},
 		waits.Wait{Client: "checkout", Does: waits.Write, From: faultTime, Seconds: 3},
+		waits.Wait{Client: "checkout", Does: waits.Write, From: atSecond(2), Seconds: 2},
 		waits.Wait{Client: "mailer", Does: waits.Read, From: atSecond(58), Open: true},
 	)}
-	for rows, want := range []string{
-		"", "clients cannot read for 2.0 s", "mailer cannot read for 2.0 s; other clients waited 3.0 s",
-		"mailer cannot read for 2.0 s; checkout waited 3.0 s; billing waited 1.0 s",
-	} {
-		var got []string
-		for _, l := range foldClients(c.clientLanes(), rows) {
-			got = append(got, l.name+" "+l.result[0].String())
+	var got []string
+	for _, l := range c.clientLanes() {
+		text := l.name + " " + l.result[0].String()
+		for _, p := range l.parts {
+			if p.look == waiting {
+				text += " " + (p.to - p.from).String()
+			}
 		}
-		if strings.Join(got, "; ") != want {
-			t.Errorf("in %d rows: got %q, want %q", rows, got, want)
-		}
+		got = append(got, text)
+	}
+	if want := "mailer cannot read for 2.0 s; checkout waited 3.0 s 3s; billing waited 1.0 s 1s"; strings.Join(got, "; ") != want {
+		t.Errorf("got %q, want %q", got, want)
 	}
 }
 

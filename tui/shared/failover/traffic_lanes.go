@@ -15,7 +15,7 @@ import (
 const beforeFault = 10 * time.Second
 
 // slowRate is the rate below which a quick reading finds too few records for a level chart.
-const slowRate = 10
+const slowRate = 50
 
 // standstills returns the times since begin in which at least some partitions failed together.
 func standstills(steps []failure.Step, partitions int, begin time.Time) (all []period) {

@@ -3,6 +3,7 @@ package panes
 import (
 	"fmt"
 	"slices"
+	"strings"
 
 	"kdrill/admin"
 	"kdrill/admin/predict"
@@ -49,7 +50,8 @@ func (d *Detail) Losses(cache *LossCache, name string, node admin.Missing) (fact
 		isDown := func(m admin.Missing) bool { return m.Broker && !s.Serves(m.ID) }
 		if nodes := slices.DeleteFunc(domain.Nodes(), isDown); len(nodes) > 1 {
 			facts = append(facts, Fact{"location", ui.Span{Text: domain.String() + ", which runs " + human.Plural(len(nodes), "node")}})
-			add("if all fail", nodes...)
+			kind, _, _ := strings.Cut(domain.String(), " ")
+			add("if "+kind+" fails", nodes...)
 		}
 	}
 	if slices.Contains(s.Hidden, admin.HiddenTopics) {

@@ -12,6 +12,7 @@ type Interval struct {
 
 	before, after *admin.Snapshot // before is nil for the first reading
 	hasAllEnds    bool            // in both readings
+	runs          map[string]run  // see [Averages.Add]
 }
 
 // Sample returns a rate of the interval with its times.
@@ -125,6 +126,9 @@ func (i Interval) smoothed(t *admin.Topic, rate float64) float64 {
 func (i Interval) count(earlier *admin.Topic, p *admin.Partition) float64 {
 	if int(p.ID) >= len(earlier.Partitions) {
 		return Unknown
+	}
+	if r := i.runs[earlier.Name]; r.isSteady() {
+		return r.rateOf(p.ID)
 	}
 
 	was := &earlier.Partitions[p.ID]

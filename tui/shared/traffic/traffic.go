@@ -2,8 +2,9 @@
 //
 // The rates in a snapshot are smoothed, so they lag behind an outage. A [Meter] compares the high watermarks of two snapshots instead,
 // from an observer or from a recording. Where the observer reads the topics in turns, only the smoothed rate is known.
+// [Averages] level the rates of steady writers.
 //
-// A Meter belongs to one goroutine. Intervals and samples are immutable.
+// A Meter and its Averages belong to one goroutine. Intervals and samples are immutable.
 package traffic
 
 import (

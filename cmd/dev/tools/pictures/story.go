@@ -75,7 +75,7 @@ func shop(s *studio) {
 	s.press("9", `checkout`)
 	s.hold(10 * time.Second)
 	s.run("heal")
-	s.await(`3 brokers up`)
+	s.await(`shop-payments is stuck(;| *\n)`)
 	s.hold(5 * time.Second)
 	s.picture("clients")
 	s.press(enter, `Clients > `)
