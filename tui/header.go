@@ -220,21 +220,26 @@ var adjectives = []admin.FindingKind{
 
 // nameProblem returns a text such as "billing is stuck" for the worst finding that [countFindings] counts, or "" without room.
 func nameProblem(d *contract.Data, namesLoss bool, width int) string {
-	all := slices.DeleteFunc(slices.Clone(d.Findings().Folded), func(f *admin.Finding) bool { return namesLoss && f.Kind == admin.Truncated })
+	isNamed := func(f *admin.Finding) bool { return namesLoss && f.Kind == admin.Truncated }
+	all := slices.DeleteFunc(slices.Clone(d.Findings().Folded), isNamed)
 	if len(all) == 0 {
 		return ""
 	}
 	f := all[max(slices.IndexFunc(all, func(f *admin.Finding) bool { return f.Urgent }), 0)]
-	verb := ": "
-	if slices.Contains(adjectives, f.Kind) && contract.SubjectTypeOf(f) != admin.OfCluster {
-		verb = " is "
+	before, state := "", strings.ToLower(wording.FindingKind(f).Text)
+	switch {
+	case slices.Contains(adjectives, f.Kind) && contract.SubjectTypeOf(f) != admin.OfCluster:
+		state = " is " + state
+	case f.Urgent:
+		before, state = "urgent: ", " ("+state+")"
+	default:
+		state = " (" + state + ")"
 	}
-	state := verb + strings.ToLower(wording.FindingKind(f).Text)
-	room := width - ui.Width(state)
+	room := width - ui.Width(before+state)
 	if room < min(ui.Width(f.Subject), ui.MinNameWidth) {
 		return ""
 	}
-	return d.Names.Short(f.Subject, room) + state
+	return before + d.Names.Short(f.Subject, room) + state
 }
 
 func countProblems(urgent, risks, mutedUrgent int) string {

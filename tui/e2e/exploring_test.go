@@ -97,7 +97,7 @@ func TestTheHeaderNamesItsOnlyFinding(t *testing.T) {
 		c, d := open(t, nil), uitest.Healthy()
 		d.Snapshot.Judgement.Findings = []admin.Finding{{Kind: admin.Unconsumed, Subject: "billing", Since: uitest.Now}}
 		c.data(d)
-		c.sees("risk: billing: unread")
+		c.sees("risk: billing (unread)")
 	})
 }
 

@@ -15,10 +15,13 @@ import (
 // openWithHotPartition returns a company in which one partition on broker-4 gets 900 more records a second.
 func openWithHotPartition(t *testing.T) *company {
 	c := openCompany(t, 120, 36, nil)
+	var extra int64
 	c.change = func(s *admin.Snapshot) {
 		topic, _ := s.Topic(uitest.CompanyTopic)
 		hot := slices.IndexFunc(topic.Partitions, func(p admin.Partition) bool { return p.Leader == 4 })
+		extra += 900
 		topic.Partitions[hot].PerSecond += 900
+		topic.Partitions[hot].End += extra
 		topic.PerSecond += 900
 		s.Count()
 	}

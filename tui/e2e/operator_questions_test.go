@@ -26,10 +26,13 @@ func TestWhichBrokerIsHotAndWhy(t *testing.T) {
 		c.seesEach(`broker-3 +b +in sync +48 +146 +36/s +333 GB +33 %`)
 		c.lacks("! ")
 
+		var extra int64
 		c.change = func(s *admin.Snapshot) {
 			topic, _ := s.Topic(uitest.CompanyTopic)
 			hot := slices.IndexFunc(topic.Partitions, func(p admin.Partition) bool { return p.Leader == 4 })
+			extra += 900
 			topic.Partitions[hot].PerSecond += 900
+			topic.Partitions[hot].End += extra
 			s.Brokers[1].Dirs[0].Usable, s.Brokers[1].LogBytes = s.Brokers[1].Dirs[0].Total/10, 900e9
 			s.Count()
 		}
@@ -213,7 +216,7 @@ func (c *console) seesEach(patterns ...string) {
 func TestASavedScreenHasWholeNames(t *testing.T) {
 	t.Chdir(t.TempDir())
 	synctest.Test(t, func(t *testing.T) {
-		c := openCompany(t, 80, 24, nil)
+		c := openCompany(t, 70, 24, nil)
 		c.keys("3", "ctrl+s")
 		files, _ := filepath.Glob("*.txt")
 		if len(files) != 1 {

@@ -23,7 +23,8 @@ func readingOf(second float64, records int64) *admin.Snapshot {
 		t.Partitions[n*n/7%6].End++
 	}
 	s := &admin.Snapshot{
-		At: at, EndsRead: admin.EndsRead{All: true}, Topics: []*admin.Topic{t}, Brokers: []admin.Broker{{ID: 1, Registered: true, EndsAt: at}},
+		At: at, EndsRead: admin.EndsRead{All: true}, Topics: []*admin.Topic{t},
+		Brokers: []admin.Broker{{ID: 1, Registered: true, EndsAt: at}},
 	}
 	s.Count()
 	return s

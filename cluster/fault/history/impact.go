@@ -142,7 +142,8 @@ func describeFailover(share *impact.Impact) string {
 // addSilences adds the partitions without records, and the groups without a coordinator or without commits.
 func (t *impactTable) addSilences(f *impact.Impact) {
 	if sentence := f.NoRecords(); sentence != "" {
-		t.addUnlessStated(strings.Contains(t.result, sentence), "producers", strings.TrimSuffix(sentence, "."), "they still waited for the old leader, or had stopped")
+		const why = "they still waited for the old leader, or had stopped"
+		t.addUnlessStated(strings.Contains(t.result, sentence), "producers", strings.TrimSuffix(sentence, "."), why)
 	}
 
 	stranded := f.StrandedGroups()

@@ -66,7 +66,8 @@ func (i *Incident) Report(chart report.Chart, hasDetails bool) report.Report {
 	}
 	d.AddSection(title, table.Table)
 	d.AddSection("Events", i.drawChart(chart), i.course())
-	d.AddSection("State, and what to do", document.List(slices.DeleteFunc(i.state(), func(s string) bool { return slices.Contains(causes, s) })))
+	isCause := func(text string) bool { return slices.Contains(causes, text) }
+	d.AddSection("State, and what to do", document.List(slices.DeleteFunc(i.state(), isCause)))
 	d.AddSection("Evidence and limits", document.List(i.limits(hasDetails)))
 
 	if i.snapshot == nil { // the logs have shown the fault

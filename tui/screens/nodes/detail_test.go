@@ -53,6 +53,7 @@ func TestTheDetailOfANode(t *testing.T) {
 func TestTheListShowsTheVersionOfKafka(t *testing.T) {
 	for third, wanted := range map[string][]string{"3.9": {"Kafka 3.9 "}, "4.1": {"Kafka 3.9 and 4.1", "version", "broker-3 4.1 "}} {
 		d := uitest.Healthy()
+		d.Status.Engine = "apache-3.9.1"
 		d.Snapshot.Brokers[0].Version, d.Snapshot.Brokers[1].Version, d.Snapshot.Brokers[2].Version = "3.9", "3.9", third
 		screen := strings.Join(strings.Fields(ansi.Strip(openAt(d, "broker-1").View(uitest.Frame(d, 160, 45)))), " ")
 		for _, want := range wanted {

@@ -74,7 +74,7 @@ func (s *Screen) fillGroups(d contract.Data) {
 }
 
 // groupCounts divides all groups, with or without a row.
-type groupCounts struct{ inTrouble, overdue, paused, keepUp, others, unknown, inactive int }
+type groupCounts struct{ inTrouble, overdue, behind, paused, keepUp, others, unknown, inactive int }
 
 // countGroups counts the groups, and returns those that are not inactive.
 func (s *Screen) countGroups(d *contract.Data, all []admin.Group) (active []*admin.Group) {
@@ -97,6 +97,8 @@ func (s *Screen) countGroups(d *contract.Data, all []admin.Group) (active []*adm
 			s.readers.unknown++
 		case predict.OutlookOfGroup(g).KeepsUp() && d.Progress(g, ui.Cell{Role: themes.Dim}).Role == themes.Dim:
 			s.readers.keepUp++
+		case wording.ShortTrend(predict.OutlookOfGroup(g)).Role == themes.Warn: // as its row warns
+			s.readers.behind++
 		default:
 			s.readers.others++
 		}
@@ -121,6 +123,7 @@ func (c groupCounts) describe(width int) ui.Line {
 	}{
 		{c.inTrouble, themes.Warn, inTrouble},
 		{c.overdue, themes.Faint, "overdue"},
+		{c.behind, themes.Faint, "behind"},
 		{c.paused, themes.Faint, "paused"},
 		{c.keepUp, themes.Faint, keepUp},
 		{c.others, themes.Faint, "running"},

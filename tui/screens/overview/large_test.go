@@ -123,7 +123,7 @@ func TestTheOverviewClaimsOnlyWhatItHasSeen(t *testing.T) {
 
 		{seen(hiddenGroups), "Lag of visible groups", ""},
 		{seen(func(s *admin.Snapshot) { s.Groups = []admin.Group{{ID: "a"}, {ID: "b"}} }), "2 inactive groups.", ""},
-		{seen(manyGroups, found(admin.Stuck, "g00")), "1 with a problem, 27 keep up, 1 running, 1 inactive", ""},
+		{seen(manyGroups, found(admin.Stuck, "g00")), "1 with a problem, 1 behind, 27 keep up, 1 inactive", ""},
 		{seen(manyGroups, func(s *admin.Snapshot) { s.Groups[0].Error = "busy" }), "1 inactive, 1 unknown", "with a problem"},
 
 		{seen(withBrokers(18)), "18 of 18 up", ""},

@@ -56,12 +56,13 @@ func TestTheCardOfAFailedRollOffersTheWayBack(t *testing.T) {
 	}
 }
 
-func TestTheRowOfDeadBrokersCountsThoseWithoutAFinding(t *testing.T) {
-	d := uitest.Healthy()
-	d.Snapshot = d.Snapshot.Without(admin.Missing{ID: 1, Broker: true}, admin.Missing{ID: 2, Broker: true})
-	subject, text := describeRow(d, allDown, []*admin.Finding{{Kind: admin.Down, Subject: "broker-1", Urgent: true}})
-	if subject != "2 brokers" || text != "DOWN: 1, 2" {
-		t.Error(subject, text)
+func TestABrokerThatTheUserHasKilledIsAProblem(t *testing.T) {
+	d := watched(uitest.Failed())
+	kill := admin.Event{At: d.Now, Subject: "broker-2", Detail: admin.Faulted{Verb: "kill"}}
+	uitest.Show(&d, uitest.Failure(d.Snapshot, uitest.CourseOf(kill)))
+	d.Snapshot.Judgement.Findings = []admin.Finding{{Kind: admin.Down, Subject: "broker-2", Summary: "not running"}}
+	if screen := draw(d, 120, 36); !strings.Contains(screen, "down: not running") {
+		t.Error(screen)
 	}
 }
 

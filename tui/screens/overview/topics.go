@@ -96,8 +96,8 @@ func (s *Screen) topicRows(d *contract.Data, topics []*admin.Topic, trendWidth i
 	return rows
 }
 
-// headroom gives a steady rate about half of a chart's height. Exactly half would flicker between two of the eight heights of a cell.
-const headroom = 2.25
+// headroom gives a steady rate the third of a cell's seven heights. At half of them, it would flicker between two.
+const headroom = 7.0 / 3
 
 // chartTop returns the scale that the latest rates need in a chart of some cells.
 func chartTop(rates []float64, present float64, cells int) float64 {

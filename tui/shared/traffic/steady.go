@@ -14,7 +14,7 @@ import (
 const (
 	maxRun        = 15 * time.Second
 	minRunRecords = 8 // the average of fewer would look like a writer that is not there
-	maxRunAge     = 3 * time.Second
+	maxRunAge     = 5 * time.Second
 )
 
 // Averages has the rates of the topics that are written steadily. Its zero value has none.
@@ -117,6 +117,16 @@ func (r run) rateOf(partition int32) float64 {
 	return float64(r.last().topic.Partitions[partition].End-r[0].topic.Partitions[partition].End) / r.seconds()
 }
 
+// holdsFor reports whether a snapshot between two readings fits the run. Its ends may be older than it, so only a burst shows in them.
+func (r run) holdsFor(s *admin.Snapshot, t *admin.Topic) bool {
+	age := s.At.Sub(r.last().at)
+	if age > maxRunAge || t.PerSecond <= 0 || !continues(s, t, t) || !continues(s, r.last().topic, t) {
+		return false
+	}
+	usual := r.records() / r.seconds() * max(age.Seconds(), 1)
+	return float64(readingOf(t, s.At).end-r.last().end) <= 2*usual+minRunRecords
+}
+
 // Apply returns a snapshot in which the steady topics have their averages, so that figures agree with the charts.
 func (a *Averages) Apply(s *admin.Snapshot) *admin.Snapshot {
 	if len(a.runs) == 0 || s.Problem != "" {
@@ -128,7 +138,7 @@ func (a *Averages) Apply(s *admin.Snapshot) *admin.Snapshot {
 	var old, now []*admin.Topic
 	for n, t := range s.Topics {
 		r := a.runs[t.Name]
-		if !r.isSteady() || s.At.Sub(r.last().at) > maxRunAge || !continues(s, t, t) || !continues(s, r.last().topic, t) {
+		if !r.isSteady() || !r.holdsFor(s, t) {
 			continue
 		}
 		t.Seal()
