@@ -25,8 +25,8 @@ type impactTable struct {
 	fault string   // of the next row
 	rest  []string // sentences that count the others
 
-	result string   // of that fault; empty with details
-	causes []string // of the rows that it replaces
+	stated impact.Account // of that fault; zero with details
+	causes []string       // of the rows that it replaces
 }
 
 func (i *Incident) impactTable(hasDetails bool) impactTable {
@@ -40,8 +40,8 @@ func (i *Incident) impactTable(hasDetails bool) impactTable {
 	for n := range i.failure.Faults {
 		f := &i.impacts[n]
 		t.fault = f.Names[len(f.Names)-1]
-		if result, _ := impact.Account(f); !hasDetails {
-			t.result = strings.Join(result, " ")
+		if !hasDetails {
+			t.stated = f.Account()
 		}
 		t.addTopics(f)
 		if share, isPart := f.OwnShare(); isPart {
@@ -78,7 +78,7 @@ func (t *impactTable) count(others int, noun string) {
 
 func (t *impactTable) addTopics(f *impact.Impact) {
 	topics := impact.TopicsOf(f)
-	if t.result != "" && len(topics) > 0 && (len(topics) == 1 || f.Loss.IsZero() && f.Outage.Shorter.Count+f.Outage.CutOff.Count == 0) {
+	if len(t.stated.Result) > 0 && len(topics) > 0 && (len(topics) == 1 || f.Loss.IsZero() && f.Outage.Shorter.Count+f.Outage.CutOff.Count == 0) {
 		t.sumUpTopics(f, topics)
 		topics = nil
 	}
@@ -96,15 +96,11 @@ func (t *impactTable) sumUpTopics(f *impact.Impact, topics []string) {
 	switch {
 	case len(topics) > 1:
 		t.rest = append(t.rest, "Topics: "+human.Some(topics, maxRows)+".")
-	case !strings.Contains(t.result, topics[0]+"/"):
+	case f.Outage.Worst.Count != 1: // otherwise the headline names the partition
 		t.rest = append(t.rest, "Topic: "+topics[0]+".")
 	}
-	switch why := describeFailover(f); {
-	case why == "" || f.WhyStopped() != "":
-	case strings.HasPrefix(why, "waited"):
-		t.causes = append(t.causes, "Writes "+why+".")
-	default:
-		t.causes = append(t.causes, "Of the partitions, "+why+".")
+	if why := describeFailover(f); why != "" && f.WhyStopped() == "" {
+		t.causes = append(t.causes, "Partitions: "+why+".")
 	}
 }
 
@@ -116,11 +112,6 @@ func (t *impactTable) addUnlessStated(isStated bool, affected, harm, why string)
 	case why != "":
 		t.causes = append(t.causes, affected+": "+why+".")
 	}
-}
-
-// states reports whether the result has a name with a figure.
-func (t *impactTable) states(name, figure string) bool {
-	return strings.Contains(t.result, name) && strings.Contains(t.result, " "+figure)
 }
 
 // describeFailover divides the partitions of an ordinary failover by what they have waited for.
@@ -143,7 +134,7 @@ func describeFailover(share *impact.Impact) string {
 func (t *impactTable) addSilences(f *impact.Impact) {
 	if sentence := f.NoRecords(); sentence != "" {
 		const why = "they still waited for the old leader, or had stopped"
-		t.addUnlessStated(strings.Contains(t.result, sentence), "producers", strings.TrimSuffix(sentence, "."), why)
+		t.addUnlessStated(t.stated.HasNoRecords, "producers", strings.TrimSuffix(sentence, "."), why)
 	}
 
 	stranded := f.StrandedGroups()
@@ -159,7 +150,7 @@ func (t *impactTable) addSilences(f *impact.Impact) {
 			why = "it lost its coordinator"
 		}
 		length := g.Length(f.AsOf).String()
-		t.addUnlessStated(t.states(" "+g.Name+" ", length), "group "+g.Name, "no "+lacked+" for "+length, why)
+		t.addUnlessStated(t.stated.Group == g.Name && g.Name != "", "group "+g.Name, "no "+lacked+" for "+length, why)
 	}
 	t.count(len(groups)-t.most, "group")
 }
@@ -183,8 +174,8 @@ func (t *impactTable) addClients(f *impact.Impact) {
 		for _, part := range g.Parts {
 			causes = append(causes, strings.TrimSuffix(part.Why+" ("+part.Settings+")", " ()"))
 		}
-		isHeadline := n == 0 && t.result != "" && !impact.IsOfCluster(f.Fault.Main()) && strings.Contains(t.result, g.Client)
-		isStated := isHeadline || t.states(g.Client, g.Does+" for "+human.Seconds(g.Took()))
+		w := t.stated.Wait
+		isStated := n == 0 && w != nil && (w.Client == g.Client && w.Does == g.Does || impact.IsOfConsumer(f.Fault.Main()))
 		t.addUnlessStated(isStated, g.Who(), text, strings.Join(slices.Compact(causes), "; then "))
 	}
 	t.count(len(all)-t.most, "client")

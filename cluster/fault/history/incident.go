@@ -97,11 +97,9 @@ func (i *Incident) account() (results, causes []string) {
 	var advice []string
 	for n := range i.impacts {
 		f := &i.impacts[n]
-		result, why := impact.Account(f)
-		for k := 1; k < len(result) && !f.Outage.IsZero(); k++ { // a client that has waited as long as the outage
-			result[k] = strings.Replace(result[k], " for "+f.Outage.Worst.Length()+".", " for the same time.", 1)
-		}
-		results, causes, advice = append(results, strings.Join(result, " ")), append(causes, why...), append(advice, f.Timeout().Advice())
+		a := f.Account()
+		results, causes = append(results, strings.Join(a.Result, " ")), append(causes, a.Causes...)
+		advice = append(advice, f.Timeout().Advice())
 	}
 	return results, append(causes, advice...)
 }

@@ -20,7 +20,7 @@ func (i *Impact) Clients() string {
 	if !IsOfCluster(i.Fault.Main()) && i.Absence == nil { // the headline has them
 		return ""
 	}
-	if sentence := describeSlowest(i.Spans.In(failure.Waiting...), i.AsOf); sentence != "" {
+	if sentence := describeSlowest(i.Spans.In(failure.Waiting...), i.AsOf, ""); sentence != "" {
 		return sentence
 	}
 	if sentence := i.NoRecords(); sentence != "" {
@@ -29,7 +29,8 @@ func (i *Impact) Clients() string {
 	return describeNoCommit(i.Groups(), i.AsOf)
 }
 
-func describeSlowest(all failure.Spans, asOf time.Time) string {
+// describeSlowest has the length of the wait, unless other words are given for it.
+func describeSlowest(all failure.Spans, asOf time.Time, length string) string {
 	slowest := all.Longest(asOf)
 	if slowest == nil {
 		return ""
@@ -42,14 +43,14 @@ func describeSlowest(all failure.Spans, asOf time.Time) string {
 	case hasOthers:
 		name = "The slowest client, " + name + ","
 	}
-	return describeWait(name, slowest, asOf) + "."
+	return describeWait(name, slowest, cmp.Or(length, slowest.Length(asOf).String())) + "."
 }
 
-func describeWait(client string, s *failure.Span, asOf time.Time) string {
+func describeWait(client string, s *failure.Span, length string) string {
 	if s.IsOpen() {
-		return fmt.Sprintf(cannot, client, s.Wait.Does, s.Length(asOf))
+		return fmt.Sprintf(cannot, client, s.Wait.Does, length)
 	}
-	return fmt.Sprintf(couldNot, client, s.Wait.Does, s.Length(asOf))
+	return fmt.Sprintf(couldNot, client, s.Wait.Does, length)
 }
 
 // silentPartitions returns the spans without records that the outage does not explain. Clients need about a second to find a new leader.

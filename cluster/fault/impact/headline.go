@@ -28,7 +28,7 @@ func (i *Impact) Costs() []string {
 		return costsForGroup(i.Spans.In(failure.NoReader).Last(), i.AsOf)
 	case !IsOfCluster(t):
 		if slowest := i.Spans.In(failure.Waiting...).Longest(i.AsOf); slowest != nil {
-			return []string{describeWait(slowest.Name, slowest, i.AsOf)}
+			return []string{describeWait(slowest.Name, slowest, slowest.Length(i.AsOf).String())}
 		}
 		return []string{noClientWaited}
 	}

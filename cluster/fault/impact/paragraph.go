@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"kdrill/admin"
+	"kdrill/admin/apps/waits"
 	"kdrill/admin/failure"
 	"kdrill/cluster"
 	"kdrill/internal/human"
@@ -96,18 +97,45 @@ func sentencesOf(i *Impact) []sentence {
 	return all
 }
 
-// Account returns the sentences of a report on a fault: the headline with the clients, and the reasons.
-func Account(i *Impact) (result, causes []string) {
-	for _, s := range sentencesOf(i) {
-		switch {
-		case s.text == "":
-		case s.rank <= rankOfClients:
-			result = append(result, s.text)
-		case s.rank == rankOfCause:
-			causes = append(causes, s.text)
+// Account is the beginning of a report on a fault.
+type Account struct {
+	Result []string // the headline, and the clients
+	Causes []string
+
+	// The result has the figures of these, so that the report need not repeat them.
+	Wait         *waits.Wait // may be nil
+	Group        string
+	HasNoRecords bool
+}
+
+// Account returns the result and the causes. A wait that was as long as the outage gets no figure of its own.
+func (i *Impact) Account() (a Account) {
+	clients := i.Clients()
+	switch slowest, groups := i.Spans.In(failure.Waiting...).Longest(i.AsOf), i.Groups(); {
+	case slowest != nil:
+		a.Wait = slowest.Wait
+		isAsLong := !i.Outage.IsZero() && slowest.Length(i.AsOf).String() == i.Outage.Worst.Length()
+		if clients != "" && isAsLong {
+			clients = describeSlowest(i.Spans.In(failure.Waiting...), i.AsOf, "the same time")
+		}
+	case clients == "":
+	case i.NoRecords() != "":
+		a.HasNoRecords = true
+	case len(groups) > 0:
+		a.Group = groups[0].Name
+	}
+	if stranded := i.StrandedGroups(); len(stranded) == 1 {
+		a.Group = stranded[0].Name
+	}
+
+	all := sentencesOf(i)
+	a.Result = withoutEmpty([]string{all[0].text, clients, i.Hang()})
+	for _, s := range all {
+		if s.rank == rankOfCause && s.text != "" {
+			a.Causes = append(a.Causes, s.text)
 		}
 	}
-	return result, causes
+	return a
 }
 
 // fitSentences joins the most important sentences that fit, in their order.
