@@ -18,15 +18,18 @@ import (
 	"kdrill/internal/tabular"
 )
 
-// impactTable has the topics, groups and clients that have suffered.
+// impactTable has the topics, groups and clients that have suffered. Without details, it has no row that the result of its fault states.
 type impactTable struct {
 	*document.Table
 	most  int      // rows of one kind
 	fault string   // of the next row
 	rest  []string // sentences that count the others
+
+	stated impact.Account // of that fault; zero with details
+	causes []string       // of the rows that it replaces
 }
 
-func (i *Incident) impactTable(hasDetails bool) (_ *document.Table, rest []string) {
+func (i *Incident) impactTable(hasDetails bool) impactTable {
 	t := impactTable{most: maxRows, Table: document.NewTable(
 		tabular.Text.Titled("fault"), tabular.Text.Titled("affected"), tabular.Text.Titled("impact"), tabular.Text.Titled("why"),
 	)}
@@ -37,6 +40,9 @@ func (i *Incident) impactTable(hasDetails bool) (_ *document.Table, rest []strin
 	for n := range i.failure.Faults {
 		f := &i.impacts[n]
 		t.fault = f.Names[len(f.Names)-1]
+		if !hasDetails {
+			t.stated = f.Account()
+		}
 		t.addTopics(f)
 		if share, isPart := f.OwnShare(); isPart {
 			t.add("this fault's share", human.Seconds(share)+" of the outage", "other faults caused the rest")
@@ -53,7 +59,8 @@ func (i *Incident) impactTable(hasDetails bool) (_ *document.Table, rest []strin
 		hasText := slices.ContainsFunc(t.Rows, func(r document.Row) bool { return r.Cells[column] != "" })
 		return hasText && (column > 0 || len(i.impacts) > 1 && !i.failure.IsZero())
 	}
-	return t.Where(isTelling), t.rest
+	t.Table = t.Where(isTelling)
+	return t
 }
 
 // add names the fault only in its first row.
@@ -71,6 +78,10 @@ func (t *impactTable) count(others int, noun string) {
 
 func (t *impactTable) addTopics(f *impact.Impact) {
 	topics := impact.TopicsOf(f)
+	if len(t.stated.Result) > 0 && len(topics) > 0 && (len(topics) == 1 || f.Loss.IsZero() && f.Outage.Shorter.Count+f.Outage.CutOff.Count == 0) {
+		t.sumUpTopics(f, topics)
+		topics = nil
+	}
 	for _, topic := range topics[:min(len(topics), t.most)] {
 		share := f.Share(func(at admin.TopicPartition) bool { return at.Topic == topic })
 		why := cmp.Or(share.WhyLost(), share.WhyStopped(), describeFailover(&share))
@@ -78,6 +89,29 @@ func (t *impactTable) addTopics(f *impact.Impact) {
 	}
 	t.count(len(topics)-t.most, "topic")
 	t.rest = append(t.rest, impact.Rest(f)...)
+}
+
+// sumUpTopics replaces the rows of topics that have all suffered what the headline says.
+func (t *impactTable) sumUpTopics(f *impact.Impact, topics []string) {
+	switch {
+	case len(topics) > 1:
+		t.rest = append(t.rest, "Topics: "+human.Some(topics, maxRows)+".")
+	case f.Outage.Worst.Count != 1: // otherwise the headline names the partition
+		t.rest = append(t.rest, "Topic: "+topics[0]+".")
+	}
+	if why := describeFailover(f); why != "" && f.WhyStopped() == "" {
+		t.causes = append(t.causes, "Partitions: "+why+".")
+	}
+}
+
+// addUnlessStated adds a row, or else only its reason to the causes.
+func (t *impactTable) addUnlessStated(isStated bool, affected, harm, why string) {
+	switch {
+	case !isStated:
+		t.add(affected, harm, why)
+	case why != "":
+		t.causes = append(t.causes, affected+": "+why+".")
+	}
 }
 
 // describeFailover divides the partitions of an ordinary failover by what they have waited for.
@@ -99,7 +133,8 @@ func describeFailover(share *impact.Impact) string {
 // addSilences adds the partitions without records, and the groups without a coordinator or without commits.
 func (t *impactTable) addSilences(f *impact.Impact) {
 	if sentence := f.NoRecords(); sentence != "" {
-		t.add("producers", strings.TrimSuffix(sentence, "."), "they still waited for the old leader, or had stopped")
+		const why = "they still waited for the old leader, or had stopped"
+		t.addUnlessStated(t.stated.HasNoRecords, "producers", strings.TrimSuffix(sentence, "."), why)
 	}
 
 	stranded := f.StrandedGroups()
@@ -114,7 +149,8 @@ func (t *impactTable) addSilences(f *impact.Impact) {
 		case len(g.Nodes) > 0:
 			why = "it lost its coordinator"
 		}
-		t.add("group "+g.Name, "no "+lacked+" for "+g.Length(f.AsOf).String(), why)
+		length := g.Length(f.AsOf).String()
+		t.addUnlessStated(t.stated.Group == g.Name && g.Name != "", "group "+g.Name, "no "+lacked+" for "+length, why)
 	}
 	t.count(len(groups)-t.most, "group")
 }
@@ -122,7 +158,7 @@ func (t *impactTable) addSilences(f *impact.Impact) {
 // addClients gives the causes of a wait no durations: they are those of one partition, and would compete with the outage.
 func (t *impactTable) addClients(f *impact.Impact) {
 	all := waits.Fold(slices.DeleteFunc(f.Spans.Waits(f.AsOf), func(w waits.Wait) bool { return w.Took() < time.Second }))
-	for _, g := range all[:min(len(all), t.most)] {
+	for n, g := range all[:min(len(all), t.most)] {
 		text := "could not " + g.Does + " for " + human.Seconds(g.Took())
 		if g.Open || g.Unfinished {
 			text += " or more"
@@ -138,7 +174,9 @@ func (t *impactTable) addClients(f *impact.Impact) {
 		for _, part := range g.Parts {
 			causes = append(causes, strings.TrimSuffix(part.Why+" ("+part.Settings+")", " ()"))
 		}
-		t.add(g.Who(), text, strings.Join(slices.Compact(causes), "; then "))
+		w := t.stated.Wait
+		isStated := n == 0 && w != nil && (w.Client == g.Client && w.Does == g.Does || impact.IsOfConsumer(f.Fault.Main()))
+		t.addUnlessStated(isStated, g.Who(), text, strings.Join(slices.Compact(causes), "; then "))
 	}
 	t.count(len(all)-t.most, "client")
 }
