@@ -9,6 +9,7 @@ import (
 	"kdrill/admin/apps"
 	"kdrill/admin/contexts"
 	"kdrill/admin/doctor"
+	"kdrill/admin/kclient"
 	"kdrill/admin/listing"
 	"kdrill/admin/reassign"
 	"kdrill/cluster"
@@ -161,7 +162,7 @@ type Past interface {
 
 // access returns why changes and faults are disabled.
 func access(cfg Config) contract.Access {
-	var a contract.Access
+	a := contract.Access{NoSamples: cfg.Production || cfg.Replay || kclient.ForbidsRecords()}
 	switch {
 	case !cfg.ReadOnly:
 	case cfg.Replay:

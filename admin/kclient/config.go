@@ -111,6 +111,9 @@ type Config struct {
 // noRecordsVariable is the environment variable that sets [Config.WithoutRecords].
 const noRecordsVariable = "KDRILL_FINDINGS_WITHOUT_RECORDS"
 
+// ForbidsRecords reports whether the environment forbids reading records that the user has not asked for.
+func ForbidsRecords() bool { return Config{}.WithDefaults().WithoutRecords }
+
 // noPastVariable is the environment variable that sets [Config.WithoutPast].
 const noPastVariable = "KDRILL_WITHOUT_PAST"
 

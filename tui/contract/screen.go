@@ -225,6 +225,8 @@ func (d *Data) setHealth() {
 type Access struct {
 	NoFaults string // why nodes cannot be killed, stopped, paused or restarted
 	NoWrites string // why topics and records cannot be changed
+
+	NoSamples bool // records are only read when the user asks for them
 }
 
 // Frame has everything that a screen needs to draw itself.

@@ -242,6 +242,9 @@ func coverBottom(lines []string, box ui.Box, f contract.Frame) {
 	}
 }
 
+// minBeside is the least width in which the screen stays visible beside a box. Less would only show fragments of words.
+const minBeside = 24
+
 func coverMiddle(lines []string, box ui.Box, f contract.Frame) {
 	rows := box.Render(f.Theme, f.Width, f.Height)
 	if len(rows) == 0 {
@@ -258,7 +261,10 @@ func coverMiddle(lines []string, box ui.Box, f contract.Frame) {
 		if y+i >= len(lines) {
 			return
 		}
-		left, right := plain.Slice(lines[y+i], 0, x), plain.Slice(lines[y+i], x+width, f.Width)
+		var left, right string
+		if x >= minBeside {
+			left, right = plain.Slice(lines[y+i], 0, x), plain.Slice(lines[y+i], x+width, f.Width)
+		}
 		lines[y+i] = left + fill(x-plain.Width(left)) + row + fill(f.Width-x-width-plain.Width(right)) + right
 	}
 }

@@ -100,13 +100,12 @@ var nodesGuide = guide{
 }
 
 var replicasGuide = guide{
-	Hints: "enter t / K P w e",
+	Hints: "enter t / K P w",
 	Page: []Section{
 		{"Look", []Entry{
 			{"enter", "open the partition's topic"},
 			{"t", "tail the partition"},
-			{"l", "the log of the broker"},
-			{"e", "its configs"},
+			{"v", "replicas, configs, log"},
 			{"/", "filter"},
 			{"w", "save the list"},
 		}},

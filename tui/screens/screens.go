@@ -18,6 +18,7 @@ import (
 	"kdrill/tui/screens/placement"
 	"kdrill/tui/screens/plan"
 	"kdrill/tui/screens/records"
+	"kdrill/tui/screens/records/newest"
 	"kdrill/tui/screens/sessions"
 	"kdrill/tui/screens/timeline"
 	"kdrill/tui/screens/topic"
@@ -67,7 +68,7 @@ var All = append([]Row{
 		Command:    Command{Names: "plan moves", Does: "the progress of moving replicas, or the plan in a file", Run: showMoves},
 	},
 	{
-		Name: contract.TopicsScreen, Tab: "Topics", InHelp: "Topics", Create: withoutSubject(topics.New), Guide: topicsGuide,
+		Name: contract.TopicsScreen, Tab: "Topics", InHelp: "Topics", Create: withRecords(topics.New), Guide: topicsGuide,
 		Command: Command{Names: "topics topic", Does: "all topics, or one", Args: TopicNames, One: contract.TopicScreen},
 	},
 	{
@@ -83,7 +84,7 @@ var All = append([]Row{
 		Create: withSubject(group.New), Example: "billing", Guide: groupGuide,
 	},
 	{
-		Name: contract.RecordsScreen, Tab: "Records", Title: "Records without a topic", Create: withoutSubject(topics.LastWritten),
+		Name: contract.RecordsScreen, Tab: "Records", Title: "Records without a topic", Create: withRecords(topics.LastWritten),
 		ChoosesSubject: true, LayoutOf: contract.TopicsScreen, Guide: pickGuide,
 		Command: Command{Names: "records tail", Does: "new records of a topic, or of several", Args: TopicNames, Run: tailTopics},
 	},
@@ -93,7 +94,7 @@ var All = append([]Row{
 	},
 	{
 		Name: contract.TopicChoiceScreen, Parent: contract.RecordsScreen, Title: "Records: choose a topic",
-		Create:   withoutSubject(topics.Pick),
+		Create:   withRecords(topics.Pick),
 		LayoutOf: contract.TopicsScreen, Guide: pickGuide,
 	},
 	{
@@ -153,3 +154,8 @@ var All = append([]Row{
 		Command: Command{Names: "actions", Does: "your changes as command lines"},
 	},
 }, listRows()...)
+
+// withRecords creates a list of topics with the pane for the newest records.
+func withRecords(create func() *topics.Screen) func(string, []contract.Done) contract.Screen {
+	return withoutSubject(func() *topics.Screen { return create().WithRecords(&newest.Pane{}) })
+}

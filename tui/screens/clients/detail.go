@@ -63,7 +63,7 @@ func (s *Screen) detail(d *panes.Detail) {
 			d.RateChart("Records", panes.WidePane, rates, rates[len(rates)-1])
 		}
 	}
-	d.Steps("Latest events", c.Steps)
+	d.Steps("Events", c.Steps)
 }
 
 // addTopics lists the topics of a client, with the brokers that it needs for them.

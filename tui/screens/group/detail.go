@@ -60,7 +60,7 @@ func (s *Screen) detail(d *panes.Detail) {
 	}
 	s.addPast(d)
 	pane := panes.Named("Total lag", "records")
-	d.Plot(pane, panes.WidePane, d.Height/3, func(p *panes.Sheet) { s.drawChart(p, max(p.Height-1, 1)) })
+	d.Plot(pane, panes.WidePane, func(p *panes.Sheet) { s.drawChart(p, min(max(p.Height-1, 1), panes.MaxChartRows)) })
 	if d.Height >= eventsFromHeight {
 		d.Latest(func(e admin.Event) bool { return e.Subject == s.id })
 	}

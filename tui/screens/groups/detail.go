@@ -27,7 +27,7 @@ func (s *Screen) detail(d *panes.Detail) {
 	const chartFromHeight = 30
 	if period := d.LagPeriod(g.ID); period > 0 && d.Height >= chartFromHeight {
 		pane := panes.Named("Total lag", "last "+human.SteadyAge(period))
-		d.Plot(pane, panes.WidePane, d.Height/4, func(p *panes.Sheet) { p.PlotLag(g.ID) })
+		d.Plot(pane, panes.WidePane, func(p *panes.Sheet) { p.PlotLag(g.ID) })
 	}
 	d.Latest(func(e admin.Event) bool { return e.Subject == g.ID })
 }

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"kdrill/admin"
 	"kdrill/admin/inspect"
 	"kdrill/admin/interests"
 	"kdrill/admin/optional"
@@ -14,6 +15,7 @@ import (
 	"kdrill/themes"
 	"kdrill/tui/contract"
 	"kdrill/tui/shared/panes"
+	"kdrill/tui/shared/verbs"
 	"kdrill/tui/shared/wording"
 	"kdrill/tui/widgets/ui"
 )
@@ -241,7 +243,15 @@ func (s *Screen) Keys() []ui.Key {
 			Act: func() []ui.Request { return []ui.Request{ui.Ask{Overlay: document(s.heading(row), row.Text)}} },
 		}}, keys...)
 	}
-	return s.table.With(keys)
+	return s.table.With(append(keys, verbs.BrokerViewKeys(&s.data, s.broker(), s.kind.Name)...))
+}
+
+// broker returns the broker of which the list is a view, or "".
+func (s *Screen) broker() string {
+	if s.kind.Name != contract.BrokerScreen || admin.ParseBroker(s.arg) < 0 {
+		return ""
+	}
+	return s.arg
 }
 
 // whyAbsent returns why this cluster has no such list, empty if it may have one.
@@ -257,6 +267,14 @@ func (s *Screen) whyAbsent() string {
 
 // Title implements contract.Screen.
 func (s *Screen) Title(f contract.Frame) (left, right ui.Line) {
+	left, right = s.title(f)
+	if s.broker() == "" {
+		return left, right
+	}
+	return verbs.WithBrokerViews(f, s.broker(), s.kind.Name, append(ui.Line{}.Dim("Nodes > "), left...), right)
+}
+
+func (s *Screen) title(f contract.Frame) (left, right ui.Line) {
 	if s.list == nil { // the number of rows is unknown
 		return ui.Styled(themes.Strong, s.titleIn(f, 0)), nil
 	}
@@ -271,8 +289,8 @@ func (s *Screen) Title(f contract.Frame) (left, right ui.Line) {
 
 // titleIn returns the kind and the subject of the list. It leaves room for the count and a note.
 func (s *Screen) titleIn(f contract.Frame, note int) string {
-	if s.arg == "" {
-		return s.kind.Title
+	if s.arg == "" || s.broker() != "" {
+		return cmp.Or(s.broker(), s.kind.Title)
 	}
 	const around = len("+- > [1,000]  -+")
 	return s.kind.Title + " > " + f.Names.Short(s.arg, max(f.Width-around-len(s.kind.Title)-note, f.Width/2))

@@ -7,6 +7,7 @@ package nodelog
 
 import (
 	"fmt"
+	"slices"
 
 	"kdrill/internal/human"
 	"kdrill/themes"
@@ -83,11 +84,12 @@ func (s *Screen) Update(msg any) []ui.Request {
 
 // Keys implements contract.Screen.
 func (s *Screen) Keys() []ui.Key {
-	return append(s.log.Keys(s.node+".log"), verbs.FaultKeys(s.data, s.node, "", "")...)
+	views := verbs.BrokerViewKeys(&s.data, s.node, contract.LogScreen)
+	return slices.Concat(s.log.Keys(s.node+".log"), verbs.FaultKeys(s.data, s.node, "", ""), views)
 }
 
 // Title implements contract.Screen.
-func (s *Screen) Title(contract.Frame) (left, right ui.Line) {
+func (s *Screen) Title(f contract.Frame) (left, right ui.Line) {
 	left = ui.Line{}.Dim("Nodes > ").Strong(s.node)
 	shown, all := s.log.Counts()
 	if s.log.Filter() != "" {
@@ -97,7 +99,7 @@ func (s *Screen) Title(contract.Frame) (left, right ui.Line) {
 	if !s.log.Follow {
 		right = right.Add(themes.Warn, "  paused")
 	}
-	return left, right
+	return verbs.WithBrokerViews(f, s.node, contract.LogScreen, left, right)
 }
 
 // View implements contract.Screen.

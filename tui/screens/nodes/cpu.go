@@ -39,8 +39,11 @@ func (m *cpuMeter) take(now *cluster.Status) {
 
 func (m *cpuMeter) cell(pid int) ui.Cell {
 	share, isKnown := m.shares[pid]
-	if !isKnown { // until the second reading
+	switch {
+	case pid == 0:
 		return ui.Cell{Order: -1}
+	case !isKnown: // until the second reading
+		return unknownCell
 	}
 	return ui.Cell{Text: fmt.Sprintf("%.0f%%", 100*share), Order: share}
 }

@@ -28,6 +28,9 @@ func (s *Screen) detail(d *panes.Detail) {
 	}
 	losses := s.predictLosses(d, n)
 	d.Text(panes.Named(n.Name, where), panes.MediumPane, func(p *panes.Sheet) {
+		if d.Hides("state") {
+			p.Fact("state", n.State, n.Look)
+		}
 		p.Fact("problem", n.Problem, themes.Warn)
 		s.addOutliers(p, n)
 		if restart := s.restartCell(n); d.Hides(restartTitle) {
@@ -40,22 +43,12 @@ func (s *Screen) detail(d *panes.Detail) {
 		}
 	})
 
-	isOwn := func(e admin.Event) bool {
-		return !e.Internal() && (e.Subject == n.Name || e.Former() == n.Name || e.Next() == n.Name)
-	}
-	const minWide, eventLines = 160, 8
-	isWide := d.Width >= minWide // the two texts stand side by side, and the chart gets the rest
-	chartWidth := panes.MediumPane
-	if isWide {
-		d.LatestIn(panes.MediumPane, eventLines, isOwn)
-		chartWidth = panes.WidePane
-	}
 	if !n.Coordinator {
-		d.RateChart("Writes", chartWidth, d.Rates[contract.RatesOf(n.ID)], n.In)
+		d.RateChart("Writes", panes.MediumPane, d.Rates[contract.RatesOf(n.ID)], n.In)
 	}
-	if !isWide {
-		d.Latest(isOwn)
-	}
+	d.Latest(func(e admin.Event) bool {
+		return !e.Internal() && (e.Subject == n.Name || e.Former() == n.Name || e.Next() == n.Name)
+	})
 }
 
 func (s *Screen) predictLosses(d *panes.Detail, n contract.Node) []panes.Fact {

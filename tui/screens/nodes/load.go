@@ -68,8 +68,11 @@ func (s *Screen) standsOut(n contract.Node, l load) bool {
 // loadCell marks a figure that stands out. A plus marks a rate that lacks some partitions.
 func (s *Screen) loadCell(n contract.Node, l load) ui.Cell {
 	value := s.loadOf(n, l)
-	if n.Coordinator || l == diskShare && value < 0 { // older brokers do not report their disks
+	if n.Coordinator || l == diskShare && value < 0 && s.data.IsLocal() {
 		return ui.Cell{Order: -1}
+	}
+	if l == diskShare && value < 0 { // older brokers do not report their disks
+		return unknownCell
 	}
 
 	cell := ui.Cell{Text: loads[l].format(value), Order: value}

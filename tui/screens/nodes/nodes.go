@@ -107,13 +107,14 @@ func (s *Screen) Update(msg any) []ui.Request {
 	if s.data.Snapshot == nil {
 		s.table.Renew() // the first snapshot is no change
 	}
+	isResized := d.Columns != s.data.Columns
 	s.data, s.nodes = d, contract.Nodes(d)
 	s.cpu.take(d.Status)
 	s.restarts.take(d.Snapshot, d.Health, slices.Concat(d.Muted, d.SharedMutes))
 	if d.Snapshot != nil {
 		s.internal = failover.InternalTotals(d.Snapshot).By
 	}
-	if isMixed := d.Status != nil && d.Status.HasMixedVersions() || len(s.versions()) > 1; isMixed != s.hasVersions {
+	if isMixed := d.Status != nil && d.Status.HasMixedVersions() || len(s.versions()) > 1; isMixed != s.hasVersions || isResized {
 		s.hasVersions = isMixed
 		s.table.ChangeColumns(s.fields().Columns())
 	}

@@ -20,7 +20,16 @@ import (
 
 const restartTitle = "safe to restart"
 
-// fields returns the columns. The versions only have one while they differ.
+// unknownCell keeps the column of a figure that has not been read yet.
+var unknownCell = ui.Cell{Text: human.Unknown, Role: themes.Faint, Order: -1}
+
+// stateWidth grows cell by cell with the terminal, so that it displaces no column.
+func (s *Screen) stateWidth() int {
+	const narrow, wide, growsFrom = 16, 26, 130
+	return min(narrow+max(s.data.Columns-growsFrom, 0), wide)
+}
+
+// fields returns the columns. The versions only have one while they differ. Texts claim fixed widths, so a fault displaces no column.
 func (s *Screen) fields() (all tabular.Fields[contract.Node]) {
 	type node = *contract.Node
 	add := func(c ui.Column, cell func(node) ui.Cell) { all = append(all, tabular.NewField(c, cell)) }
@@ -37,9 +46,9 @@ func (s *Screen) fields() (all tabular.Fields[contract.Node]) {
 		func(n node) ui.Cell { return ui.Cell{Text: n.Address, Role: themes.Dim} })
 	add(ui.Column{Title: "rack", Kind: tabular.Name, Priority: 3, Max: 12},
 		func(n node) ui.Cell { return ui.Cell{Text: n.Rack, Role: themes.Dim} })
-	add(ui.Column{Title: "state", Kind: tabular.Verdict, Min: 12, Max: 26, Watch: true, Fill: true},
+	add(ui.Column{Title: "state", Kind: tabular.Verdict, Min: s.stateWidth(), Max: s.stateWidth(), Watch: true, Fill: true},
 		func(n node) ui.Cell { return ui.Cell{Text: n.State, Role: n.Look} })
-	add(ui.Column{Title: "role", Min: 10, Priority: 1, Watch: true}, s.roleCell)
+	add(ui.Column{Title: "role", Min: len("ZK follower"), Max: len("ZK follower"), Priority: 1, Watch: true}, s.roleCell)
 	addFigure("pid", tabular.Count, 9, 0, func(n node) ui.Cell { return countIf(n.PID > 0, n.PID) })
 	addFigure("up", tabular.Seconds, 4, 6, func(n node) ui.Cell { return figureIf(n.Up > 0, human.Age(n.Up), n.Up.Seconds()) })
 	addFigure("mem", tabular.Bytes, 8, 4, func(n node) ui.Cell { return figureIf(n.RSS > 0, human.Memory(n.RSS), float64(n.RSS)) })
@@ -50,7 +59,8 @@ func (s *Screen) fields() (all tabular.Fields[contract.Node]) {
 	addFigure("writes", tabular.Count, 2, 7, of(writes))
 	addFigure("size", tabular.Bytes, 6, 7, of(logBytes))
 	addFigure("disk", tabular.Share, 2, 0, of(diskShare))
-	add(ui.Column{Title: restartTitle, Kind: tabular.Text, Priority: 5, Max: 24}, func(n node) ui.Cell { return s.restartCell(*n) })
+	add(ui.Column{Title: restartTitle, Kind: tabular.Text, Priority: 5, Max: len(restartTitle)},
+		func(n node) ui.Cell { return s.restartCell(*n) })
 	return all
 }
 

@@ -128,9 +128,9 @@ func (s *Screen) brokerKeys() []ui.Key {
 	open := func(screen ui.ScreenName) func() []ui.Request {
 		return func() []ui.Request { return []ui.Request{ui.Open{Screen: screen, Arg: s.broker}} }
 	}
-	return append(keys,
+	return append(append(keys, verbs.BrokerViewKeys(&s.data, s.broker, contract.ReplicasScreen)...),
 		ui.Key{Keys: "l", Does: "show the log of the broker", Not: verbs.NoNode(s.data, s.broker), Act: open(contract.LogScreen)},
-		ui.Key{Keys: "e", Does: "show and change its configs", Task: ui.Changing, Hint: "configs", Act: open(contract.BrokerScreen)},
+		ui.Key{Keys: "e", Does: "show and change its configs", Task: ui.Changing, Act: open(contract.BrokerScreen)},
 	)
 }
 

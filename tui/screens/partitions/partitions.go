@@ -217,9 +217,10 @@ func (s *Screen) Keys() []ui.Key {
 }
 
 // Title implements contract.Screen.
-func (s *Screen) Title(contract.Frame) (left, right ui.Line) {
+func (s *Screen) Title(f contract.Frame) (left, right ui.Line) {
 	if s.broker != "" {
-		return s.brokerTitle()
+		left, right = s.brokerTitle()
+		return verbs.WithBrokerViews(f, s.broker, contract.ReplicasScreen, left, right)
 	}
 	left = s.table.Heading("Partitions")
 	if s.internal > 0 && s.Filter() == "" {

@@ -51,15 +51,19 @@ func (s *Screen) Selected() contract.Selection {
 	return contract.Selection{Partition: s.at(p), Node: node}
 }
 
-// placeCursor begins on a hot partition. It does so only once, because the keys of faults act on the selected one.
+// placeCursor begins on the sickest partition, or else on a hot one. It does so only once, because the keys of faults act on the selected one.
 func (s *Screen) placeCursor(t *admin.Topic) {
 	if s.isPlaced || len(t.Partitions) == 0 {
 		return
 	}
 	s.isPlaced = true
-	busiest := slices.MaxFunc(t.Partitions, func(a, b admin.Partition) int { return cmp.Compare(a.PerSecond, b.PerSecond) })
-	if wording.HotPartition.StandsOut(busiest.PerSecond, wording.MedianWrites(t)) {
-		s.partitions.Select(strconv.Itoa(int(busiest.ID)))
+	median := wording.MedianWrites(t)
+	rank := func(p *admin.Partition) float64 {
+		return wording.PartitionRank(p, s.sick[p.ID], wording.HotPartition.StandsOut(p.PerSecond, median))
+	}
+	worst := slices.MaxFunc(ui.Pointers(t.Partitions), func(a, b *admin.Partition) int { return cmp.Compare(rank(a), rank(b)) })
+	if selected := s.selected(); selected != nil && rank(worst) > rank(selected) {
+		s.partitions.Select(strconv.Itoa(int(worst.ID)))
 	}
 }
 

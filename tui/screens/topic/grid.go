@@ -60,7 +60,7 @@ func (s *Screen) fields(d *contract.Data, t *admin.Topic) tabular.Fields[columns
 		all = append(all, tabular.NewField(s.grid.column(i), func(p *row) ui.Cell { return s.grid.cell(d, t, p.Partition, i) }))
 	}
 
-	const name, move, roomForMove = len("x consumer-1"), len("consumer-1 > consumer-2"), 128
+	const name, move, roomForMove = len("x consumer-1"), len("consumer-1 > consumer-2"), 126
 	width := max(name, move-max(roomForMove-s.data.Columns, 0)) // it grows cell by cell, so that it displaces no column
 	reader := ui.Column{Title: "consumer", Priority: 2, Min: width, Max: width}
 	reader.Watch = len(s.laggards()) == 0 // a change from a member to a group is no reassignment
@@ -71,6 +71,7 @@ func (s *Screen) fields(d *contract.Data, t *admin.Topic) tabular.Fields[columns
 	}
 
 	lags, members, median := s.lags(), s.membersByPartition(), wording.MedianWrites(t)
+	s.showSickReaders(lags, members, width)
 	return append(all,
 		columns.ISR.In(ui.Column{Priority: 3, Min: 5}).Edited(func(p *row, c *ui.Cell) { *c = isrCell(d, p.Partition, p.Condition) }),
 		columns.Watermark.Dropped(7),
@@ -85,7 +86,7 @@ func (s *Screen) fields(d *contract.Data, t *admin.Topic) tabular.Fields[columns
 	)
 }
 
-func rowsOf(fields tabular.Fields[columns.Partition], d *contract.Data, t *admin.Topic) []ui.Row {
+func (s *Screen) rowsOf(fields tabular.Fields[columns.Partition], d *contract.Data, t *admin.Topic) []ui.Row {
 	states, isOld := d.Snapshot.States(), d.Stale(d.Snapshot.TopicsAt) > 0
 	rows := make([]ui.Row, len(t.Partitions))
 	var row columns.Partition
@@ -93,8 +94,17 @@ func rowsOf(fields tabular.Fields[columns.Partition], d *contract.Data, t *admin
 		p := &t.Partitions[i]
 		row = columns.Partition{Partition: p, Condition: states.Of(t, p).Condition}
 		rows[i] = ui.Row{ID: strconv.Itoa(int(p.ID)), Old: isOld, Cells: fields.Cells(&row)}
+		rows[i].Cells[0].Role = s.roleOf(p, row.Condition)
 	}
 	return rows
+}
+
+// roleOf returns the colour of a partition's number: that of its own state, or of its sick reader.
+func (s *Screen) roleOf(p *admin.Partition, condition admin.Condition) themes.Role {
+	if role := isrRole(p, condition); role == themes.Bad || s.sick[p.ID].Rank() == 0 {
+		return role
+	}
+	return s.sick[p.ID].Role
 }
 
 func (g grid) column(i int) ui.Column {
@@ -156,4 +166,26 @@ func (s *Screen) lags() map[int32]ui.Cell {
 		}
 	}
 	return lags
+}
+
+// showSickReaders colours the lags that findings concern, and adds the finding to the consumer. If both do not fit, the finding stays.
+func (s *Screen) showSickReaders(lags, members map[int32]ui.Cell, width int) {
+	for id, reader := range s.sick {
+		lag, hasLag := lags[id]
+		if !hasLag {
+			continue
+		}
+		lag.Role = reader.Role
+		lags[id] = lag
+
+		name := reader.Group
+		if name == s.readers[0].ID {
+			name = members[id].Text
+		}
+		text := name + ", " + string(reader.Kind)
+		if ui.Width(text) > width {
+			text = string(reader.Kind)
+		}
+		members[id] = ui.Cell{Text: text, Role: reader.Role}
+	}
 }

@@ -8,14 +8,13 @@ import (
 
 	"kdrill/admin"
 	"kdrill/admin/failure"
+	"kdrill/admin/phrases"
 	"kdrill/themes"
 	"kdrill/tui/contract"
 	"kdrill/tui/shared/failover"
-	"kdrill/tui/shared/wording"
+	"kdrill/tui/shared/panes"
 	"kdrill/tui/widgets/ui"
 )
-
-const historyLength = 2 * time.Minute
 
 // phase is a time in which a value has not changed. It lasts until the next one.
 type phase struct {
@@ -108,24 +107,6 @@ func isrPhases(events []admin.Event, partition string, present int, since time.T
 	return phases
 }
 
-// lane draws phases on a time axis that ends now. Even the shortest one gets a cell.
-func lane(phases []phase, now time.Time, width int, draw func(value string, cells int) ui.Span) (line ui.Line) {
-	phases = slices.CompactFunc(phases, func(a, b phase) bool { return a.value == b.value })
-	used := 0
-	for _, p := range slices.Backward(phases) {
-		if used >= width {
-			break
-		}
-		age := min(now.Sub(p.from), historyLength)
-		cells := max(int(age*time.Duration(width)/historyLength)-used, 1)
-		line = append(line, draw(p.value, cells))
-		used += cells
-	}
-	line = line.Add(themes.Border, strings.Repeat(themes.Dot, max(width-used, 0)))
-	slices.Reverse(line)
-	return line
-}
-
 // stroke draws a line with the first label that fits into its middle.
 func stroke(role themes.Role, glyph string, cells int, labels ...string) ui.Span {
 	for _, label := range labels {
@@ -151,27 +132,6 @@ func (s *Screen) phases(p *admin.Partition) (leaders, sizes []phase) {
 		sizes = append(sizes, phase{from: read})
 	}
 	return leaders, sizes
-}
-
-// historyLines draws the phases of the last minutes.
-func (s *Screen) historyLines(p *admin.Partition, width int) []ui.Line {
-	leaders, sizes := s.phases(p)
-	drawLeader := func(leader string, cells int) ui.Span { return s.leaderStroke(p, leader, cells) }
-	drawSize := func(size string, cells int) ui.Span { return s.isrStroke(p, size, cells) }
-	leader, size := leaders[len(leaders)-1].value, sizes[len(sizes)-1].value
-	width -= laneNameWidth + len(" broker-10")
-	return []ui.Line{
-		append(laneName("leader"), withPresent(lane(leaders, s.data.Now, width, drawLeader), leader)...),
-		append(laneName("ISR size"), withPresent(lane(sizes, s.data.Now, width, drawSize), size)...),
-	}
-}
-
-// withPresent adds the present value after a lane whose last stroke is too short for it.
-func withPresent(lane ui.Line, value string) ui.Line {
-	if len(lane) > 0 && strings.Contains(lane[len(lane)-1].Text, value) {
-		return lane
-	}
-	return lane.Gap(1).Dim(value)
 }
 
 // lastLeader returns the leader, or the last one that the screen has shown. A snapshot may lose a leader before an event names it.
@@ -215,44 +175,22 @@ func (s *Screen) isrStroke(p *admin.Partition, size string, cells int) ui.Span {
 
 func (s *Screen) timeOf(at time.Time) string { return s.data.Local(at).Format(time.TimeOnly) }
 
-// drawChanges lists the events of the topic, the newest first.
-func (s *Screen) drawChanges(f contract.Frame) string {
-	var lines []ui.Line
-	for _, e := range slices.Backward(s.events) {
-		if len(lines) >= f.Height {
-			break
-		}
-		if change := describe(e, f.Names, f.Width/3); change != nil {
-			lines = append(lines, append(ui.Styled(themes.Faint, s.timeOf(e.At)).Gap(2), change...).CutOldValue(f.Width-ui.Margin))
+// drawEvents lists the events of the topic, the newest first, below a change of its writes that Kafka's logs show.
+func (s *Screen) drawEvents(f contract.Frame) string {
+	isListed := func(e admin.Event) bool {
+		return !slices.Contains([]admin.Kind{admin.KindExit, admin.KindPaused, admin.KindResumed, admin.KindJoined}, e.Kind())
+	}
+	pane := ui.Titled("Events")
+	var before []ui.Line
+	if past := f.Snapshot.PastOf(s.name); past != nil && !f.Facts.HasFaults() { // a fault has its own chart
+		if rows := phrases.TopicRows(past, f.Local); len(rows) > 0 && rows[0].IsChange {
+			before = contract.PastLines(rows)
 		}
 	}
-	if len(lines) == 0 {
-		lines = ui.Wrap(themes.Faint, "No changes seen.", f.Width-ui.Margin)
-	}
-	pane := ui.Titled("Changes")
-	return pane.Lines(f.Area(), lines...)
-}
-
-func describe(e admin.Event, names *ui.Names, nameWidth int) ui.Line {
-	text := wording.Describe(e)
-	line := ui.Plain(names.Short(text.Subject, nameWidth)).Gap(2)
-	arrow := " " + themes.Arrow + " "
-	switch e.Kind() {
-	case admin.KindExit, admin.KindPaused, admin.KindResumed, admin.KindJoined:
-		return nil
-	case admin.KindFault:
-		return ui.Styled(themes.Strong, text.Subject)
-	case admin.KindLeader:
-		return line.Dim("leader "+e.Former()+arrow).Add(themes.Changed, e.Next())
-	case admin.KindISR:
-		return line.Dim("ISR "+e.Words().Old+arrow).Add(text.Look, e.Words().New)
-	case admin.KindGroup:
-		if _, next := e.Leaders(); next >= 0 {
-			return line.Dim("coordinator now ").Text(e.Next())
+	return panes.Fill(f, pane, func(p *panes.Sheet) {
+		p.Indented(before...)
+		if len(before) == 0 || slices.ContainsFunc(s.events, isListed) {
+			p.LatestLines("No events seen.", panes.RecentOf(s.events, isListed))
 		}
-		if d := e.GroupChanged(); text.What == d.From+arrow+d.To { // the names of two states do not fit
-			return line.Add(text.Look, d.To)
-		}
-	}
-	return line.Add(text.Look, text.What)
+	})
 }

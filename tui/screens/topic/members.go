@@ -3,15 +3,11 @@ package topic
 import (
 	"cmp"
 	"slices"
-	"strconv"
 
 	"kdrill/admin"
 	"kdrill/cluster"
 	"kdrill/internal/human"
 	"kdrill/themes"
-	"kdrill/tui/contract"
-	"kdrill/tui/shared/panes"
-	"kdrill/tui/shared/verbs"
 	"kdrill/tui/shared/wording"
 	"kdrill/tui/widgets/ui"
 )
@@ -47,8 +43,6 @@ type member struct {
 	label      string // for the order, which a fault must not change
 	name       ui.Cell
 	partitions []int32
-
-	isRebalancing bool
 }
 
 func (s *Screen) membersOf(g *admin.Group) (all []member) {
@@ -58,7 +52,7 @@ func (s *Screen) membersOf(g *admin.Group) (all []member) {
 		if s.data.HasFailed(g, m) {
 			name = ui.Cell{Text: themes.Out + " " + name.Text, Role: themes.Bad}
 		}
-		all = append(all, member{names[m.ID], name, m.Assigned[s.name], g.Rebalancing()})
+		all = append(all, member{names[m.ID], name, m.Assigned[s.name]})
 	}
 	slices.SortFunc(all, func(a, b member) int { return cmp.Compare(a.label, b.label) })
 	return all
@@ -132,88 +126,4 @@ func (s *Screen) nameLaggards(cells map[int32]ui.Cell) {
 			}
 		}
 	}
-}
-
-// drawMembers draws each group, and its members with their partitions.
-func (s *Screen) drawMembers(f contract.Frame) string {
-	pane := ui.Titled("Consumers")
-	width := f.Width - ui.Margin
-	if verbs.NoClients(&s.data) == "" {
-		pane.Footer = ui.Hint("+", "start a client")
-	}
-	if len(s.readers) == 0 {
-		return pane.Lines(f.Area(), ui.Wrap(themes.Faint, wording.NoReaders(f.Snapshot), width)...)
-	}
-	pane.Note = ui.Styled(themes.Faint, human.Plural(len(s.readers), wording.Visible(f.Snapshot, admin.HiddenGroups)+"group"))
-	var lines []ui.Line
-	for _, g := range s.readers[:min(len(s.readers), f.Height)] {
-		lines = append(lines, s.groupLines(g, width)...)
-	}
-	if len(lines) > 0 && lines[len(lines)-1] == nil {
-		lines = lines[:len(lines)-1]
-	}
-	return panes.Fill(f, pane, func(p *panes.Sheet) {
-		for _, line := range lines {
-			p.Lines(append(ui.Line{}.Gap(1), line...))
-		}
-		p.AddLag(s.readers[0].ID)
-	})
-}
-
-func (s *Screen) groupLines(g *admin.Group, width int) []ui.Line {
-	part, _ := g.In(s.name)
-	progress := wording.ProgressInTopic(&s.data, g, s.name)
-	if progress.Text == human.Unknown { // no header explains it here
-		progress.Text = ""
-	}
-	lag := ui.Styled(themes.Dim, "lag ").Add(s.groupRole(g, themes.Text), wording.Lag(part.Lag, part.MaybeUnread == 0))
-	lag = lag.Gap(2).Add(progress.Role, progress.Text)
-	name := s.data.Names.Short(g.ID, max(width-len("  lag 99,999  keeps up"), width/2))
-	lines := []ui.Line{append(ui.Styled(themes.Strong, name).Gap(2), lag...)}
-	members := s.membersOf(g)
-	nameWidth := len("x consumer-1")
-	for _, m := range members {
-		nameWidth = min(max(nameWidth, ui.Width(m.name.Text)), width/2)
-	}
-	names := ui.AmongRows(s.data.Names, members, func(m member) string { return m.name.Text })
-	for _, m := range members {
-		line := ui.Line{}.Gap(2).Add(m.name.Role, names.Short(m.name.Text, nameWidth)).To(nameWidth + 4)
-		lines = append(lines, append(line, s.assignment(m, width-line.Width())...))
-	}
-	switch {
-	case g.CommitsWithoutMembers():
-		lines = append(lines, ui.Styled(themes.Faint, "  commits without members"))
-	case g.State == "Empty":
-		lines = append(lines, ui.Styled(themes.Faint, "  no members"))
-	case g.Rebalancing():
-		return append(lines, ui.Styled(themes.Warn, "  rebalance: partitions are moving"))
-	}
-	return append(lines, nil)
-}
-
-// assignment gives each partition its own column if all fit, so that it visibly moves between the members.
-func (s *Screen) assignment(m member, width int) ui.Line {
-	role := m.name.Role
-	if role == themes.Text {
-		role = themes.Accent
-	}
-	if len(m.partitions) == 0 && m.isRebalancing {
-		return ui.Styled(themes.Faint, "awaits its assignment")
-	}
-	if len(m.partitions) == 0 {
-		return ui.Styled(themes.Faint, wording.NoPartitions)
-	}
-	line := ui.Styled(themes.Faint, "partitions")
-	for _, p := range s.topic().Partitions {
-		id := " " + strconv.Itoa(int(p.ID))
-		if slices.Contains(m.partitions, p.ID) {
-			line = line.Add(role, id)
-		} else {
-			line = line.Add(themes.Border, ui.Fit(themes.Dot, len(id), true))
-		}
-		if line.Width() > width {
-			return ui.Styled(role, admin.IDs(slices.Sorted(slices.Values(m.partitions))))
-		}
-	}
-	return line
 }

@@ -14,53 +14,43 @@ import (
 	"kdrill/tui/widgets/ui"
 )
 
-// storyLines is the room that a fault needs beyond the calm pane: its answer and meaning, the writes and the time axis.
-const storyLines = 4
-
-// drawStory draws a partition during and after a fault: its logs in one pane, and the time axis in another. The least important lines are
-// left out first.
-func (s *Screen) drawStory(f *contract.Frame, logs ui.Pane, fault *impact.Impact, p *admin.Partition) string {
-	width := f.Width - ui.Margin
-	answer := s.answerLines(f, fault, p, width)
-	meaning := s.meaningLine(p)
-	ends := s.endLines(&f.Data, p, width)
-	firstPointer := len(ends) - len(s.pointers(p))
-	scale, bars, pointers := ends[:1], ends[1:firstPointer], ends[firstPointer:]
-	if succession := s.successionLines(p); succession != nil {
-		scale, bars, pointers = nil, succession, nil
-	}
-	lanes := s.storyLanes(f, p, width)
-
-	const minLanes = 3 // the leader, the ISR and the times
-	free := f.Height - ui.Border - len(bars)
-	hasAxis := free >= ui.Border+minLanes
+// drawStory draws the fault that has hit a partition, with its headline as the title. The least important lines are left out first.
+func (s *Screen) drawStory(f *contract.Frame, fault *impact.Impact, p *admin.Partition) string {
+	width, free := f.Width-ui.Margin, f.Height-ui.Border
 	take := func(lines []ui.Line) []ui.Line {
 		lines = lines[:max(min(len(lines), free), 0)]
 		free -= len(lines)
 		return lines
 	}
-	if hasAxis {
-		lanes = slices.Delete(lanes, min(len(lanes), free-ui.Border)-1, len(lanes)-1)
-		free -= ui.Border + len(lanes)
-		lanes = slices.Concat(take(answer[1:]), lanes)
-	} else {
-		answer = take(answer)
-	}
-	watermark := take(pointers[:min(1, len(pointers))])
+
+	answer, meaning := s.answerLines(f, fault, p, width), s.meaningLine(p)
 	meaningLines := take(failover.Shorten(f.Names, meaning, width, 1))
-	groups := take(pointers[min(1, len(pointers)):])
-	scale = take(scale)
+	succession := take(s.successionLines(p))
+	var lanes []ui.Line
+	if all := s.storyLanes(f, p, width); free >= 2 { // a lane, and the times
+		lanes = take(slices.Delete(all, min(len(all), free)-1, len(all)-1))
+	}
+	effects := take(answer[1:])
+	replicas := succession
+	if len(succession) == 0 {
+		replicas = take(s.laggingLines(&f.Data, p))
+	}
 	if whole := meaning.Wrap(width); len(whole) == 2 && len(take(whole[1:])) > 0 {
 		meaningLines = whole
 	}
 
-	lines := slices.Concat(meaningLines, take([]ui.Line{nil}), scale, bars, watermark, groups)
-	footer := failover.Footer(fault.Timeout(), f.Width, nil)
-	if !hasAxis {
-		logs.Footer = footer
-		return logs.Lines(f.Area(), slices.Concat(answer, lines)...)
+	pane := ui.Pane{Title: answer[0], Footer: failover.Footer(fault.Timeout(), f.Width, nil)}
+	return pane.Lines(f.Area(), slices.Concat(effects, meaningLines, replicas, take([]ui.Line{nil}), lanes)...)
+}
+
+// laggingLines returns a line for each replica whose log is known to differ from the leader's.
+func (s *Screen) laggingLines(d *contract.Data, p *admin.Partition) (lines []ui.Line) {
+	for _, r := range s.replicasOf(d, p) {
+		if remark := r.remark(p.End); remark != nil && (r.age == 0 || r.surplus > 0) {
+			lines = append(lines, append(ui.Line{r.state.Glyph()}.Gap(1).Text(admin.NodeName(r.broker)).Gap(2), remark...))
+		}
 	}
-	return drawAbove(f.Area(), logs, lines, ui.Pane{Title: answer[0], Footer: footer}, lanes)
+	return lines
 }
 
 // answerLines returns the headline of a fault, its effect on clients, and the share of a partition if the headline does not imply that.
@@ -80,12 +70,6 @@ func (s *Screen) answerLines(f *contract.Frame, fault *impact.Impact, p *admin.P
 		add(themes.Text, fault.DescribeShare("this partition", 1, isShown))
 	}
 	return lines
-}
-
-// drawAbove draws the offsets above the time axis. In one frame, they would seem to share a scale.
-func drawAbove(a ui.Area, logs ui.Pane, offsets []ui.Line, history ui.Pane, lanes []ui.Line) string {
-	height := ui.Border + len(lanes)
-	return logs.Lines(a.Sized(a.Width, a.Height-height), offsets...) + "\n" + history.Lines(a.Sized(a.Width, height), lanes...)
 }
 
 // meaningLine returns the warning of a partition, or else what its state means.

@@ -47,10 +47,8 @@ type Screen struct {
 	groups     ui.Table
 	entries    []kclient.ConfigEntry
 	tab        int
-	asked      bool // the configs were requested
 	loaded     bool
 	err        error
-	latest     latest
 
 	grid     grid
 	cursor   cursor
@@ -58,12 +56,14 @@ type Screen struct {
 	writes   writes
 	leaders  map[int32]int32 // the last known one of each partition
 	readers  []*admin.Group
+	sick     map[int32]wording.SickReader
 	events   []admin.Event
 }
 
 var _ interface {
 	contract.Screen
 	contract.Paned
+	contract.Answering
 	contract.Loader
 	contract.Carrier
 	contract.Filterable
@@ -172,15 +172,11 @@ func (s *Screen) Update(msg any) []ui.Request {
 		s.anchorCursor()
 		s.data = msg
 		s.fill()
-		return append(s.aside(), s.refreshConfigs()...)
+		return s.refreshConfigs()
 	case contract.Reopened:
-		s.tab = onPartitions
+		s.tab, s.isPlaced = onPartitions, false
 	case contract.Selection:
 		s.adopt(msg)
-	case contract.Batch:
-		if msg.Name == s.latestName() {
-			s.latest.take(msg)
-		}
 	case contract.Configs:
 		if msg.Topic == s.name {
 			s.entries, s.err, s.loaded = msg.Entries, msg.Err, true
@@ -194,6 +190,9 @@ func (s *Screen) Update(msg any) []ui.Request {
 	}
 	return nil
 }
+
+// readAgain is the least time between two requests for the configs.
+const readAgain = 5 * time.Second
 
 // refreshConfigs reads the shown configs again, some seconds after the last answer.
 func (s *Screen) refreshConfigs() []ui.Request {
@@ -227,12 +226,13 @@ func (s *Screen) fill() {
 		}
 	}
 	s.readers = s.findReaders()
+	s.sick = wording.FindSickReaders(&s.data)[s.name]
 	s.events = s.ownEvents()
 	s.grid = gridOf(t)
 	s.writes.sample(&s.data, s.inView())
 	fields := s.fields(&s.data, t)
 	s.partitions.ChangeColumns(fields.Columns())
-	s.partitions.SetRows(rowsOf(fields, &s.data, t), s.data.Now, s.data.Page)
+	s.partitions.SetRows(s.rowsOf(fields, &s.data, t), s.data.Now, s.data.Page)
 	s.placeCursor(t)
 	s.groups.Empty = wording.NoReaders(s.data.Snapshot)
 	s.groups.SetRows(wording.Readers(s.data, s.name), s.data.Now, s.data.Page)
@@ -347,7 +347,7 @@ func (s *Screen) turn(by int) []ui.Request {
 	if s.tab == onConfigs && !s.loaded {
 		return []ui.Request{contract.ReadConfigs{Topic: s.name}}
 	}
-	return s.aside()
+	return nil
 }
 
 func (s *Screen) partitionKeys() []ui.Key {

@@ -90,12 +90,12 @@ func TestTheEndOfAReplicaOutsideTheISR(t *testing.T) {
 
 func TestAPartitionMovesBetweenMembers(t *testing.T) {
 	s := New("orders")
-	expectTexts(t, s, uitest.Healthy(), "billing-2 partitions · 1 ·")
+	expectTexts(t, s, uitest.Healthy(), "billing-3")
 	d := uitest.Healthy()
 	g, _ := d.Snapshot.Group("billing")
 	g.Members = g.Members[:2]
 	g.Members[1].Assigned["orders"] = []int32{1, 2}
-	expectTexts(t, s, d, "billing-2 partitions · 1 2", "…3 → billing-2")
+	expectTexts(t, s, d, "…3 → billing-2")
 }
 
 func TestAStoppedGroupDoesNotCountBesideARunningOne(t *testing.T) {
@@ -126,7 +126,8 @@ func TestAShortFailoverIsInTheHistory(t *testing.T) {
 	draw := func(leader string, cells int) ui.Span {
 		return stroke(themes.Text, strings.TrimPrefix(leader, "broker-")[:1], cells)
 	}
-	if got := lane(phases, uitest.Now, 12, draw).String(); got != "···11111n222" {
+	times := []time.Time{ago(60), ago(32), ago(31), ago(30), ago(0)}
+	if got := laneAt(times, func(at time.Time) string { return valueAt(phases, at) }, draw).String(); got != "11n22" {
 		t.Error(got)
 	}
 }
@@ -156,13 +157,6 @@ func TestAPausedFollowerHasNotAcknowledgedItsLastFetch(t *testing.T) {
 		if got := (replica{state: state, end: 14}).remark(13).String(); got != want {
 			t.Errorf("%s: got %q, want %q", state, got, want)
 		}
-	}
-}
-
-func TestAChangeOfAGroupShowsItsNewStateWhole(t *testing.T) {
-	e := admin.Event{Subject: "billing", Detail: admin.GroupChanged{From: "PreparingRebalance", To: "Stable"}}
-	if got := describe(e, nil, 20).String(); got != "billing  Stable" {
-		t.Errorf("got %q", got)
 	}
 }
 
@@ -217,20 +211,28 @@ func TestTheCursorBeginsOnAHotPartition(t *testing.T) {
 	}
 }
 
-func TestOffsetsAndTimeHaveSeparateFrames(t *testing.T) {
+func TestATopicHasThreePanesThatAFaultDoesNotMove(t *testing.T) {
 	failed := uitest.Failed()
 	failed.Story = (*failover.Story)(nil).Next(recovery.FromEvents(uitest.Fault())[0], uitest.Fault())
 	failed.Conclude()
-	for _, d := range []contract.Data{uitest.Healthy(), failed} {
-		for width, height := range map[int]int{80: 20, 120: 32} {
+	for width, height := range map[int]int{80: 20, 120: 32, 200: 46} {
+		var tops [2][]int
+		for i, d := range []contract.Data{uitest.Healthy(), failed} {
 			s := New("orders")
 			d.Columns = width
 			s.Update(d)
 			view := ansi.Strip(s.View(uitest.Frame(d, width, height)))
-			_, below, _ := strings.Cut(view, "high watermark")
-			if between, _, hasLanes := strings.Cut(below, "ISR size"); !hasLanes || !strings.Contains(between, "╭") {
-				t.Errorf("want a frame between the offsets and the lanes:\n%s", view)
+			for y, line := range strings.Split(view, "\n") {
+				for range strings.Count(line, "╭") + strings.Count(line, "┏") {
+					tops[i] = append(tops[i], y)
+				}
 			}
+			if hasFault := i == 1; s.ShowsAnswer() != hasFault || strings.Contains(view, "high watermark") == hasFault {
+				t.Errorf("want either the offsets or the fault:\n%s", view)
+			}
+		}
+		if len(tops[0]) != 3 || !slices.Equal(tops[0], tops[1]) {
+			t.Errorf("%d columns: the panes begin in the lines %v", width, tops)
 		}
 	}
 }

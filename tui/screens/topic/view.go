@@ -44,31 +44,23 @@ func (s *Screen) View(f contract.Frame) string {
 	if t == nil || s.tab != onPartitions {
 		return s.drawTab(f)
 	}
-	const titles, history = 1, 3 + storyLines
+	const titles, minEvents = 1, ui.Border + 1
 	table := ui.Border + titles + len(t.Partitions)
-	bars := ui.Border + t.Totals().Replicas
-	pointers := min(1+max(len(s.readers), 1), mostPointers)
-	writes := s.writesSlot(f)
+	middle := ui.Border + t.Totals().Replicas + linesBesideReplicas // with and without a fault, so that no frame moves
 	return ui.Rows(f.Area(),
 		ui.Slot{Least: min(table, max(f.Height*9/20, 6)), Wanted: table, Rank: 1, Draw: f.Draws(s.drawTab)},
-		ui.Slot{Least: min(bars+1, f.Height/2), Wanted: titles + bars + pointers + history, Draw: f.Draws(s.drawPartition)},
-		s.lowest(f, f.Height-min(table, f.Height*9/20)-titles-bars-pointers-history-writes.Least),
-		writes,
+		ui.Slot{Least: min(middle, f.Height*11/20), Wanted: middle, Draw: f.Draws(s.drawPartition)},
+		ui.Slot{Least: minEvents, Grow: 1, Rank: 2, Draw: f.Draws(s.drawEvents)},
 	)
 }
 
-// lowest returns the slot of the panes that only get the room that the others leave.
-func (s *Screen) lowest(f contract.Frame, room int) ui.Slot {
-	if room < 5 {
-		return ui.Slot{}
-	}
-	panes := []ui.Slot{{Least: 36, Grow: 1, Draw: f.Draws(s.drawMembers)}, {Least: 44, Grow: 1, Draw: f.Draws(s.drawChanges)}}
-	if f.Width >= contentBeside {
-		panes[0].Wanted = 44
-		panes[1].Wanted = 52
-		panes = append(panes, ui.Slot{Least: 44, Grow: 3, Draw: f.Draws(s.drawContent)})
-	}
-	return ui.Slot{Least: min(room, 9), Grow: 1, Rank: 2, Draw: func(a ui.Area) string { return ui.Columns(a, panes...) }}
+// linesBesideReplicas has room for the scale and the pointers, or for the sentences and the lanes of a fault.
+const linesBesideReplicas = 6
+
+// ShowsAnswer implements contract.Answering.
+func (s *Screen) ShowsAnswer() bool {
+	p := s.selected()
+	return p != nil && s.tab == onPartitions && s.data.Facts.Hitting(s.name, *p) != nil
 }
 
 func (s *Screen) drawTab(f contract.Frame) string {
@@ -97,7 +89,7 @@ func (s *Screen) drawTable(f contract.Frame) string {
 	case s.tab == onConfigs && s.err != nil:
 		return ui.Note(f.Area(), themes.Bad, human.Sentence("Could not read the configs: "+s.err.Error()))
 	case s.tab == onPartitions && f.Predicted != nil:
-		return s.partitions.ViewAs(f.Area(), rowsOf(s.fields(&f.Data, s.topic()), &f.Data, s.topic()))
+		return s.partitions.ViewAs(f.Area(), s.rowsOf(s.fields(&f.Data, s.topic()), &f.Data, s.topic()))
 	}
 	return s.table().View(f.Area())
 }
@@ -158,13 +150,17 @@ func describeSize(bytes int64) string {
 	return "  " + human.Bytes(bytes) + " per replica"
 }
 
-// drawPartition draws the logs and the history of the selected partition.
+// drawPartition draws the logs of the selected partition, or the fault that has hit it.
 func (s *Screen) drawPartition(f contract.Frame) string {
 	p := s.selected()
 	if p == nil {
 		return ui.Titled("Partition").Lines(f.Area(), ui.Styled(themes.Faint, "No partition is selected."))
 	}
-	width, height := f.Width-ui.Margin, f.Height-ui.Border
+	if fault := f.Facts.Hitting(s.name, *p); fault != nil {
+		return s.drawStory(&f, fault, p)
+	}
+
+	width, room := f.Width-ui.Margin, f.Height-ui.Border
 	pane := ui.Titled(f.Names.Short(s.at(p).String(), width*2/3))
 	epoch := "leader epoch " + human.Count(int64(p.LeaderEpoch))
 	if eligible := p.EligibleReplicas(); len(eligible) > 0 {
@@ -172,20 +168,12 @@ func (s *Screen) drawPartition(f contract.Frame) string {
 	}
 	facts := fmt.Sprintf("replicas %s  first offset %s%s  %s", admin.IDs(p.Replicas), human.Count(p.Start), describeSize(p.Size), epoch)
 	pane.Note = ui.FirstFitting(width-pane.Title.Width()-ui.Margin, ui.Styled(themes.Dim, facts), ui.Styled(themes.Dim, epoch))
-	if fault := f.Facts.Hitting(s.name, *p); fault != nil {
-		return s.drawStory(&f, pane, fault, p)
-	}
 
 	lines := s.endLines(&f.Data, p, width)
 	if succession := s.successionLines(p); succession != nil {
 		lines = append([]ui.Line{nil}, succession...)
 	}
-	history, warning := s.historyLines(p, width), s.warning(p)
-	room := height - ui.Border - len(history)
-	hasHistory := room > len(p.Replicas) // for the bars and the high watermark
-	if !hasHistory {
-		room = height
-	}
+	warning := s.warning(p)
 	if len(lines)+min(len(warning), 1) > room {
 		lines = lines[1:] // the labels of the scale
 	}
@@ -194,8 +182,5 @@ func (s *Screen) drawPartition(f contract.Frame) string {
 	} else {
 		pane.Footer = warning.Cut(width - 1)
 	}
-	if !hasHistory {
-		return pane.Lines(f.Area(), lines...)
-	}
-	return drawAbove(f.Area(), pane, lines, ui.Titled("Last 2 minutes"), history)
+	return pane.Lines(f.Area(), lines...)
 }

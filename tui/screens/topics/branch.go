@@ -31,7 +31,7 @@ func inTree(f *tabular.Field[columns.Topic], priority int) *tabular.Field[column
 // leafCells returns the cells of a topic in a branch with some prefix.
 func (m *made) leafCells(prefix string) []ui.Cell {
 	if label := cmp.Or(m.topic.Name[len(prefix):], m.topic.Name); m.leaf == nil || m.leaf[0].Text != label {
-		m.leaf = treeFields.Cells(&m.topic)
+		m.leaf = showSickness(treeFields, treeFields.Cells(&m.topic), m.reader)
 		m.leaf[0].Text = label
 	}
 	return m.leaf
@@ -68,6 +68,7 @@ func branchCells(label string, topics []*made) []ui.Cell {
 		readers    = columns.Use{IsShown: topics[0].topic.Use.IsShown, IsWhole: topics[0].topic.Use.IsWhole}
 		partitions int
 		isHot      bool
+		reader     wording.SickReader
 	)
 	for _, one := range topics {
 		own := one.topic.Totals()
@@ -81,13 +82,14 @@ func branchCells(label string, topics []*made) []ui.Cell {
 
 		addLag(&readers.TopicLag, one.topic.Use.TopicLag)
 		isHot = isHot || one.topic.IsHot
+		reader = reader.Worse(one.reader)
 	}
 
 	writes := rate.cell(human.Rate, themes.Text)
 	if isHot {
 		writes = wording.MarkOutlier(writes)
 	}
-	return []ui.Cell{
+	return showSickness(treeFields, []ui.Cell{
 		{Text: label, Role: themes.Strong},
 		columns.Number(int64(len(topics))),
 		columns.Number(int64(partitions)),
@@ -95,7 +97,7 @@ func branchCells(label string, topics []*made) []ui.Cell {
 		size.cell(func(bytes float64) string { return human.Bytes(int64(bytes)) }, themes.Dim),
 		writes,
 		readers.LagCell(),
-	}
+	}, reader)
 }
 
 // addLag sums the lags of topics. Those without a running group only count while no topic has one.

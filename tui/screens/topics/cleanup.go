@@ -128,7 +128,7 @@ func (c *cleanups) of(topic string) columns.Cleanup {
 // Refresh implements contract.Refreshable.
 func (s *Screen) Refresh() []ui.Request {
 	s.cleanups.readAt, s.cleanups.notBefore = time.Time{}, time.Time{}
-	return s.askCleanups()
+	return append(s.resetRecords(), s.askCleanups()...)
 }
 
 func (s *Screen) cleanupKey() ui.Key {

@@ -1,15 +1,10 @@
 package topics
 
 import (
-	"maps"
-	"slices"
 	"strconv"
-	"strings"
 
 	"kdrill/admin"
 	"kdrill/admin/columns"
-	"kdrill/admin/phrases"
-	"kdrill/cluster/measure"
 	"kdrill/internal/human"
 	"kdrill/internal/tabular"
 	"kdrill/themes"
@@ -19,45 +14,62 @@ import (
 	"kdrill/tui/widgets/ui"
 )
 
-// detail shows the selected topic: its partitions, the groups that read it, its writes and its events.
+// RecordsPane shows the newest records of the selected topic. It belongs to the screen of records, which this screen may not import.
+type RecordsPane interface {
+	// Select notes the topic under the cursor, or nil, and requests its records if they are due.
+	Select(*contract.Data, *admin.Topic) []ui.Request
+	// Reset forgets the records, and stops reading them.
+	Reset() []ui.Request
+	Take(contract.Batch)
+	Draw(f contract.Frame, topic string) string
+}
+
+// WithRecords gives the screen a pane for records. Without one, it has a chart of the writes.
+func (s *Screen) WithRecords(pane RecordsPane) *Screen {
+	s.records = pane
+	return s
+}
+
+// maySample reports whether records may be read unasked. A read from an object store is billed, and only the configs reveal one.
+func (s *Screen) maySample(t *admin.Topic) bool {
+	isOnBrokers := !t.Storage.Remote && (t.MinISR > 0 || s.data.IsLocal())
+	return s.records != nil && isOnBrokers && !t.Internal && !s.data.IsPast && !s.data.Access.NoSamples
+}
+
+// sample reads the selected topic only while its pane has room.
+func (s *Screen) sample() []ui.Request {
+	if s.records == nil || s.data.Snapshot == nil {
+		return nil
+	}
+	t, exists := s.data.Snapshot.Topic(s.Selection())
+	if !exists || !s.showsRecords || !s.maySample(t) {
+		t = nil
+	}
+	return s.records.Select(&s.data, t)
+}
+
+func (s *Screen) resetRecords() []ui.Request {
+	if s.records == nil {
+		return nil
+	}
+	return s.records.Reset()
+}
+
+// detail shows the partitions of the selected topic, and its newest records or else its writes.
 func (s *Screen) detail(d *panes.Detail) {
 	t, ok := d.Snapshot.Topic(s.Selection())
 	if !ok {
 		s.branchDetail(d)
 		return
 	}
-	addPartitions(d, t)
-	addChart := func(width int) {
-		pane := panes.Named("Writes", human.Rate(t.PerSecond))
-		d.Plot(pane, width, max(4, d.Height/4), func(p *panes.Sheet) { s.addWrites(p, t, d.Hides) })
-	}
-	// Beside a tall chart, the tables would be nearly empty.
-	hasOwnLines := d.Width >= configsFromWidth && s.shown().Lines() < d.Height/3
-	if !hasOwnLines {
-		addChart(max(chartWidth, d.Width/4))
-	}
-	if !d.Snapshot.Large() {
-		addReaders(d, t)
-	}
-	addConfigs(d, t)
-	if hasOwnLines {
-		addChart(panes.WidePane)
-	}
-	const eventsWidth, eventLines = 76, 4 // on a wide screen, they share their lines with another pane
-	d.LatestIn(eventsWidth, eventLines, func(e admin.Event) bool {
-		topic, _, _ := strings.Cut(e.Subject, "/")
-		return topic == t.Name && e.Kind() != admin.KindGroup
-	})
-}
 
-func addConfigs(d *panes.Detail, t *admin.Topic) {
-	var rows []ui.Row
-	for _, name := range slices.Sorted(maps.Keys(t.Configs)) {
-		if value := t.Configs[name]; !measure.IsMark(t.Name, name, value) {
-			rows = append(rows, ui.Row{Cells: []ui.Cell{{Text: name, Role: themes.Dim}, {Text: phrases.ConfigWords(name, value)}}})
+	addPartitions(d, t, s.sick[t.Name])
+	d.Content(chartWidth, func(f contract.Frame) string {
+		if s.showsRecords = s.maySample(t); s.showsRecords {
+			return s.records.Draw(f, t.Name)
 		}
-	}
-	d.Table("Configs", len(rows), rows, ui.Column{Title: "name", Kind: tabular.Name}, ui.Column{Title: "value", Max: 30, Fill: true})
+		return panes.Fill(f, panes.Named("Writes", human.Rate(t.PerSecond)), func(p *panes.Sheet) { s.addWrites(p, t, d.Hides) })
+	})
 }
 
 // chartWidth fits beside the partitions in 80 columns.
@@ -78,91 +90,62 @@ func (s *Screen) addWrites(p *panes.Sheet, t *admin.Topic, hides func(column str
 	p.PlotWrites(t)
 }
 
-func addReaders(d *panes.Detail, t *admin.Topic) {
-	rows := wording.Readers(d.Data, t.Name)
-	if len(rows) == 0 {
-		d.Sentence("Groups", themes.Dim, wording.NoReaders(d.Snapshot))
-		return
-	}
-	worst := ui.Greatest(rows, d.Height, func(r ui.Row) float64 {
-		g, _ := d.Snapshot.Group(r.ID)
-		return wording.GroupRank(g, contract.Worst(d.Findings().ByGroup[r.ID]))
-	})
-	title := "Groups"
-	if d.Snapshot.MayHide(admin.HiddenGroups) {
-		title = "Visible groups"
-	}
-	d.Table(title, len(rows), worst, wording.ReaderColumns()...)
-}
-
 // maxDots is the number of brokers up to which each has a column.
 const maxDots = 9
 
 // addPartitions lists the partitions of a topic, those with problems first.
-func addPartitions(d *panes.Detail, t *admin.Topic) {
-	titles := []ui.Column{
-		{Title: "#", Kind: tabular.Figure, Min: 3},
-		{Title: "leader", Min: 8},
-		{Title: "in sync", Min: 7},
-		{Title: "out", Min: 3},
-	}
+func addPartitions(d *panes.Detail, t *admin.Topic, sick map[int32]wording.SickReader) {
+	titles := []ui.Column{{Title: "#", Kind: tabular.Figure}}
 	hasDots := len(d.Snapshot.Brokers) <= maxDots
 	if hasDots {
-		titles = titles[:2]
 		for _, b := range d.Snapshot.Brokers {
 			titles = append(titles, ui.Column{Title: strconv.Itoa(int(b.ID)), Kind: tabular.Figure})
 		}
+	} else {
+		titles = append(titles, ui.Column{Title: "leader", Min: 8}, ui.Column{Title: "in sync", Min: 7}, ui.Column{Title: "out", Min: 3})
 	}
+	titles = append(titles,
+		ui.Column{Title: "records", Kind: tabular.Figure},
+		ui.Column{Title: "rate", Kind: tabular.Figure, Min: 6},
+		ui.Column{Kind: tabular.Verdict, Min: len("offline")},
+	)
 
 	var rows []ui.Row
 	median := wording.MedianWrites(t)
 	isHot := func(p *admin.Partition) bool { return wording.HotPartition.StandsOut(p.PerSecond, median) }
-	for _, p := range ui.Greatest(ui.Pointers(t.Partitions), d.Height, func(p *admin.Partition) float64 { return trouble(p, isHot(p)) }) {
-		cells := []ui.Cell{{Text: strconv.Itoa(int(p.ID))}, {Text: admin.NodeName(p.Leader)}}
+	rank := func(p *admin.Partition) float64 { return wording.PartitionRank(p, sick[p.ID], isHot(p)) }
+	for _, p := range ui.Greatest(ui.Pointers(t.Partitions), d.Height, rank) {
+		problem := ui.Cell{Text: string(sick[p.ID].Kind), Role: sick[p.ID].Role}
 		if p.Offline() {
-			cells[1].Role = themes.Bad
+			problem = ui.Cell{Text: "offline", Role: themes.Bad}
 		}
 		records := int64(-1)
 		if p.Start >= 0 && p.End >= 0 {
 			records = p.End - p.Start
 		}
-		cells = append(cells, replicaCells(d, t, p, hasDots)...)
-		cells = append(cells, ui.Cell{Text: human.AtMostIf(records, t.IsCompacted())}, wording.Rate(p.PerSecond, isHot(p)))
+		cells := append([]ui.Cell{{Text: strconv.Itoa(int(p.ID)), Role: problem.Role}}, replicaCells(d, t, p, hasDots)...)
+		cells = append(cells, ui.Cell{Text: human.AtMostIf(records, t.IsCompacted())}, wording.Rate(p.PerSecond, isHot(p)), problem)
 		rows = append(rows, ui.Row{Cells: cells})
 	}
-	titles = append(
-		titles,
-		ui.Column{Title: "records", Kind: tabular.Figure, Fill: true},
-		ui.Column{Title: "rate", Kind: tabular.Figure, Min: 6},
-	)
-	title := "Partitions of " + t.Name
+	title := "Partitions"
 	if hasDots {
-		title += ", by broker"
+		title += " by broker"
 	}
 	d.Table(title, len(t.Partitions), rows, titles...)
 }
 
-// replicaCells returns a dot for each broker, as on the topic's screen, or else the brokers in sync and out of sync.
+// replicaCells returns a dot for each broker, as on the topic's screen, or else the leader, and the brokers in sync and out of sync.
 func replicaCells(d *panes.Detail, t *admin.Topic, p *admin.Partition, hasDots bool) (cells []ui.Cell) {
 	if !hasDots {
-		return []ui.Cell{{Text: admin.IDs(p.ReportedISR()), Role: themes.Dim}, {Text: admin.IDs(p.Out()), Role: themes.Warn}}
+		return []ui.Cell{
+			{Text: admin.NodeName(p.Leader)},
+			{Text: admin.IDs(p.ReportedISR()), Role: themes.Dim},
+			{Text: admin.IDs(p.Out()), Role: themes.Warn},
+		}
 	}
 	for i := range d.Snapshot.Brokers {
 		dot := d.Replica(t, p, d.Snapshot.Brokers[i].ID).Glyph()
 		cells = append(cells, ui.Cell{Text: dot.Text, Role: dot.Role})
 	}
 	return cells
-}
-
-// trouble returns a greater number for a worse problem.
-func trouble(p *admin.Partition, isHot bool) float64 {
-	switch {
-	case p.Offline():
-		return 3
-	case p.UnderReplicated():
-		return 2
-	case isHot:
-		return 1
-	}
-	return 0
 }

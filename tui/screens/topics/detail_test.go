@@ -9,6 +9,7 @@ import (
 
 	"kdrill/admin"
 	"kdrill/tui/shared/panes"
+	"kdrill/tui/shared/wording"
 	"kdrill/tui/testkit/uitest"
 	"kdrill/tui/widgets/ui"
 )
@@ -28,7 +29,7 @@ func TestAHotTopicIsMarkedAsSoonAsItIsFound(t *testing.T) {
 	if !slices.ContainsFunc(cells, func(c ui.Cell) bool { return c.Text == "! 900/s" }) {
 		t.Errorf("the branch has %v", cells)
 	}
-	if p := &calm.Topics[0].Partitions[0]; trouble(p, true) <= trouble(p, false) {
+	if p := &calm.Topics[0].Partitions[0]; wording.PartitionRank(p, wording.SickReader{}, true) <= 0 {
 		t.Error("a hot partition does not come before a calm one")
 	}
 }

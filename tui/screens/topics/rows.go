@@ -27,6 +27,7 @@ func (s *Screen) compares(f *tabular.Field[columns.Topic]) bool {
 // made is a row with its facts, which never change.
 type made struct {
 	topic    columns.Topic
+	reader   wording.SickReader
 	row      ui.Row
 	isListed bool      // it is neither internal nor hidden for its health; the filter may still hide it
 	leaf     []ui.Cell // its cells in the tree, nil until they are needed
@@ -52,6 +53,7 @@ func (s *Screen) fill() {
 	s.cleanups.isShown = s.showsCleanup()
 	failing := s.data.Facts.FailingTopics()
 	s.hot = wording.FindHotSpots(&s.data).Topics
+	s.sick = wording.FindSickReaders(&s.data)
 	used := s.showsUsage()
 	if used {
 		s.usage.count(s.data.Snapshot)
@@ -67,10 +69,11 @@ func (s *Screen) fill() {
 		if used {
 			one.topic.Use = s.usage.of(t, s.data.Now)
 		}
-		if len(before) > 0 && before[0].topic == one.topic {
+		one.reader = s.sick.OfTopic(t.Name)
+		if len(before) > 0 && before[0].topic == one.topic && before[0].reader == one.reader {
 			one.row, one.leaf = before[0].row, before[0].leaf
 		} else {
-			one.row = ui.Row{ID: t.Name, Cells: fields.Cells(&one.topic)}
+			one.row = ui.Row{ID: t.Name, Cells: showSickness(fields, fields.Cells(&one.topic), one.reader)}
 		}
 		switch {
 		case t.Internal && !s.internal && !s.faults:

@@ -2,6 +2,7 @@ package topics
 
 import (
 	"fmt"
+	"slices"
 
 	"kdrill/admin"
 	"kdrill/admin/columns"
@@ -36,4 +37,35 @@ func stateOf(sum admin.Totals, f health.Count) ui.Cell {
 		return ui.Cell{Text: "replicas unknown", Role: themes.Dim, IsUnknown: true}
 	}
 	return ui.Cell{Text: "in sync", Role: themes.Dim}
+}
+
+// showSickness gives the name of a topic the colour of its state. A sick reader colours the lag, and becomes the state if it is worse.
+func showSickness(of tabular.Fields[columns.Topic], cells []ui.Cell, reader wording.SickReader) []ui.Cell {
+	cell := func(title string) *ui.Cell {
+		return &cells[slices.IndexFunc(of, func(f *tabular.Field[columns.Topic]) bool { return f.Title == title })]
+	}
+	state := cell(stateField.Title)
+	if reader.Rank() > 0 {
+		cell(columns.TopicLag.Title).Role = reader.Role
+		if own := readerState(reader); own.Order < state.Order {
+			*state = own
+		}
+	}
+	if state.Role == themes.Bad || state.Role == themes.Warn {
+		cells[0].Role = state.Role
+	}
+	return cells
+}
+
+// readerState ranks an urgent finding between failing and under-replicated partitions, and a risk after them.
+func readerState(reader wording.SickReader) ui.Cell {
+	const maxName = 16 // a longer one would displace the figures of all topics
+	name, verb := reader.Group, ": "
+	if ui.Width(name) > maxName || name == "" {
+		name = "group"
+	}
+	if reader.Kind == admin.Stuck || reader.Kind == admin.Behind {
+		verb = " is "
+	}
+	return ui.Cell{Text: name + verb + string(reader.Kind), Role: reader.Role, Order: 0.5 - float64(reader.Rank())}
 }

@@ -40,6 +40,10 @@ type Screen struct {
 	stored   contract.Layout
 	faults   bool // show only topics with problems
 
+	sick         wording.SickReaders
+	records      RecordsPane // may be nil
+	showsRecords bool        // in the last frame
+
 	isComparing bool // the configs for a comparison are requested
 }
 
@@ -84,18 +88,12 @@ func (s *Screen) Interest() interests.Interest {
 	if large {
 		i.Offsets = slices.DeleteFunc(s.shown().InView(), isBranch)
 	}
-	if s.data.Columns >= configsFromWidth {
-		i.Configs = s.rested
-	}
-	if seen := s.data.Snapshot; seen != nil && seen.At.Sub(seen.Observed) < admin.PastWindow { // for the chart
+	if seen := s.data.Snapshot; seen != nil && !s.showsRecords && seen.At.Sub(seen.Observed) < admin.PastWindow { // for the chart
 		i.Past = s.rested
 	}
 	i.Groups = s.showsUsage()
 	return i
 }
-
-// configsFromWidth is the width from which the detail has room for the configs of a topic. They cost a request.
-const configsFromWidth = 140
 
 // Enter implements contract.Visited.
 func (s *Screen) Enter() []ui.Request {
@@ -114,7 +112,7 @@ func (s *Screen) Leave() []ui.Request {
 	s.table.Unpin()
 	s.seeker.isActive = false
 	s.isComparing = false
-	return nil
+	return s.resetRecords()
 }
 
 // Tables implements contract.Tabular.
@@ -211,7 +209,11 @@ func (s *Screen) update(msg any) []ui.Request {
 	case contract.Inspected:
 		return s.onInspected(msg)
 	case contract.Data:
-		return append(s.onData(msg), s.askCleanups()...)
+		return slices.Concat(s.onData(msg), s.askCleanups(), s.sample())
+	case contract.Batch:
+		if s.records != nil {
+			s.records.Take(msg)
+		}
 	}
 	return nil
 }
@@ -265,6 +267,7 @@ func (s *Screen) onData(d contract.Data) []ui.Request {
 	s.data = d
 	same = same && s.cleanups.isShown == s.showsCleanup()
 	same = same && maps.Equal(s.hot, wording.FindHotSpots(&s.data).Topics)
+	same = same && maps.EqualFunc(s.sick, wording.FindSickReaders(&s.data), maps.Equal)
 	if same && len(s.rows) > 0 && !showed && !s.showsUsage() {
 		s.shown().SetRows(s.shown().Rows(), d.Now, d.Page)
 		return nil
@@ -316,6 +319,7 @@ func (*Screen) DrawsPanes() {}
 
 // View implements contract.Screen.
 func (s *Screen) View(f contract.Frame) string {
+	s.showsRecords = false
 	switch snap := f.Snapshot; {
 	case snap == nil:
 		return panes.Notice(f, s, themes.Dim, "Asking the brokers for their topics.")

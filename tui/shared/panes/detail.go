@@ -30,7 +30,8 @@ type section struct {
 	width int
 	lines func(inside contract.Frame) int // that show all its content
 	draw  func(contract.Frame) string
-	grow  int // its share of the lines that no pane needs; without any, the last pane gets them
+
+	isContent bool
 }
 
 func (d *Detail) add(width int, lines func(contract.Frame) int, draw func(contract.Frame) string) {
@@ -52,11 +53,15 @@ func (d *Detail) Chart(pane ui.Pane, width, lines int, fill func(*Sheet)) {
 	d.add(width, func(contract.Frame) int { return lines }, func(f contract.Frame) string { return Fill(f, pane, fill) })
 }
 
-// Plot is [Detail.Chart] for a pane that gets most of the free lines.
-func (d *Detail) Plot(pane ui.Pane, width, lines int, fill func(*Sheet)) {
-	const share = 4 // against 1 for the last pane
-	d.Chart(pane, width, lines, fill)
-	d.sections[len(d.sections)-1].grow = share
+// Plot is [Detail.Chart] for a chart with its axis.
+func (d *Detail) Plot(pane ui.Pane, width int, fill func(*Sheet)) {
+	d.Chart(pane, width, MaxChartRows+1, fill)
+}
+
+// Content is [Detail.Own] for a pane that gets the cells that its neighbours do not need.
+func (d *Detail) Content(width int, draw func(contract.Frame) string) {
+	d.Own(width, d.Height, draw)
+	d.sections[len(d.sections)-1].isContent = true
 }
 
 // Own adds a pane that draws its own border. It asks for some lines.
@@ -67,11 +72,10 @@ func (d *Detail) Own(width, lines int, draw func(contract.Frame) string) {
 // RateChart adds a chart of records per second, unless there is no rate.
 // current is the rate that the tables beside it show.
 func (d *Detail) RateChart(title string, width int, rates []float64, current float64) {
-	const lines = 4
 	if len(rates) == 0 {
 		return
 	}
-	d.Plot(Named(title, human.Rate(current)), width, lines, func(p *Sheet) { p.PlotRates(rates) })
+	d.Plot(Named(title, human.Rate(current)), width, func(p *Sheet) { p.PlotRates(rates) })
 }
 
 // Sentence adds a pane with one sentence.
@@ -92,7 +96,8 @@ func (d *Detail) Table(title string, total int, rows []ui.Row, columns ...ui.Col
 		pane.Footer = countShown(min(inside.Height-1, len(rows)), total)
 		return pane.Around(f.Area(), table.View(inside))
 	}
-	d.add(table.Natural()+ui.Border, func(contract.Frame) int { return len(rows) + 1 }, draw)
+	const widthStep = 4 // so that the border stays while numbers grow
+	d.add((table.Natural()+ui.Border+widthStep-1)/widthStep*widthStep, func(contract.Frame) int { return len(rows) + 1 }, draw)
 }
 
 // Draw fills an area with the panes.
@@ -104,11 +109,8 @@ func (d *Detail) Draw(a ui.Area) string {
 		n := countFitting(rest, a.Width)
 		band := d.band(a, rest[:n])
 		band.Least = min(band.Wanted, least)
-		for _, s := range rest[:n] {
-			band.Grow = max(band.Grow, s.grow)
-		}
 		if n == len(rest) {
-			band.Grow++
+			band.Grow = 1
 		}
 		bands = append(bands, band)
 		least = max(a.Height/4, leastPane+1)
@@ -129,13 +131,16 @@ func countFitting(sections []section, width int) int {
 
 // band puts sections side by side. They get equal widths if that suits all, so that borders stay while values change.
 func (d *Detail) band(a ui.Area, sections []section) ui.Slot {
-	isUneven := slices.ContainsFunc(sections, func(s section) bool { return s.width > a.Width/len(sections) })
+	hasContent := slices.ContainsFunc(sections, func(s section) bool { return s.isContent })
+	isUneven := hasContent || slices.ContainsFunc(sections, func(s section) bool { return s.width > a.Width/len(sections) })
 	slots := make([]ui.Slot, len(sections))
 	for i, s := range sections {
 		slots[i] = ui.Slot{Grow: 1, Draw: d.Draws(s.draw)}
 		if isUneven {
 			slots[i].Least = s.width
-			slots[i].Grow += s.grow // a chart can use the cells that a table leaves empty
+		}
+		if hasContent && !s.isContent {
+			slots[i].Grow = 0
 		}
 	}
 	lines := 1

@@ -47,14 +47,7 @@ func SameEvents(a, b []admin.Event) bool {
 // Latest adds a pane with the recent events that match, the newest first.
 func (d *Detail) Latest(meant func(admin.Event) bool) {
 	const usualLines = 4
-	d.LatestIn(WidePane, usualLines, meant)
-}
-
-// LatestIn is [Detail.Latest] for a pane that needs some width, and asks for some lines.
-func (d *Detail) LatestIn(width, lines int, meant func(admin.Event) bool) {
-	d.Chart(ui.Titled("Latest events"), width, lines, func(p *Sheet) {
-		p.LatestLines("No events seen.", RecentOf(p.Events, meant))
-	})
+	d.Chart(ui.Titled("Events"), WidePane, usualLines, func(p *Sheet) { p.LatestLines("No events seen.", RecentOf(p.Events, meant)) })
 }
 
 // LatestLines adds recent events, the newest first. If there is none, it adds the text none.
@@ -65,12 +58,15 @@ func (p *Sheet) LatestLines(none string, r Recent) {
 	if len(runs) == 0 {
 		p.Lines(ui.Line{}.Gap(ui.Indent).Add(themes.Faint, none))
 	}
-	clocks, subjects := 0, 0
+	clocks, subjects, changes := 0, 0, 0
 	var inView []string
 	for i := max(0, len(runs)-p.Left()); i < len(runs); i++ {
 		clocks = max(clocks, len(p.ClockOf(r.events[runs[i].Dated(r.events)])))
 		inView = append(inView, r.text(i).Subject)
 		subjects = min(max(subjects, ui.Width(inView[len(inView)-1])), most)
+		if t := r.text(i); t.Note != "" {
+			changes = min(max(changes, ui.Width(t.What)), p.Width/3)
+		}
 	}
 	names := p.Names.Among(inView...)
 	for i, run := range slices.Backward(runs) {
@@ -89,7 +85,7 @@ func (p *Sheet) LatestLines(none string, r Recent) {
 		}
 		line = line.CutOldValue(p.Width - 1)
 		if t.Note != "" && notes {
-			line = line.Gap(max(43+subjects-line.Width(), 2))
+			line = line.To(ui.Indent + clocks + 2 + subjects + 2 + changes + 2)
 			line = withNote(line, t.Note, p.Width-line.Width()-len(" 100 older events "))
 		}
 		if p.Left() == 1 && i > 0 {

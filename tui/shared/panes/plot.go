@@ -10,12 +10,15 @@ import (
 	"kdrill/tui/widgets/ui"
 )
 
+// MaxChartRows limits the height of every chart. More rows show no more, and take the room of content.
+const MaxChartRows = 5
+
 var plotScale = ui.Scale{Width: 8, Numbers: themes.Faint, Rule: themes.Border}
 
 // plotPoints returns the number of values that fill the width of a plot.
 func (p *Sheet) plotPoints() int { return 2 * plotScale.Cells(p.Width) }
 
-// plot fills the rest of the sheet with the values of a period, their scale, and the times and faults if there is room.
+// plot adds the values of a period, their scale, and the times and faults if there is room.
 func (p *Sheet) plot(values []float64, top float64, topLabel string, end time.Time, period time.Duration, observedFrom time.Time) {
 	const leastWithAxis = 3
 	rows := max(p.Left(), 1)
@@ -24,12 +27,12 @@ func (p *Sheet) plot(values []float64, top float64, topLabel string, end time.Ti
 	}
 	axis := &ui.Axis{From: end.Add(-period), To: end, Cells: plotScale.Cells(p.Width)}
 	p.MarkFaults(axis)
-	p.Lines(MarkEarlier(plotScale, axis, observedFrom).Plot(values, top, topLabel, rows)...)
+	p.Lines(MarkEarlier(plotScale, axis, observedFrom).Plot(values, top, topLabel, min(rows, MaxChartRows))...)
 	axis.AddAges(themes.Faint)
 	p.Lines(plotScale.Below(axis))
 }
 
-// PlotRates fills the rest of the sheet with a list of [Data.Rates], the latest at the right.
+// PlotRates adds a chart of a list of [Data.Rates], the latest at the right.
 func (p *Sheet) PlotRates(rates []float64) {
 	if rates, times := p.WithTimes(rates); len(rates) > 0 {
 		p.plotRates(rates, times, ratePeriod(times[len(times)-1].Sub(times[0])), time.Time{})
@@ -82,16 +85,7 @@ func RoundUp(value float64) float64 {
 // UsualLag is the least height of a chart of the lag.
 const UsualLag = 20
 
-// AddLag fills the rest of the sheet with the lag of a group and a caption, if there is room.
-func (p *Sheet) AddLag(group string) {
-	const leastLines = 4
-	if period := p.LagPeriod(group); period > 0 && p.Left() >= leastLines {
-		p.Head(ui.Styled(themes.Faint, "lag of "+group))
-		p.PlotLag(group)
-	}
-}
-
-// PlotLag fills the rest of the sheet with the peaks of the lag that the console has seen of a group.
+// PlotLag adds a chart of the peaks of the lag that the console has seen of a group.
 func (p *Sheet) PlotLag(group string) {
 	n := p.plotPoints()
 	points, observedFrom := p.WithEarlierLags(group, p.Lags[group])
