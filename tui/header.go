@@ -46,7 +46,7 @@ func (h header) line() ui.Line {
 		behind = behind.Add(themes.Warn, "  open at "+host)
 	}
 	age := append(h.freshness(), moveBadge(h.feed.Shown())...).Gap(2)
-	left := ui.Line{}.Gap(1).Add(themes.Accent, "kdrill")
+	left := ui.Line{}.Gap(1).Add(themes.Strong, "kdrill")
 	// The verdict is most important: a long name is cut for it.
 	room := h.width - left.Width() - behind.Width() - age.Width() - 2
 	left = append(left.Add(h.nameRole(), ui.Cut("  "+h.cfg.Cluster, max(room-leastHealth-12, 10), true)), behind...)

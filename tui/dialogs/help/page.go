@@ -48,12 +48,12 @@ func (h *help) fewKeys(width int) (lines []ui.Line) {
 	if len(lines) == 0 {
 		return nil
 	}
-	return slices.Concat([]ui.Line{ui.Styled(themes.Accent, "Here")}, lines, []ui.Line{nil})
+	return slices.Concat([]ui.Line{ui.Styled(themes.Strong, "Here")}, lines, []ui.Line{nil})
 }
 
 func (h *help) sideBySide(band []screens.Section) (lines []ui.Line) {
 	for column, s := range band {
-		side := []ui.Line{ui.Styled(themes.Accent, s.Title)}
+		side := []ui.Line{ui.Styled(themes.Strong, s.Title)}
 		for _, e := range s.Entries {
 			side = append(side, h.entryLine(e))
 		}

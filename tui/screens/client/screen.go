@@ -97,7 +97,7 @@ func row(d contract.Data, w *waits.Group) ui.Row {
 		to = to + " and " + human.More(more, "")
 	}
 	return ui.Row{ID: id(w), Cells: []ui.Cell{
-		{Text: d.Moment(w.From), Role: themes.Dim, Order: float64(w.From.UnixNano())}, took, {Text: to}, {Text: w.Main().Why}, {Text: w.Avoidable().Settings, Role: themes.Accent},
+		{Text: d.Moment(w.From), Role: themes.Dim, Order: float64(w.From.UnixNano())}, took, {Text: to}, {Text: w.Main().Why}, {Text: w.Avoidable().Settings, Role: themes.Strong},
 	}}
 }
 
@@ -133,7 +133,7 @@ func addCauses(p *panes.Sheet, w *waits.Group) {
 		p.Note(themes.Bad, fmt.Sprintf("cannot %s %s for %s so far", w.Does, w.Partition, human.Seconds(w.Took())))
 	}
 	for _, part := range w.Parts {
-		lines := ui.Line{}.Text(part.Why).Gap(2).Add(themes.Accent, part.Settings).Wrap(max(p.Width-16, 20))
+		lines := ui.Line{}.Text(part.Why).Gap(2).Add(themes.Strong, part.Settings).Wrap(max(p.Width-16, 20))
 		for i, line := range lines {
 			took := ""
 			if i == 0 {

@@ -242,7 +242,7 @@ func (s *Screen) lagBars(axis *ui.Axis, left, rows int) (lines []ui.Line) {
 			scale := human.Count(int64(top))
 			label = ui.FirstFitting(left-2, ui.Plain("0 to "+scale), ui.Plain("to "+scale), ui.Plain(scale)).String()
 		}
-		lines = append(lines, ui.Line{}.Dim(ui.Fit(label, left-2, true)).Gap(2).Add(themes.Accent, bars))
+		lines = append(lines, ui.Line{}.Dim(ui.Fit(label, left-2, true)).Gap(2).Add(themes.Dim, bars))
 	}
 	return lines
 }

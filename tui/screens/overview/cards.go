@@ -70,7 +70,7 @@ func drawNothing(a ui.Area) string { return ui.Lines(a.Theme, a.Width, a.Height)
 func (s *Screen) drawCard(f contract.Frame, n contract.Node, width int, hasSummaryLine bool) string {
 	pane := ui.Titled(n.Name)
 	if version := f.Version(n.Name); version != "" {
-		pane.Title = pane.Title.Add(themes.Accent, " "+version)
+		pane.Title = pane.Title.Add(themes.Dim, " "+version)
 	}
 	if n.Rack != "" {
 		pane.Title = pane.Title.Dim(" " + describeRack(f.Names, n.Rack, width-pane.Title.Width()-7))
@@ -213,7 +213,7 @@ func (s *Screen) summary(f contract.Frame, n contract.Node) ui.Line {
 		}
 		var trend ui.Line
 		if cells := min(width-leadsWidth-rateWidth-1, 60); cells >= leastTrend {
-			trend = ui.Styled(themes.Accent, ui.Trend(rates, max(2*rate, s.cardTop(&f.Data, cells)), cells))
+			trend = ui.Styled(themes.Dim, ui.Trend(rates, max(2*rate, s.cardTop(&f.Data, cells)), cells))
 		}
 		figure := wording.Rate(rate, s.hot.Brokers[n.ID])
 		if s.states.OpenID() != "" && precedesFault(&f.Data) {

@@ -38,7 +38,7 @@ func explain(d contract.Data, findings []*admin.Finding, width int) explanation 
 		if f.Remedy == admin.RemedySkip {
 			key = "N"
 		}
-		e.remedy = []ui.Line{ui.Styled(themes.Key, ui.KeyFor(key)).Add(themes.Accent, " "+remedyHint(f))}
+		e.remedy = []ui.Line{ui.Styled(themes.Key, ui.KeyFor(key)).Add(themes.Strong, " "+remedyHint(f))}
 	}
 	return e
 }

@@ -168,7 +168,7 @@ func groupRow(d contract.Data, g *admin.Group, f *admin.Finding, top float64, tr
 		isWhole = isWhole && state.Text != contract.LagUnknown
 	}
 	lags := panes.LagsUntil(d.Lags[g.ID], at, lagCell, trendWidth)
-	trend := ui.Cell{Text: ui.Trend(lags, top, trendWidth), Role: themes.Accent}
+	trend := ui.Cell{Text: ui.Trend(lags, top, trendWidth), Role: themes.Dim}
 	if state.Role == themes.Warn || state.Role == themes.Bad {
 		trend.Role = themes.Warn
 	}

@@ -92,7 +92,7 @@ func nodeRow(n contract.Node, led leaders, mostLeads int, isHot bool) ui.Row {
 		{Text: n.State, Role: n.Look},
 		{Text: n.Role, Role: role},
 		{Text: leads},
-		{Text: bar, Role: themes.Accent},
+		{Text: bar, Role: themes.Dim},
 		in,
 		{Text: disk, Role: themes.Dim},
 		{Text: up, Role: themes.Dim},

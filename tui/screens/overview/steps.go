@@ -24,7 +24,7 @@ func (s *Screen) drawSteps(f contract.Frame) string {
 	)
 	lines := make([]ui.Line, max(0, f.Height-ui.Border-len(steps))/2)
 	for _, step := range steps {
-		lines = append(lines, ui.Styled(themes.Accent, " "+ui.KeyFor(step[0])).To(len(" :demo  ")).Text(step[1]))
+		lines = append(lines, ui.Styled(themes.Key, " "+ui.KeyFor(step[0])).To(len(" :demo  ")).Text(step[1]))
 	}
 	pane := ui.Titled("First steps")
 	return pane.Lines(f.Area(), lines...)

@@ -89,7 +89,7 @@ func (s *Screen) topicRows(d *contract.Data, topics []*admin.Topic, trendWidth i
 	for _, t := range topics {
 		rows = append(rows, ui.Row{ID: t.Name, Cells: []ui.Cell{
 			{Text: t.Name},
-			{Text: ui.Trend(d.History(t), top, trendWidth), Role: themes.Accent},
+			{Text: ui.Trend(d.History(t), top, trendWidth), Role: themes.Dim},
 			wording.Rate(t.PerSecond, s.hot.Topics[t.Name]),
 		}})
 	}

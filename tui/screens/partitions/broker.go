@@ -93,7 +93,7 @@ func (r replica) row(state admin.PartitionState, busiest float64, isHot bool) ui
 	}
 
 	writes := wording.Rate(p.PerSecond, isHot)
-	bar := ui.Cell{Role: cmp.Or(writes.Role, themes.Accent), Order: p.PerSecond}
+	bar := ui.Cell{Role: cmp.Or(writes.Role, themes.Dim), Order: p.PerSecond}
 	if p.PerSecond > 0 {
 		bar.Text = ui.Fit(strings.Repeat(themes.Filled, max(int(math.Round(barWidth*p.PerSecond/busiest)), 1)), barWidth, false)
 	}

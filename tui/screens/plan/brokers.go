@@ -262,7 +262,7 @@ func (s scale) bar(of share, capacity int64, width int) (line ui.Line) {
 		end := min(width, int(math.Round(float64(to)/float64(s.top)*float64(width))))
 		line = line.Add(role, strings.Repeat(glyph, max(0, end-line.Width())))
 	}
-	extend(of.stays, themes.Accent, themes.Filled)
+	extend(of.stays, themes.Dim, themes.Filled)
 	extend(of.stays+of.arrives, themes.Changed, themes.Waits)
 	extend(of.total(), themes.Warn, themes.Stopped)
 	extend(capacity, themes.Faint, themes.Dot)
@@ -270,7 +270,7 @@ func (s scale) bar(of share, capacity int64, width int) (line ui.Line) {
 }
 
 func (s scale) legend() ui.Line {
-	line := ui.Styled(themes.Accent, themes.Filled).Dim(" stays  ").Add(themes.Changed, themes.Waits).Dim(" arrives  ")
+	line := ui.Styled(themes.Dim, themes.Filled).Dim(" stays  ").Add(themes.Changed, themes.Waits).Dim(" arrives  ")
 	line = line.Add(themes.Warn, themes.Stopped).Dim(" leaves")
 	if s.title == ofDisks {
 		return line.Dim("  " + themes.Dot + " free")

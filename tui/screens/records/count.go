@@ -109,7 +109,7 @@ func (c *keyCount) shareCells(total int) []ui.Cell {
 	return []ui.Cell{
 		{Text: human.Count(int64(c.records)), Order: float64(c.records)},
 		{Text: fmt.Sprintf("%.1f %%", 100*share), Order: share},
-		{Text: strings.Repeat(themes.Filled, int(share*shareWidth+0.5)), Role: themes.Accent, Order: share},
+		{Text: strings.Repeat(themes.Filled, int(share*shareWidth+0.5)), Role: themes.Dim, Order: share},
 	}
 }
 
@@ -130,7 +130,7 @@ func (s *Keys) fill() {
 	rows := make([]ui.Row, len(all))
 	for i, c := range all {
 		s.counts[c.id] = c
-		name := ui.Cell{Text: entry.Key(c.newest), Role: themes.Accent}
+		name := ui.Cell{Text: entry.Key(c.newest), Role: themes.Text}
 		if len(c.newest.Key) == 0 {
 			name = ui.Cell{Text: map[bool]string{true: "no key", false: "empty key"}[c.newest.Key == nil], Role: themes.Faint}
 		}

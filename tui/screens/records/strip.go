@@ -203,7 +203,7 @@ func (st *strip) drawBars(area ui.Area, selected int, onClick func(time.Time) []
 	var out strings.Builder
 	for _, row := range ui.Bars(values, 1, len(values), max(area.Height-1, 0)) {
 		for i, bar := range []rune(row) {
-			role := themes.Accent
+			role := themes.Dim
 			if i == selected {
 				role = themes.Changed
 			}

@@ -138,7 +138,7 @@ func (s *eventList) row(id string, run wording.Run) ui.Row {
 	note := ui.Cell{Text: t.Note, Role: themes.Faint}
 	switch {
 	case e.Kind() == admin.KindFault:
-		subject.Role = themes.Accent
+		subject.Role = themes.Strong
 		clock.Role = themes.Strong
 	case e.Fault != "":
 		since = ui.Cell{Text: human.Since(e.Since) + " s", Role: themes.Strong, Order: e.Since.Seconds()}

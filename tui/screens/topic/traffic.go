@@ -59,7 +59,7 @@ func (w *writes) cell(p *admin.Partition, state admin.Condition) ui.Cell {
 		text := cmp.Or(map[admin.Condition]string{admin.TooFewInSync: "refused", admin.AwaitsFollower: "blocked"}[state], "no leader")
 		return ui.Cell{Text: ui.Fit(text, trendWidth, false), Role: failover.ConditionRole(state)}
 	}
-	return ui.Cell{Text: w.trend(p.ID), Role: themes.Accent, Order: p.PerSecond}
+	return ui.Cell{Text: w.trend(p.ID), Role: themes.Dim, Order: p.PerSecond}
 }
 
 func (w *writes) trend(partition int32) string {

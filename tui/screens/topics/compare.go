@@ -165,7 +165,7 @@ func (d difference) lines(names *ui.Names, width int) (lines []ui.Line) {
 	left := ui.Indent + valueWidth + ui.Indent
 
 	for _, v := range d.values {
-		value := ui.Line{}.Gap(ui.Indent).Add(themes.Accent, ui.Clean(v.words))
+		value := ui.Line{}.Gap(ui.Indent).Add(themes.Strong, ui.Clean(v.words))
 		if ui.Width(v.words) > valueWidth { // a value is never cut
 			lines = append(lines, value.Wrap(width)...)
 			value = nil

@@ -71,7 +71,7 @@ func (s *Screen) facts(e *znodes.Entry, as znodes.Format, f contract.Frame) []ui
 	}
 	if st.Ephemeral() {
 		name, client := s.ownerOf(st.Owner)
-		who, session := ui.Line{}.Add(themes.Accent, name), znodes.Session(st.Owner)
+		who, session := ui.Line{}.Add(themes.Text, name), znodes.Session(st.Owner)
 		if client != "" && client != name {
 			who = who.Dim("  " + client)
 		}

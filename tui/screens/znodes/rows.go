@@ -120,7 +120,7 @@ func (s *Screen) nameOwner(e *znodes.Entry, c *ui.Cell) {
 		*c = ui.Cell{}
 	case c.Text == "":
 		c.Text, _ = s.ownerOf(e.Stat.Owner)
-		c.Role = themes.Accent
+		c.Role = themes.Text
 	}
 }
 

@@ -74,7 +74,7 @@ func (h *highlighter) value(path []string) bool {
 	for i := 0; h.in.More(); i++ {
 		step := strconv.Itoa(i)
 		if opening == '{' {
-			name, ok := h.token(themes.Accent)
+			name, ok := h.token(themes.Strong)
 			if step, _ = name.(string); !ok {
 				return false
 			}

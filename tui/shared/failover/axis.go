@@ -197,7 +197,7 @@ func (a axis) drawColumns(l lane) ui.Lane {
 	cells := ui.NewLane(len(a.cells), nothing)
 	for x, value := range values {
 		if steps := max(int(math.Ceil(value/full*float64(len(levels)))), 2); value > 0 {
-			cells[x] = ui.Span{Role: themes.Accent, Text: string(levels[min(steps, len(levels))-1])}
+			cells[x] = ui.Span{Role: themes.Dim, Text: string(levels[min(steps, len(levels))-1])}
 		} else if value == 0 {
 			cells[x] = zero
 		}

@@ -76,7 +76,7 @@ func (p *Sheet) LatestLines(none string, r Recent) {
 		e, t := r.events[run.Dated(r.events)], r.text(i)
 		subject := themes.Text
 		if e.Kind() == admin.KindFault {
-			subject, t.Look = themes.Accent, themes.Dim
+			subject, t.Look = themes.Strong, themes.Dim
 		}
 		line := ui.Line{}.Gap(ui.Indent).Dim(ui.Fit(p.ClockOf(e), clocks, false)).Gap(2).Add(subject,
 			ui.Fit(names.Short(t.Subject, subjects), subjects, false)).Gap(2).Add(t.Look, t.What)

@@ -73,7 +73,7 @@ func Describe(e admin.Event) EventText {
 func eventRole(e admin.Event) themes.Role {
 	switch e.Kind() {
 	case admin.KindFault:
-		return themes.Accent
+		return themes.Strong
 	case admin.KindOffline, admin.KindBelowMinISR, admin.KindLost:
 		return themes.Bad
 	case admin.KindTruncated: // each change of leader under load cuts off some records that were not acknowledged

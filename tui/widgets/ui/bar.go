@@ -13,7 +13,7 @@ func Bar(width int, fraction float64) Line {
 	if fraction > 0 && full == 0 && width > 0 {
 		full = 1
 	}
-	return Line{{themes.Accent, strings.Repeat(themes.Filled, full)}, {themes.Border, strings.Repeat(themes.Rule, width-full)}}
+	return Line{{themes.Dim, strings.Repeat(themes.Filled, full)}, {themes.Border, strings.Repeat(themes.Rule, width-full)}}
 }
 
 var (

@@ -71,7 +71,7 @@ func (s Scale) Plot(values []float64, top float64, label string, rows int) (line
 			scale = scale.Add(themes.Faint, row[:dimmed])
 			row = row[dimmed:]
 		}
-		lines = append(lines, scale.Add(themes.Accent, row))
+		lines = append(lines, scale.Add(themes.Dim, row))
 	}
 	return lines
 }

@@ -33,7 +33,7 @@ func (t *Table) View(f Area) string {
 		case i >= len(lines):
 			b.WriteString(f.Theme.Paint(themes.Text, Spaces(f.Width)))
 		case lines[i].heading != "":
-			b.WriteString(Line{}.Gap(1).Add(themes.Accent, lines[i].heading).Render(f.Theme, f.Width))
+			b.WriteString(Line{}.Gap(1).Add(themes.Strong, lines[i].heading).Render(f.Theme, f.Width))
 		case lines[i].name != "":
 			name := columns.names[t.NameColumn].Short(lines[i].name, f.Width-2*Indent)
 			b.WriteString(Line{}.Gap(2*Indent).Dim(name).Render(f.Theme, f.Width))

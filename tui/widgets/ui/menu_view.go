@@ -60,7 +60,7 @@ func (m *Menu) arrange(items []Key, at, width int) (best []Line, selected int) {
 			}
 			column := &columns[layout[group]]
 			if m.isOfScreen {
-				*column = append(*column, Styled(themes.Accent, menuGroups[group]))
+				*column = append(*column, Styled(themes.Strong, menuGroups[group]))
 			}
 			if first <= at {
 				line = len(*column) + at - first

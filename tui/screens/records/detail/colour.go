@@ -14,7 +14,7 @@ func coloured(line string) ui.Line {
 		role, n := themes.Dim, quoted(line)
 		switch {
 		case n > 0 && strings.HasPrefix(line[n:], ":"):
-			role = themes.Accent
+			role = themes.Text
 		case n > 0:
 			role = themes.Good
 		case line[0] == '"': // the value was cut

@@ -51,7 +51,7 @@ func (p page) keyParts() []ui.Line {
 	if r.Cut.Key > 0 || len(r.KeyAs.Of(r.Key)) > entry.MaxInRow {
 		text += "~"
 	}
-	return []ui.Line{entry.Highlight(ui.Styled(themes.Accent, text), "key", p.filters)}
+	return []ui.Line{entry.Highlight(ui.Styled(themes.Strong, text), "key", p.filters)}
 }
 
 // headerParts returns the first headers, and the number of those behind the limit. It leaves out the ones that [page.failure] sums up.

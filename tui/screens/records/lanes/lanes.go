@@ -168,7 +168,7 @@ func (ls *Lanes) drawArrivals(s Subject, lanes []lane, from time.Time, cells int
 		for x, bar := range []rune(ui.Trend(sums[i], top, cells)) {
 			switch {
 			case sums[i][x] > 0:
-				drawn[i][x] = ui.Span{Role: themes.Accent, Text: string(bar)}
+				drawn[i][x] = ui.Span{Role: themes.Dim, Text: string(bar)}
 			case drawn[i][x].Text != "":
 			case sums[i][x] < 0 && x > 0 && drawn[i][x-1].Text != " ": // a hole would look like an outage
 				drawn[i][x] = unwatched

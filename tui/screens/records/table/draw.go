@@ -177,7 +177,7 @@ func (t *Table) row(row Row, filters filter.List, f *contract.Frame, g grid) (_ 
 		mark = ui.Styled(themes.Accent, "*")
 	}
 	line := g.begin(mark, g.leadingCells(row, f), themes.Text)
-	line = line.Add(themes.Accent, ui.Fit(entry.Key(r), g.key, false)).Gap(columnGap)
+	line = line.Add(themes.Text, ui.Fit(entry.Key(r), g.key, false)).Gap(columnGap)
 	if g.pending > 0 {
 		role, group, others := row.Pending.Role, row.Pending.Group, row.Pending.Others
 		line = line.Add(role, ui.Fit(ui.Clean(f.Names.Short(group, g.pending-len(others)))+others, g.pending, false)).Gap(columnGap)
