@@ -256,6 +256,10 @@ func coverMiddle(lines []string, box ui.Box, f contract.Frame) {
 	x, y := Centre(rows, f.Width, len(lines))
 	if box.Low {
 		y = max(0, len(lines)-len(rows)-1)
+	} else if x < minBeside {
+		const header, footer = 2, 2
+		eraseSliver(lines, header, y, f)
+		eraseSliver(lines, y+len(rows), len(lines)-footer, f)
 	}
 	for i, row := range rows {
 		if y+i >= len(lines) {
@@ -266,6 +270,14 @@ func coverMiddle(lines []string, box ui.Box, f contract.Frame) {
 			left, right = plain.Slice(lines[y+i], 0, x), plain.Slice(lines[y+i], x+width, f.Width)
 		}
 		lines[y+i] = left + fill(x-plain.Width(left)) + row + fill(f.Width-x-width-plain.Width(right)) + right
+	}
+}
+
+// eraseSliver erases the lines of the screen above or below a box, if they are too few to show a row in its frame.
+func eraseSliver(lines []string, from, to int, f contract.Frame) {
+	const maxSliver = 2
+	for i := from; i < to && to-from <= maxSliver; i++ {
+		lines[i] = ui.Line{}.Render(f.Theme, f.Width)
 	}
 }
 

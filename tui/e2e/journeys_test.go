@@ -331,8 +331,7 @@ func (c *console) records(n int) {
 	}
 	b.To, b.Live, b.Begins, b.At = records.Place{}, true, true, time.Now()
 	c.send(b)
-	b.Name = "latest of orders"
-	b.Records = slices.DeleteFunc(b.Records, func(r records.Record) bool { return r.Partition != 0 })
+	b.Name, b.Ended = "newest records", true
 	c.send(b)
 }
 

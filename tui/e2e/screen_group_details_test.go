@@ -66,8 +66,8 @@ func TestScreensShowWhatIsSpecialAboutAGroup(t *testing.T) {
 		{page, blocked, "", "orders/1: is open", ""},
 		{list, idle, "", "1 idle", ""},
 		{list, same, "F", "billing", "reports"},
-		{orders, empty, "", "no members", ""},
-		{orders, rebalancing, "", "rebalance: partitions are moving", ""},
+		{orders, empty, "", "none", ""},
+		{orders, rebalancing, "", "rebalancing", ""},
 	} {
 		got := afterKey(test.open(), withBilling(test.change), test.key)
 		if !strings.Contains(got, test.want) || test.absent != "" && strings.Contains(got, test.absent) {

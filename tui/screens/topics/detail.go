@@ -75,14 +75,8 @@ func (s *Screen) detail(d *panes.Detail) {
 // chartWidth fits beside the partitions in 80 columns.
 const chartWidth = 26
 
-// addWrites draws the chart, below the figures that a narrow list leaves out.
+// addWrites draws the chart, below the last write if the list leaves that out.
 func (s *Screen) addWrites(p *panes.Sheet, t *admin.Topic, hides func(column string) bool) {
-	if size := t.Totals().Size; size > 0 && hides(columns.Size.Title) {
-		p.Note(themes.Text, human.Bytes(size)+" per replica")
-	}
-	if t.IsCompacted() {
-		p.Note(themes.Dim, "records are counted before compaction")
-	}
 	if s.showsUsage() && t.PerSecond <= 0 && (s.tree != nil || hides(columns.LastWrite.Title)) {
 		written := s.usage.of(t, s.data.Now).WriteCell()
 		p.Indented(ui.Line{}.Dim("last write ").Add(written.Role, written.Text))
@@ -127,11 +121,25 @@ func addPartitions(d *panes.Detail, t *admin.Topic, sick map[int32]wording.SickR
 		cells = append(cells, ui.Cell{Text: human.AtMostIf(records, t.IsCompacted())}, wording.Rate(p.PerSecond, isHot(p)), problem)
 		rows = append(rows, ui.Row{Cells: cells})
 	}
-	title := "Partitions"
+	pane := ui.Titled("Partitions")
 	if hasDots {
-		title += " by broker"
+		pane = ui.Titled("Partitions by broker")
 	}
-	d.Table(title, len(t.Partitions), rows, titles...)
+	if remark := describeRecords(t, d.Hides); remark != "" {
+		pane.Footer = ui.Styled(themes.Dim, remark)
+	}
+	d.TableIn(pane, len(t.Partitions), rows, titles...)
+}
+
+// describeRecords returns the size that a narrow list leaves out, or else a remark on the count of records.
+func describeRecords(t *admin.Topic, hides func(column string) bool) string {
+	if size := t.Totals().Size; size > 0 && hides(columns.Size.Title) {
+		return human.Bytes(size) + " per replica"
+	}
+	if t.IsCompacted() {
+		return "counted before compaction"
+	}
+	return ""
 }
 
 // replicaCells returns a dot for each broker, as on the topic's screen, or else the leader, and the brokers in sync and out of sync.

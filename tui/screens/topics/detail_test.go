@@ -53,8 +53,9 @@ func TestTheDetailHasTheFiguresThatTheListLacks(t *testing.T) {
 		test.change(s)
 		u := opens(t, New(), s)
 		sheet := &panes.Sheet{Frame: uitest.Frame(u.now, 60, 10)}
-		u.addWrites(sheet, s.Topics[0], func(column string) bool { return column == test.hidden })
-		if got := ansi.Strip(sheet.String()); strings.Contains(got, test.text) != test.want {
+		hides := func(column string) bool { return column == test.hidden }
+		u.addWrites(sheet, s.Topics[0], hides)
+		if got := describeRecords(s.Topics[0], hides) + ansi.Strip(sheet.String()); strings.Contains(got, test.text) != test.want {
 			t.Errorf("%s: want %q: %t\n%s", name, test.text, test.want, got)
 		}
 	}

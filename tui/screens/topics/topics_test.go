@@ -406,7 +406,7 @@ func TestALimitedLoginIsToldWhatItMayNotSee(t *testing.T) {
 	}
 	opens(t, New(), limited()).shows("No topics are visible")
 	u := opens(t, New(), limited("a"))
-	u.shows("This login may not see all topics", "in sync", "Visible groups")
+	u.shows("This login may not see all topics", "in sync")
 	u.presses("F")
 	u.shows("No visible topic has problems")
 

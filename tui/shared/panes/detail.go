@@ -85,6 +85,11 @@ func (d *Detail) Sentence(title string, role themes.Role, sentence string) {
 
 // Table adds a pane with the first rows of total, unless there are none.
 func (d *Detail) Table(title string, total int, rows []ui.Row, columns ...ui.Column) {
+	d.TableIn(ui.Titled(title), total, rows, columns...)
+}
+
+// TableIn is [Detail.Table] in a given pane. The number of rows without room comes before its footer.
+func (d *Detail) TableIn(pane ui.Pane, total int, rows []ui.Row, columns ...ui.Column) {
 	if len(rows) == 0 {
 		return
 	}
@@ -92,8 +97,10 @@ func (d *Detail) Table(title string, total int, rows []ui.Row, columns ...ui.Col
 	table.Still = true
 	table.SetRows(rows, time.Time{}, 0)
 	draw := func(f contract.Frame) string {
-		pane, inside := ui.Titled(title), f.Area().Inside()
-		pane.Footer = countShown(min(inside.Height-1, len(rows)), total)
+		pane, inside := pane, f.Area().Inside()
+		if more := countShown(min(inside.Height-1, len(rows)), total); more != nil {
+			pane.Footer = append(more.Gap(3*min(len(pane.Footer), 1)), pane.Footer...)
+		}
 		return pane.Around(f.Area(), table.View(inside))
 	}
 	const widthStep = 4 // so that the border stays while numbers grow
