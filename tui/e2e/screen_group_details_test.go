@@ -37,7 +37,12 @@ func TestScreensShowWhatIsSpecialAboutAGroup(t *testing.T) {
 	static := func(_ *admin.Snapshot, g *admin.Group) { g.Members[0].InstanceID = "pod-7" }
 	idle := func(_ *admin.Snapshot, g *admin.Group) { g.Members = append(g.Members, admin.Member{ID: "spare"}) }
 	empty := func(_ *admin.Snapshot, g *admin.Group) { g.State, g.Members = "Empty", nil }
-	rebalancing := func(_ *admin.Snapshot, g *admin.Group) { g.State = "PreparingRebalance" }
+	rebalancing := func(_ *admin.Snapshot, g *admin.Group) {
+		g.State = "PreparingRebalance"
+		for i := range g.Members { // Kafka reports no assignment meanwhile
+			g.Members[i].Assigned = nil
+		}
+	}
 	withEpochs := func(_ *admin.Snapshot, g *admin.Group) { g.Type, g.Epoch, g.AssignmentEpoch = admin.Consumer, 7, 7 }
 	restarted := func(s *admin.Snapshot, g *admin.Group) {
 		g.History.Rebalances = []admin.Rebalance{{At: s.At, IsRestart: true}}

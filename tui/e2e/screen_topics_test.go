@@ -97,6 +97,7 @@ func TestTopicsShowsRecordsWhereTheCursorRestsExceptInProduction(t *testing.T) {
 			tick := func() {
 				now = now.Add(time.Second)
 				c.send(tui.TickMsg(now))
+				c.data(uitest.Healthy())
 			}
 			c.keys("3", "down")
 			c.screen()

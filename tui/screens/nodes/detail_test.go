@@ -130,3 +130,24 @@ func TestAControllerIsFoundByItsNameBehindAnotherAddress(t *testing.T) {
 		}
 	}
 }
+
+func TestColumnsStayThroughTheFirstReadingsAndAFault(t *testing.T) {
+	measured := uitest.Healthy()
+	measured.Status.At = measured.Status.At.Add(shareOver)
+	for i := range measured.Status.Nodes {
+		measured.Status.Nodes[i].CPU += shareOver
+	}
+	for width := 60; width <= 200; width += 5 {
+		s := New()
+		var titles []string
+		for _, d := range []contract.Data{uitest.Healthy(), measured, uitest.Failed()} {
+			d.Columns = width
+			s.Update(d)
+			line := strings.Split(ansi.Strip(s.View(uitest.Frame(d, width, 40))), "\n")[1]
+			titles = append(titles, strings.Join(strings.Fields(line), " "))
+		}
+		if len(slices.Compact(titles)) > 1 {
+			t.Errorf("%d columns: %q", width, titles)
+		}
+	}
+}

@@ -52,7 +52,10 @@ func (p *Pane) Select(d *contract.Data, t *admin.Topic) []ui.Request {
 	if t.Name != p.topic {
 		stop := p.Reset()
 		p.topic, p.selectedAt = t.Name, d.Now
-		return stop
+		if d.Interval < readAgain { // with a longer one, the next call would keep the user waiting
+			return stop
+		}
+		return append(stop, p.request(d, t))
 	}
 
 	isFirst := p.askedAt.IsZero() && d.Now.Sub(p.selectedAt) >= restTime
@@ -60,9 +63,13 @@ func (p *Pane) Select(d *contract.Data, t *admin.Topic) []ui.Request {
 	if !isFirst && (!mayRepeat || p.problem == "" && slices.EqualFunc(p.asked.Partitions, t.Partitions, hasSameOffsets)) {
 		return nil
 	}
+	return []ui.Request{p.request(d, t)}
+}
+
+func (p *Pane) request(d *contract.Data, t *admin.Topic) ui.Request {
 	p.askedAt, p.asked, p.isPending, p.arriving = d.Now, t, true, nil
 	spec := records.Spec{Topic: t.Name, Start: records.Start{Kind: records.StartSample}, Partial: true, Most: maxBytes}
-	return []ui.Request{contract.Tail{Name: tailName, Spec: spec}}
+	return contract.Tail{Name: tailName, Spec: spec}
 }
 
 func hasSameOffsets(a, b admin.Partition) bool { return a.Start == b.Start && a.End == b.End }
