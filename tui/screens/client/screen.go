@@ -97,7 +97,11 @@ func row(d contract.Data, w *waits.Group) ui.Row {
 		to = to + " and " + human.More(more, "")
 	}
 	return ui.Row{ID: id(w), Cells: []ui.Cell{
-		{Text: d.Moment(w.From), Role: themes.Dim, Order: float64(w.From.UnixNano())}, took, {Text: to}, {Text: w.Main().Why}, {Text: w.Avoidable().Settings, Role: themes.Strong},
+		{Text: d.Moment(w.From), Role: themes.Dim, Order: float64(w.From.UnixNano())},
+		took,
+		{Text: to},
+		{Text: w.Main().Why},
+		{Text: w.Avoidable().Settings, Role: themes.Text},
 	}}
 }
 

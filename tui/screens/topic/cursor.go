@@ -51,7 +51,8 @@ func (s *Screen) Selected() contract.Selection {
 	return contract.Selection{Partition: s.at(p), Node: node}
 }
 
-// placeCursor begins on the sickest partition, or else on a hot one. It does so only once, because the keys of faults act on the selected one.
+// placeCursor begins on the sickest partition, or else on a hot one. It does so only when the screen opens, because the keys of faults
+// act on the selected one.
 func (s *Screen) placeCursor(t *admin.Topic) {
 	if s.isPlaced || len(t.Partitions) == 0 {
 		return
