@@ -197,6 +197,7 @@ func (c crowd) cases() []questionCase {
 		{action: operate.Mover{Work: reassign.Request{Topics: c.names, Factor: 2}}, harm: "!"},
 		{action: operate.CancelMoves{}, facts: standIn{moving: moving}},
 		{action: operate.AlterTopics{Topics: c.names, Set: anHour}, needsClient: true, harm: "are deleted"},
+		{action: operate.CreateTopics{Names: c.withSuffix(".new")}, needsClient: true},
 		{action: operate.Undo{Entry: c.removalOfRetention()}, needsClient: true, harm: "are deleted"},
 		{action: operate.AlterConfigs{Broker: "1", Set: c.withValue("1")}},
 		{action: operate.AddACLs{Options: rules}},
@@ -234,6 +235,13 @@ func (c crowd) cases() []questionCase {
 		{isSingle: true, action: operate.SetZnode{Path: "/controller", Data: []byte(one), Version: znodes.AnyVersion}, harm: "resigns"},
 		{isSingle: true, action: operate.DeleteZnode{Path: "/brokers/topics/" + one, Version: znodes.AnyVersion}, harm: "may drop"},
 	}
+}
+
+func (c crowd) withSuffix(suffix string) (names []string) {
+	for _, name := range c.names {
+		names = append(names, name+suffix)
+	}
+	return names
 }
 
 // removalOfRetention returns the entry of a change that has removed a short retention from all topics.

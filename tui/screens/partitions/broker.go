@@ -93,7 +93,7 @@ func (r replica) row(state admin.PartitionState, busiest float64, isHot bool) ui
 	}
 
 	writes := wording.Rate(p.PerSecond, isHot)
-	bar := ui.Cell{Role: cmp.Or(writes.Role, themes.Accent), Order: p.PerSecond}
+	bar := ui.Cell{Role: cmp.Or(writes.Role, themes.Dim), Order: p.PerSecond}
 	if p.PerSecond > 0 {
 		bar.Text = ui.Fit(strings.Repeat(themes.Filled, max(int(math.Round(barWidth*p.PerSecond/busiest)), 1)), barWidth, false)
 	}
@@ -128,9 +128,9 @@ func (s *Screen) brokerKeys() []ui.Key {
 	open := func(screen ui.ScreenName) func() []ui.Request {
 		return func() []ui.Request { return []ui.Request{ui.Open{Screen: screen, Arg: s.broker}} }
 	}
-	return append(keys,
+	return append(append(keys, verbs.BrokerViewKeys(&s.data, s.broker, contract.ReplicasScreen)...),
 		ui.Key{Keys: "l", Does: "show the log of the broker", Not: verbs.NoNode(s.data, s.broker), Act: open(contract.LogScreen)},
-		ui.Key{Keys: "e", Does: "show and change its configs", Task: ui.Changing, Hint: "configs", Act: open(contract.BrokerScreen)},
+		ui.Key{Keys: "e", Does: "show and change its configs", Task: ui.Changing, Act: open(contract.BrokerScreen)},
 	)
 }
 

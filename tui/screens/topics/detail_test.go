@@ -9,6 +9,7 @@ import (
 
 	"kdrill/admin"
 	"kdrill/tui/shared/panes"
+	"kdrill/tui/shared/wording"
 	"kdrill/tui/testkit/uitest"
 	"kdrill/tui/widgets/ui"
 )
@@ -28,7 +29,7 @@ func TestAHotTopicIsMarkedAsSoonAsItIsFound(t *testing.T) {
 	if !slices.ContainsFunc(cells, func(c ui.Cell) bool { return c.Text == "! 900/s" }) {
 		t.Errorf("the branch has %v", cells)
 	}
-	if p := &calm.Topics[0].Partitions[0]; trouble(p, true) <= trouble(p, false) {
+	if p := &calm.Topics[0].Partitions[0]; wording.PartitionRank(p, wording.SickReader{}, true) <= 0 {
 		t.Error("a hot partition does not come before a calm one")
 	}
 }
@@ -52,8 +53,9 @@ func TestTheDetailHasTheFiguresThatTheListLacks(t *testing.T) {
 		test.change(s)
 		u := opens(t, New(), s)
 		sheet := &panes.Sheet{Frame: uitest.Frame(u.now, 60, 10)}
-		u.addWrites(sheet, s.Topics[0], func(column string) bool { return column == test.hidden })
-		if got := ansi.Strip(sheet.String()); strings.Contains(got, test.text) != test.want {
+		hides := func(column string) bool { return column == test.hidden }
+		u.addWrites(sheet, s.Topics[0], hides)
+		if got := describeRecords(s.Topics[0], hides) + ansi.Strip(sheet.String()); strings.Contains(got, test.text) != test.want {
 			t.Errorf("%s: want %q: %t\n%s", name, test.text, test.want, got)
 		}
 	}
