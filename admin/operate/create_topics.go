@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/twmb/franz-go/pkg/kerr"
@@ -16,6 +17,7 @@ import (
 	"kdrill/internal/glob"
 	"kdrill/internal/human"
 	"kdrill/internal/shell"
+	"kdrill/internal/tabular"
 )
 
 // CreateTopics creates several topics with few requests. It creates none if the brokers refuse one, and never changes an existing topic.
@@ -197,9 +199,17 @@ func (o CreateTopics) prepare(ctx context.Context, env Env) (plan Plan, err erro
 	if o, err = o.checked(ctx, env.Client); err != nil {
 		return plan, err
 	}
+	plan.subjects.Columns = []Column{{Title: "topic", Kind: tabular.Name, Fill: true}, {Title: "partitions"}, {Title: "RF"}}
+	orDefault := func(n int) string {
+		if n == 0 {
+			return "default"
+		}
+		return strconv.Itoa(n)
+	}
 	warned := map[string][]string{}
 	for _, t := range o.missing {
 		plan.Changes = append(plan.Changes, t.change())
+		plan.subjects.add(0, t.Topic, orDefault(int(t.Partitions)), orDefault(int(t.ReplicationFactor)))
 		if text := t.ownWarnings(); text != "" {
 			warned[text] = append(warned[text], t.Topic)
 		}
