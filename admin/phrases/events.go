@@ -28,6 +28,9 @@ func changeWith(kind admin.Kind, w admin.Words, arrow string) string {
 	return w.Old + arrow + w.New
 }
 
+// Earlier ends the change of an event whose time is only an upper bound.
+const Earlier = ", before this time"
+
 // EventColumns returns an event in words, for command line and screen: a short tag for its kind, its subject, the change,
 // and a note. A timeline prints them as columns.
 func EventColumns(e admin.Event) (tag, subject, change, note string) {
@@ -93,7 +96,7 @@ func EventColumnsWith(e admin.Event, arrow string) (tag, subject, change, note s
 		note = strings.TrimLeft(fmt.Sprintf("%s, epoch %d%s%d", note, was, arrow, is), ", ")
 	}
 	if e.AtKind == admin.Before {
-		change += ", before this time"
+		change += Earlier
 	}
 	return tagOf(e.Kind()), subject, change, note
 }

@@ -36,6 +36,10 @@ func (s *Screen) detail(d *panes.Detail) {
 		if restart := s.restartCell(n); d.Hides(restartTitle) {
 			p.Fact(restartTitle, restart.Text, restart.Role)
 		}
+		if own := s.internal[n.ID]; !n.Coordinator && own.Replicas > 0 && n.Leads > 0 { // the Overview leaves them out
+			share := fmt.Sprintf("%d of %d leaders, %d of %d replicas", own.Leads, n.Leads, own.Replicas, n.Holds)
+			p.Fact("internal topics", share, themes.Text)
+		}
 		addState(p, n)
 		p.Facts(losses)
 		if n.Session > 0 {

@@ -2,8 +2,10 @@ package panes
 
 import (
 	"slices"
+	"strings"
 
 	"kdrill/admin"
+	"kdrill/admin/phrases"
 	"kdrill/internal/human"
 	"kdrill/themes"
 	"kdrill/tui/shared/wording"
@@ -74,6 +76,7 @@ func (p *Sheet) LatestLines(none string, r Recent) {
 			return
 		}
 		e, t := r.events[run.Dated(r.events)], r.text(i)
+		t.What = strings.TrimSuffix(t.What, phrases.Earlier) // its clock says that
 		subject := themes.Text
 		if e.Kind() == admin.KindFault {
 			subject, t.Look = themes.Strong, themes.Dim
