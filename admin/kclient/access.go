@@ -22,14 +22,19 @@ func (c *Client) ACLs(ctx context.Context) ([]access.Rule, error) {
 
 // ACLsOfType reads the rules for one type of resource, sorted by resource.
 func (c *Client) ACLsOfType(ctx context.Context, resourceType kmsg.ACLResourceType) ([]access.Rule, error) {
-	resp, err := c.AskAny(ctx, func() kmsg.Request {
-		req := kmsg.NewPtrDescribeACLsRequest()
-		req.ResourceType = resourceType
-		req.ResourcePatternType = kmsg.ACLResourcePatternTypeAny
-		req.Operation = kmsg.ACLOperationAny
-		req.PermissionType = kmsg.ACLPermissionTypeAny
-		return req
-	}, Answered)
+	return rulesIn(c.AskAny(ctx, func() kmsg.Request { return describeACLs(resourceType) }, Answered))
+}
+
+func describeACLs(resourceType kmsg.ACLResourceType) kmsg.Request {
+	req := kmsg.NewPtrDescribeACLsRequest()
+	req.ResourceType = resourceType
+	req.ResourcePatternType = kmsg.ACLResourcePatternTypeAny
+	req.Operation = kmsg.ACLOperationAny
+	req.PermissionType = kmsg.ACLPermissionTypeAny
+	return req
+}
+
+func rulesIn(resp kmsg.Response, err error) ([]access.Rule, error) {
 	if err != nil {
 		return nil, access.Explain(err)
 	}

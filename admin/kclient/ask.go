@@ -207,7 +207,7 @@ func (c *Client) AskAny(ctx context.Context, request func() kmsg.Request, good f
 	}
 	kind := ordinary
 	if !long {
-		kind = connKeyOf("", req).kind
+		kind = c.requestToAny("", req, false).kind
 	}
 	addrs, answered := c.addrsFor(kind)
 	if long && time.Since(answered) > c.cfg.Hedge {
@@ -293,6 +293,9 @@ func (c *Client) askFirst(
 func (c *Client) requestToAny(addr string, req kmsg.Request, long bool) *brokerRequest {
 	q := &brokerRequest{connKey: connKeyOf(addr, req), req: req}
 	usual := c.silenceLimit(q.connKey)
+	if c.costOf(req) != costOf(req) { // the broker answers from its memory
+		q.kind = ordinary
+	}
 	if long {
 		q.kind = largeResponses
 	}

@@ -41,6 +41,7 @@ type Client struct {
 	seed            maphash.Seed                // of the order of brokers
 	someTopic       atomic.Pointer[string]      // one that exists, for [Client.reachesZooKeeper]
 	outdated        atomic.Pointer[[]string]    // the addresses with old metadata: see [Client.CompareMetadata] and [Client.AskLast]
+	aheadForConfigs atomic.Pointer[string]      // the address that [Client.ConnectAheadForAllTopics] has chosen
 	zooKeeper       zooKeeperLink
 	fetchOfCommits  atomic.Pointer[permission]
 
@@ -111,10 +112,7 @@ func Dial(ctx context.Context, cfg Config) (*Client, error) {
 		return nil, err
 	}
 	c.firstResponse = max(c.cfg.Deadline, commandTimeout)
-	topics := []string{}
-	if cfg.Topic != "" {
-		topics = append(topics, cfg.Topic)
-	}
+	topics := append([]string{}, cfg.Topics...)
 	first, err := c.metadata(ctx, topics)
 	if isCut(err) { // a load balancer or a tunnel may drop one connection, and there may be no other address to ask
 		first, err = c.metadata(ctx, topics)
@@ -171,6 +169,9 @@ func (c *Client) Close() {
 		c.decoder.Close()
 	}
 }
+
+// RoundTrip returns the shortest response time of the connection that has answered last, or 0.
+func (c *Client) RoundTrip() time.Duration { return time.Duration(c.roundTrip.Load()) }
 
 // Config returns the client's configuration including defaults.
 func (c *Client) Config() Config { return c.cfg }

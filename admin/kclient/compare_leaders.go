@@ -3,6 +3,7 @@ package kclient
 import (
 	"context"
 	"maps"
+	"slices"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
@@ -11,6 +12,7 @@ import (
 
 // MetadataOfLeaders asks each broker in first for some topics, or for all. It returns the answer with the newest leaders, in which
 // each ISR is the one that the partition's leader reports. That also finds a broker that misses changes, but is still a member.
+// It returns first itself if all agree with it, and never changes it.
 func (c *Client) MetadataOfLeaders(ctx context.Context, first *kmsg.MetadataResponse, topics []string) *kmsg.MetadataResponse {
 	answers := make([]*kmsg.MetadataResponse, len(first.Brokers))
 	var asking background.Group
@@ -26,22 +28,26 @@ func (c *Client) MetadataOfLeaders(ctx context.Context, first *kmsg.MetadataResp
 			known = maps.Collect(partitionsOf(newest))
 		}
 	}
+	merged := cloneMetadata(newest)
+	known = maps.Collect(partitionsOf(merged))
 	for i, own := range answers {
-		if own != nil {
-			takeOwnISRs(known, own, first.Brokers[i].NodeID)
+		if own != nil && takeOwnISRs(known, own, first.Brokers[i].NodeID) {
+			newest = merged
 		}
 	}
 	return newest
 }
 
 // takeOwnISRs copies the ISRs of the partitions that a broker leads from its own answer. An ISR changes without a new epoch.
-func takeOwnISRs(into partitionIndex, own *kmsg.MetadataResponse, broker int32) {
+func takeOwnISRs(into partitionIndex, own *kmsg.MetadataResponse, broker int32) (hasChanged bool) {
 	for at, p := range partitionsOf(own) {
 		if p.Leader != broker {
 			continue
 		}
 		if same := into[at]; same != nil && same.Leader == broker && p.LeaderEpoch == same.LeaderEpoch {
+			hasChanged = hasChanged || !slices.Equal(same.ISR, p.ISR)
 			same.ISR = p.ISR
 		}
 	}
+	return hasChanged
 }

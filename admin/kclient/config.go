@@ -26,8 +26,9 @@ type Config struct {
 	Bootstrap []string   // host:port of some brokers; optional for an observer if ZooKeeper is set
 	ZooKeeper string     // host:port,…/chroot; empty if there is none
 	Mode      admin.Mode // if already known
-	// Topic is the subject of a command, or empty. [Dial] begins to connect to its leaders.
-	Topic string
+	// Topics are the subjects of a command that does not change their metadata. [Dial] requests that metadata, which then answers
+	// the command's first requests for it, and begins to connect to the leaders.
+	Topics []string
 	// Embedded is set if all brokers are kdrill's own, which do not run out of threads.
 	Embedded bool
 	// Local is set if kdrill started the cluster. Its metrics are not rationed.

@@ -94,7 +94,8 @@ func (c *Client) ConnectAheadForAllTopics(withSizes bool) {
 	if withSizes {
 		needed = slices.Clone(v.members)
 	}
-	if addrs := c.orderByBurden(v); c.mayLoseThreads() && len(addrs) > 0 {
+	if addrs := c.orderForConfigs(v); c.mayLoseThreads() && len(addrs) > 0 {
+		c.aheadForConfigs.Store(&addrs[0])
 		needed = append(needed, addrs[0])
 	}
 	c.connectAhead(kmsg.DescribeLogDirs, needed...) // configs use the same kind of connection

@@ -56,8 +56,21 @@ func (c *Client) CheckHidden(ctx context.Context, guess []string) (kinds []strin
 	return []string{admin.HiddenTopics}, known.hiddenBy
 }
 
+// rulesOfTopics returns the rules that apply to the list of topics. While only one broker has responded to a command, the list comes
+// from that broker, so it does not matter whether another one has an authorizer.
+func (c *Client) rulesOfTopics(ctx context.Context) ([]access.Rule, error) {
+	addrs, _ := c.addrs()
+	if addrs = slices.DeleteFunc(addrs, func(addr string) bool { return !c.hasResponded(addr) }); len(addrs) == 1 && c.dialed != nil {
+		a := c.askFirst(ctx, addrs, false, func() kmsg.Request { return describeACLs(kmsg.ACLResourceTypeTopic) }, Answered)
+		if a.err == nil || Refused(a.err) {
+			return rulesIn(a.resp, a.err)
+		}
+	}
+	return c.ACLsOfType(ctx, kmsg.ACLResourceTypeTopic)
+}
+
 func (c *Client) findHiddenTopics(ctx context.Context) (hiddenBy string, err error) {
-	rules, err := c.ACLsOfType(ctx, kmsg.ACLResourceTypeTopic)
+	rules, err := c.rulesOfTopics(ctx)
 	if err != nil {
 		return "", err
 	}

@@ -7,6 +7,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"kdrill/admin/security/identity"
 	"kdrill/internal/route"
 )
 
@@ -21,6 +22,17 @@ func (c *Client) AllowedOutside(ctx context.Context) error {
 		return failed
 	}
 	return nil
+}
+
+// EarlyCheck is a hook for a client that only writes. Its connections request the id of the cluster as soon as they are open, so that
+// the first write need not wait for a round trip.
+type EarlyCheck struct{}
+
+// OnBrokerConnect implements [kgo.HookBrokerConnect]. franz-go calls it after the login, and before any other request.
+func (EarlyCheck) OnBrokerConnect(_ kgo.BrokerMetadata, _ time.Duration, conn net.Conn, err error) {
+	if g, isGate := conn.(*gate); isGate && err == nil {
+		identity.BeginCheck(g.Conn)
+	}
 }
 
 // routeWarner reports why a reader or writer of records waits. It would otherwise retry in silence.

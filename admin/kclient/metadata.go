@@ -70,6 +70,16 @@ func (c *Client) Offered(ctx context.Context) (*kmsg.ApiVersionsResponse, error)
 	return versions, err
 }
 
+// OfferedBy is [Client.Offered] for one broker.
+func (c *Client) OfferedBy(ctx context.Context, broker int32) (*kmsg.ApiVersionsResponse, error) {
+	if versions := c.recentVersions(c.Addr(broker)); versions != nil {
+		return versions, nil
+	}
+	resp, err := c.Ask(ctx, c.Addr(broker), APIVersions())
+	versions, _ := resp.(*kmsg.ApiVersionsResponse)
+	return versions, err
+}
+
 // UsesZooKeeper reports whether a broker supports LeaderAndIsr, which only a controller with ZooKeeper sends.
 func UsesZooKeeper(versions *kmsg.ApiVersionsResponse) bool {
 	return slices.ContainsFunc(versions.ApiKeys, func(k kmsg.ApiVersionsResponseApiKey) bool {
@@ -141,11 +151,33 @@ func (c *Client) addrsFor(kind requestKind) (addrs []string, last time.Time) {
 // Metadata returns the metadata of topics, or of all topics if none is named. It returns the
 // first response from any broker.
 func (c *Client) Metadata(ctx context.Context, topics ...string) (*kmsg.MetadataResponse, error) {
+	isFresh := time.Since(c.dialedAt) < c.cfg.Hedge+2*c.RoundTrip() // a command may check a permission first
+	if isFresh && len(topics) > 0 && slices.Equal(topics, c.cfg.Topics) && isSettled(c.dialed) {
+		return cloneMetadata(c.dialed), nil
+	}
 	resp, err := c.metadata(ctx, topics)
 	if err == nil && topics == nil {
 		c.noteMetadataSize(resp)
 	}
 	return resp, err
+}
+
+// isSettled reports whether all topics exist and have their leaders. Otherwise, a caller may be waiting for that.
+func isSettled(m *kmsg.MetadataResponse) bool {
+	isOffline := func(p kmsg.MetadataResponseTopicPartition) bool { return p.ErrorCode != 0 || p.Leader < 0 }
+	return !slices.ContainsFunc(m.Topics, func(t kmsg.MetadataResponseTopic) bool {
+		return t.ErrorCode != 0 || len(t.Partitions) == 0 || slices.ContainsFunc(t.Partitions, isOffline)
+	})
+}
+
+// cloneMetadata returns a copy whose topics and partitions may be changed. It shares the lists of replicas.
+func cloneMetadata(m *kmsg.MetadataResponse) *kmsg.MetadataResponse {
+	clone := *m
+	clone.Topics = slices.Clone(m.Topics)
+	for i := range clone.Topics {
+		clone.Topics[i].Partitions = slices.Clone(clone.Topics[i].Partitions)
+	}
+	return &clone
 }
 
 // MetadataOf is like [Client.Metadata], but asks one broker.

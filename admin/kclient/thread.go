@@ -73,21 +73,35 @@ func (c *Client) mayAskAnother(err error) bool {
 	return hasFailed && !Late(err)
 }
 
-// leastBurdenedFirst returns the addresses of the brokers. With KRaft, no request keeps a thread, so a command does not wait for its
-// first choice if another broker has just responded.
+// leastBurdenedFirst returns the addresses of the brokers.
 func (c *Client) leastBurdenedFirst(ctx context.Context) ([]string, error) {
 	v, err := c.view(ctx)
 	if err != nil {
 		return nil, err
 	}
+	return c.orderForConfigs(v), nil
+}
+
+// orderForConfigs is [Client.orderByBurden] with a shortcut. With KRaft, no request keeps a thread, so a command does not wait for its
+// first choice if another broker has just responded. It prefers the one to which it has connected ahead.
+func (c *Client) orderForConfigs(v *clusterView) []string {
 	addrs := c.orderByBurden(v)
-	i := slices.IndexFunc(addrs, func(addr string) bool { return c.recentVersions(addr) != nil })
-	if i > 0 && !c.cfg.KeepsRunning {
-		if versions := c.recentVersions(addrs[i]); versions != nil && !UsesZooKeeper(versions) {
-			addrs[0], addrs[i] = addrs[i], addrs[0]
+	candidates := addrs
+	if ahead := c.aheadForConfigs.Load(); ahead != nil && slices.Contains(v.addresses(), *ahead) {
+		if outdated := c.outdated.Load(); outdated == nil || !slices.Contains(*outdated, *ahead) {
+			candidates = slices.Concat([]string{*ahead}, addrs)
 		}
 	}
-	return addrs, nil
+	for _, addr := range candidates {
+		switch versions := c.recentVersions(addr); {
+		case versions == nil:
+		case c.cfg.KeepsRunning || UsesZooKeeper(versions):
+			return addrs
+		default:
+			return slices.Insert(slices.DeleteFunc(addrs, func(other string) bool { return other == addr }), 0, addr)
+		}
+	}
+	return addrs
 }
 
 // orderByBurden gives each client its own order, so that users do not all burden one broker.

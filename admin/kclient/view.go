@@ -2,6 +2,7 @@ package kclient
 
 import (
 	"context"
+	"maps"
 	"net"
 	"slices"
 	"strconv"
@@ -32,6 +33,14 @@ func (c *Client) view(ctx context.Context) (*clusterView, error) {
 		}
 	}
 	return c.cluster.Load(), nil
+}
+
+// Members returns the brokers of the latest metadata. It sends no request.
+func (c *Client) Members() []int32 {
+	if v := c.cluster.Load(); v != nil {
+		return slices.Sorted(maps.Values(v.ids))
+	}
+	return nil
 }
 
 // IsSameCluster reports whether two clients are known to reach one cluster. The id alone proves nothing, because container images

@@ -59,10 +59,16 @@ const (
 
 // LookAtZooKeeper renews the results of [Client.CutOff] and [Client.FoundZooKeeper]. Each request that needs ZooKeeper does so, too.
 func (c *Client) LookAtZooKeeper(ctx context.Context) {
-	addrs, _ := c.addrs()
-	if isNeeded, _ := c.needsZooKeeper(ctx, addrs...); isNeeded {
+	if c.CostsThreads(ctx) {
 		c.lookAtZooKeeper(ctx)
 	}
+}
+
+// CostsThreads reports whether some reads can keep a thread of a broker while it waits for ZooKeeper.
+func (c *Client) CostsThreads(ctx context.Context) bool {
+	addrs, _ := c.addrs()
+	isNeeded, _ := c.needsZooKeeper(ctx, addrs...)
+	return isNeeded
 }
 
 // ZooKeeperVoters returns the number of voters that the ensemble is configured with, or 0 if it is unknown.

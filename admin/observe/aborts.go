@@ -16,10 +16,17 @@ import (
 
 // takeSurvey is [survey.Take] with the facts for which records must be fetched, and with the connectors.
 func takeSurvey(ctx context.Context, c *kclient.Client, s *admin.Snapshot, before admin.Survey) admin.Survey {
+	return finishSurvey(ctx, c, s, before, survey.Begin(ctx, c, s, before))
+}
+
+// finishSurvey takes the result of [survey.Begin].
+func finishSurvey(
+	ctx context.Context, c *kclient.Client, s *admin.Snapshot, before admin.Survey, finish func(*admin.Snapshot) admin.Survey,
+) admin.Survey {
 	var next admin.Survey
 	var connect connectstate.Connect
 	var parts background.Group
-	parts.Go(func() { next = survey.Take(ctx, c, s, before) })
+	parts.Go(func() { next = finish(s) })
 	parts.Go(func() { connect = connectors.SurveyConnectors(ctx, c, Once, s, before.Connect) })
 	parts.Wait()
 

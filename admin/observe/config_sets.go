@@ -66,14 +66,22 @@ func (o *observation) askConfigSets(ctx context.Context, now time.Time) {
 	}
 }
 
-// readConfigSets is [observation.askConfigSets] for a single reading.
-func (l *look) readConfigSets(ctx context.Context, c *kclient.Client) {
+// readConfigSetsEarly is [readEarly] for the configs that a single reading compares.
+func (l *look) readConfigSetsEarly(ctx context.Context, c *kclient.Client) (await func(post func(func(*world)))) {
 	turn := l.world.configHistory.NextTurn(time.Now(), l.world.topicsOfFindings(), topicsInOneLook, brokersInOneLook)
-	l.ask(func() { readConfigTurn(ctx, c, history.ConfigTurn{Topics: turn.Topics}, l.post) })
+	parts := []history.ConfigTurn{{Topics: turn.Topics}}
 	for _, id := range turn.Brokers {
-		l.ask(func() { readConfigTurn(ctx, c, history.ConfigTurn{Brokers: []int32{id}, Shared: turn.Shared}, l.post) })
+		parts = append(parts, history.ConfigTurn{Brokers: []int32{id}, Shared: turn.Shared})
 	}
-	l.waiting.Wait()
+	var awaits []func(func(func(*world)))
+	for _, part := range parts {
+		awaits = append(awaits, readEarly(func(post func(func(*world))) { readConfigTurn(ctx, c, part, post) }))
+	}
+	return func(post func(func(*world))) {
+		for _, await := range awaits {
+			await(post)
+		}
+	}
 }
 
 func readConfigTurn(ctx context.Context, c *kclient.Client, t history.ConfigTurn, post func(func(*world))) {

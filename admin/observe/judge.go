@@ -10,6 +10,7 @@ import (
 	"kdrill/admin/interests"
 	"kdrill/admin/kclient"
 	"kdrill/admin/observe/connectors"
+	"kdrill/admin/observe/survey"
 	"kdrill/internal/background"
 )
 
@@ -103,6 +104,9 @@ func readAndJudge(
 	var before admin.Judgement
 	var lastSurvey admin.Survey
 	var isTooNarrow, isOutdated bool
+	var finish func(*admin.Snapshot) admin.Survey
+	surveying, stopSurvey := context.WithCancel(ctx)
+	defer stopSurvey()
 	failed := background.Failures{}
 	s, err := once(ctx, c, interest, func(l *look) {
 		w, readAt := l.world, time.Now()
@@ -124,11 +128,19 @@ func readAndJudge(
 			return
 		}
 		failed.Attempt("the watch of suspected groups", func() { l.watchSuspects(ctx, c, interest, readAt) })
+		lastSurvey = w.lastSurvey()
+		awaitConfigs := func(func(func(*world))) {}
+		if interest.AllOffsets { // these need nothing from the past
+			failed.Attempt("the survey", func() { finish = survey.Begin(surveying, c, l.interimSnapshot(c), lastSurvey) })
+			failed.Attempt("the evidence about brokers", func() { awaitConfigs = l.readConfigSetsEarly(ctx, c) })
+		}
 		failed.Attempt("the past of groups", func() { l.lookBack(ctx, c, interest) })
 		failed.Attempt("the past of a missing group", func() { l.seekFormerGroup(ctx, c, interest.Group) })
-		failed.Attempt("the evidence about brokers", func() { l.readBrokerEvidence(ctx, c, interest) })
+		failed.Attempt("the evidence about brokers", func() {
+			awaitConfigs(l.post)
+			l.readBrokerEvidence(ctx, c, interest)
+		})
 		before = w.judgement
-		lastSurvey = w.lastSurvey()
 		isOutdated = mayRepeat && l.hasBrokerReturned(ctx, c)
 	})
 	if err != nil {
@@ -140,10 +152,11 @@ func readAndJudge(
 		return readAndJudge(ctx, c, whole, recorded, mayRepeat)
 	}
 	if isOutdated {
+		stopSurvey()
 		return readAndJudge(ctx, c, interest, recorded, false)
 	}
-	if interest.AllOffsets {
-		failed.Attempt("the survey", func() { s.Survey = takeSurvey(ctx, c, s, lastSurvey) })
+	if finish != nil {
+		failed.Attempt("the survey", func() { s.Survey = finishSurvey(ctx, c, s, lastSurvey, finish) })
 	} else if interest.Group != "" {
 		failed.Attempt("the connectors", func() { s.Survey.Connect = connectors.SurveyConnectors(ctx, c, Once, s, lastSurvey.Connect) })
 	}

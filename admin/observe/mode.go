@@ -42,10 +42,10 @@ func readVersions(ctx context.Context, c *kclient.Client, brokers []int32, post 
 	var asking background.Group
 	for _, id := range brokers {
 		asking.Go(func() {
-			resp, err := c.Ask(ctx, c.Addr(id), kclient.APIVersions())
+			resp, err := c.OfferedBy(ctx, id)
 			post(func(w *world) {
 				if b := w.Brokers[id]; err == nil && b != nil && admin.RecogniseStorage(w.clusterID, nil).Replication == admin.ByISR {
-					b.Version = kclient.KafkaVersion(resp.(*kmsg.ApiVersionsResponse))
+					b.Version = kclient.KafkaVersion(resp)
 				}
 			})
 		})

@@ -29,56 +29,34 @@ func once(ctx context.Context, c *kclient.Client, interest interests.Interest, m
 	awaitMode := readModeEarly(ctx, c)
 	var isRestricted bool
 	awaitRights := readEarly(func(post func(func(*world))) { isRestricted = interest.Only == nil && readRights(ctx, c, post) })
-	look, resp, err := beginLook(ctx, c, interest, max(movingRetries, int(interest.CoordinatorWait/movingPause)))
+	look, err := beginLook(ctx, c, interest, max(movingRetries, int(interest.CoordinatorWait/movingPause)))
 	if err != nil {
 		return nil, err
 	}
+	defer look.check.cancel()
 	if interest.NamesOnly {
+		look = look.confirmed(c, interest)
 		awaitMode(look)
 		awaitRights(look.post)
 		return look.snapshot(c), ctx.Err()
 	}
-	look.prepareForRecords(ctx, c, interest, more != nil)
-	prober := c.Config().Prober()
-	wanted := look.world.offsetsWanted(interest, nil)
-	if interest.Versions {
-		answering := look.world.answeringIDs()
-		look.ask(func() { readVersions(ctx, c, answering, look.post) })
-	}
-	zooKeeperNodes := slices.Clone(look.world.quorum.coordinators) // before readQuorum puts the KRaft controllers there
-	if urls := look.world.metricsURLs(interest.Group, c.Config().Metrics); len(urls) > 0 {
-		look.ask(func() { readInFlight(ctx, metrics.NewMetricsReader(c.Config()), interest.Group, urls, look.post) })
-	}
-	look.ask(func() { awaitMode(look) })
-	if interest.Only != nil {
-		look.post(func(w *world) { w.noteUnread(admin.UnreadTopics, deniedTopic(resp)) })
-	}
-	var brokers []int32
-	if interest.BrokerMinISR {
-		look.post(func(w *world) { brokers = w.registeredIDs() })
-	}
-	look.ask(func() {
-		readBrokerMinISR(ctx, c, brokers, look.post)
-		if awaitRights(look.post); isRestricted { // so that the configs of topics cause no denials
-			c.LearnDenials(ctx)
-		}
-		c.LookAtZooKeeper(ctx) // also if there is no topic
-		readMinISR(ctx, c, look.topics(), look.post)
-	})
-	if interest.Configs != "" {
-		look.ask(func() { readConfigs(ctx, c, interest.Configs, look.post) })
-	}
-	for _, coordinator := range zooKeeperNodes {
-		look.ask(func() {
-			answer, err := askCoordinator(ctx, prober, coordinator.Address, interest.Coordinators, c.Config().Deadline)
-			look.post(func(w *world) { w.applyCoordinator(coordinator.Address, answer, err) })
+	for isConfirmed := false; !isConfirmed; {
+		l := look
+		l.prepareForRecords(ctx, c, interest, more != nil)
+		wanted := l.world.offsetsWanted(interest, nil)
+		l.askForDetails(ctx, c, interest, func() bool {
+			awaitRights(l.post)
+			return isRestricted
 		})
+		l.ask(func() { awaitMode(l) })
+		l.rounds(l.check.unrefuted, c, func(r *round) {
+			r.offsets = wanted.of(r.broker).all()
+			r.addToOffsets(interest, more != nil)
+		})
+		l.waiting.Wait()
+		look = l.confirmed(c, interest)
+		isConfirmed = look == l
 	}
-	look.rounds(ctx, c, func(r *round) {
-		r.offsets = wanted.of(r.broker).all()
-		r.addToOffsets(interest, more != nil)
-	})
-	look.waiting.Wait()
 	look.world.SealedTopics() // updates the totals
 	if look.world.Sum.UnderReplicated > 0 {
 		readMoves(ctx, c, look.post)
@@ -94,12 +72,59 @@ func once(ctx context.Context, c *kclient.Client, interest interests.Interest, m
 	return look.snapshot(c), ctx.Err()
 }
 
+// askForDetails begins to read the versions, the metrics, the configs and the ZooKeeper nodes. isRestricted waits for the user's rights.
+func (l *look) askForDetails(ctx context.Context, c *kclient.Client, interest interests.Interest, isRestricted func() bool) {
+	answering, topics := l.world.answeringIDs(), l.topics()
+	zooKeeperNodes := slices.Clone(l.world.quorum.coordinators) // before readQuorum puts the KRaft controllers there
+	var brokers []int32
+	if interest.BrokerMinISR {
+		brokers = l.world.registeredIDs()
+	}
+	if urls := l.world.metricsURLs(interest.Group, c.Config().Metrics); len(urls) > 0 {
+		l.ask(func() { readInFlight(ctx, metrics.NewMetricsReader(c.Config()), interest.Group, urls, l.post) })
+	}
+	l.ask(func() {
+		if interest.Versions && l.check.passes() { // each new connection of the check begins with the versions
+			readVersions(ctx, c, answering, l.post)
+		}
+	})
+	l.ask(func() {
+		readBrokerMinISR(l.check.unrefuted, c, brokers, l.post)
+		mayBeDenied := isRestricted()
+		if interest.Only == nil && c.CostsThreads(ctx) && !l.check.passes() { // a broker that is cut off would wait for ZooKeeper
+			return
+		}
+		if mayBeDenied { // so that the configs of topics cause no denials
+			c.LearnDenials(ctx)
+		}
+		c.LookAtZooKeeper(ctx) // also if there is no topic
+		readMinISR(ctx, c, topics, l.post)
+	})
+	if interest.Configs != "" {
+		l.ask(func() { readConfigs(ctx, c, interest.Configs, l.post) })
+	}
+	prober := c.Config().Prober()
+	for _, coordinator := range zooKeeperNodes {
+		l.ask(func() {
+			answer, err := askCoordinator(l.check.unrefuted, prober, coordinator.Address, interest.Coordinators, c.Config().Deadline)
+			l.post(func(w *world) { w.applyCoordinator(coordinator.Address, answer, err) })
+		})
+	}
+}
+
 // snapshot ends a reading.
 func (l *look) snapshot(c *kclient.Client) *admin.Snapshot {
 	l.world.ofClient = viewOf(c)
 	s := l.world.snapshot(time.Now())
 	s.EndsAt, s.OtherGroups = l.world.EndsAt, l.world.otherGroups // safe to share, because the world does not change any more
 	return s.Without(c.Config().Missing...)
+}
+
+// interimSnapshot is [look.snapshot] for a reading that continues.
+func (l *look) interimSnapshot(c *kclient.Client) *admin.Snapshot {
+	s := l.snapshot(c)
+	s.EndsAt, s.OtherGroups = map[string][]time.Time{}, nil // the world still changes them
+	return s
 }
 
 // ConnectAhead begins to open the connections that every reading with an interest needs.
@@ -130,6 +155,9 @@ func (l *look) prepareForRecords(ctx context.Context, c *kclient.Client, interes
 	}
 	for id := range brokers {
 		c.ConnectAhead(kmsg.DescribeLogDirs, id) // searches by time use the same kind of connection
+		if isForFindings && interest.AllOffsets {
+			c.ConnectAhead(kmsg.DescribeLogDirs, id, id) // the survey searches beside the past
+		}
 		if !c.Config().WithoutRecords {
 			c.ConnectAhead(kmsg.Fetch, id)
 		}
@@ -186,63 +214,103 @@ const (
 	movingPause   = 300 * time.Millisecond
 )
 
-// beginLook reads the metadata and the groups. It begins again while groups move to another coordinator.
-func beginLook(ctx context.Context, c *kclient.Client, interest interests.Interest, retries int) (*look, *kmsg.MetadataResponse, error) {
+// beginLook reads the metadata and the groups. It begins again while groups move to another coordinator. Without groups, the check of
+// the metadata may still be running.
+func beginLook(ctx context.Context, c *kclient.Client, interest interests.Interest, retries int) (*look, error) {
 	begun := time.Now()
-	resp, err := metadataOf(ctx, c, interest)
+	first, err := metadataOf(ctx, c, interest)
 	if err != nil {
-		return nil, nil, err
+		return nil, err
 	}
 	if interest.LogDirs && interest.Only != nil {
-		c.ConnectAheadToLeaders(kmsg.DescribeLogDirs, resp)
+		c.ConnectAheadToLeaders(kmsg.DescribeLogDirs, first)
 	}
-	first, cutOff := resp, []int32(nil)
-	unconfirmed, discard := context.WithCancel(ctx)
-	defer discard()
-	var comparing background.Group
-	if interest.Only == nil { // the brokers nearly always agree, so the groups are read meanwhile
-		comparing.Go(func() {
-			if resp, cutOff = c.CompareMetadata(ctx, first); resp != first || len(cutOff) > 0 {
-				discard()
-			}
-		})
+	check := checkMetadata(ctx, c, interest, first)
+	if interest.Only == nil && (asksLeaders(c, interest) || interest.Configs != "") && !check.passes() {
+		check = check.correction()
 	}
-	if asksLeaders(c, interest) { // their answers are merged into first
-		comparing.Wait()
+	look := lookAtGroups(c, interest, check, begun)
+	if !interest.Groups && interest.Group == "" {
+		return look, nil
 	}
-	look, probes := lookAtGroups(unconfirmed, c, interest, first, nil, begun)
-	if comparing.Wait(); unconfirmed.Err() != nil {
-		look, probes = lookAtGroups(ctx, c, interest, resp, cutOff, begun)
-	}
-	isMoving := probes.hasMoved.Load() || (interest.CoordinatorWait > 0 && probes.isLoading.Load())
+
+	look = look.confirmed(c, interest)
+	isMoving := look.probes.hasMoved.Load() || (interest.CoordinatorWait > 0 && look.probes.isLoading.Load())
 	if isMoving && retries > 0 && sleep.For(ctx, movingPause) == nil {
+		look.check.cancel()
 		return beginLook(ctx, c, interest, retries-1)
 	}
 	look.seekNamedGroup(ctx, c, interest.Group)
-	return look, resp, nil
+	return look, nil
+}
+
+// metadataCheck compares the metadata of one broker with the other brokers. They nearly always agree, so a reading continues meanwhile,
+// and begins again if they do not.
+type metadataCheck struct {
+	metadata  *kmsg.MetadataResponse
+	cutOff    []int32
+	unrefuted context.Context // ends if the check fails
+	cancel    context.CancelFunc
+	// correction waits for the check. It returns nil, or the current metadata, which needs no further check.
+	correction func() *metadataCheck
+}
+
+func checkMetadata(ctx context.Context, c *kclient.Client, interest interests.Interest, first *kmsg.MetadataResponse) *metadataCheck {
+	unrefuted, cancel := context.WithCancel(ctx)
+	var correction *metadataCheck
+	var comparing background.Group
+	comparing.Go(func() {
+		current, cutOff := first, []int32(nil)
+		if interest.Only == nil {
+			current, cutOff = c.CompareMetadata(ctx, first)
+		}
+		if asksLeaders(c, interest) {
+			current = c.MetadataOfLeaders(ctx, current, interest.Only)
+		}
+		if current != first || len(cutOff) > 0 {
+			correction = &metadataCheck{current, cutOff, ctx, cancel, func() *metadataCheck { return nil }}
+			cancel()
+		}
+	})
+	return &metadataCheck{first, nil, unrefuted, cancel, func() *metadataCheck {
+		comparing.Wait()
+		return correction
+	}}
+}
+
+// passes waits for the check.
+func (m *metadataCheck) passes() bool { return m.correction() == nil }
+
+// confirmed waits for the check of the metadata. It returns l, or a new look at the corrected metadata.
+func (l *look) confirmed(c *kclient.Client, interest interests.Interest) *look {
+	if l.check.passes() {
+		return l
+	}
+	return lookAtGroups(c, interest, l.check.correction(), l.begun)
 }
 
 // lookAtGroups makes a world from metadata, and adds the groups. They come first, because they determine whose offsets are needed.
-func lookAtGroups(
-	ctx context.Context, c *kclient.Client, interest interests.Interest, resp *kmsg.MetadataResponse, cutOff []int32, begun time.Time,
-) (*look, *groupProbes) {
-	if asksLeaders(c, interest) {
-		resp = c.MetadataOfLeaders(ctx, resp, interest.Only)
-	}
-	look := &look{world: newWorld(c.Config()), begun: begun}
+func lookAtGroups(c *kclient.Client, interest interests.Interest, check *metadataCheck, begun time.Time) *look {
+	ctx := check.unrefuted
+	look := &look{world: newWorld(c.Config()), begun: begun, check: check}
+	resp := *check.metadata // the check still reads it
+	resp.Topics = slices.Clone(resp.Topics)
 	if (interest.Groups || interest.Readers) && interest.Only != nil {
-		look.readGroupVisibility(ctx, c, resp)
+		look.readGroupVisibility(ctx, c, &resp)
 	}
-	look.world.applyMetadata(resp, time.Now())
-	look.world.markCutOff(cutOff)
+	look.world.applyMetadata(&resp, time.Now())
+	look.world.markCutOff(check.cutOff)
+	if interest.Only != nil && !interest.NamesOnly {
+		look.world.noteUnread(admin.UnreadTopics, deniedTopic(&resp))
+	}
 	if !interest.Groups && interest.Group == "" {
-		return look, &groupProbes{}
+		return look
 	}
 
 	look.world.otherGroups = map[string]string{}
-	probes := probesOf(look.world)
-	look.rounds(ctx, c, func(r *round) { r.groups, r.group, r.probes = interest.Groups, interest.Group, probes })
-	return look, probes
+	look.probes = probesOf(look.world)
+	look.rounds(ctx, c, func(r *round) { r.groups, r.group, r.probes = interest.Groups, interest.Group, look.probes })
+	return look
 }
 
 // addToOffsets makes a round also read the starts, the sizes and, for findings, the stable offsets of its partitions.
@@ -279,6 +347,8 @@ type look struct {
 	mu      sync.Mutex
 	world   *world
 	begun   time.Time
+	check   *metadataCheck // nil for a look that reads no metadata
+	probes  *groupProbes   // nil without groups
 	waiting background.Group
 }
 
@@ -320,7 +390,11 @@ func (l *look) rounds(ctx context.Context, c *kclient.Client, fill func(*round))
 	l.mu.Unlock()
 	var waiting background.Group
 	for _, r := range rounds {
-		waiting.Go(func() { r.run(ctx, c, l.post) })
+		waiting.Go(func() {
+			if len(r.steps()) > 0 || l.check == nil || l.check.passes() { // a response to the check saves a ping
+				r.run(ctx, c, l.post)
+			}
+		})
 	}
 	waiting.Wait()
 }
@@ -344,7 +418,6 @@ func metadataOf(ctx context.Context, c *kclient.Client, interest interests.Inter
 func (l *look) readBrokerEvidence(ctx context.Context, c *kclient.Client, interest interests.Interest) {
 	l.findLosses(ctx, c)
 	if interest.AllOffsets {
-		l.readConfigSets(ctx, c)
 		l.compareFollowers(ctx, c)
 		l.dateSilentLeaders(ctx, c)
 		l.dateDepartures(ctx, c, interest.FailureDetails)

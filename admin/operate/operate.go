@@ -26,6 +26,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/twmb/franz-go/pkg/kmsg"
+
 	"kdrill/admin"
 	"kdrill/admin/interests"
 	"kdrill/admin/journal"
@@ -93,8 +95,19 @@ func resultOf(done string, err error) (Result, error) { return Result{Done: done
 
 // ConnectAhead begins to open the connections for the plan of an operation, so that they are ready after the checks before it.
 func ConnectAhead(c *kclient.Client, o Operation) {
-	if reader, ok := o.(interface{ interest() interests.Interest }); ok {
-		observe.ConnectAhead(c, reader.interest())
+	var parts []Operation
+	switch o := o.(type) {
+	case interface{ interest() interests.Interest }:
+		observe.ConnectAhead(c, o.interest())
+	case AlterTopic:
+		parts = o.Parts()
+	case Undo:
+		parts, _ = inverseOf(o.Entry.Values) // the plan reports a damaged entry
+	case restoreOffsets:
+		c.ConnectAhead(kmsg.Metadata)
+	}
+	for _, part := range parts {
+		ConnectAhead(c, part)
 	}
 }
 

@@ -1,6 +1,7 @@
 package operate
 
 import (
+	"cmp"
 	"context"
 	"maps"
 	"slices"
@@ -10,6 +11,7 @@ import (
 
 	"kdrill/admin/kclient"
 	"kdrill/admin/reassign"
+	"kdrill/internal/background"
 )
 
 // Permitted returns an error if the brokers report that the user lacks a permission for an operation. Call it before the user has to
@@ -87,10 +89,12 @@ func permitAll(ctx context.Context, c *kclient.Client, parts []Operation) error 
 }
 
 func mayCommit(ctx context.Context, c *kclient.Client, groups, topics []string) error {
-	if err := c.MaySendForGroups(ctx, kmsg.OffsetCommit, groups...); err != nil {
-		return err
-	}
-	return c.MaySendForTopics(ctx, kmsg.OffsetCommit, topics...)
+	var forTopics error
+	var asking background.Group
+	asking.Go(func() { forTopics = c.MaySendForTopics(ctx, kmsg.OffsetCommit, topics...) })
+	forGroups := c.MaySendForGroups(ctx, kmsg.OffsetCommit, groups...)
+	asking.Wait()
+	return cmp.Or(forGroups, forTopics)
 }
 
 func mayChangeRules(ctx context.Context, c *kclient.Client, key kmsg.Key) error {

@@ -134,7 +134,7 @@ func (o Produce) apply(ctx context.Context, env Env) (Result, error) {
 	if partition := o.partition(); partition != nil {
 		spec.Partition = *partition
 	}
-	spec.IsWithoutKeys = o.Record.Key == nil
+	spec.IsWithoutKeys, spec.FirstKey = o.Record.Key == nil, o.Record.Key
 	sample := recordio.NewSample(env.Client, o.Topic, recordio.SampleTimeout)
 	spec.PartitionerOf = func(ctx context.Context, _ string) records.Partitioner {
 		if o.Partitioner.IsLearned() {

@@ -77,8 +77,9 @@ func distantCluster(t *testing.T, brokers int, hasLogin bool) kclient.Config {
 }
 
 // countRoundTrips runs the work of a command, from its first connection to its result.
-func countRoundTrips(t *testing.T, cfg kclient.Config, work func(context.Context, *kclient.Client) error) int {
+func countRoundTrips(t *testing.T, cfg kclient.Config, work func(context.Context, *kclient.Client) error, topics ...string) int {
 	t.Helper()
+	cfg.Topics = topics
 	begun := time.Now()
 	c, err := kclient.Dial(t.Context(), cfg)
 	if err != nil {
@@ -121,6 +122,11 @@ func listingProducers(ctx context.Context, c *kclient.Client) error {
 	return err
 }
 
+func listingBrokers(ctx context.Context, c *kclient.Client) error {
+	_, err := inspect.Brokers{}.Read(ctx, c)
+	return err
+}
+
 func checkingGroups(ctx context.Context, c *kclient.Client) error {
 	m, err := c.RecentBrokers(ctx)
 	if err != nil {
@@ -138,30 +144,33 @@ func checkingGroups(ctx context.Context, c *kclient.Client) error {
 func TestWorkOnADistantClusterTakesFewRoundTrips(t *testing.T) {
 	const twoLogins = 6
 	orders := []string{"orders"}
+	oneTopic := interests.Interest{Only: orders, Offsets: orders, LogDirs: true, Configs: "orders", EachBroker: true}
 	works := []struct {
-		name  string
-		trips int
-		work  func(context.Context, *kclient.Client) error
+		name   string
+		trips  int
+		work   func(context.Context, *kclient.Client) error
+		topics []string // that the command names
 	}{
-		{"names of topics", 6, reading(interests.Interest{NamesOnly: true})},
-		{"names of groups", 7, reading(interests.Interest{Groups: true, NamesOnly: true})},
-		{"a group that no broker lists", 8, reading(interests.Interest{Group: "new"})},
-		{"topics with figures", 7, reading(interests.Interest{AllOffsets: true, LogDirs: true})},
-		{"one topic", 7, reading(interests.Interest{Only: orders, Offsets: orders, LogDirs: true, Configs: "orders", EachBroker: true})},
-		{"groups with lag", 8, reading(interests.Interest{Groups: true})},
-		{"groups with their readers", 9, reading(interests.Interest{Groups: true, Readers: true})},
-		{"the permission to delete all groups", 8, checkingGroups},
-		{"producers", 8, listingProducers},
-		{"the last records", 8, tailing},
-		{"one record", 10, doing(Produce{Topic: "orders", Record: records.Record{Value: []byte("sent")}})},
-		{"a new topic", 9, doing(CreateTopic{Topic: "refunds"})},
+		{"names of topics", 6, reading(interests.Interest{NamesOnly: true}), nil},
+		{"names of groups", 7, reading(interests.Interest{Groups: true, NamesOnly: true}), nil},
+		{"a group that no broker lists", 8, reading(interests.Interest{Group: "new"}), nil},
+		{"brokers", 7, listingBrokers, nil},
+		{"topics with figures", 7, reading(interests.Interest{AllOffsets: true, LogDirs: true}), nil},
+		{"one topic", 6, reading(oneTopic), orders},
+		{"groups with lag", 8, reading(interests.Interest{Groups: true}), nil},
+		{"groups with their readers", 9, reading(interests.Interest{Groups: true, Readers: true}), nil},
+		{"the permission to delete all groups", 7, checkingGroups, nil},
+		{"producers", 7, listingProducers, nil},
+		{"the last records", 7, tailing, orders},
+		{"one record", 9, doing(Produce{Topic: "orders", Record: records.Record{Value: []byte("sent")}}), orders},
+		{"a new topic", 9, doing(CreateTopic{Topic: "refunds"}), nil},
 	}
 	for _, cluster := range []struct{ brokers, logins int }{{3, 0}, {12, 0}, {3, twoLogins}} {
 		t.Run(fmt.Sprint(cluster), func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				cfg := distantCluster(t, cluster.brokers, cluster.logins > 0)
 				for _, w := range works {
-					if got := countRoundTrips(t, cfg, w.work); got > w.trips+cluster.logins {
+					if got := countRoundTrips(t, cfg, w.work, w.topics...); got > w.trips+cluster.logins {
 						t.Errorf("%s: %d round trips, want %d", w.name, got, w.trips+cluster.logins)
 					}
 				}

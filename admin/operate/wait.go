@@ -35,7 +35,15 @@ func until(ctx context.Context, c *kclient.Client, otherwise string, holds func(
 	return awaitMetadata(ctx, c, spreadTimeout, otherwise, holds, topics)
 }
 
-type brokerEntry = kmsg.MetadataResponseBroker
+func idsOf(brokers []kmsg.MetadataResponseBroker) (ids []int32) {
+	for _, b := range brokers {
+		ids = append(ids, b.NodeID)
+	}
+	return ids
+}
+
+// distant is a round trip within which a change usually reaches all brokers, so that all can be asked for it at once.
+const distant = 20 * time.Millisecond
 
 // condition reports whether metadata shows a change.
 type condition = func(*kmsg.MetadataResponse) bool
@@ -49,6 +57,9 @@ func untilEverywhere(ctx context.Context, c *kclient.Client, otherwise string, h
 func awaitMetadata(ctx context.Context, c *kclient.Client, maxLag time.Duration, otherwise string, holds condition, topics []string) error {
 	deadline, stop := security.WithTimeout(context.WithoutCancel(ctx), confirmTimeout(c))
 	defer stop()
+	if c.RoundTrip() >= distant && spread(ctx, c, maxLag, c.Members(), holds, topics, false) {
+		return nil
+	}
 	again := time.NewTicker(50 * time.Millisecond)
 	defer again.Stop()
 	for began, attempt := time.Now(), 0; ; attempt++ {
@@ -57,7 +68,7 @@ func awaitMetadata(ctx context.Context, c *kclient.Client, maxLag time.Duration,
 			m, err = askBriefly(ctx, c, m.Brokers[attempt%len(m.Brokers)].NodeID, topics)
 		}
 		if err == nil && holds(m) {
-			spread(ctx, c, maxLag, m.Brokers, holds, topics)
+			spread(ctx, c, maxLag, idsOf(m.Brokers), holds, topics, true)
 			return nil
 		}
 		select {
@@ -79,8 +90,11 @@ func askBriefly(ctx context.Context, c *kclient.Client, broker int32, topics []s
 	return c.MetadataOf(ctx, broker, topics...)
 }
 
-// spread waits until each broker that answers knows of a change, because the next command may ask any of them.
-func spread(ctx context.Context, c *kclient.Client, maxLag time.Duration, all []brokerEntry, holds condition, topics []string) {
+// spread waits until each broker that answers knows of a change, because the next command may ask any of them. It reports
+// whether any broker does. Unless the change isShown already, it gives up if none of the first answers shows it.
+func spread(
+	ctx context.Context, c *kclient.Client, maxLag time.Duration, all []int32, holds condition, topics []string, isShown bool,
+) bool {
 	limited, cancel := context.WithTimeout(ctx, maxLag)
 	defer cancel()
 	var current []int32
@@ -100,10 +114,23 @@ func spread(ctx context.Context, c *kclient.Client, maxLag time.Duration, all []
 		return false
 	}
 
+	var firstAnswers sync.WaitGroup
+	firstAnswers.Add(len(all))
+	isWorthWaiting := func() bool {
+		firstAnswers.Wait()
+		mu.Lock()
+		defer mu.Unlock()
+		return len(current) > 0
+	}
 	var waiting background.Group
-	for _, b := range all {
+	for _, broker := range all {
 		waiting.Go(func() {
-			for lags(b.NodeID) && sleep.For(limited, 20*time.Millisecond) == nil {
+			isLagging := func() bool {
+				defer firstAnswers.Done()
+				return lags(broker)
+			}()
+			for isLagging && (isShown || isWorthWaiting()) && sleep.For(limited, 20*time.Millisecond) == nil {
+				isLagging = lags(broker)
 			}
 		})
 	}
@@ -113,6 +140,7 @@ func spread(ctx context.Context, c *kclient.Client, maxLag time.Duration, all []
 	if limited.Err() != nil && len(current) > 0 {
 		_, _ = askBriefly(ctx, c, current[0], topics) // the change is confirmed in any case
 	}
+	return len(current) > 0
 }
 
 // led returns the number of partitions with a leader.

@@ -26,7 +26,8 @@ func TestAChangeIsAwaitedOnTheBrokerThatLearnsOfItLast(t *testing.T) {
 		}
 		return r.ResponseKind(), nil, true
 	})
-	spread(t.Context(), c, time.Minute, m.Brokers, func(m *kmsg.MetadataResponse) bool { return led(m) == 1 }, []string{"orders"})
+	isLed := func(m *kmsg.MetadataResponse) bool { return led(m) == 1 }
+	spread(t.Context(), c, time.Minute, idsOf(m.Brokers), isLed, []string{"orders"}, true)
 	if asked.Load() != 4 {
 		t.Errorf("the broker knows the topic from the fourth request on, and got %d", asked.Load())
 	}

@@ -107,7 +107,7 @@ func (c *sharingClient) linkTo(broker int32, addr string) (brokerLink, error) {
 	}
 	own := []kgo.Opt{kgo.SeedBrokers(addr), kgo.MetadataMaxAge(time.Hour)}
 	if c.producer != nil {
-		own = append(own, kgo.WithHooks(writeHook{c.producer, broker}))
+		own = append(own, kgo.WithHooks(writeHook{c.producer, broker}, kclient.EarlyCheck{}))
 	}
 	client, err := kgo.NewClient(slices.Concat(c.opts, own)...)
 	if err != nil {

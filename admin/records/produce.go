@@ -45,6 +45,8 @@ type Produce struct {
 	CompressesLarge bool
 	// IsWithoutKeys shows before the first record which leader will get it.
 	IsWithoutKeys bool
+	// FirstKey is the key of the first record, if that is known early. It shows which leader will probably get the record.
+	FirstKey []byte
 	// FailsFast fails a record at once if its partition has no leader or too few replicas in sync.
 	FailsFast bool
 	// Cluster provides the metadata, and the configs of topics, which can keep a thread of a broker. With nil, the producer asks itself.

@@ -148,7 +148,7 @@ func (p *Producer) topic(ctx context.Context, name string) (*target, error) {
 	}
 }
 
-// newTarget reads the limits of a topic. Meanwhile, it connects to the leader of the first record, unless a key will choose that.
+// newTarget reads the limits of a topic. Meanwhile, it connects to the leader of the first record, unless an unknown key will choose that.
 func (p *Producer) newTarget(ctx context.Context, name string, found kmsg.MetadataResponseTopic) *target {
 	t := &target{name: name}
 	t.learn(found)
@@ -161,6 +161,9 @@ func (p *Producer) newTarget(ctx context.Context, name string, found kmsg.Metada
 		p.client.ConnectAhead(p.ctx, kmsg.Produce, t.partitions[at].leader)
 	case p.spec.IsWithoutKeys || len(t.partitions) == 1:
 		p.client.ConnectAhead(p.ctx, kmsg.Produce, t.partitions[t.sticky].leader)
+	case len(p.spec.FirstKey) > 0: // most topics have Kafka's default partitioner
+		likely := newKeyPartitioner().partition(p.spec.FirstKey, len(t.partitions))
+		p.client.ConnectAhead(p.ctx, kmsg.Produce, t.partitions[likely].leader)
 	}
 	leader := found.Partitions[0].Leader
 	var asking background.Group

@@ -26,6 +26,7 @@ import (
 	"kdrill/cluster/fault"
 	"kdrill/cluster/host/targets"
 	"kdrill/internal/bootstrap"
+	"kdrill/internal/glob"
 	"kdrill/internal/plain"
 	"kdrill/internal/route"
 	"kdrill/internal/secret"
@@ -433,9 +434,17 @@ func describeCopy(a *App) *kclient.Copy {
 
 // WithClient runs do with a connection to the cluster that the flags name.
 func (a *App) WithClient(ctx context.Context, do func(*kclient.Client) error) error {
+	return a.WithClientForTopics(ctx, nil, do)
+}
+
+// WithClientForTopics is [App.WithClient] with [kclient.Config.Topics], unless a word is a pattern or empty.
+func (a *App) WithClientForTopics(ctx context.Context, words []string, do func(*kclient.Client) error) error {
 	cfg, err := a.AdminConfig(ctx)
 	if err != nil {
 		return err
+	}
+	if !slices.ContainsFunc(words, glob.HasWildcard) && !slices.Contains(words, "") {
+		cfg.Topics = words
 	}
 	return a.WithClientOf(ctx, cfg, do)
 }

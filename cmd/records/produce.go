@@ -90,12 +90,9 @@ The field value_base64 contains the original bytes of a value; kdrill sends thos
 			if err := f.takeMessages(&a.Format); err != nil {
 				return err
 			}
-			cfg, err := a.AdminConfig(cmd.Context())
-			if err != nil {
-				return err
-			}
-			cfg.Topic = f.spec.Topic
-			return a.WithClientOf(cmd.Context(), cfg, func(client *kclient.Client) error { return produce(cmd.Context(), a, client, f) })
+			return a.WithClientForTopics(cmd.Context(), []string{f.spec.Topic}, func(client *kclient.Client) error {
+				return produce(cmd.Context(), a, client, f)
+			})
 		},
 
 		Annotations: cli.ActsOn(cli.Brokers),
@@ -187,7 +184,7 @@ func write(ctx context.Context, a *cli.App, client *kclient.Client, f produceFla
 	a.Extent.Set("nothing was sent")
 	f.spec.PartitionerOf = func(context.Context, string) records.Partitioner { return restored.byKey }
 	f.spec.KeepPartitions, f.spec.CompressesLarge = f.input.Format == "json", f.input.Format == "json"
-	f.spec.IsWithoutKeys = !f.hasKeys()
+	f.spec.IsWithoutKeys, f.spec.FirstKey = !f.hasKeys(), []byte(f.input.Key)
 	sampling, stopSampling := context.WithCancel(ctx)
 	var preparing background.Group
 	defer preparing.Wait()

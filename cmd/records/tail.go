@@ -145,7 +145,11 @@ func runTail(a *cli.App, cmd *cobra.Command, f tailFlags, args []string) error {
 	if _, err := f.output(&a.Streams, spec); err != nil { // before any connection
 		return err
 	}
-	return a.WithClient(cmd.Context(), func(client *kclient.Client) error {
+	topics := spec.Topics
+	if spec.Topic != "" {
+		topics = []string{spec.Topic}
+	}
+	return a.WithClientForTopics(cmd.Context(), topics, func(client *kclient.Client) error {
 		return read(cmd.Context(), a, client, f, spec, len(starts) > 0)
 	})
 }

@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/spf13/cobra"
+	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kdrill/admin/interests"
 	"kdrill/admin/kclient"
@@ -164,6 +165,9 @@ func (o *creation) createOne(ctx context.Context, a *cli.App, client *kclient.Cl
 func (o *creation) createMany(ctx context.Context, a *cli.App, client *kclient.Client) error {
 	if err := o.flags.Refuse(a); err != nil {
 		return err
+	}
+	if !o.flags.Dry {
+		client.ConnectAhead(kmsg.Metadata) // each broker is asked whether it knows the topics
 	}
 	rest, existing, err := o.Remaining(ctx, client)
 	if err != nil {

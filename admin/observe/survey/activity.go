@@ -52,9 +52,8 @@ func (r *reader) readActivity(ctx context.Context, all []admin.Writes) {
 	for _, w := range quiet {
 		activities[w.Topic] = &admin.Activity{Known: true}
 	}
-	for step := range looksBack {
-		quiet = r.lookBack(ctx, quiet, step, activities)
-	}
+	quiet = r.lookBack(ctx, quiet, 0, 1, activities) // it excludes the topics that were never steady
+	quiet = r.lookBack(ctx, quiet, 1, len(looksBack), activities)
 	wait := confirmQuietFor
 	if slices.ContainsFunc(quiet, func(w *admin.Writes) bool { return r.isRecentSilence(w, activities[w.Topic]) }) {
 		// A producer may send a batch every few seconds.
@@ -77,24 +76,33 @@ func (r *reader) watchedFor(topics []*admin.Writes) time.Duration {
 	return r.now.Sub(r.cluster.TopicsAt)
 }
 
-// lookBack adds one step of [looksBack] to the activities. It returns the topics that need further steps. Those that were never
-// steady get their result at once, and those that could not be read get none.
-func (r *reader) lookBack(ctx context.Context, topics []*admin.Writes, step int, activities map[string]*admin.Activity) []*admin.Writes {
-	distance := looksBack[step]
-	results := r.search(ctx, timestampsOf(topics, func(w *admin.Writes) int64 { return max(0, w.Timestamp.Add(-distance).UnixMilli()) }))
-	return slices.DeleteFunc(topics, func(w *admin.Writes) bool {
-		partitions, ok := results[w.Topic]
-		if !ok {
-			return true
-		}
-		t, _ := r.cluster.Topic(w.Topic)
-		activity := activities[w.Topic]
-		addStep(activity, step, stretchOf(t, partitions, w.Timestamp.Add(-distance)))
-		if activity.For == 0 {
-			w.Before = *activity
-		}
-		return activity.For == 0
-	})
+// lookBack adds the steps of [looksBack] between two indexes to the activities. It returns the topics that need further steps. Those that
+// were never steady get their result at once, and those that could not be read get none.
+func (r *reader) lookBack(
+	ctx context.Context, topics []*admin.Writes, from, to int, activities map[string]*admin.Activity,
+) []*admin.Writes {
+	var searches []map[string]int64
+	for _, distance := range looksBack[from:to] {
+		earlier := func(w *admin.Writes) int64 { return max(0, w.Timestamp.Add(-distance).UnixMilli()) }
+		searches = append(searches, timestampsOf(topics, earlier))
+	}
+	for i, results := range r.searchEach(ctx, searches...) {
+		step := from + i
+		topics = slices.DeleteFunc(topics, func(w *admin.Writes) bool {
+			partitions, ok := results[w.Topic]
+			if !ok {
+				return true
+			}
+			t, _ := r.cluster.Topic(w.Topic)
+			activity := activities[w.Topic]
+			addStep(activity, step, stretchOf(t, partitions, w.Timestamp.Add(-looksBack[step])))
+			if activity.For == 0 {
+				w.Before = *activity
+			}
+			return activity.For == 0
+		})
+	}
+	return topics
 }
 
 // stretch describes the records of a topic after a time.

@@ -23,7 +23,7 @@ const (
 
 // grants returns who may write and read each topic and group, and when that was read. A console reads the ACLs at its start, and
 // then only after some work has stopped, or after a request has failed.
-func (r *reader) grants(ctx context.Context, writes []admin.Writes) ([]admin.Grant, time.Time) {
+func (r *reader) grants(writes []admin.Writes) ([]admin.Grant, time.Time) {
 	isKnown := !r.cluster.Observed.IsZero() && !r.before.GrantsAt.IsZero()
 	wasFruitless := len(r.before.Grants) == 0 && r.now.Sub(r.before.GrantsAt) < fruitlessEvery
 	if isKnown && (wasFruitless || !r.hasWorkStopped(writes)) {
@@ -33,7 +33,7 @@ func (r *reader) grants(ctx context.Context, writes []admin.Writes) ([]admin.Gra
 	if len(r.cluster.Topics) == 0 {
 		return nil, time.Time{}
 	}
-	list, err := r.client.ACLs(ctx)
+	list, err := r.readACLs()
 	if err != nil {
 		if _, isOff := errors.AsType[*optional.OffError](err); isOff {
 			return nil, r.now

@@ -21,16 +21,44 @@ type found struct {
 
 // search looks up a timestamp for each topic in all its partitions. A topic is missing in the result unless all of them answered.
 func (r *reader) search(ctx context.Context, timestamps map[string]int64) map[string][]found {
+	return r.searchEach(ctx, timestamps)[0]
+}
+
+// searchEach is [reader.search] for several timestamps of the same topics, in one round trip. A broker still handles one at a time.
+func (r *reader) searchEach(ctx context.Context, searches ...map[string]int64) []map[string][]found {
 	led := map[int32][]admin.TopicPartition{}
-	for _, name := range slices.Sorted(maps.Keys(timestamps)) {
+	for _, name := range slices.Sorted(maps.Keys(searches[0])) {
 		t, _ := r.cluster.Topic(name)
 		for _, p := range t.Partitions {
 			led[p.Leader] = append(led[p.Leader], admin.TopicPartition{Topic: name, Partition: p.ID})
 		}
 	}
-	answers := askBrokers(r, admin.Silent, func(broker int32) (map[admin.TopicPartition]found, error) {
-		return r.searchAt(ctx, broker, led[broker], timestamps)
+	answers := askBrokers(r, admin.Silent, func(broker int32) ([]foundByPartition, error) {
+		own := make([]foundByPartition, len(searches))
+		steps := make([]func(context.Context) error, len(searches))
+		for i, timestamps := range searches {
+			steps[i] = func(ctx context.Context) (err error) {
+				own[i], err = r.searchAt(ctx, broker, led[broker], timestamps)
+				return err
+			}
+		}
+		return own, kclient.InOrder(ctx, steps...)
 	})
+	results := make([]map[string][]found, len(searches))
+	for i, timestamps := range searches {
+		byLeader := map[int32]foundByPartition{}
+		for broker, own := range answers {
+			byLeader[broker] = own[i]
+		}
+		results[i] = r.completeTopics(timestamps, byLeader)
+	}
+	return results
+}
+
+type foundByPartition = map[admin.TopicPartition]found
+
+// completeTopics returns the results of the topics whose partitions have all answered.
+func (r *reader) completeTopics(timestamps map[string]int64, answers map[int32]foundByPartition) map[string][]found {
 	results := map[string][]found{}
 	for name := range timestamps {
 		t, _ := r.cluster.Topic(name)
@@ -50,8 +78,8 @@ func (r *reader) search(ctx context.Context, timestamps map[string]int64) map[st
 // searchAt searches the partitions that a broker leads. Those of a topic are adjacent.
 func (r *reader) searchAt(
 	ctx context.Context, broker int32, partitions []admin.TopicPartition, timestamps map[string]int64,
-) (map[admin.TopicPartition]found, error) {
-	answers := map[admin.TopicPartition]found{}
+) (foundByPartition, error) {
+	answers := foundByPartition{}
 	for some := range slices.Chunk(partitions, admin.OffsetsAtOnce) {
 		results, err := listoffsets.Query{Partitions: slices.Values(some), TimeByTopic: timestamps}.Read(ctx, r.senderTo(broker))
 		if err != nil {

@@ -1,7 +1,7 @@
 // Package survey reads the facts about a cluster that change slowly and need requests of their own: certificates, the progress of
 // moves, throttles, the sizes of compacted replicas, the last writes and the producers of topics, quotas and ACLs.
 //
-// [Take] continues the survey before it, which is part of a snapshot. So a console, a recording and single readings from cron all
+// [Begin] continues the survey before it, which is part of a snapshot. So a console, a recording and single readings from cron all
 // keep the same history. A survey sends a few requests to each broker, and draws no conclusions: package findings does that.
 // It fetches only the commits of a group whose topic has just fallen silent.
 package survey
@@ -19,6 +19,7 @@ import (
 
 	"kdrill/admin"
 	"kdrill/admin/kclient"
+	"kdrill/admin/security/access"
 	"kdrill/internal/background"
 )
 
@@ -30,16 +31,37 @@ func Interval(last *admin.Survey, isChanging bool) time.Duration {
 	return time.Minute
 }
 
-// Take surveys the cluster of a snapshot. before is the last survey of this cluster, or zero.
-func Take(ctx context.Context, c *kclient.Client, s *admin.Snapshot, before admin.Survey) admin.Survey {
-	r := &reader{client: c, cluster: s, before: before, now: time.Now()}
-	next := admin.Survey{At: r.now, Rerouted: c.Config().Fallback.Replaced()}
+// Begin begins to survey the cluster of a snapshot. before is the last survey of this cluster, or zero. The writes have the longest chain
+// of requests, and need only the ends of topics, so they are read first. finish reads the rest, and may get a later snapshot.
+func Begin(ctx context.Context, c *kclient.Client, s *admin.Snapshot, before admin.Survey) (finish func(*admin.Snapshot) admin.Survey) {
+	early := &reader{client: c, cluster: s, before: before, now: time.Now()}
+	var writes []admin.Writes
+	var reading background.Group
+	reading.Go(func() { writes = early.writes(ctx) })
+	readACLs := sync.OnceValues(func() ([]access.Rule, error) { return c.ACLs(ctx) })
+	if s.Observed.IsZero() && len(s.Topics) > 0 { // a single reading needs them in any case
+		reading.Go(func() { _, _ = readACLs() })
+	}
+	return func(s *admin.Snapshot) admin.Survey {
+		r := &reader{client: c, cluster: s, before: before, now: early.now, readACLs: readACLs}
+		return r.finish(ctx, func() []admin.Writes {
+			reading.Wait()
+			for _, gap := range early.gaps {
+				r.addGap(gap)
+			}
+			return writes
+		})
+	}
+}
+
+func (r *reader) finish(ctx context.Context, awaitWrites func() []admin.Writes) admin.Survey {
+	next := admin.Survey{At: r.now, Rerouted: r.client.Config().Fallback.Replaced()}
 	var parts background.Group
 	parts.Go(func() { next.Certificates = r.certificates(ctx) })
 	parts.Go(func() { r.readQuotas(ctx, &next) })
 	parts.Go(func() {
-		next.Writes = r.writes(ctx)
-		next.Grants, next.GrantsAt = r.grants(ctx, next.Writes)
+		next.Writes = awaitWrites()
+		next.Grants, next.GrantsAt = r.grants(next.Writes)
 		r.confirmDeniedWrites(ctx, &next)
 	})
 	parts.Go(func() {
@@ -63,6 +85,8 @@ type reader struct {
 	cluster *admin.Snapshot
 	before  admin.Survey
 	now     time.Time
+
+	readACLs func() ([]access.Rule, error)
 
 	mu   sync.Mutex
 	gaps []admin.SurveyGap

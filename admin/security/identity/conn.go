@@ -40,6 +40,25 @@ func (p *Pin) Guard(
 	}
 }
 
+// BeginCheck sends the Metadata request of a connection from [Pin.Guard], without waiting for the response. Call it between the
+// handshake and the first request. It ignores other connections.
+func BeginCheck(conn net.Conn) {
+	g, isGuarded := conn.(*guarded)
+	if !isGuarded || g.isChecked() {
+		return
+	}
+	g.mu.Lock()
+	g.readVersions()
+	question := g.question()
+	g.mu.Unlock()
+	if len(question) == 0 {
+		return
+	}
+	if _, err := g.Conn.Write(question); err != nil {
+		g.setResult(err)
+	}
+}
+
 // guarded relies on a client that writes a whole request in one call, and has no other request open during its handshake.
 type guarded struct {
 	net.Conn
@@ -55,7 +74,8 @@ type guarded struct {
 	mu              sync.Mutex
 	versionsRequest *kmsg.ApiVersionsRequest // nil unless its response is being read
 	versionsFrame   []byte
-	metadataVersion int16 // -1 until the server has listed its versions
+	metadataVersion int16   // -1 until the server has listed its versions
+	clientID        *string // of the latest request; quotas and some services depend on it
 	asked           bool
 	waiting         bool // a change waits for the result
 	writeDeadline   time.Time
@@ -118,6 +138,8 @@ func (g *guarded) prepare(request []byte) (question []byte, handshake bool) {
 	r.Int32() // the length
 	key := kmsg.Key(r.Int16())
 	version := r.Int16()
+	r.Int32() // the correlation id
+	g.clientID = r.NullableString()
 	switch {
 	case key == kmsg.ApiVersions && g.metadataVersion < 0:
 		g.versionsRequest = &kmsg.ApiVersionsRequest{Version: version}
@@ -127,20 +149,29 @@ func (g *guarded) prepare(request []byte) (question []byte, handshake bool) {
 		return nil, true
 	case key == kmsg.SASLHandshake, key == kmsg.SASLAuthenticate:
 		return nil, true
+	}
+	question = g.question()
+	return question, question == nil
+}
+
+// question returns the Metadata request, or nil if it was sent, or the server does not report an id. g.mu is held.
+func (g *guarded) question() []byte {
+	switch {
+	case g.asked:
+		return nil
 	case g.metadataVersion < 0:
 		g.metadataVersion = usualMetadata
 	case g.metadataVersion < oldestMetadata:
 		g.setResult(nil)
-		return nil, true
+		return nil
 	}
 	g.asked = true
 	metadata := &kmsg.MetadataRequest{Version: g.metadataVersion, Topics: []kmsg.MetadataRequestTopic{}}
-	r.Int32() // the correlation id
 	var options []kmsg.RequestFormatterOpt
-	if client := r.NullableString(); client != nil { // quotas and some services depend on it
-		options = append(options, kmsg.FormatterClientID(*client))
+	if g.clientID != nil {
+		options = append(options, kmsg.FormatterClientID(*g.clientID))
 	}
-	return kmsg.NewRequestFormatter(options...).AppendRequest(nil, metadata, correlationID), false
+	return kmsg.NewRequestFormatter(options...).AppendRequest(nil, metadata, correlationID)
 }
 
 // readVersions chooses the version of Metadata from the response to ApiVersions, if that has arrived. 0 stands for none.
