@@ -122,6 +122,7 @@ func TestNoTopicIsCreatedIfAnotherIsImpossible(t *testing.T) {
 		testkit.WriteFile(t, ".", "topics.json", text)
 		s.expect(testkit.Call{Command: "topic create --from-file topics.json --yes", Fails: refusal})
 	}
+	testkit.WriteFile(t, ".", "topics.json", good)
 	s.expect(
 		testkit.Call{Command: "topic create a orders", Fails: "nothing was created"},
 		testkit.Call{Command: "topic create a 6", Fails: "write --partitions 6"},
