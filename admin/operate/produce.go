@@ -156,7 +156,7 @@ func (o Produce) apply(ctx context.Context, env Env) (Result, error) {
 		return Result{}, err
 	}
 	p.IdentifyAhead()
-	p.Send(ctx, o.Record)
+	p.Send(ctx, &o.Record)
 	sum, err := p.Close(ctx)
 	written := fmt.Sprintf("Written to %s/%d at offset %d.", o.Topic, sum.Last.Partition, sum.Last.Offset)
 	return Result{Done: sentences(append([]string{written}, warnings...)...)}, err

@@ -40,7 +40,12 @@ func (f *fields) read(err error) {
 
 // varint reads a zigzag-encoded number with the lowest seven bits first.
 func (f *fields) varint() int64 {
-	var n uint64
+	if n, size := binary.Varint(f.in.data); size > 0 && f.take(int64(size)) {
+		f.in.data = f.in.data[size:]
+		return n
+	}
+
+	var n uint64 // it continues beyond the window, or is invalid
 	for shift := 0; shift < 7*binary.MaxVarintLen64 && f.take(1); shift += 7 {
 		if len(f.in.data) == 0 {
 			if f.read(f.in.fill()); f.err != nil {

@@ -57,7 +57,7 @@ func (i Input) Check() error {
 // Each calls f for each record of a stream, with the line on which it begins. The record is only valid during the call.
 // For all formats, text is UTF-8 unless a byte-order mark says otherwise. Lines without a mark, and a whole value, are
 // read byte for byte. In the format json, Partition and Offset are those that a record names, or -1.
-func (i Input) Each(stream io.Reader, f func(line int, r Record) error) error {
+func (i Input) Each(stream io.Reader, f func(line int, r *Record) error) error {
 	if i.Most <= 0 || i.Most > mostInput {
 		i.Most = mostInput
 	}
@@ -73,7 +73,7 @@ func (i Input) Each(stream io.Reader, f func(line int, r Record) error) error {
 	in := decoded(bufio.NewReaderSize(group, bufferBytes))
 	var err error
 	if i.Format == "json" {
-		err = eachValue(in, i.Most, func(line int, text []byte) error { return group.add(line, Record{Value: text}) })
+		err = eachValue(in, i.Most, func(line int, text []byte) error { return group.add(line, &Record{Value: text}) })
 	} else {
 		err = i.eachOfLines(in, i.withoutBlankEnd(group.add))
 	}
@@ -95,7 +95,7 @@ func (i Input) prepare(r *Record) error {
 	return i.Encode(r)
 }
 
-func (i Input) whole(stream io.Reader, f func(line int, r Record) error) error {
+func (i Input) whole(stream io.Reader, f func(line int, r *Record) error) error {
 	value, err := io.ReadAll(io.LimitReader(stream, int64(i.Most)+1))
 	if err != nil {
 		return unreadable(err)
@@ -111,22 +111,22 @@ func (i Input) whole(stream io.Reader, f func(line int, r Record) error) error {
 	if err := i.prepare(&r); err != nil {
 		return err
 	}
-	return f(1, r)
+	return f(1, &r)
 }
 
 // withoutBlankEnd holds back the blank lines after a record until another record follows.
-func (i Input) withoutBlankEnd(f func(line int, r Record) error) func(line int, r Record) error {
+func (i Input) withoutBlankEnd(f func(line int, r *Record) error) func(line int, r *Record) error {
 	if !i.NeedsValues {
 		return f
 	}
 	blanks := 0
-	return func(line int, r Record) error {
+	return func(line int, r *Record) error {
 		if hasKey := r.Key != nil && i.Separator != ""; !hasKey && r.Value != nil && isBlank(r.Value) && line > 1 {
 			blanks++
 			return nil
 		}
 		for ; blanks > 0; blanks-- {
-			if err := f(line-blanks, Record{Value: []byte{}}); err != nil {
+			if err := f(line-blanks, &Record{Value: []byte{}}); err != nil {
 				return err
 			}
 		}
@@ -135,7 +135,7 @@ func (i Input) withoutBlankEnd(f func(line int, r Record) error) func(line int, 
 }
 
 // eachOfLines is [Input.Each] for the format lines.
-func (i Input) eachOfLines(in *bufio.Reader, f func(line int, r Record) error) error {
+func (i Input) eachOfLines(in *bufio.Reader, f func(line int, r *Record) error) error {
 	warn := i.warnOnce()
 	separator := unescape(i.Separator)
 	hasOddEncoding := false
@@ -145,6 +145,7 @@ func (i Input) eachOfLines(in *bufio.Reader, f func(line int, r Record) error) e
 	if i.Key != "" {
 		key, lacksSeparator = []byte(i.Key), ""
 	}
+	r := new(Record)
 	return i.eachText(&lineReader{in: in, most: i.Most + len(separator)}, func(line int, text []byte) error {
 		lacksKey := len(separator) > 0 && !bytes.Contains(text, separator)
 		if lacksKey && isBlank(text) {
@@ -152,7 +153,8 @@ func (i Input) eachOfLines(in *bufio.Reader, f func(line int, r Record) error) e
 			return nil
 		}
 
-		r := i.record(text, separator)
+		*r = Record{}
+		r.Key, r.Value = i.split(text, separator)
 		if err := i.checkSplit(text, r.Key, isFirst && lacksKey && key == nil); err != nil {
 			return err
 		}
@@ -247,21 +249,21 @@ func decoded(in *bufio.Reader) *bufio.Reader {
 	return bufio.NewReaderSize(transform.NewReader(in, userfile.NewDecoder()), 64<<10)
 }
 
-// record converts a line to a record.
-func (i Input) record(line, separator []byte) Record {
-	r := Record{Value: line}
+// split returns the key and the value of a line.
+func (i *Input) split(line, separator []byte) (key, value []byte) {
+	value = line
 	if len(separator) > 0 {
-		if key, value, found := bytes.Cut(line, separator); found {
-			r.Key, r.Value = key, value
+		if before, after, found := bytes.Cut(line, separator); found {
+			key, value = before, after
 		}
 	}
-	if i.Null != "" && string(r.Key) == i.Null {
-		r.Key = nil
+	if i.Null != "" && string(key) == i.Null {
+		key = nil
 	}
-	if i.Null != "" && string(r.Value) == i.Null {
-		r.Value = nil
+	if i.Null != "" && string(value) == i.Null {
+		value = nil
 	}
-	return r
+	return key, value
 }
 
 // unescape replaces \t, \0, \n, \r and \x1f in a separator, as kcat does, because shells do not.

@@ -10,7 +10,7 @@ import (
 // texts returns the records of an input, each as KEY=VALUE or VALUE and a "|", and then its error.
 func (i Input) texts(in io.Reader) string {
 	var out strings.Builder
-	err := i.Each(in, func(_ int, r Record) error {
+	err := i.Each(in, func(_ int, r *Record) error {
 		if r.Key != nil {
 			out.WriteString(string(r.Key) + "=")
 		}

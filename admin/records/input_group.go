@@ -14,7 +14,7 @@ type inputGroup struct {
 	input   io.Reader
 	prepare func(*Record) error
 	begin   func([]Record) error // nil after its call
-	deliver func(line int, r Record) error
+	deliver func(line int, r *Record) error
 
 	items []inputItem
 	data  []byte // of the items
@@ -41,14 +41,13 @@ func (g *inputGroup) Read(p []byte) (int, error) {
 }
 
 // add takes a record that is only valid during the call.
-func (g *inputGroup) add(line int, r Record) error {
+func (g *inputGroup) add(line int, r *Record) error {
 	isLast := len(g.items) >= maxGroupItems || r.Held() > largeBytes
-	if !isLast {
-		r.Key, r.Value = g.keep(r.Key), g.keep(r.Value)
-	}
-	if g.items = append(g.items, inputItem{line: line, record: r}); isLast {
+	if g.items = append(g.items, inputItem{line: line, record: *r}); isLast {
 		return g.flush()
 	}
+	kept := &g.items[len(g.items)-1].record
+	kept.Key, kept.Value = g.keep(r.Key), g.keep(r.Value)
 	return g.err
 }
 
@@ -72,7 +71,7 @@ func (g *inputGroup) flush() error {
 	for i := range g.items {
 		item := &g.items[i]
 		if item.err == nil {
-			item.err = g.deliver(item.line, item.record)
+			item.err = g.deliver(item.line, &item.record)
 		}
 		if item.err != nil {
 			g.err = atLine{item.line, item.err}

@@ -26,7 +26,7 @@ func TestEncodedLinesKeepTheirOrderUpToTheFirstError(t *testing.T) {
 	for end, want := range map[string]string{"\n \n": "<nil>", "\n1\n": "line 9001: no number", "x\n1\ny\n": "line 9001: no number"} {
 		count := 0
 		in := Input{Format: "lines", Encode: encodeDigits, NeedsValues: true}
-		err := in.Each(strings.NewReader(lines.String()+end), func(line int, r Record) error {
+		err := in.Each(strings.NewReader(lines.String()+end), func(line int, r *Record) error {
 			if count++; line != count || string(r.Value) != fmt.Sprint(count, "!") {
 				t.Fatalf("record %d is %s, from line %d", count, r.Value, line)
 			}
@@ -42,7 +42,7 @@ func TestATypedLineIsPassedOnBeforeTheNextRead(t *testing.T) {
 	for format, line := range map[string]string{"lines": "1\n", "json": `{"value":"1"}` + "\n"} {
 		next := strings.NewReader(line)
 		typed := io.MultiReader(strings.NewReader(line), iotest.OneByteReader(next))
-		err := Input{Format: format, Encode: encodeDigits}.Each(typed, func(int, Record) error { return errEnough })
+		err := Input{Format: format, Encode: encodeDigits}.Each(typed, func(int, *Record) error { return errEnough })
 		if !errors.Is(err, errEnough) || next.Len() < len(line) {
 			t.Errorf("%s: got %v after %d bytes of the next line", format, err, len(line)-next.Len())
 		}
@@ -78,7 +78,7 @@ func TestTheFirstValidRecordsAreAnnouncedOnceBeforeAnyIsDelivered(t *testing.T) 
 			events = append(events, fmt.Sprint("announced ", len(first)))
 			return c.refusal
 		}
-		g.deliver = func(_ int, r Record) error {
+		g.deliver = func(_ int, r *Record) error {
 			events = append(events, string(r.Value))
 			return nil
 		}
@@ -95,7 +95,7 @@ func TestTheFirstValidRecordsAreAnnouncedOnceBeforeAnyIsDelivered(t *testing.T) 
 }
 
 func TestAnEmptyInputHasNoRecords(t *testing.T) {
-	if err := (Input{Format: "lines"}).Each(strings.NewReader(""), func(int, Record) error { return errEnough }); err != nil {
+	if err := (Input{Format: "lines"}).Each(strings.NewReader(""), func(int, *Record) error { return errEnough }); err != nil {
 		t.Errorf("got %v, want no record", err)
 	}
 }

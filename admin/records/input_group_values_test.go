@@ -10,7 +10,7 @@ import (
 // A missing key differs from an empty one, because only the empty one chooses a partition.
 func TestEncodedLinesKeepTheirMissingKeys(t *testing.T) {
 	describe := func(encode func(*Record) error) (all []string) {
-		err := Input{Format: "lines", Encode: encode}.Each(strings.NewReader("a\n\nb\n"), func(_ int, r Record) error {
+		err := Input{Format: "lines", Encode: encode}.Each(strings.NewReader("a\n\nb\n"), func(_ int, r *Record) error {
 			all = append(all, fmt.Sprintf("%#v %#v", r.Key, r.Value))
 			return nil
 		})

@@ -78,7 +78,7 @@ func checkFileKind(text []byte) error {
 }
 
 // checkSplit refuses a line whose record would be damaged, unless the user has chosen the format.
-func (i Input) checkSplit(text, key []byte, isFirstWithoutKey bool) error {
+func (i *Input) checkSplit(text, key []byte, isFirstWithoutKey bool) error {
 	switch {
 	case !i.Unchosen:
 		return nil
@@ -96,7 +96,7 @@ func (i Input) checkSplit(text, key []byte, isFirstWithoutKey bool) error {
 }
 
 // encodingProblem returns the rest of a sentence about a line that is not plain UTF-8, or "".
-func encodingProblem(line int, r Record) string {
+func encodingProblem(line int, r *Record) string {
 	first := r.Key
 	if first == nil {
 		first = r.Value
@@ -138,7 +138,7 @@ func csvProblem(line int, text []byte) string {
 }
 
 // jsonProblem returns the rest of a sentence about a line whose key or value is only the beginning of JSON, or "".
-func jsonProblem(line int, r Record) string {
+func jsonProblem(line int, r *Record) string {
 	switch {
 	case line > maxParsedLines:
 		return ""

@@ -36,7 +36,7 @@ func TestInputThatIsNotMeantAsLinesGetsOneWarning(t *testing.T) {
 func TestTheWarningPrecedesTheRecord(t *testing.T) {
 	isWarned := false
 	in := Input{Format: "lines", Warn: func(string) { isWarned = true }}
-	err := in.Each(strings.NewReader("{\n}\n"), func(line int, _ Record) error {
+	err := in.Each(strings.NewReader("{\n}\n"), func(line int, _ *Record) error {
 		if !isWarned {
 			t.Errorf("line %d is sent before the warning", line)
 		}
@@ -63,7 +63,7 @@ func TestALineThatTheSeparatorWouldDamageIsRefused(t *testing.T) {
 		{`\t`, "no key\n{\"id\":1}\t2", 2, false},
 	} {
 		sent := 0
-		count := func(int, Record) error { sent++; return nil }
+		count := func(int, *Record) error { sent++; return nil }
 		in := Input{Format: "lines", Separator: c.separator, Unchosen: true}
 		err := in.Each(strings.NewReader(c.input), count)
 		if sent != c.sent || (err != nil) != c.isRefused || (err != nil && !strings.Contains(err.Error(), "KEY:VALUE")) {

@@ -26,7 +26,7 @@ func (i Input) read(in io.Reader) string {
 		}
 		return strconv.Quote(string(data))
 	}
-	err := i.Each(in, func(line int, r Record) error {
+	err := i.Each(in, func(line int, r *Record) error {
 		fmt.Fprintf(&out, "%d %s=%s", line, text(r.Key), text(r.Value))
 		for _, h := range r.Headers {
 			fmt.Fprintf(&out, " %s:%s", h.Key, text(h.Value))
@@ -162,7 +162,7 @@ func TestPrintedRecordIsNotTakenForAValue(t *testing.T) {
 		{`{"topic":"trips","partition":0,"offset":3,"payload":"a dead letter"}`, true, false},
 	} {
 		sent := ""
-		err := Input{Format: "lines", Unchosen: c.unchosen}.Each(strings.NewReader(c.line), func(_ int, r Record) error {
+		err := Input{Format: "lines", Unchosen: c.unchosen}.Each(strings.NewReader(c.line), func(_ int, r *Record) error {
 			sent = string(r.Value)
 			return nil
 		})

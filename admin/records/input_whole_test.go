@@ -21,7 +21,7 @@ func TestTheKeyFlagAndBlankLinesGiveTheRecordsOfEachFormat(t *testing.T) {
 		},
 	} {
 		var got string
-		err := tt.input.Each(strings.NewReader(tt.text), func(line int, r Record) error {
+		err := tt.input.Each(strings.NewReader(tt.text), func(line int, r *Record) error {
 			got += fmt.Sprintf("%d %q %q;", line, r.Key, r.Value)
 			return nil
 		})

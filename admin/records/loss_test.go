@@ -204,7 +204,7 @@ func TestARefusedWriteFailsAtOnce(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		p.Send(t.Context(), Record{Value: []byte("tea")})
+		p.Send(t.Context(), &Record{Value: []byte("tea")})
 		if _, err := p.Close(t.Context()); !errors.Is(err, want) {
 			t.Errorf("got %v, want %v", err, want)
 		}

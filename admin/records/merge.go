@@ -17,8 +17,8 @@ type merger struct {
 	weight int // of all waiting records
 	unread int // bytes of all unread batches
 
-	due    cursorHeap
-	unused *queued // a list of cleared elements: every record of a large topic passes through a queue
+	due     cursorHeap
+	current Record // the waiting record that is being delivered
 
 	last      *cursor // of the last delivered record
 	lastTime  int64
@@ -43,7 +43,7 @@ func (r *reading) forwardWith(ctx context.Context, take func(*cursor, *Record) e
 	}
 
 	err := r.release(ctx)
-	r.merger.unused = nil // a tail that follows needs it no more
+	r.merger.current = Record{} // it may be large
 	return err
 }
 
@@ -64,16 +64,16 @@ func (r *reading) merge(c *cursor, record *Record) error {
 		return r.pass(record)
 	}
 	if len(r.open) > 1 && !r.merger.isOverLimit() {
-		r.merger.push(&c.waiting, record)
+		r.merger.weight += c.waiting.push(record)
 		return nil
 	}
 
 	if len(r.open) > 1 {
 		r.merger.disorder = "more than 64 MB of them waited for other partitions"
 	}
-	for c.waiting.first != nil {
+	for !c.waiting.isEmpty() {
 		if err := r.passWaiting(c); err != nil {
-			r.merger.push(&c.waiting, record) // the progress must not count it as delivered
+			r.merger.weight += c.waiting.push(record) // the progress must not count it as delivered
 			return err
 		}
 	}
@@ -97,7 +97,7 @@ func (r *reading) release(ctx context.Context) (err error) {
 	for len(*due) > 0 && err == nil {
 		first := &(*due)[0]
 		switch {
-		case first.waiting.first != nil:
+		case !first.waiting.isEmpty():
 			err = r.passWaiting(first.cursor)
 		case len(first.unread.data) > 0 && ctx.Err() == nil:
 			err = r.unpack(ctx, first.cursor)
@@ -108,6 +108,7 @@ func (r *reading) release(ctx context.Context) (err error) {
 		if first.time = first.nextTime(); r.isInMerge(first.cursor) {
 			heap.Fix(due, 0)
 		} else {
+			first.waiting = queue{} // frees its room
 			heap.Pop(due)
 		}
 	}
@@ -116,7 +117,7 @@ func (r *reading) release(ctx context.Context) (err error) {
 
 // isInMerge reports whether a cursor has records or is awaited. Otherwise, it notes if its records may come late.
 func (r *reading) isInMerge(c *cursor) bool {
-	if c.waiting.first != nil || r.isAwaited(c) {
+	if !c.waiting.isEmpty() || r.isAwaited(c) {
 		return true
 	}
 	if !c.isDone() {
@@ -126,8 +127,10 @@ func (r *reading) isInMerge(c *cursor) bool {
 }
 
 func (r *reading) passWaiting(c *cursor) error {
-	err := r.passMerged(c, &c.waiting.first.record)
-	r.merger.pop(&c.waiting)
+	m := &r.merger
+	c.waiting.load(&m.current)
+	err := r.passMerged(c, &m.current)
+	m.weight -= c.waiting.pop()
 	return err
 }
 
@@ -145,55 +148,10 @@ func (r *reading) passMerged(c *cursor, record *Record) error {
 
 // nextTime returns the time of the next record to deliver, or the time from which the partition may still have records.
 func (c *cursor) nextTime() int64 {
-	if c.waiting.first != nil {
-		return c.waiting.first.record.Time.UnixMilli()
+	if !c.waiting.isEmpty() {
+		return c.waiting.first().millis
 	}
 	return c.reached
-}
-
-// queue has the waiting records of a partition.
-type queue struct {
-	first, last *queued
-	weight      int
-}
-
-type queued struct {
-	record Record
-	weight int
-	next   *queued
-}
-
-func (m *merger) push(q *queue, r *Record) {
-	element := m.unused
-	if element == nil {
-		element = new(queued)
-	}
-	m.unused = element.next
-	element.record = *r
-	element.weight = r.weight()
-	element.next = nil
-
-	if q.first == nil {
-		q.first = element
-	} else {
-		q.last.next = element
-	}
-	q.last = element
-	q.weight += element.weight
-	m.weight += element.weight
-}
-
-func (m *merger) pop(q *queue) {
-	element := q.first
-	if q.first = element.next; q.first == nil {
-		q.last = nil
-	}
-	q.weight -= element.weight
-	m.weight -= element.weight
-
-	element.record = Record{}
-	element.next = m.unused
-	m.unused = element
 }
 
 type rankedCursor struct {

@@ -204,7 +204,7 @@ func NewProducer(spec Produce, opts ...kgo.Opt) (*Producer, error) {
 
 // Send queues a record for the topic of the producer, or for the record's own topic if the producer has none. It waits
 // while the buffer is full, until ctx ends. Close reports the result. The record may be modified after Send returns.
-func (p *Producer) Send(ctx context.Context, r Record) { p.sendFrom(ctx, &r, noOrigin) }
+func (p *Producer) Send(ctx context.Context, r *Record) { p.sendFrom(ctx, r, noOrigin) }
 
 // noOrigin is the partition of a record that is no copy.
 const noOrigin = -1
@@ -289,6 +289,9 @@ func (p *Producer) openBatch(l *lane, now time.Time) {
 	var buffer []byte
 	if n := len(p.spare); n > 0 {
 		buffer, p.spare = p.spare[n-1], p.spare[:n-1]
+	}
+	if cap(buffer) < l.lastSize { // growing by append would allocate five times as much
+		buffer = make([]byte, 0, l.lastSize+l.lastSize/16)
 	}
 	l.open = newOutgoing(buffer, now)
 	if !l.active {

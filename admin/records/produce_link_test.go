@@ -78,7 +78,7 @@ func TestBatchesOfAPartitionFollowEachOther(t *testing.T) {
 	}
 	value := make([]byte, 900_000) // a batch for each, however slowly they are added
 	for range 7 {
-		p.Send(t.Context(), Record{Value: value})
+		p.Send(t.Context(), &Record{Value: value})
 	}
 	if s, err := p.Close(t.Context()); err != nil || s.Acked != 7 {
 		t.Error(s, err)
@@ -100,7 +100,7 @@ func TestASlowLinkFailsNoRecord(t *testing.T) {
 	}
 	value := make([]byte, 100_000)
 	for range 140 {
-		p.Send(t.Context(), Record{Value: value})
+		p.Send(t.Context(), &Record{Value: value})
 	}
 	if s, err := p.Close(t.Context()); err != nil || s.Acked != 140 || s.Elapsed < 2*time.Second {
 		t.Error(s, err)
@@ -164,7 +164,7 @@ func TestUncertainBatchesAreWrittenOnce(t *testing.T) {
 	}
 	const all = 600
 	for i := range all {
-		p.Send(t.Context(), Record{Value: fmt.Appendf(nil, "%06d%050000d", i, 0)})
+		p.Send(t.Context(), &Record{Value: fmt.Appendf(nil, "%06d%050000d", i, 0)})
 	}
 	if s, err := p.Close(t.Context()); err != nil || s.Acked != all {
 		t.Fatal(s, err)

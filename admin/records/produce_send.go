@@ -163,7 +163,7 @@ func (l *lane) close() {
 		return
 	}
 	l.waiting = append(l.waiting, l.open)
-	l.open = nil
+	l.lastSize, l.open = min(len(l.open.data), usualBatch), nil
 	if l.topic.partitions[l.topic.sticky] == l {
 		l.topic.turn()
 	}

@@ -90,7 +90,7 @@ func TestACopyKeepsEveryTime(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, ms := range times {
-		p.Send(t.Context(), Record{Value: []byte("v"), Time: time.UnixMilli(ms), TimeType: "CreateTime"})
+		p.Send(t.Context(), &Record{Value: []byte("v"), Time: time.UnixMilli(ms), TimeType: "CreateTime"})
 	}
 	if s, err := p.Close(t.Context()); err != nil || int(s.Acked) != len(times) {
 		t.Fatal(s, err)
@@ -134,7 +134,7 @@ func TestWhatIsSentAgainIsWrittenOnce(t *testing.T) {
 	}
 	const all = 40_000
 	for i := range all {
-		p.Send(t.Context(), Record{Key: fmt.Append(nil, i%7), Value: fmt.Appendf(nil, "%06d%s", i, strings.Repeat("x", 200))})
+		p.Send(t.Context(), &Record{Key: fmt.Append(nil, i%7), Value: fmt.Appendf(nil, "%06d%s", i, strings.Repeat("x", 200))})
 		if i == all/2 {
 			if err := c.MoveTopicPartition("orders", 0, (c.LeaderFor("orders", 0)+1)%3); err != nil {
 				t.Fatal(err)
@@ -166,11 +166,11 @@ func TestKeysGoWhereOtherClientsSendThem(t *testing.T) {
 		t.Fatal(err)
 	}
 	for i := range 20 {
-		p.Send(t.Context(), Record{Key: fmt.Append(nil, i), Value: []byte("ours")})
+		p.Send(t.Context(), &Record{Key: fmt.Append(nil, i), Value: []byte("ours")})
 	}
 	big := make([]byte, usualBatch/2)
 	for range 8 {
-		p.Send(t.Context(), Record{Value: big})
+		p.Send(t.Context(), &Record{Value: big})
 	}
 	if _, err := p.Close(t.Context()); err != nil {
 		t.Fatal(err)
@@ -222,7 +222,7 @@ func TestTheLimitOfATopicIsFollowed(t *testing.T) {
 			t.Fatal(err)
 		}
 		for _, size := range sizes {
-			p.Send(t.Context(), Record{Value: make([]byte, size)})
+			p.Send(t.Context(), &Record{Value: make([]byte, size)})
 		}
 		return p.Close(t.Context())
 	}
@@ -270,7 +270,7 @@ func TestFewerAcknowledgedThanSentIsAnError(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		p.Send(t.Context(), Record{Value: []byte("v")})
+		p.Send(t.Context(), &Record{Value: []byte("v")})
 		ctx, stop := context.WithTimeout(t.Context(), within)
 		if s, err := p.Close(ctx); err == nil || s.Sent != 1 || s.Acked != 0 || s.Failed != 1 {
 			t.Errorf("%+v, %v", s, err)
@@ -301,7 +301,7 @@ func TestAPartitionWithoutALeaderIsNamed(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	p.Send(t.Context(), Record{Value: []byte("v")})
+	p.Send(t.Context(), &Record{Value: []byte("v")})
 	if _, err := p.Close(t.Context()); err == nil || !strings.HasSuffix(err.Error(), "orders/1 has no leader") {
 		t.Error(err)
 	}
@@ -368,11 +368,11 @@ func TestOldBrokersGetMessages(t *testing.T) {
 			{Value: []byte{}},
 		}
 		for _, r := range sent {
-			p.Send(t.Context(), r)
+			p.Send(t.Context(), &r)
 		}
 		clear(long) // callers reuse their buffers
-		p.Send(t.Context(), Record{Value: []byte("v"), Headers: []Header{{"h", nil}}})
-		p.Send(t.Context(), Record{Value: []byte("v"), Time: time.UnixMilli(day.UnixMicro()), TimeType: "CreateTime"})
+		p.Send(t.Context(), &Record{Value: []byte("v"), Headers: []Header{{"h", nil}}})
+		p.Send(t.Context(), &Record{Value: []byte("v"), Time: time.UnixMilli(day.UnixMicro()), TimeType: "CreateTime"})
 		s, err := p.Close(t.Context())
 		if err == nil || s.Acked != 3 || s.Failed != 2 || s.Last != (Written{1, 2}) || p.Acked()["orders"] != 3 || !strings.Contains(err.Error(), "orders cannot store") {
 			t.Errorf("%+v, %v", s, err)
@@ -421,7 +421,7 @@ func TestOnlyABatchAboveTheLimitIsCompressedUnasked(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		p.Send(t.Context(), Record{Value: make([]byte, c.size)})
+		p.Send(t.Context(), &Record{Value: make([]byte, c.size)})
 		if _, err := p.Close(t.Context()); err != nil {
 			t.Fatalf("%+v: %v", c, err)
 		}
@@ -453,7 +453,7 @@ func TestThePartitionerOfATopicIsLearnedOnceAndOnlyIfItMatters(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, topic := range []string{"one", "two", "two"} {
-		p.Send(t.Context(), Record{Topic: topic, Key: []byte("k")})
+		p.Send(t.Context(), &Record{Topic: topic, Key: []byte("k")})
 	}
 	if _, err := p.Close(t.Context()); err != nil || fmt.Sprint(asked) != "[two]" {
 		t.Errorf("got %v for the topics %v, want only two", err, asked)

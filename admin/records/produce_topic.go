@@ -36,6 +36,7 @@ type lane struct {
 	leader    int32 // -1 if there is none
 
 	open      *outgoing   // new records are added to it
+	lastSize  int         // of the batch before it, up to [usualBatch]
 	waiting   []*outgoing // full batches, oldest first
 	underWay  int         // number of batches in flight: the first ones of waiting
 	halted    bool        // send no more until all of these are answered

@@ -64,8 +64,8 @@ func (r *reading) advanced() map[admin.TopicPartition]int64 {
 
 // undelivered returns the first offset that a forward tail has not delivered.
 func (c *cursor) undelivered() int64 {
-	if c.waiting.first != nil {
-		return c.waiting.first.record.Offset
+	if !c.waiting.isEmpty() {
+		return c.waiting.first().offset
 	}
 	return c.next
 }

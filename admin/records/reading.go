@@ -206,7 +206,7 @@ func (r *reading) step(ctx context.Context) error {
 
 // sweep closes the cursors that are done, and reports whether others remain.
 func (r *reading) sweep() bool {
-	r.open = slices.DeleteFunc(r.open, func(c *cursor) bool { return c.isDone() && c.waiting.first == nil })
+	r.open = slices.DeleteFunc(r.open, func(c *cursor) bool { return c.isDone() && c.waiting.isEmpty() })
 	return len(r.open) > 0
 }
 

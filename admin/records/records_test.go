@@ -177,7 +177,7 @@ func TestAProducerSumsUp(t *testing.T) {
 			t.Fatal(err)
 		}
 		for range 100 {
-			p.Send(t.Context(), Record{Key: []byte("k"), Value: []byte("v")})
+			p.Send(t.Context(), &Record{Key: []byte("k"), Value: []byte("v")})
 		}
 		s, err := p.Close(t.Context())
 		if err != nil || s.Acked != 100 || s.Failed != 0 || s.Bytes != 200 {
@@ -199,7 +199,7 @@ func TestAProducerWhoseRecordsAreRefusedSaysSo(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	p.Send(t.Context(), Record{Value: []byte("v")})
+	p.Send(t.Context(), &Record{Value: []byte("v")})
 	if s, err := p.Close(t.Context()); err == nil || s.Failed != 1 || !strings.HasPrefix(err.Error(), "1 of 1 records were not acknowledged: ") {
 		t.Errorf("%+v, %v", s, err)
 	}

@@ -125,10 +125,11 @@ type selector struct {
 
 // newSelector returns a selector, and reports how it reads ambiguous filters. filters may be nil.
 func newSelector(filters Filters, report func(problem string)) *selector {
-	if filters != nil {
-		for _, note := range filters.Notes() {
-			report(note)
-		}
+	if filters == nil || filters.Len() == 0 {
+		return &selector{report: report}
+	}
+	for _, note := range filters.Notes() {
+		report(note)
 	}
 	return &selector{filters: filters, report: report}
 }

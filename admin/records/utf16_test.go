@@ -31,7 +31,7 @@ func TestALineIsSentWholeOrNotAtAll(t *testing.T) {
 		"a failed read":    {io.MultiReader(strings.NewReader("first\nsec"), iotest.ErrReader(broken)), []string{"first"}, broken},
 	} {
 		var got []string
-		err := Input{Format: "lines"}.Each(test.in, func(_ int, r Record) error {
+		err := Input{Format: "lines"}.Each(test.in, func(_ int, r *Record) error {
 			got = append(got, string(r.Value))
 			return nil
 		})

@@ -227,13 +227,11 @@ func write(ctx context.Context, a *cli.App, client *kclient.Client, f produceFla
 	if f.input.Format == "json" {
 		f.input.Begin = func(first []records.Record) error { return restored.begin(ctx, first) }
 	}
-	var r records.Record // outside the function, so that the records share one allocation
-	readErr := readRecords(ctx, &a.Streams, f.input, func(next records.Record) error {
-		r = next
+	readErr := readRecords(ctx, &a.Streams, f.input, func(r *records.Record) error {
 		if f.input.Encode == nil {
 			r.Headers = headers
 		}
-		if err := cmp.Or(f.checkTombstone(&r, mayMiss, acceptUnread), restored.place(ctx, &r)); err != nil {
+		if err := cmp.Or(f.checkTombstone(r, mayMiss, acceptUnread), restored.place(ctx, r)); err != nil {
 			return err
 		}
 		if !at.IsZero() {
@@ -301,12 +299,12 @@ func headersOf(pairs []string) ([]records.Header, error) {
 
 // readRecords sends the records from standard input. It returns when ctx ends, even if a read is still waiting for
 // input.
-func readRecords(ctx context.Context, w *cli.Streams, input records.Input, send func(records.Record) error) error {
+func readRecords(ctx context.Context, w *cli.Streams, input records.Input, send func(*records.Record) error) error {
 	var sending sync.Mutex // held while a record is sent
 	sent, uncommitted := 0, 0
 	read := make(chan error, 1)
 	background.Go(func() {
-		read <- input.Each(wholeInput(ctx, w, input.Format), func(_ int, r records.Record) error {
+		read <- input.Each(wholeInput(ctx, w, input.Format), func(_ int, r *records.Record) error {
 			sending.Lock()
 			defer sending.Unlock()
 			if ctx.Err() != nil {

@@ -76,7 +76,7 @@ func TestCtrlCOnAPipelineSendsNoHalfRecord(t *testing.T) {
 
 		got := ""
 		in := wholeInput(ctx, &cli.Streams{In: reader}, test.format)
-		err = records.Input{Format: test.format}.Each(in, func(_ int, r records.Record) error {
+		err = records.Input{Format: test.format}.Each(in, func(_ int, r *records.Record) error {
 			got += string(r.Value) + "|"
 			return nil
 		})

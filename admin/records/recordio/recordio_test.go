@@ -30,7 +30,7 @@ func TestRecordsPassABrokerThatClosesAtTheNewestAPIVersions(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	producer.Send(t.Context(), records.Record{Value: []byte("hello")})
+	producer.Send(t.Context(), &records.Record{Value: []byte("hello")})
 	if _, err := producer.Close(t.Context()); err != nil {
 		t.Fatal(err)
 	}

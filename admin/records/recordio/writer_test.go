@@ -78,7 +78,7 @@ func TestNewKeysFollowTheHashOfTheTopic(t *testing.T) {
 			t.Fatal(err)
 		}
 		for i := from; i < to; i++ {
-			producer.Send(t.Context(), records.Record{Key: fmt.Append(nil, "user-", i)})
+			producer.Send(t.Context(), &records.Record{Key: fmt.Append(nil, "user-", i)})
 		}
 		if _, err := producer.Close(t.Context()); err != nil {
 			t.Fatal(err)
