@@ -161,32 +161,35 @@ func (b *batchReader) records(batch *kmsg.RecordBatch, partition int32, from int
 	return from, nil
 }
 
-// record reads the next record. If it is before the offset from, only the offset is set.
+// record reads the next record. If it is before the offset from, only the offset is valid.
 func (b *batchReader) record(batch *kmsg.RecordBatch, from int64) (*Record, error) {
 	c := fields{in: &b.in, lends: b.lends, left: binary.MaxVarintLen64}
 	c.left = c.varint()
 	c.skip(1) // attributes, which are unused
 	created := batch.FirstTimestamp + c.varint()
 	r := &b.current
-	*r = Record{
-		Offset: batch.FirstOffset + c.varint(), LeaderEpoch: batch.PartitionLeaderEpoch,
-		ProducerID: batch.ProducerID, ProducerEpoch: batch.ProducerEpoch, Transactional: batch.Attributes&transactional != 0,
-		fetchedAt: b.fetchedAt,
+	offset := batch.FirstOffset + c.varint()
+	if offset < from {
+		r.Offset = offset
+		c.skip(c.left)
+		return r, c.err
 	}
+
+	*r = Record{} // a literal with fields would be built elsewhere, and copied
+	r.Offset, r.LeaderEpoch, r.fetchedAt = offset, batch.PartitionLeaderEpoch, b.fetchedAt
+	r.ProducerID, r.ProducerEpoch, r.Transactional = batch.ProducerID, batch.ProducerEpoch, batch.Attributes&transactional != 0
 	if batch.Attributes&appendTime != 0 {
 		r.date(batch.MaxTimestamp, logAppendTime)
 	} else {
 		r.date(created, "CreateTime")
 	}
-	if r.Offset >= from {
-		r.Key, r.Cut.Key = c.bytes(b.most)
-		if b.whole != nil && r.Offset == b.wanted {
-			r.Cut.Value = c.copy(b.whole)
-		} else {
-			r.Value, r.Cut.Value = c.bytes(b.most)
-		}
-		r.Headers, r.Cut.Headers = c.headers(max(b.most, b.headerLimit))
+	r.Key, r.Cut.Key = c.bytes(b.most)
+	if b.whole != nil && r.Offset == b.wanted {
+		r.Cut.Value = c.copy(b.whole)
+	} else {
+		r.Value, r.Cut.Value = c.bytes(b.most)
 	}
+	r.Headers, r.Cut.Headers = c.headers(max(b.most, b.headerLimit))
 	c.skip(c.left)
 	return r, c.err
 }

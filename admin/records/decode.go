@@ -24,7 +24,7 @@ func Text(data []byte) string {
 
 // Line is [Decoded.Of] for output with one value in each line. Binary data that does not fit its schema becomes hex,
 // because a reader would take its pieces for values.
-func (d Decoded) Line(data []byte) []byte {
+func (d *Decoded) Line(data []byte) []byte {
 	isMisfit := d.JSON == nil && d.Schema != ""
 	isBinary := func() bool { return !utf8.Valid(data) || bytes.ContainsFunc(data, unicode.IsControl) }
 	if isMisfit && isBinary() {

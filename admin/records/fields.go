@@ -40,12 +40,16 @@ func (f *fields) read(err error) {
 
 // varint reads a zigzag-encoded number with the lowest seven bits first.
 func (f *fields) varint() int64 {
-	if n, size := binary.Varint(f.in.data); size > 0 && f.take(int64(size)) {
-		f.in.data = f.in.data[size:]
-		return n
+	if data := f.in.data; len(data) >= 2 && f.err == nil && f.left >= 2 && data[0]&data[1] < 0x80 { // most have one byte or two
+		n, size := int64(data[0]), 1
+		if n >= 0x80 {
+			n, size = n&0x7f|int64(data[1])<<7, 2
+		}
+		f.in.data, f.left = f.in.data[size:], f.left-int64(size)
+		return n>>1 ^ -(n & 1)
 	}
 
-	var n uint64 // it continues beyond the window, or is invalid
+	var n uint64
 	for shift := 0; shift < 7*binary.MaxVarintLen64 && f.take(1); shift += 7 {
 		if len(f.in.data) == 0 {
 			if f.read(f.in.fill()); f.err != nil {
@@ -64,7 +68,7 @@ func (f *fields) varint() int64 {
 }
 
 func (f *fields) skip(n int64) {
-	if f.take(n) {
+	if n != 0 && f.take(n) {
 		f.read(f.in.skip(n))
 	}
 }

@@ -316,7 +316,10 @@ func (l *lineReader) next() ([]byte, error) {
 	if text = long.take(text); len(text) == 0 {
 		return nil, io.EOF
 	}
-	if text = bytes.TrimRight(text, "\r\n"); len(text) > l.most {
+	for n := len(text); n > 0 && (text[n-1] == '\n' || text[n-1] == '\r'); n-- { // quicker than bytes.TrimRight
+		text = text[:n-1]
+	}
+	if len(text) > l.most {
 		return nil, atLine{l.number, tooLong(l.most)}
 	}
 	return text, nil

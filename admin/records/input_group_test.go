@@ -83,7 +83,7 @@ func TestTheFirstValidRecordsAreAnnouncedOnceBeforeAnyIsDelivered(t *testing.T) 
 			return nil
 		}
 		for i, value := range c.values {
-			if err := g.add(i+1, Record{Value: []byte(value)}); err != nil {
+			if err := g.add(i+1, &Record{Value: []byte(value)}); err != nil {
 				t.Fatal(err)
 			}
 		}

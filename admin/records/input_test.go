@@ -1,15 +1,20 @@
 package records
 
 import (
+	"bytes"
 	"fmt"
 	"io"
 	"math"
+	"math/rand/v2"
+	"reflect"
 	"strconv"
 	"strings"
 	"testing"
 	"testing/iotest"
 	"time"
 	"unicode/utf16"
+
+	"kdrill/internal/testkit/seed"
 )
 
 const (
@@ -184,6 +189,35 @@ func TestUnusualLinesGetOneWarning(t *testing.T) {
 		n := strings.Count(in.read(strings.NewReader(lines)), "\n")
 		if got := fmt.Sprint(n, " records", warnings); got != want {
 			t.Errorf("%q: %s", separator, got)
+		}
+	}
+}
+
+func TestALineInheritsNothingFromTheRecordBeforeIt(t *testing.T) {
+	random := rand.New(rand.NewPCG(seed.New(t), 0))
+	var text strings.Builder
+	var want []Record
+	for range 2000 {
+		r := Record{Value: bytes.Repeat([]byte("v"), 1+random.IntN(500))}
+		if random.IntN(2) == 0 {
+			r.Key = fmt.Append(nil, random.Int())
+			fmt.Fprintf(&text, "%s:", r.Key)
+		}
+		fmt.Fprintf(&text, "%s%s\n", r.Value, strings.Repeat("\r", random.IntN(3)))
+		want = append(want, r)
+	}
+
+	for _, encode := range []func(*Record) error{nil, func(*Record) error { return nil }} {
+		last := 0
+		err := Input{Format: "lines", Separator: ":", Encode: encode}.Each(strings.NewReader(text.String()), func(line int, r *Record) error {
+			if last = line; !reflect.DeepEqual(*r, want[line-1]) {
+				return fmt.Errorf("got %+v, want %+v", *r, want[line-1])
+			}
+			r.Time, r.Partition, r.Headers = day, 7, []Header{{Key: "h"}}
+			return nil
+		})
+		if err != nil || last != len(want) {
+			t.Errorf("read %d of %d lines: %v", last, len(want), err)
 		}
 	}
 }

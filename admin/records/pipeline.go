@@ -88,7 +88,7 @@ func (p *pipeline) add(ctx context.Context, r *Record) {
 	if p.isForOwner(r) {
 		if p.flush(ctx); p.mayContinue(ctx, r) {
 			p.spec.decode(ctx, r)
-			p.deliver(r, p.selector.test(r))
+			p.deliver(r, p.selector.selects(r))
 		}
 		return
 	}
@@ -165,10 +165,10 @@ func (p *pipeline) finish(ctx context.Context, c *chunk) {
 			p.spec.decode(ctx, r)
 		}
 		if i < len(c.verdicts) {
-			p.deliver(r, c.verdicts[i])
+			p.deliver(r, p.selector.accept(r, c.verdicts[i]))
 			continue
 		}
-		p.deliver(r, examine(c.filters, r, c.first+i))
+		p.deliver(r, p.selector.accept(r, examine(c.filters, r, c.first+i)))
 		*r = Record{} // it may be large
 	}
 	clear(c.records)
@@ -184,8 +184,7 @@ func (p *pipeline) mayContinue(ctx context.Context, next *Record) bool {
 	return p.err == nil
 }
 
-func (p *pipeline) deliver(r *Record, v Verdict) {
-	isMatch := p.selector.accept(r, v)
+func (p *pipeline) deliver(r *Record, isMatch bool) {
 	if isMatch {
 		r.cut(p.spec.Most)
 	}

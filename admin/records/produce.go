@@ -129,6 +129,7 @@ type Producer struct {
 	mu         sync.Mutex
 	moved      sync.Cond // records were acknowledged or failed
 	topics     map[string]*target
+	lastTopic  *target             // saves a lookup for each record
 	active     []*lane             // partitions with records
 	requests   map[int32]int       // number in flight, by broker
 	writing    map[int32]*parcel   // first batch of the request that is being written, by broker

@@ -112,8 +112,11 @@ func (t *target) turn() {
 
 // topic returns a topic, and reads its partitions if it is new. p.mu is held, but not during requests.
 func (p *Producer) topic(ctx context.Context, name string) (*target, error) {
-	if t := p.topics[name]; t != nil {
-		return t, nil
+	if p.lastTopic == nil || p.lastTopic.name != name {
+		p.lastTopic = p.topics[name]
+	}
+	if p.lastTopic != nil {
+		return p.lastTopic, nil
 	}
 	p.mu.Unlock()
 	defer p.mu.Lock()
@@ -129,7 +132,7 @@ func (p *Producer) topic(ctx context.Context, name string) (*target, error) {
 			t := p.newTarget(asking, name, found)
 			p.mu.Lock()
 			defer p.mu.Unlock()
-			p.topics[name] = t
+			p.topics[name], p.lastTopic = t, t
 			return t, nil
 		}
 		if missing && tries > 3 || err != nil && !missing && !retriable(err) {

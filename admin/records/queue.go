@@ -14,6 +14,8 @@ type queue struct {
 	records fifo[queued]
 	runs    fifo[Record]
 	weight  int
+
+	isRunOpen bool // the last record is neither decoded nor cut
 }
 
 // queued has the fields in which the records of a run differ.
@@ -32,13 +34,17 @@ func (q *queue) first() *queued { return q.records.first() }
 // push adds a record, and returns its weight.
 func (q *queue) push(r *Record) int {
 	weight := r.weight() + int(unsafe.Sizeof(queued{}))
-	beginsRun := q.runs.isEmpty() || !r.continues(q.runs.last())
+	isAsFetched := r.Cut == Cut{} && r.KeyAs.isZero() && r.ValueAs.isZero()
+	beginsRun := !isAsFetched || !q.isRunOpen || q.runs.isEmpty() || !r.continues(q.runs.last())
+	q.isRunOpen = isAsFetched
 	if beginsRun {
 		*q.runs.add() = *r
 	} else {
 		weight -= int(unsafe.Sizeof(*r))
 	}
-	*q.records.add() = queued{r.Offset, r.Time.UnixMilli(), r.Key, r.Value, r.Headers, weight, beginsRun}
+	added := q.records.add()
+	added.offset, added.millis, added.weight, added.beginsRun = r.Offset, r.Time.UnixMilli(), weight, beginsRun
+	added.key, added.value, added.headers = r.Key, r.Value, r.Headers
 	q.weight += weight
 	return weight
 }
@@ -61,15 +67,13 @@ func (q *queue) pop() int {
 	return weight
 }
 
-// continues reports whether a fetched record differs from another of its partition only in the fields of [queued].
+// continues reports whether a record that is neither decoded nor cut differs from another of its partition only in the fields of [queued].
 func (r *Record) continues(run *Record) bool {
-	return r.isAsFetched() && run.isAsFetched() && r.fetchedAt.Equal(run.fetchedAt) &&
+	return r.fetchedAt.Equal(run.fetchedAt) &&
 		r.TimeType == run.TimeType && r.LeaderEpoch == run.LeaderEpoch && r.Partitions == run.Partitions &&
 		r.ProducerID == run.ProducerID && r.ProducerEpoch == run.ProducerEpoch &&
 		r.Transactional == run.Transactional && r.Transaction == run.Transaction
 }
-
-func (r *Record) isAsFetched() bool { return r.Cut == Cut{} && r.KeyAs.isZero() && r.ValueAs.isZero() }
 
 func (d *Decoded) isZero() bool {
 	return d.JSON == nil && d.Schema == "" && d.Problem == "" && d.Typed == nil && d.Display == nil && d.Unpacked == nil && d.Packing == "" &&

@@ -135,7 +135,10 @@ func newSelector(filters Filters, report func(problem string)) *selector {
 }
 
 // selects reports whether a record passes all filters.
-func (s *selector) selects(r *Record) bool { return s.accept(r, s.test(r)) }
+func (s *selector) selects(r *Record) bool {
+	s.tested++
+	return s.filters == nil || s.accept(r, examine(s.filters, r, s.tested-1))
+}
 
 // Each record over a limit can take a second, so a tail gives up after a few. It forgets those that are rare.
 const maxOverLimit, forgetLimitsAfter = 3, 1000
@@ -177,12 +180,6 @@ func (s *selector) accept(r *Record, v Verdict) bool {
 
 // parsedFirst is the number of records that are parsed even if they cannot match. They reveal a filter that does not fit the topic.
 const parsedFirst = 1000
-
-// test returns the verdict for the next record.
-func (s *selector) test(r *Record) Verdict {
-	s.tested++
-	return examine(s.filters, r, s.tested-1)
-}
 
 // examine returns the verdict for a record. Its index among all records of the tail decides whether it is parsed, so that the result
 // does not depend on the number of workers.
