@@ -209,7 +209,8 @@ func TestALineInheritsNothingFromTheRecordBeforeIt(t *testing.T) {
 
 	for _, encode := range []func(*Record) error{nil, func(*Record) error { return nil }} {
 		last := 0
-		err := Input{Format: "lines", Separator: ":", Encode: encode}.Each(strings.NewReader(text.String()), func(line int, r *Record) error {
+		in := Input{Format: "lines", Separator: ":", Encode: encode}
+		err := in.Each(strings.NewReader(text.String()), func(line int, r *Record) error {
 			if last = line; !reflect.DeepEqual(*r, want[line-1]) {
 				return fmt.Errorf("got %+v, want %+v", *r, want[line-1])
 			}

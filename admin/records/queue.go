@@ -7,7 +7,7 @@ import (
 
 // queue has the waiting records of a partition.
 //
-// Every record of a large topic passes through a queue, and a [Record] is several times larger than its own data suggests. Neighbours
+// Every record of a large topic passes through a queue, and a [Record] has over 500 bytes without its data. Neighbours
 // usually differ only in the fields of [queued]. So the queue keeps one whole Record for each run of such neighbours, and builds the
 // others from it when they are delivered. A record that is decoded or cut is a run of its own.
 type queue struct {
@@ -76,8 +76,8 @@ func (r *Record) continues(run *Record) bool {
 }
 
 func (d *Decoded) isZero() bool {
-	return d.JSON == nil && d.Schema == "" && d.Problem == "" && d.Typed == nil && d.Display == nil && d.Unpacked == nil && d.Packing == "" &&
-		!d.IsPrinted && !d.FromLine && !d.SkipsValidation && !d.IsLong && !d.isCut
+	return d.JSON == nil && d.Schema == "" && d.Problem == "" && d.Typed == nil && d.Display == nil &&
+		d.Unpacked == nil && d.Packing == "" && !d.IsPrinted && !d.FromLine && !d.SkipsValidation && !d.IsLong && !d.isCut
 }
 
 // fifo is a queue in one slice, whose room is used again.
