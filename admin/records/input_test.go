@@ -1,15 +1,20 @@
 package records
 
 import (
+	"bytes"
 	"fmt"
 	"io"
 	"math"
+	"math/rand/v2"
+	"reflect"
 	"strconv"
 	"strings"
 	"testing"
 	"testing/iotest"
 	"time"
 	"unicode/utf16"
+
+	"kdrill/internal/testkit/seed"
 )
 
 const (
@@ -26,7 +31,7 @@ func (i Input) read(in io.Reader) string {
 		}
 		return strconv.Quote(string(data))
 	}
-	err := i.Each(in, func(line int, r Record) error {
+	err := i.Each(in, func(line int, r *Record) error {
 		fmt.Fprintf(&out, "%d %s=%s", line, text(r.Key), text(r.Value))
 		for _, h := range r.Headers {
 			fmt.Fprintf(&out, " %s:%s", h.Key, text(h.Value))
@@ -162,7 +167,7 @@ func TestPrintedRecordIsNotTakenForAValue(t *testing.T) {
 		{`{"topic":"trips","partition":0,"offset":3,"payload":"a dead letter"}`, true, false},
 	} {
 		sent := ""
-		err := Input{Format: "lines", Unchosen: c.unchosen}.Each(strings.NewReader(c.line), func(_ int, r Record) error {
+		err := Input{Format: "lines", Unchosen: c.unchosen}.Each(strings.NewReader(c.line), func(_ int, r *Record) error {
 			sent = string(r.Value)
 			return nil
 		})
@@ -184,6 +189,36 @@ func TestUnusualLinesGetOneWarning(t *testing.T) {
 		n := strings.Count(in.read(strings.NewReader(lines)), "\n")
 		if got := fmt.Sprint(n, " records", warnings); got != want {
 			t.Errorf("%q: %s", separator, got)
+		}
+	}
+}
+
+func TestALineInheritsNothingFromTheRecordBeforeIt(t *testing.T) {
+	random := rand.New(rand.NewPCG(seed.New(t), 0))
+	var text strings.Builder
+	var want []Record
+	for range 2000 {
+		r := Record{Value: bytes.Repeat([]byte("v"), 1+random.IntN(500))}
+		if random.IntN(2) == 0 {
+			r.Key = fmt.Append(nil, random.Int())
+			fmt.Fprintf(&text, "%s:", r.Key)
+		}
+		fmt.Fprintf(&text, "%s%s\n", r.Value, strings.Repeat("\r", random.IntN(3)))
+		want = append(want, r)
+	}
+
+	for _, encode := range []func(*Record) error{nil, func(*Record) error { return nil }} {
+		last := 0
+		in := Input{Format: "lines", Separator: ":", Encode: encode}
+		err := in.Each(strings.NewReader(text.String()), func(line int, r *Record) error {
+			if last = line; !reflect.DeepEqual(*r, want[line-1]) {
+				return fmt.Errorf("got %+v, want %+v", *r, want[line-1])
+			}
+			r.Time, r.Partition, r.Headers = day, 7, []Header{{Key: "h"}}
+			return nil
+		})
+		if err != nil || last != len(want) {
+			t.Errorf("read %d of %d lines: %v", last, len(want), err)
 		}
 	}
 }
