@@ -40,6 +40,14 @@ var readerNames = [...]string{
 
 func (r ReaderState) String() string { return readerNames[r] }
 
+// Word returns the name of a state in a table. JSON has its String.
+func (r ReaderState) Word() string {
+	if r == ReaderStalled {
+		return string(Stuck)
+	}
+	return r.String()
+}
+
 // HasReader reports whether a consumer is present, also one that makes no progress.
 func (r ReaderState) HasReader() bool {
 	return r == ReaderCommits || r == ReaderAssigned || r == ReaderStalled

@@ -173,7 +173,7 @@ func (g *Group) Delay() time.Duration {
 	return most
 }
 
-// DelayWords formats a delay: 11m52s, "-" for none, "?" if it is unknown.
+// DelayWords formats a delay: 11 min 52 s, "-" for none, "?" if it is unknown.
 func DelayWords(d time.Duration) string {
 	switch {
 	case d < 0:
@@ -181,7 +181,7 @@ func DelayWords(d time.Duration) string {
 	case d == 0:
 		return "-"
 	case d < time.Second:
-		return "<1s"
+		return "<1 s"
 	}
 	return human.Age(d)
 }

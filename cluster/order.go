@@ -63,11 +63,11 @@ func (o Order) Scope() string {
 
 // CannotChange returns the error for a node that cannot get another engine or setting.
 func CannotChange(node string) error {
-	return fmt.Errorf("kdrill cannot change the engine or the settings of %s: it can only change brokers, controllers and ZooKeeper nodes "+
+	return fmt.Errorf("kdrill cannot change the engine or the configs of %s: it can only change brokers, controllers and ZooKeeper nodes "+
 		"that it has started, such as those of a copy (--like)", node)
 }
 
-// Changes reports whether the order changes the engine or the settings of its nodes.
+// Changes reports whether the order changes the engine or the configs of its nodes.
 func (o Order) Changes() bool { return !o.Change.IsZero() || o.GoesBack }
 
 // NoDisk returns the error for a node that cannot start with an empty disk.

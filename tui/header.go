@@ -1,7 +1,6 @@
 package tui
 
 import (
-	"fmt"
 	"net"
 	"slices"
 	"strings"
@@ -360,5 +359,5 @@ func moveBadge(d *contract.Data) ui.Line {
 	case move.Hold != "":
 		word, role = "move waits", themes.Warn
 	}
-	return ui.Styled(role, fmt.Sprintf("  %s %d%%", word, move.Percent))
+	return ui.Styled(role, "  "+word+" "+human.Percent(move.Percent))
 }

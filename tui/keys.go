@@ -9,10 +9,10 @@ import (
 	tea "charm.land/bubbletea/v2"
 
 	"kdrill/admin"
+	"kdrill/internal/human"
 	"kdrill/tui/contract"
 	"kdrill/tui/dialogs/prompt"
 	"kdrill/tui/screens"
-	"kdrill/tui/shared/wording"
 	"kdrill/tui/terminal"
 	"kdrill/tui/widgets/ui"
 )
@@ -128,12 +128,12 @@ func (m *Model) keys() []ui.Key {
 		{Keys: "ctrl+l", Does: "repaint the screen", Task: ui.Handling},
 		{Keys: "r", Does: "refresh now", Task: ui.Handling, Act: m.refresh},
 		{
-			Keys: "ctrl+r", Does: "change the refresh interval, now " + wording.Seconds(m.feed.Shown().Interval), Task: ui.Handling,
+			Keys: "ctrl+r", Does: "change the refresh interval, now " + human.ExactSeconds(m.feed.Shown().Interval), Task: ui.Handling,
 			Act: m.nextInterval,
 		},
 		{Keys: "z", Does: "freeze or continue the display", Task: ui.Handling, Act: freeze},
 		m.router.enlargeKey(),
-		{Keys: "c", Does: "copy the selected names, or the result of a fault", Not: m.router.notSelected(), Act: m.router.copySelection},
+		{Keys: "c", Does: "copy the selected names, or the impact of a fault", Not: m.router.notSelected(), Act: m.router.copySelection},
 		{Keys: "x", Does: "menu of the actions that are possible now", Task: ui.Handling, Act: menu},
 		{Keys: "y", Does: "show the selection as JSON", Not: m.router.notRaw(), Act: m.router.showRaw},
 		{Keys: "ctrl+s", Does: "save this screen to a file", Task: ui.Handling, Act: m.saveScreen},
@@ -253,5 +253,5 @@ func (m *Model) nextInterval() []ui.Request {
 	}
 	m.feed.Change(func(d *contract.Data) { d.Interval = next })
 	m.backend.SetInterval(next)
-	return []ui.Request{ui.Toast{Text: "Refreshing every " + wording.Seconds(next) + "."}}
+	return []ui.Request{ui.Toast{Text: "Refreshing every " + human.ExactSeconds(next) + "."}}
 }

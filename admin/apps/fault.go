@@ -187,7 +187,7 @@ func (f Injection) String() string {
 		fmt.Fprintf(&b, "; after %s, its partitions get other leaders", time.Duration(f.Failover)*time.Millisecond)
 	}
 	if f.Share > 0 {
-		fmt.Fprintf(&b, ", %d%% of them", f.Share)
+		fmt.Fprintf(&b, ", %s of them", human.Percent(f.Share))
 	}
 	if f.Times > 0 {
 		fmt.Fprintf(&b, ", at most %d", f.Times)

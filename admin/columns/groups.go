@@ -61,19 +61,25 @@ var (
 		func(g *Group) tabular.Cell {
 			return tabular.Cell{Text: admin.NodeName(g.Coordinator), Role: themes.Dim, IsUnknown: g.Coordinator < 0}
 		})
-	Reader = tabular.NewField(tabular.Column{Title: "reader", Kind: tabular.Text, Values: readerStates()}, func(g *Group) tabular.Cell {
+	Reader = tabular.NewField(readerColumn, func(g *Group) tabular.Cell {
 		if state := g.ReaderState(); g.Verdict == "" || state == admin.ReaderStopped || state == admin.ReaderUnsubscribed {
-			return tabular.Cell{Text: state.String(), IsUnknown: g.Error != ""}
+			return tabular.Cell{Text: state.Word(), IsUnknown: g.Error != ""}
 		}
 		return tabular.Cell{Text: string(g.Verdict), IsUnknown: g.Error != ""}
 	})
 	GroupNote = tabular.NewField(tabular.Column{Priority: 1}, func(g *Group) tabular.Cell { return g.Note })
 )
 
+var readerColumn = tabular.Column{
+	Title: "reader", Kind: tabular.Text, Values: readerStates(), Synonym: admin.ReaderStalled.String() + "=" + admin.ReaderStalled.Word(),
+}
+
 func readerStates() string {
 	var names []string
 	for state := range admin.ReaderStopped + 1 {
-		names = append(names, state.String())
+		if state != admin.ReaderStalled { // its word is the kind of a finding
+			names = append(names, state.String())
+		}
 	}
 	for _, kind := range admin.FindingKinds {
 		if kind.OfGroup() || kind == admin.Hanging {

@@ -66,11 +66,9 @@ func (u Use) WriteCell() tabular.Cell {
 	case u.IsWritten:
 		return tabular.Cell{Text: "now", Order: u.Idle.Seconds()}
 	case u.Idle < time.Minute:
-		return tabular.Cell{Text: "<1m ago", Role: themes.Dim, Order: max(1, u.Idle.Seconds())}
+		return tabular.Cell{Text: "<1 min ago", Role: themes.Dim, Order: max(1, u.Idle.Seconds())}
 	}
-	unit := u.IdleUnit()
-	text := strconv.Itoa(int(u.Idle/unit)) + map[time.Duration]string{day: "d", time.Hour: "h", time.Minute: "m"}[unit] + " ago"
-	return tabular.Cell{Text: text, Role: themes.Dim, Order: u.Idle.Seconds()}
+	return tabular.Cell{Text: human.Ago(u.Idle.Truncate(u.IdleUnit())), Role: themes.Dim, Order: u.Idle.Seconds()}
 }
 
 // ReadersCell returns the groups. Topics with equal ones are in the order of their last write, and those with unknown ones come last.

@@ -7,6 +7,7 @@ import (
 
 	"kdrill/admin/values/zkstate"
 	"kdrill/admin/zookeeper/znodes"
+	"kdrill/internal/human"
 	"kdrill/internal/tabular"
 	"kdrill/themes"
 )
@@ -23,7 +24,7 @@ var (
 			if s.Timeout <= 0 {
 				return unknown
 			}
-			return tabular.Cell{Text: s.Timeout.String(), Order: s.Timeout.Seconds()}
+			return tabular.Cell{Text: human.ExactSeconds(s.Timeout), Order: s.Timeout.Seconds()}
 		})
 	Ephemerals = tabular.NewField(tabular.Text.Titled("ephemerals"), func(s *zkstate.Session) tabular.Cell {
 		return tabular.Cell{Text: strings.Join(s.Ephemerals, " "), Order: float64(len(s.Ephemerals))}

@@ -54,7 +54,7 @@ func judge(s *admin.Snapshot, before admin.Judgement) admin.Judgement {
 			withholdUnsafeAdvice(s, &f)
 		} else if cut >= 0 && (f.Kind == admin.Slow || slices.Contains(remediesThatNeedFailover, f.Remedy)) {
 			f.Advice = admin.NodeName(s.Brokers[cut].ID) + " is cut off from the controller, and would not hear of an election. " +
-				"First undo that fault with kdrill heal."
+				"First end that fault with kdrill heal."
 			f.Remedy = ""
 		} else if f.Kind == admin.Skewed && !f.OutdatedAt.IsZero() { // an election or a move would fail on the missing replicas
 			f.Advice, f.Remedy = "This can be checked again when the cluster is healthy.", ""

@@ -15,6 +15,7 @@ import (
 
 	"kdrill/admin"
 	"kdrill/admin/kclient"
+	"kdrill/internal/human"
 )
 
 // askQuorum is the name of this query in observation.busy.
@@ -142,7 +143,7 @@ func (w *world) applyQuorum(resp *kmsg.DescribeQuorumResponse, at time.Time) {
 			c.Role, c.Lag, c.Error = "", -1, "has not fetched since the leader was elected"
 		case r.LastFetchTimestamp > 0 && silent > silentVoter:
 			c.Role, c.Answered, c.HasStoppedFetching = "", at.Add(-silent), true
-			c.Error = fmt.Sprintf("has not fetched for %s", silent.Round(time.Second))
+			c.Error = fmt.Sprintf("has not fetched for %s", human.Age(silent.Round(time.Second)))
 		}
 		return c
 	}
@@ -182,7 +183,7 @@ func resolveController(ctx context.Context, c *kclient.Client, role string) (Nod
 		return Node{}, fmt.Errorf("%s: no broker reports whether the cluster has a ZooKeeper or a KRaft quorum: %s", role, w.unread[whereMetadataIs])
 	case admin.ModeZooKeeper:
 		if role != "controller" {
-			return Node{}, fmt.Errorf("%s: the cluster has no KRaft quorum; its controller is one of the brokers (controller), its coordinators have a leader (coordinator-leader)", role)
+			return Node{}, fmt.Errorf("%s: the cluster has no KRaft quorum; its controller is one of the brokers (controller), its ZooKeeper nodes have a leader (coordinator-leader)", role)
 		}
 		if m.ControllerID < 0 {
 			return Node{}, kclient.ErrNoController

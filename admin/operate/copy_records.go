@@ -359,7 +359,8 @@ func (o CopyRecords) run(
 	done, err := c.Run(ctx, tail, producer, func(done records.Copied, p records.Progress) {
 		if (p.Waits || time.Since(reported) > time.Second/2) && p.Of > 0 {
 			reported = time.Now()
-			far := fmt.Sprintf("%d %%  %s of %s read, %s copied", p.Searched*100/p.Of, human.Count(p.Searched), human.Count(p.Of), human.Count(done.Count()))
+			far := fmt.Sprintf("%s  %s of %s read, %s copied",
+				human.Percent(p.Searched*100/p.Of), human.Count(p.Searched), human.Count(p.Of), human.Count(done.Count()))
 			if p.Waits {
 				far += ", waiting for brokers"
 			}

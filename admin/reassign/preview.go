@@ -306,5 +306,5 @@ func checkDisks(brokers []BrokerPlan) string {
 	if len(peaks) == 0 || slices.Min(peaks) < 0 {
 		return ""
 	}
-	return fmt.Sprintf("No disk grows above %d%%.", slices.Max(peaks))
+	return "No disk grows above " + human.Percent(slices.Max(peaks)) + "."
 }

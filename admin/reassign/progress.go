@@ -92,7 +92,7 @@ func (p Progress) String() string {
 	if !p.IsActive() && len(p.Others) > 0 {
 		return Summarize(p.Others)
 	}
-	return fmt.Sprintf("%d%%, %s, %s", p.Percent, p.Count(), p.Outlook())
+	return fmt.Sprintf("%s, %s, %s", human.Percent(p.Percent), p.Count(), p.Outlook())
 }
 
 // RequireRollback returns an error if the plan has emptied a broker for its retirement, and that broker has left.

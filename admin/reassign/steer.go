@@ -43,7 +43,7 @@ func (o Steering) Steps() (all []Step) {
 	add(o.Pause, "plan", string(PlanPaused))
 	add(o.Resume, "plan", string(PlanRunning))
 	add(o.Throttle > 0, "throttle", human.Bytes(o.Throttle)+" a second")
-	add(o.DiskLimit > 0, "disk limit", strconv.Itoa(o.DiskLimit)+"%")
+	add(o.DiskLimit > 0, "disk limit", human.Percent(o.DiskLimit))
 	add(o.MovesPerBroker > 0, "number of moves per broker", strconv.Itoa(o.MovesPerBroker))
 	return all
 }

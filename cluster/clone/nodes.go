@@ -44,7 +44,7 @@ func (s *Shape) addBrokers(from *admin.Snapshot, o Options) {
 	s.orderDeaths()
 	s.noteFor(fidelity.CopiedWeakness, down, "Down, as in the original")
 	s.doubtFor(fidelity.UncopiedWeakness, silent, "Running in the copy, but registered and silent in the original",
-		"Copy again when they answer, or have left the cluster.")
+		"Copy again when they answer, or are down.")
 	s.noteRackless(o)
 }
 

@@ -42,8 +42,8 @@ var (
 func (s *Shape) addShared(all brokerValues, defaults map[string]string) {
 	if len(all) == 0 {
 		s.add(fidelity.Difference{
-			Kind: fidelity.UnrehearsedConfigs, Text: "A restart with a change runs without the original's settings, which are unknown.",
-			Assumption: "the change works with the original's settings, which are unknown",
+			Kind: fidelity.UnrehearsedConfigs, Text: "A restart with a change runs without the original's configs, which are unknown.",
+			Assumption: "the change works with the original's configs, which are unknown",
 		})
 		return
 	}
@@ -69,8 +69,8 @@ func (s *Shape) addShared(all brokerValues, defaults map[string]string) {
 	}
 	if names := strings.Join(foldNames(others), ", "); names != "" {
 		s.add(fidelity.Difference{
-			Kind: fidelity.UnrehearsedConfigs, Text: "A restart with a change does not rehearse these settings: " + names + ".",
-			Assumption: "the change works with the settings that were not rehearsed (" + plain.Line(names) + ")",
+			Kind: fidelity.UnrehearsedConfigs, Text: "A restart with a change does not rehearse these configs: " + names + ".",
+			Assumption: "the change works with the configs that were not rehearsed (" + plain.Line(names) + ")",
 		})
 	}
 }

@@ -79,10 +79,10 @@ func (s *Shape) noteUnevenConfigs(all brokerValues) {
 	if len(deciding) > 0 {
 		s.add(fidelity.Difference{
 			Kind: fidelity.UnevenConfigs, Names: names, Remedy: "Give all brokers of the original the same values.",
-			Text: listAfter("The brokers disagree on these settings, so a failover changes their effect", deciding),
+			Text: listAfter("The brokers disagree on these configs, so a failover changes their effect", deciding),
 		})
 	}
-	s.assumeFor(fidelity.UnknownConfigs, unknown, "The brokers disagree on settings that kdrill does not know",
+	s.assumeFor(fidelity.UnknownConfigs, unknown, "The brokers disagree on configs that kdrill does not know",
 		"the brokers may disagree on "+human.Some(unknown, 3))
 	if !areListenersKnown {
 		s.add(fidelity.Difference{

@@ -73,14 +73,14 @@ func Demos() []Scene {
 			Change:  isolateLeader,
 			Symptom: "all brokers run, but a third of the orders are refused", Brokers: 3, Undo: heal,
 			Repair: "One broker cannot reach the others. Stopping it does not help, because only it is in sync. " +
-				"Restore its network: kdrill heal",
+				"Heal its network: kdrill heal",
 		},
 		{
 			Name: "slow-broker", HarmsBrokers: true, Links: true,
 			Change:  func(s *Stage) { s.Run("slow", "broker-2", "brokers", "800ms", "--yes") },
 			Symptom: "every order takes seconds, although all replicas are in sync", Brokers: 3, Undo: heal,
 			Repair: "The network of broker-2 is slow, and each write waits for it. Take it out with kdrill stop broker-2, " +
-				"or restore its network: kdrill heal",
+				"or heal its network: kdrill heal",
 		},
 		{
 			Name: "broker-gone", HarmsBrokers: true,

@@ -2,11 +2,10 @@ package fault
 
 import (
 	"slices"
-	"strconv"
 	"strings"
-	"time"
 
 	"kdrill/admin/apps/library"
+	"kdrill/internal/human"
 )
 
 // A fault costs clients more time than the cluster. How much depends on the client library.
@@ -17,7 +16,7 @@ func toFindLeaders() string {
 	var times []string
 	titles := map[string][]string{}
 	for _, l := range library.Imitated() {
-		t := seconds(l.MetadataAge)
+		t := human.ExactSeconds(l.MetadataAge)
 		if !slices.Contains(times, t) {
 			times = append(times, t)
 		}
@@ -33,7 +32,7 @@ func toFindLeaders() string {
 func Unanswered() string {
 	var times []string
 	for _, l := range library.Imitated() {
-		text := seconds(max(l.RequestTimeout, l.LongestTimeout)) + " with " + l.Title
+		text := human.ExactSeconds(max(l.RequestTimeout, l.LongestTimeout)) + " with " + l.Title
 		if l.LongestTimeout == 0 { // otherwise several settings decide
 			text += " (" + l.Settings.RequestTimeout + ")"
 		}
@@ -41,5 +40,3 @@ func Unanswered() string {
 	}
 	return strings.Join(times, ", ")
 }
-
-func seconds(d time.Duration) string { return strconv.FormatFloat(d.Seconds(), 'g', -1, 64) + " s" }

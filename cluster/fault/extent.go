@@ -99,7 +99,7 @@ func (f Kind) Became(e cluster.Extent) string {
 	case cluster.Reset:
 		return "lost its connections to " + others
 	case cluster.Starve:
-		return fmt.Sprintf("limited to %d%% of the CPU", e.Share)
+		return fmt.Sprintf("limited to %s of the CPU", human.Percent(e.Share))
 	case cluster.Fill:
 		return "out of disk space"
 	case cluster.PauseReplication:
@@ -133,7 +133,7 @@ func (f Kind) imperative(nodes string, e cluster.Extent) string {
 	case cluster.Reset:
 		return "Reset the connections between " + nodes + " and " + others
 	case cluster.Starve:
-		return fmt.Sprintf("Limit %s to %d%% of the CPU", nodes, e.Share)
+		return fmt.Sprintf("Limit %s to %s of the CPU", nodes, human.Percent(e.Share))
 	case cluster.PauseReplication:
 		return "Pause " + nodes + " as a follower" + ofPartitions(e)
 	}

@@ -11,6 +11,7 @@ import (
 	"kdrill/admin/apps"
 	"kdrill/cluster"
 	"kdrill/internal/background"
+	"kdrill/internal/human"
 )
 
 // remainsOfFaults ends the message of a panic.
@@ -149,7 +150,7 @@ func selfHealing(a *cluster.Attached) string {
 	if a == nil || a.ReviveAfter == 0 {
 		return ""
 	}
-	return fmt.Sprintf(" (the host heals the fault %s after its start)", a.ReviveAfter.Round(time.Second))
+	return fmt.Sprintf(" (the host heals the fault %s after its start)", human.Age(a.ReviveAfter.Round(time.Second)))
 }
 
 // hasLink reports whether one of the links belongs to a node.

@@ -161,7 +161,7 @@ func describeWait(b predict.Blast, status *cluster.Status) []Fact {
 	case b.Failover.IsOutage():
 		wait = "wait for a quorum"
 	case lag > 0:
-		wait = "wait " + seconds(lag) + " to " + seconds(lag*3/2)
+		wait = "wait " + human.ExactSeconds(lag) + " to " + human.ExactSeconds(lag*3/2)
 	}
 	return []Fact{
 		{name, wait + " in " + some(b.Followers), Plain},

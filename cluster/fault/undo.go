@@ -80,7 +80,7 @@ func undoEach(ctx context.Context, supervisor Nodes, by string, report func(Step
 			return err
 		}
 		n, _ := status.Node(e.Subject)
-		report(Step{Text: e.Fault + " undone: " + e.Subject + " " + Of(cluster.VerbOf(e)).Became(ExtentOf(e)), Done: &n})
+		report(Step{Text: e.Fault + " healed: " + e.Subject + " " + Of(cluster.VerbOf(e)).Became(ExtentOf(e)), Done: &n})
 	}
 	return nil
 }

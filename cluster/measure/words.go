@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"strings"
 	"text/tabwriter"
+	"time"
 
 	"kdrill/admin/apps/library"
 	"kdrill/admin/apps/waits"
@@ -81,5 +82,5 @@ func stall(millis int64) string {
 	if millis == 0 {
 		return "-"
 	}
-	return fmt.Sprintf("%.1f s", float64(millis)/1000)
+	return human.Tenths(time.Duration(millis) * time.Millisecond)
 }

@@ -57,7 +57,7 @@ func (a *API) createTopic(r *http.Request) (any, error) {
 			return errors.Join(err, unknown)
 		}
 		if len(differences) > 0 {
-			return fmt.Errorf("topic %s already exists with other settings: delete it first, or use another name", o.Topic)
+			return fmt.Errorf("topic %s already exists with other configs: delete it first, or use another name", o.Topic)
 		}
 		return nil
 	})

@@ -15,7 +15,7 @@ func (s *Supervisor) disturbLinks(m *member, verb cluster.Verb, e cluster.Extent
 		return errors.New("the cluster has no relay between its nodes: start another cluster, with --links and a new name for --cluster")
 	}
 	if relay := s.relayNode(); relay.State != cluster.Serving {
-		return fmt.Errorf("%s forwards the traffic between the nodes, but is %s: restore it with kdrill heal %[1]s", relay.Name, relay.State)
+		return fmt.Errorf("%s forwards the traffic between the nodes, but is %s: run kdrill heal %[1]s", relay.Name, relay.State)
 	}
 	peers, err := s.peers(m, e.Peers)
 	if err != nil {

@@ -235,7 +235,7 @@ func (s *Supervisor) goDown(result chan<- error) {
 	}
 	s.log.Info("cluster stopping")
 	if err := s.repair(s.members, nil); err != nil { // nodes with faults take longer to stop
-		s.log.Warn("cannot undo all faults", "err", err)
+		s.log.Warn("cannot heal all faults", "err", err)
 	}
 	if s.spec.Attached == nil { // an attached cluster keeps running, with its faults
 		s.record(admin.Event{Subject: "cluster", Detail: admin.Noted{Kind: admin.KindDown}})

@@ -154,7 +154,7 @@ func printBrokerChanges(out io.Writer, brokers []planner.BrokerChange) {
 		if n < 0 {
 			return human.Unknown
 		}
-		return strconv.Itoa(n) + "%"
+		return human.Compact(human.Percent(n))
 	}
 	table := document.NewTable(
 		tabular.Name.Titled("broker"), tabular.Value.Titled("rack").Optional(3), tabular.Figure.Titled("bytes"),

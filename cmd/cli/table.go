@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"kdrill/internal/document"
+	"kdrill/internal/human"
 	"kdrill/internal/tabular"
 )
 
@@ -15,7 +16,11 @@ func TableOf[T any](fields tabular.Fields[T], rows []T) *document.Table {
 	texts := make([]any, len(fields))
 	for row := range rows {
 		for i, f := range fields {
-			texts[i] = f.Cell(&rows[row]).Text
+			text := f.Cell(&rows[row]).Text
+			if f.Kind == tabular.Figure { // scripts split a row at its spaces
+				text = human.Compact(text)
+			}
+			texts[i] = text
 		}
 		table.Add(texts...)
 	}

@@ -28,7 +28,7 @@ func NewHeal(a *cli.App) *cobra.Command {
 			"If a topic allows unclean elections, or a disk has lost records, heal first starts the brokers that have all records. If " +
 			"records would still be lost, heal asks for confirmation, or needs --yes in a script. It also asks before it starts a broker " +
 			"with the last copy of records that an unclean election has dropped, unless you name that broker.\n\n" +
-			"If \"kdrill restart\" stopped because a node failed with a new engine or setting, heal restores the old engine or setting " +
+			"If \"kdrill restart\" stopped because a node failed with a new engine or config, heal restores the old engine or config " +
 			"on all changed nodes.\n\n" +
 			roleHelp,
 		Example: "  kdrill heal\n  kdrill heal broker-1\n  kdrill heal f3",

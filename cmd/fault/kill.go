@@ -41,7 +41,7 @@ To pause only some partitions, name them after the broker, as in "broker-2 order
 partition. Once a paused replica has missed a write for long enough, the leader drops it from the ISR. --replication works only on
 embedded brokers.`
 
-const changeHelp = `With --set, --unset or --engine, each node restarts with the new setting or version, and keeps it from then on. To
+const changeHelp = `With --set, --unset or --engine, each node restarts with the new config or version, and keeps it from then on. To
 try a change first, name only one node. If a node fails with the change, no further node is restarted, and "kdrill heal" undoes the
 change. To continue an interrupted restart, repeat the command. Only nodes that kdrill started can be changed.`
 
@@ -56,8 +56,8 @@ type changeFlags struct {
 func (f *changeFlags) define(c *cobra.Command) {
 	c.Long = strings.Replace(c.Long, roleHelp, changeHelp+"\n\n"+roleHelp, 1)
 	c.Flags().StringVar(&f.engine, "engine", "", `version of Apache Kafka for the nodes, from "kdrill engine list", such as apache-4.4.0`)
-	c.Flags().StringArrayVar(&f.set, "set", nil, "setting for the files of the nodes, as NAME=VALUE; may be repeated")
-	c.Flags().StringArrayVar(&f.unset, "unset", nil, "name of a setting to remove from the nodes; may be repeated")
+	c.Flags().StringArrayVar(&f.set, "set", nil, "config for the files of the nodes, as NAME=VALUE; may be repeated")
+	c.Flags().StringArrayVar(&f.unset, "unset", nil, "name of a config to remove from the nodes; may be repeated")
 }
 
 // faultExamples shows the arguments of each fault.

@@ -31,7 +31,7 @@ func NewTargets(a *cli.App) *cobra.Command {
   command_config: client.properties                     # if brokers require TLS or a login
   allow: [kill, stop, pause, restart]                   # required: the allowed faults
   max_down: 1                                           # largest number of nodes that may be down at the same time
-  revive_after: 10m                                     # a fault is undone after this time, even if kdrill is gone
+  revive_after: 10m                                     # a fault is healed after this time, even if kdrill is gone
   nodes:
     broker-1: {ssh: ubuntu@kafka1, unit: kafka}         # a systemd unit on another host
     broker-2: {docker: kafka2}                          # a container
@@ -41,7 +41,7 @@ func NewTargets(a *cli.App) *cobra.Command {
 kdrill uses your own ssh, docker and kubectl. For a container or pod outside your current docker or kubectl context, add "context: NAME".
 
 With --targets FILE, commands treat these nodes like local ones. This works for the console and for ps, logs, kill, stop, pause, restart, heal,
-client and drill. Before every fault, kdrill checks that the process is the right node, and makes sure that the fault will be undone.
+client and drill. Before every fault, kdrill checks that the process is the right node, and makes sure that the fault will be healed.
 
 To use a name instead of the file, add it to your clusters. After that, --context staging is enough:
 

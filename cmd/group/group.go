@@ -359,7 +359,7 @@ func commitFields(g *admin.Group) tabular.Fields[columns.Commit] {
 		doneAhead := func(c *row) string { return human.Count(g.ProcessedAhead(*c.GroupLag)) }
 		fields = append(fields, columns.InFlight.Dropped(6), tabular.TextField(tabular.Figure.Titled("done ahead").Optional(7), doneAhead))
 	}
-	reader := func(c *row) string { return g.ReaderStateOf(c.GroupLag).String() }
+	reader := func(c *row) string { return g.ReaderStateOf(c.GroupLag).Word() }
 	return append(fields, tabular.TextField(tabular.Verdict.Titled("reader"), reader))
 }
 

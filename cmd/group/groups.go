@@ -66,7 +66,7 @@ const readerHelp = `READER says whether a group reads its partitions. If the par
 first in this list:
 
   stopped       no consumer reads, and records have waited longer than usual
-  stalled       a member has the partition, but its commit is overdue
+  stuck         a member has the partition, but its commit is overdue (in JSON: stalled)
   unsubscribed  records arrive, but the members read only other topics
   assigned      a member has the partition
   commits       a consumer commits offsets without joining the group

@@ -43,8 +43,8 @@ The HTTP API is at the URL in api. On Linux, only you and root can use it:
   DELETE /v1/topics/NAME      delete a topic
   POST   /v1/nodes/FAULT      cause a fault such as kill or pause: {"args": ["leader:orders/0"]}
   POST   /v1/faults           cause a fault for applications: {"request": "produce", "error": "NOT_ENOUGH_REPLICAS"}
-  POST   /v1/heal             undo all faults, and wait until the cluster has recovered
-  POST   /v1/clean            undo all faults, and delete all topics, groups and schemas
+  POST   /v1/heal             heal all faults, and wait until the cluster has recovered
+  POST   /v1/clean            heal all faults, and delete all topics, groups and schemas
   GET    /v1/hits             count the requests that each fault for applications has hit
   POST   /v1/warnings         list the faults that have hit no request, and were not listed before
   GET    /v1/health?wait=30s  wait until the cluster is healthy

@@ -563,7 +563,7 @@ func searchProgress(w *cli.Streams, spec *records.Spec, hasSeveralTopics bool) f
 			return
 		}
 		last = time.Now()
-		text := fmt.Sprintf("searched %d %% of %s records", p.Searched*100/p.Of, human.Count(p.Of))
+		text := fmt.Sprintf("searched %s of %s records", human.Percent(p.Searched*100/p.Of), human.Count(p.Of))
 		if hasSeveralTopics {
 			text += fmt.Sprintf(", %d of %s", p.TopicsRead, human.Plural(p.Topics, "topic"))
 		}

@@ -155,7 +155,7 @@ func DescribeUnjudged(a *cli.App, lines []string, neededHistory time.Duration, s
 		b.WriteString("  " + plain.Line(a.Grants(line)) + "\n")
 	}
 	if neededHistory > 0 && s.Observed.IsZero() && a.Foreign() {
-		period := human.SteadyAge(max(neededHistory, rules.ObserveFor))
+		period := human.Compact(human.SteadyAge(max(neededHistory, rules.ObserveFor)))
 		fmt.Fprintf(&b, "  For more history, add --observe %s, or start %s.\n", period, a.Command("kdrill record"))
 	}
 	return b.String()

@@ -19,7 +19,7 @@ var (
 		" ", "", "hours", "h", "hour", "h", "minutes", "m", "minute", "m", "min", "m", "seconds", "s", "second", "s")
 )
 
-// ParseDuration is like [time.ParseDuration], but also accepts all forms that kdrill prints, and ISO 8601: 7d, 1d12h, 6 days, 2.0 s, PT5M.
+// ParseDuration is like [time.ParseDuration], but also accepts all forms that kdrill prints, and ISO 8601: 7d, 4 min 12 s, 6 days, PT5M.
 func ParseDuration(text string) (time.Duration, error) {
 	rest := shortUnits.Replace(text)
 	if parts := isoDuration().FindStringSubmatch(rest); parts != nil {

@@ -109,7 +109,7 @@ func TestDurationsAsPeopleTypeThem(t *testing.T) {
 		"7d": 7 * day, "1d12h": 36 * time.Hour, "1.5d": 36 * time.Hour, "90m": 90 * time.Minute, "-5m": -5 * time.Minute,
 		"P1DT2H30M": day + 150*time.Minute, "PT0.5S": time.Second / 2, "P2D": 2 * day, "2 hours": 2 * time.Hour,
 		Age(52 * time.Hour): 52 * time.Hour, Period(6 * day): 6 * day, Period(730 * day): 730 * day,
-		Seconds(2 * time.Second): 2 * time.Second,
+		Seconds(2 * time.Second): 2 * time.Second, Age(252 * time.Second): 252 * time.Second, Compact(Age(26 * time.Hour)): 26 * time.Hour,
 
 		"d": refused, "1d x": refused, "-1d": refused, "1d-90h": refused, "99999999d": refused, "7": refused, "P": refused, "P1M": refused,
 		"1 2m": refused, "1.2.3d": refused,

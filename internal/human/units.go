@@ -6,6 +6,8 @@ import (
 	"strconv"
 	"strings"
 	"time"
+
+	"kdrill/internal/lazy"
 )
 
 // Bytes formats a size with two or three digits: 999 B, 1.5 kB, 20 MB. A kB is 1000 bytes; negative means unknown.
@@ -52,18 +54,25 @@ func scaled(x float64, units ...string) string {
 	return strconv.Itoa(int(x+0.5)) + units[0]
 }
 
-// Age formats a duration: 8s, 4m12s, 3h05m, 2d04h.
+// Age formats a duration with at most two units, and rounds down: 8 s, 2 min, 4 min 12 s, 3 h 5 min, 2 d 4 h.
 func Age(d time.Duration) string {
 	s := int(max(d, 0).Seconds())
 	switch {
 	case s < 60:
-		return fmt.Sprintf("%ds", s)
+		return fmt.Sprintf("%d s", s)
 	case s < 3600:
-		return fmt.Sprintf("%dm%02ds", s/60, s%60)
+		return twoUnits(s/60, "min", s%60, "s")
 	case s < 86400:
-		return fmt.Sprintf("%dh%02dm", s/3600, s/60%60)
+		return twoUnits(s/3600, "h", s/60%60, "min")
 	}
-	return fmt.Sprintf("%dd%02dh", s/86400, s/3600%24)
+	return twoUnits(s/86400, "d", s/3600%24, "h")
+}
+
+func twoUnits(n int, unit string, rest int, smallUnit string) string {
+	if rest == 0 {
+		return fmt.Sprintf("%d %s", n, unit)
+	}
+	return fmt.Sprintf("%d %s %d %s", n, unit, rest, smallUnit)
 }
 
 // Period is [Age], but in whole days or years if it is long: 6 days. It rounds down.
@@ -78,26 +87,19 @@ func Period(d time.Duration) string {
 	return Age(d)
 }
 
-// SteadyAge is [Age] without seconds after the first minute: 4m. A screen with such ages rarely needs to be drawn again.
+// SteadyAge is [Age] without seconds after the first minute: 4 min. A screen with such ages rarely needs to be drawn again.
 func SteadyAge(d time.Duration) string {
-	if d >= time.Minute && d < time.Hour {
-		return fmt.Sprintf("%dm", d/time.Minute)
+	if d >= time.Minute {
+		d = d.Truncate(time.Minute)
 	}
 	return Age(d)
 }
 
 // Old formats the age of a value: "12 s old".
-func Old(d time.Duration) string { return wholeAge(d) + " old" }
+func Old(d time.Duration) string { return Age(d) + " old" }
 
-// Ago formats the time since something happened, with the precision of [Old]: 3 s ago.
-func Ago(d time.Duration) string { return wholeAge(d) + " ago" }
-
-func wholeAge(d time.Duration) string {
-	if d < time.Minute {
-		return fmt.Sprintf("%d s", int(d.Seconds()))
-	}
-	return Age(d)
-}
+// Ago formats the time since something happened: 3 s ago.
+func Ago(d time.Duration) string { return Age(d) + " ago" }
 
 // Since formats the time since a fault: +2.021.
 func Since(d time.Duration) string { return fmt.Sprintf("+%.3f", d.Seconds()) }
@@ -118,13 +120,37 @@ func ParseBytes(text string) (int64, error) {
 	return int64(n * factor), nil
 }
 
-// Seconds formats a duration like a stopwatch: 31 ms, 2.0 s, 1m5s.
+// Seconds formats a duration like a stopwatch: 31 ms, 2.0 s, 1 min 5 s.
 func Seconds(d time.Duration) string {
 	switch {
 	case d < time.Second:
 		return fmt.Sprintf("%d ms", d.Milliseconds())
 	case d < time.Minute:
-		return fmt.Sprintf("%.1f s", d.Truncate(time.Millisecond).Seconds()) // a duration that was stored in milliseconds looks the same
+		return Tenths(d.Truncate(time.Millisecond)) // a duration that was stored in milliseconds looks the same
 	}
-	return d.Round(time.Second).String()
+	return Age(d.Round(time.Second))
+}
+
+// Tenths formats a duration in seconds with one decimal, for figures that stand below each other or count down: 0.3 s, 75.0 s.
+func Tenths(d time.Duration) string { return fmt.Sprintf("%.1f s", d.Seconds()) }
+
+// ExactSeconds formats a duration that was chosen and not measured, such as a timeout, without needless digits: 2 s, 4.5 s, 300 s.
+func ExactSeconds(d time.Duration) string {
+	return strconv.FormatFloat(float64(d.Milliseconds())/1000, 'f', -1, 64) + " s"
+}
+
+// Percent formats a percentage with all its digits: 71 %, 12.5 %.
+func Percent[N int | int64 | float64](n N) string {
+	return strconv.FormatFloat(float64(n), 'f', -1, 64) + " %"
+}
+
+var (
+	// spacedUnits matches the results of [Age], [Seconds] and [Percent].
+	spacedUnits = lazy.Regexp(`\d (%|(ms|s|min|h|d)( \d+ (s|min|h))?\b)`)
+	joinedUnits = strings.NewReplacer(" ", "", "min", "m")
+)
+
+// Compact writes each duration and percentage of a text as one word, for a command line or a table that scripts split: 4m12s, 71%.
+func Compact(text string) string {
+	return spacedUnits().ReplaceAllStringFunc(text, joinedUnits.Replace)
 }

@@ -185,21 +185,26 @@ func (p *parser) parseComparison(column int) (t term, err error) {
 	return t, err
 }
 
-// parseNumber reads a value, and takes its unit from the next word if it is written as in a cell: 1.5 GB.
+// parseNumber reads a value, and takes its units from the next words if it is written as in a cell: 1.5 GB, 4 min 12 s.
 func (p *parser) parseNumber(unit tabular.Unit, value token) (float64, error) {
-	isBeforeWord := func() bool { return p.peek(0).kind == wordToken && p.peek(1).kind != operatorToken }
+	const maxUnitWords = 3
+	isWord := func(ahead int) bool { return p.peek(ahead).kind == wordToken && p.peek(ahead+1).kind != operatorToken }
 	number, err := unit.Parse(value.text)
-	if next := p.peek(0).text; isBeforeWord() && !strings.ContainsAny(next, "0123456789") {
-		if withUnit, wrong := unit.Parse(value.text + " " + next); wrong == nil {
-			number, err = withUnit, nil
-			p.next++
+	text, taken := value.text, 0
+	for i := 0; i < maxUnitWords && isWord(i); i++ {
+		next := p.peek(i).text
+		text += " " + next
+		isUnit := i%2 == 0 && !strings.ContainsAny(next, "0123456789")
+		if withUnit, wrong := unit.Parse(text); wrong == nil && isUnit {
+			number, err, taken = withUnit, nil, i+1
 		}
 	}
+	p.next += taken
 
 	switch {
 	case err != nil:
 		return 0, value.errorf("%v", err)
-	case p.isStrict && isBeforeWord():
+	case p.isStrict && isWord(0):
 		return number, checkAfterNumber(p.peek(0))
 	}
 	return number, nil
@@ -213,6 +218,9 @@ func (p *parser) parsePattern(c tabular.Column, value token) (func(string) bool,
 	}
 	if strings.Trim(value.text, "0123456789") == "" {
 		value.text = c.Prefix + value.text
+	}
+	if synonym, shown, ok := strings.Cut(c.Synonym, "="); ok && fold(value.text) == synonym {
+		value.text = shown
 	}
 	list, err := glob.Compile(fold(value.text))
 	if err != nil {

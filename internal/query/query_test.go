@@ -16,7 +16,7 @@ var columns = []tabular.Column{
 	{Title: "topic", Aliases: "name", Kind: tabular.Name},
 	{Title: "lag", Kind: tabular.Figure},
 	{Title: "min ISR", Kind: tabular.Figure},
-	{Title: "state", Values: "Empty Stable"},
+	{Title: "state", Values: "Empty Stable", Synonym: "void=Empty"},
 	{Title: "replica size", Aliases: "size", Kind: tabular.Figure, Unit: tabular.Bytes},
 	{Title: "last write", Aliases: "write", Kind: tabular.Figure, Unit: tabular.Seconds},
 }
@@ -76,6 +76,7 @@ func randomCondition(random *rand.Rand) condition {
 		condition{"name=shop.*", func(r row) bool { return strings.HasPrefix(r.name, "shop.") }, always},
 		condition{"topic!=[!s]*", func(r row) bool { return r.name[0] == 's' }, always},
 		condition{"state=empty", func(r row) bool { return r.state == "Empty" }, hasState},
+		condition{"state=void", func(r row) bool { return r.state == "Empty" }, hasState},
 		condition{`state != "St*"`, func(r row) bool { return r.state != "Stable" }, hasState},
 	))
 	if holds := c.holds; random.IntN(3) == 0 {
@@ -228,4 +229,16 @@ func FuzzParse(f *testing.F) {
 			t.Fatalf("%q or itself differs from it: %v", filter, err)
 		}
 	})
+}
+
+func TestADurationIsReadAsACellShowsIt(t *testing.T) {
+	cells := row{name: "orders"}.cells()
+	cells[5] = tabular.Cell{Text: "4 min 12 s", Order: 252}
+	for filter, want := range map[string]Result{
+		"write=4 min 12 s": True, "write=4m12s": True, "write>4 min 13 s": False, "write>4 min 11 s orders": True, "write>4 min": True,
+	} {
+		if q, err := Parse(filter, columns); err != nil || q.Match(cells, nil) != want {
+			t.Errorf("%s: want %d: %v", filter, want, err)
+		}
+	}
 }

@@ -31,6 +31,8 @@ type Column struct {
 	Aliases string
 	// Values are all texts that a cell can have, separated by spaces. It is empty if a cell can have any text.
 	Values string
+	// Synonym is another word for one of the values in a filter, such as stalled=stuck.
+	Synonym string
 	// Prefix is what a filter may leave out before a number, as coordinator=1 does for broker-1.
 	Prefix string
 

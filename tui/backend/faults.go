@@ -100,7 +100,7 @@ func (b *Backend) heal(h contract.Heal) (string, error) {
 	if len(healed) == 0 {
 		return "There is nothing to heal.", nil
 	}
-	return strings.Join(healed, ", ") + " restored.", nil
+	return strings.Join(healed, ", ") + " healed.", nil
 }
 
 // ChangesNodes reports whether an action changes the supervisor's status within moments.

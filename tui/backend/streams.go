@@ -11,6 +11,7 @@ import (
 	"kdrill/admin"
 	"kdrill/admin/records"
 	"kdrill/internal/background"
+	"kdrill/internal/human"
 	"kdrill/internal/sleep"
 	"kdrill/themes"
 	"kdrill/tui/contract"
@@ -75,7 +76,7 @@ func (b *Backend) describeRecord(at admin.Position) ui.Line {
 	case len(found) > 0 && found[0].Offset == at.Offset:
 		return wording.RecordLine(&found[0])
 	case ctx.Err() != nil:
-		return unreadable("it did not arrive within " + wording.Seconds(timeout))
+		return unreadable("it did not arrive within " + human.ExactSeconds(timeout))
 	case err != nil:
 		return unreadable(err.Error())
 	}

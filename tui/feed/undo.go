@@ -38,7 +38,7 @@ func (f *Feed) UndoKey() ui.Key {
 	if shown := f.recorded(); shown != nil && shown.isReplay {
 		forbidden = f.data.Access.NoFaults
 	}
-	key := ui.Key{Keys: "U", Does: "undo the latest fault: heal it", Task: ui.Rehearsing, Not: cmp.Or(forbidden, "no fault is open")}
+	key := ui.Key{Keys: "U", Does: "heal the latest fault", Task: ui.Rehearsing, Not: cmp.Or(forbidden, "no fault is open")}
 	next := f.nextRepair()
 	if next.name == "" || forbidden != "" {
 		return key

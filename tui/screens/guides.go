@@ -24,8 +24,8 @@ type Entry struct{ Keys, Text string }
 
 // The two steps of a measurement.
 var (
-	startTraffic = Entry{"+", "1. start test traffic"}
-	checkLosses  = Entry{"W", "2. stop it, check losses"}
+	startTraffic = Entry{"+", "1. start test clients"}
+	checkLosses  = Entry{"W", "2. stop, check losses"}
 )
 
 var Everywhere = Section{"Everywhere", []Entry{
@@ -318,7 +318,7 @@ var recordsGuide = guide{
 			{"P", "pause a follower"},
 			{"R", "start a dead replica"},
 			{"F", "list the lost records"},
-			{"+ W", "start traffic; check losses"},
+			{"+ W", "test clients; check losses"},
 		}},
 		{"Write or save", []Entry{
 			{"p", "a new record"},

@@ -35,7 +35,7 @@ const (
 var All = append([]Row{
 	{
 		Name: contract.OverviewScreen, Tab: "Overview", Create: withoutSubject(overview.New), Guide: overviewGuide,
-		Command: Command{Names: "overview", Does: "nodes, leaders, latest events"},
+		Command: Command{Names: "overview", Does: "nodes, leaders, events"},
 	},
 	{
 		Name: contract.NodesScreen, Tab: "Nodes", InHelp: "Nodes", Create: withoutSubject(nodes.New), Guide: nodesGuide,

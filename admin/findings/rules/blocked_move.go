@@ -10,7 +10,7 @@ import (
 var blockedMove = Rule{
 	Kind: admin.Unmoved, topic: findBlockedMove,
 	When: when("A topic is `unmoved` if one of its partitions is being reassigned, and the move is waiting for a broker " +
-		"that has left the cluster."),
+		"that is down."),
 	Twin: "a move between brokers that run",
 }
 

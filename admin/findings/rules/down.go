@@ -18,7 +18,7 @@ const lateAtMost = 4 * time.Second
 
 var down = Rule{
 	Kind: admin.Down, broker: findDown,
-	When: when("A broker is `down` if it has replicas and has left the cluster, or has not answered for %s. The problem is urgent "+
+	When: when("A broker is `down` if it has replicas and is no longer registered, or has not answered for %s. The problem is urgent "+
 		"if partitions have stopped working, or may refuse writes. It is also urgent in these cases:\n"+
 		"- The broker runs, but is cut off from ZooKeeper or the controllers.\n"+
 		"- The broker still leads partitions, but has not answered, or has not received its usual writes, for %s.\n"+
@@ -37,7 +37,7 @@ func findDown(out *Report, s *admin.Snapshot, b *admin.Broker) {
 	f := admin.Finding{Kind: admin.Down, Subject: admin.NodeName(b.ID), Urgent: len(h.failing)+h.doubtful > 0}
 	if isGone {
 		f.SetBeginning(s.DepartureOf(b))
-		f.Summary = "it has left the cluster"
+		f.Summary = "it is no longer registered"
 		replicas := human.Plural(s.Loads()[b.ID].Replicas, "replica")
 		if len(health.InternalTopics(s)) > 0 {
 			replicas += ", counting internal topics"
@@ -138,5 +138,5 @@ func describeLastDisk(b *admin.Broker) []string {
 	if n == 0 || usedShare(b.History.Disk[n-1].Volume) < fullShare {
 		return nil
 	}
-	return []string{fmt.Sprintf("Its disk was %d%% full when it was last read.", int(100*usedShare(b.History.Disk[n-1].Volume)))}
+	return []string{fmt.Sprintf("Its disk was %s full when it was last read.", human.Percent(int(100*usedShare(b.History.Disk[n-1].Volume))))}
 }

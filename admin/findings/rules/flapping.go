@@ -83,7 +83,7 @@ func addFlapping(out *Report, s *admin.Snapshot, blamed suspect, drops []admin.D
 		age := s.At.Sub(d.At)
 		line := human.Age(age) + " ago: out of sync"
 		if d.Unregistered {
-			line = human.Age(age) + " ago: left the cluster"
+			line = human.Age(age) + " ago: down"
 		}
 		if d.StoppedWrite {
 			line += ", and writes with acks=all were refused"

@@ -62,7 +62,7 @@ func findFullDisk(out *Report, s *admin.Snapshot, b *admin.Broker) {
 	}
 	f := admin.Finding{
 		Kind: admin.Full, Subject: admin.NodeName(b.ID),
-		Summary: fmt.Sprintf("its disk is %d%% full, %s are free", int(100*share), human.Bytes(v.Usable)),
+		Summary: fmt.Sprintf("its disk is %s full, %s are free", human.Percent(int(100*share)), human.Bytes(v.Usable)),
 		Evidence: []string{
 			fmt.Sprintf("The file system has %s. The broker's replicas take %s of it.", human.Bytes(v.Total), human.Bytes(v.Logs)),
 		},
@@ -96,8 +96,8 @@ func offerBalance(s *admin.Snapshot, b *admin.Broker, f *admin.Finding) {
 	}
 	for _, other := range s.Brokers {
 		if other.Serves() && other.TakesReplicas() && hasRoom(other.Volume.Total, other.Volume.Usable) && mayGive(s, b, other.ID) {
-			const text = "The disk of %s is only %d%% full."
-			f.Evidence = append(f.Evidence, fmt.Sprintf(text, admin.NodeName(other.ID), int(100*usedShare(other.Volume))))
+			const text = "The disk of %s is only %s full."
+			f.Evidence = append(f.Evidence, fmt.Sprintf(text, admin.NodeName(other.ID), human.Percent(int(100*usedShare(other.Volume)))))
 			f.Remedy = admin.RemedyBalance
 			return
 		}

@@ -73,5 +73,5 @@ func describeLimit(d time.Duration) string {
 	case d%time.Minute == 0:
 		return human.Plural(int(d/time.Minute), "minute")
 	}
-	return fmt.Sprintf("%g s", d.Seconds())
+	return human.ExactSeconds(d)
 }

@@ -1,7 +1,6 @@
 package rules
 
 import (
-	"fmt"
 	"time"
 
 	"kdrill/admin"
@@ -44,11 +43,7 @@ func in(s *admin.Snapshot, at time.Time) string {
 
 // thatTakes returns the end of a doubt about a history that is too short.
 func thatTakes(history time.Duration) string {
-	length := fmt.Sprintf("%gs", history.Seconds())
-	if history%time.Minute == 0 {
-		length = human.SteadyAge(history)
-	}
-	return "that takes " + length + " of observation"
+	return "that takes " + human.Age(history) + " of observation"
 }
 
 // observeLonger returns a sentence that begins with a space if the history is too short to confirm a suspicion, and otherwise "".
@@ -56,7 +51,7 @@ func observeLonger(s *admin.Snapshot) string {
 	if s.ObservedFor() >= ObserveFor {
 		return ""
 	}
-	return " For more evidence, run " + shell.Command("kdrill status").With("--observe", human.Age(ObserveFor)).String() + "."
+	return " For more evidence, run " + shell.Command("kdrill status").With("--observe", human.Compact(human.Age(ObserveFor))).String() + "."
 }
 
 // adviseRestart returns advice that includes the restart of a broker, with a condition unless a failover is known to work.

@@ -3,6 +3,7 @@ package lookback
 import (
 	"cmp"
 	"fmt"
+	"math"
 	"slices"
 	"strings"
 	"time"
@@ -90,7 +91,7 @@ func (r *Result) describeSpread(all flows) string {
 	case sum < 0:
 		return "in " + human.All(len(all), "partition")
 	case most*float64(len(all)-1) > hotTimes*(sum-most):
-		return fmt.Sprintf("with %.0f %% of the writes in partition %s", 100*most/sum, nameAmong(busiest, all))
+		return fmt.Sprintf("with %s of the writes in partition %s", human.Percent(math.Round(100*most/sum)), nameAmong(busiest, all))
 	case most > unevenTimes*least:
 		return fmt.Sprintf("in %d unevenly written partitions", len(all))
 	}

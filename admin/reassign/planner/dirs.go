@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"kdrill/admin"
+	"kdrill/internal/human"
 )
 
 // DirRequest asks for even log directories within one broker. Cordoned directories are emptied, unless all are cordoned.
@@ -32,9 +33,9 @@ func EvenDirs(r DirRequest) (DirPlan, error) {
 	l := newLayout(r.asCluster())
 	r.shareRoom(l)
 	if l.placeRequired() != nil { // with one replica and no racks, only room can lack
-		const text = "%s has no room for the replicas of its cordoned directories below the limit of %d%%: " +
+		const text = "%s has no room for the replicas of its cordoned directories below the limit of %s: " +
 			"move some to other brokers (kdrill topic move), or raise --disk-limit"
-		return plan, noRoomError{fmt.Errorf(text, admin.NodeName(r.Broker), l.diskLimit())}
+		return plan, noRoomError{fmt.Errorf(text, admin.NodeName(r.Broker), human.Percent(l.diskLimit()))}
 	}
 	l.findOpenPartitions()
 	for round, steps := 0, -1; round < maxRounds && steps != l.steps && !l.countsReplicas; round++ {
@@ -93,7 +94,7 @@ func (r DirRequest) explain(l *layout) string {
 	emptiest := slices.MinFunc(l.receivers, byFill)
 	reason := "the replicas that may move are too large or too few"
 	if slices.ContainsFunc(l.open, func(p *partition) bool { return p.has(fullest) && !p.fits(emptiest) }) {
-		reason = fmt.Sprintf("%s would be more than %d%% full", r.Dirs[emptiest.id].Path, l.diskLimit())
+		reason = fmt.Sprintf("%s would be more than %s full", r.Dirs[emptiest.id].Path, human.Percent(l.diskLimit()))
 	}
 	const text = "%s of %s stays %s its share of the bytes: %s."
 	return fmt.Sprintf(text, r.Dirs[fullest.id].Path, admin.NodeName(r.Broker), deviation(fullest.fill()), reason)

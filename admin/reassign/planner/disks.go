@@ -245,7 +245,8 @@ func (d *Disks) noRoom(dir *placedDir, at admin.TopicPartition, size, arriving i
 	if arriving > 0 {
 		needed += " beside " + human.Bytes(arriving) + " of other new replicas"
 	}
-	const text = "%s has no room for %s: its disk is %d%% full with %s free, and the limit is %d%%. " +
+	const text = "%s has no room for %s: its disk is %s full with %s free, and the limit is %s. " +
 		"Free some space, use more brokers, or raise --disk-limit"
-	return noRoomError{fmt.Errorf(text, name, needed, percent(dir.Total-dir.Usable, dir.Total), human.Bytes(dir.Usable), d.limit)}
+	used := human.Percent(percent(dir.Total-dir.Usable, dir.Total))
+	return noRoomError{fmt.Errorf(text, name, needed, used, human.Bytes(dir.Usable), human.Percent(d.limit))}
 }

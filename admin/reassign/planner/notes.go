@@ -120,9 +120,9 @@ func (l *layout) noteDisplacedLeaders() string {
 // deviation describes a value relative to the even one: "12% above".
 func deviation(ratio float64) string {
 	if ratio < 1 {
-		return fmt.Sprintf("%.0f%% below", math.Ceil(100*(1-ratio)))
+		return human.Percent(math.Ceil(100*(1-ratio))) + " below"
 	}
-	return fmt.Sprintf("%.0f%% above", math.Ceil(100*(ratio-1)))
+	return human.Percent(math.Ceil(100*(ratio-1))) + " above"
 }
 
 func (l *layout) explainBytes() string {
@@ -176,7 +176,7 @@ func (l *layout) obstacle(p *partition, from, to *broker) string {
 	case !p.keepsProvenBroker(from, to):
 		return "partitions would have all their replicas on new brokers"
 	case !p.fits(to):
-		return fmt.Sprintf("the disk of %s would be more than %d%% full during the moves", admin.NodeName(to.id), l.diskLimit())
+		return fmt.Sprintf("the disk of %s would be more than %s full during the moves", admin.NodeName(to.id), human.Percent(l.diskLimit()))
 	}
 	return "the partitions are too large to divide more evenly"
 }
@@ -221,7 +221,7 @@ func (l *layout) harmOfCopies() string {
 		largest = max(largest, p.size)
 	}
 	if slices.ContainsFunc(l.receivers, func(b *broker) bool { return !b.disk.holds(b.arriving, largest) }) {
-		harm += fmt.Sprintf(", or fill a disk beyond %d%%", l.diskLimit())
+		harm += ", or fill a disk beyond " + human.Percent(l.diskLimit())
 	}
 	return harm
 }

@@ -112,8 +112,8 @@ func (l *layout) explainRacks() string {
 	racks := groupByRack(l.receivers)
 	for _, p := range l.open {
 		if from, homes := l.findRackMove(p, racks); len(homes) > 0 && !p.fits(homes[0]) {
-			const text = "%s keeps %d replicas in rack %s: the disk of %s would be more than %d%% full during the moves."
-			return fmt.Sprintf(text, p, inRackOf(from, p.replicas, nil), from.rackName, admin.NodeName(homes[0].id), l.diskLimit())
+			const text = "%s keeps %d replicas in rack %s: the disk of %s would be more than %s full during the moves."
+			return fmt.Sprintf(text, p, inRackOf(from, p.replicas, nil), from.rackName, admin.NodeName(homes[0].id), human.Percent(l.diskLimit()))
 		}
 	}
 	return ""

@@ -45,13 +45,12 @@ type Limit struct {
 var Limits = []Limit{
 	{Name: "producer_byte_rate", Title: "write", Of: "the data that it writes", Words: bytesPerSecond, parse: parseBytes},
 	{Name: "consumer_byte_rate", Title: "read", Of: "the data that it reads", Words: bytesPerSecond, parse: parseBytes},
-	{Name: "request_percentage", Title: "busy", Of: "the time that its requests keep threads busy; 100% is one thread", Words: percent, parse: parsePercent},
+	{Name: "request_percentage", Title: "busy", Of: "the time that its requests keep threads busy; 100 % is one thread", Words: human.Percent[float64], parse: parsePercent},
 	{Name: "controller_mutation_rate", Title: "changes", Of: "the partitions that it creates or deletes", Words: perSecond, parse: parseRate},
 	{Name: "connection_creation_rate", Title: "connections", Of: "the new connections", IP: true, Words: perSecond, parse: parseRate},
 }
 
 func bytesPerSecond(n float64) string { return human.Bytes(int64(n)) + "/s" }
-func percent(n float64) string        { return strconv.FormatFloat(n, 'f', -1, 64) + "%" }
 func perSecond(n float64) string      { return strconv.FormatFloat(n, 'f', -1, 64) + "/s" }
 
 func parseBytes(text string) (float64, error) {

@@ -121,7 +121,7 @@ func (e *evidence) situation() string {
 		return "although the fault of this case never came"
 	}
 	if e.Case == 0 {
-		return "while kdrill restored the program and the cluster after " + e.caseName()
+		return "while kdrill healed the program and the cluster after " + e.caseName()
 	}
 	stage := e.history.Stage
 	text := situation(strings.TrimSuffix(e.caseName(), stage.suffix()), e.history.Profile.Program)

@@ -87,7 +87,7 @@ const patience = 10 * time.Second
 
 // Play runs all cases. If it ends early, the error says why.
 func (p *Player) Play(ctx context.Context) (Run, error) {
-	defer background.Changing("Faults and clients of the drill may remain: kdrill ps lists the nodes, and kdrill heal undoes faults.")()
+	defer background.Changing("Faults and clients of the drill may remain: kdrill ps lists the nodes, and kdrill heal ends faults.")()
 	err := p.play(ctx)
 	p.change(func(r *Run) {
 		if r.Verdict != "" { // a check has been judged by its history

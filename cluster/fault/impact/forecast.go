@@ -34,7 +34,7 @@ func whyLonger(i *Impact) (restart, rest string) {
 	// A controller looks for expired sessions in steps of up to an eighth of the timeout, and the brokers need a moment to follow it.
 	slack := timeout.Value/8 + time.Second
 	if since.Until(o.To).Min > timeout.longestWait()+slack {
-		rest = fmt.Sprintf(sentence, timeout.Name, seconds(timeout.longestWait()))
+		rest = fmt.Sprintf(sentence, timeout.Name, human.ExactSeconds(timeout.longestWait()))
 	}
 	return restart, rest
 }

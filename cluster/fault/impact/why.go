@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"maps"
 	"slices"
-	"strconv"
 	"strings"
 	"time"
 
@@ -145,17 +144,15 @@ func (i *Impact) Timeout() (timeout Timeout) {
 // IsShortened reports whether the timeout is shorter than Apache's default.
 func (t Timeout) IsShortened() bool { return t.Value < t.Default }
 
-func seconds(d time.Duration) string { return strconv.FormatFloat(d.Seconds(), 'f', -1, 64) + " s" }
-
 // Sentence is empty for the zero value.
 func (t Timeout) Sentence() string {
 	switch t.Value {
 	case 0:
 		return ""
 	case t.Default:
-		return fmt.Sprintf(timeoutIs, t.Name, seconds(t.Value))
+		return fmt.Sprintf(timeoutIs, t.Name, human.ExactSeconds(t.Value))
 	}
-	return fmt.Sprintf(shorterTimeout, t.Name, seconds(t.Value), seconds(t.Default))
+	return fmt.Sprintf(shorterTimeout, t.Name, human.ExactSeconds(t.Value), human.ExactSeconds(t.Default))
 }
 
 // Label is for a frame or a cell: "session timeout 2 s; Apache's default is 18 s". It is empty for the zero value.
@@ -164,9 +161,9 @@ func (t Timeout) Label() string {
 	case 0:
 		return ""
 	case t.Default:
-		return t.Name + " " + seconds(t.Value) + ", Apache's default"
+		return t.Name + " " + human.ExactSeconds(t.Value) + ", Apache's default"
 	}
-	return t.Name + " " + seconds(t.Value) + "; Apache's default is " + seconds(t.Default)
+	return t.Name + " " + human.ExactSeconds(t.Value) + "; Apache's default is " + human.ExactSeconds(t.Default)
 }
 
 // Advice returns how to repeat the fault with Apache's default, or "".

@@ -45,14 +45,14 @@ func (u Unit) Examine(ctx context.Context, n Node) (Examination, error) {
 		}
 	}
 	if len(f["forbidden"]) > 0 {
-		wrong(errors.New("sudo does not allow all commands that cause and undo faults"))
+		wrong(errors.New("sudo does not allow all commands that cause and heal faults"))
 	}
 	if len(f["forbidden"]) > 0 || len(e.Wrong) > 0 && len(f["hidden"]) > 0 {
 		e.Sudoers = u.sudoers(f)
 	}
 	later, err := once(ctx, u, "lives", f.Get("left"))
 	if err == nil && later.Get("lives") == "" {
-		wrong(errors.New("the host ends all processes with the connection, so it could not undo a fault: set KillUserProcesses=no in its logind.conf"))
+		wrong(errors.New("the host ends all processes with the connection, so it could not heal a fault: set KillUserProcesses=no in its logind.conf"))
 	}
 	return e, err
 }

@@ -10,7 +10,7 @@ import (
 )
 
 // ErrHeld is the error if a supervisor of another machine or user has locked the node.
-var ErrHeld = errors.New("another kdrill is causing or undoing a fault in this cluster: try again in a moment")
+var ErrHeld = errors.New("another kdrill is causing or healing a fault in this cluster: try again in a moment")
 
 // The script on the host releases the lock after 15 s without a message: see keep in common.sh.
 const (

@@ -294,7 +294,7 @@ func (s *Screen) Keys() []ui.Key {
 			Hint: "cause a fault", Not: hurt, Act: func() []ui.Request { return ask.HurtClient(s.data, c) },
 		},
 		{
-			Keys: "u", Does: "revert all faults of clients", Task: ui.Rehearsing, Hint: "heal", Not: heals,
+			Keys: "u", Does: "heal all faults of clients", Task: ui.Rehearsing, Hint: "heal", Not: heals,
 			Act: func() []ui.Request { return []ui.Request{contract.HealClients{Proxy: proxy.Name}} },
 		},
 		{Keys: "enter d", Does: "explain its waits", Hint: "why it waited", Not: none, Act: func() []ui.Request {

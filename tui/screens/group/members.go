@@ -103,7 +103,7 @@ func (s *Screen) memberFields(partitions map[string][]admin.GroupLag) tabular.Fi
 	type row = columns.Member
 	fields := tabular.Fields[row]{
 		columns.MemberName.In(ui.Column{Min: 12, Max: 40}).Edited(s.editName),
-		columns.MemberState.In(ui.Column{Min: len("stopped 59m59s ago")}).Edited(func(m *row, c *ui.Cell) {
+		columns.MemberState.In(ui.Column{Min: len("stopped 59 min ago")}).Edited(func(m *row, c *ui.Cell) {
 			*c = s.stateCell(m.Member, partitions[m.ID], *c)
 		}),
 		columns.MemberReads.In(ui.Column{Min: 16, Fill: true}).Edited(s.editReads),

@@ -50,7 +50,7 @@ func brokerConfigKeys(s Selection) []ui.Key {
 			Act: func() []ui.Request { return ask.EditConfig(s.Data, of, e) },
 		},
 		{
-			Keys: "u", Does: "revert the config, so that the file or the default applies", Task: ui.Changing, Hint: "revert", Not: unset,
+			Keys: "u", Does: "reset the config, so that the file or the default applies", Task: ui.Changing, Hint: "reset", Not: unset,
 			Act: func() []ui.Request { return verbs.UnsetConfigs(of, []string{e.Name}) },
 		},
 		{

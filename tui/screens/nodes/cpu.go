@@ -1,10 +1,11 @@
 package nodes
 
 import (
-	"fmt"
+	"math"
 	"time"
 
 	"kdrill/cluster"
+	"kdrill/internal/human"
 	"kdrill/tui/widgets/ui"
 )
 
@@ -45,5 +46,5 @@ func (m *cpuMeter) cell(pid int) ui.Cell {
 	case !isKnown: // until the second reading
 		return unknownCell
 	}
-	return ui.Cell{Text: fmt.Sprintf("%.0f%%", 100*share), Order: share}
+	return ui.Cell{Text: human.Percent(math.Round(100 * share)), Order: share}
 }

@@ -50,7 +50,7 @@ func (s *Screen) fields() (all tabular.Fields[contract.Node]) {
 		func(n node) ui.Cell { return ui.Cell{Text: n.State, Role: n.Look} })
 	add(ui.Column{Title: "role", Min: len("ZK follower"), Max: len("ZK follower"), Priority: 1, Watch: true}, s.roleCell)
 	addFigure("pid", tabular.Count, 9, 0, func(n node) ui.Cell { return countIf(n.PID > 0, n.PID) })
-	addFigure("up", tabular.Seconds, 4, 6, func(n node) ui.Cell { return figureIf(n.Up > 0, human.Age(n.Up), n.Up.Seconds()) })
+	addFigure("up", tabular.Seconds, 4, 6, func(n node) ui.Cell { return figureIf(n.Up > 0, human.SteadyAge(n.Up), n.Up.Seconds()) })
 	addFigure("mem", tabular.Bytes, 8, 4, func(n node) ui.Cell { return figureIf(n.RSS > 0, human.Memory(n.RSS), float64(n.RSS)) })
 	addFigure("cpu", tabular.Share, 6, 4, func(n node) ui.Cell { return s.cpu.cell(n.PID) })
 	addFigure("restarts", tabular.Count, 10, 0, func(n node) ui.Cell { return countIf(n.PID > 0 || n.Restarts > 0, n.Restarts) })

@@ -49,7 +49,7 @@ func (s *Screen) withIncidentKeys(keys []ui.Key) []ui.Key {
 	}
 
 	return append(slices.DeleteFunc(keys, func(k ui.Key) bool { return k.Has("d") }),
-		ui.Key{Keys: "c", Does: "copy the result of the fault", Act: func() []ui.Request {
+		ui.Key{Keys: "c", Does: "copy the impact of the fault", Act: func() []ui.Request {
 			return []ui.Request{ui.Copy{Text: s.incident().Paragraph()}}
 		}},
 		ui.Key{Keys: "d", Does: "show the report of the fault", Act: func() []ui.Request { return verbs.ShowReport(s.incident()) }},
@@ -125,7 +125,7 @@ func unseenChanges(d *contract.Data, width int) (lines []ui.Line) {
 	for i := range d.Facts.Unseen {
 		for _, id := range impact.BrokersOf(d.Facts.Unseen[i].Fault) {
 			load := d.Snapshot.Loads()[id]
-			text := "Earlier, " + admin.NodeName(id) + " left the cluster."
+			text := "Earlier, " + admin.NodeName(id) + " was down."
 			if load.Ceded > 0 {
 				text = "Earlier, " + human.Counted(load.Ceded, "leader") + " moved from " + admin.NodeName(id) + "."
 			}

@@ -15,7 +15,7 @@ func (s *Screen) invitesSteps(d contract.Data) bool {
 func (s *Screen) drawSteps(f contract.Frame) string {
 	steps := [][2]string{{"n", "create a topic: its replicas appear on the brokers above"}}
 	if s.ownTopics > 0 {
-		steps = [][2]string{{"+", "start test traffic, to measure outages"}}
+		steps = [][2]string{{"+", "start test clients, to measure outages"}}
 	}
 	steps = append(steps,
 		[2]string{":demo", "start a demo shop with topics, writers and readers"},

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"math"
 	"slices"
-	"strconv"
 	"strings"
 
 	"kdrill/admin"
@@ -84,7 +83,7 @@ func rackCells(names *ui.Names) func(broker) ui.Line {
 }
 
 func peakCell(b broker) ui.Line {
-	text := strconv.Itoa(b.PeakDisk) + "%"
+	text := human.Percent(b.PeakDisk)
 	if b.PeakDisk < 0 {
 		text = human.Unknown
 	}

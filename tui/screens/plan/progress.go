@@ -2,7 +2,6 @@ package plan
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
 	"strings"
 	"time"
@@ -128,7 +127,7 @@ func progressLine(m *contract.Move, width int) ui.Line {
 	if m.Hold != "" || stateNotes[m.State] != "" {
 		role = themes.Warn
 	}
-	text := ui.Line{}.Gap(2).Strong(fmt.Sprintf("%d%%", m.Percent)).Text("  " + m.Count() + ", ").Strong(outlook)
+	text := ui.Line{}.Gap(2).Strong(human.Percent(m.Percent)).Text("  " + m.Count() + ", ").Strong(outlook)
 	cells := max(0, min(width*3/5, width-text.Width()))
 	full := cells * m.Percent / 100
 	bar := ui.Styled(role, strings.Repeat(themes.Works, full)).Add(themes.Border, strings.Repeat(themes.Rule, cells-full))

@@ -197,7 +197,7 @@ func (s *Keys) Title(f contract.Frame) (left, right ui.Line) {
 	if _, keys := s.table.Counts(); s.progress.Live && len(s.found) > 0 {
 		right = ui.Line{}.Text(human.Plural(keys, "key")).Dim(" in the last " + human.Count(int64(len(s.found))) + " records")
 		if first, last := &s.found[0], &s.found[len(s.found)-1]; first.Dated() && f.Wide() {
-			right = right.Dim(", written in " + entry.Interval(last.Time.Sub(first.Time)))
+			right = right.Dim(", written in " + human.Seconds(last.Time.Sub(first.Time)))
 		}
 	}
 	return s.heading(f.Names, "Keys > ", s.scope.Filter, f.Width-right.Width()), right

@@ -89,10 +89,10 @@ func (r *newest) state() ui.Line {
 	case p.Live:
 		return ui.Line{}.Dim(human.Plural(p.Topics, "topic") + " searched")
 	case !r.running:
-		return ui.Styled(themes.Warn, fmt.Sprintf("stopped at %d %%", p.Searched*100/max(p.Of, 1)))
+		return ui.Styled(themes.Warn, "stopped at "+human.Percent(p.Searched*100/max(p.Of, 1)))
 	case p.Of == 0:
 		return ui.Styled(themes.Warn, "searching")
 	}
-	return ui.Styled(themes.Warn, fmt.Sprintf("searched %d %%", p.Searched*100/p.Of)).Dim(
+	return ui.Styled(themes.Warn, "searched "+human.Percent(p.Searched*100/p.Of)).Dim(
 		fmt.Sprintf(", %d of %s", p.TopicsRead, human.Plural(p.Topics, "topic")))
 }

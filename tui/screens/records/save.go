@@ -100,7 +100,7 @@ func (s *Screen) copyResultKeys(key string) []ui.Key {
 	if fault == nil {
 		return nil
 	}
-	return []ui.Key{{Keys: key, Does: "copy the fault's result", Act: func() []ui.Request {
+	return []ui.Key{{Keys: key, Does: "copy the fault's impact", Act: func() []ui.Request {
 		return []ui.Request{ui.Copy{Text: s.data.ParagraphOf([]impact.Impact{*fault})}}
 	}}}
 }

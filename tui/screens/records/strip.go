@@ -11,7 +11,6 @@ import (
 	"kdrill/internal/human"
 	"kdrill/themes"
 	"kdrill/tui/contract"
-	"kdrill/tui/screens/records/entry"
 	"kdrill/tui/screens/records/session"
 	"kdrill/tui/widgets/ui"
 )
@@ -182,7 +181,7 @@ func (st *strip) draw(f contract.Frame, v stripView, onClick func(time.Time) []u
 	for _, n := range a.Counts {
 		total += n
 	}
-	length := entry.Interval(a.Written())
+	length := human.Seconds(a.Written())
 	if total > 1 {
 		pane.Note = ui.Styled(themes.Dim, "about "+human.Counted(int(total), "record")+", written within "+length)
 	}

@@ -127,7 +127,7 @@ func (l *list) describeSearch(ses *session.Session) ui.Line {
 	passed, of := ses.SearchedBefore+ses.Progress.Searched, ses.SearchedBefore+ses.Progress.Of
 	line := ui.Line{}.Add(themes.Warn, "searching")
 	if of > 0 {
-		line = ui.Line{}.Add(themes.Warn, fmt.Sprintf("searched %d %%", passed*100/of))
+		line = ui.Line{}.Add(themes.Warn, "searched "+human.Percent(passed*100/of))
 	}
 	line = line.Gap(2).Text(human.Count(l.countFound(ses))).Dim(" found")
 	if ses.Stream == session.Still && ses.ReadsNewest() {

@@ -10,7 +10,6 @@ package sessions
 import (
 	"fmt"
 	"strings"
-	"time"
 
 	"kdrill/admin"
 	"kdrill/admin/columns"
@@ -127,7 +126,7 @@ func (s *Screen) newFields() tabular.Fields[zkstate.Session] {
 		tabular.NewField(ui.Column{Title: "left", Kind: tabular.Figure, Unit: tabular.Seconds, Min: 6}, s.leftCell),
 		columns.SessionTimeout.In(ui.Column{Min: 7, Priority: 2}).Edited(func(one *zkstate.Session, c *ui.Cell) {
 			if one.Timeout > 0 {
-				c.Text = short(one.Timeout)
+				c.Text = human.ExactSeconds(one.Timeout)
 			}
 		}),
 		columns.SessionClient.In(ui.Column{Kind: tabular.Name, Priority: 5, Max: 28}),
@@ -168,12 +167,9 @@ func (s *Screen) leftCell(one *zkstate.Session) ui.Cell {
 	if !s.isSilent(*one) || one.Timeout <= 0 || one.HeardAt.IsZero() {
 		return ui.Cell{}
 	}
-	left := one.Left(s.data.Now).Seconds()
-	return ui.Cell{Text: fmt.Sprintf("%.1f s", left), Order: left, Role: themes.Bad}
+	left := one.Left(s.data.Now)
+	return ui.Cell{Text: human.Tenths(left), Order: left.Seconds(), Role: themes.Bad}
 }
-
-// short returns a timeout: 2 s, 1.5 s.
-func short(d time.Duration) string { return fmt.Sprintf("%.3g s", d.Seconds()) }
 
 func ephemerals(paths []string) string {
 	switch len(paths) {
@@ -291,7 +287,7 @@ func (s *Screen) addFacts(p *panes.Sheet, one zkstate.Session) {
 	if left := one.Left(p.Now); s.isSilent(one) && one.Timeout > 0 && !one.HeardAt.IsZero() {
 		bar := ui.Line{}.Gap(2).Dim("ends within  ")
 		bar = append(bar, ui.Bar(max(10, min(p.Width-40, 48)), 1-left.Seconds()/one.Timeout.Seconds())...)
-		p.Lines(bar.Strong(fmt.Sprintf("  %.1f s", left.Seconds())))
+		p.Lines(bar.Strong("  " + human.Tenths(left)))
 	}
 	if len(one.Ephemerals) == 0 {
 		p.Note(themes.Faint, "No ephemeral znode of it is known.")

@@ -175,7 +175,7 @@ func (s *Screen) faultKeys() []ui.Key {
 		Act: func() []ui.Request { return []ui.Request{ui.Open{Screen: contract.FaultScreen, Arg: f.ID}} },
 	}
 	copyKey := ui.Key{
-		Keys: "c", Does: "copy the result of the fault, or of each marked one", Hint: "copy",
+		Keys: "c", Does: "copy the impact of the fault, or of each marked one", Hint: "copy",
 		Act: func() []ui.Request { return []ui.Request{ui.Copy{Text: s.Copied()}} },
 	}
 

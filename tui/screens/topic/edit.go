@@ -21,7 +21,7 @@ func (s *Screen) configKeys() []ui.Key {
 	return []ui.Key{
 		{Keys: "e enter", Does: "edit the config", Task: ui.Changing, Hint: "edit", Not: not, Act: s.edit},
 		{
-			Keys: "u", Does: "revert the config to the broker's value", Task: ui.Changing, Hint: "revert", Not: unset,
+			Keys: "u", Does: "reset the config to the broker's value", Task: ui.Changing, Hint: "reset", Not: unset,
 			Act: func() []ui.Request {
 				return verbs.UnsetConfigs(operate.AlterConfigs{Topic: s.name}, []string{name})
 			},

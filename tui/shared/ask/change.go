@@ -39,18 +39,18 @@ func ChangeKeys(d contract.Data, nodes []string, none string) []ui.Key {
 
 func settingForm(d contract.Data, nodes []string) *form.Form {
 	fields := []form.Field{
-		{Name: "setting", Help: "its name in the node's file, such as message.max.bytes"},
-		{Name: "value", Required: true, Placeholder: "remove the setting", Help: "the new value; empty: remove the setting"},
+		{Name: "config", Help: "its name in the node's file, such as message.max.bytes"},
+		{Name: "value", Required: true, Placeholder: "remove the config", Help: "the new value; empty: remove the config"},
 	}
 	hideSecret := func(f *form.Form, _ string) []ui.Request {
-		f.Field("value").Secret = secret.IsName(f.Field("setting").Text())
+		f.Field("value").Secret = secret.IsName(f.Field("config").Text())
 		return nil
 	}
-	spec := form.Form{Title: "Restart with another setting", Fields: fields, OnChange: hideSecret}
+	spec := form.Form{Title: "Restart with another config", Fields: fields, OnChange: hideSecret}
 	return changeForm(d, spec, nodes, func(v form.Values) (cluster.Change, error) {
-		switch name := v.Get("setting"); {
+		switch name := v.Get("config"); {
 		case name == "":
-			return cluster.Change{}, errors.New("name the setting")
+			return cluster.Change{}, errors.New("name the config")
 		case v.Raw("value") == "" && !strings.Contains(name, "="):
 			return cluster.ParseChange("", nil, []string{name})
 		case v.Raw("value") == "":

@@ -36,7 +36,7 @@ const defaultRate = 10
 // ClientKey asks before it starts a test client.
 func ClientKey(d contract.Data, of ClientFor) ui.Key {
 	a, whyNot := proposeClient(&d, of)
-	k := ui.Key{Keys: "+", Does: "start test traffic: a writer or a consumer", Hint: "start traffic", Task: ui.Rehearsing}
+	k := ui.Key{Keys: "+", Does: "start a test client: a writer or a consumer", Hint: "test client", Task: ui.Rehearsing}
 	k.Not = cmp.Or(verbs.NoClients(&d), whyNot)
 	k.Act = func() []ui.Request {
 		options := clientOptions{data: d, proposed: a, selected: of.Record}

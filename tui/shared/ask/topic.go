@@ -28,7 +28,7 @@ func TopicKeys(d contract.Data, topics []string) []ui.Key {
 	return []ui.Key{
 		{Does: truncate, Label: "truncate", Destroys: true, Task: ui.Changing, Not: some, Act: empty},
 		{Does: "copy its records to another topic", Label: "copy to another topic", Task: ui.Changing, Not: one, Act: copyRecords},
-		{Does: "clone: create a topic with the same settings", Label: "clone the topic", Task: ui.Changing, Not: one, Act: clone},
+		{Does: "clone: create a topic with the same configs", Label: "clone the topic", Task: ui.Changing, Not: one, Act: clone},
 	}
 }
 

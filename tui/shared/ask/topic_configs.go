@@ -25,7 +25,7 @@ func ConfigureTopics(d contract.Data, topics []string) []ui.Request {
 		Fields: []form.Field{
 			{Name: "config", Completions: kclient.TopicConfigNames(), Help: "its name, such as retention.ms", Check: checkConfigName},
 			{
-				Name: "value", Required: true, Placeholder: "revert to the broker's value",
+				Name: "value", Required: true, Placeholder: "reset to the broker's value",
 				Help: "Times and sizes take a unit, such as 7d or 1GiB.",
 			},
 		},

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"math"
 	"slices"
-	"strconv"
 	"time"
 
 	"kdrill/admin/failure"
@@ -139,7 +138,7 @@ func (a *axis) add(from, perCell time.Duration, cells int) {
 		a.cells = append(a.cells, period{from + i*perCell, from + (i+1)*perCell})
 	}
 	for at := time.Duration(0); at < length; at += roundUp(labelCells * perCell) {
-		label := strconv.FormatFloat((from+at).Seconds(), 'f', -1, 64) + " s"
+		label := human.ExactSeconds(from + at)
 		if from+at >= 5*time.Minute {
 			label = human.Age(from + at)
 		}

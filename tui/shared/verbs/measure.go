@@ -30,7 +30,7 @@ func MeasureKey(d contract.Data, topic, not string) ui.Key {
 		Task: ui.Rehearsing, Not: cmp.Or(d.Access.NoWrites, not),
 	}
 	if IsMeasuring(d) {
-		k.Does, k.Label = "stop the test clients, and check for lost records", "stop traffic, check losses"
+		k.Does, k.Label = "stop the test clients, and check for lost records", "stop clients, check losses"
 		k.Hint, k.Not = "check losses", d.Access.NoWrites
 	}
 	k.Act = func() []ui.Request { return AskMeasure(d, topic) }

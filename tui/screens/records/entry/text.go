@@ -1,14 +1,11 @@
 package entry
 
 import (
-	"fmt"
 	"slices"
 	"strings"
-	"time"
 
 	"kdrill/admin/records"
 	"kdrill/admin/records/filter"
-	"kdrill/internal/human"
 	"kdrill/themes"
 	"kdrill/tui/widgets/ui"
 )
@@ -33,17 +30,6 @@ func Head(as records.Decoded, data []byte) string { return as.HeadText(data, Max
 
 // CellText returns a copy of the beginning of a text, so that the rest can be freed.
 func CellText(text string) string { return ui.Clean(string(records.Head([]byte(text), MaxInCell))) }
-
-// Interval formats the time between two records.
-func Interval(d time.Duration) string {
-	switch {
-	case d < time.Second:
-		return fmt.Sprintf("%d ms", d.Milliseconds())
-	case d < time.Minute:
-		return fmt.Sprintf("%.1f s", d.Seconds())
-	}
-	return human.Age(d)
-}
 
 // Highlight marks the matches of filters in a line of a key, a value or a header.
 func Highlight(line ui.Line, field string, filters filter.List) ui.Line {

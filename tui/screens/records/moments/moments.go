@@ -129,7 +129,7 @@ func changesOf(topic string, partitions []admin.Partition, events []admin.Event)
 				all = append(all, change{kind: controllerElected, at: e.At, nodes: []string{e.Next()}})
 			}
 		case e.Kind() == admin.KindSession && e.Fault == "": // the only sign of a fault that kdrill did not cause
-			all = append(all, then.faultOf(e, "left the cluster")...)
+			all = append(all, then.faultOf(e, "went down")...)
 		}
 	}
 	return all

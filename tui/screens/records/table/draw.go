@@ -106,7 +106,7 @@ func (g grid) leadingCells(r Row, f *contract.Frame) leading {
 		cells.topic = f.Names.Short(r.Topic, g.topic)
 	}
 	if g.wait > 0 && r.Previous != nil && r.Dated() && r.Previous.Dated() && !r.Time.Before(r.Previous.Time) {
-		cells.wait = "+" + entry.Interval(r.Time.Sub(r.Previous.Time))
+		cells.wait = "+" + human.Seconds(r.Time.Sub(r.Previous.Time))
 	}
 	return cells
 }
