@@ -364,7 +364,7 @@ var brokerIncidents = map[string]struct {
 		s.gone = []int32{1}
 		s.dropFrom(1)
 		s.elect(0, -1, 500, 1)
-	}, "!down:broker-1 it has left the cluster; 1 partition is offline"},
+	}, "!down:broker-1 it is no longer registered; 1 partition is offline"},
 	"replication is late": {
 		func(s *shift) { s.markLate(3, replicaLink(1, 2), replicaLink(2, 1), replicaLink(2, 3)) },
 		"slow:broker-2 replication is late, and writes with acks=all wait for it",

@@ -27,7 +27,7 @@ func TestAChangeTakesOverThePortableSettingsAndNamesTheOthers(t *testing.T) {
 	})
 	judged := new(s.Record()).Judge(fidelity.Case{ChangesNodes: true}, nil)
 	expect(t, "assumed", judged[0].Assumption,
-		"the change works with the settings that were not rehearsed (authorizer.class.name, log.retention.hours, sasl.oauthbearer.*)")
+		"the change works with the configs that were not rehearsed (authorizer.class.name, log.retention.hours, sasl.oauthbearer.*)")
 }
 
 func TestTheListenersThatWereNotReadAreNamed(t *testing.T) {

@@ -89,7 +89,7 @@ func TestServeEndsWithItsInput(t *testing.T) {
 	s := startServe(t, "--brokers", "1")
 	s.expect("POST /v1/topics", `{"name":"orders","partitions":2}`, `200 {"created":`)
 	s.expect("POST /v1/topics", `{"name":"orders"}`, `200 {"created":false`)
-	s.expect("POST /v1/topics", `{"name":"orders","partitions":3}`, "409 {\"error\":\"topic orders already exists with other settings")
+	s.expect("POST /v1/topics", `{"name":"orders","partitions":3}`, "409 {\"error\":\"topic orders already exists with other configs")
 	s.expect("POST /v1/topics", `{"title":"orders"}`, "400 ")
 	s.expect("POST /v1/nodes/kill", `{"args":["broker-9"]}`, `400 {"error":"cluster `+s.Ready.Cluster+` has no node`)
 	s.expect("POST /v1/nodes/kill", `{}`, "name at least one node")

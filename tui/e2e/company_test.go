@@ -196,7 +196,7 @@ func TestATeamsTopicsAsATree(t *testing.T) {
 		c.kill()
 		c.keys("g")
 		c.seesLines(`payments. +15 +30 +\d+ under-replicated`)
-		c.seesLines(`broker-3 left the cluster. In these topics, writes stopped for .* on 16 of 30 partitions`)
+		c.seesLines(`broker-3 went down. In these topics, writes stopped for .* on 16 of 30 partitions`)
 	})
 }
 

@@ -60,7 +60,7 @@ func TestARetirementHasNoWayBackOnceItsBrokerHasLeft(t *testing.T) {
 		c.data(fixture("healthy"))
 		c.run(c.model.GoTo(screens.Place{Screen: contract.PlanScreen}))
 		c.send(backend.MoveMsg{Progress: reassign.Progress{State: reassign.PlanDone, Retires: []int32{3}}})
-		c.sees("u revert")
+		c.sees("u undo")
 		c.send(backend.MoveMsg{Progress: reassign.Progress{State: reassign.PlanDone, Retires: []int32{9}}})
 		c.keys("u")
 		c.sees("the retirement of broker-9 has no way back")

@@ -27,7 +27,7 @@ func TestAFaultOfAnotherClusterIsFollowedByItsEvents(t *testing.T) {
 		d := uitest.Failed()
 		c.send(tui.SnapshotMsg{Snapshot: d.Snapshot})
 		c.send(tui.EventsMsg(uitest.Fault()[2:]))
-		c.sees("broker-2 left the cluster: its effect", "????", "leader 2 → 3")
+		c.sees("broker-2 went down: its effect", "????", "leader 2 → 3")
 		c.send(tui.EventsMsg{{At: uitest.Now, Subject: "broker-2", Detail: admin.Noted{Kind: admin.KindJoined}}})
 		poll := func(s admin.Snapshot, after time.Duration) {
 			s.At = uitest.Now.Add(after)

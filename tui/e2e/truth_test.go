@@ -30,7 +30,7 @@ var contradictions = [][2]string{
 	{`unreachable`, `keeps up`},
 	{`killed`, `killed +in sync|broker-\d none`},
 	{`refuses? writes|partitions? below min ISR|waits? for a (follower|new leader)|cut-off leader`, `Writes work| healthy `},
-	{`is cut off`, `serves nothing|has left the cluster|still work|Writes work`},
+	{`is cut off`, `serves nothing|went down|was down|still work|Writes work`},
 	{`writes( stopped)? for .* so far on`, `Writes work| healthy |No problems found`},
 }
 

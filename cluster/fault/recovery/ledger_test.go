@@ -121,7 +121,7 @@ func TestAConsoleWithoutASupervisorFindsAFailure(t *testing.T) {
 	s.play("start broker-1; end")
 	watchUntil(10)
 
-	want := []string{" broker-1 left the cluster: writes stopped for about 1.9 s on all 3 partitions (over at 6.6)"} // it has no id
+	want := []string{" broker-1 went down: writes stopped for about 1.9 s on all 3 partitions (over at 6.6)"} // it has no id
 	if got := describeFaults(l.Failure()); !slices.Equal(got, want) {
 		t.Errorf("got %q, want %q", got, want)
 	}

@@ -107,7 +107,7 @@ func TestARebuiltOutageOfAnAttachedClusterHasAWiderRange(t *testing.T) {
 	if err := os.RemoveAll(filepath.Join(s.dir, storedFaults)); err != nil {
 		t.Fatal(err)
 	}
-	expect(t, s.failures(), "f1 broker-1 left the cluster: writes stopped for 1.9 s to 12.9 s on all 3 partitions (over at 9.6)")
+	expect(t, s.failures(), "f1 broker-1 went down: writes stopped for 1.9 s to 12.9 s on all 3 partitions (over at 9.6)")
 }
 
 func TestAnExportHasTheFailures(t *testing.T) {

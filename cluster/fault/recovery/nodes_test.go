@@ -172,10 +172,10 @@ func TestFaultsOfTheQuorum(t *testing.T) {
 func TestFaultsThatKdrillDidNotCause(t *testing.T) {
 	playAll(t, []scenario{
 		{"a broker leaves", "with attached; 0 kill broker-1; 8 start broker-1", `
-			f1 broker-1 left the cluster: writes stopped for about 1.9 s on all 3 partitions (over at 9.6)
+			f1 broker-1 went down: writes stopped for about 1.9 s on all 3 partitions (over at 9.6)
 			unregistered broker-1 2..9.1 f1`},
 		{"brokers leave together", "with attached; min-isr 1; 0 kill broker-1; 0.5 kill broker-2; 8 start broker-1,broker-2", `
-			f1 2 brokers left the cluster: writes stopped for about 2.5 s on all 3 partitions (over at 9.6)`},
+			f1 2 brokers went down: writes stopped for about 2.5 s on all 3 partitions (over at 9.6)`},
 		{"a broker is silent", "with attached; 0 with silent broker-1; 10 without silent broker-1", `
 			f1 broker-1 does not answer: the state of all 3 partitions was unknown (over at 10.05)
 			faulty broker-1 4.95..9.95~10.05 f1`},
@@ -192,7 +192,7 @@ func TestFaultsThatKdrillDidNotCause(t *testing.T) {
 		{"a marked voter", "0 mark coordinator-1; 1 with failing probes; with proven majority; 4 without failing probes", `
 			f1 coordinator-1 (power off): no outage was seen (over at 4.05)`},
 		{"a removed broker", "with attached; 0 left broker-4; 70 end", `
-			f1 broker-4 left the cluster: … (broker-4 has no replicas, and counts as removed from the cluster)`},
+			f1 broker-4 went down: … (broker-4 has no replicas, and counts as removed from the cluster)`},
 		{"a remote broker returns unseen", `remote broker-1; 0 kill broker-1; 5 crash; 8 recreate broker-1; 20 take-over
 			30 kill broker-1`, `
 			f1 broker-1 killed: writes stopped for 2.0 s on all 3 partitions (kdrill did not observe how broker-1 returned)

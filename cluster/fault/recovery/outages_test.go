@@ -34,7 +34,7 @@ func TestAnOutageIsWhole(t *testing.T) {
 		{"min ISR is read again after the failover", "poll 0.1; 0 kill broker-1; 2.6 min-isr 3; 9 start broker-1", `
 			f1 broker-1 killed: writes stopped for 10.7 s on all 3 partitions (over at 10.65)`},
 		{"an attached console reads min ISR rarely", "with attached; poll 0.1; 0 kill broker-1; 6 min-isr 3; 9 start broker-1", `
-			f1 broker-1 left the cluster: writes stopped for at least 4.5 s on all 3 partitions (over at 10.65)`},
+			f1 broker-1 went down: writes stopped for at least 4.5 s on all 3 partitions (over at 10.65)`},
 		{"min ISR is raised much later", "0 kill broker-1; 6 min-isr 3; 9 start broker-1", `
 			f1 broker-1 killed: writes stopped for 4.5 s on all 3 partitions (over at 10.6)`},
 		{"a lost quorum gets no part while all nodes start together", `0 kill broker-1,broker-2; 5 kill coordinator-1,coordinator-3
@@ -68,7 +68,7 @@ func TestGroupsWithoutACoordinator(t *testing.T) {
 		{"across a takeover", single + "0 kill broker-3; 8 crash; 9 take-over; 20 start broker-3", `
 			f1 broker-3 killed: group billing had no coordinator for 21.1 s, and ` + failover + ` (over at 21.65)`},
 		{"attached", single + "with attached; 0 kill broker-3; 20 start broker-3", `
-			f1 broker-3 left the cluster: group billing had no coordinator for at least 19.0 s, and … (over at 21.65)`},
+			f1 broker-3 went down: group billing had no coordinator for at least 19.0 s, and … (over at 21.65)`},
 		{"an ordinary failover", "group reader-1; with offsets; 0 kill broker-3", `
 			f1 broker-3 killed: ` + failover + ` (open)
 			no_coordinator billing 0..2 f1`},

@@ -30,7 +30,7 @@ func withUnseenDeparture(change func(*contract.Data, *impact.Impact)) contract.D
 func TestAnUnobservedFailureSaysWhereItsChartComesFrom(t *testing.T) {
 	for want, change := range map[string]func(*contract.Data, *impact.Impact){
 		"the failure is inferred from what Kafka remembers": func(*contract.Data, *impact.Impact) {},
-		"Earlier, broker-2 left the cluster.":               func(*contract.Data, *impact.Impact) {},
+		"Earlier, broker-2 was down.":                       func(*contract.Data, *impact.Impact) {},
 		"c copy":                                            func(*contract.Data, *impact.Impact) {},
 		"Earlier, 1 leader moved from broker-2.": func(d *contract.Data, _ *impact.Impact) {
 			p := admin.Partition{Leader: 1, Replicas: []int32{2, 1}, ISR: []int32{1}}
