@@ -175,6 +175,6 @@ func (g *Group) inactiveCell() tabular.Cell {
 	case !since.IsExact():
 		before = "about "
 	}
-	text := before + human.SteadyAge(max(g.Now.Sub(at), 0)) + after
+	text := before + human.RoughAge(g.Now.Sub(at)) + after
 	return tabular.Cell{Text: text, Role: themes.Dim, Order: float64(g.Now.Unix() - at.Unix()), IsLowerLimit: since.Kind == admin.Before}
 }

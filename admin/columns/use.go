@@ -68,7 +68,7 @@ func (u Use) WriteCell() tabular.Cell {
 	case u.Idle < time.Minute:
 		return tabular.Cell{Text: "<1 min ago", Role: themes.Dim, Order: max(1, u.Idle.Seconds())}
 	}
-	return tabular.Cell{Text: human.Ago(u.Idle.Truncate(u.IdleUnit())), Role: themes.Dim, Order: u.Idle.Seconds()}
+	return tabular.Cell{Text: human.RoughAge(u.Idle) + " ago", Role: themes.Dim, Order: u.Idle.Seconds()}
 }
 
 // ReadersCell returns the groups. Topics with equal ones are in the order of their last write, and those with unknown ones come last.

@@ -33,7 +33,7 @@ func TestTheRowOfADeadBrokerSaysForHowLongItHasBeenDown(t *testing.T) {
 	prev, next := admin.Judgement{At: began, Findings: all}, admin.Judgement{At: began.Add(30 * time.Second), Findings: all}
 	var notes []string
 	diffFindings(&prev, &next, func(e admin.Event) { notes = append(notes, e.Words().Note) })
-	if want := []string{"for 30s now; it has left the cluster"}; !slices.Equal(notes, want) {
+	if want := []string{"for 30 s now; it has left the cluster"}; !slices.Equal(notes, want) {
 		t.Errorf("got %q, want %q", notes, want)
 	}
 }

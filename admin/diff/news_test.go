@@ -224,7 +224,7 @@ func TestAFindingIsRecordedOnceItHasLasted(t *testing.T) {
 	stuck, full := finding(admin.Stuck, "billing", 0), finding(admin.Full, "billing", 0)
 	unread, behind := finding(admin.Unconsumed, "billing", 0), finding(admin.Behind, "billing", 45)
 	behind.Stopped = false
-	const ended = "billing stuck after 50s"
+	const ended = "billing stuck after 50 s"
 	expectNews(t, nil, map[string]news{
 		"it has lasted":         {judged(20, stuck), judged(40, stuck), "billing stuck"},
 		"it is too young":       {judged(10), judged(20, stuck), ""},
@@ -237,6 +237,6 @@ func TestAFindingIsRecordedOnceItHasLasted(t *testing.T) {
 		"another group stops":   {judged(40, stuck), judged(50, finding(admin.Stuck, "mail", 45)), ended},
 		"a topic of that name":  {judged(40, stuck), judged(50, finding(admin.Full, "billing", 45)), ended},
 		"an older one remains":  {judged(40, stuck, unread), judged(50, unread), ended},
-		"it was of no group":    {judged(40, full), judged(50, finding(admin.Stuck, "billing", 45)), "billing full after 50s"},
+		"it was of no group":    {judged(40, full), judged(50, finding(admin.Stuck, "billing", 45)), "billing full after 50 s"},
 	})
 }

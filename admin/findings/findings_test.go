@@ -115,7 +115,7 @@ func TestPlacement(t *testing.T) {
 		"uneven disks":   {changed(three(), func(s *admin.Snapshot) { s.Brokers[0].LogBytes = 9 * gb }), "skewed:disk false broker-1 stores 9.0 GB, the others 0 B each"},
 		"a full disk": {changed(three(), func(s *admin.Snapshot) {
 			s.Brokers[1].Volume = admin.Volume{Total: 100 * gb, Usable: 4 * gb, Logs: 90 * gb}
-		}), "full:broker-2 true its disk is 96% full, 4.0 GB are free"},
+		}), "full:broker-2 true its disk is 96 % full, 4.0 GB are free"},
 		"a crowded laptop": {changed(three(), func(s *admin.Snapshot) { s.Brokers[1].Volume = admin.Volume{Total: 100 * gb, Usable: 4 * gb, Logs: gb} }), ""},
 	} {
 		var got []string

@@ -78,7 +78,7 @@ func TestAMuteAcceptsOnlyTheOutageOfATopicWithOneReplica(t *testing.T) {
 }
 
 func TestRestartNowNeedsAWorkingQuorum(t *testing.T) {
-	voters := []admin.Coordinator{{ID: 1, Role: "follower"}, {ID: 2, Role: "leader"}, {ID: 3, Error: "has not fetched for 9s"}}
+	voters := []admin.Coordinator{{ID: 1, Role: "follower"}, {ID: 2, Role: "leader"}, {ID: 3, Error: "has not fetched for 9 s"}}
 	for want, s := range map[string]*admin.Snapshot{
 		"yes":                                   {Mode: admin.ModeZooKeeper, Watching: true},
 		"?":                                     {Mode: admin.ModeZooKeeper},
@@ -95,7 +95,7 @@ func TestRestartNowNeedsAWorkingQuorum(t *testing.T) {
 }
 
 func TestOnlyABrokerThatHasLeftIsToBeStarted(t *testing.T) {
-	s := &admin.Snapshot{Brokers: []admin.Broker{{ID: 1, Registered: true, Error: "did not answer within 4s"}, {ID: 2}}}
+	s := &admin.Snapshot{Brokers: []admin.Broker{{ID: 1, Registered: true, Error: "did not answer within 4 s"}, {ID: 2}}}
 	s.Brokers = append(s.Brokers, admin.Broker{ID: 3, Error: admin.CutOff})
 	for i, want := range []string{"check it: it may still run", "start it", "no: heal its connection first"} {
 		b := brokersOf(s)[i]

@@ -19,8 +19,8 @@ func TestAQuotaShowsTheLimitsThatItInherits(t *testing.T) {
 	for i, want := range []string{
 		"every other user | 1.0 MB/s | 5.0 MB/s | - | - | -",
 		"user ann | (1.0 MB/s) | 2.0 MB/s | - | - | -",
-		"user ann, client id report | (1.0 MB/s) | (2.0 MB/s) | 50% | - | -",
-		"client id report | 9.0 MB/s, but 1.0 MB/s in force | (5.0 MB/s) | 10% | - | -",
+		"user ann, client id report | (1.0 MB/s) | (2.0 MB/s) | 50 % | - | -",
+		"client id report | 9.0 MB/s, but 1.0 MB/s in force | (5.0 MB/s) | 10 % | - | -",
 		"address 10.0.0.7 | - | - | - | - | 10/s",
 	} {
 		var cells []string

@@ -347,7 +347,7 @@ var brokerIncidents = map[string]struct {
 			s.heal()
 			s.wait(10)
 		}
-	}, "flapping:broker-3 it dropped out of the ISR 4 times in 1m"},
+	}, "flapping:broker-3 it dropped out of the ISR 4 times in 1 min"},
 	"a link keeps failing, seen by jobs": {func(s *shift) {
 		for range 3 {
 			s.cutOff(3)
@@ -355,7 +355,7 @@ var brokerIncidents = map[string]struct {
 			s.heal()
 			s.readLater(time.Minute)
 		}
-	}, "!flapping:broker-3 it dropped out of the ISR 3 times in 5m"},
+	}, "!flapping:broker-3 it dropped out of the ISR 3 times in 5 min"},
 	"a broker hangs": {func(s *shift) {
 		s.silent = []int32{2}
 		s.wait(31)
@@ -375,11 +375,11 @@ var brokerIncidents = map[string]struct {
 	},
 	"a disk fills": {
 		func(s *shift) { s.fill(50, 10, func(int) float64 { return 1 }) },
-		"full:broker-2 its disk is 60% full, 40 GB are free, 40m",
+		"full:broker-2 its disk is 60 % full, 40 GB are free, 40m",
 	},
 	"a full disk fills": {
 		func(s *shift) { s.fill(87, 3, func(int) float64 { return 1 }) },
-		"!full:broker-2 its disk is 90% full, 10 GB are free, 10m",
+		"!full:broker-2 its disk is 90 % full, 10 GB are free, 10m",
 	},
 }
 
@@ -549,7 +549,7 @@ func TestTheTimelineNamesALossAndTheChangeBeforeIt(t *testing.T) {
 	}
 	want = []string{
 		"ledger/0: the end went back from at least 500 to 100, when broker-2 became the leader although it was not in sync",
-		"unclean.leader.election.enable of ledger was changed from default to true, within the last 8s.",
+		"unclean.leader.election.enable of ledger was changed from default to true, within the last 8 s.",
 	}
 	if f := s.last.Judgement.Find(admin.Truncated, "ledger/0"); f == nil || !slices.Equal(f.Evidence, want) {
 		t.Errorf("%+v", f)

@@ -258,7 +258,7 @@ func TestANewObserverContinuesTheRecording(t *testing.T) {
 	d.play(2, stuckAt(1000))
 	p := d.last.Groups[0].Partitions[1]
 	words, _ := predict.OutlookOfPartition(&d.last.Groups[0], &p).Words()
-	if !strings.HasPrefix(words, "no commit for 5m") || !d.finding(t, admin.Stuck, "billing").Since.Equal(since) {
+	if !strings.HasPrefix(words, "no commit for 5 min") || !d.finding(t, admin.Stuck, "billing").Since.Equal(since) {
 		t.Errorf("%s, %+v", words, d.last.Judgement)
 	}
 }
@@ -300,14 +300,14 @@ func TestTroubleIsFound(t *testing.T) {
 		{admin.Losing, "billing", 180, func(d *day) {
 			d.w.Topic("orders").Retention.Time = time.Hour
 			half(d)
-		}, "unread records of orders/0 may be deleted in 58m"},
+		}, "unread records of orders/0 may be deleted in 58 min"},
 		{admin.Unconsumed, "billing", 800, func(d *day) {
 			if d.write(10); d.second <= 700 {
 				d.commitEvery(5)
 			} else {
 				d.members = nil
 			}
-		}, "has not read orders for 1m"},
+		}, "has not read orders for 1 min"},
 		{admin.Restless, "billing", 60, func(d *day) {
 			if healthy(d); d.second%10 < 5 {
 				d.members = []string{"app:1", fmt.Sprint("web:", d.second/10)}
@@ -358,7 +358,7 @@ func TestStuckPartitionOfGoneMemberIsNamedWithoutExcuse(t *testing.T) {
 	d.play(8, func(d *day) { d.write(10) })
 
 	got := d.finding(t, admin.Unconsumed, "billing").Summary
-	if !strings.HasPrefix(got, "no member is left; orders/2 has had no commit for 1m") || strings.Contains(got, "harmless") {
+	if !strings.HasPrefix(got, "no member is left; orders/2 has had no commit for 1 min") || strings.Contains(got, "harmless") {
 		t.Errorf("8 s after the last commit in the other partitions: %s", got)
 	}
 }

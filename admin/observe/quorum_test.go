@@ -140,7 +140,7 @@ func TestObserversOfTheQuorumHaveNoVote(t *testing.T) {
 		101: "leader, log end 100 (epoch 5, 2 voters, 2 observers)",
 		102: "follower, lag 2 (epoch 5, 2 voters, 2 observers)",
 		4:   "observer, lag 10 (epoch 5, 2 voters, 2 observers)",
-		1:   "has not fetched for 1m0s (epoch 5, 2 voters, 2 observers)",
+		1:   "has not fetched for 1 min (epoch 5, 2 voters, 2 observers)",
 		7:   "",
 	} {
 		if got := phrases.Standing(after, id); got != want {

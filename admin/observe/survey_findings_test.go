@@ -150,15 +150,15 @@ func TestProducersMultiply(t *testing.T) {
 		}
 		return resp, nil, true
 	})
-	expectOnly(t, examine(t, kclient.Config{Bootstrap: cluster.ListenAddrs()}, nil), admin.Multiplying, "each-request: 500 producers in 8m")
+	expectOnly(t, examine(t, kclient.Config{Bootstrap: cluster.ListenAddrs()}, nil), admin.Multiplying, "each-request: 500 producers in 8 min")
 }
 
 func TestCertificatesThatEndSoon(t *testing.T) {
 	t.Parallel()
 	const day = 24 * time.Hour
 	for want, validity := range map[string]struct{ broker, login time.Duration }{
-		"broker-0: its certificate ends in 5d": {6 * day, 300 * day},
-		"login: your certificate ends in 1d":   {300 * day, 2 * day},
+		"broker-0: its certificate ends in 5 d": {6 * day, 300 * day},
+		"login: your certificate ends in 1 d":   {300 * day, 2 * day},
 		"login: your certificate ended 30m":    {300 * day, -30 * time.Minute},
 		"":                                     {30 * day, 30 * day},
 	} {

@@ -37,12 +37,12 @@ func TestResultsOfConnectors(t *testing.T) {
 		{apply, result("PAUSED", true, first, running), "is PAUSED. Its tasks get the new configuration when it is resumed."},
 		{apply, result("FAILED", true, first, running), "Connector s3 is FAILED."},
 		{stop, result("STOPPED", true, nil), "Connector s3 is STOPPED."},
-		{apply, result("", false, nil), "not yet known: it has not started within 15s."},
-		{apply, result("RUNNING", false, nil), "not yet known: it has started no task within 15s."},
-		{stop, result("RUNNING", false, nil), "not yet known: after 15s, it is RUNNING."},
+		{apply, result("", false, nil), "not yet known: it has not started within 15 s."},
+		{apply, result("RUNNING", false, nil), "not yet known: it has started no task within 15 s."},
+		{stop, result("RUNNING", false, nil), "not yet known: after 15 s, it is RUNNING."},
 		{
 			apply, result("RUNNING", false, []int{connect.Itself, 0}, running),
-			"no restart of the connector and task 0 was seen within 15s. Check",
+			"no restart of the connector and task 0 was seen within 15 s. Check",
 		},
 		{restart, result("RUNNING", false, []int{1}, running, failed), "15s, and task 1 is FAILED as before: IOException: full. Check"},
 		{restart, result("RUNNING", false, first, running), "If worker w2 has died, stop and resume the connector"},
@@ -50,7 +50,7 @@ func TestResultsOfConnectors(t *testing.T) {
 			restart, result("RUNNING", false, first, connect.Task{State: connect.Running, Worker: "w1"}),
 			"If worker w1 has died, Connect moves",
 		},
-		{restart, result("RUNNING", false, first, connect.Task{State: connect.Paused}), "was seen within 15s. Check"},
+		{restart, result("RUNNING", false, first, connect.Task{State: connect.Paused}), "was seen within 15 s. Check"},
 	} {
 		if got := describeResult("s3", c.expected, c.now, nil); !strings.Contains(got, c.want) {
 			t.Errorf("%s\nwant %s", got, c.want)

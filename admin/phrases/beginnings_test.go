@@ -25,10 +25,10 @@ func TestATimeHasItsDateUnlessItIsRecent(t *testing.T) {
 func TestABeginningIsAsExactAsItsEvidence(t *testing.T) {
 	now, later := afternoon.Add(time.Minute), afternoon.Add(17*time.Second)
 	for want, b := range map[string]admin.Beginning{
-		"since 16:34:14, 1m00s":                             {Kind: admin.Observed, Earliest: afternoon, Latest: afternoon},
-		"since about 16:34:14, 1m00s":                       {Kind: admin.Inferred, Earliest: afternoon, Latest: afternoon},
-		"began between 16:34:14 and 16:34:31, at least 43s": {Kind: admin.Inferred, Earliest: afternoon, Latest: later},
-		"began before 16:34:31, at least 43s":               admin.BeganBefore(later),
+		"since 16:34:14, 1 min":                             {Kind: admin.Observed, Earliest: afternoon, Latest: afternoon},
+		"since about 16:34:14, 1 min":                       {Kind: admin.Inferred, Earliest: afternoon, Latest: afternoon},
+		"began between 16:34:14 and 16:34:31, at least 43 s": {Kind: admin.Inferred, Earliest: afternoon, Latest: later},
+		"began before 16:34:31, at least 43 s":               admin.BeganBefore(later),
 	} {
 		if got := Since(b, now) + ", " + Lasted(b, now); got != want {
 			t.Errorf("got %q, want %q", got, want)

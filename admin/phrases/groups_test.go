@@ -55,7 +55,7 @@ func TestAFigureThatWouldMisleadGetsANote(t *testing.T) {
 		"":                                 inTopic("orders"),
 		"left far fewer in prices":         inTopic("prices"),
 		"a transaction, open for at least": inTopic("audit"),
-		"of loader, open for 2m00s":        inTopic("pay"),
+		"of loader, open for 2 min":        inTopic("pay"),
 		"up to 7 more in 1 partition":      func(g *admin.Group, p *admin.GroupLag) { g.MaybeUnread, p.Committed = 7, -1 },
 		"beyond the end of orders/0":       func(_ *admin.Group, p *admin.GroupLag) { p.End, p.Lag = 5, -5 },
 		"commits without members":          func(g *admin.Group, _ *admin.GroupLag) { g.History.StandaloneAt = now },

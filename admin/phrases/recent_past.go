@@ -60,7 +60,7 @@ func RateRows(p *admin.GroupPast, zone Zone) []PastRow {
 	return []PastRow{row(&p.Comparison, "writes", p.Writes, !doReadsLead, zone), row(&p.Comparison, "reads", p.Reads, doReadsLead, zone)}
 }
 
-// Rhythm returns how often the group commits, such as "every 5s", or "" if that is unknown.
+// Rhythm returns how often the group commits, such as "every 5 s", or "" if that is unknown.
 func Rhythm(p *admin.GroupPast) string {
 	switch {
 	case p.Period > 0:

@@ -11,7 +11,7 @@ import (
 
 func TestThePastOfAGroupSaysWhetherItStillCommits(t *testing.T) {
 	noon := time.Date(2026, 3, 1, 12, 0, 0, 0, time.UTC)
-	for ago, want := range map[time.Duration]string{time.Second: "every 5s, the last at 12:00:00", time.Hour: "; until then every 5s"} {
+	for ago, want := range map[time.Duration]string{time.Second: "every 5 s, the last at 12:00:00", time.Hour: "; until then every 5 s"} {
 		p := &admin.GroupPast{LastCommit: noon, CommitEvery: 5 * time.Second, Restarts: 2}
 		p.At = noon.Add(ago)
 		if got := fmt.Sprint(GroupRows(p, time.Time.UTC)); !strings.Contains(got, want) || !strings.Contains(got, "2 restarts") {

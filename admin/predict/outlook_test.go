@@ -18,7 +18,7 @@ func TestTheWordsForALag(t *testing.T) {
 		"noise upwards":             {func(o *Outlook) { o.Change = 0.3 }, "steady"},
 		"noise downwards":           {func(o *Outlook) { o.Change, o.Turn = -0.3, 9 }, "steady"},
 		"more writes":               {func(o *Outlook) { o.Change = 5 }, "rising!"},
-		"fewer writes":              {func(o *Outlook) { o.Change = -4 }, "falling, done in 4m10s"},
+		"fewer writes":              {func(o *Outlook) { o.Change = -4 }, "falling, done in 4 min 10 s"},
 		"it has only just turned":   {func(o *Outlook) { o.Change, o.Turn = -4, 9 }, "falling"},
 		"more may be unread":        {func(o *Outlook) { o.Change, o.IsPartial = -4, true }, "falling"},
 		"records without a trend":   {func(o *Outlook) { o.Change, o.Untracked = -4, 50 }, "falling"},
@@ -37,13 +37,13 @@ func TestTheWordsForALag(t *testing.T) {
 		"a missed commit": {func(o *Outlook) {
 			o.Least, o.Delay, o.Longest, o.Still = 5, time.Second, time.Second,
 				10*time.Second
-		}, "no commit for 10s"},
+		}, "no commit for 10 s"},
 		"a last commit that was read late": {func(o *Outlook) {
 			o.Least, o.Delay, o.Longest, o.Still = 0, 9*time.Second, time.Second, 3*time.Second
-		}, "no commit for 3s"},
+		}, "no commit for 3 s"},
 		"a prompt group stops": {func(o *Outlook) {
 			o.Least, o.Delay, o.Span, o.Still = 0, 9*time.Second, minute, 9*time.Second
-		}, "no commit for 9s"},
+		}, "no commit for 9 s"},
 		"it works through a batch": {func(o *Outlook) {
 			o.Least, o.Delay, o.Longest, o.Still = 0, 9*time.Second, time.Second, time.Second
 		}, "keeps up"},
@@ -56,8 +56,8 @@ func TestTheWordsForALag(t *testing.T) {
 		"more than in one commit":  {func(o *Outlook) { o.CommitWait = minute }, "steady"},
 		"rare commits, no rate":    {func(o *Outlook) { o.CommitWait, o.PerSecond = minute, -1 }, "commits rarely"},
 		"no rate":                  {func(o *Outlook) { o.PerSecond = -1 }, "steady"},
-		"a standstill":             {func(o *Outlook) { o.Still = minute }, "no commit for 1m00s"},
-		"an overdue one":           {func(o *Outlook) { o.Still, o.IsOverdue = minute, true }, "no commit for 1m00s!"},
+		"a standstill":             {func(o *Outlook) { o.Still = minute }, "no commit for 1 min"},
+		"an overdue one":           {func(o *Outlook) { o.Still, o.IsOverdue = minute, true }, "no commit for 1 min!"},
 		"its usual pause":          {func(o *Outlook) { o.Still, o.Longest = minute, minute }, "commits rarely"},
 		"rising between commits":   {func(o *Outlook) { o.Still, o.CommitWait, o.Change = minute, minute, 5 }, "rising!"},
 
@@ -66,10 +66,10 @@ func TestTheWordsForALag(t *testing.T) {
 		"one that began before":       {func(o *Outlook) { o.IsBlocked = true }, "open transaction!"},
 		"one partition after another": {func(o *Outlook) { o.IsPartial, o.Lag, o.Change = true, 0, -10 }, "falling"},
 		"that, behind a transaction":  {func(o *Outlook) { o.IsPartial, o.Change, o.IsBlocked = true, -10, true }, "open transaction!"},
-		"that, until it stopped":      {func(o *Outlook) { o.IsPartial, o.Change, o.Still = true, -10, minute }, "no commit for 1m00s"},
+		"that, until it stopped":      {func(o *Outlook) { o.IsPartial, o.Change, o.Still = true, -10, minute }, "no commit for 1 min"},
 		"a part that is not read":     {func(o *Outlook) { o.IsPartial, o.PerSecond = true, 0 }, "steady"},
 		"a part that grows":           {func(o *Outlook) { o.IsPartial, o.Change = true, 5 }, "rising!"},
-		"the whole backlog is read":   {func(o *Outlook) { o.Change = -10 }, "falling, done in 1m40s"},
+		"the whole backlog is read":   {func(o *Outlook) { o.Change = -10 }, "falling, done in 1 min 40 s"},
 	} {
 		o := Outlook{Trend: admin.Trend{Over: minute, Least: 1000}, Lag: 1000, PerSecond: 10, Delay: minute}
 		test.change(&o)

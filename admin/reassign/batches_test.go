@@ -69,12 +69,12 @@ func TestTheEstimateCountsWritesAndSenders(t *testing.T) {
 		writes   float64 // to each partition
 		want     string
 	}{
-		{"1", to(2), 0, "takes about 10s."},
-		{strings.Repeat(" 1", 6), Request{Off: []int32{1}, Throttle: 2e6}, 0, "takes about 32s."}, // two batches
-		{"1", to(2), 0.5e6, "takes about 20s."},
-		{"1", to(2, 3, 4), 0, "takes about 30s."},        // the leader sends three copies
-		{"1 2", to(3), 0, "takes about 20s."},            // one receiver
-		{"1,2", to(1, 2, 3), 0.25e6, "takes about 20s."}, // the old follower uses the throttle, too
+		{"1", to(2), 0, "takes about 10 s."},
+		{strings.Repeat(" 1", 6), Request{Off: []int32{1}, Throttle: 2e6}, 0, "takes about 32 s."}, // two batches
+		{"1", to(2), 0.5e6, "takes about 20 s."},
+		{"1", to(2, 3, 4), 0, "takes about 30 s."},        // the leader sends three copies
+		{"1 2", to(3), 0, "takes about 20 s."},            // one receiver
+		{"1,2", to(1, 2, 3), 0.25e6, "takes about 20 s."}, // the old follower uses the throttle, too
 		{"1", to(2), 1.5e6, "may never end: new writes alone need 1.5 MB a second on broker-2, and the throttle allows 1.0 MB."},
 		{"1,2", to(1, 2, 3), 0.6e6, "need 1.2 MB a second on broker-1"},
 	} {

@@ -321,13 +321,13 @@ func TestAMoveThatCopiesNothingShowsNoTime(t *testing.T) {
 		busy.Partitions[0].Writes = 2e6
 		s.setLists("other", busy, reassign.Configs{model.LeaderReplicas: "*"})
 		run := s.move(reassign.Request{Topics: []string{"scans"}, To: on(1, 2), Throttle: 1e6})
-		s.waits(run, "nothing was copied for over 15s")
+		s.waits(run, "nothing was copied for over 15 s")
 		s.kill(run)
 		status := s.start(s.operator, func(ctx context.Context, p *process) (string, error) {
 			progress, err := p.executor().Progress(ctx)
 			return fmt.Sprint(progress.Seconds, " ", progress.Hold), err
 		})
-		s.ends(status, "^-1 nothing was copied in the last 2s")
+		s.ends(status, "^-1 nothing was copied in the last 2 s")
 		s.ends(run, "may never end")
 	})
 }

@@ -55,7 +55,7 @@ func TestAPlanHasOneRunnerAndIsNotSharedWithAClone(t *testing.T) {
 }
 
 func TestTheTimeLeftFollowsTheThrottleOrTheObservedRate(t *testing.T) {
-	for rate, want := range map[int64]string{0: "20%, 0 of 1 move, 1m20s left", 1.25e6: "1m04s left", 50e6: "1m20s left"} {
+	for rate, want := range map[int64]string{0: "20 %, 0 of 1 move, 1 min 20 s left", 1.25e6: "1 min 4 s left", 50e6: "1 min 20 s left"} {
 		tracker := tracker{plan: &planStore{isOwn: true}}
 		tracker.plan.storedPlan = storedPlan{State: PlanRunning, Throttle: rate, Brokers: make([]BrokerPlan, 1)}
 		tracker.plan.Brokers[0].ID = 3

@@ -142,7 +142,7 @@ func TestTraffic(t *testing.T) {
 		{Name: "writer", Produce: orders, Rate: mostRate, Weights: [][]float64{{9000, 1000}}},
 		{Name: "reader-a", Consume: orders, Group: "a", KeepsGroup: true},
 	})
-	for _, note := range []string{"rates are unknown: lost/0.", "get one: ninth.", "disk of broker-0 in about 27m"} {
+	for _, note := range []string{"rates are unknown: lost/0.", "get one: ninth.", "disk of broker-0 in about 27 min"} {
 		expect(t, note, strings.Contains(strings.Join(s.Notes(), "\n"), note), true)
 	}
 }

@@ -93,7 +93,7 @@ func (r *summaryTrial) checkAttached() {
 	}
 
 	screen := r.attached.String()
-	if !strings.Contains(screen, "left the cluster") {
+	if !strings.Contains(screen, "went down") {
 		return
 	}
 	seen, tolerance := r.witness.gaps(r.from, time.Now()), r.witness.tolerance(r.from)

@@ -6,10 +6,12 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"kdrill/internal/human"
 )
 
 const (
-	lengthPattern = `(\d+m\d+s|[\d.]+ m?s)`
+	lengthPattern = `(\d+ min(?: \d+ s)?|[\d.]+ m?s)`
 	// placePattern has the number of some partitions. It is empty for one partition with its name.
 	placePattern = `(?:(?:all |at least )?(\d+|both)(?: of \d+)? (?:other )?partitions?|[\w.-]+/\d+)`
 )
@@ -83,7 +85,7 @@ func (o statedOutage) limits() (least, most time.Duration) {
 
 // parseLength returns 0 for an empty text.
 func parseLength(text string) time.Duration {
-	d, _ := time.ParseDuration(strings.ReplaceAll(text, " ", ""))
+	d, _ := human.ParseDuration(text)
 	return d
 }
 
@@ -128,7 +130,7 @@ func TestEachFormOfAnOutageIsCompared(t *testing.T) {
 	for text, want := range map[string]statedOutage{
 		"writes stopped for 2.0 s on all 6 partitions":              {length: 2 * s, partitions: 6},
 		"writes stopped for about 40 s on 12 of 18 partitions":      {kind: aboutLength, length: 40 * s, partitions: 12},
-		"writes stopped for up to 1m3s on both partitions":          {kind: longestLength, length: 63 * s, partitions: 2},
+		"writes stopped for up to 1 min 3 s on both partitions":     {kind: longestLength, length: 63 * s, partitions: 2},
 		"writes stopped for at least 12 s on at least 3 partitions": {kind: lowerLimit, length: 12 * s, partitions: 3},
 		"writes stopped for 2.0 s to 40 s on shop.orders/10":        {kind: withinRange, shortest: 2 * s, length: 40 * s, partitions: 1},
 		"Writes stopped for at most 500 ms on 4 other partitions":   {kind: withinRange, length: s / 2, partitions: 4},

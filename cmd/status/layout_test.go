@@ -46,7 +46,7 @@ func TestTwelveIncidentsFitOnOneScreen(t *testing.T) {
 	for groups, want := range map[int][]string{
 		0: {"URGENT  broker-3  slow: ", "Effect on victim-0 (stuck): orders/0 at 7 (and 7 similar)", "not checked:"},
 		11: {
-			"\nrisk    group-10  stuck: a long summary", "summary ~", " (1 more) 1m39s\n",
+			"\nrisk    group-10  stuck: a long summary", "summary ~", " (1 more) 1 min 39 s\n",
 			"groups suffer", "--details", "1 thing not checked",
 		},
 		40: {"\nrisk    group-10  stuck", "\n        and 29 risks\n"},
@@ -81,7 +81,7 @@ func TestAPipeAndDetailsLeaveNothingOut(t *testing.T) {
 		}
 	}
 	const first = "\n\nURGENT  broker-3  slow: replication is late, and writes with acks=all wait for it; 8 groups suffer" +
-		"  (since 11:58, for 1m39s)\nrisk    group-0  stuck: "
+		"  (since 11:58, for 1 min 39 s)\nrisk    group-0  stuck: "
 	if text := (layout{now: noon}).arrange(p); !strings.Contains(text, first) {
 		t.Errorf("a pipe does not begin with the list:\n%s", text)
 	}

@@ -95,6 +95,9 @@ func SteadyAge(d time.Duration) string {
 	return Age(d)
 }
 
+// RoughAge is [Age] with only its first unit, for a narrow column: 4 min, 3 h, 2 d.
+func RoughAge(d time.Duration) string { return strings.Join(strings.Fields(Age(d))[:2], " ") }
+
 // Old formats the age of a value: "12 s old".
 func Old(d time.Duration) string { return Age(d) + " old" }
 

@@ -34,6 +34,7 @@ func TestUnits(t *testing.T) {
 		{Age(2 * time.Minute), "2 min"},
 		{Seconds(65 * time.Second), "1 min 5 s"},
 		{ExactSeconds(4500 * time.Millisecond), "4.5 s"},
+		{RoughAge(47 * time.Hour), "1 d"},
 		{Percent(71), "71 %"},
 		{Compact("about 4 min 12 s, 2 d 4 h+, 2.0 s, 71 %, 6 days, 3 members"), "about 4m12s, 2d4h+, 2.0s, 71%, 6 days, 3 members"},
 		{Since(2021 * time.Millisecond), "+2.021"},

@@ -249,7 +249,7 @@ func TestManyGroupsShareARow(t *testing.T) {
 		c.change = func(s *admin.Snapshot) {
 			for _, g := range s.Groups[:5] {
 				s.Judgement.Findings = append(s.Judgement.Findings, admin.Finding{
-					Kind: admin.Behind, Subject: g.ID, Since: c.since.Add(-time.Minute), Summary: "2m behind",
+					Kind: admin.Behind, Subject: g.ID, Since: c.since.Add(-time.Minute), Summary: "2 min behind",
 				})
 			}
 		}

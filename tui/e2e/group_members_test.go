@@ -63,7 +63,7 @@ func TestAMemberRowShowsItsState(t *testing.T) {
 		"a reader":           {"A0 B1", nil, "assigned"},
 		"no partitions":      {"A01 B", nil, "idle"},
 		"a rebalance":        {"A0 B1,a b~", nil, "rebalancing"},
-		"no commits":         {"A0 B1,A0 B1,A0 b1,A0 b1,A0 b1", silent, "no commit for 8s"},
+		"no commits":         {"A0 B1,A0 B1,A0 b1,A0 b1,A0 b1", silent, "no commit for 8 s"},
 		"a kill":             {"A0 B1,A0 b1", kill, "killed"},
 		"a kill long ago":    {"A0 B1,A01", func(d *contract.Data) { kill(d); d.Now = d.Now.Add(11 * time.Minute) }, ""},
 		"a recorded moment":  {"A0 B1,A01", func(d *contract.Data) { d.IsPast = true }, ""},
@@ -87,8 +87,8 @@ func TestAMemberLacksCommitsOnlySinceItsLatestOne(t *testing.T) {
 		still [2]time.Duration // of its partitions
 		want  string
 	}{
-		{[2]time.Duration{20 * time.Second, 8 * time.Second}, "no commit for 8s"},
-		{[2]time.Duration{8 * time.Second, 20 * time.Second}, "no commit for 8s"},
+		{[2]time.Duration{20 * time.Second, 8 * time.Second}, "no commit for 8 s"},
+		{[2]time.Duration{8 * time.Second, 20 * time.Second}, "no commit for 8 s"},
 		{[2]time.Duration{20 * time.Second, 0}, "assigned"},
 	} {
 		d := billingAfter("B01", 2)

@@ -34,9 +34,9 @@ var meanings = map[string]string{
 
 	"new": "^(create|add|register|start the proxy|check whether)", "edit": "^(show and )?(edit|change|set|repair|cordon)",
 	"delete": "^(delete|retire|abort|write a tombstone)", "produce": "^produce", "again": "^send .* again", "send-back": "^send .* back",
-	"skip": "^skip", "move": "^move .*replicas", "revert": "^(reset|undo|heal)",
+	"skip": "^skip", "move": "^move .*replicas", "revert": "^(reset|plan the way back|heal)",
 
-	"kill": "^kill", "stop": "^stop", "pause": "^(pause|resume)", "restart": "^(restart|run)", "undo": "^undo", "repeat": "^repeat",
+	"kill": "^kill", "stop": "^stop", "pause": "^(pause|resume)", "restart": "^(restart|run)", "undo": "^heal", "repeat": "^repeat",
 	"mark-fault": "^record .* fault", "measure": "^(measure|stop the test clients)", "more": "^(start|raise)",
 	"less": "^(stop|lower)", "elect": "^elect",
 	"lesson": "^begin", "stop-task": "^stop",

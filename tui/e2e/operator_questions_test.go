@@ -61,8 +61,8 @@ func TestWhichGroupsHaveBeenInactiveLongest(t *testing.T) {
 		c.keys("g")
 		c.seesEach(
 			`inactive for ↓`,
-			`> console-consumer-4711 .* 6d10h`,
-			`s3-sink-eu-west-1 .* about 6d03h`,
+			`> console-consumer-4711 .* 6 d`,
+			`s3-sink-eu-west-1 .* about 6 d`,
 			`console-consumer-5024 .* 1h00m\+`,
 		)
 		c.seesEach(`availability-processor.eu-west-1 .* keeps up +┃`)

@@ -181,7 +181,7 @@ func TestTimePassesWhileTheDisplayIsFrozen(t *testing.T) {
 		c.keys("z")
 		c.send(tui.TickMsg(uitest.Now.Add(75 * time.Second)))
 		c.keys("<")
-		c.sees("PAST 12:05:11.870  35s ago")
+		c.sees("PAST 12:05:11.870  35 s ago")
 	})
 }
 

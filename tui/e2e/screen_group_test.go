@@ -59,7 +59,7 @@ func TestLagSaysWhatBecomesOfIt(t *testing.T) {
 	}
 	s.Update(d)
 	lines := strings.Split(see(s, d), "\n")
-	for i, want := range []string{"rising", "falling, done in 1m20s", "no commit for 1m00s", "keeps up", " ? "} {
+	for i, want := range []string{"rising", "falling, done in 1 min 20 s", "no commit for 1 min", "keeps up", " ? "} {
 		if !strings.Contains(lines[i+1], want) {
 			t.Errorf("orders/%d: want %q in %q", i, want, lines[i+1])
 		}

@@ -22,7 +22,7 @@ import (
 // contradictions has pairs of statements that no frame may have both of.
 var contradictions = [][2]string{
 	{`cannot read`, `keeps up`},
-	{`cannot (read|write)|killed \d+s ago|paused \d+s ago`, ` healthy `},
+	{`cannot (read|write)|killed \d+ s ago|paused \d+ s ago`, ` healthy `},
 	{`partitions? offline|below min ISR:|unreachable`, `still work|Writes work`},
 	{`under-replicated|unreachable|broken:.*offline`, `all replicas are in sync`},
 	{`cannot write`, `Writes work`},

@@ -38,7 +38,7 @@ func TestAGroupWhoseDelayGrows(t *testing.T) {
 	}
 	inOne := func() rows { return rows{stuckRow(0, busy), stuckRow(1, keepingUp)} }
 	expectOfGroups(t, findBehind, map[string]groupCase{
-		"it grows":           {liveGroup(both(), grows), "24s more each minute|It has 1 member for 2 partitions|!nearly all"},
+		"it grows":           {liveGroup(both(), grows), "24 s more each minute|It has 1 member for 2 partitions|!nearly all"},
 		"it is still short":  {liveGroup(both(), slowing(0, time.Second)), ""},
 		"it is steady":       {liveGroup(both(), slowing(time.Minute, 0)), ""},
 		"it has caught up":   {liveGroup(rows{stuckRow(0, busy, atEnd)}, grows), ""},
@@ -106,7 +106,7 @@ func TestAFirstCallNamesAGroupThatIsFarBehind(t *testing.T) {
 	}
 	far := waitedFor(5 * time.Hour)
 	for name, c := range map[string]groupCase{
-		"hours behind":      {first(far, busy), "5h00m behind"},
+		"hours behind":      {first(far, busy), "5 h behind"},
 		"it stands still":   {first(far), ""},
 		"a retry topic":     {first(far, busy, inTopic("orders-retry")), ""},
 		"seconds behind":    {first(keepingUp), ""},
@@ -128,7 +128,7 @@ func TestAGroupThatReadsLessThanIsWritten(t *testing.T) {
 	diverges := withPast(admin.GroupPast{Diverges: true})
 	one := func() rows { return rows{stuckRow(0, busy)} }
 	expectOfGroups(t, findOutpaced, map[string]groupCase{
-		"it diverges":  {liveGroup(one(), diverges), "5m00s behind"},
+		"it diverges":  {liveGroup(one(), diverges), "5 min behind"},
 		"it is steady": {liveGroup(one(), withPast(admin.GroupPast{})), ""},
 		"it has ended": {endedGroup(one(), diverges), ""},
 		"a mirror":     {liveGroup(one(), diverges, mirrored), ""},

@@ -76,7 +76,7 @@ func TestAFailureThatCannotBeReadAgainShowsItsAge(t *testing.T) {
 	findFailedConnectors(out, s)
 	findNoWorker(out, s)
 	failure := out.Signals[0]
-	if !strings.HasPrefix(failure.Summary, "last read 3m") || !strings.HasSuffix(failure.Summary, ": 1 of 2 tasks failed: full") {
+	if !strings.HasPrefix(failure.Summary, "last read 3 min") || !strings.HasSuffix(failure.Summary, ": 1 of 2 tasks failed: full") {
 		t.Error(failure.Summary)
 	}
 	if fmt.Sprint(failure.Evidence) != "[Task 1 failed on w2: full]" || !out.Signals[1].Stopped {

@@ -60,7 +60,7 @@ func TestAHabitExcusesOnlyWithEnoughOfTheLog(t *testing.T) {
 	for want, past := range map[string]admin.GroupPast{
 		"harmless if it pauses":           {CommitsFrom: before(time.Minute)},
 		"harmless if it":                  {CommitsFrom: before(time.Hour), IsCutShort: true},
-		"only 1m00s of its commits":       {CommitsFrom: before(time.Minute), IsCutShort: true},
+		"only 1 min of its commits":       {CommitsFrom: before(time.Minute), IsCutShort: true},
 		"its earlier commits are unknown": {IsCutShort: true},
 	} {
 		signal := &Signal{Finding: admin.Finding{Since: readAt}}

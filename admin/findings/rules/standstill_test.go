@@ -29,7 +29,7 @@ func TestOldRecordsDoNotMakeANewShareGroupStuck(t *testing.T) {
 func TestTheSessionTimeoutOfAStaticMemberDependsOnItsProtocol(t *testing.T) {
 	past := &admin.GroupPast{SessionTimeouts: map[string]time.Duration{"logged": 10 * time.Minute}}
 	for want, m := range map[string]admin.Member{
-		"its session timeout of 10m00s":                           {InstanceID: "logged"},
+		"its session timeout of 10 min":                           {InstanceID: "logged"},
 		"its session timeout (session.timeout.ms)":                {InstanceID: "old", IsClassic: true},
 		"its session timeout (group.consumer.session.timeout.ms)": {InstanceID: "new"},
 	} {

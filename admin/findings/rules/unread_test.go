@@ -11,7 +11,7 @@ import (
 )
 
 func TestAGroupThatNoLongerReads(t *testing.T) {
-	const stopped = "has not read orders for 5m00s"
+	const stopped = "has not read orders for 5 min"
 	firstCheckpoint := func(g *admin.Group) {
 		g.IsStandalone, g.History = true, admin.GroupHistory{Since: before(2 * time.Minute)}
 	}
@@ -28,7 +28,7 @@ func TestAGroupThatNoLongerReads(t *testing.T) {
 
 	expectOfGroups(t, findUnread, map[string]groupCase{
 		"it may be a job": {
-			endedGroup(one()), "risk: " + stopped + "|a scheduled job|It has no members, and was last|arrived 1s ago",
+			endedGroup(one()), "risk: " + stopped + "|a scheduled job|It has no members, and was last|arrived 1 s ago",
 		},
 		"a service":          {endedGroup(one(), asService), "urgent: " + stopped},
 		"records came later": {endedGroup(one(), asService, activeAgo(time.Hour)), "risk: "},
@@ -64,7 +64,7 @@ func TestAGroupThatNoLongerReads(t *testing.T) {
 }
 
 func TestAJobThatLeavesOutAPartition(t *testing.T) {
-	const left = "has not read orders/0 for 5m00s"
+	const left = "has not read orders/0 for 5 min"
 	job := func(partitions ...admin.GroupLag) *admin.Group { return endedGroup(partitions, commitsAsJob) }
 	bySize := func(p *admin.GroupLag) { p.Rhythm.Step = 60 }
 	mirror := job(stuckRow(0), stuckRow(1, keepingUp))
@@ -87,7 +87,7 @@ func TestMembersThatReadOnlyOtherTopics(t *testing.T) {
 	reads := stuckRow(0, keepingUp)
 	older := stuckRow(0, givenUp, inTopic("refunds"), waitedFor(time.Hour))
 	expectOfGroups(t, findUnsubscribed, map[string]groupCase{
-		"one topic":           {liveGroup(rows{reads, stuckRow(0, givenUp)}), "has not read pay for 5m00s"},
+		"one topic":           {liveGroup(rows{reads, stuckRow(0, givenUp)}), "has not read pay for 5 min"},
 		"two topics":          {liveGroup(rows{reads, stuckRow(0, givenUp), older}), "Start the consumer that subscribes to refunds"},
 		"it has no lag there": {liveGroup(rows{reads, stuckRow(0, givenUp, atEnd)}), ""},
 		"a young record":      {liveGroup(rows{reads, stuckRow(0, givenUp, waitedFor(time.Second))}), ""},
@@ -127,7 +127,7 @@ func TestOffsetsThatAreAboutToExpire(t *testing.T) {
 	committed := func(p *admin.GroupLag) { p.CommittedAt = before(5 * time.Minute) }
 	standalone := func(g *admin.Group) { g.IsStandalone = true }
 	withIdleMember := func(g *admin.Group) { g.Members = []admin.Member{{ID: "m"}} }
-	const expires = "its offsets may expire in 3m00s at the earliest"
+	const expires = "its offsets may expire in 3 min at the earliest"
 	one := func() rows { return rows{stuckRow(0)} }
 	expectOfGroups(t, findExpiringOffsets, map[string]groupCase{
 		"records wait":        {endedGroup(one(), expiring), expires + "|!" + admin.AbandonedGroups},
@@ -151,7 +151,7 @@ func TestOffsetsThatAreAboutToExpire(t *testing.T) {
 	s := &admin.Snapshot{At: readAt}
 	for want, e := range map[string]predict.Expiry{
 		"may expire at any time": {Earliest: before(time.Second), IsExact: true},
-		"expire in 3m00s":        {Earliest: readAt.Add(3 * time.Minute), IsExact: true},
+		"expire in 3 min":        {Earliest: readAt.Add(3 * time.Minute), IsExact: true},
 	} {
 		if got := describeExpiryTime(s, e, "expire"); got != want {
 			t.Errorf("got %q, want %q", got, want)
@@ -159,9 +159,9 @@ func TestOffsetsThatAreAboutToExpire(t *testing.T) {
 	}
 	neverLeft := func(g *admin.Group) { g.History.LeftAt = time.Time{} }
 	for name, c := range map[string]groupCase{
-		"after its members": {endedGroup(one(), expiring), "Its offsets may expire in 3m00s|!unknown"},
+		"after its members": {endedGroup(one(), expiring), "Its offsets may expire in 3 min|!unknown"},
 		"after a commit": {
-			endedGroup(rows{stuckRow(0, committed)}, expiring, standalone), "The offset of orders/0 may expire in 3m00s",
+			endedGroup(rows{stuckRow(0, committed)}, expiring, standalone), "The offset of orders/0 may expire in 3 min",
 		},
 		"an unknown departure": {endedGroup(one(), expiring, neverLeft), "from the departure of its last member, whose time is unknown"},
 		"an unknown commit":    {endedGroup(one(), expiring, standalone), "from its last commit, whose time is unknown"},

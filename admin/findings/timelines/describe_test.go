@@ -59,17 +59,17 @@ func TestAFirstDescriptionExplainsItsFigures(t *testing.T) {
 		"dynamic restart": {"group billing members=a,b\n30s group billing restart=b", `"1 rebalance" !"restart"`},
 		"reset":           {stops + "60s group billing lag=100\n100s group billing lag=10", `"jumped at" "-> 0/s" !"reads less"`},
 		"one outage": {
-			"-290s group billing\n-230s group billing members=none\n20s group billing members=app", `"commits  every 5s"`,
+			"-290s group billing\n-230s group billing members=none\n20s group billing members=app", `"commits  every 5 s"`,
 		},
 		"compacted": {"topic orders cleanup.policy=compact\n" + stops, `"counts offsets, not records"`},
 		"open transaction": {
-			"group billing\n0s topic orders begin=importer", `"orders/0" "transaction of importer" "open for 2m" "timeout 15m"`,
+			"group billing\n0s topic orders begin=importer", `"orders/0" "transaction of importer" "open for 2 min" "timeout 15 min"`,
 		},
 		"short transaction": {"group billing\n110s topic orders begin=importer", `!"transaction"`},
 		"last offset":       {"group billing commits-last\n0s topic orders rate=0", `"1 in each partition" "instead of the next"`},
 		"last record":       {"group billing\n0s topic orders rate=0\n117s topic orders write=1", `!"instead of the next"`},
 		"idle": {
-			"-5m group billing commit-every=1s\n0s group billing stops-in=orders", `"commits  the last at" "until then every 1s"`,
+			"-5m group billing commit-every=1s\n0s group billing stops-in=orders", `"commits  the last at" "until then every 1 s"`,
 		},
 		"deleted before the commit": {
 			"group billing\n0s group billing commit-every=0s\n60s topic orders rate=0\n70s topic orders keep=0",

@@ -126,7 +126,7 @@ group billing reads=orders,rare members=none memberless
 may all 0s UNREAD billing
 may all 0s LOSING billing
 `
-	playText(t, job+`want first,1m 2m LOSING billing "its offsets expire in 2m0" "after their last commit"`)
+	playText(t, job+`want first,1m 2m LOSING billing "its offsets expire in 2 min" "after their last commit"`)
 	playText(t, job+`cluster hides-commits
 want first 2m nothing
 want 1m 3m UNREAD billing "rare/0 may expire at any time" "its last commit, whose time is unknown"`)

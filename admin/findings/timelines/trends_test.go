@@ -13,6 +13,7 @@ import (
 	"kdrill/admin/observe"
 	"kdrill/admin/phrases"
 	"kdrill/admin/predict"
+	"kdrill/internal/human"
 	"kdrill/internal/testkit/synctest"
 )
 
@@ -140,7 +141,7 @@ func checkTimeLeft(t *testing.T, sights []sight) {
 	stated := 0
 	for _, s := range sights {
 		_, text, isStated := strings.Cut(s.words(), "done in ")
-		left, _ := time.ParseDuration(text)
+		left, _ := human.ParseDuration(text)
 		if truth := max(0, doneAt-s.at); isStated && s.at > 15*time.Second {
 			stated++
 			if left > 2*truth+15*time.Second || left < truth/2-15*time.Second {

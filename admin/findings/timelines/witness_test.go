@@ -10,6 +10,7 @@ import (
 
 	"kdrill/admin"
 	"kdrill/admin/listing"
+	"kdrill/internal/human"
 )
 
 // The tolerances of a first call.
@@ -183,7 +184,7 @@ func checkContinuity(subject string, incident period, call result, earlier []res
 // The claims in the texts of a finding.
 var (
 	claimedBeginning = regexp.MustCompile(`(?:stopped at|at about|since) (\d\d:\d\d:\d\d)( or earlier)?`)
-	claimedDuration  = regexp.MustCompile(`(?:not been read|no record) for ((?:\d+[hms])+)`)
+	claimedDuration  = regexp.MustCompile(`(?:not been read|no record) for (\d+ (?:h|min|s)\b(?: \d+ (?:min|s)\b)?)`)
 	claimedRates     = regexp.MustCompile(`(?m)^(writes|reads) +\d`)
 )
 
@@ -217,8 +218,8 @@ func (w witness) checkTexts(f *admin.Finding, incident period, call result) (all
 		}
 	}
 	for _, claim := range claimedDuration.FindAllStringSubmatch(f.Summary, -1) {
-		duration, _ := time.ParseDuration(claim[1]) // the pattern only matches durations
-		if duration < time.Hour {                   // longer ones are rounded
+		duration, _ := human.ParseDuration(claim[1]) // the pattern only matches durations
+		if duration < time.Hour {                    // longer ones are rounded
 			compare("duration", call.snapshot.At.Sub(w.model.zero)-duration)
 		}
 	}

@@ -29,7 +29,7 @@ func TestTheTrendOfALag(t *testing.T) {
 		{"is a little too slow", 0.85 * written, 5, 100_000, "rising"},
 		{"catches up", 3 * written, 5, 400_000, "falling, done in "},
 		{"stays behind", written, 5, 100_000, "steady"},
-		{"stands still", 0, 5, 100, "no commit for 1m"},
+		{"stands still", 0, 5, 100, "no commit for 1 min"},
 	} {
 		checkTrend(t, c, written)
 	}

@@ -141,7 +141,7 @@ func TestTheHistoryBeginsWithTheFirstRecord(t *testing.T) {
 	for at := range r.Writes {
 		r.Writes[at] = Curve{{log.From, 0}, {began, 0}, {began, 1}, {noon, 9000}}
 	}
-	if got := fmt.Sprint(phrases.GroupRows(r.Group(g), time.Time.UTC)); !strings.Contains(got, "writes of 6m and commits of 6m") {
+	if got := fmt.Sprint(phrases.GroupRows(r.Group(g), time.Time.UTC)); !strings.Contains(got, "writes of 6 min and commits of 6 min") {
 		t.Error(got)
 	}
 	if got := r.Topic(r.cluster.Topics[0]).WritesFrom; !got.Equal(began) {

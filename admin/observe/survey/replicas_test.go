@@ -40,7 +40,7 @@ func TestMovesThatWillNotEnd(t *testing.T) {
 		after                          time.Duration
 		want                           string
 	}{
-		"nothing is copied":          {after: 80 * time.Second, want: "its move to broker-2 has copied nothing for 1m20s"},
+		"nothing is copied":          {after: 80 * time.Second, want: "its move to broker-2 has copied nothing for 1 min 20 s"},
 		"a throttled move advances":  {copied: 10, written: 9, after: time.Hour},
 		"it waits for another topic": {copiedOfOther: 10, after: time.Hour},
 		"the producers are too quick": {

@@ -54,9 +54,9 @@ func TestDirectoriesBecomeEven(t *testing.T) {
 		"100:0,0,0 100":             "0 0 after 0 moves",
 		"100#:10,10 100:10 100:10":  "0 20 20 after 2 moves",
 		"100#:10,10 100#":           "20 0 after 0 moves",
-		"100:60 100:1":              "/d0 of broker-1 stays 97% above its share of the bytes: the replicas that may move are too large",
+		"100:60 100:1":              "/d0 of broker-1 stays 97 % above its share of the bytes: the replicas that may move are too large",
 		"100#:30,30 100:30":         "broker-1 has no room for the replicas of its cordoned directories",
-		"100:20,20,20,20,20 100:70": "/d1 would be more than 85% full",
+		"100:20,20,20,20,20 100:70": "/d1 would be more than 85 % full",
 	} {
 		r := dirsOf(text)
 		plan, err := EvenDirs(r)

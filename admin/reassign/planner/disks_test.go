@@ -24,7 +24,7 @@ func TestAReplicaIsReservedInADirectoryWithRoom(t *testing.T) {
 		"a named unknown disk": {"0: 100:10", "/d0", 20, `"/d0" -1%`},
 		"empty, on a full one": {"100:90", "", 0, `"" -1%`},
 		"an unknown size":      {"100:90", "", -1, "broker-1 has no room"},
-		"a full one":           {"100:50 100:10", "/d0", 40, "/d0 of broker-1 has no room for a/0 (40 MB): its disk is 50% full"},
+		"a full one":           {"100:50 100:10", "/d0", 40, "/d0 of broker-1 has no room for a/0 (40 MB): its disk is 50 % full"},
 		"a cordoned one":       {"100:50 100#:10", "/d1", 20, "/d1 of broker-1 is cordoned"},
 		"a wrong path":         {"100:50", "/d7", 20, `broker-1 has no working log directory "/d7"`},
 	} {

@@ -129,7 +129,7 @@ func TestNothingUntestedHolds(t *testing.T) {
 		{unclear, "1 of 3 records still wait in again", viaTopic("again", "13", 0)},
 		{broken, "--any-order. Records passed through again", viaTopic("again", "132", 1e9)},
 		{held, "counts as a topic for dead letters", viaTopic("in.DLT", "13", 1e9)},
-		{held, "refused for more than 16s", func(h *History) { h.Phases[1].RefusedFor = 16 * time.Second }},
+		{held, "refused for more than 16 s", func(h *History) { h.Phases[1].RefusedFor = 16 * time.Second }},
 		{broken, "the cluster after case", func(h *History) { addInterlude(h, "13", processStarted) }},
 		{unclear, "writes to audit, because it got only 2 of 3 records", partlyToAudit()},
 		{held, "writes to audit, because it got only 2 of 3 records", partlyToAudit("out")},

@@ -42,7 +42,7 @@ func TestOutagesAreToldFromFailovers(t *testing.T) {
 	}{
 		{"an election", ordersOn(2, 1, 2, 3), timeout, script.Refusing, measure.Held, ""},
 		{"a dead follower", ordersOn(2, 2, 1, 3), timeout, script.Refusing, measure.Held, ""},
-		{"an endless election", ordersOn(2, 1, 2, 3), 2 * timeout, script.Offline, measure.Broken, "has not ended after 15s"},
+		{"an endless election", ordersOn(2, 1, 2, 3), 2 * timeout, script.Offline, measure.Broken, "has not ended after 15 s"},
 		{"one replica", ordersOn(1, 1), 0, script.Offline, measure.Broken, "offline (orders/0): the only replica is on broker-1"},
 		{"offline refuses, too", ordersOn(1, 1), 0, script.Refusing, measure.Broken, "offline (orders/0)"},
 		{"a high min ISR", ordersOn(3, 2, 1, 3), 0, script.Refusing, measure.Broken, "2 replicas in sync, min ISR 3"},

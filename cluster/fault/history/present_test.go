@@ -103,9 +103,9 @@ func TestAReportClaimsNoEvidenceThatItLacks(t *testing.T) {
 		},
 		"no time at all": {func(s *admin.Snapshot) { s.Failures = nil }, "URGENT, broker-2", "down for"},
 		"an older bound": {
-			func(s *admin.Snapshot) { s.Failures[0].Began = admin.BeganBefore(at(240)) }, "down for at least 1m", "about 12:04",
+			func(s *admin.Snapshot) { s.Failures[0].Began = admin.BeganBefore(at(240)) }, "down for at least 1 min", "about 12:04",
 		},
-		"it has just left":  {func(s *admin.Snapshot) { s.Failures, s.Brokers[1].GoneAt = nil, s.At }, "down for 0s", "at least"},
+		"it has just left":  {func(s *admin.Snapshot) { s.Failures, s.Brokers[1].GoneAt = nil, s.At }, "down for 0 s", "at least"},
 		"offline otherwise": {func(s *admin.Snapshot) { s.Brokers[1].Registered = true }, "orders/2 offline: leader", "orders/0 works"},
 		"ZooKeeper":         {func(s *admin.Snapshot) { s.Failures[0].LastFetch = time.Time{} }, "leader epoch 3", "last fetch"},
 		"all brokers up": {

@@ -35,7 +35,7 @@ func TestWhatTheTrackerAddsToTheTimeline(t *testing.T) {
 		"one symptom":       {"with attached; 0 with silent broker-1; 20 end", admin.KindFault, "4.95 broker-1 mark: does not answer"},
 		"one gap": {
 			"0 with held up; 5 continue", admin.KindObserver,
-			"5 " + admin.RecordingInterrupted + " : was interrupted for up to 5s: its process was held up",
+			"5 " + admin.RecordingInterrupted + " : was interrupted for up to 5 s: its process was held up",
 		},
 	} {
 		var got []string

@@ -17,6 +17,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"kdrill/admin"
+	"kdrill/internal/human"
 	"kdrill/internal/testkit/need"
 )
 
@@ -24,7 +25,7 @@ import (
 // of the fourth only subscribe to the topic steady.
 var expiringGroups = []string{"classic", "kip-848", "job", "narrowed"}
 
-var expiresIn = regexp.MustCompile(`(?:Its offsets expire|The offset of rare/0 expires) in (\w+)`)
+var expiresIn = regexp.MustCompile(`(?:Its offsets expire|The offset of rare/0 expires) in (\d+ (?:min|s)\b(?: \d+ s\b)?)`)
 
 func TestOffsetsExpireWhenKdrillSays(t *testing.T) {
 	t.Parallel()
@@ -42,7 +43,7 @@ func TestOffsetsExpireWhenKdrillSays(t *testing.T) {
 		for group, text := range c.findingsBySubject() {
 			texts[group] += text
 			for _, match := range expiresIn.FindAllStringSubmatch(text, -1) {
-				left, _ := time.ParseDuration(match[1])
+				left, _ := human.ParseDuration(match[1])
 				named[group] = append(named[group], asked.Add(left))
 			}
 		}

@@ -256,14 +256,14 @@ func (r *Run) Title(f contract.Frame) (left, right ui.Line) {
 	case live:
 		right = ui.Line{}.Dim("playing ").Text(run.Cases[len(run.Cases)-1].Name).Dim("  " + human.Age(f.Now.Sub(run.Began)))
 	default:
-		right = ui.Line{}.Dim(human.Age(run.Ended.Sub(run.Began)) + ", ").Dim(f.Local(run.Began).Format("2 January 15:04"))
+		right = ui.Line{}.Dim(human.Age(run.Ended.Sub(run.Began)) + ", ").Dim(f.Local(run.Began).Format("2 Jan 15:04"))
 	}
 	if broken := count(run, measure.Broken); broken > 0 {
 		left = left.Add(themes.Bad, fmt.Sprintf("   %d broken", broken))
 	}
 	left = left.Dim(fmt.Sprintf("   %d of %s passed", count(run, measure.Held), human.Plural(run.Planned, "case")))
 	if other := r.compared(); other != nil {
-		left = left.Add(themes.Accent, "   in brackets: "+f.Local(other.Began).Format("2 January 15:04"))
+		left = left.Add(themes.Accent, "   in brackets: "+f.Local(other.Began).Format("2 Jan 15:04"))
 	}
 	return left, right
 }

@@ -79,7 +79,7 @@ func nodeRow(n contract.Node, led leaders, mostLeads int, isHot bool) ui.Row {
 	var up, leads, bar, disk string
 	var in ui.Cell
 	if n.Up > 0 {
-		up = "up " + human.SteadyAge(n.Up)
+		up = "up " + human.RoughAge(n.Up)
 	}
 	if !n.Coordinator {
 		leads = ui.Spaces(len(human.Count(int64(mostLeads)))-len(human.Count(int64(led.now)))) + led.line().String()

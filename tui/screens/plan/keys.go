@@ -120,7 +120,7 @@ func (s *Screen) runKeys() []ui.Key {
 			Act: func() []ui.Request { return verbs.CancelMoves(m) },
 		},
 		{
-			Keys: "u", Does: "undo: plan the way back to the old placement", Label: "plan the way back", Hint: "undo",
+			Keys: "u", Does: "plan the way back, to undo the moves", Label: "plan the way back", Hint: "undo",
 			Task: ui.Changing,
 			Not:  s.noWayBack(),
 			Act:  func() []ui.Request { return verbs.PlanMoves(reassign.Request{Back: true}) },

@@ -32,7 +32,7 @@ func TestARecordListsTheGroupsOfItsTopic(t *testing.T) {
 		"┃ read by billing ┃":                                 {committed: 10},
 		"not read by billing: 6 offsets behind ┃":             {committed: 3},
 		"maybe read by billing: its commit is beyond the end": {committed: 70},
-		"billing: waits here, 36s": {9, func(_ *admin.Snapshot, _ *admin.Group, p *admin.GroupLag) {
+		"billing: waits here, 36 s": {9, func(_ *admin.Snapshot, _ *admin.Group, p *admin.GroupLag) {
 			p.BehindMS = 36000
 		}},
 		"billing: waits here ┃": {8, func(_ *admin.Snapshot, _ *admin.Group, p *admin.GroupLag) {

@@ -112,7 +112,7 @@ func TestAMatchShowsTheTimeSinceThePreviousOne(t *testing.T) {
 	}{
 		"milliseconds":       {noon, noon.Add(250 * time.Millisecond), "+250 ms"},
 		"seconds":            {noon, noon.Add(1500 * time.Millisecond), "+1.5 s"},
-		"minutes":            {noon, noon.Add(5 * time.Minute), "+5m"},
+		"minutes":            {noon, noon.Add(5 * time.Minute), "+5 min"},
 		"an earlier time":    {noon, noon.Add(-time.Second), "!+"},
 		"no time before":     {undated, noon, "!+"},
 		"no times of theirs": {undated, undated, "!+"},

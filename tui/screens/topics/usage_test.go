@@ -14,7 +14,7 @@ import (
 
 func TestATimestampInTheFutureSaysNothingAboutTheLastWrite(t *testing.T) {
 	now := time.Now()
-	for ahead, want := range map[time.Duration]string{time.Second: "<1m ago", time.Hour: "?", -time.Hour: "1h ago"} {
+	for ahead, want := range map[time.Duration]string{time.Second: "<1 min ago", time.Hour: "?", -time.Hour: "1 h ago"} {
 		u := usage{written: map[string]time.Time{"orders": now.Add(ahead)}}
 		if written := u.of(&admin.Topic{Name: "orders"}, now).WriteCell(); written.Text != want {
 			t.Errorf("%s ahead: %q, want %q", ahead, written.Text, want)
@@ -25,7 +25,7 @@ func TestATimestampInTheFutureSaysNothingAboutTheLastWrite(t *testing.T) {
 func TestTheLastWriteIsNowOnlyWhileRecordsArrive(t *testing.T) {
 	now := time.Now()
 	u := usage{written: map[string]time.Time{"orders": now.Add(-45 * time.Second)}}
-	for rate, want := range map[float64]string{0: "<1m ago", 2: "now"} {
+	for rate, want := range map[float64]string{0: "<1 min ago", 2: "now"} {
 		if written := u.of(&admin.Topic{Name: "orders", PerSecond: rate}, now).WriteCell(); written.Text != want {
 			t.Errorf("at %v/s: %q, want %q", rate, written.Text, want)
 		}

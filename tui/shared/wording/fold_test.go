@@ -84,8 +84,8 @@ func unsteadily(n int, every time.Duration) (events []admin.Event) {
 
 func TestASlowBrokerHasOneLine(t *testing.T) {
 	for n, want := range map[int]string{
-		4: "broker-2: no answer 2 times in 15s. ",
-		7: "several brokers: no answer 4 times in 30s, silent now. broker-2 (2), broker-3 (2)",
+		4: "broker-2: no answer 2 times in 15 s. ",
+		7: "several brokers: no answer 4 times in 30 s, silent now. broker-2 (2), broker-3 (2)",
 	} {
 		text := DescribeAll(unsteadily(n, 5*time.Second))
 		if got := fmt.Sprintf("%s: %s. %s", text.Subject, text.What, text.Note); got != want {

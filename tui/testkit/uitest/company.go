@@ -51,7 +51,7 @@ func Company(since, at time.Time) *admin.Snapshot {
 	s.Judgement.At = at
 	s.Judgement.Findings = []admin.Finding{{
 		Kind: admin.Unconsumed, Subject: StoppedSink, Since: since.Add(-2 * time.Minute),
-		Summary: "has not read " + CompanyTopic + " for 2m", Advice: "Start its consumers again.",
+		Summary: "has not read " + CompanyTopic + " for 2 min", Advice: "Start its consumers again.",
 	}}
 	s.Count()
 	return s

@@ -81,20 +81,20 @@ func BadDay() contract.Data {
 	}
 	add(true, admin.Truncated, "payments/3", 6, "400 acknowledged records are gone",
 		"broker-5 became the leader from outside the ISR; the end fell from 500 to 100.",
-		"unclean.leader.election.enable of payments was set to true 13m before.", "billing has committed 500, beyond the end.")
+		"unclean.leader.election.enable of payments was set to true 13 min before.", "billing has committed 500, beyond the end.")
 	s.Judgement.Findings[0].Advice = "Write the records again from their source, and reset the groups that are beyond the end."
 	add(true, admin.Slow, "broker-2", 4, "answers in 840 ms, the others in 3 ms",
 		"Its followers lag in 12 partitions.", "Waiting: checkout, ledger and 3 more groups.")
 	s.Judgement.Findings[1].Remedy = admin.RemedyElectAway
 	add(true, admin.Losing, "archiver", 2, "484 records were deleted before it committed them",
 		"audit.log/0: the log now begins at 40,596.")
-	add(true, admin.Unconsumed, "billing", 26, "has not read payments for 26m", "It has no members.")
+	add(true, admin.Unconsumed, "billing", 26, "has not read payments for 26 min", "It has no members.")
 	add(true, admin.Stuck, "fulfilment", 11, "orders/4 at offset 42, on fulfilment-5", "The group keeps up in 5 other partitions.")
-	add(false, admin.Flapping, "broker-2", 9, "left the ISR 4 times in 9m")
-	add(false, admin.Behind, "analytics", 5, "2m10s behind, 40s more each minute")
-	add(false, admin.Restless, "mailer", 3, "mailer-3 left and joined 8 times in 2m40s")
+	add(false, admin.Flapping, "broker-2", 9, "left the ISR 4 times in 9 min")
+	add(false, admin.Behind, "analytics", 5, "2 min 10 s behind, 40 s more each minute")
+	add(false, admin.Restless, "mailer", 3, "mailer-3 left and joined 8 times in 2 min 40 s")
 	add(false, admin.Rewound, "archiver", 14, "went back by 12,000 records")
-	add(false, admin.Silent, "returns", 18, "no records for 18m, after 18/s")
+	add(false, admin.Silent, "returns", 18, "no records for 18 min, after 18/s")
 	add(false, admin.Expiring, "broker-4", 55, "its certificate ends in 6 days")
 	add(false, admin.Throttled, "stock", 42, "a throttle of 1 MB/s remains without a move")
 	add(false, admin.Multiplying, "searches", 21, "3,410 producers, 160 more each minute")

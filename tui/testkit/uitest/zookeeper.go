@@ -62,7 +62,7 @@ func KRaft() contract.Data {
 		}
 		s.Coordinators = append(s.Coordinators, c)
 	}
-	s.Coordinators[2].Role, s.Coordinators[2].Error, s.Coordinators[2].Lag = "", "has not fetched for 12s", 230
+	s.Coordinators[2].Role, s.Coordinators[2].Error, s.Coordinators[2].Lag = "", "has not fetched for 12 s", 230
 	for _, id := range []int32{1, 2, 104} { // brokers, and a controller that has no vote yet
 		s.Observers = append(s.Observers, admin.Coordinator{ID: id, Role: "observer", Zxid: 4708, Lag: 3, Answered: s.At})
 	}

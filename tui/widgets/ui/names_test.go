@@ -164,8 +164,8 @@ func TestANameGivesWayToTheFactBesideIt(t *testing.T) {
 		},
 		{names.Fit(Plain("copies ("+refunds+") to "+invoices+"."), 56).String(), "copies (…payments.refunds.v1) to …payments.invoices.v1."},
 		{
-			names.Shorten(Plain("has not read "+invoices+" for 2m; its last member left when the job was stopped"), 44).String(),
-			"has not read …payments.invoices.v1 for 2m",
+			names.Shorten(Plain("has not read "+invoices+" for 2 min; its last member left when the job was stopped"), 44).String(),
+			"has not read …payments.invoices.v1 for 2 min",
 		},
 		{names.Fit(Plain(`{"id":"com.example.prod.eu-west-1.other"}`), 20).String(), `{"id":"com.example.prod.eu-west-1.other"}`},
 		{names.Short(invoices+"/3", 16), "…invoices.v1/3"},
