@@ -63,7 +63,7 @@ func TestWhichGroupsHaveBeenInactiveLongest(t *testing.T) {
 			`inactive for ↓`,
 			`> console-consumer-4711 .* 6 d`,
 			`s3-sink-eu-west-1 .* about 6 d`,
-			`console-consumer-5024 .* 1h00m\+`,
+			`console-consumer-5024 .* 1 h\+`,
 		)
 		c.seesEach(`availability-processor.eu-west-1 .* keeps up +┃`)
 		c.sees("D delete")

@@ -25,7 +25,7 @@ func TestTheCommandLineTakesRolesAndActions(t *testing.T) {
 		{"healthy", "add quota", "Press n here: add a quota"},
 		{"healthy", "empty", "Press x here: empty the topic"},
 		{"healthy", "truncate", "Press x here: empty the topic"},
-		{"healthy", "heal the latest", "no fault is open"},
+		{"healthy", "latest fault", "no fault is open"},
 		{"healthy", "undo", "Here you can undo your changes"},
 	} {
 		t.Run(tt.typed, func(t *testing.T) {
