@@ -170,7 +170,7 @@ func (f Injection) String() string {
 	case f.Silent:
 		b.WriteString(" get no response")
 	case f.Delay > 0:
-		fmt.Fprintf(&b, " wait %s", human.ExactSeconds(time.Duration(f.Delay)*time.Millisecond))
+		fmt.Fprintf(&b, " wait %s", time.Duration(f.Delay)*time.Millisecond)
 	case f.Rate > 0:
 		fmt.Fprintf(&b, " transfer at most %s a second for each client", human.Bytes(f.Rate))
 	case f.Corrupt:
@@ -184,16 +184,16 @@ func (f Injection) String() string {
 		b.WriteString(" after the broker has done its work")
 	}
 	if f.Kills() && f.Failover > 0 {
-		fmt.Fprintf(&b, "; after %s, its partitions get other leaders", human.ExactSeconds(time.Duration(f.Failover)*time.Millisecond))
+		fmt.Fprintf(&b, "; after %s, its partitions get other leaders", time.Duration(f.Failover)*time.Millisecond)
 	}
 	if f.Share > 0 {
-		fmt.Fprintf(&b, ", %s of them", human.Percent(f.Share))
+		fmt.Fprintf(&b, ", %d%% of them", f.Share)
 	}
 	if f.Times > 0 {
 		fmt.Fprintf(&b, ", at most %d", f.Times)
 	}
 	if f.For > 0 {
-		fmt.Fprintf(&b, ", for %s", human.ExactSeconds(time.Duration(f.For)*time.Millisecond))
+		fmt.Fprintf(&b, ", for %s", time.Duration(f.For)*time.Millisecond)
 	}
 	return b.String()
 }

@@ -55,7 +55,7 @@ func TestZeroNeverMeansAllRequests(t *testing.T) {
 		t.Errorf("--times 0 is %s", f)
 	}
 	for body, want := range map[string]string{
-		`"times": 0`: "", `"share": 0`: "", `"times": 3`: "at most 3", `"share": 20`: "20 % of them", `"times": null`: "connection",
+		`"times": 0`: "", `"share": 0`: "", `"times": 3`: "at most 3", `"share": 20`: "20% of them", `"times": null`: "connection",
 	} {
 		var fields map[string]json.RawMessage
 		if err := json.Unmarshal([]byte(`{"request": "produce", `+body+`}`), &fields); err != nil {

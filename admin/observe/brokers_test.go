@@ -375,11 +375,11 @@ var brokerIncidents = map[string]struct {
 	},
 	"a disk fills": {
 		func(s *shift) { s.fill(50, 10, func(int) float64 { return 1 }) },
-		"full:broker-2 its disk is 60 % full, 40 GB are free, 40m",
+		"full:broker-2 its disk is 60 % full, 40 GB are free, 40 min",
 	},
 	"a full disk fills": {
 		func(s *shift) { s.fill(87, 3, func(int) float64 { return 1 }) },
-		"!full:broker-2 its disk is 90 % full, 10 GB are free, 10m",
+		"!full:broker-2 its disk is 90 % full, 10 GB are free, 10 min",
 	},
 }
 

@@ -59,7 +59,7 @@ func TestTheQuorumOfKRaftStandsWhereCoordinatorsStand(t *testing.T) {
 	if !slices.Equal(s.Coordinators[:2], want) {
 		t.Errorf("%+v, want %+v", s.Coordinators[:2], want)
 	}
-	if silent := s.Coordinators[2]; silent.Role != "" || silent.Error != "has not fetched for 1m0s" {
+	if silent := s.Coordinators[2]; silent.Role != "" || silent.Error != "has not fetched for 1 min" {
 		t.Errorf("%+v", silent)
 	}
 	w.applyQuorum(described(102, 5, voter(101, 90, now), voter(102, 100, time.Time{}), voter(103, -1, time.Time{})), now)
@@ -86,7 +86,7 @@ func TestAClockThatIsWrongBreaksNoQuorum(t *testing.T) {
 		if h := health.Check(s); h.Why != "2 of 3 controllers serve" {
 			t.Errorf("our clock is %s ahead: %+v", ahead, h)
 		}
-		if silent := s.Coordinators[2]; silent.Error != "has not fetched for 20s" || !silent.Answered.Equal(ours.Add(-20*time.Second)) {
+		if silent := s.Coordinators[2]; silent.Error != "has not fetched for 20 s" || !silent.Answered.Equal(ours.Add(-20*time.Second)) {
 			t.Errorf("our clock is %s ahead: %+v", ahead, silent)
 		}
 	}

@@ -159,8 +159,8 @@ func TestCertificatesThatEndSoon(t *testing.T) {
 	for want, validity := range map[string]struct{ broker, login time.Duration }{
 		"broker-0: its certificate ends in 5 d": {6 * day, 300 * day},
 		"login: your certificate ends in 1 d":   {300 * day, 2 * day},
-		"login: your certificate ended 30m":    {300 * day, -30 * time.Minute},
-		"":                                     {30 * day, 30 * day},
+		"login: your certificate ended 30 min":  {300 * day, -30 * time.Minute},
+		"":                                      {30 * day, 30 * day},
 	} {
 		ca := authority.New(t, t.TempDir())
 		ca.Validity = validity.broker

@@ -44,7 +44,7 @@ func TestResultsOfConnectors(t *testing.T) {
 			apply, result("RUNNING", false, []int{connect.Itself, 0}, running),
 			"no restart of the connector and task 0 was seen within 15 s. Check",
 		},
-		{restart, result("RUNNING", false, []int{1}, running, failed), "15s, and task 1 is FAILED as before: IOException: full. Check"},
+		{restart, result("RUNNING", false, []int{1}, running, failed), "15 s, and task 1 is FAILED as before: IOException: full. Check"},
 		{restart, result("RUNNING", false, first, running), "If worker w2 has died, stop and resume the connector"},
 		{
 			restart, result("RUNNING", false, first, connect.Task{State: connect.Running, Worker: "w1"}),

@@ -204,7 +204,7 @@ func TestTargetsAreRead(t *testing.T) {
 		"2026-05-04 12:00":          noon,
 		"2026-05-04T12:00:00.000":   noon,
 		"yesterday 12:00":           noon.Add(-24 * time.Hour),
-		"1 h ago":                    noon.Add(-time.Hour),
+		"1 h ago":                   noon.Add(-time.Hour),
 		"90m":                       noon.Add(-90 * time.Minute),
 		"1d12h":                     noon.Add(-36 * time.Hour),
 		"P1DT2H30M":                 noon.Add(-26*time.Hour - 30*time.Minute),

@@ -283,7 +283,7 @@ func TestTheEstimateNamesTheFirstFetchOfSmallPartitions(t *testing.T) {
 			s.Topics[0].Partitions[i].Size = size
 		}
 		plan, err := Mover{reassign.Request{Balance: true, Throttle: 100e3}}.Plan(s)
-		if err != nil || plan.Move.MayEndSooner != want || strings.Contains(plan.Cost(), "36s. It may end much sooner") != want {
+		if err != nil || plan.Move.MayEndSooner != want || strings.Contains(plan.Cost(), "36 s. It may end much sooner") != want {
 			t.Errorf("%d bytes: %s, %v", size, plan.Cost(), err)
 		}
 	}

@@ -25,8 +25,8 @@ func TestATimeHasItsDateUnlessItIsRecent(t *testing.T) {
 func TestABeginningIsAsExactAsItsEvidence(t *testing.T) {
 	now, later := afternoon.Add(time.Minute), afternoon.Add(17*time.Second)
 	for want, b := range map[string]admin.Beginning{
-		"since 16:34:14, 1 min":                             {Kind: admin.Observed, Earliest: afternoon, Latest: afternoon},
-		"since about 16:34:14, 1 min":                       {Kind: admin.Inferred, Earliest: afternoon, Latest: afternoon},
+		"since 16:34:14, 1 min":                              {Kind: admin.Observed, Earliest: afternoon, Latest: afternoon},
+		"since about 16:34:14, 1 min":                        {Kind: admin.Inferred, Earliest: afternoon, Latest: afternoon},
 		"began between 16:34:14 and 16:34:31, at least 43 s": {Kind: admin.Inferred, Earliest: afternoon, Latest: later},
 		"began before 16:34:31, at least 43 s":               admin.BeganBefore(later),
 	} {

@@ -99,7 +99,7 @@ func (f Kind) Became(e cluster.Extent) string {
 	case cluster.Reset:
 		return "lost its connections to " + others
 	case cluster.Starve:
-		return fmt.Sprintf("limited to %s of the CPU", human.Percent(e.Share))
+		return fmt.Sprintf("limited to %d%% of the CPU", e.Share)
 	case cluster.Fill:
 		return "out of disk space"
 	case cluster.PauseReplication:

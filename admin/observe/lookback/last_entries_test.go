@@ -49,13 +49,13 @@ func TestTheLastEntryOfAGroupIsKnownIfItHasThePresentOffset(t *testing.T) {
 		want      string
 		err       error
 	}{
-		"a small log":                  {small, "g", small.end() - 1, 0, 1, "5 min ago", nil},
-		"a group without offsets":      {small, "g", -1, 0, 1, "5 min ago", nil},
+		"a small log":                  {small, "g", small.end() - 1, 0, 1, "5m0s ago", nil},
+		"a group without offsets":      {small, "g", -1, 0, 1, "5m0s ago", nil},
 		"another group":                {small, "h", -1, 0, 1, "unknown", nil},
 		"a commit that the log lacks":  {small, "g", 999, 0, 1, "unknown", nil},
 		"no leader":                    {small, "g", small.end() - 1, 0, -1, "unknown", errNoLeader},
 		"a large log":                  {large, "g", large.end() - 1, 0, 1, "unknown", nil},
-		"near the first unread record": {coordinator{every: time.Second}, "g", 3599, time.Second, 1, "1 s ago, or later", nil},
+		"near the first unread record": {coordinator{every: time.Second}, "g", 3599, time.Second, 1, "1s ago, or later", nil},
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			client := newClient(t, c.answer)

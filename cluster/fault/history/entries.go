@@ -11,7 +11,6 @@ import (
 	"kdrill/cluster"
 	"kdrill/cluster/drill/play"
 	"kdrill/cluster/fault/impact"
-	"kdrill/cluster/fault/source"
 	"kdrill/cluster/measure"
 	"kdrill/internal/human"
 )
@@ -171,7 +170,7 @@ func orders(events []admin.Event) (steps []play.Step) {
 
 // order describes a fault by the command that causes it, if there is one.
 func order(e admin.Event) string {
-	text := source.Note(&e)
+	text := e.Faulted().Text
 	switch cluster.VerbOf(e) {
 	case cluster.OwnExit:
 		text = strings.TrimSuffix(e.Subject+" exited on its own: "+text, ": ")

@@ -68,7 +68,7 @@ topic orders  1 of 3 partitions offline
 
 State, and what to do
 - The cluster is broken: 1 partition offline: broker-2 must return first.
-- broker-2: address kafka-2:9092, rack b, 3 replicas, down for 5m00s
+- broker-2: address kafka-2:9092, rack b, 3 replicas, down for 5 min
 - broker-2 (down, urgent; since about 13:00:00): it has left. Start it.
 - broker-1 (slow; began before 13:05:00): it is late.
 

@@ -25,7 +25,7 @@ func What(f *failure.Fault) string {
 		}
 		return "fail " + e.Faulted().Extent
 	case IsMarked(f.Main()):
-		return Subject(f) + ": " + source.Note(&e)
+		return Subject(f) + ": " + e.Faulted().Text
 	}
 	return Subject(f) + " " + KindOf(f.Main()).Became(fault.Reach(Subject(f), fault.ExtentOf(e)))
 }
@@ -52,15 +52,17 @@ func NameNodes(nodes []string) string {
 	return human.Plural(len(nodes), role)
 }
 
-var briefSymptoms = map[string]string{source.Left: "down", source.Silent: "silent", source.Stuck: "stuck"}
+var briefSymptoms = map[string]string{source.Silent: "silent", source.Stuck: "stuck"}
 
 // namesOf returns the names of a fault for a headline, the longest first.
 func namesOf(f *failure.Fault) []string {
 	t, subject := f.Main(), Subject(f)
 	names := []string{What(f)}
 	switch kind := KindOf(t); {
+	case source.IsSymptom(&t.Event) && t.Event.Faulted().Text == source.Left: // timelines and JSON keep that text
+		return []string{subject + " went down", subject + " down"}
 	case source.IsSymptom(&t.Event):
-		return []string{subject + " " + source.Note(&t.Event), subject + " " + briefSymptoms[t.Event.Faulted().Text]}
+		return []string{subject + " " + t.Event.Faulted().Text, subject + " " + briefSymptoms[t.Event.Faulted().Text]}
 	case IsMarked(t): // its note may be long
 		return []string{subject + " (" + t.Event.Faulted().Text + ")", subject}
 	case t.Event.Faulted().Turn > 0 && len(f.Targets) > 1:

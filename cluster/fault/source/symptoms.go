@@ -28,14 +28,6 @@ func Symptom(at time.Time, broker, note string) admin.Event {
 	return e
 }
 
-// Note returns the note of a fault's event as a user reads it. Timelines store [Left].
-func Note(e *admin.Event) string {
-	if IsSymptom(e) && e.Faulted().Text == Left {
-		return "went down"
-	}
-	return e.Faulted().Text
-}
-
 // IsSymptom reports whether the event of a fault is a symptom.
 func IsSymptom(e *admin.Event) bool { return cluster.VerbOf(*e) == cluster.Mark && e.By == byRecording }
 

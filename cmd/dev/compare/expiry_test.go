@@ -64,7 +64,7 @@ func TestOffsetsExpireWhenKdrillSays(t *testing.T) {
 			t.Errorf("%s: want 0 to 30 s:\n%s", group, texts[group])
 		}
 	}
-	if !strings.Contains(texts["mixed"], "its session timeout of 10m00s") {
+	if !strings.Contains(texts["mixed"], "its session timeout of 10 min") {
 		t.Errorf("the classic member of a KIP-848 group lacks its own session timeout:\n%s", texts["mixed"])
 	}
 }

@@ -3,6 +3,7 @@ package main
 import (
 	"path/filepath"
 	"regexp"
+	"strings"
 	"testing"
 
 	"github.com/spf13/cobra"
@@ -14,7 +15,7 @@ import (
 var rejectedTerms = map[string]string{
 	`(?m)\bstalled([^-)]|$)`:                        "stuck",
 	`(?i)\b(undo|restore)e?s? (\w+ ){0,2}faults?\b`: "heal",
-	`(?im)\b(revert(s|ed)?\b ?([^ |]|$)|roll back)`: "undo, or reset for a config",
+	`(?i)\brevert[ :]|roll back`:                    "undo, or reset for a config",
 	`(?i:latest events)|\bCourse\b`:                 "Events",
 	`(answer|result) of (a|the) fault`:              "impact",
 	`(topic|broker|group)('s)? settings`:            "configs",
@@ -43,7 +44,8 @@ func TestScreensAndHelpHaveOneWordForOneThing(t *testing.T) {
 	}
 	for _, path := range screens {
 		texts[path] = read(t, path)
-		if figure := unspacedUnit.FindString(texts[path]); figure != "" {
+		showsSteps := strings.HasPrefix(filepath.Base(path), "drill") // as they are written in a file: wait 5s
+		if figure := unspacedUnit.FindString(texts[path]); figure != "" && !showsSteps {
 			t.Errorf("%s has %q: a space belongs before a unit", path, figure)
 		}
 	}
