@@ -183,7 +183,8 @@ func resolveController(ctx context.Context, c *kclient.Client, role string) (Nod
 		return Node{}, fmt.Errorf("%s: no broker reports whether the cluster has a ZooKeeper or a KRaft quorum: %s", role, w.unread[whereMetadataIs])
 	case admin.ModeZooKeeper:
 		if role != "controller" {
-			return Node{}, fmt.Errorf("%s: the cluster has no KRaft quorum; its controller is one of the brokers (controller), its ZooKeeper nodes have a leader (coordinator-leader)", role)
+			return Node{}, fmt.Errorf("%s: the cluster has no KRaft quorum; its controller is one of the brokers (controller), "+
+				"its ZooKeeper nodes have a leader (coordinator-leader)", role)
 		}
 		if m.ControllerID < 0 {
 			return Node{}, kclient.ErrNoController

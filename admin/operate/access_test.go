@@ -55,7 +55,10 @@ func TestPlansForAccess(t *testing.T) {
 		},
 		{
 			"no limits", AlterQuota{Of: ann, All: true}.plan(quotas),
-			[]Change{{What: "producer_byte_rate of user ann", Before: "1.0 MB/s", After: "no limit"}, {What: "request_percentage of user ann", Before: "50 %", After: "no limit"}},
+			[]Change{
+				{What: "producer_byte_rate of user ann", Before: "1.0 MB/s", After: "no limit"},
+				{What: "request_percentage of user ann", Before: "50 %", After: "no limit"},
+			},
 			"",
 		},
 	} {

@@ -196,7 +196,8 @@ func abroad(f Kind, nodes []cluster.NodeStatus, status *cluster.Status) (facts [
 		if n.Returns != "" && f.Verb == cluster.Kill {
 			facts = append(facts, Fact{"returns", "immediately: " + host.Keeper + " starts it again (" + n.Returns + ")", Warn})
 		} else if revives {
-			facts = append(facts, Fact{"revived", "by " + host.Reviver + " after " + human.Age(status.Attached.ReviveAfter.Round(time.Second)) + ", even if kdrill is gone", Plain})
+			after := human.Age(status.Attached.ReviveAfter.Round(time.Second))
+			facts = append(facts, Fact{"revived", "by " + host.Reviver + " after " + after + ", even if kdrill is gone", Plain})
 		}
 	}
 	return facts

@@ -45,7 +45,10 @@ type Limit struct {
 var Limits = []Limit{
 	{Name: "producer_byte_rate", Title: "write", Of: "the data that it writes", Words: bytesPerSecond, parse: parseBytes},
 	{Name: "consumer_byte_rate", Title: "read", Of: "the data that it reads", Words: bytesPerSecond, parse: parseBytes},
-	{Name: "request_percentage", Title: "busy", Of: "the time that its requests keep threads busy; 100 % is one thread", Words: human.Percent[float64], parse: parsePercent},
+	{
+		Name: "request_percentage", Title: "busy", Of: "the time that its requests keep threads busy; 100 % is one thread",
+		Words: human.Percent[float64], parse: parsePercent,
+	},
 	{Name: "controller_mutation_rate", Title: "changes", Of: "the partitions that it creates or deletes", Words: perSecond, parse: parseRate},
 	{Name: "connection_creation_rate", Title: "connections", Of: "the new connections", IP: true, Words: perSecond, parse: parseRate},
 }

@@ -52,7 +52,8 @@ func (u Unit) Examine(ctx context.Context, n Node) (Examination, error) {
 	}
 	later, err := once(ctx, u, "lives", f.Get("left"))
 	if err == nil && later.Get("lives") == "" {
-		wrong(errors.New("the host ends all processes with the connection, so it could not heal a fault: set KillUserProcesses=no in its logind.conf"))
+		wrong(errors.New("the host ends all processes with the connection, so it could not heal a fault: " +
+			"set KillUserProcesses=no in its logind.conf"))
 	}
 	return e, err
 }
