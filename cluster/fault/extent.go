@@ -133,7 +133,7 @@ func (f Kind) imperative(nodes string, e cluster.Extent) string {
 	case cluster.Reset:
 		return "Reset the connections between " + nodes + " and " + others
 	case cluster.Starve:
-		return fmt.Sprintf("Limit %s to %d%% of the CPU", nodes, e.Share)
+		return fmt.Sprintf("Limit %s to %s of the CPU", nodes, human.Percent(e.Share))
 	case cluster.PauseReplication:
 		return "Pause " + nodes + " as a follower" + ofPartitions(e)
 	}

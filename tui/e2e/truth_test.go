@@ -22,7 +22,7 @@ import (
 // contradictions has pairs of statements that no frame may have both of.
 var contradictions = [][2]string{
 	{`cannot read`, `keeps up`},
-	{`cannot (read|write)|killed \d+s ago|paused \d+s ago`, ` healthy `},
+	{`cannot (read|write)|killed \d+ s ago|paused \d+ s ago`, ` healthy `},
 	{`partitions? offline|below min ISR:|unreachable`, `still work|Writes work`},
 	{`under-replicated|unreachable|broken:.*offline`, `all replicas are in sync`},
 	{`cannot write`, `Writes work`},
@@ -30,7 +30,7 @@ var contradictions = [][2]string{
 	{`unreachable`, `keeps up`},
 	{`killed`, `killed +in sync|broker-\d none`},
 	{`refuses? writes|partitions? below min ISR|waits? for a (follower|new leader)|cut-off leader`, `Writes work| healthy `},
-	{`is cut off`, `serves nothing|has left the cluster|still work|Writes work`},
+	{`is cut off`, `serves nothing|went down|was down|still work|Writes work`},
 	{`writes( stopped)? for .* so far on`, `Writes work| healthy |No problems found`},
 }
 

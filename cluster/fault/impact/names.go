@@ -52,13 +52,15 @@ func NameNodes(nodes []string) string {
 	return human.Plural(len(nodes), role)
 }
 
-var briefSymptoms = map[string]string{source.Left: "left", source.Silent: "silent", source.Stuck: "stuck"}
+var briefSymptoms = map[string]string{source.Silent: "silent", source.Stuck: "stuck"}
 
 // namesOf returns the names of a fault for a headline, the longest first.
 func namesOf(f *failure.Fault) []string {
 	t, subject := f.Main(), Subject(f)
 	names := []string{What(f)}
 	switch kind := KindOf(t); {
+	case source.IsSymptom(&t.Event) && t.Event.Faulted().Text == source.Left: // timelines and JSON keep that text
+		return []string{subject + " went down", subject + " down"}
 	case source.IsSymptom(&t.Event):
 		return []string{subject + " " + t.Event.Faulted().Text, subject + " " + briefSymptoms[t.Event.Faulted().Text]}
 	case IsMarked(t): // its note may be long

@@ -35,7 +35,7 @@ func TestWhatTheTrackerAddsToTheTimeline(t *testing.T) {
 		"one symptom":       {"with attached; 0 with silent broker-1; 20 end", admin.KindFault, "4.95 broker-1 mark: does not answer"},
 		"one gap": {
 			"0 with held up; 5 continue", admin.KindObserver,
-			"5 " + admin.RecordingInterrupted + " : was interrupted for up to 5s: its process was held up",
+			"5 " + admin.RecordingInterrupted + " : was interrupted for up to 5 s: its process was held up",
 		},
 	} {
 		var got []string
@@ -121,7 +121,7 @@ func TestAConsoleWithoutASupervisorFindsAFailure(t *testing.T) {
 	s.play("start broker-1; end")
 	watchUntil(10)
 
-	want := []string{" broker-1 left the cluster: writes stopped for about 1.9 s on all 3 partitions (over at 6.6)"} // it has no id
+	want := []string{" broker-1 went down: writes stopped for about 1.9 s on all 3 partitions (over at 6.6)"} // it has no id
 	if got := describeFaults(l.Failure()); !slices.Equal(got, want) {
 		t.Errorf("got %q, want %q", got, want)
 	}
