@@ -7,23 +7,36 @@ import (
 	"kdrill/admin"
 )
 
-// ConcernsGroup reports whether a finding is about a group, names it, or is the cause of a finding about it.
-func ConcernsGroup(j *admin.Judgement, f *admin.Finding, id string) bool {
-	isOwn := func(f *admin.Finding) bool { return f.Kind.OfGroup() && f.Subject == id }
-	if isOwn(f) || slices.Contains(f.Groups, id) {
-		return true
-	}
-	if f.Kind.OfGroup() || !f.Kind.IsIncident() {
-		return false
-	}
-
-	key := f.Key()
+// ConcernedGroups returns a function that lists the groups that a finding concerns, each once: its subject, the groups that it names,
+// and those whose findings it causes.
+func ConcernedGroups(j *admin.Judgement) func(*admin.Finding) []string {
+	affected := map[string][]string{} // by the key of the cause
 	for i := range j.Findings {
-		if effect := &j.Findings[i]; effect.CausedBy == key && isOwn(effect) {
-			return true
+		if effect := &j.Findings[i]; effect.CausedBy != "" && effect.Kind.OfGroup() {
+			affected[effect.CausedBy] = append(affected[effect.CausedBy], effect.Subject)
 		}
 	}
-	return false
+	return func(f *admin.Finding) []string {
+		groups := slices.Clone(f.Groups)
+		if f.Kind.OfGroup() {
+			groups = append(groups, f.Subject)
+		} else if len(affected) > 0 && f.Kind.IsIncident() {
+			groups = append(groups, affected[f.Key()]...)
+		}
+		slices.Sort(groups)
+		return slices.Compact(groups)
+	}
+}
+
+// ConcerningEachGroup returns the findings that concern each group, in their order.
+func ConcerningEachGroup(j *admin.Judgement) map[string][]*admin.Finding {
+	all, concerned := map[string][]*admin.Finding{}, ConcernedGroups(j)
+	for i := range j.Findings {
+		for _, id := range concerned(&j.Findings[i]) {
+			all[id] = append(all[id], &j.Findings[i])
+		}
+	}
+	return all
 }
 
 // For how long a judgement describes a group. A group that has not moved from the record of its finding is still stuck later.

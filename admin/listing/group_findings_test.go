@@ -1,6 +1,8 @@
 package listing
 
 import (
+	"fmt"
+	"slices"
 	"testing"
 
 	"kdrill/admin"
@@ -26,9 +28,34 @@ func TestAGroupIsConcernedByItsFindingsAndTheirCauses(t *testing.T) {
 		"an unrelated incident": {finding: down, other: stuck("billing", "")},
 	} {
 		j := &admin.Judgement{Findings: []admin.Finding{test.finding, test.other}}
-		if got := ConcernsGroup(j, &test.finding, "billing"); got != test.want {
+		if got := slices.Contains(ConcerningEachGroup(j)["billing"], &j.Findings[0]); got != test.want {
 			t.Errorf("%s: got %v", name, got)
 		}
+	}
+}
+
+func TestAGroupHasEachFindingOnceAndTheWorstFirst(t *testing.T) {
+	down := admin.Finding{Kind: admin.Down, Subject: "broker-1", Groups: []string{"billing"}}
+	stuck := admin.Finding{Kind: admin.Stuck, Subject: "billing", Groups: []string{"billing"}, CausedBy: down.Key()}
+	j := &admin.Judgement{Findings: []admin.Finding{down, stuck}}
+	if got := ConcerningEachGroup(j)["billing"]; !slices.Equal(got, []*admin.Finding{&j.Findings[0], &j.Findings[1]}) {
+		t.Errorf("got %v", got)
+	}
+}
+
+// BenchmarkFindingsOfAllGroups measures what "kdrill group describe '*'" needs if each group is stuck for a cause of its own.
+func BenchmarkFindingsOfAllGroups(b *testing.B) {
+	for _, groups := range []int{300, 3000} {
+		var j admin.Judgement
+		for i := range groups {
+			cause := admin.Finding{Kind: admin.Down, Subject: fmt.Sprint("broker-", i)}
+			j.Findings = append(j.Findings, cause, admin.Finding{Kind: admin.Stuck, Subject: fmt.Sprint("app-", i), CausedBy: cause.Key()})
+		}
+		b.Run(fmt.Sprint(groups), func(b *testing.B) {
+			for b.Loop() {
+				ConcerningEachGroup(&j)
+			}
+		})
 	}
 }
 

@@ -121,6 +121,7 @@ func showGroups(
 	ctx context.Context, a *cli.App, client *kclient.Client, s *admin.Snapshot, names []string, own groupConfigs, mutes listing.Mutes,
 ) (err error) {
 	var all, denials []listing.Omission
+	concerning := listing.ConcerningEachGroup(&s.Judgement)
 	for i, name := range names {
 		configs := own[name]
 		if i > 0 && a.Output != "json" {
@@ -130,7 +131,7 @@ func showGroups(
 		case exists:
 			omissions := mutes.Unmuted(append(listing.OmittedInGroup(g), listing.Minor(listing.OmittedOffsets(s)...)...))
 			all, denials = append(all, omissions...), append(denials, deniedPast(g)...)
-			err = cmp.Or(err, showGroup(a, s, g, configs, mutes, omissions))
+			err = cmp.Or(err, showGroup(a, s, g, configs, status.PresentFindings(a, concerning[name], mutes), omissions))
 		case len(configs) > 0 && operate.LacksGroup(ctx, client, s, name):
 			err = cmp.Or(err, showConfigs(a, name, configs))
 		default:
@@ -196,11 +197,8 @@ func showConfigs(a *cli.App, name string, configs map[string]string) error {
 }
 
 func showGroup(
-	a *cli.App, s *admin.Snapshot, g *admin.Group, configs map[string]string, mutes listing.Mutes, omissions []listing.Omission,
+	a *cli.App, s *admin.Snapshot, g *admin.Group, configs map[string]string, found []status.Finding, omissions []listing.Omission,
 ) error {
-	found := status.SelectFindings(a, s.Judgement, mutes, func(f *admin.Finding) bool {
-		return listing.ConcernsGroup(&s.Judgement, f, g.ID)
-	})
 	unjudged, neededHistory := findings.Unjudged(s, g)
 	if a.Output == "json" {
 		return a.PrintJSON(struct {

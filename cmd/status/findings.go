@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"sync"
 	"time"
 
 	"kdrill/admin"
@@ -17,6 +18,7 @@ import (
 	"kdrill/cluster/recording/examine"
 	"kdrill/cmd/cli"
 	"kdrill/internal/human"
+	"kdrill/internal/memory"
 	"kdrill/internal/lazy"
 	"kdrill/internal/plain"
 	"kdrill/internal/userfile"
@@ -36,12 +38,20 @@ var changingCommand = lazy.Regexp(
 
 // SelectFindings returns the findings that match, with their commands. On a read-only context, advice says how to allow its changes.
 func SelectFindings(a *cli.App, j admin.Judgement, mutes listing.Mutes, match func(*admin.Finding) bool) []Finding {
-	all := []Finding{}
+	var selected []*admin.Finding
 	for i := range j.Findings {
-		f := Finding{Finding: j.Findings[i]}
-		if !match(&f.Finding) {
-			continue
+		if f := &j.Findings[i]; match(f) {
+			selected = append(selected, f)
 		}
+	}
+	return PresentFindings(a, selected, mutes)
+}
+
+// PresentFindings returns findings with their mutes, and with advice and commands for this user.
+func PresentFindings(a *cli.App, findings []*admin.Finding, mutes listing.Mutes) []Finding {
+	all := make([]Finding, 0, len(findings))
+	for _, found := range findings {
+		f := Finding{Finding: *found}
 		f.MutedBy = mutes.Match(&f.Finding)
 		f.Muted = f.MutedBy != ""
 		f.Advice = a.Advice(f.Advice)
@@ -168,6 +178,7 @@ func ReadFindings(
 	if d < 0 {
 		return examine.Reading{}, cli.Usagef("--observe %s: must not be negative", d)
 	}
+	limitHeap()
 	warnOfEdit(ctx, a)
 	c := Examined(ctx, a, client)
 	if d > 0 {
@@ -198,3 +209,11 @@ func warnOfEdit(ctx context.Context, a *cli.App) {
 func loginName(conn *cli.Connection) string {
 	return cmp.Or(conn.Settings().User, userfile.Absolute(conn.CommandConfig))
 }
+
+// A reading stays alive until the command ends, so the runtime's own pace would double its memory.
+const (
+	heapGrowth = 33 // percent
+	heapRoom   = 12 << 20
+)
+
+var limitHeap = sync.OnceFunc(func() { memory.TuneWithRoom(heapGrowth, heapRoom) })

@@ -13,8 +13,13 @@ import (
 func (d Data) FindingsOfGroup(id string) []*admin.Finding {
 	lists := d.Findings()
 	all := slices.Clip(lists.ByGroup[id])
+	if len(lists.Shown) == 0 { // there may be no snapshot
+		return all
+	}
+
+	concerned := listing.ConcernedGroups(&d.Snapshot.Judgement)
 	for _, f := range lists.Shown {
-		if !f.Kind.OfGroup() && listing.ConcernsGroup(&d.Snapshot.Judgement, f, id) {
+		if !f.Kind.OfGroup() && slices.Contains(concerned(f), id) {
 			all = append(all, f)
 		}
 	}

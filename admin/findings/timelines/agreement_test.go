@@ -22,10 +22,9 @@ func findContradictions(s *admin.Snapshot) (mistakes []string) {
 }
 
 func compareFindings(s *admin.Snapshot, g *admin.Group) (contradictions []string) {
-	isNamed := false
+	isNamed := len(listing.ConcerningEachGroup(&s.Judgement)[g.ID]) > 0
 	for i := range s.Judgement.Findings {
 		f := &s.Judgement.Findings[i]
-		isNamed = isNamed || listing.ConcernsGroup(&s.Judgement, f, g.ID)
 		isAboutWait := f.Kind == admin.Stuck || f.Kind == admin.Unconsumed
 		if !isAboutWait || f.Subject != g.ID || f.Record == nil || !f.OutdatedAt.IsZero() {
 			continue

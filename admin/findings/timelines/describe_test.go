@@ -23,10 +23,8 @@ func describeFirst(t *testing.T, events string) string {
 		return observe.Examine(context.Background(), c, interests.Interest{Group: "billing"}, nil)
 	})
 	lines := []string{fmt.Sprintf("whole cluster %v", !s.Survey.At.IsZero())}
-	for i := range s.Judgement.Findings {
-		if f := &s.Judgement.Findings[i]; listing.ConcernsGroup(&s.Judgement, f, "billing") {
-			lines = append(lines, describe(f))
-		}
+	for _, f := range listing.ConcerningEachGroup(&s.Judgement)["billing"] {
+		lines = append(lines, describe(f))
 	}
 	g, exists := s.Group("billing")
 	if !exists {

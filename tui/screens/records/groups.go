@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"sort"
 	"time"
 
 	"kdrill/admin"
@@ -32,11 +33,18 @@ const (
 
 var reachRoles = [...]themes.Role{hasRead: themes.Dim, reachUnknown: themes.Dim, notReading: themes.Dim, inTrouble: themes.Warn}
 
+// groupPosition is the place of a group in one partition.
+type groupPosition struct {
+	group *admin.Group
+	row   *admin.GroupLag   // nil if the group has none
+	state admin.ReaderState // of the row
+}
+
 // groupReach says how far one group is from a record.
 type groupReach struct {
-	group string
-	reach reach
-	text  string // the reason; a group that has read the record needs none
+	*groupPosition
+	reach  reach
+	reason string // empty if the group has read the record, or is simply behind
 }
 
 // usualGroupAge allows for the readings of groups in the background, which are all that a list of records uses.
@@ -57,8 +65,10 @@ func positionOf(g *admin.Group, topic string, partition int32) *admin.GroupLag {
 func firstWaiting(p *admin.GroupLag) int64 { return max(p.FirstKept(), p.Next.Offset) }
 
 // reachOf compares a group's commit with a record. A commit does not prove that the group has processed it.
-func reachOf(g *admin.Group, p *admin.GroupLag, r *records.Record) (reach, string) {
-	offset := r.Offset
+//
+// It formats no text, because a list calls it for each group in each row.
+func (at *groupPosition) reachOf(r *records.Record, now time.Time) (reach, string) {
+	g, p, offset := at.group, at.row, r.Offset
 	switch {
 	case g.Error != "":
 		return reachUnknown, g.Error
@@ -74,7 +84,20 @@ func reachOf(g *admin.Group, p *admin.GroupLag, r *records.Record) (reach, strin
 		return reachBeforeCommit(g, p, r)
 	}
 
-	state := g.ReaderStateOf(p)
+	switch activity := at.state.Activity(); {
+	case activity == admin.GroupInTrouble:
+		return inTrouble, ""
+	case activity == admin.GroupInactive:
+		return notReading, ""
+	case r.Time.After(g.At) && !r.Time.After(now):
+		return reachUnknown, "offset not read since this record"
+	}
+	return notReached, ""
+}
+
+// describeDistance returns how far the commit is behind an offset.
+func (at *groupPosition) describeDistance(offset int64) string {
+	g, p, state := at.group, at.row, at.state
 	text := human.Counted(int(offset-p.Committed), "offset") + " behind"
 	if offset <= firstWaiting(p) {
 		if text = "waits here"; state == admin.ReaderStalled {
@@ -94,13 +117,7 @@ func reachOf(g *admin.Group, p *admin.GroupLag, r *records.Record) (reach, strin
 	case len(g.Members) == 0 && !state.HasReader():
 		text += ", no members"
 	}
-	switch state.Activity() {
-	case admin.GroupInTrouble:
-		return inTrouble, text
-	case admin.GroupInactive:
-		return notReading, text
-	}
-	return notReached, text
+	return text
 }
 
 // reachBeforeCommit returns the reach for a record at a lower offset than the commit. If a later leader has written it, the group has read
@@ -124,7 +141,8 @@ type topicGroups struct {
 
 // groups finds out which groups have read a record. It caches the groups of each topic, so new data need a new one.
 type groups struct {
-	byTopic map[string]topicGroups
+	byTopic     map[string]topicGroups
+	byPartition map[admin.TopicPartition][]groupPosition
 }
 
 func (gs *groups) of(topic string, d *contract.Data) topicGroups {
@@ -139,26 +157,43 @@ func (gs *groups) of(topic string, d *contract.Data) topicGroups {
 		}
 	}
 	if gs.byTopic == nil {
-		gs.byTopic = map[string]topicGroups{}
+		gs.byTopic, gs.byPartition = map[string]topicGroups{}, map[admin.TopicPartition][]groupPosition{}
 	}
 	gs.byTopic[topic] = found
 	return found
 }
 
-// reaches returns the groups of a record's topic. A lost record has none, because another record has its offset.
-func (gs *groups) reaches(r *records.Record, ses *session.Session, d *contract.Data) (all []groupReach) {
+// positions returns the places of the groups of a record's topic. A lost record has none, because another record has its offset.
+func (gs *groups) positions(r *records.Record, ses *session.Session, d *contract.Data) []groupPosition {
 	if ses.Lost.Has(r) {
 		return nil
 	}
-	for _, g := range gs.of(ses.TopicOf(r), d).known {
-		state, text := reachOf(g, positionOf(g, ses.TopicOf(r), r.Partition), r)
-		if isNewer := r.Time.After(g.At) && !r.Time.After(d.Now); isNewer && state == notReached {
-			state, text = reachUnknown, "offset not read since this record"
-		}
-		all = append(all, groupReach{g.ID, state, text + ageNote(g, d)})
+	at := admin.TopicPartition{Topic: ses.TopicOf(r), Partition: r.Partition}
+	if all, isCached := gs.byPartition[at]; isCached {
+		return all
 	}
-	slices.SortStableFunc(all, func(a, b groupReach) int { return cmp.Compare(b.reach, a.reach) })
+	known := gs.of(at.Topic, d).known
+	all := make([]groupPosition, len(known))
+	for i, g := range known {
+		all[i] = groupPosition{group: g, row: positionOf(g, at.Topic, at.Partition)}
+		if all[i].row != nil {
+			all[i].state = g.ReaderStateOf(all[i].row)
+		}
+	}
+	gs.byPartition[at] = all
 	return all
+}
+
+// reaches returns the groups of a record's topic, the greatest reach first.
+func (gs *groups) reaches(r *records.Record, ses *session.Session, d *contract.Data) []groupReach {
+	positions := gs.positions(r, ses, d)
+	var byReach [inTrouble + 1][]groupReach
+	for i := range positions {
+		state, reason := positions[i].reachOf(r, d.Now)
+		byReach[state] = append(byReach[state], groupReach{&positions[i], state, reason})
+	}
+	slices.Reverse(byReach[:])
+	return slices.Concat(byReach[:]...)
 }
 
 func ageNote(g *admin.Group, d *contract.Data) string {
@@ -184,7 +219,13 @@ func whyGroupsMayLack(snapshot *admin.Snapshot) string {
 }
 
 // describe returns the lines about one group. The reason gets a line of its own if it has no room beside the name.
-func (g groupReach) describe(names *ui.Names, width int) []ui.Line {
+func (g groupReach) describe(offset int64, d *contract.Data, names *ui.Names, width int) []ui.Line {
+	text := g.reason
+	if text == "" && g.reach != hasRead {
+		text = g.describeDistance(offset)
+	}
+	text += ageNote(g.group, d)
+
 	label, role := "not read by ", reachRoles[g.reach]
 	switch g.reach {
 	case hasRead:
@@ -192,23 +233,23 @@ func (g groupReach) describe(names *ui.Names, width int) []ui.Line {
 	case reachUnknown:
 		label = "maybe read by "
 	}
-	line := ui.Styled(role, label+ui.Clean(names.Short(wording.GroupName(g.group), width-len(label)-1)))
+	line := ui.Styled(role, label+ui.Clean(names.Short(wording.GroupName(g.group.ID), width-len(label)-1)))
 	switch {
 	case g.reach == hasRead:
-		return []ui.Line{line.Add(role, g.text)}
-	case line.Width()+len(": ")+ui.Width(g.text) <= width:
-		return []ui.Line{line.Add(role, ": "+g.text)}
+		return []ui.Line{line.Add(role, text)}
+	case line.Width()+len(": ")+ui.Width(text) <= width:
+		return []ui.Line{line.Add(role, ": "+text)}
 	}
-	return []ui.Line{line.Add(role, ":"), ui.Line{}.Gap(columnGap).Add(role, g.text)}
+	return []ui.Line{line.Add(role, ":"), ui.Line{}.Gap(columnGap).Add(role, text)}
 }
 
 // describeReaders returns a line that counts the groups that have read a record, or names the only one.
-func describeReaders(readers []groupReach, hasOthers bool, names *ui.Names, width int) []ui.Line {
+func describeReaders(readers []groupReach, hasOthers bool, offset int64, d *contract.Data, names *ui.Names, width int) []ui.Line {
 	switch {
 	case len(readers) == 0:
 		return nil
 	case len(readers) == 1:
-		return readers[0].describe(names, width)
+		return readers[0].describe(offset, d, names, width)
 	case hasOthers:
 		return []ui.Line{ui.Styled(themes.Dim, "read by "+human.Counted(len(readers), "other group"))}
 	}
@@ -218,10 +259,10 @@ func describeReaders(readers []groupReach, hasOthers bool, names *ui.Names, widt
 // lines returns about maxLines lines: the groups that have not read a record by name, and the others as a count.
 func (gs *groups) lines(r *records.Record, ses *session.Session, d *contract.Data, f *contract.Frame, maxLines int) (lines []ui.Line) {
 	all, width := gs.reaches(r, ses, d), f.Width-ui.Margin
-	named := slices.DeleteFunc(slices.Clone(all), func(g groupReach) bool { return g.reach == hasRead })
-	readers := describeReaders(all[len(named):], len(named) > 0, f.Names, width)
+	named := all[:sort.Search(len(all), func(i int) bool { return all[i].reach == hasRead })]
+	readers := describeReaders(all[len(named):], len(named) > 0, r.Offset, d, f.Names, width)
 	for i, g := range named {
-		part := g.describe(f.Names, width)
+		part := g.describe(r.Offset, d, f.Names, width)
 		if i > 0 && len(lines)+len(part)+min(len(named)-1-i, 1)+len(readers) > maxLines {
 			lines = append(lines, ui.Hint("enter", human.More(len(named)-i, "group")))
 			break
@@ -238,19 +279,30 @@ func (gs *groups) lines(r *records.Record, ses *session.Session, d *contract.Dat
 
 // pending returns the first group that has not reached a record, and the number of the others.
 func (gs *groups) pending(r *records.Record, ses *session.Session, d *contract.Data) table.Pending {
-	all := gs.reaches(r, ses, d)
-	pending := slices.DeleteFunc(slices.Clone(all), func(g groupReach) bool { return g.reach <= reachUnknown })
+	all := gs.positions(r, ses, d)
+	var first groupReach
+	pending := 0
+	for i := range all {
+		state, _ := all[i].reachOf(r, d.Now)
+		if state > first.reach {
+			first = groupReach{groupPosition: &all[i], reach: state}
+		}
+		if state > reachUnknown {
+			pending++
+		}
+	}
+
 	others := ""
 	switch {
-	case len(pending) > 1:
-		others = fmt.Sprintf(" +%d", len(pending)-1)
-	case len(pending) == 1:
-	case len(all) > 0 && all[0].reach == reachUnknown, gs.of(ses.TopicOf(r), d).lack != "":
+	case pending > 1:
+		others = fmt.Sprintf(" +%d", pending-1)
+	case pending == 1:
+	case first.reach == reachUnknown, gs.of(ses.TopicOf(r), d).lack != "":
 		return table.Pending{Role: themes.Dim, Others: human.Unknown}
 	case len(all) == 0:
 		return table.Pending{Role: themes.Faint, Others: "no group"}
 	default:
 		return table.Pending{Role: themes.Faint, Others: "-"}
 	}
-	return table.Pending{Role: reachRoles[pending[0].reach], Group: wording.GroupName(pending[0].group), Others: others}
+	return table.Pending{Role: reachRoles[first.reach], Group: wording.GroupName(first.group.ID), Others: others}
 }

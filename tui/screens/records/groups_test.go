@@ -1,6 +1,7 @@
 package records
 
 import (
+	"fmt"
 	"strconv"
 	"strings"
 	"testing"
@@ -203,6 +204,58 @@ func TestNumbersAlignRight(t *testing.T) {
 		s.Update(b)
 		for _, want := range []string{"k0     4.20", "k1   112.50", "k2      NaN"} {
 			shows(t, s, want)
+		}
+	}
+}
+
+// searchWithGroups returns a search with 200 matches, which the groups of their topic have not reached.
+func searchWithGroups(count int) (*Screen, contract.Data) {
+	var all []admin.Group
+	for i := range count {
+		all = append(all, groupAt(fmt.Sprintf("app-%04d", i), int64(i%50)))
+	}
+	s, data := New("* /ORD"), withGroups(all...)
+	s.Update(data)
+	s.Enter()
+	found := contract.Batch{Name: s.session.Name}
+	found.Live = true
+	for i := range int64(200) {
+		found.Records = append(found.Records, record(0, 50+i, "ORD-1", "a"))
+	}
+	s.Update(found)
+	return s, data
+}
+
+func TestASearchDescribesOnlyTheGroupsThatItShows(t *testing.T) {
+	allocations := func(count int) float64 {
+		s, data := searchWithGroups(count)
+		return testing.AllocsPerRun(3, func() {
+			s.Update(data)
+			s.View(frame(120, 36))
+		})
+	}
+	if few, many := allocations(75), allocations(750); many > 1.2*few {
+		t.Errorf("a frame has %.0f allocations with 75 groups, and %.0f with 750", few, many)
+	}
+}
+
+// BenchmarkAKeyInASearch measures a step from match to match, with or without a new snapshot before it.
+func BenchmarkAKeyInASearch(b *testing.B) {
+	for _, count := range []int{0, 750, 7500} {
+		for _, scene := range []string{"list", "snapshot", "open"} {
+			b.Run(fmt.Sprintf("%d/%s", count, scene), func(b *testing.B) {
+				s, data := searchWithGroups(count)
+				if scene == "open" {
+					s.enter()
+				}
+				for i := 0; b.Loop(); i++ {
+					if scene == "snapshot" {
+						s.Update(data)
+					}
+					press(b, s, []string{"k", "j"}[i/100%2])
+					s.View(frame(120, 36))
+				}
+			})
 		}
 	}
 }

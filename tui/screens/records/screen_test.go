@@ -58,7 +58,7 @@ func see(s *Screen, width, height int) string {
 	return out.String()
 }
 
-func press(t *testing.T, s *Screen, key string) {
+func press(t testing.TB, s *Screen, key string) {
 	t.Helper()
 	k, ok := ui.Find(s.Keys(), key)
 	if !ok {
