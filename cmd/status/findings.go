@@ -18,8 +18,8 @@ import (
 	"kdrill/cluster/recording/examine"
 	"kdrill/cmd/cli"
 	"kdrill/internal/human"
-	"kdrill/internal/memory"
 	"kdrill/internal/lazy"
+	"kdrill/internal/memory"
 	"kdrill/internal/plain"
 	"kdrill/internal/userfile"
 )

@@ -228,9 +228,9 @@ func searchWithGroups(count int) (*Screen, contract.Data) {
 
 func TestASearchDescribesOnlyTheGroupsThatItShows(t *testing.T) {
 	allocations := func(count int) float64 {
-		s, data := searchWithGroups(count)
+		s, _ := searchWithGroups(count)
 		return testing.AllocsPerRun(3, func() {
-			s.Update(data)
+			press(t, s, "k")
 			s.View(frame(120, 36))
 		})
 	}
