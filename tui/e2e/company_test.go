@@ -196,7 +196,7 @@ func TestATeamsTopicsAsATree(t *testing.T) {
 		c.kill()
 		c.keys("g")
 		c.seesLines(`payments. +15 +30 +\d+ under-replicated`)
-		c.seesLines(`broker-3 left the cluster. In these topics, writes stopped for .* on 16 of 30 partitions`)
+		c.seesLines(`broker-3 went down. In these topics, writes stopped for .* on 16 of 30 partitions`)
 	})
 }
 
@@ -249,7 +249,7 @@ func TestManyGroupsShareARow(t *testing.T) {
 		c.change = func(s *admin.Snapshot) {
 			for _, g := range s.Groups[:5] {
 				s.Judgement.Findings = append(s.Judgement.Findings, admin.Finding{
-					Kind: admin.Behind, Subject: g.ID, Since: c.since.Add(-time.Minute), Summary: "2m behind",
+					Kind: admin.Behind, Subject: g.ID, Since: c.since.Add(-time.Minute), Summary: "2 min behind",
 				})
 			}
 		}
