@@ -100,23 +100,23 @@ func (s State) Of(node string) string {
 
 // NodeStatus is the status of a node, as its supervisor reports it.
 type NodeStatus struct {
-	Name       string        `json:"name"` // broker-1, coordinator-2
-	Role       Role          `json:"role"`
-	ID         int           `json:"id"`              // broker.id or myid
-	Voter      bool          `json:"voter,omitempty"` // a broker that is also a KRaft controller
-	Rack       string        `json:"rack,omitempty"`  // empty for a broker that kdrill did not start
-	Host       string        `json:"host,omitempty"`  // from the targets file or the position; see [Status.HostOf]
-	Engine     string        `json:"engine"`
-	State      State         `json:"state"`
-	PID        int           `json:"pid"`               // 0 if it does not run
+	Name       string        `json:"name"`              // such as broker-1 or coordinator-2
+	Role       Role          `json:"role"`              // broker, coordinator (ZooKeeper), controller, registry, client, proxy or relay
+	ID         int           `json:"id"`                // broker.id or myid
+	Voter      bool          `json:"voter,omitempty"`   // a broker that is also a KRaft controller
+	Rack       string        `json:"rack,omitempty"`    // empty for a broker that kdrill did not start
+	Host       string        `json:"host,omitempty"`    // from the targets file or the position; see [Status.HostOf]
+	Engine     string        `json:"engine"`            // the program that it runs, such as embedded
+	State      State         `json:"state"`             // waiting, starting, serving, paused, stopping, stopped, exited, back-off or unseen
+	PID        int           `json:"pid"`               // the id of its process, 0 if it does not run
 	Address    string        `json:"address"`           // host:port for clients
 	Metrics    string        `json:"metrics,omitempty"` // URL for Prometheus, of Apache's brokers with an exporter
-	Restarts   int           `json:"restarts"`
+	Restarts   int           `json:"restarts"`          // how often it was restarted
 	Since      time.Time     `json:"since"`             // when it entered its state
 	Started    time.Time     `json:"started,omitzero"`  // when its process started
-	Exit       string        `json:"exit,omitempty"`    // of its last process: "signal 9", "status 1"
+	Exit       string        `json:"exit,omitempty"`    // how its last process ended, such as "signal 9" or "status 1"
 	Reason     string        `json:"reason,omitempty"`  // last error in its log if it failed
-	RSS        int64         `json:"rss"`               // bytes, 0 if it does not run
+	RSS        int64         `json:"rss"`               // resident memory in bytes, 0 if it does not run
 	CPU        time.Duration `json:"cpu"`               // CPU time of its process, in nanoseconds
 	Log        string        `json:"log"`               // path of its log
 	Session    time.Duration `json:"session,omitempty"` // session timeout of a broker, or of a consumer in its group
@@ -185,19 +185,19 @@ func (n NodeStatus) Failure() string {
 
 // Status is the status of a cluster, as its supervisor reports it.
 type Status struct {
-	Name      string   `json:"name"`
+	Name      string   `json:"name"`   // the name of the cluster
 	Engine    string   `json:"engine"` // embedded, or the engine of each role
-	Mode      Metadata `json:"mode"`
+	Mode      Metadata `json:"mode"`   // zookeeper or kraft
 	Timing    Timing   `json:"timing"`
 	PID       int      `json:"pid"` // of the supervisor
 	Directory string   `json:"directory"`
 	Socket    string   `json:"socket"` // of the supervisor's API
 	API       int      `json:"api"`    // its version
 	Restart   Policy   `json:"restart"`
-	Bootstrap []string `json:"bootstrap"`
-	Outside   []string `json:"outside,omitempty"` // addresses of the brokers for containers and other machines
-	ZooKeeper string   `json:"zookeeper,omitempty"`
-	Registry  string   `json:"schema_registry_url,omitempty"`
+	Bootstrap []string `json:"bootstrap"`                     // the addresses of the brokers
+	Outside   []string `json:"outside,omitempty"`             // addresses of the brokers for containers and other machines
+	ZooKeeper string   `json:"zookeeper,omitempty"`           // the addresses of its ensemble, separated by commas
+	Registry  string   `json:"schema_registry_url,omitempty"` // the URL of the schema registry
 	// Attached is set for a cluster that kdrill did not start.
 	Attached *Attached `json:"attached,omitempty"`
 	// CopyOf is set for a copy of another cluster.

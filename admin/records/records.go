@@ -36,22 +36,22 @@ import (
 
 // Record is one stored record.
 type Record struct {
-	Topic         string    `json:"topic"`
-	Partition     int32     `json:"partition"`
-	Offset        int64     `json:"offset"`
-	Time          time.Time `json:"time"`
+	Topic         string    `json:"topic"`     // the name of the topic
+	Partition     int32     `json:"partition"` // the number of the partition
+	Offset        int64     `json:"offset"`    // the offset of the record
+	Time          time.Time `json:"time"`      // its timestamp, null if it has none
 	TimeType      string    `json:"time_type"` // CreateTime or LogAppendTime
 	Key           []byte    `json:"-"`         // nil: no key
 	FormerKey     []byte    `json:"-"`         // the key that has chosen Partition, if it was encoded differently since
 	Value         []byte    `json:"-"`         // nil: a tombstone
 	Headers       []Header  `json:"-"`
-	LeaderEpoch   int32     `json:"leader_epoch"`
-	ProducerID    int64     `json:"producer_id"` // -1 if there is none
-	ProducerEpoch int16     `json:"producer_epoch"`
-	Partitions    int32     `json:"partitions,omitempty"` // of its topic; 0 if unknown
-	Transactional bool      `json:"transactional,omitempty"`
-	Transaction   string    `json:"transaction,omitempty"` // Aborted or Pending; empty if it is committed or not part of a transaction
-	Cut           Cut       `json:"cut,omitzero"`
+	LeaderEpoch   int32     `json:"leader_epoch"`            // the epoch of the leader that wrote it
+	ProducerID    int64     `json:"producer_id"`             // the producer's id, -1 if there is none
+	ProducerEpoch int16     `json:"producer_epoch"`          // the producer's epoch
+	Partitions    int32     `json:"partitions,omitempty"`    // the number of partitions in its topic; 0 if unknown
+	Transactional bool      `json:"transactional,omitempty"` // whether it was written in a transaction
+	Transaction   string    `json:"transaction,omitempty"`   // aborted or pending; empty if it is committed or not part of a transaction
+	Cut           Cut       `json:"cut,omitzero"`            // set if the record was shortened
 	KeyAs         Decoded   `json:"-"`
 	ValueAs       Decoded   `json:"-"`
 	Seen          time.Time `json:"-"` // its place among the events of the cluster; only the console sets it

@@ -58,19 +58,19 @@ type Verdict struct {
 	Acknowledged int64 `json:"acknowledged"`
 	Refused      int64 `json:"refused"`     // rejected, so they do not exist
 	Unknown      int64 `json:"unknown"`     // never answered, so they may exist or not
-	Lost         int64 `json:"lost"`        // acknowledged, but missing
-	Duplicated   int64 `json:"duplicated"`  // found more often than they were sent
-	Reordered    int64 `json:"reordered"`   // found after a record that was sent later
-	Redelivered  int64 `json:"redelivered"` // delivered to a group again
+	Lost         int64 `json:"lost"`        // records that were acknowledged, but are missing
+	Duplicated   int64 `json:"duplicated"`  // records found more often than they were sent
+	Reordered    int64 `json:"reordered"`   // records found after one that was sent later
+	Redelivered  int64 `json:"redelivered"` // records delivered to a group again
 	Unread       int64 `json:"unread"`      // never delivered to a group
 	Read         int64 `json:"-"`           // delivered to a group, and still in the topic
 	// Unchecked are the acknowledged records like a sample. They cannot be recognised, so the other counts leave them out.
 	Unchecked int64 `json:"unchecked,omitempty"`
 
 	// The longest stall of any partition.
-	ClusterStall int64 `json:"cluster_stall_ms"`
-	ClientStall  int64 `json:"client_stall_ms"`
-	ReadStall    int64 `json:"read_stall_ms"`
+	ClusterStall int64 `json:"cluster_stall_ms"` // the longest time in which the cluster took no writes
+	ClientStall  int64 `json:"client_stall_ms"`  // the longest wait of a writer
+	ReadStall    int64 `json:"read_stall_ms"`    // the longest wait of a reader
 	// Late is the normal time for a write, LateRead for the delivery of a record. Anything slower is a stall.
 	Late     int64 `json:"late_ms"`
 	LateRead int64 `json:"late_read_ms"`

@@ -13,8 +13,8 @@ import (
 
 // Answer is the cost of one fault of a case.
 type Answer struct {
-	Fault string `json:"fault"` // broker-2 killed
-	Text  string `json:"text"`  // writes stopped for 17.3 s on 12 of 18 partitions
+	Fault string `json:"fault"` // such as "broker-2 killed"
+	Text  string `json:"text"`  // such as "writes stopped for 17.3 s on 12 of 18 partitions"
 }
 
 func (a Answer) String() string { return a.Fault + ": " + a.Text }

@@ -26,14 +26,14 @@ import (
 // Run is the result of a drill, which may still be running.
 type Run struct {
 	Format  int             `json:"format"`
-	ID      string          `json:"id"` // tutorial-20260301-120419
-	Drill   string          `json:"drill"`
+	ID      string          `json:"id"`             // such as tutorial-20260301-120419
+	Drill   string          `json:"drill"`          // the name of the drill
 	File    string          `json:"file,omitempty"` // the file of the drill, empty for a shipped one
 	Title   string          `json:"title,omitempty"`
-	Cluster string          `json:"cluster"` // a description of the cluster
-	Began   time.Time       `json:"began"`
-	Ended   time.Time       `json:"ended,omitzero"`
-	Verdict measure.Outcome `json:"verdict,omitempty"` // empty while the drill runs
+	Cluster string          `json:"cluster"`           // a description of the cluster
+	Began   time.Time       `json:"began"`             // when the run began
+	Ended   time.Time       `json:"ended,omitzero"`    // when it ended
+	Verdict measure.Outcome `json:"verdict,omitempty"` // held (passed), broken or inconclusive; empty while the drill runs
 	Problem string          `json:"problem,omitempty"` // why it ended early
 	Planned int             `json:"planned"`           // the number of cases, including repetitions
 	// HasShortTimeouts is set if the cluster of a drill has shorter timeouts than Apache's defaults.
@@ -49,7 +49,7 @@ type Run struct {
 	Cases   []Case   `json:"cases"` // the cases that have started
 	// Sections replace the cases in the report of a fault that nothing has observed.
 	Sections []Section `json:"sections,omitempty"`
-	// Skipped names the cases that were not played, each with the reason.
+	// Skipped are the cases that were not played, each with the reason.
 	Skipped []string `json:"skipped,omitempty"`
 	// Differences are all that the cluster has from its original, if it is a copy.
 	Differences []fidelity.Difference `json:"differences,omitempty"`
@@ -70,12 +70,12 @@ type Section struct {
 
 // Case is one case of a run. Measured is nil while its clients run, and if they could not measure anything.
 type Case struct {
-	Name    string          `json:"name"`
+	Name    string          `json:"name"`            // the name of the case
 	Round   int             `json:"round,omitempty"` // the number of the repetition, from 1
 	Began   time.Time       `json:"began,omitzero"`  // the time of the first step
 	Ended   time.Time       `json:"ended,omitzero"`
-	Outcome measure.Outcome `json:"verdict,omitempty"`
-	Why     []string        `json:"why,omitempty"` // the reasons if it is broken or inconclusive
+	Outcome measure.Outcome `json:"verdict,omitempty"` // held (passed), broken or inconclusive
+	Why     []string        `json:"why,omitempty"`     // the reasons if it is broken or inconclusive
 	// Repeated has the reason for each earlier attempt that was discarded, because this computer had disturbed its clients.
 	Repeated []string `json:"repeated,omitempty"`
 	*Measured
@@ -90,9 +90,9 @@ type Case struct {
 	// Unexamined are the measures whose built-in limits could not be checked without one of kdrill's writers.
 	Unexamined []script.Measure `json:"unexamined,omitempty"`
 
-	// Answers has the cost of each fault, and Failure their spans. Older runs have no answers.
+	// Answers are the impacts of the faults. Older runs have none.
 	Answers []Answer        `json:"answers,omitempty"`
-	Failure failure.Failure `json:"failure,omitzero"`
+	Failure failure.Failure `json:"failure,omitzero"` // the spans of the faults
 	// Story is only read: see migrate.go.
 	Story json.RawMessage `json:"records_of_faults,omitempty"`
 

@@ -15,12 +15,12 @@ import (
 // Loss has the records that a fault has cost.
 type Loss struct {
 	LostRecords
-	Partitions []PartitionLoss `json:"partitions"` // those that are known to be affected
+	Partitions []PartitionLoss `json:"partitions"` // the partitions that are known to be affected
 }
 
 // PartitionLoss has the records that one partition has lost.
 type PartitionLoss struct {
-	Partition string `json:"partition"` // orders/0
+	Partition string `json:"partition"` // such as orders/0
 	LostRecords
 }
 

@@ -28,19 +28,18 @@ const (
 
 // Entry is a fault or a drill, with its effects.
 type Entry struct {
-	ID       string    `json:"id"` // f3
-	At       time.Time `json:"at"`
-	What     string    `json:"what"`         // broker-2 killed
-	By       string    `json:"by,omitempty"` // console, command line, or drill NAME; empty if unknown
-	State    State     `json:"state"`
-	OverAt   time.Time `json:"over_at,omitzero"`
+	ID       string    `json:"id"`                // such as f3
+	At       time.Time `json:"at"`                // when the fault began
+	What     string    `json:"what"`              // such as "broker-2 killed"
+	By       string    `json:"by,omitempty"`      // console, command line, or drill NAME; empty if unknown
+	State    State     `json:"state"`             // open, recovered, ended (by another fault of the node) or unknown
+	OverAt   time.Time `json:"over_at,omitzero"`  // when the fault was over
 	Took     int64     `json:"took_ms,omitempty"` // milliseconds until the recovery, or the length of the drill
 	Recovery string    `json:"recovery"`          // the details in words
 	// EndedBy is the id of the fault that has ended this one, as a kill ends a pause.
 	EndedBy string `json:"ended_by,omitempty"`
-	// Answer is the cost of the whole command, as in its headline. Command is the id of its first fault, if it has hit several nodes.
-	Answer  string `json:"answer,omitempty"`
-	Command string `json:"command,omitempty"`
+	Answer  string `json:"answer,omitempty"`  // the impact of the whole command, as in its headline
+	Command string `json:"command,omitempty"` // the id of the command's first fault, if it has hit several nodes
 	// Remarks are sentences on what the answer leaves out: clients, reasons, other partitions, limits, and the timeout.
 	Remarks []string `json:"remarks,omitempty"`
 	// Clients are the clients, applications and groups that had to wait, as far as they were observed.
@@ -51,21 +50,22 @@ type Entry struct {
 	Unobserved bool `json:"unobserved,omitempty"`
 	// Longest is the longest time without a leader, or of a waiting client, in milliseconds.
 	Longest int64 `json:"longest_ms,omitempty"`
-	// Failed is the number of partitions that took no writes with acks=all for some time, and LongestOutage the longest such time.
-	// That time is whole, also if other faults had a part in it. Like Outages, they need the recording of the fault.
-	Failed        int      `json:"failed,omitempty"`
+	// Failed is the number of partitions that took no writes with acks=all for some time. A partition counts for each node of the
+	// command that its outage lacked. The field needs the recording of the fault, and is missing if kdrill observed no outage.
+	Failed int `json:"failed,omitempty"`
+	// LongestOutage is the longest unbroken time in which one of those partitions took no writes, also if other faults had a part in it.
 	LongestOutage int64    `json:"longest_outage_ms,omitempty"`
 	Outages       []Outage `json:"outages,omitempty"` // the states that the fault itself has caused, the worst first
-	// OtherFaults has the ids of the faults that had a part in the outage of the headline, or whose nodes were missing in it.
+	// OtherFaults are the ids of the faults that had a part in the outage of the headline, or whose nodes were missing in it.
 	OtherFaults []string `json:"other_faults,omitempty"`
 	// OwnShare is the part of that outage that this command has caused, in milliseconds. It is missing if that is the whole outage.
 	OwnShare int64 `json:"own_share_ms,omitempty"`
-	// WithoutCoordinator has the active groups that had no coordinator for some time, the worst first.
+	// WithoutCoordinator are the active groups that had no coordinator for some time, the worst first.
 	WithoutCoordinator []GroupOutage `json:"without_coordinator,omitempty"`
-	// Loss is missing if kdrill has no evidence that records are gone, or may be.
+	// Loss counts the lost records. It is missing if kdrill has no evidence that records are gone, or may be.
 	Loss *Loss `json:"loss,omitempty"`
 
-	// Inferred has the evidence of a fault that only Kafka's logs show, and the range of its beginning.
+	// Inferred is the evidence of a fault that only Kafka's logs show, and the range of its beginning.
 	Inferred *Inferred `json:"inferred,omitempty"`
 
 	Drill string `json:"drill,omitempty"` // the id of the drill's saved run
@@ -199,14 +199,14 @@ func (f *Entry) add(o Entry) {
 
 // GroupOutage is the longest time in which a group had no coordinator.
 type GroupOutage struct {
-	Group   string `json:"group"`
-	Longest int64  `json:"longest_ms"`
+	Group   string `json:"group"`      // the name of the group
+	Longest int64  `json:"longest_ms"` // its longest time without a coordinator
 }
 
 // Outage has the partitions that a fault has put into one state.
 type Outage struct {
-	State      admin.Condition `json:"state"`
-	Partitions int             `json:"partitions"`
-	Shortest   int64           `json:"shortest_ms"` // of one partition
-	Longest    int64           `json:"longest_ms"`
+	State      admin.Condition `json:"state"`       // the state, as in topic describe
+	Partitions int             `json:"partitions"`  // the number of partitions in that state
+	Shortest   int64           `json:"shortest_ms"` // the shortest time of one partition in that state
+	Longest    int64           `json:"longest_ms"`  // the longest such time
 }

@@ -18,10 +18,8 @@ const preface = "# Commands\n\n" +
 	"`kdrill` without a command opens the console. `kdrill --help` shows the main commands, and `kdrill help all` lists all of them. `kdrill COMMAND --help` prints the text on this page. `kdrill completion SHELL` prints a script that completes commands, flags and names in bash, zsh, fish or PowerShell.\n\n" +
 	"- Every command takes the [global flags](#global-flags), which `kdrill help connections` lists. " +
 	"With `--output json` it prints JSON.\n" +
-	"- In a terminal, kdrill asks for confirmation before a change. `--yes` skips the question, and `--dry-run` only shows the changes.\n" +
-	"- In a script, kdrill never asks. `topic delete`, `topic truncate`, `broker retire`, and commands that write test records to your " +
-	"topics or affect other hosts require `--yes` there. So does any change with a [harmful side effect](administration.md#harms), " +
-	"and a change of groups by pattern. An ordinary `produce`, `copy`, `group delete` or `down --purge` does not.\n" +
+	"- In a terminal, kdrill asks for confirmation before a change. `--dry-run` only shows the changes. " +
+	"[Questions](administration.md#questions) has the rules for scripts and `--yes`.\n" +
 	"- NODE is the name of a node or a [role](#kdrill-kill), such as `leader:orders/0`. " +
 	"If you name several nodes, a command skips and lists the nodes that need no change.\n" +
 	"- A command waits up to 5 s for a first response from a broker.\n" +

@@ -16,8 +16,11 @@ import (
 
 	"kdrill/admin"
 	"kdrill/admin/inspect"
+	"kdrill/admin/records"
 	"kdrill/admin/security/access"
 	"kdrill/cluster"
+	"kdrill/cluster/drill/play"
+	"kdrill/cluster/fault/history"
 	"kdrill/cmd/group"
 	"kdrill/cmd/status"
 	"kdrill/cmd/topic"
@@ -31,12 +34,38 @@ var outputs = []struct {
 	{"topics", "An array. `topic describe` prints one such object, with its `configs`.", topic.JSON{}},
 	{"groups", "An array. `group describe` prints one such object, with `findings` and `incomplete` as in `status`.", group.JSON{}},
 	{"status", "One object.", status.JSON{}},
+	{"tail", "One object on each line, for each record. `consume` prints the same.", records.Record{}},
 	{"brokers", "An array.", inspect.Broker{}},
 	{"acls", "An array.", access.Rule{}},
 	{"users", "An array.", access.Account{}},
 	{"quotas", "An array.", access.Quota{}},
 	{"transactions", "An array.", inspect.Transaction{}},
 	{"features", "An array.", inspect.Feature{}},
+	{"faults", "An array, the newest first. A command that hits two nodes has two entries.", history.Entry{}},
+	{"ps", "One object. Its field `faults` has the open and the latest faults, with the fields of [`faults`](#faults).", cluster.Status{}},
+	{"drill run", "One object. `drill show RUN` and `check` print the same. A case leaves out a figure that was not measured.", play.Run{}},
+}
+
+// promised names the fields that scripts can rely on, for the types whose other fields are details of kdrill itself.
+var promised = map[reflect.Type]string{
+	reflect.TypeFor[records.Cut]():           "",
+	reflect.TypeFor[history.Inferred]():      "",
+	reflect.TypeFor[history.PartitionLoss](): "Partition Records",
+	reflect.TypeFor[cluster.Status]():        "Name Mode Bootstrap ZooKeeper Registry Quorum Nodes",
+	reflect.TypeFor[cluster.NodeStatus]():    "Name Role ID Rack Engine State PID Address Restarts Since Exit RSS Log",
+	reflect.TypeFor[play.Run]():              "ID Drill Began Ended Verdict Problem Planned HasShortTimeouts Cases Skipped",
+	reflect.TypeFor[play.Case](): "Name Round Outcome Why Answers " +
+		"Lost Duplicated Reordered Redelivered ClusterStall ClientStall ReadStall",
+}
+
+// untagged has the rows for the fields that a type's own MarshalJSON adds.
+var untagged = map[reflect.Type][][]string{
+	reflect.TypeFor[records.Record](): {
+		{"`.key`, `.value`", "any, optional", "a string for text, decoded JSON with a schema, or null. It is missing for other binary data"},
+		{"`.key_base64`, `.value_base64`", "string, optional", "the bytes of binary or decoded data"},
+		{"`.key_schema`, `.value_schema`", "string, optional", "the schema of decoded data"},
+		{"`.headers`", "array of objects, optional", "each has `key` and `value`. A binary value is null, and its bytes are in `value_base64`"},
+	},
 }
 
 // unpromised are the results of heuristics, and other details that may change in any release.
@@ -61,6 +90,9 @@ func fieldRows(prefix string, t reflect.Type) (rows [][]string) {
 		if name == "" || name == "-" || slices.ContainsFunc(unpromised, func(v any) bool { return reflect.TypeOf(v) == inner }) {
 			continue
 		}
+		if names, isPartial := promised[t]; isPartial && !slices.Contains(strings.Fields(names), f.Name) {
+			continue
+		}
 		if options != "" {
 			kind += ", optional"
 		}
@@ -73,7 +105,7 @@ func fieldRows(prefix string, t reflect.Type) (rows [][]string) {
 			rows = append(rows, fieldRows(prefix+"."+name+path, inner)...)
 		}
 	}
-	return rows
+	return append(rows, untagged[t]...)
 }
 
 // jsonType returns the name of a type in JSON. If it has fields, inner is their struct, and path leads to it in jq.

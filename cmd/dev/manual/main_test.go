@@ -1,15 +1,19 @@
 package main
 
 import (
+	"encoding/json"
 	"net"
 	"os"
 	"path/filepath"
+	"reflect"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
 	"github.com/spf13/cobra"
 
+	"kdrill/admin/records"
 	"kdrill/cmd"
 )
 
@@ -96,6 +100,33 @@ func TestEachFieldOfJSONHasAMeaning(t *testing.T) {
 	for line := range strings.Lines(fieldsPage()) {
 		if strings.HasSuffix(line, "|  |\n") || regexp.MustCompile(`\[[A-Z]`).MatchString(line) {
 			t.Errorf("this field needs a comment that a user can read: %s", line)
+		}
+	}
+}
+
+// A record writes its JSON by hand, so its tags do not show all fields.
+func TestFieldsOfARecordAreListed(t *testing.T) {
+	decoded := records.Decoded{JSON: []byte(`{}`), Schema: "orders"}
+	record := records.Record{Key: []byte{0}, Value: []byte{0}, KeyAs: decoded, ValueAs: decoded, Headers: []records.Header{{Key: "source"}}}
+	var printed map[string]any
+	if err := json.Unmarshal(record.AppendJSON(nil), &printed); err != nil {
+		t.Fatal(err)
+	}
+	_, section, _ := strings.Cut(fieldsPage(), "## `tail`")
+	section, _, _ = strings.Cut(section, "\n## ")
+	for name := range printed {
+		if !strings.Contains(section, code("."+name)) {
+			t.Errorf("docs/json.md lacks the field %s of tail", name)
+		}
+	}
+}
+
+func TestPromisedFieldsExist(t *testing.T) {
+	for owner, names := range promised {
+		for name := range strings.FieldsSeq(names) {
+			if !slices.ContainsFunc(reflect.VisibleFields(owner), func(f reflect.StructField) bool { return f.Name == name }) {
+				t.Errorf("%s has no field %s", owner, name)
+			}
 		}
 	}
 }
