@@ -144,7 +144,7 @@ func TestAFileRestoresTopicsAndShowsTheirDifferences(t *testing.T) {
 		testkit.Call{Command: "topics a --configs", Want: "a 2 1\n0 0 retention.ms=1000"},
 		testkit.Call{Command: restore + " --dry-run -o json", Want: `"existing":[{"name":"a"},{"name":"b"}]`},
 		testkit.Call{Command: "topic alter a --config retention.ms=7d --config segment.ms=1d --yes"},
-		testkit.Call{Command: restore + " -o json", Want: `"existed":true,` + differences + "}\n" + `"name":"b"` + "\n" + `"existed":true}`},
+		testkit.Call{Command: restore + " -o json", Want: `"existed":true,` + differences + "}\n\"name\":\"b\"\n" + `"existed":true}`},
 		testkit.Call{Command: restore + " --dry-run -o json", Want: differences},
 		testkit.Call{Command: "topic create b c c -p 3 --if-not-exists", Want: "2 partitions instead of 3\nCreated 1 topic: c. Kept 1"},
 	)

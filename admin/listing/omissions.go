@@ -197,7 +197,7 @@ func omittedOwners(s *admin.Snapshot) []Omission {
 		if t.Owner.Problem == "" || !isSilent && t.Age() < admin.HangsAfter {
 			continue
 		}
-		places = append(places, t.TopicPartition.String())
+		places = append(places, t.String())
 		for j := range s.Groups {
 			if g := &s.Groups[j]; g.WaitsAt(t.Position) && !slices.Contains(waiting, g.ID) {
 				waiting = append(waiting, g.ID)

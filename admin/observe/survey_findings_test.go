@@ -150,7 +150,8 @@ func TestProducersMultiply(t *testing.T) {
 		}
 		return resp, nil, true
 	})
-	expectOnly(t, examine(t, kclient.Config{Bootstrap: cluster.ListenAddrs()}, nil), admin.Multiplying, "each-request: 500 producers in 8 min")
+	expectOnly(t, examine(t, kclient.Config{Bootstrap: cluster.ListenAddrs()}, nil), admin.Multiplying,
+		"each-request: 500 producers in 8 min")
 }
 
 func TestCertificatesThatEndSoon(t *testing.T) {

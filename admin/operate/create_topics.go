@@ -279,8 +279,8 @@ func (o CreateTopics) awaitLeaders(ctx context.Context, c *kclient.Client, names
 		hasNoLeader := func(p kmsg.MetadataResponseTopicPartition) bool { return p.ErrorCode != 0 || p.Leader < 0 }
 		return t.Topic == nil || len(t.Partitions) < wanted[*t.Topic] || slices.ContainsFunc(t.Partitions, hasNoLeader)
 	}
-	late := fmt.Sprintf("the controller has accepted %s, but the brokers do not report a leader for each partition yet: check again with %s",
-		human.Plural(len(names), "topic"), shell.Command("kdrill topics"))
+	const text = "the controller has accepted %s, but the brokers do not report a leader for each partition yet: check again with %s"
+	late := fmt.Sprintf(text, human.Plural(len(names), "topic"), shell.Command("kdrill topics"))
 	return untilEverywhere(ctx, c, late, func(m *kmsg.MetadataResponse) bool {
 		return len(m.Topics) == len(names) && !slices.ContainsFunc(m.Topics, isWaiting)
 	}, names...)

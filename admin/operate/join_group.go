@@ -67,7 +67,8 @@ func (o JoinGroup) Plan(s *admin.Snapshot) (plan Plan, err error) {
 		plan.Changes = append(plan.Changes, Change{What: o.Group + " in " + name, Before: describeLagIn(g, t), After: "read and committed"})
 	}
 	if len(uncommitted) > 0 {
-		plan.alertOf(fmt.Sprintf("Group %s has no offset in %s, and starts at the first record there.", o.Group, human.Some(uncommitted, 3)))
+		const text = "Group %s has no offset in %s, and starts at the first record there."
+		plan.alertOf(fmt.Sprintf(text, o.Group, human.Some(uncommitted, 3)))
 	}
 
 	plan.harm(LosesData, o.describeReaders(s, g))

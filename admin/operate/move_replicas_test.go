@@ -218,7 +218,8 @@ func TestReplicasAreSpreadEvenly(t *testing.T) {
 func TestTheCostOfAMove(t *testing.T) {
 	s := placed("1 2 3 4", "orders 1,2 1,3")
 	o := reassign.Request{Off: []int32{1}, Throttle: 1e6}
-	if plan, err := (Mover{o}).Plan(s); err != nil || plan.Cost() != "Copies 20 MB. This takes at least 20 s. Clients are not interrupted." {
+	if plan, err := (Mover{o}).Plan(s); err != nil ||
+		plan.Cost() != "Copies 20 MB. This takes at least 20 s. Clients are not interrupted." {
 		t.Errorf("%+v, %v", plan, err)
 	}
 	s.Topics[0].Partitions[0].Size = -1

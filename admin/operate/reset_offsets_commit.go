@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"time"
 
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -39,14 +40,12 @@ func (o ResetOffsets) apply(ctx context.Context, env Env) (Result, error) {
 	result := Result{isExact: true}
 	var made []move
 	var created, leftOut []string
+	read := o.reader(ctx, c)
 	err := each(o.Groups, func(group string) error {
-		single := o
-		single.Groups = []string{group}
-		s, err := readMembers(ctx, c, single.interest())
+		s, err := read()
 		if err != nil {
 			return err
 		}
-		single.noteAbsentGroups(ctx, c, s)
 		if _, exists := s.Group(group); !exists {
 			created = append(created, group)
 		}
@@ -67,6 +66,25 @@ func (o ResetOffsets) apply(ctx context.Context, env Env) (Result, error) {
 	}
 	result.Done = sentences(o.describeResult(made), describeNewGroups(created))
 	return result, nil
+}
+
+// reader returns a function with the latest reading of all groups. A reading for each group would cost the square of their number. It is
+// renewed after a second, or after some times its own duration. The coordinator refuses the commit for a group that a member has joined.
+func (o ResetOffsets) reader(ctx context.Context, c *kclient.Client) func() (*admin.Snapshot, error) {
+	var s *admin.Snapshot
+	var validUntil time.Time
+	return func() (_ *admin.Snapshot, err error) {
+		begun := time.Now()
+		if begun.Before(validUntil) {
+			return s, nil
+		}
+		if s, err = readMembers(ctx, c, o.interest()); err != nil {
+			return nil, err
+		}
+		o.noteAbsentGroups(ctx, c, s)
+		validUntil = time.Now().Add(max(time.Second, 4*time.Since(begun)))
+		return s, nil
+	}
 }
 
 func (o ResetOffsets) explainLeftOut(changed int, leftOut []string) error {

@@ -75,9 +75,10 @@ func (o Undo) planValues(ctx context.Context, env Env) (plan Plan, err error) {
 
 	var plans []Plan
 	o.parts = []Operation{}
+	recorded := byKey(o.Entry.Values)
 	for _, part := range parts {
 		one, err := part.prepare(ctx, env)
-		if err = cmp.Or(o.checkUnchanged(one), err); err != nil { // the user need not stop a group to learn that it is too late
+		if err = cmp.Or(o.checkUnchanged(one, recorded), err); err != nil { // the user need not stop a group to learn that it is too late
 			return Plan{}, err
 		}
 		if len(one.Changes) == 0 {
@@ -143,11 +144,10 @@ func (e ConflictError) Error() string {
 }
 
 // checkUnchanged compares the values that a part would replace with those that the change has left.
-func (o Undo) checkUnchanged(part Plan) error {
+func (o Undo) checkUnchanged(part Plan, recorded map[journal.Key]*journal.Value) error {
 	if part.lasting != "" {
 		return errors.New("nothing was undone, because the current values could not be read")
 	}
-	recorded := byKey(o.Entry.Values)
 	var conflicts []Conflict
 	for _, now := range part.values {
 		left := cmp.Or(recorded[now.Key], &journal.Value{})

@@ -25,6 +25,22 @@ import (
 	"kdrill/tui/shared/failover"
 )
 
+// checkOutputs refuses the flags of a list for one fault, and those of a report for the list.
+func checkOutputs(a *cli.App, reports reportFlags, namesFault bool) error {
+	if err := cli.RefuseListFlags(&a.Streams, "faults FAULT"); err != nil && namesFault {
+		return err
+	}
+	for _, path := range reports.paths {
+		if err := report.Check(path); err != nil {
+			return cli.Usage(err)
+		}
+		if !namesFault {
+			return cli.Usagef("--report %s: name the fault, such as %s", path, shell.Command("kdrill faults f1").With("--report", path))
+		}
+	}
+	return nil
+}
+
 func NewFaults(a *cli.App) *cobra.Command {
 	var reports reportFlags
 	var file, since string
@@ -47,17 +63,8 @@ of no partition. The id of such a fault begins with i. To see its report, give b
 			"  kdrill faults --since 24h\n  kdrill faults --recording monday.kdrill",
 		Args: cobra.MaximumNArgs(1),
 		RunE: func(c *cobra.Command, args []string) error {
-			if err := cli.RefuseListFlags(&a.Streams, "faults FAULT"); err != nil && len(args) > 0 {
+			if err := checkOutputs(a, reports, len(args) > 0); err != nil {
 				return err
-			}
-			for _, path := range reports.paths {
-				if err := report.Check(path); err != nil {
-					return cli.Usage(err)
-				}
-				if len(args) == 0 {
-					return cli.Usagef("--report %s: name the fault, such as %s",
-						path, shell.Command("kdrill faults f1").With("--report", path))
-				}
 			}
 			if c.Flags().Changed("since") {
 				if file != "" {

@@ -445,7 +445,7 @@ func tail(
 
 	missing = s.explain(missing, err == nil && s.found == 0, f.filters)
 	if s.shortened > 0 {
-		missing = append(missing, fmt.Sprintf("shortened %s of more than %s", human.Plural(s.shortened, "record"), human.Bytes(maxPassedOn)))
+		missing = append(missing, "shortened "+human.Plural(s.shortened, "record")+" of more than "+human.Bytes(maxPassedOn))
 	}
 	return s.found, resultOfTail(err, missing, f.follow && f.max == 0)
 }

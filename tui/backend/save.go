@@ -154,7 +154,8 @@ func (e *export) readAgain(ctx context.Context, spec records.Spec, f func(record
 		e.unexamined = p.Unexamined()
 		if time.Since(reported) > time.Second/2 && p.Of > 0 {
 			reported = time.Now()
-			b.send(SaveMsg(fmt.Sprintf("%s  %s of %s read", human.Percent(p.Searched*100/p.Of), human.Count(p.Searched), human.Count(p.Of))))
+			share := human.Percent(p.Searched * 100 / p.Of)
+			b.send(SaveMsg(fmt.Sprintf("%s  %s of %s read", share, human.Count(p.Searched), human.Count(p.Of))))
 		}
 	}
 	return tail.Each(ctx, f)

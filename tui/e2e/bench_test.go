@@ -137,7 +137,9 @@ func withGroups(s *admin.Snapshot) *admin.Snapshot {
 		g.Sum()
 		s.Groups = append(s.Groups, g)
 		if i%10 == 0 {
-			f := admin.Finding{Kind: admin.Behind, Subject: g.ID, Summary: "5 min behind", Evidence: []string{"Its delay grew."}, Since: s.At}
+			f := admin.Finding{
+				Kind: admin.Behind, Subject: g.ID, Summary: "5 min behind", Evidence: []string{"Its delay grew."}, Since: s.At,
+			}
 			s.Judgement.Findings = append(s.Judgement.Findings, f)
 		}
 	}

@@ -57,15 +57,20 @@ func TestOnlyASteadyRateIsAveraged(t *testing.T) {
 			}
 		}
 
-		for key, want := range map[string]float64{"orders": test.chart, "": test.chart, contract.RatesOf(1): test.chart} {
-			if got := d.Rates[key][len(d.Rates[key])-1]; math.Abs(got-want) > want/20 {
-				t.Errorf("%s: the chart %q ends with %.2f, want %v", name, key, got, want)
-			}
+		checkRates(t, name, &d, test.chart, test.figure)
+	}
+}
+
+func checkRates(t *testing.T, name string, d *contract.Data, chart, figure float64) {
+	t.Helper()
+	for _, key := range []string{"orders", "", contract.RatesOf(1)} {
+		if got := d.Rates[key][len(d.Rates[key])-1]; math.Abs(got-chart) > chart/20 {
+			t.Errorf("%s: the chart %q ends with %.2f, want %v", name, key, got, chart)
 		}
-		for _, got := range []float64{d.Snapshot.Topics[0].PerSecond, d.Snapshot.Loads()[1].PerSecond} {
-			if math.Abs(got-test.figure) > test.figure/20 {
-				t.Errorf("%s: the figure is %.2f, want %v", name, got, test.figure)
-			}
+	}
+	for _, got := range []float64{d.Snapshot.Topics[0].PerSecond, d.Snapshot.Loads()[1].PerSecond} {
+		if math.Abs(got-figure) > figure/20 {
+			t.Errorf("%s: the figure is %.2f, want %v", name, got, figure)
 		}
 	}
 }

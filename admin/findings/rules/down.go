@@ -1,7 +1,6 @@
 package rules
 
 import (
-	"fmt"
 	"time"
 
 	"kdrill/admin"
@@ -138,5 +137,6 @@ func describeLastDisk(b *admin.Broker) []string {
 	if n == 0 || usedShare(b.History.Disk[n-1].Volume) < fullShare {
 		return nil
 	}
-	return []string{fmt.Sprintf("Its disk was %s full when it was last read.", human.Percent(int(100*usedShare(b.History.Disk[n-1].Volume))))}
+	used := human.Percent(int(100 * usedShare(b.History.Disk[n-1].Volume)))
+	return []string{"Its disk was " + used + " full when it was last read."}
 }

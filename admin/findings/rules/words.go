@@ -51,7 +51,8 @@ func observeLonger(s *admin.Snapshot) string {
 	if s.ObservedFor() >= ObserveFor {
 		return ""
 	}
-	return " For more evidence, run " + shell.Command("kdrill status").With("--observe", human.Compact(human.Age(ObserveFor))).String() + "."
+	observe := shell.Command("kdrill status").With("--observe", human.Compact(human.Age(ObserveFor)))
+	return " For more evidence, run " + observe.String() + "."
 }
 
 // adviseRestart returns advice that includes the restart of a broker, with a condition unless a failover is known to work.

@@ -176,7 +176,8 @@ func (l *layout) obstacle(p *partition, from, to *broker) string {
 	case !p.keepsProvenBroker(from, to):
 		return "partitions would have all their replicas on new brokers"
 	case !p.fits(to):
-		return fmt.Sprintf("the disk of %s would be more than %s full during the moves", admin.NodeName(to.id), human.Percent(l.diskLimit()))
+		return fmt.Sprintf("the disk of %s would be more than %s full during the moves",
+			admin.NodeName(to.id), human.Percent(l.diskLimit()))
 	}
 	return "the partitions are too large to divide more evenly"
 }

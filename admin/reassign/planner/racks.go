@@ -113,7 +113,8 @@ func (l *layout) explainRacks() string {
 	for _, p := range l.open {
 		if from, homes := l.findRackMove(p, racks); len(homes) > 0 && !p.fits(homes[0]) {
 			const text = "%s keeps %d replicas in rack %s: the disk of %s would be more than %s full during the moves."
-			return fmt.Sprintf(text, p, inRackOf(from, p.replicas, nil), from.rackName, admin.NodeName(homes[0].id), human.Percent(l.diskLimit()))
+			return fmt.Sprintf(text, p, inRackOf(from, p.replicas, nil), from.rackName,
+				admin.NodeName(homes[0].id), human.Percent(l.diskLimit()))
 		}
 	}
 	return ""

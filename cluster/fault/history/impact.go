@@ -78,7 +78,8 @@ func (t *impactTable) count(others int, noun string) {
 
 func (t *impactTable) addTopics(f *impact.Impact) {
 	topics := impact.TopicsOf(f)
-	if len(t.stated.Result) > 0 && len(topics) > 0 && (len(topics) == 1 || f.Loss.IsZero() && f.Outage.Shorter.Count+f.Outage.CutOff.Count == 0) {
+	areAlike := len(topics) == 1 || f.Loss.IsZero() && f.Outage.Shorter.Count+f.Outage.CutOff.Count == 0
+	if len(t.stated.Result) > 0 && len(topics) > 0 && areAlike {
 		t.sumUpTopics(f, topics)
 		topics = nil
 	}

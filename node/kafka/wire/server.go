@@ -320,7 +320,7 @@ func (c *served) answerVersions(arrived time.Time, h header, body kmsg.Request) 
 	r.Times.Arrived, r.Times.Began = arrived, time.Now()
 	answer := c.Table.response(h.Version)
 	asks := body.(*kmsg.ApiVersionsRequest)
-	if asks.Version >= 3 && !(software().MatchString(asks.ClientSoftwareName) && software().MatchString(asks.ClientSoftwareVersion)) {
+	if asks.Version >= 3 && (!software().MatchString(asks.ClientSoftwareName) || !software().MatchString(asks.ClientSoftwareVersion)) {
 		answer.ErrorCode, answer.ApiKeys = kerr.InvalidRequest.Code, nil
 	} else if c.Features != nil {
 		c.Features(answer)

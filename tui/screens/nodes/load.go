@@ -30,7 +30,7 @@ var loads = [loadCount]struct {
 	writes:    {"writes", wording.HotBroker, human.Rate},
 	leaders:   {"leads", wording.Excess{Factor: 1.5, Amount: 5}, func(n float64) string { return human.Count(int64(n)) }},
 	logBytes:  {"size", wording.Excess{Factor: 1.5, Amount: 100e6}, func(bytes float64) string { return human.Bytes(int64(bytes)) }},
-	diskShare: {"disk", wording.Excess{Factor: 1, Amount: 0.2}, func(share float64) string { return human.Percent(math.Round(100 * share)) }},
+	diskShare: {"disk", wording.Excess{Factor: 1, Amount: 0.2}, func(n float64) string { return human.Percent(math.Round(100 * n)) }},
 }
 
 // loadOf returns a figure of a broker, or -1 if it is unknown.
