@@ -1,6 +1,7 @@
 package kclient
 
 import (
+	"cmp"
 	"context"
 	"maps"
 	"slices"
@@ -50,4 +51,36 @@ func takeOwnISRs(into partitionIndex, own *kmsg.MetadataResponse, broker int32) 
 		}
 	}
 	return hasChanged
+}
+
+// Confirmed returns the newest among the metadata of a topic and that of two brokers. A broker that is cut off from the controller keeps
+// answering with old leaders and too few partitions. Three are asked, so that one that hangs causes no delay.
+func (c *Client) Confirmed(ctx context.Context, topic kmsg.MetadataResponseTopic) kmsg.MetadataResponseTopic {
+	const asked, awaited = 3, 2
+	members := c.Members()
+	if len(members) < awaited || topic.Topic == nil {
+		return topic
+	}
+
+	members = members[:min(len(members), asked)]
+	name, answers := *topic.Topic, make(chan *kmsg.MetadataResponse, len(members))
+	for _, id := range members {
+		background.Go(func() {
+			answer, _ := c.MetadataOf(ctx, id, name) // a later request reports a silent broker
+			answers <- answer
+		})
+	}
+	for pending, answered := len(members), 0; pending > 0 && answered < awaited; pending-- {
+		other := <-answers
+		if other == nil || !c.describesThisCluster(other) || len(other.Topics) != 1 {
+			continue
+		}
+		answered++
+		known := maps.Collect(partitionsOf(&kmsg.MetadataResponse{Topics: []kmsg.MetadataResponseTopic{topic}}))
+		growth := len(other.Topics[0].Partitions) - len(topic.Partitions)
+		if other.Topics[0].TopicID == topic.TopicID && cmp.Or(growth, countNewerEpochs(other, known)) > 0 {
+			topic = other.Topics[0]
+		}
+	}
+	return topic
 }

@@ -119,3 +119,22 @@ func TestTheNewestLeaderReportsTheISR(t *testing.T) {
 		t.Errorf("got %+v", p)
 	}
 }
+
+func TestAWriterDoesNotTrustOneBroker(t *testing.T) {
+	members := []int32{1, 2, 3}
+	cutOff, current := witness{members: members, leader: 1}, witness{members: members, leader: 2, epoch: 1}
+	synctest.Test(t, func(t *testing.T) {
+		c, first := askFirstWitness(t, []witness{cutOff, current.after(time.Millisecond), current.after(3 * time.Second)})
+		begun := time.Now()
+		if got := c.Confirmed(t.Context(), first.Topics[0]); got.Partitions[0].Leader != 2 || time.Since(begun) > time.Second {
+			t.Errorf("broker %d leads, after %s", got.Partitions[0].Leader, time.Since(begun))
+		}
+		time.Sleep(3 * time.Second) // until the slow broker has answered
+
+		first.Topics[0].Partitions = nil
+		if got := c.Confirmed(t.Context(), first.Topics[0]); len(got.Partitions) != 1 {
+			t.Errorf("the grown topic has %d partitions", len(got.Partitions))
+		}
+		time.Sleep(3 * time.Second)
+	})
+}

@@ -114,27 +114,33 @@ func spread(
 		return false
 	}
 
-	var firstAnswers sync.WaitGroup
-	firstAnswers.Add(len(all))
+	var firstAnswers background.Group
+	lagsAtFirst := make([]chan bool, len(all))
+	for i, broker := range all {
+		lagsAtFirst[i] = make(chan bool, 1)
+		firstAnswers.Go(func() {
+			defer close(lagsAtFirst[i])
+			lagsAtFirst[i] <- lags(broker)
+		})
+	}
+	awaitFirstAnswers := sync.OnceFunc(firstAnswers.Wait)
 	isWorthWaiting := func() bool {
-		firstAnswers.Wait()
+		awaitFirstAnswers()
 		mu.Lock()
 		defer mu.Unlock()
 		return len(current) > 0
 	}
 	var waiting background.Group
-	for _, broker := range all {
+	for i, broker := range all {
 		waiting.Go(func() {
-			isLagging := func() bool {
-				defer firstAnswers.Done()
-				return lags(broker)
-			}()
+			isLagging := <-lagsAtFirst[i]
 			for isLagging && (isShown || isWorthWaiting()) && sleep.For(limited, 20*time.Millisecond) == nil {
 				isLagging = lags(broker)
 			}
 		})
 	}
 	waiting.Wait()
+	awaitFirstAnswers()
 
 	// The client first asks the broker that has answered last, and that would be one that lags.
 	if limited.Err() != nil && len(current) > 0 {

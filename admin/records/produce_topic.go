@@ -129,7 +129,14 @@ func (p *Producer) topic(ctx context.Context, name string) (*target, error) {
 		}
 		missing := errors.Is(err, kerr.UnknownTopicOrPartition) // or too new for this broker
 		if err == nil && len(found.Partitions) > 0 {
+			confirmed := found
+			var confirming background.Group
+			if !p.spec.IsWithoutKeys { // the number of partitions decides where a key goes
+				confirming.Go(func() { confirmed = p.confirm(asking, found) })
+			}
 			t := p.newTarget(asking, name, found)
+			confirming.Wait()
+			t.learn(confirmed)
 			p.mu.Lock()
 			defer p.mu.Unlock()
 			p.topics[name], p.lastTopic = t, t
@@ -195,6 +202,14 @@ func (p *Producer) ask(ctx context.Context, name string) (t kmsg.MetadataRespons
 		return t, kerr.UnknownTopicOrPartition
 	}
 	return response.Topics[0], nil
+}
+
+// confirm replaces the metadata of a broker that has missed changes.
+func (p *Producer) confirm(ctx context.Context, found kmsg.MetadataResponseTopic) kmsg.MetadataResponseTopic {
+	if p.spec.Cluster == nil {
+		return found
+	}
+	return p.spec.Cluster.Confirmed(ctx, found)
 }
 
 // learn updates the partitions and their leaders.
@@ -289,6 +304,7 @@ func (p *Producer) refresh() {
 		}
 		for _, name := range names {
 			found, err := p.ask(p.ctx, name)
+			found = p.confirm(p.ctx, found)
 			p.mu.Lock()
 			if err == nil && (found.ErrorCode == 0 || len(found.Partitions) > 0) {
 				p.topics[name].learn(found)

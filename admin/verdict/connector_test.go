@@ -197,7 +197,7 @@ func TestGroupsAndTopicsLeadToTheirConnectors(t *testing.T) {
 
 	connect.Find("s3").State = connectstate.ConnectPaused
 	connect.Error, s.At = "no worker answers", connect.ReadAt.Add(3*time.Minute)
-	if got := DescribeSink(s, g.ID); !strings.Contains(got, ", last read 3m") || RestingSinkOf(s, g.ID) == nil || IsConnectCalm(s) {
+	if got := DescribeSink(s, g.ID); !strings.Contains(got, ", last read 3 min") || RestingSinkOf(s, g.ID) == nil || IsConnectCalm(s) {
 		t.Error(got)
 	}
 }

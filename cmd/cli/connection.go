@@ -434,11 +434,11 @@ func describeCopy(a *App) *kclient.Copy {
 
 // WithClient runs do with a connection to the cluster that the flags name.
 func (a *App) WithClient(ctx context.Context, do func(*kclient.Client) error) error {
-	return a.WithClientForTopics(ctx, nil, do)
+	return WithClientForTopics(ctx, a, nil, do)
 }
 
 // WithClientForTopics is [App.WithClient] with [kclient.Config.Topics], unless a word is a pattern or empty.
-func (a *App) WithClientForTopics(ctx context.Context, words []string, do func(*kclient.Client) error) error {
+func WithClientForTopics(ctx context.Context, a *App, words []string, do func(*kclient.Client) error) error {
 	cfg, err := a.AdminConfig(ctx)
 	if err != nil {
 		return err

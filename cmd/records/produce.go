@@ -90,7 +90,7 @@ The field value_base64 contains the original bytes of a value; kdrill sends thos
 			if err := f.takeMessages(&a.Format); err != nil {
 				return err
 			}
-			return a.WithClientForTopics(cmd.Context(), []string{f.spec.Topic}, func(client *kclient.Client) error {
+			return cli.WithClientForTopics(cmd.Context(), a, []string{f.spec.Topic}, func(client *kclient.Client) error {
 				return produce(cmd.Context(), a, client, f)
 			})
 		},

@@ -151,7 +151,7 @@ func runTail(a *cli.App, cmd *cobra.Command, f tailFlags, args []string) error {
 	if spec.Topic != "" {
 		topics = []string{spec.Topic}
 	}
-	return a.WithClientForTopics(cmd.Context(), topics, func(client *kclient.Client) error {
+	return cli.WithClientForTopics(cmd.Context(), a, topics, func(client *kclient.Client) error {
 		return read(cmd.Context(), a, client, f, spec, len(starts) > 0)
 	})
 }

@@ -82,7 +82,7 @@ func newTopicDescribe(a *cli.App) *cobra.Command {
 		Example: "  kdrill topic describe orders\n  kdrill topic describe 'shop.*' -o json",
 		Args:    cli.SomeArgs("topic"),
 		RunE: func(cmd *cobra.Command, words []string) error {
-			return a.WithClientForTopics(cmd.Context(), words, func(client *kclient.Client) error {
+			return cli.WithClientForTopics(cmd.Context(), a, words, func(client *kclient.Client) error {
 				names, err := cli.Matcher{App: a, Flags: f}.Topics(cmd.Context(), client, words)
 				if err != nil || len(names) == 0 {
 					return err

@@ -81,7 +81,7 @@ func filtersInManual(t *testing.T) (all []string) {
 			all = append(all, strings.Join(match[1:], ""))
 		}
 	}
-	section := regexp.MustCompile(`(?s)\n## Search\n.*\n### Comparisons`).FindString(readPage(t, "../../../docs/records.md"))
+	section := regexp.MustCompile(`(?s)\n## Search\n.*?\n## `).FindString(readPage(t, "../../../docs/records.md"))
 	if section == "" {
 		t.Fatal("docs/records.md has no section about searches")
 	}
