@@ -39,7 +39,8 @@ func stateOf(sum admin.Totals, f health.Count) ui.Cell {
 	return ui.Cell{Text: "in sync", Role: themes.Dim}
 }
 
-// showSickness gives the name of a topic the colour of its state. A sick reader colours the lag, and becomes the state if it is worse.
+// showSickness gives the name of a topic the colour of its state. A sick reader colours the lag, and becomes the state unless the
+// topic has a trouble of its own. The worse of both orders the row.
 func showSickness(of tabular.Fields[columns.Topic], cells []ui.Cell, reader wording.SickReader) []ui.Cell {
 	cell := func(title string) *ui.Cell {
 		return &cells[slices.IndexFunc(of, func(f *tabular.Field[columns.Topic]) bool { return f.Title == title })]
@@ -48,6 +49,9 @@ func showSickness(of tabular.Fields[columns.Topic], cells []ui.Cell, reader word
 	if reader.Rank() > 0 {
 		cell(columns.TopicLag.Title).Role = reader.Role
 		if own := readerState(reader); own.Order < state.Order {
+			if state.Role == themes.Bad || state.Role == themes.Warn {
+				own.Text, own.Role = state.Text, state.Role
+			}
 			*state = own
 		}
 	}
