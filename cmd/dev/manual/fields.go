@@ -61,10 +61,16 @@ var promised = map[reflect.Type]string{
 // untagged has the rows for the fields that a type's own MarshalJSON adds.
 var untagged = map[reflect.Type][][]string{
 	reflect.TypeFor[records.Record](): {
-		{"`.key`, `.value`", "any, optional", "a string for text, decoded JSON with a schema, or null. It is missing for other binary data"},
+		{
+			"`.key`, `.value`", "any, optional",
+			"a string for text, decoded JSON with a schema, or null. It is missing for other binary data",
+		},
 		{"`.key_base64`, `.value_base64`", "string, optional", "the bytes of binary or decoded data"},
 		{"`.key_schema`, `.value_schema`", "string, optional", "the schema of decoded data"},
-		{"`.headers`", "array of objects, optional", "each has `key` and `value`. A binary value is null, and its bytes are in `value_base64`"},
+		{
+			"`.headers`", "array of objects, optional",
+			"each has `key` and `value`. A binary value is null, and its bytes are in `value_base64`",
+		},
 	},
 }
 
