@@ -81,9 +81,13 @@ func filtersInManual(t *testing.T) (all []string) {
 			all = append(all, strings.Join(match[1:], ""))
 		}
 	}
-	section := regexp.MustCompile(`(?s)\n## Search\n.*?\n## `).FindString(readPage(t, "../../../docs/records.md"))
-	if section == "" {
-		t.Fatal("docs/records.md has no section about searches")
+	section := ""
+	for _, heading := range []string{"## Search", "### Filters that are ambiguous or fail"} {
+		part := regexp.MustCompile(`(?s)\n` + heading + `\n.*?\n##`).FindString(readPage(t, "../../../docs/records.md"))
+		if part == "" {
+			t.Fatalf("docs/records.md has no section %q", heading)
+		}
+		section += part
 	}
 	noFilter := regexp.MustCompile(`^(.$|--|kdrill |enter$|"M\\u)`)
 	for _, match := range regexp.MustCompile("`([^`\n]+)`").FindAllStringSubmatch(section, -1) {
