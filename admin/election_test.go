@@ -1,4 +1,4 @@
-package election_test
+package admin_test
 
 import (
 	"slices"

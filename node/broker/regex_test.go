@@ -1,6 +1,10 @@
-package regex
+package broker_test
 
-import "testing"
+import (
+	"testing"
+
+	"kdrill/node/broker/regex"
+)
 
 func TestPatternsMatchWholeNames(t *testing.T) {
 	for _, c := range []struct {
@@ -15,13 +19,13 @@ func TestPatternsMatchWholeNames(t *testing.T) {
 		{`\Qa.b`, "acb", false},
 		{"", "a", false},
 	} {
-		p, err := Compile(c.text)
+		p, err := regex.Compile(c.text)
 		if err != nil || p.Match(c.name) != c.matches {
 			t.Errorf("%q matches %q: %t, want %t, error %v", c.text, c.name, !c.matches, c.matches, err)
 		}
 	}
 	for _, text := range []string{"[", "a)|(b"} {
-		if _, err := Compile(text); err == nil {
+		if _, err := regex.Compile(text); err == nil {
 			t.Errorf("%q is valid", text)
 		}
 	}

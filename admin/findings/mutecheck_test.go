@@ -1,9 +1,10 @@
-package mutecheck
+package findings_test
 
 import (
 	"testing"
 
 	"kdrill/admin"
+	"kdrill/admin/findings/mutecheck"
 )
 
 func TestUselessMutesAreRecognised(t *testing.T) {
@@ -25,10 +26,10 @@ func TestUselessMutesAreRecognised(t *testing.T) {
 	} {
 		for _, pattern := range patterns {
 			got := ""
-			if WhyNeverMatched(pattern) != "" {
+			if mutecheck.WhyNeverMatched(pattern) != "" {
 				got += "never"
 			}
-			if len(FindIdle([]string{pattern}, s)) > 0 {
+			if len(mutecheck.FindIdle([]string{pattern}, s)) > 0 {
 				got += "not now"
 			}
 			if got != want {

@@ -1,4 +1,4 @@
-package session
+package coordinator_test
 
 import (
 	"slices"
@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"kdrill/internal/testkit/synctest"
+	"kdrill/node/coordinator/session"
 )
 
 const (
@@ -14,7 +15,7 @@ const (
 )
 
 // expiries calls Expired like a leader, for the time d, and returns when each session expired.
-func expiries(tr *Tracker, d time.Duration) map[int64]time.Duration {
+func expiries(tr *session.Tracker, d time.Duration) map[int64]time.Duration {
 	start, ended := time.Now(), map[int64]time.Duration{}
 	for time.Since(start) < d {
 		time.Sleep(scan)
@@ -26,8 +27,8 @@ func expiries(tr *Tracker, d time.Duration) map[int64]time.Duration {
 	return ended
 }
 
-func leader() *Tracker {
-	tr := New(time.Second)
+func leader() *session.Tracker {
+	tr := session.New(time.Second)
 	tr.Renew()
 	return tr
 }
@@ -63,7 +64,7 @@ func TestSignOfLifeOnAnyNodeKeepsSession(t *testing.T) {
 
 func TestNewLeaderRestartsTimeouts(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		tr := New(time.Second)
+		tr := session.New(time.Second)
 		tr.Open(1, timeout)
 		time.Sleep(10 * timeout) // a follower knows nothing of the other nodes' clients
 		tr.Renew()

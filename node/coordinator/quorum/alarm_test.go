@@ -1,12 +1,14 @@
-package alarm
+package quorum_test
 
 import (
 	"testing"
 	"time"
+
+	"kdrill/node/coordinator/quorum/alarm"
 )
 
 func TestEachSetReplacesTheTimeOfTheCall(t *testing.T) {
-	for name, create := range map[string]func(func()) Alarm{"system": System, "runtime": Runtime} {
+	for name, create := range map[string]func(func()) alarm.Alarm{"system": alarm.System, "runtime": alarm.Runtime} {
 		t.Run(name, func(t *testing.T) {
 			calls := make(chan time.Time, 1)
 			a := create(func() { calls <- time.Now() })
