@@ -131,7 +131,7 @@ func (conn *Connection) Choose(file *contexts.File, name string) error {
 		conn.Cluster, conn.Settled = cmp.Or(name, conn.Cluster), true
 		return nil
 	}
-	if err := useServicesOf(conn, name, c); err != nil {
+	if err := useServicesOf(conn, name, c, false); err != nil {
 		return err
 	}
 	if err := destination.BindAtFirstUse(file, name, conn.Route.Kube, conn.warnOf); err != nil {

@@ -12,6 +12,7 @@ import (
 	"kdrill/cluster"
 	"kdrill/internal/bootstrap"
 	"kdrill/internal/plain"
+	"kdrill/internal/shell"
 	"kdrill/internal/userfile"
 )
 
@@ -117,12 +118,12 @@ func CheckServiceLogins(conn Connection, name string, c *contexts.Context) error
 			*url = ""
 		}
 	}
-	return useServicesOf(&conn, name, c)
+	return useServicesOf(&conn, name, c, true)
 }
 
 // useServicesOf adds the schema registry and Kafka Connect of a context, unless the command line has others. Call it before the
-// connection has the context's properties and token commands.
-func useServicesOf(conn *Connection, name string, c *contexts.Context) error {
+// connection has the context's properties and token commands. A stored login without a URL goes only to a URL that is being saved.
+func useServicesOf(conn *Connection, name string, c *contexts.Context, isSaving bool) error {
 	registry, connect, metrics := security.Services(cmp.Or(conn.CommandConfig, c.PropertiesPath()))
 	hasOwnFile := conn.CommandConfig != ""
 	// A URL with {host} leads to the context's own brokers.
@@ -150,7 +151,10 @@ func useServicesOf(conn *Connection, name string, c *contexts.Context) error {
 		switch {
 		case given == "":
 			*service.url = service.saved
-		case !hasStoredLogin || saved == "":
+		case !hasStoredLogin, saved == "" && isSaving:
+		case saved == "":
+			return Usagef("--%s: cluster %s has a login, but no URL for it. If the login is for %s, save that URL: %s",
+				service.flag, name, plain.URLs(given), shell.Command("kdrill context add", name).With("--"+service.flag, plain.URLs(given)))
 		case !hasOnlyHostsOf(given, saved):
 			return Usagef("--%s: the login of cluster %s is for %s, not for %s: name another cluster, or add a context for this server",
 				service.flag, name, plain.URLs(saved), plain.URLs(given))

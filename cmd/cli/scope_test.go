@@ -9,6 +9,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"kdrill/admin/contexts"
 	"kdrill/cluster"
 )
 
@@ -106,6 +107,28 @@ func TestTheLoginOfAServiceGoesOnlyToItsServer(t *testing.T) {
 		if got != want {
 			t.Errorf("%q: got %q, want %q: %v", flags, got, want, err)
 		}
+	}
+}
+
+func TestALoginWithoutAURLGoesNowhereByItself(t *testing.T) {
+	login := writeFile(t, filepath.Join(t.TempDir(), "prod.properties"), "basic.auth.user.info=ann:a")
+	prod := computer{contexts: currentProd + "    command-config: " + login}
+
+	for flags, want := range map[string]string{
+		"--registry http://scratch:8081":                           "kdrill context add prod --registry http://scratch:8081",
+		"--registry http://scratch:8081 --command-config " + login: "",
+		"--connect http://scratch:8083":                            "", // the login is only for a registry
+	} {
+		a, _ := prod.start(t, Services, strings.Fields(flags)...)
+		err := a.Settle()
+		if (err == nil) != (want == "") || err != nil && !strings.HasSuffix(err.Error(), want) {
+			t.Errorf("%q: got %v, want %q", flags, err, want)
+		}
+	}
+
+	stored := &contexts.Context{Properties: login}
+	if err := CheckServiceLogins(Connection{Registry: "http://prod:8081"}, "prod", stored); err != nil {
+		t.Errorf("the URL cannot be saved: %v", err)
 	}
 }
 
