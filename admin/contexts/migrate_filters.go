@@ -17,6 +17,11 @@ var formerFigures = map[string][]string{
 	"groups": {"members", "partitions", "lag", "behind", "inactive for", "read rate"},
 }
 
+// formerWords has, by screen, the comparison for a word that used to match the cell of a figure.
+var formerWords = map[string]map[string]string{
+	"topics": {"none": "read by=0", "!none": "!read by=0"},
+}
+
 var (
 	formerComparison = lazy.Regexp(`(?i)(?:^|\s)(!?)((?:min|replica|last|read|inactive)\s+(?:isr|size|write|by|for|rate)|\pL[\w-]*)\s*` +
 		`((?:[<>=!]=|[<>=])\s*[\d.-]\S*(?:\s+(?:[kmgt]?b|ms|[smhd]|min|(?:second|minute|hour|day|year)s?)\b)?)`)
@@ -27,12 +32,12 @@ var (
 func (f *layoutsFile) rewriteFilters() {
 	for i, layout := range f.Layouts {
 		if figures := formerFigures[layout.Screen]; figures != nil {
-			f.Layouts[i].Filter = rewriteFilter(layout.Filter, figures)
+			f.Layouts[i].Filter = rewriteFilter(layout.Filter, figures, formerWords[layout.Screen])
 		}
 	}
 }
 
-func rewriteFilter(filter string, figures []string) string {
+func rewriteFilter(filter string, figures []string, words map[string]string) string {
 	var terms []string
 	rest := formerComparison().ReplaceAllStringFunc(filter, func(comparison string) string {
 		parts := formerComparison().FindStringSubmatch(comparison)
@@ -44,8 +49,12 @@ func rewriteFilter(filter string, figures []string) string {
 		return ""
 	})
 
-	// A wrong expression was searched as text, and still is.
 	rest = strings.TrimSpace(rest)
+	if comparison, ok := words[strings.ToLower(rest)]; ok {
+		return strings.Join(append(terms, comparison), " ")
+	}
+
+	// A wrong expression was searched as text, and still is.
 	if _, err := regexp.Compile(rest); err == nil && !strings.HasPrefix(rest, "-f ") {
 		rest = wordBreak().ReplaceAllStringFunc(rest, func(sign string) string { return `\` + strings.TrimPrefix(sign, `\`) })
 	}

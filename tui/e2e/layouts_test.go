@@ -1,6 +1,9 @@
 package e2e
 
 import (
+	"fmt"
+	"os"
+	"path/filepath"
 	"strings"
 	"testing"
 
@@ -85,6 +88,42 @@ func TestNewTopicDoesNotInterruptAFilter(t *testing.T) {
 		c.typed("d")
 		c.sees("created invoices", "Topics(/ord)")
 	})
+}
+
+// The numbers are those that release 3a6b4da1 showed for the same cluster. Its 128 topics without a reader included 11 that hold the
+// state of a service, which now count as read.
+func TestAReleasedFilterSelectsTheSameRows(t *testing.T) {
+	for _, tt := range []struct{ topics, topicRows, groups, groupRows string }{
+		{"!changelog", "148", "classic Empty", "23"},
+		{"!in sync", "90", "keeps up", "8"},
+		{"under-replicated", "90", "unread", "1"},
+		{"isr<3 refund", "10", "mem=0", "23"},
+		{"replica >= 7 MB", "28", "inactive for > 2 days", "16"},
+		{"last write<1 min", "8", "!inactive>2d", "6"},
+		{"-f rfndv2", "6", "part>5 Empty", "23"},
+		{"none", "117", "read>0", "8"},
+		{"!none", "35", "broker-2", "7"},
+	} {
+		dir := t.TempDir()
+		saved := fmt.Appendf(nil, `{"format": 13, "layouts": [{"cluster": "shop-prod", "screen": "topics", "filter": %q},
+			{"cluster": "shop-prod", "screen": "groups", "filter": %q}]}`, tt.topics, tt.groups)
+		if err := os.WriteFile(filepath.Join(dir, "layouts.json"), saved, 0o600); err != nil {
+			t.Fatal(err)
+		}
+		synctest.Test(t, func(t *testing.T) {
+			layouts, err := contexts.LoadLayouts(dir)
+			if err != nil {
+				t.Fatal(err)
+			}
+			c := openCompany(t, 200, 50, func(cfg *tui.Config) { cfg.Layouts = layouts })
+			c.keys("3")
+			c.kill()
+			c.sees("[" + tt.topicRows + " of 152]")
+			c.keys("4")
+			c.watch(1)
+			c.sees("[" + tt.groupRows + " of 31]")
+		})
+	}
 }
 
 func TestSeveralTopicsHaveOneLayoutWhateverTheirOrder(t *testing.T) {
