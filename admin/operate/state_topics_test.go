@@ -49,7 +49,8 @@ func TestPlansNameTheLossOfState(t *testing.T) {
 			}
 		}
 		harmless := AlterConfigs{Topic: topic, Set: map[string]string{"retention.ms": "1h"}}
-		if plan, err := harmless.Plan(s); err != nil || strings.Contains(plan.Cost(), "Without these records") {
+		const noEffect = "retention.ms has no effect while cleanup.policy is compact: it needs delete."
+		if plan, err := harmless.Plan(s); err != nil || plan.Cost() != noEffect {
 			t.Errorf("%s is compacted: %q, %v", topic, plan.Cost(), err)
 		}
 	}

@@ -75,17 +75,15 @@ func TestNodesCountsLeadersAsTheShellDoes(t *testing.T) {
 	})
 }
 
-func TestTheOverviewRepeatsNothing(t *testing.T) {
+func TestTheLegendHasOnlyTheSignsOnTheCards(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := open(t, nil)
 		c.send(tea.WindowSizeMsg{Width: 120, Height: 40})
 		c.data(uitest.Healthy())
-		c.sees("● leader  ○ in sync")
-		c.lacks("new leader", "catching up", "× out", "lag of billing", "survives")
+		c.seesLines(`hidden +● leader  ○ in sync *\n`)
 
 		c.data(uitest.Failed())
-		c.sees("× out")
-		c.lacks("No other problems", "catching up")
+		c.seesLines(`hidden +● leader  ◆ new leader  ○ in sync  × out of sync *\n`)
 	})
 }
 

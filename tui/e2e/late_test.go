@@ -146,7 +146,7 @@ func TestAConsoleLooksBackOnce(t *testing.T) {
 		c.watch(1)
 		c.keys("1", "6", "enter")
 		c.sees("Evidence", "earlier/0: last record of leader epoch 3", "whole report")
-		c.lacks("What happened", "Its partitions now")
+		c.seesLines(`╭─ Evidence[^╭]*whole report`) // no chart and no events follow
 		if r, _ := c.model.State().Screen.(interface{ Raw() any }).Raw().(play.Run); len(r.Sections) != 3 {
 			t.Errorf("got the sections %+v", r.Sections)
 		}
