@@ -62,7 +62,7 @@ func (h Hanging) find(ctx context.Context, c *kclient.Client, now time.Time, lis
 	if h.Topic != "" {
 		topics = append(topics, h.Topic)
 	}
-	m, err := c.Metadata(ctx, topics...)
+	m, err := c.ConfirmedMetadata(ctx, topics...)
 	if err != nil {
 		return nil, err
 	}
@@ -202,7 +202,7 @@ func OpenBy(ctx context.Context, c *kclient.Client, at admin.TopicPartition, id 
 func findOpen(
 	ctx context.Context, c *kclient.Client, at admin.TopicPartition, wanted string, matches func(Producer) bool,
 ) (p Producer, leader int32, err error) {
-	m, err := c.Metadata(ctx, at.Topic)
+	m, err := c.ConfirmedMetadata(ctx, at.Topic)
 	if err != nil {
 		return p, -1, err
 	}

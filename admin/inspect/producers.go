@@ -43,7 +43,7 @@ type Producer struct {
 
 // Read implements Page.
 func (p Producers) Read(ctx context.Context, c *kclient.Client) (*List, error) {
-	m, err := c.Metadata(ctx, p.Topic)
+	m, err := c.ConfirmedMetadata(ctx, p.Topic)
 	if err != nil {
 		return nil, err
 	}

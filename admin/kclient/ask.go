@@ -17,6 +17,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kdrill/admin/security"
+	"kdrill/admin/security/identity"
 	"kdrill/internal/background"
 	"kdrill/internal/human"
 	"kdrill/internal/route"
@@ -80,6 +81,9 @@ func (q *brokerRequest) silent(since time.Time) time.Duration {
 func (c *Client) ask(ctx context.Context, q *brokerRequest) (kmsg.Response, error) {
 	begun := time.Now()
 	resp, err := c.send(ctx, q, q.limit)
+	if wasWronglyAssumed(err) {
+		resp, err = c.send(ctx, q, q.limit)
+	}
 	if q.isSentOnce {
 		return resp, err
 	}
@@ -170,6 +174,9 @@ func (c *Client) sendOnce(ctx context.Context, q *brokerRequest, limit time.Dura
 	}
 	if failed := security.Failure(err); failed != nil {
 		return nil, failed
+	}
+	if mismatch := identity.Mismatch(err); mismatch != nil {
+		return nil, mismatch
 	}
 	if err != nil && w.activity.logins.Load() > 0 && errors.Is(limited.Err(), context.DeadlineExceeded) {
 		return nil, security.StillWaiting(q.addr)
@@ -266,7 +273,7 @@ func (c *Client) askFirst(
 				continue
 			}
 			q := c.requestToAny(addrs[asked], request(), long)
-			q.limit = c.limitAfter(failed, q.limit)
+			q.limit = c.limitAfter(failed, q)
 			last, since = q, time.Now()
 			asked, open = asked+1, open+1
 			background.Go(func() {
@@ -311,11 +318,14 @@ func isLikelyEverywhere(err error) bool {
 }
 
 // limitAfter returns how long the next broker may be silent. One that hangs must not hold up an answer that it would hardly change.
-func (c *Client) limitAfter(failed error, usual time.Duration) time.Duration {
-	if isLikelyEverywhere(failed) {
-		return min(usual, c.cfg.Deadline)
+func (c *Client) limitAfter(failed error, q *brokerRequest) time.Duration {
+	switch {
+	case !isLikelyEverywhere(failed):
+		return q.limit
+	case c.isSilent(q.addr):
+		return min(q.limit, c.cfg.Hedge+2*c.RoundTrip())
 	}
-	return usual
+	return min(q.limit, c.cfg.Deadline)
 }
 
 func moreInformative(first, second error) error {

@@ -30,6 +30,8 @@ type Client struct {
 	roundTrip     atomic.Int64           // of the connection that has answered last
 	dialed        *kmsg.MetadataResponse // the response of [Dial]; nil for other clients
 	dialedAt      time.Time
+	dialedCheck   dialedCheck
+	isCorrected   atomic.Bool // a comparison has found newer metadata than the first
 	smallMetadata atomic.Bool // the metadata of all topics is a small response
 	throttle      throttle
 	refusals      refusals
@@ -56,6 +58,7 @@ type Client struct {
 	conns      map[connKey][]*conn
 	addresses  map[int32]string                     // by broker
 	responded  map[string]time.Time                 // time of the last response by address, removed after a failure
+	silent     map[string]bool                      // the addresses whose last request has timed out
 	versionsOf map[string]*kmsg.ApiVersionsResponse // by address
 	accepted   map[string]bool                      // the addresses that have answered a request that needs the login, if they have one
 	lateDisks  map[string]lateDisk                  // by address
@@ -88,7 +91,7 @@ func Open(cfg Config) (*Client, error) {
 		cfg: cfg, secure: secure, versions: maxVersions(), firstResponse: cfg.Deadline,
 		conns: map[connKey][]*conn{}, addresses: map[int32]string{}, responded: map[string]time.Time{},
 		versionsOf: map[string]*kmsg.ApiVersionsResponse{}, accepted: map[string]bool{}, lateDisks: map[string]lateDisk{},
-		seed: maphash.MakeSeed(), lifetime: lifetime, end: end,
+		silent: map[string]bool{}, seed: maphash.MakeSeed(), lifetime: lifetime, end: end,
 	}, nil
 }
 
@@ -107,6 +110,7 @@ func Dial(ctx context.Context, cfg Config) (*Client, error) {
 	if cfg.Bare() {
 		return nil, fmt.Errorf("no broker is registered at ZooKeeper %s: name one with --bootstrap-server host:port", cfg.ZooKeeper)
 	}
+	cfg.assumed = new(assumedVersions)
 	c, err := NewClient(cfg)
 	if err != nil {
 		return nil, err
@@ -126,6 +130,7 @@ func Dial(ctx context.Context, cfg Config) (*Client, error) {
 	}
 	c.dialed, c.dialedAt = first, time.Now()
 	c.awaitsTopics.Store(!cfg.KeepsRunning)
+	c.assumeVersions()
 	c.ConnectAheadToLeaders(kmsg.ListOffsets, first)
 	return c, nil
 }

@@ -8,10 +8,12 @@ import (
 	"net"
 	"slices"
 	"strconv"
+	"sync"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"kdrill/internal/background"
 	"kdrill/internal/sleep"
 )
 
@@ -25,12 +27,18 @@ const (
 	rejoinTime = time.Second
 )
 
-// opinion is the metadata of the brokers that list the same members.
+// maxWitnesses is the number of brokers that confirm the metadata of some topics.
+const maxWitnesses = 3
+
+// opinion is the metadata of the brokers that agree with each other.
 type opinion struct {
 	members  map[int32]string // their addresses
 	holders  []string         // the addresses that answered so
 	metadata *kmsg.MetadataResponse
 }
+
+// testimony has the metadata of several brokers, by address.
+type testimony map[string]*kmsg.MetadataResponse
 
 // CompareMetadata checks the metadata of all topics against the other brokers. It returns the current metadata, and the brokers
 // that still answer with an older one although the cluster has given them up. If all agree, that costs each a small request.
@@ -39,24 +47,118 @@ func (c *Client) CompareMetadata(ctx context.Context, first *kmsg.MetadataRespon
 	if len(addrs) < 2 {
 		return first, nil
 	}
-	opinions := c.collectOpinions(ctx, first, c.askForMembers(ctx, addrs))
-	newest := slices.MaxFunc(opinions, compareOpinions)
+	opinions := groupOpinions(first, c.askEach(ctx, addrs), haveSameMembers)
+	opinions = opinions[:min(len(opinions), mostOpinions)]
+	for _, o := range opinions[1:] {
+		resp, err := c.AskAside(ctx, o.holders[0], metadataOf(nil))
+		if o.metadata = nil; err == nil {
+			o.metadata = resp.(*kmsg.MetadataResponse)
+		}
+	}
+	newest, dropped := c.adoptNewest(slices.DeleteFunc(opinions, func(o *opinion) bool { return o.metadata == nil }))
+	if len(c.findRunning(ctx, dropped, newest.holders)) == 0 || sleep.For(ctx, rejoinTime) != nil {
+		return newest.metadata, nil
+	}
+	return newest.metadata, c.findRunning(ctx, dropped, newest.holders)
+}
+
+// Confirmed is [Client.CompareMetadata] for the metadata of some topics, which may not exist. It returns first itself unless other
+// brokers have newer metadata. It asks a few brokers, and all of them only if one disagrees.
+func (c *Client) Confirmed(ctx context.Context, first *kmsg.MetadataResponse) *kmsg.MetadataResponse {
+	if !c.isDialed(namesIn(first)) {
+		return c.confirm(ctx, first)
+	}
+	c.dialedCheck.begin.Do(func() { // the readers and writers of a command share it
+		c.dialedCheck.done = make(chan struct{})
+		background.Go(func() {
+			defer close(c.dialedCheck.done)
+			c.dialedCheck.current = c.confirm(c.lifetime, c.dialed)
+		})
+	})
+	select {
+	case <-ctx.Done():
+	case <-c.dialedCheck.done:
+		if current := c.dialedCheck.current; current != c.dialed && !agree(current, first) {
+			return cloneMetadata(current)
+		}
+	}
+	return first
+}
+
+// dialedCheck is the result of [Client.Confirmed] for [Config.Topics].
+type dialedCheck struct {
+	begin   sync.Once
+	done    chan struct{}
+	current *kmsg.MetadataResponse
+}
+
+// ConfirmedMetadata is [Client.Metadata] for an answer that must not depend on one broker. A caller that has other requests to send
+// saves round trips with [Client.Confirmed].
+func (c *Client) ConfirmedMetadata(ctx context.Context, topics ...string) (*kmsg.MetadataResponse, error) {
+	m, err := c.Metadata(ctx, topics...)
+	if err != nil {
+		return nil, err
+	}
+	if topics == nil {
+		m, _ = c.CompareMetadata(ctx, m)
+		return m, nil
+	}
+	return c.Confirmed(ctx, m), nil
+}
+
+func (c *Client) confirm(ctx context.Context, first *kmsg.MetadataResponse) *kmsg.MetadataResponse {
+	topics := namesIn(first)
+	if len(first.Brokers) < 2 || len(topics) == 0 || firstRefusedTopic(first) != "" { // each broker would log the denial
+		return first
+	}
+	if len(groupOpinions(first, c.askEach(ctx, chooseWitnesses(first), topics...), agree)) == 1 {
+		return first
+	}
+	addrs, _ := c.addrs()
+	newest, _ := c.adoptNewest(groupOpinions(first, c.askEach(ctx, addrs, topics...), agree))
+	return newest.metadata
+}
+
+// chooseWitnesses returns the addresses of a few brokers. It prefers leaders, to which a command connects anyway.
+func chooseWitnesses(m *kmsg.MetadataResponse) (addrs []string) {
+	members := membersOf(m)
+	var leaders []int32
+	for _, p := range partitionsOf(m) {
+		leaders = append(leaders, p.Leader)
+	}
+	for _, id := range slices.Concat(leaders, slices.Sorted(maps.Keys(members))) {
+		if addr := members[id]; addr != "" && len(addrs) < maxWitnesses && !slices.Contains(addrs, addr) {
+			addrs = append(addrs, addr)
+		}
+	}
+	return addrs
+}
+
+func namesIn(m *kmsg.MetadataResponse) (topics []string) {
+	for _, t := range m.Topics {
+		if t.Topic != nil {
+			topics = append(topics, *t.Topic)
+		}
+	}
+	return topics
+}
+
+// adoptNewest returns the newest opinion, or else the first, and the members of older ones. Their holders are asked last from now on.
+func (c *Client) adoptNewest(opinions []*opinion) (newest *opinion, dropped map[int32]string) {
+	newest, dropped = slices.MaxFunc(opinions, compareOpinions), map[int32]string{}
 	var outdated []string
-	dropped := map[int32]string{}
 	for _, o := range opinions {
-		if compareOpinions(newest, o) > 0 {
+		if o != newest && compareOpinions(newest, o) > 0 {
 			outdated = append(outdated, o.holders...)
 			maps.Copy(dropped, o.members)
 		}
 	}
 	c.outdated.Store(&outdated)
-	if newest.metadata != first {
+	if newest != opinions[0] {
+		c.isCorrected.Store(true)
 		c.learn(newest.metadata)
 	}
-	if len(c.findRunning(ctx, dropped, newest.holders)) == 0 || sleep.For(ctx, rejoinTime) != nil {
-		return newest.metadata, nil
-	}
-	return newest.metadata, c.findRunning(ctx, dropped, newest.holders)
+	return newest, dropped
 }
 
 // AskLast names the brokers that have left the cluster. They get a request for any broker only if no other one answers in time.
@@ -70,40 +172,41 @@ func (c *Client) AskLast(brokers []int32) {
 	c.outdated.Store(&outdated)
 }
 
-// askForMembers returns the members that each address lists. A hanging broker would delay the reading, so it waits only a short
-// time for a minority. If most brokers are slow, the link is, and they get the whole deadline.
-func (c *Client) askForMembers(ctx context.Context, addrs []string) map[string]map[int32]string {
+// askEach returns the members that each address lists, and some topics. A hanging broker would delay the reading, so it waits only a
+// short time for a minority. If most brokers are slow, the link is, and they get the whole deadline.
+func (c *Client) askEach(ctx context.Context, addrs []string, topics ...string) testimony {
 	answers := make(chan answer, len(addrs))
 	for _, addr := range addrs {
 		c.inBackground(func(lifetime context.Context) {
-			resp, err := c.Ask(lifetime, addr, metadataOf([]string{}))
+			resp, err := c.Ask(lifetime, addr, metadataOf(append([]string{}, topics...)))
 			answers <- answer{addr, resp, err}
 		})
 	}
 	var lastCall <-chan time.Time
-	lists := map[string]map[int32]string{}
+	all, brokers := testimony{}, 0
 	for awaited := len(addrs); awaited > 0; awaited-- {
-		if lastCall == nil && countBrokers(lists) > awaited {
+		if lastCall == nil && brokers > awaited {
 			lastCall = time.After(c.cfg.Deadline / 4)
 		}
 		select {
 		case <-ctx.Done():
-			return lists
+			return all
 		case <-lastCall:
-			return lists
+			return all
 		case a := <-answers:
 			if resp, ok := a.resp.(*kmsg.MetadataResponse); a.err == nil && ok && c.describesThisCluster(resp) {
-				lists[a.addr] = membersOf(resp)
+				all[a.addr] = resp
+				brokers += countBrokers(membersOf(resp), a.addr)
 			}
 		}
 	}
-	return lists
+	return all
 }
 
-// countBrokers counts the addresses that list themselves. Any other one may be a second name of the same broker.
-func countBrokers(lists map[string]map[int32]string) (brokers int) {
-	for addr, members := range lists {
-		if slices.Contains(slices.Collect(maps.Values(members)), addr) {
+// countBrokers counts the addresses that members have advertised. Any other one may be a second name of the same broker.
+func countBrokers(members map[int32]string, addrs ...string) (brokers int) {
+	for _, addr := range members {
+		if slices.Contains(addrs, addr) {
 			brokers++
 		}
 	}
@@ -123,42 +226,48 @@ func membersOf(resp *kmsg.MetadataResponse) map[int32]string {
 	return members
 }
 
-// collectOpinions groups the lists of members, and requests the metadata behind each one. The result begins with first.
-func (c *Client) collectOpinions(ctx context.Context, first *kmsg.MetadataResponse, lists map[string]map[int32]string) []*opinion {
+// groupOpinions joins the brokers whose metadata is the same. The result begins with first.
+func groupOpinions(first *kmsg.MetadataResponse, all testimony, isSame func(a, b *kmsg.MetadataResponse) bool) []*opinion {
 	opinions := []*opinion{{members: membersOf(first), metadata: first}}
-	for _, addr := range slices.Sorted(maps.Keys(lists)) {
-		agrees := func(o *opinion) bool { return haveSameIDs(o.members, lists[addr]) }
-		if i := slices.IndexFunc(opinions, agrees); i >= 0 {
-			opinions[i].holders = append(opinions[i].holders, addr)
-		} else if len(opinions) < mostOpinions {
-			opinions = append(opinions, &opinion{members: lists[addr], holders: []string{addr}})
+	for _, addr := range slices.Sorted(maps.Keys(all)) {
+		i := slices.IndexFunc(opinions, func(o *opinion) bool { return isSame(o.metadata, all[addr]) })
+		if i < 0 {
+			i, opinions = len(opinions), append(opinions, &opinion{members: membersOf(all[addr]), metadata: all[addr]})
 		}
+		opinions[i].holders = append(opinions[i].holders, addr)
 	}
-	for _, o := range opinions[1:] {
-		if resp, err := c.AskAside(ctx, o.holders[0], metadataOf(nil)); err == nil {
-			o.metadata = resp.(*kmsg.MetadataResponse)
-		}
-	}
-	return slices.DeleteFunc(opinions, func(o *opinion) bool { return o.metadata == nil })
+	return opinions
 }
 
-func haveSameIDs(a, b map[int32]string) bool {
-	return maps.EqualFunc(a, b, func(string, string) bool { return true })
+func haveSameMembers(a, b *kmsg.MetadataResponse) bool {
+	return maps.EqualFunc(membersOf(a), membersOf(b), func(string, string) bool { return true })
 }
 
-// compareOpinions is positive if a is newer. The loss of a broker that led nothing may change no epoch.
+// agree reports whether two responses have the same members, partitions and leader epochs.
+func agree(a, b *kmsg.MetadataResponse) bool {
+	haveSameEpoch := func(p, q *kmsg.MetadataResponseTopicPartition) bool { return p.LeaderEpoch == q.LeaderEpoch }
+	return haveSameMembers(a, b) && maps.EqualFunc(maps.Collect(partitionsOf(a)), maps.Collect(partitionsOf(b)), haveSameEpoch)
+}
+
+// compareOpinions is positive if a is newer. Leader epochs only grow, so they decide first. The loss of a broker that led nothing changes
+// no epoch, but shortens the list of members. Until a broker is given up, it is outdated if it lacks partitions of a topic. Nothing shows
+// whether a whole topic is new or deleted, so there the majority decides.
 func compareOpinions(a, b *opinion) int {
-	lead := countNewerEpochs(a.metadata, maps.Collect(partitionsOf(b.metadata)))
-	switch {
+	ofA, ofB := maps.Collect(partitionsOf(a.metadata)), maps.Collect(partitionsOf(b.metadata))
+	switch lead := countNewerEpochs(a.metadata, ofB); {
 	case lead != 0:
 		return lead
 	case a.outvotesMembersOf(b):
 		return 1
 	case b.outvotesMembersOf(a):
 		return -1
+	case !haveSameMembers(a.metadata, b.metadata):
+		return 0
 	}
-	return 0
+	return cmp.Or(countAdded(ofA, ofB)-countAdded(ofB, ofA), a.votes()-b.votes())
 }
+
+func (o *opinion) votes() int { return countBrokers(o.members, o.holders...) }
 
 // outvotesMembersOf reports whether o lists only a part of the other's members, and at least as many brokers share it.
 func (o *opinion) outvotesMembersOf(other *opinion) bool {
@@ -167,7 +276,17 @@ func (o *opinion) outvotesMembersOf(other *opinion) bool {
 			return false
 		}
 	}
-	return len(o.members) < len(other.members) && len(o.holders) >= len(other.holders)
+	return len(o.members) < len(other.members) && o.votes() >= other.votes()
+}
+
+// countAdded returns the number of partitions that only a has, in the topics that b has too.
+func countAdded(a, b partitionIndex) (added int) {
+	for at := range a {
+		if b[at] == nil && b[partitionKey{at.topic, at.topicID, 0}] != nil {
+			added++
+		}
+	}
+	return added
 }
 
 // countNewerEpochs returns the number of partitions with a greater leader epoch in a, less those with a greater one in b.
@@ -207,7 +326,10 @@ func (c *Client) findRunning(ctx context.Context, brokers map[int32]string, witn
 	}
 	addrs := slices.AppendSeq(slices.Clone(witnesses), maps.Values(brokers))
 	slices.Sort(addrs)
-	lists := c.askForMembers(ctx, slices.Compact(addrs))
+	lists := map[string]map[int32]string{}
+	for addr, resp := range c.askEach(ctx, slices.Compact(addrs)) {
+		lists[addr] = membersOf(resp)
+	}
 	for id, addr := range brokers {
 		lacks := func(witness string) bool { return lists[witness] != nil && lists[witness][id] == "" }
 		knows := func(witness string) bool { return lists[witness][id] != "" }

@@ -5,6 +5,7 @@ import (
 	"context"
 	"log/slog"
 	"os"
+	"slices"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kgo"
@@ -107,6 +108,8 @@ type Config struct {
 	Deadline time.Duration // how long a broker may be silent after a request, 900 ms if 0, and 3 s through a tunnel
 	Hedge    time.Duration // delay before another broker gets the same request, 100 ms if 0
 	Log      *slog.Logger  // nil discards the log
+
+	assumed *assumedVersions // nil unless [Dial] has set it
 }
 
 // noRecordsVariable is the environment variable that sets [Config.WithoutRecords].
@@ -145,6 +148,12 @@ func (c Config) WithDefaults() Config {
 		c.Log = slog.New(slog.DiscardHandler)
 	}
 	return c
+}
+
+// HasTopics reports whether some topics are [Config.Topics], in any order.
+func (c Config) HasTopics(topics ...string) bool {
+	sorted := func(names []string) []string { return slices.Compact(slices.Sorted(slices.Values(names))) }
+	return len(topics) > 0 && slices.Equal(sorted(topics), sorted(c.Topics))
 }
 
 // Bare reports whether only ZooKeeper is set, and no broker.

@@ -29,6 +29,7 @@ func (c *Client) recordResponse(addr string, resp kmsg.Response, err error) {
 		delete(c.versionsOf, addr)
 		delete(c.accepted, addr)
 	}
+	c.silent[addr] = TimedOut(err) || errors.Is(err, context.Canceled)
 	if err != nil {
 		delete(c.responded, addr)
 		return
@@ -94,6 +95,13 @@ func (c *Client) isAccepted(addr string) bool {
 	return c.accepted[addr]
 }
 
+// isSilent reports whether the last request to an address has timed out. The next one would probably wait as long.
+func (c *Client) isSilent(addr string) bool {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return c.silent[addr]
+}
+
 // hasResponded reports whether the last request to an address got a response.
 func (c *Client) hasResponded(addr string) bool { return c.HasRespondedSince(addr, time.Time{}) }
 
@@ -151,8 +159,7 @@ func (c *Client) addrsFor(kind requestKind) (addrs []string, last time.Time) {
 // Metadata returns the metadata of topics, or of all topics if none is named. It returns the
 // first response from any broker.
 func (c *Client) Metadata(ctx context.Context, topics ...string) (*kmsg.MetadataResponse, error) {
-	isFresh := time.Since(c.dialedAt) < c.cfg.Hedge+2*c.RoundTrip() // a command may check a permission first
-	if isFresh && len(topics) > 0 && slices.Equal(topics, c.cfg.Topics) && isSettled(c.dialed) {
+	if c.isDialed(topics) && isSettled(c.dialed) && !c.isCorrected.Load() {
 		return cloneMetadata(c.dialed), nil
 	}
 	resp, err := c.metadata(ctx, topics)
@@ -160,6 +167,12 @@ func (c *Client) Metadata(ctx context.Context, topics ...string) (*kmsg.Metadata
 		c.noteMetadataSize(resp)
 	}
 	return resp, err
+}
+
+// isDialed reports whether [Dial] has just requested the metadata of some topics.
+func (c *Client) isDialed(topics []string) bool {
+	isFresh := time.Since(c.dialedAt) < c.cfg.Hedge+2*c.RoundTrip() // a command may check a permission first
+	return isFresh && c.cfg.HasTopics(topics...)
 }
 
 // isSettled reports whether all topics exist and have their leaders. Otherwise, a caller may be waiting for that.

@@ -86,11 +86,12 @@ func (c *Client) leastBurdenedFirst(ctx context.Context) ([]string, error) {
 // first choice if another broker has just responded. It prefers the one to which it has connected ahead.
 func (c *Client) orderForConfigs(v *clusterView) []string {
 	addrs := c.orderByBurden(v)
-	candidates := addrs
+	candidates := slices.Clone(addrs)
 	if ahead := c.aheadForConfigs.Load(); ahead != nil && slices.Contains(v.addresses(), *ahead) {
-		if outdated := c.outdated.Load(); outdated == nil || !slices.Contains(*outdated, *ahead) {
-			candidates = slices.Concat([]string{*ahead}, addrs)
-		}
+		candidates = slices.Insert(candidates, 0, *ahead)
+	}
+	if outdated := c.outdated.Load(); outdated != nil {
+		candidates = slices.DeleteFunc(candidates, func(addr string) bool { return slices.Contains(*outdated, addr) })
 	}
 	for _, addr := range candidates {
 		switch versions := c.recentVersions(addr); {

@@ -187,7 +187,7 @@ func (c *Client) readRegistered(ctx context.Context, address string, access ense
 // unregistered returns the members that run without a session. During a migration, the brokers that use KRaft need none.
 func (c *Client) unregistered(ctx context.Context, v *clusterView, registered []int32) (ids []int32) {
 	for _, addr := range v.members {
-		if slices.Contains(registered, v.ids[addr]) {
+		if slices.Contains(registered, v.ids[addr]) || c.isSilent(addr) { // each look would wait for a broker that hangs
 			continue
 		}
 		if isNeeded, err := c.needsZooKeeper(ctx, addr); isNeeded && err == nil {

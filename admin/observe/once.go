@@ -1,6 +1,7 @@
 package observe
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"sync"
@@ -18,7 +19,7 @@ import (
 )
 
 // Once reads the cluster once, or only the topics in [interests.Interest.Only]. If a broker does not
-// answer, Once waits for it until the deadline, and the snapshot has the reason.
+// answer, Once waits for it until the deadline, and the snapshot has the reason. It fails if a broker's address leads to another cluster.
 func Once(ctx context.Context, c *kclient.Client, interest interests.Interest) (*admin.Snapshot, error) {
 	return once(ctx, c, interest, nil)
 }
@@ -38,7 +39,7 @@ func once(ctx context.Context, c *kclient.Client, interest interests.Interest, m
 		look = look.confirmed(c, interest)
 		awaitMode(look)
 		awaitRights(look.post)
-		return look.snapshot(c), ctx.Err()
+		return look.snapshot(c), cmp.Or(ctx.Err(), look.world.mismatch)
 	}
 	for isConfirmed := false; !isConfirmed; {
 		l := look
@@ -56,6 +57,9 @@ func once(ctx context.Context, c *kclient.Client, interest interests.Interest, m
 		l.waiting.Wait()
 		look = l.confirmed(c, interest)
 		isConfirmed = look == l
+	}
+	if look.world.mismatch != nil && more == nil { // a reading with findings reports it as the problem of the cluster
+		return nil, look.world.mismatch
 	}
 	look.world.SealedTopics() // updates the totals
 	if look.world.Sum.UnderReplicated > 0 {
@@ -264,8 +268,11 @@ func checkMetadata(ctx context.Context, c *kclient.Client, interest interests.In
 		if interest.Only == nil {
 			current, cutOff = c.CompareMetadata(ctx, first)
 		}
-		if asksLeaders(c, interest) {
+		switch {
+		case asksLeaders(c, interest):
 			current = c.MetadataOfLeaders(ctx, current, interest.Only)
+		case interest.Only != nil && !lacksOnlyOptional(first, interest):
+			current = c.Confirmed(ctx, first)
 		}
 		if current != first || len(cutOff) > 0 {
 			correction = &metadataCheck{current, cutOff, ctx, cancel, func() *metadataCheck { return nil }}
@@ -276,6 +283,13 @@ func checkMetadata(ctx context.Context, c *kclient.Client, interest interests.In
 		comparing.Wait()
 		return correction
 	}}
+}
+
+// lacksOnlyOptional reports whether all topics are optional and unknown, as before their creation. The controller then has the last word.
+func lacksOnlyOptional(m *kmsg.MetadataResponse, interest interests.Interest) bool {
+	return !slices.ContainsFunc(m.Topics, func(t kmsg.MetadataResponseTopic) bool {
+		return len(t.Partitions) > 0 || t.Topic == nil || !slices.Contains(interest.Optional, *t.Topic)
+	})
 }
 
 // passes waits for the check.

@@ -19,6 +19,7 @@ import (
 	"kdrill/admin/observe/groupoffsets"
 	"kdrill/admin/observe/history"
 	"kdrill/admin/security"
+	"kdrill/admin/security/identity"
 	"kdrill/internal/route"
 )
 
@@ -154,6 +155,7 @@ func (w *world) tunnelFailed(err error) bool {
 	failed := route.Failure(err)
 	if failed != nil {
 		w.problem, w.explained = failed.Error(), ""
+		w.mismatch = cmp.Or(identity.Mismatch(err), w.mismatch)
 	}
 	return failed != nil
 }

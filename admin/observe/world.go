@@ -47,6 +47,7 @@ type world struct {
 
 	problem      string
 	loginFailure *security.LoginError // the cause of problem, if that is a login
+	mismatch     error                // another cluster has answered at a broker's address; only a single reading uses it
 	explained    string               // the reason of problem, if it was determined
 	unread       map[string]string    // data that could not be read, with the reason
 

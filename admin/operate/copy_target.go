@@ -40,7 +40,7 @@ func (o CopyRecords) ready(ctx context.Context, from, to *kclient.Client, topic 
 	if to == nil {
 		return true, nil
 	}
-	m, err := to.Metadata(ctx, topic)
+	m, err := to.ConfirmedMetadata(ctx, topic)
 	switch {
 	case err != nil || len(m.Topics) == 0:
 		return false, err

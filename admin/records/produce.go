@@ -128,20 +128,21 @@ type Producer struct {
 	byKey   keyPartitioner
 	earlyID atomic.Pointer[chan identity] // see [Producer.IdentifyAhead]
 
-	mu         sync.Mutex
-	moved      sync.Cond // records were acknowledged or failed
-	topics     map[string]*target
-	lastTopic  *target             // saves a lookup for each record
-	active     []*lane             // partitions with records
-	requests   map[int32]int       // number in flight, by broker
-	writing    map[int32]*parcel   // first batch of the request that is being written, by broker
-	heard      map[int32]time.Time // when a broker last answered
-	held       int64               // bytes of unacknowledged records
-	spare      [][]byte            // buffers of finished batches
-	flushing   bool
-	refreshing bool
-	wake       *time.Timer // calls dispatch
-	wakes      time.Time   // the next call
+	mu          sync.Mutex
+	moved       sync.Cond // records were acknowledged or failed
+	topics      map[string]*target
+	lastTopic   *target             // saves a lookup for each record
+	active      []*lane             // partitions with records
+	requests    map[int32]int       // number in flight, by broker
+	writing     map[int32]*parcel   // first batch of the request that is being written, by broker
+	heard       map[int32]time.Time // when a broker last answered
+	held        int64               // bytes of unacknowledged records
+	spare       [][]byte            // buffers of finished batches
+	flushing    bool
+	refreshing  bool
+	isDisplaced bool        // another cluster has answered the last request for leaders
+	wake        *time.Timer // calls dispatch
+	wakes       time.Time   // the next call
 
 	summary   Summary
 	latencies []latency

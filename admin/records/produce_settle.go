@@ -12,6 +12,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	pin "kdrill/admin/security/identity"
 	"kdrill/internal/shell"
 )
 
@@ -48,6 +49,9 @@ func (r *result) written() bool {
 
 // unknown reports whether the batch may be in the log.
 func (r *result) unknown() bool {
+	if pin.Mismatch(r.err) != nil { // the request was not sent
+		return false
+	}
 	_, answered := errors.AsType[*kerr.Error](r.err)
 	return !answered || errors.Is(r.err, kerr.RequestTimedOut) || errors.Is(r.err, kerr.NotEnoughReplicasAfterAppend)
 }
@@ -126,6 +130,9 @@ func (p *Producer) recover(l *lane, err error) {
 		l.again = time.Now().Add(betweenAsks)
 	case p.spec.FailsFast && errors.Is(err, kerr.NotEnoughReplicas):
 		p.refuse(l, kerr.NotEnoughReplicas)
+	case pin.Mismatch(err) != nil && (l.topic.acked == 0 || p.isDisplaced): // otherwise, the leader may only have moved
+		p.giveUp(l, pin.Mismatch(err))
+		l.problem = nil
 	case retriable(err):
 		l.again, l.problem = time.Now().Add(betweenAsks), err
 		p.refresh()

@@ -12,6 +12,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kdrill/admin/security"
+	pin "kdrill/admin/security/identity"
 	"kdrill/internal/background"
 )
 
@@ -123,25 +124,14 @@ func (p *Producer) topic(ctx context.Context, name string) (*target, error) {
 	asking, stop := security.WithTimeout(ctx, p.spec.timeout())
 	defer stop()
 	for tries := 1; ; tries++ {
-		found, err := p.ask(asking, name)
-		if err == nil {
-			err = kerr.ErrorForCode(found.ErrorCode)
-		}
-		missing := errors.Is(err, kerr.UnknownTopicOrPartition) // or too new for this broker
-		if err == nil && len(found.Partitions) > 0 {
-			confirmed := found
-			var confirming background.Group
-			if !p.spec.IsWithoutKeys { // the number of partitions decides where a key goes
-				confirming.Go(func() { confirmed = p.confirm(asking, found) })
-			}
-			t := p.newTarget(asking, name, found)
-			confirming.Wait()
-			t.learn(confirmed)
+		t, err := p.findTarget(asking, name)
+		if t != nil {
 			p.mu.Lock()
 			defer p.mu.Unlock()
 			p.topics[name], p.lastTopic = t, t
 			return t, nil
 		}
+		missing := errors.Is(err, kerr.UnknownTopicOrPartition) // or too new for this broker
 		if missing && tries > 3 || err != nil && !missing && !retriable(err) {
 			return nil, err
 		}
@@ -157,6 +147,29 @@ func (p *Producer) topic(ctx context.Context, name string) (*target, error) {
 		case <-time.After(betweenAsks):
 		}
 	}
+}
+
+// findTarget returns nil if the topic has no partitions. It reads the limits while other brokers confirm the metadata.
+func (p *Producer) findTarget(ctx context.Context, name string) (*target, error) {
+	first, err := p.ask(ctx, name)
+	if err != nil {
+		return nil, err
+	}
+	targetIn := func(m *kmsg.MetadataResponse) (*target, error) {
+		found := m.Topics[0]
+		if err := kerr.ErrorForCode(found.ErrorCode); err != nil || len(found.Partitions) == 0 {
+			return nil, err
+		}
+		return p.newTarget(ctx, name, found), nil
+	}
+	var current *kmsg.MetadataResponse
+	var confirming background.Group
+	confirming.Go(func() { current = p.confirm(ctx, first) })
+	t, err := targetIn(first)
+	if confirming.Wait(); current != first {
+		return targetIn(current)
+	}
+	return t, err
 }
 
 // newTarget reads the limits of a topic. Meanwhile, it connects to the leader of the first record, unless an unknown key will choose that.
@@ -187,7 +200,8 @@ func (p *Producer) newTarget(ctx context.Context, name string, found kmsg.Metada
 // answerWithin is the deadline for a request that any broker can answer.
 const answerWithin = 3 * time.Second
 
-func (p *Producer) ask(ctx context.Context, name string) (t kmsg.MetadataResponseTopic, err error) {
+// ask returns metadata with one topic.
+func (p *Producer) ask(ctx context.Context, name string) (*kmsg.MetadataResponse, error) {
 	ctx, stop := security.WithTimeout(ctx, answerWithin)
 	defer stop()
 	topic := kmsg.NewMetadataRequestTopic()
@@ -196,20 +210,23 @@ func (p *Producer) ask(ctx context.Context, name string) (t kmsg.MetadataRespons
 	request.Topics = append(request.Topics, topic)
 	response, err := request.RequestWith(ctx, p.client)
 	if err != nil {
-		return t, err
+		return nil, err
 	}
 	if len(response.Topics) != 1 {
-		return t, kerr.UnknownTopicOrPartition
+		return nil, kerr.UnknownTopicOrPartition
 	}
-	return response.Topics[0], nil
+	return response, nil
 }
 
 // confirm replaces the metadata of a broker that has missed changes.
-func (p *Producer) confirm(ctx context.Context, found kmsg.MetadataResponseTopic) kmsg.MetadataResponseTopic {
+func (p *Producer) confirm(ctx context.Context, first *kmsg.MetadataResponse) *kmsg.MetadataResponse {
 	if p.spec.Cluster == nil {
-		return found
+		return first
 	}
-	return p.spec.Cluster.Confirmed(ctx, found)
+	if current := p.spec.Cluster.Confirmed(ctx, first); len(current.Topics) == 1 {
+		return current
+	}
+	return first
 }
 
 // learn updates the partitions and their leaders.
@@ -303,9 +320,13 @@ func (p *Producer) refresh() {
 		case <-p.ctx.Done():
 		}
 		for _, name := range names {
-			found, err := p.ask(p.ctx, name)
-			found = p.confirm(p.ctx, found)
+			m, err := p.ask(p.ctx, name)
+			var found kmsg.MetadataResponseTopic
+			if err == nil {
+				found = p.confirm(p.ctx, m).Topics[0]
+			}
 			p.mu.Lock()
+			p.isDisplaced = pin.Mismatch(err) != nil
 			if err == nil && (found.ErrorCode == 0 || len(found.Partitions) > 0) {
 				p.topics[name].learn(found)
 			}

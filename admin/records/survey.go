@@ -15,6 +15,7 @@ import (
 	"kdrill/admin/kclient"
 	"kdrill/admin/kclient/listoffsets"
 	"kdrill/admin/security"
+	pin "kdrill/admin/security/identity"
 	"kdrill/internal/background"
 	"kdrill/internal/sleep"
 )
@@ -90,12 +91,50 @@ func (r *reading) newSurveyor() surveyor {
 func (s surveyor) survey(ctx context.Context) survey {
 	ctx, cancel := security.WithTimeout(ctx, longestAbsence)
 	defer cancel()
-	topics, err := s.metadata(ctx)
+	m, err := s.metadata(ctx)
 	if err != nil {
 		return survey{err: err}
 	}
+	if !s.needsConfirmation() {
+		return s.locateAll(ctx, m)
+	}
 
-	v := s.list(topics)
+	unrefuted, refute := context.WithCancel(ctx) // the brokers nearly always agree, so the offsets do not wait for them
+	defer refute()
+	current := m
+	var confirming background.Group
+	confirming.Go(func() {
+		if current = s.spec.Cluster.Confirmed(ctx, m); current != m {
+			refute()
+		}
+	})
+	v := s.locateAll(unrefuted, m)
+	if confirming.Wait(); current == m {
+		return v
+	}
+	if m, err = s.metadata(ctx); err != nil { // the outdated brokers are now asked last
+		return survey{err: err}
+	}
+	return s.locateAll(ctx, m)
+}
+
+// needsConfirmation reports whether the tail begins with the topics that its command names. Others come from compared metadata.
+func (s surveyor) needsConfirmation() bool {
+	return s.isFirst && s.spec.Cluster != nil && s.spec.Cluster.Config().HasTopics(s.topics()...)
+}
+
+func (s surveyor) topics() []string {
+	if s.spec.several() {
+		return s.spec.Topics
+	}
+	return []string{s.spec.Topic}
+}
+
+// locateAll requests the offsets that the tail lacks.
+func (s surveyor) locateAll(ctx context.Context, m *kmsg.MetadataResponse) survey {
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	v := s.list(m.Topics)
 	led := map[int32][]*surveyed{}
 	for _, p := range v.partitions {
 		if p.leader < 0 {
@@ -117,7 +156,21 @@ func (s surveyor) survey(ctx context.Context) survey {
 		})
 	}
 	asking.Wait()
+	if s.isFirst {
+		v.err = s.mismatchIn(v.partitions)
+	}
 	return v
+}
+
+// mismatchIn returns an error if the address of a leader leads to another cluster. A partial tail only needs one partition.
+func (s surveyor) mismatchIn(partitions []*surveyed) (mismatch error) {
+	for _, p := range partitions {
+		if p.err == nil && s.spec.Partial {
+			return nil
+		}
+		mismatch = cmp.Or(mismatch, pin.Mismatch(p.err))
+	}
+	return mismatch
 }
 
 func (s surveyor) list(topics []kmsg.MetadataResponseTopic) survey {
@@ -139,13 +192,13 @@ func (s surveyor) list(topics []kmsg.MetadataResponseTopic) survey {
 }
 
 // metadata returns the topics of the tail. A broker that has just started, or a new topic, needs a moment.
-func (s surveyor) metadata(ctx context.Context) ([]kmsg.MetadataResponseTopic, error) {
-	names, work := s.spec.Topics, "list the topics"
+func (s surveyor) metadata(ctx context.Context) (*kmsg.MetadataResponse, error) {
+	work := "list the topics"
 	if !s.spec.several() {
-		names, work = []string{s.spec.Topic}, "tail "+s.spec.Topic
+		work = "tail " + s.spec.Topic
 	}
 	request := kmsg.NewPtrMetadataRequest()
-	for _, name := range names {
+	for _, name := range s.topics() {
 		request.Topics = append(request.Topics, kmsg.MetadataRequestTopic{Topic: &name})
 	}
 
@@ -154,10 +207,15 @@ func (s surveyor) metadata(ctx context.Context) ([]kmsg.MetadataResponseTopic, e
 		if err != nil {
 			return nil, fmt.Errorf("%s: %w", work, err)
 		}
-		topics := slices.DeleteFunc(response.Topics, func(t kmsg.MetadataResponseTopic) bool { return t.Topic == nil })
-		i := slices.IndexFunc(topics, func(t kmsg.MetadataResponseTopic) bool { return len(t.Partitions) == 0 })
+		lacksPartitions := func(t kmsg.MetadataResponseTopic) bool { return len(t.Partitions) == 0 }
+		if tries == 0 && slices.ContainsFunc(response.Topics, lacksPartitions) && s.needsConfirmation() {
+			response = s.spec.Cluster.Confirmed(ctx, response)
+		}
+		response.Topics = slices.DeleteFunc(response.Topics, func(t kmsg.MetadataResponseTopic) bool { return t.Topic == nil })
+		topics := response.Topics
+		i := slices.IndexFunc(topics, lacksPartitions)
 		if i < 0 || !s.isFirst || s.spec.AllTopics {
-			return topics, nil
+			return response, nil
 		}
 
 		switch err := kerr.ErrorForCode(topics[i].ErrorCode); {

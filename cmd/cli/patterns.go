@@ -51,11 +51,10 @@ func IsGroupPattern(word string) bool { return strings.ContainsAny(word, "*?") }
 func (m Matcher) Topics(ctx context.Context, client *kclient.Client, words []string) ([]string, error) {
 	var listed []string
 	if slices.ContainsFunc(words, glob.HasWildcard) {
-		all, err := client.Metadata(ctx)
+		all, err := client.ConfirmedMetadata(ctx)
 		if err != nil {
 			return nil, err
 		}
-		all, _ = client.CompareMetadata(ctx, all)
 		for _, t := range all.Topics {
 			if t.Topic != nil && !t.IsInternal && !admin.IsInternalTopic(*t.Topic) {
 				listed = append(listed, *t.Topic)

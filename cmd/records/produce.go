@@ -199,6 +199,12 @@ func write(ctx context.Context, a *cli.App, client *kclient.Client, f produceFla
 	if most := p.Most(ctx, f.spec.Topic); most > 0 {
 		f.input.Most = max(most, 64<<20) // read records that are a little too large: only these are rejected, and the others are sent
 	}
+	if p.Partitions(f.spec.Topic) == 0 { // only a broker with old metadata may have listed the topic
+		if err := recordio.CheckTopic(ctx, client, f.spec.Topic); err != nil {
+			_, _ = p.Close(ctx) // it has no records
+			return err
+		}
+	}
 	preparing.Wait()
 
 	printSchemaWarnings(&a.Streams, client)

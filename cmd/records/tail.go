@@ -162,6 +162,11 @@ func read(ctx context.Context, a *cli.App, client *kclient.Client, f tailFlags, 
 			return err
 		}
 	}
+	if spec.AllTopics { // the tail then asks a broker whose metadata is current
+		if _, err := client.ConfirmedMetadata(ctx); err != nil {
+			return err
+		}
+	}
 	if f.unreadBy != "" {
 		if err := startAtCommits(ctx, a, client, f.unreadBy, &spec); err != nil {
 			return err

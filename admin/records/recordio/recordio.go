@@ -6,6 +6,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kerr"
@@ -95,6 +96,10 @@ func checkTarget(ctx context.Context, c *kclient.Client, spec records.Produce) e
 	m, err := c.Metadata(ctx, spec.Topic)
 	if err != nil {
 		return err
+	}
+	lacksTarget := func(t kmsg.MetadataResponseTopic) bool { return len(t.Partitions) <= max(0, int(spec.Partition)) }
+	if slices.ContainsFunc(m.Topics, lacksTarget) { // the producer confirms the opposite
+		m = c.Confirmed(ctx, m)
 	}
 	for _, t := range m.Topics {
 		if t.ErrorCode == kerr.UnknownTopicOrPartition.Code {

@@ -9,6 +9,7 @@ package identity
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"sync"
 	"time"
@@ -120,6 +121,14 @@ func (p *Pin) newError(address, id string) error {
 
 // MismatchError is the error for an address that leads to another cluster.
 type MismatchError struct{ Address, Found, Expected string }
+
+// Mismatch returns the [*MismatchError] in err, or nil.
+func Mismatch(err error) error {
+	if mismatch, ok := errors.AsType[*MismatchError](err); ok {
+		return mismatch
+	}
+	return nil
+}
 
 func (e *MismatchError) Error() string { return e.Unwrap().Error() }
 
