@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"io"
 	"net"
+	"slices"
 	"strings"
 	"sync/atomic"
 	"syscall"
@@ -277,7 +278,7 @@ func (c *Client) askFirst(
 			last, since = q, time.Now()
 			asked, open = asked+1, open+1
 			background.Go(func() {
-				resp, err := c.pass(ctx, q)
+				resp, err := c.passOrJoin(ctx, q)
 				answers <- answer{q.addr, resp, err}
 			})
 			timer.Reset(min(c.cfg.Hedge, c.hedge(last, since, failed)))
@@ -319,10 +320,11 @@ func isLikelyEverywhere(err error) bool {
 
 // limitAfter returns how long the next broker may be silent. One that hangs must not hold up an answer that it would hardly change.
 func (c *Client) limitAfter(failed error, q *brokerRequest) time.Duration {
+	v := c.cluster.Load()
 	switch {
 	case !isLikelyEverywhere(failed):
 		return q.limit
-	case c.isSilent(q.addr):
+	case c.isSilent(q.addr), v != nil && !slices.Contains(v.members, q.addr):
 		return min(q.limit, c.cfg.Hedge+2*c.RoundTrip())
 	}
 	return min(q.limit, c.cfg.Deadline)

@@ -30,6 +30,7 @@ type Client struct {
 	roundTrip     atomic.Int64           // of the connection that has answered last
 	dialed        *kmsg.MetadataResponse // the response of [Dial]; nil for other clients
 	dialedAt      time.Time
+	prefetched    sync.Map // of *prefetch, by prefetchKey
 	dialedCheck   dialedCheck
 	isCorrected   atomic.Bool // a comparison has found newer metadata than the first
 	smallMetadata atomic.Bool // the metadata of all topics is a small response
@@ -58,7 +59,7 @@ type Client struct {
 	conns      map[connKey][]*conn
 	addresses  map[int32]string                     // by broker
 	responded  map[string]time.Time                 // time of the last response by address, removed after a failure
-	silent     map[string]bool                      // the addresses whose last request has timed out
+	silent     map[string]bool                      // see [Client.isSilent]
 	versionsOf map[string]*kmsg.ApiVersionsResponse // by address
 	accepted   map[string]bool                      // the addresses that have answered a request that needs the login, if they have one
 	lateDisks  map[string]lateDisk                  // by address
@@ -116,6 +117,9 @@ func Dial(ctx context.Context, cfg Config) (*Client, error) {
 		return nil, err
 	}
 	c.firstResponse = max(c.cfg.Deadline, commandTimeout)
+	if cfg.ListsNames {
+		c.prefetchNames()
+	}
 	topics := append([]string{}, cfg.Topics...)
 	first, err := c.metadata(ctx, topics)
 	if isCut(err) { // a load balancer or a tunnel may drop one connection, and there may be no other address to ask

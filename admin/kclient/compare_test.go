@@ -18,6 +18,7 @@ type witness struct {
 	epoch   int32
 	isr     []int32
 	delay   time.Duration
+	added   int // partitions beside the first; -1 if it does not know the topic
 }
 
 func (w witness) after(delay time.Duration) witness {
@@ -32,7 +33,10 @@ func (w witness) answer() *kmsg.MetadataResponse {
 		resp.Brokers = append(resp.Brokers, kmsg.MetadataResponseBroker{NodeID: id, Host: fmt.Sprintf("b%d.invalid", id), Port: 9092})
 	}
 	only := kmsg.MetadataResponseTopicPartition{Leader: w.leader, LeaderEpoch: w.epoch, ISR: w.isr}
-	resp.Topics = []kmsg.MetadataResponseTopic{{Topic: new("parcels"), Partitions: []kmsg.MetadataResponseTopicPartition{only}}}
+	resp.Topics = []kmsg.MetadataResponseTopic{{Topic: new("parcels")}}
+	for ; int(only.Partition) <= w.added; only.Partition++ {
+		resp.Topics[0].Partitions = append(resp.Topics[0].Partitions, only)
+	}
 	return resp
 }
 
@@ -120,21 +124,40 @@ func TestTheNewestLeaderReportsTheISR(t *testing.T) {
 	}
 }
 
-func TestAWriterDoesNotTrustOneBroker(t *testing.T) {
-	members := []int32{1, 2, 3}
-	cutOff, current := witness{members: members, leader: 1}, witness{members: members, leader: 2, epoch: 1}
-	synctest.Test(t, func(t *testing.T) {
-		c, first := askFirstWitness(t, []witness{cutOff, current.after(time.Millisecond), current.after(3 * time.Second)})
-		begun := time.Now()
-		if got := c.Confirmed(t.Context(), first.Topics[0]); got.Partitions[0].Leader != 2 || time.Since(begun) > time.Second {
-			t.Errorf("broker %d leads, after %s", got.Partitions[0].Leader, time.Since(begun))
-		}
-		time.Sleep(3 * time.Second) // until the slow broker has answered
-
-		first.Topics[0].Partitions = nil
-		if got := c.Confirmed(t.Context(), first.Topics[0]); len(got.Partitions) != 1 {
-			t.Errorf("the grown topic has %d partitions", len(got.Partitions))
-		}
-		time.Sleep(3 * time.Second)
-	})
+func TestATopicIsConfirmedByOtherBrokers(t *testing.T) {
+	const unknown, hangs = -1, 3 * time.Second
+	all, rest := []int32{1, 2, 3}, []int32{2, 3}
+	has, lacks := witness{members: all, leader: 2}, witness{members: all, added: unknown}
+	grown, moved := witness{members: all, leader: 2, added: 1}, witness{members: all, leader: 3, epoch: 1}
+	hasSince, lacksSince := witness{members: rest, leader: 2}, witness{members: rest, added: unknown}
+	for name, scene := range map[string]struct {
+		brokers []witness
+		leaders []int32
+	}{
+		"all agree, and one hangs":        {[]witness{has, has, has.after(hangs)}, []int32{2}},
+		"created since the cut":           {[]witness{lacks, hasSince, hasSince}, []int32{2}},
+		"deleted since the cut":           {[]witness{has, lacksSince, lacksSince}, nil},
+		"created before the session ends": {[]witness{lacks, has, has}, []int32{2}},
+		"deleted before the session ends": {[]witness{has, lacks, lacks}, nil},
+		"another broker is cut off":       {[]witness{has, has, lacks}, []int32{2}},
+		"only one knows the growth":       {[]witness{has, has, grown}, []int32{2, 2}},
+		"only one knows the new leader":   {[]witness{has, moved, moved.after(hangs)}, []int32{3}},
+		"a second name has no vote": {
+			[]witness{{members: []int32{1, 2}, leader: 2}, {members: []int32{2}, added: unknown}}, nil,
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				c, first := askFirstWitness(t, scene.brokers)
+				begun := time.Now()
+				var leaders []int32
+				for _, p := range c.Confirmed(t.Context(), first).Topics[0].Partitions {
+					leaders = append(leaders, p.Leader)
+				}
+				if !slices.Equal(leaders, scene.leaders) || time.Since(begun) >= hangs {
+					t.Errorf("the leaders are %v, after %s", leaders, time.Since(begun))
+				}
+			})
+		})
+	}
 }

@@ -30,6 +30,8 @@ type Config struct {
 	// Topics are the subjects of a command that does not change their metadata. [Dial] requests that metadata, which then answers
 	// the command's first requests for it, and begins to connect to the leaders.
 	Topics []string
+	// ListsNames is set for a command that only lists the names of topics. [Dial] sends its requests ahead.
+	ListsNames bool
 	// Embedded is set if all brokers are kdrill's own, which do not run out of threads.
 	Embedded bool
 	// Local is set if kdrill started the cluster. Its metrics are not rationed.

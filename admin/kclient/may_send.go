@@ -20,11 +20,7 @@ import (
 
 // MaySendForCluster checks the permission to send a request that is about the cluster.
 func (c *Client) MaySendForCluster(ctx context.Context, key kmsg.Key) error {
-	resp, err := c.AskAny(ctx, func() kmsg.Request {
-		req := kmsg.NewPtrDescribeClusterRequest()
-		req.IncludeClusterAuthorizedOperations = true
-		return req
-	}, Answered)
+	resp, err := c.AskAny(ctx, describeRights, Answered)
 	if err == nil && lacksPermission(resp.(*kmsg.DescribeClusterResponse).ClusterAuthorizedOperations, key) {
 		return Permission(kerr.ClusterAuthorizationFailed, int16(key), "")
 	}

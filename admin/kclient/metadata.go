@@ -29,7 +29,8 @@ func (c *Client) recordResponse(addr string, resp kmsg.Response, err error) {
 		delete(c.versionsOf, addr)
 		delete(c.accepted, addr)
 	}
-	c.silent[addr] = TimedOut(err) || errors.Is(err, context.Canceled)
+	isStillSilent := c.silent[addr] && err != nil // a timeout also breaks the connection of other requests
+	c.silent[addr] = isStillSilent || TimedOut(err) || errors.Is(err, context.Canceled)
 	if err != nil {
 		delete(c.responded, addr)
 		return
@@ -95,7 +96,7 @@ func (c *Client) isAccepted(addr string) bool {
 	return c.accepted[addr]
 }
 
-// isSilent reports whether the last request to an address has timed out. The next one would probably wait as long.
+// isSilent reports whether a request to an address has timed out since its last response. The next one would probably wait as long.
 func (c *Client) isSilent(addr string) bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -209,7 +210,7 @@ func (c *Client) Brokers(ctx context.Context) (*kmsg.MetadataResponse, error) {
 
 // RecentBrokers is [Client.Brokers], but returns the response of [Dial] if that has just arrived.
 func (c *Client) RecentBrokers(ctx context.Context) (*kmsg.MetadataResponse, error) {
-	if time.Since(c.dialedAt) < c.cfg.Hedge {
+	if time.Since(c.dialedAt) < c.cfg.Hedge && !c.isCorrected.Load() {
 		return c.dialed, nil
 	}
 	return c.Brokers(ctx)

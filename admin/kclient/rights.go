@@ -18,11 +18,7 @@ var ErrNoTopicShown = errors.New("you may not list them: " + Grant("Describe", "
 // Hidden returns the kinds of resources of which the user may see only a part. Users that may describe the cluster see
 // all groups. For topics it is a guess, which [Client.CheckHidden] replaces.
 func (c *Client) Hidden(ctx context.Context) []string {
-	resp, err := c.AskAny(ctx, func() kmsg.Request {
-		req := kmsg.NewPtrDescribeClusterRequest()
-		req.IncludeClusterAuthorizedOperations = true
-		return req
-	}, Answered)
+	resp, err := c.AskAny(ctx, describeRights, Answered)
 	if err != nil { // brokers before 2.8 do not support the request
 		return nil
 	}
@@ -33,6 +29,12 @@ func (c *Client) Hidden(ctx context.Context) []string {
 		return []string{admin.HiddenTopics}
 	}
 	return nil
+}
+
+func describeRights() kmsg.Request {
+	req := kmsg.NewPtrDescribeClusterRequest()
+	req.IncludeClusterAuthorizedOperations = true
+	return req
 }
 
 // Fenced returns the brokers that are registered but do not serve now, and whether they are known. Brokers report them since Kafka 4.0.

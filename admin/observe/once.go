@@ -27,10 +27,10 @@ func Once(ctx context.Context, c *kclient.Client, interest interests.Interest) (
 // once is [Once]. It calls more, unless that is nil, before it creates the snapshot.
 func once(ctx context.Context, c *kclient.Client, interest interests.Interest, more func(*look)) (*admin.Snapshot, error) {
 	ConnectAhead(c, interest)
-	awaitMode := readModeEarly(ctx, c)
+	awaitMode, isCurrent := readModeEarly(ctx, c)
 	var isRestricted bool
 	awaitRights := readEarly(func(post func(func(*world))) { isRestricted = interest.Only == nil && readRights(ctx, c, post) })
-	look, err := beginLook(ctx, c, interest, max(movingRetries, int(interest.CoordinatorWait/movingPause)))
+	look, err := beginLook(ctx, c, interest, isCurrent, max(movingRetries, int(interest.CoordinatorWait/movingPause)))
 	if err != nil {
 		return nil, err
 	}
@@ -133,6 +133,9 @@ func (l *look) interimSnapshot(c *kclient.Client) *admin.Snapshot {
 
 // ConnectAhead begins to open the connections that every reading with an interest needs.
 func ConnectAhead(c *kclient.Client, interest interests.Interest) {
+	if c.Config().ListsNames { // one broker may be enough
+		return
+	}
 	c.ConnectAhead(kmsg.Metadata)
 	if interest.Only != nil || interest.NamesOnly {
 		return
@@ -180,15 +183,31 @@ func (l *look) prepareForCommits(ctx context.Context, c *kclient.Client) bool {
 	return true
 }
 
+// quorumCheck reports whether the quorum of KRaft shows that some metadata is current, which saves the comparison with other brokers.
+type quorumCheck func(*kmsg.MetadataResponse) bool
+
 // readModeEarly is [readEarly] for the mode, and for the quorum of KRaft.
-func readModeEarly(ctx context.Context, c *kclient.Client) (await func(*look)) {
+func readModeEarly(ctx context.Context, c *kclient.Client) (await func(*look), isCurrent quorumCheck) {
 	awaitMode := readEarly(func(post func(func(*world))) { readMode(ctx, c, post) })
 	var hasAskedQuorum bool
+	described := make(chan *kmsg.DescribeQuorumResponse, 1)
 	awaitQuorum := readEarly(func(post func(func(*world))) {
+		defer close(described)
 		if hasAskedQuorum = offersQuorum(ctx, c); hasAskedQuorum {
-			readQuorum(ctx, c, nil, post)
+			described <- readQuorum(ctx, c, nil, post)
 		}
 	})
+	isCurrent = func(m *kmsg.MetadataResponse) bool {
+		if !c.Config().ListsNames { // other readings ask each broker anyway
+			return false
+		}
+		select {
+		case resp := <-described:
+			return haveAllMetadata(resp, m)
+		case <-time.After(c.Config().Hedge): // a broker that is cut off waits for a controller
+			return false
+		}
+	}
 	return func(l *look) {
 		if awaitMode(l.post); !l.showsQuorum() {
 			return
@@ -196,7 +215,7 @@ func readModeEarly(ctx context.Context, c *kclient.Client) (await func(*look)) {
 		if awaitQuorum(l.post); !hasAskedQuorum {
 			readQuorum(ctx, c, nil, l.post)
 		}
-	}
+	}, isCurrent
 }
 
 // readEarly starts a read that needs no metadata, before there is a world. The result waits for the read, and posts its changes.
@@ -220,7 +239,7 @@ const (
 
 // beginLook reads the metadata and the groups. It begins again while groups move to another coordinator. Without groups, the check of
 // the metadata may still be running.
-func beginLook(ctx context.Context, c *kclient.Client, interest interests.Interest, retries int) (*look, error) {
+func beginLook(ctx context.Context, c *kclient.Client, interest interests.Interest, isCurrent quorumCheck, retries int) (*look, error) {
 	begun := time.Now()
 	first, err := metadataOf(ctx, c, interest)
 	if err != nil {
@@ -229,7 +248,7 @@ func beginLook(ctx context.Context, c *kclient.Client, interest interests.Intere
 	if interest.LogDirs && interest.Only != nil {
 		c.ConnectAheadToLeaders(kmsg.DescribeLogDirs, first)
 	}
-	check := checkMetadata(ctx, c, interest, first)
+	check := checkMetadata(ctx, c, interest, first, isCurrent)
 	if interest.Only == nil && (asksLeaders(c, interest) || interest.Configs != "") && !check.passes() {
 		check = check.correction()
 	}
@@ -242,7 +261,7 @@ func beginLook(ctx context.Context, c *kclient.Client, interest interests.Intere
 	isMoving := look.probes.hasMoved.Load() || (interest.CoordinatorWait > 0 && look.probes.isLoading.Load())
 	if isMoving && retries > 0 && sleep.For(ctx, movingPause) == nil {
 		look.check.cancel()
-		return beginLook(ctx, c, interest, retries-1)
+		return beginLook(ctx, c, interest, isCurrent, retries-1)
 	}
 	look.seekNamedGroup(ctx, c, interest.Group)
 	return look, nil
@@ -259,13 +278,15 @@ type metadataCheck struct {
 	correction func() *metadataCheck
 }
 
-func checkMetadata(ctx context.Context, c *kclient.Client, interest interests.Interest, first *kmsg.MetadataResponse) *metadataCheck {
+func checkMetadata(
+	ctx context.Context, c *kclient.Client, interest interests.Interest, first *kmsg.MetadataResponse, isCurrent quorumCheck,
+) *metadataCheck {
 	unrefuted, cancel := context.WithCancel(ctx)
 	var correction *metadataCheck
 	var comparing background.Group
 	comparing.Go(func() {
 		current, cutOff := first, []int32(nil)
-		if interest.Only == nil {
+		if interest.Only == nil && !isCurrent(first) {
 			current, cutOff = c.CompareMetadata(ctx, first)
 		}
 		switch {

@@ -32,14 +32,7 @@ const deposedWithin = 10 * time.Second
 // quorum returns the leader and the positions of the controllers of a KRaft cluster, as reported by any broker. Brokers
 // do not answer while the leader that they know hangs; the voters are then asked directly, if they are known.
 func quorum(ctx context.Context, c *kclient.Client, voters []string) (*kmsg.DescribeQuorumResponse, error) {
-	resp, err := c.AskAny(ctx, func() kmsg.Request {
-		req := kmsg.NewPtrDescribeQuorumRequest()
-		t := kmsg.NewDescribeQuorumRequestTopic()
-		t.Topic = metadataLog
-		t.Partitions = append(t.Partitions, kmsg.NewDescribeQuorumRequestTopicPartition())
-		req.Topics = append(req.Topics, t)
-		return req
-	}, func(r kmsg.Response) error {
+	resp, err := c.AskAny(ctx, kclient.DescribeQuorum, func(r kmsg.Response) error {
 		q := r.(*kmsg.DescribeQuorumResponse)
 		if err := kclient.Outcome(q); err != nil {
 			return err
@@ -59,10 +52,11 @@ func quorum(ctx context.Context, c *kclient.Client, voters []string) (*kmsg.Desc
 	return resp.(*kmsg.DescribeQuorumResponse), nil
 }
 
-func readQuorum(ctx context.Context, c *kclient.Client, voters []string, post func(func(*world))) {
+// readQuorum also returns the response, or nil.
+func readQuorum(ctx context.Context, c *kclient.Client, voters []string, post func(func(*world))) *kmsg.DescribeQuorumResponse {
 	resp, err := quorum(ctx, c, voters)
 	if ctx.Err() != nil {
-		return
+		return nil
 	}
 	at := time.Now()
 	post(func(w *world) {
@@ -72,6 +66,21 @@ func readQuorum(ctx context.Context, c *kclient.Client, voters []string, post fu
 		}
 		w.applyQuorum(resp, at)
 	})
+	return resp
+}
+
+// haveAllMetadata reports whether each broker in some metadata has fetched all committed records of the metadata log. The broker that
+// has answered is one of them, so it is not cut off. resp may be nil.
+func haveAllMetadata(resp *kmsg.DescribeQuorumResponse, m *kmsg.MetadataResponse) bool {
+	if resp == nil {
+		return false
+	}
+	q := &resp.Topics[0].Partitions[0]
+	isCurrent := map[int32]bool{}
+	for _, r := range slices.Concat(q.CurrentVoters, q.Observers) {
+		isCurrent[r.ReplicaID] = q.HighWatermark > 0 && r.LogEndOffset >= q.HighWatermark
+	}
+	return !slices.ContainsFunc(m.Brokers, func(b kmsg.MetadataResponseBroker) bool { return !isCurrent[b.NodeID] })
 }
 
 // missQuorum records why the quorum cannot be read: brokers may not or cannot report it, or no controller answers them.

@@ -18,7 +18,7 @@ import (
 // log therefore has the exact times when brokers joined and left.
 
 const (
-	metadataLog  = "__cluster_metadata"
+	metadataLog  = kclient.MetadataLog
 	metadataWait = 400 * time.Millisecond // shorter than any request deadline
 )
 

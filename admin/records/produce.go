@@ -125,8 +125,9 @@ type Producer struct {
 	abort      func()
 	underWay   background.Tasks
 
-	byKey   keyPartitioner
-	earlyID atomic.Pointer[chan identity] // see [Producer.IdentifyAhead]
+	byKey       keyPartitioner
+	hasMismatch atomic.Bool                   // see [Producer.IsDisplaced]
+	earlyID     atomic.Pointer[chan identity] // see [Producer.IdentifyAhead]
 
 	mu          sync.Mutex
 	moved       sync.Cond // records were acknowledged or failed
@@ -140,7 +141,7 @@ type Producer struct {
 	spare       [][]byte            // buffers of finished batches
 	flushing    bool
 	refreshing  bool
-	isDisplaced bool        // another cluster has answered the last request for leaders
+	lostBrokers bool        // another cluster has answered the last request for leaders
 	wake        *time.Timer // calls dispatch
 	wakes       time.Time   // the next call
 
@@ -322,6 +323,9 @@ func (p *Producer) await(ctx context.Context, holds func() bool) error {
 	}
 	return nil
 }
+
+// IsDisplaced reports whether records have failed because another cluster has the address of their leader. It takes no lock.
+func (p *Producer) IsDisplaced() bool { return p.hasMismatch.Load() }
 
 // Failed returns the first error of a record, or nil.
 func (p *Producer) Failed() error {

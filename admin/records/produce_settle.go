@@ -130,9 +130,10 @@ func (p *Producer) recover(l *lane, err error) {
 		l.again = time.Now().Add(betweenAsks)
 	case p.spec.FailsFast && errors.Is(err, kerr.NotEnoughReplicas):
 		p.refuse(l, kerr.NotEnoughReplicas)
-	case pin.Mismatch(err) != nil && (l.topic.acked == 0 || p.isDisplaced): // otherwise, the leader may only have moved
+	case pin.Mismatch(err) != nil && (l.topic.acked == 0 || p.lostBrokers): // otherwise, the leader may only have moved
 		p.giveUp(l, pin.Mismatch(err))
 		l.problem = nil
+		p.hasMismatch.Store(true)
 	case retriable(err):
 		l.again, l.problem = time.Now().Add(betweenAsks), err
 		p.refresh()

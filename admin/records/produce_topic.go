@@ -326,7 +326,7 @@ func (p *Producer) refresh() {
 				found = p.confirm(p.ctx, m).Topics[0]
 			}
 			p.mu.Lock()
-			p.isDisplaced = pin.Mismatch(err) != nil
+			p.lostBrokers = pin.Mismatch(err) != nil
 			if err == nil && (found.ErrorCode == 0 || len(found.Partitions) > 0) {
 				p.topics[name].learn(found)
 			}

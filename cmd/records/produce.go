@@ -241,6 +241,9 @@ func write(ctx context.Context, a *cli.App, client *kclient.Client, f produceFla
 			r.Time = at
 		}
 		hasEmptyValue = hasEmptyValue || (r.Key != nil && r.Value != nil && len(r.Value) == 0)
+		if p.IsDisplaced() {
+			return errDisplaced
+		}
 		p.Send(ctx, r)
 		return nil
 	})
@@ -259,6 +262,8 @@ func write(ctx context.Context, a *cli.App, client *kclient.Client, f produceFla
 	}
 	return errors.Join(readErr, printSummary(&a.Streams, f.spec, summary), err)
 }
+
+var errDisplaced = errors.New("the rest of the input was not sent, because another cluster answers")
 
 func (f *produceFlags) hasKeys() bool {
 	return f.input.Format == "json" || f.input.Key+f.input.Separator != ""
@@ -338,6 +343,8 @@ func readRecords(ctx context.Context, w *cli.Streams, input records.Input, send 
 		switch {
 		case err == nil || ctx.Err() != nil:
 			return nil
+		case errors.Is(err, errDisplaced):
+			return errDisplaced
 		case sent == 0:
 			return fmt.Errorf("%w; nothing was sent", err)
 		}

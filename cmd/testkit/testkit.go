@@ -34,10 +34,10 @@ func Orders(t *testing.T) (client *kgo.Client, address string) {
 type Program func(*cli.App) []*cobra.Command
 
 // run runs a command in this process, without a terminal.
-func (p Program) run(t *testing.T, args ...string) (out string, err error) {
+func (p Program) run(t *testing.T, input string, args ...string) (out string, err error) {
 	t.Helper()
 	var printed strings.Builder
-	a := &cli.App{Streams: cli.Streams{In: strings.NewReader(""), Out: &printed, Err: &printed}}
+	a := &cli.App{Streams: cli.Streams{In: strings.NewReader(input), Out: &printed, Err: &printed}}
 	root := cli.NewRoot(a)
 	root.AddCommand(p(a)...)
 	root.SetArgs(args)
@@ -48,6 +48,7 @@ func (p Program) run(t *testing.T, args ...string) (out string, err error) {
 // Call is a command with the expected output or error. Runs of spaces count as one.
 type Call struct {
 	Command string
+	Input   string
 	Want    string // lines that the output contains, in this order
 	Fails   string // what the error contains
 }
@@ -55,7 +56,7 @@ type Call struct {
 // Expect runs a command with further flags, and checks its result.
 func (p Program) Expect(t *testing.T, s Call, global ...string) {
 	t.Helper()
-	out, err := p.run(t, append(strings.Fields(s.Command), global...)...)
+	out, err := p.run(t, s.Input, append(strings.Fields(s.Command), global...)...)
 	if s.Fails != "" {
 		if err == nil || !strings.Contains(err.Error(), s.Fails) {
 			t.Errorf("%s fails with %v, want %s", s.Command, err, s.Fails)

@@ -48,7 +48,13 @@ the last write), "read" (the number of groups), "lag", "retention" and "cleanup"
 			if err != nil {
 				return err
 			}
-			return a.WithClient(cmd.Context(), func(client *kclient.Client) error { return l.print(cmd.Context(), a, client, patterns) })
+			ctx := cmd.Context()
+			cfg, err := a.AdminConfig(ctx)
+			if err != nil {
+				return err
+			}
+			cfg.ListsNames = !l.NeedsFigures(&a.Streams)
+			return a.WithClientOf(ctx, cfg, func(client *kclient.Client) error { return l.print(ctx, a, client, patterns) })
 		},
 
 		Annotations: cli.ActsOn(cli.Brokers),
