@@ -43,10 +43,16 @@ type Producer struct {
 
 // Read implements Page.
 func (p Producers) Read(ctx context.Context, c *kclient.Client) (*List, error) {
-	m, err := c.ConfirmedMetadata(ctx, p.Topic)
+	m, err := c.Metadata(ctx, p.Topic)
 	if err != nil {
 		return nil, err
 	}
+	return kclient.WhileConfirming(ctx, c, m, func(ctx context.Context, m *kmsg.MetadataResponse) (*List, error) {
+		return p.list(ctx, c, m)
+	})
+}
+
+func (p Producers) list(ctx context.Context, c *kclient.Client, m *kmsg.MetadataResponse) (*List, error) {
 	at, err := p.partitions(m)
 	if err != nil {
 		return nil, err

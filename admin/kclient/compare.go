@@ -63,7 +63,7 @@ func (c *Client) CompareMetadata(ctx context.Context, first *kmsg.MetadataRespon
 }
 
 // Confirmed is [Client.CompareMetadata] for the metadata of some topics, which may not exist. It returns first itself unless other
-// brokers have newer metadata. It asks a few brokers, and all of them only if one disagrees.
+// brokers have newer metadata, which has as many topics. It asks a few brokers, and all of them only if one disagrees.
 func (c *Client) Confirmed(ctx context.Context, first *kmsg.MetadataResponse) *kmsg.MetadataResponse {
 	if !c.isDialed(namesIn(first)) {
 		return c.confirm(ctx, first)
@@ -93,7 +93,7 @@ type dialedCheck struct {
 }
 
 // ConfirmedMetadata is [Client.Metadata] for an answer that must not depend on one broker. A caller that has other requests to send
-// saves round trips with [Client.Confirmed].
+// saves round trips with [WhileConfirming].
 func (c *Client) ConfirmedMetadata(ctx context.Context, topics ...string) (*kmsg.MetadataResponse, error) {
 	m, err := c.Metadata(ctx, topics...)
 	if err != nil {
@@ -104,6 +104,30 @@ func (c *Client) ConfirmedMetadata(ctx context.Context, topics ...string) (*kmsg
 		return m, nil
 	}
 	return c.Confirmed(ctx, m), nil
+}
+
+// WhileConfirming runs read during [Client.Confirmed], because brokers nearly always agree. If they do not, it cancels read, and runs it
+// again with the current metadata. With a nil client, it only runs read.
+func WhileConfirming[T any](
+	ctx context.Context, c *Client, first *kmsg.MetadataResponse, read func(context.Context, *kmsg.MetadataResponse) (T, error),
+) (T, error) {
+	if c == nil {
+		return read(ctx, first)
+	}
+	unrefuted, refute := context.WithCancel(ctx)
+	defer refute()
+	var current *kmsg.MetadataResponse
+	var confirming background.Group
+	confirming.Go(func() {
+		if current = c.Confirmed(ctx, first); current != first {
+			refute()
+		}
+	})
+	result, err := read(unrefuted, first)
+	if confirming.Wait(); current != first {
+		return read(ctx, current)
+	}
+	return result, err
 }
 
 func (c *Client) confirm(ctx context.Context, first *kmsg.MetadataResponse) *kmsg.MetadataResponse {
@@ -182,6 +206,7 @@ func (c *Client) askEach(ctx context.Context, addrs []string, topics ...string) 
 			answers <- answer{addr, resp, err}
 		})
 	}
+	isWhole := func(resp *kmsg.MetadataResponse) bool { return len(topics) == 0 || len(resp.Topics) == len(topics) }
 	var lastCall <-chan time.Time
 	all, brokers := testimony{}, 0
 	for awaited := len(addrs); awaited > 0; awaited-- {
@@ -194,7 +219,7 @@ func (c *Client) askEach(ctx context.Context, addrs []string, topics ...string) 
 		case <-lastCall:
 			return all
 		case a := <-answers:
-			if resp, ok := a.resp.(*kmsg.MetadataResponse); a.err == nil && ok && c.describesThisCluster(resp) {
+			if resp, ok := a.resp.(*kmsg.MetadataResponse); a.err == nil && ok && c.describesThisCluster(resp) && isWhole(resp) {
 				all[a.addr] = resp
 				brokers += countBrokers(membersOf(resp), a.addr)
 			}

@@ -11,6 +11,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"kdrill/admin/kclient"
 	"kdrill/admin/security"
 	pin "kdrill/admin/security/identity"
 	"kdrill/internal/background"
@@ -155,21 +156,13 @@ func (p *Producer) findTarget(ctx context.Context, name string) (*target, error)
 	if err != nil {
 		return nil, err
 	}
-	targetIn := func(m *kmsg.MetadataResponse) (*target, error) {
+	return kclient.WhileConfirming(ctx, p.spec.Cluster, first, func(ctx context.Context, m *kmsg.MetadataResponse) (*target, error) {
 		found := m.Topics[0]
 		if err := kerr.ErrorForCode(found.ErrorCode); err != nil || len(found.Partitions) == 0 {
 			return nil, err
 		}
 		return p.newTarget(ctx, name, found), nil
-	}
-	var current *kmsg.MetadataResponse
-	var confirming background.Group
-	confirming.Go(func() { current = p.confirm(ctx, first) })
-	t, err := targetIn(first)
-	if confirming.Wait(); current != first {
-		return targetIn(current)
-	}
-	return t, err
+	})
 }
 
 // newTarget reads the limits of a topic. Meanwhile, it connects to the leader of the first record, unless an unknown key will choose that.
@@ -216,17 +209,6 @@ func (p *Producer) ask(ctx context.Context, name string) (*kmsg.MetadataResponse
 		return nil, kerr.UnknownTopicOrPartition
 	}
 	return response, nil
-}
-
-// confirm replaces the metadata of a broker that has missed changes.
-func (p *Producer) confirm(ctx context.Context, first *kmsg.MetadataResponse) *kmsg.MetadataResponse {
-	if p.spec.Cluster == nil {
-		return first
-	}
-	if current := p.spec.Cluster.Confirmed(ctx, first); len(current.Topics) == 1 {
-		return current
-	}
-	return first
 }
 
 // learn updates the partitions and their leaders.
@@ -321,14 +303,13 @@ func (p *Producer) refresh() {
 		}
 		for _, name := range names {
 			m, err := p.ask(p.ctx, name)
-			var found kmsg.MetadataResponseTopic
-			if err == nil {
-				found = p.confirm(p.ctx, m).Topics[0]
+			if err == nil && p.spec.Cluster != nil {
+				m = p.spec.Cluster.Confirmed(p.ctx, m)
 			}
 			p.mu.Lock()
 			p.lostBrokers = pin.Mismatch(err) != nil
-			if err == nil && (found.ErrorCode == 0 || len(found.Partitions) > 0) {
-				p.topics[name].learn(found)
+			if err == nil && (m.Topics[0].ErrorCode == 0 || len(m.Topics[0].Partitions) > 0) {
+				p.topics[name].learn(m.Topics[0])
 			}
 			p.mu.Unlock()
 		}

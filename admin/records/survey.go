@@ -91,31 +91,24 @@ func (r *reading) newSurveyor() surveyor {
 func (s surveyor) survey(ctx context.Context) survey {
 	ctx, cancel := security.WithTimeout(ctx, longestAbsence)
 	defer cancel()
-	m, err := s.metadata(ctx)
+	first, err := s.metadata(ctx)
 	if err != nil {
 		return survey{err: err}
 	}
 	if !s.needsConfirmation() {
-		return s.locateAll(ctx, m)
+		return s.locateAll(ctx, first)
 	}
-
-	unrefuted, refute := context.WithCancel(ctx) // the brokers nearly always agree, so the offsets do not wait for them
-	defer refute()
-	current := m
-	var confirming background.Group
-	confirming.Go(func() {
-		if current = s.spec.Cluster.Confirmed(ctx, m); current != m {
-			refute()
+	locate := func(ctx context.Context, m *kmsg.MetadataResponse) (_ survey, err error) {
+		if m != first { // a topic may be missing now
+			if m, err = s.metadata(ctx); err != nil {
+				return survey{}, err
+			}
 		}
-	})
-	v := s.locateAll(unrefuted, m)
-	if confirming.Wait(); current == m {
-		return v
+		return s.locateAll(ctx, m), nil
 	}
-	if m, err = s.metadata(ctx); err != nil { // the outdated brokers are now asked last
-		return survey{err: err}
-	}
-	return s.locateAll(ctx, m)
+	v, err := kclient.WhileConfirming(ctx, s.spec.Cluster, first, locate)
+	v.err = cmp.Or(err, v.err)
+	return v
 }
 
 // needsConfirmation reports whether the tail begins with the topics that its command names. Others come from compared metadata.
