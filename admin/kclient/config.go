@@ -5,6 +5,7 @@ import (
 	"context"
 	"log/slog"
 	"os"
+	"slices"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kgo"
@@ -29,6 +30,8 @@ type Config struct {
 	// Topics are the subjects of a command that does not change their metadata. [Dial] requests that metadata, which then answers
 	// the command's first requests for it, and begins to connect to the leaders.
 	Topics []string
+	// ListsNames is set for a command that only lists the names of topics. [Dial] sends its requests ahead.
+	ListsNames bool
 	// Embedded is set if all brokers are kdrill's own, which do not run out of threads.
 	Embedded bool
 	// Local is set if kdrill started the cluster. Its metrics are not rationed.
@@ -107,6 +110,8 @@ type Config struct {
 	Deadline time.Duration // how long a broker may be silent after a request, 900 ms if 0, and 3 s through a tunnel
 	Hedge    time.Duration // delay before another broker gets the same request, 100 ms if 0
 	Log      *slog.Logger  // nil discards the log
+
+	assumed *assumedVersions // nil unless [Dial] has set it
 }
 
 // noRecordsVariable is the environment variable that sets [Config.WithoutRecords].
@@ -145,6 +150,12 @@ func (c Config) WithDefaults() Config {
 		c.Log = slog.New(slog.DiscardHandler)
 	}
 	return c
+}
+
+// HasTopics reports whether some topics are [Config.Topics], in any order.
+func (c Config) HasTopics(topics ...string) bool {
+	sorted := func(names []string) []string { return slices.Compact(slices.Sorted(slices.Values(names))) }
+	return len(topics) > 0 && slices.Equal(sorted(topics), sorted(c.Topics))
 }
 
 // Bare reports whether only ZooKeeper is set, and no broker.

@@ -125,23 +125,25 @@ type Producer struct {
 	abort      func()
 	underWay   background.Tasks
 
-	byKey   keyPartitioner
-	earlyID atomic.Pointer[chan identity] // see [Producer.IdentifyAhead]
+	byKey       keyPartitioner
+	hasMismatch atomic.Bool                   // see [Producer.IsDisplaced]
+	earlyID     atomic.Pointer[chan identity] // see [Producer.IdentifyAhead]
 
-	mu         sync.Mutex
-	moved      sync.Cond // records were acknowledged or failed
-	topics     map[string]*target
-	lastTopic  *target             // saves a lookup for each record
-	active     []*lane             // partitions with records
-	requests   map[int32]int       // number in flight, by broker
-	writing    map[int32]*parcel   // first batch of the request that is being written, by broker
-	heard      map[int32]time.Time // when a broker last answered
-	held       int64               // bytes of unacknowledged records
-	spare      [][]byte            // buffers of finished batches
-	flushing   bool
-	refreshing bool
-	wake       *time.Timer // calls dispatch
-	wakes      time.Time   // the next call
+	mu          sync.Mutex
+	moved       sync.Cond // records were acknowledged or failed
+	topics      map[string]*target
+	lastTopic   *target             // saves a lookup for each record
+	active      []*lane             // partitions with records
+	requests    map[int32]int       // number in flight, by broker
+	writing     map[int32]*parcel   // first batch of the request that is being written, by broker
+	heard       map[int32]time.Time // when a broker last answered
+	held        int64               // bytes of unacknowledged records
+	spare       [][]byte            // buffers of finished batches
+	flushing    bool
+	refreshing  bool
+	lostBrokers bool        // another cluster has answered the last request for leaders
+	wake        *time.Timer // calls dispatch
+	wakes       time.Time   // the next call
 
 	summary   Summary
 	latencies []latency
@@ -321,6 +323,9 @@ func (p *Producer) await(ctx context.Context, holds func() bool) error {
 	}
 	return nil
 }
+
+// IsDisplaced reports whether records have failed because another cluster has the address of their leader. It takes no lock.
+func (p *Producer) IsDisplaced() bool { return p.hasMismatch.Load() }
 
 // Failed returns the first error of a record, or nil.
 func (p *Producer) Failed() error {

@@ -11,7 +11,9 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"kdrill/admin/kclient"
 	"kdrill/admin/security"
+	pin "kdrill/admin/security/identity"
 	"kdrill/internal/background"
 )
 
@@ -123,25 +125,14 @@ func (p *Producer) topic(ctx context.Context, name string) (*target, error) {
 	asking, stop := security.WithTimeout(ctx, p.spec.timeout())
 	defer stop()
 	for tries := 1; ; tries++ {
-		found, err := p.ask(asking, name)
-		if err == nil {
-			err = kerr.ErrorForCode(found.ErrorCode)
-		}
-		missing := errors.Is(err, kerr.UnknownTopicOrPartition) // or too new for this broker
-		if err == nil && len(found.Partitions) > 0 {
-			confirmed := found
-			var confirming background.Group
-			if !p.spec.IsWithoutKeys { // the number of partitions decides where a key goes
-				confirming.Go(func() { confirmed = p.confirm(asking, found) })
-			}
-			t := p.newTarget(asking, name, found)
-			confirming.Wait()
-			t.learn(confirmed)
+		t, err := p.findTarget(asking, name)
+		if t != nil {
 			p.mu.Lock()
 			defer p.mu.Unlock()
 			p.topics[name], p.lastTopic = t, t
 			return t, nil
 		}
+		missing := errors.Is(err, kerr.UnknownTopicOrPartition) // or too new for this broker
 		if missing && tries > 3 || err != nil && !missing && !retriable(err) {
 			return nil, err
 		}
@@ -157,6 +148,21 @@ func (p *Producer) topic(ctx context.Context, name string) (*target, error) {
 		case <-time.After(betweenAsks):
 		}
 	}
+}
+
+// findTarget returns nil if the topic has no partitions. It reads the limits while other brokers confirm the metadata.
+func (p *Producer) findTarget(ctx context.Context, name string) (*target, error) {
+	first, err := p.ask(ctx, name)
+	if err != nil {
+		return nil, err
+	}
+	return kclient.WhileConfirming(ctx, p.spec.Cluster, first, func(ctx context.Context, m *kmsg.MetadataResponse) (*target, error) {
+		found := m.Topics[0]
+		if err := kerr.ErrorForCode(found.ErrorCode); err != nil || len(found.Partitions) == 0 {
+			return nil, err
+		}
+		return p.newTarget(ctx, name, found), nil
+	})
 }
 
 // newTarget reads the limits of a topic. Meanwhile, it connects to the leader of the first record, unless an unknown key will choose that.
@@ -187,7 +193,8 @@ func (p *Producer) newTarget(ctx context.Context, name string, found kmsg.Metada
 // answerWithin is the deadline for a request that any broker can answer.
 const answerWithin = 3 * time.Second
 
-func (p *Producer) ask(ctx context.Context, name string) (t kmsg.MetadataResponseTopic, err error) {
+// ask returns metadata with one topic.
+func (p *Producer) ask(ctx context.Context, name string) (*kmsg.MetadataResponse, error) {
 	ctx, stop := security.WithTimeout(ctx, answerWithin)
 	defer stop()
 	topic := kmsg.NewMetadataRequestTopic()
@@ -196,20 +203,12 @@ func (p *Producer) ask(ctx context.Context, name string) (t kmsg.MetadataRespons
 	request.Topics = append(request.Topics, topic)
 	response, err := request.RequestWith(ctx, p.client)
 	if err != nil {
-		return t, err
+		return nil, err
 	}
 	if len(response.Topics) != 1 {
-		return t, kerr.UnknownTopicOrPartition
+		return nil, kerr.UnknownTopicOrPartition
 	}
-	return response.Topics[0], nil
-}
-
-// confirm replaces the metadata of a broker that has missed changes.
-func (p *Producer) confirm(ctx context.Context, found kmsg.MetadataResponseTopic) kmsg.MetadataResponseTopic {
-	if p.spec.Cluster == nil {
-		return found
-	}
-	return p.spec.Cluster.Confirmed(ctx, found)
+	return response, nil
 }
 
 // learn updates the partitions and their leaders.
@@ -303,11 +302,14 @@ func (p *Producer) refresh() {
 		case <-p.ctx.Done():
 		}
 		for _, name := range names {
-			found, err := p.ask(p.ctx, name)
-			found = p.confirm(p.ctx, found)
+			m, err := p.ask(p.ctx, name)
+			if err == nil && p.spec.Cluster != nil {
+				m = p.spec.Cluster.Confirmed(p.ctx, m)
+			}
 			p.mu.Lock()
-			if err == nil && (found.ErrorCode == 0 || len(found.Partitions) > 0) {
-				p.topics[name].learn(found)
+			p.lostBrokers = pin.Mismatch(err) != nil
+			if err == nil && (m.Topics[0].ErrorCode == 0 || len(m.Topics[0].Partitions) > 0) {
+				p.topics[name].learn(m.Topics[0])
 			}
 			p.mu.Unlock()
 		}

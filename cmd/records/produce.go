@@ -199,6 +199,12 @@ func write(ctx context.Context, a *cli.App, client *kclient.Client, f produceFla
 	if most := p.Most(ctx, f.spec.Topic); most > 0 {
 		f.input.Most = max(most, 64<<20) // read records that are a little too large: only these are rejected, and the others are sent
 	}
+	if p.Partitions(f.spec.Topic) == 0 { // only a broker with old metadata may have listed the topic
+		if err := recordio.CheckTopic(ctx, client, f.spec.Topic); err != nil {
+			_, _ = p.Close(ctx) // it has no records
+			return err
+		}
+	}
 	preparing.Wait()
 
 	printSchemaWarnings(&a.Streams, client)
@@ -235,6 +241,9 @@ func write(ctx context.Context, a *cli.App, client *kclient.Client, f produceFla
 			r.Time = at
 		}
 		hasEmptyValue = hasEmptyValue || (r.Key != nil && r.Value != nil && len(r.Value) == 0)
+		if p.IsDisplaced() {
+			return errDisplaced
+		}
 		p.Send(ctx, r)
 		return nil
 	})
@@ -253,6 +262,8 @@ func write(ctx context.Context, a *cli.App, client *kclient.Client, f produceFla
 	}
 	return errors.Join(readErr, printSummary(&a.Streams, f.spec, summary), err)
 }
+
+var errDisplaced = errors.New("the rest of the input was not sent, because another cluster answers")
 
 func (f *produceFlags) hasKeys() bool {
 	return f.input.Format == "json" || f.input.Key+f.input.Separator != ""
@@ -332,6 +343,8 @@ func readRecords(ctx context.Context, w *cli.Streams, input records.Input, send 
 		switch {
 		case err == nil || ctx.Err() != nil:
 			return nil
+		case errors.Is(err, errDisplaced):
+			return errDisplaced
 		case sent == 0:
 			return fmt.Errorf("%w; nothing was sent", err)
 		}
