@@ -173,6 +173,9 @@ func (c *Client) Close() {
 // RoundTrip returns the shortest response time of the connection that has answered last, or 0.
 func (c *Client) RoundTrip() time.Duration { return time.Duration(c.roundTrip.Load()) }
 
+// IsDistant reports whether round trips take long enough to be worth saving.
+func (c *Client) IsDistant() bool { return c.RoundTrip() >= 20*time.Millisecond }
+
 // Config returns the client's configuration including defaults.
 func (c *Client) Config() Config { return c.cfg }
 

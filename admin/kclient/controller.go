@@ -95,7 +95,7 @@ func (l *controllerLink) close() {
 	}
 }
 
-func (c *Client) newControllerLink(addr string) (*controllerLink, error) {
+func (c *Client) newSentTo() *sentTo {
 	to := &sentTo{limit: operationTimeout + c.cfg.Deadline, activity: newActivity()}
 	to.silence = time.AfterFunc(maxResponseTime, func() {
 		if cancel := to.cancel.Load(); cancel != nil && !to.extendForLogin() {
@@ -103,6 +103,11 @@ func (c *Client) newControllerLink(addr string) (*controllerLink, error) {
 		}
 	})
 	to.silence.Stop()
+	return to
+}
+
+func (c *Client) newControllerLink(addr string) (*controllerLink, error) {
+	to := c.newSentTo()
 	cl, err := newBrokerClient(c, addr, connectTimeout, to.activity, kgo.WithHooks(to), kgo.RequestTimeoutOverhead(2*to.limit))
 	if err != nil {
 		return nil, err
@@ -123,12 +128,15 @@ func (c *Client) swapChecked(next *controllerLink) (before *controllerLink) {
 
 // linkToController returns the link of a check that has just passed, or else a new one. An older connection may have died unnoticed,
 // and a change that is written to it would have an unknown outcome.
-func (c *Client) linkToController(ctx context.Context) (*controllerLink, error) {
+func (c *Client) linkToController(ctx context.Context, req kmsg.Request) (*controllerLink, error) {
 	checked := c.swapChecked(nil)
 	if checked != nil && time.Since(checked.checkedAt) < connectTimeout {
 		return checked, nil
 	}
 	checked.close()
+	if link := c.linkOverOpenConn(ctx, req); link != nil {
+		return link, nil
+	}
 	m, err := c.RecentBrokers(ctx)
 	if err != nil {
 		return nil, err
@@ -203,7 +211,7 @@ func (e notSentError) Unwrap() error { return e.error }
 // askController asks several brokers for the controller if the first is slow, so one hanging broker causes no long delay.
 // sent reports whether the request was sent.
 func (c *Client) askController(ctx context.Context, isRationed bool, req kmsg.Request, do changeFunc) (sent bool, err error) {
-	link, err := c.linkToController(ctx)
+	link, err := c.linkToController(ctx, req)
 	if err != nil {
 		return false, err
 	}
@@ -215,9 +223,9 @@ func (c *Client) askController(ctx context.Context, isRationed bool, req kmsg.Re
 		}
 		link.close()
 	}()
-	if _, isForController := req.(kmsg.AdminRequest); isForController {
-		seed := link.Controller.(adminClient).seed
-		background.Go(func() { Connect(ctx, seed, kmsg.Key(req.Key())) })
+	own, hasOwnConn := link.Controller.(adminClient)
+	if _, isForController := req.(kmsg.AdminRequest); isForController && hasOwnConn {
+		background.Go(func() { Connect(ctx, own.seed, kmsg.Key(req.Key())) })
 	}
 	defer c.refusals.forget() // the change may grant a permission
 	addrs, _ := c.addrs()
@@ -361,9 +369,14 @@ func (s *sentTo) OnBrokerWrite(to kgo.BrokerMetadata, key int16, _ int, _, _ tim
 	case kmsg.ApiVersions, kmsg.Metadata, kmsg.SASLHandshake, kmsg.SASLAuthenticate:
 		s.connects()
 	default:
-		s.broker.Store(new(net.JoinHostPort(to.Host, strconv.Itoa(int(to.Port)))))
-		s.silence.Reset(s.limit)
+		s.sends(net.JoinHostPort(to.Host, strconv.Itoa(int(to.Port))))
 	}
+}
+
+// sends notes that the change is sent to a broker.
+func (s *sentTo) sends(addr string) {
+	s.broker.Store(&addr)
+	s.silence.Reset(s.limit)
 }
 
 // connects notes a step of connecting. The client may also connect to other brokers after it has sent the change.

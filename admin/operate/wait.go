@@ -42,9 +42,6 @@ func idsOf(brokers []kmsg.MetadataResponseBroker) (ids []int32) {
 	return ids
 }
 
-// distant is a round trip within which a change usually reaches all brokers, so that all can be asked for it at once.
-const distant = 20 * time.Millisecond
-
 // condition reports whether metadata shows a change.
 type condition = func(*kmsg.MetadataResponse) bool
 
@@ -57,7 +54,8 @@ func untilEverywhere(ctx context.Context, c *kclient.Client, otherwise string, h
 func awaitMetadata(ctx context.Context, c *kclient.Client, maxLag time.Duration, otherwise string, holds condition, topics []string) error {
 	deadline, stop := security.WithTimeout(context.WithoutCancel(ctx), confirmTimeout(c))
 	defer stop()
-	if c.RoundTrip() >= distant && spread(ctx, c, maxLag, c.Members(), holds, topics, false) {
+	// Within a long round trip, a change usually reaches all brokers, so that all can be asked for it at once.
+	if c.IsDistant() && spread(ctx, c, maxLag, c.Members(), holds, topics, false) {
 		return nil
 	}
 	again := time.NewTicker(50 * time.Millisecond)
