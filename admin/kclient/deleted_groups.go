@@ -45,9 +45,9 @@ func (c *Client) DeletedGroups() map[string]time.Time {
 	return v.deletions.Load().Groups
 }
 
-// NoteReset remembers that kdrill is about to reset or delete offsets of a group. It precedes the request, because an observer may
+// NoteReset remembers that kdrill is about to reset or delete offsets of groups. It precedes the request, because an observer may
 // see the result at once. If it fails, the change is reported like any other.
-func (c *Client) NoteReset(ctx context.Context, group string) {
+func (c *Client) NoteReset(ctx context.Context, groups ...string) {
 	const maxResets = 20
 	v, err := c.view(ctx)
 	if err != nil {
@@ -60,8 +60,10 @@ func (c *Client) NoteReset(ctx context.Context, group string) {
 		if notes.Resets == nil {
 			notes.Resets = map[string][]time.Time{}
 		}
-		earlier := notes.Resets[group]
-		notes.Resets[group] = append(earlier[max(0, len(earlier)+1-maxResets):], time.Now())
+		for _, group := range groups {
+			earlier := notes.Resets[group]
+			notes.Resets[group] = append(earlier[max(0, len(earlier)+1-maxResets):], time.Now())
+		}
 	})
 }
 

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"time"
 
@@ -41,11 +42,13 @@ func (o ResetOffsets) apply(ctx context.Context, env Env) (Result, error) {
 	var made []move
 	var created, leftOut []string
 	read := o.reader(ctx, c)
+	notes := resetNotes{reset: o, pending: o.Groups}
 	err := each(o.Groups, func(group string) error {
 		s, err := read()
 		if err != nil {
 			return err
 		}
+		notes.noteNext(ctx, c, s)
 		if _, exists := s.Group(group); !exists {
 			created = append(created, group)
 		}
@@ -84,6 +87,43 @@ func (o ResetOffsets) reader(ctx context.Context, c *kclient.Client) func() (*ad
 		o.noteAbsentGroups(ctx, c, s)
 		validUntil = time.Now().Add(max(time.Second, 4*time.Since(begun)))
 		return s, nil
+	}
+}
+
+// resetNotes calls [kclient.Client.NoteReset] for batches of groups, because each call rewrites the notes of all groups. A note must
+// lie within seconds of its reset, so a batch has twice as many groups as the batch before has reset within [noteValidFor].
+type resetNotes struct {
+	reset   ResetOffsets
+	pending []string        // the groups that have not had their turn
+	noted   map[string]bool // the groups of the batch that will change
+	used    int             // turns while the notes were recent
+	at      time.Time
+}
+
+const noteValidFor = time.Second
+
+// noteNext makes sure that the next group has a recent note, unless its offsets stay.
+func (n *resetNotes) noteNext(ctx context.Context, c *kclient.Client, s *admin.Snapshot) {
+	changes := func(group string) bool {
+		moves, err := n.reset.targets(s, group)
+		return err == nil && slices.ContainsFunc(moves, func(m move) bool { return !m.stays() })
+	}
+	pending := n.pending
+	n.pending = pending[1:]
+	hasNote := n.noted[pending[0]] && time.Since(n.at) < noteValidFor
+	if !hasNote && changes(pending[0]) {
+		batch := pending[:min(max(1, 2*n.used), len(pending))]
+		n.used, n.noted = 0, map[string]bool{}
+		for _, group := range batch {
+			if changes(group) {
+				n.noted[group] = true
+			}
+		}
+		c.NoteReset(ctx, slices.Collect(maps.Keys(n.noted))...)
+		n.at = time.Now()
+	}
+	if time.Since(n.at) < noteValidFor {
+		n.used++
 	}
 }
 
@@ -136,9 +176,8 @@ func (o ResetOffsets) reset(ctx context.Context, c *kclient.Client, s *admin.Sna
 	return moves, nil
 }
 
-// sendMoves returns the moves that it has made, also after an error.
+// sendMoves returns the moves that it has made, also after an error. The caller has noted the reset.
 func sendMoves(ctx context.Context, c *kclient.Client, g *admin.Group, moves []move) ([]move, error) {
-	c.NoteReset(ctx, g.ID)
 	if g.Type == admin.Share {
 		return resetShare(ctx, c, g, moves)
 	}

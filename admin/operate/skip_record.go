@@ -156,6 +156,7 @@ func (o SkipRecord) skipWhenStopped(ctx context.Context, c *kclient.Client) (Res
 		} else if err != nil {
 			return Result{}, fmt.Errorf("nothing was skipped: %w", err)
 		}
+		c.NoteReset(ctx, g.ID)
 		switch _, err := sendMoves(ctx, c, g, []move{m}); {
 		case err == nil:
 			done := fmt.Sprintf("Group %s continues at offset %d of %s.", o.Group, m.to, o.TopicPartition)
