@@ -104,9 +104,20 @@ func (t *turn) isOrdered() bool { return t != nil && t.resume != nil }
 
 func (t *turn) pause(mayOverlap bool) { t.pausing.Do(func() { t.paused <- mayOverlap }) }
 
+type inlineSearchesKey struct{}
+
+// WithInlineSearches returns a context whose searches by time use the connections for ordinary requests, which are open already. Use it
+// only if no other work waits for these connections.
+func WithInlineSearches(ctx context.Context) context.Context {
+	return context.WithValue(ctx, inlineSearchesKey{}, true)
+}
+
 // askInTurn is [Client.pass] for a request that may belong to a step of [InOrder].
 func (c *Client) askInTurn(ctx context.Context, key connKey, limit time.Duration, req kmsg.Request) (kmsg.Response, error) {
 	t, _ := ctx.Value(turnKey{}).(*turn)
+	if req.Key() == int16(kmsg.ListOffsets) && ctx.Value(inlineSearchesKey{}) != nil {
+		key.kind = ordinary
+	}
 	send := func() (kmsg.Response, error) {
 		return c.pass(ctx, &brokerRequest{connKey: key, limit: limit, req: req, turn: t})
 	}

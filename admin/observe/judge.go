@@ -109,6 +109,7 @@ func readAndJudge(
 	defer stopSurvey()
 	failed := background.Failures{}
 	s, err := once(ctx, c, interest, func(l *look) {
+		ctx := forSearches(ctx, c, interest)
 		w, readAt := l.world, time.Now()
 		w.recorded = recorded
 		w.groupHistory.Former.DeletedByKdrill = c.DeletedGroups

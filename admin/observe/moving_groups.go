@@ -5,9 +5,11 @@ import (
 	"errors"
 	"slices"
 	"strconv"
+	"strings"
 	"sync/atomic"
 
 	"github.com/twmb/franz-go/pkg/kerr"
+	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kdrill/admin"
 	"kdrill/admin/kclient"
@@ -22,6 +24,7 @@ var errGroupsMove = errors.New("some of its groups are moving to another coordin
 // groupProbes has those names.
 type groupProbes struct {
 	byBroker  map[int32][]string
+	leaders   []int32 // by partition
 	hasMoved  atomic.Bool
 	isLoading atomic.Bool // a broker has refused its list for that reason
 }
@@ -31,6 +34,9 @@ func probesOf(w *world) *groupProbes {
 	probes, t := &groupProbes{byBroker: map[int32][]string{}}, w.Topics[admin.OffsetsTopic]
 	if t == nil || admin.RecogniseStorage(w.clusterID, nil).Replication != admin.ByISR {
 		return probes
+	}
+	for _, p := range t.Partitions {
+		probes.leaders = append(probes.leaders, p.Leader)
 	}
 	isCovered := map[int32]bool{}
 	for n := 0; len(isCovered) < len(t.Partitions) && n < 100*len(t.Partitions); n++ {
@@ -59,4 +65,36 @@ func (r round) probe(c *kclient.Client) func(context.Context) error {
 		}
 		return err
 	}
+}
+
+// groupGuess is the work after a broker's list, done in the same round trip. It assumes that the named group is a classic one, and that
+// only the leader of its partition lists it.
+type groupGuess struct {
+	groups  []admin.Group // none at the other brokers
+	isEmpty bool          // the broker is one of the others, and has passed its second probe
+}
+
+// guess returns the step that fills g. It does nothing unless the round reads a single group on a distant cluster.
+func (r round) guess(c *kclient.Client, g *groupGuess) func(context.Context) error {
+	return func(ctx context.Context) error {
+		p := r.probes
+		switch {
+		case r.groups || p == nil || len(p.leaders) == 0 || !c.IsDistant():
+			return nil
+		case p.leaders[admin.OffsetsPartition(r.group, len(p.leaders))] != r.broker:
+			g.isEmpty = true
+			return r.probe(c)(ctx)
+		}
+		g.groups, _ = r.describeGroups(ctx, c, []kmsg.ListGroupsResponseGroup{{Group: r.group}}) // a failure makes the guess wrong
+		return nil
+	}
+}
+
+// fits reports whether the list has confirmed the guess.
+func (g *groupGuess) fits(listed []kmsg.ListGroupsResponseGroup) bool {
+	if len(listed) != 1 {
+		return len(listed) == 0 && g.isEmpty
+	}
+	isClassic := listed[0].GroupType == "" || strings.EqualFold(listed[0].GroupType, admin.Classic)
+	return isClassic && len(g.groups) == 1 && g.groups[0].Error == ""
 }

@@ -26,6 +26,9 @@ func Once(ctx context.Context, c *kclient.Client, interest interests.Interest) (
 // once is [Once]. It calls more, unless that is nil, before it creates the snapshot.
 func once(ctx context.Context, c *kclient.Client, interest interests.Interest, more func(*look)) (*admin.Snapshot, error) {
 	ConnectAhead(c, interest)
+	if more != nil {
+		connectAheadForProbes(c, interest)
+	}
 	awaitMode := readModeEarly(ctx, c)
 	var isRestricted bool
 	awaitRights := readEarly(func(post func(func(*world))) { isRestricted = interest.Only == nil && readRights(ctx, c, post) })
@@ -67,7 +70,7 @@ func once(ctx context.Context, c *kclient.Client, interest interests.Interest, m
 	if more != nil {
 		more(look)
 	} else if interest.Readers {
-		look.readReaders(ctx, c, interest)
+		look.readReaders(forSearches(ctx, c, interest), c, interest)
 	}
 	return look.snapshot(c), ctx.Err()
 }
@@ -134,7 +137,7 @@ func ConnectAhead(c *kclient.Client, interest interests.Interest) {
 		return
 	}
 	searches := interest.Groups && interest.Readers // among all groups, nearly always one has no member
-	c.ConnectAheadForAllTopics(interest.LogDirs || searches)
+	c.ConnectAheadForAllTopics(interest.LogDirs || searches && !searchesInline(c, interest))
 	if searches && !c.Config().WithoutRecords {
 		c.ConnectAhead(kmsg.Fetch)
 	}
@@ -153,8 +156,11 @@ func (l *look) prepareForRecords(ctx context.Context, c *kclient.Client, interes
 			}
 		}
 	}
+	isInline := searchesInline(c, interest)
 	for id := range brokers {
-		c.ConnectAhead(kmsg.DescribeLogDirs, id) // searches by time use the same kind of connection
+		if !isInline {
+			c.ConnectAhead(kmsg.DescribeLogDirs, id) // searches by time use the same kind of connection
+		}
 		if isForFindings && interest.AllOffsets {
 			c.ConnectAhead(kmsg.DescribeLogDirs, id, id) // the survey searches beside the past
 		}
@@ -162,8 +168,11 @@ func (l *look) prepareForRecords(ctx context.Context, c *kclient.Client, interes
 			c.ConnectAhead(kmsg.Fetch, id)
 		}
 	}
-	if g := l.world.Groups[interest.Group]; g != nil && isForFindings && l.prepareForCommits(ctx, c) {
+	if g := l.world.Groups[interest.Group]; g != nil && isForFindings && l.prepareForCommits(ctx, c) && !isInline {
 		c.ConnectAhead(kmsg.DescribeLogDirs, g.Coordinator, g.Coordinator) // its commits and its topics are searched at the same time
+	}
+	if !isForFindings && interest.Readers {
+		l.prepareForHead(ctx, c, interest)
 	}
 }
 

@@ -5,6 +5,8 @@ import (
 	"slices"
 	"time"
 
+	"github.com/twmb/franz-go/pkg/kmsg"
+
 	"kdrill/admin"
 	"kdrill/admin/interests"
 	"kdrill/admin/kclient"
@@ -19,11 +21,19 @@ const maxUndecidedGroups = 200
 func (l *look) readReaders(ctx context.Context, c *kclient.Client, interest interests.Interest) {
 	w := l.world
 	w.groupHistory.ResetByKdrill = c.ResetTimes
-	if len(undecidedGroups(w.snapshot(time.Now()), interest)) == 0 {
+	before := w.snapshot(time.Now())
+	groups := undecidedGroups(before, interest)
+	if len(groups) == 0 {
 		return
 	}
 
-	l.prepareForCommits(ctx, c)
+	var head lookback.Head
+	certain := slices.DeleteFunc(groups, func(g *admin.Group) bool { return !needsLog(g, interest) })
+	if len(certain) > 0 && readsHead(c, interest) {
+		l.ask(func() { head = lookback.ReadHead(ctx, c, before, certain) })
+	} else {
+		l.prepareForCommits(ctx, c)
+	}
 	l.readBacklog(ctx, c, leastFetches)
 	l.waiting.Wait()
 	for _, g := range w.Groups { // the ends were read after the groups
@@ -32,16 +42,42 @@ func (l *look) readReaders(ctx context.Context, c *kclient.Client, interest inte
 		}
 	}
 	s := w.snapshot(time.Now())
-	groups := undecidedGroups(s, interest)
+	groups = undecidedGroups(s, interest)
 	if c.Config().WithoutPast {
 		for _, g := range groups {
 			w.Groups[g.ID].History.Past = &admin.GroupPast{}
 		}
 		return
 	}
-	found := lookback.ReadLogs(ctx, c, s, groups)
+	found := head.ReadLogs(ctx, c, s, groups)
 	for _, g := range groups {
 		applyLog(c, s, g, found, l.post)
+	}
+}
+
+// needsLog reports whether no probe can decide a group: it is the named one and has no member, or its consumers never join.
+func needsLog(g *admin.Group, interest interests.Interest) bool {
+	return len(g.Partitions) > 0 && len(g.Members) == 0 && (g.IsStandalone || g.ID == interest.Group)
+}
+
+// readsHead reports whether the logs of such groups are begun beside the probes. Inline searches pay for the second connections.
+func readsHead(c *kclient.Client, interest interests.Interest) bool {
+	return searchesInline(c, interest) && !c.Config().WithoutPast
+}
+
+// prepareForHead begins the check and the connections that [lookback.ReadHead] needs.
+func (l *look) prepareForHead(ctx context.Context, c *kclient.Client, interest interests.Interest) {
+	coordinators := map[int32]bool{}
+	for _, g := range l.world.Groups {
+		if needsLog(&g.Group, interest) {
+			coordinators[g.Coordinator] = true
+		}
+	}
+	if len(coordinators) == 0 || !readsHead(c, interest) || !l.prepareForCommits(ctx, c) {
+		return
+	}
+	for id := range coordinators {
+		c.ConnectAhead(kmsg.Fetch, id, id) // one for the probes
 	}
 }
 

@@ -401,13 +401,14 @@ func listGroups(ctx context.Context, c *kclient.Client, addr string) (kmsg.Respo
 // askGroups reads the groups that the broker coordinates.
 func (r round) askGroups(ctx context.Context, c *kclient.Client) (func(*world), error) {
 	var resp kmsg.Response
+	var guess groupGuess
 	err := kclient.InOrder(ctx, r.probe(c), func(ctx context.Context) (err error) {
 		resp, err = listGroups(ctx, c, r.addr)
 		if r.probes != nil && errors.Is(err, kerr.CoordinatorLoadInProgress) {
 			r.probes.isLoading.Store(true)
 		}
 		return err
-	})
+	}, r.guess(c, &guess))
 	if err != nil {
 		return nil, err
 	}
@@ -418,9 +419,11 @@ func (r round) askGroups(ctx context.Context, c *kclient.Client) (func(*world), 
 		}
 		return others[g.Group] != "" || !r.groups && g.Group != r.group
 	})
-	groups, err := r.describeGroups(ctx, c, listed)
-	if err != nil {
-		return nil, err
+	groups := guess.groups
+	if !guess.fits(listed) {
+		if groups, err = r.describeGroups(ctx, c, listed); err != nil {
+			return nil, err
+		}
 	}
 	at := time.Now()
 	return func(w *world) {

@@ -10,6 +10,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"kdrill/admin"
 	"kdrill/admin/kclient"
 	"kdrill/admin/records"
 )
@@ -32,7 +33,6 @@ const mostUnpacked = 8 * mostLogBytes
 
 // fetchChunk reads from an offset to the part that a walk already has.
 func (r *reader) fetchChunk(ctx context.Context, broker int32, w *walk, first int64) (*chunk, error) {
-	const usualBytes, spareBytes = 200, 4 << 10
 	c := &chunk{first: first, next: first, end: w.first, wanted: w.logs, entries: map[string][]Entry{}}
 	c.aborted = map[string][]time.Time{}
 	endsEarly := false
@@ -40,8 +40,7 @@ func (r *reader) fetchChunk(ctx context.Context, broker int32, w *walk, first in
 		if w.budget <= 0 {
 			return nil, errBudget
 		}
-		expected := int(c.end-c.next)*cmp.Or(w.bytesPerOffset, usualBytes)*11/10 + spareBytes
-		sent, err := r.fetch(ctx, broker, w, c.next, min(expected, w.budget))
+		sent, err := r.fetch(ctx, broker, w, c.next, w.expectedBytes(c.end-c.next))
 		if errors.Is(err, kerr.OffsetOutOfRange) && c.next == first { // the log begins with the next offset
 			c.next++
 			c.hasGap = true
@@ -62,7 +61,25 @@ func (r *reader) fetchChunk(ctx context.Context, broker int32, w *walk, first in
 	return c, nil
 }
 
+// fetch returns the batches from an offset on, and charges them to the walk.
 func (r *reader) fetch(ctx context.Context, broker int32, w *walk, from int64, bytes int) (*kmsg.FetchResponseTopicPartition, error) {
+	sent, isKnown := r.head.batches[admin.Position{TopicPartition: w.TopicPartition, Offset: from}]
+	if !isKnown {
+		sent.value, sent.err = r.requestBatches(ctx, broker, w, from, bytes)
+	}
+	if sent.err != nil {
+		return nil, sent.err
+	}
+	w.budget -= len(sent.value.RecordBatches)
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.Bytes += len(sent.value.RecordBatches)
+	return sent.value, kclient.Permission(kclient.ProtocolError(sent.value.ErrorCode, nil), int16(kmsg.Fetch), w.Topic)
+}
+
+func (r *reader) requestBatches(
+	ctx context.Context, broker int32, w *walk, from int64, bytes int,
+) (*kmsg.FetchResponseTopicPartition, error) {
 	p := kmsg.NewFetchRequestTopicPartition()
 	p.Partition = w.Partition
 	p.FetchOffset = from
@@ -82,12 +99,7 @@ func (r *reader) fetch(ctx context.Context, broker int32, w *walk, from int64, b
 	if len(topics) == 0 || len(topics[0].Partitions) == 0 { // as over a quota
 		return nil, errNothingSent
 	}
-	sent := &topics[0].Partitions[0]
-	w.budget -= len(sent.RecordBatches)
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	r.Bytes += len(sent.RecordBatches)
-	return sent, kclient.Permission(kclient.ProtocolError(sent.ErrorCode, nil), req.Key(), w.Topic)
+	return &topics[0].Partitions[0], nil
 }
 
 var errNothingSent = errors.New("the coordinator sent no records of " + OffsetsTopic)

@@ -44,6 +44,16 @@ type walk struct {
 func (r *reader) readLogs(ctx context.Context, groups []*admin.Group) {
 	ctx, cancel := context.WithTimeout(ctx, stepTimeout)
 	defer cancel()
+	eachBroker(r.planWalks(ctx, groups), func(broker int32, all []*walk) { r.walkAt(ctx, broker, all) })
+	for _, log := range r.Logs {
+		log.Entries = slices.DeleteFunc(log.Entries, func(e Entry) bool {
+			return e.At.Before(log.From.Add(-time.Second)) || r.At.Sub(e.At) > admin.PastAtMost
+		})
+	}
+}
+
+// planWalks creates the empty logs of groups, and returns their walks by coordinator.
+func (r *reader) planWalks(ctx context.Context, groups []*admin.Group) map[int32][]*walk {
 	t, refusal := r.offsetsTopic(ctx)
 	walks := map[int32]*walk{}
 	for _, g := range groups {
@@ -66,12 +76,7 @@ func (r *reader) readLogs(ctx context.Context, groups []*admin.Group) {
 		walks[id].budget = min(mostLogBytes, mostBytes/len(walks))
 		led[t.Partitions[id].Leader] = append(led[t.Partitions[id].Leader], walks[id])
 	}
-	eachBroker(led, func(broker int32, all []*walk) { r.walkAt(ctx, broker, all) })
-	for _, log := range r.Logs {
-		log.Entries = slices.DeleteFunc(log.Entries, func(e Entry) bool {
-			return e.At.Before(log.From.Add(-time.Second)) || r.At.Sub(e.At) > admin.PastAtMost
-		})
-	}
+	return led
 }
 
 // handoverAge returns how long ago a group with members may have begun to replace one of the others, or 0.
@@ -127,10 +132,13 @@ func (r *reader) advance(ctx context.Context, broker int32, all []*walk, at int6
 			partitions = append(partitions, w.TopicPartition)
 		}
 	}
-	answers, failure := r.list(ctx, broker, listoffsets.Query{Partitions: slices.Values(partitions), Time: at, Committed: true})
+	listed, isKnown := r.head.lists[listKey{broker, at}]
+	if !isKnown {
+		listed.value, listed.err = r.list(ctx, broker, listoffsets.Query{Partitions: slices.Values(partitions), Time: at, Committed: true})
+	}
 	kclient.Together(ctx, those(all, func(w *walk) bool { return !w.hasFailed }), func(ctx context.Context, w *walk) {
-		err := cmp.Or(failure, errNoLeader)
-		if found, isAnswered := answers[w.TopicPartition]; isAnswered {
+		err := cmp.Or(listed.err, errNoLeader)
+		if found, isAnswered := listed.value[w.TopicPartition]; isAnswered {
 			err = step(ctx, w, found.Offset)
 		}
 		for _, log := range w.logs {
@@ -183,6 +191,12 @@ func (w *walk) affordable() int64 {
 		return firstOffsets
 	}
 	return int64(w.budget * 3 / 4 / w.bytesPerOffset)
+}
+
+// expectedBytes returns the size of a fetch for some offsets. A response that ends too early costs a round trip, so it adds a margin.
+func (w *walk) expectedBytes(count int64) int {
+	const usualBytes, minMargin = 200, 4 << 10
+	return min(int(count)*cmp.Or(w.bytesPerOffset, usualBytes)*11/10+max(minMargin, w.budget/32), w.budget)
 }
 
 func (w *walk) prepend(c *chunk) {

@@ -12,6 +12,7 @@
 package lookback
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -57,6 +58,7 @@ type reader struct {
 	silent map[int32]bool // the leaders that have not answered a search for epochs
 	// hasWrongEpochs reports that a search has returned the current epoch for an older record.
 	hasWrongEpochs bool
+	head           Head
 	*Result
 }
 
@@ -114,7 +116,13 @@ func ReadSilences(ctx context.Context, c *kclient.Client, s *admin.Snapshot, top
 
 // ReadLogs is [Read] without the writes.
 func ReadLogs(ctx context.Context, c *kclient.Client, s *admin.Snapshot, groups []*admin.Group) *Result {
+	return Head{}.ReadLogs(ctx, c, s, groups)
+}
+
+// ReadLogs is [ReadLogs] without the requests whose responses h has.
+func (h Head) ReadLogs(ctx context.Context, c *kclient.Client, s *admin.Snapshot, groups []*admin.Group) *Result {
 	r := newReader(c, s)
+	r.head, r.At = h, cmp.Or(h.at, r.At)
 	r.readAndMarkLogs(ctx, groups)
 	return r.Result
 }
