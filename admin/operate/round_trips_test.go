@@ -7,12 +7,15 @@ import (
 	"net"
 	"os"
 	"path/filepath"
+	"slices"
+	"sync"
 	"testing"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kfake"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"kdrill/admin"
 	"kdrill/admin/inspect"
 	"kdrill/admin/interests"
 	"kdrill/admin/kclient"
@@ -28,7 +31,7 @@ import (
 const roundTrip = 100 * time.Millisecond
 
 // distantCluster starts brokers on a network in memory. Four groups for each broker have stopped at three records of orders/0.
-func distantCluster(t *testing.T, brokers int, hasLogin bool) kclient.Config {
+func distantCluster(t *testing.T, brokers int, hasLogin bool) (*kfake.Cluster, kclient.Config) {
 	t.Helper()
 	var network kfake.VirtualNetwork
 	far := &link.Link{Rate: 1 << 40, Delay: roundTrip / 2}
@@ -43,6 +46,7 @@ func distantCluster(t *testing.T, brokers int, hasLogin bool) kclient.Config {
 	}))
 	cfg := kclient.Config{Identity: &identity.Pin{}}
 	cfg.Route = route.Over(func(ctx context.Context, address string) (net.Conn, error) {
+		time.Sleep(time.Nanosecond) // of the virtual clock: a client measures no round trip that begins at its time 0
 		return network.DialContext(ctx, "tcp", address)
 	})
 	if hasLogin {
@@ -73,7 +77,7 @@ func distantCluster(t *testing.T, brokers int, hasLogin bool) kclient.Config {
 		}
 		return err
 	})
-	return cfg
+	return fake, cfg
 }
 
 // countRoundTrips runs the work of a command, from its first connection to its result.
@@ -162,13 +166,13 @@ func TestWorkOnADistantClusterTakesFewRoundTrips(t *testing.T) {
 		{"the permission to delete all groups", 7, checkingGroups, nil},
 		{"producers", 7, listingProducers, nil},
 		{"the last records", 7, tailing, orders},
-		{"one record", 9, doing(Produce{Topic: "orders", Record: records.Record{Value: []byte("sent")}}), orders},
+		{"one record", 8, doing(Produce{Topic: "orders", Record: records.Record{Value: []byte("sent")}}), orders},
 		{"a new topic", 9, doing(CreateTopic{Topic: "refunds"}), nil},
 	}
 	for _, cluster := range []struct{ brokers, logins int }{{3, 0}, {12, 0}, {3, twoLogins}} {
 		t.Run(fmt.Sprint(cluster), func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
-				cfg := distantCluster(t, cluster.brokers, cluster.logins > 0)
+				_, cfg := distantCluster(t, cluster.brokers, cluster.logins > 0)
 				for _, w := range works {
 					if got := countRoundTrips(t, cfg, w.work, w.topics...); got > w.trips+cluster.logins {
 						t.Errorf("%s: %d round trips, want %d", w.name, got, w.trips+cluster.logins)
@@ -177,4 +181,115 @@ func TestWorkOnADistantClusterTakesFewRoundTrips(t *testing.T) {
 			})
 		})
 	}
+}
+
+// offerQuorum makes the brokers look like those of KRaft.
+func offerQuorum(t *testing.T, fake *kfake.Cluster, cfg kclient.Config) {
+	t.Helper()
+	var offered *kmsg.ApiVersionsResponse
+	countRoundTrips(t, cfg, func(ctx context.Context, c *kclient.Client) (err error) {
+		offered, err = c.Offered(ctx)
+		return err
+	})
+	offered.ApiKeys = append(offered.ApiKeys, kmsg.ApiVersionsResponseApiKey{ApiKey: int16(kmsg.DescribeQuorum)})
+	fake.ControlKey(int16(kmsg.ApiVersions), func(req kmsg.Request) (kmsg.Response, error, bool) {
+		fake.KeepControl()
+		return offered, nil, req.GetVersion() == offered.Version
+	})
+}
+
+func TestATopicIsCreatedOverTheFirstConnectionUnlessItsBrokerIsCutOff(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		fake, cfg := distantCluster(t, 3, false)
+		offerQuorum(t, fake, cfg)
+		const cutOff, controller = 0, 2 // kfake forwards nothing
+		fake.ControlKey(int16(kmsg.CreateTopics), func(req kmsg.Request) (kmsg.Response, error, bool) {
+			fake.KeepControl()
+			if fake.CurrentNode() == cutOff && !req.(*kmsg.CreateTopicsRequest).ValidateOnly {
+				t.Error("a broker that forwards nothing got the change")
+			}
+			return nil, nil, fake.CurrentNode() == cutOff
+		})
+
+		cfg.Bootstrap = []string{fake.ListenAddrs()[controller]}
+		if got := countRoundTrips(t, cfg, doing(CreateTopic{Topic: "refunds"})); got > 6 {
+			t.Errorf("%d round trips, want 6", got)
+		}
+		cfg.Bootstrap = []string{fake.ListenAddrs()[cutOff]}
+		countRoundTrips(t, cfg, doing(CreateTopic{Topic: "returns"}))
+		time.Sleep(time.Second) // of the virtual clock: a ping outlasts its client
+	})
+}
+
+// kfake has no topic for the offsets, and its own rule for coordinators. With one broker, a topic of that name will do.
+func TestThePastOfGroupsTakesFewRoundTrips(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		_, cfg := distantCluster(t, 1, false)
+		countRoundTrips(t, cfg, doing(CreateTopic{Topic: admin.OffsetsTopic, Partitions: 1}))
+		countRoundTrips(t, cfg, doing(Produce{Topic: admin.OffsetsTopic, Record: records.Record{Value: []byte("of no group")}}))
+		hasLog := func(s *admin.Snapshot, err error) error {
+			if err != nil {
+				return err
+			}
+			if g, exists := s.Group("billing-0"); !exists || g.Lag != 3 || !g.HasLog() {
+				return fmt.Errorf("want billing-0 with lag 3 and its log, got %+v", g)
+			}
+			return nil
+		}
+		for _, w := range []struct {
+			name  string
+			trips int
+			work  func(context.Context, *kclient.Client) error
+		}{
+			{"all groups", 9, func(ctx context.Context, c *kclient.Client) error {
+				return hasLog(observe.Once(ctx, c, interests.Interest{Groups: true, Readers: true}))
+			}},
+			{"one group with findings", 11, func(ctx context.Context, c *kclient.Client) error {
+				return hasLog(observe.Examine(ctx, c, interests.Interest{Group: "billing-0"}, nil))
+			}},
+		} {
+			if got := countRoundTrips(t, cfg, w.work); got > w.trips {
+				t.Errorf("%s: %d round trips, want %d", w.name, got, w.trips)
+			}
+		}
+	})
+}
+
+// Readers match a note with a commit by their times, also if the reset of all groups takes long.
+func TestEachResetOfManyGroupsHasANoteOfItsTime(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		fake, cfg := distantCluster(t, 12, false)
+		var mu sync.Mutex
+		committedAt := map[string]time.Time{}
+		fake.ControlKey(int16(kmsg.OffsetCommit), func(req kmsg.Request) (kmsg.Response, error, bool) {
+			mu.Lock()
+			defer mu.Unlock()
+			committedAt[req.(*kmsg.OffsetCommitRequest).Group] = time.Now()
+			return nil, nil, false
+		})
+		o := ResetOffsets{To: Target{Option: ToEarliest}}
+		for i := range 48 {
+			o.Groups = append(o.Groups, fmt.Sprint("billing-", i))
+		}
+		countRoundTrips(t, cfg, func(ctx context.Context, c *kclient.Client) error {
+			_, err := carryOut(ctx, c, o)
+			mu.Lock()
+			defer mu.Unlock()
+			writes := map[time.Time]bool{}
+			for _, group := range o.Groups {
+				notes, at := c.ResetTimes(group), committedAt[group]
+				isRecent := func(note time.Time) bool { return note.Before(at) && at.Sub(note) < 3*time.Second }
+				if isChanged := !at.IsZero(); isChanged != (len(notes) > 0) || isChanged != slices.ContainsFunc(notes, isRecent) {
+					t.Errorf("%s: commit at %v, notes at %v", group, at, notes)
+				}
+				for _, note := range notes {
+					writes[note] = true
+				}
+			}
+			if len(committedAt) != 32 || len(writes) >= len(committedAt) {
+				t.Errorf("%d writes for %d resets, want fewer for 32", len(writes), len(committedAt))
+			}
+			return err
+		})
+	})
 }
