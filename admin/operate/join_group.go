@@ -35,7 +35,10 @@ func (o JoinGroup) Permitted(ctx context.Context, c *kclient.Client) error {
 	var asking background.Group
 	asking.Go(func() { ofTopics = c.MaySendForTopics(ctx, kmsg.Fetch, o.Topics...) })
 	asking.Go(func() { // a login without any rule for the group may not even ask for its permissions
-		if _, _, err := c.FindCoordinator(ctx, o.Group); kclient.Denied(err) {
+		switch coordinator, _, err := c.FindCoordinator(ctx, o.Group); {
+		case err == nil:
+			c.ConnectAhead(kmsg.JoinGroup, coordinator) // joins have a connection of their own
+		case kclient.Denied(err):
 			ofHidden = kclient.Permission(kerr.GroupAuthorizationFailed, int16(kmsg.JoinGroup), o.Group)
 		}
 	})
