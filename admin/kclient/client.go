@@ -30,7 +30,6 @@ type Client struct {
 	roundTrip     atomic.Int64           // of the connection that has answered last
 	dialed        *kmsg.MetadataResponse // the response of [Dial]; nil for other clients
 	dialedAt      time.Time
-	prefetched    sync.Map // of *prefetch, by prefetchKey
 	dialedCheck   dialedCheck
 	isCorrected   atomic.Bool // a comparison has found newer metadata than the first
 	smallMetadata atomic.Bool // the metadata of all topics is a small response
@@ -60,6 +59,7 @@ type Client struct {
 	addresses  map[int32]string                     // by broker
 	responded  map[string]time.Time                 // time of the last response by address, removed after a failure
 	silent     map[string]bool                      // see [Client.isSilent]
+	prefetched map[prefetchKey]*prefetch            // until a request takes them
 	versionsOf map[string]*kmsg.ApiVersionsResponse // by address
 	accepted   map[string]bool                      // the addresses that have answered a request that needs the login, if they have one
 	lateDisks  map[string]lateDisk                  // by address

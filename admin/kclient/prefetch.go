@@ -34,9 +34,10 @@ func (c *Client) prefetchNames() {
 	if c.secure.Login == nil && c.secure.TLS == nil { // otherwise the rights come first, because brokers log each denial
 		all = append(all, describeACLs(kmsg.ACLResourceTypeTopic))
 	}
+	c.prefetched = map[prefetchKey]*prefetch{} // only Dial has the client yet
 	for _, req := range all {
 		p := &prefetch{request: c.requestToAny(c.cfg.Bootstrap[0], req, false), done: make(chan struct{})}
-		c.prefetched.Store(prefetchKeyOf(p.request), p)
+		c.prefetched[prefetchKeyOf(p.request)] = p
 		background.Go(func() {
 			defer close(p.done)
 			p.answer.resp, p.answer.err = c.pass(c.lifetime, p.request)
@@ -49,8 +50,7 @@ func (c *Client) passOrJoin(ctx context.Context, q *brokerRequest) (kmsg.Respons
 	if !c.cfg.ListsNames {
 		return c.pass(ctx, q)
 	}
-	if found, exists := c.prefetched.LoadAndDelete(prefetchKeyOf(q)); exists {
-		p := found.(*prefetch)
+	if p := c.takePrefetch(prefetchKeyOf(q)); p != nil {
 		q.activity.Store(p.request.activity.Load())
 		select {
 		case <-ctx.Done():
@@ -62,6 +62,14 @@ func (c *Client) passOrJoin(ctx context.Context, q *brokerRequest) (kmsg.Respons
 		}
 	}
 	return c.pass(ctx, q)
+}
+
+func (c *Client) takePrefetch(key prefetchKey) *prefetch {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	p := c.prefetched[key]
+	delete(c.prefetched, key)
+	return p
 }
 
 // MetadataLog is the topic in which KRaft stores the metadata.
