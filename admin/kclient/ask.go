@@ -82,9 +82,6 @@ func (q *brokerRequest) silent(since time.Time) time.Duration {
 func (c *Client) ask(ctx context.Context, q *brokerRequest) (kmsg.Response, error) {
 	begun := time.Now()
 	resp, err := c.send(ctx, q, q.limit)
-	if wasWronglyAssumed(err) {
-		resp, err = c.send(ctx, q, q.limit)
-	}
 	if q.isSentOnce {
 		return resp, err
 	}

@@ -111,7 +111,6 @@ func Dial(ctx context.Context, cfg Config) (*Client, error) {
 	if cfg.Bare() {
 		return nil, fmt.Errorf("no broker is registered at ZooKeeper %s: name one with --bootstrap-server host:port", cfg.ZooKeeper)
 	}
-	cfg.assumed = new(assumedVersions)
 	c, err := NewClient(cfg)
 	if err != nil {
 		return nil, err
@@ -134,7 +133,6 @@ func Dial(ctx context.Context, cfg Config) (*Client, error) {
 	}
 	c.dialed, c.dialedAt = first, time.Now()
 	c.awaitsTopics.Store(!cfg.KeepsRunning)
-	c.assumeVersions()
 	c.ConnectAheadToLeaders(kmsg.ListOffsets, first)
 	return c, nil
 }

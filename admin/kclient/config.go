@@ -110,8 +110,6 @@ type Config struct {
 	Deadline time.Duration // how long a broker may be silent after a request, 900 ms if 0, and 3 s through a tunnel
 	Hedge    time.Duration // delay before another broker gets the same request, 100 ms if 0
 	Log      *slog.Logger  // nil discards the log
-
-	assumed *assumedVersions // nil unless [Dial] has set it
 }
 
 // noRecordsVariable is the environment variable that sets [Config.WithoutRecords].

@@ -40,7 +40,6 @@ func dialOption(c Config, secure security.Settings, limit time.Duration, activit
 			return nil, err
 		}
 		conn = secure.Login.Watch(conn, address, activity.excuseLogin)
-		conn = c.assumed.wrap(conn, address, activity.noteThrottle)
 		conn = c.Identity.Guard(conn, address, readOnly, activity.noteThrottle, activity.noteVersions)
 		if c.MayChange == nil {
 			return &gate{Conn: conn}, nil

@@ -192,6 +192,9 @@ func (l *Log) showsRhythm() bool {
 
 // rhythm returns the usual time between two commits of a partition, and the period of a group that mostly pauses. 0 means unknown.
 func (l *Log) rhythm() (every, period time.Duration) {
+	if l.LastMove().IsZero() { // it has only first commits, for example of several partitions
+		return 0, 0
+	}
 	every, period, pauses := l.measureRhythm()
 	if isOutage := pauses == 1 && every > 0 && every < admin.StuckAfter; isOutage {
 		return every, 0

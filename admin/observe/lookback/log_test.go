@@ -125,6 +125,7 @@ func TestOneOutageIsNoSchedule(t *testing.T) {
 		"1 2 3 4 10m 5 6 7 8 10m 9 10 11 12": true,
 		"1 50s 2 50s 3 50s 4 20m 5 50s 6":    true,
 		"1 10m 2":                            true,
+		"1 -1 10m 2":                         false, // no commit is known to have advanced
 	} {
 		if every, period := parseLog(script).rhythm(); (period > 0) != want {
 			t.Errorf("%s: commits every %s, period %s; want a period: %v", script, every, period, want)
