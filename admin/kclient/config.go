@@ -156,6 +156,8 @@ func (c Config) HasTopics(topics ...string) bool {
 	return len(topics) > 0 && slices.Equal(sorted(topics), sorted(c.Topics))
 }
 
+func (c Config) hasOnlyTopic(topics []string) bool { return len(topics) == 1 && c.HasTopics(topics...) }
+
 // Bare reports whether only ZooKeeper is set, and no broker.
 func (c Config) Bare() bool { return len(c.Bootstrap) == 0 && c.ZooKeeper != "" }
 

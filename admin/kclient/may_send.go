@@ -32,18 +32,22 @@ func (c *Client) MaySendForTopics(ctx context.Context, key kmsg.Key, topics ...s
 	if len(topics) == 0 {
 		return nil
 	}
+	if c.isDialed(topics) && c.cfg.hasOnlyTopic(topics) {
+		return refusalIn(c.dialed, key)
+	}
 	resp, err := c.AskAny(ctx, func() kmsg.Request {
-		req := kmsg.NewPtrMetadataRequest()
+		req := metadataOf(topics)
 		req.IncludeTopicAuthorizedOperations = true
-		for _, name := range topics {
-			req.Topics = append(req.Topics, kmsg.MetadataRequestTopic{Topic: &name})
-		}
 		return req
 	}, func(kmsg.Response) error { return nil })
 	if err != nil {
 		return nil
 	}
-	for _, t := range resp.(*kmsg.MetadataResponse).Topics {
+	return refusalIn(resp.(*kmsg.MetadataResponse), key)
+}
+
+func refusalIn(m *kmsg.MetadataResponse, key kmsg.Key) error {
+	for _, t := range m.Topics {
 		if t.Topic != nil && lacksPermission(t.AuthorizedOperations, key) {
 			return Permission(kerr.TopicAuthorizationFailed, int16(key), *t.Topic)
 		}

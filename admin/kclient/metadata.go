@@ -218,7 +218,11 @@ func (c *Client) RecentBrokers(ctx context.Context) (*kmsg.MetadataResponse, err
 
 // metadata requests all topics if topics is nil.
 func (c *Client) metadata(ctx context.Context, topics []string) (*kmsg.MetadataResponse, error) {
-	resp, err := c.AskAny(ctx, func() kmsg.Request { return metadataOf(topics) }, checkJoined)
+	resp, err := c.AskAny(ctx, func() kmsg.Request {
+		req := metadataOf(topics)
+		req.IncludeTopicAuthorizedOperations = c.cfg.hasOnlyTopic(topics) // see [Client.MaySendForTopics]
+		return req
+	}, checkJoined)
 	if err != nil {
 		return nil, unreachable(c.cfg.Bootstrap, err)
 	}

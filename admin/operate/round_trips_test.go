@@ -166,7 +166,7 @@ func TestWorkOnADistantClusterTakesFewRoundTrips(t *testing.T) {
 		{"the permission to delete all groups", 7, checkingGroups, nil},
 		{"producers", 7, listingProducers, nil},
 		{"the last records", 7, tailing, orders},
-		{"one record", 8, doing(Produce{Topic: "orders", Record: records.Record{Value: []byte("sent")}}), orders},
+		{"one record", 7, doing(Produce{Topic: "orders", Record: records.Record{Value: []byte("sent")}}), orders},
 		{"a new topic", 9, doing(CreateTopic{Topic: "refunds"}), nil},
 	}
 	for _, cluster := range []struct{ brokers, logins int }{{3, 0}, {12, 0}, {3, twoLogins}} {
