@@ -152,19 +152,8 @@ func ConnectAhead(c *kclient.Client, interest interests.Interest) {
 
 // prepareForRecords begins to open the connections for searches and probes, if the groups show that some will follow.
 func (l *look) prepareForRecords(ctx context.Context, c *kclient.Client, interest interests.Interest, isForFindings bool) {
-	brokers := map[int32]bool{}
-	for _, g := range l.world.Groups {
-		if !isForFindings && (!interest.Readers || len(g.Members) > 0) {
-			continue
-		}
-		for i := range g.Partitions {
-			if p := l.world.Partition(g.Partitions[i].At()); p != nil {
-				brokers[p.Leader], brokers[g.Coordinator] = true, true
-			}
-		}
-	}
 	isInline := searchesInline(c, interest)
-	for id := range brokers {
+	for id := range l.brokersToSearch(interest, isForFindings) {
 		if !isInline {
 			c.ConnectAhead(kmsg.DescribeLogDirs, id) // searches by time use the same kind of connection
 		}
@@ -181,6 +170,22 @@ func (l *look) prepareForRecords(ctx context.Context, c *kclient.Client, interes
 	if !isForFindings && interest.Readers {
 		l.prepareForHead(ctx, c, interest)
 	}
+}
+
+// brokersToSearch returns the leaders and coordinators of the groups whose records a reading may search.
+func (l *look) brokersToSearch(interest interests.Interest, isForFindings bool) map[int32]bool {
+	brokers := map[int32]bool{}
+	for _, g := range l.world.Groups {
+		if !isForFindings && (!interest.Readers || len(g.Members) > 0) {
+			continue
+		}
+		for i := range g.Partitions {
+			if p := l.world.Partition(g.Partitions[i].At()); p != nil {
+				brokers[p.Leader], brokers[g.Coordinator] = true, true
+			}
+		}
+	}
+	return brokers
 }
 
 // prepareForCommits begins to check the permission to read commits, and reports whether the reading may get to them.

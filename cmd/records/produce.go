@@ -199,11 +199,9 @@ func write(ctx context.Context, a *cli.App, client *kclient.Client, f produceFla
 	if most := p.Most(ctx, f.spec.Topic); most > 0 {
 		f.input.Most = max(most, 64<<20) // read records that are a little too large: only these are rejected, and the others are sent
 	}
-	if p.Partitions(f.spec.Topic) == 0 { // only a broker with old metadata may have listed the topic
-		if err := recordio.CheckTopic(ctx, client, f.spec.Topic); err != nil {
-			_, _ = p.Close(ctx) // it has no records
-			return err
-		}
+	if err := checkFound(ctx, client, p, f.spec.Topic); err != nil {
+		_, _ = p.Close(ctx) // it has no records
+		return err
 	}
 	preparing.Wait()
 
@@ -240,12 +238,8 @@ func write(ctx context.Context, a *cli.App, client *kclient.Client, f produceFla
 		if !at.IsZero() {
 			r.Time = at
 		}
-		hasEmptyValue = hasEmptyValue || (r.Key != nil && r.Value != nil && len(r.Value) == 0)
-		if p.IsDisplaced() {
-			return errDisplaced
-		}
-		p.Send(ctx, r)
-		return nil
+		hasEmptyValue = hasEmptyValue || resemblesTombstone(r)
+		return sendUnlessDisplaced(ctx, p, r)
 	})
 	graceful, cancel := background.WithGrace(ctx, records.AckGrace)
 	defer cancel()
@@ -263,7 +257,27 @@ func write(ctx context.Context, a *cli.App, client *kclient.Client, f produceFla
 	return errors.Join(readErr, printSummary(&a.Streams, f.spec, summary), err)
 }
 
+// checkFound returns the reason why a producer has not found its topic, which only a broker with old metadata may have listed.
+func checkFound(ctx context.Context, client *kclient.Client, p *records.Producer, topic string) error {
+	if p.Partitions(topic) > 0 {
+		return nil
+	}
+	return recordio.CheckTopic(ctx, client, topic)
+}
+
+func resemblesTombstone(r *records.Record) bool {
+	return r.Key != nil && r.Value != nil && len(r.Value) == 0
+}
+
 var errDisplaced = errors.New("the rest of the input was not sent, because another cluster answers")
+
+func sendUnlessDisplaced(ctx context.Context, p *records.Producer, r *records.Record) error {
+	if p.IsDisplaced() {
+		return errDisplaced
+	}
+	p.Send(ctx, r)
+	return nil
+}
 
 func (f *produceFlags) hasKeys() bool {
 	return f.input.Format == "json" || f.input.Key+f.input.Separator != ""
