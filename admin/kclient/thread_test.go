@@ -292,6 +292,7 @@ func TestASlowRequestIsAwaitedIfASmallOneIsAnswered(t *testing.T) {
 
 // keepAll makes the brokers keep all requests of a kind until the test ends.
 func (o *outage) keepAll(t *testing.T, key kmsg.Key) {
+	t.Cleanup(synctest.Wait) // kfake can deadlock if it closes while a kept request wakes up
 	o.ControlKey(int16(key), func(kmsg.Request) (kmsg.Response, error, bool) {
 		o.KeepControl()
 		o.SleepControl(func() { <-t.Context().Done() })
